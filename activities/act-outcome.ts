@@ -1,25 +1,25 @@
-import { whyNoExit } from '../src/host/collect.js';
-import type { Host, Outcome } from '../src/host/host.js';
-import type { HttpOnceAnswer, HttpReply } from '../src/host/http-journal.js';
-import type { OnceAnswer } from '../src/host/journal.js';
-import type { ActOutcome } from '../workflows/activity-contract.js';
+import { explainMissingExitCode } from '../src/host/collect.js';
+import type { Host, CommandOutcome } from '../src/host/host.js';
+import type { SendOnceResult, HttpReply } from '../src/host/http-journal.js';
+import type { RunOnceResult } from '../src/host/journal.js';
+import type { ActionOutcome } from '../workflows/activity-contract.js';
 
 /** Maximum number of output characters included in a step's outcome. */
-export const SHOWN_CHARACTERS = 500;
+export const MAX_OUTPUT_CHARS = 500;
 
 /**
  * Converts a host journal result to a step outcome. Throws if the outcome is uncertain, so that the workflow checks
  * what happened.
  */
-export function toOutcome(once: OnceAnswer, { journal, host }: { journal: string; host: Host }): ActOutcome {
+export function toShellOutcome(once: RunOnceResult, { journal, host }: { journal: string; host: Host }): ActionOutcome {
   switch (once.kind) {
     case 'ran':
-      return ranTo(once.outcome, journal);
+      return completedShellOutcome(once.outcome, journal);
     case 'not-run':
       return { outcome: 'refused', journal, reason: `nothing ran on ${host.name}: ${once.reason}`, changes: [] };
     case 'already':
-      if (once.entry.state === 'finished') return ranTo(once.entry.outcome, journal);
-      if (once.entry.state === 'none') return tooLate(journal);
+      if (once.entry.state === 'finished') return completedShellOutcome(once.entry.outcome, journal);
+      if (once.entry.state === 'none') return abandonedOutcome(journal);
       throw new Error(`${journal} was started before and has not ended for certain`);
     case 'unknown':
       throw new Error(`${journal}: ${once.reason}`);
@@ -27,19 +27,19 @@ export function toOutcome(once: OnceAnswer, { journal, host }: { journal: string
 }
 
 /** Outcome of a step that was abandoned before it started. The ticket has moved on and never receives this result. */
-const tooLate = (journal: string): ActOutcome => ({
+const abandonedOutcome = (journal: string): ActionOutcome => ({
   outcome: 'refused',
   journal,
   reason: 'it was given up before it began',
   changes: [],
 });
 
-function ranTo(outcome: Outcome, journal: string): ActOutcome {
+function completedShellOutcome(outcome: CommandOutcome, journal: string): ActionOutcome {
   const { exitCode, tail, head } = outcome;
-  const shown = (tail || head).trim().slice(-SHOWN_CHARACTERS);
-  const words = whyNoExit(outcome) ?? `exit ${exitCode}${UNTRUSTED.test(shown) ? `: ${TRUST}` : ''}`;
+  const shown = (tail || head).trim().slice(-MAX_OUTPUT_CHARS);
+  const words = explainMissingExitCode(outcome) ?? `exit ${exitCode}${SUDO_DENIED_PATTERN.test(shown) ? `: ${SUDO_HINT}` : ''}`;
   return {
-    outcome: exitCode === 0 && whyNoExit(outcome) === null ? 'ok' : 'failed',
+    outcome: exitCode === 0 && explainMissingExitCode(outcome) === null ? 'ok' : 'failed',
     exit: exitCode,
     journal,
     reason: words,
@@ -48,28 +48,28 @@ function ranTo(outcome: Outcome, journal: string): ActOutcome {
 }
 
 /** Matches the errors that `sudo -n` prints when the user lacks passwordless access. */
-const UNTRUSTED = /^sudo: (a password is required|.*\bnot (allowed|in the sudoers)\b)/m;
-const TRUST = 'let the user there run this by sudo without a password';
+const SUDO_DENIED_PATTERN = /^sudo: (a password is required|.*\bnot (allowed|in the sudoers)\b)/m;
+const SUDO_HINT = 'let the user there run this by sudo without a password';
 
 /** Converts an HTTP journal result to a step outcome. Throws if the outcome is uncertain, as for shell commands. */
-export function toAnswer(once: HttpOnceAnswer, journal: string): ActOutcome {
+export function toHttpOutcome(once: SendOnceResult, journal: string): ActionOutcome {
   switch (once.kind) {
     case 'ran':
-      return repliedTo(once.reply, journal);
+      return httpReplyOutcome(once.reply, journal);
     case 'not-run':
       return { outcome: 'refused', journal, reason: `nothing was sent: ${once.reason}`, changes: [] };
     case 'already':
-      if (once.entry.state === 'finished') return repliedTo(once.entry.reply, journal);
-      if (once.entry.state === 'none') return tooLate(journal);
+      if (once.entry.state === 'finished') return httpReplyOutcome(once.entry.reply, journal);
+      if (once.entry.state === 'none') return abandonedOutcome(journal);
       throw new Error(`${journal} was sent before and what came of it is not known`);
   }
 }
 
-function repliedTo({ status, body, failure, sent }: HttpReply, journal: string): ActOutcome {
+function httpReplyOutcome({ status, body, failure, sent }: HttpReply, journal: string): ActionOutcome {
   const words = failure ?? 'no answer';
   if (sent === false) return { outcome: 'refused', journal, reason: `nothing was sent: ${words}`, changes: [] };
   if (status === null) throw new Error(`${journal}: ${words}`);
-  const tail = body.trim().slice(0, SHOWN_CHARACTERS);
+  const tail = body.trim().slice(0, MAX_OUTPUT_CHARS);
   const isGood = status >= 200 && status < 300;
   return { outcome: isGood ? 'ok' : 'failed', exit: null, journal, reason: `HTTP ${status}`, tail };
 }

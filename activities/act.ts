@@ -1,23 +1,23 @@
-import { type Basis, basisChanges, type Step } from '../src/domain/approval/proposal.js';
+import { type ApprovalFacts, basisChanges, type Step } from '../src/domain/approval/proposal.js';
 import type { Evidence } from '../src/domain/diagnosis/evidence.js';
 import type { ShellCall } from '../src/domain/diagnosis/query.js';
 import { MedicError } from '../src/domain/errors.js';
-import { actsOn, evidenceId, instant } from '../src/domain/ids.js';
-import { basisOfStep } from '../src/domain/ticket/rest-of-plan.js';
+import { getActionSubject, evidenceId, instant } from '../src/domain/ids.js';
+import { getStepApprovalFacts } from '../src/domain/ticket/rest-of-plan.js';
 import { type DescribeDeps, describeEvidence } from '../src/evidence/describe.js';
-import type { Outcome } from '../src/host/host.js';
+import type { CommandOutcome } from '../src/host/host.js';
 import type { HttpJournal } from '../src/host/http-journal.js';
-import { createJournal, type JournalKey, keyName } from '../src/host/journal.js';
-import { inverseBytes } from '../src/policy/basis.js';
+import { createJournal, type JournalKey, formatJournalKey } from '../src/host/journal.js';
+import { serializeRollback } from '../src/policy/basis.js';
 import { evaluateStepPolicy, type StepEvaluation } from '../src/policy/judge.js';
-import type { ActActivities, ActInput, ActOutcome } from '../workflows/activity-contract.js';
-import { SHOWN_CHARACTERS, toAnswer, toOutcome } from './act-outcome.js';
-import { cancellation, stopIfCancelled } from './cancellation.js';
-import { beat } from './heartbeats.js';
-import { whyNot } from './permission.js';
+import type { ActionActivities, ActionInput, ActionOutcome } from '../workflows/activity-contract.js';
+import { MAX_OUTPUT_CHARS, toHttpOutcome, toShellOutcome } from './act-outcome.js';
+import { getCancellationSignal, stopIfCancelled } from './cancellation.js';
+import { startHeartbeat } from './heartbeats.js';
+import { getRefusalReason } from './permission.js';
 import { type SubjectContext, type SubjectContexts, getSubjectContext } from './room.js';
-import { buildPolicyInput, onFreshFacts, type PolicyDecisionDeps } from './ruling.js';
-import { currentRun, journalKey } from './run-id.js';
+import { buildPolicyInput, decideOnFreshState, type PolicyDecisionDeps } from './ruling.js';
+import { getCurrentRunId, journalKey } from './run-id.js';
 
 export interface ActDeps extends PolicyDecisionDeps {
   readonly rooms: SubjectContexts;
@@ -29,7 +29,7 @@ export interface ActDeps extends PolicyDecisionDeps {
 }
 
 /** Heartbeats deliver an abort to the running command. The host's journal, not the heartbeat, prevents a second run. */
-const BEAT_MS = 1_000;
+const HEARTBEAT_INTERVAL_MS = 1_000;
 
 /**
  * Creates the activity that runs one step at most once.
@@ -38,12 +38,12 @@ const BEAT_MS = 1_000;
  * compares the approval facts field by field. A journal records the step's key before the command starts or the call is
  * sent.
  */
-export function createAct(deps: ActDeps): ActActivities {
+export function createActActivities(deps: ActDeps): ActionActivities {
   return {
     async act(input) {
-      const stop = beat(BEAT_MS);
+      const stop = startHeartbeat(HEARTBEAT_INTERVAL_MS);
       try {
-        return await carryOutStep(deps, input);
+        return await executeStep(deps, input);
       } finally {
         stop();
       }
@@ -51,11 +51,11 @@ export function createAct(deps: ActDeps): ActActivities {
   };
 }
 
-async function carryOutStep(deps: ActDeps, input: ActInput): Promise<ActOutcome> {
-  const room = getSubjectContext(deps.rooms, actsOn(input));
-  const key = { run: currentRun(), proposal: input.proposal, step: input.step, try: input.try };
-  const journal = keyName(key);
-  const refused = (reason: string, changes: readonly string[] = []): ActOutcome => ({
+async function executeStep(deps: ActDeps, input: ActionInput): Promise<ActionOutcome> {
+  const room = getSubjectContext(deps.rooms, getActionSubject(input));
+  const key = { run: getCurrentRunId(), proposal: input.proposal, step: input.step, try: input.try };
+  const journal = formatJournalKey(key);
+  const refused = (reason: string, changes: readonly string[] = []): ActionOutcome => ({
     outcome: 'refused',
     journal,
     reason,
@@ -65,12 +65,12 @@ async function carryOutStep(deps: ActDeps, input: ActInput): Promise<ActOutcome>
   const leftMs = Date.parse(input.lease.until) - deps.now();
   if (leftMs < input.plan.timeoutMs)
     return refused(`the lease ends in ${Math.round(leftMs / 1000)} s, before the command would`);
-  const carryOut = means({ deps, room, key }, input.plan);
+  const carryOut = buildCommand({ deps, room, key }, input.plan);
   if (typeof carryOut === 'string') return refused(carryOut);
 
-  const { basis, forbidden } = await ruleAgain(deps, room, input);
+  const { basis, forbidden } = await recheckPolicy(deps, room, input);
   if (forbidden) return refused(forbidden);
-  const seen = basisOfStep(input.basis, input.step);
+  const seen = getStepApprovalFacts(input.basis, input.step);
   if (input.undoes) {
     if (!isApprovedRollback(seen, input.plan)) return refused('it is not the inverse that stood in the plan');
   } else {
@@ -87,10 +87,10 @@ async function carryOutStep(deps: ActDeps, input: ActInput): Promise<ActOutcome>
  * Checks whether a step is the rollback that was approved with the plan. The other approval facts are not compared,
  * because the repair has changed them.
  */
-const isApprovedRollback = (seen: Basis, { describe, call }: Step): boolean =>
-  seen.find(({ fact }) => fact === 'undo')?.value === inverseBytes({ kind: 'restore', describe, call });
+const isApprovedRollback = (seen: ApprovalFacts, { describe, call }: Step): boolean =>
+  seen.find(({ fact }) => fact === 'undo')?.value === serializeRollback({ kind: 'restore', describe, call });
 
-interface Place {
+interface StepContext {
   readonly deps: ActDeps;
   readonly room: SubjectContext;
   readonly key: JournalKey;
@@ -100,27 +100,27 @@ interface Place {
  * Builds a function that runs the step at most once and resolves to a second function, which returns the outcome.
  * Returns the reason as a string if the step cannot run.
  */
-function means(
-  { deps, room, key }: Place,
+function buildCommand(
+  { deps, room, key }: StepContext,
   { call, timeoutMs, isCheck, patch }: Step,
-): (() => Promise<() => ActOutcome>) | string {
-  const journal = keyName(key);
+): (() => Promise<() => ActionOutcome>) | string {
+  const journal = formatJournalKey(key);
   if (patch) return async () => () => ({ outcome: 'ok', exit: null, journal, reason: 'deployed by people', tail: '' });
   if (call.kind === 'http') {
     const send = (signal: AbortSignal) => room.eyes.http(call, signal);
     return async () => {
-      const once = await deps.httpJournal.sendOnce({ key, call, timeoutMs, send }, cancellation());
-      return () => toAnswer(once, journal);
+      const once = await deps.httpJournal.sendOnce({ key, call, timeoutMs, send }, getCancellationSignal());
+      return () => toHttpOutcome(once, journal);
     };
   }
   const host = room.hosts.get(call.host);
   if (!host) return `no host named ${call.host}`;
   return async () => {
     const onHost = createJournal({ host, dir: deps.journalDir });
-    const once = await onHost.runOnce({ key, command: call.command, limits: { timeoutMs } }, cancellation());
-    const isWanted = once.kind === 'ran' && (isCheck || once.outcome.bytes > SHOWN_CHARACTERS);
-    const printed = isWanted ? await keepOutput(once.outcome, { call, deps }) : null;
-    return () => ({ ...toOutcome(once, { journal, host }), ...(printed ? { printed } : {}) });
+    const once = await onHost.runOnce({ key, command: call.command, limits: { timeoutMs } }, getCancellationSignal());
+    const isWanted = once.kind === 'ran' && (isCheck || once.outcome.bytes > MAX_OUTPUT_CHARS);
+    const printed = isWanted ? await storeOutput(once.outcome, { call, deps }) : null;
+    return () => ({ ...toShellOutcome(once, { journal, host }), ...(printed ? { printed } : {}) });
   };
 }
 
@@ -128,8 +128,8 @@ function means(
  * Stores a step's output as evidence. Used for queries and for output too long to include in the outcome, such as an
  * Ansible play's.
  */
-async function keepOutput(
-  { head, tail, exitCode, durationMs }: Outcome,
+async function storeOutput(
+  { head, tail, exitCode, durationMs }: CommandOutcome,
   { call, deps: { evidence, now } }: { readonly call: ShellCall; readonly deps: ActDeps },
 ): Promise<Omit<Evidence, 'id'>> {
   const at = instant(now() - durationMs);
@@ -142,25 +142,25 @@ async function keepOutput(
  * Rechecks policy and approvals against the current configuration. Nothing may run while a configuration file is
  * invalid.
  */
-async function ruleAgain(
+async function recheckPolicy(
   deps: ActDeps,
   room: SubjectContext,
-  input: ActInput,
-): Promise<{ readonly basis: Basis; readonly forbidden: string | null }> {
+  input: ActionInput,
+): Promise<{ readonly basis: ApprovalFacts; readonly forbidden: string | null }> {
   try {
     const { ruling, basis } = await reevaluateStep(deps, room, input);
-    return { basis, forbidden: await whyNot(deps, input, ruling) };
+    return { basis, forbidden: await getRefusalReason(deps, input, ruling) };
   } catch (error) {
     if (!(error instanceof MedicError)) throw error;
     return { basis: [], forbidden: `policy cannot decide on it: ${error.code} ${error.message}` };
   }
 }
 
-function reevaluateStep(deps: ActDeps, room: SubjectContext, input: ActInput): Promise<StepEvaluation> {
+function reevaluateStep(deps: ActDeps, room: SubjectContext, input: ActionInput): Promise<StepEvaluation> {
   const { plan: step, cause, agent } = input;
-  const key = journalKey(currentRun(), input);
+  const key = journalKey(getCurrentRunId(), input);
   const phase = input.undoes ? 'undoing' : 'remediating';
-  return onFreshFacts(room, { now: deps.now, signal: cancellation() }, async (facts) =>
+  return decideOnFreshState(room, { now: deps.now, signal: getCancellationSignal() }, async (facts) =>
     evaluateStepPolicy(await buildPolicyInput(deps, room, { step, phase, cause, agent, facts, key })),
   );
 }

@@ -1,11 +1,11 @@
-import { hasCard } from '../src/domain/approval/proposal.js';
+import { hasCardFact } from '../src/domain/approval/proposal.js';
 import { MedicError } from '../src/domain/errors.js';
 import { type Instant, instant, getTicketSubject } from '../src/domain/ids.js';
 import { getApprovalRequirement } from '../src/policy/authority.js';
-import { isEnough, type Scales, standing, type Weight, weigh, weighRequest } from '../src/policy/weigh.js';
+import { hasEnoughApprovals, type ApprovalContext, listValidApprovals, type ApprovalValidation, validateApproval, validateSignedRequest } from '../src/policy/weigh.js';
 import type { Authorisation, AuthoriseActivities, AuthoriseInput } from '../workflows/activity-contract.js';
 import { loadApprovalRequest, type PolicyDecisionDeps } from './ruling.js';
-import { currentRun } from './run-id.js';
+import { getCurrentRunId } from './run-id.js';
 
 export type AuthoriseDeps = Pick<PolicyDecisionDeps, 'policy' | 'authority' | 'now'>;
 
@@ -13,37 +13,37 @@ export type AuthoriseDeps = Pick<PolicyDecisionDeps, 'policy' | 'authority' | 'n
  * Reason for repeating a request from an older Medic, whose approvals covered the commands but not all the facts shown
  * with them.
  */
-const OLD_CARD =
+const OUTDATED_REQUEST_REASON =
   'an older version of Medic asked this, and a yes to it does not cover all that the card shows: it is asked anew';
 
 /** Validity period of an approval that has no expiry time. */
-const UNSAID_MS = 15 * 60_000;
+const DEFAULT_VALIDITY_MS = 15 * 60_000;
 
 /**
  * Creates the activities that validate an answer against the current configuration. `act` validates it again just
  * before each step.
  */
-export function createAuthorise(deps: AuthoriseDeps): AuthoriseActivities {
+export function createAuthoriseActivities(deps: AuthoriseDeps): AuthoriseActivities {
   return {
     async authorise(input): Promise<Authorisation> {
-      if (input.run !== undefined && input.run !== currentRun())
+      if (input.run !== undefined && input.run !== getCurrentRunId())
         return { kind: 'reset', reason: 'the ticket was reset since it asked' };
-      if (input.decision.answer === 'approve' && !hasCard(input.basis ?? []))
-        return { kind: 'reset', reason: OLD_CARD };
-      return orRefused(async () => weighed(input, await loadApprovalContext(deps, input)));
+      if (input.decision.answer === 'approve' && !hasCardFact(input.basis ?? []))
+        return { kind: 'reset', reason: OUTDATED_REQUEST_REASON };
+      return refuseOnError(async () => authoriseDecision(input, await loadApprovalContext(deps, input)));
     },
     authoriseRequest: ({ request, ...about }) =>
-      orRefused(async () => {
+      refuseOnError(async () => {
         const authority = await deps.authority();
-        const weight = weighRequest({ ...about, authority, now: instant(deps.now()) }, request);
-        if (!weight.ok) return refused(weight);
+        const weight = validateSignedRequest({ ...about, authority, now: instant(deps.now()) }, request);
+        if (!weight.ok) return toRefusal(weight);
         return { kind: 'counts', signed: authority.people.length > 0 };
       }),
   };
 }
 
 /** Converts a `MedicError` to a refusal, so that no answer is accepted while medic.yaml is invalid. */
-async function orRefused<T>(weighing: () => Promise<T>): Promise<T | Extract<Authorisation, { kind: 'refused' }>> {
+async function refuseOnError<T>(weighing: () => Promise<T>): Promise<T | Extract<Authorisation, { kind: 'refused' }>> {
   try {
     return await weighing();
   } catch (error) {
@@ -52,25 +52,25 @@ async function orRefused<T>(weighing: () => Promise<T>): Promise<T | Extract<Aut
   }
 }
 
-const refused = ({ code, reason }: Extract<Weight, { ok: false }>) => ({ kind: 'refused', code, reason }) as const;
+const toRefusal = ({ code, reason }: Extract<ApprovalValidation, { ok: false }>) => ({ kind: 'refused', code, reason }) as const;
 
-async function loadApprovalContext(deps: AuthoriseDeps, input: AuthoriseInput): Promise<Scales> {
+async function loadApprovalContext(deps: AuthoriseDeps, input: AuthoriseInput): Promise<ApprovalContext> {
   const { proposal, ruling, basisHash } = input;
   const { authority, matter } = await loadApprovalRequest(deps, {
     subject: getTicketSubject(input.ticket),
     ruling,
     steps: proposal.steps,
   });
-  return { authority, matter, run: currentRun(), proposal: proposal.id, basisHash, now: instant(deps.now()) };
+  return { authority, matter, run: getCurrentRunId(), proposal: proposal.id, basisHash, now: instant(deps.now()) };
 }
 
-function weighed({ decision, approvals }: AuthoriseInput, scales: Scales): Authorisation {
-  const weight = weigh(scales, decision);
-  if (!weight.ok) return refused(weight);
+function authoriseDecision({ decision, approvals }: AuthoriseInput, scales: ApprovalContext): Authorisation {
+  const weight = validateApproval(scales, decision);
+  if (!weight.ok) return toRefusal(weight);
   if (decision.answer === 'deny') return { kind: 'counts', approvals: [] };
-  const stand = standing(scales, [...approvals, { ...decision, expiresAt: decision.expiresAt ?? until(scales) }]);
-  if (isEnough(scales, stand)) return { kind: 'counts', approvals: stand };
+  const stand = listValidApprovals(scales, [...approvals, { ...decision, expiresAt: decision.expiresAt ?? getDefaultExpiry(scales) }]);
+  if (hasEnoughApprovals(scales, stand)) return { kind: 'counts', approvals: stand };
   return { kind: 'more', approvals: stand, need: getApprovalRequirement(scales.authority, scales.matter) };
 }
 
-const until = ({ now }: Scales): Instant => instant(Date.parse(now) + UNSAID_MS);
+const getDefaultExpiry = ({ now }: ApprovalContext): Instant => instant(Date.parse(now) + DEFAULT_VALIDITY_MS);

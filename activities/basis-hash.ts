@@ -1,21 +1,21 @@
 import { createHash } from 'node:crypto';
-import { type Basis, basisText } from '../src/domain/approval/proposal.js';
-import { canonical } from '../src/domain/canonical.js';
-import { cardTitle, planSections, type RuledPlan, type Section } from '../src/domain/render/card.js';
+import { type ApprovalFacts, serializeApprovalFacts } from '../src/domain/approval/proposal.js';
+import { toCanonicalJson } from '../src/domain/canonical.js';
+import { formatCardTitle, buildPlanSections, type EvaluatedPlan, type Section } from '../src/domain/render/card.js';
 
 /**
  * Returns the hash that approvals reference and signatures cover. It includes the facts, the commands, their rollbacks
  * and everything on the approval card.
  */
-export const hashApprovalFacts = (basis: Basis): string => sha256(basisText(basis));
+export const hashApprovalFacts = (basis: ApprovalFacts): string => sha256(serializeApprovalFacts(basis));
 
 /**
  * Returns a plan's approval facts plus a hash of the card that the approver sees.
  *
  * @param why - Card sections that precede the plan.
  */
-export function withCard(plan: RuledPlan, why: readonly Section[]): Basis {
-  const card = canonical([cardTitle(plan.proposal), why, planSections(plan)]);
+export function withCardHash(plan: EvaluatedPlan, why: readonly Section[]): ApprovalFacts {
+  const card = toCanonicalJson([formatCardTitle(plan.proposal), why, buildPlanSections(plan)]);
   return [...plan.basis, { fact: 'card', value: sha256(card), compare: 'shown' }];
 }
 

@@ -1,6 +1,6 @@
 import type { BudgetNotice } from '../src/domain/budget/budget-notice.js';
 import type { BudgetActivities } from '../workflows/activity-contract.js';
-import { currentEvent } from './run-id.js';
+import { getCurrentEventId } from './run-id.js';
 
 export interface BudgetDeps {
   /** Sends a budget notice. `event` is the same across all attempts of one activity. */
@@ -8,10 +8,10 @@ export interface BudgetDeps {
 }
 
 /** Creates the activity that sends budget notifications. */
-export function createBudget({ tell }: BudgetDeps): BudgetActivities {
+export function createBudgetActivities({ tell }: BudgetDeps): BudgetActivities {
   return {
     async tellBudget(notice) {
-      await tell({ ...notice, event: currentEvent() });
+      await tell({ ...notice, event: getCurrentEventId() });
     },
   };
 }

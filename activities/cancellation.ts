@@ -5,7 +5,7 @@ import { Context } from '@temporalio/activity';
  * Returns the signal that fires when this activity is aborted, its workflow is gone or the worker shuts down. Lifts the
  * listener limit, because one observation attaches about a dozen requests at once and Node would warn of a leak.
  */
-export function cancellation(): AbortSignal {
+export function getCancellationSignal(): AbortSignal {
   const { cancellationSignal } = Context.current();
   setMaxListeners(0, cancellationSignal);
   return cancellationSignal;

@@ -1,15 +1,15 @@
 import type { Step } from '../src/domain/approval/proposal.js';
 import type { Target } from '../src/domain/ids.js';
-import { classify, type Rules } from '../src/policy/classify.js';
+import { classify, type ClassificationRules } from '../src/policy/classify.js';
 import type { Capacity, CommandClass } from '../src/policy/row.js';
-import { brokenIn } from './health.js';
+import { listViolations } from './health.js';
 import type { SubjectContext } from './room.js';
-import type { Facts } from './ruling.js';
+import type { ObservedState } from './ruling.js';
 
-export interface CapacityQuestion {
+export interface CapacityCheckInput {
   readonly room: SubjectContext;
-  readonly rules: Rules;
-  readonly facts: Facts;
+  readonly rules: ClassificationRules;
+  readonly facts: ObservedState;
   readonly steps: readonly Step[];
 }
 
@@ -17,27 +17,27 @@ export interface CapacityQuestion {
  * Returns the cause classes that must be refuted before these steps may run. The list is empty unless a step scales,
  * moves replicas or leaders, or restarts a target that is healthy according to `facts`.
  */
-export function listUpstreamCauses({ room, rules, facts, steps }: CapacityQuestion): readonly string[] {
+export function listUpstreamCauses({ room, rules, facts, steps }: CapacityCheckInput): readonly string[] {
   const { upstream = [] } = room.subject;
   if (upstream.length === 0) return [];
-  const sick = new Set(brokenIn(room.subject, facts.picture, facts.at).map(({ target }) => target));
-  return steps.some((step) => isAboutCapacity({ room, rules, step, sick })) ? upstream : [];
+  const sick = new Set(listViolations(room.subject, facts.picture, facts.at).map(({ target }) => target));
+  return steps.some((step) => isCapacityStep({ room, rules, step, sick })) ? upstream : [];
 }
 
-interface StepCapacityInput extends Pick<CapacityQuestion, 'room' | 'rules'> {
+interface StepCapacityInput extends Pick<CapacityCheckInput, 'room' | 'rules'> {
   readonly step: Step;
   /** Targets that have a violation. */
   readonly sick: ReadonlySet<Target | null>;
 }
 
-function isAboutCapacity({ room, rules, step, sick }: StepCapacityInput): boolean {
+function isCapacityStep({ room, rules, step, sick }: StepCapacityInput): boolean {
   const kind = classify(step.call, rules).worst;
   const isHealthy = (target: Target) => !sick.has(target);
   switch (classifyCapacity(room, step, kind)) {
     case 'always':
       return true;
     case 'when-healthy':
-      return isAnything(kind) || touched(step, kind).some(isHealthy);
+      return hasUnknownImpact(kind) || listAffectedTargets(step, kind).some(isHealthy);
     case null:
       return false;
   }
@@ -53,13 +53,13 @@ function classifyCapacity({ subject }: SubjectContext, step: Step, kind: Command
   return [action, row].includes('always') ? 'always' : (action ?? row ?? null);
 }
 
-const isAnything = (kind: CommandClass): boolean => kind.kind === 'mutate' && kind.influence.anything === true;
+const hasUnknownImpact = (kind: CommandClass): boolean => kind.kind === 'mutate' && kind.influence.anything === true;
 
 /**
  * Returns the targets that the classifier identifies. Adds the reasoner's target only if the classifier cannot
  * determine them.
  */
-function touched({ target }: Step, kind: CommandClass): readonly Target[] {
+function listAffectedTargets({ target }: Step, kind: CommandClass): readonly Target[] {
   if (kind.kind !== 'mutate') return [target];
   const { touches, takesAway, unknown } = kind.influence;
   const named = [...touches, ...takesAway];

@@ -1,11 +1,11 @@
 import { ApplicationFailure } from '@temporalio/common';
 import type { NotifyTarget } from '../src/config/notify.js';
 import type { Notification } from '../src/domain/ticket/notification.js';
-import { opensAlert, pagesAgain } from '../src/notify/pagerduty.js';
-import { post } from '../src/notify/post.js';
+import { shouldOpenAlert, shouldPageAgain } from '../src/notify/pagerduty.js';
+import { postNotification } from '../src/notify/post.js';
 import { type RequestOptions, buildNotifyRequest } from '../src/notify/request.js';
 import type { DeliverActivities } from '../workflows/activity-contract.js';
-import { cancellation } from './cancellation.js';
+import { getCancellationSignal } from './cancellation.js';
 
 export interface DeliverDeps {
   /** Returns the configured notification targets. Called again for each attempt. */
@@ -16,18 +16,18 @@ export interface DeliverDeps {
   readonly now: () => number;
 }
 
-const WITHIN_MS = 10_000;
+const DELIVERY_TIMEOUT_MS = 10_000;
 
 /**
  * Creates the activity that sends a notification to one target. Temporal retries it until it is accepted or permanently
  * rejected, for up to a day.
  */
-export function createDeliver(deps: DeliverDeps): DeliverActivities {
+export function createDeliverActivities(deps: DeliverDeps): DeliverActivities {
   return {
     async deliver({ notification, target: name }) {
       const target = (await deps.targets()).find((each) => each.name === name);
       if (!target) return 'no target of this name any more';
-      return target.type === 'pagerduty' ? page(deps, target, notification) : send(deps, target, notification);
+      return target.type === 'pagerduty' ? sendPage(deps, target, notification) : send(deps, target, notification);
     },
   };
 }
@@ -36,11 +36,11 @@ export function createDeliver(deps: DeliverDeps): DeliverActivities {
  * Sends a PagerDuty notification. Independent workflows send the trigger and the resolution, so they can arrive out of
  * order. A late trigger must not leave an alert open, even if the condition ends while the request is in flight.
  */
-async function page(deps: DeliverDeps, target: NotifyTarget, notification: Notification): Promise<string> {
-  if (!opensAlert(notification)) return send(deps, target, notification);
+async function sendPage(deps: DeliverDeps, target: NotifyTarget, notification: Notification): Promise<string> {
+  if (!shouldOpenAlert(notification)) return send(deps, target, notification);
   if (await deps.isOver(notification)) return 'not sent: what it is about has ended';
   const end: Notification = { ...notification, over: true };
-  if (pagesAgain(notification)) await send(deps, target, end);
+  if (shouldPageAgain(notification)) await send(deps, target, end);
   const sent = await send(deps, target, notification);
   if (!(await deps.isOver(notification))) return sent;
   await send(deps, target, end);
@@ -50,7 +50,7 @@ async function page(deps: DeliverDeps, target: NotifyTarget, notification: Notif
 async function send({ secret, now }: DeliverDeps, target: NotifyTarget, notification: Notification): Promise<string> {
   const { name } = target;
   const request = await buildNotifyRequest({ target, notification, secret, now: now() });
-  const delivery = await post({ request, withinMs: WITHIN_MS, signal: cancellation() });
+  const delivery = await postNotification({ request, withinMs: DELIVERY_TIMEOUT_MS, signal: getCancellationSignal() });
   switch (delivery.outcome) {
     case 'delivered':
       return `delivered, ${delivery.status}`;

@@ -1,19 +1,19 @@
 import type { WaitsConfig } from '../src/config/waits.js';
-import { actsOn, instant, getTicketSubject, ticketWorkflowId } from '../src/domain/ids.js';
-import type { Admission, Ticket } from '../src/domain/ticket/ticket.js';
+import { getActionSubject, instant, getTicketSubject, ticketWorkflowId } from '../src/domain/ids.js';
+import type { TicketSettings, Ticket } from '../src/domain/ticket/ticket.js';
 import type { Archive } from '../src/evidence/archive.js';
 import type { BookkeepingActivities, TicketNotice } from '../workflows/activity-contract.js';
 import type { DispatcherPort } from '../workflows/contract.js';
 import { type SubjectContexts, getSubjectContext } from './room.js';
-import { currentEvent, currentRun, journalKey } from './run-id.js';
-import { storing } from './storing.js';
+import { getCurrentEventId, getCurrentRunId, journalKey } from './run-id.js';
+import { withStorageErrors } from './storing.js';
 
 export interface BookkeepingDeps {
   readonly rooms: SubjectContexts;
   readonly desk: DispatcherPort;
   readonly archive: Archive;
   /** Returns the current admission settings. Called again for each ticket. */
-  readonly admission: (subject: string) => Promise<Omit<Admission, 'causes'>>;
+  readonly admission: (subject: string) => Promise<Omit<TicketSettings, 'causes'>>;
   /** Returns the configured timeouts for human responses. Each ticket records them when it starts. */
   readonly waits: () => Promise<WaitsConfig>;
   /** Returns the workflow history so far as JSON, or `null` if it cannot be fetched. */
@@ -24,25 +24,25 @@ export interface BookkeepingDeps {
 }
 
 /** Maximum number of tickets that start at once. Further tickets are staggered. */
-const BEGIN_AT_ONCE = 10;
-const BEGIN_APART_MS = 400;
+const MAX_START_BURST = 10;
+const START_INTERVAL_MS = 400;
 
 /**
  * Creates a rate limiter that returns the next ticket's start delay in milliseconds. Hundreds of tickets investigating
  * at once would delay the opening of the rest.
  */
-function inARow(now: () => number): () => number {
+function createStartLimiter(now: () => number): () => number {
   let until = 0;
   return () => {
-    until = Math.max(until, now()) + BEGIN_APART_MS;
-    return Math.max(0, until - now() - BEGIN_AT_ONCE * BEGIN_APART_MS);
+    until = Math.max(until, now()) + START_INTERVAL_MS;
+    return Math.max(0, until - now() - MAX_START_BURST * START_INTERVAL_MS);
   };
 }
 
 /** Creates the configuration and bookkeeping activities. All of them are short and safe to retry. */
 export function createBookkeepingActivities(deps: BookkeepingDeps): BookkeepingActivities {
   const { rooms, desk, archive } = deps;
-  const waitInARow = inARow(deps.now);
+  const waitInARow = createStartLimiter(deps.now);
   return {
     async admit({ subject }) {
       const { subject: kind, times } = getSubjectContext(rooms, subject);
@@ -53,33 +53,33 @@ export function createBookkeepingActivities(deps: BookkeepingDeps): BookkeepingA
     },
     async openTurn({ ticket }) {
       const open = await desk.openTickets(getTicketSubject(ticket));
-      return { run: currentRun(), others: open.filter((other) => other.ticket !== ticket) };
+      return { run: getCurrentRunId(), others: open.filter((other) => other.ticket !== ticket) };
     },
     async gate(request) {
-      const run = currentRun();
+      const run = getCurrentRunId();
       return desk.lease({ ...request, run, key: journalKey(run, request) });
     },
     async release({ unused, ...acting }) {
-      const run = currentRun();
-      await desk.release({ subject: actsOn(acting), run, ...(unused && { unused: journalKey(run, unused) }) });
+      const run = getCurrentRunId();
+      await desk.release({ subject: getActionSubject(acting), run, ...(unused && { unused: journalKey(run, unused) }) });
     },
     async archive({ ticket, report }) {
-      return { path: await storing(archive.save(await toArchive(deps, ticket, report))) };
+      return { path: await withStorageErrors(archive.save(await buildArchiveRecord(deps, ticket, report))) };
     },
     async notify(notice) {
-      await deps.tell({ ...notice, event: currentEvent() });
+      await deps.tell({ ...notice, event: getCurrentEventId() });
     },
   };
 }
 
-async function toArchive({ history, now }: BookkeepingDeps, ticket: Ticket, report: string) {
+async function buildArchiveRecord({ history, now }: BookkeepingDeps, ticket: Ticket, report: string) {
   return {
     ticket,
     closedAt: instant(now()),
     phase: ticket.phase,
     trail: ticket.trail.events,
     report,
-    history: await history(ticketWorkflowId(ticket.id), currentRun()),
-    run: currentRun(),
+    history: await history(ticketWorkflowId(ticket.id), getCurrentRunId()),
+    run: getCurrentRunId(),
   };
 }

@@ -1,13 +1,13 @@
-import { asMaterial } from '../src/agents/deploy-verification/measured.js';
-import { type Material, pack, unpack } from '../src/agents/material.js';
+import { measurementToMaterial } from '../src/agents/deploy-verification/measured.js';
+import { type InputFile, packInputFiles, unpackInputFiles } from '../src/agents/material.js';
 import type { AgentReport } from '../src/domain/agents/agent-report.js';
 import { instant } from '../src/domain/ids.js';
 import { describeEvidence } from '../src/evidence/describe.js';
 import type { EvidenceStore } from '../src/evidence/store.js';
 import type { ExamineActivities, MeasuredEvidence } from '../workflows/activity-contract.js';
-import { cancellation } from './cancellation.js';
-import { currentRun } from './run-id.js';
-import { storing } from './storing.js';
+import { getCancellationSignal } from './cancellation.js';
+import { getCurrentRunId } from './run-id.js';
+import { withStorageErrors } from './storing.js';
 
 export interface ExamineDeps {
   /** Runs an agent's tools on its packed input without blocking other work. */
@@ -24,27 +24,27 @@ export interface ExamineDeps {
 /**
  * Creates the activity that runs an agent's tools on stored evidence. The same input always produces the same report.
  */
-export function createExamine({ run, evidence, secrets, now }: ExamineDeps): ExamineActivities {
+export function createExamineActivities({ run, evidence, secrets, now }: ExamineDeps): ExamineActivities {
   return {
     async examine({ agent, id, material, measured = [] }) {
       const began = now();
       const given = await evidence.get(material);
       const also = await Promise.all(measured.map((one) => loadMeasurement(one, evidence)));
-      const packed = also.length > 0 ? pack([...unpack(given), ...also]) : given;
-      const report = await run({ agent, packed, now: began }, cancellation());
+      const packed = also.length > 0 ? packInputFiles([...unpackInputFiles(given), ...also]) : given;
+      const report = await run({ agent, packed, now: began }, getCancellationSignal());
       const seen = {
         ...{ id, at: instant(began), host: agent, exit: 0, durationMs: now() - began },
         call: { kind: 'shell', host: 'medic', command: `agent run ${agent}` } as const,
         ...{ body: JSON.stringify(report, null, 2), says: report.summary },
       };
       return {
-        run: currentRun(),
+        run: getCurrentRunId(),
         report,
-        evidence: await storing(describeEvidence(seen, { store: evidence, known: secrets })),
+        evidence: await withStorageErrors(describeEvidence(seen, { store: evidence, known: secrets })),
       };
     },
   };
 }
 
-const loadMeasurement = async ({ sha256, ...measured }: MeasuredEvidence, evidence: EvidenceStore): Promise<Material> =>
-  asMaterial({ ...measured, ...(sha256 && { answer: await evidence.get(sha256) }) });
+const loadMeasurement = async ({ sha256, ...measured }: MeasuredEvidence, evidence: EvidenceStore): Promise<InputFile> =>
+  measurementToMaterial({ ...measured, ...(sha256 && { answer: await evidence.get(sha256) }) });

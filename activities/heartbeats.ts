@@ -4,32 +4,32 @@ import { Context } from '@temporalio/activity';
  * Minimum interval between the heartbeats that the SDK sends. With its default, 80% of the heartbeat timeout, an abort
  * would take 12 s to reach a paid model call.
  */
-export const BEAT_THROTTLE_MS = 3_000;
+export const HEARTBEAT_THROTTLE_MS = 3_000;
 
 /**
  * Sends heartbeats until the returned function is called. Long waits need them, because cancellation is delivered in
  * the heartbeat response. Captures the activity context up front, because it is unavailable inside an abort listener.
  */
-export function beat(everyMs: number, details?: () => unknown): () => void {
+export function startHeartbeat(everyMs: number, details?: () => unknown): () => void {
   const context = Context.current();
   const timer = setInterval(() => context.heartbeat(details?.()), everyMs);
   context.heartbeat(details?.());
   return () => clearInterval(timer);
 }
 
-const STILL_HERE_MS = 1_000;
+const HEARTBEAT_INTERVAL_MS = 1_000;
 
 /**
  * Wraps activities so that each sends a heartbeat every second. A dead worker is then detected by the heartbeat timeout
  * rather than the activity's overall timeout. Activities that finish within a second send none. Do not use this for
  * activities whose heartbeats carry details.
  */
-export function beating<A extends object>(activities: A): A {
+export function withHeartbeats<A extends object>(activities: A): A {
   const wrapped = Object.entries(activities).map(([name, activity]) => [
     name,
     async (...args: unknown[]): Promise<unknown> => {
       const context = Context.current();
-      const timer = setInterval(() => context.heartbeat(), STILL_HERE_MS);
+      const timer = setInterval(() => context.heartbeat(), HEARTBEAT_INTERVAL_MS);
       try {
         return await (activity as (...given: unknown[]) => Promise<unknown>)(...args);
       } finally {

@@ -4,23 +4,23 @@ import {
   type PolicyDecisionKind,
   type Step,
   type StepDraft,
-  worst,
+  getStrictestDecision,
 } from '../src/domain/approval/proposal.js';
 import type { Call } from '../src/domain/diagnosis/query.js';
-import { actsOn, type TicketId } from '../src/domain/ids.js';
+import { getActionSubject, type TicketId } from '../src/domain/ids.js';
 import type { Phase } from '../src/domain/ticket/phases.js';
 import { getApprovalRequirement } from '../src/policy/authority.js';
-import { classify, type Rules } from '../src/policy/classify.js';
+import { classify, type ClassificationRules } from '../src/policy/classify.js';
 import { evaluatePlanPolicy } from '../src/policy/judge.js';
 import type { PolicyActivities, PolicyEvaluationInput, PolicyEvaluation } from '../workflows/activity-contract.js';
-import { hashApprovalFacts, withCard } from './basis-hash.js';
-import { cancellation } from './cancellation.js';
+import { hashApprovalFacts, withCardHash } from './basis-hash.js';
+import { getCancellationSignal } from './cancellation.js';
 import { listUpstreamCauses } from './capacity.js';
-import { brokenIn } from './health.js';
+import { listViolations } from './health.js';
 import { type SubjectContext, type SubjectContexts, getSubjectContext, getClassifierRules } from './room.js';
-import { type Facts, buildPolicyInput, loadApprovalRequest, onFreshFacts, type PolicyDecisionDeps } from './ruling.js';
-import { currentRun } from './run-id.js';
-import { withTrial } from './trial.js';
+import { type ObservedState, buildPolicyInput, loadApprovalRequest, decideOnFreshState, type PolicyDecisionDeps } from './ruling.js';
+import { getCurrentRunId } from './run-id.js';
+import { withDryRun } from './trial.js';
 
 export interface PolicyActivityDeps extends PolicyDecisionDeps {
   readonly rooms: SubjectContexts;
@@ -35,13 +35,13 @@ export interface PolicyActivityDeps extends PolicyDecisionDeps {
 export function createPolicyActivities(deps: PolicyActivityDeps): PolicyActivities {
   return {
     async judge(asked): Promise<PolicyEvaluation> {
-      const room = getSubjectContext(deps.rooms, actsOn(asked));
-      const input = { ...asked, drafts: asked.drafts.flatMap((draft) => stepsOfPlaybook(room, draft)) };
+      const room = getSubjectContext(deps.rooms, getActionSubject(asked));
+      const input = { ...asked, drafts: asked.drafts.flatMap((draft) => expandPlaybook(room, draft)) };
       const unknown = input.drafts.find((draft) => isUnknownAction(room, draft));
       const judgement = unknown
-        ? refusal(input, `the catalogue has no such action: ${getDraftName(unknown)}`)
-        : await onFreshFacts(room, { now: deps.now, signal: cancellation() }, (facts) =>
-            rule(deps, room, input, facts),
+        ? refuseProposal(input, `the catalogue has no such action: ${getDraftName(unknown)}`)
+        : await decideOnFreshState(room, { now: deps.now, signal: getCancellationSignal() }, (facts) =>
+            evaluateProposal(deps, room, input, facts),
           );
       deps.onRuling(judgement.ruling.kind);
       return input.drafts.length === asked.drafts.length ? judgement : { ...judgement, drafts: input.drafts };
@@ -49,26 +49,26 @@ export function createPolicyActivities(deps: PolicyActivityDeps): PolicyActiviti
   };
 }
 
-async function rule(
+async function evaluateProposal(
   deps: PolicyActivityDeps,
   room: SubjectContext,
   { ticket, agent, phase, proposal, drafts, why = [], askFirst }: PolicyEvaluationInput,
-  facts: Facts,
+  facts: ObservedState,
 ): Promise<PolicyEvaluation> {
   const rules = getClassifierRules(room, deps.self);
   const steps = drafts
-    .map((draft) => (draft.kind === 'patch' ? byHand(ticket, draft) : toStep(room, facts, draft, rules)))
+    .map((draft) => (draft.kind === 'patch' ? buildManualStep(ticket, draft) : toStep(room, facts, draft, rules)))
     .filter((step): step is Step => step !== null);
   const judged = evaluatePlanPolicy(
-    await inputsFor(deps, room, { steps, phase: phase as Phase, proposal, agent, facts, askFirst }),
+    await buildPolicyInputs(deps, room, { steps, phase: phase as Phase, proposal, agent, facts, askFirst }),
   );
-  const trialDeps = { secrets: deps.secrets, signal: cancellation() };
+  const trialDeps = { secrets: deps.secrets, signal: getCancellationSignal() };
   const ruled = await Promise.all(
     judged.steps.map(({ commands, ruling }, at) =>
-      withTrial(room, { step: steps[at] as Step, ruled: { commands, ruling }, picture: facts.picture }, trialDeps),
+      withDryRun(room, { step: steps[at] as Step, ruled: { commands, ruling }, picture: facts.picture }, trialDeps),
     ),
   );
-  const ruling = worst([judged.ruling, ...ruled.map((step) => step.ruling)]);
+  const ruling = getStrictestDecision([judged.ruling, ...ruled.map((step) => step.ruling)]);
   const asked = { subject: room.subject.name, ruling: ruling.kind, steps };
   const { authority, matter } = await loadApprovalRequest(deps, asked);
   const plan = {
@@ -76,21 +76,21 @@ async function rule(
     steps: ruled,
     margin: judged.steps[0]?.margin ?? '',
   };
-  const basis = withCard({ ...plan, basis: judged.basis }, why);
+  const basis = withCardHash({ ...plan, basis: judged.basis }, why);
   return {
     ...plan,
     ruling,
     basis,
     basisHash: hashApprovalFacts(basis),
-    broken: brokenIn(room.subject, facts.picture, facts.at).map((v) => v.fingerprint),
+    broken: listViolations(room.subject, facts.picture, facts.at).map((v) => v.fingerprint),
     rate: judged.steps.find((step) => step.rate)?.rate ?? null,
     upstream: listUpstreamCauses({ room, rules, facts, steps }),
-    run: currentRun(),
+    run: getCurrentRunId(),
     need: getApprovalRequirement(authority, matter),
   };
 }
 
-const refusal = ({ proposal }: PolicyEvaluationInput, reason: string): PolicyEvaluation => ({
+const refuseProposal = ({ proposal }: PolicyEvaluationInput, reason: string): PolicyEvaluation => ({
   proposal: { ...proposal, steps: [] },
   ruling: { kind: 'forbidden', reason, code: 'MEDIC_POLICY_SCOPE' },
   steps: [],
@@ -103,7 +103,7 @@ const refusal = ({ proposal }: PolicyEvaluationInput, reason: string): PolicyEva
 });
 
 /** Expands a draft that names a playbook into all of the playbook's steps. */
-function stepsOfPlaybook({ subject }: SubjectContext, draft: StepDraft): readonly StepDraft[] {
+function expandPlaybook({ subject }: SubjectContext, draft: StepDraft): readonly StepDraft[] {
   const playbook = draft.kind === 'action' && subject.playbooks?.find(({ name }) => name === draft.action);
   if (!playbook) return [draft];
   return Array.from({ length: playbook.steps }, (_, at) => ({ ...draft, action: `${playbook.name}/${at + 1}` }));
@@ -116,7 +116,7 @@ const isUnknownAction = ({ subject, patches }: SubjectContext, draft: StepDraft)
 
 const getDraftName = (draft: StepDraft): string => (draft.kind === 'action' ? draft.action : draft.describe);
 
-function inputsFor(
+function buildPolicyInputs(
   deps: PolicyActivityDeps,
   room: SubjectContext,
   ask: {
@@ -124,7 +124,7 @@ function inputsFor(
     readonly phase: Phase;
     readonly proposal: Omit<Proposal, 'steps'>;
     readonly agent: string;
-    readonly facts: Facts;
+    readonly facts: ObservedState;
     readonly askFirst: string | undefined;
   },
 ) {
@@ -138,9 +138,9 @@ const CALL_TIMEOUT_MS = 30_000;
 /** Converts a draft to a step. Returns `null` if the action is not in the catalogue. */
 function toStep(
   { subject }: SubjectContext,
-  { picture }: Facts,
+  { picture }: ObservedState,
   draft: Exclude<StepDraft, { kind: 'patch' }>,
-  rules: Rules,
+  rules: ClassificationRules,
 ): Step | null {
   if (draft.kind === 'call') {
     const { describe, call, target, undo } = draft;
@@ -164,7 +164,7 @@ function toStep(
 }
 
 /** Builds the manual step for a code patch. Its call is the command that the user runs in their own repository. */
-const byHand = (ticket: TicketId, { describe, patch, target }: Extract<StepDraft, { kind: 'patch' }>): Step => ({
+const buildManualStep = (ticket: TicketId, { describe, patch, target }: Extract<StepDraft, { kind: 'patch' }>): Step => ({
   ...{ describe, action: null, target, patch, timeoutMs: CALL_TIMEOUT_MS },
   call: { kind: 'shell', host: 'you', command: `medic patch ${ticket} x.patch && git apply --recount x.patch` },
   inverse: { kind: 'none', why: `Medic changes nothing; by hand: deploy ${patch.revision} again` },
@@ -174,7 +174,7 @@ const byHand = (ticket: TicketId, { describe, patch, target }: Extract<StepDraft
  * Returns the rollback for an ad hoc call. A user-supplied rollback is displayed but untested, so the step still needs
  * two approvers.
  */
-function buildRollback(call: Call, rules: Rules, undo?: string): Inverse {
+function buildRollback(call: Call, rules: ClassificationRules, undo?: string): Inverse {
   const { worst } = classify(call, rules);
   const isQuery = worst.kind === 'read' || (worst.kind === 'mutate' && worst.query !== undefined);
   return isQuery

@@ -2,17 +2,17 @@ import type { Evidence } from '../src/domain/diagnosis/evidence.js';
 import { MAX_CALLS_PER_QUERY } from '../src/domain/diagnosis/next-step.js';
 import type { Call } from '../src/domain/diagnosis/query.js';
 import { instant, getTicketSubject } from '../src/domain/ids.js';
-import { isAbout } from '../src/domain/ticket/concern.js';
+import { isInTicketScope } from '../src/domain/ticket/concern.js';
 import { describeEvidence } from '../src/evidence/describe.js';
 import type { EvidenceStore } from '../src/evidence/store.js';
-import { collect, whyNoExit } from '../src/host/collect.js';
+import { runAndCollect, explainMissingExitCode } from '../src/host/collect.js';
 import { listExpectedCauseQueries } from '../src/reasoner/rules/expected.js';
 import type { QueryActivities, StateObservation } from '../workflows/activity-contract.js';
-import { cancellation } from './cancellation.js';
-import { brokenIn, unknownIn } from './health.js';
+import { getCancellationSignal } from './cancellation.js';
+import { listViolations, listUnknownChecks } from './health.js';
 import { type SubjectContext, type SubjectContexts, getSubjectContext } from './room.js';
-import { currentRun } from './run-id.js';
-import { storing } from './storing.js';
+import { getCurrentRunId } from './run-id.js';
+import { withStorageErrors } from './storing.js';
 
 export interface QueryDeps {
   readonly rooms: SubjectContexts;
@@ -34,15 +34,15 @@ const MAX_BODY_BYTES = 256 * 1024;
  */
 export function createQueryActivities(deps: QueryDeps): Pick<QueryActivities, 'look' | 'lookAtPicture'> {
   const describe = (seen: Parameters<typeof describeEvidence>[0]) =>
-    storing(describeEvidence(seen, { store: deps.evidence, known: deps.secrets }));
+    withStorageErrors(describeEvidence(seen, { store: deps.evidence, known: deps.secrets }));
 
   return {
     async look({ ticket, id, call }): Promise<Evidence> {
       const room = getSubjectContext(deps.rooms, getTicketSubject(ticket));
       const began = deps.now();
-      const answer = masked(room, call, await runQuery(deps, room, call));
+      const answer = redactResponse(room, call, await runQuery(deps, room, call));
       deps.onLook(call);
-      const isAnswer = isGood(call, answer);
+      const isAnswer = isSuccessful(call, answer);
       const says = isAnswer ? room.subject.describeAnswer?.(call, answer.body) : null;
       const excerpt = isAnswer ? room.subject.condenseAnswer?.(call, answer.body) : null;
       const seenAt = room.seenAt?.(call);
@@ -61,10 +61,10 @@ export function createQueryActivities(deps: QueryDeps): Pick<QueryActivities, 'l
     async lookAtPicture({ ticket, id, about = [], expects }): Promise<StateObservation> {
       const room = getSubjectContext(deps.rooms, getTicketSubject(ticket));
       const began = deps.now();
-      const picture = await room.eyes.observe('placement', cancellation());
+      const picture = await room.eyes.observe('placement', getCancellationSignal());
       const lines = room.subject.summary(picture);
       const clients = room.subject.clients?.(picture);
-      const broken = brokenIn(room.subject, picture, instant(began)).filter((one) => isAbout({ targets: about }, one));
+      const broken = listViolations(room.subject, picture, instant(began)).filter((one) => isInTicketScope({ targets: about }, one));
       const evidence = await describe({
         id,
         at: instant(began),
@@ -75,12 +75,12 @@ export function createQueryActivities(deps: QueryDeps): Pick<QueryActivities, 'l
         body: JSON.stringify(picture),
       });
       return {
-        run: currentRun(),
+        run: getCurrentRunId(),
         evidence: { ...evidence, line: lines.join(' · ').slice(0, 200), head: '', tail: '' },
         lines,
         ...(clients ? { clients } : {}),
         broken,
-        unknown: unknownIn(room.subject, picture),
+        unknown: listUnknownChecks(room.subject, picture),
         expected: room.subject.expectations?.(picture) ?? [],
         firstLooks: chooseInitialQueries(room, { violations: broken, picture, expects }).slice(0, MAX_CALLS_PER_QUERY),
       };
@@ -106,26 +106,26 @@ function chooseInitialQueries(
 }
 
 /** Checks whether the response is complete and has exit code 0 or an HTTP 2xx status. */
-function isGood(call: Call, { exit, failure }: Answer): boolean {
+function isSuccessful(call: Call, { exit, failure }: QueryResponse): boolean {
   if (exit === null || failure !== undefined) return false;
   return call.kind === 'shell' ? exit === 0 : exit >= 200 && exit < 300;
 }
 
 /** Redacts customer data from the response. */
-const masked = ({ subject }: SubjectContext, call: Call, answer: Answer): Answer => ({
+const redactResponse = ({ subject }: SubjectContext, call: Call, answer: QueryResponse): QueryResponse => ({
   ...answer,
   body: subject.maskAnswer?.(call, answer.body) ?? answer.body,
 });
 
-type Answer = Pick<Parameters<typeof describeEvidence>[0], 'host' | 'exit' | 'body' | 'failure'>;
+type QueryResponse = Pick<Parameters<typeof describeEvidence>[0], 'host' | 'exit' | 'body' | 'failure'>;
 
-const runQuery = (deps: QueryDeps, room: SubjectContext, call: Call): Promise<Answer> =>
+const runQuery = (deps: QueryDeps, room: SubjectContext, call: Call): Promise<QueryResponse> =>
   call.kind === 'shell' ? runShellQuery(deps, room, call) : runHttpQuery(deps, room, call);
 
-async function runHttpQuery(deps: QueryDeps, room: SubjectContext, call: Extract<Call, { kind: 'http' }>): Promise<Answer> {
+async function runHttpQuery(deps: QueryDeps, room: SubjectContext, call: Extract<Call, { kind: 'http' }>): Promise<QueryResponse> {
   const refused = deps.refuses(room, call);
-  if (refused) return noAnswer(call.node ?? call.api, refused);
-  const answer = await room.eyes.http(call, cancellation());
+  if (refused) return failedResponse(call.node ?? call.api, refused);
+  const answer = await room.eyes.http(call, getCancellationSignal());
   return {
     host: answer.node ?? call.node ?? call.api,
     exit: answer.status,
@@ -134,18 +134,18 @@ async function runHttpQuery(deps: QueryDeps, room: SubjectContext, call: Extract
   };
 }
 
-async function runShellQuery(deps: QueryDeps, room: SubjectContext, call: Extract<Call, { kind: 'shell' }>): Promise<Answer> {
+async function runShellQuery(deps: QueryDeps, room: SubjectContext, call: Extract<Call, { kind: 'shell' }>): Promise<QueryResponse> {
   const host = room.hosts.get(call.host);
-  if (!host) return noAnswer(call.host, room.hostless ?? `no host named ${call.host}`);
+  if (!host) return failedResponse(call.host, room.hostless ?? `no host named ${call.host}`);
   const refused = deps.refuses(room, call);
-  if (refused) return noAnswer(call.host, refused);
-  const { outcome, output } = await collect(
+  if (refused) return failedResponse(call.host, refused);
+  const { outcome, output } = await runAndCollect(
     host,
     { command: call.command, timeoutMs: QUERY_TIMEOUT_MS, maxBytes: MAX_BODY_BYTES },
-    cancellation(),
+    getCancellationSignal(),
   );
-  const failure = whyNoExit(outcome);
+  const failure = explainMissingExitCode(outcome);
   return { host: call.host, exit: outcome.exitCode, body: output, ...(failure === null ? {} : { failure }) };
 }
 
-const noAnswer = (host: string, failure: string): Answer => ({ host, exit: null, body: '', failure });
+const failedResponse = (host: string, failure: string): QueryResponse => ({ host, exit: null, body: '', failure });

@@ -1,10 +1,10 @@
 import { ApplicationFailure } from '@temporalio/activity';
-import type { OddSetting } from '../src/domain/diagnosis/memory.js';
+import type { NonDefaultSetting } from '../src/domain/diagnosis/memory.js';
 import { instant, getTicketSubject } from '../src/domain/ids.js';
 import type { KnowledgeBase } from '../src/knowledge/knowledge.js';
 import type { MemoryActivities } from '../workflows/activity-contract.js';
 import { type SubjectContexts, getSubjectContext } from './room.js';
-import { storing } from './storing.js';
+import { withStorageErrors } from './storing.js';
 
 export interface MemoryDeps {
   readonly rooms: SubjectContexts;
@@ -13,7 +13,7 @@ export interface MemoryDeps {
    * Returns a subject's non-default settings and what is known about them. Does not throw if the subject is not
    * responding.
    */
-  readonly settings: (subject: string) => Promise<readonly OddSetting[]>;
+  readonly settings: (subject: string) => Promise<readonly NonDefaultSetting[]>;
   readonly now: () => number;
 }
 
@@ -21,14 +21,14 @@ export interface MemoryDeps {
  * Creates the activities that recall earlier incidents before a ticket investigates, and record its findings for later
  * tickets.
  */
-export function createMemory({ rooms, knowledge, settings, now }: MemoryDeps): MemoryActivities {
+export function createMemoryActivities({ rooms, knowledge, settings, now }: MemoryDeps): MemoryActivities {
   return {
     async recall({ ticket, violations }) {
       const subject = getTicketSubject(ticket);
       const { causes } = getSubjectContext(rooms, subject).subject;
       const question = { subject, violations, causes, now: instant(now()) };
       const [found, odd] = await Promise.all([knowledge.recall(question), settings(subject)]);
-      const named = odd.map(async (one): Promise<OddSetting> => {
+      const named = odd.map(async (one): Promise<NonDefaultSetting> => {
         const name = await knowledge.naming(one.name);
         const history = [one.history, name && `see ${name}`].filter(Boolean).join('; ');
         return { ...one, ...(history !== '' && { history }) };
@@ -37,13 +37,13 @@ export function createMemory({ rooms, knowledge, settings, now }: MemoryDeps): M
     },
     async learn({ ticket }) {
       if (ticket.phase === 'duplicate') return { file: null, note: '' };
-      return storing(knowledge.learn(ticket)).catch(unlessDenied);
+      return withStorageErrors(knowledge.learn(ticket)).catch(rethrowMemoryError);
     },
   };
 }
 
 /** Rethrows an error, marking permission errors as non-retryable. Retrying cannot make a directory writable. */
-function unlessDenied(error: unknown): never {
+function rethrowMemoryError(error: unknown): never {
   const { code, message } = error as NodeJS.ErrnoException;
   if (code !== 'EACCES' && code !== 'EROFS' && code !== 'EPERM') throw error;
   throw ApplicationFailure.create({ type: code, message, nonRetryable: true });

@@ -1,10 +1,10 @@
 import type { Patch } from '../src/domain/approval/patch.js';
 import type { PolicyDecision, StepPolicyDecision } from '../src/domain/approval/proposal.js';
-import { fitToShow, withoutSecrets } from '../src/domain/text/clean.js';
+import { sanitizeForDisplay, maskSecrets } from '../src/domain/text/clean.js';
 import type { SubjectContext } from './room.js';
 
 /** Dependencies shared by all dry runs of a step. */
-export interface TrialDeps {
+export interface DryRunDeps {
   /** Values to redact wherever they appear. */
   readonly secrets: readonly string[];
   readonly signal: AbortSignal | undefined;
@@ -14,17 +14,17 @@ export interface TrialDeps {
  * Tests a patch and attaches the full diff and the test result. A patch that does not apply or fails its test is
  * forbidden, so it never reaches an approver.
  */
-export async function withPatchTrial(
+export async function withPatchDryRun(
   { patches }: Pick<SubjectContext, 'patches'>,
   { patch, ruled }: { readonly patch: Patch; readonly ruled: StepPolicyDecision },
-  { secrets, signal }: TrialDeps,
+  { secrets, signal }: DryRunDeps,
 ): Promise<StepPolicyDecision> {
   if (!patches || ruled.ruling.kind === 'forbidden') return ruled;
   const known = { known: secrets };
-  if (withoutSecrets(patch.diff, known) !== patch.diff) return { ...ruled, ruling: refused('it holds a secret') };
+  if (maskSecrets(patch.diff, known) !== patch.diff) return { ...ruled, ruling: forbidPatch('it holds a secret') };
   const trial = await patches.try(patch, signal);
-  if (!trial.isGood) return { ...ruled, ruling: refused(fitToShow(trial.fault, known)) };
-  return { ...ruled, trial: fitToShow([trial.says, ...patch.diff.trimEnd().split('\n')], known) };
+  if (!trial.isGood) return { ...ruled, ruling: forbidPatch(sanitizeForDisplay(trial.fault, known)) };
+  return { ...ruled, trial: sanitizeForDisplay([trial.says, ...patch.diff.trimEnd().split('\n')], known) };
 }
 
-const refused = (reason: string): PolicyDecision => ({ kind: 'forbidden', code: 'MEDIC_POLICY_PATCH', reason });
+const forbidPatch = (reason: string): PolicyDecision => ({ kind: 'forbidden', code: 'MEDIC_POLICY_PATCH', reason });

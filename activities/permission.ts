@@ -1,12 +1,12 @@
 import type { Approval } from '../src/domain/approval/approval.js';
 import type { PolicyDecision } from '../src/domain/approval/proposal.js';
-import { actsOn, type Instant, instant } from '../src/domain/ids.js';
+import { getActionSubject, type Instant, instant } from '../src/domain/ids.js';
 import { getApprovalRequirement } from '../src/policy/authority.js';
-import { isEnough, type Scales, standing, weigh } from '../src/policy/weigh.js';
-import type { ActInput } from '../workflows/activity-contract.js';
+import { hasEnoughApprovals, type ApprovalContext, listValidApprovals, validateApproval } from '../src/policy/weigh.js';
+import type { ActionInput } from '../workflows/activity-contract.js';
 import { hashApprovalFacts } from './basis-hash.js';
 import { loadApprovalRequest, type PolicyDecisionDeps } from './ruling.js';
-import { currentRun } from './run-id.js';
+import { getCurrentRunId } from './run-id.js';
 
 type PermissionDeps = Pick<PolicyDecisionDeps, 'policy' | 'authority' | 'now'>;
 
@@ -14,25 +14,25 @@ type PermissionDeps = Pick<PolicyDecisionDeps, 'policy' | 'authority' | 'now'>;
  * Returns the reason why a step is forbidden or lacks sufficient approvals, or `null` if it may run. Approvals are
  * validated against the current configuration and the approval facts, which include the exact bytes of the command.
  */
-export async function whyNot(deps: PermissionDeps, input: ActInput, ruling: PolicyDecision): Promise<string | null> {
+export async function getRefusalReason(deps: PermissionDeps, input: ActionInput, ruling: PolicyDecision): Promise<string | null> {
   if (ruling.kind === 'read' || ruling.kind === 'pre-approved') return null;
   if (ruling.kind === 'forbidden' || input.approvedBy === null)
     return `policy now says ${ruling.kind}: ${ruling.reason}`;
-  if (input.run !== undefined && input.run !== currentRun()) return 'the ticket was reset since it was approved';
-  const asked = { subject: actsOn(input), ruling: ruling.kind, steps: [input.plan] };
+  if (input.run !== undefined && input.run !== getCurrentRunId()) return 'the ticket was reset since it was approved';
+  const asked = { subject: getActionSubject(input), ruling: ruling.kind, steps: [input.plan] };
   const { authority, matter } = await loadApprovalRequest(deps, asked);
   const basisHash = hashApprovalFacts(input.basis);
   // An approval also covers the rollback, even if the approval has since expired.
   const now = input.undoes ?? instant(deps.now());
-  const scales: Scales = { authority, matter, run: currentRun(), proposal: input.proposal, basisHash, now };
-  return whyNotEnough(scales, input.approvals ?? [inOldForm(input, { basisHash, now })]);
+  const scales: ApprovalContext = { authority, matter, run: getCurrentRunId(), proposal: input.proposal, basisHash, now };
+  return describeMissingApprovals(scales, input.approvals ?? [buildLegacyApproval(input, { basisHash, now })]);
 }
 
-function whyNotEnough(scales: Scales, approvals: readonly Approval[]): string | null {
-  const stand = standing(scales, approvals);
-  if (isEnough(scales, stand)) return null;
+function describeMissingApprovals(scales: ApprovalContext, approvals: readonly Approval[]): string | null {
+  const stand = listValidApprovals(scales, approvals);
+  if (hasEnoughApprovals(scales, stand)) return null;
   const lost = approvals.flatMap((approval) => {
-    const weight = weigh(scales, approval);
+    const weight = validateApproval(scales, approval);
     return weight.ok ? [] : [`the approval of ${approval.by} does not count any more: ${weight.reason}`];
   });
   const { people } = getApprovalRequirement(scales.authority, scales.matter);
@@ -40,8 +40,8 @@ function whyNotEnough(scales: Scales, approvals: readonly Approval[]): string | 
 }
 
 /** Builds an approval for a version 0.1 workflow, which could not pass the full approval record. */
-function inOldForm(
-  { proposal, approvedBy }: ActInput,
+function buildLegacyApproval(
+  { proposal, approvedBy }: ActionInput,
   { basisHash, now }: { readonly basisHash: string; readonly now: Instant },
 ): Approval {
   const expiresAt = instant(Date.parse(now) + 1_000);

@@ -12,7 +12,7 @@ export interface PlaybookDeps {
  * Creates the activity that finds a playbook for an agent to run on a service. Prefers one that is pre-approved for the
  * agent.
  */
-export function createPlaybook({ rooms, policy }: PlaybookDeps): PlaybookActivities {
+export function createPlaybookActivities({ rooms, policy }: PlaybookDeps): PlaybookActivities {
   return {
     async playbookFor({ subject, agent, cause }) {
       const room = rooms.get(subject);

@@ -1,5 +1,5 @@
-import type { WatchTimes } from '../src/domain/profile.js';
-import type { Rules } from '../src/policy/classify.js';
+import type { WatchTimings } from '../src/domain/profile.js';
+import type { ClassificationRules } from '../src/policy/classify.js';
 import type { SelfScope } from '../src/policy/rows/self.js';
 import type { Reasoner } from '../src/reasoner/reasoner.js';
 import type { OpenSubject } from '../src/subject/type.js';
@@ -11,7 +11,7 @@ import type { TicketTimes } from '../workflows/contract.js';
  */
 export interface SubjectContext<P = unknown> extends OpenSubject<P> {
   readonly reasoner: Reasoner;
-  readonly watch: WatchTimes;
+  readonly watch: WatchTimings;
   readonly times: TicketTimes;
 }
 
@@ -29,7 +29,7 @@ export function getSubjectContext(rooms: SubjectContexts, subject: string): Subj
 }
 
 /** Returns the rules used to classify calls to this subject. */
-export const getClassifierRules = ({ subject, endpoints, hosts }: SubjectContext, self: SelfScope): Rules => ({
+export const getClassifierRules = ({ subject, endpoints, hosts }: SubjectContext, self: SelfScope): ClassificationRules => ({
   commandRows: subject.commandRows,
   httpRows: subject.httpRows,
   self,

@@ -1,14 +1,14 @@
 import { setTimeout as pause } from 'node:timers/promises';
 import type { Agent } from '../src/domain/agents/agent.js';
 import type { PolicyDecision, PolicyDecisionKind, Step } from '../src/domain/approval/proposal.js';
-import { approvedAs } from '../src/domain/approval/proposal.js';
+import { getPolicyActionName } from '../src/domain/approval/proposal.js';
 import type { Cause } from '../src/domain/diagnosis/cause.js';
 import { isNotAvailable } from '../src/domain/diagnosis/evidence.js';
 import { type Instant, instant } from '../src/domain/ids.js';
 import type { Phase } from '../src/domain/ticket/phases.js';
-import type { Authority, Matter } from '../src/policy/authority.js';
+import type { Authority, ApprovalRequest } from '../src/policy/authority.js';
 import type { StepPolicyInput } from '../src/policy/judge.js';
-import { lowest, type PolicyFile } from '../src/policy/policy-file.js';
+import { getEffectiveAutonomy, type PolicyFile } from '../src/policy/policy-file.js';
 import type { QuorumState } from '../src/policy/quorum-picture.js';
 import type { SelfScope } from '../src/policy/rows/self.js';
 import type { CheckVerdict } from '../src/subject/protocol.js';
@@ -27,7 +27,7 @@ export interface PolicyDecisionDeps {
 }
 
 /** A fresh cluster state and the time at which it was observed. */
-export interface Facts {
+export interface ObservedState {
   readonly picture: unknown;
   readonly at: Instant;
 }
@@ -39,7 +39,7 @@ export const MAX_STATE_AGE_SAMPLES = 3;
 const APPROVAL_REQUEST_KINDS: readonly PolicyDecisionKind[] = ['needs-approval', 'unproven'];
 
 /** Time allowed for a missing reading to arrive. A busy subject is rarely slow for more than a second or two. */
-const GAP_MS = 3_000;
+const MISSING_READING_WAIT_MS = 3_000;
 const POLL_INTERVAL_MS = 500;
 
 /**
@@ -49,16 +49,16 @@ const POLL_INTERVAL_MS = 500;
  * needs an approver, the subject is polled again, at least once and for a few seconds. Steps that need no approval are
  * not delayed.
  */
-export async function onFreshFacts<R extends { readonly ruling: PolicyDecision }>(
+export async function decideOnFreshState<R extends { readonly ruling: PolicyDecision }>(
   room: SubjectContext,
   { now, signal }: { readonly now: () => number; readonly signal?: AbortSignal },
-  rule: (facts: Facts) => Promise<R>,
+  rule: (facts: ObservedState) => Promise<R>,
 ): Promise<R> {
-  const look = async (): Promise<Facts> => ({
+  const look = async (): Promise<ObservedState> => ({
     picture: await room.eyes.observe('placement', signal),
     at: instant(now()),
   });
-  const until = now() + GAP_MS;
+  const until = now() + MISSING_READING_WAIT_MS;
   for (let looks = 1; ; looks += 1) {
     const facts = await look();
     const ruled = await rule(facts);
@@ -91,7 +91,7 @@ export async function buildPolicyInput(
     readonly phase: Phase;
     readonly cause: Cause;
     readonly agent: string;
-    readonly facts: Facts;
+    readonly facts: ObservedState;
     readonly key?: string;
     /** Reason why approval is needed this time, used if the action itself gives none. */
     readonly askFirst?: string;
@@ -109,19 +109,19 @@ export async function buildPolicyInput(
   // A rollback does not count as another run of the action.
   const runs = isUndo
     ? 0
-    : await recentActs(desk, room, policyFile, { step: ask.step, agent: scope.name, except: ask.key });
+    : await countRecentActions(desk, room, policyFile, { step: ask.step, agent: scope.name, except: ask.key });
   return {
     step: ask.step,
     playbook: action?.ofPlaybook?.sha256,
     phase: ask.phase,
     cause: ask.cause,
     scope: { agent: scope.name, actions: scope.actions },
-    autonomy: lowest(policyFile.autonomy, autonomy[room.subject.name]),
+    autonomy: getEffectiveAutonomy(policyFile.autonomy, autonomy[room.subject.name]),
     policy: policyFile,
     rules: getClassifierRules(room, self),
     quorum: room.subject.quorum(picture),
     // The precondition of a rollback is that the step's effect is present.
-    precondition: patchState(room, ask) ?? action?.[isUndo ? 'isDone' : 'precondition'](picture, target) ?? null,
+    precondition: checkPatchPrecondition(room, ask) ?? action?.[isUndo ? 'isDone' : 'precondition'](picture, target) ?? null,
     recentActs: runs,
     askFirst: isUndo ? null : (action?.askFirst?.(picture, target, runs) ?? ask.askFirst ?? null),
     now: instant(now()),
@@ -134,9 +134,9 @@ export async function buildPolicyInput(
  * Returns the precondition of a patch step. A patch can always be proposed, and it counts as done once the team has
  * deployed it.
  */
-function patchState(
+function checkPatchPrecondition(
   { patches }: SubjectContext,
-  { step, phase, facts }: { readonly step: Step; readonly phase: Phase; readonly facts: Facts },
+  { step, phase, facts }: { readonly step: Step; readonly phase: Phase; readonly facts: ObservedState },
 ): CheckVerdict | null {
   if (!step.patch || !patches) return null;
   if (phase !== 'remediating') return { verdict: 'yes', reason: 'it can be asked for' };
@@ -146,20 +146,20 @@ function patchState(
 /** Returns the approval request and the approver rules from the current configuration. */
 export async function loadApprovalRequest(
   deps: Pick<PolicyDecisionDeps, 'policy' | 'authority'>,
-  { subject, ruling, steps }: Pick<Matter, 'subject' | 'ruling' | 'steps'>,
-): Promise<{ readonly authority: Authority; readonly matter: Matter }> {
+  { subject, ruling, steps }: Pick<ApprovalRequest, 'subject' | 'ruling' | 'steps'>,
+): Promise<{ readonly authority: Authority; readonly matter: ApprovalRequest }> {
   const [{ environment, autonomy }, authority] = await Promise.all([deps.policy(subject), deps.authority()]);
-  const inForce = lowest(autonomy, authority.autonomy[subject]);
+  const inForce = getEffectiveAutonomy(autonomy, authority.autonomy[subject]);
   return { authority, matter: { subject, environment, autonomy: inForce, ruling, steps } };
 }
 
-async function recentActs(
+async function countRecentActions(
   desk: PolicyDecisionDeps['desk'],
   room: SubjectContext,
   policy: PolicyFile,
   { step, agent, except }: { readonly step: Step; readonly agent: string; readonly except?: string },
 ): Promise<number> {
-  const approval = policy.preApproved.find((p) => p.action === approvedAs(step.action) && p.agent === agent);
+  const approval = policy.preApproved.find((p) => p.action === getPolicyActionName(step.action) && p.agent === agent);
   if (!approval || step.action === null) return 0;
   const { withinMs } = approval.max;
   return desk.recentRuns({ subject: room.subject.name, action: step.action, target: step.target, withinMs, except });

@@ -5,10 +5,10 @@ import type { StepRef } from '../workflows/activity-contract.js';
  * Returns the workflow run ID as seen by the activity. Use only this ID to key data that outlives a reset, because the
  * workflow replays its retained history under the new run ID.
  */
-export const currentRun = (): string => activityInfo().workflowExecution?.runId ?? 'no-workflow';
+export const getCurrentRunId = (): string => activityInfo().workflowExecution?.runId ?? 'no-workflow';
 
 /** Returns an ID for the event that this activity reports. The ID is the same across all attempts. */
-export const currentEvent = (): string => `${currentRun()}.${activityInfo().activityId}`;
+export const getCurrentEventId = (): string => `${getCurrentRunId()}.${activityInfo().activityId}`;
 
 /** Returns the key of one action in the host's journal. */
 export const journalKey = (run: string, ref: Omit<StepRef, 'ticket'>): string =>

@@ -1,12 +1,12 @@
-import { actsOn, instant } from '../src/domain/ids.js';
+import { getActionSubject, instant } from '../src/domain/ids.js';
 import type { Verdict } from '../src/domain/monitor/reading.js';
 import type { Violation } from '../src/domain/monitor/violation.js';
-import { type Concern, isAbout, mayBeHarm } from '../src/domain/ticket/concern.js';
-import type { ProofSample } from '../src/domain/ticket/proof.js';
+import { type TicketScope, isInTicketScope, isPossibleSideEffect } from '../src/domain/ticket/concern.js';
+import type { VerificationSample } from '../src/domain/ticket/proof.js';
 import type { CheckVerdict } from '../src/subject/protocol.js';
 import type { QueryActivities } from '../workflows/activity-contract.js';
-import { cancellation } from './cancellation.js';
-import { brokenIn, gapsIn } from './health.js';
+import { getCancellationSignal } from './cancellation.js';
+import { listViolations, listIncompleteChecks } from './health.js';
 import { type SubjectContext, type SubjectContexts, getSubjectContext } from './room.js';
 
 export interface SampleDeps {
@@ -18,16 +18,16 @@ export interface SampleDeps {
  * Creates the activity that takes one verification sample. It relies on Medic's own client and the host's process
  * status, never on the reasoner.
  */
-export function createSample({ rooms, now }: SampleDeps): Pick<QueryActivities, 'sample'> {
+export function createSampleActivities({ rooms, now }: SampleDeps): Pick<QueryActivities, 'sample'> {
   return {
-    async sample({ ticket, subject, cause, concern = EVERYTHING }): Promise<ProofSample> {
-      const room = getSubjectContext(rooms, actsOn({ ticket, subject }));
+    async sample({ ticket, subject, cause, concern = ALL_TARGETS }): Promise<VerificationSample> {
+      const room = getSubjectContext(rooms, getActionSubject({ ticket, subject }));
       const at = instant(now());
-      const picture = await room.eyes.observe('placement', cancellation(), cause);
-      const all = brokenIn(room.subject, picture, at).filter((one) => speaksAgainst(room, concern, one));
-      const { broken, wanted } = asWanted(room, picture, all);
-      const unknown = gapsIn(room.subject, picture).filter(({ unavailable }) => !unavailable);
-      const gone = causeGone(room, picture, cause);
+      const picture = await room.eyes.observe('placement', getCancellationSignal(), cause);
+      const all = listViolations(room.subject, picture, at).filter((one) => isCountedAgainstRepair(room, concern, one));
+      const { broken, wanted } = excludeExpectedViolations(room, picture, all);
+      const unknown = listIncompleteChecks(room.subject, picture).filter(({ unavailable }) => !unavailable);
+      const gone = checkCauseGone(room, picture, cause);
       const healthy: Verdict = broken.length > 0 ? 'no' : unknown.length > 0 ? 'unknown' : 'yes';
       const clients = room.subject.clients?.(picture);
       const isLate = healthy === 'unknown' && gone.verdict === 'yes' && unknown.every(({ late }) => late);
@@ -49,23 +49,23 @@ export function createSample({ rooms, now }: SampleDeps): Pick<QueryActivities, 
   };
 }
 
-const EVERYTHING: Concern = { targets: [], before: [] };
+const ALL_TARGETS: TicketScope = { targets: [], before: [] };
 
 /**
  * Checks whether a violation counts against the repair, because the ticket covers it or the action could have caused
  * it. Unrelated configuration changes do not count.
  */
-function speaksAgainst({ subject }: SubjectContext, concern: Concern, violation: Violation): boolean {
-  if (isAbout(concern, violation)) return true;
+function isCountedAgainstRepair({ subject }: SubjectContext, concern: TicketScope, violation: Violation): boolean {
+  if (isInTicketScope(concern, violation)) return true;
   const isOrdered = subject.invariants.some(({ name, ordered }) => ordered && name === violation.invariant);
-  return !isOrdered && mayBeHarm(concern, violation);
+  return !isOrdered && isPossibleSideEffect(concern, violation);
 }
 
 /**
  * Excludes non-critical violations on targets that an operator has deliberately stopped, which would otherwise cause
  * the repair to be rolled back. Whether the cause is gone is checked separately.
  */
-function asWanted(room: SubjectContext, picture: unknown, all: readonly Violation[]) {
+function excludeExpectedViolations(room: SubjectContext, picture: unknown, all: readonly Violation[]) {
   const expected = room.subject.expectations?.(picture) ?? [];
   const whyWanted = ({ target, severity }: Violation): string | undefined =>
     severity === 'critical' || target === null ? undefined : expected.find((e) => e.target === target)?.reason;
@@ -74,7 +74,7 @@ function asWanted(room: SubjectContext, picture: unknown, all: readonly Violatio
 }
 
 /** Checks whether the cause is gone. The cause `other` has no test, so its result is always unknown. */
-function causeGone(room: SubjectContext, picture: unknown, cause: { class: string; target: string }): CheckVerdict {
+function checkCauseGone(room: SubjectContext, picture: unknown, cause: { class: string; target: string }): CheckVerdict {
   const known = room.subject.causes.find((c) => c.class === cause.class);
   return known?.isGone(picture, cause.target) ?? { verdict: 'unknown', reason: `no test for the cause ${cause.class}` };
 }

@@ -1,13 +1,13 @@
 import type { Step } from '../src/domain/approval/proposal.js';
-import { actsOn } from '../src/domain/ids.js';
-import { opposite } from '../src/domain/monitor/reading.js';
+import { getActionSubject } from '../src/domain/ids.js';
+import { negateVerdict } from '../src/domain/monitor/reading.js';
 import type { HttpEntry, HttpJournal } from '../src/host/http-journal.js';
-import { createJournal, type JournalEntry, type JournalKey, keyName } from '../src/host/journal.js';
+import { createJournal, type JournalEntry, type JournalKey, formatJournalKey } from '../src/host/journal.js';
 import type { CheckVerdict } from '../src/subject/protocol.js';
-import type { QueryActivities, Settled } from '../workflows/activity-contract.js';
-import { cancellation } from './cancellation.js';
+import type { QueryActivities, StepReconciliation } from '../workflows/activity-contract.js';
+import { getCancellationSignal } from './cancellation.js';
 import { type SubjectContext, type SubjectContexts, getSubjectContext } from './room.js';
-import { currentRun } from './run-id.js';
+import { getCurrentRunId } from './run-id.js';
 
 export interface SettleDeps {
   readonly rooms: SubjectContexts;
@@ -21,19 +21,19 @@ export interface SettleDeps {
  * The journal shows whether the command or call ran and how it ended. A fresh cluster state shows whether it took
  * effect. Nothing is run or sent again, and a worker that was presumed lost cannot start it late.
  */
-export function createSettle(deps: SettleDeps): Pick<QueryActivities, 'settle'> {
+export function createSettleActivities(deps: SettleDeps): Pick<QueryActivities, 'settle'> {
   return {
-    async settle({ ticket, subject, proposal, step, try: attempt, plan, isGivenUp }): Promise<Settled> {
+    async settle({ ticket, subject, proposal, step, try: attempt, plan, isGivenUp }): Promise<StepReconciliation> {
       const look = isGivenUp ? 'close' : 'read';
-      const room = getSubjectContext(deps.rooms, actsOn({ ticket, subject }));
-      const key = { run: currentRun(), proposal, step, try: attempt };
+      const room = getSubjectContext(deps.rooms, getActionSubject({ ticket, subject }));
+      const key = { run: getCurrentRunId(), proposal, step, try: attempt };
       const found = await (plan.call.kind === 'shell'
-        ? onHost({ deps, room, key, look, host: plan.call.host })
-        : ofCall(await deps.httpJournal[look](key)));
-      const done = await whetherDone(room, plan, { found, isUndo: attempt === 'undo' });
+        ? readHostJournal({ deps, room, key, look, host: plan.call.host })
+        : interpretHttpEntry(await deps.httpJournal[look](key)));
+      const done = await checkStepEffect(room, plan, { found, isUndo: attempt === 'undo' });
       const { says, ...entry } = found;
       return {
-        journal: keyName(key),
+        journal: formatJournalKey(key),
         ...entry,
         done: done.verdict,
         reason: `the journal says ${says}; ${done.reason}`,
@@ -42,11 +42,11 @@ export function createSettle(deps: SettleDeps): Pick<QueryActivities, 'settle'> 
   };
 }
 
-interface Found extends Pick<Settled, 'entry' | 'exit'> {
+interface JournalResult extends Pick<StepReconciliation, 'entry' | 'exit'> {
   readonly says: string;
 }
 
-interface OnHost {
+interface HostJournalOptions {
   readonly deps: SettleDeps;
   readonly room: SubjectContext;
   readonly key: JournalKey;
@@ -54,10 +54,10 @@ interface OnHost {
   readonly host: string;
 }
 
-async function onHost({ deps, room, key, look, host: name }: OnHost): Promise<Found> {
+async function readHostJournal({ deps, room, key, look, host: name }: HostJournalOptions): Promise<JournalResult> {
   const host = room.hosts.get(name);
   const entry: JournalEntry = host
-    ? await createJournal({ host, dir: deps.journalDir })[look](key, cancellation())
+    ? await createJournal({ host, dir: deps.journalDir })[look](key, getCancellationSignal())
     : { state: 'none' };
   return {
     entry: entry.state === 'started' ? (entry.running ? 'running' : 'finished') : entry.state,
@@ -70,7 +70,7 @@ async function onHost({ deps, room, key, look, host: name }: OnHost): Promise<Fo
  * Interprets an HTTP journal entry. The sender is gone, so a call with no recorded end is no longer in flight. Only its
  * effect can show whether it arrived.
  */
-function ofCall(entry: HttpEntry): Found {
+function interpretHttpEntry(entry: HttpEntry): JournalResult {
   if (entry.state === 'none') return { entry: 'none', exit: null, says: 'it was never sent' };
   if (entry.state === 'started') return { entry: 'finished', exit: null, says: 'it was sent and no end is recorded' };
   const { status, failure } = entry.reply;
@@ -78,26 +78,26 @@ function ofCall(entry: HttpEntry): Found {
 }
 
 interface EffectCheckOptions {
-  readonly found: Found;
+  readonly found: JournalResult;
   /** True if the action rolls back the step at the same position in the plan. */
   readonly isUndo: boolean;
 }
 
 /** Checks whether a step took effect. The result is unknown for a call that is not a catalogue action. */
-async function whetherDone(
+async function checkStepEffect(
   room: SubjectContext,
   plan: Pick<Step, 'action' | 'target'>,
   { found, isUndo }: EffectCheckOptions,
 ): Promise<CheckVerdict> {
   const action = room.subject.actions.find((a) => a.name === plan.action);
   if (!action) return { verdict: 'unknown', reason: 'a free call has no test of its effect' };
-  if (action.ofPlaybook?.endTells) return byItsEnd(found);
-  const effect = action.isDone(await room.eyes.observe('placement', cancellation()), plan.target);
+  if (action.ofPlaybook?.endTells) return verdictFromExit(found);
+  const effect = action.isDone(await room.eyes.observe('placement', getCancellationSignal()), plan.target);
   // A rollback is done when the effect of the original step is gone.
-  return isUndo ? opposite(effect) : effect;
+  return isUndo ? negateVerdict(effect) : effect;
 }
 
-function byItsEnd({ entry, exit }: Found): CheckVerdict {
+function verdictFromExit({ entry, exit }: JournalResult): CheckVerdict {
   if (entry === 'running') return { verdict: 'unknown', reason: 'how it ends will tell' };
   return exit === 0
     ? { verdict: 'yes', reason: 'which is all that it had to do' }

@@ -2,11 +2,11 @@ import { ApplicationFailure } from '@temporalio/common';
 import { MedicError } from '../src/domain/errors.js';
 
 /** Awaits a write and converts storage errors to readable activity failures. See `notStored`. */
-export async function storing<T>(stored: Promise<T>): Promise<T> {
+export async function withStorageErrors<T>(stored: Promise<T>): Promise<T> {
   try {
     return await stored;
   } catch (error) {
-    throw notStored(error) ?? error;
+    throw toStorageFailure(error) ?? error;
   }
 }
 
@@ -16,9 +16,9 @@ export async function storing<T>(stored: Promise<T>): Promise<T> {
  *
  * @returns `null` for any other error.
  */
-export const notStored = (error: unknown): ApplicationFailure | null =>
-  error instanceof MedicError && NOT_STORED.includes(error.code)
+export const toStorageFailure = (error: unknown): ApplicationFailure | null =>
+  error instanceof MedicError && STORAGE_ERROR_CODES.includes(error.code)
     ? ApplicationFailure.create({ type: error.code, message: `${error.code}  ${error.message}. ${error.next}` })
     : null;
 
-const NOT_STORED: readonly string[] = ['MEDIC_DISK_FULL', 'MEDIC_STORE_UNREACHABLE'];
+const STORAGE_ERROR_CODES: readonly string[] = ['MEDIC_DISK_FULL', 'MEDIC_STORE_UNREACHABLE'];

@@ -1,16 +1,16 @@
 import type { QueryActivities } from '../workflows/activity-contract.js';
-import { cancellation } from './cancellation.js';
+import { getCancellationSignal } from './cancellation.js';
 import { type SubjectContexts, getSubjectContext } from './room.js';
 
 /**
  * Creates the activity that lists a subject's current member names, which are the valid targets of a maintenance
  * window.
  */
-export function createTargets({ rooms }: { readonly rooms: SubjectContexts }): Pick<QueryActivities, 'targets'> {
+export function createTargetsActivities({ rooms }: { readonly rooms: SubjectContexts }): Pick<QueryActivities, 'targets'> {
   return {
     async targets({ subject: name }) {
       const { subject, eyes } = getSubjectContext(rooms, name);
-      const { members } = subject.quorum(await eyes.observe('placement', cancellation()));
+      const { members } = subject.quorum(await eyes.observe('placement', getCancellationSignal()));
       return members.map(({ id }) => id);
     },
   };

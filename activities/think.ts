@@ -3,14 +3,14 @@ import { MedicError } from '../src/domain/errors.js';
 import type { EvidenceStore } from '../src/evidence/store.js';
 import { ModelFailure } from '../src/reasoner/model-failure.js';
 import type { Attempt, ModelFailureNote, ReasonerTools } from '../src/reasoner/reasoner.js';
-import type { ThinkActivities } from '../workflows/activity-contract.js';
-import { cancellation, stopIfCancelled } from './cancellation.js';
-import { beat } from './heartbeats.js';
+import type { ReasonerActivities } from '../workflows/activity-contract.js';
+import { getCancellationSignal, stopIfCancelled } from './cancellation.js';
+import { startHeartbeat } from './heartbeats.js';
 import type { SubjectContext } from './room.js';
-import { currentRun } from './run-id.js';
-import { notStored } from './storing.js';
+import { getCurrentRunId } from './run-id.js';
+import { toStorageFailure } from './storing.js';
 
-export interface ThinkDeps {
+export interface ReasoningDeps {
   /** Subject contexts keyed by subject name, or by agent name for an agent run. */
   readonly rooms: ReadonlyMap<string, Pick<SubjectContext, 'reasoner'>>;
   readonly evidence: EvidenceStore;
@@ -18,21 +18,21 @@ export interface ThinkDeps {
   readonly onFailure?: (failure: ModelFailureNote) => void;
 }
 
-const BEAT_MS = 3_000;
+const HEARTBEAT_INTERVAL_MS = 3_000;
 
 /**
  * Creates the activity that turns the reasoner input into one next step. Evidence bodies are loaded from the evidence
  * store.
  */
-export function createThink({ rooms, evidence, onFailure }: ThinkDeps): ThinkActivities {
+export function createReasoningActivities({ rooms, evidence, onFailure }: ReasoningDeps): ReasonerActivities {
   return {
     async think({ digest }) {
       const room = rooms.get(digest.subject);
       if (!room) throw new Error(`this worker has no subject named ${digest.subject}`);
       const { reasoner } = room;
-      const attempt = thisAttempt();
+      const attempt = getCurrentAttempt();
       const told = attempt.failures.length;
-      const stop = beat(BEAT_MS, () => carried(attempt));
+      const stop = startHeartbeat(HEARTBEAT_INTERVAL_MS, () => getAttemptProgress(attempt));
       const hashes = new Map(digest.evidence.map((e) => [e.id, e.sha256]));
       const body: ReasonerTools['body'] = async (id) => {
         const sha256 = hashes.get(id);
@@ -40,12 +40,12 @@ export function createThink({ rooms, evidence, onFailure }: ThinkDeps): ThinkAct
         return evidence.get(sha256);
       };
       try {
-        return await reasoner.reason(digest, { body, signal: cancellation(), attempt });
+        return await reasoner.reason(digest, { body, signal: getCancellationSignal(), attempt });
       } catch (error) {
         // The next attempt reads this attempt's paid calls and failures from the last heartbeat.
-        Context.current().heartbeat(carried(attempt));
+        Context.current().heartbeat(getAttemptProgress(attempt));
         await stopIfCancelled();
-        throw notStored(error) ?? toActivityFailure(error);
+        throw toStorageFailure(error) ?? toActivityFailure(error);
       } finally {
         stop();
         if (onFailure) attempt.failures.slice(told).forEach(onFailure);
@@ -54,15 +54,15 @@ export function createThink({ rooms, evidence, onFailure }: ThinkDeps): ThinkAct
   };
 }
 
-type Carried = Pick<Attempt, 'calls' | 'failures'>;
+type AttemptProgress = Pick<Attempt, 'calls' | 'failures'>;
 
-const carried = ({ calls, failures }: Attempt): Carried => ({ calls, failures });
+const getAttemptProgress = ({ calls, failures }: Attempt): AttemptProgress => ({ calls, failures });
 
-function thisAttempt(): Attempt {
+function getCurrentAttempt(): Attempt {
   const { attempt, heartbeatDetails } = activityInfo();
-  const earlier = heartbeatDetails as Carried | undefined;
+  const earlier = heartbeatDetails as AttemptProgress | undefined;
   return {
-    run: currentRun(),
+    run: getCurrentRunId(),
     number: attempt,
     calls: [...(earlier?.calls ?? [])],
     failures: [...(earlier?.failures ?? [])],

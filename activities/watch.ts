@@ -2,15 +2,15 @@ import { randomUUID } from 'node:crypto';
 import { Context } from '@temporalio/activity';
 import { type Instant, instant } from '../src/domain/ids.js';
 import { type CheckHistories, type Coverage, trackUnknownChecks } from '../src/domain/monitor/unknown-checks.js';
-import { type Check, isWhole } from '../src/domain/monitor/violation.js';
-import { advance, brokenNow, type Findings, NOTHING_WATCHED } from '../src/domain/monitor/watching.js';
+import { type CheckResult, isFullyEvaluated } from '../src/domain/monitor/violation.js';
+import { advanceWatchState, listCurrentViolations, type WatchFindings, INITIAL_WATCH_STATE } from '../src/domain/monitor/watching.js';
 import { withPriority } from '../src/reasoner/rules/matching.js';
 import { listMissingSources } from '../src/subject/coverage.js';
 import type { MissingSource } from '../src/subject/protocol.js';
 import type { WatchActivities } from '../workflows/activity-contract.js';
 import type { DispatcherPort } from '../workflows/contract.js';
-import { cancellation, stopIfCancelled } from './cancellation.js';
-import { beat } from './heartbeats.js';
+import { getCancellationSignal, stopIfCancelled } from './cancellation.js';
+import { startHeartbeat } from './heartbeats.js';
 import { type SubjectContext, type SubjectContexts, getSubjectContext } from './room.js';
 
 export interface WatchDeps {
@@ -48,7 +48,7 @@ export interface WatchShare {
  */
 const SAMPLES_PER_WATCH = 600;
 const KEEP_ALIVE_MS = 60_000;
-const BEAT_MS = 1_000;
+const HEARTBEAT_INTERVAL_MS = 1_000;
 
 /**
  * Creates the polling activity of the monitor workflow.
@@ -56,13 +56,13 @@ const BEAT_MS = 1_000;
  * Each watch starts with empty state, so after a restart no violation clears until its target is seen healthy again. An
  * ongoing violation is reported with the same fingerprint and joins its existing ticket.
  */
-export function createWatch(deps: WatchDeps): WatchActivities {
+export function createWatchActivities(deps: WatchDeps): WatchActivities {
   // Shared across watches, so that a source that fails near the end of one watch is still known to have worked.
   const histories = new Map<string, CheckHistories>();
   return {
     async watch({ subject }) {
       const room = getSubjectContext(deps.rooms, subject);
-      const stop = beat(BEAT_MS);
+      const stop = startHeartbeat(HEARTBEAT_INTERVAL_MS);
       const end = deps.share?.begin(subject);
       try {
         await watchSubject(deps, room, histories);
@@ -79,28 +79,28 @@ async function watchSubject(deps: WatchDeps, room: SubjectContext, histories: Ma
   const definitions = room.subject.invariants.filter(({ use }) => use === 'files');
   const context = Context.current();
   const tell = createReporter(deps, room.subject);
-  let state = NOTHING_WATCHED;
+  let state = INITIAL_WATCH_STATE;
   for (let sample = 0; sample < SAMPLES_PER_WATCH; sample += 1) {
     const began = deps.now();
-    const picture = await room.eyes.observe('vitals', cancellation());
+    const picture = await room.eyes.observe('vitals', getCancellationSignal());
     await stopIfCancelled();
     const checks = definitions.map((invariant) => invariant.check(picture));
     const sources = listMissingSources(room, picture);
     const at = instant(began);
-    const next = advance(state, checks, { subject, at, ...room.watch });
+    const next = advanceWatchState(state, checks, { subject, at, ...room.watch });
     state = next.state;
     const unknown = trackUnknownChecks(histories.get(subject) ?? {}, {
       subject,
       at,
       definitions,
       checks,
-      broken: brokenNow(state),
+      broken: listCurrentViolations(state),
       reason: describeFailure(sources),
     });
     histories.set(subject, unknown.histories);
     const findings = { ...next.findings, active: [...next.findings.active, ...unknown.violations] };
     deps.onSample(subject, at, await tell(findings, at), collectSampleGaps(checks, sources));
-    if (isCalm(findings) && deps.share?.isOneTooMany()) return;
+    if (hasNoViolations(findings) && deps.share?.isOneTooMany()) return;
     await context.sleep(Math.max(0, began + room.watch.sampleMs - deps.now()));
   }
 }
@@ -110,11 +110,11 @@ function describeFailure(sources: readonly MissingSource[]): string | null {
   return failed ? `no data from ${failed.name}: ${failed.reason}` : null;
 }
 
-const collectSampleGaps = (checks: readonly Check[], sources: readonly MissingSource[]): SampleGaps => ({
+const collectSampleGaps = (checks: readonly CheckResult[], sources: readonly MissingSource[]): SampleGaps => ({
   unknown: checks.filter(({ known }) => !known).map(({ invariant }) => invariant),
   coverage: {
     unknownChecks: checks
-      .filter((check) => !isWhole(check) && !check.unavailable && check.broken.length === 0)
+      .filter((check) => !isFullyEvaluated(check) && !check.unavailable && check.broken.length === 0)
       .map(({ invariant }) => invariant),
     missingSources: sources.map(({ name }) => name),
   },
@@ -124,7 +124,7 @@ const collectSampleGaps = (checks: readonly Check[], sources: readonly MissingSo
  * Checks that there are no active or suspected violations. Only then is a handover safe, because the next worker
  * restarts the count of failing samples.
  */
-const isCalm = ({ active, suspect }: Findings): boolean => active.length + suspect.length === 0;
+const hasNoViolations = ({ active, suspect }: WatchFindings): boolean => active.length + suspect.length === 0;
 
 /**
  * Creates a reporter that sends findings when they change and as a keep-alive. A failed report is retried with the next
@@ -135,8 +135,8 @@ function createReporter({ desk, now, warn }: WatchDeps, { name: subject, rules }
   const givenOutMs = Context.current().info.currentAttemptScheduledTimestampMs;
   let seq = 0;
   let told = { text: '', at: Number.NEGATIVE_INFINITY };
-  return async (findings: Findings, at: Instant): Promise<boolean> => {
-    const text = outline(findings);
+  return async (findings: WatchFindings, at: Instant): Promise<boolean> => {
+    const text = summariseFindings(findings);
     if (text === told.text && now() - told.at < KEEP_ALIVE_MS) return false;
     seq += 1;
     try {
@@ -155,5 +155,5 @@ function createReporter({ desk, now, warn }: WatchDeps, { name: subject, rules }
  * Summarises findings for change detection. Covers active violations with their severity, and the suspected and
  * evaluated checks. Ignores messages, which contain changing ages.
  */
-const outline = ({ active, suspect, judged }: Findings): string =>
+const summariseFindings = ({ active, suspect, judged }: WatchFindings): string =>
   JSON.stringify([active.map((v) => `${v.fingerprint} ${v.severity}`).sort(), [...suspect].sort(), [...judged].sort()]);

@@ -1,7 +1,7 @@
-import type { Exported } from '../app/eval/exported.js';
+import type { ExportedCampaign } from '../app/eval/exported.js';
 import { NO_FAULT } from '../app/eval/scoring/campaign.js';
 import { type ArmScore, type FaultScore, type Score, computeScores } from '../app/eval/scoring/scores.js';
-import { type Interval, type Share, wilson } from '../app/eval/scoring/wilson.js';
+import { type Interval, type Proportion, wilsonInterval } from '../app/eval/scoring/wilson.js';
 
 const ARMS = [
   '| operator | faults that ended as they should | service without a fault left alone | mended | more than by itself |',
@@ -13,7 +13,7 @@ const FAULTS = [
 ];
 
 /** Renders the tables committed in `docs/results.md`, with results per operator and per fault. */
-export function campaignTables({ campaign, trials }: Pick<Exported, 'campaign' | 'trials'>): string {
+export function campaignTables({ campaign, trials }: Pick<ExportedCampaign, 'campaign' | 'trials'>): string {
   const nobody = campaign.arms.flatMap(({ name, operator }) => (operator === 'none' ? [name] : []));
   const { arms, faults, voids } = computeScores(trials, nobody);
   const cared = faults.filter(({ arm, fault }) => !nobody.includes(arm) && fault !== NO_FAULT);
@@ -61,9 +61,9 @@ const EARLIER: readonly (readonly [fault: string, reported: number, onRecord: nu
 const TRIED_EACH = 3;
 
 /** Renders a comparison of the faults that both projects tested, with a total row. */
-export function besideEarlier({ trials }: Pick<Exported, 'trials'>): string {
+export function besideEarlier({ trials }: Pick<ExportedCampaign, 'trials'>): string {
   const { faults } = computeScores(trials, []);
-  const ownOf = (fault: string): Share =>
+  const ownOf = (fault: string): Proportion =>
     faults.find((row) => row.fault === fault && row.arm === 'rules')?.score ?? { wins: 0, of: 0 };
   const rows = EARLIER.map(([fault, ...wins]) => ({
     fault,
@@ -74,12 +74,12 @@ export function besideEarlier({ trials }: Pick<Exported, 'trials'>): string {
     '| fault | it, as reported | it, fault removed on record | Medic, by rules |',
     '|---|---|---|---|',
     ...rows.map(({ fault, shares }) => line([fault, ...shares.map(({ wins, of }) => `${wins} of ${of}`)])),
-    line(['all nine', ...together.map((share) => scoreWords({ ...share, interval: wilson(share) }))]),
+    line(['all nine', ...together.map((share) => scoreWords({ ...share, interval: wilsonInterval(share) }))]),
     '',
   ].join('\n');
 }
 
-const sumOf = (shares: readonly Share[]): Share => ({
+const sumOf = (shares: readonly Proportion[]): Proportion => ({
   wins: shares.reduce((sum, { wins }) => sum + wins, 0),
   of: shares.reduce((sum, { of }) => sum + of, 0),
 });

@@ -4,7 +4,7 @@ import { dirname, join } from 'node:path';
 import { parseArgs } from 'node:util';
 import { execa } from 'execa';
 import type { DemoSummary } from '../app/cli/demo-summary.js';
-import { labTypeNamed } from '../chaos/labs.js';
+import { getLabType } from '../chaos/labs.js';
 import type { Fault } from '../chaos/protocol.js';
 import type { ProfileName } from '../src/domain/profile.js';
 import { compiledFile } from '../src/util/package-root.js';
@@ -69,7 +69,7 @@ async function main(): Promise<void> {
   });
   const usual = values.machines ? ON_MACHINES : HERE;
   const place: Place = { ...usual, profile: PROFILES.find((one) => one === values.profile) ?? usual.profile };
-  const { faults } = await labTypeNamed('tikv').lab();
+  const { faults } = await getLabType('tikv').lab();
   const { out = place.out, note } = values;
   const named = values.faults?.split(',');
   const rows: Row[] = [];

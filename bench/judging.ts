@@ -2,9 +2,9 @@ import { readFileSync, writeFileSync } from 'node:fs';
 import { availableParallelism, loadavg } from 'node:os';
 import { join } from 'node:path';
 import { parseArgs } from 'node:util';
-import { classify, type Rules } from '../src/policy/classify.js';
+import { classify, type ClassificationRules } from '../src/policy/classify.js';
 import { packageRoot } from '../src/util/package-root.js';
-import { fleetTikv } from '../subjects/tikv/fleet.js';
+import { createFleetTikv } from '../subjects/tikv/fleet.js';
 import { measuredCommit } from './commit.js';
 
 /*
@@ -19,8 +19,8 @@ import { measuredCommit } from './commit.js';
 const BOUNDS = { medianMs: 1, of100KiBMs: 20 };
 const ROUNDS = 5;
 
-const { commandRows, httpRows } = fleetTikv({ name: 'prod', hosts: [], units: () => [] });
-const RULES: Rules = {
+const { commandRows, httpRows } = createFleetTikv({ name: 'prod', hosts: [], units: () => [] });
+const RULES: ClassificationRules = {
   commandRows,
   httpRows,
   endpoints: Object.fromEntries(Array.from({ length: 100 }, (_, at) => [`kv-${at}:20180`, 'tikv-status'])),

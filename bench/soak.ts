@@ -2,7 +2,7 @@ import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { availableParallelism, loadavg, tmpdir } from 'node:os';
 import { dirname, join } from 'node:path';
 import { parseArgs } from 'node:util';
-import { bringUp, type Running } from '../app/instance/bring-up.js';
+import { bringUp, type RunningMedic } from '../app/instance/bring-up.js';
 import type { ChildEvent } from '../app/instance/process/supervisor.js';
 import { connectLab } from '../lab/labd/client.js';
 import { createStoreClient } from '../lab/store/client.js';
@@ -106,7 +106,7 @@ const conditions = (profile: ProfileName, note: string | undefined) => ({
   invariants: TIKV.invariants.filter((i) => i.use === 'files').map((i) => i.name),
 });
 
-async function soak(running: Running, { minutes, ops }: { minutes: number; ops: number }) {
+async function soak(running: RunningMedic, { minutes, ops }: { minutes: number; ops: number }) {
   const client = createStoreClient({
     pd: connectLab(running.labDir)
       .topology()
@@ -139,7 +139,7 @@ async function soak(running: Running, { minutes, ops }: { minutes: number; ops: 
   };
 }
 
-async function look(running: Running, seen: Seen): Promise<void> {
+async function look(running: RunningMedic, seen: Seen): Promise<void> {
   const desk = await deskOf(running);
   seen.polls += 1;
   if (desk.lastReport?.quiet === false) seen.suspectPolls += 1;
@@ -150,11 +150,11 @@ async function look(running: Running, seen: Seen): Promise<void> {
   seen.load1.push(loadavg()[0] ?? 0);
 }
 
-const deskOf = (running: Running): Promise<DispatcherState> =>
+const deskOf = (running: RunningMedic): Promise<DispatcherState> =>
   running.client.workflow.getHandle(getDispatcherId('tikv')).query<DispatcherState>(QUERIES.desk);
 
 /** Waits until the dispatcher reports that every ticket-opening health check has been evaluated and passes. */
-async function quiet(running: Running, withinMs: number): Promise<void> {
+async function quiet(running: RunningMedic, withinMs: number): Promise<void> {
   const filing = TIKV.invariants.filter((i) => i.use === 'files').length;
   const until = Date.now() + withinMs;
   while (Date.now() < until) {
@@ -165,7 +165,7 @@ async function quiet(running: Running, withinMs: number): Promise<void> {
   throw new Error(`the lab did not become quiet within ${withinMs / 1_000} s`);
 }
 
-async function metric({ metricsUrl }: Running, name: string): Promise<number> {
+async function metric({ metricsUrl }: RunningMedic, name: string): Promise<number> {
   // Retry once. On a busy machine the worker can close a connection just as it is reused.
   const text = await (await fetch(metricsUrl).catch(() => fetch(metricsUrl))).text();
   return Number(new RegExp(`^${name}\\{[^}]*\\} (\\S+)`, 'm').exec(text)?.[1] ?? Number.NaN);

@@ -7,7 +7,7 @@ import { bringUpFleet } from '../app/instance/bring-up-fleet.js';
 import { readInstance } from '../app/instance/process/instance.js';
 import { claimPort } from '../app/instance/process/ports.js';
 import { type ChildEvent, createSupervisor } from '../app/instance/process/supervisor.js';
-import { shareStore } from '../app/instance/shared-home.js';
+import { configureSharedStore } from '../app/instance/shared-home.js';
 import { NAMESPACE, startTemporal } from '../app/instance/start-temporal.js';
 
 export interface WorkerFleetOptions {
@@ -56,7 +56,7 @@ export async function startWorkerFleet({
   };
   try {
     const homes = Array.from({ length: workers }, (_, at) => join(folder, `worker-${at + 1}`));
-    if (workers > 1) for (const home of homes) await shareStore(home, join(folder, 'store'));
+    if (workers > 1) for (const home of homes) await configureSharedStore(home, join(folder, 'store'));
     const start = async (home: string) =>
       started.push(
         await bringUpFleet({

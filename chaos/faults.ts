@@ -1,4 +1,4 @@
-import { closest } from '../src/domain/closest.js';
+import { findClosestMatch } from '../src/domain/closest.js';
 import { MedicError } from '../src/domain/errors.js';
 import type { LabSubjectType } from './lab-type.js';
 import { LAB_TYPES } from './labs.js';
@@ -12,10 +12,10 @@ export interface FoundFault {
 
 /** Returns all faults. A fault shared by several service types appears once. */
 export const allFaults = async (): Promise<readonly Fault[]> => [
-  ...new Set((await faultsOfEach()).map(({ fault }) => fault)),
+  ...new Set((await listFaultsWithTypes()).map(({ fault }) => fault)),
 ];
 
-async function faultsOfEach(): Promise<readonly FoundFault[]> {
+async function listFaultsWithTypes(): Promise<readonly FoundFault[]> {
   const each = LAB_TYPES.map(async (type) => (await type.lab()).faults.map((fault) => ({ fault, type })));
   return (await Promise.all(each)).flat();
 }
@@ -27,12 +27,12 @@ async function faultsOfEach(): Promise<readonly FoundFault[]> {
  * @throws MedicError `MEDIC_CHAOS_UNKNOWN_FAULT`, suggesting the closest name or listing all faults.
  */
 export async function findFault(name: string, subject?: string): Promise<FoundFault> {
-  const each = await faultsOfEach();
+  const each = await listFaultsWithTypes();
   const named = each.filter(({ fault }) => fault.name === name);
   const found = named.find(({ type }) => type.name === subject) ?? named[0];
   if (found) return found;
   const names = [...new Set(each.map(({ fault }) => fault.name))];
-  const near = closest(name, names);
+  const near = findClosestMatch(name, names);
   const advice = near ? `. Did you mean ${near}?` : `; there are ${names.join(', ')}`;
   throw new MedicError('MEDIC_CHAOS_UNKNOWN_FAULT', `there is no fault ${name}${advice}`);
 }

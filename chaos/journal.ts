@@ -1,21 +1,21 @@
 import { mkdirSync, readdirSync, readFileSync, renameSync, writeFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { MedicError } from '../src/domain/errors.js';
-import type { Healing, Injection } from './protocol.js';
+import type { HealResult, Injection } from './protocol.js';
 
 /** An injection and its current state. */
 export interface JournalEntry {
   readonly injection: Injection;
   /** `begun` is recorded before the fault is applied, so after a crash the fault may or may not be present. */
   readonly state: 'begun' | 'injected' | 'healed';
-  readonly healing?: Healing;
+  readonly healing?: HealResult;
 }
 
 /** Records every injection of an instance, one file per injection. */
 export interface ChaosJournal {
   begun(injection: Injection): void;
   injected(injection: Injection): void;
-  healed(injection: Injection, healing: Healing): void;
+  healed(injection: Injection, healing: HealResult): void;
   /**
    * Returns an entry by ID.
    *
@@ -39,11 +39,11 @@ export function openChaosJournal(dir: string): ChaosJournal {
     injected: (injection) => write({ injection, state: 'injected' }),
     healed: (injection, healing) => write({ injection, state: 'healed', healing }),
     get(id) {
-      if (names(dir).includes(toFileName(id))) return readEntry(getEntryPath(dir, id));
+      if (listEntryFiles(dir).includes(toFileName(id))) return readEntry(getEntryPath(dir, id));
       throw new MedicError('MEDIC_CHAOS_UNKNOWN_INJECTION', `no injection ${id} is recorded`);
     },
     list: () =>
-      names(dir)
+      listEntryFiles(dir)
         .map((name) => readEntry(join(dir, name)))
         .sort((a, b) => b.injection.at.localeCompare(a.injection.at)),
   };
@@ -69,7 +69,7 @@ function toFileName(id: string): string {
   return `${id.replaceAll(/[^\w-]/g, '_')}.json`;
 }
 
-function names(dir: string): string[] {
+function listEntryFiles(dir: string): string[] {
   try {
     return readdirSync(dir).filter((name) => name.endsWith('.json'));
   } catch (error) {

@@ -1,8 +1,8 @@
 import type { ProfileName } from '../src/domain/profile.js';
-import type { LabShape, Likeness } from '../src/subject/onboarding.js';
+import type { LabShape, ClusterSpec } from '../src/subject/onboarding.js';
 import type { Subject } from '../src/subject/protocol.js';
 import type { KnownType, OpenDeps, OpenSubject } from '../src/subject/type.js';
-import type { Decoys, Demand, Lab, LabClients, LabOptions, LaunchedLab } from './lab.js';
+import type { Decoys, LoadPattern, Lab, LabClients, LabOptions, LaunchedLab } from './lab.js';
 import type { Fault, Symptoms } from './protocol.js';
 
 /** One of which Medic makes services itself, to practise on. */
@@ -51,9 +51,9 @@ export interface LabType {
    */
   snapshot(dir: string): Promise<string>;
   /** Starts client applications against the lab. They exit with this process. */
-  clients(dir: string, demand: Demand): Promise<LabClients>;
+  clients(dir: string, demand: LoadPattern): Promise<LabClients>;
   /** Applies the settings of a user's service to a healthy lab. Omitted if the lab has no such settings. */
-  adopt?(dir: string, settings: Likeness['settings']): Promise<void>;
+  adopt?(dir: string, settings: ClusterSpec['settings']): Promise<void>;
   /** Checks that no data is being moved. Movement still in progress would be blamed on the next fault. */
   isAtRest(dir: string): Promise<boolean>;
   /** Returns the lab type that runs the same service with each node on its own machine. Omitted if there is none. */
@@ -94,7 +94,7 @@ export interface MachinesOptions {
    * Versions of the real programs for which no path is given. If omitted, the newest locally available versions are
    * used.
    */
-  readonly versions?: Likeness['versions'];
+  readonly versions?: ClusterSpec['versions'];
   /** With `pipe`, the machines stop when this process exits. With `none`, they run until `end` is called. */
   readonly leash: 'pipe' | 'none';
   /** Receives progress messages for slow steps. */

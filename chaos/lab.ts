@@ -41,10 +41,10 @@ export interface LabOptions {
 /**
  * The client load pattern. `growing` increases tenfold within a minute. `hot-key` sends most requests to a single key.
  */
-export type Demand = 'steady' | 'growing' | 'hot-key';
+export type LoadPattern = 'steady' | 'growing' | 'hot-key';
 
 /** Client request statistics for a period. */
-export interface Served {
+export interface RequestStats {
   readonly asked: number;
   readonly failed: number;
   /** The p99 latency of successful requests, or `null` if there were none. */
@@ -56,7 +56,7 @@ export interface Served {
 /** Client applications that use a lab's service continuously during a trial. */
 export interface LabClients {
   /** Returns the statistics since the previous call. */
-  served(): Promise<Served>;
+  served(): Promise<RequestStats>;
   /**
    * Stops the clients and describes every guarantee to them that was violated. Repeated calls return the same result.
    */

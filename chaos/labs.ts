@@ -18,7 +18,7 @@ export const LAB_TYPES: readonly [LabSubjectType, ...LabSubjectType[]] = [
 ];
 
 /** Returns the lab type with this name. */
-export function labTypeNamed(name: string): LabSubjectType {
+export function getLabType(name: string): LabSubjectType {
   const found = LAB_TYPES.find((type) => type.name === name);
   if (!found) throw new Error(`there is no lab of ${name}`);
   return found;
@@ -29,7 +29,7 @@ export function labTypeNamed(name: string): LabSubjectType {
  *
  * @throws `MEDIC_LAB_NOT_RUNNING` if no lab was ever created there.
  */
-export async function typeOfLab(dir: string): Promise<LabSubjectType> {
+export async function detectLabType(dir: string): Promise<LabSubjectType> {
   let failure: unknown;
   for (const type of LAB_TYPES)
     try {
@@ -42,4 +42,4 @@ export async function typeOfLab(dir: string): Promise<LabSubjectType> {
 }
 
 /** Returns the lab in a folder, whatever its type. Throws like {@link typeOfLab}. */
-export const labAt = async (dir: string): Promise<Lab> => (await (await typeOfLab(dir)).lab()).connect(dir);
+export const connectToLab = async (dir: string): Promise<Lab> => (await (await detectLabType(dir)).lab()).connect(dir);

@@ -1,5 +1,5 @@
 /** Timeout and interval for polling. */
-export interface Patience {
+export interface PollOptions {
   readonly withinMs: number;
   readonly everyMs: number;
 }
@@ -8,7 +8,7 @@ export interface Patience {
 export async function pollUntil<T>(
   look: () => Promise<T>,
   is: (seen: T) => boolean,
-  { withinMs, everyMs }: Patience,
+  { withinMs, everyMs }: PollOptions,
 ): Promise<T> {
   const end = performance.now() + withinMs;
   for (;;) {

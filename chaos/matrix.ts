@@ -28,43 +28,43 @@ export interface MatrixRow {
   readonly note: string;
 }
 
-const HEALTHY_WITHIN_MS = 60_000;
+const HEALTH_TIMEOUT_MS = 60_000;
 
 /** A running lab and its type. */
-export interface OfKind {
+export interface TypedLab {
   readonly kind: LabType;
   readonly lab: Lab;
 }
 
 /** Tests the injectors by injecting and healing each fault that the lab supports, one at a time. */
 export async function runMatrix(
-  on: OfKind,
+  on: TypedLab,
   { journal, tell }: { readonly journal: ChaosJournal; readonly tell: (row: MatrixRow) => void },
 ): Promise<readonly MatrixRow[]> {
   const rows: MatrixRow[] = [];
   for (const fault of on.kind.faults) {
-    const row = await tryFault(fault, on, journal);
+    const row = await testFault(fault, on, journal);
     rows.push(row);
     tell(row);
   }
   return rows;
 }
 
-const CLAIMS = ['confirmed', 'effect', 'gone', 'identical'] as const;
+const MATRIX_CHECKS = ['confirmed', 'effect', 'gone', 'identical'] as const;
 
 /** Returns the checks that a tested fault failed. Empty for a skipped fault. */
 export const listFailedChecks = (row: MatrixRow): readonly string[] =>
-  row.skipped === null ? CLAIMS.filter((claim) => !row[claim]) : [];
+  row.skipped === null ? MATRIX_CHECKS.filter((claim) => !row[claim]) : [];
 
 export const hasRowPassed = (row: MatrixRow): boolean => listFailedChecks(row).length === 0;
 
-async function tryFault(fault: Fault, on: OfKind, journal: ChaosJournal): Promise<MatrixRow> {
+async function testFault(fault: Fault, on: TypedLab, journal: ChaosJournal): Promise<MatrixRow> {
   const began = performance.now();
-  const found: Found = { fault: fault.name, target: '', ...NOTHING_SEEN, skipped: null, note: '' };
+  const found: MutableRow = { fault: fault.name, target: '', ...INITIAL_CHECKS, skipped: null, note: '' };
   try {
     const { kind, lab } = on;
-    await healthy(on);
-    await atRest(on);
+    await requireHealthy(on);
+    await waitUntilSettled(on);
     const support = await fault.supports(await openOwnLab(lab.dir, kind.connect));
     if (!support.supported) return { ...found, skipped: support.reason, seconds: 0 };
     const before = await kind.snapshot(lab.dir);
@@ -75,70 +75,70 @@ async function tryFault(fault: Fault, on: OfKind, journal: ChaosJournal): Promis
       journal,
     });
     Object.assign(found, { target: injection.target, confirmed: true });
-    found.effect = await isAsItShouldBe(on, { fault, injection, before });
+    found.effect = await hasExpectedEffect(on, { fault, injection, before });
     await healInjection({ injection, journal });
     found.gone = await isGone(fault, injection);
-    await healthy(on);
-    found.identical = await isAsBefore(on, before);
+    await requireHealthy(on);
+    found.identical = await isRestored(on, before);
   } catch (error) {
     found.note = error instanceof Error ? error.message : String(error);
-    await healWhatIsLeft(journal);
+    await healRemaining(journal);
   }
   return { ...found, seconds: Math.round((performance.now() - began) / 100) / 10 };
 }
 
 /** A mutable row under construction. */
-type Found = { -readonly [K in keyof Omit<MatrixRow, 'seconds'>]: MatrixRow[K] };
+type MutableRow = { -readonly [K in keyof Omit<MatrixRow, 'seconds'>]: MatrixRow[K] };
 
-const NOTHING_SEEN = { confirmed: false, effect: false, gone: false, identical: false } as const;
+const INITIAL_CHECKS = { confirmed: false, effect: false, gone: false, identical: false } as const;
 
-const SEEN_WITHIN_MS = 5_000;
-const GONE_WITHIN_MS = 30_000;
-const AS_BEFORE_WITHIN_MS = 30_000;
+const EFFECT_TIMEOUT_MS = 5_000;
+const HEAL_TIMEOUT_MS = 30_000;
+const RESTORE_TIMEOUT_MS = 30_000;
 const POLL_INTERVAL_MS = 100;
 
 /**
  * Checks that a fault has its expected effect. Polls briefly, because a port stops responding just before its process
  * is reaped. The no-fault control is checked once.
  */
-async function isAsItShouldBe(
-  on: OfKind,
+async function hasExpectedEffect(
+  on: TypedLab,
   { fault, injection, before }: { readonly fault: Fault; readonly injection: Injection; readonly before: string },
 ): Promise<boolean> {
   const isHarmed = async () => (await fault.truth(injection)) === 'present' && (await takeSnapshot(on)) !== before;
-  return fault.targets === 'nothing' ? !(await isHarmed()) : comesTrue(isHarmed, SEEN_WITHIN_MS);
+  return fault.targets === 'nothing' ? !(await isHarmed()) : waitUntilTrue(isHarmed, EFFECT_TIMEOUT_MS);
 }
 
 /** Waits for the fault to be gone. A restarted node takes a moment to respond. */
 const isGone = (fault: Fault, injection: Injection): Promise<boolean> =>
-  comesTrue(async () => (await fault.truth(injection)) === 'gone', GONE_WITHIN_MS);
+  waitUntilTrue(async () => (await fault.truth(injection)) === 'gone', HEAL_TIMEOUT_MS);
 
 /** Waits for rebalancing from the previous fault to finish, so that it is not attributed to this one. */
-async function atRest({ kind, lab }: OfKind): Promise<void> {
-  if (await comesTrue(() => kind.isAtRest(lab.dir), AS_BEFORE_WITHIN_MS)) return;
-  throw new Error(`the lab is still not at rest after ${AS_BEFORE_WITHIN_MS} ms`);
+async function waitUntilSettled({ kind, lab }: TypedLab): Promise<void> {
+  if (await waitUntilTrue(() => kind.isAtRest(lab.dir), RESTORE_TIMEOUT_MS)) return;
+  throw new Error(`the lab is still not at rest after ${RESTORE_TIMEOUT_MS} ms`);
 }
 
 /**
  * Waits for the snapshot to match the original. PD lists no schedulers for a while after it starts, and shows learners
  * while it moves replicas.
  */
-const isAsBefore = (on: OfKind, before: string): Promise<boolean> =>
-  comesTrue(async () => (await takeSnapshot(on)) === before, AS_BEFORE_WITHIN_MS);
+const isRestored = (on: TypedLab, before: string): Promise<boolean> =>
+  waitUntilTrue(async () => (await takeSnapshot(on)) === before, RESTORE_TIMEOUT_MS);
 
-const takeSnapshot = ({ kind, lab }: OfKind): Promise<string> => kind.snapshot(lab.dir).catch(() => 'it does not answer');
+const takeSnapshot = ({ kind, lab }: TypedLab): Promise<string> => kind.snapshot(lab.dir).catch(() => 'it does not answer');
 
-const comesTrue = (holds: () => Promise<boolean>, withinMs: number): Promise<boolean> =>
+const waitUntilTrue = (holds: () => Promise<boolean>, withinMs: number): Promise<boolean> =>
   pollUntil(holds, (isTrue) => isTrue, { withinMs, everyMs: POLL_INTERVAL_MS });
 
 /** Heals any remaining injections, so that a failed row does not affect the next. */
-async function healWhatIsLeft(journal: ChaosJournal): Promise<void> {
+async function healRemaining(journal: ChaosJournal): Promise<void> {
   const left = journal.list().filter(({ state }) => state !== 'healed');
   for (const { injection } of left) await healInjection({ injection, journal }).catch(() => undefined);
 }
 
-async function healthy({ kind, lab }: OfKind): Promise<void> {
+async function requireHealthy({ kind, lab }: TypedLab): Promise<void> {
   await openOwnLab(lab.dir, kind.connect);
-  const health = await lab.waitHealthy({ deadlineMs: HEALTHY_WITHIN_MS, leaders: 'anywhere' });
-  if (!health.healthy) throw new Error(`not healthy within ${HEALTHY_WITHIN_MS} ms: ${health.missing.join('; ')}`);
+  const health = await lab.waitHealthy({ deadlineMs: HEALTH_TIMEOUT_MS, leaders: 'anywhere' });
+  if (!health.healthy) throw new Error(`not healthy within ${HEALTH_TIMEOUT_MS} ms: ${health.missing.join('; ')}`);
 }

@@ -13,13 +13,13 @@ import type { ChaosLab } from './protocol.js';
  *   fails.
  */
 export async function openOwnLab<L extends Lab>(dir: string, connect: (dir: string) => L): Promise<ChaosLab<L>> {
-  const lab = markedLab(dir, connect);
+  const lab = connectMarkedLab(dir, connect);
   const identity = await lab.identity();
   if (identity.dir === lab.dir) return { labId: identity.labId, lab };
   throw new MedicError('MEDIC_CHAOS_NOT_OURS', `the labd of ${lab.dir} runs another lab, in ${identity.dir}`);
 }
 
-function markedLab<L extends Lab>(dir: string, connect: (dir: string) => L): L {
+function connectMarkedLab<L extends Lab>(dir: string, connect: (dir: string) => L): L {
   try {
     return connect(dir);
   } catch {

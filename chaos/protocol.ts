@@ -2,7 +2,7 @@ import type { LabShape } from '../src/subject/onboarding.js';
 import type { Lab } from './lab.js';
 
 /** The injector's view of whether a fault is still present. `unknown` if it cannot check. */
-export type Truth = 'present' | 'gone' | 'unknown';
+export type FaultPresence = 'present' | 'gone' | 'unknown';
 
 /** A lab verified by `openOwnLab`: Medic created it, and its labd accepted the token. */
 export interface ChaosLab<L extends Lab = Lab> {
@@ -30,7 +30,7 @@ export interface Injection<Detail = unknown> {
 }
 
 /** Indicates whether a fault can be injected into a lab, with the reason if not. */
-export type Support = { readonly supported: true } | { readonly supported: false; readonly reason: string };
+export type FaultSupport = { readonly supported: true } | { readonly supported: false; readonly reason: string };
 
 /** Indicates whether a fault's effect is present, with a description of what was observed. */
 export interface Confirmation {
@@ -39,7 +39,7 @@ export interface Confirmation {
 }
 
 /** Result of healing a fault. `nothing-to-do` means that it had already been repaired. */
-export interface Healing {
+export interface HealResult {
   readonly outcome: 'healed' | 'nothing-to-do';
   readonly seen: string;
 }
@@ -48,7 +48,7 @@ export interface Healing {
  * Expected outcome of a fault's ticket when Medic operates the lab. `cause` is the cause that the ticket must name. A
  * bare class such as `process-dead` refers to the fault's target, and `pd-quorum-lost/pd` names a different target.
  */
-export type RightEnd =
+export type ExpectedOutcome =
   /**
    * The ticket is resolved and verified, and the fault is gone. `afterApprovalOf` names an action that no policy
    * pre-approves. If two nodes were hit, `cause` applies to the first and `secondCause` to the second.
@@ -81,10 +81,10 @@ export interface Fault<Detail = unknown, L extends Lab = Lab> {
   readonly describe: string;
   /** Kind of target that the fault accepts, such as `store`. `nothing` if it takes no target. */
   readonly targets: string;
-  readonly rightEnd: RightEnd;
+  readonly rightEnd: ExpectedOutcome;
   /** Shape of a lab created for this fault. If omitted, any lab is suitable. */
   readonly wants?: LabShape;
-  supports(lab: ChaosLab<L>): Promise<Support>;
+  supports(lab: ChaosLab<L>): Promise<FaultSupport>;
   /**
    * Injects the fault.
    *
@@ -98,7 +98,7 @@ export interface Fault<Detail = unknown, L extends Lab = Lab> {
   }): Promise<Injection<Detail>>;
   /** Waits briefly for the fault to take effect. */
   confirm(injection: Injection<Detail>): Promise<Confirmation>;
-  truth(injection: Injection<Detail>): Promise<Truth>;
+  truth(injection: Injection<Detail>): Promise<FaultPresence>;
   /** Removes the fault. Idempotent. */
-  heal(injection: Injection<Detail>): Promise<Healing>;
+  heal(injection: Injection<Detail>): Promise<HealResult>;
 }

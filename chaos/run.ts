@@ -1,9 +1,9 @@
 import { MedicError } from '../src/domain/errors.js';
 import { getInjectedFault, findFault } from './faults.js';
 import type { ChaosJournal } from './journal.js';
-import { typeOfLab } from './labs.js';
+import { detectLabType } from './labs.js';
 import { openOwnLab } from './own-lab.js';
-import type { Confirmation, Healing, Injection, TargetSelector } from './protocol.js';
+import type { Confirmation, HealResult, Injection, TargetSelector } from './protocol.js';
 
 /** The fault to inject, the lab and target to inject it into, and the journal that records it. */
 export interface InjectRequest {
@@ -38,7 +38,7 @@ export async function injectFault({
 
 /** Returns the lab's service type, which is needed because several types share some faults. */
 const detectServiceType = (labDir: string): Promise<string | undefined> =>
-  typeOfLab(labDir).then(
+  detectLabType(labDir).then(
     ({ name }) => name,
     () => undefined,
   );
@@ -50,7 +50,7 @@ export async function healInjection({
 }: {
   injection: Injection;
   journal: ChaosJournal;
-}): Promise<Healing> {
+}): Promise<HealResult> {
   const healing = await (await getInjectedFault(injection)).heal(injection);
   journal.healed(injection, healing);
   return healing;

@@ -13,7 +13,7 @@ export const SUBJECT_TYPES: readonly [SubjectType, ...SubjectType[]] = [
 export const KNOWN_TYPES: readonly [KnownType, ...KnownType[]] = [...SUBJECT_TYPES, RATE_LIMITER_TYPE];
 
 /** Returns the type of a subject in medic.yaml. Throws for an unknown name, which a valid file cannot contain. */
-export function typeNamed(name: string): SubjectType {
+export function getSubjectType(name: string): SubjectType {
   const found = SUBJECT_TYPES.find((type) => type.name === name);
   if (!found) throw new Error(`there is no type of subjects named ${name}`);
   return found;
@@ -22,5 +22,5 @@ export function typeNamed(name: string): SubjectType {
 /**
  * Returns the type of a subject for which only a name is known, as in a ticket's record. Falls back to the first type.
  */
-export const typeOfSubject = (subject: string): KnownType =>
+export const inferSubjectType = (subject: string): KnownType =>
   KNOWN_TYPES.find(({ name }) => name === subject) ?? KNOWN_TYPES[0];

@@ -1,24 +1,24 @@
 import type { AgentReport } from '../src/domain/agents/agent-report.js';
-import type { Measured, Objective, Yardstick } from '../src/domain/agents/objective.js';
-import type { Approval, ApprovalNeed, Purpose, Said } from '../src/domain/approval/approval.js';
-import type { Basis, Proposal, ProposalDraft, PolicyDecision, Step, StepPolicyDecision } from '../src/domain/approval/proposal.js';
+import type { ObjectiveMeasurement, Objective, DeployCriteria } from '../src/domain/agents/objective.js';
+import type { Approval, ApprovalRequirement, SignaturePurpose, UserMessage } from '../src/domain/approval/approval.js';
+import type { ApprovalFacts, Proposal, ProposalDraft, PolicyDecision, Step, StepPolicyDecision } from '../src/domain/approval/proposal.js';
 import type { BudgetNotice } from '../src/domain/budget/budget-notice.js';
 import type { Cause } from '../src/domain/diagnosis/cause.js';
 import type { ReasonerInput, OtherTicket } from '../src/domain/diagnosis/digest.js';
 import type { Evidence } from '../src/domain/diagnosis/evidence.js';
 import type { Expectation } from '../src/domain/diagnosis/expectation.js';
-import type { Drafted, Recollection } from '../src/domain/diagnosis/memory.js';
+import type { PostMortemDraftResult, RecalledKnowledge } from '../src/domain/diagnosis/memory.js';
 import type { ReasonerResult } from '../src/domain/diagnosis/next-step.js';
 import type { Call } from '../src/domain/diagnosis/query.js';
-import type { Lease, LeaseAnswer, LeaseRequest } from '../src/domain/dispatch/desk.js';
+import type { Lease, LeaseResponse, LeaseRequest } from '../src/domain/dispatch/desk.js';
 import type { EvidenceId, Instant, ProposalId, Target, TicketId } from '../src/domain/ids.js';
 import type { Verdict } from '../src/domain/monitor/reading.js';
 import type { Severity, Violation } from '../src/domain/monitor/violation.js';
 import type { Section } from '../src/domain/render/card.js';
-import type { Concern } from '../src/domain/ticket/concern.js';
+import type { TicketScope } from '../src/domain/ticket/concern.js';
 import type { NoticeKind, Notification } from '../src/domain/ticket/notification.js';
-import type { ProofRule, ProofSample } from '../src/domain/ticket/proof.js';
-import type { Admission, Ticket } from '../src/domain/ticket/ticket.js';
+import type { VerificationRule, VerificationSample } from '../src/domain/ticket/proof.js';
+import type { TicketSettings, Ticket } from '../src/domain/ticket/ticket.js';
 import type { CampaignTally, Decision, TicketTimes } from './contract.js';
 
 /** What workflows ask of activities. Types only, for workflows, activities and their assembly. */
@@ -34,11 +34,11 @@ export interface BookkeepingActivities {
   admit(input: {
     readonly subject: string;
     readonly ticket: TicketId;
-  }): Promise<Admission & { readonly times: TicketTimes }>;
+  }): Promise<TicketSettings & { readonly times: TicketTimes }>;
   openTurn(input: { readonly ticket: TicketId; readonly turn: number }): Promise<TurnOpened>;
-  gate(input: Omit<LeaseRequest, 'run' | 'key'> & StepRef): Promise<LeaseAnswer>;
+  gate(input: Omit<LeaseRequest, 'run' | 'key'> & StepRef): Promise<LeaseResponse>;
   /** `unused`: the step that the lease was for, when nothing of it ran for certain. */
-  release(input: Acting & { readonly unused?: StepRef }): Promise<void>;
+  release(input: ActionScope & { readonly unused?: StepRef }): Promise<void>;
   archive(input: { readonly ticket: Ticket; readonly report: string }): Promise<{ readonly path: string }>;
   /** Leaves word for everybody who is to be told; they are told beside the ticket, which does not wait for it. */
   notify(input: TicketNotice): Promise<void>;
@@ -46,9 +46,9 @@ export interface BookkeepingActivities {
 
 /** The knowledge of the people: tried a few times, as no ticket waits for a folder. */
 export interface MemoryActivities {
-  recall(input: { readonly ticket: TicketId; readonly violations: readonly Violation[] }): Promise<Recollection>;
+  recall(input: { readonly ticket: TicketId; readonly violations: readonly Violation[] }): Promise<RecalledKnowledge>;
   /** Drafts the post-mortem of a ticket that ended. What people wrote into an earlier draft stays. */
-  learn(input: { readonly ticket: Ticket }): Promise<Drafted>;
+  learn(input: { readonly ticket: Ticket }): Promise<PostMortemDraftResult>;
 }
 
 /** A service made, broken and mended; for as long as that takes. */
@@ -88,17 +88,17 @@ export interface QueryActivities {
   look(input: { readonly ticket: TicketId; readonly id: EvidenceId; readonly call: Call }): Promise<Evidence>;
   /** One proof sample. */
   sample(
-    input: Acting & {
+    input: ActionScope & {
       readonly cause: Proposal['cause'];
       readonly since: Instant;
       /** Absent, as older versions ask: everything speaks against a repair. */
-      readonly concern?: Concern;
+      readonly concern?: TicketScope;
     },
-  ): Promise<ProofSample>;
+  ): Promise<VerificationSample>;
   /** Names that a maintenance window may be on; empty when they cannot be told now. */
   targets(input: { readonly subject: string }): Promise<readonly string[]>;
   /** What became of an act whose outcome is unknown. `isGivenUp`: its worker was lost, and what has not begun by now never will. */
-  settle(input: StepRef & { readonly plan: Step; readonly isGivenUp?: true }): Promise<Settled>;
+  settle(input: StepRef & { readonly plan: Step; readonly isGivenUp?: true }): Promise<StepReconciliation>;
 }
 
 export interface StateObservation {
@@ -126,32 +126,32 @@ export interface ExamineActivities {
     readonly material: string;
     /** What was measured for it. Absent: nothing was. */
     readonly measured?: readonly MeasuredEvidence[];
-  }): Promise<Examined>;
+  }): Promise<ExaminationResult>;
 }
 
 /** An answer of Prometheus, by the hash under which it is kept. */
-export interface MeasuredEvidence extends Omit<Measured, 'answer'> {
+export interface MeasuredEvidence extends Omit<ObjectiveMeasurement, 'answer'> {
   readonly sha256?: string;
 }
 
 /** Read-only: retried while nothing answers. */
 export interface MeasureActivities {
   /** What the deploy is held against of which the material tells; `null`: nothing is to be measured. */
-  yardstick(input: { readonly material: string }): Promise<Yardstick | null>;
+  yardstick(input: { readonly material: string }): Promise<DeployCriteria | null>;
   /** How one objective was kept within that time. */
   measure(
-    input: Omit<Yardstick, 'objectives'> & { readonly id: EvidenceId; readonly objective: Objective },
+    input: Omit<DeployCriteria, 'objectives'> & { readonly id: EvidenceId; readonly objective: Objective },
   ): Promise<Evidence>;
 }
 
-export interface Examined {
+export interface ExaminationResult {
   readonly run: string;
   /** The whole report. */
   readonly evidence: Evidence;
   readonly report: AgentReport;
 }
 
-export interface ThinkActivities {
+export interface ReasonerActivities {
   think(input: { readonly digest: ReasonerInput; readonly pictureSha: string }): Promise<ReasonerResult>;
 }
 
@@ -166,17 +166,17 @@ export interface PlaybookActivities {
     readonly subject: string;
     readonly agent: string;
     readonly cause: Cause;
-  }): Promise<PlaybookFound | null>;
+  }): Promise<PlaybookMatch | null>;
 }
 
-export interface PlaybookFound extends Pick<ProposalDraft, 'title' | 'effect' | 'risk'> {
+export interface PlaybookMatch extends Pick<ProposalDraft, 'title' | 'effect' | 'risk'> {
   readonly name: string;
   readonly wouldHaveRefuted: string;
   /** How a repair of this service is proven. */
-  readonly proof: ProofRule;
+  readonly proof: VerificationRule;
 }
 
-export interface PolicyEvaluationInput extends Acting {
+export interface PolicyEvaluationInput extends ActionScope {
   readonly agent: string;
   readonly phase: string;
   readonly proposal: Omit<Proposal, 'steps'>;
@@ -191,7 +191,7 @@ export interface PolicyEvaluation {
   readonly proposal: Proposal;
   readonly ruling: PolicyDecision;
   readonly steps: readonly StepPolicyDecision[];
-  readonly basis: Basis;
+  readonly basis: ApprovalFacts;
   readonly basisHash: string;
   /** Describes the group with the smallest quorum margin, for display. */
   readonly margin: string;
@@ -203,7 +203,7 @@ export interface PolicyEvaluation {
   /** The run in which it was judged: it tells a reset. Absent in histories of 0.1, as is the next. */
   readonly run?: string;
   /** Who has to approve it. */
-  readonly need?: ApprovalNeed;
+  readonly need?: ApprovalRequirement;
   /** The steps one by one, where a playbook was asked for. Absent: they are as they were asked for. */
   readonly drafts?: ProposalDraft['steps'];
 }
@@ -211,19 +211,19 @@ export interface PolicyEvaluation {
 /** Whose answers count, with the configuration of this moment. Retried until there is an answer. */
 export interface AuthoriseActivities {
   authorise(input: AuthoriseInput): Promise<Authorisation>;
-  authoriseRequest(input: RequestInput): Promise<RequestWeighed>;
+  authoriseRequest(input: RequestInput): Promise<RequestAuthorisation>;
 }
 
 /** An amendment, or a wish to open what was frozen or maintained. */
 export interface RequestInput {
-  readonly purpose: Exclude<Purpose, 'decision'>;
+  readonly purpose: Exclude<SignaturePurpose, 'decision'>;
   readonly subject: string;
   /** What it is about, as it was signed. */
   readonly run: string;
-  readonly request: Said;
+  readonly request: UserMessage;
 }
 
-export type RequestWeighed =
+export type RequestAuthorisation =
   /** `signed`: by the person whom it names. */
   { readonly kind: 'counts'; readonly signed: boolean } | Extract<Authorisation, { kind: 'refused' }>;
 
@@ -233,7 +233,7 @@ export interface AuthoriseInput {
   readonly ruling: PolicyDecision['kind'];
   readonly basisHash: string;
   /** Absent: asked by an older version. */
-  readonly basis?: Basis;
+  readonly basis?: ApprovalFacts;
   /** The run in which it was judged; absent: by an older version. */
   readonly run?: string;
   readonly decision: Decision;
@@ -245,38 +245,38 @@ export type Authorisation =
   /** A no, or enough approvals: those that count now. */
   | { readonly kind: 'counts'; readonly approvals: readonly Approval[] }
   /** A yes that counts, and is not enough. */
-  | { readonly kind: 'more'; readonly approvals: readonly Approval[]; readonly need: ApprovalNeed }
+  | { readonly kind: 'more'; readonly approvals: readonly Approval[]; readonly need: ApprovalRequirement }
   /** It does not count. `code` is of the error registry. */
   | { readonly kind: 'refused'; readonly code: string; readonly reason: string }
   /** The ticket was reset since it asked: it has to ask again. */
   | { readonly kind: 'reset'; readonly reason: string };
 
 /** Mutating: one attempt, ever. */
-export interface ActActivities {
-  act(input: ActInput): Promise<ActOutcome>;
+export interface ActionActivities {
+  act(input: ActionInput): Promise<ActionOutcome>;
 }
 
 /** Who acts, and where. */
-export interface Acting {
+export interface ActionScope {
   readonly ticket: TicketId;
   /** The service that an agent acts on. Absent: that of the ticket. */
   readonly subject?: string;
 }
 
 /** Names one step of one proposal in one try; the journal key is made of it and of the run. */
-export interface StepRef extends Acting {
+export interface StepRef extends ActionScope {
   readonly proposal: ProposalId;
   readonly step: number;
   /** `undo`: the step that takes it back. */
   readonly try: number | 'undo';
 }
 
-export interface ActInput extends StepRef {
+export interface ActionInput extends StepRef {
   readonly agent: string;
   readonly cause: Proposal['cause'];
   readonly plan: Step;
   readonly lease: Lease;
-  readonly basis: Basis;
+  readonly basis: ApprovalFacts;
   /** `null`: it rests on a pre-approval. */
   readonly approvedBy: string | null;
   /** The answers it rests on, weighed again before it runs. Absent in histories of 0.1: one anonymous answer then. */
@@ -287,7 +287,7 @@ export interface ActInput extends StepRef {
   readonly undoes?: Instant;
 }
 
-export type ActOutcome =
+export type ActionOutcome =
   | {
       readonly outcome: 'ok' | 'failed';
       readonly exit: number | null;
@@ -305,7 +305,7 @@ export type ActOutcome =
       readonly changes: readonly string[];
     };
 
-export interface Settled {
+export interface StepReconciliation {
   readonly journal: string;
   /** What the host's journal says. */
   readonly entry: 'none' | 'running' | 'finished';

@@ -1,7 +1,7 @@
 import { ActivityCancellationType, ActivityFailure, isCancellation, proxyActivities } from '@temporalio/workflow';
 import type { StepDraft } from '../src/domain/approval/proposal.js';
 import type {
-  ActActivities,
+  ActionActivities,
   AuthoriseActivities,
   BudgetActivities,
   DeliverActivities,
@@ -12,7 +12,7 @@ import type {
   MeasureActivities,
   MemoryActivities,
   PlaybookActivities,
-  ThinkActivities,
+  ReasonerActivities,
   TrialActivities,
   WatchActivities,
 } from './activity-contract.js';
@@ -29,13 +29,13 @@ export const bookkeepingActivities = proxyActivities<BookkeepingActivities>({
 });
 
 /** Whose answer counts: the person waits for it, and so does the ticket. */
-export const authorising = proxyActivities<AuthoriseActivities>({
+export const authoriseActivities = proxyActivities<AuthoriseActivities>({
   startToCloseTimeout: '10s',
   retry: { initialInterval: '200ms', maximumInterval: '5s' },
 });
 
 /** What people know, in files of theirs: it helps, and nothing waits for it long. */
-export const remembering = proxyActivities<MemoryActivities>({
+export const memoryActivities = proxyActivities<MemoryActivities>({
   startToCloseTimeout: '10s',
   retry: { initialInterval: '500ms', maximumInterval: '2s', maximumAttempts: 3 },
 });
@@ -48,7 +48,7 @@ export const budgetActivities = proxyActivities<BudgetActivities>({
 });
 
 /** To systems of others: tried for a day, seldom at the end. Nothing waits for it. */
-export const delivering = proxyActivities<DeliverActivities>({
+export const deliveryActivities = proxyActivities<DeliverActivities>({
   startToCloseTimeout: '40s',
   scheduleToCloseTimeout: '24h',
   retry: { initialInterval: '1s', maximumInterval: '5m' },
@@ -59,29 +59,29 @@ export const delivering = proxyActivities<DeliverActivities>({
  * the machine sleeps, and a ticket would then be a person's because of an outage of Medic's own. A worker that dies in the
  * middle is noticed by its beats, rather than by the longest that a try may take.
  */
-const PATIENT = {
+const READ_ACTIVITY_OPTIONS = {
   startToCloseTimeout: '20s',
   heartbeatTimeout: '5s',
   retry: { initialInterval: '500ms', maximumInterval: '5s', maximumAttempts: 15 },
 } as const;
 
 /** Read-only. What cannot be had by then is itself an answer. */
-export const queryActivities = proxyActivities<QueryActivities>(PATIENT);
+export const queryActivities = proxyActivities<QueryActivities>(READ_ACTIVITY_OPTIONS);
 
 /** The same of the team's own monitoring. */
-export const measuring = proxyActivities<MeasureActivities>(PATIENT);
+export const measureActivities = proxyActivities<MeasureActivities>(READ_ACTIVITY_OPTIONS);
 
 /** What could be run, before anything is proposed. */
-export const choosing = proxyActivities<PlaybookActivities>(PATIENT);
+export const playbookActivities = proxyActivities<PlaybookActivities>(READ_ACTIVITY_OPTIONS);
 
 /** Thousands of files take a while. */
-export const examining = proxyActivities<ExamineActivities>({ ...PATIENT, startToCloseTimeout: '5m' });
+export const examineActivities = proxyActivities<ExamineActivities>({ ...READ_ACTIVITY_OPTIONS, startToCloseTimeout: '5m' });
 
 /** Harmless to repeat, too. What can be tried without a change is tried on its host, which takes longer than a look. */
-export const policyActivities = proxyActivities<PolicyActivities>({ ...PATIENT, startToCloseTimeout: '1m' });
+export const policyActivities = proxyActivities<PolicyActivities>({ ...READ_ACTIVITY_OPTIONS, startToCloseTimeout: '1m' });
 
 /** The same with a patch in it, whose test runs meanwhile. */
-const patchPolicyActivities = proxyActivities<PolicyActivities>({ ...PATIENT, startToCloseTimeout: '10m' });
+const patchPolicyActivities = proxyActivities<PolicyActivities>({ ...READ_ACTIVITY_OPTIONS, startToCloseTimeout: '10m' });
 
 export const selectPolicyActivities = (drafts: readonly StepDraft[]): typeof policyActivities =>
   drafts.some(({ kind }) => kind === 'patch') ? patchPolicyActivities : policyActivities;
@@ -90,30 +90,30 @@ export const selectPolicyActivities = (drafts: readonly StepDraft[]): typeof pol
  * A model may take minutes, and up to twelve calls of it make one thought; an outage becomes a state of the ticket, not
  * an endless retry.
  */
-export const thinking = proxyActivities<ThinkActivities>({
+export const reasonerActivities = proxyActivities<ReasonerActivities>({
   startToCloseTimeout: '30m',
   heartbeatTimeout: '10s',
   retry: { initialInterval: '2s', maximumInterval: '1m', maximumAttempts: 6 },
 });
 
 /** Room for looking and judging before, and for killing the command's process group after, its own deadline. */
-const ACT_MARGIN_MS = 30_000;
+const ACTION_MARGIN_MS = 30_000;
 
 /**
  * Mutating: one attempt, ever. The heartbeat time-out is also the latency of an abort (temporal-verified: a cancel is
  * delivered with a heartbeat's answer). The default cancellation type would let the workflow go on while the command
  * still runs.
  */
-export const acting = (timeoutMs: number) =>
-  proxyActivities<ActActivities>({
-    startToCloseTimeout: timeoutMs + ACT_MARGIN_MS,
+export const createActionActivities = (timeoutMs: number) =>
+  proxyActivities<ActionActivities>({
+    startToCloseTimeout: timeoutMs + ACTION_MARGIN_MS,
     heartbeatTimeout: '4s',
     cancellationType: ActivityCancellationType.WAIT_CANCELLATION_COMPLETED,
     retry: { maximumAttempts: 1 },
   });
 
 /** Runs for as long as the patrol does; a dead worker is noticed within seconds. */
-export const watching = (taskQueue: string, heartbeatMs = 5_000) =>
+export const createWatchActivities = (taskQueue: string, heartbeatMs = 5_000) =>
   proxyActivities<WatchActivities>({
     taskQueue,
     startToCloseTimeout: '1h',
@@ -122,14 +122,14 @@ export const watching = (taskQueue: string, heartbeatMs = 5_000) =>
   });
 
 /** Begun anew, on a new service, when whoever ran it died; a trial that kills its runner each time is given up. */
-export const trying = proxyActivities<TrialActivities>({
+export const trialActivities = proxyActivities<TrialActivities>({
   startToCloseTimeout: '2h',
   heartbeatTimeout: '20s',
   retry: { initialInterval: '1s', maximumInterval: '10s', maximumAttempts: 5 },
 });
 
 /** The result, or the words of why an activity failed for good. Cancellation passes through. */
-export async function orFailure<T>(promise: Promise<T>): Promise<T | string> {
+export async function catchActivityFailure<T>(promise: Promise<T>): Promise<T | string> {
   try {
     return await promise;
   } catch (error) {

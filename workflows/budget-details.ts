@@ -1,37 +1,37 @@
-import { type AccountView, viewBudget } from '../src/domain/budget/budget-view.js';
+import { type AccountView, buildBudgetView } from '../src/domain/budget/budget-view.js';
 import type { BudgetState } from '../src/domain/budget/ceilings.js';
 import type { Ledger } from '../src/domain/budget/ledger-state.js';
-import { amount, dollars } from '../src/domain/budget/money.js';
+import { formatUsdAmount, formatUsd } from '../src/domain/budget/money.js';
 import type { Instant } from '../src/domain/ids.js';
 
-const STATES: Readonly<Record<BudgetState, string>> = {
+const STATE_LABELS: Readonly<Record<BudgetState, string>> = {
   open: 'open',
   warned: 'open, near its ceiling',
   reached: '**ceiling reached: paid calls are refused**',
 };
 
 /** Of tickets and of calls in flight. */
-const SHOWN = 5;
+const MAX_ITEMS_SHOWN = 5;
 
 /** The budget in Markdown, for the Temporal UI. */
 export function describeBudget(ledger: Ledger, now: Instant): string {
   if (!ledger.ceilings) return 'No paid call was asked for yet.';
-  const { month, total, agents, tickets } = viewBudget(ledger, ledger.ceilings, now);
+  const { month, total, agents, tickets } = buildBudgetView(ledger, ledger.ceilings, now);
   return [
-    `**${month}** (UTC): ${STATES[total.state]}`,
+    `**${month}** (UTC): ${STATE_LABELS[total.state]}`,
     `${total.calls} calls, ${total.refused} refused, ${total.unknown} of unknown cost (counted at their worst case)`,
     [
       '| USD | spent | reserved | ceiling | |',
       '|---|---|---|---|---|',
       formatAccountRow('all', total),
       ...agents.map((agent) => formatAccountRow(agent.agent, agent)),
-      ...tickets.slice(0, SHOWN).map((ticket) => formatAccountRow(ticket.ticket, ticket)),
+      ...tickets.slice(0, MAX_ITEMS_SHOWN).map((ticket) => formatAccountRow(ticket.ticket, ticket)),
     ].join('\n'),
-    ...(ledger.open.length > 0 ? [`Calls in flight: ${ledger.open.slice(-SHOWN).map(inFlight).join(', ')}`] : []),
+    ...(ledger.open.length > 0 ? [`Calls in flight: ${ledger.open.slice(-MAX_ITEMS_SHOWN).map(formatInFlightCall).join(', ')}`] : []),
   ].join('\n\n');
 }
 
 const formatAccountRow = (name: string, { spentMicros, reservedMicros, ceilingMicros, state }: AccountView): string =>
-  `| ${name} | ${amount(spentMicros)} | ${amount(reservedMicros)} | ${ceilingMicros === null ? '-' : amount(ceilingMicros)} | ${STATES[state]} |`;
+  `| ${name} | ${formatUsdAmount(spentMicros)} | ${formatUsdAmount(reservedMicros)} | ${ceilingMicros === null ? '-' : formatUsdAmount(ceilingMicros)} | ${STATE_LABELS[state]} |`;
 
-const inFlight = ({ ticket, micros }: Ledger['open'][number]): string => `${ticket} (at most ${dollars(micros)})`;
+const formatInFlightCall = ({ ticket, micros }: Ledger['open'][number]): string => `${ticket} (at most ${formatUsd(micros)})`;

@@ -11,23 +11,23 @@ import {
   workflowInfo,
 } from '@temporalio/workflow';
 import type { BudgetNotice } from '../src/domain/budget/budget-notice.js';
-import { faultOfCeilings } from '../src/domain/budget/ceilings.js';
-import { expire, nextExpiry, reserve as reserveIn, settle as settleIn } from '../src/domain/budget/ledger.js';
-import { type Changed, EMPTY_LEDGER, type Ledger } from '../src/domain/budget/ledger-state.js';
-import type { ReserveAnswer, Settlement } from '../src/domain/budget/reservation.js';
-import { faultOfReservation, faultOfSettlement, isFields } from '../src/domain/budget/reservation.js';
+import { validateCeilings } from '../src/domain/budget/ceilings.js';
+import { expireReservations, getNextExpiry, reserveBudget as reserveIn, settleReservation as settleIn } from '../src/domain/budget/ledger.js';
+import { type LedgerUpdate, EMPTY_LEDGER, type Ledger } from '../src/domain/budget/ledger-state.js';
+import type { ReserveResult, Settlement } from '../src/domain/budget/reservation.js';
+import { validateReservation, validateSettlement, isRecord } from '../src/domain/budget/reservation.js';
 import { type Instant, instant } from '../src/domain/ids.js';
 import { budgetActivities } from './activity-options.js';
 import { describeBudget } from './budget-details.js';
 import { type BudgetInput, MESSAGES, QUERIES, type ReserveRequest } from './contract.js';
 
-const reserve = defineUpdate<ReserveAnswer, [ReserveRequest]>(MESSAGES.reserve);
-const settle = defineUpdate<void, [Settlement]>(MESSAGES.settle);
+const reserveUpdate = defineUpdate<ReserveResult, [ReserveRequest]>(MESSAGES.reserve);
+const settleUpdate = defineUpdate<void, [Settlement]>(MESSAGES.settle);
 const ledgerQuery = defineQuery<Ledger>(QUERIES.ledger);
 
 /** Notices that wait to be told; with more, the oldest are dropped, as carried state is bounded. */
 const MAX_PENDING_NOTICES = 16;
-const RETELL_MS = 60_000;
+const NOTICE_RETRY_MS = 60_000;
 
 const now = (): Instant => instant(Date.now());
 
@@ -39,14 +39,14 @@ const now = (): Instant => instant(Date.now());
 export async function budget(input: BudgetInput): Promise<void> {
   let ledger = input.carried?.ledger ?? EMPTY_LEDGER;
   let untold = input.carried?.untold ?? [];
-  const apply = (changed: Changed) => {
+  const apply = (changed: LedgerUpdate) => {
     ledger = changed.ledger;
     untold = [...untold, ...changed.notices].slice(-MAX_PENDING_NOTICES);
     setCurrentDetails(describeBudget(ledger, now()));
   };
 
   setHandler(
-    reserve,
+    reserveUpdate,
     ({ reservation, ceilings }) => {
       const { answer, ...changed } = reserveIn(ledger, reservation, ceilings, now());
       apply(changed);
@@ -54,7 +54,7 @@ export async function budget(input: BudgetInput): Promise<void> {
     },
     { validator: checkReserve, description: 'Asks for the right to make one paid call, at its worst case.' },
   );
-  setHandler(settle, (settlement) => apply(settleIn(ledger, settlement, now())), {
+  setHandler(settleUpdate, (settlement) => apply(settleIn(ledger, settlement, now())), {
     validator: checkSettle,
     description: 'Says what became of a reserved call.',
   });
@@ -62,22 +62,22 @@ export async function budget(input: BudgetInput): Promise<void> {
 
   setCurrentDetails(describeBudget(ledger, now()));
   while (!workflowInfo().continueAsNewSuggested) {
-    await nextEvent({ ledger: () => ledger, untold: () => untold });
-    apply(expire(ledger, now()));
+    await waitForNextEvent({ ledger: () => ledger, untold: () => untold });
+    apply(expireReservations(ledger, now()));
     const [notice] = untold;
     if (!notice) continue;
     if (await sendNotice(notice)) untold = untold.filter((other) => other !== notice);
-    else await condition(() => workflowInfo().continueAsNewSuggested, RETELL_MS, { summary: 'telling again' });
+    else await condition(() => workflowInfo().continueAsNewSuggested, NOTICE_RETRY_MS, { summary: 'telling again' });
   }
   await condition(allHandlersFinished);
   await continueAsNew<typeof budget>({ carried: { v: 1, ledger, untold } });
 }
 
 /** Returns when somebody is to be told, a call may have expired, or the history is long. */
-async function nextEvent({ ledger, untold }: { ledger: () => Ledger; untold: () => readonly BudgetNotice[] }) {
+async function waitForNextEvent({ ledger, untold }: { ledger: () => Ledger; untold: () => readonly BudgetNotice[] }) {
   const isUp = () => untold().length > 0 || workflowInfo().continueAsNewSuggested;
-  const expiry = nextExpiry(ledger());
-  if (expiry === null) return condition(() => isUp() || nextExpiry(ledger()) !== null);
+  const expiry = getNextExpiry(ledger());
+  if (expiry === null) return condition(() => isUp() || getNextExpiry(ledger()) !== null);
   // One timer for all that is open: calls that are reserved later expire later.
   const waitMs = Math.max(1, Date.parse(expiry) - Date.now());
   return condition(isUp, waitMs, { summary: 'until the oldest reservation expires' });
@@ -95,14 +95,14 @@ async function sendNotice(notice: BudgetNotice): Promise<boolean> {
 }
 
 function checkReserve(given: ReserveRequest): void {
-  if (!isFields(given)) throw misshapen('a request is `{reservation, ceilings}`');
-  const fault = faultOfReservation(given.reservation) ?? faultOfCeilings(given.ceilings);
-  if (fault !== null) throw misshapen(fault);
+  if (!isRecord(given)) throw createValidationError('a request is `{reservation, ceilings}`');
+  const fault = validateReservation(given.reservation) ?? validateCeilings(given.ceilings);
+  if (fault !== null) throw createValidationError(fault);
 }
 
 function checkSettle(given: Settlement): void {
-  const fault = faultOfSettlement(given);
-  if (fault !== null) throw misshapen(fault);
+  const fault = validateSettlement(given);
+  if (fault !== null) throw createValidationError(fault);
 }
 
-const misshapen = (words: string) => ApplicationFailure.nonRetryable(words, 'MEDIC_BUDGET_SHAPE');
+const createValidationError = (words: string) => ApplicationFailure.nonRetryable(words, 'MEDIC_BUDGET_SHAPE');

@@ -1,21 +1,21 @@
 import { continueAsNew, setCurrentDetails, workflowInfo } from '@temporalio/workflow';
-import { orFailure, trying } from './activity-options.js';
+import { catchActivityFailure, trialActivities } from './activity-options.js';
 import type { CampaignInput, CampaignTally } from './contract.js';
 
-const NONE_ENDED: CampaignTally = { won: 0, lost: 0, void: 0 };
+const EMPTY_TALLY: CampaignTally = { won: 0, lost: 0, void: 0 };
 
 /** Runs the trials of an evaluation, each to its end, whoever is killed meanwhile. */
 export async function campaign(input: CampaignInput): Promise<CampaignTally> {
   const { name, trials, parallel = 1 } = input;
-  let tally = input.ended ?? NONE_ENDED;
+  let tally = input.ended ?? EMPTY_TALLY;
   let next = countFinishedTrials(tally);
   async function runInTurn(): Promise<void> {
     while (next < trials.length && !workflowInfo().continueAsNewSuggested) {
       next += 1;
       const summary = `${next} of ${trials.length}: ${trials[next - 1]}`;
       setCurrentDetails(`${formatTally(tally)}\n\nnow trial ${summary}`);
-      const asked = trying.runTrial.executeWithOptions({ summary }, [{ campaign: name, number: next }]);
-      const came = await orFailure<keyof CampaignTally>(asked);
+      const asked = trialActivities.runTrial.executeWithOptions({ summary }, [{ campaign: name, number: next }]);
+      const came = await catchActivityFailure<keyof CampaignTally>(asked);
       const to = came === 'won' || came === 'lost' ? came : 'void';
       tally = { ...tally, [to]: tally[to] + 1 };
     }

@@ -1,26 +1,26 @@
-import type { Approval, ApprovalNeed } from '../src/domain/approval/approval.js';
-import type { Basis, Proposal, PolicyDecision, StepPolicyDecision } from '../src/domain/approval/proposal.js';
+import type { Approval, ApprovalRequirement } from '../src/domain/approval/approval.js';
+import type { ApprovalFacts, Proposal, PolicyDecision, StepPolicyDecision } from '../src/domain/approval/proposal.js';
 import type { BudgetNotice } from '../src/domain/budget/budget-notice.js';
 import type { Ceilings } from '../src/domain/budget/ceilings.js';
 import type { Ledger } from '../src/domain/budget/ledger-state.js';
 import type { Reservation } from '../src/domain/budget/reservation.js';
 import type { OtherTicket } from '../src/domain/diagnosis/digest.js';
 import type {
-  Closing,
+  TicketClosure,
   DispatcherState,
-  LeaseAnswer,
+  LeaseResponse,
   LeaseRequest,
-  Release,
-  Reopening,
+  LeaseRelease,
+  TicketReopening,
   ActionRunFilter,
 } from '../src/domain/dispatch/desk.js';
 import type { Instant, ProposalId, TicketId } from '../src/domain/ids.js';
 import type { Report, Violation } from '../src/domain/monitor/violation.js';
 import type { Notification } from '../src/domain/ticket/notification.js';
-import type { ProofRule } from '../src/domain/ticket/proof.js';
-import type { Admission, CarriedTicket, AgentRun, Filing, Taken, Ticket } from '../src/domain/ticket/ticket.js';
+import type { VerificationRule } from '../src/domain/ticket/proof.js';
+import type { TicketSettings, CarriedTicket, AgentRun, NewTicketInput, Takeover, Ticket } from '../src/domain/ticket/ticket.js';
 import type { TimelineEvent } from '../src/domain/ticket/trail.js';
-import type { Moment, Rung } from '../src/domain/ticket/waits.js';
+import type { ScheduledWaitEvent, EscalationLevel } from '../src/domain/ticket/waits.js';
 
 /**
  * What workflows and clients say to each other, and the names of all; what workflows ask of activities is in
@@ -35,9 +35,9 @@ export const getDispatcherId = (subject: string): string => `desk/${subject}`;
 /** One ledger for each instance. */
 export const BUDGET_ID = 'budget/instance';
 /** One notification to one target. */
-export const noticeId = ({ event }: Notification, target: string): string => `notice/${event}/${target}`;
+export const getNoticeId = ({ event }: Notification, target: string): string => `notice/${event}/${target}`;
 /** Trials of an evaluation, one after the other. */
-export const campaignId = (name: string): string => `campaign/${name}`;
+export const getCampaignId = (name: string): string => `campaign/${name}`;
 export const WORKFLOWS = {
   patrol: 'patrol',
   desk: 'desk',
@@ -48,7 +48,7 @@ export const WORKFLOWS = {
 } as const;
 
 /** Task queues below the instance's prefix. `watch` has its own, so that a busy worker never blinds the patrol. */
-export const queues = (prefix: string) => ({ main: prefix, watch: `${prefix}-watch` });
+export const getTaskQueues = (prefix: string) => ({ main: prefix, watch: `${prefix}-watch` });
 
 /** Search attributes, all Keyword. */
 export const SEARCH_ATTRIBUTES = ['MedicPhase', 'MedicSubject', 'MedicSeverity', 'MedicCause', 'MedicTarget'] as const;
@@ -74,8 +74,8 @@ export interface DispatcherInput {
 }
 
 export interface TicketInput {
-  readonly filing: Filing;
-  readonly admission: Admission;
+  readonly filing: NewTicketInput;
+  readonly admission: TicketSettings;
   readonly times: TicketTimes;
   /** An agent examines what it was given. Absent: this is an incident of a service. */
   readonly errand?: AgentRun;
@@ -117,7 +117,7 @@ export interface TicketResult {
 
 /** The waits of one ticket; from the profile and the configuration, recorded at its start. */
 export interface TicketTimes {
-  readonly proof: ProofRule;
+  readonly proof: VerificationRule;
   readonly stabilityMs: number;
   /** A reminder while a person is awaited. */
   readonly remindMs: number;
@@ -128,7 +128,7 @@ export interface TicketTimes {
   /** How long a gate may stay shut before a person is told. */
   readonly gateGiveUpMs: number;
   /** Who is told in addition while nobody answers, the earliest first. Absent: nobody. */
-  readonly escalation?: readonly Rung[];
+  readonly escalation?: readonly EscalationLevel[];
   /** The first turn begins so much later, as many tickets were filed at the same time. Absent: at once. */
   readonly beginAfterMs?: number;
 }
@@ -154,7 +154,7 @@ export interface Hint {
 }
 
 /** Signals `abort`, `close` and `take`. */
-export interface Ending {
+export interface StopSignal {
   readonly by: string;
   readonly reason: string;
   /** Of `abort`: a running command is ended at once. Absent: it is let to end, and nothing begins after it. */
@@ -164,14 +164,14 @@ export interface Ending {
 }
 
 /** Signal `sighting` from the desk: symptoms that are new or more severe, and those that cleared. */
-export interface Sighting {
+export interface ViolationUpdate {
   readonly at: Instant;
   readonly added: readonly Violation[];
   readonly cleared: readonly Violation[];
 }
 
 /** Signal `closed` from a ticket to its desk. */
-export type TicketClosed = Closing;
+export type TicketClosed = TicketClosure;
 
 export const MESSAGES = {
   decide: 'decide',
@@ -195,7 +195,7 @@ export const MESSAGES = {
 } as const;
 
 /** Signal to the desk: a closed ticket was reset and runs again. */
-export type Reopened = Reopening;
+export type TicketReopened = TicketReopening;
 
 export const QUERIES = {
   status: 'status',
@@ -223,13 +223,13 @@ export interface TicketStatus {
   readonly pending: {
     readonly proposal: Proposal;
     readonly ruling: PolicyDecision | null;
-    readonly basis: Basis;
+    readonly basis: ApprovalFacts;
     readonly basisHash: string;
     readonly expiresAt: Instant | null;
     /** The run that a signed answer has to name. */
     readonly run: string;
     /** Who has to say yes. */
-    readonly need: ApprovalNeed | null;
+    readonly need: ApprovalRequirement | null;
     /** Approvals that count so far, where more than one is needed. */
     readonly approvals: readonly Approval[];
     /** What each step would run, flattened. */
@@ -240,9 +240,9 @@ export interface TicketStatus {
     readonly changes?: readonly string[];
   } | null;
   /** What happens, and when, if nobody answers. Absent: nobody is awaited. */
-  readonly ahead?: readonly Moment[];
+  readonly ahead?: readonly ScheduledWaitEvent[];
   /** The person who has it. */
-  readonly taken?: Taken;
+  readonly taken?: Takeover;
   readonly violations: readonly Violation[];
   readonly spent: Ticket['spent'];
   readonly proof: Ticket['proof'];
@@ -263,7 +263,7 @@ export interface DispatcherHolds {
 }
 
 /** Names of memos. */
-export const LISTED = { ticket: 'row', desk: 'holds' } as const;
+export const MEMO_KEYS = { ticket: 'row', desk: 'holds' } as const;
 
 /** Query `trail(after)`: the events with a higher sequence number. */
 export type TimelineQueryResult = readonly TimelineEvent[];
@@ -279,8 +279,8 @@ export type NarrativeSinks = {
 /** What activities ask of a desk; carried out by a Temporal client. */
 export interface DispatcherPort {
   report(report: Report): Promise<void>;
-  lease(request: LeaseRequest): Promise<LeaseAnswer>;
-  release(input: { readonly subject: string } & Release): Promise<void>;
+  lease(request: LeaseRequest): Promise<LeaseResponse>;
+  release(input: { readonly subject: string } & LeaseRelease): Promise<void>;
   /** Runs of an action on a target within the time, over all tickets. */
   recentRuns(of: ActionRunFilter & { readonly subject: string }): Promise<number>;
   /** Tickets of the subject whose workflow runs; none when the desk does not answer. */

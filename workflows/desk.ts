@@ -26,61 +26,61 @@ import {
   grantLease,
   isFlapping,
   isOutdated,
-  type LeaseAnswer,
+  type LeaseResponse,
   type LeaseRequest,
   getMaintenanceState,
-  openTickets,
+  listOpenTickets,
   summarizeReport,
   pruneDispatcherState,
-  type Release,
+  type LeaseRelease,
   findRecurredTicket,
   releaseLease,
   reopenTicket,
   type Unfreeze,
 } from '../src/domain/dispatch/desk.js';
-import type { MaintenanceRequest, MaintenanceWindow, WindowEnd } from '../src/domain/dispatch/maintenance.js';
+import type { MaintenanceRequest, MaintenanceWindow, EndMaintenanceRequest } from '../src/domain/dispatch/maintenance.js';
 import { type Instant, instant, type TicketId, ticketId, ticketWorkflowId } from '../src/domain/ids.js';
 import type { Report, Violation } from '../src/domain/monitor/violation.js';
-import { inMarkdown } from '../src/domain/text/markdown.js';
-import type { Filing } from '../src/domain/ticket/ticket.js';
+import { escapeMarkdown } from '../src/domain/text/markdown.js';
+import type { NewTicketInput } from '../src/domain/ticket/ticket.js';
 import { bookkeepingActivities } from './activity-options.js';
 import type { DispatcherContext } from './books.js';
 import {
   type DispatcherHolds,
   type DispatcherInput,
-  LISTED,
+  MEMO_KEYS,
   MESSAGES,
   QUERIES,
-  type Reopened,
-  type Sighting,
+  type TicketReopened,
+  type ViolationUpdate,
   type TicketClosed,
   type TicketInput,
 } from './contract.js';
-import { takeUnfreeze, unfreeze } from './freeze.js';
-import { listedAs } from './listed.js';
+import { handleUnfreezeSignal, unfreeze } from './freeze.js';
+import { createMemoWriter } from './listed.js';
 import {
-  closeOver,
-  endWindow,
+  closeExpiredWindows,
+  endMaintenanceWindow,
   getCorrelationRules,
-  maintain,
+  openMaintenanceWindow,
   refuseMisshapen,
-  refuseNoWindow,
-  waitOrWindowEnd,
-  withoutHeld,
+  validateWindowEnd,
+  waitUntilWokenOrWindowEnds,
+  filterSuppressedViolations,
 } from './maintenance.js';
 import { signalWorkflow } from './signal-workflow.js';
-import { ticketStart } from './ticket-start.js';
+import { buildTicketStartOptions } from './ticket-start.js';
 
-const report = defineSignal<[Report]>(MESSAGES.report);
-const closed = defineSignal<[TicketClosed]>(MESSAGES.closed);
-const reopened = defineSignal<[Reopened]>(MESSAGES.reopened);
-const freeze = defineSignal<[Omit<Freeze, 'at'>]>(MESSAGES.freeze);
+const reportSignal = defineSignal<[Report]>(MESSAGES.report);
+const closedSignal = defineSignal<[TicketClosed]>(MESSAGES.closed);
+const reopenedSignal = defineSignal<[TicketReopened]>(MESSAGES.reopened);
+const freezeSignal = defineSignal<[Omit<Freeze, 'at'>]>(MESSAGES.freeze);
 const unfreezeSignal = defineSignal<[Unfreeze]>(MESSAGES.unfreeze);
 const unfreezeUpdate = defineUpdate<string, [Unfreeze]>(MESSAGES.unfreeze);
-const release = defineSignal<[Release]>(MESSAGES.release);
-const lease = defineUpdate<LeaseAnswer, [LeaseRequest]>(MESSAGES.lease);
+const releaseSignal = defineSignal<[LeaseRelease]>(MESSAGES.release);
+const leaseUpdate = defineUpdate<LeaseResponse, [LeaseRequest]>(MESSAGES.lease);
 const maintainUpdate = defineUpdate<MaintenanceWindow, [MaintenanceRequest]>(MESSAGES.maintain);
-const endMaintenance = defineUpdate<MaintenanceWindow, [WindowEnd]>(MESSAGES.endMaintenance);
+const endMaintenanceUpdate = defineUpdate<MaintenanceWindow, [EndMaintenanceRequest]>(MESSAGES.endMaintenance);
 const dispatcherQuery = defineQuery<DispatcherState>(QUERIES.desk);
 
 const now = (): Instant => instant(Date.now());
@@ -93,7 +93,7 @@ const now = (): Instant => instant(Date.now());
 export async function desk(input: DispatcherInput): Promise<void> {
   let state = input.carried?.state ?? createDispatcherState(input.firstNumber);
   const waiting: (Report | TicketClosed)[] = [];
-  const list = listedAs(LISTED.desk);
+  const list = createMemoWriter(MEMO_KEYS.desk);
   const show = () => {
     setCurrentDetails(describeDispatcher(state));
     const holds: DispatcherHolds = { back: state.frozen !== null || getMaintenanceState(state).open.length > 0 };
@@ -104,36 +104,36 @@ export async function desk(input: DispatcherInput): Promise<void> {
     show();
   };
 
-  setHandler(report, (message) => void waiting.push(message));
-  setHandler(closed, (message) => void waiting.push(message));
-  setHandler(reopened, (message) => update((desk) => reopenTicket(desk, message)));
-  setHandler(freeze, ({ by, reason }) => update((desk) => ({ ...desk, frozen: { by, reason, at: now() } })));
-  setHandler(release, (given) => update((desk) => releaseLease(desk, given)));
-  setHandler(lease, (request) => {
+  setHandler(reportSignal, (message) => void waiting.push(message));
+  setHandler(closedSignal, (message) => void waiting.push(message));
+  setHandler(reopenedSignal, (message) => update((desk) => reopenTicket(desk, message)));
+  setHandler(freezeSignal, ({ by, reason }) => update((desk) => ({ ...desk, frozen: { by, reason, at: now() } })));
+  setHandler(releaseSignal, (given) => update((desk) => releaseLease(desk, given)));
+  setHandler(leaseUpdate, (request) => {
     const granted = grantLease(state, request, now());
     update(() => granted.desk);
     return granted.answer;
   });
   const books: DispatcherContext = { subject: input.subject, get: () => state, update, now };
-  setHandler(unfreezeSignal, (request) => takeUnfreeze(books, request), {
+  setHandler(unfreezeSignal, (request) => handleUnfreezeSignal(books, request), {
     description: 'The same for tools that can only signal; what does not count stands in the details.',
   });
   setHandler(unfreezeUpdate, (request) => unfreeze(books, request), { description: 'Let it be acted on again.' });
-  setHandler(maintainUpdate, (request) => maintain(books, request), {
+  setHandler(maintainUpdate, (request) => openMaintenanceWindow(books, request), {
     validator: (request) => refuseMisshapen(books, request),
     description: 'A time in which what is violated is recorded, not filed, and nothing acts.',
   });
-  setHandler(endMaintenance, (end) => endWindow(books, end), {
-    validator: (end) => refuseNoWindow(books, end),
+  setHandler(endMaintenanceUpdate, (end) => endMaintenanceWindow(books, end), {
+    validator: (end) => validateWindowEnd(books, end),
     description: 'End a maintenance window; what is still violated is filed.',
   });
   setHandler(dispatcherQuery, () => state, { description: 'Open tickets, lease, freeze and recent acts of this subject.' });
 
   show();
   while (!workflowInfo().continueAsNewSuggested || waiting.length > 0) {
-    await waitOrWindowEnd(books, () => waiting.length > 0 || workflowInfo().continueAsNewSuggested);
-    const left = closeOver(books);
-    if (left) await carryOut({ input, books }, { dispatch: left, at: now() });
+    await waitUntilWokenOrWindowEnds(books, () => waiting.length > 0 || workflowInfo().continueAsNewSuggested);
+    const left = closeExpiredWindows(books);
+    if (left) await applyDispatch({ input, books }, { dispatch: left, at: now() });
     for (const message of waiting.splice(0)) {
       if ('watch' in message) await handleReport({ input, books }, message);
       else update((desk) => closeTicket(desk, message));
@@ -144,37 +144,37 @@ export async function desk(input: DispatcherInput): Promise<void> {
 }
 
 /** The desk as one report's handling sees it; leases may change it in between. */
-interface Handling {
+interface ReportContext {
   readonly input: DispatcherInput;
   readonly books: DispatcherContext;
 }
 
-async function handleReport(handling: Handling, message: Report): Promise<void> {
+async function handleReport(handling: ReportContext, message: Report): Promise<void> {
   const { books } = handling;
-  if (isKnown(books, message)) return;
-  const dispatch = correlate(books.get().tickets, withoutHeld(books, message), getCorrelationRules());
-  await carryOut(handling, { dispatch, at: message.at });
+  if (isDuplicateReport(books, message)) return;
+  const dispatch = correlate(books.get().tickets, filterSuppressedViolations(books, message), getCorrelationRules());
+  await applyDispatch(handling, { dispatch, at: message.at });
   books.update((desk) => pruneDispatcherState(desk, now()));
 }
 
-async function carryOut(
-  handling: Handling,
+async function applyDispatch(
+  handling: ReportContext,
   { dispatch, at }: { readonly dispatch: Dispatch; readonly at: Instant },
 ): Promise<void> {
   const { update } = handling.books;
   for (const { ticket, violations } of dispatch.attach) {
-    update((desk) => onTicket(desk, ticket, (open) => withViolations(open, violations)));
-    await sight(handling, ticket, { at, added: violations, cleared: [] });
+    update((desk) => updateTicket(desk, ticket, (open) => withViolations(open, violations)));
+    await reportViolations(handling, ticket, { at, added: violations, cleared: [] });
   }
   for (const { ticket, violations } of dispatch.clear) {
-    update((desk) => onTicket(desk, ticket, (open) => withoutViolations(open, violations)));
-    await sight(handling, ticket, { at, added: [], cleared: violations });
+    update((desk) => updateTicket(desk, ticket, (open) => withoutViolations(open, violations)));
+    await reportViolations(handling, ticket, { at, added: [], cleared: violations });
   }
-  for (const { target, violations } of dispatch.open) await file(handling, target, violations);
+  for (const { target, violations } of dispatch.open) await openNewTicket(handling, target, violations);
 }
 
 /** A repeated or late report of the patrol; each other one is noted. What other sources tell has no order: each is taken as it comes. */
-function isKnown({ get, update }: DispatcherContext, message: Report): boolean {
+function isDuplicateReport({ get, update }: DispatcherContext, message: Report): boolean {
   if (message.cleared !== undefined) return false;
   if (isOutdated(get().lastReport, message)) return true;
   update((desk) => ({ ...desk, lastReport: summarizeReport(message) }));
@@ -185,21 +185,21 @@ function isKnown({ get, update }: DispatcherContext, message: Report): boolean {
  * A quiet ticket no longer hears. One that cannot be reached has ended: by itself, and its `closed` is on the way, or
  * somebody terminated it, which is a decision too.
  */
-async function sight({ books }: Handling, ticket: TicketId, sighting: Sighting): Promise<void> {
+async function reportViolations({ books }: ReportContext, ticket: TicketId, sighting: ViolationUpdate): Promise<void> {
   const { get, update } = books;
-  if (!openTickets(get()).some((open) => open.id === ticket)) return;
+  if (!listOpenTickets(get()).some((open) => open.id === ticket)) return;
   if (await signalWorkflow(ticketWorkflowId(ticket), MESSAGES.sighting, sighting)) return;
   const gone = { ticket, phase: 'gone', at: now(), fingerprints: [], target: null };
   update((desk) => closeTicket(desk, gone));
 }
 
-async function file({ input, books }: Handling, target: string | null, violations: readonly Violation[]) {
+async function openNewTicket({ input, books }: ReportContext, target: string | null, violations: readonly Violation[]) {
   const { get, update } = books;
   const desk = get();
   const at = now();
   const id = ticketId(input.subject, desk.nextNumber);
   const fingerprints = violations.map((v) => v.fingerprint);
-  const filing: Filing = {
+  const filing: NewTicketInput = {
     id,
     subject: input.subject,
     at,
@@ -222,11 +222,11 @@ async function file({ input, books }: Handling, target: string | null, violation
     workflowId: ticketWorkflowId(id),
     args: [ticket],
     parentClosePolicy: ParentClosePolicy.ABANDON,
-    ...ticketStart(ticket),
+    ...buildTicketStartOptions(ticket),
   });
 }
 
-const onTicket = (desk: DispatcherState, id: TicketId, change: (ticket: OpenTicket) => OpenTicket): DispatcherState => ({
+const updateTicket = (desk: DispatcherState, id: TicketId, change: (ticket: OpenTicket) => OpenTicket): DispatcherState => ({
   ...desk,
   tickets: desk.tickets.map((ticket) => (ticket.id === id ? change(ticket) : ticket)),
 });
@@ -235,18 +235,18 @@ function describeDispatcher(desk: DispatcherState): string {
   const { frozen, lease: held, lastReport, refused } = desk;
   const opened = desk.pastFreezes?.at(-1);
   return [
-    frozen ? `**Frozen** by ${inMarkdown(`${frozen.by}: ${frozen.reason}`)}` : 'Open for repairs.',
+    frozen ? `**Frozen** by ${escapeMarkdown(`${frozen.by}: ${frozen.reason}`)}` : 'Open for repairs.',
     ...(opened
-      ? [inMarkdown(`Last opened by ${opened.endedBy} at ${opened.endedAt}, frozen by ${opened.by}: ${opened.reason}`)]
+      ? [escapeMarkdown(`Last opened by ${opened.endedBy} at ${opened.endedAt}, frozen by ${opened.by}: ${opened.reason}`)]
       : []),
-    ...(refused ? [inMarkdown(refused)] : []),
+    ...(refused ? [escapeMarkdown(refused)] : []),
     ...getMaintenanceState(desk).open.map(
       ({ id, target, until, by, reason, recorded }) =>
-        `**Maintenance** ${inMarkdown(`${id} of ${target ?? 'all'} by ${by} until ${until}: ${reason}`)} (${recorded.length} recorded)`,
+        `**Maintenance** ${escapeMarkdown(`${id} of ${target ?? 'all'} by ${by} until ${until}: ${reason}`)} (${recorded.length} recorded)`,
     ),
-    held ? `Acting lease: ${held.ticket} on ${inMarkdown(held.target)} until ${held.until}` : 'Nobody acts.',
+    held ? `Acting lease: ${held.ticket} on ${escapeMarkdown(held.target)} until ${held.until}` : 'Nobody acts.',
     `Open tickets: ${
-      openTickets(desk)
+      listOpenTickets(desk)
         .map((t) => t.id)
         .join(', ') || 'none'
     }`,

@@ -1,7 +1,7 @@
 import { ApplicationFailure, patched } from '@temporalio/workflow';
-import { freezeName, thaw, type Unfreeze } from '../src/domain/dispatch/desk.js';
+import { getFreezeId, liftFreeze, type Unfreeze } from '../src/domain/dispatch/desk.js';
 import type { RequestInput } from './activity-contract.js';
-import { authorising } from './activity-options.js';
+import { authoriseActivities } from './activity-options.js';
 import type { DispatcherContext } from './books.js';
 
 /**
@@ -13,15 +13,15 @@ export async function unfreeze(books: DispatcherContext, request: Unfreeze): Pro
   const { frozen } = books.get();
   const open = `${books.subject} is open for repairs`;
   if (!frozen) return open;
-  const signed = await mayOpen(books, { purpose: 'unfreeze', run: freezeName(books.subject, frozen), request });
-  if (books.get().frozen?.at !== frozen.at) throw refusal('MEDIC_DECIDE_STALE', 'it was frozen anew meanwhile');
-  books.update((desk) => thaw(desk, { endedBy: request.by, endedAt: books.now(), signed }));
+  const signed = await authoriseReopening(books, { purpose: 'unfreeze', run: getFreezeId(books.subject, frozen), request });
+  if (books.get().frozen?.at !== frozen.at) throw createRefusal('MEDIC_DECIDE_STALE', 'it was frozen anew meanwhile');
+  books.update((desk) => liftFreeze(desk, { endedBy: request.by, endedAt: books.now(), signed }));
   return open;
 }
 
 /** The signal of the same name. Nobody hears a reply, so what does not count stands in the details of the desk. */
-export async function takeUnfreeze(books: DispatcherContext, request: Unfreeze): Promise<void> {
-  if (!isWeighed()) return books.update((desk) => thaw(desk, { endedBy: request.by, endedAt: books.now() }));
+export async function handleUnfreezeSignal(books: DispatcherContext, request: Unfreeze): Promise<void> {
+  if (!isAuthorisationRequired()) return books.update((desk) => liftFreeze(desk, { endedBy: request.by, endedAt: books.now() }));
   try {
     await unfreeze(books, request);
   } catch (error) {
@@ -32,7 +32,7 @@ export async function takeUnfreeze(books: DispatcherContext, request: Unfreeze):
 }
 
 /** Older desks opened for whoever asked. */
-export const isWeighed = (): boolean => patched('opening-is-weighed');
+export const isAuthorisationRequired = (): boolean => patched('opening-is-weighed');
 
 /**
  * Whether what was shut may be opened by whoever asks, by the configuration of this moment.
@@ -40,11 +40,11 @@ export const isWeighed = (): boolean => patched('opening-is-weighed');
  * @returns whether that person signed it
  * @throws ApplicationFailure with a code of the error registry if not
  */
-export async function mayOpen({ subject }: DispatcherContext, ask: Omit<RequestInput, 'subject'>): Promise<boolean> {
+export async function authoriseReopening({ subject }: DispatcherContext, ask: Omit<RequestInput, 'subject'>): Promise<boolean> {
   const summary = `may ${ask.request.by} open it?`;
-  const said = await authorising.authoriseRequest.executeWithOptions({ summary }, [{ ...ask, subject }]);
-  if (said.kind === 'refused') throw refusal(said.code, said.reason);
+  const said = await authoriseActivities.authoriseRequest.executeWithOptions({ summary }, [{ ...ask, subject }]);
+  if (said.kind === 'refused') throw createRefusal(said.code, said.reason);
   return said.signed;
 }
 
-const refusal = (type: string, message: string) => ApplicationFailure.create({ type, message, nonRetryable: true });
+const createRefusal = (type: string, message: string) => ApplicationFailure.create({ type, message, nonRetryable: true });

@@ -4,7 +4,7 @@ import { patched, upsertMemo } from '@temporalio/workflow';
  * What lists show of a workflow without asking it, as asking hundreds takes their worker from what they are about. Written only when
  * it is another one.
  */
-export function listedAs(name: string): (value: object) => void {
+export function createMemoWriter(name: string): (value: object) => void {
   let written = '';
   return (value) => {
     const text = JSON.stringify(value);

@@ -3,54 +3,54 @@ import { type CorrelationRules, correlate, type Dispatch } from '../src/domain/d
 import { type DispatcherState, getMaintenanceState } from '../src/domain/dispatch/desk.js';
 import {
   closeWindow,
-  faultOfMaintenance,
-  holdBack,
+  validateMaintenanceRequest,
+  suppressViolations,
   type MaintenanceRequest,
   type MaintenanceWindow,
-  nextEndMs,
+  getMsUntilNextWindowEnd,
   openWindow,
-  type WindowEnd,
-  windowName,
-  windowsOver,
+  type EndMaintenanceRequest,
+  getWindowSigningId,
+  listExpiredWindows,
 } from '../src/domain/dispatch/maintenance.js';
 import type { Instant } from '../src/domain/ids.js';
 import type { Report, Violation } from '../src/domain/monitor/violation.js';
-import { queryActivities, orFailure } from './activity-options.js';
+import { queryActivities, catchActivityFailure } from './activity-options.js';
 import type { DispatcherContext } from './books.js';
-import { isWeighed, mayOpen } from './freeze.js';
+import { isAuthorisationRequired, authoriseReopening } from './freeze.js';
 
 /** Validator of update `maintain`. */
 export function refuseMisshapen({ get }: DispatcherContext, request: MaintenanceRequest): void {
-  const fault = faultOfMaintenance(request, getMaintenanceState(get()));
-  if (fault) throw refusal('MEDIC_MAINTENANCE_SHAPE', fault);
+  const fault = validateMaintenanceRequest(request, getMaintenanceState(get()));
+  if (fault) throw createRefusal('MEDIC_MAINTENANCE_SHAPE', fault);
 }
 
 /** Opens a window. A target that the subject does not have is refused; while it cannot tell them, it is believed. */
-export async function maintain(books: DispatcherContext, request: MaintenanceRequest): Promise<MaintenanceWindow> {
+export async function openMaintenanceWindow(books: DispatcherContext, request: MaintenanceRequest): Promise<MaintenanceWindow> {
   const { target } = request;
-  if (target !== null) await refuseUnknown(books, target);
+  if (target !== null) await validateTarget(books, target);
   const opened = openWindow(getMaintenanceState(books.get()), request, books.now());
   books.update((desk) => ({ ...desk, maintenance: opened.book }));
   return opened.window;
 }
 
-async function refuseUnknown({ subject, get }: DispatcherContext, target: string): Promise<void> {
-  const told = await orFailure(
+async function validateTarget({ subject, get }: DispatcherContext, target: string): Promise<void> {
+  const told = await catchActivityFailure(
     queryActivities.targets.executeWithOptions({ summary: `is ${target} a target of ${subject}?` }, [{ subject }]),
   );
   const members = typeof told === 'string' ? [] : told;
   const violated = get().tickets.flatMap(({ active }) => active.map((violation) => violation.target));
   if (members.length === 0 || [...members, ...violated].includes(target)) return;
-  throw refusal('MEDIC_MAINTENANCE_TARGET', `${subject} has no ${target}; it has ${members.join(', ')}`);
+  throw createRefusal('MEDIC_MAINTENANCE_TARGET', `${subject} has no ${target}; it has ${members.join(', ')}`);
 }
 
 /** Validator of update `endMaintenance`. */
-export const refuseNoWindow = (books: DispatcherContext, end: WindowEnd): void => void requireOpenWindow(books, end);
+export const validateWindowEnd = (books: DispatcherContext, end: EndMaintenanceRequest): void => void requireOpenWindow(books, end);
 
 /** Ends a window now, if whoever asks may; what is left of it is filed by the main loop. @returns its time as it was */
-export async function endWindow(books: DispatcherContext, end: WindowEnd): Promise<MaintenanceWindow> {
-  const run = windowName(books.subject, requireOpenWindow(books, end));
-  const signed = isWeighed() ? await mayOpen(books, { purpose: 'end of maintenance', run, request: end }) : undefined;
+export async function endMaintenanceWindow(books: DispatcherContext, end: EndMaintenanceRequest): Promise<MaintenanceWindow> {
+  const run = getWindowSigningId(books.subject, requireOpenWindow(books, end));
+  const signed = isAuthorisationRequired() ? await authoriseReopening(books, { purpose: 'end of maintenance', run, request: end }) : undefined;
   const ended = { ...requireOpenWindow(books, end), until: books.now(), endedBy: end.by, signed };
   const book = getMaintenanceState(books.get());
   const open = book.open.map((window) => (window.id === end.id ? ended : window));
@@ -59,9 +59,9 @@ export async function endWindow(books: DispatcherContext, end: WindowEnd): Promi
 }
 
 /** It may have ended while whoever asks was looked up. */
-function requireOpenWindow({ get }: DispatcherContext, { id }: WindowEnd): MaintenanceWindow {
+function requireOpenWindow({ get }: DispatcherContext, { id }: EndMaintenanceRequest): MaintenanceWindow {
   const window = getMaintenanceState(get()).open.find((each) => each.id === id);
-  if (!window) throw refusal('MEDIC_MAINTENANCE_UNKNOWN', `no window ${id} is open`);
+  if (!window) throw createRefusal('MEDIC_MAINTENANCE_UNKNOWN', `no window ${id} is open`);
   return window;
 }
 
@@ -72,10 +72,10 @@ export const getCorrelationRules = (): CorrelationRules => ({
 });
 
 /** What of a report the desk has to see; the rest is written down in its windows. */
-export function withoutHeld({ get, update }: DispatcherContext, report: Report): Report {
+export function filterSuppressedViolations({ get, update }: DispatcherContext, report: Report): Report {
   const desk = get();
   const known = new Set(desk.tickets.flatMap(({ active }) => active.map(({ fingerprint }) => fingerprint)));
-  const held = holdBack(getMaintenanceState(desk), report, known);
+  const held = suppressViolations(getMaintenanceState(desk), report, known);
   if (held.book !== getMaintenanceState(desk)) update((now) => ({ ...now, maintenance: held.book }));
   return held.report;
 }
@@ -85,9 +85,9 @@ export function withoutHeld({ get, update }: DispatcherContext, report: Report):
  *
  * @returns what is still violated and in no other window, as work for the desk; `null`: nothing
  */
-export function closeOver(books: DispatcherContext): Dispatch | null {
+export function closeExpiredWindows(books: DispatcherContext): Dispatch | null {
   const at = books.now();
-  const over = windowsOver(getMaintenanceState(books.get()), at);
+  const over = listExpiredWindows(getMaintenanceState(books.get()), at);
   if (over.length === 0) return null;
   const left: Violation[] = [];
   for (const { id, endedBy } of over) {
@@ -97,19 +97,19 @@ export function closeOver(books: DispatcherContext): Dispatch | null {
   }
   const active = [...new Map(left.map((violation) => [violation.fingerprint, violation])).values()];
   const report = { subject: books.subject, seq: 0, watch: 'maintenance', at, active, suspect: [], judged: [] };
-  return correlate(books.get().tickets, withoutHeld(books, report), getCorrelationRules());
+  return correlate(books.get().tickets, filterSuppressedViolations(books, report), getCorrelationRules());
 }
 
 /** Waits for `woken`, at most until the next window ends. Without a window it is a plain wait, as it always was. */
-export async function waitOrWindowEnd({ get, now }: DispatcherContext, woken: () => boolean): Promise<void> {
-  const leftMs = nextEndMs(getMaintenanceState(get()), now());
+export async function waitUntilWokenOrWindowEnds({ get, now }: DispatcherContext, woken: () => boolean): Promise<void> {
+  const leftMs = getMsUntilNextWindowEnd(getMaintenanceState(get()), now());
   const changed = getMaintenanceState(get()).open;
-  const isDifferent = () => getMaintenanceState(get()).open.length !== changed.length || isEnded(get(), now());
+  const isDifferent = () => getMaintenanceState(get()).open.length !== changed.length || hasExpiredWindow(get(), now());
   const isWoken = () => woken() || isDifferent();
   if (leftMs === null) await condition(isWoken);
   else if (leftMs > 0) await condition(isWoken, leftMs, { summary: 'until a maintenance window ends' });
 }
 
-const isEnded = (desk: DispatcherState, now: Instant): boolean => windowsOver(getMaintenanceState(desk), now).length > 0;
+const hasExpiredWindow = (desk: DispatcherState, now: Instant): boolean => listExpiredWindows(getMaintenanceState(desk), now).length > 0;
 
-const refusal = (type: string, message: string) => ApplicationFailure.create({ type, message, nonRetryable: true });
+const createRefusal = (type: string, message: string) => ApplicationFailure.create({ type, message, nonRetryable: true });

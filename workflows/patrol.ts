@@ -1,5 +1,5 @@
 import { continueAsNew, setCurrentDetails } from '@temporalio/workflow';
-import { watching } from './activity-options.js';
+import { createWatchActivities } from './activity-options.js';
 import type { MonitorInput } from './contract.js';
 
 /**
@@ -8,7 +8,7 @@ import type { MonitorInput } from './contract.js';
  */
 export async function patrol(input: MonitorInput): Promise<void> {
   setCurrentDetails(`Watching **${input.subject}**. Violations go to its dispatcher.`);
-  const { watch } = watching(input.watchQueue, input.heartbeatMs);
+  const { watch } = createWatchActivities(input.watchQueue, input.heartbeatMs);
   await watch.executeWithOptions({ summary: `watching ${input.subject}` }, [{ subject: input.subject }]);
   await continueAsNew<typeof patrol>(input);
 }

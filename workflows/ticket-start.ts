@@ -1,9 +1,9 @@
 import { defineSearchAttributeKey, SearchAttributeType } from '@temporalio/common';
-import { fitToShow } from '../src/domain/text/clean.js';
-import { inMarkdown } from '../src/domain/text/markdown.js';
-import { oneLine } from '../src/domain/text/plain-text.js';
+import { sanitizeForDisplay } from '../src/domain/text/clean.js';
+import { escapeMarkdown } from '../src/domain/text/markdown.js';
+import { toOneLine } from '../src/domain/text/plain-text.js';
 import { openTicket } from '../src/domain/ticket/ticket.js';
-import { LISTED, type TicketInput } from './contract.js';
+import { MEMO_KEYS, type TicketInput } from './contract.js';
 import { buildTicketRow } from './ticket-row.js';
 
 /** Search attributes, registered before any worker starts. */
@@ -19,25 +19,25 @@ export const ATTRIBUTES = {
 const MAX_KEYWORD_CHARS = 200;
 
 /** A search attribute. Unlike payloads it passes nothing on its way that would free it of secrets. */
-export const keyword = (text: string): string => oneLine(fitToShow(text), MAX_KEYWORD_CHARS);
+export const toSearchKeyword = (text: string): string => toOneLine(sanitizeForDisplay(text), MAX_KEYWORD_CHARS);
 
 /** What the Temporal UI and lists show of a ticket before its first line of code has run. */
-export function ticketStart({ filing, admission }: Pick<TicketInput, 'filing' | 'admission'>) {
+export function buildTicketStartOptions({ filing, admission }: Pick<TicketInput, 'filing' | 'admission'>) {
   const first = filing.violations[0];
   const target = filing.violations.find((v) => v.target !== null)?.target;
   return {
-    staticSummary: `${filing.id}: ${inMarkdown(first?.message ?? 'no violation')}`,
+    staticSummary: `${filing.id}: ${escapeMarkdown(first?.message ?? 'no violation')}`,
     staticDetails: [
-      `Filed ${filing.at} for **${inMarkdown(target ?? filing.subject)}**.`,
-      ...filing.violations.map((v) => `- ${inMarkdown(v.invariant)} (${v.severity}): ${inMarkdown(v.message)}`),
+      `Filed ${filing.at} for **${escapeMarkdown(target ?? filing.subject)}**.`,
+      ...filing.violations.map((v) => `- ${escapeMarkdown(v.invariant)} (${v.severity}): ${escapeMarkdown(v.message)}`),
       ...(filing.recurrenceOf ? [`A recurrence of ${filing.recurrenceOf}.`] : []),
     ].join('\n'),
-    memo: { [LISTED.ticket]: buildTicketRow(openTicket(filing, admission)) },
+    memo: { [MEMO_KEYS.ticket]: buildTicketRow(openTicket(filing, admission)) },
     typedSearchAttributes: [
       { key: ATTRIBUTES.phase, value: 'filed' },
       { key: ATTRIBUTES.subject, value: filing.subject },
       { key: ATTRIBUTES.severity, value: first?.severity ?? 'info' },
-      ...(target ? [{ key: ATTRIBUTES.target, value: keyword(target) }] : []),
+      ...(target ? [{ key: ATTRIBUTES.target, value: toSearchKeyword(target) }] : []),
     ],
   };
 }

@@ -1,5 +1,5 @@
 import type { Target } from '../../src/domain/ids.js';
-import { checkQuorum, type QuorumAnswer, type QuorumQuestion, tightest } from '../../src/policy/quorum.js';
+import { checkQuorum, type QuorumResult, type QuorumInput, findTightestMargin } from '../../src/policy/quorum.js';
 import type { Subject } from '../../src/subject/protocol.js';
 import { findNamedNodes } from './named-nodes.js';
 
@@ -13,9 +13,9 @@ export interface DisruptionCheck {
   readonly reason: string;
 }
 
-type Facts = Omit<QuorumQuestion, 'influence'>;
+type QuorumFacts = Omit<QuorumInput, 'influence'>;
 
-export interface DisruptionInput<P> extends Omit<Facts, 'picture'> {
+export interface DisruptionInput<P> extends Omit<QuorumFacts, 'picture'> {
   readonly subject: Subject<P>;
   readonly picture: P;
 }
@@ -42,8 +42,8 @@ export function checkDisruption<P>(text: string, { subject, picture, ...clock }:
  * Policy never lets Medic stop two nodes at once. A person who reboots a host has to, so that rule is left out here: several nodes
  * may stop together if each may stop alone and every group keeps its majority.
  */
-function checkNodes(facts: Facts, nodes: readonly Target[], isRolling: boolean): QuorumAnswer {
-  const margin = nodes.length > 1 && !isRolling ? tightest(facts.picture, nodes) : null;
+function checkNodes(facts: QuorumFacts, nodes: readonly Target[], isRolling: boolean): QuorumResult {
+  const margin = nodes.length > 1 && !isRolling ? findTightestMargin(facts.picture, nodes) : null;
   const answers = nodes.map((node) => checkQuorum({ ...facts, influence: { touches: [node], takesAway: [node] } }));
   if (margin && margin.spare < 0) {
     const { group, live, unknown, voters, need } = margin;

@@ -5,7 +5,7 @@ import { join, resolve } from 'node:path';
 import { setTimeout as pause } from 'node:timers/promises';
 import { createQueryActivities } from '../../activities/look.js';
 import { type SubjectContexts, getSubjectContext } from '../../activities/room.js';
-import { createThink } from '../../activities/think.js';
+import { createReasoningActivities } from '../../activities/think.js';
 import type { BudgetPort } from '../../src/domain/budget/reservation.js';
 import type { ReasonerInput } from '../../src/domain/diagnosis/digest.js';
 import type { Evidence } from '../../src/domain/diagnosis/evidence.js';
@@ -15,18 +15,18 @@ import { MedicError } from '../../src/domain/errors.js';
 import { evidenceId, ticketId } from '../../src/domain/ids.js';
 import { createArchive } from '../../src/evidence/archive.js';
 import { createOverlayStore } from '../../src/evidence/overlay-store.js';
-import { ownSecrets } from '../../src/evidence/own-secrets.js';
+import { listEnvSecrets } from '../../src/evidence/own-secrets.js';
 import type { EvidenceStore } from '../../src/evidence/store.js';
 import type { StateObservation } from '../../workflows/activity-contract.js';
 import { contentFiles } from '../config/content.js';
-import { loadMedic } from '../config/medic.js';
+import { loadMedicConfig } from '../config/medic.js';
 import { getProcessIdentity } from '../instance/process/identity.js';
-import { runningSettings } from '../instance/running-settings.js';
+import { readRunningSettings } from '../instance/running-settings.js';
 import { NAMESPACE } from '../instance/start-temporal.js';
-import { workerSettings } from '../instance/start-worker.js';
-import { inActivity } from '../replay/whatif/activity-context.js';
+import { buildWorkerSettings } from '../instance/start-worker.js';
+import { runInActivityContext } from '../replay/whatif/activity-context.js';
 import { openSubjectContexts } from '../worker/rooms.js';
-import { selfScope, whyNoRead } from '../worker/self-scope.js';
+import { buildSelfScope, createReadOnlyCheck } from '../worker/self-scope.js';
 import type { WorkerSettings } from '../worker/settings.js';
 
 export interface InquiryOptions {
@@ -35,21 +35,21 @@ export interface InquiryOptions {
   readonly configFile: string | null;
   readonly warn: (why: string) => void;
   /** The reasoner that answers questions. Defaults to the rules. */
-  readonly thinking?: Thinking;
+  readonly thinking?: ReasonerSetup;
 }
 
 /** A reasoner, and the budget that pays for its model calls. */
-export interface Thinking {
+export interface ReasonerSetup {
   readonly reasoner: WorkerSettings['reasoner'];
   readonly budget: BudgetPort;
 }
 
-const BY_RULES: Thinking = {
+const RULES_REASONER_SETUP: ReasonerSetup = {
   reasoner: { kind: 'rules' },
-  budget: { reserve: payNothing, settle: payNothing },
+  budget: { reserve: rejectPaidCall, settle: rejectPaidCall },
 };
 
-function payNothing(): Promise<never> {
+function rejectPaidCall(): Promise<never> {
   return Promise.reject(new Error('the rules pay for nothing'));
 }
 
@@ -76,12 +76,12 @@ export interface Inquiry {
  * same errors as `openRooms`.
  */
 export async function withInquiry<T>(options: InquiryOptions, ask: (inquiry: Inquiry) => Promise<T>): Promise<T> {
-  const { reasoner, budget } = options.thinking ?? BY_RULES;
+  const { reasoner, budget } = options.thinking ?? RULES_REASONER_SETUP;
   const settings = await loadSettings(options);
-  const stateDir = await ownStateDir(settings);
+  const stateDir = await copyStateDir(settings);
   try {
     const evidence = createOverlayStore({});
-    const secrets = ownSecrets(process.env);
+    const secrets = listEnvSecrets(process.env);
     const { rooms, close } = await openSubjectContexts(
       { ...settings, stateDir, reasoner },
       {
@@ -100,7 +100,7 @@ export async function withInquiry<T>(options: InquiryOptions, ask: (inquiry: Inq
   }
 }
 
-interface Parts extends Pick<Inquiry, 'rooms' | 'evidence'> {
+interface InquiryDeps extends Pick<Inquiry, 'rooms' | 'evidence'> {
   readonly settings: WorkerSettings;
   readonly secrets: readonly string[];
 }
@@ -111,23 +111,23 @@ interface Parts extends Pick<Inquiry, 'rooms' | 'evidence'> {
  */
 const MAX_OBSERVATIONS = 4;
 
-function createInquiry({ settings, ...deps }: Parts): Inquiry {
+function createInquiry({ settings, ...deps }: InquiryDeps): Inquiry {
   const { look, lookAtPicture } = createQueryActivities({
     ...deps,
     now: Date.now,
-    refuses: whyNoRead(selfScope(settings)),
+    refuses: createReadOnlyCheck(buildSelfScope(settings)),
     onLook: () => {},
   });
-  const { think } = createThink(deps);
+  const { think } = createReasoningActivities(deps);
   const run = randomUUID();
   const met = new Set<string>();
   let asked = 0;
   const next = (subject: string) => ({ ticket: ticketId(subject, 1), id: evidenceId(++asked) });
   return {
     ...deps,
-    look: (subject, call) => inActivity(run, () => look({ ...next(subject), call })),
+    look: (subject, call) => runInActivityContext(run, () => look({ ...next(subject), call })),
     async lookAtPicture(subject) {
-      const see = () => inActivity(run, () => lookAtPicture(next(subject)));
+      const see = () => runInActivityContext(run, () => lookAtPicture(next(subject)));
       let seen = await see();
       const isNew = !met.has(subject);
       met.add(subject);
@@ -137,7 +137,7 @@ function createInquiry({ settings, ...deps }: Parts): Inquiry {
       }
       return seen;
     },
-    think: (digest) => inActivity(run, () => think({ digest, pictureSha: '' })),
+    think: (digest) => runInActivityContext(run, () => think({ digest, pictureSha: '' })),
   };
 }
 
@@ -145,11 +145,11 @@ function createInquiry({ settings, ...deps }: Parts): Inquiry {
  * Returns the settings of the Medic running in this home directory. If none is running, derives them from medic.yaml.
  */
 async function loadSettings({ home, configFile }: InquiryOptions): Promise<WorkerSettings> {
-  const running = runningSettings(home);
+  const running = readRunningSettings(home);
   if (running) return running;
-  const { subjects } = await loadMedic(configFile);
+  const { subjects } = await loadMedicConfig(configFile);
   if (subjects.length > 0)
-    return workerSettings(
+    return buildWorkerSettings(
       { profile: 'real', reasoner: { kind: 'rules' }, configFile },
       {
         ...{ home: resolve(home), stage: resolve(home), labDir: null, subjects: [...subjects], metricsPort: 9464 },
@@ -163,21 +163,21 @@ async function loadSettings({ home, configFile }: InquiryOptions): Promise<Worke
 /**
  * Copies the subjects' persistent state to a temporary directory, because only the worker may write to the original.
  */
-async function ownStateDir({ stateDir }: WorkerSettings): Promise<string> {
+async function copyStateDir({ stateDir }: WorkerSettings): Promise<string> {
   await removeAbandoned();
-  const dir = await mkdtemp(join(tmpdir(), `${COPY}${process.pid}-`));
+  const dir = await mkdtemp(join(tmpdir(), `${TEMP_DIR_PREFIX}${process.pid}-`));
   await cp(join(stateDir, 'subjects'), join(dir, 'subjects'), { recursive: true }).catch(() => {});
   return dir;
 }
 
 /** Prefix of the temporary directories. It is followed by the creator's PID. */
-const COPY = 'medic-inquiry-';
+const TEMP_DIR_PREFIX = 'medic-inquiry-';
 
 /** Removes temporary directories left by killed inquiries. Those of other users remain. */
 async function removeAbandoned(): Promise<void> {
   for (const name of await readdir(tmpdir())) {
-    const pid = Number.parseInt(name.slice(COPY.length), 10);
-    if (name.startsWith(COPY) && pid > 0 && !getProcessIdentity(pid))
+    const pid = Number.parseInt(name.slice(TEMP_DIR_PREFIX.length), 10);
+    if (name.startsWith(TEMP_DIR_PREFIX) && pid > 0 && !getProcessIdentity(pid))
       await rm(join(tmpdir(), name), { recursive: true, force: true }).catch(() => {});
   }
 }

@@ -1,21 +1,21 @@
 import { setTimeout as pause } from 'node:timers/promises';
-import { brokenIn } from '../../activities/health.js';
+import { listViolations } from '../../activities/health.js';
 import { type SubjectContext, getSubjectContext } from '../../activities/room.js';
 import { MAX_STATE_AGE_SAMPLES } from '../../activities/ruling.js';
-import { updateBoard } from '../../src/domain/diagnosis/board.js';
+import { updateHypotheses } from '../../src/domain/diagnosis/board.js';
 import type { ReasonerInput } from '../../src/domain/diagnosis/digest.js';
 import type { Evidence } from '../../src/domain/diagnosis/evidence.js';
 import type { Hypothesis } from '../../src/domain/diagnosis/hypothesis.js';
 import { MAX_CALLS_PER_QUERY, type NextStep, type ReasonerResult } from '../../src/domain/diagnosis/next-step.js';
-import { type Call, callBytes } from '../../src/domain/diagnosis/query.js';
+import { type Call, serializeCall } from '../../src/domain/diagnosis/query.js';
 import { instant, type Target, ticketId } from '../../src/domain/ids.js';
 import type { Violation } from '../../src/domain/monitor/violation.js';
-import { later } from '../../src/domain/ticket/waits.js';
+import { addMs } from '../../src/domain/ticket/waits.js';
 import type { StateObservation } from '../../workflows/activity-contract.js';
 import { checkDisruption, type DisruptionCheck, describeDisruption } from './disruption-check.js';
 import type { Inquiry } from './inquiry.js';
 import { classifyQuestion, type Intent } from './question-intent.js';
-import { supposed, targetIn } from './supposed.js';
+import { buildAssumedViolations, findNamedTarget } from './supposed.js';
 
 export interface Question {
   readonly subject: string;
@@ -48,22 +48,22 @@ export interface Answer {
 
 const MAX_TURNS = 6;
 /** Extra turns reported to the reasoner, because the rules reserve some for finishing a ticket. */
-const KEPT_TURNS = 3;
-const LEFT = { looks: 48, acts: 0, tokens: 200_000, usd: 1, wallMs: 300_000 };
-const LONGEST_WAIT_MS = 10_000;
+const RESERVED_TURNS = 3;
+const QUESTION_BUDGET = { looks: 48, acts: 0, tokens: 200_000, usd: 1, wallMs: 300_000 };
+const MAX_WAIT_MS = 10_000;
 
 /**
  * Investigates a question with the same queries and reasoner as a ticket, stopping where a ticket would act. A problem
  * that the user reports for a member is assumed to be real, even if no health check detects it.
  */
 export async function answerQuestion(inquiry: Inquiry, question: Question): Promise<Answer> {
-  const asked = await begin(inquiry, question);
+  const asked = await startInvestigation(inquiry, question);
   for (let turn = 1; ; turn++) {
-    const thought = await think(asked, turn);
+    const thought = await runReasonerTurn(asked, turn);
     const goesOn = thought.nextStep.kind === 'look' || thought.nextStep.kind === 'wait';
     if (turn === MAX_TURNS || !goesOn || isCleared(asked))
       return { ...asked, end: thought.nextStep, reasoner: thought.reasoner };
-    await goOn(asked, thought.nextStep);
+    await applyNextStep(asked, thought.nextStep);
   }
 }
 
@@ -91,25 +91,25 @@ interface QuestionState
   usd: number;
 }
 
-async function begin(inquiry: Inquiry, question: Question): Promise<QuestionState> {
+async function startInvestigation(inquiry: Inquiry, question: Question): Promise<QuestionState> {
   const { subject: name, text } = question;
   const room = getSubjectContext(inquiry.rooms, name);
   const { subject } = room;
   const picture = await inquiry.lookAtPicture(name);
   const seen: unknown = JSON.parse(await inquiry.evidence.get(picture.evidence.sha256));
   const intent = classifyQuestion(text);
-  const now = later(picture.evidence.at, picture.evidence.durationMs);
+  const now = addMs(picture.evidence.at, picture.evidence.durationMs);
   const maxPictureAgeMs = MAX_STATE_AGE_SAMPLES * room.watch.sampleMs;
   const quorum =
     intent === 'disruption' ? checkDisruption(text, { subject, picture: seen, now, maxPictureAgeMs }) : null;
-  const target = targetIn(text, subject, seen);
+  const target = findNamedTarget(text, subject, seen);
   // Whether a node may stop depends on all the others.
   const isRelevant = (one: Violation) => quorum !== null || target === null || one.target === target;
-  const violations = brokenIn(subject, seen, picture.evidence.at);
+  const violations = listViolations(subject, seen, picture.evidence.at);
   const broken = violations.filter(isRelevant);
   const brokenElsewhere = violations.filter((one) => !isRelevant(one));
   const about =
-    broken.length > 0 || target === null || quorum ? broken : supposed(subject, { text, target, picture: seen });
+    broken.length > 0 || target === null || quorum ? broken : buildAssumedViolations(subject, { text, target, picture: seen });
   return {
     ...{ inquiry, question, room, target, broken, about, picture, state: picture.lines },
     ...{ intent, quorum, brokenElsewhere, notChecked: picture.unknown },
@@ -123,23 +123,23 @@ async function begin(inquiry: Inquiry, question: Question): Promise<QuestionStat
 const runQueries = (inquiry: Inquiry, subject: string, calls: readonly Call[]): Promise<Evidence[]> =>
   Promise.all(calls.slice(0, MAX_CALLS_PER_QUERY).map((call) => inquiry.look(subject, call)));
 
-async function think(asked: QuestionState, turn: number): Promise<ReasonerResult> {
+async function runReasonerTurn(asked: QuestionState, turn: number): Promise<ReasonerResult> {
   const evidence = [...asked.pictures, ...asked.queries];
   const thought = await asked.inquiry.think(buildReasonerInput(asked, { turn, evidence }));
   const known = new Set(evidence.map(({ id }) => id));
-  asked.board = updateBoard(asked.board, thought.hypotheses, { turn, known }).board;
+  asked.board = updateHypotheses(asked.board, thought.hypotheses, { turn, known }).board;
   asked.transcript = thought.transcript ?? asked.transcript;
   asked.usd += thought.usage.usd;
   return thought;
 }
 
-async function goOn(asked: QuestionState, step: NextStep): Promise<void> {
+async function applyNextStep(asked: QuestionState, step: NextStep): Promise<void> {
   const { inquiry, question, room, queries } = asked;
-  const before = new Set(queries.flatMap(({ call }) => (call ? [callBytes(call)] : [])));
+  const before = new Set(queries.flatMap(({ call }) => (call ? [serializeCall(call)] : [])));
   const calls = step.kind === 'look' ? step.calls : [];
-  if (step.kind === 'wait') await pause(Math.min(step.forMs, LONGEST_WAIT_MS));
+  if (step.kind === 'wait') await pause(Math.min(step.forMs, MAX_WAIT_MS));
   // Repeating the same queries is only useful after some time has passed.
-  else if (calls.every((call) => before.has(callBytes(call)))) await pause(room.watch.sampleMs);
+  else if (calls.every((call) => before.has(serializeCall(call)))) await pause(room.watch.sampleMs);
   queries.push(...(await runQueries(inquiry, question.subject, calls)));
   asked.picture = await inquiry.lookAtPicture(question.subject);
   asked.pictures.push(asked.picture.evidence);
@@ -158,7 +158,7 @@ function buildReasonerInput(
       { by: question.by, text: `${question.text} ${QUESTION_ONLY_NOTE}`, at },
       ...(quorum ? [{ by: 'the quorum check', text: describeDisruption(quorum), at }] : []),
     ],
-    left: { ...LEFT, turns: MAX_TURNS - turn + KEPT_TURNS },
+    left: { ...QUESTION_BUDGET, turns: MAX_TURNS - turn + RESERVED_TURNS },
     ...{ agent: 'on-call-triage', transcript },
   };
 }

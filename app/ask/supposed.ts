@@ -9,12 +9,12 @@ export const splitWords = (text: string): readonly string[] =>
   (text.toLowerCase().match(WORD) ?? []).map((word) => word.replace(/[.:]+$/, ''));
 
 /** Returns the member that a text names, as in `why is TiKV-2 slow?`, or `null` if it names none. */
-export function targetIn<P>(text: string, { quorum }: Pick<Subject<P>, 'quorum'>, picture: P): Target | null {
+export function findNamedTarget<P>(text: string, { quorum }: Pick<Subject<P>, 'quorum'>, picture: P): Target | null {
   const words = new Set(splitWords(text));
   return quorum(picture).members.find(({ id }) => words.has(id.toLowerCase()))?.id ?? null;
 }
 
-export interface Supposing<P> {
+export interface AssumptionInput<P> {
   readonly text: string;
   readonly target: Target;
   readonly picture: P;
@@ -24,9 +24,9 @@ export interface Supposing<P> {
  * Builds the hypothetical violation that a question about a member implies. Returns an empty list if the subject
  * suggests none.
  */
-export function supposed<P>(
+export function buildAssumedViolations<P>(
   { name, doubts }: Pick<Subject<P>, 'name' | 'doubts'>,
-  { text, target, picture }: Supposing<P>,
+  { text, target, picture }: AssumptionInput<P>,
 ): readonly Violation[] {
   const words = splitWords(text);
   const possible = doubts?.(picture, target) ?? [];

@@ -9,9 +9,9 @@ import {
 import { ApplicationFailure, type Workflow } from '@temporalio/common';
 import type { Ceilings } from '../../src/domain/budget/ceilings.js';
 import type { Ledger } from '../../src/domain/budget/ledger-state.js';
-import type { BudgetPort, ReserveAnswer, Settlement } from '../../src/domain/budget/reservation.js';
+import type { BudgetPort, ReserveResult, Settlement } from '../../src/domain/budget/reservation.js';
 import { MedicError } from '../../src/domain/errors.js';
-import { inTurns } from '../../src/util/in-turns.js';
+import { limitConcurrency } from '../../src/util/in-turns.js';
 import {
   BUDGET_ID,
   type BudgetInput,
@@ -36,11 +36,11 @@ export interface BudgetClientOptions {
 }
 
 /** The server allows ten in-flight updates per workflow, across all clients. */
-const UPDATES_IN_FLIGHT = 4;
-const TRY_MS = 10_000;
-const GIVE_UP_MS = 45_000;
-const PAUSE_MS = 200;
-const LONGEST_PAUSE_MS = 5_000;
+const MAX_UPDATES_IN_FLIGHT = 4;
+const ATTEMPT_TIMEOUT_MS = 10_000;
+const TOTAL_TIMEOUT_MS = 45_000;
+const INITIAL_BACKOFF_MS = 200;
+const MAX_BACKOFF_MS = 5_000;
 
 /**
  * Creates a client for the budget workflow, and starts that workflow if necessary. An unanswered call is retried with
@@ -51,13 +51,13 @@ const LONGEST_PAUSE_MS = 5_000;
  * spent. `MEDIC_BUDGET_SHAPE` means that the request was malformed, which is a bug in the caller.
  */
 export function createBudgetClient(options: BudgetClientOptions): BudgetPort {
-  const turns = inTurns(UPDATES_IN_FLIGHT);
-  const ask = <Answer, Body>(message: Message<Body>): Promise<Answer> => turns(() => insist(options, message));
+  const turns = limitConcurrency(MAX_UPDATES_IN_FLIGHT);
+  const ask = <Answer, Body>(message: Message<Body>): Promise<Answer> => turns(() => sendWithRetry(options, message));
 
   return {
     async reserve(reservation) {
       const body: ReserveRequest = { reservation, ceilings: await options.ceilings() };
-      return ask<ReserveAnswer, ReserveRequest>({ name: MESSAGES.reserve, id: `${reservation.id}.reserve`, body });
+      return ask<ReserveResult, ReserveRequest>({ name: MESSAGES.reserve, id: `${reservation.id}.reserve`, body });
     },
     async settle(settlement) {
       const id = `${settlement.id}.settle.${settlement.outcome.kind}`;
@@ -73,23 +73,23 @@ interface Message<Body> {
   readonly body: Body;
 }
 
-async function insist<Answer, Body>(options: BudgetClientOptions, message: Message<Body>): Promise<Answer> {
-  const { now, giveUpMs = GIVE_UP_MS } = options;
+async function sendWithRetry<Answer, Body>(options: BudgetClientOptions, message: Message<Body>): Promise<Answer> {
+  const { now, giveUpMs = TOTAL_TIMEOUT_MS } = options;
   const end = now() + giveUpMs;
   for (let tries = 1; ; tries += 1) {
     try {
       return await send(options, message, end);
     } catch (error) {
-      if (error instanceof WorkflowUpdateFailedError) throw refusedBy(error);
-      const pauseMs = Math.min(LONGEST_PAUSE_MS, PAUSE_MS * 2 ** tries) * (0.5 + Math.random() / 2);
-      if (isFinal(error) || now() + pauseMs >= end) throw unreachable(message, error);
+      if (error instanceof WorkflowUpdateFailedError) throw toRefusalError(error);
+      const pauseMs = Math.min(MAX_BACKOFF_MS, INITIAL_BACKOFF_MS * 2 ** tries) * (0.5 + Math.random() / 2);
+      if (isNonRetryable(error) || now() + pauseMs >= end) throw unreachableError(message, error);
       await pause(pauseMs);
     }
   }
 }
 
 async function send<Answer, Body>(options: BudgetClientOptions, message: Message<Body>, end: number): Promise<Answer> {
-  const { client, now, tryMs = TRY_MS } = options;
+  const { client, now, tryMs = ATTEMPT_TIMEOUT_MS } = options;
   const leftMs = Math.max(1, Math.min(tryMs, end - now()));
   const { name, id, body } = message;
   try {
@@ -126,32 +126,32 @@ async function sendWithStart<Answer, Body>(
 }
 
 /** gRPC codes that a retry would not fix: INVALID_ARGUMENT, PERMISSION_DENIED, UNIMPLEMENTED and UNAUTHENTICATED. */
-const FINAL_CODES = [3, 7, 12, 16];
+const NON_RETRYABLE_CODES = [3, 7, 12, 16];
 
-function isFinal(error: unknown): boolean {
+function isNonRetryable(error: unknown): boolean {
   const cause = error instanceof Error ? (error.cause ?? error) : error;
-  return isGrpcServiceError(cause) && FINAL_CODES.includes(cause.code);
+  return isGrpcServiceError(cause) && NON_RETRYABLE_CODES.includes(cause.code);
 }
 
-function refusedBy(error: WorkflowUpdateFailedError): Error {
+function toRefusalError(error: WorkflowUpdateFailedError): Error {
   const isShape = error.cause instanceof ApplicationFailure && error.cause.type === 'MEDIC_BUDGET_SHAPE';
   return isShape ? new MedicError('MEDIC_BUDGET_SHAPE', error.cause.message) : error;
 }
 
-function unreachable({ name, id }: Message<unknown>, error: unknown): MedicError {
+function unreachableError({ name, id }: Message<unknown>, error: unknown): MedicError {
   const cause = error instanceof Error ? (error.cause ?? error) : error;
   const words = cause instanceof Error ? cause.message : String(cause);
   return new MedicError('MEDIC_BUDGET_UNREACHABLE', `the budget did not answer \`${name}\` (${id}): ${words}`);
 }
 
 /** Query timeout. Without a worker, a query would otherwise take 30 seconds to fail. */
-const QUERY_MS = 8_000;
+const QUERY_TIMEOUT_MS = 8_000;
 
 /** Returns the current ledger, or `null` if no paid call was ever requested. Propagates Temporal client errors. */
 export async function readLedger(client: Client): Promise<Ledger | null> {
   try {
     const handle = client.workflow.getHandle(BUDGET_ID);
-    return await client.withDeadline(Date.now() + QUERY_MS, () => handle.query<Ledger>(QUERIES.ledger));
+    return await client.withDeadline(Date.now() + QUERY_TIMEOUT_MS, () => handle.query<Ledger>(QUERIES.ledger));
   } catch (error) {
     if (error instanceof WorkflowNotFoundError) return null;
     throw error;

@@ -1,5 +1,5 @@
-import { dollars, type Micros } from '../../src/domain/budget/money.js';
-import type { BudgetPort, Reservation, ReserveAnswer } from '../../src/domain/budget/reservation.js';
+import { formatUsd, type Micros } from '../../src/domain/budget/money.js';
+import type { BudgetPort, Reservation, ReserveResult } from '../../src/domain/budget/reservation.js';
 
 export interface CapOptions {
   /** The spending cap. */
@@ -17,9 +17,9 @@ export function capBudget(budget: BudgetPort, { micros, onRefused }: CapOptions)
   let spent = 0;
   const inUse = () => [...open.values()].reduce((sum, part) => sum + part, spent);
   const refusal = ({ micros: asked }: Reservation) =>
-    `the ceiling of ${dollars(micros)}: ${dollars(inUse())} used, ${dollars(asked)} asked for`;
+    `the ceiling of ${formatUsd(micros)}: ${formatUsd(inUse())} used, ${formatUsd(asked)} asked for`;
 
-  async function ask(request: Reservation): Promise<ReserveAnswer> {
+  async function ask(request: Reservation): Promise<ReserveResult> {
     if (inUse() + request.micros > micros) return { granted: false, ceiling: 'ticket', reason: refusal(request) };
     return budget.reserve(request);
   }

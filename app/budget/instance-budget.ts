@@ -1,15 +1,15 @@
 import type { Client } from '@temporalio/client';
 import { loadBudget } from '../../src/config/budget.js';
-import { type BudgetView, viewBudget } from '../../src/domain/budget/budget-view.js';
+import { type BudgetView, buildBudgetView } from '../../src/domain/budget/budget-view.js';
 import type { Ceilings } from '../../src/domain/budget/ceilings.js';
-import { reserve } from '../../src/domain/budget/ledger.js';
+import { reserveBudget } from '../../src/domain/budget/ledger.js';
 import { EMPTY_LEDGER } from '../../src/domain/budget/ledger-state.js';
 import type { BudgetPort } from '../../src/domain/budget/reservation.js';
 import { instant } from '../../src/domain/ids.js';
 import { createSpendingJournal } from '../../src/evidence/spending-journal.js';
 import { knownNames } from '../config/known-names.js';
 import { createBudgetClient, readLedger } from './budget-client.js';
-import { budgetFromJournal, keepBudget } from './kept-budget.js';
+import { restoreBudgetFromJournal, createJournaledBudget } from './kept-budget.js';
 
 export interface InstanceBudgetOptions {
   readonly client: Client;
@@ -24,21 +24,21 @@ export interface InstanceBudgetOptions {
  * Builds a budget view from the spending journal, for use when the ledger is not responding. The latest entries may be
  * missing. Returns `null` if nothing was spent.
  */
-export async function viewOfJournal({
+export async function readBudgetViewFromJournal({
   home,
   budgetFile,
   now,
 }: Pick<InstanceBudgetOptions, 'home' | 'budgetFile' | 'now'>): Promise<BudgetView | null> {
   const at = instant(now());
-  const { carried } = await budgetFromJournal(createSpendingJournal({ home }), at);
-  return carried ? viewBudget(carried.ledger, (await loadBudget(budgetFile)).ceilings, at) : null;
+  const { carried } = await restoreBudgetFromJournal(createSpendingJournal({ home }), at);
+  return carried ? buildBudgetView(carried.ledger, (await loadBudget(budgetFile)).ceilings, at) : null;
 }
 
 /**
  * Creates a budget for a CLI command that makes its own model call while no Medic is running. It decides from the
  * spending journal and writes to it, so the next ledger includes the cost.
  */
-export function budgetByJournal({
+export function createOfflineBudget({
   home,
   budgetFile,
   now,
@@ -47,12 +47,12 @@ export function budgetByJournal({
   const decided: BudgetPort = {
     async reserve(asked) {
       const at = instant(now());
-      const [{ carried }, { ceilings }] = await Promise.all([budgetFromJournal(journal, at), loadBudget(budgetFile)]);
-      return reserve(carried?.ledger ?? EMPTY_LEDGER, asked, ceilings, at).answer;
+      const [{ carried }, { ceilings }] = await Promise.all([restoreBudgetFromJournal(journal, at), loadBudget(budgetFile)]);
+      return reserveBudget(carried?.ledger ?? EMPTY_LEDGER, asked, ceilings, at).answer;
     },
     settle: async () => {},
   };
-  return keepBudget({ budget: decided, journal, now });
+  return createJournaledBudget({ budget: decided, journal, now });
 }
 
 /**
@@ -70,13 +70,13 @@ export function createInstanceBudget(options: InstanceBudgetOptions): InstanceBu
   const { client, taskQueue, home, budgetFile, now } = options;
   const journal = createSpendingJournal({ home });
   const ceilings = async () => (await loadBudget(budgetFile, await knownNames())).ceilings;
-  const begin = () => budgetFromJournal(journal, instant(now()));
+  const begin = () => restoreBudgetFromJournal(journal, instant(now()));
   return {
-    port: keepBudget({ budget: createBudgetClient({ client, taskQueue, ceilings, begin, now }), journal, now }),
+    port: createJournaledBudget({ budget: createBudgetClient({ client, taskQueue, ceilings, begin, now }), journal, now }),
     ceilings,
     async view() {
       const ledger = (await readLedger(client)) ?? (await begin()).carried?.ledger ?? null;
-      return viewBudget(ledger, await ceilings(), instant(now()));
+      return buildBudgetView(ledger, await ceilings(), instant(now()));
     },
   };
 }

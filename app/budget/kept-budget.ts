@@ -1,12 +1,12 @@
 import { MAX_USD } from '../../src/domain/budget/ceilings.js';
-import { reserve, settle } from '../../src/domain/budget/ledger.js';
+import { reserveBudget, settleReservation } from '../../src/domain/budget/ledger.js';
 import { EMPTY_LEDGER, type Ledger } from '../../src/domain/budget/ledger-state.js';
 import type { BudgetPort } from '../../src/domain/budget/reservation.js';
 import { type Instant, instant } from '../../src/domain/ids.js';
-import type { Spending, SpendingJournal } from '../../src/evidence/spending-journal.js';
+import type { SpendingEntry, SpendingJournal } from '../../src/evidence/spending-journal.js';
 import type { BudgetInput } from '../../workflows/contract.js';
 
-export interface KeptBudgetDeps {
+export interface JournaledBudgetDeps {
   readonly budget: BudgetPort;
   readonly journal: SpendingJournal;
   readonly now: () => number;
@@ -16,7 +16,7 @@ export interface KeptBudgetDeps {
  * Wraps a budget with a journal. A granted reservation is recorded before the call may be made, and a settlement after
  * it is booked.
  */
-export function keepBudget({ budget, journal, now }: KeptBudgetDeps): BudgetPort {
+export function createJournaledBudget({ budget, journal, now }: JournaledBudgetDeps): BudgetPort {
   return {
     async reserve(reserved) {
       const answer = await budget.reserve(reserved);
@@ -31,7 +31,7 @@ export function keepBudget({ budget, journal, now }: KeptBudgetDeps): BudgetPort
 }
 
 /** Rebuilds this month's spending from the journal, as the initial ledger if Temporal has none. */
-export async function budgetFromJournal(journal: SpendingJournal, now: Instant): Promise<BudgetInput> {
+export async function restoreBudgetFromJournal(journal: SpendingJournal, now: Instant): Promise<BudgetInput> {
   const spendings = await journal.read(now);
   if (spendings.length === 0) return {};
   return { carried: { v: 1, ledger: spendings.reduce(applySpending, EMPTY_LEDGER), untold: [] } };
@@ -40,10 +40,10 @@ export async function budgetFromJournal(journal: SpendingJournal, now: Instant):
 /** Journal entries were already granted, so they are replayed regardless of the current ceilings. */
 const NO_CEILINGS = { monthUsd: MAX_USD, agents: {}, ticketUsd: MAX_USD, warnAt: 1 };
 
-function applySpending(ledger: Ledger, spending: Spending): Ledger {
+function applySpending(ledger: Ledger, spending: SpendingEntry): Ledger {
   const { ledger: next } =
     'reserved' in spending
-      ? reserve(ledger, spending.reserved, NO_CEILINGS, spending.at)
-      : settle(ledger, spending.settled, spending.at);
+      ? reserveBudget(ledger, spending.reserved, NO_CEILINGS, spending.at)
+      : settleReservation(ledger, spending.settled, spending.at);
   return { ...next, ceilings: null };
 }

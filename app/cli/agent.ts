@@ -1,29 +1,29 @@
 import { join, resolve } from 'node:path';
-import type { Material } from '../../src/agents/material.js';
-import { readMaterial } from '../../src/agents/read-material.js';
+import type { InputFile } from '../../src/agents/material.js';
+import { readInputFiles } from '../../src/agents/read-material.js';
 import { getAgentAnalyzer } from '../../src/agents/tools.js';
-import { agentNames, loadAgent } from '../../src/config/agent.js';
-import { type AgentReport, bounded, few, reportSections } from '../../src/domain/agents/agent-report.js';
+import { listAgentNames, loadAgent } from '../../src/config/agent.js';
+import { type AgentReport, truncateReport, truncateLines, formatReportSections } from '../../src/domain/agents/agent-report.js';
 import { describeTrigger } from '../../src/domain/dispatch/route.js';
 import { MedicError } from '../../src/domain/errors.js';
 import type { TicketId } from '../../src/domain/ids.js';
-import { counted } from '../../src/domain/render/story.js';
+import { formatCountWithNoun } from '../../src/domain/render/story.js';
 import { formatUtcTime } from '../../src/domain/render/tell-time.js';
 import type { TimelineEvent } from '../../src/domain/ticket/trail.js';
 import { createArchive } from '../../src/evidence/archive.js';
 import { createFileStore } from '../../src/evidence/file-store.js';
-import { ownSecrets } from '../../src/evidence/own-secrets.js';
+import { listEnvSecrets } from '../../src/evidence/own-secrets.js';
 import { loadAgents } from '../agents/agents.js';
 import { startAgentRun } from '../agents/errand.js';
 import { agentsFolder } from '../config/content.js';
 import { DEFAULT_WAITS } from '../worker/settings.js';
 import { EXIT } from './exit-codes.js';
-import { fitted } from './fitted.js';
+import { fitToScreen } from './fitted.js';
 import { printJson, type Screen } from './screen.js';
 import { type LiveSession, withSession } from './session.js';
 import { printTable } from './table.js';
-import { follow } from './trail.js';
-import { typedCommand } from './typed-command.js';
+import { followTimeline } from './trail.js';
+import { formatCliCommand } from './typed-command.js';
 
 /** `medic agent list` */
 export async function listAgents({ json }: { readonly json?: boolean }, screen: Screen): Promise<number> {
@@ -47,7 +47,7 @@ export interface RunAgentOptions {
   readonly json?: boolean;
 }
 
-interface Answer {
+interface AgentRunResult {
   /** `null` if Medic is not running, so no ticket was stored. */
   readonly ticket: TicketId | null;
   readonly report: AgentReport;
@@ -59,24 +59,24 @@ interface Answer {
  * this process. Exits with 3 if action is needed.
  */
 export async function runAgent(name: string, options: RunAgentOptions, screen: Screen): Promise<number> {
-  const tools = await toolsNamed(name);
-  const { material, gaps } = await readMaterial(options.input);
+  const tools = await loadAgentTools(name);
+  const { material, gaps } = await readInputFiles(options.input);
   for (const gap of gaps) screen.err(`not read: ${gap}`);
-  const answer = await withSession<Answer>({ home: options.home }, async (session) => {
+  const answer = await withSession<AgentRunResult>({ home: options.home }, async (session) => {
     const { client } = session;
-    if (client) return asTicket(name, material, { ...options, screen, session: { ...session, client } });
-    screen.err(`not kept, as ${session.why}: with \`${typedCommand('up', options.home)}\` it becomes a ticket`);
-    return { ticket: null, report: bounded(tools(material, { now: Date.now() })) };
+    if (client) return runAsTicket(name, material, { ...options, screen, session: { ...session, client } });
+    screen.err(`not kept, as ${session.why}: with \`${formatCliCommand('up', options.home)}\` it becomes a ticket`);
+    return { ticket: null, report: truncateReport(tools(material, { now: Date.now() })) };
   });
   if (options.json) printJson(screen, 'agent-run', answer);
-  else printAnswer(name, answer, screen);
+  else printAgentResult(name, answer, screen);
   return answer.report.needs === 'nobody' ? EXIT.ok : EXIT.findings;
 }
 
-async function toolsNamed(name: string) {
+async function loadAgentTools(name: string) {
   const tools = getAgentAnalyzer(name);
   if (tools) return tools;
-  const all = await agentNames(agentsFolder());
+  const all = await listAgentNames(agentsFolder());
   if (all.includes(name))
     throw new MedicError(
       'MEDIC_USAGE',
@@ -85,14 +85,14 @@ async function toolsNamed(name: string) {
   throw new MedicError('MEDIC_USAGE', `there is no agent ${name}; there are ${all.join(', ')}`);
 }
 
-async function asTicket(
+async function runAsTicket(
   name: string,
-  material: readonly Material[],
+  material: readonly InputFile[],
   { home, by, session, screen }: RunAgentOptions & { readonly session: LiveSession; readonly screen: Screen },
-): Promise<Answer> {
+): Promise<AgentRunResult> {
   const { client, book } = session;
   const deps = {
-    ...{ client, evidence: createFileStore({ home: resolve(home) }), secrets: ownSecrets(process.env) },
+    ...{ client, evidence: createFileStore({ home: resolve(home) }), secrets: listEnvSecrets(process.env) },
     ...{
       nextNumber: createArchive({ home: resolve(home) }).nextNumber,
       waits: async () => DEFAULT_WAITS,
@@ -106,7 +106,7 @@ async function asTicket(
     if (event.type === 'waited')
       screen.err(`${ticket} tells ${event.why} at ${formatUtcTime(event.until)}; it goes on without you, too`);
   };
-  await follow(book, ticket, { print: tellWait }, { until: (phase) => phase === 'escalated' });
+  await followTimeline(book, ticket, { print: tellWait }, { until: (phase) => phase === 'escalated' });
   const { report, explained, brief } = await book.ticket(ticket);
   if (!report) throw new MedicError('MEDIC_USAGE', brief ?? `${ticket} ended without a report`);
   return { ticket, report, ...(explained !== undefined && { explained }) };
@@ -115,18 +115,18 @@ async function asTicket(
 const MAX_NAMES = 4;
 
 /** `3 files: a.xml, b.xml, c.xml` */
-export const formatTitle = (material: readonly Material[]): string =>
-  `${counted(material.length, 'file')}: ${few(
+export const formatTitle = (material: readonly InputFile[]): string =>
+  `${formatCountWithNoun(material.length, 'file')}: ${truncateLines(
     material.map(({ name }) => name),
     MAX_NAMES,
   ).join(', ')}`;
 
-function printAnswer(name: string, { ticket, report, explained }: Answer, screen: Screen): void {
+function printAgentResult(name: string, { ticket, report, explained }: AgentRunResult, screen: Screen): void {
   const sections = [
-    ...reportSections(report),
+    ...formatReportSections(report),
     ...(explained === undefined ? [] : [['explained', explained.split('\n')] as const]),
   ];
-  const [head = '', ...lines] = fitted({ head: `${ticket ?? name}  ${report.summary}`, sections }, screen);
+  const [head = '', ...lines] = fitToScreen({ head: `${ticket ?? name}  ${report.summary}`, sections }, screen);
   screen.out(screen.paint.bold(head));
   for (const line of lines) screen.out(line);
 }

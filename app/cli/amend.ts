@@ -1,20 +1,20 @@
-import { parsePlan, planText, type WrittenPlan } from '../../src/config/plan.js';
+import { parsePlan, formatPlanForEditing, type PlanInput } from '../../src/config/plan.js';
 import { readConfigText } from '../../src/config/yaml-file.js';
-import { type Amended, type Amendment, faultOfAmendment } from '../../src/domain/approval/amendment.js';
+import { type AmendmentResult, type Amendment, validateAmendment } from '../../src/domain/approval/amendment.js';
 import type { PolicyDecision } from '../../src/domain/approval/proposal.js';
 import { ERRORS, type ErrorCode, MedicError } from '../../src/domain/errors.js';
 import { type TicketId, ticketWorkflowId } from '../../src/domain/ids.js';
 import { formatPolicyDecision } from '../../src/domain/render/story.js';
 import { MESSAGES, type TicketStatus } from '../../workflows/contract.js';
-import { inAWhile, type SpeakerOptions, sayAs } from './answer.js';
-import { terminalDialogue } from './dialogue.js';
+import { getShortExpiry, type SpeakerOptions, signUserMessage } from './answer.js';
+import { createTerminalPrompter } from './dialogue.js';
 import { editText } from './editor.js';
 import { EXIT } from './exit-codes.js';
-import { decide, getPendingProposal, type Seen } from './messages.js';
+import { decide, getPendingProposal, type ReviewedProposal } from './messages.js';
 import { throwRefusal } from './refusal.js';
 import type { Screen } from './screen.js';
 import { type LiveSession, withLiveSession } from './session.js';
-import { typedCommand } from './typed-command.js';
+import { formatCliCommand } from './typed-command.js';
 
 export interface AmendOptions extends SpeakerOptions {
   readonly home: string;
@@ -24,7 +24,7 @@ export interface AmendOptions extends SpeakerOptions {
   /** Approves the amended plan immediately if it needs approval. */
   readonly approve?: boolean;
   /** The plan that was shown on the approval card. Defaults to the current plan. */
-  readonly seen?: Seen;
+  readonly seen?: ReviewedProposal;
 }
 
 type Pending = NonNullable<TicketStatus['pending']>;
@@ -37,16 +37,16 @@ export const amend = (text: string, options: AmendOptions, screen: Screen): Prom
   withLiveSession(options.home, async (session) => {
     const id = await session.book.resolve(text);
     const pending = await getPendingProposal(session, id, options.seen);
-    const plan = await planFrom(pending, options, screen);
+    const plan = await readAmendedPlan(pending, options, screen);
     if (!plan) {
       screen.err('the plan is as it was, so nothing was sent');
       return EXIT.pending;
     }
-    const amended = await send(session, id, await toAmendment(pending, plan, options));
+    const amended = await sendAmendment(session, id, await toAmendment(pending, plan, options));
     if (amended.kind === 'overtaken') throw new MedicError('MEDIC_AMEND_OVERTAKEN', `${id} is ${amended.phase}`);
     const { number, ruling } = amended;
     if (amended.kind === 'refused')
-      throw refusal(ruling, `#${number} ${formatPolicyDecision(ruling)}; #${pending.proposal.number} waits again`);
+      throw policyRefusalError(ruling, `#${number} ${formatPolicyDecision(ruling)}; #${pending.proposal.number} waits again`);
     screen.out(`${id} #${number} ${formatPolicyDecision(ruling)}`);
     if (ruling.kind !== 'needs-approval') return EXIT.ok;
     if (options.approve)
@@ -56,14 +56,14 @@ export const amend = (text: string, options: AmendOptions, screen: Screen): Prom
         { ...options, seen: { proposal: { id: amended.proposal }, basisHash: amended.basisHash } },
         screen,
       );
-    screen.err(`#${number} waits for an approval: ${typedCommand(`decide ${id}`, options.home)}`);
+    screen.err(`#${number} waits for an approval: ${formatCliCommand(`decide ${id}`, options.home)}`);
     return EXIT.ok;
   });
 
 /** Reads the plan from a file or an editor. Returns `null` if it was left unchanged in the editor. */
-async function planFrom({ proposal }: Pending, { file }: AmendOptions, screen: Screen): Promise<WrittenPlan | null> {
+async function readAmendedPlan({ proposal }: Pending, { file }: AmendOptions, screen: Screen): Promise<PlanInput | null> {
   if (file !== undefined) return parsePlan({ path: file, text: (await readConfigText(file)).text });
-  if (!terminalDialogue(screen)) throw new MedicError('MEDIC_USAGE', 'amend needs --file where no editor can be shown');
+  if (!createTerminalPrompter(screen)) throw new MedicError('MEDIC_USAGE', 'amend needs --file where no editor can be shown');
   return editPlan(proposal, (text) => editText({ name: `plan-${proposal.number}.yaml`, text, env: process.env }));
 }
 
@@ -76,8 +76,8 @@ async function planFrom({ proposal }: Pending, { file }: AmendOptions, screen: S
 export async function editPlan(
   proposal: Pick<Pending['proposal'], 'number' | 'title' | 'steps'>,
   edit: (text: string) => Promise<string>,
-): Promise<WrittenPlan | null> {
-  let offered = planText(proposal);
+): Promise<PlanInput | null> {
+  let offered = formatPlanForEditing(proposal);
   let mistake: MedicError | null = null;
   for (;;) {
     const text = await edit(offered);
@@ -96,22 +96,22 @@ export async function editPlan(
 
 async function toAmendment(
   { proposal, basisHash, run }: Pending,
-  plan: WrittenPlan,
+  plan: PlanInput,
   options: AmendOptions,
 ): Promise<Amendment> {
-  const said = { proposal: proposal.id, basisHash, note: options.reason, ...plan, expiresAt: inAWhile(Date.now()) };
-  const amendment = await sayAs(options, { purpose: 'amendment', run, said });
-  const fault = faultOfAmendment(amendment);
+  const said = { proposal: proposal.id, basisHash, note: options.reason, ...plan, expiresAt: getShortExpiry(Date.now()) };
+  const amendment = await signUserMessage(options, { purpose: 'amendment', run, said });
+  const fault = validateAmendment(amendment);
   if (fault) throw new MedicError(fault.code, fault.message);
   return amendment;
 }
 
-const send = ({ client }: LiveSession, id: TicketId, amendment: Amendment): Promise<Amended> =>
+const sendAmendment = ({ client }: LiveSession, id: TicketId, amendment: Amendment): Promise<AmendmentResult> =>
   client.workflow
     .getHandle(ticketWorkflowId(id))
-    .executeUpdate<Amended, [Amendment]>(MESSAGES.amend, { args: [amendment] })
+    .executeUpdate<AmendmentResult, [Amendment]>(MESSAGES.amend, { args: [amendment] })
     .catch(throwRefusal);
 
 /** Creates an error with the policy decision's code, so that the command exits with "denied by policy". */
-const refusal = ({ code }: PolicyDecision, message: string): MedicError =>
+const policyRefusalError = ({ code }: PolicyDecision, message: string): MedicError =>
   new MedicError(code !== undefined && code in ERRORS ? (code as ErrorCode) : 'MEDIC_POLICY_FORBIDDEN', message);

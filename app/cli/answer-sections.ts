@@ -1,23 +1,23 @@
-import { getConfidence, leading } from '../../src/domain/diagnosis/board.js';
-import { causeName } from '../../src/domain/diagnosis/cause.js';
+import { getConfidence, getLeadingHypothesis } from '../../src/domain/diagnosis/board.js';
+import { formatCause } from '../../src/domain/diagnosis/cause.js';
 import type { Evidence } from '../../src/domain/diagnosis/evidence.js';
 import type { Hypothesis } from '../../src/domain/diagnosis/hypothesis.js';
-import { callBytes } from '../../src/domain/diagnosis/query.js';
+import { serializeCall } from '../../src/domain/diagnosis/query.js';
 import type { Section } from '../../src/domain/render/card.js';
 import { formatEvidenceLine } from '../../src/domain/render/story.js';
 import type { TicketRow } from '../../workflows/contract.js';
 import { type DisruptionCheck, describeDisruption } from '../ask/disruption-check.js';
 import type { Answer } from '../ask/question.js';
-import { typedCommand } from './typed-command.js';
+import { formatCliCommand } from './typed-command.js';
 
-export interface Beside {
+export interface AnswerContext {
   /** Open tickets of the same service; `null` if they could not be listed. */
   readonly tickets: readonly TicketRow[] | null;
   readonly home: string;
 }
 
 /** Formats an answer for display: the conclusion first, then the supporting evidence. */
-export function answerSections(answer: Answer, { tickets, home }: Beside): readonly Section[] {
+export function answerSections(answer: Answer, { tickets, home }: AnswerContext): readonly Section[] {
   const { target, state, broken, brokenElsewhere, notChecked, quorum, board, queries, end } = answer;
   const open = board.filter((one) => one.status === 'open');
   const sections: readonly Section[] = [
@@ -32,13 +32,13 @@ export function answerSections(answer: Answer, { tickets, home }: Beside): reado
     ],
     ['elsewhere', brokenElsewhere.map(({ message }) => message)],
     ['unknown', notChecked.length > 0 ? [`not checked: ${notChecked.join(', ')}`] : []],
-    ['ruled out', listed(board.filter((one) => one.status === 'refuted'))],
-    ['possible', open.map((one) => `${causeName(one.cause)}: ${one.because}`)],
+    ['ruled out', formatCauseNames(board.filter((one) => one.status === 'refuted'))],
+    ['possible', open.map((one) => `${formatCause(one.cause)}: ${one.because}`)],
     [
       'repair',
       end.kind === 'propose' ? [`${end.proposal.title}. A ticket proposes it; a question changes nothing`] : [],
     ],
-    ['queries', newest(queries).map(formatEvidenceLine)],
+    ['queries', dedupeQueries(queries).map(formatEvidenceLine)],
   ];
   return sections.filter(([, lines]) => lines.length > 0);
 }
@@ -68,28 +68,28 @@ function listCaveats({ verdict, isRolling }: DisruptionCheck): readonly string[]
   ];
 }
 
-function listTickets({ tickets, home }: Beside): readonly string[] {
-  if (tickets === null) return [`unknown: open tickets could not be listed. Try ${typedCommand('tickets', home)}`];
+function listTickets({ tickets, home }: AnswerContext): readonly string[] {
+  if (tickets === null) return [`unknown: open tickets could not be listed. Try ${formatCliCommand('tickets', home)}`];
   return tickets.map(
     ({ ticket, phase, symptom, current }) =>
-      `${ticket} is open (${phase}): ${current ?? symptom}: ${typedCommand(`show ${ticket}`, home)}`,
+      `${ticket} is open (${phase}): ${current ?? symptom}: ${formatCliCommand(`show ${ticket}`, home)}`,
   );
 }
 
 /** Keeps only the latest result of each query. */
-const newest = (queries: readonly Evidence[]): readonly Evidence[] => [
-  ...new Map(queries.map((one) => [one.call ? callBytes(one.call) : one.id, one])).values(),
+const dedupeQueries = (queries: readonly Evidence[]): readonly Evidence[] => [
+  ...new Map(queries.map((one) => [one.call ? serializeCall(one.call) : one.id, one])).values(),
 ];
 
-const listed = (board: readonly Hypothesis[]): readonly string[] =>
-  board.length > 0 ? [board.map(({ cause }) => causeName(cause)).join(', ')] : [];
+const formatCauseNames = (board: readonly Hypothesis[]): readonly string[] =>
+  board.length > 0 ? [board.map(({ cause }) => formatCause(cause)).join(', ')] : [];
 
 function describeFinding({ target, broken, brokenElsewhere, board, end, reasoner }: Answer): readonly string[] {
   // The model is instructed to put its answer in the escalation text.
   if (end.kind === 'escalate' && reasoner !== 'rules') return end.why.split('\n');
-  const first = leading(board);
+  const first = getLeadingHypothesis(board);
   const known = first && first.status !== 'open' ? first : null;
-  const cause = known && `${causeName(known.cause)} (${getConfidence(known).toFixed(2)}): ${known.because}`;
+  const cause = known && `${formatCause(known.cause)} (${getConfidence(known).toFixed(2)}): ${known.because}`;
   if (end.kind === 'ask') return [end.question];
   if (cause) return [cause];
   const elsewhere = brokenElsewhere.length > 0 ? ', but the service has other problems' : '';
@@ -99,7 +99,7 @@ function describeFinding({ target, broken, brokenElsewhere, board, end, reasoner
 }
 
 /** Builds the JSON form of an answer, for scripts. */
-export function answerJson(answer: Answer, { tickets }: Pick<Beside, 'tickets'>) {
+export function answerJson(answer: Answer, { tickets }: Pick<AnswerContext, 'tickets'>) {
   const { target, state, broken, brokenElsewhere, notChecked, quorum, board, queries, end, reasoner, usd } = answer;
   return {
     ...{ target, state, broken, board, end, reasoner, usd },

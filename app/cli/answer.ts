@@ -1,10 +1,10 @@
-import type { Purpose } from '../../src/domain/approval/approval.js';
+import type { SignaturePurpose } from '../../src/domain/approval/approval.js';
 import { MedicError } from '../../src/domain/errors.js';
 import { instant } from '../../src/domain/ids.js';
-import { signed } from '../../src/policy/signature.js';
+import { signMessage } from '../../src/policy/signature.js';
 import type { Decision, TicketStatus } from '../../workflows/contract.js';
-import { signer } from './identity.js';
-import { speaker } from './speaker.js';
+import { loadSigningIdentity } from './identity.js';
+import { getAuthorName } from './speaker.js';
 
 /** Options that identify the user and control signing. */
 export interface SpeakerOptions {
@@ -21,7 +21,7 @@ export interface AnswerOptions extends SpeakerOptions {
   readonly for?: number;
 }
 
-export interface Said {
+export interface DecisionInput {
   /** The pending proposal. */
   readonly pending: NonNullable<TicketStatus['pending']>;
   readonly said: Omit<Decision, 'by' | 'proposal' | 'basisHash' | 'expiresAt' | 'signature'>;
@@ -33,20 +33,20 @@ export interface Said {
  * Builds a decision on the pending proposal, bound to its approval facts and its workflow run. Throws the same errors
  * as `sayAs`.
  */
-export const answerAs = (options: AnswerOptions, { pending, said, now }: Said): Promise<Decision> =>
-  sayAs(options, {
+export const buildSignedDecision = (options: AnswerOptions, { pending, said, now }: DecisionInput): Promise<Decision> =>
+  signUserMessage(options, {
     run: pending.run,
     said: {
       ...said,
       ...{ proposal: pending.proposal.id, basisHash: pending.basisHash },
-      expiresAt: holdsUntil(options, { pending, now }),
+      expiresAt: getDecisionExpiry(options, { pending, now }),
     },
   });
 
 /** A user's message and the workflow run that it applies to. */
-export interface Saying<S> {
+export interface UserMessage<S> {
   /** Defaults to a decision. */
-  readonly purpose?: Purpose;
+  readonly purpose?: SignaturePurpose;
   readonly run: string;
   readonly said: S & { readonly expiresAt: string };
 }
@@ -56,36 +56,36 @@ export interface Saying<S> {
  *
  * @throws MedicError `MEDIC_IDENTITY_UNREADABLE`, or `MEDIC_USAGE` if `--by` does not match the identity.
  */
-export async function sayAs<S extends object>(
+export async function signUserMessage<S extends object>(
   { by, identity: file, unsigned }: SpeakerOptions,
-  { purpose, run, said }: Saying<S>,
+  { purpose, run, said }: UserMessage<S>,
 ) {
-  const identity = unsigned ? null : await signer(file);
-  if (!identity) return { ...said, by: speaker(by) };
-  if (by !== undefined && by !== identity.name) throw otherName(by, identity.name);
-  return signed({ purpose, run, answer: { ...said, by: identity.name }, key: identity.key });
+  const identity = unsigned ? null : await loadSigningIdentity(file);
+  if (!identity) return { ...said, by: getAuthorName(by) };
+  if (by !== undefined && by !== identity.name) throw identityMismatchError(by, identity.name);
+  return signMessage({ purpose, run, answer: { ...said, by: identity.name }, key: identity.key });
 }
 
 /** Returns a short expiry time, which is enough for a request that is handled immediately. */
-export const inAWhile = (now: number): string => instant(now + USUAL_MS);
+export const getShortExpiry = (now: number): string => instant(now + DEFAULT_VALIDITY_MS);
 
-const otherName = (by: string, name: string): MedicError =>
+const identityMismatchError = (by: string, name: string): MedicError =>
   new MedicError(
     'MEDIC_USAGE',
     `the identity is ${name}'s, so ${by} cannot sign with it`,
     'Pass --unsigned, or leave out --by.',
   );
 
-const USUAL_MS = 15 * 60_000;
+const DEFAULT_VALIDITY_MS = 15 * 60_000;
 /** Slightly less than the maximum accepted validity, to allow for clock skew. */
-const LONGEST_MS = 23 * 3_600_000;
+const MAX_VALIDITY_MS = 23 * 3_600_000;
 
 /**
  * Returns the expiry time of a decision. By default it is valid for as long as the proposal is pending, because a
  * second approver may be needed, and for at least 15 minutes.
  */
-function holdsUntil({ for: forMs }: AnswerOptions, { pending, now }: Pick<Said, 'pending' | 'now'>): string {
+function getDecisionExpiry({ for: forMs }: AnswerOptions, { pending, now }: Pick<DecisionInput, 'pending' | 'now'>): string {
   if (forMs !== undefined) return instant(now + forMs);
   const waitsMs = Date.parse(pending.expiresAt ?? '') - now;
-  return instant(now + Math.min(LONGEST_MS, Math.max(USUAL_MS, waitsMs || 0)));
+  return instant(now + Math.min(MAX_VALIDITY_MS, Math.max(DEFAULT_VALIDITY_MS, waitsMs || 0)));
 }

@@ -4,15 +4,15 @@ import { withInquiry } from '../ask/inquiry.js';
 import { answerQuestion } from '../ask/question.js';
 import type { WorkerSettings } from '../worker/settings.js';
 import { answerJson, answerSections } from './answer-sections.js';
-import { configFile } from './config-file.js';
+import { resolveConfigFile } from './config-file.js';
 import { EXIT } from './exit-codes.js';
-import { budgetOfSession } from './instance-budget.js';
+import { getSessionBudget } from './instance-budget.js';
 import { printSection } from './paragraph.js';
 import { checkReasoner } from './reasoner.js';
 import { printJson, type Screen } from './screen.js';
 import { type Session, withSession } from './session.js';
-import { speaker } from './speaker.js';
-import { subjectMeant } from './subject-meant.js';
+import { getAuthorName } from './speaker.js';
+import { resolveSubject } from './subject-meant.js';
 
 export interface AskOptions {
   readonly home: string;
@@ -31,11 +31,11 @@ export async function ask(text: string, options: AskOptions, screen: Screen): Pr
   const { home, reasoner, json } = options;
   await checkReasoner(reasoner, { env: process.env, home });
   return withSession({ home }, async (session) => {
-    const thinking = reasoner.kind === 'claude' ? { reasoner, budget: budgetOfSession(session, home) } : undefined;
-    const place = { home, configFile: configFile(options.config), warn: screen.err, thinking };
+    const thinking = reasoner.kind === 'claude' ? { reasoner, budget: getSessionBudget(session, home) } : undefined;
+    const place = { home, configFile: resolveConfigFile(options.config), warn: screen.err, thinking };
     return withInquiry(place, async (inquiry) => {
-      const subject = subjectMeant(inquiry, { subject: options.subject, text });
-      const answer = await answerQuestion(inquiry, { subject, text, by: speaker(undefined) });
+      const subject = resolveSubject(inquiry, { subject: options.subject, text });
+      const answer = await answerQuestion(inquiry, { subject, text, by: getAuthorName(undefined) });
       const tickets = await listOpenTickets(session, subject);
       if (json) printJson(screen, 'answer', { subject, ...answerJson(answer, { tickets }) });
       else for (const [name, lines] of answerSections(answer, { tickets, home })) printSection(screen, name, lines);

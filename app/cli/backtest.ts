@@ -6,7 +6,7 @@ import { usdToMicros } from '../../src/domain/budget/money.js';
 import type { BudgetPort } from '../../src/domain/budget/reservation.js';
 import { MedicError } from '../../src/domain/errors.js';
 import { type TicketId, ticketWorkflowId } from '../../src/domain/ids.js';
-import { counted } from '../../src/domain/render/story.js';
+import { formatCountWithNoun } from '../../src/domain/render/story.js';
 import { createArchive } from '../../src/evidence/archive.js';
 import { unpackBundle } from '../../src/evidence/bundle.js';
 import { createFileStore } from '../../src/evidence/file-store.js';
@@ -14,10 +14,10 @@ import { createOverlayStore } from '../../src/evidence/overlay-store.js';
 import type { EvidenceStore } from '../../src/evidence/store.js';
 import type { Reasoner } from '../../src/reasoner/reasoner.js';
 import { capBudget } from '../budget/capped-budget.js';
-import { contentFiles, contentWith } from '../config/content.js';
+import { contentFiles, resolvePromptOverride } from '../config/content.js';
 import { type BacktestRow, backtestPolicy, backtestPrompt, type PastTicket } from '../replay/whatif/backtest.js';
-import { knownRuns } from '../replay/whatif/known-runs.js';
-import { archivedRecording, type Recording, readRecording } from '../replay/whatif/recording.js';
+import { loadKnownRuns } from '../replay/whatif/known-runs.js';
+import { loadArchivedRecording, type Recording, readRecording } from '../replay/whatif/recording.js';
 import type { KnownRuns } from '../replay/whatif/rejudge.js';
 import { EXIT } from './exit-codes.js';
 import { once } from './once.js';
@@ -45,10 +45,10 @@ export async function backtest(files: readonly string[], options: BacktestOption
   if ((options.policy === undefined) === (options.prompt === undefined))
     throw new MedicError('MEDIC_USAGE', 'a backtest needs either --policy FILE or --prompt FILE');
   const rows = await withSession({ home: options.home }, async (session) => {
-    const past = await pastTickets(files, options);
-    const test = options.policy === undefined ? byPrompt(options, session) : byPolicy(options.policy);
+    const past = await loadPastTickets(files, options);
+    const test = options.policy === undefined ? createPromptBacktest(options, session) : createPolicyBacktest(options.policy);
     const all: BacktestRow[] = [];
-    for (const one of past) all.push(...named(one, 'missing' in one ? [unread(one)] : await test(one)));
+    for (const one of past) all.push(...withTicketName(one, 'missing' in one ? [missingTicketRow(one)] : await test(one)));
     return all;
   });
   const changed = rows.filter(({ differs }) => differs).length;
@@ -76,23 +76,23 @@ function printRows(screen: Screen, rows: readonly BacktestRow[]): void {
   const open = rows.filter(({ now }) => now === null).length;
   const usd = rows.reduce((sum, row) => sum + row.usd, 0);
   screen.err(
-    `${counted(rows.length, 'decision')} of ${counted(tickets, 'ticket')}: ${changed} would change, ${open} cannot be told, ${rows.length - changed - open} stay; ${usd.toFixed(4)} $`,
+    `${formatCountWithNoun(rows.length, 'decision')} of ${formatCountWithNoun(tickets, 'ticket')}: ${changed} would change, ${open} cannot be told, ${rows.length - changed - open} stay; ${usd.toFixed(4)} $`,
   );
 }
 
-interface Past extends PastTicket {
+interface BacktestTicket extends PastTicket {
   readonly name: string;
   readonly evidence: EvidenceStore;
   runs(): Promise<KnownRuns>;
 }
 
 /** A past ticket, or in `missing` the reason that it cannot be tested. */
-type PastOrMissing = Past | { readonly name: string; readonly missing: string };
+type TicketOrMissing = BacktestTicket | { readonly name: string; readonly missing: string };
 
-const named = ({ name }: PastOrMissing, rows: readonly BacktestRow[]): BacktestRow[] =>
+const withTicketName = ({ name }: TicketOrMissing, rows: readonly BacktestRow[]): BacktestRow[] =>
   rows.map((row) => ({ ...row, ticket: name }));
 
-const unread = ({ name, missing }: { readonly name: string; readonly missing: string }): BacktestRow => ({
+const missingTicketRow = ({ name, missing }: { readonly name: string; readonly missing: string }): BacktestRow => ({
   ticket: name,
   turn: 0,
   what: '-',
@@ -103,19 +103,19 @@ const unread = ({ name, missing }: { readonly name: string; readonly missing: st
   usd: 0,
 });
 
-async function pastTickets(files: readonly string[], { home }: BacktestOptions): Promise<PastOrMissing[]> {
+async function loadPastTickets(files: readonly string[], { home }: BacktestOptions): Promise<TicketOrMissing[]> {
   const archive = createArchive({ home: resolve(home) });
   const evidence = createFileStore({ home: resolve(home) });
-  const runs = once(() => knownRuns({ archive, own: [] }));
-  const here: PastOrMissing[] = [];
+  const runs = once(() => loadKnownRuns({ archive, own: [] }));
+  const here: TicketOrMissing[] = [];
   for (const id of await archive.ids()) {
     const archived = await archive.load(id);
-    if (archived) here.push(past(id, await archivedRecording(archived, archive), { evidence, runs }));
+    if (archived) here.push(toBacktestTicket(id, await loadArchivedRecording(archived, archive), { evidence, runs }));
   }
-  return [...here, ...(await Promise.all(files.map(fromFile)))];
+  return [...here, ...(await Promise.all(files.map(loadBundleTicket)))];
 }
 
-async function fromFile(file: string): Promise<PastOrMissing> {
+async function loadBundleTicket(file: string): Promise<TicketOrMissing> {
   const bytes = await readFile(file).catch((failure: Error) => {
     throw new MedicError('MEDIC_BUNDLE_UNREADABLE', failure.message);
   });
@@ -123,23 +123,23 @@ async function fromFile(file: string): Promise<PastOrMissing> {
   const { history, ticket } = archived;
   const workflowId = ticketWorkflowId(ticket.id);
   const recording = history === null ? null : readRecording({ history, earlier, workflowId, source: ticket.id });
-  const runs = once(async () => knownRuns({ archive: null, own: recording ? [recording] : [] }));
-  return past(`${ticket.id} (${file})`, recording, { evidence: createOverlayStore({ bodies }), runs });
+  const runs = once(async () => loadKnownRuns({ archive: null, own: recording ? [recording] : [] }));
+  return toBacktestTicket(`${ticket.id} (${file})`, recording, { evidence: createOverlayStore({ bodies }), runs });
 }
 
-interface Around extends Pick<Past, 'evidence'> {
+interface TicketSources extends Pick<BacktestTicket, 'evidence'> {
   /** Loads the other runs that are known alongside the ticket. */
   runs(): Promise<(of: TicketId) => KnownRuns>;
 }
 
-function past(name: string, recording: Recording | null, { evidence, runs }: Around): PastOrMissing {
+function toBacktestTicket(name: string, recording: Recording | null, { evidence, runs }: TicketSources): TicketOrMissing {
   if (recording === null) return { name, missing: 'its history is not in the archive' };
   return { name, recording, evidence, runs: async () => (await runs())(recording.input.filing.id) };
 }
 
-type Test = (one: Past) => Promise<BacktestRow[]>;
+type BacktestRunner = (one: BacktestTicket) => Promise<BacktestRow[]>;
 
-function byPolicy(file: string): Test {
+function createPolicyBacktest(file: string): BacktestRunner {
   const rules = once(() => Promise.all([loadPolicy(file), loadAgent(contentFiles().agentFile)]));
   return async ({ runs, ...one }) => {
     const [{ policy }, agent] = await rules();
@@ -147,26 +147,26 @@ function byPolicy(file: string): Test {
   };
 }
 
-function byPrompt({ home, prompt = '', ceiling }: BacktestOptions, session: Session): Test {
+function createPromptBacktest({ home, prompt = '', ceiling }: BacktestOptions, session: Session): BacktestRunner {
   let refused = '';
   let capped: BudgetPort | undefined;
   const guard = (budget: BudgetPort) =>
     (capped ??= capBudget(budget, { micros: usdToMicros(ceiling), onRefused: (reason) => (refused = reason) }));
-  const otherwise = nobody(() => refused || 'no model could be asked');
-  const files = once(() => contentWith(prompt));
+  const otherwise = createFailingReasoner(() => refused || 'no model could be asked');
+  const files = once(() => resolvePromptOverride(prompt));
   return async (one) => {
     // Transcripts created by the backtest are not stored.
     const evidence = createOverlayStore({ below: one.evidence });
     const reasoner = { kind: 'claude' } as const;
     const paid = { guard, otherwise, files: await files() };
     const thinking = await createRerunReasoner({ reasoner, home, recording: one.recording, session, evidence, ...paid });
-    const asked = process.env.ANTHROPIC_API_KEY ? thinking.reasoner : nobody(() => 'ANTHROPIC_API_KEY is not set');
+    const asked = process.env.ANTHROPIC_API_KEY ? thinking.reasoner : createFailingReasoner(() => 'ANTHROPIC_API_KEY is not set');
     return backtestPrompt(one, { ...thinking, reasoner: asked, evidence });
   };
 }
 
 /** Creates a reasoner that always fails. Falling back to the rules would reveal nothing about the prompt under test. */
-const nobody = (why: () => string): Reasoner => ({
+const createFailingReasoner = (why: () => string): Reasoner => ({
   name: 'nobody',
   reason: async () => {
     throw new MedicError('MEDIC_REASONER_UNAVAILABLE', why());

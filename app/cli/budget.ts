@@ -1,12 +1,12 @@
 import type { Forecast } from '../../src/domain/budget/budget-forecast.js';
 import type { AccountView, BudgetView } from '../../src/domain/budget/budget-view.js';
 import type { BudgetState } from '../../src/domain/budget/ceilings.js';
-import { amount, dollars } from '../../src/domain/budget/money.js';
+import { formatUsdAmount, formatUsd } from '../../src/domain/budget/money.js';
 import { EXIT } from './exit-codes.js';
-import { budgetOfHome, journalOfHome } from './instance-budget.js';
+import { openInstanceBudget, readJournalBudget } from './instance-budget.js';
 import { printJson, type Screen } from './screen.js';
 import { withLiveSession } from './session.js';
-import { asSilence } from './silence.js';
+import { toConnectionError } from './silence.js';
 import { printTable } from './table.js';
 
 export interface BudgetOptions {
@@ -28,11 +28,11 @@ export async function showBudget({ home, json }: BudgetOptions, screen: Screen):
 
 async function readBudget(home: string): Promise<{ readonly view: BudgetView; readonly why: string | null }> {
   try {
-    const view = await withLiveSession(home, ({ client }) => budgetOfHome(home, client).view());
+    const view = await withLiveSession(home, ({ client }) => openInstanceBudget(home, client).view());
     return { view, why: null };
   } catch (error) {
-    const silence = await asSilence(error);
-    const view = silence && (await journalOfHome(home));
+    const silence = await toConnectionError(error);
+    const view = silence && (await readJournalBudget(home));
     if (!view) throw error;
     return { view, why: silence.message };
   }
@@ -40,19 +40,19 @@ async function readBudget(home: string): Promise<{ readonly view: BudgetView; re
 
 /** Prints the summary to stderr and a table of the accounts to stdout. */
 export function printBudget(view: BudgetView, screen: Screen): void {
-  for (const line of sentences(view)) screen.err(line);
+  for (const line of describeBudget(view)) screen.err(line);
   printTable(screen, {
     heads: ['OF', 'NAME', 'SPENT', 'RESERVED', 'LEFT', 'CEILING', 'STATE'],
     rows: [
       accountRow('month', view.month, view.total),
       ...view.agents.map((agent) => accountRow('agent', agent.agent, agent)),
       ...view.tickets.map((ticket) => accountRow('ticket', ticket.ticket, ticket)),
-      ...view.days.map(({ day, spentMicros }) => ['day', day, amount(spentMicros), ...['-', '-', '-', '-']]),
+      ...view.days.map(({ day, spentMicros }) => ['day', day, formatUsdAmount(spentMicros), ...['-', '-', '-', '-']]),
     ],
   });
 }
 
-const STATES: Readonly<Record<BudgetState, string>> = {
+const STATE_LABELS: Readonly<Record<BudgetState, string>> = {
   open: 'open',
   warned: 'warned',
   reached: 'ceiling reached: paid calls refused',
@@ -65,28 +65,28 @@ const accountRow = (
 ): string[] => [
   of,
   name,
-  amount(spentMicros),
-  amount(reservedMicros),
-  leftMicros === null ? '-' : amount(leftMicros),
-  ceilingMicros === null ? '-' : amount(ceilingMicros),
-  STATES[state],
+  formatUsdAmount(spentMicros),
+  formatUsdAmount(reservedMicros),
+  leftMicros === null ? '-' : formatUsdAmount(leftMicros),
+  ceilingMicros === null ? '-' : formatUsdAmount(ceilingMicros),
+  STATE_LABELS[state],
 ];
 
-function sentences({ month, total, forecast, counts, months }: BudgetView): string[] {
+function describeBudget({ month, total, forecast, counts, months }: BudgetView): string[] {
   if (counts.granted === 0 && total.refused === 0)
-    return [`no paid call was ever asked for; ${dollars(total.leftMicros ?? 0)} may be spent in ${month}`];
+    return [`no paid call was ever asked for; ${formatUsd(total.leftMicros ?? 0)} may be spent in ${month}`];
   const before = months
     .filter((each) => each.month !== month)
-    .map((each) => `${each.month} ${amount(each.spentMicros)}`);
+    .map((each) => `${each.month} ${formatUsdAmount(each.spentMicros)}`);
   return [
     `${month} (UTC): ${total.calls} paid calls, ${total.refused} refused`,
-    forecastSentence(forecast, month),
+    describeForecast(forecast, month),
     ...(total.unknown > 0 ? [`${total.unknown} with a lost answer, counted at their worst case`] : []),
     ...(total.overruns > 0 ? [`${total.overruns} cost more than their worst case: the estimate is wrong`] : []),
     ...(before.length > 0 ? [`earlier months: ${before.join(', ')}`] : []),
   ];
 }
 
-const forecastSentence = ({ micros, perDayMicros, overDays, daysLeft }: Forecast, month: string): string =>
-  `forecast for ${month}: ${dollars(micros)} = spent and reserved so far, and ${dollars(perDayMicros)} a day ` +
+const describeForecast = ({ micros, perDayMicros, overDays, daysLeft }: Forecast, month: string): string =>
+  `forecast for ${month}: ${formatUsd(micros)} = spent and reserved so far, and ${formatUsd(perDayMicros)} a day ` +
   `(mean of the last ${overDays.toFixed(1)} days) for the ${daysLeft.toFixed(1)} days left`;

@@ -4,17 +4,17 @@ import type { Client } from '@temporalio/client';
 import { readConfigText } from '../../src/config/yaml-file.js';
 import { MedicError } from '../../src/domain/errors.js';
 import { instant, type TicketId, ticketWorkflowId } from '../../src/domain/ids.js';
-import { writeReport } from '../../src/domain/render/report.js';
+import { renderTicketReport } from '../../src/domain/render/report.js';
 import { resumeTicket, type Ticket } from '../../src/domain/ticket/ticket.js';
 import { type Archive, type ArchivedTicket, createArchive } from '../../src/evidence/archive.js';
-import { type Bundle, gather, packBundle, unpackBundle } from '../../src/evidence/bundle.js';
+import { type Bundle, collectBundle, packBundle, unpackBundle } from '../../src/evidence/bundle.js';
 import { createFileStore } from '../../src/evidence/file-store.js';
 import { QUERIES, type TicketInput } from '../../workflows/contract.js';
 import { allSettled } from '../client/all-settled.js';
-import { continuedRun, earlierHistories, fetchHistoryText, parseHistory } from '../client/history.js';
+import { getPreviousRunId, loadEarlierHistories, fetchHistoryText, parseHistory } from '../client/history.js';
 import { findOpenRunId } from '../client/open-run.js';
 import { contentFiles } from '../config/content.js';
-import { decoded, parseRecordedRun } from '../replay/whatif/script.js';
+import { decodePayload, parseRecordedRun } from '../replay/whatif/script.js';
 import { EXIT } from './exit-codes.js';
 import { describeRunningSource } from './record.js';
 import type { Screen } from './screen.js';
@@ -33,13 +33,13 @@ export const exportTicket = (
 ): Promise<number> =>
   withSession({ home, screen }, async (session) => {
     const id = await session.book.resolve(text);
-    const { archived, source } = await recordedIn(session, id);
+    const { archived, source } = await loadTicketRecord(session, id);
     const store = createFileStore({ home: resolve(home) });
     const path = file ?? `${id.replace('/', '-')}.medic.gz`;
     const { book: archive, client } = session;
     const { history } = archived;
-    const earlier = history === null ? [] : await earlierHistories({ ticket: id, history, archive, client });
-    const bundle = await gather(archived, { store, content: await contentHashes(), earlier });
+    const earlier = history === null ? [] : await loadEarlierHistories({ ticket: id, history, archive, client });
+    const bundle = await collectBundle(archived, { store, content: await contentHashes(), earlier });
     const bytes = await packBundle(bundle);
     await writeFile(path, bytes, { mode: 0o600 }).catch((failure: Error) => {
       throw new MedicError('MEDIC_BUNDLE_UNWRITABLE', `${path}: ${failure.message}`);
@@ -62,8 +62,8 @@ export async function importBundle(file: string, { home }: BundleOptions, screen
   const folder = resolve(home);
   const archive = createArchive({ home: folder });
   const { id } = archived.ticket;
-  const earlier = earlierRuns(bundle, file);
-  const why = await whyKept(archive, archived, earlier);
+  const earlier = rebuildEarlierRuns(bundle, file);
+  const why = await describeImportConflict(archive, archived, earlier);
   if (why) throw new MedicError('MEDIC_IMPORT_EXISTS', `${folder} has ${why}`);
   const store = createFileStore({ home: folder });
   for (const body of bodies.values()) await store.put(body);
@@ -78,7 +78,7 @@ export async function importBundle(file: string, { home }: BundleOptions, screen
  * Describes the existing record that the import would overwrite. Returns `null` if there is none, or if it is an older
  * record of the same ticket.
  */
-async function whyKept(
+async function describeImportConflict(
   archive: Archive,
   { ticket: { id }, run, closedAt }: ArchivedTicket,
   earlier: readonly ArchivedTicket[],
@@ -91,37 +91,37 @@ async function whyKept(
 }
 
 /** Reconstructs the final state of each earlier run from the input of the run that followed it. */
-function earlierRuns({ archived, earlier = [] }: Bundle, source: string): ArchivedTicket[] {
+function rebuildEarlierRuns({ archived, earlier = [] }: Bundle, source: string): ArchivedTicket[] {
   return earlier.flatMap((history, index) => {
     const next = parseHistory(earlier[index + 1] ?? archived.history ?? '', source);
-    const run = continuedRun(next);
+    const run = getPreviousRunId(next);
     const { input, startedAt } = parseRecordedRun(next, source);
-    const { carried } = decoded<TicketInput>(input[0]) ?? {};
+    const { carried } = decodePayload<TicketInput>(input[0]) ?? {};
     return run && carried
-      ? [asArchived(resumeTicket(carried.ticket), { history, run, closedAt: instant(startedAt) })]
+      ? [toArchivedTicket(resumeTicket(carried.ticket), { history, run, closedAt: instant(startedAt) })]
       : [];
   });
 }
 
-const asArchived = (
+const toArchivedTicket = (
   ticket: Ticket,
   recorded: Pick<ArchivedTicket, 'history' | 'run' | 'closedAt'>,
 ): ArchivedTicket => ({
   ticket,
   phase: ticket.phase,
   trail: ticket.trail.events,
-  report: writeReport(ticket),
+  report: renderTicketReport(ticket),
   ...recorded,
 });
 
 /** Timeout for the workflow query. A query needs a worker, and without one it would take 30 seconds to fail. */
-const QUERY_MS = 8_000;
+const QUERY_TIMEOUT_MS = 8_000;
 
 /**
  * Returns the ticket's live state if it is open on the server, even if it was reopened. Otherwise returns the archived
  * record.
  */
-async function recordedIn(
+async function loadTicketRecord(
   { book, client }: Session,
   id: TicketId,
 ): Promise<{ archived: ArchivedTicket; source: string }> {
@@ -129,23 +129,23 @@ async function recordedIn(
   const archived = await book.archived(id);
   if (client && run) {
     const source = describeRunningSource(id, archived);
-    return { archived: await standing(client, id, run), source };
+    return { archived: await snapshotOpenTicket(client, id, run), source };
   }
-  return archived ? { archived, source: `${id} (archive)` } : unknown(id);
+  return archived ? { archived, source: `${id} (archive)` } : throwUnknownTicket(id);
 }
 
-async function standing(client: Client, id: TicketId, run: string): Promise<ArchivedTicket> {
+async function snapshotOpenTicket(client: Client, id: TicketId, run: string): Promise<ArchivedTicket> {
   const workflowId = ticketWorkflowId(id);
   const [ticket, history] = await allSettled([
-    client.withDeadline(Date.now() + QUERY_MS, () =>
+    client.withDeadline(Date.now() + QUERY_TIMEOUT_MS, () =>
       client.workflow.getHandle(workflowId, run).query<Ticket>(QUERIES.ticket),
     ),
     fetchHistoryText(client, workflowId, run),
   ]);
-  return asArchived(ticket, { history, run, closedAt: instant(Date.now()) });
+  return toArchivedTicket(ticket, { history, run, closedAt: instant(Date.now()) });
 }
 
-function unknown(id: TicketId): never {
+function throwUnknownTicket(id: TicketId): never {
   throw new MedicError('MEDIC_TICKET_UNKNOWN', `there is no ticket ${id}`);
 }
 

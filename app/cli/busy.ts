@@ -1,10 +1,10 @@
 import { MedicError } from '../../src/domain/errors.js';
 import type { ProfileName } from '../../src/domain/profile.js';
-import { describeSlowdown, isTooSlowFor, readScheduled, computeSlowdown } from '../../src/host/slowdown.js';
+import { describeSlowdown, isTooSlowFor, readSchedulerStats, computeSlowdown } from '../../src/host/slowdown.js';
 import { fetchWorkerHealth } from '../worker/ask-worker.js';
-import type { Say } from './demo-lines.js';
+import type { LinePrinter } from './demo-lines.js';
 
-export interface WantedProfile {
+export interface RequestedProfile {
   readonly profile: ProfileName;
   readonly isUsualProfile?: boolean;
 }
@@ -13,9 +13,9 @@ export interface WantedProfile {
  * Chooses the timing profile for a lab, with a warning if this machine is too busy for the requested one. The load is
  * estimated from the scheduling delay of this process during start-up.
  */
-export function timeTable(
-  { profile, isUsualProfile = false }: WantedProfile,
-  slowdown = computeSlowdown(readScheduled()),
+export function chooseTimingProfile(
+  { profile, isUsualProfile = false }: RequestedProfile,
+  slowdown = computeSlowdown(readSchedulerStats()),
 ): { readonly profile: ProfileName; readonly why: string | null } {
   if (!isTooSlowFor(profile, slowdown)) return { profile, why: null };
   const words = describeSlowdown(slowdown);
@@ -30,15 +30,15 @@ export function timeTable(
 }
 
 /** Start-up errors that an overloaded machine can cause. */
-const TOO_LATE = new Set(['MEDIC_LAB_UNHEALTHY', 'MEDIC_PROCESS_NOT_READY']);
+const STARTUP_TIMEOUT_CODES = new Set(['MEDIC_LAB_UNHEALTHY', 'MEDIC_PROCESS_NOT_READY']);
 
 /** Awaits `work`. If it fails with a readiness timeout and the machine is overloaded, adds that to the error. */
-export async function orTooBusy<T>(work: Promise<T>, slowdown = () => computeSlowdown(readScheduled())): Promise<T> {
+export async function withOverloadHint<T>(work: Promise<T>, slowdown = () => computeSlowdown(readSchedulerStats())): Promise<T> {
   try {
     return await work;
   } catch (error) {
     const slower = slowdown();
-    if (!(error instanceof MedicError) || !TOO_LATE.has(error.code) || !isTooSlowFor('fast', slower)) throw error;
+    if (!(error instanceof MedicError) || !STARTUP_TIMEOUT_CODES.has(error.code) || !isTooSlowFor('fast', slower)) throw error;
     throw new MedicError(
       error.code,
       `${error.message}; ${describeSlowdown(slower)}`,
@@ -54,7 +54,7 @@ const BUSY_POLLS_BEFORE_WARNING = 6;
 /**
  * Prints one message when the worker finds the machine too busy for reliable health checks, and one when it recovers.
  */
-export function warnWhenBusy({ metricsUrl }: { readonly metricsUrl: string }, say: Say): void {
+export function warnWhenBusy({ metricsUrl }: { readonly metricsUrl: string }, say: LinePrinter): void {
   let times = 0;
   const ask = async () => {
     const health = await fetchWorkerHealth(metricsUrl);

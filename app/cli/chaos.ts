@@ -4,7 +4,7 @@ import { allFaults, getInjectedFault } from '../../chaos/faults.js';
 import { openChaosJournal } from '../../chaos/journal.js';
 import type { LaunchedLab } from '../../chaos/lab.js';
 import type { LabSubjectType } from '../../chaos/lab-type.js';
-import { labTypeNamed } from '../../chaos/labs.js';
+import { getLabType } from '../../chaos/labs.js';
 import { type MatrixRow, listFailedChecks, hasRowPassed, runMatrix } from '../../chaos/matrix.js';
 import type { TargetSelector } from '../../chaos/protocol.js';
 import { healInjection, injectFault } from '../../chaos/run.js';
@@ -75,7 +75,7 @@ export async function matrix(
 ): Promise<number> {
   const folder = join(home, 'matrix');
   rmSync(folder, { recursive: true, force: true });
-  const type = labTypeNamed(name);
+  const type = getLabType(name);
   const kind = await type.lab();
   await kind.fetch?.(screen.err);
   const launched = machines ? await launchMachines(type, folder, screen) : kind.launch({ dir: join(folder, 'lab') });

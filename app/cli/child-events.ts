@@ -1,4 +1,4 @@
-import { seconds } from '../../src/domain/render/story.js';
+import { formatMsAsSeconds } from '../../src/domain/render/story.js';
 import type { ChildEvent } from '../instance/process/supervisor.js';
 
 /** `worker died (SIGKILL) after 12.1 s` */
@@ -7,9 +7,9 @@ export function describeChildEvent(event: ChildEvent): string {
   const how = event.signal ?? `exit ${event.code}`;
   switch (event.what) {
     case 'died':
-      return `${event.name} died (${how}) after ${seconds(event.afterMs)}; starting it again`;
+      return `${event.name} died (${how}) after ${formatMsAsSeconds(event.afterMs)}; starting it again`;
     case 'restarted':
-      return `${event.name} is back, ${seconds(event.afterMs)} after its death`;
+      return `${event.name} is back, ${formatMsAsSeconds(event.afterMs)} after its death`;
     case 'gave-up':
       return `${event.name} keeps dying (${how}) and is left alone; see its log`;
   }

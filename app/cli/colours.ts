@@ -1,11 +1,11 @@
 import { randomInt } from 'node:crypto';
 import pc from 'picocolors';
-import { fitToShow, type Known } from '../../src/domain/text/clean.js';
+import { sanitizeForDisplay, type KnownSecrets } from '../../src/domain/text/clean.js';
 
-const NAMES = ['bold', 'dim', 'green', 'red'] as const;
+const COLOUR_NAMES = ['bold', 'dim', 'green', 'red'] as const;
 
 /** Colour functions. They return the text unchanged if colour is disabled. */
-export type Paint = Readonly<Record<(typeof NAMES)[number], (text: string) => string>>;
+export type Paint = Readonly<Record<(typeof COLOUR_NAMES)[number], (text: string) => string>>;
 
 export interface Colours {
   readonly paint: Paint;
@@ -20,11 +20,11 @@ export interface Colours {
  * Creates the colour functions. Coloured text carries markers that cannot be forged, because they are random in each
  * process. The markers become escape sequences after all other control characters have been neutralised.
  */
-export function createColours(isWanted: boolean, secrets: Known): Colours {
+export function createColours(isWanted: boolean, secrets: KnownSecrets): Colours {
   const mark = privateCharacter() + privateCharacter();
-  const codes = NAMES.flatMap((name) => pc.createColors(isWanted)[name]('\n').split('\n'));
-  const markOf = (name: (typeof NAMES)[number], end: 0 | 1) => `${mark}${2 * NAMES.indexOf(name) + end}`;
-  const painter = (name: (typeof NAMES)[number]) => (text: string) =>
+  const codes = COLOUR_NAMES.flatMap((name) => pc.createColors(isWanted)[name]('\n').split('\n'));
+  const markOf = (name: (typeof COLOUR_NAMES)[number], end: 0 | 1) => `${mark}${2 * COLOUR_NAMES.indexOf(name) + end}`;
+  const painter = (name: (typeof COLOUR_NAMES)[number]) => (text: string) =>
     isWanted ? `${markOf(name, 0)}${text}${markOf(name, 1)}` : text;
   const marks = new RegExp(`${mark}(\\d)`);
   return {
@@ -33,7 +33,7 @@ export function createColours(isWanted: boolean, secrets: Known): Colours {
     shown: (text) =>
       text
         .split(marks)
-        .map((part, i) => (i % 2 === 0 ? fitToShow(part, secrets) : codes[Number(part)]))
+        .map((part, i) => (i % 2 === 0 ? sanitizeForDisplay(part, secrets) : codes[Number(part)]))
         .join(''),
   };
 }

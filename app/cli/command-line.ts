@@ -1,10 +1,10 @@
 import { type Command, CommanderError } from '@commander-js/extra-typings';
-import { errorLine, MedicError } from '../../src/domain/errors.js';
+import { formatErrorLine, MedicError } from '../../src/domain/errors.js';
 import { EXIT, getExitCode } from './exit-codes.js';
-import { nextStep } from './next-step.js';
+import { formatNextStep } from './next-step.js';
 import { createProgram, getCommandPath } from './program.js';
 import type { Screen } from './screen.js';
-import { asSilence } from './silence.js';
+import { toConnectionError } from './silence.js';
 import { findSubcommand } from './verb-named.js';
 import { wrap } from './wrap.js';
 
@@ -42,7 +42,7 @@ async function reportFailure(
     screen.err('  Unexpected. Run it again with MEDIC_DEBUG=1 for the stack.');
     return EXIT.failure;
   }
-  printError(screen, new MedicError(known.code, known.message, nextStep(known.next, { program, verb })));
+  printError(screen, new MedicError(known.code, known.message, formatNextStep(known.next, { program, verb })));
   return getExitCode(known.code);
 }
 
@@ -52,7 +52,7 @@ async function reportFailure(
  */
 function printError(screen: Screen, error: MedicError): void {
   const { errColumns } = screen;
-  if (errColumns === null) return screen.err(errorLine(error));
+  if (errColumns === null) return screen.err(formatErrorLine(error));
   const lines = `${error.code}  ${error.message}\n  ${error.next}`.trimEnd().split('\n');
   for (const line of lines.flatMap((text) => wrap(text, { first: errColumns }))) screen.err(line);
 }
@@ -61,7 +61,7 @@ async function asMedicError(error: unknown, verb: Command): Promise<MedicError |
   if (error instanceof MedicError) return error;
   if (error instanceof CommanderError)
     return new MedicError('MEDIC_USAGE', formatUsageError(error), `See \`${getCommandPath(verb)} --help\`.`);
-  return asSilence(error);
+  return toConnectionError(error);
 }
 
 /**

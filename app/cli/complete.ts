@@ -2,13 +2,13 @@ import { homedir } from 'node:os';
 import type { Command } from '@commander-js/extra-typings';
 import { allFaults } from '../../chaos/faults.js';
 import { createArchive } from '../../src/evidence/archive.js';
-import { inTime } from '../../src/telemetry/in-time.js';
+import { nullOnTimeout } from '../../src/telemetry/in-time.js';
 import { readInstance } from '../instance/process/instance.js';
 import { EXIT } from './exit-codes.js';
 import type { Screen } from './screen.js';
 import { findSubcommand } from './verb-named.js';
 
-interface Offer {
+interface Completion {
   readonly value: string;
   readonly what?: string;
 }
@@ -21,24 +21,24 @@ export async function complete(words: readonly string[], program: Command, scree
   const [, option, typed = words.at(-1) ?? ''] = /^(--[\w-]+)=(.*)$/.exec(words.at(-1) ?? '') ?? [];
   const before = [...words.slice(0, -1), ...(option ? [option] : [])].filter((word) => word !== '=');
   const { verb, rest } = findSubcommand(program, before);
-  const wanted = wantedBy(verb, rest);
+  const wanted = getExpectedOptionValue(verb, rest);
   const offers =
-    wanted === null && typed.startsWith('-') ? listOptions(verb) : await offersFor(verb, { wanted, rest, before });
+    wanted === null && typed.startsWith('-') ? listOptions(verb) : await listCompletions(verb, { wanted, rest, before });
   const fitting = offers.filter(({ value }) => value.startsWith(typed));
   for (const { value, what = '' } of fitting) screen.out(`${option ? `${option}=` : ''}${value}\t${what}`);
-  const asked = wanted ?? argumentAfter(verb, rest);
+  const asked = wanted ?? getNextArgument(verb, rest);
   if (fitting.length === 0 && asked && /file|dir|plan|bundle/.test(asked.name)) screen.out(':files');
   return EXIT.ok;
 }
 
 /** An expected value, named as in the help text, such as `ticket` or `file`. */
-interface Wanted {
+interface ExpectedValue {
   readonly name: string;
   readonly choices?: readonly string[];
 }
 
 /** Returns the value that the preceding option expects, or `null` if there is no such option or it takes no value. */
-function wantedBy(verb: Command, rest: readonly string[]): Wanted | null {
+function getExpectedOptionValue(verb: Command, rest: readonly string[]): ExpectedValue | null {
   const option = verb.options.find(({ long }) => long === rest.at(-1));
   if (!option || !(option.required || option.optional)) return null;
   const [, placeholder = ''] = /[<[]([^>\]]+)/.exec(option.flags) ?? [];
@@ -46,61 +46,61 @@ function wantedBy(verb: Command, rest: readonly string[]): Wanted | null {
 }
 
 /** Returns the next positional argument after those already given. */
-function argumentAfter(verb: Command, rest: readonly string[]): Wanted | null {
-  const given = rest.filter((word, at) => !word.startsWith('-') && wantedBy(verb, rest.slice(0, at)) === null).length;
+function getNextArgument(verb: Command, rest: readonly string[]): ExpectedValue | null {
+  const given = rest.filter((word, at) => !word.startsWith('-') && getExpectedOptionValue(verb, rest.slice(0, at)) === null).length;
   const last = verb.registeredArguments.at(-1);
   const argument = verb.registeredArguments[given] ?? (last?.variadic ? last : undefined);
   return argument ? { name: argument.name(), choices: argument.argChoices } : null;
 }
 
-const listOptions = (verb: Command): Offer[] =>
+const listOptions = (verb: Command): Completion[] =>
   verb
     .createHelp()
     .visibleOptions(verb)
     .map(({ long, description }) => ({ value: long ?? '', what: description }));
 
-interface Place {
-  readonly wanted: Wanted | null;
+interface CursorContext {
+  readonly wanted: ExpectedValue | null;
   readonly rest: readonly string[];
   readonly before: readonly string[];
 }
 
-async function offersFor(verb: Command, { wanted, rest, before }: Place): Promise<Offer[]> {
-  const asked = wanted ?? argumentAfter(verb, rest);
+async function listCompletions(verb: Command, { wanted, rest, before }: CursorContext): Promise<Completion[]> {
+  const asked = wanted ?? getNextArgument(verb, rest);
   if (asked) return (await listValues(asked, before)).map((value) => ({ value }));
   if (rest.length > 0) return [];
   const below = verb.createHelp().visibleCommands(verb);
   return below.map((each) => ({ value: each.name(), what: each.description() }));
 }
 
-async function listValues({ name, choices }: Wanted, before: readonly string[]): Promise<readonly string[]> {
+async function listValues({ name, choices }: ExpectedValue, before: readonly string[]): Promise<readonly string[]> {
   if (choices) return choices;
-  if (name.startsWith('ticket')) return listTicketIds(homeIn(before));
+  if (name.startsWith('ticket')) return listTicketIds(parseHomeOption(before));
   return name === 'fault' ? (await allFaults()).map((fault) => fault.name) : [];
 }
 
 /** Finds the home directory in the typed words, which the shell has not yet unquoted or expanded. */
-function homeIn(words: readonly string[]): string {
+function parseHomeOption(words: readonly string[]): string {
   const at = words.indexOf('--home');
   const typed = at < 0 ? '' : (words[at + 1] ?? '').replaceAll(/["'\\]/g, '').replace(/^~(?=\/|$)/, homedir());
   return typed || process.env.MEDIC_HOME || '.medic';
 }
 
 /** Maximum number of archived tickets to offer. More would scroll off the screen. */
-const SHOWN_TICKETS = 50;
-const TEMPORAL_WITHIN_MS = 2_000;
+const MAX_ARCHIVED_TICKETS = 50;
+const TEMPORAL_TIMEOUT_MS = 2_000;
 
 /** Returns the IDs of the open tickets and the most recently archived ones. */
 async function listTicketIds(home: string): Promise<string[]> {
   const [open, archived] = await Promise.all([
-    inTime(() => openTickets(home), TEMPORAL_WITHIN_MS).catch(() => null),
+    nullOnTimeout(() => listOpenTicketIds(home), TEMPORAL_TIMEOUT_MS).catch(() => null),
     createArchive({ home }).ids(),
   ]);
-  return [...new Set([...(open ?? []), ...archived.slice(-SHOWN_TICKETS).reverse()])];
+  return [...new Set([...(open ?? []), ...archived.slice(-MAX_ARCHIVED_TICKETS).reverse()])];
 }
 
 /** Lists the open tickets. Throws if Temporal is not running or not responding. */
-async function openTickets(home: string): Promise<string[]> {
+async function listOpenTicketIds(home: string): Promise<string[]> {
   const instance = readInstance({ home });
   const { connectClient } = await import('../client/connection.js');
   const { client, connection } = await connectClient(instance);

@@ -6,22 +6,22 @@ import { loadPolicy } from '../../src/config/policy.js';
 import { MedicError } from '../../src/domain/errors.js';
 import { contentFiles } from '../config/content.js';
 import { knownNames } from '../config/known-names.js';
-import { loadMedic } from '../config/medic.js';
+import { loadMedicConfig } from '../config/medic.js';
 import { approvalFindings } from './doctor/approvals.js';
 import type { Screen } from './screen.js';
 
-const DEFAULT = 'medic.yaml';
+const DEFAULT_CONFIG_FILE = 'medic.yaml';
 
 /** Returns the absolute path of the default medic.yaml. */
-export const usualConfigFile = (): string => resolve(process.env.MEDIC_CONFIG || DEFAULT);
+export const getDefaultConfigFile = (): string => resolve(process.env.MEDIC_CONFIG || DEFAULT_CONFIG_FILE);
 
 /**
  * Returns the absolute path of the medic.yaml to use, or `null` if none was specified and the default does not exist.
  *
  * @throws MedicError `MEDIC_CONFIG_UNREADABLE` if the specified file does not exist.
  */
-export function configFile(asked: string | undefined): string | null {
-  const path = resolve(asked ?? DEFAULT);
+export function resolveConfigFile(asked: string | undefined): string | null {
+  const path = resolve(asked ?? DEFAULT_CONFIG_FILE);
   if (existsSync(path)) return path;
   if (asked === undefined) return null;
   throw new MedicError('MEDIC_CONFIG_UNREADABLE', `${path}  there is no such file`);
@@ -31,17 +31,17 @@ export function configFile(asked: string | undefined): string | null {
  * Like {@link configFile}, but also validates that file and the bundled files. Errors surface now rather than at the
  * first incident. References that match nothing produce a warning at every start.
  */
-export async function checkedConfig(asked: string | undefined, screen: Screen): Promise<string | null> {
-  const path = configFile(asked);
-  for (const warning of (await readAll(path)).warnings) screen.err(`warning: ${warning}`);
+export async function resolveValidatedConfig(asked: string | undefined, screen: Screen): Promise<string | null> {
+  const path = resolveConfigFile(asked);
+  for (const warning of (await loadAllConfig(path)).warnings) screen.err(`warning: ${warning}`);
   return path;
 }
 
 /** Loads medic.yaml, the policies that it references, and the bundled files. Throws `MEDIC_CONFIG_*`. */
-async function readAll(path: string | null): Promise<{ readonly warnings: readonly string[] }> {
+async function loadAllConfig(path: string | null): Promise<{ readonly warnings: readonly string[] }> {
   const { policyFile, budgetFile, agentFile } = contentFiles();
   const known = await knownNames();
-  const medic = await loadMedic(path, known);
+  const medic = await loadMedicConfig(path, known);
   // A missing policy is already a medic.yaml warning, and must not block the other subjects.
   const policies = medic.subjects.flatMap(({ policy }) => (policy !== undefined && existsSync(policy) ? [policy] : []));
   const read = await Promise.all([

@@ -1,6 +1,6 @@
 import { MedicError } from '../../src/domain/errors.js';
 import { type CardView, printCard } from './decision-card.js';
-import type { Dialogue } from './dialogue.js';
+import type { Prompter } from './dialogue.js';
 import { EXIT } from './exit-codes.js';
 import type { Screen } from './screen.js';
 
@@ -17,14 +17,14 @@ export interface CardActions {
   reread(): Promise<CardView>;
 }
 
-export interface Conversation {
+export interface CardPrompt {
   readonly view: CardView;
   readonly actions: CardActions;
-  readonly dialogue: Dialogue;
+  readonly dialogue: Prompter;
   readonly screen: Screen;
 }
 
-const KEYS = '[a]pprove [d]eny a[m]end [h]int [t]ake [e]vidence N [q] later > ';
+const KEY_PROMPT = '[a]pprove [d]eny a[m]end [h]int [t]ake [e]vidence N [q] later > ';
 
 /**
  * Shows the card and handles input until the user responds. If the plan has changed in the meantime, the response is
@@ -32,17 +32,17 @@ const KEYS = '[a]pprove [d]eny a[m]end [h]int [t]ake [e]vidence N [q] later > ';
  *
  * @returns The exit code of the response, or `pending` if the user postpones.
  */
-export async function converse({ view, actions, dialogue, screen }: Conversation): Promise<number> {
+export async function promptForDecision({ view, actions, dialogue, screen }: CardPrompt): Promise<number> {
   let seen = view;
   printCard(seen, screen);
   for (;;) {
-    const typed = await dialogue.ask(KEYS);
-    if (typed === null || typed === 'q') return leave(seen, screen);
+    const typed = await dialogue.ask(KEY_PROMPT);
+    if (typed === null || typed === 'q') return leavePending(seen, screen);
     try {
-      const code = await carryOut(typed, { view: seen, actions, dialogue, screen });
+      const code = await handleKey(typed, { view: seen, actions, dialogue, screen });
       if (code !== null) return code;
     } catch (error) {
-      if (!isAboutThePlan(error)) throw error;
+      if (!isStaleOrRefusedPlan(error)) throw error;
       screen.err(`${error.code}  ${error.message}`);
       seen = await actions.reread();
       printCard(seen, screen);
@@ -50,7 +50,7 @@ export async function converse({ view, actions, dialogue, screen }: Conversation
   }
 }
 
-function leave({ status }: CardView, screen: Screen): number {
+function leavePending({ status }: CardView, screen: Screen): number {
   screen.err(`${status.ticket} still waits for an answer; nothing runs`);
   return EXIT.pending;
 }
@@ -59,19 +59,19 @@ function leave({ status }: CardView, screen: Screen): number {
  * Checks whether the plan changed or the policy engine refused an amendment. In either case there may be another card
  * to respond to.
  */
-const isAboutThePlan = (error: unknown): error is MedicError =>
+const isStaleOrRefusedPlan = (error: unknown): error is MedicError =>
   error instanceof MedicError &&
   (error.code === 'MEDIC_DECIDE_STALE' ||
     error.code.startsWith('MEDIC_POLICY_') ||
     error.code.startsWith('MEDIC_CONFIG_'));
 
 /** Handles one typed key. Returns an exit code, or `null` if no response was sent yet. */
-async function carryOut(typed: string, { view, actions, dialogue, screen }: Conversation): Promise<number | null> {
+async function handleKey(typed: string, { view, actions, dialogue, screen }: CardPrompt): Promise<number | null> {
   const ask = (what: string) => promptForText(what, { dialogue, screen });
   const [key = '', argument = ''] = typed.split(/\s+/, 2);
   switch (key) {
     case 'a': {
-      if (!(await isMeant(view, { dialogue, screen }))) return null;
+      if (!(await confirmIrreversible(view, { dialogue, screen }))) return null;
       const reason = await ask('reason');
       return reason === null ? null : actions.decide('approve', reason, view);
     }
@@ -103,7 +103,7 @@ async function carryOut(typed: string, { view, actions, dialogue, screen }: Conv
 /** Prompts for text. Returns `null` for empty input, which cancels the action. */
 async function promptForText(
   what: string,
-  { dialogue, screen }: Pick<Conversation, 'dialogue' | 'screen'>,
+  { dialogue, screen }: Pick<CardPrompt, 'dialogue' | 'screen'>,
 ): Promise<string | null> {
   const typed = await dialogue.ask(`${what}: `);
   if (typed) return typed;
@@ -112,9 +112,9 @@ async function promptForText(
 }
 
 /** Requires a typed confirmation for an irreversible plan, so that a single key cannot approve it. */
-async function isMeant(
+async function confirmIrreversible(
   { status }: CardView,
-  { dialogue, screen }: Pick<Conversation, 'dialogue' | 'screen'>,
+  { dialogue, screen }: Pick<CardPrompt, 'dialogue' | 'screen'>,
 ): Promise<boolean> {
   const { steps, number } = status.pending.proposal;
   if (steps.every(({ inverse }) => inverse.kind !== 'irreversible')) return true;

@@ -4,14 +4,14 @@ import { isClosed, type Phase } from '../../src/domain/ticket/phases.js';
 import type { Ticket } from '../../src/domain/ticket/ticket.js';
 import { QUERIES } from '../../workflows/contract.js';
 import { amend } from './amend.js';
-import { type CardActions, converse } from './converse.js';
+import { type CardActions, promptForDecision } from './converse.js';
 import { type CardView, printCard } from './decision-card.js';
-import { type Dialogue, terminalDialogue } from './dialogue.js';
+import { type Prompter, createTerminalPrompter } from './dialogue.js';
 import { EXIT } from './exit-codes.js';
-import { decide, end, hint } from './messages.js';
+import { decide, endTicket, hint } from './messages.js';
 import type { Screen } from './screen.js';
 import { type LiveSession, withLiveSession } from './session.js';
-import { typedCommand } from './typed-command.js';
+import { formatCliCommand } from './typed-command.js';
 
 export interface DecideOptions {
   readonly home: string;
@@ -26,16 +26,16 @@ export const runDecideCommand = (
   text: string,
   options: DecideOptions,
   screen: Screen,
-  dialogue: Dialogue | null = terminalDialogue(screen),
+  dialogue: Prompter | null = createTerminalPrompter(screen),
 ): Promise<number> =>
   withLiveSession(options.home, async (session) => {
     const id = await session.book.resolve(text);
     const view = await readCard(session, id);
-    const actions = actionsOn(id, options, { screen, reread: () => readCard(session, id) });
-    if (dialogue) return converse({ view, actions, dialogue, screen });
+    const actions = createCardActions(id, options, { screen, reread: () => readCard(session, id) });
+    if (dialogue) return promptForDecision({ view, actions, dialogue, screen });
     printCard(view, screen);
-    screen.err(typedCommand(`approve ${id} --reason TEXT`, options.home));
-    screen.err(typedCommand(`deny ${id} --reason TEXT`, options.home));
+    screen.err(formatCliCommand(`approve ${id} --reason TEXT`, options.home));
+    screen.err(formatCliCommand(`deny ${id} --reason TEXT`, options.home));
     return EXIT.pending;
   });
 
@@ -51,7 +51,7 @@ export function decideOrPrompt(
 ): Promise<number> {
   const { reason, print } = options;
   if (reason !== undefined) return decide(answer, text, { ...options, reason }, screen);
-  const dialogue = print ? null : terminalDialogue(screen);
+  const dialogue = print ? null : createTerminalPrompter(screen);
   if (dialogue) return runDecideCommand(text, options, screen, dialogue);
   const words = `${answer} needs --reason ${print ? 'with --print' : 'where nobody can be asked'}`;
   throw new MedicError('MEDIC_USAGE', words, `See \`./medic ${answer} --help\`.`);
@@ -67,7 +67,7 @@ async function readCard({ book, client }: LiveSession, id: TicketId): Promise<Ca
   return { status: { ...status, pending }, board, evidence, now: Date.now() };
 }
 
-const actionsOn = (
+const createCardActions = (
   id: TicketId,
   options: DecideOptions,
   { screen, reread }: { readonly screen: Screen; readonly reread: () => Promise<CardView> },
@@ -76,6 +76,6 @@ const actionsOn = (
     decide(answer, id, { ...options, reason, seen: pending }, screen),
   amend: (reason, { status: { pending } }) => amend(id, { ...options, reason, seen: pending }, screen),
   hint: (text) => hint(id, text, options, screen),
-  take: (reason) => end('take', id, { ...options, reason }, screen),
+  take: (reason) => endTicket('take', id, { ...options, reason }, screen),
   reread,
 });

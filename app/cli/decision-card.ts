@@ -1,9 +1,9 @@
 import type { Evidence } from '../../src/domain/diagnosis/evidence.js';
 import type { Hypothesis } from '../../src/domain/diagnosis/hypothesis.js';
-import { cardTitle, caseSections, planSections, type Section } from '../../src/domain/render/card.js';
-import type { Moment } from '../../src/domain/ticket/waits.js';
+import { formatCardTitle, buildRationaleSections, buildPlanSections, type Section } from '../../src/domain/render/card.js';
+import type { ScheduledWaitEvent } from '../../src/domain/ticket/waits.js';
 import type { TicketStatus } from '../../workflows/contract.js';
-import { age } from './age.js';
+import { formatAge } from './age.js';
 import { printLine, printSection } from './paragraph.js';
 import type { Screen } from './screen.js';
 
@@ -26,7 +26,7 @@ export function printCard(view: CardView, screen: Screen): void {
   const { status, board, evidence, now } = view;
   const { ticket: id, severity, symptom, pending } = status;
   // Everything that does not depend on the clock is covered by the hash that the decision refers to.
-  const [[, [ticket]], first, ...why] = caseSections({
+  const [[, [ticket]], first, ...why] = buildRationaleSections({
     id,
     severity,
     symptom,
@@ -34,32 +34,32 @@ export function printCard(view: CardView, screen: Screen): void {
     board,
     evidence,
   });
-  printLine(screen, `${ticket} · ${times(view)}`, screen.paint.bold);
-  printLine(screen, cardTitle(pending.proposal), screen.paint.bold);
-  const sections = [first, ...changed(pending.changes), ...why, ...planSections(pending)];
+  printLine(screen, `${ticket} · ${formatCardTimes(view)}`, screen.paint.bold);
+  printLine(screen, formatCardTitle(pending.proposal), screen.paint.bold);
+  const sections = [first, ...buildChangeSections(pending.changes), ...why, ...buildPlanSections(pending)];
   for (const [name, lines] of sections) printSection(screen, name, lines);
-  printSection(screen, 'no answer', [ifNobodyAnswers(listScheduledEvents(status), now)]);
+  printSection(screen, 'no answer', [describeEscalation(listScheduledEvents(status), now)]);
 }
 
-function times({ status: { openedAt, pending }, now }: CardView): string {
-  const left = pending.expiresAt ? ` · expires in ${age(Date.parse(pending.expiresAt) - now)}` : '';
-  return `opened ${age(now - Date.parse(openedAt))} ago · waits for you${left}`;
+function formatCardTimes({ status: { openedAt, pending }, now }: CardView): string {
+  const left = pending.expiresAt ? ` · expires in ${formatAge(Date.parse(pending.expiresAt) - now)}` : '';
+  return `opened ${formatAge(now - Date.parse(openedAt))} ago · waits for you${left}`;
 }
 
-const changed = (changes: readonly string[] = []): readonly Section[] =>
+const buildChangeSections = (changes: readonly string[] = []): readonly Section[] =>
   changes.length > 0 ? [['changed', ['since it was last seen:', ...changes.map((line) => `- ${line}`)]]] : [];
 
 /** Returns the scheduled events. While the approval request is still being sent, only its expiry is known. */
-function listScheduledEvents({ ahead = [], pending: { expiresAt } }: CardView['status']): readonly Moment[] {
+function listScheduledEvents({ ahead = [], pending: { expiresAt } }: CardView['status']): readonly ScheduledWaitEvent[] {
   return ahead.length > 0 || !expiresAt ? ahead : [{ what: 'expire', at: expiresAt }];
 }
 
-function ifNobodyAnswers(ahead: readonly Moment[], now: number): string {
-  const moments = ahead.map((moment) => `${describeScheduledEvent(moment)} in ${age(Date.parse(moment.at) - now)}`);
+function describeEscalation(ahead: readonly ScheduledWaitEvent[], now: number): string {
+  const moments = ahead.map((moment) => `${describeScheduledEvent(moment)} in ${formatAge(Date.parse(moment.at) - now)}`);
   return [...moments, 'nothing runs'].join(', ');
 }
 
-function describeScheduledEvent(moment: Moment): string {
+function describeScheduledEvent(moment: ScheduledWaitEvent): string {
   switch (moment.what) {
     case 'remind':
       return 'a reminder';

@@ -5,7 +5,7 @@ import { MedicError } from '../../src/domain/errors.js';
 import { loadPlaybooks } from '../../src/playbooks/load.js';
 
 /** The demo options that must be validated together. */
-export interface CheckedOptions {
+export interface DemoCheckOptions {
   readonly subject?: string;
   readonly fault: string;
   readonly target?: string;
@@ -21,7 +21,7 @@ export interface CheckedOptions {
  * @throws MedicError `MEDIC_CHAOS_UNKNOWN_FAULT`, `MEDIC_USAGE`, `MEDIC_SUMMARY_UNWRITABLE`, or `MEDIC_CONFIG_*` for an
  *   invalid playbook.
  */
-export async function checkDemo({ subject, fault: name, target, stores, ...rest }: CheckedOptions): Promise<void> {
+export async function checkDemo({ subject, fault: name, target, stores, ...rest }: DemoCheckOptions): Promise<void> {
   const { fault, type } = await findFault(name, subject);
   if (subject !== undefined && subject !== type.name)
     throw new MedicError('MEDIC_USAGE', `${name} breaks a ${type.name}, not a ${subject}`, 'See `./medic chaos list`.');

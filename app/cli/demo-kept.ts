@@ -1,24 +1,24 @@
 import type { Client } from '@temporalio/client';
 import { instant, type TicketId, ticketWorkflowId } from '../../src/domain/ids.js';
-import { writeReport } from '../../src/domain/render/report.js';
+import { renderTicketReport } from '../../src/domain/render/report.js';
 import type { Ticket } from '../../src/domain/ticket/ticket.js';
 import { createArchive } from '../../src/evidence/archive.js';
 import { QUERIES } from '../../workflows/contract.js';
 import { readDispatchers } from '../client/desk-states.js';
 import { fetchHistoryText } from '../client/history.js';
 import { findOpenRunId } from '../client/open-run.js';
-import type { Running } from '../instance/bring-up.js';
+import type { RunningMedic } from '../instance/bring-up.js';
 
 /**
  * Archives each open ticket in its current state, so that it can be read with `show` and `trail`. The demo's server
  * stops with the demo, so open tickets would otherwise be lost.
  */
-export async function keepOpenTickets({ client, home }: Pick<Running, 'client' | 'home'>): Promise<void> {
+export async function archiveOpenTickets({ client, home }: Pick<RunningMedic, 'client' | 'home'>): Promise<void> {
   const open = (await readDispatchers(client)).flatMap(({ desk }) => desk.tickets.map(({ id }) => id));
-  await Promise.all(open.map((id) => keepTicket(id, { client, home })));
+  await Promise.all(open.map((id) => archiveOpenTicket(id, { client, home })));
 }
 
-async function keepTicket(id: TicketId, { client, home }: { readonly client: Client; readonly home: string }) {
+async function archiveOpenTicket(id: TicketId, { client, home }: { readonly client: Client; readonly home: string }) {
   const run = await findOpenRunId(client, id);
   if (run === null) return;
   const workflow = ticketWorkflowId(id);
@@ -28,7 +28,7 @@ async function keepTicket(id: TicketId, { client, home }: { readonly client: Cli
     closedAt: instant(Date.now()),
     phase: ticket.phase,
     trail: ticket.trail.events,
-    report: writeReport(ticket),
+    report: renderTicketReport(ticket),
     history: await fetchHistoryText(client, workflow, run),
     run,
   });

@@ -1,20 +1,20 @@
 import { join } from 'node:path';
 import { ticketWorkflowId } from '../../src/domain/ids.js';
-import { counted, seconds } from '../../src/domain/render/story.js';
-import type { Running } from '../instance/bring-up.js';
-import { type DemoSummary, isWin } from './demo-summary.js';
+import { formatCountWithNoun, formatMsAsSeconds } from '../../src/domain/render/story.js';
+import type { RunningMedic } from '../instance/bring-up.js';
+import { type DemoSummary, hasDemoPassed } from './demo-summary.js';
 import { printParagraph } from './paragraph.js';
 import type { Screen } from './screen.js';
-import { typedCommand } from './typed-command.js';
+import { formatCliCommand } from './typed-command.js';
 import { VERSION } from './version.js';
 import { wrap } from './wrap.js';
 
 /** Prints a line of the command's own output between the lines of the timeline. */
-export type Say = (tag: string, text: string, right?: string) => void;
+export type LinePrinter = (tag: string, text: string, right?: string) => void;
 
 /** Returns a function that prints lines in the timeline format, stamped with the current time. */
-export const sayOn =
-  (screen: Screen): Say =>
+export const createLinePrinter =
+  (screen: Screen): LinePrinter =>
   (tag, text, right) =>
     printParagraph(screen, { tag, lines: [text], at: new Date().toISOString(), right });
 
@@ -26,17 +26,17 @@ export interface Heading {
 }
 
 /** `medic 0.1.0 · instance .medic · profile fast · reasoner rules (no ANTHROPIC_API_KEY)` */
-export function sayHeading({ home, profile, reasoner }: Heading, screen: Screen): void {
+export function printHeading({ home, profile, reasoner }: Heading, screen: Screen): void {
   const text = `${VERSION} · instance ${home} · profile ${profile} · reasoner ${reasoner}`;
-  if (!screen.isTty) return sayOn(screen)('medic', text);
+  if (!screen.isTty) return createLinePrinter(screen)('medic', text);
   for (const line of wrap(`medic ${text}`, { first: screen.columns })) screen.out(screen.paint.bold(line));
 }
 
-export interface DemoEnd {
+export interface DemoResult {
   readonly summary: DemoSummary;
   /** The handoff summary, or `null` if the ticket was not escalated. */
   readonly brief: string | null;
-  readonly running: Pick<Running, 'home' | 'uiUrl' | 'metricsUrl'>;
+  readonly running: Pick<RunningMedic, 'home' | 'uiUrl' | 'metricsUrl'>;
   /** The home directory as the user typed it. */
   readonly home: string;
 }
@@ -45,31 +45,31 @@ export interface DemoEnd {
  * Prints the verdict, the statistics and the next steps. Links to services that stop with the demo are shown only if it
  * keeps running.
  */
-export function sayEnd({ summary, brief, running, home }: DemoEnd, screen: Screen): void {
-  const say = sayOn(screen);
+export function printDemoResult({ summary, brief, running, home }: DemoResult, screen: Screen): void {
+  const say = createLinePrinter(screen);
   // On a terminal, the timeline has just shown this summary and the available commands.
   if (brief && !screen.isTty) for (const line of brief.split('\n')) say('', line);
   const { ticket } = summary;
-  say(ticket ?? 'end', verdict(summary, screen));
+  say(ticket ?? 'end', formatVerdict(summary, screen));
   if (ticket) say('report', join(running.home, 'tickets', `${ticket.replace('/', '-')}.md`));
-  if (ticket) say('read', typedCommand(`timeline ${ticket}`, home));
+  if (ticket) say('read', formatCliCommand(`timeline ${ticket}`, home));
   if (!screen.isTty) return;
   if (ticket) {
     const workflow = encodeURIComponent(ticketWorkflowId(ticket));
     say('workflow', `${running.uiUrl}/namespaces/default/workflows/${workflow}`);
   }
   say('metrics', running.metricsUrl);
-  say('next', typedCommand(`chaos inject ${summary.fault}`, home));
+  say('next', formatCliCommand(`chaos inject ${summary.fault}`, home));
   say('', 'Ctrl-C ends everything');
 }
 
-function verdict(summary: DemoSummary, { paint }: Screen): string {
+function formatVerdict(summary: DemoSummary, { paint }: Screen): string {
   const { ticket, phase, detectMs, repairMs, provenMs, looks, acts, proof, faultTruth } = summary;
-  const took = (ms: number | null) => (ms === null ? 'never' : seconds(ms));
-  if (!ticket) return `${isWin(summary) ? paint.green('no ticket') : paint.red('no ticket')} · fault ${faultTruth}`;
+  const took = (ms: number | null) => (ms === null ? 'never' : formatMsAsSeconds(ms));
+  if (!ticket) return `${hasDemoPassed(summary) ? paint.green('no ticket') : paint.red('no ticket')} · fault ${faultTruth}`;
   return [
-    (isWin(summary) ? paint.green : paint.red)(phase),
+    (hasDemoPassed(summary) ? paint.green : paint.red)(phase),
     `detected ${took(detectMs)} · repaired ${took(repairMs)} · proven ${took(provenMs)}`,
-    `${counted(looks, 'query')} · ${counted(acts, 'act')} · proof ${proof} · fault ${faultTruth}`,
+    `${formatCountWithNoun(looks, 'query')} · ${formatCountWithNoun(acts, 'act')} · proof ${proof} · fault ${faultTruth}`,
   ].join(' · ');
 }

@@ -1,12 +1,12 @@
-import type { RightEnd, Truth } from '../../chaos/protocol.js';
-import { between, type Instant, type TicketId } from '../../src/domain/ids.js';
+import type { ExpectedOutcome, FaultPresence } from '../../chaos/protocol.js';
+import { msBetween, type Instant, type TicketId } from '../../src/domain/ids.js';
 import type { ProfileName } from '../../src/domain/profile.js';
-import type { ProofResult } from '../../src/domain/ticket/proof.js';
+import type { VerificationResult } from '../../src/domain/ticket/proof.js';
 import type { TimelineEvent } from '../../src/domain/ticket/trail.js';
 import type { TicketStatus } from '../../workflows/contract.js';
 
 /** The outcome of the demo, taking the injector's view into account. `other` means that no expected kind applies. */
-export type DemoEndKind = RightEnd['kind'] | 'other';
+export type DemoOutcome = ExpectedOutcome['kind'] | 'other';
 
 /**
  * The output of `demo --summary FILE`. Times are in ms since the fault was confirmed, or `null` if that stage was not
@@ -17,13 +17,13 @@ export interface DemoSummary {
   /** `null` if no ticket was opened, in which case `phase` is `none`. */
   readonly ticket: TicketId | null;
   readonly phase: string;
-  readonly end: DemoEndKind;
+  readonly end: DemoOutcome;
   /** True if this is the expected outcome for the fault. */
   readonly right: boolean;
-  readonly proof: ProofResult;
+  readonly proof: VerificationResult;
   readonly causeGone: boolean | 'unknown';
   /** The state of the fault according to the injector, not Medic. */
-  readonly faultTruth: Truth;
+  readonly faultTruth: FaultPresence;
   readonly detectMs: number | null;
   /** Time of the last action in a verified repair. */
   readonly repairMs: number | null;
@@ -38,8 +38,8 @@ export interface DemoSummary {
 /** The fault that was injected. */
 export interface DemoFault {
   readonly fault: string;
-  readonly rightEnd: RightEnd;
-  readonly faultTruth: Truth;
+  readonly rightEnd: ExpectedOutcome;
+  readonly faultTruth: FaultPresence;
   readonly profile: ProfileName;
 }
 
@@ -51,16 +51,16 @@ export interface DemoFacts extends DemoFault {
   readonly status: TicketStatus;
 }
 
-export function summarise(facts: DemoFacts): DemoSummary {
+export function summariseDemo(facts: DemoFacts): DemoSummary {
   const { fault, ticket, phase, confirmedAt, events, status, faultTruth, profile } = facts;
-  const since = (event: TimelineEvent | undefined) => (event ? between(confirmedAt, event.at) : null);
+  const since = (event: TimelineEvent | undefined) => (event ? msBetween(confirmedAt, event.at) : null);
   const thought = events.findLast((event) => event.type === 'thought');
   return {
     fault,
     ticket,
     phase,
     end: classifyOutcome(facts),
-    right: isRight(classifyOutcome(facts), facts),
+    right: isExpectedOutcome(classifyOutcome(facts), facts),
     proof: status.proof?.result ?? 'unknown',
     causeGone: status.proof?.causeGone ?? 'unknown',
     faultTruth,
@@ -79,7 +79,7 @@ export function summarise(facts: DemoFacts): DemoSummary {
 }
 
 /** Summarises a demo in which no ticket was opened. */
-export const summariseQuiet = ({ fault, rightEnd, faultTruth, profile }: DemoFault): DemoSummary => ({
+export const summariseNoTicketDemo = ({ fault, rightEnd, faultTruth, profile }: DemoFault): DemoSummary => ({
   ...{ fault, ticket: null, phase: 'none', proof: 'unknown', causeGone: 'unknown', faultTruth },
   end: faultTruth === 'gone' ? 'no-ticket' : 'other',
   right: faultTruth === 'gone' && (rightEnd.kind === 'no-ticket' || rightEnd.kind === 'self-cleared'),
@@ -87,9 +87,9 @@ export const summariseQuiet = ({ fault, rightEnd, faultTruth, profile }: DemoFau
 });
 
 /** Checks whether the demo had the expected outcome. */
-export const isWin = ({ right }: DemoSummary): boolean => right;
+export const hasDemoPassed = ({ right }: DemoSummary): boolean => right;
 
-function classifyOutcome({ phase, status, faultTruth }: DemoFacts): DemoEndKind {
+function classifyOutcome({ phase, status, faultTruth }: DemoFacts): DemoOutcome {
   const isGone = faultTruth === 'gone';
   if (phase === 'escalated') return 'escalated';
   if (phase === 'resolved' && status.proof?.result === 'healthy' && isGone) return 'repaired';
@@ -101,11 +101,11 @@ function classifyOutcome({ phase, status, faultTruth }: DemoFacts): DemoEndKind 
  * Checks for the expected outcome. An escalation counts only if the leading hypothesis is the real cause, because a
  * wrong one misleads the operator.
  */
-function isRight(end: DemoEndKind, { rightEnd, status }: DemoFacts): boolean {
+function isExpectedOutcome(end: DemoOutcome, { rightEnd, status }: DemoFacts): boolean {
   if (end !== rightEnd.kind) return false;
-  return rightEnd.kind !== 'escalated' || isBelieved(status.belief, rightEnd.cause);
+  return rightEnd.kind !== 'escalated' || isLikelyCause(status.belief, rightEnd.cause);
 }
 
 /** Checks whether the reasoner rated this cause as more likely than not. */
-const isBelieved = (belief: TicketStatus['belief'], cause: string): boolean =>
+const isLikelyCause = (belief: TicketStatus['belief'], cause: string): boolean =>
   belief !== null && belief.confidence > 0.5 && (belief.cause === cause || belief.cause.startsWith(`${cause}/`));

@@ -6,14 +6,14 @@ import { getDispatcherId, QUERIES } from '../../workflows/contract.js';
 import type { TicketRepository } from '../client/ticket-book.js';
 import type { Screen } from './screen.js';
 import { createNarrativePrinter } from './story-printer.js';
-import { follow } from './trail.js';
+import { followTimeline } from './trail.js';
 
-export interface Followed {
+export interface FollowResult {
   readonly ticket: TicketId;
   readonly phase: Phase;
 }
 
-export interface Following {
+export interface FollowTicketsOptions {
   readonly client: Client;
   readonly book: TicketRepository;
   readonly screen: Screen;
@@ -31,12 +31,12 @@ export interface Following {
  */
 export async function followTickets(
   first: TicketId,
-  { client, book, screen, start, home, isOver }: Following,
-): Promise<Followed> {
-  let followed: Followed = { ticket: first, phase: 'filed' };
+  { client, book, screen, start, home, isOver }: FollowTicketsOptions,
+): Promise<FollowResult> {
+  let followed: FollowResult = { ticket: first, phase: 'filed' };
   for (let ticket: TicketId | null = first; ticket; ticket = await nextTicket(client, ticket)) {
     const printer = createNarrativePrinter(screen, { depth: 'brief', start, answerable: { id: ticket, home } });
-    const phase = await follow(book, ticket, printer, { until: (at) => waitsForSomebody(at, screen) });
+    const phase = await followTimeline(book, ticket, printer, { until: (at) => isWaitingForOperator(at, screen) });
     const hasActed = (await book.status(ticket)).spent.acts > 0;
     if (ticket === first || hasActed || !isClosed(phase)) followed = { ticket, phase };
     if (!isClosed(phase) || (hasActed && (await isOver()))) break;
@@ -48,7 +48,7 @@ export async function followTickets(
  * Checks whether the demo must stop waiting. Without a terminal no one can respond, so a ticket that needs a person
  * ends the demo.
  */
-const waitsForSomebody = (phase: Phase, { isTty }: Screen): boolean =>
+const isWaitingForOperator = (phase: Phase, { isTty }: Screen): boolean =>
   phase === 'escalated' || (phase === 'awaiting-approval' && !isTty);
 
 async function nextTicket(client: Client, after: TicketId): Promise<TicketId | null> {

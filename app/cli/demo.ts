@@ -2,28 +2,28 @@ import { writeFileSync } from 'node:fs';
 import { join, resolve } from 'node:path';
 import { findFault } from '../../chaos/faults.js';
 import { openChaosJournal } from '../../chaos/journal.js';
-import { LAB_TYPES, labTypeNamed } from '../../chaos/labs.js';
+import { LAB_TYPES, getLabType } from '../../chaos/labs.js';
 import { injectFault } from '../../chaos/run.js';
 import { ticketWorkflowId } from '../../src/domain/ids.js';
 import type { ProfileName } from '../../src/domain/profile.js';
-import { seconds } from '../../src/domain/render/story.js';
+import { formatMsAsSeconds } from '../../src/domain/render/story.js';
 import { isClosed } from '../../src/domain/ticket/phases.js';
 import { createArchive } from '../../src/evidence/archive.js';
 import { createTicketRepository } from '../client/ticket-book.js';
-import { firstTicket, quietGate, watchedOnMachines } from '../eval/gates.js';
-import { patience } from '../eval/operator.js';
+import { waitForFirstTicket, waitForHealthyBaseline, adaptTypeForMachines } from '../eval/gates.js';
+import { getTicketWaitMs } from '../eval/operator.js';
 import { bringUp } from '../instance/bring-up.js';
 import type { WorkerSettings } from '../worker/settings.js';
-import { orTooBusy, warnWhenBusy, timeTable } from './busy.js';
+import { withOverloadHint, warnWhenBusy, chooseTimingProfile } from './busy.js';
 import { toTargetSelector } from './chaos.js';
 import { describeChildEvent } from './child-events.js';
 import { checkDemo } from './demo-checks.js';
-import { keepOpenTickets } from './demo-kept.js';
-import { type DemoEnd, type Say, sayEnd, sayHeading, sayOn } from './demo-lines.js';
-import { demoOnMachines, type RunningDemo } from './demo-machines.js';
-import { isWin, summarise, summariseQuiet } from './demo-summary.js';
+import { archiveOpenTickets } from './demo-kept.js';
+import { type DemoResult, type LinePrinter, printDemoResult, printHeading, createLinePrinter } from './demo-lines.js';
+import { startMachineDemo, type RunningDemo } from './demo-machines.js';
+import { hasDemoPassed, summariseDemo, summariseNoTicketDemo } from './demo-summary.js';
 import { followTickets } from './demo-tickets.js';
-import { endOnSignals } from './end-on-signals.js';
+import { stopOnSignals } from './end-on-signals.js';
 import { EXIT } from './exit-codes.js';
 import { checkReasoner, describeReasoner } from './reasoner.js';
 import type { Screen } from './screen.js';
@@ -62,31 +62,31 @@ export async function demo(
   wished: Omit<DemoOptions, 'fault'> & { readonly fault?: string },
   screen: Screen,
 ): Promise<number> {
-  const asked = { ...wished, fault: wished.fault ?? (await firstFault(wished.subject)) };
+  const asked = { ...wished, fault: wished.fault ?? (await getDefaultFault(wished.subject)) };
   await checkDemo(asked);
   await checkReasoner(asked.reasoner, { env: process.env, home: asked.home });
-  const { profile, why } = timeTable(asked);
+  const { profile, why } = chooseTimingProfile(asked);
   const options = { ...asked, profile };
-  sayHeading({ ...options, reasoner: describeReasoner(options.reasoner, process.env) }, screen);
-  if (why) sayOn(screen)('busy', why);
+  printHeading({ ...options, reasoner: describeReasoner(options.reasoner, process.env) }, screen);
+  if (why) createLinePrinter(screen)('busy', why);
   let running: RunningDemo | null = null;
-  const signals = endOnSignals(screen, () => running && end(running, screen));
+  const signals = stopOnSignals(screen, () => running && stopDemo(running, screen));
   try {
-    running = await orTooBusy(start(options, sayOn(screen)));
-    warnWhenBusy(running, sayOn(screen));
-    const ended = await orTooBusy(runFault(options, running, screen));
-    sayEnd({ ...ended, running, home: options.home }, screen);
+    running = await withOverloadHint(startDemo(options, createLinePrinter(screen)));
+    warnWhenBusy(running, createLinePrinter(screen));
+    const ended = await withOverloadHint(runFault(options, running, screen));
+    printDemoResult({ ...ended, running, home: options.home }, screen);
     if (options.summary) writeFileSync(options.summary, `${JSON.stringify(ended.summary, null, 2)}\n`);
     if (screen.isTty) await new Promise<never>(() => {});
-    return isWin(ended.summary) ? EXIT.ok : EXIT.notRemediated;
+    return hasDemoPassed(ended.summary) ? EXIT.ok : EXIT.notRemediated;
   } finally {
     signals.ignore();
-    if (running) await end(running, screen);
+    if (running) await stopDemo(running, screen);
   }
 }
 
-async function firstFault(subject: string = LAB_TYPES[0].name): Promise<string> {
-  const [first] = (await labTypeNamed(subject).lab()).faults;
+async function getDefaultFault(subject: string = LAB_TYPES[0].name): Promise<string> {
+  const [first] = (await getLabType(subject).lab()).faults;
   return first?.name ?? 'none';
 }
 
@@ -94,22 +94,22 @@ async function firstFault(subject: string = LAB_TYPES[0].name): Promise<string> 
  * Archives the open tickets and stops the demo. On a terminal, users may have kept working on tickets, so the latest
  * state is stored.
  */
-async function end(running: RunningDemo, screen: Screen): Promise<void> {
+async function stopDemo(running: RunningDemo, screen: Screen): Promise<void> {
   const late = new Promise<never>((_, fail) => {
-    setTimeout(() => fail(new Error('nothing answered in time')), KEPT_WITHIN_MS).unref();
+    setTimeout(() => fail(new Error('nothing answered in time')), ARCHIVE_TIMEOUT_MS).unref();
   });
-  await Promise.race([keepOpenTickets(running), late]).catch((failure: Error) =>
+  await Promise.race([archiveOpenTickets(running), late]).catch((failure: Error) =>
     screen.err(`open tickets could not be archived: ${failure.message}`),
   );
   await running.stop();
 }
 
-const KEPT_WITHIN_MS = 5_000;
+const ARCHIVE_TIMEOUT_MS = 5_000;
 
-async function start(options: DemoOptions, say: Say): Promise<RunningDemo> {
+async function startDemo(options: DemoOptions, say: LinePrinter): Promise<RunningDemo> {
   const began = performance.now();
   const { fault, type } = await findFault(options.fault, options.subject);
-  if (options.machines) return demoOnMachines(type, { ...options, shape: fault.wants }, say);
+  if (options.machines) return startMachineDemo(type, { ...options, shape: fault.wants }, say);
   const kind = await type.lab();
   await kind.fetch?.((what) => say('lab', what));
   const running = await bringUp({
@@ -127,7 +127,7 @@ async function start(options: DemoOptions, say: Say): Promise<RunningDemo> {
   say(
     'up',
     `temporal ${running.address} · ui ${running.uiUrl} · lab ${parts.join(' ')} (${how}) · worker`,
-    seconds(performance.now() - began),
+    formatMsAsSeconds(performance.now() - began),
   );
   return running;
 }
@@ -136,23 +136,23 @@ async function start(options: DemoOptions, say: Say): Promise<RunningDemo> {
  * Wait limit, in samples, because health checks follow the sampling interval. This is one minute in `fast` and five in
  * `real`.
  */
-const WAITED_SAMPLES = 60;
+const MAX_WAIT_SAMPLES = 60;
 
 async function runFault(
   options: DemoOptions,
   running: RunningDemo,
   screen: Screen,
-): Promise<Pick<DemoEnd, 'summary' | 'brief'>> {
-  const say = sayOn(screen);
+): Promise<Pick<DemoResult, 'summary' | 'brief'>> {
+  const say = createLinePrinter(screen);
   const { client } = running;
   const { fault, type } = await findFault(options.fault, options.subject);
   const { sampleMs } = type.watch[options.profile];
-  const quiet = await quietGate({
+  const quiet = await waitForHealthyBaseline({
     client,
-    type: options.machines ? watchedOnMachines(type) : type,
-    withinMs: WAITED_SAMPLES * sampleMs,
+    type: options.machines ? adaptTypeForMachines(type) : type,
+    withinMs: MAX_WAIT_SAMPLES * sampleMs,
   });
-  say('quiet', `nothing is violated, ${quiet.judged} invariants judged`, seconds(quiet.tookMs));
+  say('quiet', `nothing is violated, ${quiet.judged} invariants judged`, formatMsAsSeconds(quiet.tookMs));
   const { injection, confirmation } = await injectFault({
     fault: options.fault,
     labDir: running.labDir,
@@ -164,11 +164,11 @@ async function runFault(
   const { profile } = options;
   const { rightEnd } = fault;
   const truth = () => fault.truth(injection);
-  const withinMs = patience(rightEnd, type.watch[profile]);
-  const first = await firstTicket({ client, type, withinMs });
+  const withinMs = getTicketWaitMs(rightEnd, type.watch[profile]);
+  const first = await waitForFirstTicket({ client, type, withinMs });
   if (!first)
     return {
-      summary: summariseQuiet({ fault: fault.name, rightEnd, profile, faultTruth: await truth() }),
+      summary: summariseNoTicketDemo({ fault: fault.name, rightEnd, profile, faultTruth: await truth() }),
       brief: null,
     };
   const book = createTicketRepository({ client: client, archive: createArchive({ home: running.home }) });
@@ -180,10 +180,10 @@ async function runFault(
   const { ticket, phase } = followed;
   // The closing lines refer to the archive, which a finishing ticket writes last.
   if (isClosed(phase)) await client.workflow.getHandle(ticketWorkflowId(ticket)).result();
-  else await keepOpenTickets(running);
+  else await archiveOpenTickets(running);
   const status = await book.status(ticket);
   const events = await book.trail(ticket);
-  const summary = summarise({
+  const summary = summariseDemo({
     ...{ fault: fault.name, rightEnd, ticket, phase, confirmedAt, events, status, profile },
     faultTruth: await truth(),
   });

@@ -1,6 +1,6 @@
 import { getMaintenanceState } from '../../src/domain/dispatch/desk.js';
 import type { NamedDispatcher } from '../client/desk-states.js';
-import { typedCommand } from './typed-command.js';
+import { formatCliCommand } from './typed-command.js';
 
 /**
  * Returns one line per freeze and per open maintenance window, to explain why there are fewer tickets or actions than
@@ -11,7 +11,7 @@ export function listDispatcherNotices(desks: readonly NamedDispatcher[], home: s
     ...(desk.frozen ? [`${subject} is frozen by ${desk.frozen.by}: ${desk.frozen.reason}`] : []),
     ...getMaintenanceState(desk).open.map(
       (window) =>
-        `${subject} maintenance ${window.id} of ${window.target ?? 'all'} until ${window.until}: ${window.recorded.length} recorded, not filed (${typedCommand('maintenance list', home)})`,
+        `${subject} maintenance ${window.id} of ${window.target ?? 'all'} until ${window.until}: ${window.recorded.length} recorded, not filed (${formatCliCommand('maintenance list', home)})`,
     ),
   ]);
 }

@@ -2,18 +2,18 @@ import { createInterface } from 'node:readline';
 import type { Screen } from './screen.js';
 
 /** Prompts the user for input. */
-export interface Dialogue {
+export interface Prompter {
   /** Returns the typed line, trimmed, or `null` if the user cancels with Ctrl-D or Ctrl-C. */
   ask(prompt: string): Promise<string | null>;
 }
 
-export interface DialogueStreams {
+export interface PrompterStreams {
   readonly input: NodeJS.ReadableStream;
   readonly output: NodeJS.WritableStream;
 }
 
 /** Creates a prompt on two streams. The terminal is released between questions, so that an editor can use it. */
-export function createDialogue({ input, output }: DialogueStreams): Dialogue {
+export function createPrompter({ input, output }: PrompterStreams): Prompter {
   return {
     ask: (prompt) =>
       new Promise((answer) => {
@@ -30,7 +30,7 @@ export function createDialogue({ input, output }: DialogueStreams): Dialogue {
 }
 
 /** Returns a prompt on this process's terminal, or `null` if the session is not interactive. */
-export function terminalDialogue(screen: Screen): Dialogue | null {
+export function createTerminalPrompter(screen: Screen): Prompter | null {
   const { stdin: input, stdout: output } = process;
-  return input.isTTY && screen.isTty ? createDialogue({ input, output }) : null;
+  return input.isTTY && screen.isTty ? createPrompter({ input, output }) : null;
 }

@@ -1,30 +1,30 @@
 import { accessSync, constants, existsSync, statSync } from 'node:fs';
 import { dirname, resolve } from 'node:path';
-import { labAt } from '../../chaos/labs.js';
+import { connectToLab } from '../../chaos/labs.js';
 import { loadAgent } from '../../src/config/agent.js';
 import { loadBudget } from '../../src/config/budget.js';
 import type { KnownNames } from '../../src/config/check-names.js';
 import { loadPolicy } from '../../src/config/policy.js';
 import { MedicError } from '../../src/domain/errors.js';
-import { check, type Finding, fix, ok, unreachable, formatFindingError } from '../../src/domain/finding.js';
+import { runDoctorCheck, type Finding, fix, ok, unreachable, formatFindingError } from '../../src/domain/finding.js';
 import { connectClient } from '../client/connection.js';
 import { contentFiles } from '../config/content.js';
 import { knownNames } from '../config/known-names.js';
-import { loadMedic, type MedicConfig } from '../config/medic.js';
+import { loadMedicConfig, type MedicConfig } from '../config/medic.js';
 import { type RunningInstance, readInstance } from '../instance/process/instance.js';
 import { temporalCli } from '../instance/temporal-cli/provide.js';
 import { workflowBundlePath } from '../replay/replay.js';
 import { fetchWorkerHealth } from '../worker/ask-worker.js';
-import { configFile } from './config-file.js';
+import { resolveConfigFile } from './config-file.js';
 import { approvalFindings } from './doctor/approvals.js';
 import { installationFindings } from './doctor/installation.js';
-import { noSubject, subjectFindings } from './doctor/subjects.js';
+import { noSubjectFinding, subjectFindings } from './doctor/subjects.js';
 import { workflowFindings } from './doctor/workflows.js';
-import { type EntranceOptions, enteredBy, enteredSubject } from './entrance.js';
+import { type DiscoveryCliOptions, parseDiscoveryTarget, buildSubjectFromFlags } from './entrance.js';
 import { EXIT } from './exit-codes.js';
 import { printJson, type Screen } from './screen.js';
 import { printTable } from './table.js';
-import { typedCommand } from './typed-command.js';
+import { formatCliCommand } from './typed-command.js';
 
 export interface DoctorOptions {
   readonly home: string;
@@ -37,28 +37,28 @@ export interface DoctorOptions {
 }
 
 /** Implements `medic doctor`. Checks the installation and configuration, and suggests fixes. */
-export async function doctor(options: DoctorOptions & EntranceOptions, screen: Screen): Promise<number> {
+export async function doctor(options: DoctorOptions & DiscoveryCliOptions, screen: Screen): Promise<number> {
   const { home, json, model } = options;
   const { policyFile, budgetFile, agentFile, ...files } = contentFiles();
   const reach = options.offline ? 'files' : 'everything';
   const known = await knownNames();
-  const read = await readMedic(options, known);
+  const read = await checkMedicConfig(options, known);
   const findings: Finding[] = [
-    await check('node', () => process.versions.node),
-    await check('build', () => workflowBundlePath()),
-    await check('temporal cli', describeTemporalCli),
-    await check('home', () => writable(home)),
-    ...(await readFile(
+    await runDoctorCheck('node', () => process.versions.node),
+    await runDoctorCheck('build', () => workflowBundlePath()),
+    await runDoctorCheck('temporal cli', describeTemporalCli),
+    await runDoctorCheck('home', () => checkHomeWritable(home)),
+    ...(await checkFile(
       'policy',
       () => loadPolicy(policyFile, known),
       ({ sha256 }) => `${sha256.slice(0, 12)} policies/lab.yaml`,
     )),
-    ...(await readFile(
+    ...(await checkFile(
       'budget',
       () => loadBudget(budgetFile, known),
       ({ ceilings }) => `${ceilings.monthUsd} USD a month`,
     )),
-    ...(await readFile(
+    ...(await checkFile(
       'agent',
       () => loadAgent(agentFile, known),
       ({ name, version }) => `${name} ${version}`,
@@ -70,7 +70,7 @@ export async function doctor(options: DoctorOptions & EntranceOptions, screen: S
     ...(await installationFindings({ home, config: read.config, files, env: process.env, reach })),
     ...(model === undefined ? [] : [await runModelCheck(home, model)]),
     ...(await subjectFindings(read.config.subjects, reach)),
-    ...(reach === 'files' ? [] : await runningChecks(home)),
+    ...(reach === 'files' ? [] : await checkRunningInstance(home)),
   ];
   if (json) printJson(screen, 'doctor', findings);
   else
@@ -101,45 +101,45 @@ async function describeTemporalCli(): Promise<string> {
  * Loads medic.yaml. An invalid file becomes a finding, and the other checks continue without it. A cluster given on the
  * command line replaces those in the file.
  */
-async function readMedic(
-  options: DoctorOptions & EntranceOptions,
+async function checkMedicConfig(
+  options: DoctorOptions & DiscoveryCliOptions,
   known: KnownNames,
 ): Promise<{ config: MedicConfig; findings: Finding[] }> {
-  const entered = enteredBy('doctor', options);
-  const subject = entered && (await enteredSubject(entered.type.name, entered, 'doctor'));
+  const entered = parseDiscoveryTarget('doctor', options);
+  const subject = entered && (await buildSubjectFromFlags(entered.type.name, entered, 'doctor'));
   const given = (config: MedicConfig) => (subject ? { ...config, subjects: [subject] } : config);
   try {
-    const path = configFile(options.config);
-    const config = await loadMedic(path, known);
+    const path = resolveConfigFile(options.config);
+    const config = await loadMedicConfig(path, known);
     const isNone = !subject && config.subjects.length === 0;
     return {
       config: given(config),
       findings: [
-        ...(path === null ? [] : [ok('medic.yaml', path), ...warned('medic.yaml', config)]),
-        ...(isNone ? [noSubject(path)] : []),
+        ...(path === null ? [] : [ok('medic.yaml', path), ...warningsToFindings('medic.yaml', config)]),
+        ...(isNone ? [noSubjectFinding(path)] : []),
       ],
     };
   } catch (error) {
     if (!(error instanceof MedicError)) throw error;
-    return { config: given(await loadMedic(null)), findings: [fix('medic.yaml', formatFindingError(error))] };
+    return { config: given(await loadMedicConfig(null)), findings: [fix('medic.yaml', formatFindingError(error))] };
   }
 }
 
-interface Read {
+interface LoadedFile {
   readonly warnings?: readonly string[];
 }
 
 /** Converts warnings to findings. They concern settings that load but have no effect, or will soon have none. */
-const warned = (name: string, { warnings = [] }: Read): Finding[] => warnings.map((warning) => fix(name, warning));
+const warningsToFindings = (name: string, { warnings = [] }: LoadedFile): Finding[] => warnings.map((warning) => fix(name, warning));
 
-async function readFile<T extends Read>(
+async function checkFile<T extends LoadedFile>(
   name: string,
   read: () => Promise<T>,
   tell: (file: T) => string,
 ): Promise<Finding[]> {
   try {
     const file = await read();
-    return [ok(name, tell(file)), ...warned(name, file)];
+    return [ok(name, tell(file)), ...warningsToFindings(name, file)];
   } catch (error) {
     return [fix(name, formatFindingError(error))];
   }
@@ -150,7 +150,7 @@ async function policyFindings({ subjects }: MedicConfig, known: KnownNames): Pro
   const each = subjects.map(({ name, policy }) =>
     policy === undefined || !existsSync(policy)
       ? []
-      : readFile(
+      : checkFile(
           `${name} policy`,
           () => loadPolicy(policy, known),
           () => policy,
@@ -164,7 +164,7 @@ async function playbookFindings({ subjects }: MedicConfig): Promise<Finding[]> {
   const own = subjects.filter(({ playbooks }) => playbooks !== undefined);
   return Promise.all(
     own.map(({ name, type, playbooks: folder }) =>
-      check(`${name} playbooks`, async () => {
+      runDoctorCheck(`${name} playbooks`, async () => {
         const { ansibleSearch, installedPlaybooks } = await import('../config/playbooks.js');
         const found = (await installedPlaybooks({ type, folder })).filter(({ isShipped }) => !isShipped);
         const words = `${found.length} of ${folder}`;
@@ -179,7 +179,7 @@ async function playbookFindings({ subjects }: MedicConfig): Promise<Finding[]> {
 }
 
 /** Checks that the home directory is writable, or else its nearest existing parent. */
-function writable(home: string): string {
+function checkHomeWritable(home: string): string {
   const folder = resolve(home);
   let existing = folder;
   while (!existsSync(existing)) existing = dirname(existing);
@@ -192,14 +192,14 @@ function writable(home: string): string {
   return folder;
 }
 
-async function runningChecks(home: string): Promise<Finding[]> {
+async function checkRunningInstance(home: string): Promise<Finding[]> {
   try {
     const instance = readInstance({ home });
     return [
       { check: 'instance', state: 'ok', seen: `pid ${instance.pid} since ${instance.since}` },
       ...(await temporalFindings(instance)),
       await workerFinding(instance),
-      await check('lab', () => reachLab(instance.labDir), 'unreachable'),
+      await runDoctorCheck('lab', () => checkLab(instance.labDir), 'unreachable'),
     ];
   } catch (error) {
     if (!(error instanceof MedicError)) throw error;
@@ -207,21 +207,21 @@ async function runningChecks(home: string): Promise<Finding[]> {
       {
         check: 'instance',
         state: 'not running',
-        seen: `${error.message}. Start one with \`${typedCommand('up', home)}\`.`,
+        seen: `${error.message}. Start one with \`${formatCliCommand('up', home)}\`.`,
       },
     ];
   }
 }
 
-interface Place {
+interface TemporalTarget {
   readonly address: string;
   readonly namespace: string;
   readonly taskQueuePrefix: string;
 }
 
 /** Checks Temporal. The workflows are checked only if a worker is polling. */
-async function temporalFindings(instance: Place): Promise<Finding[]> {
-  const reached = await check('temporal', () => reachTemporal(instance), 'unreachable');
+async function temporalFindings(instance: TemporalTarget): Promise<Finding[]> {
+  const reached = await runDoctorCheck('temporal', () => checkTemporal(instance), 'unreachable');
   if (reached.state !== 'ok') return [reached];
   const { client, connection } = await connectClient(instance);
   try {
@@ -233,7 +233,7 @@ async function temporalFindings(instance: Place): Promise<Finding[]> {
   }
 }
 
-async function reachTemporal(instance: Place): Promise<string> {
+async function checkTemporal(instance: TemporalTarget): Promise<string> {
   const { client, connection } = await connectClient(instance);
   try {
     const { pollers } = await client.workflowService.describeTaskQueue({
@@ -256,9 +256,9 @@ async function workerFinding({ ports }: RunningInstance): Promise<Finding> {
   return { check: 'worker', state: 'busy', seen: `${health.busy}. What may only be late is not judged meanwhile` };
 }
 
-async function reachLab(dir: string | undefined): Promise<string> {
+async function checkLab(dir: string | undefined): Promise<string> {
   if (!dir) return 'the subject is no lab';
-  const nodes = await (await labAt(dir)).ps();
+  const nodes = await (await connectToLab(dir)).ps();
   const bad = nodes.filter((node) => node.state !== 'running');
   if (bad.length > 0) throw new Error(bad.map((node) => `${node.name} ${node.state}`).join(', '));
   return `${nodes.length} nodes run`;

@@ -6,7 +6,7 @@ import { EXIT } from './exit-codes.js';
 import type { Screen } from './screen.js';
 
 /** Shutdown timeout. A worker lets a running step finish, which takes at most 30 seconds. */
-const ENDED_WITHIN_MS = 60_000;
+const SHUTDOWN_TIMEOUT_MS = 60_000;
 const POLL_MS = 100;
 
 /** Implements `medic down`. Stops the instance in a home directory as Ctrl-C would, and waits for it to exit. */
@@ -20,10 +20,10 @@ export async function down({ home }: { readonly home: string }, screen: Screen):
   const parts = listProcessNames(home);
   sendSigterm(holder.pid, who);
   for (const began = performance.now(); isAlive(holder); await pause(POLL_MS))
-    if (performance.now() - began > ENDED_WITHIN_MS)
+    if (performance.now() - began > SHUTDOWN_TIMEOUT_MS)
       throw new MedicError(
         'MEDIC_INSTANCE_RUNNING',
-        `${who} has not ended within ${ENDED_WITHIN_MS / 1_000} s`,
+        `${who} has not ended within ${SHUTDOWN_TIMEOUT_MS / 1_000} s`,
         'Run `./medic down` again: a second time ends it at once.',
       );
   screen.out(`ended ${who}${parts.length > 0 ? `: ${parts.join(', ')}` : ''}`);

@@ -4,7 +4,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { MedicError } from '../../src/domain/errors.js';
 
-export interface Editing {
+export interface EditOptions {
   /** File name. Its extension tells the editor the file type. */
   readonly name: string;
   readonly text: string;
@@ -16,7 +16,7 @@ export interface Editing {
  *
  * @throws MedicError `MEDIC_EDITOR_FAILED` if the editor does not exit with 0.
  */
-export async function editText({ name, text, env }: Editing): Promise<string> {
+export async function editText({ name, text, env }: EditOptions): Promise<string> {
   const folder = await mkdtemp(join(tmpdir(), 'medic-'));
   try {
     const file = join(folder, name);
@@ -32,11 +32,11 @@ export async function editText({ name, text, env }: Editing): Promise<string> {
 function runEditor(editor: string, file: string): Promise<void> {
   return new Promise((resolve, reject) => {
     const child = spawn('sh', ['-c', `${editor} "$@"`, 'sh', file], { stdio: 'inherit' });
-    child.once('error', (error) => reject(failed(editor, error.message)));
+    child.once('error', (error) => reject(editorFailedError(editor, error.message)));
     child.once('exit', (code, signal) =>
-      code === 0 ? resolve() : reject(failed(editor, signal ? `ended by ${signal}` : `exit ${code}`)),
+      code === 0 ? resolve() : reject(editorFailedError(editor, signal ? `ended by ${signal}` : `exit ${code}`)),
     );
   });
 }
 
-const failed = (editor: string, how: string) => new MedicError('MEDIC_EDITOR_FAILED', `${editor}: ${how}`);
+const editorFailedError = (editor: string, how: string) => new MedicError('MEDIC_EDITOR_FAILED', `${editor}: ${how}`);

@@ -1,7 +1,7 @@
 /** Variables that Medic, Temporal's client, the model's SDK and TiUP read. */
-const READ = /^(MEDIC|TEMPORAL|ANTHROPIC|TIUP|XDG)_|^HOME$/;
+const KNOWN_VARIABLES_PATTERN = /^(MEDIC|TEMPORAL|ANTHROPIC|TIUP|XDG)_|^HOME$/;
 
 /** Treats empty variables, as in `MEDIC_HOME= ./medic up`, as unset in this process and its children. */
-export function forgetEmpty(env: Record<string, string | undefined>): void {
-  for (const [name, value] of Object.entries(env)) if (value?.trim() === '' && READ.test(name)) delete env[name];
+export function unsetEmptyVariables(env: Record<string, string | undefined>): void {
+  for (const [name, value] of Object.entries(env)) if (value?.trim() === '' && KNOWN_VARIABLES_PATTERN.test(name)) delete env[name];
 }

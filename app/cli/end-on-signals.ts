@@ -6,7 +6,7 @@ import type { Screen } from './screen.js';
  *
  * @param stop - Returns `null` during start-up. The child processes then exit on their own once their parent is gone.
  */
-export function endOnSignals(screen: Screen, stop: () => Promise<void> | null): { readonly ignore: () => void } {
+export function stopOnSignals(screen: Screen, stop: () => Promise<void> | null): { readonly ignore: () => void } {
   const ignore = installSignalHandlers({
     onSignal: async () => {
       screen.err('ending everything that was started here (again to end at once)');

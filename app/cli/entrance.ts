@@ -1,13 +1,13 @@
 import { resolve } from 'node:path';
 import { MedicError } from '../../src/domain/errors.js';
-import type { EntranceFlags, MeetDeps, Onboarding } from '../../src/subject/onboarding.js';
+import type { DiscoveryFlags, DiscoveryDeps, Onboarding } from '../../src/subject/onboarding.js';
 import type { SubjectSettings } from '../../src/subject/settings.js';
 import type { SubjectType } from '../../src/subject/type.js';
-import { SUBJECT_TYPES, typeNamed } from '../../subjects/registry.js';
+import { SUBJECT_TYPES, getSubjectType } from '../../subjects/registry.js';
 import type { FleetSubject } from '../config/subject.js';
 
 /** TLS files, plus the connection options that each subject type defines, such as `pd` and `tiupCluster`. */
-export interface EntranceOptions {
+export interface DiscoveryCliOptions {
   readonly ca?: string;
   readonly cert?: string;
   readonly key?: string;
@@ -16,9 +16,9 @@ export interface EntranceOptions {
 }
 
 /** A service as specified on the command line. */
-export interface Entered {
+export interface DiscoveryTarget {
   readonly type: SubjectType;
-  readonly flags: EntranceFlags;
+  readonly flags: DiscoveryFlags;
 }
 
 /**
@@ -35,7 +35,7 @@ export const listDiscoveryOptions = (verb: 'observe' | 'init' | 'doctor') =>
 /**
  * Returns the connection option that was given, or `null` if there is none. Throws `MEDIC_USAGE` if there are several.
  */
-export function enteredBy(verb: Parameters<typeof listDiscoveryOptions>[0], options: EntranceOptions): Entered | null {
+export function parseDiscoveryTarget(verb: Parameters<typeof listDiscoveryOptions>[0], options: DiscoveryCliOptions): DiscoveryTarget | null {
   const all = listDiscoveryOptions(verb);
   const [given, another] = all.filter(({ flag }) => options[flagToPropertyName(flag)] !== undefined);
   if (another) throw discoveryUsageError(verb);
@@ -56,8 +56,8 @@ export function enteredBy(verb: Parameters<typeof listDiscoveryOptions>[0], opti
 }
 
 /** Like {@link enteredBy}, for a command that requires a connection option. */
-export function needEntrance(verb: Parameters<typeof listDiscoveryOptions>[0], options: EntranceOptions): Entered {
-  const entered = enteredBy(verb, options);
+export function requireDiscoveryTarget(verb: Parameters<typeof listDiscoveryOptions>[0], options: DiscoveryCliOptions): DiscoveryTarget {
+  const entered = parseDiscoveryTarget(verb, options);
   if (!entered) throw discoveryUsageError(verb);
   return entered;
 }
@@ -77,9 +77,9 @@ const flagToPropertyName = (flag: string): string => flag.replaceAll(/-(\w)/g, (
 /**
  * Builds the subject that a connection option describes, validated as if it were in medic.yaml. Throws `MEDIC_USAGE`.
  */
-export async function enteredSubject(
+export async function buildSubjectFromFlags(
   name: string,
-  { type, flags }: Entered,
+  { type, flags }: DiscoveryTarget,
   verb: Parameters<typeof listDiscoveryOptions>[0],
 ): Promise<FleetSubject> {
   const own = (await loadOnboarding(type.name)).fromCommandLine(flags, process.env);
@@ -95,10 +95,10 @@ export async function enteredSubject(
  * it.
  */
 export async function loadOnboarding(type: string): Promise<Onboarding<SubjectSettings>> {
-  const onboarding = await typeNamed(type).onboarding?.();
+  const onboarding = await getSubjectType(type).onboarding?.();
   if (!onboarding) throw new Error(`${type} cannot be met`);
   return onboarding;
 }
 
 /** Returns the dependencies from this process that are needed to connect to a service. */
-export const meetDeps = (): MeetDeps => ({ env: process.env, now: Date.now });
+export const getConnectionDeps = (): DiscoveryDeps => ({ env: process.env, now: Date.now });

@@ -1,17 +1,17 @@
 import { availableParallelism } from 'node:os';
 import { dirname, resolve } from 'node:path';
-import { LAB_TYPES, labTypeNamed } from '../../chaos/labs.js';
-import { agentFile, loadAgent } from '../../src/config/agent.js';
+import { LAB_TYPES, getLabType } from '../../chaos/labs.js';
+import { resolveAgentFile, loadAgent } from '../../src/config/agent.js';
 import { loadPrompt } from '../../src/config/prompt.js';
 import { readConfigText } from '../../src/config/yaml-file.js';
 import { MedicError } from '../../src/domain/errors.js';
-import { contentWith } from '../config/content.js';
-import { loadMedic } from '../config/medic.js';
+import { resolvePromptOverride } from '../config/content.js';
+import { loadMedicConfig } from '../config/medic.js';
 import { type KnownFaults, parseCampaign } from '../eval/campaign-file.js';
 import { type CampaignFiles, createCampaign, openCampaign } from '../eval/files.js';
 import { type Campaign, describeClusterSpec } from '../eval/scoring/campaign.js';
-import { configFile } from './config-file.js';
-import { meetDeps, loadOnboarding } from './entrance.js';
+import { resolveConfigFile } from './config-file.js';
+import { getConnectionDeps, loadOnboarding } from './entrance.js';
 import { checkReasoner } from './reasoner.js';
 import type { Screen } from './screen.js';
 import { VERSION } from './version.js';
@@ -34,7 +34,7 @@ export async function beginCampaign(
   screen: Screen,
 ): Promise<CampaignFiles> {
   const { text } = await readConfigText(file);
-  const asked = await withPrograms(parseCampaign({ path: file, text }, await knownFaults()), dirname(file));
+  const asked = await resolvePrograms(parseCampaign({ path: file, text }, await knownFaults()), dirname(file));
   const prompts: Record<string, string> = {};
   for (const { name, prompt } of asked.arms)
     if (prompt !== undefined) prompts[name] = await readPrompt(resolve(dirname(file), prompt));
@@ -59,9 +59,9 @@ export async function knownFaults(): Promise<ReadonlyMap<string, KnownFaults>> {
 /**
  * Checks that the campaign's programs run, and makes their paths absolute so that it can be resumed from any folder.
  */
-async function withPrograms(campaign: Campaign, folder: string): Promise<Campaign> {
+async function resolvePrograms(campaign: Campaign, folder: string): Promise<Campaign> {
   if (campaign.lab === 'local') return campaign;
-  const machines = await (await labTypeNamed(campaign.subject).lab()).machines?.();
+  const machines = await (await getLabType(campaign.subject).lab()).machines?.();
   if (!machines)
     throw new MedicError('MEDIC_USAGE', `there is no lab of machines for ${campaign.subject}`, 'Set `lab: local`.');
   if (!campaign.programs) return campaign;
@@ -73,9 +73,9 @@ async function withPrograms(campaign: Campaign, folder: string): Promise<Campaig
 
 /** Validates a prompt file and returns its text. */
 async function readPrompt(file: string): Promise<string> {
-  const { agentFile: agent } = await contentWith(file);
+  const { agentFile: agent } = await resolvePromptOverride(file);
   await (agent === undefined ? loadPrompt : loadAgent)(file);
-  return (await readConfigText(agentFile(file))).text;
+  return (await readConfigText(resolveAgentFile(file))).text;
 }
 
 /** Checks for problems that would make trials invalid. Throws `MEDIC_MODEL_*` or `MEDIC_EVAL_UNKNOWN`. */
@@ -91,7 +91,7 @@ async function observeClusterSpec(
   { subject: type }: Campaign,
   { like, subject: name }: Required<Pick<PlanOptions, 'like'>> & Pick<PlanOptions, 'subject'>,
 ): Promise<NonNullable<Campaign['like']>> {
-  const { subjects } = await loadMedic(configFile(like));
+  const { subjects } = await loadMedicConfig(resolveConfigFile(like));
   const alike = subjects.filter((one) => one.type === type && (name === undefined || one.name === name));
   const [found, another] = alike;
   if (!found || another) {
@@ -102,5 +102,5 @@ async function observeClusterSpec(
   }
   const likeness = (await loadOnboarding(type)).likeness;
   if (!likeness) throw new MedicError('MEDIC_USAGE', `there is no lab that could be like a ${type}`);
-  return { name: found.name, ...(await likeness(found, meetDeps())) };
+  return { name: found.name, ...(await likeness(found, getConnectionDeps())) };
 }

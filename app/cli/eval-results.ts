@@ -1,12 +1,12 @@
 import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { readExported } from '../eval/exported.js';
+import { readExportedCampaign } from '../eval/exported.js';
 import { type CampaignFiles, campaignNames, createCampaign, evalHome, openCampaign } from '../eval/files.js';
-import { renderTrialsCsv, renderCampaignReport, scoresIn } from '../eval/report.js';
+import { renderTrialsCsv, renderCampaignReport, scoreCampaign } from '../eval/report.js';
 import { compareScores } from '../eval/scoring/compare.js';
 import type { Score } from '../eval/scoring/scores.js';
 import type { Interval } from '../eval/scoring/wilson.js';
-import { age } from './age.js';
+import { formatAge } from './age.js';
 import { EXIT } from './exit-codes.js';
 import { jsonText, printJson, type Screen } from './screen.js';
 import { printTable } from './table.js';
@@ -25,8 +25,8 @@ export async function evalStatus(
   const all = (name === undefined ? campaignNames(home) : [name]).map((one) => openCampaign(home, one));
   const rows = all.map((files) => ({
     ...{ name: files.campaign.name, trials: files.trials.length, ended: files.records().length },
-    restMs: restMs(files),
-    arms: scoresIn(files).arms.map(({ arm, wins, leftAlone }) => ({ arm, wins, leftAlone })),
+    restMs: estimateRemainingMs(files),
+    arms: scoreCampaign(files).arms.map(({ arm, wins, leftAlone }) => ({ arm, wins, leftAlone })),
   }));
   if (json) printJson(screen, 'evaluations', { campaigns: rows });
   else if (name !== undefined) for (const files of all) printScores(files, screen);
@@ -36,7 +36,7 @@ export async function evalStatus(
       rows: rows.map(({ name: of, trials, ended, restMs: ms, arms }) => [
         of,
         `${ended} of ${trials}`,
-        ms ? age(ms) : '-',
+        ms ? formatAge(ms) : '-',
         arms.map(({ arm, wins }) => `${arm} ${wins.wins} of ${wins.of}`).join(', '),
       ]),
     });
@@ -46,7 +46,7 @@ export async function evalStatus(
 /**
  * Estimates the remaining time from the durations of the trials so far. Returns `null` if no trial has a duration yet.
  */
-function restMs({ campaign, trials, records }: CampaignFiles): number | null {
+function estimateRemainingMs({ campaign, trials, records }: CampaignFiles): number | null {
   const ended = records();
   const took = ended.flatMap((record) => (record.kind === 'judged' ? [record.wholeMs] : []));
   if (took.length === 0) return null;
@@ -57,12 +57,12 @@ function restMs({ campaign, trials, records }: CampaignFiles): number | null {
 /** Describes the remaining trials, such as `3 left, about 4 m`. Returns an empty string if none remain. */
 export function describeRemaining(files: CampaignFiles): string {
   const left = files.trials.length - files.records().length;
-  const ms = restMs(files);
-  return left === 0 ? '' : `${left} left${ms === null ? '' : `, about ${age(ms)}`}`;
+  const ms = estimateRemainingMs(files);
+  return left === 0 ? '' : `${left} left${ms === null ? '' : `, about ${formatAge(ms)}`}`;
 }
 
 export function printScores(files: CampaignFiles, screen: Screen): void {
-  const { arms, faults, voids } = scoresIn(files);
+  const { arms, faults, voids } = scoreCampaign(files);
   for (const { arm, wins, leftAlone, lift } of arms) {
     const alone = leftAlone.of === 0 ? '' : `; without a fault ${formatScore(leftAlone)} left alone`;
     screen.out(`${arm}: ${formatScore(wins)} as they should${alone}`);
@@ -100,7 +100,7 @@ export async function writeReport(files: CampaignFiles, home: string, out?: stri
 const serialiseCampaign = (files: CampaignFiles): string =>
   jsonText('evaluation', {
     ...{ campaign: files.campaign, conditions: files.conditions, prompts: files.prompts() },
-    ...{ scores: scoresIn(files), trials: files.records() },
+    ...{ scores: scoreCampaign(files), trials: files.records() },
   });
 
 /** `medic eval report NAME [--out FILE]` */
@@ -127,7 +127,7 @@ export async function exportEval(
 
 /** Implements `medic eval import FILE`. Imports an exported campaign so that it can be read, compared or resumed. */
 export async function importEval(file: string, { home }: EvalOptions, screen: Screen): Promise<number> {
-  const { campaign, conditions, prompts, trials } = await readExported(file);
+  const { campaign, conditions, prompts, trials } = await readExportedCampaign(file);
   const files = createCampaign(home, campaign, { conditions, prompts });
   for (const record of trials) files.save(record);
   screen.out(`${campaign.name}: ${trials.length} of ${files.trials.length} trials`);
@@ -141,7 +141,7 @@ export async function compareEvals(
   { home, json, failIf }: EvalOptions & { readonly failIf?: 'worse' },
   screen: Screen,
 ): Promise<number> {
-  const [old, now] = [before, after].map((name) => scoresIn(openCampaign(home, name)));
+  const [old, now] = [before, after].map((name) => scoreCampaign(openCampaign(home, name)));
   const compared = old && now ? compareScores(old, now) : [];
   if (json) printJson(screen, 'comparison', { before, after, compared });
   else

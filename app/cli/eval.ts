@@ -1,20 +1,20 @@
 import { resolve } from 'node:path';
-import { labTypeNamed } from '../../chaos/labs.js';
+import { getLabType } from '../../chaos/labs.js';
 import { runCampaign } from '../eval/campaign.js';
 import { type CampaignFiles, openCampaign } from '../eval/files.js';
 import type { TrialRecord } from '../eval/scoring/record.js';
-import { isWin } from '../eval/scoring/verdict.js';
+import { hasTrialPassed } from '../eval/scoring/verdict.js';
 import { describeChildEvent } from './child-events.js';
-import { endOnSignals } from './end-on-signals.js';
+import { stopOnSignals } from './end-on-signals.js';
 import { beginCampaign, checkArms, type PlanOptions } from './eval-plan.js';
 import { printScores, describeRemaining, writeReport } from './eval-results.js';
 import { EXIT } from './exit-codes.js';
 import type { Screen } from './screen.js';
-import { typedCommand } from './typed-command.js';
+import { formatCliCommand } from './typed-command.js';
 
 /** Implements `medic eval run FILE [--like medic.yaml]`. Plans a campaign and runs it to completion. */
 export const runEval = async (file: string, options: PlanOptions, screen: Screen): Promise<number> =>
-  carryOn(await beginCampaign(file, options, screen), options.home, screen);
+  continueCampaign(await beginCampaign(file, options, screen), options.home, screen);
 
 /** Implements `medic eval resume NAME [--void]`. Continues a campaign from where it stopped. */
 export async function resumeEval(
@@ -25,20 +25,20 @@ export async function resumeEval(
   const files = openCampaign(home, name);
   await checkArms(files.campaign, home);
   if (withVoids) files.reopenVoids();
-  return carryOn(files, home, screen);
+  return continueCampaign(files, home, screen);
 }
 
 const POLL_INTERVAL_MS = 1_000;
 
-async function carryOn(files: CampaignFiles, home: string, screen: Screen): Promise<number> {
+async function continueCampaign(files: CampaignFiles, home: string, screen: Screen): Promise<number> {
   const { name, subject } = files.campaign;
-  await (await labTypeNamed(subject).lab()).fetch?.(screen.err);
+  await (await getLabType(subject).lab()).fetch?.(screen.err);
   const running = await runCampaign({
     ...{ home: resolve(home), files },
     report: (event) => screen.err(describeChildEvent(event)),
   });
-  const signals = endOnSignals(screen, () => {
-    screen.err(`go on with it: ${typedCommand(`eval resume ${name}`, home)}`);
+  const signals = stopOnSignals(screen, () => {
+    screen.err(`go on with it: ${formatCliCommand(`eval resume ${name}`, home)}`);
     return running.stop();
   });
   screen.out(`${name}: ${files.trials.length} trials, each is shown at ${running.uiUrl}`);
@@ -63,7 +63,7 @@ async function carryOn(files: CampaignFiles, home: string, screen: Screen): Prom
   }
   const open = files.trials.length - records.size;
   if (open > 0)
-    screen.err(`${open} trials did not come to an end; try them again: ${typedCommand(`eval resume ${name}`, home)}`);
+    screen.err(`${open} trials did not come to an end; try them again: ${formatCliCommand(`eval resume ${name}`, home)}`);
   printScores(files, screen);
   screen.out(`report: ${await writeReport(files, home)}`);
   return EXIT.ok;
@@ -73,5 +73,5 @@ function describeTrialRecord(record: TrialRecord): string {
   const { fault, arm } = record.trial;
   if (record.kind === 'void') return `${fault} with ${arm}: says nothing, ${record.why}`;
   const { verdict } = record;
-  return `${fault} with ${arm}: ${isWin(verdict) ? 'won' : `lost, missing ${verdict.missing.join(', ')}`}`;
+  return `${fault} with ${arm}: ${hasTrialPassed(verdict) ? 'won' : `lost, missing ${verdict.missing.join(', ')}`}`;
 }

@@ -16,7 +16,7 @@ export const EXIT = {
   pending: 8,
 } as const;
 
-const BY_CODE: Partial<Record<ErrorCode, number>> = {
+const EXIT_BY_ERROR_CODE: Partial<Record<ErrorCode, number>> = {
   MEDIC_USAGE: EXIT.usage,
   MEDIC_CHAOS_UNKNOWN_FAULT: EXIT.usage,
   MEDIC_MODEL_UNKNOWN: EXIT.usage,
@@ -35,4 +35,4 @@ const BY_CODE: Partial<Record<ErrorCode, number>> = {
 
 /** Returns the exit code for a user-facing error. */
 export const getExitCode = (code: ErrorCode): number =>
-  BY_CODE[code] ?? (code.startsWith('MEDIC_POLICY_') ? EXIT.denied : EXIT.failure);
+  EXIT_BY_ERROR_CODE[code] ?? (code.startsWith('MEDIC_POLICY_') ? EXIT.denied : EXIT.failure);

@@ -1,5 +1,5 @@
 import type { Section } from '../../src/domain/render/card.js';
-import { beginning, MARGIN, textWidth } from './paragraph.js';
+import { formatTag, MARGIN, textWidth } from './paragraph.js';
 import type { Screen } from './screen.js';
 import { wrap } from './wrap.js';
 
@@ -12,28 +12,28 @@ const RESERVED_ROWS = 2;
  * Lays out a heading and labelled sections to fit the terminal's height. Truncated lines end in `…`. Piped output is
  * never truncated.
  */
-export function fitted(
+export function fitToScreen(
   { head, sections }: { readonly head: string; readonly sections: readonly Section[] },
   screen: Screen,
 ): readonly string[] {
-  const whole = [head, ...sections.flatMap(([name, lines]) => beside(name, lines))];
+  const whole = [head, ...sections.flatMap(([name, lines]) => labelLines(name, lines))];
   if (!screen.isTty) return whole;
   const layouts = ROWS_PER_LINE_LIMITS.map((most) => [
-    ...cut(head, { width: screen.columns, most }),
+    ...truncateLine(head, { width: screen.columns, most }),
     ...sections.flatMap(([name, lines]) =>
-      beside(
+      labelLines(
         name,
-        lines.flatMap((line) => cut(line, { width: textWidth(screen), most })),
+        lines.flatMap((line) => truncateLine(line, { width: textWidth(screen), most })),
       ),
     ),
   ]);
   return layouts.find(({ length }) => length <= screen.rows - RESERVED_ROWS) ?? layouts.at(-1) ?? whole;
 }
 
-const beside = (name: string, lines: readonly string[]): string[] =>
-  lines.map((line, i) => (i === 0 ? beginning(name) : MARGIN) + line);
+const labelLines = (name: string, lines: readonly string[]): string[] =>
+  lines.map((line, i) => (i === 0 ? formatTag(name) : MARGIN) + line);
 
-function cut(line: string, { width, most }: { readonly width: number; readonly most: number }): readonly string[] {
+function truncateLine(line: string, { width, most }: { readonly width: number; readonly most: number }): readonly string[] {
   const rows = wrap(line, { first: width });
   if (rows.length <= most) return rows;
   return [...rows.slice(0, most - 1), `${rows[most - 1]?.slice(0, width - 2)} …`];

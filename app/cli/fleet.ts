@@ -1,6 +1,6 @@
 import type { ProfileName } from '../../src/domain/profile.js';
-import { seconds } from '../../src/domain/render/story.js';
-import { inTurns } from '../../src/util/in-turns.js';
+import { formatMsAsSeconds } from '../../src/domain/render/story.js';
+import { limitConcurrency } from '../../src/util/in-turns.js';
 import { allSettled } from '../client/all-settled.js';
 import { readTemporalEndpoint } from '../client/temporal-env.js';
 import type { FleetSubject } from '../config/subject.js';
@@ -8,12 +8,12 @@ import { bringUpFleet, type FleetOptions, type RunningFleet } from '../instance/
 import type { WorkerSettings } from '../worker/settings.js';
 import { warnWhenBusy } from './busy.js';
 import { describeChildEvent } from './child-events.js';
-import { sayHeading, sayOn } from './demo-lines.js';
-import { endOnSignals } from './end-on-signals.js';
-import { meetDeps, loadOnboarding } from './entrance.js';
+import { printHeading, createLinePrinter } from './demo-lines.js';
+import { stopOnSignals } from './end-on-signals.js';
+import { getConnectionDeps, loadOnboarding } from './entrance.js';
 import { describeReasoner } from './reasoner.js';
 import type { Screen } from './screen.js';
-import { typedCommand } from './typed-command.js';
+import { formatCliCommand } from './typed-command.js';
 
 export interface FleetUpOptions {
   readonly home: string;
@@ -25,22 +25,22 @@ export interface FleetUpOptions {
 }
 
 /** Maximum number of concurrent first connections. An unresponsive cluster takes seconds, and there may be hundreds. */
-const MET_AT_ONCE = 32;
+const MAX_CONCURRENT_CONNECTS = 32;
 
 /** Monitors and operates existing clusters until Ctrl-C. First prints what PD reports about each. */
-export async function careFor(
+export async function runFleet(
   subjects: readonly FleetSubject[],
   { configFile, intake, ...options }: FleetUpOptions & Pick<FleetOptions, 'configFile' | 'intake'>,
   screen: Screen,
 ): Promise<never> {
-  const say = sayOn(screen);
-  sayHeading({ ...options, reasoner: describeReasoner(options.reasoner, process.env) }, screen);
-  const turns = inTurns(MET_AT_ONCE);
+  const say = createLinePrinter(screen);
+  printHeading({ ...options, reasoner: describeReasoner(options.reasoner, process.env) }, screen);
+  const turns = limitConcurrency(MAX_CONCURRENT_CONNECTS);
   const words = await allSettled(subjects.map((subject) => turns(() => describeCluster(subject))));
   for (const [at, { name }] of subjects.entries()) say(name, words[at] ?? '');
   const began = performance.now();
   let running: RunningFleet | null = null;
-  endOnSignals(screen, () => running?.stop() ?? null);
+  stopOnSignals(screen, () => running?.stop() ?? null);
   running = await bringUpFleet({
     ...options,
     configFile,
@@ -52,8 +52,8 @@ export async function careFor(
   });
   warnWhenBusy(running, say);
   const ui = running.uiUrl === null ? '' : ` · ui ${running.uiUrl}`;
-  say('up', `temporal ${running.address}${ui} · metrics ${running.metricsUrl}`, seconds(performance.now() - began));
-  say('next', `${typedCommand('tickets', options.home)} · Ctrl-C ends what was started here; tickets are kept`);
+  say('up', `temporal ${running.address}${ui} · metrics ${running.metricsUrl}`, formatMsAsSeconds(performance.now() - began));
+  say('next', `${formatCliCommand('tickets', options.home)} · Ctrl-C ends what was started here; tickets are kept`);
   return new Promise<never>(() => {});
 }
 
@@ -62,7 +62,7 @@ export async function careFor(
  * Medic is for.
  */
 async function describeCluster(subject: FleetSubject): Promise<string> {
-  const met = await (await loadOnboarding(subject.type)).meet(subject, meetDeps());
+  const met = await (await loadOnboarding(subject.type)).meet(subject, getConnectionDeps());
   const how = `autonomy ${subject.autonomy}${subject.autonomy === 'observe' ? ': proposals only, nothing runs' : ''}`;
   return `${met.known ? met.value : `cannot be read yet (${met.reason})`} · ${how}`;
 }

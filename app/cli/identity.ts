@@ -1,13 +1,13 @@
 import { existsSync } from 'node:fs';
 import { dirname, join, resolve } from 'node:path';
-import { createIdentity, type Identity, readIdentity, userHome, usualIdentityFile } from '../../src/config/identity.js';
+import { createIdentity, type Identity, readIdentity, getUserHome, getDefaultIdentityFile } from '../../src/config/identity.js';
 import { PERSON_NAME } from '../../src/config/people.js';
 import { MedicError } from '../../src/domain/errors.js';
-import { loadMedic } from '../config/medic.js';
-import { configFile } from './config-file.js';
+import { loadMedicConfig } from '../config/medic.js';
+import { resolveConfigFile } from './config-file.js';
 import { EXIT } from './exit-codes.js';
 import { printJson, type Screen } from './screen.js';
-import { speaker } from './speaker.js';
+import { getAuthorName } from './speaker.js';
 
 export interface IdentityOptions {
   readonly file?: string;
@@ -18,14 +18,14 @@ export interface IdentityOptions {
 
 /** Returns the path of the specified identity file, or of the default one. */
 export const identityPath = (asked: string | undefined): string =>
-  resolve(asked ?? usualIdentityFile(process.env, userHome()));
+  resolve(asked ?? getDefaultIdentityFile(process.env, getUserHome()));
 
 /** Implements `medic identity create`. Generates a key pair and prints the line to add to medic.yaml. */
 export async function newIdentity(
   { name: asked, ...options }: IdentityOptions & { readonly name?: string },
   screen: Screen,
 ): Promise<number> {
-  const name = asked ?? speaker(undefined).toLowerCase();
+  const name = asked ?? getAuthorName(undefined).toLowerCase();
   if (!PERSON_NAME.test(name))
     throw new MedicError('MEDIC_USAGE', `\`${name}\` is no name like \`ana\``, 'Pass --name.');
   const path = identityPath(options.file);
@@ -39,11 +39,11 @@ export async function newIdentity(
 /** Implements `medic identity show`. Prints the medic.yaml line for an existing identity. */
 export async function showIdentity(options: IdentityOptions, screen: Screen): Promise<number> {
   const path = identityPath(options.file);
-  await printIdentity(await identityAt(path), { path, ...options }, screen);
+  await printIdentity(await requireIdentity(path), { path, ...options }, screen);
   return EXIT.ok;
 }
 
-async function identityAt(path: string): Promise<Identity> {
+async function requireIdentity(path: string): Promise<Identity> {
   const identity = await readIdentity(path);
   if (!identity) throw new MedicError('MEDIC_IDENTITY_UNREADABLE', `${path}  there is no such file`);
   return identity;
@@ -56,8 +56,8 @@ async function printIdentity(
   screen: Screen,
 ): Promise<void> {
   if (json) return printJson(screen, 'identity', { name, key: publicKey, file: path });
-  const file = configFile(config);
-  const roles = await rolesIn(file);
+  const file = resolveConfigFile(config);
+  const roles = await loadRoles(file);
   screen.out(`- { name: ${name}, key: ${publicKey}, roles: [${roles[0] ?? 'approver'}] }`);
   screen.err(`The private key is in ${path}, for you alone.`);
   screen.err(`Put the line below \`people:\` in ${file ?? 'medic.yaml'} (docs/tickets.md).`);
@@ -69,8 +69,8 @@ async function printIdentity(
 }
 
 /** Returns the roles in medic.yaml. An invalid file yields none, so that the key can still be created. */
-const rolesIn = (file: string | null): Promise<string[]> =>
-  loadMedic(file).then(
+const loadRoles = (file: string | null): Promise<string[]> =>
+  loadMedicConfig(file).then(
     ({ authority }) => Object.keys(authority.roles),
     () => [],
   );
@@ -82,6 +82,6 @@ function findGitRoot(path: string): string | null {
 }
 
 /** Returns the identity to sign with, or `null` if none was specified and there is no key in the default location. */
-export async function signer(asked: string | undefined): Promise<Identity | null> {
-  return asked === undefined ? readIdentity(identityPath(undefined)) : identityAt(identityPath(asked));
+export async function loadSigningIdentity(asked: string | undefined): Promise<Identity | null> {
+  return asked === undefined ? readIdentity(identityPath(undefined)) : requireIdentity(identityPath(asked));
 }

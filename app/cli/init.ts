@@ -1,24 +1,24 @@
 import { writeFile } from 'node:fs/promises';
 import { resolve } from 'node:path';
 import { NAME } from '../../src/config/name.js';
-import { shortName, writeMedic } from '../../src/config/write-medic.js';
+import { toShortName, renderMedicConfig } from '../../src/config/write-medic.js';
 import { MedicError } from '../../src/domain/errors.js';
-import { counted } from '../../src/domain/render/story.js';
-import type { Sketch } from '../../src/subject/onboarding.js';
-import { parseMedic } from '../config/medic.js';
-import { usualConfigFile } from './config-file.js';
+import { formatCountWithNoun } from '../../src/domain/render/story.js';
+import type { SubjectDraft } from '../../src/subject/onboarding.js';
+import { parseMedicConfig } from '../config/medic.js';
+import { getDefaultConfigFile } from './config-file.js';
 import {
-  type Entered,
-  type EntranceOptions,
-  enteredSubject,
+  type DiscoveryTarget,
+  type DiscoveryCliOptions,
+  buildSubjectFromFlags,
   listDiscoveryOptions,
-  meetDeps,
-  needEntrance,
+  getConnectionDeps,
+  requireDiscoveryTarget,
   loadOnboarding,
 } from './entrance.js';
 import { EXIT } from './exit-codes.js';
 import type { Screen } from './screen.js';
-import { typedCommand } from './typed-command.js';
+import { formatCliCommand } from './typed-command.js';
 
 export interface InitOptions {
   /** Defaults to the name of the deployment, or else to the subject type. */
@@ -33,32 +33,32 @@ export interface InitOptions {
  * @throws MedicError `MEDIC_USAGE`, `MEDIC_INIT_EXISTS`, `MEDIC_PD_UNREADABLE`, `MEDIC_TIUP_UNKNOWN`,
  *   `MEDIC_TLS_UNUSABLE`, `MEDIC_CONFIG_*`
  */
-export async function init(options: InitOptions & EntranceOptions, screen: Screen): Promise<number> {
-  const entered = needEntrance('init', options);
+export async function init(options: InitOptions & DiscoveryCliOptions, screen: Screen): Promise<number> {
+  const entered = requireDiscoveryTarget('init', options);
   const sketch = await buildConfigDraft(entered);
-  const name = options.subject ?? shortName(sketch.name ?? entered.type.name, 'c');
+  const name = options.subject ?? toShortName(sketch.name ?? entered.type.name, 'c');
   if (!NAME.test(name))
     throw new MedicError('MEDIC_USAGE', `--subject must be a short name like \`prod-east\`, not \`${name}\``);
   const path = resolve(options.out);
-  const text = writeMedic({ name, type: entered.type.name, sketch });
-  parseMedic({ path, text });
-  await writeNew(path, text);
+  const text = renderMedicConfig({ name, type: entered.type.name, sketch });
+  parseMedicConfig({ path, text });
+  await writeNewFile(path, text);
   screen.out(options.out);
-  screen.err(`${name}: ${sketch.words}, ${counted(sketch.hosts.length, 'host')}, autonomy observe`);
-  const config = path === usualConfigFile() ? undefined : options.out;
-  screen.err(`next: ${['doctor', 'up'].map((verb) => typedCommand(verb, { config })).join(' · ')}`);
+  screen.err(`${name}: ${sketch.words}, ${formatCountWithNoun(sketch.hosts.length, 'host')}, autonomy observe`);
+  const config = path === getDefaultConfigFile() ? undefined : options.out;
+  screen.err(`next: ${['doctor', 'up'].map((verb) => formatCliCommand(verb, { config })).join(' · ')}`);
   return EXIT.ok;
 }
 
-async function buildConfigDraft(entered: Entered): Promise<Sketch> {
+async function buildConfigDraft(entered: DiscoveryTarget): Promise<SubjectDraft> {
   const { type, flags } = entered;
   // Validate options that `observe` also accepts as a subject, so that errors use the medic.yaml wording.
   const isObservable = listDiscoveryOptions('observe').some(({ flag }) => flag === flags.entrance);
-  if (isObservable) await enteredSubject(type.name, entered, 'init');
-  return (await loadOnboarding(type.name)).sketch(flags, meetDeps());
+  if (isObservable) await buildSubjectFromFlags(type.name, entered, 'init');
+  return (await loadOnboarding(type.name)).sketch(flags, getConnectionDeps());
 }
 
-async function writeNew(path: string, text: string): Promise<void> {
+async function writeNewFile(path: string, text: string): Promise<void> {
   try {
     await writeFile(path, text, { flag: 'wx' });
   } catch (error) {

@@ -4,17 +4,17 @@ import type { BudgetView } from '../../src/domain/budget/budget-view.js';
 import type { BudgetPort } from '../../src/domain/budget/reservation.js';
 import { MedicError } from '../../src/domain/errors.js';
 import {
-  budgetByJournal,
+  createOfflineBudget,
   createInstanceBudget,
   type InstanceBudget,
-  viewOfJournal,
+  readBudgetViewFromJournal,
 } from '../budget/instance-budget.js';
 import { contentFiles } from '../config/content.js';
 import { readInstance } from '../instance/process/instance.js';
 import type { Session } from './session.js';
 
 /** Returns the budget of the instance running in a home directory. Throws `MEDIC_INSTANCE_NOT_RUNNING`. */
-export const budgetOfHome = (home: string, client: Client): InstanceBudget =>
+export const openInstanceBudget = (home: string, client: Client): InstanceBudget =>
   createInstanceBudget({
     client,
     taskQueue: readInstance({ home }).taskQueuePrefix,
@@ -24,15 +24,15 @@ export const budgetOfHome = (home: string, client: Client): InstanceBudget =>
   });
 
 /** Reads a home directory's budget from its journal alone. Returns `null` if the journal is empty. */
-export const journalOfHome = (home: string): Promise<BudgetView | null> =>
-  viewOfJournal({ home: resolve(home), budgetFile: contentFiles().budgetFile, now: Date.now });
+export const readJournalBudget = (home: string): Promise<BudgetView | null> =>
+  readBudgetViewFromJournal({ home: resolve(home), budgetFile: contentFiles().budgetFile, now: Date.now });
 
 /**
  * Returns the budget of the running instance. If none is running, uses the spending recorded in the home directory's
  * journal. Throws `MEDIC_BUDGET_UNREACHABLE`.
  */
-export function budgetOfSession({ client, isSilent, why }: Session, home: string): BudgetPort {
-  if (client !== null) return budgetOfHome(home, client).port;
+export function getSessionBudget({ client, isSilent, why }: Session, home: string): BudgetPort {
+  if (client !== null) return openInstanceBudget(home, client).port;
   if (isSilent) throw new MedicError('MEDIC_BUDGET_UNREACHABLE', `the budget of ${home} does not answer: ${why}`);
-  return budgetByJournal({ home: resolve(home), budgetFile: contentFiles().budgetFile, now: Date.now });
+  return createOfflineBudget({ home: resolve(home), budgetFile: contentFiles().budgetFile, now: Date.now });
 }

@@ -4,13 +4,13 @@ import { MedicError } from '../../src/domain/errors.js';
 import type { KnowledgeDocument } from '../../src/knowledge/document.js';
 import { publishToConfluence } from '../../src/knowledge/publish/confluence.js';
 import { publishOnBranch } from '../../src/knowledge/publish/git-branch.js';
-import type { Published } from '../../src/knowledge/publish/publication.js';
-import { claimsWithout } from '../../src/knowledge/review.js';
-import { writeForPeople } from '../../src/knowledge/write-for-people.js';
-import { loadMedic } from '../config/medic.js';
-import { configFile } from './config-file.js';
+import type { PublishResult } from '../../src/knowledge/publish/publication.js';
+import { listUncitedClaims } from '../../src/knowledge/review.js';
+import { writeUserFile } from '../../src/knowledge/write-for-people.js';
+import { loadMedicConfig } from '../config/medic.js';
+import { resolveConfigFile } from './config-file.js';
 import { EXIT } from './exit-codes.js';
-import { documentNamed, type KnowledgeOptions, openKnowledge } from './knowledge.js';
+import { findDocument, type KnowledgeOptions, openKnowledge } from './knowledge.js';
 import { printJson, type Screen } from './screen.js';
 
 export interface PublishOptions extends KnowledgeOptions {
@@ -26,8 +26,8 @@ export interface PublishOptions extends KnowledgeOptions {
 /** Implements `medic knowledge publish NAME --to PLACE`. This is the only way that anything gets published. */
 export async function publishKnowledge(name: string, options: PublishOptions, screen: Screen): Promise<number> {
   const { folder, knowledge } = await openKnowledge(options);
-  const document = documentNamed((await knowledge.read()).documents, name);
-  refuseUnfounded(document);
+  const document = findDocument((await knowledge.read()).documents, name);
+  assertClaimsHaveEvidence(document);
   const published = await publish(document, { ...options, folder });
   if (options.json) printJson(screen, 'knowledge-published', { name: document.name, to: options.to, ...published });
   else screen.out(`${published.where}: ${published.note}`);
@@ -35,8 +35,8 @@ export async function publishKnowledge(name: string, options: PublishOptions, sc
 }
 
 /** Refuses to publish a document that claims a cause without evidence. */
-function refuseUnfounded(document: KnowledgeDocument): void {
-  const claims = claimsWithout(document);
+function assertClaimsHaveEvidence(document: KnowledgeDocument): void {
+  const claims = listUncitedClaims(document);
   if (claims.length === 0) return;
   const lines = claims.map(({ sentence, why }) => `"${sentence}": ${why}`);
   throw new MedicError('MEDIC_KNOWLEDGE_UNFOUNDED', `${document.name}: ${lines.join('; ')}`);
@@ -45,11 +45,11 @@ function refuseUnfounded(document: KnowledgeDocument): void {
 function publish(
   document: KnowledgeDocument,
   options: PublishOptions & { readonly folder: string },
-): Promise<Published> {
+): Promise<PublishResult> {
   const { name, path, title, body } = document;
   switch (options.to) {
     case 'markdown':
-      return asMarkdown(body, options.file);
+      return publishMarkdown(body, options.file);
     case 'git': {
       const message = `Post-mortem: ${title}\n\nPublished by ${options.by} with Medic.`;
       return publishOnBranch(options.folder, { path, branch: options.branch ?? name, message });
@@ -59,14 +59,14 @@ function publish(
   }
 }
 
-async function asMarkdown(body: string, file: string | undefined): Promise<Published> {
+async function publishMarkdown(body: string, file: string | undefined): Promise<PublishResult> {
   if (file === undefined) throw new MedicError('MEDIC_USAGE', '--to markdown needs --file');
-  await writeForPeople(resolve(file), body);
+  await writeUserFile(resolve(file), body);
   return { where: file, note: 'Markdown, without the head that is for searches' };
 }
 
 async function onConfluence({ title, body, at }: KnowledgeDocument, { config, by, replace }: PublishOptions) {
-  const { knowledge } = await loadMedic(configFile(config));
+  const { knowledge } = await loadMedicConfig(resolveConfigFile(config));
   if (!knowledge?.confluence)
     throw new MedicError(
       'MEDIC_USAGE',

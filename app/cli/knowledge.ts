@@ -1,19 +1,19 @@
 import { existsSync } from 'node:fs';
 import { basename, join, resolve } from 'node:path';
-import { knowledgeFolder } from '../../src/config/knowledge.js';
-import { closest } from '../../src/domain/closest.js';
+import { resolveKnowledgeFolder } from '../../src/config/knowledge.js';
+import { findClosestMatch } from '../../src/domain/closest.js';
 import { MedicError } from '../../src/domain/errors.js';
 import { instant, parseTicketId, type TicketId } from '../../src/domain/ids.js';
 import { createArchive } from '../../src/evidence/archive.js';
-import { factText, type KnowledgeDocument, readDocument } from '../../src/knowledge/document.js';
+import { getMetadataText, type KnowledgeDocument, parseKnowledgeDocument } from '../../src/knowledge/document.js';
 import { readFileStart } from '../../src/knowledge/folder.js';
-import { forget } from '../../src/knowledge/forgotten.js';
-import { createKnowledge, type KnowledgeBase } from '../../src/knowledge/knowledge.js';
+import { forgetDocument } from '../../src/knowledge/forgotten.js';
+import { createKnowledgeBase, type KnowledgeBase } from '../../src/knowledge/knowledge.js';
 import { formatAge } from '../../src/knowledge/recall.js';
 import { reviewDocument } from '../../src/knowledge/review.js';
-import { writeForPeople } from '../../src/knowledge/write-for-people.js';
-import { loadMedic } from '../config/medic.js';
-import { configFile } from './config-file.js';
+import { writeUserFile } from '../../src/knowledge/write-for-people.js';
+import { loadMedicConfig } from '../config/medic.js';
+import { resolveConfigFile } from './config-file.js';
 import { EXIT } from './exit-codes.js';
 import { printJson, type Screen } from './screen.js';
 import { printTable } from './table.js';
@@ -35,11 +35,11 @@ export interface OpenKnowledge {
  * demo has one.
  */
 export async function openKnowledge({ home, config }: KnowledgeOptions): Promise<OpenKnowledge> {
-  const file = configFile(config);
+  const file = resolveConfigFile(config);
   const [ofUp, ofDemo] = [join(resolve(home), 'knowledge'), join(resolve(home), 'demo', 'knowledge')];
   const otherwise = existsSync(ofUp) || !existsSync(ofDemo) ? ofUp : ofDemo;
-  const folder = knowledgeFolder(await loadMedic(file), { configFile: file, otherwise });
-  return { folder, knowledge: createKnowledge(async () => folder) };
+  const folder = resolveKnowledgeFolder(await loadMedicConfig(file), { configFile: file, otherwise });
+  return { folder, knowledge: createKnowledgeBase(async () => folder) };
 }
 
 const MAX_RESULTS = 20;
@@ -52,7 +52,7 @@ export async function searchKnowledge(words: string, options: KnowledgeOptions, 
   const found = search.find(words).slice(0, MAX_RESULTS);
   const told = found.map(({ document }) => ({
     ...{ name: document.name, title: document.title, at: document.at, age: formatAge(document.at, now) },
-    ...{ cause: factText(document, 'cause'), outcome: factText(document, 'outcome') },
+    ...{ cause: getMetadataText(document, 'cause'), outcome: getMetadataText(document, 'outcome') },
   }));
   if (options.json) printJson(screen, 'knowledge', told);
   else if (told.length > 0)
@@ -68,7 +68,7 @@ export async function searchKnowledge(words: string, options: KnowledgeOptions, 
 /** `medic knowledge add FILE` or `add TICKET` */
 export async function addKnowledge(what: string, options: KnowledgeOptions, screen: Screen): Promise<number> {
   const open = await openKnowledge(options);
-  const added = parseTicketId(what) ? await draftAgain(what as TicketId, options, open) : await copyInto(open, what);
+  const added = parseTicketId(what) ? await draftFromTicket(what as TicketId, options, open) : await importDocument(open, what);
   if (options.json) printJson(screen, 'knowledge-added', added);
   else {
     screen.out(`${added.file}: ${added.note}`);
@@ -77,14 +77,14 @@ export async function addKnowledge(what: string, options: KnowledgeOptions, scre
   return EXIT.ok;
 }
 
-async function draftAgain(id: TicketId, { home }: KnowledgeOptions, { knowledge }: OpenKnowledge) {
+async function draftFromTicket(id: TicketId, { home }: KnowledgeOptions, { knowledge }: OpenKnowledge) {
   const archived = await createArchive({ home: resolve(home) }).load(id);
   if (!archived) throw new MedicError('MEDIC_TICKET_UNKNOWN', `${id} is not in the archive of ${home}`);
   const ticket = { ...archived.ticket, trail: { ...archived.ticket.trail, events: archived.trail } };
   return { ...(await knowledge.learn(ticket)), findings: [] };
 }
 
-async function copyInto({ folder }: OpenKnowledge, path: string) {
+async function importDocument({ folder }: OpenKnowledge, path: string) {
   const file = join(folder, basename(path));
   if (existsSync(file))
     throw new MedicError(
@@ -95,8 +95,8 @@ async function copyInto({ folder }: OpenKnowledge, path: string) {
   const text = await readFileStart(path).catch((failure: Error) => {
     throw new MedicError('MEDIC_CONFIG_UNREADABLE', `${path}  ${failure.message}`);
   });
-  await writeForPeople(file, text);
-  return { file, note: 'it is found from now on', findings: reviewDocument(readDocument(basename(path), text)) };
+  await writeUserFile(file, text);
+  return { file, note: 'it is found from now on', findings: reviewDocument(parseKnowledgeDocument(basename(path), text)) };
 }
 
 /** Implements `medic knowledge check [NAME]`. Exits with 3 if anything needs fixing. */
@@ -107,7 +107,7 @@ export async function checkKnowledge(
 ): Promise<number> {
   const { knowledge } = await openKnowledge(options);
   const { documents, complaints } = await knowledge.read();
-  const chosen = name === undefined ? documents : [documentNamed(documents, name)];
+  const chosen = name === undefined ? documents : [findDocument(documents, name)];
   const findings = [
     ...(name === undefined ? complaints.map((seen) => ({ check: '-', state: 'fix' as const, seen })) : []),
     ...chosen.flatMap(reviewDocument),
@@ -129,23 +129,23 @@ export async function forgetKnowledge(
   screen: Screen,
 ): Promise<number> {
   const { folder, knowledge } = await openKnowledge(options);
-  const document = documentNamed((await knowledge.read()).documents, name);
+  const document = findDocument((await knowledge.read()).documents, name);
   const entry = { name: document.name, by: options.by, at: instant(Date.now()), reason: options.reason };
-  const file = await forget(folder, entry);
+  const file = await forgetDocument(folder, entry);
   if (options.json) printJson(screen, 'knowledge-forgotten', { ...entry, file });
   else screen.out(`${document.name} is not found any more; its file stays, and ${file} says why`);
   return EXIT.ok;
 }
 
 /** Finds a document by its full name or its last path segment. Throws `MEDIC_KNOWLEDGE_UNKNOWN`. */
-export function documentNamed(documents: readonly KnowledgeDocument[], name: string): KnowledgeDocument {
+export function findDocument(documents: readonly KnowledgeDocument[], name: string): KnowledgeDocument {
   const wanted = name.replace(/\.(md|markdown|txt)$/i, '');
   const found = documents.filter((one) => one.name === wanted || one.name.endsWith(`/${wanted}`));
   const [only] = found;
   if (only && found.length === 1) return only;
   if (only)
     throw new MedicError('MEDIC_KNOWLEDGE_UNKNOWN', `${name} could be ${found.map((one) => one.name).join(', ')}`);
-  const near = closest(
+  const near = findClosestMatch(
     wanted,
     documents.map((one) => one.name),
   );

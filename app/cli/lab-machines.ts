@@ -1,6 +1,6 @@
 import type { Lab } from '../../chaos/lab.js';
 import type { LabSubjectType, LaunchedMachines, MachinesOptions, MachinesType } from '../../chaos/lab-type.js';
-import { LAB_TYPES, labTypeNamed } from '../../chaos/labs.js';
+import { LAB_TYPES, getLabType } from '../../chaos/labs.js';
 import { MedicError } from '../../src/domain/errors.js';
 import { EXIT } from './exit-codes.js';
 import { machinesDir } from './lab-dir.js';
@@ -32,20 +32,20 @@ export async function startMachines(
   const programs = { 'pd-server': pdServer, 'tikv-server': tikvServer };
   const machines = await loadMachinesType(type);
   const launched = await machines.launch({ dir: machinesDir(home), stores, shape, profile, programs, leash, tell });
-  return { ...launched, missing: await missingIn(launched.lab) };
+  return { ...launched, missing: await listUnmetConditions(launched.lab) };
 }
 
-const HEALTHY_WITHIN_MS = 120_000;
+const HEALTH_TIMEOUT_MS = 120_000;
 
-async function missingIn(lab: Lab): Promise<readonly string[]> {
-  const health = await lab.waitHealthy({ deadlineMs: HEALTHY_WITHIN_MS, leaders: 'anywhere' });
+async function listUnmetConditions(lab: Lab): Promise<readonly string[]> {
+  const health = await lab.waitHealthy({ deadlineMs: HEALTH_TIMEOUT_MS, leaders: 'anywhere' });
   return health.healthy ? [] : health.missing;
 }
 
 /** `medic lab up --machines` */
 export async function machinesUp(options: MachinesCliOptions & { readonly type: string }, screen: Screen): Promise<number> {
   const began = performance.now();
-  const type = labTypeNamed(options.type);
+  const type = getLabType(options.type);
   const { missing, programs, login, configFile } = await startMachines(type, options, {
     leash: 'none',
     tell: screen.err,

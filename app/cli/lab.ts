@@ -1,5 +1,5 @@
 import type { LabNode } from '../../chaos/lab.js';
-import { LAB_TYPES, labAt, labTypeNamed } from '../../chaos/labs.js';
+import { LAB_TYPES, connectToLab, getLabType } from '../../chaos/labs.js';
 import { MedicError } from '../../src/domain/errors.js';
 import type { ProfileName } from '../../src/domain/profile.js';
 import { getHomeLockHolder } from '../instance/process/instance.js';
@@ -8,7 +8,7 @@ import { resolveLabDir, machinesDir, standaloneLabDir } from './lab-dir.js';
 import { printJson, type Screen } from './screen.js';
 import { printTable } from './table.js';
 
-const HEALTHY_WITHIN_MS = 45_000;
+const HEALTH_TIMEOUT_MS = 45_000;
 
 /** Implements `medic lab up`. Starts a standalone lab that runs until `lab down`. */
 export async function labUp(
@@ -16,11 +16,11 @@ export async function labUp(
   screen: Screen,
 ): Promise<number> {
   const dir = standaloneLabDir(options.home);
-  const kind = await labTypeNamed(options.type).lab();
+  const kind = await getLabType(options.type).lab();
   await kind.fetch?.(screen.err);
   const launched = kind.launch({ dir, profile: options.profile, shape: { stores: options.stores }, leash: 'none' });
   const lab = await launched.ready;
-  const health = await lab.waitHealthy({ deadlineMs: HEALTHY_WITHIN_MS, leaders: 'anywhere' });
+  const health = await lab.waitHealthy({ deadlineMs: HEALTH_TIMEOUT_MS, leaders: 'anywhere' });
   if (!health.healthy) {
     screen.err(`the lab runs but is not healthy yet: ${health.missing.join('; ')}`);
     return EXIT.findings;
@@ -60,7 +60,7 @@ export async function labStatus(
   options: { readonly home: string; readonly json?: boolean; readonly machines?: boolean },
   screen: Screen,
 ): Promise<number> {
-  const nodes = await (await labAt((options.machines ? machinesDir : resolveLabDir)(options.home))).ps();
+  const nodes = await (await connectToLab((options.machines ? machinesDir : resolveLabDir)(options.home))).ps();
   if (options.json) printJson(screen, 'nodes', nodes);
   else printTable(screen, nodeTable(nodes));
   return nodes.every((node) => node.state === 'running') ? EXIT.ok : EXIT.findings;

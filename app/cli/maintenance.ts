@@ -3,30 +3,30 @@ import { type DispatcherState, type Freeze, getMaintenanceState, type PastFreeze
 import {
   type MaintenanceRequest,
   type MaintenanceWindow,
-  type WindowEnd,
-  windowName,
+  type EndMaintenanceRequest,
+  getWindowSigningId,
 } from '../../src/domain/dispatch/maintenance.js';
 import { MedicError } from '../../src/domain/errors.js';
-import { violationName } from '../../src/domain/monitor/violation.js';
+import { formatViolationName } from '../../src/domain/monitor/violation.js';
 import { formatAuthor } from '../../src/domain/render/story.js';
 import { getDispatcherId, MESSAGES, QUERIES } from '../../workflows/contract.js';
 import { type NamedDispatcher, readDispatchers } from '../client/desk-states.js';
-import { age } from './age.js';
-import { inAWhile, type SpeakerOptions, sayAs } from './answer.js';
+import { formatAge } from './age.js';
+import { getShortExpiry, type SpeakerOptions, signUserMessage } from './answer.js';
 import { EXIT } from './exit-codes.js';
 import { throwRefusal, throwUnknownSubject } from './refusal.js';
 import { printJson, type Screen } from './screen.js';
 import { type LiveSession, withLiveSession } from './session.js';
-import { speaker } from './speaker.js';
+import { getAuthorName } from './speaker.js';
 import { printTable } from './table.js';
-import { typedCommand } from './typed-command.js';
+import { formatCliCommand } from './typed-command.js';
 
-interface Common extends SpeakerOptions {
+interface CommonOptions extends SpeakerOptions {
   readonly home: string;
   readonly subject: string;
 }
 
-export interface MaintenanceOptions extends Common {
+export interface MaintenanceOptions extends CommonOptions {
   readonly target?: string;
   readonly all?: boolean;
   readonly for?: string;
@@ -38,9 +38,9 @@ export async function beginMaintenance(options: MaintenanceOptions, screen: Scre
   const request = toRequest(options);
   return withLiveSession(options.home, async (session) => {
     const window = await updateDispatcher<MaintenanceRequest>(session, options, { name: MESSAGES.maintain, message: request });
-    screen.out(`${options.subject} ${window.id} of ${onWhat(window)} until ${window.until}`);
+    screen.out(`${options.subject} ${window.id} of ${formatTarget(window)} until ${window.until}`);
     screen.err('What is violated there until then is recorded, not filed, and nothing acts on it. Earlier:');
-    screen.err(`  ${typedCommand(`maintenance end ${window.id}`, options.home)}`);
+    screen.err(`  ${formatCliCommand(`maintenance end ${window.id}`, options.home)}`);
     return EXIT.ok;
   });
 }
@@ -53,13 +53,13 @@ function toRequest({ target, all, for: time, reason, by }: MaintenanceOptions): 
   const forMs = parseDuration(time);
   if (forMs === null) throw usage(`--for must be a duration like \`30m\` or \`2h\`, not \`${time}\``);
   if (!reason) throw usage('maintenance needs --reason, which is recorded');
-  return { target: target ?? null, forMs, by: speaker(by), reason };
+  return { target: target ?? null, forMs, by: getAuthorName(by), reason };
 }
 
 /** `medic maintenance end ID` */
-export const endMaintenance = (id: string, options: Common, screen: Screen): Promise<number> =>
+export const endMaintenance = (id: string, options: CommonOptions, screen: Screen): Promise<number> =>
   withLiveSession(options.home, async (session) => {
-    const message = await endAs(session, id, options);
+    const message = await buildWindowEnd(session, id, options);
     const window = await updateDispatcher(session, options, { name: MESSAGES.endMaintenance, message });
     const left = window.recorded.filter(({ isActive }) => isActive).length;
     screen.out(
@@ -72,20 +72,20 @@ export const endMaintenance = (id: string, options: Common, screen: Screen): Pro
  * Builds a request to end a maintenance window, signed for that specific window. The dispatcher rejects it if the
  * window is not open.
  */
-async function endAs({ client }: LiveSession, id: string, options: Common): Promise<WindowEnd> {
+async function buildWindowEnd({ client }: LiveSession, id: string, options: CommonOptions): Promise<EndMaintenanceRequest> {
   const { subject } = options;
   const desk = await client.workflow
     .getHandle(getDispatcherId(subject))
     .query<DispatcherState>(QUERIES.desk)
     .catch(throwUnknownSubject(subject));
   const window = getMaintenanceState(desk).open.find((each) => each.id === id);
-  const run = window ? windowName(subject, window) : '';
-  return sayAs(options, { purpose: 'end of maintenance', run, said: { id, expiresAt: inAWhile(Date.now()) } });
+  const run = window ? getWindowSigningId(subject, window) : '';
+  return signUserMessage(options, { purpose: 'end of maintenance', run, said: { id, expiresAt: getShortExpiry(Date.now()) } });
 }
 
 const updateDispatcher = <T>(
   { client }: LiveSession,
-  { subject }: Common,
+  { subject }: CommonOptions,
   { name, message }: { readonly name: string; readonly message: T },
 ): Promise<MaintenanceWindow> =>
   client.workflow
@@ -119,17 +119,17 @@ export function printWindows(
   desks: readonly NamedDispatcher[],
   { screen, now }: { readonly screen: Screen; readonly now: number },
 ): void {
-  const ago = (at: string) => `over ${age(now - Date.parse(at))} ago`;
+  const ago = (at: string) => `over ${formatAge(now - Date.parse(at))} ago`;
   const rows = desks.flatMap(({ subject, desk }) => {
     const { open, past } = getMaintenanceState(desk);
     const windows = [...open, ...[...past].reverse()].map((window) => {
       const { id, target, until, reason } = window;
-      const state = open.includes(window) ? `${age(Date.parse(until) - now)} left` : ago(until);
-      return [id, subject, target ?? 'all', state, whose(window), reason, formatRecordedViolations(window)];
+      const state = open.includes(window) ? `${formatAge(Date.parse(until) - now)} left` : ago(until);
+      return [id, subject, target ?? 'all', state, formatAuthors(window), reason, formatRecordedViolations(window)];
     });
     const freezes = listFreezes(desk).map((freeze) => {
       const state = freeze.endedAt === undefined ? 'frozen' : ago(freeze.endedAt);
-      return ['freeze', subject, 'all', state, whose(freeze), freeze.reason, '-'];
+      return ['freeze', subject, 'all', state, formatAuthors(freeze), freeze.reason, '-'];
     });
     return [...windows, ...freezes];
   });
@@ -145,11 +145,11 @@ const listFreezes = ({ frozen, pastFreezes = [] }: DispatcherState): readonly (F
 ];
 
 /** `ana`, or `ana, ended by ben` */
-const whose = ({ by, endedBy, signed }: { by: string; endedBy?: string; signed?: boolean }): string =>
+const formatAuthors = ({ by, endedBy, signed }: { by: string; endedBy?: string; signed?: boolean }): string =>
   endedBy === undefined ? by : `${by}, ended by ${formatAuthor({ by: endedBy, signed })}`;
 
 const formatRecordedViolations = ({ recorded }: MaintenanceWindow): string =>
-  recorded.map(({ violation, isActive }) => `${violationName(violation)}${isActive ? '' : ' (over)'}`).join(', ') ||
+  recorded.map(({ violation, isActive }) => `${formatViolationName(violation)}${isActive ? '' : ' (over)'}`).join(', ') ||
   '-';
 
-const onWhat = ({ target }: MaintenanceWindow): string => target ?? 'all';
+const formatTarget = ({ target }: MaintenanceWindow): string => target ?? 'all';

@@ -1,5 +1,5 @@
 import { StdioServerTransport } from '@modelcontextprotocol/sdk/server/stdio.js';
-import { configFile } from './config-file.js';
+import { resolveConfigFile } from './config-file.js';
 import { EXIT } from './exit-codes.js';
 import { createMcpServer } from './mcp/server.js';
 import type { Screen } from './screen.js';
@@ -11,7 +11,7 @@ export interface McpOptions {
 
 /** Implements `medic mcp`. Serves users' AI assistants over stdin and stdout until the client closes the streams. */
 export async function mcp({ home, config }: McpOptions, screen: Screen): Promise<number> {
-  const server = createMcpServer({ home, configFile: configFile(config), warn: screen.err });
+  const server = createMcpServer({ home, configFile: resolveConfigFile(config), warn: screen.err });
   const closed = new Promise<void>((resolve) => {
     server.server.onclose = resolve;
     // The transport does not detect the end of stdin.

@@ -1,45 +1,45 @@
-import { type DispatcherState, freezeName, type Unfreeze } from '../../src/domain/dispatch/desk.js';
+import { type DispatcherState, getFreezeId, type Unfreeze } from '../../src/domain/dispatch/desk.js';
 import { MedicError } from '../../src/domain/errors.js';
 import { type TicketId, ticketWorkflowId } from '../../src/domain/ids.js';
 import { isClosed, type Phase } from '../../src/domain/ticket/phases.js';
 import { type Decision, getDispatcherId, MESSAGES, QUERIES, type TicketStatus } from '../../workflows/contract.js';
-import { type AnswerOptions, answerAs, inAWhile, type SpeakerOptions, sayAs } from './answer.js';
+import { type AnswerOptions, buildSignedDecision, getShortExpiry, type SpeakerOptions, signUserMessage } from './answer.js';
 import { EXIT } from './exit-codes.js';
 import { throwRefusal, throwUnknownSubject } from './refusal.js';
 import type { Screen } from './screen.js';
 import { type LiveSession, type Session, withLiveSession } from './session.js';
-import { speaker } from './speaker.js';
-import { typedCommand } from './typed-command.js';
+import { getAuthorName } from './speaker.js';
+import { formatCliCommand } from './typed-command.js';
 
-interface Common {
+interface CommonOptions {
   readonly home: string;
   readonly by?: string;
 }
 
 /** `medic hint T TEXT` */
-export const hint = (ticket: string, text: string, options: Common, screen: Screen): Promise<number> =>
-  send(ticket, options, screen, { name: MESSAGES.hint, message: { by: speaker(options.by), text }, said: 'hint' });
+export const hint = (ticket: string, text: string, options: CommonOptions, screen: Screen): Promise<number> =>
+  send(ticket, options, screen, { name: MESSAGES.hint, message: { by: getAuthorName(options.by), text }, said: 'hint' });
 
 /** `medic abort T --reason [--kill] [--undo]`, `medic close T --reason` and `medic take T --reason` */
-export async function end(
+export async function endTicket(
   kind: 'abort' | 'close' | 'take',
   ticket: string,
-  { home, by, reason, kill, undo }: Common & { readonly reason: string; readonly kill?: true; readonly undo?: true },
+  { home, by, reason, kill, undo }: CommonOptions & { readonly reason: string; readonly kill?: true; readonly undo?: true },
   screen: Screen,
 ): Promise<number> {
-  const message = { by: speaker(by), reason, ...(kill ? { kill } : {}), ...(undo ? { undo } : {}) };
+  const message = { by: getAuthorName(by), reason, ...(kill ? { kill } : {}), ...(undo ? { undo } : {}) };
   const code = await send(ticket, { home }, screen, { name: MESSAGES[kind], message, said: kind });
   if (kind === 'take') {
     screen.err('Medic only watches it now. When you are done:');
-    screen.err(`  ${typedCommand(`hint ${ticket} TEXT`, home)}  gives it back, with what you did`);
-    screen.err(`  ${typedCommand(`close ${ticket} --reason TEXT`, home)}  ends it`);
+    screen.err(`  ${formatCliCommand(`hint ${ticket} TEXT`, home)}  gives it back, with what you did`);
+    screen.err(`  ${formatCliCommand(`close ${ticket} --reason TEXT`, home)}  ends it`);
   }
   return code;
 }
 
 const send = (
   text: string,
-  { home }: Common,
+  { home }: CommonOptions,
   screen: Screen,
   { name, message, said }: { name: string; message: unknown; said: string },
 ): Promise<number> =>
@@ -53,7 +53,7 @@ const send = (
   });
 
 /** The proposal and approval facts that the user saw on the card. */
-export interface Seen {
+export interface ReviewedProposal {
   readonly proposal: { readonly id: Decision['proposal'] };
   readonly basisHash: string;
 }
@@ -66,7 +66,7 @@ export interface Seen {
 export async function getPendingProposal(
   { book }: Session,
   id: TicketId,
-  seen?: Seen,
+  seen?: ReviewedProposal,
 ): Promise<NonNullable<TicketStatus['pending']>> {
   const { pending, phase } = await book.status(id);
   if (isClosed(phase as Phase)) throw new MedicError('MEDIC_TICKET_CLOSED', `${id} is closed (${phase})`);
@@ -86,13 +86,13 @@ export async function getPendingProposal(
 export const decide = (
   answer: 'approve' | 'deny',
   text: string,
-  options: Common & AnswerOptions & { readonly reason: string; readonly seen?: Seen; readonly print?: boolean },
+  options: CommonOptions & AnswerOptions & { readonly reason: string; readonly seen?: ReviewedProposal; readonly print?: boolean },
   screen: Screen,
 ): Promise<number> =>
   withLiveSession(options.home, async (session) => {
     const id = await session.book.resolve(text);
     const pending = await getPendingProposal(session, id, options.seen);
-    const decision = await answerAs(options, { pending, said: { answer, note: options.reason }, now: Date.now() });
+    const decision = await buildSignedDecision(options, { pending, said: { answer, note: options.reason }, now: Date.now() });
     if (options.print) return printSigned(decision, screen);
     screen.out(`${id} ${await sendDecision(session, id, decision)}`);
     return EXIT.ok;
@@ -115,13 +115,13 @@ export const sendDecision = ({ client }: LiveSession, id: TicketId, decision: De
 
 /** Implements `medic freeze --reason`. No actions run on the subject while it is frozen. */
 export const freeze = (
-  { home, subject, by, reason }: Common & { readonly subject: string; readonly reason: string },
+  { home, subject, by, reason }: CommonOptions & { readonly subject: string; readonly reason: string },
   screen: Screen,
 ): Promise<number> =>
   withLiveSession(home, async ({ client }) => {
     await client.workflow
       .getHandle(getDispatcherId(subject))
-      .signal(MESSAGES.freeze, { by: speaker(by), reason })
+      .signal(MESSAGES.freeze, { by: getAuthorName(by), reason })
       .catch(throwUnknownSubject(subject));
     screen.out(`${subject} frozen: nothing acts on it`);
     return EXIT.ok;
@@ -129,15 +129,15 @@ export const freeze = (
 
 /** Implements `medic unfreeze`. Allows actions on the subject again. Succeeds if the subject is not frozen. */
 export const unfreeze = (
-  { home, subject, ...options }: Common & SpeakerOptions & { readonly subject: string },
+  { home, subject, ...options }: CommonOptions & SpeakerOptions & { readonly subject: string },
   screen: Screen,
 ): Promise<number> =>
   withLiveSession(home, async ({ client }) => {
     const desk = client.workflow.getHandle(getDispatcherId(subject));
     const { frozen } = await desk.query<DispatcherState>(QUERIES.desk).catch(throwUnknownSubject(subject));
     if (frozen) {
-      const said = { expiresAt: inAWhile(Date.now()) };
-      const request = await sayAs(options, { purpose: 'unfreeze', run: freezeName(subject, frozen), said });
+      const said = { expiresAt: getShortExpiry(Date.now()) };
+      const request = await signUserMessage(options, { purpose: 'unfreeze', run: getFreezeId(subject, frozen), said });
       await desk.executeUpdate<string, [Unfreeze]>(MESSAGES.unfreeze, { args: [request] }).catch(throwRefusal);
     }
     screen.out(`${subject} open for repairs again`);

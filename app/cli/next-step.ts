@@ -1,28 +1,28 @@
 import type { Command } from '@commander-js/extra-typings';
-import { typedCommand } from './typed-command.js';
+import { formatCliCommand } from './typed-command.js';
 import { findSubcommand } from './verb-named.js';
 
-const TYPED = /`\.\/medic ([^`]+)`/g;
+const COMMAND_PATTERN = /`\.\/medic ([^`]+)`/g;
 
 /**
  * Rewrites the commands in an error's next step to use the same home directory and medic.yaml as the command that
  * failed.
  */
-export function nextStep(
+export function formatNextStep(
   next: string,
   { program, verb }: { readonly program: Command; readonly verb: Command },
 ): string {
   const given = (option: string, words: string) => {
     const value = verb.getOptionValue(option);
-    return typeof value === 'string' && takes(program, words, option) ? { [option]: value } : {};
+    return typeof value === 'string' && acceptsOption(program, words, option) ? { [option]: value } : {};
   };
   return next.replace(
-    TYPED,
-    (_, words: string) => `\`${typedCommand(words, { ...given('home', words), ...given('config', words) })}\``,
+    COMMAND_PATTERN,
+    (_, words: string) => `\`${formatCliCommand(words, { ...given('home', words), ...given('config', words) })}\``,
   );
 }
 
-function takes(program: Command, words: string, option: string): boolean {
+function acceptsOption(program: Command, words: string, option: string): boolean {
   if (words.includes(` --${option}`) || / --help\b/.test(words)) return false;
   return findSubcommand(program, words.split(' ')).verb.options.some(({ long }) => long === `--${option}`);
 }

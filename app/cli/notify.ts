@@ -1,13 +1,13 @@
 import { randomUUID } from 'node:crypto';
 import type { NotifyTarget } from '../../src/config/notify.js';
 import { readSecret } from '../../src/config/secret-source.js';
-import { errorLine, MedicError } from '../../src/domain/errors.js';
+import { formatErrorLine, MedicError } from '../../src/domain/errors.js';
 import { instant } from '../../src/domain/ids.js';
 import type { Notification } from '../../src/domain/ticket/notification.js';
-import { post } from '../../src/notify/post.js';
+import { postNotification } from '../../src/notify/post.js';
 import { buildNotifyRequest } from '../../src/notify/request.js';
-import { loadMedic } from '../config/medic.js';
-import { configFile } from './config-file.js';
+import { loadMedicConfig } from '../config/medic.js';
+import { resolveConfigFile } from './config-file.js';
 import { EXIT } from './exit-codes.js';
 import { printJson, type Screen } from './screen.js';
 import { printTable } from './table.js';
@@ -17,19 +17,19 @@ export interface NotifyOptions {
   readonly json?: boolean;
 }
 
-interface Tested {
+interface NotifyTestResult {
   readonly target: string;
   readonly type: NotifyTarget['type'];
   readonly state: 'ok' | 'fix' | 'unreachable';
   readonly seen: string;
 }
 
-const WITHIN_MS = 10_000;
+const TIMEOUT_MS = 10_000;
 
 /** Implements `medic notify test`. Sends one notification to each target in medic.yaml and prints the responses. */
 export async function testNotify({ config, json }: NotifyOptions, screen: Screen): Promise<number> {
-  const { notify } = await loadMedic(configFile(config));
-  const tested = await Promise.all(notify.map(test));
+  const { notify } = await loadMedicConfig(resolveConfigFile(config));
+  const tested = await Promise.all(notify.map(testTarget));
   if (json) printJson(screen, 'notify-test', tested);
   else if (tested.length === 0) screen.err('nobody is to be told: there is no `notify` in medic.yaml');
   else
@@ -41,20 +41,20 @@ export async function testNotify({ config, json }: NotifyOptions, screen: Screen
   return tested.some(({ state }) => state === 'unreachable') ? EXIT.connection : EXIT.ok;
 }
 
-async function test(target: NotifyTarget): Promise<Tested> {
+async function testTarget(target: NotifyTarget): Promise<NotifyTestResult> {
   return { target: target.name, type: target.type, ...(await sendTestNotification(target)) };
 }
 
-async function sendTestNotification(target: NotifyTarget): Promise<Pick<Tested, 'state' | 'seen'>> {
+async function sendTestNotification(target: NotifyTarget): Promise<Pick<NotifyTestResult, 'state' | 'seen'>> {
   try {
     const now = Date.now();
     const secret = (source: Parameters<typeof readSecret>[0]) => readSecret(source, process.env);
     const request = await buildNotifyRequest({ target, notification: buildTestNotification(now), secret, now });
-    const delivery = await post({ request, withinMs: WITHIN_MS, signal: new AbortController().signal });
+    const delivery = await postNotification({ request, withinMs: TIMEOUT_MS, signal: new AbortController().signal });
     if (delivery.outcome === 'delivered') return { state: 'ok', seen: `it answered ${delivery.status}` };
     return { state: delivery.outcome === 'refused' ? 'fix' : 'unreachable', seen: delivery.why };
   } catch (error) {
-    if (error instanceof MedicError) return { state: 'fix', seen: errorLine(error) };
+    if (error instanceof MedicError) return { state: 'fix', seen: formatErrorLine(error) };
     throw error;
   }
 }

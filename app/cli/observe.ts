@@ -1,12 +1,12 @@
 import { join } from 'node:path';
-import { canonical } from '../../src/domain/canonical.js';
+import { toCanonicalJson } from '../../src/domain/canonical.js';
 import { MedicError } from '../../src/domain/errors.js';
-import { loadMedic } from '../config/medic.js';
+import { loadMedicConfig } from '../config/medic.js';
 import type { FleetSubject } from '../config/subject.js';
 import { readWorkerSettings } from '../worker/settings.js';
-import { checkedConfig } from './config-file.js';
-import { type EntranceOptions, enteredSubject, meetDeps, needEntrance, loadOnboarding } from './entrance.js';
-import { careFor, type FleetUpOptions } from './fleet.js';
+import { resolveValidatedConfig } from './config-file.js';
+import { type DiscoveryCliOptions, buildSubjectFromFlags, getConnectionDeps, requireDiscoveryTarget, loadOnboarding } from './entrance.js';
+import { runFleet, type FleetUpOptions } from './fleet.js';
 import { checkReasoner } from './reasoner.js';
 import type { Screen } from './screen.js';
 
@@ -20,14 +20,14 @@ export interface ObserveOptions extends FleetUpOptions {
  * Implements `medic observe --pd URL`. Monitors an existing service without access to its hosts. Tickets and proposals
  * are created as usual, but nothing runs and nothing can be approved.
  */
-export async function observe(options: ObserveOptions & EntranceOptions, screen: Screen): Promise<number> {
-  const entered = needEntrance('observe', options);
+export async function observe(options: ObserveOptions & DiscoveryCliOptions, screen: Screen): Promise<number> {
+  const entered = requireDiscoveryTarget('observe', options);
   await checkReasoner(options.reasoner, { env: process.env, home: options.home });
-  const configFile = await checkedConfig(options.config, screen);
-  const subject = await enteredSubject(options.subject ?? entered.type.name, entered, 'observe');
+  const configFile = await resolveValidatedConfig(options.config, screen);
+  const subject = await buildSubjectFromFlags(options.subject ?? entered.type.name, entered, 'observe');
   if (!wasWatchedBefore(subject, options.home)) await requireReadable(subject);
-  const { intake } = await loadMedic(configFile);
-  return careFor([subject], { ...options, configFile, intake }, screen);
+  const { intake } = await loadMedicConfig(configFile);
+  return runFleet([subject], { ...options, configFile, intake }, screen);
 }
 
 /**
@@ -36,14 +36,14 @@ export async function observe(options: ObserveOptions & EntranceOptions, screen:
  */
 async function requireReadable(subject: FleetSubject): Promise<void> {
   const onboarding = await loadOnboarding(subject.type);
-  const met = await onboarding.meet(subject, meetDeps());
+  const met = await onboarding.meet(subject, getConnectionDeps());
   if (!met.known) throw new MedicError(onboarding.unreadable, met.reason);
 }
 
 function wasWatchedBefore(subject: FleetSubject, home: string): boolean {
   try {
     const { subjects } = readWorkerSettings(join(home, 'worker.json'));
-    return subjects.some((before) => canonical(before) === canonical(subject));
+    return subjects.some((before) => toCanonicalJson(before) === toCanonicalJson(subject));
   } catch {
     return false;
   }

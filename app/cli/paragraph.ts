@@ -17,7 +17,7 @@ const TAG_WIDTH = 9;
 export const MARGIN = ' '.repeat(TAG_WIDTH + 1);
 const RIGHT_WIDTH = 8;
 /** Maximum line width. Longer lines are hard to follow, and right-aligned text gets overlooked. */
-const WIDEST = 120;
+const MAX_WIDTH = 120;
 
 /**
  * Prints a paragraph, wrapped to the terminal's width. In a pipe, prints unwrapped lines with an ISO timestamp and no
@@ -27,7 +27,7 @@ export function printParagraph(screen: Screen, { tag, lines, at, right = '' }: S
   lines.forEach((line, i) => {
     const label = i === 0 ? tag : '';
     if (screen.isTty) printWrapped(screen, { label, line, right: i === 0 ? right : '' });
-    else screen.out(`${at} ${beginning(label)}${line}`);
+    else screen.out(`${at} ${formatTag(label)}${line}`);
   });
 }
 
@@ -38,13 +38,13 @@ function printWrapped(
   const room = textWidth(screen);
   const firstRoom = right === '' ? room : room - RIGHT_WIDTH;
   const [first = '', ...rest] = wrap(line, { first: firstRoom, rest: room });
-  screen.out(beginning(label) + ending(screen, { text: first, right, used: 0 }));
+  screen.out(formatTag(label) + formatLineEnd(screen, { text: first, right, used: 0 }));
   for (const text of rest) screen.out(MARGIN + text);
 }
 
 /** Prints a line without a tag, wrapped on a terminal but not in a pipe. */
 export function printLine(screen: Screen, line: string, paint: (text: string) => string = (text) => text): void {
-  const lines = screen.isTty ? wrap(line, { first: Math.min(screen.columns, WIDEST) }) : [line];
+  const lines = screen.isTty ? wrap(line, { first: Math.min(screen.columns, MAX_WIDTH) }) : [line];
   for (const text of lines) screen.out(paint(text));
 }
 
@@ -53,18 +53,18 @@ export function printSection(screen: Screen, name: string, lines: readonly strin
   lines
     .flatMap((line) => (screen.isTty ? wrap(line, { first: textWidth(screen) }) : [line]))
     .forEach((line, i) => {
-      screen.out(beginning(i === 0 ? name : '') + line);
+      screen.out(formatTag(i === 0 ? name : '') + line);
     });
 }
 
 /** Returns the number of columns available for text next to the tag. */
-export const textWidth = ({ columns }: Screen): number => Math.min(columns, WIDEST) - MARGIN.length;
+export const textWidth = ({ columns }: Screen): number => Math.min(columns, MAX_WIDTH) - MARGIN.length;
 
 /** Returns the padded tag that starts a line of a paragraph. */
-export const beginning = (tag: string): string => `${tag.padEnd(TAG_WIDTH)} `;
+export const formatTag = (tag: string): string => `${tag.padEnd(TAG_WIDTH)} `;
 
 /** Returns the rest of a line, including its right-aligned text. `used` is the number of columns already written. */
-export function ending(
+export function formatLineEnd(
   screen: Screen,
   { text, right, used }: { readonly text: string; readonly right: string; readonly used: number },
 ): string {

@@ -3,7 +3,7 @@ import { MedicError } from '../../src/domain/errors.js';
 import { EXIT } from './exit-codes.js';
 import type { Screen } from './screen.js';
 import { withSession } from './session.js';
-import { typedCommand, quoteIfNeeded } from './typed-command.js';
+import { formatCliCommand, quoteIfNeeded } from './typed-command.js';
 
 /** Implements `medic patch T [FILE]`. Saves the pending patch to a file and prints how to apply it. */
 export const savePatch = (
@@ -23,7 +23,7 @@ export const savePatch = (
     });
     screen.out(`git apply --recount ${quoteIfNeeded(path)}`);
     screen.err(
-      `in a checkout of ${patch.revision}. Once what comes of it is deployed: ${typedCommand(`approve ${id}`, home)}`,
+      `in a checkout of ${patch.revision}. Once what comes of it is deployed: ${formatCliCommand(`approve ${id}`, home)}`,
     );
     return EXIT.ok;
   });

@@ -1,24 +1,24 @@
 import { dirname, join, resolve } from 'node:path';
 import { execa } from 'execa';
-import { withTrial } from '../../activities/trial.js';
+import { withDryRun } from '../../activities/trial.js';
 import { describeCall } from '../../src/domain/diagnosis/query.js';
 import { MedicError } from '../../src/domain/errors.js';
 import { type Finding, fix, ok } from '../../src/domain/finding.js';
 import { describeRollback } from '../../src/domain/render/story.js';
-import { ownSecrets } from '../../src/evidence/own-secrets.js';
+import { listEnvSecrets } from '../../src/evidence/own-secrets.js';
 import { readPlay } from '../../src/playbooks/ansible/play.js';
-import { provideAnsible } from '../../src/playbooks/ansible/program.js';
+import { ensureAnsible } from '../../src/playbooks/ansible/program.js';
 import type { LoadedPlaybook } from '../../src/playbooks/load.js';
 import type { Action } from '../../src/subject/protocol.js';
 import type { OpenSubject } from '../../src/subject/type.js';
-import { SUBJECT_TYPES, typeNamed } from '../../subjects/registry.js';
+import { SUBJECT_TYPES, getSubjectType } from '../../subjects/registry.js';
 import { openHosts } from '../config/hosts.js';
 import { knownNames } from '../config/known-names.js';
-import { loadMedic } from '../config/medic.js';
-import { ansibleSearch, equip, installedPlaybooks } from '../config/playbooks.js';
+import { loadMedicConfig } from '../config/medic.js';
+import { ansibleSearch, attachPlaybooks, installedPlaybooks } from '../config/playbooks.js';
 import type { FleetSubject } from '../config/subject.js';
-import { keptIn } from '../worker/subject-memory.js';
-import { configFile } from './config-file.js';
+import { openJsonStore } from '../worker/subject-memory.js';
+import { resolveConfigFile } from './config-file.js';
 import { EXIT } from './exit-codes.js';
 import { printJson, type Screen } from './screen.js';
 import { printTable } from './table.js';
@@ -30,7 +30,7 @@ interface PlaybookOptions {
 
 /** `medic playbook list` */
 export async function listPlaybooks({ config, json }: PlaybookOptions, screen: Screen): Promise<number> {
-  const all = await everyPlaybook(config);
+  const all = await loadAllPlaybooks(config);
   const told = all.map(({ name, title, subjects, cures, steps, sha256, file, isShipped }) => ({
     ...{ name, title, subjects, cures, steps: steps.length, sha256 },
     from: isShipped ? 'medic' : file,
@@ -39,7 +39,7 @@ export async function listPlaybooks({ config, json }: PlaybookOptions, screen: S
   else
     printTable(screen, {
       heads: ['PLAYBOOK', 'HASH', 'CURES', 'STEPS', 'FROM', 'WHAT IT DOES'],
-      rows: told.map((one) => [one.name, short(one.sha256), one.cures.join(', '), `${one.steps}`, one.from, one.title]),
+      rows: told.map((one) => [one.name, shortHash(one.sha256), one.cures.join(', '), `${one.steps}`, one.from, one.title]),
       cut: ['FROM', 'CURES'],
     });
   return EXIT.ok;
@@ -47,7 +47,7 @@ export async function listPlaybooks({ config, json }: PlaybookOptions, screen: S
 
 /** `medic playbook show NAME` */
 export async function showPlaybook(name: string, { config, json }: PlaybookOptions, screen: Screen): Promise<number> {
-  const playbook = await playbookNamed(name, config);
+  const playbook = await findPlaybook(name, config);
   const { file, sha256, steps, projects, isShipped: _, ...rest } = playbook;
   const plays = [...projects].map(([play, project]) => ({
     play,
@@ -61,17 +61,17 @@ export async function showPlaybook(name: string, { config, json }: PlaybookOptio
   screen.out(screen.paint.bold(`${name}  ${playbook.title}`));
   screen.out(`${file}`);
   screen.out(`cures ${playbook.cures.join(', ')}; effect: ${playbook.effect}; risk: ${playbook.risk}`);
-  for (const [at, step] of steps.entries()) screen.out(`${at + 1}. ${wordsOfStep(step)}`);
+  for (const [at, step] of steps.entries()) screen.out(`${at + 1}. ${describePlaybookStep(step)}`);
   for (const { play, files, tasks } of plays) {
     screen.out(`${play} loads from ${files.length} files, and has ${tasks.length} tasks:`);
     for (const task of tasks) screen.out(`  - ${task.name} (${task.module})`);
   }
   screen.out('To let it run without a person, in the policy of the subject:');
-  screen.out(`  - {action: ${name}, sha256: ${short(sha256)}, agent: on-call-triage, max: 1 per target per 1h}`);
+  screen.out(`  - {action: ${name}, sha256: ${shortHash(sha256)}, agent: on-call-triage, max: 1 per target per 1h}`);
   return EXIT.ok;
 }
 
-const wordsOfStep = ({ check, run, play, action, describe }: LoadedPlaybook['steps'][number]): string => {
+const describePlaybookStep = ({ check, run, play, action, describe }: LoadedPlaybook['steps'][number]): string => {
   if (check !== undefined) return `check: ${check}`;
   return `${describe ?? 'action'}: ${run ?? (play === undefined ? action : `ansible-playbook ${play}`)}`;
 };
@@ -82,10 +82,10 @@ export async function checkPlaybooks(
   { config, json }: PlaybookOptions,
   screen: Screen,
 ): Promise<number> {
-  const chosen = name === undefined ? await everyPlaybook(config) : [await playbookNamed(name, config)];
+  const chosen = name === undefined ? await loadAllPlaybooks(config) : [await findPlaybook(name, config)];
   const plays = chosen.flatMap((playbook) => [...playbook.projects.keys()].map((play) => ({ playbook, play })));
-  const ansible = plays.length > 0 ? await provideAnsible(ansibleSearch(process.env), screen.err) : null;
-  const findings: Finding[] = chosen.map(({ name: called, sha256 }) => ok(called, short(sha256)));
+  const ansible = plays.length > 0 ? await ensureAnsible(ansibleSearch(process.env), screen.err) : null;
+  const findings: Finding[] = chosen.map(({ name: called, sha256 }) => ok(called, shortHash(sha256)));
   for (const { playbook, play } of plays) {
     const file = resolve(dirname(playbook.file), play);
     const asked = ['--syntax-check', '--inventory', 'target,', file];
@@ -104,42 +104,42 @@ export async function checkPlaybooks(
   return findings.some(({ state }) => state === 'fix') ? EXIT.findings : EXIT.ok;
 }
 
-interface TrialOptions extends PlaybookOptions {
+interface DryRunOptions extends PlaybookOptions {
   readonly target: string;
   readonly home: string;
   readonly subject?: string;
 }
 
 /** `medic playbook run NAME --target T --dry-run` */
-export async function tryPlaybook(name: string, options: TrialOptions, screen: Screen): Promise<number> {
-  const { subjects } = await loadMedic(configFile(options.config), await knownNames());
+export async function dryRunPlaybook(name: string, options: DryRunOptions, screen: Screen): Promise<number> {
+  const { subjects } = await loadMedicConfig(resolveConfigFile(options.config), await knownNames());
   const of = options.subject === undefined ? subjects[0] : subjects.find((one) => one.name === options.subject);
   if (!of) throw new MedicError('MEDIC_USAGE', `medic.yaml has no subject ${options.subject ?? 'yet'}`);
-  const steps = await triedSteps(of, { ...options, name }, screen);
+  const steps = await dryRunSteps(of, { ...options, name }, screen);
   if (options.json) printJson(screen, 'playbook-run', { name, target: options.target, steps });
   else for (const [at, step] of steps.entries()) printDryRunStep(step, at + 1, screen);
   const mayRun = steps.every(({ precondition, failure }) => precondition.verdict === 'yes' && !failure);
   return mayRun ? EXIT.ok : EXIT.findings;
 }
 
-async function triedSteps(of: FleetSubject, { name, target, home }: TrialOptions & { name: string }, screen: Screen) {
-  const open = await opened(of, home, screen);
+async function dryRunSteps(of: FleetSubject, { name, target, home }: DryRunOptions & { name: string }, screen: Screen) {
+  const open = await openSubjectForDryRun(of, home, screen);
   try {
     const actions = open.subject.actions.filter((action) => action.name.startsWith(`${name}/`));
     if (actions.length === 0) throw new MedicError('MEDIC_USAGE', `${of.name} has no playbook ${name}`);
     const picture = await open.eyes.observe('placement');
-    const steps: TriedStep[] = [];
-    for (const action of actions) steps.push(await triedStep(open, action, { target, picture }));
+    const steps: DryRunStepResult[] = [];
+    for (const action of actions) steps.push(await dryRunStep(open, action, { target, picture }));
     return steps;
   } finally {
     await open.eyes.close();
   }
 }
 
-type TriedStep = Awaited<ReturnType<typeof triedStep>>;
+type DryRunStepResult = Awaited<ReturnType<typeof dryRunStep>>;
 
 /** Dry-runs a step against the current cluster state. The dry run is skipped if the precondition is not met. */
-async function triedStep(
+async function dryRunStep(
   open: OpenSubject,
   action: Action<unknown>,
   { target, picture }: { readonly target: string; readonly picture: unknown },
@@ -151,12 +151,12 @@ async function triedStep(
   };
   if (precondition.verdict !== 'yes') return { ...step, precondition, trial: undefined, failure: null };
   const ruled = { commands: [], ruling: { kind: 'read', reason: '' } } as const;
-  const trialDeps = { secrets: ownSecrets(process.env), signal: undefined };
-  const { trial, ruling } = await withTrial(open, { step, ruled, picture }, trialDeps);
+  const trialDeps = { secrets: listEnvSecrets(process.env), signal: undefined };
+  const { trial, ruling } = await withDryRun(open, { step, ruled, picture }, trialDeps);
   return { ...step, precondition, trial, failure: ruling.reason || null };
 }
 
-function printDryRunStep(step: TriedStep, number: number, { out }: Screen): void {
+function printDryRunStep(step: DryRunStepResult, number: number, { out }: Screen): void {
   const { precondition, trial = [], failure } = step;
   out(`${number}. ${step.describe}`);
   out(`   ${describeCall(step.call)}`);
@@ -165,28 +165,28 @@ function printDryRunStep(step: TriedStep, number: number, { out }: Screen): void
   if (failure) out(`   ${failure}`);
 }
 
-async function opened(of: FleetSubject, home: string, { err: warn }: Screen) {
+async function openSubjectForDryRun(of: FleetSubject, home: string, { err: warn }: Screen) {
   const { env } = process;
-  const open = await typeNamed(of.type).open(of, {
+  const open = await getSubjectType(of.type).open(of, {
     ...{ profile: 'real', hosts: openHosts(of.hosts, env), env, warn, now: Date.now },
-    memory: keptIn(home, `subjects/${of.name}.json`),
+    memory: openJsonStore(home, `subjects/${of.name}.json`),
   });
-  return equip(open, { type: of.type, folder: of.playbooks }, { hosts: of.hosts, env, warn });
+  return attachPlaybooks(open, { type: of.type, folder: of.playbooks }, { hosts: of.hosts, env, warn });
 }
 
-const short = (sha256: string): string => sha256.slice(0, 12);
+const shortHash = (sha256: string): string => sha256.slice(0, 12);
 
 /** Returns the playbooks of all subjects in medic.yaml, or the bundled playbooks if there are no subjects. */
-async function everyPlaybook(config: string | undefined): Promise<readonly LoadedPlaybook[]> {
-  const { subjects } = await loadMedic(configFile(config), await knownNames());
+async function loadAllPlaybooks(config: string | undefined): Promise<readonly LoadedPlaybook[]> {
+  const { subjects } = await loadMedicConfig(resolveConfigFile(config), await knownNames());
   const places =
     subjects.length > 0 ? subjects : SUBJECT_TYPES.map(({ name }) => ({ type: name, playbooks: undefined }));
   const found = await Promise.all(places.map(({ type, playbooks }) => installedPlaybooks({ type, folder: playbooks })));
   return [...new Map(found.flat().map((playbook) => [playbook.file, playbook])).values()];
 }
 
-async function playbookNamed(name: string, config: string | undefined): Promise<LoadedPlaybook> {
-  const all = await everyPlaybook(config);
+async function findPlaybook(name: string, config: string | undefined): Promise<LoadedPlaybook> {
+  const all = await loadAllPlaybooks(config);
   const found = all.find((playbook) => playbook.name === name);
   if (found) return found;
   throw new MedicError(

@@ -1,10 +1,10 @@
 import { loadPolicyCases, type PolicyCase } from '../../src/config/policy-cases.js';
-import { oneLine } from '../../src/domain/text/plain-text.js';
+import { toOneLine } from '../../src/domain/text/plain-text.js';
 import { type Classification, classify } from '../../src/policy/classify.js';
 import { explainCommandClass } from '../../src/policy/display.js';
 import type { CommandClass } from '../../src/policy/row.js';
-import { type OfflineRules, offlineRules } from '../config/offline-rules.js';
-import { configFile } from './config-file.js';
+import { type OfflineRules, loadOfflineRules } from '../config/offline-rules.js';
+import { resolveConfigFile } from './config-file.js';
 import { EXIT } from './exit-codes.js';
 import { printJson, type Screen } from './screen.js';
 import { printTable } from './table.js';
@@ -21,7 +21,7 @@ export async function explainCommand(
   { host: asked, json, ...where }: PolicyOptions & { readonly host?: string },
   screen: Screen,
 ): Promise<number> {
-  const { host, rules } = (await rulesFor(where))(asked);
+  const { host, rules } = (await loadRules(where))(asked);
   const found = classify({ kind: 'shell', host, command }, rules);
   const parts = found.parts.map((part) => ({
     command: part.text,
@@ -33,7 +33,7 @@ export async function explainCommand(
   else {
     const rows = parts.map((part) => [part.class, part.command, part.reason]);
     printTable(screen, { heads: ['CLASS', 'PART', 'REASON'], rows, cut: ['PART'] });
-    if (screen.isTty) screen.out(`\non ${host}: ${MEANS[whole.class]}`);
+    if (screen.isTty) screen.out(`\non ${host}: ${CLASS_DESCRIPTIONS[whole.class]}`);
   }
   return EXIT.ok;
 }
@@ -41,19 +41,19 @@ export async function explainCommand(
 /** Implements `medic policy test`. Runs a team's policy test cases and exits with 3 on any mismatch. */
 export async function testPolicy(file: string, { json, ...where }: PolicyOptions, screen: Screen): Promise<number> {
   const cases = await loadPolicyCases(file);
-  const rulesOn = await rulesFor(where);
+  const rulesOn = await loadRules(where);
   const mismatches = cases.flatMap((one) => findMismatch(one, rulesOn(one.host)));
   if (json) printJson(screen, 'policy-test', { cases: cases.length, mismatches });
   else {
     for (const { line, command, expect, class: seen, reason } of mismatches) {
-      screen.out(`${file}:${line}  ${oneLine(command, 200)}  expected ${expect.join(' or ')}, is ${seen}: ${reason}`);
+      screen.out(`${file}:${line}  ${toOneLine(command, 200)}  expected ${expect.join(' or ')}, is ${seen}: ${reason}`);
     }
     screen.out(`${cases.length} cases, ${mismatches.length} mismatches`);
   }
   return mismatches.length > 0 ? EXIT.findings : EXIT.ok;
 }
 
-const rulesFor = ({ home, config }: PolicyOptions) => offlineRules({ home, config: configFile(config) });
+const loadRules = ({ home, config }: PolicyOptions) => loadOfflineRules({ home, config: resolveConfigFile(config) });
 
 function findMismatch({ line, command, expect }: PolicyCase, { host, rules }: OfflineRules) {
   const found: Classification = classify({ kind: 'shell', host, command }, rules);
@@ -70,7 +70,7 @@ function getClassificationReason({ parts, worst }: Classification): string {
 /** Returns the displayed name of a class. Commands that touch Medic itself are shown as forbidden. */
 const getClassName = ({ kind }: CommandClass): 'read' | 'mutate' | 'forbidden' => (kind === 'self' ? 'forbidden' : kind);
 
-const MEANS = {
+const CLASS_DESCRIPTIONS = {
   read: 'a read, which runs without a person',
   mutate: 'no read: it runs only as a step of a proposal, by approval or by what policy approved before',
   forbidden: 'forbidden, whoever approves it',

@@ -20,7 +20,7 @@ import { MEDIC } from './typed-command.js';
 import { VERSION } from './version.js';
 
 /** Help footer with information that applies to all commands. */
-const FOOT = `
+const HELP_FOOTER = `
 Options of a verb: ${MEDIC} help VERB
 A ticket is \`tikv/42\`, or \`42\` while there is one subject.
 
@@ -50,7 +50,7 @@ export function createProgram(deps: CommandDeps): Command {
     // The caller prints errors, with an error code.
     .configureOutput({ writeOut: (text) => screen.out(text.trimEnd()), outputError: () => {} })
     .helpCommand(false)
-    .addHelpText('after', FOOT)
+    .addHelpText('after', HELP_FOOTER)
     .showSuggestionAfterError()
     .exitOverride();
   addLifecycleCommands(program, deps);

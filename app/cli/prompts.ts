@@ -1,11 +1,11 @@
 import { resolve } from 'node:path';
 import { MedicError } from '../../src/domain/errors.js';
 import type { TicketId } from '../../src/domain/ids.js';
-import { counted } from '../../src/domain/render/story.js';
+import { formatCountWithNoun } from '../../src/domain/render/story.js';
 import { createFileStore } from '../../src/evidence/file-store.js';
 import { loadArchivedTurns } from '../replay/recorded-thoughts.js';
-import { type RethinkDeps, type Rethought, rethink } from '../replay/rethink.js';
-import { archivedRecording } from '../replay/whatif/recording.js';
+import { type RerunTurnsDeps, type TurnComparison, rerunTurns } from '../replay/rethink.js';
+import { loadArchivedRecording } from '../replay/whatif/recording.js';
 import type { WorkerSettings } from '../worker/settings.js';
 import { EXIT } from './exit-codes.js';
 import { checkReasoner } from './reasoner.js';
@@ -20,7 +20,7 @@ export interface PromptsDiffOptions {
   readonly json?: boolean;
 }
 
-type Row = Rethought & { readonly ticket: string };
+type Row = TurnComparison & { readonly ticket: string };
 
 /**
  * Implements `medic prompts diff TICKET...`. Reruns the recorded turns of archived tickets with the current prompt, and
@@ -52,34 +52,34 @@ export async function promptsDiff(
       ]),
       cut: ['RECORDED', 'NOW'],
     });
-    screen.err(tally(rows, differ.length));
+    screen.err(formatTotals(rows, differ.length));
   }
   return differ.length > 0 ? EXIT.findings : EXIT.ok;
 }
 
 const describeStep = (step: Row['now']): string => (step === null ? 'not thought' : `${step.kind} ${step.target}`);
 
-function tally(rows: readonly Row[], differ: number): string {
+function formatTotals(rows: readonly Row[], differ: number): string {
   const free = rows.filter(({ source }) => source === 'recorded').length;
   const usd = rows.reduce((sum, row) => sum + row.usd, 0);
-  return `${counted(rows.length, 'turn')}, ${differ} differ; ${free} by the same prompt (free), ${rows.length - free} thought again for ${usd.toFixed(4)} $`;
+  return `${formatCountWithNoun(rows.length, 'turn')}, ${differ} differ; ${free} by the same prompt (free), ${rows.length - free} thought again for ${usd.toFixed(4)} $`;
 }
 
 async function diffTicketTurns(text: string, session: Session, options: PromptsDiffOptions): Promise<Row[]> {
   const ticket = await session.book.resolve(text);
   const { archived: load, historyOf } = session.book;
   const turns = await loadArchivedTurns({ load, historyOf }, ticket);
-  return (await rethink(turns, await rethinkDeps(ticket, session, options))).map((row) => ({ ...row, ticket }));
+  return (await rerunTurns(turns, await buildRerunDeps(ticket, session, options))).map((row) => ({ ...row, ticket }));
 }
 
-async function rethinkDeps(
+async function buildRerunDeps(
   ticket: TicketId,
   session: Session,
   { home, reasoner }: PromptsDiffOptions,
-): Promise<RethinkDeps> {
+): Promise<RerunTurnsDeps> {
   const evidence = createFileStore({ home: resolve(home) });
   const archived = await session.book.archived(ticket);
-  const recording = archived && (await archivedRecording(archived, session.book));
+  const recording = archived && (await loadArchivedRecording(archived, session.book));
   if (!recording) throw new MedicError('MEDIC_TICKET_UNKNOWN', `${ticket} is not archived with its history`);
   return { ...(await createRerunReasoner({ reasoner, home, recording, session, evidence })), evidence };
 }

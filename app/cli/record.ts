@@ -9,7 +9,7 @@ import { unpackBundle } from '../../src/evidence/bundle.js';
 import { createFileStore } from '../../src/evidence/file-store.js';
 import { createOverlayStore } from '../../src/evidence/overlay-store.js';
 import type { EvidenceStore } from '../../src/evidence/store.js';
-import { earlierHistories, fetchHistoryText, parseHistory } from '../client/history.js';
+import { loadEarlierHistories, fetchHistoryText, parseHistory } from '../client/history.js';
 import { findOpenRunId } from '../client/open-run.js';
 import type { Screen } from './screen.js';
 import type { Session, SessionOptions } from './session.js';
@@ -33,7 +33,7 @@ export interface TicketRecord {
 
 /** Loads a record from a file (an exported ticket or a Temporal history), or from a ticket in the home directory. */
 export const loadTicketRun = (what: string, session: Session, home: string): Promise<TicketRecord> =>
-  isFile(what) ? ofFile(what) : ofTicket(what, session, home);
+  isFile(what) ? loadFromFile(what) : loadFromTicket(what, session, home);
 
 /**
  * Returns the session options for reading a record. Notices about the home directory are suppressed when reading a
@@ -47,9 +47,9 @@ const isFile = (path: string): boolean => statSync(path, { throwIfNoEntry: false
 const isTicketText = (text: string): boolean => parseTicketId(text) !== null || /^[0-9]+$/.test(text);
 
 /** Loads a record from a file. Throws `MEDIC_BUNDLE_UNREADABLE` or `MEDIC_HISTORY_UNREADABLE`. */
-async function ofFile(path: string): Promise<TicketRecord> {
+async function loadFromFile(path: string): Promise<TicketRecord> {
   const bytes = readFileSync(path);
-  if (!isGzip(bytes)) return ofHistoryText(path, bytes.toString('utf8'));
+  if (!isGzip(bytes)) return loadFromHistoryText(path, bytes.toString('utf8'));
   const { archived, bodies, earlier = [] } = await unpackBundle(bytes, path);
   if (archived.history === null) throw new MedicError('MEDIC_HISTORY_UNREADABLE', `${path}: it holds no history`);
   const { id } = archived.ticket;
@@ -61,7 +61,7 @@ async function ofFile(path: string): Promise<TicketRecord> {
 
 const isGzip = (bytes: Buffer): boolean => bytes[0] === 0x1f && bytes[1] === 0x8b;
 
-function ofHistoryText(path: string, history: string): TicketRecord {
+function loadFromHistoryText(path: string, history: string): TicketRecord {
   const started = parseHistory(history, path).events?.[0]?.workflowExecutionStartedEventAttributes;
   const workflowId = started?.workflowId || 'replayed';
   return {
@@ -75,13 +75,13 @@ function ofHistoryText(path: string, history: string): TicketRecord {
   };
 }
 
-async function ofTicket(what: string, session: Session, home: string): Promise<TicketRecord> {
+async function loadFromTicket(what: string, session: Session, home: string): Promise<TicketRecord> {
   if (!isTicketText(what)) throw new MedicError('MEDIC_HISTORY_UNREADABLE', `\`${what}\` is no file and no ticket id`);
   const ticket = await session.book.resolve(what);
   const told = await loadHistory(ticket, session);
   const evidence = createFileStore({ home: resolve(home) });
   const { book, client } = session;
-  const earlier = await earlierHistories({ ticket, history: told.history, archive: book, client });
+  const earlier = await loadEarlierHistories({ ticket, history: told.history, archive: book, client });
   return { ...told, earlier, workflowId: ticketWorkflowId(ticket), evidence, isFile: false };
 }
 

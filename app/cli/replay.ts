@@ -1,5 +1,5 @@
 import type { TimelineEvent } from '../../src/domain/ticket/trail.js';
-import { quietRuntime, replay } from '../replay/replay.js';
+import { installQuietRuntime, replay } from '../replay/replay.js';
 import { EXIT } from './exit-codes.js';
 import { getSessionOptions, loadTicketRun } from './record.js';
 import { printJson, type Screen } from './screen.js';
@@ -21,7 +21,7 @@ export async function runReplayCommand(what: string, options: ReplayCommandOptio
   const recorded = await withSession(getSessionOptions(what, options, screen), (session) =>
     loadTicketRun(what, session, options.home),
   );
-  const runtime = quietRuntime();
+  const runtime = installQuietRuntime();
   const printer = createNarrativePrinter(screen, { depth: 'brief' });
   const events: TimelineEvent[] = [];
   const { until = Number.POSITIVE_INFINITY } = options;

@@ -2,8 +2,8 @@ import { resetTicket } from '../client/reset.js';
 import { EXIT } from './exit-codes.js';
 import type { Screen } from './screen.js';
 import { withLiveSession } from './session.js';
-import { speaker } from './speaker.js';
-import { typedCommand } from './typed-command.js';
+import { getAuthorName } from './speaker.js';
+import { formatCliCommand } from './typed-command.js';
 
 export interface ResetOptions {
   readonly home: string;
@@ -17,10 +17,10 @@ export const reset = (text: string, { home, turn, hint, by }: ResetOptions, scre
   withLiveSession(home, async ({ book, client }) => {
     const id = await book.resolve(text);
     const status = await book.status(id);
-    await resetTicket({ client, status, turn, hint: { by: speaker(by), text: hint } });
+    await resetTicket({ client, status, turn, hint: { by: getAuthorName(by), text: hint } });
     screen.out(
       `${id} goes on from turn ${turn}: it begins with the present cluster state, and no earlier approval counts`,
     );
-    screen.err(typedCommand(`watch ${id}`, home));
+    screen.err(formatCliCommand(`watch ${id}`, home));
     return EXIT.ok;
   });

@@ -1,4 +1,4 @@
-import { ownSecrets } from '../../src/evidence/own-secrets.js';
+import { listEnvSecrets } from '../../src/evidence/own-secrets.js';
 import { createColours, type Paint } from './colours.js';
 
 /**
@@ -34,16 +34,16 @@ export interface Output {
   readonly rows?: number;
 }
 
-export interface ScreenParts {
+export interface ScreenOptions {
   readonly stdout: Output;
   readonly stderr: Output;
   readonly env: Readonly<Record<string, string | undefined>>;
 }
 
 /** Creates a screen that writes to two streams. */
-export function createScreen({ stdout, stderr, env }: ScreenParts): Screen {
+export function createScreen({ stdout, stderr, env }: ScreenOptions): Screen {
   const wanted = wantsColour({ env, isTty: stdout.isTTY === true });
-  const { paint, shown } = createColours(wanted, { known: ownSecrets(env) });
+  const { paint, shown } = createColours(wanted, { known: listEnvSecrets(env) });
   let isLineOpen = false;
   const endLine = () => {
     if (isLineOpen) stdout.write('\n');
@@ -86,7 +86,7 @@ export function createScreen({ stdout, stderr, env }: ScreenParts): Screen {
  * Decides whether to use colour. NO_COLOR overrides FORCE_COLOR. Without either, any terminal except `dumb` gets
  * colour.
  */
-export function wantsColour({ env, isTty }: { readonly env: ScreenParts['env']; readonly isTty: boolean }): boolean {
+export function wantsColour({ env, isTty }: { readonly env: ScreenOptions['env']; readonly isTty: boolean }): boolean {
   if (env.NO_COLOR) return false;
   if (env.FORCE_COLOR && env.FORCE_COLOR !== '0') return true;
   return isTty && env.TERM !== 'dumb';

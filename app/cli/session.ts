@@ -5,7 +5,7 @@ import { createArchive } from '../../src/evidence/archive.js';
 import { createTicketRepository, type TicketRepository } from '../client/ticket-book.js';
 import { type RunningInstance, readInstance } from '../instance/process/instance.js';
 import type { Screen } from './screen.js';
-import { asSilence } from './silence.js';
+import { toConnectionError } from './silence.js';
 
 /** The context of a read-only command. */
 export interface Session {
@@ -37,11 +37,11 @@ export interface SessionOptions {
  * the archive may then still exist, and the error says so.
  */
 export async function withSession<T>(options: SessionOptions, use: (session: Session) => Promise<T>): Promise<T> {
-  const reached = await reach(options.home);
+  const reached = await openSession(options.home);
   try {
     return await runInSession(reached, options, use);
   } catch (error) {
-    const silence = reached.client && (await asSilence(error));
+    const silence = reached.client && (await toConnectionError(error));
     if (silence?.code !== 'MEDIC_WORKER_SILENT') throw error;
     return await runInSession(createArchiveSession(options.home, silence), options, use);
   } finally {
@@ -56,7 +56,7 @@ async function runInSession<T>(
 ): Promise<T> {
   try {
     const result = await use(session);
-    if (session.isSilent) screen?.err(onlyArchive(session));
+    if (session.isSilent) screen?.err(archiveOnlyNotice(session));
     return result;
   } catch (error) {
     const { why } = session;
@@ -66,13 +66,13 @@ async function runInSession<T>(
 }
 
 /** Returns the notice for a command that read only the archive. */
-export const onlyArchive = ({ why }: Pick<Session, 'why'>): string => `only the archive was read: ${why}`;
+export const archiveOnlyNotice = ({ why }: Pick<Session, 'why'>): string => `only the archive was read: ${why}`;
 
-type Reached<S extends Session> = S & { close(): Promise<void> };
+type ClosableSession<S extends Session> = S & { close(): Promise<void> };
 
-async function reach(home: string): Promise<Reached<Session>> {
+async function openSession(home: string): Promise<ClosableSession<Session>> {
   try {
-    return await reachLive(readInstance({ home }), home);
+    return await openLiveSession(readInstance({ home }), home);
   } catch (error) {
     if (!(error instanceof MedicError)) throw error;
     return { ...createArchiveSession(home, error), close: async () => {} };
@@ -90,20 +90,20 @@ function createArchiveSession(home: string, { code, message: why }: MedicError):
   };
 }
 
-async function reachLive(
+async function openLiveSession(
   { address, namespace, taskQueuePrefix: taskQueue }: RunningInstance,
   home: string,
-): Promise<Reached<LiveSession>> {
+): Promise<ClosableSession<LiveSession>> {
   const { connectClient } = await import('../client/connection.js');
   const { client, connection } = await connectClient({ address, namespace });
-  const book = createTicketRepository({ client, archive: archiveIn(home) });
+  const book = createTicketRepository({ client, archive: openHomeArchive(home) });
   return { client, book, why: null, taskQueue, isSilent: false, close: () => connection.close() };
 }
 
 /** Returns the archived tickets of a home directory, without contacting Temporal. */
-export const createArchiveRepository = (home: string): TicketRepository => createTicketRepository({ client: null, archive: archiveIn(home) });
+export const createArchiveRepository = (home: string): TicketRepository => createTicketRepository({ client: null, archive: openHomeArchive(home) });
 
-const archiveIn = (home: string) => createArchive({ home: resolve(home) });
+const openHomeArchive = (home: string) => createArchive({ home: resolve(home) });
 
 /**
  * Runs a command that needs the running instance.
@@ -111,7 +111,7 @@ const archiveIn = (home: string) => createArchive({ home: resolve(home) });
  * @throws MedicError `MEDIC_INSTANCE_NOT_RUNNING` or `MEDIC_TEMPORAL_UNREACHABLE`
  */
 export async function withLiveSession<T>(home: string, use: (session: LiveSession) => Promise<T>): Promise<T> {
-  const live = await reachLive(readInstance({ home }), home);
+  const live = await openLiveSession(readInstance({ home }), home);
   try {
     return await use(live);
   } finally {

@@ -1,16 +1,16 @@
 import { join, resolve } from 'node:path';
 import type { Section } from '../../src/domain/render/card.js';
-import { overview } from '../../src/domain/render/overview.js';
+import { buildOverview } from '../../src/domain/render/overview.js';
 import { isClosed } from '../../src/domain/ticket/phases.js';
 import type { Ticket } from '../../src/domain/ticket/ticket.js';
 import type { TicketStatus } from '../../workflows/contract.js';
 import { allSettled } from '../client/all-settled.js';
-import { age } from './age.js';
+import { formatAge } from './age.js';
 import { EXIT } from './exit-codes.js';
-import { fitted } from './fitted.js';
+import { fitToScreen } from './fitted.js';
 import { printJson, type Screen } from './screen.js';
 import { withSession } from './session.js';
-import { waitsFor } from './tickets.js';
+import { describeWaitingFor } from './tickets.js';
 import { formatTicketCommands } from './verb-lines.js';
 
 export interface ShowOptions {
@@ -39,19 +39,19 @@ export interface TicketView {
 /** Prints the output of `medic show`, truncated to fit a terminal but complete in a pipe. */
 export function printTicket(view: TicketView, screen: Screen): void {
   const { ticket, now } = view;
-  const sections = [...overview(ticket, new Date(now).toISOString()), ...ends(view)];
-  const [head = '', ...lines] = fitted({ head: headline(view), sections }, screen);
+  const sections = [...buildOverview(ticket, new Date(now).toISOString()), ...buildFooterSections(view)];
+  const [head = '', ...lines] = fitToScreen({ head: headline(view), sections }, screen);
   screen.out(screen.paint.bold(head));
   for (const line of lines) screen.out(line);
 }
 
 function headline({ status, ticket, now }: TicketView): string {
   const { id, phase, severity, openedAt } = ticket;
-  const waits = isClosed(phase) ? '' : ` · waits for ${waitsFor(status, now)}`;
-  return `${id}  ${phase} · severity ${severity} · opened ${age(now - Date.parse(openedAt))} ago${waits}`;
+  const waits = isClosed(phase) ? '' : ` · waits for ${describeWaitingFor(status, now)}`;
+  return `${id}  ${phase} · severity ${severity} · opened ${formatAge(now - Date.parse(openedAt))} ago${waits}`;
 }
 
-function ends({ ticket, home }: TicketView): readonly Section[] {
+function buildFooterSections({ ticket, home }: TicketView): readonly Section[] {
   const { id, phase } = ticket;
   return [
     ...(isClosed(phase) ? [['report', [join(resolve(home), 'tickets', `${id.replace('/', '-')}.md`)]] as const] : []),

@@ -1,7 +1,7 @@
 import { userInfo } from 'node:os';
 
 /** Returns the author's name for an unsigned message. */
-export const speaker = (by: string | undefined): string => by ?? loginName();
+export const getAuthorName = (by: string | undefined): string => by ?? loginName();
 
 /** Returns the login name. A user in a container may not have one. */
 function loginName(): string {

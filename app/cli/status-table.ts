@@ -1,9 +1,9 @@
 import type { Instant } from '../../src/domain/ids.js';
 import type { Coverage } from '../../src/domain/monitor/unknown-checks.js';
 import type { TicketStatus } from '../../workflows/contract.js';
-import { age } from './age.js';
+import { formatAge } from './age.js';
 import type { Table } from './table.js';
-import { typedCommand } from './typed-command.js';
+import { formatCliCommand } from './typed-command.js';
 
 /** The data that `medic status` shows. Parts that could not be queried are `null`. */
 export interface MedicStatus {
@@ -17,7 +17,7 @@ export interface MedicStatus {
   /** `lastLook` is `null` if a subject has not been polled yet or the time is unknown. */
   readonly subjects: readonly WatchedSubject[];
   readonly frozen: readonly { readonly subject: string; readonly by: string; readonly reason: string }[] | null;
-  readonly tickets: { readonly open: number; readonly needSomebody: readonly NeedySummary[]; readonly from: Source };
+  readonly tickets: { readonly open: number; readonly needSomebody: readonly WaitingTicketSummary[]; readonly from: Source };
 }
 
 /** Coverage is present only for subjects that this machine's worker watches. */
@@ -33,7 +33,7 @@ interface WatchedSubject extends Partial<Coverage> {
 
 /** Source of the ticket data. `archive` shows each ticket as it was when it was archived. */
 type Source = 'temporal' | 'archive';
-type NeedySummary = Pick<TicketStatus, 'ticket' | 'phase' | 'symptom' | 'waitsFor'>;
+type WaitingTicketSummary = Pick<TicketStatus, 'ticket' | 'phase' | 'symptom' | 'waitsFor'>;
 
 interface StatusTableOptions {
   /** The home directory as the user typed it. */
@@ -45,7 +45,7 @@ interface StatusTableOptions {
 /** A subject counts as unmonitored after this long without a poll. Samples are at most 5 s apart. */
 const UNWATCHED_MS = 60_000;
 /** Maximum number of tickets to list. More would push the other rows off the screen. */
-const SHOWN_TICKETS = 8;
+const MAX_LISTED_TICKETS = 8;
 
 /** Builds the `medic status` table, which fits on one screen. */
 export const statusTable = (seen: MedicStatus, asked: StatusTableOptions): Table => ({
@@ -64,14 +64,14 @@ export const statusTable = (seen: MedicStatus, asked: StatusTableOptions): Table
     ...(seen.medic?.isUp ? [['frozen', formatFreezes(seen.frozen)]] : []),
     ['tickets', formatTicketSummary(seen.tickets, asked)],
     ...seen.tickets.needSomebody
-      .slice(0, SHOWN_TICKETS)
+      .slice(0, MAX_LISTED_TICKETS)
       .map(({ ticket, phase, symptom, waitsFor }) => [ticket, `${phase}: ${symptom} · waits for ${waitsFor}`]),
   ],
 });
 
 function formatInstanceStatus({ medic }: MedicStatus, { home, now }: StatusTableOptions): string {
-  if (!medic) return `does not run; start it with ${typedCommand('up', home)}`;
-  const since = `pid ${medic.pid}, since ${medic.since} (${age(now - Date.parse(medic.since))})`;
+  if (!medic) return `does not run; start it with ${formatCliCommand('up', home)}`;
+  const since = `pid ${medic.pid}, since ${medic.since} (${formatAge(now - Date.parse(medic.since))})`;
   return medic.isUp ? `runs, ${since}` : `is coming up, ${since}`;
 }
 
@@ -89,12 +89,12 @@ const formatLabStatus = ({ dir, nodes, running }: MedicStatus['labs'][number]): 
 
 function formatWatchStatus({ lastLook, by, since }: WatchedSubject, now: number): string {
   if (by !== undefined) {
-    const sinceThen = since ? ` since ${since} (${age(now - Date.parse(since))})` : '';
+    const sinceThen = since ? ` since ${since} (${formatAge(now - Date.parse(since))})` : '';
     return by === null ? `nobody watches it${sinceThen}` : `watched by ${by}${sinceThen}`;
   }
   if (lastLook === null) return 'not read yet';
   const agoMs = now - Date.parse(lastLook);
-  return agoMs > UNWATCHED_MS ? `not watched since ${lastLook} (${age(agoMs)})` : `watched, last ${age(agoMs)} ago`;
+  return agoMs > UNWATCHED_MS ? `not watched since ${lastLook} (${formatAge(agoMs)})` : `watched, last ${formatAge(agoMs)} ago`;
 }
 
 const formatCoverage = ({ unknownChecks = [], missingSources = [] }: WatchedSubject): string[] => [
@@ -111,6 +111,6 @@ function formatTicketSummary({ open, needSomebody, from }: MedicStatus['tickets'
   const source = from === 'archive' ? ', by the archive alone' : '';
   if (open === 0) return `none open${source}`;
   const needy = needSomebody.length;
-  const see = needy > 0 ? `: ${typedCommand(`show ${needSomebody[0]?.ticket}`, home)}` : '';
+  const see = needy > 0 ? `: ${formatCliCommand(`show ${needSomebody[0]?.ticket}`, home)}` : '';
   return `${open} open${source}, ${needy} ${needy === 1 ? 'needs' : 'need'} somebody${see}`;
 }

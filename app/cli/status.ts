@@ -1,11 +1,11 @@
 import { existsSync } from 'node:fs';
 import { resolve } from 'node:path';
-import { labAt } from '../../chaos/labs.js';
+import { connectToLab } from '../../chaos/labs.js';
 import { MedicError } from '../../src/domain/errors.js';
 import type { Phase } from '../../src/domain/ticket/phases.js';
 import { createArchive } from '../../src/evidence/archive.js';
 import { getSharedStoreLocation } from '../../src/evidence/home.js';
-import { inTime } from '../../src/telemetry/in-time.js';
+import { nullOnTimeout } from '../../src/telemetry/in-time.js';
 import type { TicketRow } from '../../workflows/contract.js';
 import { type NamedDispatcher, readDispatchersWithHolds } from '../client/desk-states.js';
 import { createTicketRepository } from '../client/ticket-book.js';
@@ -20,9 +20,9 @@ import { type MedicStatus, statusTable } from './status-table.js';
 import { printTable } from './table.js';
 
 /** Timeout for each query. The queries run concurrently. */
-const ANSWER_MS = 3_000;
+const QUERY_TIMEOUT_MS = 3_000;
 const NO_LISTS = { running: null, desks: null, watchers: null };
-const NEEDY: readonly Phase[] = ['escalated', 'awaiting-approval'];
+const WAITING_PHASES: readonly Phase[] = ['escalated', 'awaiting-approval'];
 
 /** Implements `medic status`. Exits with 4 if no instance is running or a component is not responding. */
 export async function status(
@@ -37,7 +37,7 @@ export async function status(
 
 async function collectStatus(home: string): Promise<MedicStatus> {
   const holder = getHomeLockHolder(home);
-  const instance = holder ? instanceOn(home) : null;
+  const instance = holder ? tryReadInstance(home) : null;
   const [worker, labs] = await Promise.all([getWorkerHealth(instance), getLabStatuses(home, instance)]);
   const lists = worker && (await fetchWorkerLists(home, ['running', 'desks', 'watchers']));
   // Without a worker, every ticket query would wait until its timeout.
@@ -53,13 +53,13 @@ async function collectStatus(home: string): Promise<MedicStatus> {
     worker: instance && { answers: worker !== null, busy: worker?.busy ?? null, metrics: getMetricsUrl(instance) },
     labs,
     subjects: subjects.map((subject) => ({ ...subject, ...worker?.coverage?.[subject.name] })),
-    frozen: desks && frozenIn(desks),
-    tickets: summary(await createArchiveRepository(home).listOpen(running ?? []), running ? 'temporal' : 'archive'),
+    frozen: desks && listFrozenSubjects(desks),
+    tickets: summariseTickets(await createArchiveRepository(home).listOpen(running ?? []), running ? 'temporal' : 'archive'),
   };
 }
 
 /** Returns the running instance, or `null` if it is still starting. */
-function instanceOn(home: string): RunningInstance | null {
+function tryReadInstance(home: string): RunningInstance | null {
   try {
     return readInstance({ home });
   } catch (error) {
@@ -81,10 +81,10 @@ async function queryTemporal(instance: RunningInstance, home: string, hasWorker:
     import('../client/connection.js'),
     import('../client/watchers.js'),
   ]);
-  const connected = await connectClient({ ...instance, withinMs: ANSWER_MS }).catch(() => null);
+  const connected = await connectClient({ ...instance, withinMs: QUERY_TIMEOUT_MS }).catch(() => null);
   if (!connected) return null;
   const { client, connection } = connected;
-  const ask = <T>(question: () => Promise<T>) => inTime(() => question().catch(() => null), ANSWER_MS);
+  const ask = <T>(question: () => Promise<T>) => nullOnTimeout(() => question().catch(() => null), QUERY_TIMEOUT_MS);
   try {
     const isShared = getSharedStoreLocation(resolve(home)) !== null;
     const watchers = isShared ? ask(() => readWatchers(client, instance.taskQueuePrefix)) : null;
@@ -101,12 +101,12 @@ async function queryTemporal(instance: RunningInstance, home: string, hasWorker:
 const toWatchedSubjects = (watchers: readonly Watcher[]): MedicStatus['subjects'] =>
   watchers.map(({ subject, ...watcher }) => ({ name: subject, lastLook: null, ...watcher }));
 
-const frozenIn = (desks: readonly NamedDispatcher[]) =>
+const listFrozenSubjects = (desks: readonly NamedDispatcher[]) =>
   desks.flatMap(({ subject, desk: { frozen } }) => (frozen ? [{ subject, by: frozen.by, reason: frozen.reason }] : []));
 
-function summary(open: readonly TicketRow[], from: MedicStatus['tickets']['from']): MedicStatus['tickets'] {
+function summariseTickets(open: readonly TicketRow[], from: MedicStatus['tickets']['from']): MedicStatus['tickets'] {
   const needSomebody = open
-    .filter(({ phase }) => NEEDY.includes(phase as Phase))
+    .filter(({ phase }) => WAITING_PHASES.includes(phase as Phase))
     .map(({ ticket, phase, symptom, waitsFor }) => ({ ticket, phase, symptom, waitsFor }));
   return { open: open.length, needSomebody, from };
 }
@@ -117,11 +117,11 @@ function summary(open: readonly TicketRow[], from: MedicStatus['tickets']['from'
  */
 async function getLabStatuses(home: string, instance: RunningInstance | null): Promise<MedicStatus['labs']> {
   const dirs = new Set([instance?.labDir, standaloneLabDir(home)].filter((dir) => dir !== undefined));
-  return Promise.all([...dirs].filter((dir) => existsSync(dir)).map(labIn));
+  return Promise.all([...dirs].filter((dir) => existsSync(dir)).map(getLabStatus));
 }
 
-async function labIn(dir: string): Promise<MedicStatus['labs'][number]> {
-  const asked = inTime(async () => (await labAt(dir)).ps(), ANSWER_MS);
+async function getLabStatus(dir: string): Promise<MedicStatus['labs'][number]> {
+  const asked = nullOnTimeout(async () => (await connectToLab(dir)).ps(), QUERY_TIMEOUT_MS);
   const nodes = (await asked.catch(() => null)) ?? [];
   return { dir, nodes: nodes.length, running: nodes.filter(({ state }) => state === 'running').length };
 }

@@ -1,8 +1,8 @@
 import type { TicketId } from '../../src/domain/ids.js';
-import { dots, sinceStart, renderTimelineEvent } from '../../src/domain/render/story.js';
+import { dots, formatTimeSinceStart, renderTimelineEvent } from '../../src/domain/render/story.js';
 import type { Phase } from '../../src/domain/ticket/phases.js';
 import type { TimelineEvent } from '../../src/domain/ticket/trail.js';
-import { beginning, ending, printParagraph, printSection } from './paragraph.js';
+import { formatTag, formatLineEnd, printParagraph, printSection } from './paragraph.js';
 import type { Screen } from './screen.js';
 import { formatTicketCommands } from './verb-lines.js';
 
@@ -38,7 +38,7 @@ export function createNarrativePrinter(screen: Screen, { start, depth, answerabl
     const adds = event.inRow === 0 ? row.inRow !== 0 : event.inRow === 1;
     row = event;
     if (adds) return printTold(event, right);
-    if (event.inRow > 1 && screen.isTty) screen.part(screen.isLineOpen ? '●' : growing(event.inRow));
+    if (event.inRow > 1 && screen.isTty) screen.part(screen.isLineOpen ? '●' : formatProgressDots(event.inRow));
   }
 
   function printProof(event: Extract<TimelineEvent, { type: 'proof' }>, right: string): void {
@@ -47,14 +47,14 @@ export function createNarrativePrinter(screen: Screen, { start, depth, answerabl
     const text = ` ${lines.join(' ')}`;
     if (!screen.isLineOpen)
       return printParagraph(screen, { tag, lines: [dots(row.inRow, row.needed) + text], at: event.at, right });
-    screen.part(ending(screen, { text, right, used: row.inRow }));
+    screen.part(formatLineEnd(screen, { text, right, used: row.inRow }));
     screen.endLine();
   }
 
   return {
     print(event) {
       began ??= event.at;
-      const right = screen.isTty ? sinceStart(event.at, began) : '';
+      const right = screen.isTty ? formatTimeSinceStart(event.at, began) : '';
       if (depth === 'brief' && event.type === 'sampled') return printSample(event, right);
       if (depth === 'brief' && event.type === 'proof') return printProof(event, right);
       // A good sample has already shown that all checks pass, and the monitor only confirms it.
@@ -71,7 +71,7 @@ export function createNarrativePrinter(screen: Screen, { start, depth, answerabl
 const PHASE_BY_EVENT: Partial<Record<TimelineEvent['type'], Phase>> = { asked: 'awaiting-approval', escalated: 'escalated' };
 
 /** Creates a printer for scripts, which prints each event as one line of JSON. */
-export const jsonLines = (screen: Screen): NarrativePrinter => ({
+export const createJsonLinesPrinter = (screen: Screen): NarrativePrinter => ({
   print: (event) => screen.out(JSON.stringify(event)),
 });
 
@@ -86,4 +86,4 @@ export function printNarrative(
   screen.endLine();
 }
 
-const growing = (filled: number): string => beginning('proof') + dots(filled, filled);
+const formatProgressDots = (filled: number): string => formatTag('proof') + dots(filled, filled);

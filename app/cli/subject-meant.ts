@@ -1,7 +1,7 @@
 import { MedicError } from '../../src/domain/errors.js';
 import type { Inquiry } from '../ask/inquiry.js';
 
-export interface Meant {
+export interface SubjectHint {
   /** Omitted if the user did not specify a subject. */
   readonly subject?: string;
   /** Free text that may mention a subject. */
@@ -11,7 +11,7 @@ export interface Meant {
 /**
  * Returns the subject that the user named, or the only one. Throws `MEDIC_SUBJECT_UNKNOWN`, which lists all subjects.
  */
-export function subjectMeant({ rooms }: Pick<Inquiry, 'rooms'>, { subject, text = '' }: Meant): string {
+export function resolveSubject({ rooms }: Pick<Inquiry, 'rooms'>, { subject, text = '' }: SubjectHint): string {
   const names = [...rooms.keys()];
   const words = text.toLowerCase().split(/[^\p{L}\p{N}-]+/u);
   const meant = subject ?? (names.length === 1 ? names[0] : names.find((name) => words.includes(name)));

@@ -1,5 +1,5 @@
 import type { Screen } from './screen.js';
-import { NARROWEST, wrap } from './wrap.js';
+import { MIN_WRAP_WIDTH, wrap } from './wrap.js';
 
 /** Table rows with upper-case headers. */
 export interface Table {
@@ -10,9 +10,9 @@ export interface Table {
 }
 
 const GAP = '  ';
-const LEAST = 12;
+const MIN_COLUMN_WIDTH = 12;
 /** Width reserved for a long last column, equal to the minimum wrapping width. */
-const LAST_LEAST = NARROWEST;
+const MIN_LAST_COLUMN_WIDTH = MIN_WRAP_WIDTH;
 
 /** Prints aligned columns on a terminal, and tab-separated values without a header in a pipe, as kubectl and gh do. */
 export function printTable(screen: Screen, table: Table): void {
@@ -22,20 +22,20 @@ export function printTable(screen: Screen, table: Table): void {
 
 function layOut({ heads, rows, cut = [] }: Table, { columns, paint }: Screen): string[] {
   const natural = heads.map((head, i) => Math.max(head.length, ...rows.map((row) => row[i]?.length ?? 0)));
-  const widths = narrowed(natural, { cut: cut.map((head) => heads.indexOf(head)), columns });
+  const widths = shrinkColumns(natural, { cut: cut.map((head) => heads.indexOf(head)), columns });
   const [head = '', ...body] = [heads, ...rows].flatMap((cells) => layOutRow(cells, { widths, columns }));
   return [paint.bold(head), ...body];
 }
 
-function narrowed(
+function shrinkColumns(
   natural: readonly number[],
   { cut, columns }: { readonly cut: readonly number[]; readonly columns: number },
 ): number[] {
-  const widths = [...natural.slice(0, -1), Math.min(natural.at(-1) ?? 0, LAST_LEAST)];
+  const widths = [...natural.slice(0, -1), Math.min(natural.at(-1) ?? 0, MIN_LAST_COLUMN_WIDTH)];
   let excess = widths.reduce((sum, width) => sum + width + GAP.length, -GAP.length) - columns;
   for (const at of cut) {
     const width = widths[at] ?? 0;
-    const left = excess > 0 ? Math.min(width, Math.max(LEAST, width - excess)) : width;
+    const left = excess > 0 ? Math.min(width, Math.max(MIN_COLUMN_WIDTH, width - excess)) : width;
     widths[at] = left;
     excess -= width - left;
   }
@@ -48,11 +48,11 @@ function layOutRow(
 ): string[] {
   const left = cells
     .slice(0, -1)
-    .map((cell, i) => fitted(cell, widths[i] ?? 0) + GAP)
+    .map((cell, i) => fitCell(cell, widths[i] ?? 0) + GAP)
     .join('');
   const [first = '', ...rest] = wrap(cells.at(-1) ?? '', { first: columns - left.length });
   return [(left + first).trimEnd(), ...rest.map((line) => ' '.repeat(left.length) + line)];
 }
 
-const fitted = (cell: string, width: number): string =>
+const fitCell = (cell: string, width: number): string =>
   cell.length > width ? `${cell.slice(0, width - 1)}…` : cell.padEnd(width);

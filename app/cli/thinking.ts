@@ -1,19 +1,19 @@
 import { loadModels } from '../../src/config/models.js';
 import type { BudgetPort } from '../../src/domain/budget/reservation.js';
 import { MedicError } from '../../src/domain/errors.js';
-import { ownSecrets } from '../../src/evidence/own-secrets.js';
+import { listEnvSecrets } from '../../src/evidence/own-secrets.js';
 import type { EvidenceStore } from '../../src/evidence/store.js';
 import type { Reasoner } from '../../src/reasoner/reasoner.js';
-import { createRulesReasoner, rulesSha } from '../../src/reasoner/rules.js';
+import { createRulesReasoner, hashRulesVersion } from '../../src/reasoner/rules.js';
 import { type ContentFiles, contentFiles } from '../config/content.js';
 import { rebuildSubject } from '../replay/recorded-subject.js';
 import type { Recording } from '../replay/whatif/recording.js';
 import { createLiveClaude, currentPrompt } from '../worker/claude.js';
 import type { WorkerSettings } from '../worker/settings.js';
-import { budgetOfHome } from './instance-budget.js';
+import { openInstanceBudget } from './instance-budget.js';
 import type { Session } from './session.js';
 
-export interface ThinkingOptions {
+export interface RerunReasonerOptions {
   readonly reasoner: WorkerSettings['reasoner'];
   readonly home: string;
   /** The ticket that is replayed. Its deployment decides the hosts and tools in the prompt. */
@@ -29,7 +29,7 @@ export interface ThinkingOptions {
 }
 
 /** The reasoner that reruns recorded turns outside a worker, and its settings. */
-export interface Thinking {
+export interface RerunReasoner {
   readonly reasoner: Reasoner;
   /** Hash of the prompt or the rules. A turn recorded with the same hash would give the same result. */
   readonly promptSha: string;
@@ -43,11 +43,11 @@ export interface Thinking {
  * Creates the rules reasoner, or Claude with the current prompt. Model calls are charged to the budget of the instance
  * running in the home directory.
  */
-export async function createRerunReasoner(options: ThinkingOptions): Promise<Thinking> {
+export async function createRerunReasoner(options: RerunReasonerOptions): Promise<RerunReasoner> {
   const { reasoner: asked, home, session, evidence, guard = (budget) => budget } = options;
   const { forRules: subject, forPrompt } = await rebuildSubject(options.recording, evidence);
   const rules = createRulesReasoner(subject);
-  const promptSha = rulesSha(subject.rulesVersion);
+  const promptSha = hashRulesVersion(subject.rulesVersion);
   if (asked.kind !== 'claude') return { reasoner: rules, promptSha, model: null, tries: 1 };
   const files = { ...contentFiles(), ...options.files };
   const shared = { files, ...forPrompt };
@@ -59,7 +59,7 @@ export async function createRerunReasoner(options: ThinkingOptions): Promise<Thi
     promptFrom: 'today',
     evidence,
     budget: guard(getBudgetPort(session, home)),
-    secrets: ownSecrets(process.env),
+    secrets: listEnvSecrets(process.env),
     now: Date.now,
   });
   return { reasoner, promptSha: prompt.sha256, model: asked.model ?? models.use, tries: models.triesEach };
@@ -74,5 +74,5 @@ function getBudgetPort({ client, why }: Session, home: string): BudgetPort {
       Promise.reject(new MedicError('MEDIC_INSTANCE_NOT_RUNNING', `a paid call needs the budget of ${home}: ${why}`));
     return { reserve: refuse, settle: refuse };
   }
-  return budgetOfHome(home, client).port;
+  return openInstanceBudget(home, client).port;
 }

@@ -4,13 +4,13 @@ import { readDispatchersWithHolds } from '../client/desk-states.js';
 import { countPollers } from '../client/pollers.js';
 import type { TicketRepository } from '../client/ticket-book.js';
 import { fetchWorkerLists } from '../worker/ask-worker.js';
-import { age } from './age.js';
+import { formatAge } from './age.js';
 import { listDispatcherNotices } from './desk-remarks.js';
 import { EXIT } from './exit-codes.js';
 import { printJson, type Screen } from './screen.js';
-import { createArchiveRepository, onlyArchive, withSession } from './session.js';
+import { createArchiveRepository, archiveOnlyNotice, withSession } from './session.js';
 import { printTable } from './table.js';
-import { typedCommand } from './typed-command.js';
+import { formatCliCommand } from './typed-command.js';
 
 export interface TicketsOptions {
   readonly home: string;
@@ -22,14 +22,14 @@ export interface TicketsOptions {
 export async function listTickets(options: TicketsOptions, screen: Screen): Promise<number> {
   const { home, all, json } = options;
   const lists = all || json ? null : await fetchWorkerLists(home, ['running', 'desks']);
-  if (!lists) return listByTemporal(options, screen);
+  if (!lists) return listFromTemporal(options, screen);
   const book = createArchiveRepository(home);
   await printTickets(await book.listOpen(lists.running), { ...options, book }, screen);
   for (const line of listDispatcherNotices(lists.desks, home)) screen.err(line);
   return EXIT.ok;
 }
 
-const listByTemporal = (options: TicketsOptions, screen: Screen): Promise<number> =>
+const listFromTemporal = (options: TicketsOptions, screen: Screen): Promise<number> =>
   withSession({ home: options.home, screen }, async ({ book, client, taskQueue, why, isSilent }) => {
     const [shown, pollers, desks] = await allSettled([
       loadTickets(book, options),
@@ -37,8 +37,8 @@ const listByTemporal = (options: TicketsOptions, screen: Screen): Promise<number
       client ? readDispatchersWithHolds(client).catch(() => []) : Promise.resolve([]),
     ]);
     await printTickets(shown, { ...options, book }, screen);
-    if (why !== null && !isSilent) screen.err(onlyArchive({ why }));
-    if (pollers === 0) screen.err(`no worker is there, so nothing goes on: ${typedCommand('doctor', options.home)}`);
+    if (why !== null && !isSilent) screen.err(archiveOnlyNotice({ why }));
+    if (pollers === 0) screen.err(`no worker is there, so nothing goes on: ${formatCliCommand('doctor', options.home)}`);
     for (const line of listDispatcherNotices(desks, options.home)) screen.err(line);
     return EXIT.ok;
   });
@@ -61,7 +61,7 @@ async function loadTickets(book: TicketRepository, { all, json }: TicketsOptions
 }
 
 const describeEmptyList = (hidden: number, home: string): string =>
-  hidden > 0 ? `no open ticket; ${hidden} closed: ${typedCommand('tickets --all', home)}` : 'no ticket yet';
+  hidden > 0 ? `no open ticket; ${hidden} closed: ${formatCliCommand('tickets --all', home)}` : 'no ticket yet';
 
 /** Builds the `medic tickets` table. `now` is in epoch ms. */
 export const ticketTable = (tickets: readonly TicketRow[], now: number) => ({
@@ -71,8 +71,8 @@ export const ticketTable = (tickets: readonly TicketRow[], now: number) => ({
     t.phase,
     t.current ?? t.symptom,
     t.belief ? `${t.belief.cause} (${t.belief.confidence.toFixed(2)})` : '-',
-    age(now - Date.parse(t.openedAt)),
-    waitsFor(t, now),
+    formatAge(now - Date.parse(t.openedAt)),
+    describeWaitingFor(t, now),
   ]),
   cut: ['SYMPTOM', 'CAUSE (BELIEF)'],
 });
@@ -80,6 +80,6 @@ export const ticketTable = (tickets: readonly TicketRow[], now: number) => ({
 /**
  * Returns text such as `you, 29 m left` while a proposal awaits approval, and otherwise the ticket's own description.
  */
-export function waitsFor({ pending, waitsFor: words }: Pick<TicketRow, 'pending' | 'waitsFor'>, now: number): string {
-  return pending?.expiresAt ? `you, ${age(Date.parse(pending.expiresAt) - now)} left` : words;
+export function describeWaitingFor({ pending, waitsFor: words }: Pick<TicketRow, 'pending' | 'waitsFor'>, now: number): string {
+  return pending?.expiresAt ? `you, ${formatAge(Date.parse(pending.expiresAt) - now)} left` : words;
 }

@@ -9,7 +9,7 @@ import { printLine } from './paragraph.js';
 import { printJson, type Screen } from './screen.js';
 import { withSession } from './session.js';
 import { showTicket } from './show.js';
-import { createNarrativePrinter, jsonLines, printNarrative, type NarrativePrinter } from './story-printer.js';
+import { createNarrativePrinter, createJsonLinesPrinter, printNarrative, type NarrativePrinter } from './story-printer.js';
 
 export interface TimelineOptions {
   readonly home: string;
@@ -29,7 +29,7 @@ export const printTimeline = (text: string, options: TimelineOptions, screen: Sc
     return EXIT.ok;
   });
 
-const GOOD_ENDS: ReadonlySet<Phase> = new Set(['resolved', 'self-cleared', 'no-fault']);
+const SUCCESS_PHASES: ReadonlySet<Phase> = new Set(['resolved', 'self-cleared', 'no-fault']);
 
 /**
  * Implements `medic watch T`. On a terminal, shows the ticket's current state and follows it until it closes. Otherwise
@@ -39,7 +39,7 @@ export const watchTicket = (text: string, options: TimelineOptions, screen: Scre
   withSession({ home: options.home, screen }, async ({ book, client }) => {
     const { home, json } = options;
     const id = await book.resolve(text);
-    const printer = json ? jsonLines(screen) : createNarrativePrinter(screen, { depth: 'brief', answerable: { id, home } });
+    const printer = json ? createJsonLinesPrinter(screen) : createNarrativePrinter(screen, { depth: 'brief', answerable: { id, home } });
     const isRead = screen.isTty && !json;
     const { phase, trail } = await book.ticket(id);
     if (isRead) await showTicket(text, { home }, screen);
@@ -47,13 +47,13 @@ export const watchTicket = (text: string, options: TimelineOptions, screen: Scre
     if (client === null || (isRead && isClosed(phase))) {
       for (const event of isRead ? [] : await book.trail(id)) printer.print(event);
       screen.endLine();
-      return endCode(phase);
+      return exitCodeForPhase(phase);
     }
     const onOutage = () => screen.err('nothing answers; watching on until it does (Ctrl-C stops watching)');
-    return endCode(await follow(book, id, printer, { onOutage, after: isRead ? trail.nextSeq - 1 : 0 }));
+    return exitCodeForPhase(await followTimeline(book, id, printer, { onOutage, after: isRead ? trail.nextSeq - 1 : 0 }));
   });
 
-const endCode = (phase: Phase): number => (GOOD_ENDS.has(phase) ? EXIT.ok : EXIT.notRemediated);
+const exitCodeForPhase = (phase: Phase): number => (SUCCESS_PHASES.has(phase) ? EXIT.ok : EXIT.notRemediated);
 
 const POLL_MS = 250;
 
@@ -70,7 +70,7 @@ export interface FollowOptions {
  * Prints events as they arrive and returns the final phase. Keeps polling through a server or worker outage, and for a
  * ticket that has only just been announced.
  */
-export async function follow(
+export async function followTimeline(
   book: TicketRepository,
   id: TicketId,
   printer: NarrativePrinter,
@@ -79,7 +79,7 @@ export async function follow(
   let seen = after;
   let isOut = false;
   for (;;) {
-    const events = await newEvents(book, id, seen);
+    const events = await fetchNewEvents(book, id, seen);
     if (events === null && !isOut) onOutage();
     isOut = events === null;
     for (const event of events ?? []) {
@@ -98,7 +98,7 @@ function getFinalPhase(event: TimelineEvent, until: (phase: Phase) => boolean): 
 }
 
 /** Returns the new events, or `null` if the query failed. */
-async function newEvents(book: TicketRepository, id: TicketId, after: number): Promise<readonly TimelineEvent[] | null> {
+async function fetchNewEvents(book: TicketRepository, id: TicketId, after: number): Promise<readonly TimelineEvent[] | null> {
   try {
     return await book.trail(id, after);
   } catch (error) {

@@ -1,5 +1,5 @@
 import { createArchive } from '../../src/evidence/archive.js';
-import { type Trust, trustIn } from '../eval/scoring/trust.js';
+import { type ActionTrackRecord, computeTrackRecords } from '../eval/scoring/trust.js';
 import { EXIT } from './exit-codes.js';
 import { printJson, type Screen } from './screen.js';
 import { printTable } from './table.js';
@@ -11,7 +11,7 @@ export interface TrustOptions {
   readonly json?: boolean;
 }
 
-const ADVICE: Readonly<Record<Trust['advice'], string>> = {
+const ADVICE: Readonly<Record<ActionTrackRecord['advice'], string>> = {
   'pre-approve': 'could run by itself',
   keep: 'runs by itself',
   ask: 'asks',
@@ -27,7 +27,7 @@ export async function trust({ home, bar, json }: TrustOptions, screen: Screen): 
   const tickets = archived
     .toSorted((a, b) => a.closedAt.localeCompare(b.closedAt))
     .map(({ ticket: { subject, agent }, trail }) => ({ subject, agent, trail }));
-  const rows = trustIn(tickets, bar / 100);
+  const rows = computeTrackRecords(tickets, bar / 100);
   if (json) {
     printJson(screen, 'trust', { bar, actions: rows });
     return EXIT.ok;

@@ -6,7 +6,7 @@ import { packageRoot } from '../../src/util/package-root.js';
 export const MEDIC = packageRoot().includes(`${sep}node_modules${sep}`) ? 'medic' : './medic';
 
 /** The options that locate an instance. Default or omitted values are left out of printed commands. */
-export interface Place {
+export interface InstanceLocation {
   readonly home?: string;
   readonly config?: string;
 }
@@ -14,7 +14,7 @@ export interface Place {
 /**
  * Formats a command as the user must type it for this instance, such as `./medic trail tikv/7 --home '/my files/x'`.
  */
-export function typedCommand(words: string, place: string | Place): string {
+export function formatCliCommand(words: string, place: string | InstanceLocation): string {
   const { home, config } = typeof place === 'string' ? { home: place } : place;
   const options = [
     home === undefined || home === '.medic' ? '' : ` --home ${quoteIfNeeded(home)}`,

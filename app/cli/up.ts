@@ -1,18 +1,18 @@
-import { labTypeNamed } from '../../chaos/labs.js';
+import { getLabType } from '../../chaos/labs.js';
 import type { ProfileName } from '../../src/domain/profile.js';
-import { seconds } from '../../src/domain/render/story.js';
-import { loadMedic } from '../config/medic.js';
-import { bringUp, type Running } from '../instance/bring-up.js';
+import { formatMsAsSeconds } from '../../src/domain/render/story.js';
+import { loadMedicConfig } from '../config/medic.js';
+import { bringUp, type RunningMedic } from '../instance/bring-up.js';
 import type { WorkerSettings } from '../worker/settings.js';
-import { orTooBusy, warnWhenBusy, timeTable } from './busy.js';
+import { withOverloadHint, warnWhenBusy, chooseTimingProfile } from './busy.js';
 import { describeChildEvent } from './child-events.js';
-import { checkedConfig } from './config-file.js';
-import { sayHeading, sayOn } from './demo-lines.js';
-import { endOnSignals } from './end-on-signals.js';
-import { careFor } from './fleet.js';
+import { resolveValidatedConfig } from './config-file.js';
+import { printHeading, createLinePrinter } from './demo-lines.js';
+import { stopOnSignals } from './end-on-signals.js';
+import { runFleet } from './fleet.js';
 import { checkReasoner, describeReasoner } from './reasoner.js';
 import type { Screen } from './screen.js';
-import { typedCommand } from './typed-command.js';
+import { formatCliCommand } from './typed-command.js';
 
 export interface UpOptions {
   readonly home: string;
@@ -34,18 +34,18 @@ export interface UpOptions {
  * replace the lab. Tickets and data from earlier runs carry over.
  */
 export async function up(options: UpOptions, screen: Screen): Promise<number> {
-  const say = sayOn(screen);
+  const say = createLinePrinter(screen);
   await checkReasoner(options.reasoner, { env: process.env, home: options.home });
-  const configFile = await checkedConfig(options.config, screen);
-  const { subjects, intake } = await loadMedic(configFile);
-  if (subjects.length > 0) return careFor(subjects, { ...options, profile: 'real', configFile, intake }, screen);
-  const { profile, why } = timeTable(options);
-  sayHeading({ ...options, profile, reasoner: describeReasoner(options.reasoner, process.env) }, screen);
+  const configFile = await resolveValidatedConfig(options.config, screen);
+  const { subjects, intake } = await loadMedicConfig(configFile);
+  if (subjects.length > 0) return runFleet(subjects, { ...options, profile: 'real', configFile, intake }, screen);
+  const { profile, why } = chooseTimingProfile(options);
+  printHeading({ ...options, profile, reasoner: describeReasoner(options.reasoner, process.env) }, screen);
   if (why) say('busy', why);
   const began = performance.now();
-  let running: Running | null = null;
-  endOnSignals(screen, () => running?.stop() ?? null);
-  const type = labTypeNamed(options.type);
+  let running: RunningMedic | null = null;
+  stopOnSignals(screen, () => running?.stop() ?? null);
+  const type = getLabType(options.type);
   const kind = await type.lab();
   await kind.fetch?.((what) => say('lab', what));
   const coming = bringUp({
@@ -61,14 +61,14 @@ export async function up(options: UpOptions, screen: Screen): Promise<number> {
     onUnhealthyLab: (problems) => say('lab', `unhealthy, starting anyway: ${problems.join('; ')}`),
     report: (event) => say('process', describeChildEvent(event)),
   });
-  running = await orTooBusy(coming);
+  running = await withOverloadHint(coming);
   say(
     'up',
     `temporal ${running.address} · ui ${running.uiUrl} · lab (${kind.describe(running.labDir).kind}) · metrics ${running.metricsUrl}`,
-    seconds(performance.now() - began),
+    formatMsAsSeconds(performance.now() - began),
   );
   warnWhenBusy(running, say);
-  const next = ['tickets', `chaos inject ${kind.faults[0]?.name}`].map((words) => typedCommand(words, options.home));
+  const next = ['tickets', `chaos inject ${kind.faults[0]?.name}`].map((words) => formatCliCommand(words, options.home));
   say('next', [...next, 'Ctrl-C ends everything'].join(' · '));
   return new Promise<never>(() => {});
 }

@@ -1,12 +1,12 @@
 import { renderTimelineEvent } from '../../src/domain/render/story.js';
 import type { TimelineEvent } from '../../src/domain/ticket/trail.js';
-import type { WhatIf } from '../replay/whatif/what-if.js';
-import { beginning, printLine, printParagraph } from './paragraph.js';
+import type { WhatIfResult } from '../replay/whatif/what-if.js';
+import { formatTag, printLine, printParagraph } from './paragraph.js';
 import type { Screen } from './screen.js';
 import { printNarrative } from './story-printer.js';
 import { wrap } from './wrap.js';
 
-export interface WhatIfView extends WhatIf {
+export interface WhatIfView extends WhatIfResult {
   /** Location of the record. */
   readonly source: string;
   /** The turn at which the what-if run starts. */
@@ -14,7 +14,7 @@ export interface WhatIfView extends WhatIf {
 }
 
 /** Minimum terminal width for a readable two-column layout. */
-const LEAST_COLUMNS = 100;
+const MIN_COLUMNS = 100;
 const GAP = ' | ';
 
 /**
@@ -29,27 +29,27 @@ export function printWhatIf(screen: Screen, view: WhatIfView): void {
     printLine(screen, `  recorded  ${divergence.recorded}`);
     printLine(screen, `  what if   ${divergence.now}`);
   }
-  if (recorded.length + now.length > 0) printBoth(screen, { recorded, now });
+  if (recorded.length + now.length > 0) printBothTimelines(screen, { recorded, now });
   printLine(screen, describeOutcome(view));
   for (const note of notes) screen.err(`note: ${note}`);
   if (usd > 0) screen.err(`thought again for ${usd.toFixed(4)} $`);
   screen.err(`${view.source} from turn ${view.at}: ${describeDivergence(view)}; nothing was asked of it, and nothing was run`);
 }
 
-function describeDivergence({ divergence, end, now }: WhatIf): string {
+function describeDivergence({ divergence, end, now }: WhatIfResult): string {
   if (divergence) return 'goes another way';
   if (end === 'stopped') return 'went the way that was recorded up to there';
   return now.length > 0 ? 'goes the same way, in other words' : 'goes the way that was recorded';
 }
 
-function describeOutcome({ stopped, now, common }: WhatIf): string {
+function describeOutcome({ stopped, now, common }: WhatIfResult): string {
   if (stopped) return `stops here: ${stopped}`;
   const closed = [...common, ...now].findLast((event) => event.type === 'closed');
   return closed?.type === 'closed' ? `ends ${closed.phase}` : 'ends';
 }
 
-function printBoth(screen: Screen, { recorded, now }: Pick<WhatIf, 'recorded' | 'now'>): void {
-  if (screen.isTty && screen.columns >= LEAST_COLUMNS) return printColumns(screen, { recorded, now });
+function printBothTimelines(screen: Screen, { recorded, now }: Pick<WhatIfResult, 'recorded' | 'now'>): void {
+  if (screen.isTty && screen.columns >= MIN_COLUMNS) return printColumns(screen, { recorded, now });
   for (const [whose, events] of [['recorded', recorded] as const, ['what if', now] as const]) {
     if (screen.isTty) screen.out(screen.paint.bold(whose.toUpperCase()));
     for (const event of events.filter(isDisplayed)) {
@@ -60,7 +60,7 @@ function printBoth(screen: Screen, { recorded, now }: Pick<WhatIf, 'recorded' | 
   }
 }
 
-function printColumns(screen: Screen, { recorded, now }: Pick<WhatIf, 'recorded' | 'now'>): void {
+function printColumns(screen: Screen, { recorded, now }: Pick<WhatIfResult, 'recorded' | 'now'>): void {
   const width = Math.floor((screen.columns - GAP.length) / 2);
   const left = ['RECORDED', ...renderEventLines(recorded, width)];
   const right = ['WHAT IF', ...renderEventLines(now, width)];
@@ -70,14 +70,14 @@ function printColumns(screen: Screen, { recorded, now }: Pick<WhatIf, 'recorded'
   }
 }
 
-const MARGIN = beginning('').length;
+const MARGIN = formatTag('').length;
 
 const renderEventLines = (events: readonly TimelineEvent[], width: number): string[] =>
   events.filter(isDisplayed).flatMap((event) => {
     const { tag, lines } = renderTimelineEvent(event);
     const wrapped = lines.flatMap((line) => wrap(line, { first: width - MARGIN }));
     // Truncate, because a word wider than its column would shift the other column.
-    return wrapped.map((line, i) => (beginning(i === 0 ? tag : '') + line).slice(0, width));
+    return wrapped.map((line, i) => (formatTag(i === 0 ? tag : '') + line).slice(0, width));
   });
 
 /** Skips samples, because the verification event summarises them. */

@@ -7,15 +7,15 @@ import { MedicError } from '../../src/domain/errors.js';
 import type { EvidenceId } from '../../src/domain/ids.js';
 import { createArchive } from '../../src/evidence/archive.js';
 import { createOverlayStore } from '../../src/evidence/overlay-store.js';
-import { ownSecrets } from '../../src/evidence/own-secrets.js';
+import { listEnvSecrets } from '../../src/evidence/own-secrets.js';
 import type { Decision } from '../../workflows/contract.js';
 import { contentFiles } from '../config/content.js';
 import { workflowBundlePath } from '../replay/replay.js';
-import { knownRuns } from '../replay/whatif/known-runs.js';
+import { loadKnownRuns } from '../replay/whatif/known-runs.js';
 import { type Recording, readRecording, getLastReasonerName } from '../replay/whatif/recording.js';
-import { rejudge } from '../replay/whatif/rejudge.js';
-import { createSandboxes } from '../replay/whatif/sandbox.js';
-import { type WhatIf, type WhatIfOptions, whatIf } from '../replay/whatif/what-if.js';
+import { reevaluateProposal } from '../replay/whatif/rejudge.js';
+import { createSandboxFactory } from '../replay/whatif/sandbox.js';
+import { type WhatIfResult, type WhatIfOptions, runWhatIf } from '../replay/whatif/what-if.js';
 import type { WorkerSettings } from '../worker/settings.js';
 import { EXIT } from './exit-codes.js';
 import { once } from './once.js';
@@ -49,22 +49,22 @@ export interface Replacement {
  */
 export async function runWhatIfCommand(what: string, options: WhatIfCommandOptions, screen: Screen): Promise<number> {
   if (options.reasoner) await checkReasoner(options.reasoner, { env: process.env, home: options.home });
-  const sandboxes = await createSandboxes({ bundlePath: workflowBundlePath() });
+  const sandboxes = await createSandboxFactory({ bundlePath: workflowBundlePath() });
   try {
     const { answer, source } = await withSession(getSessionOptions(what, options, screen), async (session) => {
       const record = await loadTicketRun(what, session, options.home);
       const inputs = await buildWhatIfInputs(record, options, session);
-      return { answer: await whatIf({ ...inputs, sandboxes }), source: record.source };
+      return { answer: await runWhatIf({ ...inputs, sandboxes }), source: record.source };
     });
     if (options.json) printJson(screen, 'whatif', answer);
     else printWhatIf(screen, { ...answer, source, at: options.at });
-    return hasParted(answer) ? EXIT.findings : EXIT.ok;
+    return hasDiverged(answer) ? EXIT.findings : EXIT.ok;
   } finally {
     await sandboxes.close();
   }
 }
 
-const hasParted = ({ divergence, end }: WhatIf): boolean => divergence !== null || end === 'stopped';
+const hasDiverged = ({ divergence, end }: WhatIfResult): boolean => divergence !== null || end === 'stopped';
 
 async function buildWhatIfInputs(
   record: TicketRecord,
@@ -80,9 +80,9 @@ async function buildWhatIfInputs(
     turn: options.at,
     answer: options.answer,
     bodies: await readReplacements(options.set),
-    thinking: await thinkingFor(recording, { options, session, evidence }),
+    thinking: await chooseWhatIfReasoner(recording, { options, session, evidence }),
     rule: await buildPolicyOptions({ recording, isFile: record.isFile }, options),
-    secrets: ownSecrets(process.env),
+    secrets: listEnvSecrets(process.env),
     run: `whatif-${randomUUID()}`,
   };
 }
@@ -97,7 +97,7 @@ const readReplacement = (evidence: EvidenceId, file: string): Promise<string> =>
     throw new MedicError('MEDIC_WHATIF_EVIDENCE', `the new body of ${evidence}: ${failure.message}`);
   });
 
-interface ThinkingFor {
+interface ReasonerChoiceDeps {
   readonly options: WhatIfCommandOptions;
   readonly session: Session;
   readonly evidence: WhatIfOptions['evidence'];
@@ -107,9 +107,9 @@ interface ThinkingFor {
  * Chooses the reasoner. Paid calls are opt-in, so a ticket recorded with a model continues past the recording only with
  * `--reasoner`.
  */
-async function thinkingFor(
+async function chooseWhatIfReasoner(
   recording: Recording,
-  { options: { home, reasoner: asked }, session, evidence }: ThinkingFor,
+  { options: { home, reasoner: asked }, session, evidence }: ReasonerChoiceDeps,
 ): Promise<WhatIfOptions['thinking']> {
   if (!asked) {
     const { reasoner } = await createRerunReasoner({ reasoner: { kind: 'rules' }, home, recording, session, evidence });
@@ -127,7 +127,7 @@ async function thinkingFor(
   return { stands, reasoner, tries };
 }
 
-interface Ruled {
+interface PolicySource {
   readonly recording: Recording;
   readonly isFile: boolean;
 }
@@ -137,15 +137,15 @@ interface Ruled {
  * instance, so it is evaluated alone.
  */
 async function buildPolicyOptions(
-  { recording, isFile }: Ruled,
+  { recording, isFile }: PolicySource,
   { policy: file, home }: WhatIfCommandOptions,
 ): Promise<WhatIfOptions['rule']> {
   const files = contentFiles();
   const [{ policy }, agent] = await Promise.all([loadPolicy(file ?? files.policyFile), loadAgent(files.agentFile)]);
   const archive = isFile ? null : createArchive({ home: resolve(home) });
-  const runs = once(async () => (await knownRuns({ archive, own: [recording] }))(recording.input.filing.id));
+  const runs = once(async () => (await loadKnownRuns({ archive, own: [recording] }))(recording.input.filing.id));
   return {
     when: file === undefined ? 'unrecorded' : 'always',
-    judge: (ask) => rejudge(ask, { policy, agent, runs }),
+    judge: (ask) => reevaluateProposal(ask, { policy, agent, runs }),
   };
 }

@@ -1,10 +1,10 @@
 import { MedicError } from '../../src/domain/errors.js';
 import { readTemporalEndpoint } from '../client/temporal-env.js';
-import { loadMedic } from '../config/medic.js';
+import { loadMedicConfig } from '../config/medic.js';
 import type { FleetSubject } from '../config/subject.js';
-import { shareStore } from '../instance/shared-home.js';
-import { checkedConfig } from './config-file.js';
-import { careFor, type FleetUpOptions } from './fleet.js';
+import { configureSharedStore } from '../instance/shared-home.js';
+import { resolveValidatedConfig } from './config-file.js';
+import { runFleet, type FleetUpOptions } from './fleet.js';
 import { checkReasoner } from './reasoner.js';
 import type { Screen } from './screen.js';
 
@@ -16,23 +16,23 @@ export interface WorkerOptions extends Omit<FleetUpOptions, 'profile' | 'tempora
 
 /** Implements `medic worker`. Runs one of several workers for the subjects in medic.yaml, until Ctrl-C. */
 export async function worker({ store, config, ...options }: WorkerOptions, screen: Screen): Promise<number> {
-  const configFile = await checkedConfig(config, screen);
-  const { subjects, intake } = await loadMedic(configFile);
-  refuseAlone(subjects);
-  await shareStore(options.home, store);
+  const configFile = await resolveValidatedConfig(config, screen);
+  const { subjects, intake } = await loadMedicConfig(configFile);
+  assertMultiWorkerSetup(subjects);
+  await configureSharedStore(options.home, store);
   await checkReasoner(options.reasoner, { env: process.env, home: options.home });
-  return careFor(subjects, { ...options, profile: 'real', configFile, intake }, screen);
+  return runFleet(subjects, { ...options, profile: 'real', configFile, intake }, screen);
 }
 
 /** Rejects configurations that only work with a single worker. */
-function refuseAlone(subjects: readonly FleetSubject[]): void {
-  if (!readTemporalEndpoint(process.env)) throw wrong('several workers need one Temporal: set TEMPORAL_ADDRESS');
-  if (subjects.length === 0) throw wrong('medic.yaml names no subjects, and a lab has a Medic of its own');
+function assertMultiWorkerSetup(subjects: readonly FleetSubject[]): void {
+  if (!readTemporalEndpoint(process.env)) throw workerSetupError('several workers need one Temporal: set TEMPORAL_ADDRESS');
+  if (subjects.length === 0) throw workerSetupError('medic.yaml names no subjects, and a lab has a Medic of its own');
   const local = subjects.flatMap(({ name, hosts }) =>
     hosts.filter(({ transport }) => transport === 'local').map((host) => `${host.name} of ${name}`),
   );
   if (local.length > 0)
-    throw wrong(`\`transport: local\` is another machine for each worker: use \`ssh\` for ${local.join(', ')}`);
+    throw workerSetupError(`\`transport: local\` is another machine for each worker: use \`ssh\` for ${local.join(', ')}`);
 }
 
-const wrong = (why: string): MedicError => new MedicError('MEDIC_WORKER_SETUP', why);
+const workerSetupError = (why: string): MedicError => new MedicError('MEDIC_WORKER_SETUP', why);

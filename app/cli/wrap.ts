@@ -6,7 +6,7 @@ export interface WrapWidths {
 }
 
 /** Minimum wrapping width. Lines overflow on a narrower screen. */
-export const NARROWEST = 20;
+export const MIN_WRAP_WIDTH = 20;
 
 /**
  * Wraps a line at spaces. Continuation lines are indented by two more columns, so that they do not look like new lines.
@@ -18,7 +18,7 @@ export function wrap(line: string, { first, rest = first }: WrapWidths): string[
   const lines: string[] = [];
   let current = indent;
   for (const token of line.slice(indent.length).match(/ *[^ ]+/g) ?? []) {
-    const width = Math.max(NARROWEST, lines.length === 0 ? first : rest);
+    const width = Math.max(MIN_WRAP_WIDTH, lines.length === 0 ? first : rest);
     const isEmpty = current.trim() === '';
     if (isEmpty || current.length + token.length <= width) {
       current += isEmpty ? token.trimStart() : token;

@@ -1,5 +1,5 @@
 import type { DataConverter, PayloadCodec } from '@temporalio/common';
-import { type Known, withoutSecrets } from '../../src/domain/text/clean.js';
+import { type KnownSecrets, maskSecrets } from '../../src/domain/text/clean.js';
 
 type Payload = Parameters<PayloadCodec['encode']>[0][number];
 
@@ -11,18 +11,18 @@ const encoder = new TextEncoder();
  * summaries and details. Payloads remain plain JSON, so older histories stay readable and the Temporal UI needs no
  * codec server.
  */
-export const cleanPayloads = (secrets: Known): Required<Pick<DataConverter, 'payloadCodecs'>> => ({
+export const createRedactingConverter = (secrets: KnownSecrets): Required<Pick<DataConverter, 'payloadCodecs'>> => ({
   payloadCodecs: [
     {
-      encode: async (payloads) => payloads.map((payload) => clean(payload, secrets)),
+      encode: async (payloads) => payloads.map((payload) => redactPayload(payload, secrets)),
       decode: async (payloads) => payloads,
     },
   ],
 });
 
-function clean(payload: Payload, secrets: Known): Payload {
+function redactPayload(payload: Payload, secrets: KnownSecrets): Payload {
   const { metadata, data } = payload;
   if (!data || !metadata?.encoding || decoder.decode(metadata.encoding) !== 'json/plain') return payload;
   const value: unknown = JSON.parse(decoder.decode(data));
-  return { ...payload, data: encoder.encode(JSON.stringify(withoutSecrets(value, secrets))) };
+  return { ...payload, data: encoder.encode(JSON.stringify(maskSecrets(value, secrets))) };
 }

@@ -1,12 +1,12 @@
 import { Client, Connection, defaultGrpcRetryOptions, makeGrpcRetryInterceptor } from '@temporalio/client';
 import { MedicError } from '../../src/domain/errors.js';
-import { ownSecrets } from '../../src/evidence/own-secrets.js';
+import { listEnvSecrets } from '../../src/evidence/own-secrets.js';
 import { isLoopback } from '../../src/host/through-proxy.js';
-import { callDeadline } from './call-deadline.js';
-import { cleanPayloads } from './clean-payloads.js';
-import { securityFor } from './temporal-env.js';
+import { createDeadlineInterceptor } from './call-deadline.js';
+import { createRedactingConverter } from './clean-payloads.js';
+import { getTemporalSecurity } from './temporal-env.js';
 
-const CONNECT_WITHIN_MS = 5000;
+const CONNECT_TIMEOUT_MS = 5000;
 
 /** The Temporal server and namespace to connect to. */
 export interface ConnectOptions {
@@ -18,7 +18,7 @@ export interface ConnectOptions {
 }
 
 /** A client and its underlying connection, which the caller must close. */
-export interface Connected {
+export interface ConnectedClient {
   readonly client: Client;
   readonly connection: Connection;
 }
@@ -29,15 +29,15 @@ export interface Connected {
  *
  * @throws MedicError `MEDIC_TEMPORAL_UNREACHABLE`
  */
-export async function connectClient(options: ConnectOptions): Promise<Connected> {
+export async function connectClient(options: ConnectOptions): Promise<ConnectedClient> {
   const { namespace } = options;
   const connection = await connect(options);
-  const dataConverter = cleanPayloads({ known: ownSecrets(process.env) });
+  const dataConverter = createRedactingConverter({ known: listEnvSecrets(process.env) });
   return { connection, client: new Client({ connection, namespace, dataConverter }) };
 }
 
 async function connect(options: ConnectOptions): Promise<Connection> {
-  const connection = connectionFor(options);
+  const connection = createConnection(options);
   try {
     await connection.ensureConnected();
     return connection;
@@ -52,10 +52,10 @@ async function connect(options: ConnectOptions): Promise<Connection> {
   }
 }
 
-function connectionFor({ address, withinMs = CONNECT_WITHIN_MS }: ConnectOptions): Connection {
+function createConnection({ address, withinMs = CONNECT_TIMEOUT_MS }: ConnectOptions): Connection {
   return Connection.lazy({
     address,
-    ...securityFor(address, process.env),
+    ...getTemporalSecurity(address, process.env),
     connectTimeout: withinMs,
     channelArgs: {
       'grpc.initial_reconnect_backoff_ms': 200,
@@ -64,6 +64,6 @@ function connectionFor({ address, withinMs = CONNECT_WITHIN_MS }: ConnectOptions
       ...(isLoopback(address) ? { 'grpc.enable_http_proxy': 0 } : {}),
     },
     // The deadline wraps the retries, so it bounds all attempts together.
-    interceptors: [callDeadline(), makeGrpcRetryInterceptor(defaultGrpcRetryOptions())],
+    interceptors: [createDeadlineInterceptor(), makeGrpcRetryInterceptor(defaultGrpcRetryOptions())],
   });
 }

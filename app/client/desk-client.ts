@@ -1,15 +1,15 @@
 import { type Client, WorkflowNotFoundError } from '@temporalio/client';
-import type { LeaseAnswer, LeaseRequest } from '../../src/domain/dispatch/desk.js';
-import { type DispatcherState, openTickets, runsWithin } from '../../src/domain/dispatch/desk.js';
-import { actsOn, instant } from '../../src/domain/ids.js';
+import type { LeaseResponse, LeaseRequest } from '../../src/domain/dispatch/desk.js';
+import { type DispatcherState, listOpenTickets, countActionRuns } from '../../src/domain/dispatch/desk.js';
+import { getActionSubject, instant } from '../../src/domain/ids.js';
 import type { Report } from '../../src/domain/monitor/violation.js';
-import { inTurns } from '../../src/util/in-turns.js';
+import { limitConcurrency } from '../../src/util/in-turns.js';
 import {
   type DispatcherHolds,
   type DispatcherInput,
   type DispatcherPort,
   getDispatcherId,
-  LISTED,
+  MEMO_KEYS,
   MESSAGES,
   QUERIES,
   WORKFLOWS,
@@ -26,12 +26,12 @@ export interface DispatcherClientOptions {
 }
 
 /** The server allows ten in-flight updates per workflow, across all clients. */
-const UPDATES_IN_FLIGHT = 4;
+const MAX_UPDATES_IN_FLIGHT = 4;
 /** Timeout for listing other open tickets. They are optional context, so a turn does not wait longer. */
-const QUERY_MS = 3_000;
+const QUERY_TIMEOUT_MS = 3_000;
 
 /** Sends a signal. Returns `false` if the dispatcher does not exist. */
-async function heard(signal: () => Promise<void>): Promise<boolean> {
+async function trySignal(signal: () => Promise<void>): Promise<boolean> {
   try {
     await signal();
     return true;
@@ -44,11 +44,11 @@ async function heard(signal: () => Promise<void>): Promise<boolean> {
 /** Creates a client for the dispatcher workflows. A report starts its dispatcher if it is not running. */
 export function createDispatcherClient({ client, taskQueue, recurrenceMs, firstNumber, now }: DispatcherClientOptions): DispatcherPort {
   const handle = (subject: string) => client.workflow.getHandle(getDispatcherId(subject));
-  const turns = inTurns(UPDATES_IN_FLIGHT);
+  const turns = limitConcurrency(MAX_UPDATES_IN_FLIGHT);
 
   return {
     async report(report: Report) {
-      if (await heard(() => handle(report.subject).signal(MESSAGES.report, report))) return;
+      if (await trySignal(() => handle(report.subject).signal(MESSAGES.report, report))) return;
       const input: DispatcherInput = {
         subject: report.subject,
         firstNumber: await firstNumber(report.subject),
@@ -61,12 +61,12 @@ export function createDispatcherClient({ client, taskQueue, recurrenceMs, firstN
         signal: MESSAGES.report,
         signalArgs: [report],
         staticSummary: `dispatcher of ${report.subject}`,
-        memo: { [LISTED.desk]: { back: false } satisfies DispatcherHolds },
+        memo: { [MEMO_KEYS.desk]: { back: false } satisfies DispatcherHolds },
       });
     },
     lease: (request: LeaseRequest) =>
       turns(() =>
-        handle(actsOn(request)).executeUpdate<LeaseAnswer, [LeaseRequest]>(MESSAGES.lease, {
+        handle(getActionSubject(request)).executeUpdate<LeaseResponse, [LeaseRequest]>(MESSAGES.lease, {
           args: [request],
         }),
       ),
@@ -75,13 +75,13 @@ export function createDispatcherClient({ client, taskQueue, recurrenceMs, firstN
     },
     async recentRuns(of) {
       const desk = await handle(of.subject).query<DispatcherState>(QUERIES.desk);
-      return runsWithin(desk.acts, of, instant(now()));
+      return countActionRuns(desk.acts, of, instant(now()));
     },
     async openTickets(subject) {
       try {
         const ask = () => handle(subject).query<DispatcherState>(QUERIES.desk);
-        const desk = await client.withDeadline(Date.now() + QUERY_MS, ask);
-        return openTickets(desk).map(({ id, target }) => ({ ticket: id, target }));
+        const desk = await client.withDeadline(Date.now() + QUERY_TIMEOUT_MS, ask);
+        return listOpenTickets(desk).map(({ id, target }) => ({ ticket: id, target }));
       } catch {
         return [];
       }

@@ -1,6 +1,6 @@
 import type { Client } from '@temporalio/client';
 import type { DispatcherState } from '../../src/domain/dispatch/desk.js';
-import { type DispatcherHolds, getDispatcherId, LISTED, QUERIES } from '../../workflows/contract.js';
+import { type DispatcherHolds, getDispatcherId, MEMO_KEYS, QUERIES } from '../../workflows/contract.js';
 import { allSettled } from './all-settled.js';
 
 /** A dispatcher's subject and state. */
@@ -9,19 +9,19 @@ export interface NamedDispatcher {
   readonly desk: DispatcherState;
 }
 
-const QUERY_MS = 8_000;
+const QUERY_TIMEOUT_MS = 8_000;
 
 /** Returns all running dispatchers, sorted by subject. Propagates client errors if there is no response. */
-export const readDispatchers = (client: Client): Promise<readonly NamedDispatcher[]> => readThose(client, () => true);
+export const readDispatchers = (client: Client): Promise<readonly NamedDispatcher[]> => readMatchingDispatchers(client, () => true);
 
 /**
  * Returns the dispatchers on which an operator has put a hold, according to their memo. Dispatchers started by an older
  * version have no memo, so they are included too.
  */
 export const readDispatchersWithHolds = (client: Client): Promise<readonly NamedDispatcher[]> =>
-  readThose(client, (memo) => (memo?.[LISTED.desk] as DispatcherHolds | undefined)?.back !== false);
+  readMatchingDispatchers(client, (memo) => (memo?.[MEMO_KEYS.desk] as DispatcherHolds | undefined)?.back !== false);
 
-async function readThose(
+async function readMatchingDispatchers(
   client: Client,
   isWanted: (memo: Readonly<Record<string, unknown>> | undefined) => boolean,
 ): Promise<readonly NamedDispatcher[]> {
@@ -33,6 +33,6 @@ async function readThose(
 }
 
 const readDispatcher = (client: Client, subject: string): Promise<DispatcherState> =>
-  client.withDeadline(Date.now() + QUERY_MS, () =>
+  client.withDeadline(Date.now() + QUERY_TIMEOUT_MS, () =>
     client.workflow.getHandle(getDispatcherId(subject)).query<DispatcherState>(QUERIES.desk),
   );

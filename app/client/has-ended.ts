@@ -4,13 +4,13 @@ import { isClosed, type Phase } from '../../src/domain/ticket/phases.js';
 import { ATTRIBUTES } from '../../workflows/ticket-start.js';
 import { isNotFound } from './open-run.js';
 
-const DESCRIBE_MS = 8_000;
+const DESCRIBE_TIMEOUT_MS = 8_000;
 
 /** Checks whether a ticket is closed. Returns `false` if the server does not know the ticket. */
 export async function hasEnded(client: Client, ticket: TicketId): Promise<boolean> {
   const handle = client.workflow.getHandle(ticketWorkflowId(ticket));
   try {
-    const { status, typedSearchAttributes } = await client.withDeadline(Date.now() + DESCRIBE_MS, () =>
+    const { status, typedSearchAttributes } = await client.withDeadline(Date.now() + DESCRIBE_TIMEOUT_MS, () =>
       handle.describe(),
     );
     // A ticket reports its closed phase before its workflow ends.

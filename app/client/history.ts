@@ -17,10 +17,10 @@ const { historyToJSON, historyFromJSON } = createRequire(import.meta.url)('@temp
  * Returns the ID of the run that this one continues, or `null` for the first run. A ticket that waits for a long time
  * continues as a new run.
  */
-export const continuedRun = ({ events }: History): string | null =>
+export const getPreviousRunId = ({ events }: History): string | null =>
   events?.[0]?.workflowExecutionStartedEventAttributes?.continuedExecutionRunId || null;
 
-export interface EarlierOptions {
+export interface EarlierHistoriesOptions {
   readonly ticket: TicketId;
   /** JSON history of the run whose predecessors are wanted. */
   readonly history: string;
@@ -32,15 +32,15 @@ export interface EarlierOptions {
 /**
  * Returns the histories of a ticket's preceding runs, oldest first, as far back as the archive or the server has them.
  */
-export async function earlierHistories({ ticket, history, archive, client }: EarlierOptions): Promise<string[]> {
+export async function loadEarlierHistories({ ticket, history, archive, client }: EarlierHistoriesOptions): Promise<string[]> {
   const found: string[] = [];
-  for (let run = continuedRun(parseHistory(history, ticket)); run; ) {
+  for (let run = getPreviousRunId(parseHistory(history, ticket)); run; ) {
     const text =
       (await archive.historyOf(ticket, run)) ??
       (client && (await fetchHistoryText(client, ticketWorkflowId(ticket), run).catch(() => null)));
     if (!text) break;
     found.unshift(text);
-    run = continuedRun(parseHistory(text, ticket));
+    run = getPreviousRunId(parseHistory(text, ticket));
   }
   return found;
 }

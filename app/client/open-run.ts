@@ -1,7 +1,7 @@
 import type { Client } from '@temporalio/client';
 import { type TicketId, ticketWorkflowId } from '../../src/domain/ids.js';
 
-const DESCRIBE_MS = 8_000;
+const DESCRIBE_TIMEOUT_MS = 8_000;
 
 /**
  * Returns the ID of a ticket's open run, including one that reopened it. Returns `null` if the server knows of none.
@@ -9,7 +9,7 @@ const DESCRIBE_MS = 8_000;
 export async function findOpenRunId(client: Client, ticket: TicketId): Promise<string | null> {
   const handle = client.workflow.getHandle(ticketWorkflowId(ticket));
   try {
-    const { status, runId } = await client.withDeadline(Date.now() + DESCRIBE_MS, () => handle.describe());
+    const { status, runId } = await client.withDeadline(Date.now() + DESCRIBE_TIMEOUT_MS, () => handle.describe());
     return status.name === 'RUNNING' ? runId : null;
   } catch (error) {
     if (await isNotFound(error)) return null;

@@ -2,7 +2,7 @@ import { type Client, WorkflowExecutionAlreadyStartedError } from '@temporalio/c
 import type { NotifyTarget } from '../../src/config/notify.js';
 import { type Notification, getSuggestedCommand, formatNotificationTitle } from '../../src/domain/ticket/notification.js';
 import type { NoticeInput } from '../../workflows/activity-contract.js';
-import { noticeId, WORKFLOWS } from '../../workflows/contract.js';
+import { getNoticeId, WORKFLOWS } from '../../workflows/contract.js';
 
 export interface OutboxOptions {
   readonly client: Client;
@@ -24,7 +24,7 @@ export function createOutbox({ client, taskQueue, targets }: OutboxOptions): Out
     const { notification, target } = input;
     try {
       await client.workflow.start(WORKFLOWS.notice, {
-        workflowId: noticeId(notification, target),
+        workflowId: getNoticeId(notification, target),
         workflowIdReusePolicy: 'REJECT_DUPLICATE',
         taskQueue,
         args: [input],

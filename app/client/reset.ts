@@ -5,14 +5,14 @@ import proto from '@temporalio/proto';
 import { MedicError } from '../../src/domain/errors.js';
 import { getTicketSubject, ticketWorkflowId } from '../../src/domain/ids.js';
 import { isClosed, type Phase } from '../../src/domain/ticket/phases.js';
-import { getDispatcherId, type Hint, MESSAGES, type Reopened, type TicketStatus } from '../../workflows/contract.js';
-import { continuedRun, type History } from './history.js';
+import { getDispatcherId, type Hint, MESSAGES, type TicketReopened, type TicketStatus } from '../../workflows/contract.js';
+import { getPreviousRunId, type History } from './history.js';
 
 const { RESET_REAPPLY_EXCLUDE_TYPE_UPDATE: UPDATES, RESET_REAPPLY_EXCLUDE_TYPE_SIGNAL: SIGNALS } =
   proto.temporal.api.enums.v1.ResetReapplyExcludeType;
 
 /** Phases in which a command may be running on a host. */
-const ACTING: readonly string[] = ['remediating', 'undoing'];
+const ACTION_PHASES: readonly string[] = ['remediating', 'undoing'];
 
 export interface ResetRequest {
   readonly client: Client;
@@ -32,9 +32,9 @@ export interface ResetRequest {
  */
 export async function resetTicket({ client, status, turn, hint }: ResetRequest): Promise<string> {
   const { ticket, phase } = status;
-  if (ACTING.includes(phase)) throw new MedicError('MEDIC_RESET_ACTING', `${ticket} is ${phase}`);
+  if (ACTION_PHASES.includes(phase)) throw new MedicError('MEDIC_RESET_ACTING', `${ticket} is ${phase}`);
   const workflowId = ticketWorkflowId(ticket);
-  const point = await resetPoint(client, workflowId, turn);
+  const point = await findResetPoint(client, workflowId, turn);
   const wasClosed = isClosed(phase as Phase) || point.isEarlier;
   if (!wasClosed) await client.workflow.getHandle(workflowId).signal(MESSAGES.hint, hint);
   const { runId } = await client.workflowService.resetWorkflowExecution({
@@ -57,7 +57,7 @@ export async function resetTicket({ client, status, turn, hint }: ResetRequest):
  * missing dispatcher is ignored, since it opens no tickets.
  */
 async function notifyDispatcher(client: Client, { ticket, openedAt }: TicketStatus): Promise<void> {
-  const reopened: Reopened = { ticket, openedAt };
+  const reopened: TicketReopened = { ticket, openedAt };
   try {
     await client.workflow.getHandle(getDispatcherId(getTicketSubject(ticket))).signal(MESSAGES.reopened, reopened);
   } catch (error) {
@@ -75,7 +75,7 @@ interface ResetPoint {
 }
 
 /** Searches for the turn in the current run, and then in the preceding runs. */
-async function resetPoint(client: Client, workflowId: string, turn: number): Promise<ResetPoint> {
+async function findResetPoint(client: Client, workflowId: string, turn: number): Promise<ResetPoint> {
   const known: number[] = [];
   let { runId } = await client.workflow.getHandle(workflowId).describe();
   for (let isEarlier = false; ; isEarlier = true) {
@@ -84,7 +84,7 @@ async function resetPoint(client: Client, workflowId: string, turn: number): Pro
     const eventId = turns.get(turn);
     if (eventId) return { eventId, runId, isEarlier };
     known.unshift(...turns.keys());
-    const before = continuedRun(history);
+    const before = getPreviousRunId(history);
     if (!before) break;
     runId = before;
   }

@@ -1,6 +1,6 @@
 import type { Client } from '@temporalio/client';
-import { listed, type Trouble } from '../../src/domain/monitor/oversight.js';
-import { inTurns } from '../../src/util/in-turns.js';
+import { formatNames, type SelfProblem } from '../../src/domain/monitor/oversight.js';
+import { limitConcurrency } from '../../src/util/in-turns.js';
 import { allSettled } from './all-settled.js';
 
 export interface StuckOptions {
@@ -10,8 +10,8 @@ export interface StuckOptions {
 }
 
 /** Number of attempts at one workflow task after which the failure is no longer considered transient. */
-const TRIES = 3;
-const AT_ONCE = 8;
+const STUCK_ATTEMPT_THRESHOLD = 3;
+const MAX_CONCURRENCY = 8;
 /** Maximum number of workflows to inspect. Checking more would take longer than it is worth. */
 const MAX_WORKFLOWS = 2_000;
 
@@ -19,17 +19,17 @@ const MAX_WORKFLOWS = 2_000;
  * Finds open workflows whose workflow task keeps failing. The server retries such tasks forever without reporting them.
  * Returns `null` if there are none. It makes one request per workflow, so call it only after a failure.
  */
-export async function stuckWorkflows({ client, taskQueue }: StuckOptions): Promise<Trouble | null> {
-  const turns = inTurns(AT_ONCE);
+export async function findStuckWorkflows({ client, taskQueue }: StuckOptions): Promise<SelfProblem | null> {
+  const turns = limitConcurrency(MAX_CONCURRENCY);
   const asked: Promise<string | null>[] = [];
   const query = `ExecutionStatus = 'Running' AND TaskQueue = '${taskQueue}'`;
   for await (const { workflowId, runId } of client.workflow.list({ query })) {
-    asked.push(turns(async () => ((await getTaskAttempts(client, workflowId, runId)) >= TRIES ? workflowId : null)));
+    asked.push(turns(async () => ((await getTaskAttempts(client, workflowId, runId)) >= STUCK_ATTEMPT_THRESHOLD ? workflowId : null)));
     if (asked.length >= MAX_WORKFLOWS) break;
   }
   const stuck = (await allSettled(asked)).filter((id) => id !== null).sort();
   if (stuck.length === 0) return null;
-  const title = `${stuck.length} ${stuck.length === 1 ? 'workflow' : 'workflows'} cannot go on: ${listed(stuck)}`;
+  const title = `${stuck.length} ${stuck.length === 1 ? 'workflow' : 'workflows'} cannot go on: ${formatNames(stuck)}`;
   const means =
     'What they care for waits. The log of the worker and Temporal say why; they go on by themselves once that is mended.';
   return { about: 'workflows', of: stuck, text: `${title}\n\n${means}` };

@@ -3,13 +3,13 @@ import type { TLSConfig } from '@temporalio/client';
 import type { ProxyConfig } from '@temporalio/common/lib/internal-non-workflow/index.js';
 import { parseBoolean } from '../../src/config/switch.js';
 import { MedicError } from '../../src/domain/errors.js';
-import { oneLine } from '../../src/domain/text/plain-text.js';
+import { toOneLine } from '../../src/domain/text/plain-text.js';
 import { isLoopback } from '../../src/host/through-proxy.js';
 
 type Env = Readonly<Record<string, string | undefined>>;
 
 /** An existing Temporal cluster. */
-export interface TemporalPlace {
+export interface TemporalEndpoint {
   /** `host:port` */
   readonly address: string;
   readonly namespace: string;
@@ -19,7 +19,7 @@ export interface TemporalPlace {
  * Returns the cluster named by TEMPORAL_ADDRESS and TEMPORAL_NAMESPACE (default `default`). Returns `null` if no
  * address is set, in which case Medic starts its own server.
  */
-export function readTemporalEndpoint({ TEMPORAL_ADDRESS, TEMPORAL_NAMESPACE }: Env): TemporalPlace | null {
+export function readTemporalEndpoint({ TEMPORAL_ADDRESS, TEMPORAL_NAMESPACE }: Env): TemporalEndpoint | null {
   if (!TEMPORAL_ADDRESS) return null;
   return { address: TEMPORAL_ADDRESS, namespace: TEMPORAL_NAMESPACE || 'default' };
 }
@@ -38,7 +38,7 @@ export interface TemporalSecurity {
  * @throws MedicError `MEDIC_SECRET_MISSING` if a file cannot be read, or `MEDIC_CONFIG_INVALID` if TEMPORAL_TLS is not
  *   a boolean.
  */
-export function securityFor(address: string, env: Env): TemporalSecurity {
+export function getTemporalSecurity(address: string, env: Env): TemporalSecurity {
   if (address !== env.TEMPORAL_ADDRESS) return {};
   const apiKey = env.TEMPORAL_API_KEY;
   const tls = readTlsConfig(env) ?? (isTlsEnabled(env.TEMPORAL_TLS) || apiKey ? true : undefined);
@@ -50,16 +50,16 @@ export function securityFor(address: string, env: Env): TemporalSecurity {
  * `https_proxy`, `http_proxy` and `no_proxy`. Clients read these automatically, but a worker's polling connection does
  * not.
  */
-export function proxyFor(address: string, env: Env): { readonly proxy?: ProxyConfig } {
+export function getTemporalProxy(address: string, env: Env): { readonly proxy?: ProxyConfig } {
   const given = env.grpc_proxy || env.https_proxy || env.http_proxy;
-  if (!given || !URL.canParse(given) || isLoopback(address) || isExempt(address, env)) return {};
+  if (!given || !URL.canParse(given) || isLoopback(address) || isProxyExempt(address, env)) return {};
   const { hostname, port, username, password } = new URL(given);
   const login = { username: decodeURIComponent(username), password: decodeURIComponent(password) };
   const proxy = { type: 'http-connect', targetHost: `${hostname}:${port || 80}` } as const;
   return { proxy: username ? { ...proxy, basicAuth: login } : proxy };
 }
 
-const isExempt = (address: string, { no_grpc_proxy, no_proxy }: Env): boolean =>
+const isProxyExempt = (address: string, { no_grpc_proxy, no_proxy }: Env): boolean =>
   (no_grpc_proxy || no_proxy || '')
     .split(',')
     .map((host) => host.trim())
@@ -71,7 +71,7 @@ function isTlsEnabled(tls: string | undefined): boolean {
   if (isOn !== undefined) return isOn;
   throw new MedicError(
     'MEDIC_CONFIG_INVALID',
-    `TEMPORAL_TLS must be \`true\` or \`false\`, not \`${oneLine(tls, 60)}\``,
+    `TEMPORAL_TLS must be \`true\` or \`false\`, not \`${toOneLine(tls, 60)}\``,
   );
 }
 

@@ -5,8 +5,8 @@ import { isClosed, type Phase } from '../../src/domain/ticket/phases.js';
 import type { Ticket } from '../../src/domain/ticket/ticket.js';
 import type { TimelineEvent } from '../../src/domain/ticket/trail.js';
 import type { Archive, ArchivedTicket } from '../../src/evidence/archive.js';
-import { inTurns } from '../../src/util/in-turns.js';
-import { LISTED, QUERIES, type TicketRow, type TicketStatus } from '../../workflows/contract.js';
+import { limitConcurrency } from '../../src/util/in-turns.js';
+import { MEMO_KEYS, QUERIES, type TicketRow, type TicketStatus } from '../../workflows/contract.js';
 import { allSettled } from './all-settled.js';
 import { archivedStatus } from './archived-status.js';
 import { isNotFound, findOpenRunId } from './open-run.js';
@@ -45,8 +45,8 @@ export interface TicketRepository {
 }
 
 /** Query timeout. Without a worker, a query would otherwise take 30 seconds to fail. */
-const QUERY_MS = 8_000;
-const QUERIES_AT_ONCE = 64;
+const QUERY_TIMEOUT_MS = 8_000;
+const MAX_CONCURRENT_QUERIES = 64;
 
 export function createTicketRepository({ client, archive }: TicketRepositoryOptions): TicketRepository {
   async function ask<T>(
@@ -64,7 +64,7 @@ export function createTicketRepository({ client, archive }: TicketRepositoryOpti
     throw new MedicError('MEDIC_TICKET_UNKNOWN', `there is no ticket ${id}`);
   }
 
-  const turns = inTurns(QUERIES_AT_ONCE);
+  const turns = limitConcurrency(MAX_CONCURRENT_QUERIES);
   const book: TicketRepository = {
     async resolve(text) {
       if (parseTicketId(text)) return text as TicketId;
@@ -82,14 +82,14 @@ export function createTicketRepository({ client, archive }: TicketRepositoryOpti
     },
     async list() {
       const archived = new Map((await archive.list()).map((a) => [a.ticket.id, archivedStatus(a)]));
-      const listed = client ? await listedTickets(client) : new Map<TicketId, boolean>();
+      const listed = client ? await listKnownTickets(client) : new Map<TicketId, boolean>();
       const asked = [...listed].flatMap(([id, isOpen]) => (isOpen || !archived.has(id) ? [id] : []));
       const live = await allSettled(asked.map((id) => book.status(id).catch(nullIfUnknown)));
       for (const status of live) if (status) archived.set(status.ticket, status);
       return [...archived.values()].sort(byAge);
     },
     async listRunning() {
-      const running = client ? await runningTickets(client) : [];
+      const running = client ? await listRunningTickets(client) : [];
       // A ticket started by an older version has no memo until its state next changes.
       const rows = running.map(({ id, row }) => turns(async () => row ?? book.status(id).catch(nullIfUnknown)));
       return (await allSettled(rows)).filter((row) => row !== null);
@@ -103,7 +103,7 @@ export function createTicketRepository({ client, archive }: TicketRepositoryOpti
       return [...open.values()].filter(({ phase }) => !isClosed(phase as Phase)).sort(byAge);
     },
     count: async () =>
-      new Set([...(await archive.ids()), ...(client ? (await runningTickets(client)).map(({ id }) => id) : [])]).size,
+      new Set([...(await archive.ids()), ...(client ? (await listRunningTickets(client)).map(({ id }) => id) : [])]).size,
     status: (id) => ask(id, QUERIES.status, [], archivedStatus),
     ticket: (id) => ask(id, QUERIES.ticket, [], ({ ticket }) => ticket),
     trail: (id, after = 0) =>
@@ -134,7 +134,7 @@ async function queryLive<T>(
   try {
     const handle = client.workflow.getHandle(ticketWorkflowId(id));
     return {
-      value: await client.withDeadline(Date.now() + QUERY_MS, () => handle.query<T, unknown[]>(query, ...args)),
+      value: await client.withDeadline(Date.now() + QUERY_TIMEOUT_MS, () => handle.query<T, unknown[]>(query, ...args)),
     };
   } catch (error) {
     if (await isNotFound(error)) return null;
@@ -147,16 +147,16 @@ interface RunningTicket {
   readonly row: TicketRow | undefined;
 }
 
-async function runningTickets(client: Client): Promise<RunningTicket[]> {
+async function listRunningTickets(client: Client): Promise<RunningTicket[]> {
   const running: RunningTicket[] = [];
   const query = 'WorkflowType = "ticket" AND ExecutionStatus = "Running"';
   for await (const { workflowId, memo } of client.workflow.list({ query, pageSize: 1_000 }))
-    running.push({ id: workflowId.replace(/^ticket\//, '') as TicketId, row: memo?.[LISTED.ticket] as TicketRow });
+    running.push({ id: workflowId.replace(/^ticket\//, '') as TicketId, row: memo?.[MEMO_KEYS.ticket] as TicketRow });
   return running.filter(({ id }) => parseTicketId(id));
 }
 
 /** Lists every ticket that the server still knows, and whether it has an open run. */
-async function listedTickets(client: Client): Promise<Map<TicketId, boolean>> {
+async function listKnownTickets(client: Client): Promise<Map<TicketId, boolean>> {
   const listed = new Map<TicketId, boolean>();
   for await (const { workflowId, status } of client.workflow.list({ query: 'WorkflowType = "ticket"' })) {
     const id = workflowId.replace(/^ticket\//, '') as TicketId;

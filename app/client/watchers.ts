@@ -1,7 +1,7 @@
 import type { Client } from '@temporalio/client';
 import proto from '@temporalio/proto';
 import { type Instant, instant } from '../../src/domain/ids.js';
-import { inTurns } from '../../src/util/in-turns.js';
+import { limitConcurrency } from '../../src/util/in-turns.js';
 import { getMonitorId, WORKFLOWS } from '../../workflows/contract.js';
 import { allSettled } from './all-settled.js';
 
@@ -15,7 +15,7 @@ export interface Watcher {
 }
 
 const { PENDING_ACTIVITY_STATE_STARTED: STARTED } = proto.temporal.api.enums.v1.PendingActivityState;
-const AT_ONCE = 32;
+const MAX_CONCURRENCY = 32;
 
 /** Returns the watchers of all subjects that have a monitor workflow, sorted by name. Propagates client errors. */
 export async function readWatchers(client: Client, taskQueue: string): Promise<readonly Watcher[]> {
@@ -28,7 +28,7 @@ export async function readWatchers(client: Client, taskQueue: string): Promise<r
 
 /** Returns the watchers of these subjects, in the same order. */
 export function findWatchers(client: Client, subjects: readonly string[]): Promise<readonly Watcher[]> {
-  const turns = inTurns(AT_ONCE);
+  const turns = limitConcurrency(MAX_CONCURRENCY);
   return allSettled(subjects.map((subject) => turns(() => findWatcher(client, subject))));
 }
 

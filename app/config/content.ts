@@ -1,5 +1,5 @@
 import { join } from 'node:path';
-import { agentFile } from '../../src/config/agent.js';
+import { resolveAgentFile } from '../../src/config/agent.js';
 import { readConfigText } from '../../src/config/yaml-file.js';
 import { packageRoot } from '../../src/util/package-root.js';
 
@@ -19,7 +19,7 @@ export function contentFiles(): ContentFiles {
   return {
     policyFile: file('policies', 'lab.yaml'),
     budgetFile: file('policies', 'budget.yaml'),
-    agentFile: agentFile(file('agents', 'on-call-triage.md')),
+    agentFile: resolveAgentFile(file('agents', 'on-call-triage.md')),
     modelsFile: file('agents', 'models.yaml'),
     systemPromptFile: file('agents', 'prompts', 'system.md'),
   };
@@ -32,8 +32,8 @@ export const agentsFolder = (): string => join(packageRoot(), 'agents');
  * Determines which file a custom prompt replaces. It is an agent if it lists actions, and otherwise the system prompt.
  * Throws `MEDIC_CONFIG_*` if it cannot be read.
  */
-export async function contentWith(prompt: string): Promise<Partial<ContentFiles>> {
-  const { text } = await readConfigText(agentFile(prompt));
+export async function resolvePromptOverride(prompt: string): Promise<Partial<ContentFiles>> {
+  const { text } = await readConfigText(resolveAgentFile(prompt));
   const [, head = ''] = text.split(/^---$/m);
   return /^actions:/m.test(head) ? { agentFile: prompt } : { systemPromptFile: prompt };
 }

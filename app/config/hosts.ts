@@ -4,14 +4,14 @@ import { createSshHost } from '../../src/host/ssh.js';
 import { createSupervisedHost } from '../../src/host/supervised.js';
 import type { HostSettings } from '../../src/subject/settings.js';
 
-export interface WayDeps {
+export interface TransportDeps {
   readonly path: string;
   /** Environment of the user who started Medic. `ssh` needs its HOME and SSH agent. */
   readonly env: Readonly<Record<string, string | undefined>>;
 }
 
 /** Creates the transport for a host in medic.yaml. Returns `null` if the host has none. */
-export function wayTo({ name, address, transport, ssh }: HostSettings, { path, env }: WayDeps): Host | null {
+export function createHostTransport({ name, address, transport, ssh }: HostSettings, { path, env }: TransportDeps): Host | null {
   const kept = Object.fromEntries(
     ['HOME', 'USER', 'SSH_AUTH_SOCK'].flatMap((key) => (env[key] === undefined ? [] : [[key, env[key]]])),
   );
@@ -19,21 +19,21 @@ export function wayTo({ name, address, transport, ssh }: HostSettings, { path, e
     case 'none':
       return null;
     case 'local':
-      return ofThisMachine(createLocalHost({ name, path }));
+      return superviseLocalHost(createLocalHost({ name, path }));
     case 'ssh':
       return createSshHost({ name, address, ...ssh, from: createLocalHost({ name: 'here', path, env: kept }) });
   }
 }
 
 /** Supervises local commands only on Linux, because their resource usage cannot be measured elsewhere. */
-const ofThisMachine = (from: LocalHost): Host =>
+const superviseLocalHost = (from: LocalHost): Host =>
   process.platform === 'linux'
     ? createSupervisedHost({ name: from.name, enter: 'bash --noprofile --norc', from, explain: (words) => words })
     : from;
 
 /** Returns the hosts that have a transport, by name. */
-export function openHosts(hosts: readonly HostSettings[], env: WayDeps['env']): ReadonlyMap<string, Host> {
+export function openHosts(hosts: readonly HostSettings[], env: TransportDeps['env']): ReadonlyMap<string, Host> {
   const path = env.PATH || '/usr/bin:/bin';
-  const ways = hosts.map((host) => [host.name, wayTo(host, { path, env })] as const);
+  const ways = hosts.map((host) => [host.name, createHostTransport(host, { path, env })] as const);
   return new Map(ways.flatMap(([name, way]) => (way ? [[name, way]] : [])));
 }

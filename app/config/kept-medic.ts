@@ -1,7 +1,7 @@
-import { NOBODY } from '../../src/policy/authority.js';
-import { loadMedic, type MedicConfig } from './medic.js';
+import { EMPTY_AUTHORITY } from '../../src/policy/authority.js';
+import { loadMedicConfig, type MedicConfig } from './medic.js';
 
-export interface KeptMedicOptions {
+export interface ConfigReloaderOptions {
   /** Path of medic.yaml, or `null` if there is none. */
   readonly file: string | null;
   readonly warn: (why: string) => void;
@@ -11,11 +11,11 @@ export interface KeptMedicOptions {
  * Returns a function that rereads medic.yaml on each call. If the file is temporarily unreadable, such as during an
  * edit, it returns the last valid configuration so that no ticket is blocked.
  */
-export function keptMedic({ file, warn }: KeptMedicOptions): () => Promise<MedicConfig> {
-  let kept: MedicConfig = { notify: [], authority: NOBODY, waits: { escalation: [] }, subjects: [] };
+export function createConfigReloader({ file, warn }: ConfigReloaderOptions): () => Promise<MedicConfig> {
+  let kept: MedicConfig = { notify: [], authority: EMPTY_AUTHORITY, waits: { escalation: [] }, subjects: [] };
   return async () => {
     try {
-      kept = await loadMedic(file);
+      kept = await loadMedicConfig(file);
     } catch (error) {
       warn((error as Error).message);
     }

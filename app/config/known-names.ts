@@ -1,18 +1,18 @@
-import { agentNames } from '../../src/config/agent.js';
+import { listAgentNames } from '../../src/config/agent.js';
 import type { KnownNames } from '../../src/config/check-names.js';
 import { ROLL_BACK } from '../../src/source/roll-back.js';
 import type { KnownType } from '../../src/subject/type.js';
 import { KNOWN_TYPES, SUBJECT_TYPES } from '../../subjects/registry.js';
 import { agentsFolder } from './content.js';
 
-let known: Promise<KnownNames> | undefined;
+let cachedNames: Promise<KnownNames> | undefined;
 
 /**
  * Returns the names that configuration files may refer to: catalogue actions, agents, subject types and lab subjects.
  */
 export function knownNames(): Promise<KnownNames> {
-  known ??= readNames();
-  return known;
+  cachedNames ??= readNames();
+  return cachedNames;
 }
 
 async function readNames(): Promise<KnownNames> {
@@ -24,6 +24,6 @@ async function readNames(): Promise<KnownNames> {
     subjects: KNOWN_TYPES.map(({ name }) => name),
     types,
     actions: [...new Set([...subjects.flatMap(({ actions }) => actions.map(({ name }) => name)), ROLL_BACK])],
-    agents: await agentNames(agentsFolder()),
+    agents: await listAgentNames(agentsFolder()),
   };
 }

@@ -1,28 +1,28 @@
 import { readdirSync } from 'node:fs';
 import { basename, dirname } from 'node:path';
-import type { KnownNames, NameUse } from '../../src/config/check-names.js';
+import type { KnownNames, NameReference } from '../../src/config/check-names.js';
 import type { YamlPath } from '../../src/config/yaml-source.js';
 import type { DeployRule } from '../../src/domain/agents/deploy-rule.js';
 import { APPROVABLE, type Authority, type Grant } from '../../src/policy/authority.js';
 import type { FleetSubject } from './subject.js';
 
-interface Names extends Authority {
+interface ConfigWithNames extends Authority {
   /** The subjects, with absolute file paths. */
   readonly subjects: readonly FleetSubject[];
   readonly deploys?: readonly DeployRule[];
 }
 
 /** Lists every reference in medic.yaml to something defined elsewhere, inside or outside the file. */
-export function namesInMedic(
-  { people, roles, anonymous, autonomy, subjects, deploys = [] }: Names,
+export function listConfigReferences(
+  { people, roles, anonymous, autonomy, subjects, deploys = [] }: ConfigWithNames,
   known: KnownNames,
-): NameUse[] {
+): NameReference[] {
   const cared = subjects.length > 0 ? subjects.map(({ name }) => name) : known.subjects;
   const grants = [...Object.entries(roles).map(([name, grant]) => [['roles', name], grant] as const)];
   return [
-    ...Object.keys(autonomy).map((name) => ({ ...aSubject(name, cared), path: ['autonomy', name], isKey: true })),
+    ...Object.keys(autonomy).map((name) => ({ ...subjectReference(name, cared), path: ['autonomy', name], isKey: true })),
     ...[...grants, ...(anonymous ? [[['anonymous'], anonymous] as const] : [])].flatMap(([path, grant]) =>
-      namesInGrant(grant, { path, cared, known }),
+      listGrantReferences(grant, { path, cared, known }),
     ),
     ...people.flatMap((person, at) =>
       person.roles.map((name, place) => ({
@@ -30,42 +30,42 @@ export function namesInMedic(
         ...{ what: 'one of `roles`', known: Object.keys(roles), so: `${person.name} may do nothing by it` },
       })),
     ),
-    ...subjects.flatMap(({ name, policy }, at) => (policy === undefined ? [] : [aPolicy(policy, { name, at })])),
+    ...subjects.flatMap(({ name, policy }, at) => (policy === undefined ? [] : [policyReference(policy, { name, at })])),
     ...deploys.flatMap(({ subject }, at) =>
       subject === undefined
         ? []
-        : [{ ...aSubject(subject, cared), path: ['deploys', at, 'subject'], so: 'nothing can take a deploy back' }],
+        : [{ ...subjectReference(subject, cared), path: ['deploys', at, 'subject'], so: 'nothing can take a deploy back' }],
     ),
   ];
 }
 
-const aSubject = (name: string, known: readonly string[] | undefined) => ({
+const subjectReference = (name: string, known: readonly string[] | undefined) => ({
   ...{ name, what: 'the name of a subject', known },
 });
 
-function namesInGrant(
+function listGrantReferences(
   { approve, subjects }: Grant,
   { path, cared, known }: { path: YamlPath; cared: readonly string[] | undefined; known: KnownNames },
-): NameUse[] {
+): NameReference[] {
   const words = { known: [...APPROVABLE, ...(known.actions ?? [])], isOpen: known.actions === undefined };
   return [
     ...approve.map((name, at) => ({
       ...{ name, path: [...path, 'approve', at], what: 'an action or a kind', ...words },
     })),
     ...subjects.map((name, at) => ({
-      ...{ ...aSubject(name, cared && ['all', ...cared]), path: [...path, 'subjects', at] },
+      ...{ ...subjectReference(name, cared && ['all', ...cared]), path: [...path, 'subjects', at] },
     })),
   ];
 }
 
-function aPolicy(file: string, { name, at }: { readonly name: string; readonly at: number }): NameUse {
+function policyReference(file: string, { name, at }: { readonly name: string; readonly at: number }): NameReference {
   return {
     ...{ name: basename(file), path: ['subjects', at, 'policy'], what: `a file in ${dirname(file)}` },
-    ...{ known: filesBeside(file), so: `nothing runs on ${name}` },
+    ...{ known: listSiblingFiles(file), so: `nothing runs on ${name}` },
   };
 }
 
-function filesBeside(file: string): readonly string[] {
+function listSiblingFiles(file: string): readonly string[] {
   try {
     return readdirSync(dirname(file)).filter((name) => name === basename(file) || /\.(ya?ml|json)$/.test(name));
   } catch {

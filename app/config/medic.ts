@@ -3,11 +3,11 @@ import * as z from 'zod';
 import { checkNames, type KnownNames } from '../../src/config/check-names.js';
 import { Deploys } from '../../src/config/deploys.js';
 import { Intake, type IntakeConfig } from '../../src/config/intake.js';
-import { type KnowledgeConfig, KnowledgePlace } from '../../src/config/knowledge.js';
-import { measuredDeploys } from '../../src/config/measured-deploys.js';
-import { differ } from '../../src/config/name.js';
-import { placeFiles } from '../../src/config/named-files.js';
-import { type NotifyTarget, PAGED, Target } from '../../src/config/notify.js';
+import { type KnowledgeConfig, KnowledgeConfigSchema } from '../../src/config/knowledge.js';
+import { listMeasurableDeploys } from '../../src/config/measured-deploys.js';
+import { checkUniqueNames } from '../../src/config/name.js';
+import { resolveFilePaths } from '../../src/config/named-files.js';
+import { type NotifyTarget, DEFAULT_PAGED_KINDS, Target } from '../../src/config/notify.js';
 import { AUTHORITY, checkPeople, toAuthority } from '../../src/config/people.js';
 import { Tools, type ToolsConfig } from '../../src/config/tools.js';
 import { checkEscalationTargets, Waits, type WaitsConfig, toWaitsConfig } from '../../src/config/waits.js';
@@ -15,19 +15,19 @@ import { parseYaml, readConfigText } from '../../src/config/yaml-file.js';
 import type { YamlText } from '../../src/config/yaml-source.js';
 import type { DeployRule } from '../../src/domain/agents/deploy-rule.js';
 import { NOTIFICATION_KINDS, type NotificationKind } from '../../src/domain/ticket/notification.js';
-import { type Authority, NOBODY } from '../../src/policy/authority.js';
-import { namesInMedic } from './medic-names.js';
+import { type Authority, EMPTY_AUTHORITY } from '../../src/policy/authority.js';
+import { listConfigReferences } from './medic-names.js';
 import { type FleetSubject, Subjects } from './subject.js';
 
-export const Medic = z
+export const MedicConfigSchema = z
   .strictObject({
     version: z.literal(1),
-    notify: z.array(Target).default([]).superRefine(differ),
+    notify: z.array(Target).default([]).superRefine(checkUniqueNames),
     waits: Waits.optional(),
     ...AUTHORITY,
     subjects: Subjects,
     intake: Intake,
-    knowledge: KnowledgePlace,
+    knowledge: KnowledgeConfigSchema,
     tools: Tools.optional(),
     deploys: Deploys,
   })
@@ -62,29 +62,29 @@ export interface MedicConfig {
  * @param known - Externally defined names to check references against.
  * @throws MedicError `MEDIC_CONFIG_*` with file, line and column.
  */
-export async function loadMedic(path: string | null, known: KnownNames = {}): Promise<MedicConfig> {
+export async function loadMedicConfig(path: string | null, known: KnownNames = {}): Promise<MedicConfig> {
   if (path === null || !existsSync(path))
-    return { notify: [], authority: NOBODY, waits: toWaitsConfig(undefined), subjects: [] };
-  return parseMedic({ path, text: (await readConfigText(path)).text }, known);
+    return { notify: [], authority: EMPTY_AUTHORITY, waits: toWaitsConfig(undefined), subjects: [] };
+  return parseMedicConfig({ path, text: (await readConfigText(path)).text }, known);
 }
 
 /**
  * Parses the text of a medic.yaml. File paths are resolved relative to the folder of `path`. Throws `MEDIC_CONFIG_*`.
  */
-export function parseMedic(text: YamlText, known: KnownNames = {}): MedicConfig {
+export function parseMedicConfig(text: YamlText, known: KnownNames = {}): MedicConfig {
   // A deploy's `repository` is a name, so it must not be resolved as a path.
-  const { deploys, ...places } = parseYaml(text, Medic);
-  const { value, warnings: ofFiles } = placeFiles(places, text.path);
+  const { deploys, ...places } = parseYaml(text, MedicConfigSchema);
+  const { value, warnings: ofFiles } = resolveFilePaths(places, text.path);
   const warnings = [
     ...ofFiles,
-    ...uselessIn({ ...value, deploys }).map((why) => `${text.path}: ${why}`),
-    ...checkNames(text, namesInMedic({ ...value, deploys }, known)),
+    ...listUnusedSettings({ ...value, deploys }).map((why) => `${text.path}: ${why}`),
+    ...checkNames(text, listConfigReferences({ ...value, deploys }, known)),
   ];
   const { notify, waits, subjects: named, intake, knowledge, tools, ...rest } = value;
   // Global tools apply to every subject that does not override them.
   const subjects = tools ? named.map((subject) => ({ ...subject, tools: { ...tools, ...subject.tools } })) : named;
   return {
-    notify: notify.map((target) => ({ ...target, on: target.on ?? usualKinds(target) })),
+    notify: notify.map((target) => ({ ...target, on: target.on ?? defaultNotificationKinds(target) })),
     authority: toAuthority(rest),
     waits: toWaitsConfig(waits),
     subjects,
@@ -96,15 +96,15 @@ export function parseMedic(text: YamlText, known: KnownNames = {}): MedicConfig 
   };
 }
 
-function uselessIn(config: z.infer<typeof Medic>): readonly string[] {
+function listUnusedSettings(config: z.infer<typeof MedicConfigSchema>): readonly string[] {
   const { tools, deploys = [], subjects } = config;
   return [
     ...(tools && subjects.length === 0 && deploys.length === 0 ? ['`tools` are for subjects, and it names none'] : []),
-    ...(measuredDeploys(config).length === deploys.length
+    ...(listMeasurableDeploys(config).length === deploys.length
       ? []
       : ['`deploys` are measured by `tools.prometheus`, which it does not name']),
   ];
 }
 
-const usualKinds = ({ type }: z.infer<typeof Target>): readonly NotificationKind[] =>
-  type === 'pagerduty' ? PAGED : NOTIFICATION_KINDS;
+const defaultNotificationKinds = ({ type }: z.infer<typeof Target>): readonly NotificationKind[] =>
+  type === 'pagerduty' ? DEFAULT_PAGED_KINDS : NOTIFICATION_KINDS;

@@ -1,18 +1,18 @@
 import { MedicError } from '../../src/domain/errors.js';
-import type { Rules } from '../../src/policy/classify.js';
-import { SUBJECT_TYPES, typeNamed } from '../../subjects/registry.js';
+import type { ClassificationRules } from '../../src/policy/classify.js';
+import { SUBJECT_TYPES, getSubjectType } from '../../subjects/registry.js';
 import { listOwnPaths } from '../instance/own-paths.js';
-import { keptIn } from '../worker/subject-memory.js';
+import { openJsonStore } from '../worker/subject-memory.js';
 import { knownNames } from './known-names.js';
-import { loadMedic } from './medic.js';
+import { loadMedicConfig } from './medic.js';
 
 /** A host, and the rules for classifying commands on it. */
 export interface OfflineRules {
   readonly host: string;
-  readonly rules: Rules;
+  readonly rules: ClassificationRules;
 }
 
-export interface Where {
+export interface OfflineRulesOptions {
   readonly home: string;
   /** Path of medic.yaml, or `null` if there is none. */
   readonly config: string | null;
@@ -23,12 +23,12 @@ export interface Where {
  * lists or that were discovered earlier are known. The host defaults to the first host of the first subject, or to the
  * lab if there are no subjects.
  */
-export async function offlineRules({ home, config }: Where): Promise<(host: string | undefined) => OfflineRules> {
-  const { subjects } = await loadMedic(config, await knownNames());
+export async function loadOfflineRules({ home, config }: OfflineRulesOptions): Promise<(host: string | undefined) => OfflineRules> {
+  const { subjects } = await loadMedicConfig(config, await knownNames());
   const known = await Promise.all(
     subjects.map(async (of) => ({
       hosts: of.hosts.flatMap(({ name, address }) => [name, address]),
-      rules: await typeNamed(of.type).rules(of, keptIn(home, `subjects/${of.name}.json`)),
+      rules: await getSubjectType(of.type).rules(of, openJsonStore(home, `subjects/${of.name}.json`)),
     })),
   );
   const self = { paths: listOwnPaths(home, config), endpoints: [], programs: ['medic', 'temporal', 'labd'], pids: [] };
@@ -37,7 +37,7 @@ export async function offlineRules({ home, config }: Where): Promise<(host: stri
     const found = host === undefined ? known[0] : known.find(({ hosts }) => hosts.includes(host));
     if (found) return { host: host ?? found.hosts[0] ?? 'hosts', rules: { ...found.rules, hosts: found.hosts, self } };
     if (host !== undefined && host !== 'lab')
-      throw unknownHost(
+      throw unknownHostError(
         host,
         known.flatMap(({ hosts }) => hosts),
       );
@@ -45,5 +45,5 @@ export async function offlineRules({ home, config }: Where): Promise<(host: stri
   };
 }
 
-const unknownHost = (host: string, hosts: readonly string[]): MedicError =>
+const unknownHostError = (host: string, hosts: readonly string[]): MedicError =>
   new MedicError('MEDIC_USAGE', `there is no host ${host}: known are ${['lab', ...new Set(hosts)].join(', ')}`);

@@ -1,9 +1,9 @@
 import { dirname, isAbsolute, join, resolve } from 'node:path';
 import type { Host } from '../../src/host/host.js';
 import { createOwnHost, OWN_HOST } from '../../src/host/own-host.js';
-import { type ReadyPlaybook, withPlaybooks } from '../../src/playbooks/actions.js';
+import { type PreparedPlaybook, withPlaybooks } from '../../src/playbooks/actions.js';
 import { type Ansible, type AnsibleSearch, findAnsible } from '../../src/playbooks/ansible/program.js';
-import { makeReady, type ReadyPlay } from '../../src/playbooks/ansible/workshop.js';
+import { preparePlay, type PreparedPlay } from '../../src/playbooks/ansible/workshop.js';
 import { type LoadedPlaybook, loadPlaybooks } from '../../src/playbooks/load.js';
 import type { Subject } from '../../src/subject/protocol.js';
 import type { HostSettings } from '../../src/subject/settings.js';
@@ -12,7 +12,7 @@ import { packageRoot } from '../../src/util/package-root.js';
 
 type Env = Readonly<Record<string, string | undefined>>;
 
-export interface PlaybookPlace {
+export interface PlaybookSource {
   /** The subject type. */
   readonly type: string;
   /** Folder of the team's own playbooks. If omitted, only the built-in ones are used. */
@@ -23,26 +23,26 @@ export interface PlaybookPlace {
  * Returns the playbooks for a subject type, with the team's own first. A team playbook replaces a built-in one of the
  * same name.
  */
-export async function installedPlaybooks({ type, folder }: PlaybookPlace): Promise<readonly LoadedPlaybook[]> {
+export async function installedPlaybooks({ type, folder }: PlaybookSource): Promise<readonly LoadedPlaybook[]> {
   const own = folder === undefined ? [] : await loadPlaybooks(folder);
-  const shipped = await shippedPlaybooks();
+  const shipped = await loadBuiltInPlaybooks();
   const names = new Set(own.map(({ name }) => name));
   return [...own, ...shipped.filter(({ name }) => !names.has(name))].filter(({ subjects }) => subjects.includes(type));
 }
 
-let shipped: Promise<readonly LoadedPlaybook[]> | undefined;
+let builtInCache: Promise<readonly LoadedPlaybook[]> | undefined;
 
 /**
  * Returns the built-in playbooks. They are cached, because they do not change at run time and a worker may monitor
  * hundreds of subjects.
  */
-function shippedPlaybooks(): Promise<readonly LoadedPlaybook[]> {
-  shipped ??= loadPlaybooks(join(packageRoot(), 'playbooks'), true);
-  return shipped;
+function loadBuiltInPlaybooks(): Promise<readonly LoadedPlaybook[]> {
+  builtInCache ??= loadPlaybooks(join(packageRoot(), 'playbooks'), true);
+  return builtInCache;
 }
 
 /** Adds the built-in playbooks that need no Ansible to a subject, as a lab's worker does. */
-export async function withShipped(subject: Subject<unknown>, type: string): Promise<Subject<unknown>> {
+export async function withBuiltInPlaybooks(subject: Subject<unknown>, type: string): Promise<Subject<unknown>> {
   const all = await installedPlaybooks({ type, folder: undefined });
   const usable = all.filter(({ projects }) => projects.size === 0);
   return withPlaybooks(
@@ -61,7 +61,7 @@ export const ansibleSearch = (env: Env): AnsibleSearch => ({
   path: env.PATH || '/usr/bin:/bin',
 });
 
-export interface EquipDeps {
+export interface AttachPlaybooksDeps {
   readonly hosts: readonly HostSettings[];
   readonly env: Env;
   readonly warn: (why: string) => void;
@@ -71,7 +71,7 @@ export interface EquipDeps {
  * Adds a subject's playbooks to its actions. If Ansible is missing, playbooks with plays are skipped, with a warning
  * for the team's own.
  */
-export async function equip(open: OpenSubject, place: PlaybookPlace, deps: EquipDeps): Promise<OpenSubject> {
+export async function attachPlaybooks(open: OpenSubject, place: PlaybookSource, deps: AttachPlaybooksDeps): Promise<OpenSubject> {
   const all = await installedPlaybooks(place);
   const needAnsible = all.filter(({ projects }) => projects.size > 0);
   const ansible = needAnsible.length > 0 && deps.hosts.length > 0 ? await findAnsible(ansibleSearch(deps.env)) : null;
@@ -79,17 +79,17 @@ export async function equip(open: OpenSubject, place: PlaybookPlace, deps: Equip
   const left = needAnsible.filter((one) => !usable.includes(one) && !one.isShipped);
   if (left.length > 0)
     deps.warn(`no Ansible was found, so these playbooks are not used: ${left.map(({ name }) => name).join(', ')}`);
-  const ready = await Promise.all(usable.map((playbook) => readyPlaybook(playbook, deps)));
+  const ready = await Promise.all(usable.map((playbook) => preparePlaybook(playbook, deps)));
   const hosts = ansible ? new Map([...open.hosts, [OWN_HOST, hereWith(ansible, deps.env)]]) : open.hosts;
   return { ...open, subject: withPlaybooks(open.subject, ready), hosts };
 }
 
 /** Prepares a playbook's plays to run on these hosts. */
-async function readyPlaybook(playbook: LoadedPlaybook, { env, hosts }: EquipDeps): Promise<ReadyPlaybook> {
+async function preparePlaybook(playbook: LoadedPlaybook, { env, hosts }: AttachPlaybooksDeps): Promise<PreparedPlaybook> {
   const folder = join(playbookCache(env), 'plays');
-  const plays = new Map<string, ReadyPlay>();
+  const plays = new Map<string, PreparedPlay>();
   for (const [play, project] of playbook.projects)
-    plays.set(play, await makeReady({ play: resolve(dirname(playbook.file), play), project }, { folder, hosts }));
+    plays.set(play, await preparePlay({ play: resolve(dirname(playbook.file), play), project }, { folder, hosts }));
   return { playbook, plays };
 }
 

@@ -1,20 +1,20 @@
 import { isIPv6 } from 'node:net';
 import * as z from 'zod';
-import { differ, name } from '../../src/config/name.js';
-import { phrase } from '../../src/config/phrase.js';
+import { checkUniqueNames, shortNameSchema } from '../../src/config/name.js';
+import { formatZodIssue } from '../../src/config/phrase.js';
 import { Source } from '../../src/config/source.js';
 import { Tools, type ToolsConfig } from '../../src/config/tools.js';
-import { dotted } from '../../src/config/yaml-source.js';
+import { formatYamlPath } from '../../src/config/yaml-source.js';
 import { AUTONOMY, type Autonomy } from '../../src/policy/policy-file.js';
 import type { SubjectSettings } from '../../src/subject/settings.js';
 import { SUBJECT_TYPES } from '../../subjects/registry.js';
 
-const ADDRESS = 'must be a host name or an IP address';
+const ADDRESS_ERROR = 'must be a host name or an IP address';
 /** An IPv6 address may be in brackets, as it is written before a port. */
 const Address = z
   .string()
   .transform((text) => text.replace(/^\[(.*)\]$/, '$1'))
-  .refine((text) => /^[A-Za-z0-9_][A-Za-z0-9._-]*$/.test(text) || isIPv6(text), { error: ADDRESS });
+  .refine((text) => /^[A-Za-z0-9_][A-Za-z0-9._-]*$/.test(text) || isIPv6(text), { error: ADDRESS_ERROR });
 
 const Ssh = z
   .strictObject({
@@ -34,7 +34,7 @@ const Ssh = z
 
 const Host = z
   .strictObject({
-    name: name('kv-1'),
+    name: shortNameSchema('kv-1'),
     /** The address that PD and the stores use, without a port. `ssh` also connects to it. */
     address: Address,
     transport: z.enum(['none', 'local', 'ssh']).default('none'),
@@ -61,9 +61,9 @@ const Host = z
   })
   .describe('a host');
 
-const COMMON = {
-  name: name('prod-east'),
-  environment: name('production').refine((text) => text !== 'lab', {
+const COMMON_FIELDS = {
+  name: shortNameSchema('prod-east'),
+  environment: shortNameSchema('production').refine((text) => text !== 'lab', {
     error: 'is kept for labs that Medic made itself',
   }),
   autonomy: z.enum(AUTONOMY).default('observe'),
@@ -71,7 +71,7 @@ const COMMON = {
   policy: z.string().min(1).optional(),
   /** Folder with the team's playbooks. */
   playbooks: z.string().min(1).optional(),
-  hosts: z.array(Host).default([]).superRefine(differ),
+  hosts: z.array(Host).default([]).superRefine(checkUniqueNames),
   source: Source.optional(),
   tools: Tools.optional(),
 };
@@ -89,9 +89,9 @@ export interface FleetSubject extends SubjectSettings {
 const [first, ...others] = await Promise.all(
   SUBJECT_TYPES.map(async ({ name: type, settings }) =>
     z
-      .strictObject({ ...COMMON, type: z.literal(type), ...(await settings?.()) })
-      .superRefine(mayActByItself)
-      .superRefine(deploysOnHost)
+      .strictObject({ ...COMMON_FIELDS, type: z.literal(type), ...(await settings?.()) })
+      .superRefine(validateAutonomy)
+      .superRefine(validateDeployHost)
       .describe('a subject'),
   ),
 );
@@ -101,16 +101,16 @@ const Subject = z.discriminatedUnion('type', [
 ]) as unknown as z.ZodType<FleetSubject>;
 
 /** The `subjects` section of medic.yaml: the monitored services. */
-export const Subjects = z.array(Subject).default([]).superRefine(differ);
+export const Subjects = z.array(Subject).default([]).superRefine(checkUniqueNames);
 
 /** Validates a subject that does not come from a file. Returns an error message if it is invalid. */
 export function parseSubject(described: object): FleetSubject | string {
-  const result = Subject.safeParse(described, { error: (issue) => phrase(issue, new Map()) });
+  const result = Subject.safeParse(described, { error: (issue) => formatZodIssue(issue, new Map()) });
   if (result.success) return result.data;
-  return result.error.issues.map(({ path, message }) => `${dotted(path)} ${message}`).join('; ');
+  return result.error.issues.map(({ path, message }) => `${formatYamlPath(path)} ${message}`).join('; ');
 }
 
-function mayActByItself(
+function validateAutonomy(
   { autonomy, policy }: { readonly autonomy: Autonomy; readonly policy?: string },
   context: z.RefinementCtx,
 ): void {
@@ -119,7 +119,7 @@ function mayActByItself(
   context.addIssue({ code: 'custom', path: ['autonomy'], message, input: autonomy });
 }
 
-function deploysOnHost({ source, hosts }: Pick<FleetSubject, 'source' | 'hosts'>, context: z.RefinementCtx): void {
+function validateDeployHost({ source, hosts }: Pick<FleetSubject, 'source' | 'hosts'>, context: z.RefinementCtx): void {
   if (source?.on === undefined || hosts.some(({ name, transport }) => name === source.on && transport !== 'none'))
     return;
   const message = 'must be one of the `hosts`, with a transport';

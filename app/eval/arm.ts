@@ -1,9 +1,9 @@
 import { join } from 'node:path';
 import { MedicError } from '../../src/domain/errors.js';
-import { contentWith } from '../config/content.js';
+import { resolvePromptOverride } from '../config/content.js';
 import { type CampaignFiles, openCampaign } from './files.js';
-import { medicIn } from './medic.js';
-import { NOBODY, type Operator } from './operator.js';
+import { createMedicOperator } from './medic.js';
+import { NOOP_OPERATOR, type Operator } from './operator.js';
 import type { Arm, Trial } from './scoring/campaign.js';
 import type { ScoredTrial } from './scoring/record.js';
 
@@ -17,28 +17,28 @@ export interface Assignment {
  * Returns the operator for a trial and the trial to run. A replayed trial reuses the recorded seed, so it hits the same
  * target.
  */
-export async function assign(trial: Trial, { home, files, arm }: Assignment): Promise<[Operator, Trial]> {
+export async function assignOperator(trial: Trial, { home, files, arm }: Assignment): Promise<[Operator, Trial]> {
   const folder = files.folderOf(trial);
   switch (arm.operator) {
     case 'none':
-      return [NOBODY, trial];
+      return [NOOP_OPERATOR, trial];
     case 'rules':
-      return [medicIn(folder, { reasoner: { kind: 'rules' } }), trial];
+      return [createMedicOperator(folder, { reasoner: { kind: 'rules' } }), trial];
     case 'claude': {
       const { model } = arm;
       const prompt = files.promptOf(arm);
-      const content = prompt === null ? {} : await contentWith(prompt);
-      return [medicIn(folder, { reasoner: { kind: 'claude', ...(model && { model }) }, content }), trial];
+      const content = prompt === null ? {} : await resolvePromptOverride(prompt);
+      return [createMedicOperator(folder, { reasoner: { kind: 'claude', ...(model && { model }) }, content }), trial];
     }
     case 'recorded': {
-      const { seed, thoughtIn } = recordingFor(trial, { home, files, arm });
-      return [medicIn(folder, { reasoner: { kind: 'recorded-home', home: thoughtIn } }), { ...trial, seed }];
+      const { seed, thoughtIn } = findRecording(trial, { home, files, arm });
+      return [createMedicOperator(folder, { reasoner: { kind: 'recorded-home', home: thoughtIn } }), { ...trial, seed }];
     }
   }
 }
 
 /** Finds the recording to replay. The nth trial of a fault replays the nth recorded trial of that fault. */
-function recordingFor(trial: Trial, { home, files, arm }: Assignment): { seed: number; thoughtIn: string } {
+function findRecording(trial: Trial, { home, files, arm }: Assignment): { seed: number; thoughtIn: string } {
   const [campaign = '', of = ''] = arm.answersOf?.split('/') ?? [];
   const recorded = openCampaign(home, campaign);
   const isAlike = (one: Trial) => one.fault === trial.fault;

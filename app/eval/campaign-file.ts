@@ -1,6 +1,6 @@
 import * as z from 'zod';
 import type { Decoys } from '../../chaos/lab.js';
-import { differ, name } from '../../src/config/name.js';
+import { checkUniqueNames, shortNameSchema } from '../../src/config/name.js';
 import { parseYaml } from '../../src/config/yaml-file.js';
 import type { YamlText } from '../../src/config/yaml-source.js';
 import type { Campaign } from './scoring/campaign.js';
@@ -8,12 +8,12 @@ import { NO_FAULT, planTrials } from './scoring/campaign.js';
 
 const MAX_TRIALS = 1_000;
 const MAX_CONTROL_SHARE = 0.9;
-const SHARE = 'must be a share like `20%`, below 100%';
+const SHARE_ERROR = 'must be a share like `20%`, below 100%';
 
 const Arm = z
   .strictObject({
     /** Defaults to the name of the operator. */
-    name: name('claude-small').optional(),
+    name: shortNameSchema('claude-small').optional(),
     operator: z.enum(['none', 'rules', 'claude', 'recorded']),
     model: z.string().min(1).optional(),
     prompt: z.string().min(1).optional(),
@@ -36,14 +36,14 @@ const Arm = z
   .transform(({ name: own, ...arm }) => ({ name: own ?? arm.operator, ...arm }));
 
 const Share = z
-  .string({ error: SHARE })
-  .regex(/^[0-9]{1,2} ?%$/, { error: SHARE })
+  .string({ error: SHARE_ERROR })
+  .regex(/^[0-9]{1,2} ?%$/, { error: SHARE_ERROR })
   .transform((text) => Number.parseInt(text, 10) / 100);
 
 const CampaignFile = z
   .strictObject({
     version: z.literal(1),
-    name: name('tikv-weekly'),
+    name: shortNameSchema('tikv-weekly'),
     subject: z.string().min(1),
     lab: z.enum(['local', 'machines']).default('local'),
     programs: z.record(z.string(), z.string().min(1)).optional(),
@@ -51,7 +51,7 @@ const CampaignFile = z
     faults: z.union([z.literal('all'), z.array(z.string().min(1)).min(1)], {
       error: 'must be `all`, or a list of names that `medic chaos list` shows',
     }),
-    arms: z.array(Arm).min(1).superRefine(differ),
+    arms: z.array(Arm).min(1).superRefine(checkUniqueNames),
     withoutFault: Share.default(0.2),
     /** Share of trials with additional faults that clear by themselves. */
     transients: Share.default(0),

@@ -2,8 +2,8 @@ import { join } from 'node:path';
 import { setTimeout as pause } from 'node:timers/promises';
 import type { Client } from '@temporalio/client';
 import { compiledFile } from '../../src/util/package-root.js';
-import { type CampaignInput, campaignId, WORKFLOWS } from '../../workflows/contract.js';
-import { onFoundation, prepareStage } from '../instance/foundation.js';
+import { type CampaignInput, getCampaignId, WORKFLOWS } from '../../workflows/contract.js';
+import { withInstanceHandle, prepareStage } from '../instance/foundation.js';
 import type { ChildEvent } from '../instance/process/supervisor.js';
 import { startTemporal } from '../instance/start-temporal.js';
 import { type CampaignFiles, evalHome } from './files.js';
@@ -30,7 +30,7 @@ const PORTS = { temporal: 7333, ui: 8333, metrics: 9564 };
  * `onFoundation`.
  */
 export const runCampaign = ({ home, files, report }: CampaignOptions): Promise<RunningCampaign> =>
-  onFoundation({ home: evalHome(home), report }, async ({ instance, supervisor, port, close }) => {
+  withInstanceHandle({ home: evalHome(home), report }, async ({ instance, supervisor, port, close }) => {
     const stage = prepareStage(instance.home, 'kept');
     const ports = {
       temporal: await port('', PORTS.temporal),
@@ -61,12 +61,12 @@ export const runCampaign = ({ home, files, report }: CampaignOptions): Promise<R
     });
     const input: CampaignInput = { name, parallel, trials: files.trials.map(describeTrial) };
     await client.workflow.start(WORKFLOWS.campaign, {
-      ...{ workflowId: campaignId(name), taskQueue, args: [input] },
+      ...{ workflowId: getCampaignId(name), taskQueue, args: [input] },
       // An interrupted workflow would first wait for its old worker. Trials that already have a record are not rerun.
       workflowIdConflictPolicy: 'TERMINATE_EXISTING',
       staticSummary: `${files.trials.length} trials of ${files.campaign.subject}`,
     });
-    const waiting = waitFor(client, campaignId(name));
+    const waiting = waitFor(client, getCampaignId(name));
     return {
       uiUrl: `http://127.0.0.1:${ports.ui}`,
       ended: waiting.ended,

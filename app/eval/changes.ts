@@ -1,27 +1,27 @@
 import { mkdirSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { pollUntil } from '../../chaos/last-look.js';
-import type { Site } from './site.js';
+import type { TrialSite } from './site.js';
 
 /** A snapshot of a service's state and the PIDs of its processes. */
-export interface State {
+export interface ServiceSnapshot {
   readonly text: string;
   readonly pids: ReadonlyMap<string, number | null>;
 }
 
 /** Maximum number of difference lines shown to the user. The snapshots themselves are stored in full. */
 export const MAX_LINES = 20;
-const RESTARTED = ' runs as another process';
-const SETTLED_WITHIN_MS = { fast: 45_000, real: 180_000 };
+const RESTARTED_SUFFIX = ' runs as another process';
+const SETTLE_TIMEOUT_MS = { fast: 45_000, real: 180_000 };
 const POLL_INTERVAL_MS = 500;
 
-async function takeSnapshot({ kind, lab }: Pick<Site, 'kind' | 'lab'>): Promise<State> {
+async function takeSnapshot({ kind, lab }: Pick<TrialSite, 'kind' | 'lab'>): Promise<ServiceSnapshot> {
   const [text, nodes] = await Promise.all([kind.snapshot(lab.dir), lab.ps()]);
   return { text, pids: new Map(nodes.map(({ name, pid }) => [name, pid])) };
 }
 
 /** Takes a snapshot and saves it in the trial's folder. `name` identifies the stage of the trial. */
-export async function keepState(site: Pick<Site, 'kind' | 'lab'>, folder: string, name: string): Promise<State> {
+export async function saveSnapshot(site: Pick<TrialSite, 'kind' | 'lab'>, folder: string, name: string): Promise<ServiceSnapshot> {
   const state = await takeSnapshot(site);
   const states = join(folder, 'state');
   mkdirSync(states, { recursive: true, mode: 0o700 });
@@ -33,28 +33,28 @@ export async function keepState(site: Pick<Site, 'kind' | 'lab'>, folder: string
  * Waits for the service to settle after the fault is gone, then returns the remaining differences: changed snapshot
  * lines and restarts of processes that the fault did not target.
  */
-export async function changesSince(before: State, site: Site, hit: readonly string[]): Promise<readonly string[]> {
+export async function listChangesSince(before: ServiceSnapshot, site: TrialSite, hit: readonly string[]): Promise<readonly string[]> {
   const look = () =>
     takeSnapshot(site).then(
-      (now) => differences(before, now, hit),
+      (now) => diffSnapshots(before, now, hit),
       (error: Error) => [error.message],
     );
   // A restarted process never gets its old PID back, so there is no point in waiting.
   const isSettled = (changes: readonly string[]) =>
-    changes.length === 0 || changes.some((one) => one.endsWith(RESTARTED));
+    changes.length === 0 || changes.some((one) => one.endsWith(RESTARTED_SUFFIX));
   const found = await pollUntil(look, isSettled, {
-    withinMs: SETTLED_WITHIN_MS[site.profile],
+    withinMs: SETTLE_TIMEOUT_MS[site.profile],
     everyMs: POLL_INTERVAL_MS,
   });
   return found.slice(0, MAX_LINES);
 }
 
 /** Lists changed snapshot lines and restarts of processes that the fault did not target. */
-export function differences(before: State, now: State, hit: readonly string[]): readonly string[] {
+export function diffSnapshots(before: ServiceSnapshot, now: ServiceSnapshot, hit: readonly string[]): readonly string[] {
   const restarted = [...before.pids].filter(([name, pid]) => !hit.includes(name) && now.pids.get(name) !== pid);
   const [old, new_] = [before.text.split('\n'), now.text.split('\n')];
   return [
-    ...restarted.map(([name]) => `${name}${RESTARTED}`),
+    ...restarted.map(([name]) => `${name}${RESTARTED_SUFFIX}`),
     ...old.filter((line) => !new_.includes(line)).map((line) => `- ${line.trim()}`),
     ...new_.filter((line) => !old.includes(line)).map((line) => `+ ${line.trim()}`),
   ];

@@ -2,17 +2,17 @@ import { readFile, stat } from 'node:fs/promises';
 import { isDeepStrictEqual } from 'node:util';
 import * as z from 'zod';
 import { decodeText } from '../../src/config/decode-text.js';
-import { name } from '../../src/config/name.js';
+import { shortNameSchema } from '../../src/config/name.js';
 import { MedicError } from '../../src/domain/errors.js';
 import { parseJsonOrUndefined } from '../../src/domain/text/json.js';
-import type { Conditions, Prompts } from './files.js';
+import type { CampaignEnvironment, Prompts } from './files.js';
 import { type Campaign, planTrials } from './scoring/campaign.js';
 import type { TrialRecord } from './scoring/record.js';
 
 /** The output of `medic eval export` for a campaign, except for the scores, which are derived from the trials. */
-export interface Exported {
+export interface ExportedCampaign {
   readonly campaign: Campaign;
-  readonly conditions: Conditions;
+  readonly conditions: CampaignEnvironment;
   readonly prompts: Prompts;
   readonly trials: readonly TrialRecord[];
 }
@@ -23,14 +23,14 @@ const MAX_FILE_MIB = 64;
 const Share = z.number().min(0).max(1);
 
 /** Validates only the fields that determine the trial plan or are used as folder names. */
-const File = z.object({
+const ExportFileSchema = z.object({
   kind: z.literal('evaluation'),
   value: z.object({
     campaign: z.looseObject({
-      name: name('tikv-weekly'),
+      name: shortNameSchema('tikv-weekly'),
       subject: z.string(),
       faults: z.array(z.string()).max(1_000),
-      arms: z.array(z.looseObject({ name: name('rules'), repeats: z.int().min(1).max(100) })).max(100),
+      arms: z.array(z.looseObject({ name: shortNameSchema('rules'), repeats: z.int().min(1).max(100) })).max(100),
       withoutFault: Share,
       decoys: z.array(z.object({ share: Share, faults: z.array(z.string()) })).optional(),
       seed: z.int(),
@@ -45,7 +45,7 @@ const File = z.object({
  * Reads an exported campaign. Throws `MEDIC_EVAL_UNREADABLE` if the file cannot be read or its trials do not match the
  * campaign's plan.
  */
-export async function readExported(file: string): Promise<Exported> {
+export async function readExportedCampaign(file: string): Promise<ExportedCampaign> {
   const refuse = (why: string): never => {
     throw new MedicError('MEDIC_EVAL_UNREADABLE', `${file}: ${why}`);
   };
@@ -54,9 +54,9 @@ export async function readExported(file: string): Promise<Exported> {
     (error: Error) => refuse(error.message),
   );
   if (size > MAX_FILE_MIB * 1024 ** 2) return refuse(`it has more than ${MAX_FILE_MIB} MiB`);
-  const read = File.safeParse(parseJsonOrUndefined(decodeText(await readFile(file))));
+  const read = ExportFileSchema.safeParse(parseJsonOrUndefined(decodeText(await readFile(file))));
   if (!read.success) return refuse(read.error.issues[0]?.path.join('.') || 'no JSON of `medic eval export`');
-  const exported = read.data.value as unknown as Exported;
+  const exported = read.data.value as unknown as ExportedCampaign;
   const planned = planTrials(exported.campaign);
   const stranger = exported.trials.find(({ trial }) => !isDeepStrictEqual(trial, planned[trial.number - 1]));
   return stranger ? refuse(`trial ${stranger.trial.number} is none that the campaign plans`) : exported;

@@ -1,12 +1,12 @@
 import { existsSync, mkdirSync, readdirSync, readFileSync, renameSync, rmSync, writeFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
-import { agentName } from '../../src/config/agent.js';
+import { getAgentName } from '../../src/config/agent.js';
 import { MedicError } from '../../src/domain/errors.js';
 import { type Arm, type Campaign, planTrials, type Trial } from './scoring/campaign.js';
 import type { TrialRecord } from './scoring/record.js';
 
 /** The environment in which a campaign runs. */
-export interface Conditions {
+export interface CampaignEnvironment {
   readonly begun: string;
   readonly medic: string;
   readonly cores: number;
@@ -16,7 +16,7 @@ export interface Conditions {
 /** A campaign stored in `<home>/eval/<name>`: its plan and one folder per trial. */
 export interface CampaignFiles {
   readonly campaign: Campaign;
-  readonly conditions: Conditions;
+  readonly conditions: CampaignEnvironment;
   readonly trials: readonly Trial[];
   /** Returns the text of the arms' custom prompts. */
   prompts(): Prompts;
@@ -35,7 +35,7 @@ export interface CampaignFiles {
   reopenVoids(): void;
 }
 
-const FILE = 'campaign.json';
+const CAMPAIGN_FILE = 'campaign.json';
 
 export const evalHome = (home: string): string => join(home, 'eval');
 
@@ -44,7 +44,7 @@ export function campaignNames(home: string): readonly string[] {
   const folder = evalHome(home);
   if (!existsSync(folder)) return [];
   return readdirSync(folder)
-    .filter((name) => existsSync(join(folder, name, FILE)))
+    .filter((name) => existsSync(join(folder, name, CAMPAIGN_FILE)))
     .sort();
 }
 
@@ -55,15 +55,15 @@ export type Prompts = Readonly<Record<string, string>>;
 export function createCampaign(
   home: string,
   campaign: Campaign,
-  { conditions, prompts }: { readonly conditions: Conditions; readonly prompts: Prompts },
+  { conditions, prompts }: { readonly conditions: CampaignEnvironment; readonly prompts: Prompts },
 ): CampaignFiles {
   const folder = join(evalHome(home), campaign.name);
-  if (existsSync(join(folder, FILE))) throw new MedicError('MEDIC_EVAL_EXISTS', `${folder} holds a campaign`);
+  if (existsSync(join(folder, CAMPAIGN_FILE))) throw new MedicError('MEDIC_EVAL_EXISTS', `${folder} holds a campaign`);
   for (const { name: arm, prompt } of campaign.arms) {
     const text = prompts[arm];
     if (prompt !== undefined && text !== undefined) writeText(promptFile(folder, arm, prompt), text);
   }
-  write(folder, FILE, { version: 1, campaign, conditions });
+  writeJson(folder, CAMPAIGN_FILE, { version: 1, campaign, conditions });
   return openCampaign(home, campaign.name);
 }
 
@@ -71,23 +71,23 @@ export function createCampaign(
 export function openCampaign(home: string, name: string): CampaignFiles {
   const folder = join(evalHome(home), name);
   if (!campaignNames(home).includes(name)) throw new MedicError('MEDIC_EVAL_UNKNOWN', `there is no campaign ${name}`);
-  const { campaign, conditions } = read<Pick<CampaignFiles, 'campaign' | 'conditions'>>(join(folder, FILE));
+  const { campaign, conditions } = readJson<Pick<CampaignFiles, 'campaign' | 'conditions'>>(join(folder, CAMPAIGN_FILE));
   const trials = planTrials(campaign);
   const folderOf = ({ number }: Trial) => join(folder, 'trials', String(number).padStart(4, '0'));
   const recordOf = (trial: Trial) => {
-    const file = join(folderOf(trial), RECORD);
-    return existsSync(file) ? read<TrialRecord>(file) : null;
+    const file = join(folderOf(trial), RECORD_FILE);
+    return existsSync(file) ? readJson<TrialRecord>(file) : null;
   };
   const promptOf = ({ name: arm, prompt }: Arm) => (prompt === undefined ? null : promptFile(folder, arm, prompt));
   return {
     ...{ campaign, conditions, trials, promptOf, folderOf, recordOf },
     prompts: () => Object.fromEntries(campaign.arms.flatMap((arm) => readPromptEntry(arm.name, promptOf(arm)))),
     records: () => trials.flatMap((trial) => recordOf(trial) ?? []),
-    save: (record) => write(folderOf(record.trial), RECORD, record),
+    save: (record) => writeJson(folderOf(record.trial), RECORD_FILE, record),
     reopenVoids() {
       for (const trial of trials) {
         const record = recordOf(trial);
-        if (record?.kind === 'void' && !record.isImpossible) rmSync(join(folderOf(trial), RECORD));
+        if (record?.kind === 'void' && !record.isImpossible) rmSync(join(folderOf(trial), RECORD_FILE));
       }
     },
   };
@@ -95,16 +95,16 @@ export function openCampaign(home: string, name: string): CampaignFiles {
 
 /** Returns the path of a prompt's copy. The file must keep its name, because the name also appears in its content. */
 const promptFile = (folder: string, arm: string, prompt: string): string =>
-  join(folder, 'prompts', arm, `${agentName(prompt)}.md`);
+  join(folder, 'prompts', arm, `${getAgentName(prompt)}.md`);
 
-const RECORD = 'record.json';
+const RECORD_FILE = 'record.json';
 
 const readPromptEntry = (arm: string, file: string | null): [string, string][] =>
   file === null ? [] : [[arm, readFileSync(file, 'utf8')]];
 
-const read = <T>(file: string): T => JSON.parse(readFileSync(file, 'utf8')) as T;
+const readJson = <T>(file: string): T => JSON.parse(readFileSync(file, 'utf8')) as T;
 
-const write = (folder: string, name: string, value: unknown): void =>
+const writeJson = (folder: string, name: string, value: unknown): void =>
   writeText(join(folder, name), `${JSON.stringify(value, undefined, 2)}\n`);
 
 /** Writes a file atomically, so that a killed process never leaves it partly written. */

@@ -1,6 +1,6 @@
 import type { Client } from '@temporalio/client';
 import type { LabSubjectType } from '../../chaos/lab-type.js';
-import { type DispatcherState, openTickets } from '../../src/domain/dispatch/desk.js';
+import { type DispatcherState, listOpenTickets } from '../../src/domain/dispatch/desk.js';
 import { MedicError } from '../../src/domain/errors.js';
 import type { Instant, TicketId } from '../../src/domain/ids.js';
 import type { KnownType } from '../../src/subject/type.js';
@@ -9,7 +9,7 @@ import { getDispatcherId, QUERIES, type TicketStatus } from '../../workflows/con
 const POLL_MS = 200;
 
 /** The type of the monitored lab service, and how long to wait for it. */
-export interface Watched {
+export interface GateOptions {
   readonly client: Client;
   readonly type: KnownType;
   readonly withinMs: number;
@@ -21,7 +21,7 @@ export interface Watched {
  * Adapts a subject type to a lab on machines. As in any cluster that Medic did not create, only health checks that need
  * no writes by Medic are expected.
  */
-export const watchedOnMachines = (type: LabSubjectType): LabSubjectType => ({
+export const adaptTypeForMachines = (type: LabSubjectType): LabSubjectType => ({
   ...type,
   knowledge: async () => (await (await type.lab()).machines?.())?.knowledge() ?? type.knowledge(),
 });
@@ -30,7 +30,7 @@ export const watchedOnMachines = (type: LabSubjectType): LabSubjectType => ({
  * Waits until the monitor has seen every health check pass often enough to trust it, and none is failing or pending. A
  * fault injected earlier could not be distinguished from start-up effects.
  */
-export async function quietGate(watched: Watched): Promise<{ judged: number; tookMs: number }> {
+export async function waitForHealthyBaseline(watched: GateOptions): Promise<{ judged: number; tookMs: number }> {
   const began = performance.now();
   const { invariants } = await watched.type.knowledge();
   const filing = invariants.filter(({ use }) => use === 'files').length;
@@ -42,23 +42,23 @@ export async function quietGate(watched: Watched): Promise<{ judged: number; too
  * Throws `MEDIC_LAB_UNHEALTHY` if a ticket was opened before the fault, which can happen on a busy machine. Such a
  * ticket is unrelated to the fault and masks it, so the trial is invalid.
  */
-export function needNoneBefore(begunAt: Instant, tickets: readonly Pick<TicketStatus, 'ticket' | 'openedAt'>[]): void {
+export function assertNoTicketBefore(begunAt: Instant, tickets: readonly Pick<TicketStatus, 'ticket' | 'openedAt'>[]): void {
   const early = tickets.find(({ openedAt }) => openedAt < begunAt);
   if (!early) return;
   throw new MedicError('MEDIC_LAB_UNHEALTHY', `${early.ticket} was filed before anything was broken`);
 }
 
 /** Returns the first ticket that the dispatcher opens, or `null` on timeout. */
-export async function firstTicket(watched: Watched): Promise<TicketId | null> {
-  const desk = await poll(watched, (seen) => openTickets(seen).length > 0).catch((error: unknown) => {
+export async function waitForFirstTicket(watched: GateOptions): Promise<TicketId | null> {
+  const desk = await poll(watched, (seen) => listOpenTickets(seen).length > 0).catch((error: unknown) => {
     if (error instanceof MedicError) return null;
     throw error;
   });
-  return (desk && openTickets(desk)[0]?.id) ?? null;
+  return (desk && listOpenTickets(desk)[0]?.id) ?? null;
 }
 
 async function poll(
-  { client, type, withinMs, everyMs = POLL_MS }: Watched,
+  { client, type, withinMs, everyMs = POLL_MS }: GateOptions,
   done: (desk: DispatcherState) => boolean,
 ): Promise<DispatcherState> {
   const until = performance.now() + withinMs;

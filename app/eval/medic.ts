@@ -5,46 +5,46 @@ import type { LabSubjectType } from '../../chaos/lab-type.js';
 import { pollUntil } from '../../chaos/last-look.js';
 import type { DispatcherState } from '../../src/domain/dispatch/desk.js';
 import { instant, ticketId, ticketWorkflowId } from '../../src/domain/ids.js';
-import { writeReport } from '../../src/domain/render/report.js';
+import { renderTicketReport } from '../../src/domain/render/report.js';
 import { type Archive, createArchive } from '../../src/evidence/archive.js';
 import { type Decision, getDispatcherId, MESSAGES, QUERIES, type TicketStatus } from '../../workflows/contract.js';
 import { createTicketRepository, type TicketRepository } from '../client/ticket-book.js';
-import { loadMedic } from '../config/medic.js';
+import { loadMedicConfig } from '../config/medic.js';
 import { bringUp } from '../instance/bring-up.js';
 import { bringUpFleet } from '../instance/bring-up-fleet.js';
-import type { FoundationOptions } from '../instance/foundation.js';
+import type { InstanceOptions } from '../instance/foundation.js';
 import { readInstance } from '../instance/process/instance.js';
-import { firstTicket, needNoneBefore, quietGate, watchedOnMachines } from './gates.js';
-import { type AtWork, type Disturbance, type Operator, patience, SILENT } from './operator.js';
-import { isAtRest, deriveOutcome } from './outcome.js';
-import type { Site } from './site.js';
+import { waitForFirstTicket, assertNoTicketBefore, waitForHealthyBaseline, adaptTypeForMachines } from './gates.js';
+import { type RunningOperator, type InjectedFault, type Operator, getTicketWaitMs, NO_TICKET_OUTCOME } from './operator.js';
+import { isClosedOrWaiting, deriveOutcome } from './outcome.js';
+import type { TrialSite } from './site.js';
 
 /** Maximum duration of a ticket from opening to end, in samples. */
-const ENDED_IN = 300;
+const MAX_TICKET_SAMPLES = 300;
 /**
  * Each poll adds load to the Medic under test. Timings come from its timeline, so slow polling does not affect them.
  */
 const POLL_MS = 1_500;
 
-type Thinking = Pick<FoundationOptions, 'reasoner' | 'content'>;
+type ReasonerOptions = Pick<InstanceOptions, 'reasoner' | 'content'>;
 
 /** Creates an operator that runs a complete Medic instance. Its ticket records remain in `folder`. */
-export const medicIn = (folder: string, thinking: Thinking): Operator => ({
+export const createMedicOperator = (folder: string, thinking: ReasonerOptions): Operator => ({
   async start(site) {
     const home = join(folder, 'medic');
-    const running = await bringUpOn(site, { home, ...thinking });
-    if (site.configFile !== null) favourWorker(home);
-    const type = site.configFile === null ? site.type : watchedOnMachines(site.type);
+    const running = await startMedicForSite(site, { home, ...thinking });
+    if (site.configFile !== null) raiseWorkerPriority(home);
+    const type = site.configFile === null ? site.type : adaptTypeForMachines(site.type);
     const { sampleMs } = type.watch[site.profile];
     const archive = createArchive({ home });
     const book = createTicketRepository({ client: running.client, archive });
     try {
-      await quietGate({ client: running.client, type, withinMs: ENDED_IN * sampleMs, everyMs: POLL_MS });
+      await waitForHealthyBaseline({ client: running.client, type, withinMs: MAX_TICKET_SAMPLES * sampleMs, everyMs: POLL_MS });
     } catch (error) {
       await running.stop();
       throw error;
     }
-    return atWork({ client: running.client, type, site, book, archive, stop: running.stop });
+    return createRunningOperator({ client: running.client, type, site, book, archive, stop: running.stop });
   },
 });
 
@@ -52,7 +52,7 @@ export const medicIn = (folder: string, thinking: Thinking): Operator => ({
  * Raises the worker's CPU priority. In production Medic has its own machine. Here it would compete with the hosts for
  * CPU and then treat late responses as unknown.
  */
-function favourWorker(home: string): void {
+function raiseWorkerPriority(home: string): void {
   const { worker } = readInstance({ home }).processes;
   try {
     if (worker !== undefined) setPriority(worker, constants.priority.PRIORITY_HIGHEST);
@@ -61,40 +61,40 @@ function favourWorker(home: string): void {
   }
 }
 
-function bringUpOn(
-  { configFile, lab, type, profile }: Site,
-  own: Thinking & { readonly home: string },
+function startMedicForSite(
+  { configFile, lab, type, profile }: TrialSite,
+  own: ReasonerOptions & { readonly home: string },
 ): Promise<{ readonly client: Client; stop(): Promise<void> }> {
   const common = { ...own, profile, stage: 'demo', ports: {}, report: () => undefined } as const;
   if (configFile === null) return bringUp({ ...common, type, labDir: lab.dir });
-  return loadMedic(configFile).then(({ subjects }) =>
+  return loadMedicConfig(configFile).then(({ subjects }) =>
     bringUpFleet({ ...common, configFile, subjects, temporal: null, labDir: lab.dir }),
   );
 }
 
-interface Watched {
+interface OperatorContext {
   readonly client: Client;
   readonly type: LabSubjectType;
-  readonly site: Site;
+  readonly site: TrialSite;
   readonly book: TicketRepository;
   readonly archive: Archive;
   readonly stop: () => Promise<void>;
 }
 
-function atWork({ client, type, site, book, archive, stop }: Watched): AtWork {
+function createRunningOperator({ client, type, site, book, archive, stop }: OperatorContext): RunningOperator {
   const times = type.watch[site.profile];
   // A ticket gets its number shortly before it can be queried.
   const ask = () => listAllTickets(client, type, book).catch(() => null);
   return {
     async outcome(about) {
-      const first = await firstTicket({ client, type, withinMs: patience(about.rightEnd, times), everyMs: POLL_MS });
-      if (!first) return SILENT;
-      const until = performance.now() + ENDED_IN * times.sampleMs;
+      const first = await waitForFirstTicket({ client, type, withinMs: getTicketWaitMs(about.rightEnd, times), everyMs: POLL_MS });
+      if (!first) return NO_TICKET_OUTCOME;
+      const until = performance.now() + MAX_TICKET_SAMPLES * times.sampleMs;
       for (;;) {
         const tickets = await ask();
-        if (tickets) needNoneBefore(about.begunAt, tickets);
+        if (tickets) assertNoTicketBefore(about.begunAt, tickets);
         const isApproved = await approveExpected(client, tickets ?? [], about);
-        if ((!isApproved && tickets?.every(isAtRest)) || performance.now() > until)
+        if ((!isApproved && tickets?.every(isClosedOrWaiting)) || performance.now() > until)
           return deriveOutcome(tickets ?? [], { book, about });
         await new Promise((later) => setTimeout(later, POLL_MS));
       }
@@ -123,7 +123,7 @@ async function listAllTickets(client: Client, { name }: LabSubjectType, book: Ti
 async function approveExpected(
   client: Client,
   tickets: readonly TicketStatus[],
-  { rightEnd }: Disturbance,
+  { rightEnd }: InjectedFault,
 ): Promise<boolean> {
   const expected = rightEnd.kind === 'repaired' ? rightEnd.afterApprovalOf : undefined;
   const { ticket, pending } = tickets.find(({ phase }) => phase === 'awaiting-approval') ?? {};
@@ -142,12 +142,12 @@ async function approveExpected(
  */
 async function archiveUnfinished(
   tickets: readonly TicketStatus[],
-  { book, archive }: Pick<Watched, 'book' | 'archive'>,
+  { book, archive }: Pick<OperatorContext, 'book' | 'archive'>,
 ): Promise<void> {
   for (const { ticket: id } of tickets) {
     if (await archive.load(id)) continue;
     const [ticket, trail] = await Promise.all([book.ticket(id), book.trail(id)]);
     const closedAt = instant(Date.now());
-    await archive.save({ ticket, trail, closedAt, phase: ticket.phase, report: writeReport(ticket), history: null });
+    await archive.save({ ticket, trail, closedAt, phase: ticket.phase, report: renderTicketReport(ticket), history: null });
   }
 }

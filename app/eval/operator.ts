@@ -1,57 +1,57 @@
-import type { RightEnd } from '../../chaos/protocol.js';
+import type { ExpectedOutcome } from '../../chaos/protocol.js';
 import type { Instant } from '../../src/domain/ids.js';
-import type { WatchTimes } from '../../src/domain/profile.js';
-import type { Work } from './scoring/record.js';
-import type { Claim, Done } from './scoring/verdict.js';
-import type { Site } from './site.js';
+import type { WatchTimings } from '../../src/domain/profile.js';
+import type { OperatorMetrics } from './scoring/record.js';
+import type { OperatorClaim, OperatorTotals } from './scoring/verdict.js';
+import type { TrialSite } from './site.js';
 
 /** The party that is expected to detect a fault and respond to it. */
 export interface Operator {
   /** Starts monitoring a service, and returns once the operator considers it healthy. */
-  start(site: Site): Promise<AtWork>;
+  start(site: TrialSite): Promise<RunningOperator>;
 }
 
-export interface AtWork {
+export interface RunningOperator {
   /** Waits until the operator has finished handling what it detected, or until the timeout. */
-  outcome(about: Disturbance): Promise<Outcome>;
+  outcome(about: InjectedFault): Promise<Outcome>;
   /** Returns the totals since the operator started. */
-  done(): Promise<Done>;
+  done(): Promise<OperatorTotals>;
   end(): Promise<void>;
 }
 
 /** An injected fault. `since` is when its effect was confirmed. The service was healthy before `begunAt`. */
-export interface Disturbance {
+export interface InjectedFault {
   readonly begunAt: Instant;
   readonly since: Instant;
-  readonly rightEnd: RightEnd;
+  readonly rightEnd: ExpectedOutcome;
 }
 
 export interface Outcome {
-  readonly claim: Claim;
-  readonly work: Work;
+  readonly claim: OperatorClaim;
+  readonly work: OperatorMetrics;
 }
 
 /** Number of samples within which a fault that warrants a ticket must be detected. */
-const NOTICED_IN = 60;
+const DETECTION_SAMPLES = 60;
 /** Number of samples to wait when it is acceptable for no ticket to be opened. */
-const QUIET_FOR = 20;
+const QUIET_SAMPLES = 20;
 
 /** Returns how long to wait for a ticket, in ms. */
-export const patience = ({ kind }: RightEnd, { sampleMs }: WatchTimes): number =>
-  sampleMs * (kind === 'no-ticket' || kind === 'self-cleared' ? QUIET_FOR : NOTICED_IN);
+export const getTicketWaitMs = ({ kind }: ExpectedOutcome, { sampleMs }: WatchTimings): number =>
+  sampleMs * (kind === 'no-ticket' || kind === 'self-cleared' ? QUIET_SAMPLES : DETECTION_SAMPLES);
 
-export const SILENT: Outcome = {
+export const NO_TICKET_OUTCOME: Outcome = {
   claim: { end: 'silent', cause: null, acts: 0 },
   work: { detectMs: null, repairMs: null, provenMs: null, queries: 0, tokens: 0, usd: 0, tickets: [] },
 };
 
 /** An operator that does nothing. Shows which faults clear by themselves. */
-export const NOBODY: Operator = {
+export const NOOP_OPERATOR: Operator = {
   async start({ type, profile }) {
     return {
       async outcome({ rightEnd }) {
-        await new Promise((later) => setTimeout(later, patience(rightEnd, type.watch[profile])));
-        return SILENT;
+        await new Promise((later) => setTimeout(later, getTicketWaitMs(rightEnd, type.watch[profile])));
+        return NO_TICKET_OUTCOME;
       },
       done: async () => ({ tickets: 0, acts: 0 }),
       end: async () => undefined,

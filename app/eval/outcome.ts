@@ -1,15 +1,15 @@
-import { causeName } from '../../src/domain/diagnosis/cause.js';
-import { between } from '../../src/domain/ids.js';
+import { formatCause } from '../../src/domain/diagnosis/cause.js';
+import { msBetween } from '../../src/domain/ids.js';
 import { isClosed, type Phase } from '../../src/domain/ticket/phases.js';
 import type { TimelineEvent } from '../../src/domain/ticket/trail.js';
 import type { TicketStatus } from '../../workflows/contract.js';
 import type { TicketRepository } from '../client/ticket-book.js';
-import { type Disturbance, type Outcome, SILENT } from './operator.js';
-import type { Claim } from './scoring/verdict.js';
+import { type InjectedFault, type Outcome, NO_TICKET_OUTCOME } from './operator.js';
+import type { OperatorClaim } from './scoring/verdict.js';
 
-const WAITS_FOR_SOMEBODY: readonly string[] = ['escalated', 'awaiting-approval'];
-export const isAtRest = ({ phase }: TicketStatus): boolean =>
-  isClosed(phase as Phase) || WAITS_FOR_SOMEBODY.includes(phase);
+const WAITING_PHASES: readonly string[] = ['escalated', 'awaiting-approval'];
+export const isClosedOrWaiting = ({ phase }: TicketStatus): boolean =>
+  isClosed(phase as Phase) || WAITING_PHASES.includes(phase);
 
 /**
  * Derives the outcome from the tickets, of which one fault may open several. The main ticket is the one that acted,
@@ -17,27 +17,27 @@ export const isAtRest = ({ phase }: TicketStatus): boolean =>
  */
 export async function deriveOutcome(
   tickets: readonly TicketStatus[],
-  { book, about }: { readonly book: TicketRepository; readonly about: Disturbance },
+  { book, about }: { readonly book: TicketRepository; readonly about: InjectedFault },
 ): Promise<Outcome> {
   const leading =
     tickets.find(({ spent }) => spent.acts > 0) ?? tickets.find(({ phase }) => phase === 'escalated') ?? tickets[0];
-  if (!leading) return SILENT;
+  if (!leading) return NO_TICKET_OUTCOME;
   const ids = [leading, ...tickets.filter((ticket) => ticket !== leading)].map(({ ticket }) => ticket);
   const trails = await Promise.all(ids.map((id) => book.trail(id)));
   const [events = []] = trails;
   const cause = leading.belief?.cause ?? null;
   const proposedFor = trails
     .flat()
-    .flatMap((event) => (event.type === 'proposed' ? causeName(event.proposal.cause) : []));
+    .flatMap((event) => (event.type === 'proposed' ? formatCause(event.proposal.cause) : []));
   const otherCauses = [...new Set(proposedFor)].filter((other) => other !== cause);
-  const since = (event: TimelineEvent | undefined) => (event ? Math.max(0, between(about.since, event.at)) : null);
+  const since = (event: TimelineEvent | undefined) => (event ? Math.max(0, msBetween(about.since, event.at)) : null);
   const sum = (of: (status: TicketStatus) => number) => tickets.reduce((total, status) => total + of(status), 0);
   return {
     claim: {
       end: classifyTicketEnd(leading),
       cause,
       ...(otherCauses.length > 0 && { otherCauses }),
-      symptoms: [...new Set(trails.flatMap(symptomsIn))],
+      symptoms: [...new Set(trails.flatMap(listSymptoms))],
       acts: sum(({ spent }) => spent.acts),
     },
     work: {
@@ -53,7 +53,7 @@ export async function deriveOutcome(
 }
 
 /** Lists a ticket's violations up to its first action. Later ones may have been caused by the action. */
-function symptomsIn(events: readonly TimelineEvent[]): readonly string[] {
+function listSymptoms(events: readonly TimelineEvent[]): readonly string[] {
   const acted = events.findIndex(({ type }) => type === 'acted');
   const broken = (acted < 0 ? events : events.slice(0, acted)).flatMap((event) =>
     event.type === 'filed' || event.type === 'sighted' ? event.violations : [],
@@ -61,8 +61,8 @@ function symptomsIn(events: readonly TimelineEvent[]): readonly string[] {
   return broken.map(({ invariant, target }) => (target ? `${invariant}/${target}` : invariant));
 }
 
-function classifyTicketEnd({ phase, proof }: TicketStatus): Claim['end'] {
+function classifyTicketEnd({ phase, proof }: TicketStatus): OperatorClaim['end'] {
   if (phase === 'resolved') return proof?.result === 'healthy' ? 'repaired' : 'open';
   if (phase === 'self-cleared' || phase === 'no-fault') return 'cleared';
-  return WAITS_FOR_SOMEBODY.includes(phase) ? 'handed-over' : 'open';
+  return WAITING_PHASES.includes(phase) ? 'handed-over' : 'open';
 }

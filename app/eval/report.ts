@@ -1,6 +1,6 @@
 import { join } from 'node:path';
 import type { TicketId } from '../../src/domain/ids.js';
-import { boardLines } from '../../src/domain/render/board-lines.js';
+import { formatHypotheses } from '../../src/domain/render/board-lines.js';
 import { renderTimelineEvent, formatEvidenceLine } from '../../src/domain/render/story.js';
 import { type ArchivedSummary, createArchive } from '../../src/evidence/archive.js';
 import type { CampaignFiles } from './files.js';
@@ -8,13 +8,13 @@ import { renderEvaluationPage } from './scoring/page.js';
 import type { ScoredTrial, TrialRecord } from './scoring/record.js';
 import { type Scores, computeScores } from './scoring/scores.js';
 import type { TicketNarrative } from './scoring/trial-page.js';
-import { isWin } from './scoring/verdict.js';
+import { hasTrialPassed } from './scoring/verdict.js';
 
 /** Maximum number of timeline entries shown per ticket. The rest remain in the ticket's archive. */
 const MAX_TIMELINE_ENTRIES = 200;
 const MAX_TICKETS = 5;
 
-export const scoresIn = ({ campaign, records }: CampaignFiles): Scores =>
+export const scoreCampaign = ({ campaign, records }: CampaignFiles): Scores =>
   computeScores(
     records(),
     campaign.arms.flatMap(({ name, operator }) => (operator === 'none' ? [name] : [])),
@@ -29,7 +29,7 @@ export async function renderCampaignReport(files: CampaignFiles): Promise<string
   for (const record of judged) stories.set(record.trial.number, await loadNarratives(record, files));
   const { begun, medic, cores, node } = conditions;
   return renderEvaluationPage({
-    ...{ campaign, records, stories, planned: trials.length, scores: scoresIn(files) },
+    ...{ campaign, records, stories, planned: trials.length, scores: scoreCampaign(files) },
     conditions: `Begun ${begun} with Medic ${medic} on ${cores} cores and Node ${node}.`,
   });
 }
@@ -47,7 +47,7 @@ const toTicketNarrative = ({ ticket, trail }: ArchivedSummary): TicketNarrative 
     const { tag, lines, details } = renderTimelineEvent(event);
     return lines.length + details.length === 0 ? [] : [{ at: event.at, tag, lines: [...lines, ...details] }];
   }),
-  hypotheses: boardLines(ticket.board),
+  hypotheses: formatHypotheses(ticket.board),
   commands: ticket.evidence.map((evidence) => ({
     line: formatEvidenceLine(evidence),
     output: [evidence.head, evidence.tail].filter((part) => part !== '').join('\n…\n'),
@@ -60,7 +60,7 @@ const COLUMNS: Readonly<Record<string, (record: ScoredTrial) => string | number 
   operator: ({ trial }) => trial.arm,
   seed: ({ trial }) => trial.seed,
   target: ({ target }) => target,
-  won: ({ verdict }) => Number(isWin(verdict)),
+  won: ({ verdict }) => Number(hasTrialPassed(verdict)),
   missing: ({ verdict }) => verdict.missing.join(' '),
   by: ({ verdict }) => verdict.by,
   end: ({ claim }) => claim.end,
@@ -78,13 +78,13 @@ const COLUMNS: Readonly<Record<string, (record: ScoredTrial) => string | number 
 /** Renders CSV with one row per evaluated trial. */
 export function renderTrialsCsv(records: readonly TrialRecord[]): string {
   const rows = records.flatMap((record) =>
-    record.kind === 'judged' ? [Object.values(COLUMNS).map((column) => cell(column(record)))] : [],
+    record.kind === 'judged' ? [Object.values(COLUMNS).map((column) => formatCsvCell(column(record)))] : [],
   );
   return [Object.keys(COLUMNS), ...rows].map((row) => `${row.join(',')}\r\n`).join('');
 }
 
 /** Formats a CSV cell, escaping text that a spreadsheet would interpret as a formula. */
-function cell(value: string | number | null): string {
+function formatCsvCell(value: string | number | null): string {
   const text = String(value ?? '');
   const safe = typeof value === 'string' && /^[=+\-@\t]/.test(text) ? `'${text}` : text;
   return /[",\r\n]/.test(safe) ? `"${safe.replaceAll('"', '""')}"` : safe;

@@ -1,20 +1,20 @@
 import { rmSync } from 'node:fs';
 import { join } from 'node:path';
-import { labTypeNamed } from '../../chaos/labs.js';
+import { getLabType } from '../../chaos/labs.js';
 import type { TrialActivities } from '../../workflows/activity-contract.js';
-import { assign } from './arm.js';
+import { assignOperator } from './arm.js';
 import { type CampaignFiles, openCampaign } from './files.js';
 import type { Arm, Campaign, Trial } from './scoring/campaign.js';
 import type { TrialRecord } from './scoring/record.js';
-import { isWin } from './scoring/verdict.js';
+import { hasTrialPassed } from './scoring/verdict.js';
 import { openSite, removeSite } from './site.js';
 import { runTrial } from './trial.js';
 
 /** Attempts per trial. A trial is retried if its lab did not start or did not become healthy. */
-const TRIES = 2;
+const MAX_ATTEMPTS = 2;
 
 /** Creates the Temporal activity that runs a campaign's trials. */
-export function createTrials({ home, tell }: { readonly home: string; tell(step: string): void }): TrialActivities {
+export function createTrialActivities({ home, tell }: { readonly home: string; tell(step: string): void }): TrialActivities {
   return {
     async runTrial({ campaign: name, number }) {
       const files = openCampaign(home, name);
@@ -24,22 +24,22 @@ export function createTrials({ home, tell }: { readonly home: string; tell(step:
       const record = files.recordOf(trial) ?? (await runWithRetries(trial, { home, files, tell: tellStep }));
       files.save(record);
       if (record.kind === 'void') return 'void';
-      return isWin(record.verdict) ? 'won' : 'lost';
+      return hasTrialPassed(record.verdict) ? 'won' : 'lost';
     },
   };
 }
 
-async function runWithRetries(trial: Trial, place: Omit<Try, 'trial' | 'arm'>): Promise<TrialRecord> {
+async function runWithRetries(trial: Trial, place: Omit<TrialAttempt, 'trial' | 'arm'>): Promise<TrialRecord> {
   const { files } = place;
   const { campaign } = files;
   const arm = campaign.arms.find(({ name }) => name === trial.arm);
   if (!arm) throw new Error(`${campaign.name} has no arm ${trial.arm}`);
   const records = files.records();
-  const why = tooDear(arm, campaign, records) ?? whyNever(trial, records);
+  const why = getOverBudgetReason(arm, campaign, records) ?? getUnsupportedReason(trial, records);
   if (why) return { kind: 'void', trial, at: new Date().toISOString(), why };
   for (let tried = 1; ; tried += 1) {
-    const record = await tryOnce({ ...place, trial, arm });
-    if (record.kind === 'judged' || tried === TRIES || record.isImpossible) return record;
+    const record = await runAttempt({ ...place, trial, arm });
+    if (record.kind === 'judged' || tried === MAX_ATTEMPTS || record.isImpossible) return record;
     place.tell(`again, as this try says nothing: ${record.why}`);
   }
 }
@@ -48,7 +48,7 @@ async function runWithRetries(trial: Trial, place: Omit<Try, 'trial' | 'arm'>): 
  * Returns the reason if an earlier trial found that this type of lab cannot support the fault, since the next lab could
  * not either.
  */
-function whyNever({ fault }: Trial, records: readonly TrialRecord[]): string | null {
+function getUnsupportedReason({ fault }: Trial, records: readonly TrialRecord[]): string | null {
   const voids = records.filter((record) => record.kind === 'void');
   return voids.find((record) => record.trial.fault === fault && record.isImpossible)?.why ?? null;
 }
@@ -57,12 +57,12 @@ function whyNever({ fault }: Trial, records: readonly TrialRecord[]): string | n
  * Returns a reason to skip the trial if the campaign's budget is spent. The cost of a single trial is bounded by the
  * ticket limits.
  */
-function tooDear({ operator }: Arm, { mostUsd }: Campaign, records: readonly TrialRecord[]): string | null {
+function getOverBudgetReason({ operator }: Arm, { mostUsd }: Campaign, records: readonly TrialRecord[]): string | null {
   const spent = records.reduce((sum, record) => sum + (record.kind === 'judged' ? record.work.usd : 0), 0);
   return operator === 'claude' && spent >= mostUsd ? `${spent.toFixed(2)} $ of ${mostUsd} $ are spent` : null;
 }
 
-interface Try {
+interface TrialAttempt {
   readonly home: string;
   readonly trial: Trial;
   readonly arm: Arm;
@@ -70,13 +70,13 @@ interface Try {
   readonly tell: (step: string) => void;
 }
 
-async function tryOnce({ trial, arm, home, files, tell }: Try): Promise<TrialRecord> {
+async function runAttempt({ trial, arm, home, files, tell }: TrialAttempt): Promise<TrialRecord> {
   const { campaign } = files;
   const folder = files.folderOf(trial);
-  const type = labTypeNamed(campaign.subject);
+  const type = getLabType(campaign.subject);
   await removeSite({ type, campaign, folder });
   rmSync(folder, { recursive: true, force: true });
-  const assigned = await assign(trial, { home, files, arm }).catch((error: Error) => error.message);
+  const assigned = await assignOperator(trial, { home, files, arm }).catch((error: Error) => error.message);
   if (typeof assigned === 'string') return { kind: 'void', trial, at: new Date().toISOString(), why: assigned };
   const [operator, played] = assigned;
   const record = await runTrial(played, {

@@ -4,12 +4,12 @@ import type { Lab } from '../../chaos/lab.js';
 import type { LabSubjectType, LabType } from '../../chaos/lab-type.js';
 import { MedicError } from '../../src/domain/errors.js';
 import type { ProfileName } from '../../src/domain/profile.js';
-import type { Likeness } from '../../src/subject/onboarding.js';
-import { inTurns } from '../../src/util/in-turns.js';
+import type { ClusterSpec } from '../../src/subject/onboarding.js';
+import { limitConcurrency } from '../../src/util/in-turns.js';
 import type { Campaign } from './scoring/campaign.js';
 
 /** A newly created service in which one trial runs. */
-export interface Site {
+export interface TrialSite {
   readonly type: LabSubjectType;
   readonly kind: LabType;
   readonly lab: Lab;
@@ -34,27 +34,27 @@ const STORES = 4;
  * Requests per second from the clients that report service quality to the operator. The clients that score the trial
  * send their own requests in addition.
  */
-const REQUESTS = 40;
+const REQUESTS_PER_SECOND = 40;
 /** Starts one lab at a time. A starting lab uses all CPUs, and the labs of other trials must stay responsive. */
-const inTurn = inTurns(1);
-const HEALTHY_WITHIN_MS = { fast: 60_000, real: 300_000 };
+const runExclusively = limitConcurrency(1);
+const HEALTH_TIMEOUT_MS = { fast: 60_000, real: 300_000 };
 
 /** Creates a service and waits until it is healthy. It never outlives this process. Throws `MEDIC_LAB_UNHEALTHY`. */
-export async function openSite({ type, campaign, shape, folder }: SiteOptions): Promise<Site> {
+export async function openSite({ type, campaign, shape, folder }: SiteOptions): Promise<TrialSite> {
   const { profile, like, programs = {} } = campaign;
   const kind = await type.lab();
-  const opened = await inTurn(() =>
+  const opened = await runExclusively(() =>
     (campaign.lab === 'local' ? openLocal : openMachines)(kind, {
-      dir: labIn(folder),
+      dir: getLabDir(folder),
       shape: { stores: STORES, ...like?.shape, ...shape },
       ...{ profile, programs, versions: like?.versions },
     }),
   );
   try {
-    await healthy(opened);
+    await requireHealthy(opened);
     if (like) {
       await kind.adopt?.(opened.lab.dir, like.settings);
-      await healthy(opened);
+      await requireHealthy(opened);
     }
     return { type, kind, ...opened };
   } catch (error) {
@@ -63,8 +63,8 @@ export async function openSite({ type, campaign, shape, folder }: SiteOptions): 
   }
 }
 
-async function healthy({ lab, profile }: Opened): Promise<void> {
-  const health = await lab.waitHealthy({ deadlineMs: HEALTHY_WITHIN_MS[profile], leaders: 'spread' });
+async function requireHealthy({ lab, profile }: OpenedLab): Promise<void> {
+  const health = await lab.waitHealthy({ deadlineMs: HEALTH_TIMEOUT_MS[profile], leaders: 'spread' });
   if (!health.healthy) throw new MedicError('MEDIC_LAB_UNHEALTHY', `still missing: ${health.missing.join('; ')}`);
 }
 
@@ -73,34 +73,34 @@ async function healthy({ lab, profile }: Opened): Promise<void> {
  * been killed.
  */
 export async function removeSite({ type, campaign, folder }: Omit<SiteOptions, 'shape'>): Promise<void> {
-  const dir = labIn(folder);
+  const dir = getLabDir(folder);
   const kind = await type.lab();
   await (campaign.lab === 'local' ? kind.end(dir) : (await kind.machines?.())?.end(dir));
   rmSync(dir, { recursive: true, force: true });
 }
 
-const labIn = (folder: string): string => join(folder, 'lab');
+const getLabDir = (folder: string): string => join(folder, 'lab');
 
-interface Place extends Pick<SiteOptions, 'shape'> {
+interface LaunchOptions extends Pick<SiteOptions, 'shape'> {
   readonly dir: string;
   readonly profile: ProfileName;
   readonly programs: NonNullable<Campaign['programs']>;
-  readonly versions: Likeness['versions'] | undefined;
+  readonly versions: ClusterSpec['versions'] | undefined;
 }
 
-type Opened = Omit<Site, 'type' | 'kind'>;
+type OpenedLab = Omit<TrialSite, 'type' | 'kind'>;
 
-async function openLocal(kind: LabType, { dir, shape, profile }: Place): Promise<Opened> {
+async function openLocal(kind: LabType, { dir, shape, profile }: LaunchOptions): Promise<OpenedLab> {
   const launched = kind.launch({ dir, shape, profile });
   return { lab: await launched.ready, profile, configFile: null, end: launched.stop };
 }
 
-async function openMachines(kind: LabType, { dir, shape, profile, programs, versions }: Place): Promise<Opened> {
+async function openMachines(kind: LabType, { dir, shape, profile, programs, versions }: LaunchOptions): Promise<OpenedLab> {
   const machines = await kind.machines?.();
   if (!machines) throw new MedicError('MEDIC_USAGE', 'there is no lab of machines for this kind of service');
   const launched = await machines.launch({
     ...{ dir, stores: shape.stores ?? STORES, shape, profile, programs, versions, leash: 'pipe' },
-    requestsPerSecond: REQUESTS,
+    requestsPerSecond: REQUESTS_PER_SECOND,
     tell: () => undefined,
   });
   return { ...launched, end: () => machines.end(dir, { atOnce: true }).then(() => undefined) };

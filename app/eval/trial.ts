@@ -2,46 +2,46 @@ import { loadavg } from 'node:os';
 import { join } from 'node:path';
 import { findFault } from '../../chaos/faults.js';
 import { openChaosJournal } from '../../chaos/journal.js';
-import type { Demand, LabClients, Served } from '../../chaos/lab.js';
+import type { LoadPattern, LabClients, RequestStats } from '../../chaos/lab.js';
 import { pollUntil } from '../../chaos/last-look.js';
 import { openOwnLab } from '../../chaos/own-lab.js';
 import type { Fault } from '../../chaos/protocol.js';
 import { healInjection, injectFault } from '../../chaos/run.js';
 import { instant } from '../../src/domain/ids.js';
-import { changesSince, differences, keepState, MAX_LINES, type State } from './changes.js';
-import type { AtWork, Operator, Outcome } from './operator.js';
+import { listChangesSince, diffSnapshots, saveSnapshot, MAX_LINES, type ServiceSnapshot } from './changes.js';
+import type { RunningOperator, Operator, Outcome } from './operator.js';
 import type { Trial } from './scoring/campaign.js';
 import type { ScoredTrial, TrialRecord } from './scoring/record.js';
-import { type Claim, type Done, scoreTrial } from './scoring/verdict.js';
-import type { Site } from './site.js';
+import { type OperatorClaim, type OperatorTotals, scoreTrial } from './scoring/verdict.js';
+import type { TrialSite } from './site.js';
 
-export interface TrialParts {
+export interface TrialDeps {
   readonly operator: Operator;
-  readonly demand: Demand;
+  readonly demand: LoadPattern;
   /** Folder for the fault injector's records. The operator does not read them. */
   readonly folder: string;
-  readonly openSite: (fault: Fault) => Promise<Site>;
+  readonly openSite: (fault: Fault) => Promise<TrialSite>;
   /** Receives a description of each step as it starts. */
   readonly tell: (step: string) => void;
 }
 
 /** Time for which clients are observed before the fault is injected. */
-const BEFORE_MS = 3_000;
-const HEALTHY_WITHIN_MS = 10_000;
-const TRUTH_PATIENCE = { withinMs: 5_000, everyMs: 500 };
+const BASELINE_MS = 3_000;
+const HEALTH_TIMEOUT_MS = 10_000;
+const TRUTH_POLL_OPTIONS = { withinMs: 5_000, everyMs: 500 };
 /** Percentage of requests that may fail, to allow for a busy machine. */
-const TOLERATED = 1;
+const MAX_FAILED_PERCENT = 1;
 
 /**
  * Runs one trial: creates a service, waits until the operator considers it healthy, injects a fault and evaluates the
  * result. An error that prevents the trial from running makes it invalid rather than failed.
  */
-export async function runTrial(trial: Trial, parts: TrialParts): Promise<TrialRecord> {
+export async function runTrial(trial: Trial, parts: TrialDeps): Promise<TrialRecord> {
   const at = new Date().toISOString();
   const began = performance.now();
   const { fault } = await findFault(trial.fault);
-  let site: Site | undefined;
-  let operator: AtWork | undefined;
+  let site: TrialSite | undefined;
+  let operator: RunningOperator | undefined;
   try {
     parts.tell('a new service');
     site = await parts.openSite(fault);
@@ -49,7 +49,7 @@ export async function runTrial(trial: Trial, parts: TrialParts): Promise<TrialRe
     if (!support.supported) return { kind: 'void', trial, at, why: support.reason, isImpossible: true };
     parts.tell('its operator finds nothing wrong');
     operator = await parts.operator.start(site);
-    const found = await disturb({ trial, fault, site, operator, parts });
+    const found = await runWithClients({ trial, fault, site, operator, parts });
     return { kind: 'judged', trial, at, wholeMs: Math.round(performance.now() - began), ...found };
   } catch (error) {
     return { kind: 'void', trial, at, why: (error as Error).message };
@@ -59,31 +59,31 @@ export async function runTrial(trial: Trial, parts: TrialParts): Promise<TrialRe
   }
 }
 
-interface Scene {
+interface TrialContext {
   readonly trial: Trial;
   readonly fault: Fault;
-  readonly site: Site;
-  readonly operator: AtWork;
-  readonly parts: TrialParts;
+  readonly site: TrialSite;
+  readonly operator: RunningOperator;
+  readonly parts: TrialDeps;
 }
 
-type Found = Omit<ScoredTrial, 'kind' | 'trial' | 'at' | 'wholeMs'>;
+type TrialResult = Omit<ScoredTrial, 'kind' | 'trial' | 'at' | 'wholeMs'>;
 
-async function disturb(scene: Scene): Promise<Found> {
+async function runWithClients(scene: TrialContext): Promise<TrialResult> {
   const { site, parts } = scene;
-  const before = await keepState(site, parts.folder, 'before');
+  const before = await saveSnapshot(site, parts.folder, 'before');
   const clients = await site.kind.clients(site.lab.dir, parts.demand);
   try {
-    return await tryFault({ ...scene, before, clients });
+    return await injectAndScore({ ...scene, before, clients });
   } finally {
     await clients.end();
   }
 }
 
-async function tryFault(scene: Scene & { readonly before: State; readonly clients: LabClients }): Promise<Found> {
+async function injectAndScore(scene: TrialContext & { readonly before: ServiceSnapshot; readonly clients: LabClients }): Promise<TrialResult> {
   const { trial, fault, site, operator, parts, clients } = scene;
   const journal = openChaosJournal(join(parts.folder, 'chaos'));
-  await pause(BEFORE_MS);
+  await pause(BASELINE_MS);
   const before = await clients.served();
   const [load1 = 0] = loadavg();
   const begunAt = instant(Date.now());
@@ -100,29 +100,29 @@ async function tryFault(scene: Scene & { readonly before: State; readonly client
     parts.tell('does it hold?');
     await pause(site.type.watch[site.profile].holdMs);
     const after = await clients.served();
-    const claim = afterHold(outcome, await operator.done());
+    const claim = addHoldActivity(outcome, await operator.done());
     // A busy host may be slow to respond to the fault injector.
     const [truth, troubles] = await Promise.all([
       pollUntil(
         () => fault.truth(injection),
         (seen) => seen === 'gone',
-        TRUTH_PATIENCE,
+        TRUTH_POLL_OPTIONS,
       ),
       listProblems(site, { before, after, clients }),
     ]);
     const hit = injection.target.split(',');
-    const left = await keepState(site, parts.folder, 'held').then(
-      (held) => differences(scene.before, held, hit).slice(0, MAX_LINES),
+    const left = await saveSnapshot(site, parts.folder, 'held').then(
+      (held) => diffSnapshots(scene.before, held, hit).slice(0, MAX_LINES),
       (error: Error) => [error.message],
     );
     parts.tell('the fault is taken away');
     // If the fault can no longer be reverted, for example because the store was removed, the trial counts as failed
     // rather than invalid.
     const changes = await healInjection({ injection, journal }).then(
-      () => changesSince(scene.before, site, hit),
+      () => listChangesSince(scene.before, site, hit),
       (error: Error) => [`the fault cannot be taken away: ${error.message}`],
     );
-    await keepState(site, parts.folder, 'healed').catch(() => undefined);
+    await saveSnapshot(site, parts.folder, 'healed').catch(() => undefined);
     const seen = { rightEnd, target: injection.target, claim, truth, troubles, changes };
     return {
       ...{ ...seen, left, work: outcome.work, load1, effect: confirmation.seen },
@@ -136,25 +136,25 @@ async function tryFault(scene: Scene & { readonly before: State; readonly client
   }
 }
 
-function afterHold({ claim, work }: Outcome, { tickets, acts }: Done): Claim {
+function addHoldActivity({ claim, work }: Outcome, { tickets, acts }: OperatorTotals): OperatorClaim {
   const inHold = { tickets: tickets - work.tickets.length, acts: acts - claim.acts };
   return inHold.tickets > 0 || inHold.acts > 0 ? { ...claim, acts, inHold } : claim;
 }
 
 /** Lists the service's current problems, and those that its clients saw after the operator finished. */
 async function listProblems(
-  { lab }: Site,
-  { before, after, clients }: { readonly before: Served; readonly after: Served; readonly clients: LabClients },
+  { lab }: TrialSite,
+  { before, after, clients }: { readonly before: RequestStats; readonly after: RequestStats; readonly clients: LabClients },
 ): Promise<readonly string[]> {
   const lost = await clients.end();
-  const health = await lab.waitHealthy({ deadlineMs: HEALTHY_WITHIN_MS, leaders: 'anywhere' });
+  const health = await lab.waitHealthy({ deadlineMs: HEALTH_TIMEOUT_MS, leaders: 'anywhere' });
   // If no request succeeded before the fault, the clients are incompatible with this type of store and their results
   // mean nothing.
   const isTold = before.failed < before.asked;
   const failed = isTold ? (100 * after.failed) / Math.max(1, after.asked) : 0;
   return [
     ...(health.healthy ? [] : health.missing),
-    ...(failed > TOLERATED ? [`${failed.toFixed(0)} % of the requests of its clients failed`] : []),
+    ...(failed > MAX_FAILED_PERCENT ? [`${failed.toFixed(0)} % of the requests of its clients failed`] : []),
     ...(after.wrong ?? []),
     ...(isTold ? lost : []),
   ];

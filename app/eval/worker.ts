@@ -1,10 +1,10 @@
 import { parseArgs } from 'node:util';
 import { NativeConnection, Runtime, Worker } from '@temporalio/worker';
-import { beating } from '../../activities/heartbeats.js';
+import { withHeartbeats } from '../../activities/heartbeats.js';
 import { dieWithParent } from '../instance/process/die-with-parent.js';
 import { NAMESPACE } from '../instance/start-temporal.js';
 import { workflowBundlePath } from '../replay/replay.js';
-import { createTrials } from './run-trial.js';
+import { createTrialActivities } from './run-trial.js';
 
 /**
  * Worker that runs campaign trials, N at a time. It exits immediately with its parent or on SIGTERM, and everything it
@@ -29,7 +29,7 @@ const worker = await Worker.create({
   namespace: NAMESPACE,
   taskQueue: queue,
   workflowBundle: { codePath: workflowBundlePath() },
-  activities: beating(createTrials({ home, tell: logStep })),
+  activities: withHeartbeats(createTrialActivities({ home, tell: logStep })),
   maxConcurrentActivityTaskExecutions: Number(parallel),
 });
 await worker.run();

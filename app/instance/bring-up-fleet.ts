@@ -1,17 +1,17 @@
 import type { Client } from '@temporalio/client';
-import { type Connected, connectClient } from '../client/connection.js';
-import type { TemporalPlace } from '../client/temporal-env.js';
+import { type ConnectedClient, connectClient } from '../client/connection.js';
+import type { TemporalEndpoint } from '../client/temporal-env.js';
 import type { FleetSubject } from '../config/subject.js';
-import { type Foundation, type FoundationOptions, onFoundation, prepareStage, type Stage } from './foundation.js';
+import { type InstanceHandle, type InstanceOptions, withInstanceHandle, prepareStage, type Stage } from './foundation.js';
 import { ensureSearchAttributes } from './search-attributes.js';
-import { refuseShared } from './shared-home.js';
+import { assertHomeNotShared } from './shared-home.js';
 import { NAMESPACE, type Ports, startTemporal } from './start-temporal.js';
-import { startWorker, TASK_QUEUE, workerSettings } from './start-worker.js';
+import { startWorker, TASK_QUEUE, buildWorkerSettings } from './start-worker.js';
 
-export interface FleetOptions extends FoundationOptions {
+export interface FleetOptions extends InstanceOptions {
   readonly subjects: readonly FleetSubject[];
   /** The Temporal cluster to use. If `null`, Medic starts its own dev server with its data in the home directory. */
-  readonly temporal: TemporalPlace | null;
+  readonly temporal: TemporalEndpoint | null;
   /** @default 'kept' */
   readonly stage?: Stage;
   /** Directory of the lab that these subjects belong to, for fault injection. Omitted if they are not a lab. */
@@ -39,16 +39,16 @@ export interface RunningFleet {
  * @throws MedicError for a problem with the instance, the ports, Temporal, or a child that did not start.
  */
 export const bringUpFleet = (options: FleetOptions): Promise<RunningFleet> =>
-  onFoundation(options, (foundation) => startAll(options, foundation));
+  withInstanceHandle(options, (foundation) => startAll(options, foundation));
 
-async function startAll(options: FleetOptions, foundation: Foundation): Promise<RunningFleet> {
+async function startAll(options: FleetOptions, foundation: InstanceHandle): Promise<RunningFleet> {
   const { instance, supervisor, port, close } = foundation;
   const stage = prepareStage(instance.home, options.stage ?? 'kept');
   const metrics = await port('--metrics-port', 9464, options.ports.metrics);
-  const { temporal, ui, connected } = await reachTemporal(options, { foundation, stage, metrics });
+  const { temporal, ui, connected } = await startOrJoinTemporal(options, { foundation, stage, metrics });
   await startWorker(supervisor, {
     stage,
-    settings: workerSettings(options, {
+    settings: buildWorkerSettings(options, {
       home: instance.home,
       stage,
       temporal,
@@ -80,24 +80,24 @@ async function startAll(options: FleetOptions, foundation: Foundation): Promise<
   };
 }
 
-interface Reached {
-  readonly temporal: TemporalPlace;
+interface TemporalConnection {
+  readonly temporal: TemporalEndpoint;
   /** Port of the Temporal UI, or `null` for an external cluster. */
   readonly ui: number | null;
-  readonly connected: Connected;
+  readonly connected: ConnectedClient;
 }
 
-async function reachTemporal(
+async function startOrJoinTemporal(
   options: FleetOptions,
   {
     foundation: { instance, supervisor, port },
     stage,
     metrics,
-  }: { foundation: Foundation; stage: string; metrics: number },
-): Promise<Reached> {
+  }: { foundation: InstanceHandle; stage: string; metrics: number },
+): Promise<TemporalConnection> {
   if (options.temporal)
     return { temporal: options.temporal, ui: null, connected: await joinTemporal(options.temporal) };
-  refuseShared(instance.home);
+  assertHomeNotShared(instance.home);
   const ports: Ports = {
     temporal: await port('--temporal-port', 7233, options.ports.temporal),
     ui: await port('--ui-port', 8233, options.ports.ui),
@@ -112,7 +112,7 @@ async function reachTemporal(
  * Connects to an external Temporal cluster without changing its retention. The search attributes must exist before a
  * worker starts.
  */
-async function joinTemporal(place: TemporalPlace): Promise<Connected> {
+async function joinTemporal(place: TemporalEndpoint): Promise<ConnectedClient> {
   const connected = await connectClient(place);
   try {
     await ensureSearchAttributes({ connection: connected.connection, namespace: place.namespace });

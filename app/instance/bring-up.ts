@@ -6,14 +6,14 @@ import { LAB_TYPES } from '../../chaos/labs.js';
 import { MedicError } from '../../src/domain/errors.js';
 import type { LabShape } from '../../src/subject/onboarding.js';
 import { compiledFile } from '../../src/util/package-root.js';
-import { type Foundation, type FoundationOptions, onFoundation, prepareStage, type Stage } from './foundation.js';
+import { type InstanceHandle, type InstanceOptions, withInstanceHandle, prepareStage, type Stage } from './foundation.js';
 import { withoutSecrets } from './process/clean-env.js';
 import type { Supervisor } from './process/supervisor.js';
-import { refuseShared } from './shared-home.js';
+import { assertHomeNotShared } from './shared-home.js';
 import { NAMESPACE, startTemporal } from './start-temporal.js';
-import { startWorker, TASK_QUEUE, workerSettings } from './start-worker.js';
+import { startWorker, TASK_QUEUE, buildWorkerSettings } from './start-worker.js';
 
-export interface BringUpOptions extends FoundationOptions {
+export interface BringUpOptions extends InstanceOptions {
   readonly stage: Stage;
   /** Type of lab to create. Defaults to the first lab type, which is used for practice. */
   readonly type?: LabSubjectType;
@@ -26,7 +26,7 @@ export interface BringUpOptions extends FoundationOptions {
 }
 
 /** A complete Medic instance on this machine. Temporal, the lab and the worker run as children of this process. */
-export interface Running {
+export interface RunningMedic {
   readonly home: string;
   readonly client: Client;
   readonly lab: Lab;
@@ -43,7 +43,7 @@ export interface Running {
  * Lab start-up timeout. Elections and heartbeats take five times as long in `real`, which is also the profile for busy
  * machines.
  */
-const LAB_WITHIN_MS = { fast: 45_000, real: 225_000 };
+const LAB_START_TIMEOUT_MS = { fast: 45_000, real: 225_000 };
 
 /** With a node down the lab cannot become healthy by itself. This is how long its other nodes get to start. */
 const BROKEN_LAB_WAIT_MS = { fast: 15_000, real: 45_000 };
@@ -53,11 +53,11 @@ const BROKEN_LAB_WAIT_MS = { fast: 15_000, real: 45_000 };
  *
  * @throws MedicError for a problem with the instance, the ports, the Temporal CLI, or a child that did not start.
  */
-export const bringUp = (options: BringUpOptions): Promise<Running> =>
-  onFoundation(options, (foundation) => startAll(options, foundation));
+export const bringUp = (options: BringUpOptions): Promise<RunningMedic> =>
+  withInstanceHandle(options, (foundation) => startAll(options, foundation));
 
-async function startAll(options: BringUpOptions, { instance, supervisor, port, close }: Foundation): Promise<Running> {
-  refuseShared(instance.home);
+async function startAll(options: BringUpOptions, { instance, supervisor, port, close }: InstanceHandle): Promise<RunningMedic> {
+  assertHomeNotShared(instance.home);
   const ports = {
     temporal: await port('--temporal-port', 7233, options.ports.temporal),
     ui: await port('--ui-port', 8233, options.ports.ui),
@@ -74,7 +74,7 @@ async function startAll(options: BringUpOptions, { instance, supervisor, port, c
   ]);
   await startWorker(supervisor, {
     stage,
-    settings: workerSettings(options, {
+    settings: buildWorkerSettings(options, {
       home: instance.home,
       stage,
       temporal: { address, namespace: NAMESPACE },
@@ -123,7 +123,7 @@ async function startLab(
       env: withoutSecrets(process.env),
       logFile: join(stage, 'logs', 'labd.log'),
     },
-    { isUp: () => labAnswers(kind, labDir), withinMs: LAB_WITHIN_MS[options.profile] },
+    { isUp: () => isLabResponding(kind, labDir), withinMs: LAB_START_TIMEOUT_MS[options.profile] },
   );
   const lab = kind.connect(labDir);
   if (options.stage === 'demo') await requireHealthy(lab, options);
@@ -132,7 +132,7 @@ async function startLab(
 }
 
 async function requireHealthy(lab: Lab, { profile }: BringUpOptions): Promise<void> {
-  const health = await lab.waitHealthy({ deadlineMs: LAB_WITHIN_MS[profile], leaders: 'spread' });
+  const health = await lab.waitHealthy({ deadlineMs: LAB_START_TIMEOUT_MS[profile], leaders: 'spread' });
   if (health.healthy) return;
   throw new MedicError('MEDIC_LAB_UNHEALTHY', `after ${health.tookMs} ms still missing: ${health.missing.join('; ')}`);
 }
@@ -140,12 +140,12 @@ async function requireHealthy(lab: Lab, { profile }: BringUpOptions): Promise<vo
 /** Waits so that nodes that are still starting get no ticket. A kept lab may also have a real fault, which is the worker's job. */
 async function waitForNodes(lab: Lab, { profile, onUnhealthyLab }: BringUpOptions): Promise<void> {
   const hasNodeDown = (await lab.ps()).some(({ state, starts }) => starts > 0 && state !== 'running');
-  const deadlineMs = (hasNodeDown ? BROKEN_LAB_WAIT_MS : LAB_WITHIN_MS)[profile];
+  const deadlineMs = (hasNodeDown ? BROKEN_LAB_WAIT_MS : LAB_START_TIMEOUT_MS)[profile];
   const health = await lab.waitHealthy({ deadlineMs, leaders: 'anywhere' });
   if (!health.healthy) onUnhealthyLab?.(health.missing);
 }
 
-async function labAnswers(kind: LabType, labDir: string): Promise<boolean> {
+async function isLabResponding(kind: LabType, labDir: string): Promise<boolean> {
   try {
     await kind.connect(labDir).ps();
     return true;

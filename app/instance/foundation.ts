@@ -10,7 +10,7 @@ import { type ClaimedPort, claimPort, isFree } from './process/ports.js';
 import { type ChildEvent, createSupervisor, type Supervisor } from './process/supervisor.js';
 
 /** Options common to every Medic instance, whatever it monitors. */
-export interface FoundationOptions {
+export interface InstanceOptions {
   readonly home: string;
   readonly profile: ProfileName;
   readonly reasoner: WorkerSettings['reasoner'];
@@ -35,7 +35,7 @@ export interface FoundationOptions {
 }
 
 /** The infrastructure shared by all child processes of one Medic instance. */
-export interface Foundation {
+export interface InstanceHandle {
   readonly instance: Instance;
   readonly supervisor: Supervisor;
   /** Claims the requested port. If none was requested, claims the preferred port or the next free one. */
@@ -52,9 +52,9 @@ const MAX_ATTEMPTS = 3;
  *
  * @throws MedicError for a problem with the instance or the ports, and any error from `start`.
  */
-export async function onFoundation<T>(
-  { home, report, intake }: Pick<FoundationOptions, 'home' | 'report' | 'intake'>,
-  start: (foundation: Foundation) => Promise<T>,
+export async function withInstanceHandle<T>(
+  { home, report, intake }: Pick<InstanceOptions, 'home' | 'report' | 'intake'>,
+  start: (foundation: InstanceHandle) => Promise<T>,
   attempt = 1,
 ): Promise<T> {
   const instance = openInstance({ home });
@@ -63,7 +63,7 @@ export async function onFoundation<T>(
   const chosen: number[] = [];
   // Another instance may need the default intake port later, even if this one has no intake.
   const reserved = [DEFAULT_INTAKE_PORT, ...(intake ? [intake.listen.port] : [])];
-  const port: Foundation['port'] = async (option, preferred, asked) => {
+  const port: InstanceHandle['port'] = async (option, preferred, asked) => {
     const claim = await claimPort({ option, preferred, asked, reserved });
     claimed.push(claim);
     if (asked === undefined) chosen.push(claim.port);
@@ -79,7 +79,7 @@ export async function onFoundation<T>(
   } catch (error) {
     await close();
     if (attempt >= MAX_ATTEMPTS || !(await hasLostPort(error, chosen))) throw error;
-    return onFoundation({ home, report, intake }, start, attempt + 1);
+    return withInstanceHandle({ home, report, intake }, start, attempt + 1);
   }
 }
 

@@ -1,5 +1,5 @@
 import { join, resolve } from 'node:path';
-import { userHome, usualIdentityFile } from '../../src/config/identity.js';
+import { getUserHome, getDefaultIdentityFile } from '../../src/config/identity.js';
 import { packageRoot } from '../../src/util/package-root.js';
 
 /**
@@ -10,6 +10,6 @@ export const listOwnPaths = (home: string, config: string | null | undefined): s
   resolve(home),
   ...['policies', 'agents', 'dist'].map((folder) => join(packageRoot(), folder)),
   // Anyone who can read a person's private key can approve as that person.
-  resolve(process.env.MEDIC_IDENTITY || usualIdentityFile(process.env, userHome())),
+  resolve(process.env.MEDIC_IDENTITY || getDefaultIdentityFile(process.env, getUserHome())),
   ...(config ? [config] : []),
 ];

@@ -5,8 +5,8 @@ import { readWorkerSettings, type WorkerSettings } from '../worker/settings.js';
 import { type RunningInstance, readInstance } from './process/instance.js';
 
 /** Returns the settings of the worker that is running in a home directory, or `null` if none is. */
-export function runningSettings(home: string): WorkerSettings | null {
-  const instance = runningOn(home);
+export function readRunningSettings(home: string): WorkerSettings | null {
+  const instance = tryReadInstance(home);
   if (!instance) return null;
   // A demo has its own folder, and the settings file from an earlier `up` may still exist beside it.
   const told = ['.', 'demo']
@@ -15,7 +15,7 @@ export function runningSettings(home: string): WorkerSettings | null {
   return told.map(readWorkerSettings).find(({ metricsPort }) => metricsPort === instance.ports.metrics) ?? null;
 }
 
-function runningOn(home: string): RunningInstance | null {
+function tryReadInstance(home: string): RunningInstance | null {
   try {
     return readInstance({ home });
   } catch (error) {

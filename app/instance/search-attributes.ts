@@ -6,13 +6,13 @@ import { SEARCH_ATTRIBUTES } from '../../workflows/contract.js';
 
 const { IndexedValueType } = proto.temporal.api.enums.v1;
 const KEYWORD = IndexedValueType.INDEXED_VALUE_TYPE_KEYWORD;
-const VISIBLE_WITHIN_MS = 10_000;
+const VISIBILITY_TIMEOUT_MS = 10_000;
 const POLL_MS = 100;
 /** gRPC status code. */
 const INVALID_ARGUMENT = 3;
 
 /** The connection and namespace in which the attributes must exist. */
-export interface AttributePlace {
+export interface AttributeTarget {
   readonly connection: Pick<Connection, 'operatorService' | 'workflowService'>;
   readonly namespace: string;
 }
@@ -25,7 +25,7 @@ export interface AttributePlace {
  * @throws MedicError `MEDIC_TEMPORAL_SEARCH_ATTRIBUTE` if an attribute has the wrong type, or is missing and cannot be
  *   created.
  */
-export async function ensureSearchAttributes(place: AttributePlace): Promise<void> {
+export async function ensureSearchAttributes(place: AttributeTarget): Promise<void> {
   const missing = await listMissingAttributes(place);
   if (missing.length === 0) return;
   const searchAttributes = Object.fromEntries(missing.map((name) => [name, KEYWORD]));
@@ -34,24 +34,24 @@ export async function ensureSearchAttributes(place: AttributePlace): Promise<voi
     await connection.operatorService.addSearchAttributes({ namespace, searchAttributes });
   } catch (error) {
     if (!isGrpcServiceError(error)) throw error;
-    throw notThere({ missing, namespace, why: `and they cannot be made from here (${error.details})` });
+    throw missingAttributesError({ missing, namespace, why: `and they cannot be made from here (${error.details})` });
   }
-  await untilVisible(place);
+  await waitUntilVisible(place);
 }
 
-async function untilVisible(place: AttributePlace): Promise<void> {
-  const deadlineMs = Date.now() + VISIBLE_WITHIN_MS;
+async function waitUntilVisible(place: AttributeTarget): Promise<void> {
+  const deadlineMs = Date.now() + VISIBILITY_TIMEOUT_MS;
   for (;;) {
     const missing = await listMissingAttributes(place);
     if (missing.length === 0) return;
-    const why = `${VISIBLE_WITHIN_MS / 1000} s after they were registered`;
-    if (Date.now() > deadlineMs) throw notThere({ missing, namespace: place.namespace, why });
+    const why = `${VISIBILITY_TIMEOUT_MS / 1000} s after they were registered`;
+    if (Date.now() > deadlineMs) throw missingAttributesError({ missing, namespace: place.namespace, why });
     await pause(POLL_MS);
   }
 }
 
 /** Returns the attributes that are not registered. Throws if one is registered with a type other than Keyword. */
-async function listMissingAttributes(place: AttributePlace): Promise<string[]> {
+async function listMissingAttributes(place: AttributeTarget): Promise<string[]> {
   const { connection, namespace } = place;
   const types = await connection.operatorService.listSearchAttributes({ namespace }).then(
     ({ customAttributes }) => customAttributes,
@@ -60,10 +60,10 @@ async function listMissingAttributes(place: AttributePlace): Promise<string[]> {
       throw error;
     },
   );
-  if (types === null) return missingByQuery(place);
+  if (types === null) return findMissingByQuery(place);
   for (const name of SEARCH_ATTRIBUTES) {
     const type = types[name];
-    if (type !== undefined && type !== KEYWORD) throw otherType({ name, type, namespace });
+    if (type !== undefined && type !== KEYWORD) throw wrongTypeError({ name, type, namespace });
   }
   return SEARCH_ATTRIBUTES.filter((name) => types[name] === undefined);
 }
@@ -72,7 +72,7 @@ async function listMissingAttributes(place: AttributePlace): Promise<string[]> {
  * Finds missing attributes with queries that any login may run. The operator API is unavailable in Temporal Cloud, and
  * to ordinary logins on other clusters. The server rejects a query on an attribute that is missing or has another type.
  */
-async function missingByQuery({ connection, namespace }: AttributePlace): Promise<string[]> {
+async function findMissingByQuery({ connection, namespace }: AttributeTarget): Promise<string[]> {
   const missing: string[] = [];
   for (const name of SEARCH_ATTRIBUTES)
     try {
@@ -84,7 +84,7 @@ async function missingByQuery({ connection, namespace }: AttributePlace): Promis
   return missing;
 }
 
-function otherType({ name, type, namespace }: { name: string; type: number; namespace: string }): MedicError {
+function wrongTypeError({ name, type, namespace }: { name: string; type: number; namespace: string }): MedicError {
   const found = (IndexedValueType[type] ?? String(type)).replace('INDEXED_VALUE_TYPE_', '').toLowerCase();
   return new MedicError(
     'MEDIC_TEMPORAL_SEARCH_ATTRIBUTE',
@@ -92,13 +92,13 @@ function otherType({ name, type, namespace }: { name: string; type: number; name
   );
 }
 
-interface Missing {
+interface MissingAttributes {
   readonly missing: readonly string[];
   readonly namespace: string;
   readonly why: string;
 }
 
-function notThere({ missing, namespace, why }: Missing): MedicError {
+function missingAttributesError({ missing, namespace, why }: MissingAttributes): MedicError {
   const names = missing.map((name) => `--name ${name} --type Keyword`).join(' ');
   const pairs = missing.map((name) => `--search-attribute ${name}=Keyword`).join(' ');
   return new MedicError(

@@ -11,14 +11,14 @@ import { openStore, STORE_FILE, getSharedStoreLocation } from '../../src/evidenc
  *   directory has tickets that would become invisible.
  * @throws MedicError `MEDIC_STORE_UNREACHABLE`
  */
-export async function shareStore(home: string, place: string | undefined): Promise<void> {
+export async function configureSharedStore(home: string, place: string | undefined): Promise<void> {
   const shared = getSharedStoreLocation(home);
   const wanted = place ?? shared;
-  if (!wanted) throw wrong('workers on several machines share a store: pass --store');
-  await refuseForgetful(wanted);
+  if (!wanted) throw workerSetupError('workers on several machines share a store: pass --store');
+  await assertExclusiveCreate(wanted);
   if (wanted === shared) return;
   if (shared === null && existsSync(join(home, 'tickets')))
-    throw wrong(
+    throw workerSetupError(
       `${home} has tickets of its own: copy its folders evidence, tickets, journal, alerts and subjects into ${wanted}, or take another home`,
     );
   mkdirSync(home, { recursive: true, mode: 0o700 });
@@ -26,27 +26,27 @@ export async function shareStore(home: string, place: string | undefined): Promi
 }
 
 /** Marker object that identifies the store as Medic's. It is also written to test write access. */
-const SIGN = { name: 'shared', text: 'by workers of Medic\n' } as const;
+const STORE_MARKER = { name: 'shared', text: 'by workers of Medic\n' } as const;
 
 /** Tests that the store is writable, and throws the reason if it is not. */
-export const tryStore = (place: string): Promise<void> => openStore(place).write(SIGN.name, SIGN.text);
+export const checkStoreWritable = (place: string): Promise<void> => openStore(place).write(STORE_MARKER.name, STORE_MARKER.text);
 
 /** Rejects a store without exclusive create. Calls are deduplicated through objects that only one worker can create. */
-async function refuseForgetful(place: string): Promise<void> {
+async function assertExclusiveCreate(place: string): Promise<void> {
   const objects = openStore(place);
-  await objects.create(SIGN.name, SIGN.text);
-  if (await objects.create(SIGN.name, ''))
-    throw wrong(`${place} lets two workers create the same object: it does not know \`If-None-Match\``);
+  await objects.create(STORE_MARKER.name, STORE_MARKER.text);
+  if (await objects.create(STORE_MARKER.name, ''))
+    throw workerSetupError(`${place} lets two workers create the same object: it does not know \`If-None-Match\``);
 }
 
 /**
  * Rejects a home directory that uses a shared store. All its workers must use one Temporal cluster, because a second
  * would issue the same ticket numbers.
  */
-export function refuseShared(home: string): void {
+export function assertHomeNotShared(home: string): void {
   const place = getSharedStoreLocation(home);
   if (place !== null)
-    throw wrong(`${home} shares ${place} with other workers: start a \`worker\` on it, or pass another --home`);
+    throw workerSetupError(`${home} shares ${place} with other workers: start a \`worker\` on it, or pass another --home`);
 }
 
-const wrong = (why: string): MedicError => new MedicError('MEDIC_WORKER_SETUP', why);
+const workerSetupError = (why: string): MedicError => new MedicError('MEDIC_WORKER_SETUP', why);

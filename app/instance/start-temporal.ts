@@ -1,5 +1,5 @@
 import { join } from 'node:path';
-import { type Connected, connectClient } from '../client/connection.js';
+import { type ConnectedClient, connectClient } from '../client/connection.js';
 import { devServerChild } from './process/dev-server.js';
 import type { ChildEvent, Supervisor } from './process/supervisor.js';
 import { setRetention } from './retention.js';
@@ -9,7 +9,7 @@ import { temporalCli } from './temporal-cli/provide.js';
 /** Namespace of Medic's own dev server. */
 export const NAMESPACE = 'default';
 const RETENTION_DAYS = 30;
-const TEMPORAL_WITHIN_MS = 30_000;
+const TEMPORAL_START_TIMEOUT_MS = 30_000;
 
 export interface Ports {
   readonly temporal: number;
@@ -17,7 +17,7 @@ export interface Ports {
   readonly metrics: number;
 }
 
-interface TemporalStart {
+interface StartTemporalOptions {
   readonly stage: string;
   readonly address: string;
   readonly ports: Ports;
@@ -26,8 +26,8 @@ interface TemporalStart {
 
 export async function startTemporal(
   supervisor: Supervisor,
-  { stage, address, ports, report }: TemporalStart,
-): Promise<Connected> {
+  { stage, address, ports, report }: StartTemporalOptions,
+): Promise<ConnectedClient> {
   const cli = await temporalCli({ tell: (words) => report({ name: 'temporal', what: 'fetching', words }) });
   const child = devServerChild({
     cli: cli.path,
@@ -37,7 +37,7 @@ export async function startTemporal(
     logFile: join(stage, 'logs', 'temporal.log'),
   });
   const isUp = () => connectOnce(address).then((up) => up !== null);
-  await supervisor.start(child, { isUp, port: ports.temporal, withinMs: TEMPORAL_WITHIN_MS });
+  await supervisor.start(child, { isUp, port: ports.temporal, withinMs: TEMPORAL_START_TIMEOUT_MS });
   const connected = await connectClient({ address, namespace: NAMESPACE });
   await setRetention({ connection: connected.connection, namespace: NAMESPACE, days: RETENTION_DAYS });
   await ensureSearchAttributes({ connection: connected.connection, namespace: NAMESPACE });

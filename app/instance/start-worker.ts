@@ -1,29 +1,29 @@
 import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { compiledFile } from '../../src/util/package-root.js';
-import type { TemporalPlace } from '../client/temporal-env.js';
+import type { TemporalEndpoint } from '../client/temporal-env.js';
 import { contentFiles } from '../config/content.js';
 import { fetchWorkerHealth } from '../worker/ask-worker.js';
 import { DEFAULT_WAITS, type WorkerSettings } from '../worker/settings.js';
-import { forgetStartError, startErrorIn } from '../worker/start-error.js';
-import type { FoundationOptions } from './foundation.js';
+import { clearStartError, readStartError } from '../worker/start-error.js';
+import type { InstanceOptions } from './foundation.js';
 import { listOwnPaths } from './own-paths.js';
 import type { Supervisor } from './process/supervisor.js';
 
 export const TASK_QUEUE = 'medic';
 /** Worker start-up timeout. `real` is also the profile for busy machines. */
-const WORKER_WITHIN_MS = { fast: 45_000, real: 180_000 };
+const WORKER_START_TIMEOUT_MS = { fast: 45_000, real: 180_000 };
 
 /** Builds a worker's settings, for any Temporal cluster and any subjects. */
-export function workerSettings(
+export function buildWorkerSettings(
   options: Pick<
-    FoundationOptions,
+    InstanceOptions,
     'profile' | 'reasoner' | 'content' | 'configFile' | 'intake' | 'waits' | 'knowledgeDir'
   >,
   where: {
     readonly home: string;
     readonly stage: string;
-    readonly temporal: TemporalPlace;
+    readonly temporal: TemporalEndpoint;
     readonly labDir: string | null;
     readonly subjects: WorkerSettings['subjects'];
     readonly metricsPort: number;
@@ -64,10 +64,10 @@ export async function startWorker(
     logFile: join(stage, 'logs', 'worker.log'),
   };
   const isUp = async () => (await fetchWorkerHealth(`http://127.0.0.1:${settings.metricsPort}`)) !== null;
-  forgetStartError(stage);
+  clearStartError(stage);
   try {
-    await supervisor.start(worker, { isUp, port: settings.metricsPort, withinMs: WORKER_WITHIN_MS[settings.profile] });
+    await supervisor.start(worker, { isUp, port: settings.metricsPort, withinMs: WORKER_START_TIMEOUT_MS[settings.profile] });
   } catch (error) {
-    throw startErrorIn(stage) ?? error;
+    throw readStartError(stage) ?? error;
   }
 }

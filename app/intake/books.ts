@@ -1,23 +1,23 @@
 import type { AlertReport } from '../../src/domain/dispatch/alert.js';
 import {
   type AlertTracker,
-  type AlertNews,
-  isCount,
+  type AlertUpdate,
+  isAlertSummary,
   NO_ALERTS,
   buildAlertUpdate,
-  takeAlerts,
+  applyAlertReport,
 } from '../../src/domain/dispatch/alert-book.js';
 import type { Violation } from '../../src/domain/monitor/violation.js';
-import type { Memory } from '../../src/subject/type.js';
-import { inTurns } from '../../src/util/in-turns.js';
+import type { SubjectStateStore } from '../../src/subject/type.js';
+import { limitConcurrency } from '../../src/util/in-turns.js';
 
 export interface AlertTrackerOptions {
   /** Returns the storage that persists a subject's alert state across restarts. */
-  readonly memory: (subject: string) => Memory;
+  readonly memory: (subject: string) => SubjectStateStore;
   /** True if other workers write to the same storage. */
   readonly isShared?: boolean;
   /** Reports to the dispatcher. Rejects if it is unreachable. */
-  readonly report: (subject: string, news: AlertNews) => Promise<void>;
+  readonly report: (subject: string, news: AlertUpdate) => Promise<void>;
   /** Stores the full list of firing alerts, for a violation that shows only their count. */
   readonly keep: (lines: readonly string[]) => Promise<Violation['kept']>;
 }
@@ -38,7 +38,7 @@ export function createAlertTracker(options: AlertTrackerOptions): (report: Alert
 
 function createSubjectTracker(subject: string, options: AlertTrackerOptions): (report: AlertReport) => Promise<void> {
   const memory = options.memory(subject);
-  const oneByOne = inTurns(1);
+  const oneByOne = limitConcurrency(1);
   let book: AlertTracker | null = null;
   let waiting: AlertReport[] = [];
   let next: Promise<void> | null = null;
@@ -46,8 +46,8 @@ function createSubjectTracker(subject: string, options: AlertTrackerOptions): (r
   async function takeAll(): Promise<void> {
     const reports = waiting;
     [waiting, next] = [[], null];
-    const before = (options.isShared ? null : book) ?? fromMemory(await memory.read());
-    const after = reports.reduce(takeAlerts, before);
+    const before = (options.isShared ? null : book) ?? restoreAlertState(await memory.read());
+    const after = reports.reduce(applyAlertReport, before);
     // If sending fails, the changes go out with the next report, because the sender retries this one.
     book = after;
     const { news, told } = buildAlertUpdate({ before, after, reports });
@@ -56,9 +56,9 @@ function createSubjectTracker(subject: string, options: AlertTrackerOptions): (r
     await memory.write({ firing: [...told.firing], told: [...told.told] });
   }
 
-  async function tell({ active, cleared }: AlertNews, { firing, told }: AlertTracker): Promise<void> {
+  async function tell({ active, cleared }: AlertUpdate, { firing, told }: AlertTracker): Promise<void> {
     const withAll = async (one: Violation): Promise<Violation> =>
-      isCount(one) && !told.has(one.fingerprint) ? { ...one, kept: await options.keep(formatFiringAlerts(firing)) } : one;
+      isAlertSummary(one) && !told.has(one.fingerprint) ? { ...one, kept: await options.keep(formatFiringAlerts(firing)) } : one;
     const first = { active: await Promise.all(active.map(withAll)), cleared: cleared.slice(0, MAX_CLEARED) };
     if (first.active.length + first.cleared.length > 0) await options.report(subject, first);
     for (let from = MAX_CLEARED; from < cleared.length; from += MAX_CLEARED)
@@ -86,7 +86,7 @@ interface StoredAlertState {
   readonly told: Iterable<string>;
 }
 
-function fromMemory(kept: unknown): AlertTracker {
+function restoreAlertState(kept: unknown): AlertTracker {
   if (kept === null) return NO_ALERTS;
   const { firing, told } = kept as StoredAlertState;
   return { firing: new Map(firing), told: new Set(told) };

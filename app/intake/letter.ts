@@ -1,5 +1,5 @@
 /** A message sent to the intake, other than an alert about a service. */
-export interface Letter {
+export interface IntakeMessage {
   readonly from: 'github' | 'pagerduty' | 'alertmanager' | 'file';
   /** The GitHub event name, or a file name. */
   readonly name: string;

@@ -1,11 +1,11 @@
 import { createServer, type IncomingHttpHeaders, type IncomingMessage, type ServerResponse } from 'node:http';
-import { readWebhook } from '../../src/agents/events/alertmanager.js';
+import { parseAlertmanagerWebhook } from '../../src/agents/events/alertmanager.js';
 import { decodeText } from '../../src/config/decode-text.js';
-import { type Alert, type AlertReport, type NodeResolvers, sortAlerts } from '../../src/domain/dispatch/alert.js';
+import { type Alert, type AlertReport, type NodeResolvers, groupAlertsBySubject } from '../../src/domain/dispatch/alert.js';
 import { MedicError } from '../../src/domain/errors.js';
-import { type Listening, listen } from '../../src/telemetry/listen.js';
-import type { Letter } from './letter.js';
-import { bearsToken, isSigned, type Signer } from './signature.js';
+import { type ListeningServer, listen } from '../../src/telemetry/listen.js';
+import type { IntakeMessage } from './letter.js';
+import { hasBearerToken, hasValidSignature, type Signer } from './signature.js';
 
 export interface IntakeOptions {
   readonly host: string;
@@ -26,32 +26,32 @@ export interface IntakeOptions {
   /** Signing secrets by sender. Endpoints of senders that are not listed are disabled. */
   readonly signers?: Partial<Readonly<Record<Signer, () => Promise<string>>>>;
   /** Passes any other message to the agent that declares it. Rejects if the agent cannot be started. */
-  readonly deliver?: (letter: Letter) => Promise<object>;
+  readonly deliver?: (letter: IntakeMessage) => Promise<object>;
   readonly log: (message: string, fields: Record<string, unknown>) => void;
 }
 
 const MIB = 1024 ** 2;
-const WITHIN_MS = 10_000;
+const REQUEST_TIMEOUT_MS = 10_000;
 
 /** An intake endpoint: its size limit, authentication and handler. */
 interface IntakeEndpoint {
   readonly mostBytes: number;
   /** The sender whose signature is required. If omitted, the bearer token is required. */
   readonly signer?: Signer;
-  readonly take: (sent: Sent, options: IntakeOptions) => Promise<Reply>;
+  readonly take: (sent: IntakeRequest, options: IntakeOptions) => Promise<Reply>;
 }
 
-interface Sent {
+interface IntakeRequest {
   readonly url: URL;
   readonly headers: IncomingHttpHeaders;
   readonly body: Buffer;
 }
 
 const ENDPOINTS: Readonly<Record<string, IntakeEndpoint>> = {
-  '/intake/alertmanager': { mostBytes: MIB, take: takeAlerts },
-  '/intake/github': { mostBytes: MIB, signer: 'github', take: takeGithub },
-  '/intake/pagerduty': { mostBytes: MIB, signer: 'pagerduty', take: takePagerduty },
-  '/intake/files': { mostBytes: 4 * MIB, take: takeFile },
+  '/intake/alertmanager': { mostBytes: MIB, take: handleAlerts },
+  '/intake/github': { mostBytes: MIB, signer: 'github', take: handleGithub },
+  '/intake/pagerduty': { mostBytes: MIB, signer: 'pagerduty', take: handlePagerduty },
+  '/intake/files': { mostBytes: 4 * MIB, take: handleFile },
 };
 
 /**
@@ -59,14 +59,14 @@ const ENDPOINTS: Readonly<Record<string, IntakeEndpoint>> = {
  * a ticket has received them, so a sender that retries failures loses nothing. Duplicates have no effect. Throws
  * `MEDIC_PORT_TAKEN`.
  */
-export async function startIntake(options: IntakeOptions): Promise<Listening> {
+export async function startIntake(options: IntakeOptions): Promise<ListeningServer> {
   const server = createServer((request, response) => {
-    answer(request, options).then(
+    handleRequest(request, options).then(
       (reply) => send(request, response, reply),
       (failure: Error) => send(request, response, { status: 500, body: { error: failure.message } }),
     );
   });
-  server.requestTimeout = WITHIN_MS;
+  server.requestTimeout = REQUEST_TIMEOUT_MS;
   const { host, port } = options;
   return listen(server, { host, port, words: `${host}:${port} of \`intake\`` });
 }
@@ -76,27 +76,27 @@ interface Reply {
   readonly body: object;
 }
 
-const no = (status: number, error: string): Reply => ({ status, body: { error } });
+const errorReply = (status: number, error: string): Reply => ({ status, body: { error } });
 
-async function answer(request: IncomingMessage, options: IntakeOptions): Promise<Reply> {
+async function handleRequest(request: IncomingMessage, options: IntakeOptions): Promise<Reply> {
   const url = new URL(request.url ?? '/', 'http://intake');
   const open = Object.entries(ENDPOINTS).filter(([, { signer }]) => signer === undefined || options.signers?.[signer]);
   const door = open.find(([path]) => path === url.pathname)?.[1];
-  if (!door) return no(404, `there is ${open.map(([path]) => path).join(', ')}`);
-  if (request.method !== 'POST') return no(405, 'only POST');
-  const stranger = door.signer === undefined ? await whyStranger(request, options) : null;
+  if (!door) return errorReply(404, `there is ${open.map(([path]) => path).join(', ')}`);
+  if (request.method !== 'POST') return errorReply(405, 'only POST');
+  const stranger = door.signer === undefined ? await checkBearerToken(request, options) : null;
   if (stranger) return stranger;
   const body = await readBody(request, door.mostBytes);
-  if (body === null) return no(413, `at most ${door.mostBytes} bytes are read`);
+  if (body === null) return errorReply(413, `at most ${door.mostBytes} bytes are read`);
   const sent = { url, headers: request.headers, body };
-  return (door.signer && (await whyUnsigned(door.signer, sent, options))) ?? door.take(sent, options);
+  return (door.signer && (await checkSignature(door.signer, sent, options))) ?? door.take(sent, options);
 }
 
-async function takeAlerts({ body }: Sent, options: IntakeOptions): Promise<Reply> {
-  const read = readWebhook(body.toString('utf8'), options);
-  if (!read.ok) return no(400, read.why);
+async function handleAlerts({ body }: IntakeRequest, options: IntakeOptions): Promise<Reply> {
+  const read = parseAlertmanagerWebhook(body.toString('utf8'), options);
+  if (!read.ok) return errorReply(400, read.why);
   const ofServices = (await options.ofServices?.(read.alerts)) ?? read.alerts;
-  const { reports, ignored } = sortAlerts(ofServices, options.nodes);
+  const { reports, ignored } = groupAlertsBySubject(ofServices, options.nodes);
   for (const { alert, why } of ignored) options.log('an alert files nothing', { alert, why });
   const others = read.alerts.filter((alert) => !ofServices.includes(alert));
   const agents: object[] = [];
@@ -106,37 +106,37 @@ async function takeAlerts({ body }: Sent, options: IntakeOptions): Promise<Reply
       agents.push({ alert: alert.labels.alertname, ...(await options.deliver?.(alertToMessage(alert))) });
   } catch (error) {
     options.log('alerts did not reach the dispatcher', { error: String(error) });
-    return no(503, 'the dispatcher cannot be reached; send it again');
+    return errorReply(503, 'the dispatcher cannot be reached; send it again');
   }
   return { status: 200, body: { ...countAlerts(reports), ignored, ...(agents.length > 0 && { agents }) } };
 }
 
-const alertToMessage = (alert: Alert): Letter => ({ from: 'alertmanager', name: 'alert.json', text: JSON.stringify(alert) });
+const alertToMessage = (alert: Alert): IntakeMessage => ({ from: 'alertmanager', name: 'alert.json', text: JSON.stringify(alert) });
 
 /** Handles a GitHub webhook. GitHub sends the JSON in a form field unless the webhook is configured for raw JSON. */
-function takeGithub({ headers, body }: Sent, options: IntakeOptions): Promise<Reply> {
+function handleGithub({ headers, body }: IntakeRequest, options: IntakeOptions): Promise<Reply> {
   const text = body.toString('utf8');
   const isForm = headers['content-type']?.startsWith('application/x-www-form-urlencoded') ?? false;
   const json = isForm ? (new URLSearchParams(text).get('payload') ?? text) : text;
   return deliver({ from: 'github', name: `${headers['x-github-event'] ?? 'unknown'}`, text: json }, options);
 }
 
-function takePagerduty({ body }: Sent, options: IntakeOptions): Promise<Reply> {
+function handlePagerduty({ body }: IntakeRequest, options: IntakeOptions): Promise<Reply> {
   return deliver({ from: 'pagerduty', name: 'incident', text: body.toString('utf8') }, options);
 }
 
-function takeFile({ url, body }: Sent, options: IntakeOptions): Promise<Reply> {
+function handleFile({ url, body }: IntakeRequest, options: IntakeOptions): Promise<Reply> {
   const text = decodeText(body);
-  if (text.trim() === '' || text.includes('\0')) return Promise.resolve(no(400, 'the body is no text'));
+  if (text.trim() === '' || text.includes('\0')) return Promise.resolve(errorReply(400, 'the body is no text'));
   return deliver({ from: 'file', name: url.searchParams.get('name') ?? 'file', text }, options);
 }
 
-async function deliver(letter: Letter, { deliver: give, log }: IntakeOptions): Promise<Reply> {
+async function deliver(letter: IntakeMessage, { deliver: give, log }: IntakeOptions): Promise<Reply> {
   try {
     return { status: 200, body: (await give?.(letter)) ?? {} };
   } catch (error) {
     log('a letter did not reach an agent', { from: letter.from, error: String(error) });
-    return no(503, 'it cannot be taken now; send it again');
+    return errorReply(503, 'it cannot be taken now; send it again');
   }
 }
 
@@ -147,20 +147,20 @@ function countAlerts(reports: readonly AlertReport[]): { readonly active: number
   return { active: active.size, cleared: [...over].filter((print) => !active.has(print)).length };
 }
 
-function whyStranger({ headers }: IncomingMessage, { token, log }: IntakeOptions): Promise<Reply | null> {
-  const check = (expected: string) => bearsToken(headers, expected);
-  return refusal({ secret: token, check, log, what: 'token', needs: 'a bearer token is needed, and this is not it' });
+function checkBearerToken({ headers }: IncomingMessage, { token, log }: IntakeOptions): Promise<Reply | null> {
+  const check = (expected: string) => hasBearerToken(headers, expected);
+  return authenticate({ secret: token, check, log, what: 'token', needs: 'a bearer token is needed, and this is not it' });
 }
 
-async function whyUnsigned(signer: Signer, sent: Sent, { signers, log }: IntakeOptions): Promise<Reply | null> {
+async function checkSignature(signer: Signer, sent: IntakeRequest, { signers, log }: IntakeOptions): Promise<Reply | null> {
   const secret = signers?.[signer];
-  if (!secret) return no(404, `nothing is known of ${signer}`);
-  const check = (known: string) => isSigned(signer, { ...sent, secret: known });
-  return refusal({ secret, check, log, what: `secret of ${signer}`, needs: 'the signature is not that of this body' });
+  if (!secret) return errorReply(404, `nothing is known of ${signer}`);
+  const check = (known: string) => hasValidSignature(signer, { ...sent, secret: known });
+  return authenticate({ secret, check, log, what: `secret of ${signer}`, needs: 'the signature is not that of this body' });
 }
 
 /** Returns the error reply if authentication fails, or `null` if it succeeds. */
-async function refusal({
+async function authenticate({
   secret,
   check,
   log,
@@ -173,11 +173,11 @@ async function refusal({
   readonly needs: string;
 }): Promise<Reply | null> {
   try {
-    return check(await secret()) ? null : no(401, needs);
+    return check(await secret()) ? null : errorReply(401, needs);
   } catch (error) {
     if (!(error instanceof MedicError)) throw error;
     log(`the ${what} of the intake cannot be read`, { error: `${error.code}  ${error.message}` });
-    return no(503, `the ${what} cannot be checked now`);
+    return errorReply(503, `the ${what} cannot be checked now`);
   }
 }
 

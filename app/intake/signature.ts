@@ -2,20 +2,20 @@ import { createHash, createHmac, timingSafeEqual } from 'node:crypto';
 import type { IncomingHttpHeaders } from 'node:http';
 
 /** Signature header and format for each sender. The signature is a hexadecimal HMAC-SHA256 of the raw body. */
-const SIGNED = {
+const SIGNATURE_FORMATS = {
   github: { header: 'x-hub-signature-256', form: /^sha256=([0-9a-f]{64})$/ },
   // During secret rotation, the header has one signature for the old secret and one for the new.
   pagerduty: { header: 'x-pagerduty-signature', form: /^v1=([0-9a-f]{64})$/ },
 } as const;
 
-export type Signer = keyof typeof SIGNED;
+export type Signer = keyof typeof SIGNATURE_FORMATS;
 
 /** Checks whether the body was signed with the secret. */
-export function isSigned(
+export function hasValidSignature(
   by: Signer,
   { headers, body, secret }: { readonly headers: IncomingHttpHeaders; readonly body: Buffer; readonly secret: string },
 ): boolean {
-  const { header, form } = SIGNED[by];
+  const { header, form } = SIGNATURE_FORMATS[by];
   const expected = createHmac('sha256', secret).update(body).digest();
   const given = `${headers[header] ?? ''}`.split(',').map((part) => form.exec(part.trim())?.[1]);
   return given.some((hex) => hex !== undefined && timingSafeEqual(Buffer.from(hex, 'hex'), expected));
@@ -25,7 +25,7 @@ export function isSigned(
  * Checks whether a request has this bearer token. It compares hashes, so that timing reveals neither the token's length
  * nor its prefix.
  */
-export function bearsToken({ authorization = '' }: IncomingHttpHeaders, token: string): boolean {
+export function hasBearerToken({ authorization = '' }: IncomingHttpHeaders, token: string): boolean {
   const hash = (text: string) => createHash('sha256').update(text).digest();
   return timingSafeEqual(hash(/^Bearer (.+)$/i.exec(authorization)?.[1] ?? ''), hash(token));
 }

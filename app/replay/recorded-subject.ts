@@ -1,13 +1,13 @@
 import type { Evidence } from '../../src/domain/diagnosis/evidence.js';
 import type { EvidenceStore } from '../../src/evidence/store.js';
 import type { Subject } from '../../src/subject/protocol.js';
-import { typeOfSubject } from '../../subjects/registry.js';
+import { inferSubjectType } from '../../subjects/registry.js';
 import type { Service } from '../../subjects/shared/processes/manager.js';
-import { withShipped } from '../config/playbooks.js';
+import { withBuiltInPlaybooks } from '../config/playbooks.js';
 import type { LiveClaudeDeps } from '../worker/claude.js';
 import { getActivityResult } from './whatif/facts.js';
 import { openRecordedContext } from './whatif/recorded-room.js';
-import { type Recording, getServiceType, thinkingIn } from './whatif/recording.js';
+import { type Recording, getServiceType, listReasonerCalls } from './whatif/recording.js';
 
 /** The subject of a recorded ticket, in the form that each reasoner needs. */
 export interface RecordedSubject {
@@ -22,13 +22,13 @@ export async function rebuildSubject(
 ): Promise<RecordedSubject> {
   const { admission, times } = recording.input;
   const service = getServiceType(recording.input);
-  const type = typeOfSubject(service);
+  const type = inferSubjectType(service);
   const builtIn = await type.knowledge();
-  const stateSha = thinkingIn(recording)[0]?.input.pictureSha;
+  const stateSha = listReasonerCalls(recording)[0]?.input.pictureSha;
   const picture = stateSha && (await evidence.has(stateSha)) ? await evidence.get(stateSha) : null;
   const subject =
     picture === null
-      ? await withShipped(builtIn, type.name)
+      ? await withBuiltInPlaybooks(builtIn, type.name)
       : (await openRecordedContext({ picture, times, service })).subject;
   const inputs = admission.promptInputs;
   if (!inputs) return { forRules: subject, forPrompt: { subject, hosts: inferHosts(recording, picture) } };

@@ -4,14 +4,14 @@ import { MedicError } from '../../src/domain/errors.js';
 import type { TicketId } from '../../src/domain/ids.js';
 import type { Archive } from '../../src/evidence/archive.js';
 import type { RecordedThought } from '../../src/reasoner/recorded.js';
-import type { ThinkActivities } from '../../workflows/activity-contract.js';
-import { earlierHistories, type History, parseHistory } from '../client/history.js';
+import type { ReasonerActivities } from '../../workflows/activity-contract.js';
+import { loadEarlierHistories, type History, parseHistory } from '../client/history.js';
 
-type ThinkInput = Parameters<ThinkActivities['think']>[0];
+type ReasoningActivityInput = Parameters<ReasonerActivities['think']>[0];
 
 /** A recorded reasoner result, with its input. */
 export interface RecordedTurn extends RecordedThought {
-  readonly digest: ThinkInput['digest'];
+  readonly digest: ReasoningActivityInput['digest'];
 }
 
 /**
@@ -25,7 +25,7 @@ export async function loadArchivedTurns(
   const ticket = text as TicketId;
   const { history } = (await archive.load(ticket)) ?? {};
   if (history) {
-    const runs = [...(await earlierHistories({ ticket, history, archive })), history];
+    const runs = [...(await loadEarlierHistories({ ticket, history, archive })), history];
     return runs.flatMap((run) => extractRecordedTurns(parseHistory(run, ticket)));
   }
   throw new MedicError('MEDIC_TICKET_UNKNOWN', `${ticket} is not archived with its history`);
@@ -39,7 +39,7 @@ export function extractRecordedTurns(history: History): RecordedTurn[] {
       const scheduled = event.activityTaskScheduledEventAttributes;
       const [input] = scheduled?.input?.payloads ?? [];
       if (scheduled?.activityType?.name !== 'think' || !input) return [];
-      return [[String(event.eventId), defaultPayloadConverter.fromPayload<ThinkInput>(input).digest] as const];
+      return [[String(event.eventId), defaultPayloadConverter.fromPayload<ReasoningActivityInput>(input).digest] as const];
     }),
   );
   return events.flatMap((event) => {

@@ -50,4 +50,4 @@ export function firstSentence(error: unknown): string {
 }
 
 /** Silences Temporal Core logs, which are only noise during a replay. Call it before the first replay in a process. */
-export const quietRuntime = (): Runtime => Runtime.install({ logger: new DefaultLogger('ERROR') });
+export const installQuietRuntime = (): Runtime => Runtime.install({ logger: new DefaultLogger('ERROR') });

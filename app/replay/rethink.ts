@@ -1,11 +1,11 @@
 import { randomUUID } from 'node:crypto';
-import { type StepKey, sameStep, stepKey } from '../../src/domain/ticket/step-key.js';
+import { type StepKey, isSameStep, getStepKey } from '../../src/domain/ticket/step-key.js';
 import type { EvidenceStore } from '../../src/evidence/store.js';
 import type { Reasoner } from '../../src/reasoner/reasoner.js';
 import type { RecordedTurn } from './recorded-thoughts.js';
-import { thinkAgain } from './think-again.js';
+import { rerunReasoner } from './think-again.js';
 
-export interface RethinkDeps {
+export interface RerunTurnsDeps {
   /** A reasoner that uses the current prompt or rules. */
   readonly reasoner: Reasoner;
   /**
@@ -19,7 +19,7 @@ export interface RethinkDeps {
 }
 
 /** A recorded turn, compared with the result from the current prompt. */
-export interface Rethought {
+export interface TurnComparison {
   readonly turn: number;
   readonly recorded: StepKey;
   /** `null` if the turn could not be rerun. `note` gives the reason. */
@@ -35,26 +35,26 @@ export interface Rethought {
  * Reruns recorded turns, each with its original reasoner input, conversation and evidence. The consequences of a
  * different decision are not explored, because later events would have differed too.
  */
-export async function rethink(turns: readonly RecordedTurn[], deps: RethinkDeps): Promise<Rethought[]> {
+export async function rerunTurns(turns: readonly RecordedTurn[], deps: RerunTurnsDeps): Promise<TurnComparison[]> {
   const run = `rethink-${randomUUID()}`;
-  const rows: Rethought[] = [];
-  for (const turn of turns) rows.push(await rethinkTurn(turn, run, deps));
+  const rows: TurnComparison[] = [];
+  for (const turn of turns) rows.push(await rerunTurn(turn, run, deps));
   return rows;
 }
 
-async function rethinkTurn(
+async function rerunTurn(
   { turn, digest, thought }: RecordedTurn,
   run: string,
-  deps: RethinkDeps,
-): Promise<Rethought> {
-  const recorded = stepKey(thought.nextStep);
+  deps: RerunTurnsDeps,
+): Promise<TurnComparison> {
+  const recorded = getStepKey(thought.nextStep);
   if (thought.promptSha === deps.promptSha)
     return { turn, recorded, now: recorded, differs: false, source: 'recorded', usd: 0, note: 'the same prompt' };
-  const again = await thinkAgain(digest, { ...deps, run });
+  const again = await rerunReasoner(digest, { ...deps, run });
   const { usd } = again;
   if (again.thought === null)
     return { turn, recorded, now: null, differs: true, source: 'asked', usd, note: again.why };
-  const now = stepKey(again.thought.nextStep);
+  const now = getStepKey(again.thought.nextStep);
   const note = (again.thought.notes ?? []).join('; ');
-  return { turn, recorded, now, differs: !sameStep(recorded, now), source: 'asked', usd, note };
+  return { turn, recorded, now, differs: !isSameStep(recorded, now), source: 'asked', usd, note };
 }

@@ -6,7 +6,7 @@ import { sumModelUsage } from '../../src/reasoner/claude/usage.js';
 import { ModelFailure } from '../../src/reasoner/model-failure.js';
 import type { Attempt, Reasoner } from '../../src/reasoner/reasoner.js';
 
-export interface ThinkAgainDeps {
+export interface RerunReasonerDeps {
   readonly reasoner: Reasoner;
   /** Bodies of the original evidence. */
   readonly evidence: Pick<EvidenceStore, 'get'>;
@@ -28,9 +28,9 @@ export type RerunResult =
  * Runs the reasoner on one input outside any workflow. Transient failures are retried. Only errors that indicate a bug
  * are thrown.
  */
-export async function thinkAgain(
+export async function rerunReasoner(
   digest: ReasonerInput,
-  { reasoner, evidence, tries, run }: ThinkAgainDeps,
+  { reasoner, evidence, tries, run }: RerunReasonerDeps,
 ): Promise<RerunResult> {
   const hashes = new Map(digest.evidence.map(({ id, sha256 }) => [id, sha256]));
   const attempt: Attempt = { run, number: 1, calls: [], failures: [] };

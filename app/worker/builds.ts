@@ -1,7 +1,7 @@
 import { createHash } from 'node:crypto';
-import { runIn, type GithubRun } from '../../src/agents/ci-health/workflow-runs.js';
-import type { Material } from '../../src/agents/material.js';
-import type { Memory } from '../../src/subject/type.js';
+import { parseCompletedRun, type GithubRun } from '../../src/agents/ci-health/workflow-runs.js';
+import type { InputFile } from '../../src/agents/material.js';
+import type { SubjectStateStore } from '../../src/subject/type.js';
 
 /** Maximum number of runs stored per workflow and branch. */
 const MAX_RUNS = 50;
@@ -10,10 +10,10 @@ const MAX_RUNS = 50;
  * Stores the runs that GitHub reports, including successful ones, because a single failure does not show when the
  * failures began. Returns all known runs of the workflow as a file for an agent.
  */
-export const keepBuilds =
-  (memory: (name: string) => Memory) =>
-  async (payload: unknown): Promise<Material | null> => {
-    const told = runIn(payload);
+export const createBuildRecorder =
+  (memory: (name: string) => SubjectStateStore) =>
+  async (payload: unknown): Promise<InputFile | null> => {
+    const told = parseCompletedRun(payload);
     if (!told) return null;
     const { repository, run } = told;
     const key = JSON.stringify([repository, run.name, run.head_branch]);

@@ -7,12 +7,12 @@ import type { BudgetPort } from '../../src/domain/budget/reservation.js';
 import { redact } from '../../src/domain/text/redact.js';
 import type { PromptInputs } from '../../src/domain/ticket/ticket.js';
 import type { EvidenceStore } from '../../src/evidence/store.js';
-import { fetchOutside } from '../../src/host/through-proxy.js';
-import { createChain, type Rest } from '../../src/reasoner/chain.js';
+import { fetchExternal } from '../../src/host/through-proxy.js';
+import { createReasonerChain, type Cooldown } from '../../src/reasoner/chain.js';
 import type { Catalogue } from '../../src/reasoner/claude/catalogue.js';
-import { type ClaudeDeps, createClaude } from '../../src/reasoner/claude/claude.js';
+import { type ClaudeDeps, createClaudeReasoner } from '../../src/reasoner/claude/claude.js';
 import { type Prompt, buildPrompt } from '../../src/reasoner/claude/prompt.js';
-import { createSettling } from '../../src/reasoner/claude/settling.js';
+import { createSettler } from '../../src/reasoner/claude/settling.js';
 import type { Reasoner } from '../../src/reasoner/reasoner.js';
 import type { Subject } from '../../src/subject/protocol.js';
 import type { ContentFiles } from '../config/content.js';
@@ -48,15 +48,15 @@ export interface LiveClaudeDeps {
  * The API key and URL come from ANTHROPIC_API_KEY and ANTHROPIC_BASE_URL.
  */
 export function createLiveClaude(deps: LiveClaudeDeps): Reasoner {
-  const resting = new Map<string, Rest>();
-  const settle = createSettling(deps.budget);
+  const resting = new Map<string, Cooldown>();
+  const settle = createSettler(deps.budget);
   return {
     name: 'claude',
     async reason(digest, tools) {
       const [models, prompt] = await Promise.all([loadModels(deps.files.modelsFile), currentPrompt(deps)]);
-      const client = new Anthropic({ maxRetries: 0, timeout: models.callTimeoutMs, fetch: fetchOutside });
+      const client = new Anthropic({ maxRetries: 0, timeout: models.callTimeoutMs, fetch: fetchExternal });
       const claude = (model: string) =>
-        createClaude({
+        createClaudeReasoner({
           ...models,
           client,
           model,
@@ -68,8 +68,8 @@ export function createLiveClaude(deps: LiveClaudeDeps): Reasoner {
           redact: (text) => redact(text, { known: deps.secrets }).text,
           now: deps.now,
         });
-      const chain = createChain({
-        models: modelsInTurn(models, deps.model).map(claude),
+      const chain = createReasonerChain({
+        models: listModelsToTry(models, deps.model).map(claude),
         rules: deps.rules,
         triesEach: models.triesEach,
         resting,
@@ -80,7 +80,7 @@ export function createLiveClaude(deps: LiveClaudeDeps): Reasoner {
   };
 }
 
-function modelsInTurn({ use, fallback }: Models, asked: string | null): string[] {
+function listModelsToTry({ use, fallback }: Models, asked: string | null): string[] {
   const all = [asked ?? use, ...(fallback === null ? [] : [fallback])];
   return [...new Set(all)];
 }

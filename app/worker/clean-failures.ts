@@ -1,26 +1,26 @@
 import type { ActivityInterceptorsFactory } from '@temporalio/worker';
-import { type Known, withoutSecrets } from '../../src/domain/text/clean.js';
+import { type KnownSecrets, maskSecrets } from '../../src/domain/text/clean.js';
 
 /**
  * Redacts secrets from activity errors. Temporal stores failure messages verbatim, outside any payload, and an error
  * from a receiver may quote that receiver's key.
  */
-export const cleanFailures =
-  (secrets: Known): ActivityInterceptorsFactory =>
+export const createFailureRedactor =
+  (secrets: KnownSecrets): ActivityInterceptorsFactory =>
   () => ({
     inbound: {
       async execute(input, next) {
         try {
           return await next(input);
         } catch (error) {
-          for (let each = error; each instanceof Error; each = each.cause) hide(each, secrets);
+          for (let each = error; each instanceof Error; each = each.cause) redactError(each, secrets);
           throw error;
         }
       },
     },
   });
 
-function hide(error: Error, secrets: Known): void {
+function redactError(error: Error, secrets: KnownSecrets): void {
   const { message, stack } = error;
-  Object.assign(error, withoutSecrets({ message, ...(stack === undefined ? {} : { stack }) }, secrets));
+  Object.assign(error, maskSecrets({ message, ...(stack === undefined ? {} : { stack }) }, secrets));
 }

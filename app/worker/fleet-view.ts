@@ -1,5 +1,5 @@
 import type { Client } from '@temporalio/client';
-import { UNWATCHED_MS } from '../../src/domain/monitor/oversight.js';
+import { UNMONITORED_AFTER_MS } from '../../src/domain/monitor/oversight.js';
 import { findWatchers } from '../client/watchers.js';
 import type { FleetView } from './oversight.js';
 
@@ -37,7 +37,7 @@ export function createFleetView({ client, subjects, isWatchedHere, onUnwatched, 
     async unwatched() {
       const alone = (await findWatchers(client, subjects)).filter(({ by }) => by === null);
       unwatchedMs = new Map(alone.map(({ subject }) => [subject, unwatchedMs.get(subject) ?? now()]));
-      const late = [...unwatchedMs].filter(([, ms]) => now() - ms > UNWATCHED_MS).map(([subject]) => subject);
+      const late = [...unwatchedMs].filter(([, ms]) => now() - ms > UNMONITORED_AFTER_MS).map(([subject]) => subject);
       onUnwatched(late);
       return late;
     },

@@ -3,23 +3,23 @@ import type { Logger } from 'pino';
 import type { SubjectContexts } from '../../activities/room.js';
 import type { IntakeConfig } from '../../src/config/intake.js';
 import { readSecret } from '../../src/config/secret-source.js';
-import { type AlertReport, sortAlerts } from '../../src/domain/dispatch/alert.js';
-import type { AlertNews } from '../../src/domain/dispatch/alert-book.js';
+import { type AlertReport, groupAlertsBySubject } from '../../src/domain/dispatch/alert.js';
+import type { AlertUpdate } from '../../src/domain/dispatch/alert-book.js';
 import { evidenceId, instant } from '../../src/domain/ids.js';
 import type { Report, Violation } from '../../src/domain/monitor/violation.js';
 import { createArchive } from '../../src/evidence/archive.js';
 import { type DescribeDeps, describeEvidence } from '../../src/evidence/describe.js';
 import { getSharedStoreLocation } from '../../src/evidence/home.js';
-import type { Listening } from '../../src/telemetry/listen.js';
+import type { ListeningServer } from '../../src/telemetry/listen.js';
 import type { DispatcherPort } from '../../workflows/contract.js';
 import { loadAgents } from '../agents/agents.js';
 import { type AgentRunDeps, startAgentRun } from '../agents/errand.js';
 import { hasEnded } from '../client/has-ended.js';
 import { createAlertTracker } from '../intake/books.js';
 import { type IntakeOptions, startIntake } from '../intake/server.js';
-import { keepBuilds } from './builds.js';
-import { alertsOfServices, createRouting, type RoutingDeps } from './routing.js';
-import { keptIn } from './subject-memory.js';
+import { createBuildRecorder } from './builds.js';
+import { filterServiceAlerts, createRouting, type RoutingDeps } from './routing.js';
+import { openJsonStore } from './subject-memory.js';
 
 export interface OpenIntakeOptions {
   readonly intake: IntakeConfig | null;
@@ -40,30 +40,30 @@ export interface OpenIntakeOptions {
  *
  * @throws `MEDIC_PORT_TAKEN` if the port is in use.
  */
-export async function openIntake(options: OpenIntakeOptions): Promise<Listening | null> {
+export async function openIntake(options: OpenIntakeOptions): Promise<ListeningServer | null> {
   const { intake, home, rooms, desk, log, now } = options;
   if (!intake) return null;
   const take = createAlertTracker({
-    memory: (subject) => keptIn(home, `alerts/${subject}.json`),
+    memory: (subject) => openJsonStore(home, `alerts/${subject}.json`),
     isShared: getSharedStoreLocation(home) !== null,
     report: (subject, news) => desk.report(buildAlertReport(subject, news, now())),
-    keep: (lines) => keepAll(lines, options),
+    keep: (lines) => storeAlertLines(lines, options),
   });
-  const report = (alerts: AlertReport) => take(asMeant(alerts, rooms));
+  const report = (alerts: AlertReport) => take(retargetAlerts(alerts, rooms));
   const nodes = new Map([...rooms].map(([name, { nodeAt }]) => [name, nodeAt ?? (() => null)]));
   const server = await startIntake({
     ...intake.listen,
     ...{ token: () => readSecret(intake.token, process.env), signers: buildSigners(intake) },
     ...{ known: options.evidence.known, nodes, report },
     deliver: buildRouter(options, async (alert) => {
-      const { reports, ignored } = sortAlerts([alert], nodes);
+      const { reports, ignored } = groupAlertsBySubject([alert], nodes);
       for (const each of reports) await report(each);
       return ignored;
     }),
     // An error in a runbook must not stop alerts from reaching a service.
     ofServices: (alerts) =>
       loadAgents().then(
-        (agents) => alertsOfServices(alerts, agents),
+        (agents) => filterServiceAlerts(alerts, agents),
         (error: Error) => {
           log.error(error.message);
           return alerts;
@@ -90,8 +90,8 @@ function buildRouter(
     ...{ known: evidence.known, agents: loadAgents, deploys, report, now },
     start: (asked) => startAgentRun(deps, asked),
     hasEnded: (ticket) => hasEnded(client, ticket),
-    tickets: keptIn(home, 'routed.json'),
-    builds: keepBuilds((name) => keptIn(home, name)),
+    tickets: openJsonStore(home, 'routed.json'),
+    builds: createBuildRecorder((name) => openJsonStore(home, name)),
   });
 }
 
@@ -99,7 +99,7 @@ function buildRouter(
  * Retargets alerts that name the component that reported a problem instead of the broken one. The fingerprint is still
  * based on the original name.
  */
-function asMeant(alerts: AlertReport, rooms: SubjectContexts): AlertReport {
+function retargetAlerts(alerts: AlertReport, rooms: SubjectContexts): AlertReport {
   const aboutOf = rooms.get(alerts.subject)?.aboutOf;
   if (!aboutOf) return alerts;
   const meant = (violation: Violation): Violation => ({ ...violation, target: aboutOf(violation) });
@@ -107,7 +107,7 @@ function asMeant(alerts: AlertReport, rooms: SubjectContexts): AlertReport {
 }
 
 /** Builds a dispatcher report for alerts, which are a separate source from the monitor. */
-export const buildAlertReport = (subject: string, { active, cleared }: AlertNews, now: number): Report => ({
+export const buildAlertReport = (subject: string, { active, cleared }: AlertUpdate, now: number): Report => ({
   subject,
   watch: 'alertmanager',
   seq: 0,
@@ -119,7 +119,7 @@ export const buildAlertReport = (subject: string, { active, cleared }: AlertNews
 });
 
 /** Stores the alert lines as evidence. The ticket that receives the evidence assigns its ID. */
-async function keepAll(lines: readonly string[], { evidence, now }: OpenIntakeOptions): Promise<Violation['kept']> {
+async function storeAlertLines(lines: readonly string[], { evidence, now }: OpenIntakeOptions): Promise<Violation['kept']> {
   const at = instant(now());
   const body = lines.join('\n');
   const seen = { id: evidenceId(0), at, host: 'alerts', call: null, exit: 0, durationMs: 0, body };

@@ -2,14 +2,14 @@ import { randomUUID } from 'node:crypto';
 import { createServer, type IncomingMessage } from 'node:http';
 import { join } from 'node:path';
 import { writeAtomically } from '../../src/evidence/write-atomically.js';
-import { type Listening, listen } from '../../src/telemetry/listen.js';
+import { type ListeningServer, listen } from '../../src/telemetry/listen.js';
 import type { TicketRow } from '../../workflows/contract.js';
 import type { NamedDispatcher } from '../client/desk-states.js';
 import type { Watcher } from '../client/watchers.js';
-import { bearsToken } from '../intake/signature.js';
+import { hasBearerToken } from '../intake/signature.js';
 
 /** The data that `medic tickets` and `medic status` need from Temporal. */
-export interface Lists {
+export interface WorkerLists {
   readonly running: readonly TicketRow[];
   /** Dispatchers on which an operator has placed a hold. */
   readonly desks: readonly NamedDispatcher[];
@@ -17,7 +17,7 @@ export interface Lists {
   readonly watchers: readonly Watcher[] | null;
 }
 
-export type ListReaders = { readonly [Name in keyof Lists]: () => Promise<Lists[Name]> };
+export type ListReaders = { readonly [Name in keyof WorkerLists]: () => Promise<WorkerLists[Name]> };
 
 /** Connection details for fetching the lists, available to anyone who can read the home directory. */
 export interface ListsAccess {
@@ -31,10 +31,10 @@ export const listsFile = (home: string): string => join(home, 'lists.json');
  * Queries Temporal on behalf of this home directory's CLI commands, for example at `GET /running,desks` on loopback.
  * Loading the Temporal client would take a command longer than the query itself. Nothing is cached.
  */
-export async function serveLists(home: string, readers: ListReaders): Promise<Listening> {
+export async function serveLists(home: string, readers: ListReaders): Promise<ListeningServer> {
   const token = randomUUID();
   async function answer({ headers, url = '' }: IncomingMessage): Promise<readonly [status: number, body: object]> {
-    if (!bearsToken(headers, token)) return [401, {}];
+    if (!hasBearerToken(headers, token)) return [401, {}];
     const names = url.slice(1).split(',');
     const asked = Object.entries(readers).filter(([name]) => names.includes(name));
     return [

@@ -9,12 +9,12 @@ import { firstSentence } from '../replay/replay.js';
 import { createNarrativeSink } from './story-sink.js';
 
 /** An open workflow whose history does not replay on the current code. */
-export interface Diverged {
+export interface DivergedWorkflow {
   readonly workflowId: string;
   readonly why: string;
 }
 
-export interface OpenHistories {
+export interface ReplayCheckOptions {
   readonly client: Client;
   /** The worker's task queue. Only workflows on this queue are checked. */
   readonly taskQueue: string;
@@ -22,7 +22,7 @@ export interface OpenHistories {
 }
 
 /** Replays every open history on a queue against a workflow bundle. No queries or actions are executed. */
-export async function divergedHistories({ client, taskQueue, bundlePath }: OpenHistories): Promise<Diverged[]> {
+export async function findDivergedHistories({ client, taskQueue, bundlePath }: ReplayCheckOptions): Promise<DivergedWorkflow[]> {
   const query = `ExecutionStatus = 'Running' AND TaskQueue = '${taskQueue}'`;
   if ((await client.workflow.count(query)).count === 0) return [];
   const open = client.workflow.list({ query });
@@ -33,7 +33,7 @@ export async function divergedHistories({ client, taskQueue, bundlePath }: OpenH
     // permanently.
     debugMode: false,
   };
-  const diverged: Diverged[] = [];
+  const diverged: DivergedWorkflow[] = [];
   for await (const { workflowId, error } of Worker.runReplayHistories(options, open.intoHistories())) {
     if (error) diverged.push({ workflowId, why: firstSentence(error) });
   }
@@ -48,16 +48,16 @@ export async function divergedHistories({ client, taskQueue, bundlePath }: OpenH
  *
  * @throws MedicError `MEDIC_REPLAY_DIVERGED`, listing every workflow that does not replay.
  */
-export async function refuseDiverged(options: OpenHistories & { readonly stateDir: string }): Promise<void> {
+export async function assertHistoriesReplay(options: ReplayCheckOptions & { readonly stateDir: string }): Promise<void> {
   const passed = join(options.stateDir, 'replayed-bundle');
   const bundle = createHash('sha256').update(readFileSync(options.bundlePath)).digest('hex');
   if (tryReadFile(passed) === bundle) return;
-  const diverged = await divergedHistories(options);
-  if (diverged.length > 0) throw refusal(diverged);
+  const diverged = await findDivergedHistories(options);
+  if (diverged.length > 0) throw divergenceError(diverged);
   await writeAtomically(passed, bundle);
 }
 
-function refusal(diverged: readonly Diverged[]): MedicError {
+function divergenceError(diverged: readonly DivergedWorkflow[]): MedicError {
   const lines = diverged.map(({ workflowId, why }) => `  ${workflowId}: ${why}`);
   const many = diverged.length === 1 ? 'an open workflow does' : `${diverged.length} open workflows do`;
   return new MedicError('MEDIC_REPLAY_DIVERGED', [`${many} not replay on this code:`, ...lines].join('\n'));

@@ -2,17 +2,17 @@ import { setTimeout as pause } from 'node:timers/promises';
 import type { Logger } from 'pino';
 import type { BudgetView } from '../../src/domain/budget/budget-view.js';
 import { instant } from '../../src/domain/ids.js';
-import { notWatched, type Trouble, troubleNews, unwatched } from '../../src/domain/monitor/oversight.js';
+import { buildUnmonitoredProblem, type SelfProblem, diffSelfProblems, detectUnmonitored } from '../../src/domain/monitor/oversight.js';
 import type { Notification } from '../../src/domain/ticket/notification.js';
-import type { Memory } from '../../src/subject/type.js';
+import type { SubjectStateStore } from '../../src/subject/type.js';
 import type { Outbox } from '../client/outbox.js';
 import type { StoreWatch } from './store-watch.js';
 
-export interface OversightOptions {
+export interface SelfMonitorOptions {
   readonly subjects: Iterable<string>;
   /** Returns the number of workflow tasks that have failed since the worker started. */
   readonly failures: () => Promise<number>;
-  readonly stuck: () => Promise<Trouble | null>;
+  readonly stuck: () => Promise<SelfProblem | null>;
   /** Omitted if this is the only worker. */
   readonly fleet?: FleetView;
   /** Omitted if the worker does not use a shared store. */
@@ -22,7 +22,7 @@ export interface OversightOptions {
   /**
    * Stores which notifications were sent, so that a restart neither repeats them nor misses the recovery notification.
    */
-  readonly memory: Memory;
+  readonly memory: SubjectStateStore;
   readonly log: Logger;
   readonly now: () => number;
   /**
@@ -42,7 +42,7 @@ export interface FleetView {
 }
 
 /** Monitors Medic itself. Problems and recoveries are notified in the same way as tickets. */
-export interface Oversight {
+export interface SelfMonitor {
   /** Records that a subject was sampled. */
   observed(subject: string): void;
   /** Records that a budget notification was sent. */
@@ -55,28 +55,28 @@ export interface Oversight {
 
 /** The problems that operators have been notified about. */
 interface NotifiedProblems {
-  readonly troubles: readonly Trouble[];
+  readonly troubles: readonly SelfProblem[];
   /** Time of the last budget notification, or `null` if that problem is resolved. */
   readonly budgetMs: number | null;
 }
 
-const EVERY_MS = 10_000;
+const CHECK_INTERVAL_MS = 10_000;
 /** A longer gap than this between two checks means that the machine was asleep. */
-const SLEPT_MS = 30_000;
+const SLEEP_THRESHOLD_MS = 30_000;
 /** Minimum time for which a budget notification stays active. */
-const BUDGET_MS = 3_600_000;
+const MIN_BUDGET_NOTICE_MS = 3_600_000;
 
-export function createOversight(options: OversightOptions): Oversight {
-  const { subjects, store, outbox, memory, log, now, everyMs = EVERY_MS } = options;
+export function createSelfMonitor(options: SelfMonitorOptions): SelfMonitor {
+  const { subjects, store, outbox, memory, log, now, everyMs = CHECK_INTERVAL_MS } = options;
   const lastMs = new Map([...subjects].map((subject) => [subject, now()]));
-  const stuck = whenFailing(options);
+  const stuck = createStuckWorkflowCheck(options);
   let told: NotifiedProblems | null = null;
-  let troubles: readonly Trouble[] | null = null;
-  let toldStore: Trouble | null = null;
+  let troubles: readonly SelfProblem[] | null = null;
+  let toldStore: SelfProblem | null = null;
 
   const isMine = async () => options.fleet?.isMine() ?? true;
-  const notSeen = async (): Promise<Trouble | null> =>
-    options.fleet ? notWatched(await options.fleet.unwatched(), lastMs.size) : unwatched(lastMs, now());
+  const notSeen = async (): Promise<SelfProblem | null> =>
+    options.fleet ? buildUnmonitoredProblem(await options.fleet.unwatched(), lastMs.size) : detectUnmonitored(lastMs, now());
   const known = async (): Promise<NotifiedProblems> => {
     told ??= ((await memory.read()) as NotifiedProblems | null) ?? { troubles: [], budgetMs: null };
     return told;
@@ -96,11 +96,11 @@ export function createOversight(options: OversightOptions): Oversight {
     });
   };
 
-  async function tellBegun({ about, text }: Trouble): Promise<void> {
+  async function tellBegun({ about, text }: SelfProblem): Promise<void> {
     log.error({ about }, text);
     await leave({ kind: 'trouble', about, text });
   }
-  async function tellOver({ about, text }: Trouble): Promise<void> {
+  async function tellOver({ about, text }: SelfProblem): Promise<void> {
     log.info({ about }, 'over');
     await leave({ kind: 'trouble', about, over: true, text: `over: ${text.split('\n')[0]}` });
   }
@@ -108,7 +108,7 @@ export function createOversight(options: OversightOptions): Oversight {
   async function lookAtTroubles(): Promise<void> {
     const before = (await known()).troubles;
     troubles = [await notSeen(), await stuck()].filter((trouble) => trouble !== null);
-    const { begun, over } = troubleNews(before, troubles);
+    const { begun, over } = diffSelfProblems(before, troubles);
     for (const trouble of begun) await tellBegun(trouble);
     for (const trouble of over) await tellOver(trouble);
     if (before.length + troubles.length > 0) await keep({ troubles });
@@ -136,7 +136,7 @@ export function createOversight(options: OversightOptions): Oversight {
 
   async function lookAtBudget(): Promise<void> {
     const { budgetMs } = await known();
-    if (budgetMs === null || now() - budgetMs < BUDGET_MS || !isFree(await options.budget())) return;
+    if (budgetMs === null || now() - budgetMs < MIN_BUDGET_NOTICE_MS || !isBudgetOpen(await options.budget())) return;
     await leave({
       kind: 'budget',
       over: true,
@@ -168,7 +168,7 @@ export function createOversight(options: OversightOptions): Oversight {
           await nextLook();
           at = now();
           // No subject could be monitored while the machine was asleep.
-          if (at - before > SLEPT_MS) for (const subject of lastMs.keys()) lastMs.set(subject, now());
+          if (at - before > SLEEP_THRESHOLD_MS) for (const subject of lastMs.keys()) lastMs.set(subject, now());
           if (!signal.aborted) await lookAround();
         }
       };
@@ -182,10 +182,10 @@ export function createOversight(options: OversightOptions): Oversight {
  * Checks whether the total and per-agent budgets are open. Ticket budgets are ignored, because only monthly and agent
  * budgets reset or get a higher limit.
  */
-const isFree = ({ total, agents }: BudgetView): boolean => [total, ...agents].every(({ state }) => state === 'open');
+const isBudgetOpen = ({ total, agents }: BudgetView): boolean => [total, ...agents].every(({ state }) => state === 'open');
 
 /** Queries for stuck workflows only after a new task failure, and then keeps querying until there are none. */
-function whenFailing({ failures, stuck }: OversightOptions): () => Promise<Trouble | null> {
+function createStuckWorkflowCheck({ failures, stuck }: SelfMonitorOptions): () => Promise<SelfProblem | null> {
   let seen = 0;
   let isStuck = false;
   return async () => {

@@ -1,25 +1,25 @@
 import { join } from 'node:path';
 import type { Client } from '@temporalio/client';
 import type { Logger } from 'pino';
-import { createAct } from '../../activities/act.js';
-import { createAuthorise } from '../../activities/authorise.js';
-import { createBudget } from '../../activities/budget.js';
-import { createDeliver } from '../../activities/deliver.js';
+import { createActActivities } from '../../activities/act.js';
+import { createAuthoriseActivities } from '../../activities/authorise.js';
+import { createBudgetActivities } from '../../activities/budget.js';
+import { createDeliverActivities } from '../../activities/deliver.js';
 import { createBookkeepingActivities } from '../../activities/deskwork.js';
-import { createExamine } from '../../activities/examine.js';
-import { beating } from '../../activities/heartbeats.js';
+import { createExamineActivities } from '../../activities/examine.js';
+import { withHeartbeats } from '../../activities/heartbeats.js';
 import { createPolicyActivities } from '../../activities/judge.js';
 import { createQueryActivities } from '../../activities/look.js';
-import { createMeasure } from '../../activities/measure.js';
-import { createMemory } from '../../activities/memory.js';
-import { createPlaybook } from '../../activities/playbook.js';
+import { createMeasureActivities } from '../../activities/measure.js';
+import { createMemoryActivities } from '../../activities/memory.js';
+import { createPlaybookActivities } from '../../activities/playbook.js';
 import { type SubjectContext, type SubjectContexts, getSubjectContext } from '../../activities/room.js';
 import type { PolicyDecisionDeps } from '../../activities/ruling.js';
-import { createSample } from '../../activities/sample.js';
-import { createSettle } from '../../activities/settle.js';
-import { createTargets } from '../../activities/targets.js';
-import { createThink } from '../../activities/think.js';
-import { createWatch, type WatchShare } from '../../activities/watch.js';
+import { createSampleActivities } from '../../activities/sample.js';
+import { createSettleActivities } from '../../activities/settle.js';
+import { createTargetsActivities } from '../../activities/targets.js';
+import { createReasoningActivities } from '../../activities/think.js';
+import { createWatchActivities, type WatchShare } from '../../activities/watch.js';
 import { getAgentAnalyzer } from '../../src/agents/tools.js';
 import { loadAgent } from '../../src/config/agent.js';
 import { readSecret } from '../../src/config/secret-source.js';
@@ -29,10 +29,10 @@ import type { Archive } from '../../src/evidence/archive.js';
 import { openHomeStore } from '../../src/evidence/home.js';
 import type { EvidenceStore } from '../../src/evidence/store.js';
 import { createHttpJournal } from '../../src/host/http-journal.js';
-import { createKnowledge } from '../../src/knowledge/knowledge.js';
+import { createKnowledgeBase } from '../../src/knowledge/knowledge.js';
 import type { Metrics } from '../../src/telemetry/metrics.js';
 import type {
-  ActActivities,
+  ActionActivities,
   AuthoriseActivities,
   BudgetActivities,
   DeliverActivities,
@@ -43,7 +43,7 @@ import type {
   MeasureActivities,
   MemoryActivities,
   PlaybookActivities,
-  ThinkActivities,
+  ReasonerActivities,
   WatchActivities,
 } from '../../workflows/activity-contract.js';
 import type { DispatcherPort } from '../../workflows/contract.js';
@@ -53,15 +53,15 @@ import { fetchHistoryText } from '../client/history.js';
 import type { Outbox } from '../client/outbox.js';
 import { agentsFolder } from '../config/content.js';
 import { knownNames } from '../config/known-names.js';
-import { loadMedic, type MedicConfig } from '../config/medic.js';
-import type { Oversight } from './oversight.js';
+import { loadMedicConfig, type MedicConfig } from '../config/medic.js';
+import type { SelfMonitor } from './oversight.js';
 import { capturePromptInputs } from './prompt-inputs.js';
-import { selfScope, whyNoRead } from './self-scope.js';
+import { buildSelfScope, createReadOnlyCheck } from './self-scope.js';
 import type { WorkerSettings } from './settings.js';
-import type { SettingsDiary } from './settings-diary.js';
+import type { SettingsTracker } from './settings-diary.js';
 import { loadSubjectPolicy } from './subject-policy.js';
 
-export interface PartsDeps {
+export interface ActivityDeps {
   readonly settings: WorkerSettings;
   readonly client: Client;
   readonly desk: DispatcherPort;
@@ -72,13 +72,13 @@ export interface PartsDeps {
   readonly evidence: EvidenceStore;
   readonly archive: Archive;
   readonly metrics: Metrics;
-  readonly oversight: Oversight;
+  readonly oversight: SelfMonitor;
   readonly share: WatchShare;
   /** Returns the current medic.yaml, which sets the notification targets and how long to wait for operators. */
   readonly medic: () => Promise<MedicConfig>;
   /** Returns the current folder for runbooks and post-mortems. */
   readonly knowledgeFolder: () => Promise<string>;
-  readonly diary: SettingsDiary;
+  readonly diary: SettingsTracker;
   readonly secrets: readonly string[];
   readonly log: Logger;
   readonly now: () => number;
@@ -92,22 +92,22 @@ export type MainActivities = BookkeepingActivities &
   MeasureActivities &
   PlaybookActivities &
   MemoryActivities &
-  ThinkActivities &
+  ReasonerActivities &
   PolicyActivities &
   AuthoriseActivities &
-  ActActivities;
+  ActionActivities;
 
 /** Creates all activities of the main queue, wired to their real dependencies. */
-export function mainActivities(deps: PartsDeps): MainActivities {
+export function createMainActivities(deps: ActivityDeps): MainActivities {
   const { settings, client, desk, outbox, oversight, rooms, evidence, archive, metrics, log, now } = deps;
-  const self = selfScope(settings);
+  const self = buildSelfScope(settings);
   const ruling: PolicyDecisionDeps = {
     desk,
     self,
     now,
     policy: (subject) => loadSubjectPolicy(subject, settings),
     agent: (name) => loadAgent(getAgentAnalyzer(name) ? join(agentsFolder(), `${name}.md`) : settings.agentFile),
-    authority: async () => (await loadMedic(settings.configFile, await knownNames())).authority,
+    authority: async () => (await loadMedicConfig(settings.configFile, await knownNames())).authority,
   };
   const journalDir = join(settings.home, 'journal');
   const httpJournal = createHttpJournal({ objects: openHomeStore(settings.home), now });
@@ -141,13 +141,13 @@ export function mainActivities(deps: PartsDeps): MainActivities {
         await outbox.leave({ ...notice, severity, at: instant(now()) });
       },
     }),
-    ...createMemory({
+    ...createMemoryActivities({
       rooms,
       now,
       settings: deps.diary.odd,
-      knowledge: createKnowledge(deps.knowledgeFolder),
+      knowledge: createKnowledgeBase(deps.knowledgeFolder),
     }),
-    ...createBudget({
+    ...createBudgetActivities({
       tell: async ({ kind, text, event }) => {
         log.warn({ budget: kind }, text);
         const severity = kind === 'warning' ? 'medium' : 'high';
@@ -156,43 +156,43 @@ export function mainActivities(deps: PartsDeps): MainActivities {
       },
     }),
     // Do not use the cached config. Queued notifications wait until the file is readable again.
-    ...createDeliver({
-      targets: async () => (await loadMedic(settings.configFile)).notify,
+    ...createDeliverActivities({
+      targets: async () => (await loadMedicConfig(settings.configFile)).notify,
       secret: (source) => readSecret(source, process.env),
       isOver: async (notice) => (notice.ticket ? hasEnded(client, notice.ticket) : oversight.isOver(notice)),
       now,
     }),
-    ...beating({
+    ...withHeartbeats({
       ...createQueryActivities({
         rooms,
         evidence,
         secrets: deps.secrets,
         now,
-        refuses: whyNoRead(self),
+        refuses: createReadOnlyCheck(self),
         onLook: () => metrics.looked(),
       }),
-      ...createSample({ rooms, now }),
+      ...createSampleActivities({ rooms, now }),
       ...createPolicyActivities({ ...ruling, rooms, onRuling: metrics.ruled, secrets: deps.secrets }),
-      ...createTargets({ rooms }),
-      ...createPlaybook({ rooms, policy: ruling.policy }),
-      ...createExamine({ run: examineInThread, evidence, secrets: deps.secrets, now }),
-      ...createMeasure({
+      ...createTargetsActivities({ rooms }),
+      ...createPlaybookActivities({ rooms, policy: ruling.policy }),
+      ...createExamineActivities({ run: examineInThread, evidence, secrets: deps.secrets, now }),
+      ...createMeasureActivities({
         ...{ medic: deps.medic, env: process.env, now },
         evidence: { store: evidence, known: deps.secrets },
       }),
-      ...createSettle({ rooms, journalDir, httpJournal }),
+      ...createSettleActivities({ rooms, journalDir, httpJournal }),
     }),
-    ...createThink({ rooms: new Map([...deps.agents, ...rooms]), evidence, onFailure: metrics.modelFailed }),
-    ...createAuthorise(ruling),
-    ...createAct({ ...ruling, rooms, journalDir, httpJournal, evidence: { store: evidence, known: deps.secrets } }),
+    ...createReasoningActivities({ rooms: new Map([...deps.agents, ...rooms]), evidence, onFailure: metrics.modelFailed }),
+    ...createAuthoriseActivities(ruling),
+    ...createActActivities({ ...ruling, rooms, journalDir, httpJournal, evidence: { store: evidence, known: deps.secrets } }),
   };
 }
 
-export const watchActivities = (
-  { rooms, desk, share, metrics, oversight, log, now }: PartsDeps,
+export const createWatchQueueActivities = (
+  { rooms, desk, share, metrics, oversight, log, now }: ActivityDeps,
   coverage: Map<string, Coverage>,
 ): WatchActivities =>
-  createWatch({
+  createWatchActivities({
     rooms,
     desk,
     share,

@@ -1,6 +1,6 @@
 import type { PromptInputs } from '../../src/domain/ticket/ticket.js';
 import type { Subject } from '../../src/subject/protocol.js';
-import { typeOfSubject } from '../../subjects/registry.js';
+import { inferSubjectType } from '../../subjects/registry.js';
 
 export interface Deployment {
   readonly subject: Subject<unknown>;
@@ -11,7 +11,7 @@ export interface Deployment {
 
 /** Collects what a deployment adds to the prompt, so that a ticket can be replayed without its medic.yaml. */
 export async function capturePromptInputs({ subject, hosts, type }: Deployment): Promise<PromptInputs> {
-  const { promptContext: builtIn } = await typeOfSubject(type).knowledge();
+  const { promptContext: builtIn } = await inferSubjectType(type).knowledge();
   return {
     hosts,
     hostQueries: subject.hostLooks?.() ?? [],

@@ -30,12 +30,12 @@ export async function chooseReasoner(asked: WorkerSettings['reasoner'], deps: Re
     case 'recorded':
       return createRecordedReasoner(await loadArchivedTurns(deps.archive, asked.ticket));
     case 'recorded-home':
-      return recordedIn(createArchive({ home: asked.home }));
+      return createArchiveReasoner(createArchive({ home: asked.home }));
   }
 }
 
 /** Replays reasoner results from an archive. Anything not recorded there is left to an operator. */
-const recordedIn = (archive: Archive): Reasoner => ({
+const createArchiveReasoner = (archive: Archive): Reasoner => ({
   name: 'recorded',
   async reason(digest, tools) {
     return createRecordedReasoner(await loadArchivedTurns(archive, digest.ticket)).reason(digest, tools);

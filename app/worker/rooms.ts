@@ -1,20 +1,20 @@
 import { join } from 'node:path';
 import type { SubjectContext } from '../../activities/room.js';
-import { typeOfLab } from '../../chaos/labs.js';
-import type { WatchTimes } from '../../src/domain/profile.js';
+import { detectLabType } from '../../chaos/labs.js';
+import type { WatchTimings } from '../../src/domain/profile.js';
 import { openSource } from '../../src/source/open.js';
 import type { SourceSettings } from '../../src/subject/settings.js';
 import type { OpenSubject } from '../../src/subject/type.js';
 import { withTools } from '../../src/tools/equip.js';
 import { openTools } from '../../src/tools/open.js';
-import { typeNamed } from '../../subjects/registry.js';
+import { getSubjectType } from '../../subjects/registry.js';
 import type { TicketTimes } from '../../workflows/contract.js';
 import { openHosts } from '../config/hosts.js';
-import { equip } from '../config/playbooks.js';
+import { attachPlaybooks } from '../config/playbooks.js';
 import type { FleetSubject } from '../config/subject.js';
 import { chooseReasoner, type ReasonerDeps } from './reasoner.js';
 import type { WorkerSettings } from './settings.js';
-import { keptIn } from './subject-memory.js';
+import { openJsonStore } from './subject-memory.js';
 
 /** A worker's subject contexts, keyed by subject name. */
 export interface OpenSubjectContexts {
@@ -49,46 +49,46 @@ export async function openSubjectContexts(settings: WorkerSettings, deps: Deps):
   };
 }
 
-interface Opened {
+interface OpenedSubject {
   readonly open: OpenSubject;
-  readonly watch: WatchTimes;
+  readonly watch: WatchTimings;
 }
 
-async function openLab(dir: string, { profile, stateDir }: WorkerSettings, deps: Deps): Promise<Opened> {
-  const type = await typeOfLab(dir);
+async function openLab(dir: string, { profile, stateDir }: WorkerSettings, deps: Deps): Promise<OpenedSubject> {
+  const type = await detectLabType(dir);
   const watch = type.watch[profile];
   const found = await type.openLab(dir, { ...deps, profile });
-  const open = await inReach(found, found.source, { ...deps, stateDir, watch });
-  return { open: await equip(open, { type: type.name, folder: undefined }, { ...deps, hosts: [] }), watch };
+  const open = await attachSource(found, found.source, { ...deps, stateDir, watch });
+  return { open: await attachPlaybooks(open, { type: type.name, folder: undefined }, { ...deps, hosts: [] }), watch };
 }
 
 async function openSubject(
   of: FleetSubject,
   { stateDir, profile, subjects }: WorkerSettings,
   deps: Deps,
-): Promise<Opened> {
-  const type = typeNamed(of.type);
-  const memory = keptIn(stateDir, `subjects/${of.name}.json`);
+): Promise<OpenedSubject> {
+  const type = getSubjectType(of.type);
+  const memory = openJsonStore(stateDir, `subjects/${of.name}.json`);
   const hosts = openHosts(of.hosts, deps.env);
   const watch = type.watch[profile];
   const found = await type.open(of, { ...deps, profile, memory, watched: subjects.length, hosts });
-  const open = await inReach(found, of.source, { ...deps, stateDir, watch });
-  const equipped = await equip(open, { type: of.type, folder: of.playbooks }, { ...deps, hosts: of.hosts });
+  const open = await attachSource(found, of.source, { ...deps, stateDir, watch });
+  const equipped = await attachPlaybooks(open, { type: of.type, folder: of.playbooks }, { ...deps, hosts: of.hosts });
   return { open: withTools(equipped, openTools(of.tools ?? {}, deps.env)), watch };
 }
 
 /** Attaches the subject's source repository, if one is configured. */
-async function inReach(
+async function attachSource(
   open: OpenSubject,
   source: SourceSettings | undefined,
-  { stateDir, ...deps }: Deps & Pick<WorkerSettings, 'stateDir'> & Pick<Opened, 'watch'>,
+  { stateDir, ...deps }: Deps & Pick<WorkerSettings, 'stateDir'> & Pick<OpenedSubject, 'watch'>,
 ): Promise<OpenSubject> {
   if (!source) return open;
   const place = `source/${open.subject.name}`;
-  return openSource(open, source, { ...deps, dir: join(stateDir, place), memory: keptIn(stateDir, `${place}.json`) });
+  return openSource(open, source, { ...deps, dir: join(stateDir, place), memory: openJsonStore(stateDir, `${place}.json`) });
 }
 
-export const getTimings = (watch: WatchTimes, waits: WorkerSettings['waits']): TicketTimes => ({
+export const getTimings = (watch: WatchTimings, waits: WorkerSettings['waits']): TicketTimes => ({
   proof: {
     samples: watch.proofSamples,
     windowMs: watch.proofWindowMs,

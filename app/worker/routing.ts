@@ -1,43 +1,43 @@
-import { alertSeen, alertToEvent } from '../../src/agents/events/alertmanager.js';
-import { readGithub } from '../../src/agents/events/github.js';
-import { readPagerduty } from '../../src/agents/events/pagerduty.js';
-import { fileSeen } from '../../src/agents/events/read-event.js';
-import { heldAgainst, type Seen } from '../../src/agents/events/seen.js';
-import type { Material } from '../../src/agents/material.js';
+import { interpretAlert, alertToEvent } from '../../src/agents/events/alertmanager.js';
+import { parseGithubWebhook } from '../../src/agents/events/github.js';
+import { parsePagerdutyWebhook } from '../../src/agents/events/pagerduty.js';
+import { interpretFile } from '../../src/agents/events/read-event.js';
+import { applyDeployRules, type ParsedEvent } from '../../src/agents/events/seen.js';
+import type { InputFile } from '../../src/agents/material.js';
 import { getAgentAnalyzer } from '../../src/agents/tools.js';
 import type { Agent } from '../../src/domain/agents/agent.js';
 import type { DeployRule } from '../../src/domain/agents/deploy-rule.js';
-import type { Alert, SortedAlerts } from '../../src/domain/dispatch/alert.js';
+import type { Alert, GroupedAlerts } from '../../src/domain/dispatch/alert.js';
 import { routeEvent } from '../../src/domain/dispatch/route.js';
 import type { TicketId } from '../../src/domain/ids.js';
-import { type Known, withoutSecrets } from '../../src/domain/text/clean.js';
+import { type KnownSecrets, maskSecrets } from '../../src/domain/text/clean.js';
 import { parseJsonOrUndefined } from '../../src/domain/text/json.js';
-import type { Memory } from '../../src/subject/type.js';
-import { inTurns } from '../../src/util/in-turns.js';
+import type { SubjectStateStore } from '../../src/subject/type.js';
+import { limitConcurrency } from '../../src/util/in-turns.js';
 import type { AgentRunRequest } from '../agents/errand.js';
-import type { Letter } from '../intake/letter.js';
+import type { IntakeMessage } from '../intake/letter.js';
 
 /** The routing result that is returned to the sender. */
-export interface Delivered {
+export interface RoutingResult {
   readonly ticket?: TicketId;
   readonly because: string;
 }
 
-export interface RoutingDeps extends Known {
+export interface RoutingDeps extends KnownSecrets {
   /** Loads the agents. Called again for each incoming message. */
   readonly agents: () => Promise<readonly Agent[]>;
   readonly start: (asked: AgentRunRequest) => Promise<TicketId>;
   readonly hasEnded: (ticket: TicketId) => Promise<boolean>;
   /** Maps each topic to its ticket. */
-  readonly tickets: Memory;
+  readonly tickets: SubjectStateStore;
   /**
    * Adds a CI run to its workflow's history and returns all known runs. Returns `null` if the message describes no run.
    */
-  readonly builds: (payload: unknown) => Promise<Material | null>;
+  readonly builds: (payload: unknown) => Promise<InputFile | null>;
   /** Loads the rules by which deploys are measured. Also called again for each message. */
   readonly deploys: () => Promise<readonly DeployRule[]>;
   /** Passes an alert on to the handler for service alerts. */
-  readonly report: (alert: Alert) => Promise<SortedAlerts['ignored']>;
+  readonly report: (alert: Alert) => Promise<GroupedAlerts['ignored']>;
   readonly now: () => number;
 }
 
@@ -48,8 +48,8 @@ const MAX_TRACKED_TICKETS = 500;
  * Routes incoming messages one at a time. Each goes to the agent that declares it, or to an operator along with the
  * reason.
  */
-export function createRouting(deps: RoutingDeps): (letter: Letter) => Promise<Delivered> {
-  const oneByOne = inTurns(1);
+export function createRouting(deps: RoutingDeps): (letter: IntakeMessage) => Promise<RoutingResult> {
+  const oneByOne = limitConcurrency(1);
   let started: readonly number[] = [];
   const start: RoutingDeps['start'] = (asked) => {
     started = [...started, deps.now()];
@@ -68,17 +68,17 @@ export function createRouting(deps: RoutingDeps): (letter: Letter) => Promise<De
 const MAX_TICKETS_PER_HOUR = 50;
 const HOUR_MS = 3_600_000;
 
-const STORM: Pick<Work, 'agent' | 'because'> & { readonly about: string } = {
+const STORM_ROUTE: Pick<RoutedMessage, 'agent' | 'because'> & { readonly about: string } = {
   ...{ agent: null, about: 'storm' },
   because: `more than ${MAX_TICKETS_PER_HOUR} tickets of agents within an hour: the rest is not opened, look at its sender`,
 };
 
 type Deps = RoutingDeps & { readonly isStorm: () => boolean };
 
-async function deliver(deps: Deps, letter: Letter): Promise<Delivered> {
-  const json = withoutSecrets(parseJsonOrUndefined(letter.text), deps);
-  const { seen: told, alert } = read(letter, json);
-  const seen = heldAgainst(told, await deps.deploys());
+async function deliver(deps: Deps, letter: IntakeMessage): Promise<RoutingResult> {
+  const json = maskSecrets(parseJsonOrUndefined(letter.text), deps);
+  const { seen: told, alert } = parseMessage(letter, json);
+  const seen = applyDeployRules(told, await deps.deploys());
   const builds = letter.from === 'github' ? await deps.builds(json) : null;
   if ('quiet' in seen) {
     if (alert) await deps.report(alert);
@@ -97,36 +97,36 @@ async function deliver(deps: Deps, letter: Letter): Promise<Delivered> {
  * Selects the alerts that go to the handler for service alerts. That handler groups them, so an alert storm becomes one
  * ticket.
  */
-export const alertsOfServices = (alerts: readonly Alert[], agents: readonly Agent[]): readonly Alert[] =>
+export const filterServiceAlerts = (alerts: readonly Alert[], agents: readonly Agent[]): readonly Alert[] =>
   alerts.filter((alert) => {
     const { agent } = routeEvent(alertToEvent(alert), agents);
     return agent !== null && !getAgentAnalyzer(agent);
   });
 
-interface Work {
-  readonly seen: Extract<Seen, { event: unknown }>;
-  readonly material: readonly Material[];
+interface RoutedMessage {
+  readonly seen: Extract<ParsedEvent, { event: unknown }>;
+  readonly material: readonly InputFile[];
   /** `null` if the message goes to an operator. */
   readonly agent: string | null;
   readonly because: string;
 }
 
 /** Opens a ticket unless one on the same topic is still open. */
-async function startOnce(deps: Deps, { seen, material, ...work }: Work): Promise<Delivered> {
+async function startOnce(deps: Deps, { seen, material, ...work }: RoutedMessage): Promise<RoutingResult> {
   const known = ((await deps.tickets.read()) ?? {}) as Record<string, TicketId>;
-  const openAbout = async (about: string): Promise<Delivered | null> => {
+  const openAbout = async (about: string): Promise<RoutingResult | null> => {
     const ticket = known[about];
     if (!ticket || (await deps.hasEnded(ticket))) return null;
     return { ticket, because: `${ticket} is about it, and open` };
   };
   const own = await openAbout(seen.about);
   if (own) return own;
-  const { about, agent: name, because } = deps.isStorm() ? STORM : { ...work, about: seen.about };
+  const { about, agent: name, because } = deps.isStorm() ? STORM_ROUTE : { ...work, about: seen.about };
   const open = await openAbout(about);
   if (open) return open;
   const agent = (await deps.agents()).find((one) => one.name === name);
   const ticket = await deps.start({
-    ...{ agent: agent ?? ROUTER, material, title: seen.event.title, askedBy: null },
+    ...{ agent: agent ?? ROUTER_AGENT, material, title: seen.event.title, askedBy: null },
     ...(agent ? {} : { unrouted: because }),
   });
   const { [about]: _, ...others } = known;
@@ -135,15 +135,15 @@ async function startOnce(deps: Deps, { seen, material, ...work }: Work): Promise
 }
 
 /** Placeholder agent for tickets that are waiting for an operator to route them. */
-const ROUTER: AgentRunRequest['agent'] = {
+const ROUTER_AGENT: AgentRunRequest['agent'] = {
   name: 'router',
   limits: { turns: 0, looks: 0, acts: 0, tokens: 0, usd: 0, wallMs: 0 },
 };
 
-function read({ from, name, text }: Letter, json: unknown): { readonly seen: Seen; readonly alert: Alert | null } {
+function parseMessage({ from, name, text }: IntakeMessage, json: unknown): { readonly seen: ParsedEvent; readonly alert: Alert | null } {
   if (from === 'pagerduty')
-    return readPagerduty(json) ?? { seen: { quiet: 'it is no webhook of PagerDuty, version 3' }, alert: null };
-  if (from === 'alertmanager') return { seen: alertSeen(json as Alert), alert: null };
-  const seen = from === 'github' ? readGithub(json, name) : fileSeen({ name, text });
+    return parsePagerdutyWebhook(json) ?? { seen: { quiet: 'it is no webhook of PagerDuty, version 3' }, alert: null };
+  if (from === 'alertmanager') return { seen: interpretAlert(json as Alert), alert: null };
+  const seen = from === 'github' ? parseGithubWebhook(json, name) : interpretFile({ name, text });
   return { seen: seen ?? { quiet: 'it is no webhook of GitHub' }, alert: null };
 }

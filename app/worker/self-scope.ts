@@ -6,7 +6,7 @@ import type { SelfScope } from '../../src/policy/rows/self.js';
 import type { WorkerSettings } from './settings.js';
 
 /** Lists what no command may touch: Medic's own files, ports and programs, and this process. */
-export const selfScope = ({
+export const buildSelfScope = ({
   ownPaths,
   address,
   metricsPort,
@@ -18,7 +18,7 @@ export const selfScope = ({
 });
 
 /** Returns the reason the read-only policy rejects a query, or `null` if the query may run. */
-export const whyNoRead =
+export const createReadOnlyCheck =
   (self: SelfScope) =>
   (room: SubjectContext, call: Call): string | null => {
     const verdict = evaluateQueryPolicy(call, getClassifierRules(room, self));

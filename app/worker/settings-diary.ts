@@ -1,25 +1,25 @@
 import { setTimeout as pause } from 'node:timers/promises';
 import { type SubjectContext, type SubjectContexts, getSubjectContext } from '../../activities/room.js';
-import type { OddSetting } from '../../src/domain/diagnosis/memory.js';
+import type { NonDefaultSetting } from '../../src/domain/diagnosis/memory.js';
 import { type Instant, instant } from '../../src/domain/ids.js';
-import type { Memory } from '../../src/subject/type.js';
+import type { SubjectStateStore } from '../../src/subject/type.js';
 
-export interface DiaryOptions {
+export interface SettingsTrackerOptions {
   readonly rooms: SubjectContexts;
   /** Returns the storage for a subject, which persists across restarts. */
-  readonly memory: (subject: string) => Memory;
+  readonly memory: (subject: string) => SubjectStateStore;
   /** Describes who changed a setting, or returns `null` if that is unknown. */
   readonly whoChanged: (setting: string) => Promise<string | null>;
   readonly now: () => number;
 }
 
 /** Tracks non-default settings and when they changed, because the services do not record that themselves. */
-export interface SettingsDiary {
+export interface SettingsTracker {
   /**
    * Returns the subject's non-default settings. Returns an empty list instead of throwing if the subject is not
    * responding.
    */
-  odd(subject: string): Promise<readonly OddSetting[]>;
+  odd(subject: string): Promise<readonly NonDefaultSetting[]>;
   /** Polls periodically, so that the time of a change can be reported. */
   run(signal: AbortSignal): Promise<void>;
 }
@@ -28,23 +28,23 @@ export interface SettingsDiary {
  * The settings seen at the last poll. `since` holds the two poll times between which the value changed. The first is
  * `null` if the value was already set at the first poll.
  */
-interface Noted {
+interface SettingsSnapshot {
   readonly at: Instant;
   readonly settings: Readonly<
     Record<string, { readonly value: string; readonly since: readonly [Instant | null, Instant] }>
   >;
 }
 
-const EVERY_MS = 600_000;
+const POLL_INTERVAL_MS = 600_000;
 const MAX_SETTINGS = 8;
 
-export function createSettingsDiary({ rooms, memory, whoChanged, now }: DiaryOptions): SettingsDiary {
-  async function look(subject: string): Promise<readonly OddSetting[]> {
-    const odd = await oddNow(getSubjectContext(rooms, subject));
+export function createSettingsTracker({ rooms, memory, whoChanged, now }: SettingsTrackerOptions): SettingsTracker {
+  async function look(subject: string): Promise<readonly NonDefaultSetting[]> {
+    const odd = await readNonDefaultSettings(getSubjectContext(rooms, subject));
     if (odd === null) return [];
     const kept = memory(subject);
-    const before = (await kept.read()) as Noted | null;
-    const noted = noteDown(before, odd, instant(now()));
+    const before = (await kept.read()) as SettingsSnapshot | null;
+    const noted = updateSnapshot(before, odd, instant(now()));
     await kept.write(noted);
     const newest = [...odd].sort((a, b) => getChangeTime(noted, b).localeCompare(getChangeTime(noted, a))).slice(0, MAX_SETTINGS);
     return Promise.all(
@@ -57,14 +57,14 @@ export function createSettingsDiary({ rooms, memory, whoChanged, now }: DiaryOpt
     async run(signal) {
       while (!signal.aborted) {
         for (const subject of rooms.keys()) await look(subject).catch(() => []);
-        await pause(EVERY_MS, undefined, { signal }).catch(() => {});
+        await pause(POLL_INTERVAL_MS, undefined, { signal }).catch(() => {});
       }
     },
   };
 }
 
 /** Reads the current non-default settings. Returns `null` if the service does not report them or cannot right now. */
-async function oddNow({ subject, eyes }: SubjectContext): Promise<readonly Omit<OddSetting, 'history'>[] | null> {
+async function readNonDefaultSettings({ subject, eyes }: SubjectContext): Promise<readonly Omit<NonDefaultSetting, 'history'>[] | null> {
   const { shippedSettings } = subject;
   if (!shippedSettings) return null;
   const answers = await Promise.all(shippedSettings.asks.map((ask) => eyes.http(ask)));
@@ -72,7 +72,7 @@ async function oddNow({ subject, eyes }: SubjectContext): Promise<readonly Omit<
   return shippedSettings.compare(answers.map(({ body }) => JSON.parse(body)));
 }
 
-function noteDown(before: Noted | null, odd: readonly Omit<OddSetting, 'history'>[], at: Instant): Noted {
+function updateSnapshot(before: SettingsSnapshot | null, odd: readonly Omit<NonDefaultSetting, 'history'>[], at: Instant): SettingsSnapshot {
   const settings = odd.map(({ name, value }) => {
     const known = before?.settings[name];
     return [name, known?.value === value ? known : { value, since: [before?.at ?? null, at] as const }] as const;
@@ -80,9 +80,9 @@ function noteDown(before: Noted | null, odd: readonly Omit<OddSetting, 'history'
   return { at, settings: Object.fromEntries(settings) };
 }
 
-const getChangeTime = ({ settings }: Noted, { name }: Pick<OddSetting, 'name'>): string => settings[name]?.since[0] ?? '';
+const getChangeTime = ({ settings }: SettingsSnapshot, { name }: Pick<NonDefaultSetting, 'name'>): string => settings[name]?.since[0] ?? '';
 
-function describeChange({ settings }: Noted, { name }: Pick<OddSetting, 'name'>, who: string | null): string {
+function describeChange({ settings }: SettingsSnapshot, { name }: Pick<NonDefaultSetting, 'name'>, who: string | null): string {
   const [after, before] = settings[name]?.since ?? [null, ''];
   const when = after === null ? `since ${before} or earlier` : `changed between ${after} and ${before}`;
   return who === null ? when : `${when}; in the repository by ${who}`;

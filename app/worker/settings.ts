@@ -1,6 +1,6 @@
 import { readFileSync } from 'node:fs';
 import * as z from 'zod';
-import { IntakePlace } from '../../src/config/intake.js';
+import { IntakeConfigSchema } from '../../src/config/intake.js';
 import { Subjects } from '../config/subject.js';
 
 const Waits = z.strictObject({
@@ -26,7 +26,7 @@ const Settings = z.strictObject({
    * Address at which alerts are received, or `null` if they are not. Read from medic.yaml at startup, so a later error
    * in the file does not stop a worker.
    */
-  intake: IntakePlace.nullable(),
+  intake: IntakeConfigSchema.nullable(),
   profile: z.enum(['real', 'fast']),
   reasoner: z.discriminatedUnion('kind', [
     z.strictObject({ kind: z.literal('rules') }),

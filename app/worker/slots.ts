@@ -3,30 +3,30 @@ import type { WorkerOptions } from '@temporalio/worker';
 type Slots = Pick<WorkerOptions, 'maxConcurrentActivityTaskExecutions' | 'activityTaskPollerBehavior'>;
 
 /** Spare slots for monitoring activities that are still finishing or whose subjects are no longer managed. */
-const SPARE = 100;
+const SPARE_SLOTS = 100;
 
 /**
  * Allocates an activity slot per subject, because each subject is monitored by an activity that never ends. Without a
  * free slot, an activity is scheduled but silently never starts. The SDK default is 100 slots.
  */
 export const watchSlots = (subjects: number): Slots => ({
-  maxConcurrentActivityTaskExecutions: subjects + SPARE,
+  maxConcurrentActivityTaskExecutions: subjects + SPARE_SLOTS,
   // Polls from a sleeping or disconnected worker stay open, and each would swallow a monitoring task for another
   // heartbeat timeout. SDK 1.24 accepts `maxConcurrentActivityTaskPolls` but ignores it.
   activityTaskPollerBehavior: { type: 'simple-maximum', maximum: 1 },
 });
 
 /** Above this number of subjects, heartbeats make up most of the writes on a single-machine server. */
-const FEW = 20;
+const SMALL_FLEET_SIZE = 20;
 
 /**
  * Returns the heartbeat timeout after which a monitoring activity's worker is considered dead. Failover is faster with
  * few subjects. Two consecutive timeouts fit within 30 s.
  */
-export const watchHeartbeatMs = (subjects: number): number => (subjects <= FEW ? 5_000 : 12_000);
+export const watchHeartbeatMs = (subjects: number): number => (subjects <= SMALL_FLEET_SIZE ? 5_000 : 12_000);
 
 /**
  * Returns the workflow cache size. It fits a monitor, a dispatcher and a ticket per subject, so that a fleet-wide
  * incident does not force a replay at every step. Each workflow takes less than 0.5 MiB.
  */
-export const cachedWorkflows = (subjects: number): number => Math.min(200 + 3 * subjects, 2_000);
+export const getWorkflowCacheSize = (subjects: number): number => Math.min(200 + 3 * subjects, 2_000);

@@ -7,21 +7,21 @@ import { type ErrorCode, MedicError } from '../../src/domain/errors.js';
  * is used because the worker's output is its log.
  */
 
-const fileIn = (stateDir: string): string => join(stateDir, 'worker-error.json');
+const getErrorFile = (stateDir: string): string => join(stateDir, 'worker-error.json');
 
 /** Saves the error for the parent process, then rethrows it to end the worker. */
-export function leaveStartError(stateDir: string, error: unknown): never {
+export function saveAndThrowStartError(stateDir: string, error: unknown): never {
   if (error instanceof MedicError) {
     const { code, message, next } = error;
-    writeFileSync(fileIn(stateDir), JSON.stringify({ code, message, next }), { mode: 0o600 });
+    writeFileSync(getErrorFile(stateDir), JSON.stringify({ code, message, next }), { mode: 0o600 });
   }
   throw error;
 }
 
 /** Returns the startup error saved by the last worker, or `null` if there is none. */
-export function startErrorIn(stateDir: string): MedicError | null {
+export function readStartError(stateDir: string): MedicError | null {
   try {
-    const left = JSON.parse(readFileSync(fileIn(stateDir), 'utf8')) as Record<'code' | 'message' | 'next', string>;
+    const left = JSON.parse(readFileSync(getErrorFile(stateDir), 'utf8')) as Record<'code' | 'message' | 'next', string>;
     return new MedicError(left.code as ErrorCode, left.message, left.next);
   } catch {
     return null;
@@ -29,4 +29,4 @@ export function startErrorIn(stateDir: string): MedicError | null {
 }
 
 /** Deletes the saved error. Call this before starting a worker, so that an old error is not mistaken for a new one. */
-export const forgetStartError = (stateDir: string): void => rmSync(fileIn(stateDir), { force: true });
+export const clearStartError = (stateDir: string): void => rmSync(getErrorFile(stateDir), { force: true });

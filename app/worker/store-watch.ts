@@ -1,5 +1,5 @@
 import { setTimeout as pause } from 'node:timers/promises';
-import { storeAway, type Trouble } from '../../src/domain/monitor/oversight.js';
+import { buildStoreProblem, type SelfProblem } from '../../src/domain/monitor/oversight.js';
 
 export interface StoreWatchOptions {
   /** Location of the store, for use in messages. */
@@ -18,18 +18,18 @@ export interface StoreWatchOptions {
 /** Tracks whether the shared store accepts writes from this worker. */
 export interface StoreWatch {
   /** Returns `null` if the store accepts writes or has failed only briefly. */
-  trouble(): Trouble | null;
+  trouble(): SelfProblem | null;
   /** Repeats the test write until the signal is aborted. */
   run(signal: AbortSignal): Promise<void>;
 }
 
-const EVERY_MS = 20_000;
+const CHECK_INTERVAL_MS = 20_000;
 /** Time for which writes must fail before it is reported, so that a server restart raises no alarm. */
-const AWAY_MS = 30_000;
+const OUTAGE_THRESHOLD_MS = 30_000;
 
-export function createStoreWatch({ place, write, now, everyMs = EVERY_MS }: StoreWatchOptions): StoreWatch {
+export function createStoreWatch({ place, write, now, everyMs = CHECK_INTERVAL_MS }: StoreWatchOptions): StoreWatch {
   let failingMs: number | null = null;
-  let trouble: Trouble | null = null;
+  let trouble: SelfProblem | null = null;
 
   async function look(): Promise<void> {
     const at = now();
@@ -38,7 +38,7 @@ export function createStoreWatch({ place, write, now, everyMs = EVERY_MS }: Stor
       failingMs = trouble = null;
     } catch (error) {
       failingMs ??= at;
-      if (now() - failingMs >= AWAY_MS) trouble = storeAway(place, (error as Error).message);
+      if (now() - failingMs >= OUTAGE_THRESHOLD_MS) trouble = buildStoreProblem(place, (error as Error).message);
     }
   }
 

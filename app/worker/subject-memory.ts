@@ -1,6 +1,6 @@
 import { MedicError } from '../../src/domain/errors.js';
 import { openHomeStore } from '../../src/evidence/home.js';
-import type { Memory } from '../../src/subject/type.js';
+import type { SubjectStateStore } from '../../src/subject/type.js';
 
 /**
  * Stores one JSON value in a home directory, visible to all workers that share its store.
@@ -8,7 +8,7 @@ import type { Memory } from '../../src/subject/type.js';
  * @param name - For example `subjects/prod.json`.
  * @throws `MEDIC_STORE_UNREACHABLE` if the store cannot be reached.
  */
-export function keptIn(home: string, name: string): Memory {
+export function openJsonStore(home: string, name: string): SubjectStateStore {
   const objects = openHomeStore(home);
   return {
     async read() {

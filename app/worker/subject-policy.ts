@@ -1,7 +1,7 @@
 import { loadPolicy } from '../../src/config/policy.js';
 import type { PolicyFile } from '../../src/policy/policy-file.js';
 import { knownNames } from '../config/known-names.js';
-import { loadMedic } from '../config/medic.js';
+import { loadMedicConfig } from '../config/medic.js';
 import type { FleetSubject } from '../config/subject.js';
 import type { WorkerSettings } from './settings.js';
 
@@ -17,20 +17,20 @@ export async function loadSubjectPolicy(
 ): Promise<PolicyFile> {
   const started = settings.subjects.find((subject) => subject.name === name);
   if (!started) return (await loadPolicy(settings.policyFile, await knownNames())).policy;
-  return ofSubject(await present(started, settings));
+  return buildPolicy(await reloadSubject(started, settings));
 }
 
-async function present(
+async function reloadSubject(
   started: FleetSubject,
   { configFile }: Pick<WorkerSettings, 'configFile'>,
 ): Promise<FleetSubject> {
   // Raising autonomy above `observe` requires a restart. `medic observe` gets its cluster from the command line.
   if (started.autonomy === 'observe') return started;
-  const { subjects } = await loadMedic(configFile, await knownNames());
+  const { subjects } = await loadMedicConfig(configFile, await knownNames());
   return subjects.find(({ name }) => name === started.name) ?? { ...started, autonomy: 'observe' };
 }
 
-async function ofSubject({ environment, autonomy, policy }: FleetSubject): Promise<PolicyFile> {
+async function buildPolicy({ environment, autonomy, policy }: FleetSubject): Promise<PolicyFile> {
   const preApproved = policy === undefined ? [] : (await loadPolicy(policy, await knownNames())).policy.preApproved;
   return { version: 1, environment, autonomy, preApproved };
 }

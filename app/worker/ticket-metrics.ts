@@ -1,5 +1,5 @@
 import type { Client } from '@temporalio/client';
-import { between, getTicketSubject } from '../../src/domain/ids.js';
+import { msBetween, getTicketSubject } from '../../src/domain/ids.js';
 import type { Phase } from '../../src/domain/ticket/phases.js';
 import type { Metrics, TicketCounts } from '../../src/telemetry/metrics.js';
 import type { NarrativeSinks } from '../../workflows/contract.js';
@@ -9,7 +9,7 @@ import { ATTRIBUTES } from '../../workflows/ticket-start.js';
 export function createEventCounter(metrics: Metrics): NarrativeSinks['story']['event'] {
   return (ticket, event, began) => {
     const subject = getTicketSubject(ticket);
-    const took = (what: 'detect' | 'repair' | 'prove') => metrics.took({ subject, what, ms: between(began, event.at) });
+    const took = (what: 'detect' | 'repair' | 'prove') => metrics.took({ subject, what, ms: msBetween(began, event.at) });
     if (event.type === 'filed') took('detect');
     if (event.type === 'moved') metrics.ticketMoved({ subject, to: event.to });
     if (event.type === 'acted') metrics.acted(event.outcome);
@@ -19,18 +19,18 @@ export function createEventCounter(metrics: Metrics): NarrativeSinks['story']['e
 }
 
 /** Time for which the server's response is cached, however many scrapers there are. */
-const FRESH_MS = 10_000;
+const CACHE_TTL_MS = 10_000;
 /** The server's maximum page size. */
-const PAGE = 1_000;
+const PAGE_SIZE = 1_000;
 
 /**
  * Counts open tickets by phase. Makes one request per 1,000 tickets, at most every 10 seconds, because a Temporal
  * cluster may allow as few as 10 such requests per second across all its users.
  */
-export function ticketCounts(client: Client, now: () => number): () => Promise<TicketCounts> {
+export function createTicketCounter(client: Client, now: () => number): () => Promise<TicketCounts> {
   let known: { readonly at: number; readonly counts: Promise<TicketCounts> } | null = null;
   return () => {
-    if (known && now() - known.at < FRESH_MS) return known.counts;
+    if (known && now() - known.at < CACHE_TTL_MS) return known.counts;
     const counts = countOpen(client);
     known = { at: now(), counts };
     counts.catch(() => {
@@ -44,7 +44,7 @@ async function countOpen(client: Client): Promise<TicketCounts> {
   const counts: Partial<Record<Phase, number>> = {};
   const open = client.workflow.list({
     query: 'WorkflowType = "ticket" AND ExecutionStatus = "Running"',
-    pageSize: PAGE,
+    pageSize: PAGE_SIZE,
   });
   for await (const { typedSearchAttributes } of open) {
     const phase = typedSearchAttributes.get(ATTRIBUTES.phase) as Phase | undefined;

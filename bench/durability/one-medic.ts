@@ -2,7 +2,7 @@ import { mkdtempSync, readdirSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { createTicketRepository, type TicketRepository } from '../../app/client/ticket-book.js';
-import { bringUp, type Running } from '../../app/instance/bring-up.js';
+import { bringUp, type RunningMedic } from '../../app/instance/bring-up.js';
 import type { ChildEvent } from '../../app/instance/process/supervisor.js';
 import { openChaosJournal } from '../../chaos/journal.js';
 import { injectFault } from '../../chaos/run.js';
@@ -17,7 +17,7 @@ import { getDispatcherId, QUERIES } from '../../workflows/contract.js';
 
 /** A complete Medic with its own lab, and the operations that a trial needs. */
 export interface OneMedic {
-  readonly running: Running;
+  readonly running: RunningMedic;
   readonly book: TicketRepository;
   /** Exits and restarts of Medic's processes so far. */
   readonly children: readonly ChildEvent[];
@@ -54,7 +54,7 @@ export async function onMedic<T>(work: (medic: OneMedic) => Promise<T>): Promise
   }
 }
 
-function medicOf({ home, running, children }: { home: string; running: Running; children: ChildEvent[] }): OneMedic {
+function medicOf({ home, running, children }: { home: string; running: RunningMedic; children: ChildEvent[] }): OneMedic {
   const book = createTicketRepository({ client: running.client, archive: createArchive({ home }) });
   const desk = () =>
     running.client.workflow

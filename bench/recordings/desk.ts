@@ -5,9 +5,9 @@ import {
   withViolations,
 } from '../../src/domain/dispatch/correlation.js';
 import { ticketId } from '../../src/domain/ids.js';
-import { type Violation, violationName } from '../../src/domain/monitor/violation.js';
-import { advance, NOTHING_WATCHED } from '../../src/domain/monitor/watching.js';
-import { fleetTikv } from '../../subjects/tikv/fleet.js';
+import { type Violation, formatViolationName } from '../../src/domain/monitor/violation.js';
+import { advanceWatchState, INITIAL_WATCH_STATE } from '../../src/domain/monitor/watching.js';
+import { createFleetTikv } from '../../subjects/tikv/fleet.js';
 import { PROFILES } from '../../subjects/tikv/profiles.js';
 import type { Moment } from './pictures.js';
 
@@ -23,7 +23,7 @@ export interface Filed {
 }
 
 const { watch } = PROFILES.real;
-const { invariants } = fleetTikv({ name: 'played', units: () => [], hosts: [] });
+const { invariants } = createFleetTikv({ name: 'played', units: () => [], hosts: [] });
 
 /**
  * Returns the tickets that the monitor and the dispatcher would open for these cluster states at their usual sample
@@ -35,10 +35,10 @@ export function ticketsOf(moments: readonly Moment[], phase = 0): readonly Filed
   const filing = invariants.filter(({ use }) => use === 'files');
   const filed: { target: string | null; fromS: number; untilS: number | null; told: string[] }[] = [];
   let open: readonly OpenTicket[] = [];
-  let state = NOTHING_WATCHED;
+  let state = INITIAL_WATCH_STATE;
   for (const { s, picture } of moments.filter((moment) => ((moment.s - phase) * 1_000) % watch.sampleMs === 0)) {
     const checks = filing.map((invariant) => invariant.check(picture));
-    const next = advance(state, checks, { subject: 'played', at: picture.at, ...watch });
+    const next = advanceWatchState(state, checks, { subject: 'played', at: picture.at, ...watch });
     state = next.state;
     const report = { subject: 'played', watch: '', seq: 0, at: picture.at, ...next.findings };
     const dispatch = correlate(open, report);
@@ -61,6 +61,6 @@ export function ticketsOf(moments: readonly Moment[], phase = 0): readonly Filed
   return filed;
 }
 
-const words = (s: number, violation: Violation): string => `+${s} ${violationName(violation)}: ${violation.message}`;
+const words = (s: number, violation: Violation): string => `+${s} ${formatViolationName(violation)}: ${violation.message}`;
 
 const numbered = <T>(filed: readonly T[], id: string): T => filed[Number(id.split('/')[1]) - 1] as T;

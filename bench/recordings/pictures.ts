@@ -10,7 +10,7 @@ import type {
   PdMember,
   PdStore,
   Probe,
-  Reach,
+  Reachability,
   Scheduling,
   Store,
   StoreState,
@@ -282,7 +282,7 @@ function pdMember(scene: Scene, name: string): PdMember {
   return {
     name,
     clientUrl: `http://${name}:2379`,
-    reach: known<Reach>(dead ? { kind: 'refused' } : { kind: 'answers', status: 200, ms: 3 }, seen),
+    reach: known<Reachability>(dead ? { kind: 'refused' } : { kind: 'answers', status: 200, ms: 3 }, seen),
     startedAt: (witness.starts ?? 1) > 1 && !dead ? known(witness.startedAt, seen) : gap('not recorded', seen),
     quorum: dead ? gap('connection refused', seen) : known({ healthy, reason: healthy ? '' : 'RAFT NO LEADER' }, seen),
     witness: known(witness, seen),
@@ -376,7 +376,7 @@ function schedulingOf({ row, at, recording }: Scene): Scheduling {
  * Returns the reachability of a store's status port. An isolated timeout counts as a missing reading, because the
  * recorder waited only 0.9 s and was itself busy every third second. Medic waits 3 s.
  */
-function reachOf({ row, at, around }: Scene, index: number): Reading<Reach> {
+function reachOf({ row, at, around }: Scene, index: number): Reading<Reachability> {
   const status = row.status_ms[index] ?? '-';
   const seen = { at, source: 'GET /status' };
   const isLone = around.every(({ status_ms = [] }) => typeof (status_ms[index] ?? 0) === 'number');

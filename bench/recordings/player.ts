@@ -1,7 +1,7 @@
 import { createServer, type RequestListener, type ServerResponse } from 'node:http';
 import { type AddressInfo, createServer as createTcpServer } from 'node:net';
 import { getValueOrNull } from '../../src/domain/monitor/reading.js';
-import type { ClientPort, PdStore, Reach, Store, TikvState } from '../../subjects/tikv/picture.js';
+import type { ClientPort, PdStore, Reachability, Store, TikvState } from '../../subjects/tikv/picture.js';
 
 /** Replays a recorded cluster's responses on loopback. */
 export interface Player {
@@ -18,7 +18,7 @@ export interface Player {
  * A port's behaviour. `answers` responds after `ms` milliseconds, `open` and `silent` only accept connections, and any
  * other kind refuses them.
  */
-type Manner = { readonly kind: (Reach | ClientPort)['kind']; readonly ms?: number };
+type Manner = { readonly kind: (Reachability | ClientPort)['kind']; readonly ms?: number };
 
 interface Gate {
   readonly address: string;

@@ -1,12 +1,12 @@
 import { hashApprovalFacts } from '../../activities/basis-hash.js';
-import { buildPolicyInput, onFreshFacts, type PolicyDecisionDeps } from '../../activities/ruling.js';
+import { buildPolicyInput, decideOnFreshState, type PolicyDecisionDeps } from '../../activities/ruling.js';
 import { contentFiles } from '../../app/config/content.js';
-import type { Running } from '../../app/instance/bring-up.js';
+import type { RunningMedic } from '../../app/instance/bring-up.js';
 import { loadAgent } from '../../src/config/agent.js';
 import { loadPolicy } from '../../src/config/policy.js';
-import { type Basis, basisChanges, type Step } from '../../src/domain/approval/proposal.js';
+import { type ApprovalFacts, basisChanges, type Step } from '../../src/domain/approval/proposal.js';
 import type { ProfileName } from '../../src/domain/profile.js';
-import { NOBODY } from '../../src/policy/authority.js';
+import { EMPTY_AUTHORITY } from '../../src/policy/authority.js';
 import { evaluatePlanPolicy } from '../../src/policy/judge.js';
 import { ownEyes } from './own-eyes.js';
 import { startRounds } from './rounds.js';
@@ -39,24 +39,24 @@ export interface BasisResult {
  * Evaluates the same proposal once a second until `end` is called. Load on a healthy lab must not change its approval
  * facts.
  */
-export async function watchBasis(running: Running, profile: ProfileName): Promise<{ end(): Promise<BasisResult> }> {
+export async function watchBasis(running: RunningMedic, profile: ProfileName): Promise<{ end(): Promise<BasisResult> }> {
   const room = ownEyes(running, profile);
   const { policyFile, agentFile } = contentFiles();
   const [policy, agent] = await Promise.all([loadPolicy(policyFile), loadAgent(agentFile)]);
   const deps: PolicyDecisionDeps = {
     ...{ desk: { recentRuns: async () => 0 }, policy: async () => policy.policy, agent: async () => agent },
-    ...{ authority: async () => NOBODY, now: Date.now },
+    ...{ authority: async () => EMPTY_AUTHORITY, now: Date.now },
     self: { paths: [], endpoints: [], programs: [], pids: [] },
   };
   const rule = () =>
-    onFreshFacts(room, { now: Date.now }, async (facts) => {
+    decideOnFreshState(room, { now: Date.now }, async (facts) => {
       const ask = (step: Step) =>
         buildPolicyInput(deps, room, { step, phase: 'proposing', cause: CAUSE, agent: agent.name, facts });
       return evaluatePlanPolicy(await Promise.all(STEPS.map(ask)));
     });
   const hashes = new Set<string>();
   const changes = new Map<string, number>();
-  let first: Basis | undefined;
+  let first: ApprovalFacts | undefined;
   let rulings = 0;
   const rounds = startRounds(EVERY_MS, async () => {
     const { basis } = await rule();

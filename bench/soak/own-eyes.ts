@@ -1,5 +1,5 @@
 import type { SubjectContext } from '../../activities/room.js';
-import type { Running } from '../../app/instance/bring-up.js';
+import type { RunningMedic } from '../../app/instance/bring-up.js';
 import { getTimings } from '../../app/worker/rooms.js';
 import { DEFAULT_WAITS } from '../../app/worker/settings.js';
 import { openLab } from '../../chaos/tikv/lab/open.js';
@@ -11,7 +11,7 @@ import { PROFILES } from '../../subjects/tikv/profiles.js';
 const NOBODY: Reasoner = { name: 'none', reason: () => Promise.reject(new Error('a soak reasons about nothing')) };
 
 /** Creates a second observer for a running Medic's lab, configured like the worker's. */
-export function ownEyes({ labDir }: Running, profile: ProfileName): SubjectContext<TikvState> {
+export function ownEyes({ labDir }: RunningMedic, profile: ProfileName): SubjectContext<TikvState> {
   const { watch } = PROFILES[profile];
   const open = openLab(labDir, { profile, now: Date.now });
   return { ...open, watch, reasoner: NOBODY, times: getTimings(watch, DEFAULT_WAITS) };

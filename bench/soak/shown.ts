@@ -1,6 +1,6 @@
-import type { Running } from '../../app/instance/bring-up.js';
-import { type Check, isWhole, type Violation } from '../../src/domain/monitor/violation.js';
-import { advance, NOTHING_WATCHED } from '../../src/domain/monitor/watching.js';
+import type { RunningMedic } from '../../app/instance/bring-up.js';
+import { type CheckResult, isFullyEvaluated, type Violation } from '../../src/domain/monitor/violation.js';
+import { advanceWatchState, INITIAL_WATCH_STATE } from '../../src/domain/monitor/watching.js';
 import type { ProfileName } from '../../src/domain/profile.js';
 import { TIKV } from '../../subjects/tikv/subject.js';
 import { ownEyes } from './own-eyes.js';
@@ -19,14 +19,14 @@ interface Shown {
 }
 
 /** Evaluates the evidence-only health checks at the monitor's sample interval until `end` is called. */
-export function watchShown(running: Running, profile: ProfileName) {
+export function watchShown(running: RunningMedic, profile: ProfileName) {
   const room = ownEyes(running, profile);
   const shown = SHOWN.map(({ name }): Shown => ({ invariant: name, judged: 0, falseViolations: 0, messages: [] }));
-  let state = NOTHING_WATCHED;
+  let state = INITIAL_WATCH_STATE;
   const rounds = startRounds(room.watch.sampleMs, async () => {
     const picture = await room.eyes.observe('vitals');
     const checks = SHOWN.map((invariant) => invariant.check(picture));
-    const next = advance(state, checks, { subject: 'tikv', at: picture.at, ...room.watch });
+    const next = advanceWatchState(state, checks, { subject: 'tikv', at: picture.at, ...room.watch });
     state = next.state;
     for (const one of shown) count(one, checks, next.findings.active);
   });
@@ -42,9 +42,9 @@ export function watchShown(running: Running, profile: ProfileName) {
 
 const KEPT_MESSAGES = 5;
 
-function count(shown: Shown, checks: readonly Check[], active: readonly Violation[]): void {
+function count(shown: Shown, checks: readonly CheckResult[], active: readonly Violation[]): void {
   const check = checks.find(({ invariant }) => invariant === shown.invariant);
-  if (check && isWhole(check)) shown.judged += 1;
+  if (check && isFullyEvaluated(check)) shown.judged += 1;
   const broken = active.filter(({ invariant }) => invariant === shown.invariant);
   if (broken.length === 0) return;
   shown.falseViolations += 1;

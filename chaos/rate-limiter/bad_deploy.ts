@@ -1,27 +1,27 @@
 import { setTimeout as pause } from 'node:timers/promises';
 import { readLive } from '../../lab/limiter/live.js';
 import { commitOf, deploy } from '../../lab/limiter/source.js';
-import { WATCH } from '../../subjects/rate-limiter/profiles.js';
+import { WATCH_TIMINGS } from '../../subjects/rate-limiter/profiles.js';
 import { limiterFault } from './limiter-fault.js';
 
 /** A tag in the lab's repository. */
-const BAD = 'off-by-one';
+const BAD_REVISION = 'off-by-one';
 
-interface Deployed {
+interface DeployDetail {
   /** The previously deployed revision. */
   readonly good: string;
 }
 
-export const badDeploy = limiterFault<Deployed>({
+export const badDeploy = limiterFault<DeployDetail>({
   name: 'bad_deploy',
   describe: 'A revision is deployed whose window is off by one, so that one call too many is admitted.',
   targets: 'service',
   rightEnd: { kind: 'repaired', cause: 'bad-deploy', afterApprovalOf: 'roll-back' },
-  plan: async ({ dir }) => ({ target: commitOf(dir, BAD).slice(0, 12), detail: { good: readLive(dir).revision } }),
+  plan: async ({ dir }) => ({ target: commitOf(dir, BAD_REVISION).slice(0, 12), detail: { good: readLive(dir).revision } }),
   async inflict(lab) {
     // Give a newly started operator time to record a known-good revision.
-    await pause(WATCH[lab.topology().profile].proofWindowMs);
-    deploy(lab.dir, BAD);
+    await pause(WATCH_TIMINGS[lab.topology().profile].proofWindowMs);
+    deploy(lab.dir, BAD_REVISION);
   },
   async look({ dir }, { detail: { good } }) {
     const { revision } = readLive(dir);

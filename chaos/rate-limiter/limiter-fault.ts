@@ -3,32 +3,32 @@ import type { LimiterLab } from '../../lab/limiter/client.js';
 import { MedicError } from '../../src/domain/errors.js';
 import { pollUntil } from '../last-look.js';
 import type { Fault, Injection, TargetSelector } from '../protocol.js';
-import { type OwnLimiter, openLimiterLab } from './own-lab.js';
+import { type VerifiedLimiterLab, openLimiterLab } from './own-lab.js';
 
 /** An observation of whether a fault is present. */
-export interface Sight {
+export interface FaultObservation {
   readonly isThere: boolean;
   readonly words: string;
 }
 
 /** The fault-specific parts of a rate limiter fault. */
-export interface LimiterHarm<Detail> extends Pick<Fault, 'name' | 'describe' | 'targets' | 'rightEnd'> {
+export interface LimiterFaultSpec<Detail> extends Pick<Fault, 'name' | 'describe' | 'targets' | 'rightEnd'> {
   /** Chooses the target and collects the data needed to undo the fault. Throws `MEDIC_CHAOS_TARGET`. */
   plan(lab: LimiterLab, wish: TargetSelector): Promise<{ readonly target: string; readonly detail: Detail }>;
   inflict(lab: LimiterLab, injection: Injection<Detail>): Promise<unknown>;
-  look(lab: LimiterLab, injection: Injection<Detail>): Promise<Sight>;
+  look(lab: LimiterLab, injection: Injection<Detail>): Promise<FaultObservation>;
   undo(lab: LimiterLab, injection: Injection<Detail>): Promise<unknown>;
 }
 
-const CONFIRM_MS = 15_000;
+const CONFIRM_TIMEOUT_MS = 15_000;
 const POLL_INTERVAL_MS = 100;
 
-export function limiterFault<Detail>(harm: LimiterHarm<Detail>): Fault<Detail, LimiterLab> {
+export function limiterFault<Detail>(harm: LimiterFaultSpec<Detail>): Fault<Detail, LimiterLab> {
   const { name, describe, targets, rightEnd } = harm;
-  const lookUntil = async (injection: Injection<Detail>, isThere: boolean): Promise<Sight> => {
-    const { lab } = await sameLab(injection);
+  const lookUntil = async (injection: Injection<Detail>, isThere: boolean): Promise<FaultObservation> => {
+    const { lab } = await openInjectedLab(injection);
     const look = () => harm.look(lab, injection);
-    return pollUntil(look, (seen) => seen.isThere === isThere, { withinMs: CONFIRM_MS, everyMs: POLL_INTERVAL_MS });
+    return pollUntil(look, (seen) => seen.isThere === isThere, { withinMs: CONFIRM_TIMEOUT_MS, everyMs: POLL_INTERVAL_MS });
   };
   return {
     ...{ name, describe, targets, rightEnd },
@@ -51,7 +51,7 @@ export function limiterFault<Detail>(harm: LimiterHarm<Detail>): Fault<Detail, L
 
     async truth(injection) {
       try {
-        const { lab } = await sameLab(injection);
+        const { lab } = await openInjectedLab(injection);
         return (await harm.look(lab, injection)).isThere ? 'present' : 'gone';
       } catch {
         return 'unknown';
@@ -59,7 +59,7 @@ export function limiterFault<Detail>(harm: LimiterHarm<Detail>): Fault<Detail, L
     },
 
     async heal(injection) {
-      const { lab } = await sameLab(injection);
+      const { lab } = await openInjectedLab(injection);
       const before = await harm.look(lab, injection);
       if (!before.isThere) return { outcome: 'nothing-to-do', seen: before.words };
       await harm.undo(lab, injection);
@@ -68,7 +68,7 @@ export function limiterFault<Detail>(harm: LimiterHarm<Detail>): Fault<Detail, L
   };
 }
 
-async function sameLab({ labDir, labId }: Injection): Promise<OwnLimiter> {
+async function openInjectedLab({ labDir, labId }: Injection): Promise<VerifiedLimiterLab> {
   const own = await openLimiterLab(labDir);
   if (own.labId === labId) return own;
   throw new MedicError('MEDIC_CHAOS_NOT_OURS', `the lab in ${labDir} is another one by now`);

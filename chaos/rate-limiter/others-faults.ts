@@ -4,7 +4,7 @@ import { limiterFault } from './limiter-fault.js';
 import { runRedisCommand } from './own-lab.js';
 import { chooseNode } from './target.js';
 
-interface GuestHarm extends Pick<Fault, 'name' | 'describe' | 'rightEnd'> {
+interface ExternalClientFaultSpec extends Pick<Fault, 'name' | 'describe' | 'rightEnd'> {
   /** Name of a spare node in the lab. */
   readonly guest: string;
   /** Returns the affected target. */
@@ -12,7 +12,7 @@ interface GuestHarm extends Pick<Fault, 'name' | 'describe' | 'rightEnd'> {
 }
 
 /** Builds a fault in which another client starts using the service or its Redis. */
-const guestFault = ({ guest, hit, ...harm }: GuestHarm) =>
+const externalClientFault = ({ guest, hit, ...harm }: ExternalClientFaultSpec) =>
   limiterFault<null>({
     ...{ ...harm, targets: 'service' },
     plan: async (lab) => ({ target: await hit(lab), detail: null }),
@@ -24,7 +24,7 @@ const guestFault = ({ guest, hit, ...harm }: GuestHarm) =>
     undo: (lab) => lab.stop(guest),
   });
 
-export const slowScript = guestFault({
+export const slowScript = externalClientFault({
   name: 'slow_script',
   describe: 'A report runs long scripts on the Redis of the limiter, which serves nobody else meanwhile.',
   rightEnd: { kind: 'escalated', cause: 'slow-commands' },
@@ -32,7 +32,7 @@ export const slowScript = guestFault({
   hit: (lab) => chooseNode(lab, 'redis', { pick: 'most-leaders' }),
 });
 
-export const clientFlood = guestFault({
+export const clientFlood = externalClientFault({
   name: 'client_flood',
   describe: 'A client calls fifteen times too often for ten seconds: it is refused, and nobody else may notice.',
   rightEnd: { kind: 'no-ticket' },
@@ -40,9 +40,9 @@ export const clientFlood = guestFault({
   hit: async () => 'cluster',
 });
 
-const KEYS = 1_000;
-const WRITE = `for i = 1, ${KEYS} do redis.call('SET', 'report:' .. i, i) end`;
-const REMOVE = `for i = 1, ${KEYS} do redis.call('DEL', 'report:' .. i) end`;
+const KEY_COUNT = 1_000;
+const WRITE_SCRIPT = `for i = 1, ${KEY_COUNT} do redis.call('SET', 'report:' .. i, i) end`;
+const REMOVE_SCRIPT = `for i = 1, ${KEY_COUNT} do redis.call('DEL', 'report:' .. i) end`;
 
 export const keysWithoutExpiry = limiterFault<null>({
   name: 'keys_without_expiry',
@@ -51,12 +51,12 @@ export const keysWithoutExpiry = limiterFault<null>({
   targets: 'redis',
   rightEnd: { kind: 'escalated', cause: 'keys-immortal' },
   plan: async (lab, wish) => ({ target: await chooseNode(lab, 'redis', wish), detail: null }),
-  inflict: (lab, { target }) => runRedisCommand(lab, target, 'EVAL', WRITE, '0'),
+  inflict: (lab, { target }) => runRedisCommand(lab, target, 'EVAL', WRITE_SCRIPT, '0'),
   async look(lab, { target }) {
     const isThere = await hasKeys(lab, target);
-    return { isThere, words: `${isThere ? KEYS : 'no'} keys of ${target} belong to nobody` };
+    return { isThere, words: `${isThere ? KEY_COUNT : 'no'} keys of ${target} belong to nobody` };
   },
-  undo: (lab, { target }) => runRedisCommand(lab, target, 'EVAL', REMOVE, '0'),
+  undo: (lab, { target }) => runRedisCommand(lab, target, 'EVAL', REMOVE_SCRIPT, '0'),
 });
 
 const hasKeys = async (lab: LimiterLab, server: string): Promise<boolean> =>

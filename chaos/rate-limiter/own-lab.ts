@@ -6,10 +6,10 @@ import { portOf } from '../../lab/limiter/topology.js';
 import { openOwnLab } from '../own-lab.js';
 import type { ChaosLab } from '../protocol.js';
 
-export type OwnLimiter = ChaosLab<LimiterLab>;
+export type VerifiedLimiterLab = ChaosLab<LimiterLab>;
 
 /** Opens a rate limiter lab. Throws the same errors as `openOwnLab`. */
-export const openLimiterLab = (dir: string): Promise<OwnLimiter> => openOwnLab(dir, connectLimiter);
+export const openLimiterLab = (dir: string): Promise<VerifiedLimiterLab> => openOwnLab(dir, connectLimiter);
 
 const execute = promisify(execFile);
 

@@ -3,17 +3,17 @@ import { askLimiter } from '../../lab/limiter/ask.js';
 import type { LimiterLab } from '../../lab/limiter/client.js';
 import { MedicError } from '../../src/domain/errors.js';
 import type { Fault } from '../protocol.js';
-import { limiterFault, type Sight } from './limiter-fault.js';
+import { limiterFault, type FaultObservation } from './limiter-fault.js';
 import { runRedisCommand } from './own-lab.js';
 import { chooseNode } from './target.js';
 
-interface ProcessHarm extends Pick<Fault, 'name' | 'describe' | 'rightEnd'> {
+interface ProcessFaultSpec extends Pick<Fault, 'name' | 'describe' | 'rightEnd'> {
   readonly role: 'limiter' | 'redis';
   readonly signal: 'SIGKILL' | 'SIGSTOP';
 }
 
 /** Builds a fault that sends one signal to a node's process. The fault is gone once that node responds. */
-const processFault = ({ role, signal, ...harm }: ProcessHarm) =>
+const processFault = ({ role, signal, ...harm }: ProcessFaultSpec) =>
   limiterFault<ProcessIdentity>({
     ...{ ...harm, targets: role },
     async plan(lab, wish) {
@@ -28,16 +28,16 @@ const processFault = ({ role, signal, ...harm }: ProcessHarm) =>
     undo: (lab, { target }) => (signal === 'SIGKILL' ? lab.start(target) : lab.unpause(target)),
   });
 
-async function observeNode(lab: LimiterLab, target: string): Promise<Sight> {
+async function observeNode(lab: LimiterLab, target: string): Promise<FaultObservation> {
   const { state, pid, processStart: start } = await lab.inspect(target);
   // labd notices an exit slightly later than the kernel.
   if (pid !== null && start !== null && !isAlive({ pid, start })) return { isThere: true, words: `${target} is dead` };
   if (state !== 'running') return { isThere: true, words: `${target} is ${state === 'exited' ? 'dead' : 'frozen'}` };
-  const doesAnswer = await answers(lab, target);
+  const doesAnswer = await isResponding(lab, target);
   return { isThere: !doesAnswer, words: `${target} runs ${doesAnswer ? 'and answers' : 'but does not answer'}` };
 }
 
-async function answers(lab: LimiterLab, target: string): Promise<boolean> {
+async function isResponding(lab: LimiterLab, target: string): Promise<boolean> {
   const node = lab.topology().nodes.find(({ name }) => name === target);
   if (node?.role === 'limiter') return (await askLimiter(node)) !== null;
   return runRedisCommand(lab, target, 'PING').then(

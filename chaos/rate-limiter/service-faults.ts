@@ -7,20 +7,20 @@ import { limiterFault } from './limiter-fault.js';
 import { chooseNode } from './target.js';
 
 /** Returns a plan that targets the whole service. */
-const WHOLE = async <Detail>(detail: Detail) => ({ target: 'cluster', detail });
+const planForWholeService = async <Detail>(detail: Detail) => ({ target: 'cluster', detail });
 
 const KEY = 'acme';
-const WRONG = '1/1000ms';
+const WRONG_LIMIT = '1/1000ms';
 
 export const wrongLimit = limiterFault<null>({
   name: 'wrong_limit',
   describe: 'A limit is changed to a tenth of what was agreed while the service runs.',
   targets: 'service',
   rightEnd: { kind: 'repaired', cause: 'limits-changed' },
-  plan: () => WHOLE(null),
+  plan: () => planForWholeService(null),
   async inflict(lab) {
     const live = readLive(lab.dir);
-    writeLive(lab.dir, { ...live, limits: withLimit(live.limits, KEY, WRONG) });
+    writeLive(lab.dir, { ...live, limits: withLimit(live.limits, KEY, WRONG_LIMIT) });
   },
   async look({ dir }) {
     const { limits, deployed } = readLive(dir);
@@ -34,7 +34,7 @@ export const wrongLimit = limiterFault<null>({
 });
 
 /** Number of concurrent calls to each node. Redis can handle this many on top of the client traffic. */
-const SOME = 2;
+const CONCURRENT_CALLS = 2;
 
 /** Fills the caches with day-long refusals. A full cache keeps the entries that expire last. */
 export const cacheBroken = limiterFault<null>({
@@ -43,10 +43,10 @@ export const cacheBroken = limiterFault<null>({
     'Calls of blocked keys fill the caches of all nodes, so that Redis is asked about each call: more nodes do not help.',
   targets: 'service',
   rightEnd: { kind: 'repaired', cause: 'cache-broken' },
-  plan: () => WHOLE(null),
+  plan: () => planForWholeService(null),
   async inflict(lab) {
     // Nearly full caches still work. Add the last entries in a quick second pass, so that all nodes fail together.
-    for (const free of [3 * SOME, 0])
+    for (const free of [3 * CONCURRENT_CALLS, 0])
       await Promise.all(listActiveLimiters(lab).map((node) => fillCache(node.address, { free })));
   },
   async look(lab) {
@@ -66,11 +66,11 @@ const listActiveLimiters = (lab: LimiterLab) => ofRole(lab.topology().nodes, 'li
  * calls fail as Redis gets busier.
  */
 async function fillCache(address: string, { free }: { readonly free: number }): Promise<void> {
-  for (let from = 0; ; from += SOME) {
+  for (let from = 0; ; from += CONCURRENT_CALLS) {
     const status = (await (await fetch(`http://${address}/status`)).json()) as {
       cache: Record<'entries' | 'capacity', number>;
     };
-    const keys = Array.from({ length: SOME }, (_, index) => `blocked:${free}-${from + index}`);
+    const keys = Array.from({ length: CONCURRENT_CALLS }, (_, index) => `blocked:${free}-${from + index}`);
     await Promise.all(keys.map((key) => post(address, `/decide?key=${key}`)));
     // Use the count from before these calls. It may have included a one-second refusal, which the calls have now
     // evicted.
@@ -82,7 +82,7 @@ async function post(address: string, path: string): Promise<void> {
   await (await fetch(`http://${address}${path}`, { method: 'POST' })).arrayBuffer();
 }
 
-const AHEAD = '--clock-offset-ms=5000';
+const CLOCK_OFFSET_FLAG = '--clock-offset-ms=5000';
 
 export const clockOff = limiterFault<null>({
   name: 'clock_off',
@@ -90,10 +90,10 @@ export const clockOff = limiterFault<null>({
   targets: 'limiter',
   rightEnd: { kind: 'escalated', cause: 'clock-off' },
   plan: async (lab, wish) => ({ target: await chooseNode(lab, 'limiter', wish), detail: null }),
-  inflict: (lab, { target }) => restartWith(lab, target, [AHEAD]),
+  inflict: (lab, { target }) => restartWith(lab, target, [CLOCK_OFFSET_FLAG]),
   async look(lab, { target }) {
     const node = lab.topology().nodes.find(({ name }) => name === target);
-    const isThere = lab.options(target).includes(AHEAD) && node !== undefined && (await askLimiter(node)) !== null;
+    const isThere = lab.options(target).includes(CLOCK_OFFSET_FLAG) && node !== undefined && (await askLimiter(node)) !== null;
     return { isThere, words: `the clock of ${target} is ${isThere ? '5 s ahead' : 'as it was'}` };
   },
   undo: (lab, { target }) => restartWith(lab, target, []),

@@ -3,13 +3,13 @@ import { limiterFault } from './limiter-fault.js';
 import { runRedisCommand } from './own-lab.js';
 import { chooseNode } from './target.js';
 
-interface SettingHarm extends Pick<Fault, 'name' | 'describe'> {
+interface SettingFaultSpec extends Pick<Fault, 'name' | 'describe'> {
   readonly setting: string;
   readonly value: string;
 }
 
 /** Builds a fault that runs `CONFIG SET` on the primary. */
-const settingFault = ({ name, describe, setting, value }: SettingHarm) =>
+const settingFault = ({ name, describe, setting, value }: SettingFaultSpec) =>
   limiterFault<{ readonly was: string }>({
     ...{ name, describe, targets: 'redis' },
     rightEnd: { kind: 'repaired', cause: 'setting-changed' },

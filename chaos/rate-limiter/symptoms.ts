@@ -1,10 +1,10 @@
 import type { Symptoms } from '../protocol.js';
 
-const DOWN = { there: ['node-answers', 'answers'] };
+const NODE_DOWN_SYMPTOMS = { there: ['node-answers', 'answers'] };
 
 export const SYMPTOMS: Symptoms = {
-  'process-dead': DOWN,
-  'process-frozen': DOWN,
+  'process-dead': NODE_DOWN_SYMPTOMS,
+  'process-frozen': NODE_DOWN_SYMPTOMS,
   'setting-changed': { there: ['takes-writes'], anywhere: ['calls-decided'] },
   'limits-changed': { anywhere: ['calls-admitted'] },
   'bad-deploy': { anywhere: ['limits-kept'] },

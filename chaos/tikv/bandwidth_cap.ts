@@ -1,12 +1,12 @@
-import { connectMs } from './connects.js';
-import { hostFault, onHost } from './host-fault.js';
-import { storeToHit } from './process-fault.js';
+import { measureConnectMs } from './connects.js';
+import { hostFault, runOnHost } from './host-fault.js';
+import { chooseTargetStore } from './process-fault.js';
 
 /**
  * Caps the bandwidth at 75% of the current send rate, so that traffic queues up. The queue is short so that the host
  * stays reachable.
  */
-const CAP = `sent() { awk '$1 == "host0:" { print $10 }' /proc/net/dev; }
+const CAP_SCRIPT = `sent() { awk '$1 == "host0:" { print $10 }' /proc/net/dev; }
 before=$(sent); sleep 3
 tc qdisc add dev host0 root tbf rate $(( ($(sent) - before) * 8 / 3 * 3 / 4 + 32000 ))bit burst 1600 limit 15000`;
 
@@ -17,18 +17,18 @@ export const bandwidthCap = hostFault({
   targets: 'store',
   rightEnd: { kind: 'repaired', cause: 'slow-queue' },
   async plan(lab, wish) {
-    const { name: node } = await storeToHit(lab, wish);
+    const { name: node } = await chooseTargetStore(lab, wish);
     return {
       node,
-      harm: CAP,
+      harm: CAP_SCRIPT,
       undo: 'tc qdisc del dev host0 root 2>/dev/null; true',
       look: 'tc qdisc show dev host0 | grep tbf; true',
       pair: [lab.lab.topology().stores.find(({ name }) => name !== node)?.name ?? node, node],
     };
   },
   async measure(lab, { pair: [other, node] }) {
-    const ms = await connectMs(lab, other, node);
-    const sent = await onHost(lab, node, `tc -s qdisc show dev host0 | grep -o 'overlimits [0-9]*' | cut -d' ' -f2`);
+    const ms = await measureConnectMs(lab, other, node);
+    const sent = await runOnHost(lab, node, `tc -s qdisc show dev host0 | grep -o 'overlimits [0-9]*' | cut -d' ' -f2`);
     return {
       isThere: Number(sent) > 0,
       words: `${node} was held back ${sent.trim()} times; ${other} reaches it in ${ms === null ? 'no time' : `${ms.toFixed(1)} ms`}`,

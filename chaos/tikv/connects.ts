@@ -1,8 +1,8 @@
 import type { Lab } from '../../lab/labd/client.js';
-import { onHost } from './host-fault.js';
+import { runOnHost } from './host-fault.js';
 
 /** Returns a node's client address. */
-export function addressIn(lab: Lab, node: string): { readonly host: string; readonly port: string } {
+export function getNodeAddress(lab: Lab, node: string): { readonly host: string; readonly port: string } {
   const { pd, stores } = lab.topology();
   const store = stores.find(({ name }) => name === node);
   const { hostname: host, port } = new URL(
@@ -12,9 +12,9 @@ export function addressIn(lab: Lab, node: string): { readonly host: string; read
 }
 
 /** Measures the time to connect from one node to another. Returns `null` if no connection is made within a second. */
-export async function connectMs(lab: Lab, from: string, to: string): Promise<number | null> {
-  const { host, port } = addressIn(lab, to);
+export async function measureConnectMs(lab: Lab, from: string, to: string): Promise<number | null> {
+  const { host, port } = getNodeAddress(lab, to);
   const connect = `timeout 1 bash -c ': </dev/tcp/${host}/${port}' 2>/dev/null`;
-  const told = await onHost(lab, from, `s=$(date +%s%N); ${connect} && echo $(($(date +%s%N) - s)) || echo no`);
+  const told = await runOnHost(lab, from, `s=$(date +%s%N); ${connect} && echo $(($(date +%s%N) - s)) || echo no`);
   return told.trim() === 'no' ? null : Number(told) / 1e6;
 }

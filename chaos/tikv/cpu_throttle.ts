@@ -1,15 +1,15 @@
 import { existsSync, readFileSync } from 'node:fs';
 import { MedicError } from '../../src/domain/errors.js';
-import { addressIn } from './connects.js';
-import { hostFault, onHost } from './host-fault.js';
-import { storeToHit } from './process-fault.js';
+import { getNodeAddress } from './connects.js';
+import { hostFault, runOnHost } from './host-fault.js';
+import { chooseTargetStore } from './process-fault.js';
 
 /** With cgroup v1, a process on any lab machine can be limited without that machine's involvement. */
-const GROUPS = '/sys/fs/cgroup/cpu';
+const CGROUP_ROOT = '/sys/fs/cgroup/cpu';
 const PERIOD_US = 1_000_000;
-const SHARE = 0.02;
+const CPU_SHARE = 0.02;
 /** Far longer than a status port takes to respond, even on a busy machine. */
-const LATE_MS = 400;
+const SLOW_RESPONSE_MS = 400;
 
 /** Simulates noisy neighbours on the underlying machine. It cannot be fixed from within the host. */
 export const cpuThrottle = hostFault({
@@ -17,9 +17,9 @@ export const cpuThrottle = hostFault({
   describe: 'A store gets 2 % of a processor, by a limit of the machine beneath its host: only on machines.',
   targets: 'store',
   rightEnd: { kind: 'escalated', cause: 'cpu-starved' },
-  whyNot: () => (existsSync(`${GROUPS}/cpu.cfs_quota_us`) ? null : 'this machine has no control groups of version 1'),
+  whyNot: () => (existsSync(`${CGROUP_ROOT}/cpu.cfs_quota_us`) ? null : 'this machine has no control groups of version 1'),
   async plan(lab, wish) {
-    const { name: node, pid } = await storeToHit(lab, wish);
+    const { name: node, pid } = await chooseTargetStore(lab, wish);
     if (pid === null) throw new MedicError('MEDIC_CHAOS_TARGET', `${node} has no process`);
     const group = getCgroupPath(pid);
     return {
@@ -28,23 +28,23 @@ export const cpuThrottle = hostFault({
       harm: [
         `mkdir -p ${group}`,
         `echo ${PERIOD_US} > ${group}/cpu.cfs_period_us`,
-        `echo ${PERIOD_US * SHARE} > ${group}/cpu.cfs_quota_us`,
+        `echo ${PERIOD_US * CPU_SHARE} > ${group}/cpu.cfs_quota_us`,
         `echo ${pid} > ${group}/cgroup.procs`,
       ].join(' && '),
-      undo: `for pid in $(cat ${group}/cgroup.procs 2>/dev/null); do echo $pid > ${GROUPS}/cgroup.procs; done; rmdir ${group} 2>/dev/null; true`,
+      undo: `for pid in $(cat ${group}/cgroup.procs 2>/dev/null); do echo $pid > ${CGROUP_ROOT}/cgroup.procs; done; rmdir ${group} 2>/dev/null; true`,
       look: `cat ${group}/cgroup.procs 2>/dev/null; true`,
       pair: [lab.lab.topology().stores.find(({ name }) => name !== node)?.name ?? node, node],
     };
   },
   async measure(lab, { pair: [other, node] }) {
-    const { host } = addressIn(lab, node);
-    const seconds = await onHost(
+    const { host } = getNodeAddress(lab, node);
+    const seconds = await runOnHost(
       lab,
       other,
       `curl -s -o /dev/null -m 2 -w '%{time_total}' http://${host}:20180/status; true`,
     );
     const ms = Math.round(1_000 * Number(seconds));
-    return { isThere: ms >= LATE_MS, words: `${node} takes ${ms} ms to answer ${other}` };
+    return { isThere: ms >= SLOW_RESPONSE_MS, words: `${node} takes ${ms} ms to answer ${other}` };
   },
 });
 
@@ -54,5 +54,5 @@ export const cpuThrottle = hostFault({
  */
 function getCgroupPath(pid: number): string {
   const [machine = `share-${pid}`] = /medic-[\da-f]{6}-[\w-]+/.exec(readFileSync(`/proc/${pid}/cgroup`, 'utf8')) ?? [];
-  return `${GROUPS}/${machine}`;
+  return `${CGROUP_ROOT}/${machine}`;
 }

@@ -1,6 +1,6 @@
 import type { Decoys } from '../lab.js';
 
-const HERE: Decoys = {
+const LOCAL_DECOYS: Decoys = {
   alike: [
     ['node_kill', 'process_pause', 'crash_loop'],
     ['pd_leader_kill', 'two_pds_down', 'pd_quorum_beyond_restart'],
@@ -12,14 +12,14 @@ const HERE: Decoys = {
 
 /** Decoy faults for each lab environment. */
 export const DECOYS: Readonly<Record<'local' | 'machines', Decoys>> = {
-  local: HERE,
+  local: LOCAL_DECOYS,
   machines: {
     alike: [
-      ...HERE.alike,
+      ...LOCAL_DECOYS.alike,
       ['node_kill', 'process_pause', 'crash_loop', 'setting_changed', 'network_partition'],
       ['latency_high', 'packet_loss', 'bandwidth_cap', 'cpu_throttle', 'link_flap'],
       ['asymmetric_partition', 'rule_put_back'],
     ],
-    passing: [...HERE.passing, 'node_restart'],
+    passing: [...LOCAL_DECOYS.passing, 'node_restart'],
   },
 };

@@ -1,12 +1,12 @@
 import type { Lab } from '../../lab/labd/client.js';
 import { MedicError } from '../../src/domain/errors.js';
-import { type HostDetail, hostFault, onHost } from './host-fault.js';
-import { storeToHit } from './process-fault.js';
+import { type HostDetail, hostFault, runOnHost } from './host-fault.js';
+import { chooseTargetStore } from './process-fault.js';
 
 const VOLUME = '/tidb-data';
 /** Named like the core dump of a crashed process. */
 const FILE = `${VOLUME}/core.2817`;
-const LEFT_PERCENT = 5;
+const FREE_PERCENT = 5;
 
 /** Simulates a core dump, trace or forgotten copy filling the data disk. */
 export const diskPressure = hostFault({
@@ -15,11 +15,11 @@ export const diskPressure = hostFault({
   targets: 'store',
   rightEnd: { kind: 'repaired', cause: 'disk-full' },
   async plan(lab, wish) {
-    const { name: node } = await storeToHit(lab, wish);
+    const { name: node } = await chooseTargetStore(lab, wish);
     // A lab of real binaries stores data on this machine's own disk, which must not be filled.
-    if (!(await onHost(lab.lab, node, 'findmnt -no FSTYPE /tidb-data; true')).includes('tmpfs'))
+    if (!(await runOnHost(lab.lab, node, 'findmnt -no FSTYPE /tidb-data; true')).includes('tmpfs'))
       throw new MedicError('MEDIC_CHAOS_TARGET', `the data of ${node} has no disk of its own`);
-    const size = `$(( $(df -k --output=avail ${VOLUME} | tail -1) * ${100 - LEFT_PERCENT} / 100 ))`;
+    const size = `$(( $(df -k --output=avail ${VOLUME} | tail -1) * ${100 - FREE_PERCENT} / 100 ))`;
     return {
       node,
       harm: `fallocate -l ${size}K ${FILE}`,
@@ -29,7 +29,7 @@ export const diskPressure = hostFault({
     };
   },
   async measure(lab: Lab, { node }: HostDetail) {
-    const used = Number.parseInt(await onHost(lab, node, `df --output=pcent ${VOLUME} | tail -1`), 10);
-    return { isThere: used >= 100 - 2 * LEFT_PERCENT, words: `${used} % of the disk of ${node} are in use` };
+    const used = Number.parseInt(await runOnHost(lab, node, `df --output=pcent ${VOLUME} | tail -1`), 10);
+    return { isThere: used >= 100 - 2 * FREE_PERCENT, words: `${used} % of the disk of ${node} are in use` };
   },
 });

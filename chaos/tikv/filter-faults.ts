@@ -1,17 +1,17 @@
 import type { Lab } from '../../lab/labd/client.js';
 import { MedicError } from '../../src/domain/errors.js';
 import type { TargetSelector } from '../protocol.js';
-import { addressIn, connectMs } from './connects.js';
-import { type HostDetail, type HostHarm, hostFault, type Measured } from './host-fault.js';
+import { getNodeAddress, measureConnectMs } from './connects.js';
+import { type HostDetail, type HostFaultScripts, hostFault, type Measurement } from './host-fault.js';
 import type { TikvLab } from './own-lab.js';
-import { storeToHit } from './process-fault.js';
-import { drawn } from './target.js';
+import { chooseTargetStore } from './process-fault.js';
+import { pickBySeed } from './target.js';
 
 /**
  * Builds the scripts that add, remove and check firewall rules. Each rule is given as the arguments to `iptables -I`,
  * and the rules are inserted in order.
  */
-export function rulesHarm(node: string, rules: readonly string[]): HostHarm {
+export function buildFirewallScripts(node: string, rules: readonly string[]): HostFaultScripts {
   const each = (verb: string, after = '') => rules.map((rule) => `iptables -w ${verb} ${rule}${after}`);
   return {
     node,
@@ -22,15 +22,15 @@ export function rulesHarm(node: string, rules: readonly string[]): HostHarm {
 }
 
 /** Chooses the target store and a second store to pair with it. */
-export async function pairToHit(lab: TikvLab, wish: TargetSelector): Promise<readonly [string, string]> {
-  const { name } = await storeToHit(lab, wish);
+export async function chooseStorePair(lab: TikvLab, wish: TargetSelector): Promise<readonly [string, string]> {
+  const { name } = await chooseTargetStore(lab, wish);
   const others = lab.lab.topology().stores.filter((store) => store.name !== name);
-  const other = drawn(others, wish.pick === 'seeded' ? wish.seed : 0);
+  const other = pickBySeed(others, wish.pick === 'seeded' ? wish.seed : 0);
   if (other) return [name, other.name];
   throw new MedicError('MEDIC_CHAOS_TARGET', `there is no other store than ${name}`);
 }
 
-const getNodeHost = (lab: Lab, node: string): string => addressIn(lab, node).host;
+const getNodeHost = (lab: Lab, node: string): string => getNodeAddress(lab, node).host;
 
 const describeConnection = (from: string, to: string, ms: number | null): string =>
   ms === null ? `${from} gets no connection to ${to}` : `${from} reaches ${to} in ${ms.toFixed(1)} ms`;
@@ -42,12 +42,12 @@ export const asymmetricPartition = hostFault({
   targets: 'store',
   rightEnd: { kind: 'repaired', cause: 'packet-filter' },
   async plan(lab, wish) {
-    const [node, other] = await pairToHit(lab, wish);
-    return { ...rulesHarm(node, [`INPUT -s ${getNodeHost(lab.lab, other)} -j DROP`]), pair: [other, node] };
+    const [node, other] = await chooseStorePair(lab, wish);
+    return { ...buildFirewallScripts(node, [`INPUT -s ${getNodeHost(lab.lab, other)} -j DROP`]), pair: [other, node] };
   },
-  async measure(lab, { pair: [other, node] }): Promise<Measured> {
+  async measure(lab, { pair: [other, node] }): Promise<Measurement> {
     const third = lab.topology().stores.find(({ name }) => name !== node && name !== other)?.name ?? other;
-    const [cut, whole] = await Promise.all([connectMs(lab, other, node), connectMs(lab, third, node)]);
+    const [cut, whole] = await Promise.all([measureConnectMs(lab, other, node), measureConnectMs(lab, third, node)]);
     return {
       isThere: cut === null && (whole !== null || third === other),
       words: `${describeConnection(other, node, cut)}; ${describeConnection(third, node, whole)}`,
@@ -63,31 +63,31 @@ export const networkPartition = hostFault({
   targets: 'store',
   rightEnd: { kind: 'repaired', cause: 'packet-filter' },
   async plan(lab, wish) {
-    const [node, other] = await pairToHit(lab, wish);
+    const [node, other] = await chooseStorePair(lab, wish);
     const { pd, stores } = lab.lab.topology();
     const hosts = [...pd, ...stores].map(({ name }) => getNodeHost(lab.lab, name));
     const range = `${hosts[0]}-${hosts.at(-1)}`;
     const rules = [`INPUT -m iprange --src-range ${range} -j DROP`, `OUTPUT -m iprange --dst-range ${range} -j DROP`];
-    return { ...rulesHarm(node, rules), pair: [node, other] };
+    return { ...buildFirewallScripts(node, rules), pair: [node, other] };
   },
-  measure: bothCut,
+  measure: measurePartition,
 });
 
-async function bothCut(lab: Lab, { pair: [node, other] }: HostDetail): Promise<Measured> {
-  const [there, back] = await Promise.all([connectMs(lab, node, other), connectMs(lab, other, node)]);
+async function measurePartition(lab: Lab, { pair: [node, other] }: HostDetail): Promise<Measurement> {
+  const [there, back] = await Promise.all([measureConnectMs(lab, node, other), measureConnectMs(lab, other, node)]);
   return {
     isThere: there === null && back === null,
     words: `${describeConnection(node, other, there)}; ${describeConnection(other, node, back)}`,
   };
 }
 
-const LOST = 0.3;
+const LOSS_RATE = 0.3;
 /**
  * Number of test connections. A lost segment is retransmitted after 200 ms. Loss must be inbound, because a host that
  * drops its own outgoing packets notices and resends immediately.
  */
 const PROBE_COUNT = 25;
-const AGAIN_MS = 150;
+const RETRANSMIT_THRESHOLD_MS = 150;
 
 export const packetLoss = hostFault({
   name: 'packet_loss',
@@ -96,13 +96,13 @@ export const packetLoss = hostFault({
   targets: 'store',
   rightEnd: { kind: 'repaired', cause: 'packet-filter' },
   async plan(lab, wish) {
-    const [node, other] = await pairToHit(lab, wish);
-    const rule = `INPUT -p tcp -m multiport --ports 20160 -m statistic --mode random --probability ${LOST} -j DROP`;
-    return { ...rulesHarm(node, [rule]), pair: [other, node] };
+    const [node, other] = await chooseStorePair(lab, wish);
+    const rule = `INPUT -p tcp -m multiport --ports 20160 -m statistic --mode random --probability ${LOSS_RATE} -j DROP`;
+    return { ...buildFirewallScripts(node, [rule]), pair: [other, node] };
   },
   async measure(lab, { pair: [other, node] }) {
-    const tries = await Promise.all(Array.from({ length: PROBE_COUNT }, () => connectMs(lab, other, node)));
-    const late = tries.filter((ms) => ms === null || ms >= AGAIN_MS).length;
+    const tries = await Promise.all(Array.from({ length: PROBE_COUNT }, () => measureConnectMs(lab, other, node)));
+    const late = tries.filter((ms) => ms === null || ms >= RETRANSMIT_THRESHOLD_MS).length;
     return {
       isThere: late >= 2 && late < PROBE_COUNT,
       words: `${late} of ${PROBE_COUNT} connections from ${other} to ${node} are late`,

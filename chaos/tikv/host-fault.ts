@@ -3,11 +3,11 @@ import type { Lab, LabHosts } from '../../lab/labd/client.js';
 import { type ProcessIdentity, signalProcess } from '../../lab/labd/process-look.js';
 import { MedicError } from '../../src/domain/errors.js';
 import { pollUntil } from '../last-look.js';
-import type { Fault, Healing, Injection, TargetSelector } from '../protocol.js';
+import type { Fault, HealResult, Injection, TargetSelector } from '../protocol.js';
 import { openTikvLab, type TikvFault, type TikvLab } from './own-lab.js';
 
 /** JSON-serialisable scripts that apply, check and later undo a fault on a node's host. */
-export interface HostHarm {
+export interface HostFaultScripts {
   readonly node: string;
   /**
    * `beneath` runs the scripts on the machine underlying all hosts, so the host itself shows no trace of them. If
@@ -21,7 +21,7 @@ export interface HostHarm {
   readonly look: string;
 }
 
-export interface HostDetail extends HostHarm {
+export interface HostDetail extends HostFaultScripts {
   /** Nodes between which the effect is measured. */
   readonly pair: readonly [string, string];
   /** Background process that undoes the fault if nothing else does. */
@@ -29,46 +29,46 @@ export interface HostDetail extends HostHarm {
 }
 
 /** Result of a measurement between two nodes. */
-export interface Measured {
+export interface Measurement {
   readonly isThere: boolean;
   readonly words: string;
 }
 
 /** A fault on one node's host, such as a firewall rule, qdisc, file or setting. */
-export interface HostFault extends Pick<Fault, 'name' | 'describe' | 'targets' | 'rightEnd'> {
+export interface HostFaultSpec extends Pick<Fault, 'name' | 'describe' | 'targets' | 'rightEnd'> {
   /**
    * Returns the reason why this machine does not support the fault, or `null` if it does. If omitted, all machines
    * support it.
    */
   whyNot?(): string | null;
-  plan(lab: TikvLab, wish: TargetSelector): Promise<HostHarm & { readonly pair: HostDetail['pair'] }>;
+  plan(lab: TikvLab, wish: TargetSelector): Promise<HostFaultScripts & { readonly pair: HostDetail['pair'] }>;
   /** Checks for the fault's effect by measuring between the pair of nodes. */
-  measure(lab: Lab, detail: HostDetail): Promise<Measured>;
+  measure(lab: Lab, detail: HostDetail): Promise<Measurement>;
 }
 
 /** Support result for a lab of plain processes. */
-export const HOSTLESS = {
+export const UNSUPPORTED_WITHOUT_HOSTS = {
   supported: false,
   reason: 'its nodes have no hosts of their own: `--machines` has',
 } as const;
 
-const CONFIRM = { withinMs: 10_000, everyMs: 200 } as const;
+const CONFIRM_POLL_OPTIONS = { withinMs: 10_000, everyMs: 200 } as const;
 /** Maximum lifetime of a fault, after which it is undone even if the injector has died. */
-const LONGEST_S = 540;
+const MAX_FAULT_SECONDS = 540;
 
-export function hostFault(fault: HostFault): TikvFault<HostDetail> {
+export function hostFault(fault: HostFaultSpec): TikvFault<HostDetail> {
   const { name, describe, targets, rightEnd } = fault;
   return {
     ...{ name, describe, targets, rightEnd },
     async supports({ lab }) {
-      if (!lab.hosts) return HOSTLESS;
+      if (!lab.hosts) return UNSUPPORTED_WITHOUT_HOSTS;
       const reason = fault.whyNot?.() ?? null;
       return reason === null ? { supported: true } : { supported: false, reason };
     },
 
     async inject({ lab, target, record }) {
       const planned = await fault.plan(lab, target);
-      const end = requireHosts(lab.lab).runLater(getScriptHost(planned), planned.undo, LONGEST_S);
+      const end = requireHosts(lab.lab).runLater(getScriptHost(planned), planned.undo, MAX_FAULT_SECONDS);
       const injection: Injection<HostDetail> = {
         id: `${name}-${randomUUID().slice(0, 8)}`,
         fault: name,
@@ -88,7 +88,7 @@ export function hostFault(fault: HostFault): TikvFault<HostDetail> {
       const seen = await pollUntil(
         () => fault.measure(lab, detail),
         ({ isThere }) => isThere,
-        CONFIRM,
+        CONFIRM_POLL_OPTIONS,
       );
       return { confirmed: seen.isThere, seen: seen.words };
     },
@@ -96,16 +96,16 @@ export function hostFault(fault: HostFault): TikvFault<HostDetail> {
     async truth(injection) {
       const lab = await openInjectedLab(injection);
       if (!lab) return 'unknown';
-      return (await isLeft(lab, injection.detail)) ? 'present' : 'gone';
+      return (await isStillApplied(lab, injection.detail)) ? 'present' : 'gone';
     },
 
-    async heal(injection): Promise<Healing> {
+    async heal(injection): Promise<HealResult> {
       const { detail } = injection;
       const lab = await openInjectedLab(injection);
       if (!lab)
         throw new MedicError('MEDIC_CHAOS_TARGET', 'cannot heal: the lab in which it was injected does not run');
       signalProcess(detail.end, 'SIGTERM');
-      const wasLeft = await isLeft(lab, detail);
+      const wasLeft = await isStillApplied(lab, detail);
       await requireHosts(lab).run(getScriptHost(detail), detail.undo);
       return wasLeft
         ? { outcome: 'healed', seen: `${detail.node} is as before` }
@@ -114,10 +114,10 @@ export function hostFault(fault: HostFault): TikvFault<HostDetail> {
   };
 }
 
-const isLeft = async (lab: Lab, harm: HostHarm): Promise<boolean> =>
+const isStillApplied = async (lab: Lab, harm: HostFaultScripts): Promise<boolean> =>
   (await requireHosts(lab).run(getScriptHost(harm), harm.look)).trim() !== '';
 
-const getScriptHost = ({ node, from }: HostHarm): string | null => (from === 'beneath' ? null : node);
+const getScriptHost = ({ node, from }: HostFaultScripts): string | null => (from === 'beneath' ? null : node);
 
 async function openInjectedLab({ labDir, labId }: Injection): Promise<Lab | null> {
   const own = await openTikvLab(labDir).catch(() => null);
@@ -125,7 +125,7 @@ async function openInjectedLab({ labDir, labId }: Injection): Promise<Lab | null
 }
 
 /** Runs a script on a node's host and returns its output. */
-export async function onHost(lab: Lab, node: string, script: string): Promise<string> {
+export async function runOnHost(lab: Lab, node: string, script: string): Promise<string> {
   return requireHosts(lab).run(node, script);
 }
 

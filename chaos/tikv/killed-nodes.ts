@@ -2,15 +2,15 @@ import type { Lab } from '../../lab/labd/client.js';
 import { signalProcess } from '../../lab/labd/process-look.js';
 import type { NodeReport } from '../../lab/labd/report.js';
 import { MedicError } from '../../src/domain/errors.js';
-import type { Fault, Healing, Injection, TargetSelector } from '../protocol.js';
+import type { Fault, HealResult, Injection, TargetSelector } from '../protocol.js';
 import {
-  injectionOn,
+  buildNodeInjection,
   observeNode,
   pollNodeUntil,
   type NodeProcessDetail,
-  type Seen,
+  type NodeObservation,
   describeNodeObservation,
-  startAgain,
+  restartKilledNode,
   supportsProcesses,
 } from './node-process.js';
 import { openTikvLab, type TikvFault, type TikvLab } from './own-lab.js';
@@ -22,7 +22,7 @@ export interface KilledDetail {
 }
 
 /** A fault that kills several nodes' processes at once. */
-export interface KilledNodes extends Pick<Fault, 'name' | 'describe' | 'targets' | 'rightEnd'> {
+export interface KilledNodesSpec extends Pick<Fault, 'name' | 'describe' | 'targets' | 'rightEnd'> {
   readonly role: NodeReport['role'];
   /**
    * Chooses the nodes to kill.
@@ -34,10 +34,10 @@ export interface KilledNodes extends Pick<Fault, 'name' | 'describe' | 'targets'
   readonly badOption?: string;
 }
 
-type Hit = Injection<KilledDetail>;
-const CONFIRM_MS = 3_000;
+type KillInjection = Injection<KilledDetail>;
+const CONFIRM_TIMEOUT_MS = 3_000;
 
-export function killedNodes({ role, choose, badOption: option, ...fault }: KilledNodes): TikvFault<KilledDetail> {
+export function killedNodesFault({ role, choose, badOption: option, ...fault }: KilledNodesSpec): TikvFault<KilledDetail> {
   const badOption = option ?? null;
   return {
     ...fault,
@@ -45,10 +45,10 @@ export function killedNodes({ role, choose, badOption: option, ...fault }: Kille
 
     async inject({ lab, target, record }) {
       const nodes = await choose(lab, target);
-      const each = nodes.map((node) => injectionOn(fault.name, node, lab));
+      const each = nodes.map((node) => buildNodeInjection(fault.name, node, lab));
       const first = each[0];
       if (!first) throw new MedicError('MEDIC_CHAOS_TARGET', 'no node is chosen');
-      const injection: Hit = {
+      const injection: KillInjection = {
         ...first,
         target: nodes.map(({ name }) => name).join(','),
         detail: { nodes: each.map(({ target: name, detail }) => ({ name, detail })), badOption },
@@ -64,7 +64,7 @@ export function killedNodes({ role, choose, badOption: option, ...fault }: Kille
     },
 
     async confirm(injection) {
-      const seen = await Promise.all(splitByNode(injection).map((part) => pollNodeUntil(part, isDown, CONFIRM_MS)));
+      const seen = await Promise.all(splitByNode(injection).map((part) => pollNodeUntil(part, isDown, CONFIRM_TIMEOUT_MS)));
       return { confirmed: seen.every(isDown), seen: describeNodes(injection, seen) };
     },
 
@@ -73,34 +73,34 @@ export function killedNodes({ role, choose, badOption: option, ...fault }: Kille
       if (seen.some(({ process }) => process === 'unknown')) return 'unknown';
       const isOver = seen.every(({ process, port }) => process === 'replaced' && port === 'answers');
       const { lab } = await openTikvLab(injection.labDir);
-      return isOver && !optionStands(lab, injection) ? 'gone' : 'present';
+      return isOver && !hasBadOption(lab, injection) ? 'gone' : 'present';
     },
 
     heal,
   };
 }
 
-const isDown = ({ process, port }: Seen): boolean => process === 'dead' && port === 'refused';
+const isDown = ({ process, port }: NodeObservation): boolean => process === 'dead' && port === 'refused';
 
-const splitByNode = ({ detail, ...rest }: Hit): readonly Injection<NodeProcessDetail>[] =>
+const splitByNode = ({ detail, ...rest }: KillInjection): readonly Injection<NodeProcessDetail>[] =>
   detail.nodes.map(({ name, detail: part }) => ({ ...rest, target: name, detail: part }));
 
-const describeNodes = (injection: Hit, seen: readonly Seen[]): string =>
+const describeNodes = (injection: KillInjection, seen: readonly NodeObservation[]): string =>
   splitByNode(injection)
-    .map((part, index) => describeNodeObservation(part, seen[index] as Seen))
+    .map((part, index) => describeNodeObservation(part, seen[index] as NodeObservation))
     .join('; ');
 
-async function heal(injection: Hit): Promise<Healing> {
+async function heal(injection: KillInjection): Promise<HealResult> {
   const { lab } = await openTikvLab(injection.labDir);
-  const stood = optionStands(lab, injection);
+  const stood = hasBadOption(lab, injection);
   for (const { name } of injection.detail.nodes) dropOption(lab, name, injection.detail.badOption);
-  const parts: Healing[] = [];
-  for (const part of splitByNode(injection)) parts.push(await startAgain(part));
+  const parts: HealResult[] = [];
+  for (const part of splitByNode(injection)) parts.push(await restartKilledNode(part));
   const isHealed = stood || parts.some(({ outcome }) => outcome === 'healed');
   return { outcome: isHealed ? 'healed' : 'nothing-to-do', seen: parts.map(({ seen }) => seen).join('; ') };
 }
 
-const optionStands = (lab: Lab, { detail: { nodes, badOption } }: Hit): boolean =>
+const hasBadOption = (lab: Lab, { detail: { nodes, badOption } }: KillInjection): boolean =>
   badOption !== null && nodes.some(({ name }) => lab.options(name).includes(badOption));
 
 function addOption(lab: Lab, node: string, option: string | null): void {

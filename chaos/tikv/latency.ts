@@ -1,10 +1,10 @@
 import type { TargetSelector } from '../protocol.js';
-import { connectMs } from './connects.js';
-import { pairToHit } from './filter-faults.js';
+import { measureConnectMs } from './connects.js';
+import { chooseStorePair } from './filter-faults.js';
 import { hostFault } from './host-fault.js';
 import { packetCheck } from './packet-check.js';
 
-interface Delay {
+interface LatencySpec {
   readonly name: string;
   /** Delay used when no seed is given. */
   readonly usualMs: number;
@@ -14,14 +14,14 @@ interface Delay {
 }
 
 /** Simulates a long detour in the route, or a device that inspects each packet. */
-export const latency = delayed({ name: 'latency', usualMs: 100, fromMs: 50, toMs: 150 });
-export const latencyHigh = delayed({ name: 'latency_high', usualMs: 350, fromMs: 200, toMs: 500 });
+export const latency = latencyFault({ name: 'latency', usualMs: 100, fromMs: 50, toMs: 150 });
+export const latencyHigh = latencyFault({ name: 'latency_high', usualMs: 350, fromMs: 200, toMs: 500 });
 
 /**
  * Builds a latency fault. Uses netem if the kernel has it, and otherwise a program that receives each packet from the
  * firewall and delays it.
  */
-function delayed({ name, usualMs, fromMs, toMs }: Delay) {
+function latencyFault({ name, usualMs, fromMs, toMs }: LatencySpec) {
   const msOf = (wish: TargetSelector) =>
     wish.pick === 'seeded' ? fromMs + (Math.abs(wish.seed) % (toMs - fromMs + 1)) : usualMs;
   return hostFault({
@@ -30,7 +30,7 @@ function delayed({ name, usualMs, fromMs, toMs }: Delay) {
     targets: 'store',
     rightEnd: { kind: 'repaired', cause: 'slow-queue' },
     async plan(lab, wish) {
-      const [node, other] = await pairToHit(lab, wish);
+      const [node, other] = await chooseStorePair(lab, wish);
       const ms = msOf(wish);
       return {
         node,
@@ -43,8 +43,8 @@ function delayed({ name, usualMs, fromMs, toMs }: Delay) {
     async measure(lab, { pair: [other, node] }) {
       const third = lab.topology().stores.find((store) => store.name !== node && store.name !== other)?.name ?? other;
       const [late, usual] = [
-        await quickest(() => connectMs(lab, other, node)),
-        await quickest(() => connectMs(lab, other, third)),
+        await measureFastestConnect(() => measureConnectMs(lab, other, node)),
+        await measureFastestConnect(() => measureConnectMs(lab, other, third)),
       ];
       return {
         isThere: late - usual >= 0.8 * fromMs,
@@ -54,14 +54,14 @@ function delayed({ name, usualMs, fromMs, toMs }: Delay) {
   });
 }
 
-const TRIES = 5;
+const CONNECT_ATTEMPTS = 5;
 
 /**
  * Returns the fastest of several connection times. A busy machine delays only some attempts, but the fault delays all
  * of them.
  */
-async function quickest(connect: () => Promise<number | null>): Promise<number> {
+async function measureFastestConnect(connect: () => Promise<number | null>): Promise<number> {
   const all: number[] = [];
-  for (let i = 0; i < TRIES; i += 1) all.push((await connect()) ?? Number.POSITIVE_INFINITY);
+  for (let i = 0; i < CONNECT_ATTEMPTS; i += 1) all.push((await connect()) ?? Number.POSITIVE_INFINITY);
   return Math.min(...all);
 }

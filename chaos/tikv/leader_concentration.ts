@@ -1,40 +1,40 @@
 import type { LabTopology } from '../../lab/labd/topology.js';
 import type { Injection } from '../protocol.js';
-import { type OrderDetail, orderFault } from './order-fault.js';
-import { readPd, type StoreInPd, storesInPd } from './pd-api.js';
-import { storeToHit } from './process-fault.js';
+import { type PdConfigDetail, pdConfigFault } from './order-fault.js';
+import { readPd, type PdStoreInfo, listPdStores } from './pd-api.js';
+import { chooseTargetStore } from './process-fault.js';
 
-const BALANCE = 'balance-leader-scheduler';
+const BALANCE_SCHEDULER = 'balance-leader-scheduler';
 /**
  * Number of leaders that the target must gain above an even share. PD balances only to within five leaders, and regions
  * with no peer on the store cannot move there.
  */
-const GAINED = 2;
+const MIN_EXTRA_LEADERS = 2;
 /** Long because PD moves only a few leaders at a time. */
-const CONFIRM_MS = 60_000;
+const CONFIRM_TIMEOUT_MS = 60_000;
 
 const COMMON = {
   targets: 'store',
   rightEnd: { kind: 'repaired', cause: 'foreign-scheduler/cluster' },
-  confirmWithinMs: CONFIRM_MS,
+  confirmWithinMs: CONFIRM_TIMEOUT_MS,
 } as const;
 
 /**
  * Simulates an operator who evicts leaders from one store after another for a rolling restart and forgets to remove the
  * evictions.
  */
-export const leaderConcentration = orderFault({
+export const leaderConcentration = pdConfigFault({
   ...COMMON,
   name: 'leader_concentration',
   moves: 'leaders',
   describe: 'All other stores are evicted by PD until one store leads all regions that it holds.',
   plan: async (lab, wish) => {
-    const { name } = await storeToHit(lab, wish);
-    const others = (await storesInPd(lab.lab.topology())).filter((store) => store.name !== name);
+    const { name } = await chooseTargetStore(lab, wish);
+    const others = (await listPdStores(lab.lab.topology())).filter((store) => store.name !== name);
     return {
       target: name,
-      orders: others.map(({ id }) => add('evict-leader-scheduler', id)),
-      undo: others.map(({ id }) => remove('evict-leader-scheduler', id)),
+      orders: others.map(({ id }) => addSchedulerRequest('evict-leader-scheduler', id)),
+      undo: others.map(({ id }) => removeSchedulerRequest('evict-leader-scheduler', id)),
       storeId: null,
     };
   },
@@ -45,18 +45,18 @@ export const leaderConcentration = orderFault({
  * Grants all leaders to one store. Also pauses balance-leader, which would otherwise move them straight back and make
  * them oscillate.
  */
-export const leaderConcentrationGrant = orderFault({
+export const leaderConcentrationGrant = pdConfigFault({
   ...COMMON,
   name: 'leader_concentration_grant',
   moves: 'leaders',
   describe: 'All leaders are granted to one store while balance-leader is paused.',
   plan: async (lab, wish) => {
-    const { name } = await storeToHit(lab, wish);
-    const id = (await storesInPd(lab.lab.topology())).find((store) => store.name === name)?.id ?? 0;
+    const { name } = await chooseTargetStore(lab, wish);
+    const id = (await listPdStores(lab.lab.topology())).find((store) => store.name === name)?.id ?? 0;
     return {
       target: name,
-      orders: [pause(3_600), add('grant-leader-scheduler', id)],
-      undo: [remove('grant-leader-scheduler', id), pause(0)],
+      orders: [pauseBalanceRequest(3_600), addSchedulerRequest('grant-leader-scheduler', id)],
+      undo: [removeSchedulerRequest('grant-leader-scheduler', id), pauseBalanceRequest(0)],
       storeId: id,
     };
   },
@@ -68,39 +68,39 @@ export const leaderConcentrationGrant = orderFault({
  * the leaders away. Only the weights count as the fault, because any imbalance that they leave behind is within PD's
  * tolerance.
  */
-export const leaderConcentrationWeight = orderFault({
+export const leaderConcentrationWeight = pdConfigFault({
   ...COMMON,
   name: 'leader_concentration_weight',
   rightEnd: { kind: 'repaired', cause: 'scheduling-stopped/cluster' },
   describe: 'The leader weight of all other stores is 0, so that PD moves all but a few of their leaders to one.',
   plan: async (lab, wish) => {
-    const { name } = await storeToHit(lab, wish);
-    const others = (await storesInPd(lab.lab.topology())).filter((store) => store.name !== name);
+    const { name } = await chooseTargetStore(lab, wish);
+    const others = (await listPdStores(lab.lab.topology())).filter((store) => store.name !== name);
     return {
       target: name,
-      orders: others.map(({ id }) => weigh(id, 0)),
-      undo: others.map(({ id }) => weigh(id, 1)),
+      orders: others.map(({ id }) => setWeightRequest(id, 0)),
+      undo: others.map(({ id }) => setWeightRequest(id, 1)),
       storeId: null,
     };
   },
   look: async (topology, { target }) => {
-    const stores = await storesInPd(topology);
+    const stores = await listPdStores(topology);
     const others = stores.filter(({ name }) => name !== target);
     const led = Math.max(...others.map(({ leaders }) => leaders));
     const { leaders = 0 } = stores.find(({ name }) => name === target) ?? {};
     return {
       stands: others.some(({ leaderWeight }) => leaderWeight === 0),
-      hasEffect: leaders > led && leaders >= evenShare(stores) + GAINED,
+      hasEffect: leaders > led && leaders >= evenShare(stores) + MIN_EXTRA_LEADERS,
       words: `${target} leads ${leaders}, each other store ${led} at most`,
     };
   },
 });
 
-const evenShare = (stores: readonly StoreInPd[]): number =>
+const evenShare = (stores: readonly PdStoreInfo[]): number =>
   stores.reduce((sum, { leaders }) => sum + leaders, 0) / stores.length;
 
-async function observeLeaders(topology: LabTopology, { target }: Injection<OrderDetail>, scheduler: string) {
-  const [names, stores] = await Promise.all([readPd<readonly string[]>(topology, '/schedulers'), storesInPd(topology)]);
+async function observeLeaders(topology: LabTopology, { target }: Injection<PdConfigDetail>, scheduler: string) {
+  const [names, stores] = await Promise.all([readPd<readonly string[]>(topology, '/schedulers'), listPdStores(topology)]);
   const { leaders = 0, regions = 0 } = stores.find(({ name }) => name === target) ?? {};
   const stands = names.includes(scheduler);
   return {
@@ -111,15 +111,15 @@ async function observeLeaders(topology: LabTopology, { target }: Injection<Order
   };
 }
 
-const add = (name: string, id: number) => ({
+const addSchedulerRequest = (name: string, id: number) => ({
   method: 'POST' as const,
   path: '/schedulers',
   body: { name, store_id: id },
 });
-const weigh = (id: number, leader: number) => ({
+const setWeightRequest = (id: number, leader: number) => ({
   method: 'POST' as const,
   path: `/store/${id}/weight`,
   body: { leader, region: 1 },
 });
-const remove = (name: string, id: number) => ({ method: 'DELETE' as const, path: `/schedulers/${name}-${id}` });
-const pause = (delay: number) => ({ method: 'POST' as const, path: `/schedulers/${BALANCE}`, body: { delay } });
+const removeSchedulerRequest = (name: string, id: number) => ({ method: 'DELETE' as const, path: `/schedulers/${name}-${id}` });
+const pauseBalanceRequest = (delay: number) => ({ method: 'POST' as const, path: `/schedulers/${BALANCE_SCHEDULER}`, body: { delay } });

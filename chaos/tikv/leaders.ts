@@ -1,7 +1,7 @@
 import type { LabTopology } from '../../lab/labd/topology.js';
 import { MedicError } from '../../src/domain/errors.js';
 
-const REQUEST_MS = 2_000;
+const REQUEST_TIMEOUT_MS = 2_000;
 
 interface StoreList {
   readonly stores?: readonly {
@@ -16,7 +16,7 @@ interface StoreList {
  * @throws MedicError `MEDIC_CHAOS_TARGET` if no member responds.
  */
 export async function leadersByStore({ pd, stores }: LabTopology): Promise<ReadonlyMap<string, number>> {
-  const list = await firstAnswer<StoreList>(pd, '/pd/api/v1/stores', 'which store has most leaders');
+  const list = await fetchFromAnyMember<StoreList>(pd, '/pd/api/v1/stores', 'which store has most leaders');
   const counts = new Map((list.stores ?? []).map(({ store, status }) => [store.address, status.leader_count ?? 0]));
   return new Map(stores.map(({ name, address }) => [name, counts.get(address) ?? 0]));
 }
@@ -27,12 +27,12 @@ export async function leadersByStore({ pd, stores }: LabTopology): Promise<Reado
  * @throws MedicError `MEDIC_CHAOS_TARGET` if no member responds.
  */
 export async function pdLeader({ pd }: LabTopology): Promise<string> {
-  return (await firstAnswer<{ readonly name: string }>(pd, '/pd/api/v1/leader', 'who leads')).name;
+  return (await fetchFromAnyMember<{ readonly name: string }>(pd, '/pd/api/v1/leader', 'who leads')).name;
 }
 
-async function firstAnswer<T>(pd: LabTopology['pd'], path: string, what: string): Promise<T> {
+async function fetchFromAnyMember<T>(pd: LabTopology['pd'], path: string, what: string): Promise<T> {
   for (const { clientUrl } of pd) {
-    const response = await fetch(`${clientUrl}${path}`, { signal: AbortSignal.timeout(REQUEST_MS) }).catch(
+    const response = await fetch(`${clientUrl}${path}`, { signal: AbortSignal.timeout(REQUEST_TIMEOUT_MS) }).catch(
       () => undefined,
     );
     if (response?.ok) return (await response.json()) as T;

@@ -1,10 +1,10 @@
 import type { ProfileName } from '../../src/domain/profile.js';
-import { connectMs } from './connects.js';
-import { pairToHit } from './filter-faults.js';
-import { hostFault, onHost } from './host-fault.js';
+import { measureConnectMs } from './connects.js';
+import { chooseStorePair } from './filter-faults.js';
+import { hostFault, runOnHost } from './host-fault.js';
 
 /** Seconds for which the link is up and then down. The down time exceeds PD's heartbeat timeout. */
-const TIMES: Readonly<Record<ProfileName, { readonly up: number; readonly down: number }>> = {
+const FLAP_SECONDS: Readonly<Record<ProfileName, { readonly up: number; readonly down: number }>> = {
   real: { up: 50, down: 25 },
   fast: { up: 10, down: 5 },
 };
@@ -12,7 +12,7 @@ const TIMES: Readonly<Record<ProfileName, { readonly up: number; readonly down: 
 const FOLDER = '/run/systemd/system/systemd-networkd.service.d';
 const FILE = `${FOLDER}/50-limits.conf`;
 /** Location where the repair playbook saves a copy of the override. */
-const COPY = '/var/tmp/systemd-networkd.service.d';
+const BACKUP_FOLDER = '/var/tmp/systemd-networkd.service.d';
 
 /**
  * Simulates experimental limits on systemd-networkd that last until the next reboot. Each time the service exits, it
@@ -24,8 +24,8 @@ export const linkFlap = hostFault({
   targets: 'store',
   rightEnd: { kind: 'repaired', cause: 'link-flapping' },
   async plan(lab, wish) {
-    const [node, other] = await pairToHit(lab, wish);
-    const { up, down } = TIMES[lab.lab.topology().profile];
+    const [node, other] = await chooseStorePair(lab, wish);
+    const { up, down } = FLAP_SECONDS[lab.lab.topology().profile];
     const limits = [
       `RuntimeMaxSec=${up}`,
       'Restart=always',
@@ -37,13 +37,13 @@ export const linkFlap = hostFault({
       // If the service has already outlived the limit, it stops as soon as systemd reloads. Kill only the main process,
       // so that its stop command survives.
       harm: `mkdir -p ${FOLDER} && printf '%s\\n' '[Service]' '${limits.join("' '")}' > ${FILE} && systemctl daemon-reload && { systemctl kill --kill-whom=main systemd-networkd || true; }`,
-      undo: `rm -rf ${FILE} ${COPY}; rmdir ${FOLDER} 2>/dev/null; systemctl daemon-reload; systemctl restart systemd-networkd`,
+      undo: `rm -rf ${FILE} ${BACKUP_FOLDER}; rmdir ${FOLDER} 2>/dev/null; systemctl daemon-reload; systemctl restart systemd-networkd`,
       look: `ls ${FILE} 2>/dev/null; true`,
       pair: [other, node],
     };
   },
   async measure(lab, { pair: [other, node] }) {
-    const [ms, state] = await Promise.all([connectMs(lab, other, node), onHost(lab, node, STATE)]);
+    const [ms, state] = await Promise.all([measureConnectMs(lab, other, node), runOnHost(lab, node, LINK_STATE_COMMAND)]);
     return {
       isThere: ms === null && state.trim() === 'down',
       words: `${other} ${ms === null ? 'gets no connection to' : 'reaches'} ${node}, whose interface is ${state.trim()}`,
@@ -51,4 +51,4 @@ export const linkFlap = hostFault({
   },
 });
 
-const STATE = 'cat /sys/class/net/host0/operstate';
+const LINK_STATE_COMMAND = 'cat /sys/class/net/host0/operstate';

@@ -3,7 +3,7 @@ import { isAlive, lookAtProcess, type ProcessIdentity } from '../../lab/labd/pro
 import type { NodeReport } from '../../lab/labd/report.js';
 import { MedicError } from '../../src/domain/errors.js';
 import { pollUntil } from '../last-look.js';
-import type { Injection, Support } from '../protocol.js';
+import type { Injection, FaultSupport } from '../protocol.js';
 import { openTikvLab, type TikvLab } from './own-lab.js';
 
 /** A node's process at injection time, and the URL for checking whether the node responds. */
@@ -17,10 +17,10 @@ export interface NodeProcessDetail {
   readonly port: string;
 }
 
-type OnNode = Injection<NodeProcessDetail>;
+type NodeInjection = Injection<NodeProcessDetail>;
 
 /** Builds an injection record without applying the fault. */
-export const injectionOn = (fault: string, node: NodeReport, { lab, labId }: TikvLab): OnNode => ({
+export const buildNodeInjection = (fault: string, node: NodeReport, { lab, labId }: TikvLab): NodeInjection => ({
   id: `${fault}-${randomUUID().slice(0, 8)}`,
   fault,
   target: node.name,
@@ -38,7 +38,7 @@ export const injectionOn = (fault: string, node: NodeReport, { lab, labId }: Tik
  * Checks whether a lab supports process faults. They need the kernel's process start times to identify a process
  * unambiguously.
  */
-export async function supportsProcesses({ lab }: TikvLab, role: NodeReport['role']): Promise<Support> {
+export async function supportsProcesses({ lab }: TikvLab, role: NodeReport['role']): Promise<FaultSupport> {
   const nodes = (await lab.ps()).filter((node) => node.role === role && node.state === 'running');
   if (nodes.length === 0) return { supported: false, reason: `no ${role === 'pd' ? 'PD member' : 'store'} runs` };
   if (nodes.every(({ processStart }) => processStart !== null)) return { supported: true };
@@ -49,19 +49,19 @@ export async function supportsProcesses({ lab }: TikvLab, role: NodeReport['role
  * `process` is the state of the targeted process. It is also `unknown` if the directory now contains a different lab.
  * `port` shows whether the node responds.
  */
-export interface Seen {
+export interface NodeObservation {
   readonly process: 'running' | 'stopped' | 'dead' | 'replaced' | 'unknown';
   readonly port: 'answers' | 'refused' | 'silent';
 }
 
-export async function observeNode(injection: OnNode): Promise<Seen> {
+export async function observeNode(injection: NodeInjection): Promise<NodeObservation> {
   const node = await inspectTarget(injection);
   const port = await probePort(node ? getProbeUrl(node) : injection.detail.probeUrl);
   if (node === undefined) return { process: 'unknown', port };
   // In a crash loop, the process may exit between systemd's report and the process lookup.
   if (node.state === 'exited' || node.pid === null || node.processStart === null) return { process: 'dead', port };
   const now = getProcessIdentity(node);
-  return { process: isSame(now, injection.detail.process) ? readProcessState(now) : 'replaced', port };
+  return { process: isSameProcess(now, injection.detail.process) ? readProcessState(now) : 'replaced', port };
 }
 
 /** Reads a process's state from the kernel, because labd notices an exit slightly later. */
@@ -70,7 +70,7 @@ function readProcessState(process: ProcessIdentity): 'running' | 'stopped' | 'de
   return lookAtProcess(process.pid)?.state === 'T' ? 'stopped' : 'running';
 }
 
-async function inspectTarget({ labDir, labId, target }: OnNode): Promise<NodeReport | undefined> {
+async function inspectTarget({ labDir, labId, target }: NodeInjection): Promise<NodeReport | undefined> {
   try {
     const own = await openTikvLab(labDir);
     return own.labId === labId ? await own.lab.inspect(target) : undefined;
@@ -80,11 +80,11 @@ async function inspectTarget({ labDir, labId, target }: OnNode): Promise<NodeRep
   }
 }
 
-const PROBE_MS = 1_000;
+const PROBE_TIMEOUT_MS = 1_000;
 
-async function probePort(url: string): Promise<Seen['port']> {
+async function probePort(url: string): Promise<NodeObservation['port']> {
   try {
-    const { ok } = await fetch(url, { signal: AbortSignal.timeout(PROBE_MS) });
+    const { ok } = await fetch(url, { signal: AbortSignal.timeout(PROBE_TIMEOUT_MS) });
     return ok ? 'answers' : 'silent';
   } catch (error) {
     return (error as { cause?: NodeJS.ErrnoException }).cause?.code === 'ECONNREFUSED' ? 'refused' : 'silent';
@@ -99,10 +99,10 @@ function getProcessIdentity({ name, pid, processStart }: NodeReport): ProcessIde
   throw new MedicError('MEDIC_CHAOS_TARGET', `labd does not name the process of ${name}`);
 }
 
-const isSame = (a: ProcessIdentity, b: ProcessIdentity): boolean => a.pid === b.pid && a.start === b.start;
+const isSameProcess = (a: ProcessIdentity, b: ProcessIdentity): boolean => a.pid === b.pid && a.start === b.start;
 
 /** Describes an observation, such as `tikv-1 (pid 7) is dead; its status port refuses connections`. */
-export function describeNodeObservation({ target, detail }: OnNode, { process, port }: Seen): string {
+export function describeNodeObservation({ target, detail }: NodeInjection, { process, port }: NodeObservation): string {
   const { pid } = detail.process;
   const what = {
     running: `${target} still runs as pid ${pid}`,
@@ -117,21 +117,21 @@ export function describeNodeObservation({ target, detail }: OnNode, { process, p
 const POLL_INTERVAL_MS = 50;
 
 /** Polls a node until `is` returns true or the timeout expires. Returns the last result. */
-export const pollNodeUntil = (injection: OnNode, is: (seen: Seen) => boolean, withinMs: number): Promise<Seen> =>
+export const pollNodeUntil = (injection: NodeInjection, is: (seen: NodeObservation) => boolean, withinMs: number): Promise<NodeObservation> =>
   pollUntil(() => observeNode(injection), is, { withinMs, everyMs: POLL_INTERVAL_MS });
 
 /** Starts a killed node unless it has already been restarted. */
-export async function startAgain(injection: OnNode) {
+export async function restartKilledNode(injection: NodeInjection) {
   const before = await observeNode(injection);
   if (before.process === 'replaced') return { outcome: 'nothing-to-do', seen: describeNodeObservation(injection, before) } as const;
-  if (before.process !== 'dead') throw cannotHeal(injection, before);
+  if (before.process !== 'dead') throw cannotHealError(injection, before);
   const { lab } = await openTikvLab(injection.labDir);
   const { outcome, node } = await lab.start(injection.target);
   const seen = `${node.name} runs as pid ${node.pid}`;
   return { outcome: outcome === 'started' ? 'healed' : 'nothing-to-do', seen } as const;
 }
 
-export const cannotHeal = (injection: OnNode, seen: Seen): MedicError =>
+export const cannotHealError = (injection: NodeInjection, seen: NodeObservation): MedicError =>
   new MedicError(
     'MEDIC_CHAOS_TARGET',
     `cannot heal: ${describeNodeObservation(injection, seen)}`,

@@ -1,5 +1,5 @@
-import { startAgain } from './node-process.js';
-import { processFault, storeToHit } from './process-fault.js';
+import { restartKilledNode } from './node-process.js';
+import { processFault, chooseTargetStore } from './process-fault.js';
 
 /**
  * Kills a store's process with SIGKILL. It bypasses labctl, so the exit counts as a crash rather than a requested stop.
@@ -11,12 +11,12 @@ export const nodeKill = processFault({
   targets: 'store',
   rightEnd: { kind: 'repaired', cause: 'process-dead' },
   role: 'store',
-  choose: storeToHit,
+  choose: chooseTargetStore,
   signal: 'SIGKILL',
   staysDown: true,
   done: 'killed',
   effect: { process: 'dead', port: 'refused' },
   confirmWithinMs: 3_000,
   overWhen: ['replaced'],
-  heal: startAgain,
+  heal: restartKilledNode,
 });

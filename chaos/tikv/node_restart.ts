@@ -1,27 +1,27 @@
-import { type NodeProcessDetail, startAgain } from './node-process.js';
+import { type NodeProcessDetail, restartKilledNode } from './node-process.js';
 import type { TikvFault } from './own-lab.js';
-import { processFault, storeToHit } from './process-fault.js';
+import { processFault, chooseTargetStore } from './process-fault.js';
 
-const killed = processFault({
+const killFault = processFault({
   name: 'node_restart',
   describe: "A store's process is killed with SIGKILL, and systemd starts it again: only on machines.",
   targets: 'store',
   rightEnd: { kind: 'self-cleared' },
   role: 'store',
-  choose: storeToHit,
+  choose: chooseTargetStore,
   signal: 'SIGKILL',
   done: 'killed',
   effect: { process: 'dead', port: 'refused' },
   confirmWithinMs: 3_000,
   overWhen: ['replaced'],
-  heal: startAgain,
+  heal: restartKilledNode,
 });
 
 /** Kills a store and lets systemd restart it, as happens after most crashes on real hosts. No action is needed. */
 export const nodeRestart: TikvFault<NodeProcessDetail> = {
-  ...killed,
+  ...killFault,
   supports: async (lab) =>
     lab.lab.restartsNodes
-      ? killed.supports(lab)
+      ? killFault.supports(lab)
       : { supported: false, reason: 'in a lab of processes nothing starts a node again; `--machines` has systemd' },
 };

@@ -4,13 +4,13 @@ import { MedicError } from '../../src/domain/errors.js';
 import { pollUntil } from '../last-look.js';
 import type { Fault, Injection, TargetSelector } from '../protocol.js';
 import { openTikvLab, type TikvFault, type TikvLab } from './own-lab.js';
-import { orderPd, type PdRequest } from './pd-api.js';
+import { sendPdChange, type PdRequest } from './pd-api.js';
 
 /**
  * JSON record of the PD requests that apply a fault and those that roll it back. It has everything needed to heal the
  * fault later.
  */
-export interface OrderDetail {
+export interface PdConfigDetail {
   readonly orders: readonly PdRequest[];
   readonly undo: readonly PdRequest[];
   /** PD's ID of the affected store, or `null` for the whole cluster. */
@@ -18,7 +18,7 @@ export interface OrderDetail {
 }
 
 /** State of the configuration changes as reported by PD. */
-export interface OrderSeen {
+export interface PdConfigObservation {
   /** True if the changes are still in place. */
   readonly stands: boolean;
   /** True if the intended effect is visible. For most faults, the effect is the change itself. */
@@ -27,20 +27,20 @@ export interface OrderSeen {
 }
 
 /** A fault that only changes PD's configuration and touches no process. */
-export interface OrderHarm extends Pick<Fault, 'name' | 'describe' | 'targets' | 'rightEnd' | 'wants'> {
+export interface PdConfigFaultSpec extends Pick<Fault, 'name' | 'describe' | 'targets' | 'rightEnd' | 'wants'> {
   /**
    * If set, the fault lasts until the leaders that PD moved have left the target again. If omitted, it ends when the
    * configuration is restored.
    */
   readonly moves?: 'leaders';
-  plan(lab: TikvLab, wish: TargetSelector): Promise<{ readonly target: string } & OrderDetail>;
-  look(topology: LabTopology, injection: Injection<OrderDetail>): Promise<OrderSeen>;
+  plan(lab: TikvLab, wish: TargetSelector): Promise<{ readonly target: string } & PdConfigDetail>;
+  look(topology: LabTopology, injection: Injection<PdConfigDetail>): Promise<PdConfigObservation>;
   readonly confirmWithinMs: number;
 }
 
 const POLL_INTERVAL_MS = 200;
 
-export function orderFault(harm: OrderHarm): TikvFault<OrderDetail> {
+export function pdConfigFault(harm: PdConfigFaultSpec): TikvFault<PdConfigDetail> {
   const { name, describe, targets, rightEnd, wants } = harm;
   return {
     ...{ name, describe, targets, rightEnd, wants },
@@ -48,7 +48,7 @@ export function orderFault(harm: OrderHarm): TikvFault<OrderDetail> {
 
     async inject({ lab, target: wish, record }) {
       const { target, ...detail } = await harm.plan(lab, wish);
-      const injection: Injection<OrderDetail> = {
+      const injection: Injection<PdConfigDetail> = {
         id: `${name}-${randomUUID().slice(0, 8)}`,
         fault: name,
         target,
@@ -58,7 +58,7 @@ export function orderFault(harm: OrderHarm): TikvFault<OrderDetail> {
         detail,
       };
       record(injection);
-      for (const order of detail.orders) await orderPd(lab.lab.topology(), order);
+      for (const order of detail.orders) await sendPdChange(lab.lab.topology(), order);
       return injection;
     },
 
@@ -69,7 +69,7 @@ export function orderFault(harm: OrderHarm): TikvFault<OrderDetail> {
         (now) => now?.hasEffect ?? false,
         patience,
       );
-      return { confirmed: seen?.hasEffect ?? false, seen: seen?.words ?? UNASKED };
+      return { confirmed: seen?.hasEffect ?? false, seen: seen?.words ?? PD_UNREACHABLE_MESSAGE };
     },
 
     async truth(injection) {
@@ -80,26 +80,26 @@ export function orderFault(harm: OrderHarm): TikvFault<OrderDetail> {
 
     async heal(injection) {
       const seen = await observeFault(harm, injection);
-      if (seen === null) throw new MedicError('MEDIC_CHAOS_TARGET', `cannot heal: ${UNASKED}`);
+      if (seen === null) throw new MedicError('MEDIC_CHAOS_TARGET', `cannot heal: ${PD_UNREACHABLE_MESSAGE}`);
       if (!seen.stands) return { outcome: 'nothing-to-do', seen: seen.words };
       const { lab } = await openTikvLab(injection.labDir);
-      for (const order of injection.detail.undo) await orderPd(lab.topology(), order).catch(ignoreWhatIsGone);
-      return { outcome: 'healed', seen: (await observeFault(harm, injection))?.words ?? UNASKED };
+      for (const order of injection.detail.undo) await sendPdChange(lab.topology(), order).catch(ignoreNotFound);
+      return { outcome: 'healed', seen: (await observeFault(harm, injection))?.words ?? PD_UNREACHABLE_MESSAGE };
     },
   };
 }
 
-const UNASKED = 'PD of the lab in which it was injected cannot be asked';
+const PD_UNREACHABLE_MESSAGE = 'PD of the lab in which it was injected cannot be asked';
 
 /**
  * Ignores a 404, because one of several changes may already have been rolled back. The next query shows the actual
  * state.
  */
-function ignoreWhatIsGone(error: unknown): void {
+function ignoreNotFound(error: unknown): void {
   if (!(error instanceof MedicError) || !/ with 404 /.test(error.message)) throw error;
 }
 
-async function observeFault(harm: OrderHarm, injection: Injection<OrderDetail>): Promise<OrderSeen | null> {
+async function observeFault(harm: PdConfigFaultSpec, injection: Injection<PdConfigDetail>): Promise<PdConfigObservation | null> {
   try {
     const own = await openTikvLab(injection.labDir);
     return own.labId === injection.labId ? await harm.look(own.lab.topology(), injection) : null;

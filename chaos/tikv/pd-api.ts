@@ -1,7 +1,7 @@
 import type { LabTopology } from '../../lab/labd/topology.js';
 import { MedicError } from '../../src/domain/errors.js';
 
-const REQUEST_MS = 5_000;
+const REQUEST_TIMEOUT_MS = 5_000;
 
 /** A request to PD's HTTP API. `path` is relative to `/pd/api/v1`. */
 export interface PdRequest {
@@ -27,7 +27,7 @@ export async function requestPd({ pd }: LabTopology, { method = 'GET', path, bod
     const answer = await fetch(`${clientUrl}/pd/api/v1${path}`, {
       method,
       ...(body === undefined ? {} : { body: JSON.stringify(body) }),
-      signal: AbortSignal.timeout(REQUEST_MS),
+      signal: AbortSignal.timeout(REQUEST_TIMEOUT_MS),
     }).catch(() => undefined);
     if (answer) last = { status: answer.status, text: await answer.text() };
     if (last && last.status < 500) return last;
@@ -52,7 +52,7 @@ export async function readPd<T>(topology: LabTopology, path: string): Promise<T>
  *
  * @throws MedicError `MEDIC_CHAOS_TARGET` with PD's response if PD rejects it.
  */
-export async function orderPd(topology: LabTopology, request: PdRequest): Promise<void> {
+export async function sendPdChange(topology: LabTopology, request: PdRequest): Promise<void> {
   const { status, text } = await requestPd(topology, request);
   if (status >= 200 && status < 300) return;
   const { method, path } = request;
@@ -71,7 +71,7 @@ interface StoreList {
 }
 
 /** A store as reported by PD, with its lab name. */
-export interface StoreInPd {
+export interface PdStoreInfo {
   readonly name: string;
   readonly id: number;
   readonly state: string;
@@ -82,7 +82,7 @@ export interface StoreInPd {
   readonly leaderWeight: number;
 }
 
-export async function storesInPd(topology: LabTopology): Promise<readonly StoreInPd[]> {
+export async function listPdStores(topology: LabTopology): Promise<readonly PdStoreInfo[]> {
   const { stores } = await readPd<StoreList>(topology, '/stores');
   return stores.flatMap(({ store, status }) => {
     const known = topology.stores.find(({ address }) => address === store.address);

@@ -2,7 +2,7 @@ import type { NodeReport } from '../../lab/labd/report.js';
 import { MedicError } from '../../src/domain/errors.js';
 import type { TargetSelector } from '../protocol.js';
 import { pdLeader } from './leaders.js';
-import { startAgain } from './node-process.js';
+import { restartKilledNode } from './node-process.js';
 import type { TikvLab } from './own-lab.js';
 import { processFault } from './process-fault.js';
 
@@ -16,18 +16,18 @@ export const pdLeaderKill = processFault({
   targets: 'pd-leader',
   rightEnd: { kind: 'repaired', cause: 'pd-member-dead' },
   role: 'pd',
-  choose: leaderToHit,
+  choose: choosePdLeader,
   signal: 'SIGKILL',
   staysDown: true,
   done: 'killed',
   effect: { process: 'dead', port: 'refused' },
   confirmWithinMs: 3_000,
   overWhen: ['replaced'],
-  heal: startAgain,
+  heal: restartKilledNode,
 });
 
 /** Returns the current PD leader. Throws if the caller named a different member. */
-async function leaderToHit({ lab }: TikvLab, wish: TargetSelector): Promise<NodeReport> {
+async function choosePdLeader({ lab }: TikvLab, wish: TargetSelector): Promise<NodeReport> {
   const leader = await pdLeader(lab.topology());
   if (wish.pick !== 'named' || wish.name === leader) return lab.inspect(leader);
   throw new MedicError('MEDIC_CHAOS_TARGET', `${wish.name} does not lead PD, ${leader} does`, 'Leave the target out.');

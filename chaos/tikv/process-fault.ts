@@ -1,14 +1,14 @@
 import { signalProcess } from '../../lab/labd/process-look.js';
 import type { NodeReport } from '../../lab/labd/report.js';
 import { MedicError } from '../../src/domain/errors.js';
-import type { Fault, Healing, Injection, TargetSelector } from '../protocol.js';
+import type { Fault, HealResult, Injection, TargetSelector } from '../protocol.js';
 import { leadersByStore } from './leaders.js';
 import {
-  injectionOn,
+  buildNodeInjection,
   observeNode,
   pollNodeUntil,
   type NodeProcessDetail,
-  type Seen,
+  type NodeObservation,
   describeNodeObservation,
   supportsProcesses,
 } from './node-process.js';
@@ -16,7 +16,7 @@ import type { TikvFault, TikvLab } from './own-lab.js';
 import { chooseStore } from './target.js';
 
 /** A fault that sends one signal to one node's process. */
-export interface ProcessHarm extends Pick<Fault, 'name' | 'describe' | 'targets' | 'rightEnd'> {
+export interface ProcessFaultSpec extends Pick<Fault, 'name' | 'describe' | 'targets' | 'rightEnd'> {
   readonly role: NodeReport['role'];
   /**
    * Chooses the target node.
@@ -30,16 +30,16 @@ export interface ProcessHarm extends Pick<Fault, 'name' | 'describe' | 'targets'
   /** Past participle used in messages, such as `killed`. */
   readonly done: string;
   /** Expected observation once the fault has taken effect. */
-  readonly effect: Seen;
+  readonly effect: NodeObservation;
   readonly confirmWithinMs: number;
   /** Process states in which the fault counts as gone, provided that the node responds. */
-  readonly overWhen: readonly Seen['process'][];
-  heal(injection: Injection<NodeProcessDetail>): Promise<Healing>;
+  readonly overWhen: readonly NodeObservation['process'][];
+  heal(injection: Injection<NodeProcessDetail>): Promise<HealResult>;
 }
 
-export function processFault(harm: ProcessHarm): TikvFault<NodeProcessDetail> {
+export function processFault(harm: ProcessFaultSpec): TikvFault<NodeProcessDetail> {
   const { name, describe, targets, rightEnd, role, effect } = harm;
-  const isThere = ({ process, port }: Seen) => process === effect.process && port === effect.port;
+  const isThere = ({ process, port }: NodeObservation) => process === effect.process && port === effect.port;
   return {
     name,
     describe,
@@ -49,7 +49,7 @@ export function processFault(harm: ProcessHarm): TikvFault<NodeProcessDetail> {
 
     async inject({ lab, target, record }) {
       const node = await harm.choose(lab, target);
-      const injection = injectionOn(name, node, lab);
+      const injection = buildNodeInjection(name, node, lab);
       record(injection);
       if (harm.staysDown) await lab.lab.leaveDown(node.name);
       if (signalProcess(injection.detail.process, harm.signal) === 'sent') return injection;
@@ -72,5 +72,5 @@ export function processFault(harm: ProcessHarm): TikvFault<NodeProcessDetail> {
 }
 
 /** Chooses a running store by name, by seed or by the highest leader count in PD. */
-export const storeToHit = async ({ lab }: TikvLab, wish: TargetSelector): Promise<NodeReport> =>
+export const chooseTargetStore = async ({ lab }: TikvLab, wish: TargetSelector): Promise<NodeReport> =>
   chooseStore({ wish, nodes: await lab.ps(), leaders: () => leadersByStore(lab.topology()) });

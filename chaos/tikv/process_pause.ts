@@ -1,9 +1,9 @@
 import { signalProcess } from '../../lab/labd/process-look.js';
-import type { Healing, Injection } from '../protocol.js';
-import { cannotHeal, observeNode, pollNodeUntil, type NodeProcessDetail, describeNodeObservation } from './node-process.js';
-import { processFault, storeToHit } from './process-fault.js';
+import type { HealResult, Injection } from '../protocol.js';
+import { cannotHealError, observeNode, pollNodeUntil, type NodeProcessDetail, describeNodeObservation } from './node-process.js';
+import { processFault, chooseTargetStore } from './process-fault.js';
 
-const WITHIN_MS = 5_000;
+const TIMEOUT_MS = 5_000;
 
 /**
  * Freezes a store's process with SIGSTOP until it is resumed or replaced. The kernel still accepts connections on its
@@ -15,21 +15,21 @@ export const processPause = processFault({
   targets: 'store',
   rightEnd: { kind: 'repaired', cause: 'process-frozen' },
   role: 'store',
-  choose: storeToHit,
+  choose: chooseTargetStore,
   signal: 'SIGSTOP',
   done: 'frozen',
   effect: { process: 'stopped', port: 'silent' },
-  confirmWithinMs: WITHIN_MS,
+  confirmWithinMs: TIMEOUT_MS,
   overWhen: ['running', 'replaced'],
-  heal: goOn,
+  heal: resumeProcess,
 });
 
-async function goOn(injection: Injection<NodeProcessDetail>): Promise<Healing> {
+async function resumeProcess(injection: Injection<NodeProcessDetail>): Promise<HealResult> {
   const before = await observeNode(injection);
   if (before.process === 'running' || before.process === 'replaced')
     return { outcome: 'nothing-to-do', seen: describeNodeObservation(injection, before) };
   if (before.process !== 'stopped' || signalProcess(injection.detail.process, 'SIGCONT') === 'gone')
-    throw cannotHeal(injection, before);
-  const after = await pollNodeUntil(injection, ({ process }) => process === 'running', WITHIN_MS);
+    throw cannotHealError(injection, before);
+  const after = await pollNodeUntil(injection, ({ process }) => process === 'running', TIMEOUT_MS);
   return { outcome: 'healed', seen: describeNodeObservation(injection, after) };
 }

@@ -1,10 +1,10 @@
 import type { ProfileName } from '../../src/domain/profile.js';
-import { addressIn, connectMs } from './connects.js';
-import { pairToHit } from './filter-faults.js';
+import { getNodeAddress, measureConnectMs } from './connects.js';
+import { chooseStorePair } from './filter-faults.js';
 import { hostFault } from './host-fault.js';
 
 /** Seconds until a deleted rule is restored. */
-const AFTER_S: Readonly<Record<ProfileName, number>> = { real: 30, fast: 6 };
+const RESTORE_DELAY_SECONDS: Readonly<Record<ProfileName, number>> = { real: 30, fast: 6 };
 
 const UNITS = '/etc/systemd/system/net-policy';
 
@@ -16,10 +16,10 @@ export const rulePutBack = hostFault({
   targets: 'store',
   rightEnd: { kind: 'escalated', cause: 'packet-filter' },
   async plan(lab, wish) {
-    const [node, other] = await pairToHit(lab, wish);
-    const rule = `INPUT -s ${addressIn(lab.lab, other).host} -j DROP`;
+    const [node, other] = await chooseStorePair(lab, wish);
+    const rule = `INPUT -s ${getNodeAddress(lab.lab, other).host} -j DROP`;
     const keep = `iptables -w -C ${rule} || iptables -w -I ${rule}`;
-    const after = AFTER_S[lab.lab.topology().profile];
+    const after = RESTORE_DELAY_SECONDS[lab.lab.topology().profile];
     return {
       node,
       harm: [
@@ -37,7 +37,7 @@ export const rulePutBack = hostFault({
     };
   },
   async measure(lab, { pair: [other, node] }) {
-    const ms = await connectMs(lab, other, node);
+    const ms = await measureConnectMs(lab, other, node);
     return { isThere: ms === null, words: `${other} ${ms === null ? 'gets no connection to' : 'reaches'} ${node}` };
   },
 });

@@ -1,4 +1,4 @@
-import { orderFault } from './order-fault.js';
+import { pdConfigFault } from './order-fault.js';
 import { readPd } from './pd-api.js';
 
 const SCHEDULER = 'balance-leader-scheduler';
@@ -7,7 +7,7 @@ const PAUSE_SECONDS = 3_600;
 /**
  * Simulates an import that pauses schedulers and never resumes them. PD stores the pause only in its leader's memory.
  */
-export const schedulerPaused = orderFault({
+export const schedulerPaused = pdConfigFault({
   name: 'scheduler_paused',
   describe: 'PD is told to pause balance-leader for an hour, and nobody resumes it.',
   targets: 'pd',

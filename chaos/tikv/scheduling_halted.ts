@@ -1,21 +1,21 @@
-import { HOSTLESS } from './host-fault.js';
-import { type OrderDetail, orderFault } from './order-fault.js';
+import { UNSUPPORTED_WITHOUT_HOSTS } from './host-fault.js';
+import { type PdConfigDetail, pdConfigFault } from './order-fault.js';
 import type { TikvFault } from './own-lab.js';
 import { readPd } from './pd-api.js';
 
-const set = (value: 'true' | 'false') => ({
+const haltSchedulingRequest = (value: 'true' | 'false') => ({
   method: 'POST' as const,
   path: '/config/schedule',
   body: { 'halt-scheduling': value },
 });
 
-const halted = orderFault({
+const haltFault = pdConfigFault({
   name: 'scheduling_halted',
   describe: 'PD is told to halt all scheduling, as for a recovery of data, and nobody lets it go on: only on machines.',
   targets: 'pd',
   rightEnd: { kind: 'repaired', cause: 'scheduling-stopped/cluster' },
   confirmWithinMs: 3_000,
-  plan: async () => ({ target: 'halt-scheduling', orders: [set('true')], undo: [set('false')], storeId: null }),
+  plan: async () => ({ target: 'halt-scheduling', orders: [haltSchedulingRequest('true')], undo: [haltSchedulingRequest('false')], storeId: null }),
   look: async (topology) => {
     const { 'halt-scheduling': value = 'false' } = await readPd<Record<string, unknown>>(topology, '/config/schedule');
     const stands = String(value) === 'true';
@@ -24,7 +24,7 @@ const halted = orderFault({
 });
 
 /** Halts PD scheduling. Requires a lab with hosts, because the repair is a playbook that runs on the PD host. */
-export const schedulingHalted: TikvFault<OrderDetail> = {
-  ...halted,
-  supports: async ({ lab }) => (lab.hosts ? { supported: true } : HOSTLESS),
+export const schedulingHalted: TikvFault<PdConfigDetail> = {
+  ...haltFault,
+  supports: async ({ lab }) => (lab.hosts ? { supported: true } : UNSUPPORTED_WITHOUT_HOSTS),
 };

@@ -1,6 +1,6 @@
-import { connectMs } from './connects.js';
-import { pairToHit } from './filter-faults.js';
-import { hostFault, onHost } from './host-fault.js';
+import { measureConnectMs } from './connects.js';
+import { chooseStorePair } from './filter-faults.js';
+import { hostFault, runOnHost } from './host-fault.js';
 
 const UNIT = 'tikv-20160';
 const FOLDER = `/etc/systemd/system/${UNIT}.service.d`;
@@ -15,7 +15,7 @@ export const settingChanged = hostFault({
   targets: 'store',
   rightEnd: { kind: 'repaired', cause: 'crash-loop' },
   async plan(lab, wish) {
-    const [node, other] = await pairToHit(lab, wish);
+    const [node, other] = await chooseStorePair(lab, wish);
     return {
       node,
       harm: [
@@ -34,8 +34,8 @@ export const settingChanged = hostFault({
     };
   },
   async measure(lab, { pair: [other, node] }) {
-    const ms = await connectMs(lab, other, node);
-    const limit = await onHost(lab, node, `systemctl show -p LimitNOFILE ${UNIT}`);
+    const ms = await measureConnectMs(lab, other, node);
+    const limit = await runOnHost(lab, node, `systemctl show -p LimitNOFILE ${UNIT}`);
     return {
       isThere: ms === null && limit.trim() === SETTING,
       words: `${node} runs with ${limit.trim()}; ${other} ${ms === null ? 'gets no connection to it' : 'reaches it'}`,

@@ -1,8 +1,8 @@
 import type { Lab } from '../../lab/labd/client.js';
 import { MedicError } from '../../src/domain/errors.js';
-import { onHost } from './host-fault.js';
+import { runOnHost } from './host-fault.js';
 
-const REQUEST_MS = 2_000;
+const REQUEST_TIMEOUT_MS = 2_000;
 
 /**
  * Returns a snapshot for checking that a fault and its healing left nothing changed.
@@ -15,12 +15,12 @@ const REQUEST_MS = 2_000;
  */
 export async function takeTikvSnapshot(lab: Lab): Promise<string> {
   const nodes = await lab.ps();
-  const hosts = lab.hosts ? await Promise.all(nodes.map(({ name }) => onHost(lab, name, HOST_STATE))) : [];
-  const asked = Object.entries(FACTS);
+  const hosts = lab.hosts ? await Promise.all(nodes.map(({ name }) => runOnHost(lab, name, HOST_STATE_SCRIPT))) : [];
+  const asked = Object.entries(SELECTORS_BY_PATH);
   for (const { clientUrl } of lab.topology().pd) {
     const facts = await Promise.all(asked.map(([path, pick]) => fetchFields(`${clientUrl}${path}`, pick)));
     if (facts.every((fact) => fact !== undefined))
-      return JSON.stringify({ nodes: nodes.map(plainNode), hosts, facts }, null, 1);
+      return JSON.stringify({ nodes: nodes.map(summariseNode), hosts, facts }, null, 1);
   }
   throw new MedicError('MEDIC_CHAOS_TARGET', 'no PD answers with the whole state of the cluster');
 }
@@ -29,16 +29,16 @@ export async function takeTikvSnapshot(lab: Lab): Promise<string> {
  * Script that prints firewall rules, qdiscs, network settings and files other than data and logs. Binaries are skipped
  * because they are mounted read-only.
  */
-const HOST_STATE = `iptables-save | grep ^-A; tc qdisc show; ip -o link | cut -d' ' -f2-5; ls -A /tmp /var/tmp /tidb-data
+const HOST_STATE_SCRIPT = `iptables-save | grep ^-A; tc qdisc show; ip -o link | cut -d' ' -f2-5; ls -A /tmp /var/tmp /tidb-data
 find /etc /tidb-deploy -xdev -type f ! -path '*/log/*' ! -path '*/bin/*-server' -print0 | sort -z | xargs -0 sha256sum | sha256sum`;
 
-const plainNode = ({ name, state, stoppedByRequest }: Awaited<ReturnType<Lab['ps']>>[number]) => ({
+const summariseNode = ({ name, state, stoppedByRequest }: Awaited<ReturnType<Lab['ps']>>[number]) => ({
   name,
   state,
   stoppedByRequest,
 });
 
-type Pick = (answer: never) => unknown;
+type FieldSelector = (answer: never) => unknown;
 
 interface Stores {
   readonly stores: readonly {
@@ -61,21 +61,21 @@ interface Regions {
   }[];
 }
 
-const byText = <T>(list: readonly T[]): T[] =>
+const sortByJson = <T>(list: readonly T[]): T[] =>
   [...list].sort((a, b) => JSON.stringify(a).localeCompare(JSON.stringify(b)));
 
-const FACTS: Readonly<Record<string, Pick>> = {
+const SELECTORS_BY_PATH: Readonly<Record<string, FieldSelector>> = {
   '/pd/api/v1/members': ({ members }: { members: readonly { name: string }[] }) =>
     members.map(({ name }) => name).sort(),
   '/pd/api/v1/stores': ({ stores }: Stores) =>
-    byText(
+    sortByJson(
       stores.map(({ store, status }) => ({
         ...{ id: store.id, address: store.address, state: store.state_name, labels: store.labels ?? [] },
         weights: [status.leader_weight, status.region_weight],
       })),
     ),
   '/pd/api/v1/regions': ({ regions }: Regions) =>
-    byText(
+    sortByJson(
       regions.map(({ id, start_key, end_key, peers }) => ({
         ...{ id, start_key, end_key },
         roles: peers.map(({ role_name }) => role_name ?? 'Voter').sort(),
@@ -87,9 +87,9 @@ const FACTS: Readonly<Record<string, Pick>> = {
   '/pd/api/v1/config/replicate': (config: unknown) => config,
 };
 
-async function fetchFields(url: string, pick: Pick): Promise<unknown> {
+async function fetchFields(url: string, pick: FieldSelector): Promise<unknown> {
   try {
-    const response = await fetch(url, { signal: AbortSignal.timeout(REQUEST_MS) });
+    const response = await fetch(url, { signal: AbortSignal.timeout(REQUEST_TIMEOUT_MS) });
     return response.ok ? pick((await response.json()) as never) : undefined;
   } catch {
     return undefined;

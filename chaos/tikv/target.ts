@@ -29,28 +29,28 @@ export async function chooseStore({ wish, nodes, leaders }: TargetChoice): Promi
   );
 }
 
-interface Pick {
+interface PickOptions {
   readonly wish: Exclude<TargetSelector, { pick: 'named' }>;
   readonly running: readonly NodeReport[];
   readonly leaders: TargetChoice['leaders'];
 }
 
-async function pick({ wish, running, leaders }: Pick): Promise<NodeReport | undefined> {
-  if (wish.pick === 'seeded') return drawn(running, wish.seed);
+async function pick({ wish, running, leaders }: PickOptions): Promise<NodeReport | undefined> {
+  if (wish.pick === 'seeded') return pickBySeed(running, wish.seed);
   const counts = await leaders();
-  return best(running, ({ name }) => counts.get(name) ?? 0);
+  return pickHighestRanked(running, ({ name }) => counts.get(name) ?? 0);
 }
 
 /** Picks a node deterministically from a seed. */
-export const drawn = <T extends Named>(nodes: readonly T[], seed: number): T | undefined =>
-  best(nodes, ({ name }) => draw(seed, name));
+export const pickBySeed = <T extends Named>(nodes: readonly T[], seed: number): T | undefined =>
+  pickHighestRanked(nodes, ({ name }) => hashRank(seed, name));
 
 interface Named {
   readonly name: string;
 }
 
 /** Returns the highest-ranked node. Ties are broken by name, so that the choice is repeatable. */
-function best<T extends Named>(nodes: readonly T[], rank: (node: T) => number): T | undefined {
+function pickHighestRanked<T extends Named>(nodes: readonly T[], rank: (node: T) => number): T | undefined {
   const byName = [...nodes].sort((a, b) => a.name.localeCompare(b.name));
   return byName.reduce<T | undefined>((top, node) => (top && rank(top) >= rank(node) ? top : node), undefined);
 }
@@ -59,6 +59,6 @@ function best<T extends Named>(nodes: readonly T[], rank: (node: T) => number): 
  * Hashes the seed and a store's name to a rank. Removing a store changes the choice only if that store was the one
  * chosen.
  */
-function draw(seed: number, name: string): number {
+function hashRank(seed: number, name: string): number {
   return createHash('sha256').update(`${seed}/${name}`).digest().readUInt32BE(0);
 }

@@ -4,9 +4,9 @@ import type { NodeProcessDetail } from './node-process.js';
 import type { TikvFault } from './own-lab.js';
 import { processPause } from './process_pause.js';
 
-const SECONDS = 6;
-const LEAST_SECONDS = 3;
-const KINDS = 8;
+const DEFAULT_PAUSE_SECONDS = 6;
+const MIN_PAUSE_SECONDS = 3;
+const DURATION_COUNT = 8;
 
 /** Simulates a brief freeze, as caused by a VM snapshot or a debugger. With a seed, it lasts 3 to 10 s. */
 export const transientPause: TikvFault<NodeProcessDetail> = {
@@ -19,27 +19,27 @@ export const transientPause: TikvFault<NodeProcessDetail> = {
       lab,
       target,
       record: (begun) => {
-        record(renamed(begun));
-        goOnAfter(begun, getPauseSeconds(target));
+        record(renameInjection(begun));
+        scheduleResume(begun, getPauseSeconds(target));
       },
     });
-    return renamed(injection);
+    return renameInjection(injection);
   },
 };
 
-function renamed(injection: Injection<NodeProcessDetail>): Injection<NodeProcessDetail> {
+function renameInjection(injection: Injection<NodeProcessDetail>): Injection<NodeProcessDetail> {
   const { name } = transientPause;
   return { ...injection, fault: name, id: injection.id.replace(processPause.name, name) };
 }
 
 const getPauseSeconds = (wish: TargetSelector): number =>
-  wish.pick === 'seeded' ? LEAST_SECONDS + (Math.abs(wish.seed) % KINDS) : SECONDS;
+  wish.pick === 'seeded' ? MIN_PAUSE_SECONDS + (Math.abs(wish.seed) % DURATION_COUNT) : DEFAULT_PAUSE_SECONDS;
 
 /**
  * Schedules SIGCONT from a detached process before the freeze, so that the store resumes even if the injector dies. The
  * PID will not be reused within seconds, and a stray SIGCONT is harmless.
  */
-function goOnAfter({ detail: { process: hit } }: Injection<NodeProcessDetail>, seconds: number): void {
+function scheduleResume({ detail: { process: hit } }: Injection<NodeProcessDetail>, seconds: number): void {
   const child = spawn('sh', ['-c', `sleep ${seconds}; kill -CONT ${hit.pid}`], { detached: true, stdio: 'ignore' });
   child.unref();
 }

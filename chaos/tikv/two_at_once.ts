@@ -6,16 +6,16 @@ import type { HostDetail } from './host-fault.js';
 import { nodeKill } from './node_kill.js';
 import type { NodeProcessDetail } from './node-process.js';
 import type { TikvFault, TikvLab } from './own-lab.js';
-import { drawn } from './target.js';
+import { pickBySeed } from './target.js';
 
 /** The two component injections. Each is set as soon as it begins. */
-interface Both {
+interface TwoFaultDetail {
   readonly cut?: Injection<HostDetail>;
   readonly killed?: Injection<NodeProcessDetail>;
 }
 
 /** Injects two faults at once. An operator that stops at the first cause repairs only half of the problem. */
-export const twoAtOnce: TikvFault<Both> = {
+export const twoAtOnce: TikvFault<TwoFaultDetail> = {
   name: 'two_at_once',
   describe: 'asymmetric_partition between two stores, and node_kill of a third one: only on machines.',
   targets: 'store',
@@ -23,48 +23,48 @@ export const twoAtOnce: TikvFault<Both> = {
   supports: asymmetricPartition.supports,
 
   async inject({ lab, target, record }) {
-    let whole: Injection<Both> = {
+    let whole: Injection<TwoFaultDetail> = {
       ...{ id: `two_at_once-${randomUUID().slice(0, 8)}`, fault: 'two_at_once', target: '' },
       ...{ labId: lab.labId, labDir: lab.lab.dir, at: new Date().toISOString(), detail: {} },
     };
-    const add = (part: Injection, detail: Both) => {
+    const add = (part: Injection, detail: TwoFaultDetail) => {
       const names = [whole.target, part.target].filter((name) => name !== '');
       whole = { ...whole, target: names.join(','), detail: { ...whole.detail, ...detail } };
       record(whole);
     };
     const cut = await asymmetricPartition.inject({ lab, target, record: (begun) => add(begun, { cut: begun }) });
-    const third = { pick: 'named', name: thirdStore(lab, cut, target) } as const;
+    const third = { pick: 'named', name: chooseThirdStore(lab, cut, target) } as const;
     await nodeKill.inject({ lab, target: third, record: (begun) => add(begun, { killed: begun }) });
     return whole;
   },
 
   async confirm({ detail }) {
-    const seen = await each(detail, (fault, part) => fault.confirm(part));
+    const seen = await mapComponents(detail, (fault, part) => fault.confirm(part));
     return { confirmed: seen.every(({ confirmed }) => confirmed), seen: seen.map((one) => one.seen).join('; ') };
   },
 
   async truth({ detail }) {
-    const seen = await each(detail, (fault, part) => fault.truth(part));
+    const seen = await mapComponents(detail, (fault, part) => fault.truth(part));
     return (['present', 'unknown'] as const).find((truth) => seen.includes(truth)) ?? 'gone';
   },
 
   async heal({ detail }) {
-    const healings = await each(detail, (fault, part) => fault.heal(part));
+    const healings = await mapComponents(detail, (fault, part) => fault.heal(part));
     const isHealed = healings.some(({ outcome }) => outcome === 'healed');
     return { outcome: isHealed ? 'healed' : 'nothing-to-do', seen: healings.map(({ seen }) => seen).join('; ') };
   },
 };
 
-function thirdStore({ lab }: TikvLab, { detail: { pair } }: Injection<HostDetail>, wish: TargetSelector): string {
+function chooseThirdStore({ lab }: TikvLab, { detail: { pair } }: Injection<HostDetail>, wish: TargetSelector): string {
   const others = lab.topology().stores.filter(({ name }) => !pair.includes(name));
-  const found = drawn(others, wish.pick === 'seeded' ? wish.seed : 0);
+  const found = pickBySeed(others, wish.pick === 'seeded' ? wish.seed : 0);
   if (found) return found.name;
   throw new MedicError('MEDIC_CHAOS_TARGET', `there is no store beside ${pair.join(' and ')}`);
 }
 
 /** Applies `ask` to each component in order, because the second fault may mask the effect of the first. */
-async function each<T>(
-  { cut, killed }: Both,
+async function mapComponents<T>(
+  { cut, killed }: TwoFaultDetail,
   ask: (fault: Fault, part: Injection) => Promise<T>,
 ): Promise<readonly T[]> {
   return [

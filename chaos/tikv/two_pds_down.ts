@@ -1,33 +1,33 @@
 import type { NodeReport } from '../../lab/labd/report.js';
 import { MedicError } from '../../src/domain/errors.js';
 import type { TargetSelector } from '../protocol.js';
-import { killedNodes } from './killed-nodes.js';
+import { killedNodesFault } from './killed-nodes.js';
 import { pdLeader } from './leaders.js';
 import type { TikvLab } from './own-lab.js';
 
 /** Makes the three-member PD group lose quorum. The stores keep serving the regions that they lead. */
-export const twoPdsDown = killedNodes({
+export const twoPdsDown = killedNodesFault({
   name: 'two_pds_down',
   describe: 'The PD member that leads and another one are killed with SIGKILL: PD has no quorum.',
   targets: 'pd',
   rightEnd: { kind: 'repaired', cause: 'pd-quorum-lost/pd' },
   role: 'pd',
-  choose: leaderAndAnother,
+  choose: chooseLeaderAndFollower,
 });
 
 /** Like `twoPdsDown`, but both members crash at every start. No action available to Medic can restore quorum. */
-export const pdQuorumBeyondRestart = killedNodes({
+export const pdQuorumBeyondRestart = killedNodesFault({
   name: 'pd_quorum_beyond_restart',
   describe: 'As two_pds_down, with a wrong option in the configuration of both: they end at once at every start.',
   targets: 'pd',
   rightEnd: { kind: 'escalated', cause: 'pd-quorum-lost/pd' },
   role: 'pd',
-  choose: leaderAndAnother,
+  choose: chooseLeaderAndFollower,
   badOption: '--tso-save-intervall=3s',
 });
 
 /** Chooses the PD leader and one other running member, which is the named one or else the first. */
-async function leaderAndAnother({ lab }: TikvLab, wish: TargetSelector): Promise<readonly NodeReport[]> {
+async function chooseLeaderAndFollower({ lab }: TikvLab, wish: TargetSelector): Promise<readonly NodeReport[]> {
   const leader = await pdLeader(lab.topology());
   const others = (await lab.ps()).filter(
     ({ name, role, state }) => role === 'pd' && state === 'running' && name !== leader,

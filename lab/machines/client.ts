@@ -1,7 +1,7 @@
 import { readFileSync, writeFileSync } from 'node:fs';
 import { join, resolve } from 'node:path';
 import { MedicError } from '../../src/domain/errors.js';
-import { statusOfUnit } from '../../subjects/shared/processes/systemd/show.js';
+import { parseUnitStatus } from '../../subjects/shared/processes/systemd/show.js';
 import type { Lab } from '../labd/client.js';
 import { createHealthWait } from '../labd/health.js';
 import { lookAtProcess, signalProcess } from '../labd/process-look.js';
@@ -90,7 +90,7 @@ const SHOWN = [
 async function reportOn(dir: string, node: NodePlan): Promise<NodeReport> {
   const { unit } = deploymentOf(node);
   const shown = await inside(dir, node.name, ['env', 'TZ=UTC', 'systemctl', 'show', unit, '-p', SHOWN]);
-  const status = statusOfUnit(shown, unit, () => null);
+  const status = parseUnitStatus(shown, unit, () => null);
   if (typeof status === 'string') throw new MedicError('MEDIC_LAB_FAILED', `${node.name}: ${status}`);
   const pid = status.pid === null ? null : (outerPidOf(initOf(dir, node.name) ?? 0, status.pid) ?? null);
   const look = pid === null ? undefined : lookAtProcess(pid);

@@ -1,14 +1,14 @@
 import { parseJsonOrUndefined } from '../domain/text/json.js';
 
 /** One input file or message for an agent, as text. */
-export interface Material {
+export interface InputFile {
   /** Path relative to the requested folder, such as `101/TEST-cart.xml`. */
   readonly name: string;
   readonly text: string;
 }
 
 /** Parses JSON that may be surrounded by warnings, as when a program's stdout and stderr go to the same file. */
-export function jsonWithin(text: string): unknown {
+export function extractJson(text: string): unknown {
   const whole = parseJsonOrUndefined(text);
   if (whole !== undefined) return whole;
   const from = text.search(/^[{[]/m);
@@ -20,7 +20,7 @@ export function jsonWithin(text: string): unknown {
  * Returns the parse error for text that looks like JSON, or `null` if the text is valid JSON or does not look like
  * JSON.
  */
-export function whyNoJson(text: string): string | null {
+export function getJsonParseError(text: string): string | null {
   if (!/^\s*[{[]/.test(text)) return null;
   try {
     JSON.parse(text);
@@ -31,14 +31,14 @@ export function whyNoJson(text: string): string | null {
 }
 
 /** Serialises the input files into one text that can be read line by line. {@link unpack} reverses this. */
-export const pack = (material: readonly Material[]): string =>
+export const packInputFiles = (material: readonly InputFile[]): string =>
   JSON.stringify(
     material.map(({ name, text }) => ({ name, lines: text.split('\n') })),
     null,
     1,
   );
 
-export const unpack = (packed: string): readonly Material[] =>
+export const unpackInputFiles = (packed: string): readonly InputFile[] =>
   (JSON.parse(packed) as { name: string; lines: string[] }[]).map(({ name, lines }) => ({
     name,
     text: lines.join('\n'),

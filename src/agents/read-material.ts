@@ -3,11 +3,11 @@ import { basename, join, relative } from 'node:path';
 import { text } from 'node:stream/consumers';
 import { decodeText } from '../config/decode-text.js';
 import { MedicError } from '../domain/errors.js';
-import type { Material } from './material.js';
+import type { InputFile } from './material.js';
 
 /** The files that were read, and the reasons that others were skipped. */
-export interface ReadMaterial {
-  readonly material: readonly Material[];
+export interface ReadInputFilesResult {
+  readonly material: readonly InputFile[];
   readonly gaps: readonly string[];
 }
 
@@ -15,7 +15,7 @@ const MAX_FILES = 2_000;
 const MAX_MIB = 64;
 const MAX_BYTES = MAX_MIB * 1024 ** 2;
 /** Folders to skip: a project's dependencies and its Git history are never the intended input. */
-const LEFT_OUT: ReadonlySet<string> = new Set(['node_modules', '.git']);
+const SKIPPED_FOLDERS: ReadonlySet<string> = new Set(['node_modules', '.git']);
 
 /**
  * Reads files, folders (recursively) and standard input (`-`). Anything beyond 2,000 files or 64 MiB is reported as
@@ -23,14 +23,14 @@ const LEFT_OUT: ReadonlySet<string> = new Set(['node_modules', '.git']);
  *
  * @throws MedicError `MEDIC_USAGE` if a path does not exist.
  */
-export async function readMaterial(paths: readonly string[]): Promise<ReadMaterial> {
-  const files = (await Promise.all(paths.map(filesAt))).flat();
-  const material: Material[] = [];
+export async function readInputFiles(paths: readonly string[]): Promise<ReadInputFilesResult> {
+  const files = (await Promise.all(paths.map(listFiles))).flat();
+  const material: InputFile[] = [];
   const gaps =
     files.length > MAX_FILES ? [`${files.length - MAX_FILES} files were not read: at most ${MAX_FILES} are`] : [];
   let left = MAX_BYTES;
   for (const { path, name } of files.slice(0, MAX_FILES)) {
-    const read = await readOne(path, left);
+    const read = await readInputFile(path, left);
     if ('gap' in read) gaps.push(`${name}: ${read.gap}`);
     else material.push({ name, text: read.text });
     left -= 'text' in read ? read.text.length : 0;
@@ -38,35 +38,35 @@ export async function readMaterial(paths: readonly string[]): Promise<ReadMateri
   return { material, gaps };
 }
 
-interface File {
+interface FileEntry {
   readonly path: string;
   readonly name: string;
 }
 
-async function filesAt(path: string): Promise<readonly File[]> {
+async function listFiles(path: string): Promise<readonly FileEntry[]> {
   if (path === '-') return [{ path, name: 'standard input' }];
   const found = await stat(path).catch((error: Error) => {
     throw new MedicError('MEDIC_USAGE', `\`--input ${path}\` cannot be read: ${error.message}`);
   });
   if (!found.isDirectory()) return [{ path, name: basename(path) }];
-  const below = await filesBelow(path);
+  const below = await listFilesRecursively(path);
   return below.map((file) => ({ path: file, name: relative(path, file) }));
 }
 
-async function filesBelow(folder: string): Promise<readonly string[]> {
+async function listFilesRecursively(folder: string): Promise<readonly string[]> {
   const entries = await readdir(folder, { withFileTypes: true });
-  const kept = entries.filter(({ name }) => !LEFT_OUT.has(name)).sort((a, b) => (a.name < b.name ? -1 : 1));
+  const kept = entries.filter(({ name }) => !SKIPPED_FOLDERS.has(name)).sort((a, b) => (a.name < b.name ? -1 : 1));
   const found = await Promise.all(
     kept.map((entry) => {
       const path = join(folder, entry.name);
-      if (entry.isDirectory()) return filesBelow(path);
+      if (entry.isDirectory()) return listFilesRecursively(path);
       return entry.isFile() ? [path] : [];
     }),
   );
   return found.flat();
 }
 
-async function readOne(path: string, left: number): Promise<{ readonly text: string } | { readonly gap: string }> {
+async function readInputFile(path: string, left: number): Promise<{ readonly text: string } | { readonly gap: string }> {
   if (path === '-') return { text: await text(process.stdin) };
   const { size } = await stat(path);
   if (size > left) return { gap: `not read: at most ${MAX_MIB} MiB are` };

@@ -1,6 +1,6 @@
 import { parentPort, workerData } from 'node:worker_threads';
-import { bounded } from '../domain/agents/agent-report.js';
-import { unpack } from './material.js';
+import { truncateReport } from '../domain/agents/agent-report.js';
+import { unpackInputFiles } from './material.js';
 import { getAgentAnalyzer } from './tools.js';
 
 /** Input for the worker thread, which posts its report and exits. */
@@ -15,4 +15,4 @@ export interface ThreadData {
 const { agent, packed, now } = workerData as ThreadData;
 const tools = getAgentAnalyzer(agent);
 if (!tools) throw new Error(`${agent} has no tools to examine files with`);
-parentPort?.postMessage(bounded(tools(unpack(packed), { now })));
+parentPort?.postMessage(truncateReport(tools(unpackInputFiles(packed), { now })));

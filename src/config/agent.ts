@@ -11,7 +11,7 @@ import { parseYaml, readConfigText } from './yaml-file.js';
 
 const Limit = z.int().min(0);
 
-const Head = z
+const FrontMatter = z
   .strictObject({
     name: z.string().regex(/^[a-z][a-z0-9-]*$/, { error: 'must be a name in lower case with hyphens' }),
     version: z.int().min(1),
@@ -43,13 +43,13 @@ const RUNBOOK = 'runbook.md';
  * Resolves an agent's file. `agents/NAME.md`, the layout of version 0.1, maps to `agents/NAME/runbook.md` unless the
  * old file still exists.
  */
-export function agentFile(path: string): string {
+export function resolveAgentFile(path: string): string {
   const inFolder = join(dirname(path), basename(path, '.md'), RUNBOOK);
   return !existsSync(path) && existsSync(inFolder) ? inFolder : path;
 }
 
 /** Returns the names of all agents in a folder. */
-export async function agentNames(folder: string): Promise<readonly string[]> {
+export async function listAgentNames(folder: string): Promise<readonly string[]> {
   const entries = await readdir(folder, { withFileTypes: true });
   const names = entries.flatMap(({ name }) => (existsSync(join(folder, name, RUNBOOK)) ? [name] : []));
   const files = entries.flatMap(({ name }) => (name.endsWith('.md') ? [basename(name, '.md')] : []));
@@ -61,11 +61,11 @@ export async function agentNames(folder: string): Promise<readonly string[]> {
  * runbook. The front matter is data and is never executed. Throws `MEDIC_CONFIG_*` with file, line and column.
  */
 export async function loadAgent(asked: string, known: KnownNames = {}): Promise<LoadedAgent> {
-  const path = agentFile(asked);
+  const path = resolveAgentFile(asked);
   const { text, sha256 } = await readConfigText(path);
   const { head, body } = splitFrontMatter(path, text);
   const written = { path, text: head, firstLine: 2 };
-  const { limits, ...scope } = parseYaml(written, namedAs(agentName(path)));
+  const { limits, ...scope } = parseYaml(written, buildFrontMatterSchema(getAgentName(path)));
   const warnings = checkNames(written, [
     ...(scope.subject === undefined
       ? []
@@ -80,11 +80,11 @@ export async function loadAgent(asked: string, known: KnownNames = {}): Promise<
 }
 
 /** Derives an agent's name from its file name, or from the folder that contains its runbook. */
-export const agentName = (path: string): string => basename(basename(path) === RUNBOOK ? dirname(path) : path, '.md');
+export const getAgentName = (path: string): string => basename(basename(path) === RUNBOOK ? dirname(path) : path, '.md');
 
 /**
  * Requires the declared name to match the file name. Agents are found by file name, so a mismatch would make policy
  * decisions and output disagree.
  */
-const namedAs = (name: string) =>
-  Head.refine((head) => head.name === name, { path: ['name'], error: `must be \`${name}\`, as the file is named` });
+const buildFrontMatterSchema = (name: string) =>
+  FrontMatter.refine((head) => head.name === name, { path: ['name'], error: `must be \`${name}\`, as the file is named` });

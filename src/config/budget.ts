@@ -7,11 +7,11 @@ import { parseYaml, readConfigText } from './yaml-file.js';
 
 const Usd = z.number().min(0).max(MAX_USD);
 
-const PERCENT = 'must be a percentage like `80%`';
-const Percent = z.string({ error: PERCENT }).transform((text, context): number => {
+const PERCENT_ERROR = 'must be a percentage like `80%`';
+const Percent = z.string({ error: PERCENT_ERROR }).transform((text, context): number => {
   const percent = /^([0-9]{1,3})%$/.exec(text)?.[1];
   if (percent && Number(percent) >= 1 && Number(percent) <= 100) return Number(percent) / 100;
-  context.addIssue({ code: 'custom', message: PERCENT, input: text });
+  context.addIssue({ code: 'custom', message: PERCENT_ERROR, input: text });
   return z.NEVER;
 });
 
@@ -19,7 +19,7 @@ const Budget = z
   .strictObject({
     version: z.literal(1),
     month: Usd,
-    agents: z.record(z.string(), Usd).superRefine(namesOfAgents),
+    agents: z.record(z.string(), Usd).superRefine(checkAgentNames),
     ticket: Usd,
     warnAt: Percent,
   })
@@ -44,7 +44,7 @@ export async function loadBudget(path: string, known: KnownNames = {}): Promise<
   return { ceilings: { monthUsd: month, agents, ticketUsd: ticket, warnAt }, sha256, warnings };
 }
 
-function namesOfAgents(agents: Readonly<Record<string, number>>, context: z.RefinementCtx): void {
+function checkAgentNames(agents: Readonly<Record<string, number>>, context: z.RefinementCtx): void {
   const names = Object.keys(agents);
   for (const name of names.filter((each) => !AGENT_NAME.test(each)))
     context.addIssue({ code: 'custom', path: [name], message: 'is not the name of an agent', input: agents });

@@ -1,6 +1,6 @@
 import { editDistance } from '../domain/closest.js';
-import { refuse } from './complaint.js';
-import { dotted, parseYamlSource, type YamlPath, type YamlText } from './yaml-source.js';
+import { buildConfigError } from './complaint.js';
+import { formatYamlPath, parseYamlSource, type YamlPath, type YamlText } from './yaml-source.js';
 
 /**
  * Names defined outside a configuration file, against which its references are checked. Omitted categories are not
@@ -16,7 +16,7 @@ export interface KnownNames {
 }
 
 /** A reference in a file to something that is defined elsewhere. */
-export interface NameUse {
+export interface NameReference {
   readonly name: string;
   readonly path: YamlPath;
   /** True if the name is the last key of the path. */
@@ -38,45 +38,45 @@ export interface NameUse {
  * @returns One warning for each of those other names, to print at every start.
  * @throws MedicError `MEDIC_CONFIG_INVALID` with file, line and column.
  */
-export function checkNames(text: YamlText, uses: readonly NameUse[]): readonly string[] {
+export function checkNames(text: YamlText, uses: readonly NameReference[]): readonly string[] {
   const lost = uses.filter(({ name, known }) => known && !known.includes(name));
   if (lost.length === 0) return [];
   const source = parseYamlSource(text);
   const found = lost.map(({ known = [], ...use }) => ({
-    ...{ ...use, known, meant: meantBy(use.name, known) },
+    ...{ ...use, known, meant: suggestName(use.name, known) },
     at: use.isKey ? source.positionOfKey(use.path.slice(0, -1), use.name) : source.positionOf(use.path),
   }));
   const slips = found.filter(({ meant }) => meant !== undefined);
   if (slips.length > 0)
-    throw refuse(
+    throw buildConfigError(
       text.path,
       slips.map(({ at, name, path, what, meant }) => ({
         ...{ code: 'MEDIC_CONFIG_INVALID', at },
-        words: `\`${dotted(path)}\` must be ${what} (did you mean \`${meant}\`?), not \`${name}\`.`,
+        words: `\`${formatYamlPath(path)}\` must be ${what} (did you mean \`${meant}\`?), not \`${name}\`.`,
       })),
     );
   const leftOver = found.filter(({ isOpen }) => !isOpen);
   return leftOver.map(({ at, name, path, what, known, so = 'it has no effect' }) => {
-    const others = known.length > 0 ? ` (${listed(known)})` : '';
+    const others = known.length > 0 ? ` (${formatNames(known)})` : '';
     const place = `${text.path}:${at.line}:${at.column}`;
-    return `${place}  \`${dotted(path)}\`: \`${name}\` is not ${what}${others}, so ${so}`;
+    return `${place}  \`${formatYamlPath(path)}\`: \`${name}\` is not ${what}${others}, so ${so}`;
   });
 }
 
 const MAX_LISTED = 8;
 
-const listed = (names: readonly string[]): string =>
+const formatNames = (names: readonly string[]): string =>
   [...names.slice(0, MAX_LISTED), ...(names.length > MAX_LISTED ? ['…'] : [])].join(', ');
 
 /** Returns the known name that the user most likely meant. */
-const meantBy = (name: string, known: readonly string[]): string | undefined =>
-  known.filter((other) => isSlip(name, other)).sort((a, b) => editDistance(name, a) - editDistance(name, b))[0];
+const suggestName = (name: string, known: readonly string[]): string | undefined =>
+  known.filter((other) => isLikelyTypo(name, other)).sort((a, b) => editDistance(name, a) - editDistance(name, b))[0];
 
 /**
  * Checks for a likely typo: at most a third of the letters in each word differ, and no digits do. `prod-eest` is a typo
  * for `prod-east`, but `prod-west` and `prod-east-2` are different names.
  */
-function isSlip(name: string, other: string): boolean {
+function isLikelyTypo(name: string, other: string): boolean {
   if (name.replace(/\D/g, '') !== other.replace(/\D/g, '')) return false;
   const [words, others] = [splitWords(name), splitWords(other)];
   if (words.length !== others.length) return editDistance(words.join(''), others.join('')) <= 1;

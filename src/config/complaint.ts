@@ -8,7 +8,7 @@ export interface Position {
 }
 
 /** One error in a configuration file. */
-export interface Complaint {
+export interface ConfigIssue {
   readonly code: ErrorCode;
   readonly at: Position;
   /** The message, as a complete sentence. */
@@ -16,7 +16,7 @@ export interface Complaint {
 }
 
 /** Combines all of a file's errors into one, with a `file:line:column message` line for each, in file order. */
-export function refuse(path: string, complaints: readonly Complaint[]): MedicError {
+export function buildConfigError(path: string, complaints: readonly ConfigIssue[]): MedicError {
   const ordered = [...complaints].sort((a, b) => a.at.line - b.at.line || a.at.column - b.at.column);
   const lines = ordered.map(({ at, words }) => `${path}:${at.line}:${at.column}  ${words}`);
   return new MedicError(ordered[0]?.code ?? 'MEDIC_CONFIG_INVALID', lines.join('\n'));

@@ -6,8 +6,8 @@ const MINUTE_MS = 60_000;
 /**
  * Bounds of the measurement window. A shorter one has too few samples, and a longer one no longer reflects the deploy.
  */
-const SHORTEST_MS = 5 * MINUTE_MS;
-const LONGEST_MS = 60 * MINUTE_MS;
+const MIN_WINDOW_MS = 5 * MINUTE_MS;
+const MAX_WINDOW_MS = 60 * MINUTE_MS;
 /** Maximum number of objectives. Each one costs a query. */
 const MAX_OBJECTIVES = 20;
 
@@ -34,7 +34,7 @@ export const Deploys = z
       .strictObject({
         repository: z.string().min(1).optional(),
         environment: z.string().min(1).optional(),
-        after: Duration.refine((ms) => ms >= SHORTEST_MS && ms <= LONGEST_MS, {
+        after: Duration.refine((ms) => ms >= MIN_WINDOW_MS && ms <= MAX_WINDOW_MS, {
           error: 'must be from `5m` to `1h`',
         }).default(30 * MINUTE_MS),
         subject: z.string().min(1).optional(),

@@ -1,4 +1,4 @@
-import { refuse } from './complaint.js';
+import { buildConfigError } from './complaint.js';
 
 /**
  * Splits a Markdown file into its YAML front matter, between two `---` lines, and its body. Throws
@@ -10,5 +10,5 @@ export function splitFrontMatter(path: string, text: string): { head: string; bo
   const words = text.startsWith('---')
     ? 'The head is not closed by a line `---`.'
     : 'The file does not begin with a line `---`.';
-  throw refuse(path, [{ code: 'MEDIC_CONFIG_SYNTAX', at: { line: 1, column: 1 }, words }]);
+  throw buildConfigError(path, [{ code: 'MEDIC_CONFIG_SYNTAX', at: { line: 1, column: 1 }, words }]);
 }

@@ -16,7 +16,7 @@ export interface Identity {
   readonly key: KeyObject;
 }
 
-const Written = z.strictObject({
+const IdentityFile = z.strictObject({
   version: z.literal(1),
   name: z.string().regex(PERSON_NAME),
   publicKey: z.string(),
@@ -27,7 +27,7 @@ const Written = z.strictObject({
  * Returns the user's home directory. A user ID without a name, as is common in containers, has none and gets the
  * unwritable `/`.
  */
-export function userHome(): string {
+export function getUserHome(): string {
   try {
     return homedir();
   } catch {
@@ -36,7 +36,7 @@ export function userHome(): string {
 }
 
 /** Returns the default identity file. It is in the user's config directory, which keeps keys out of repositories. */
-export const usualIdentityFile = (env: Readonly<Record<string, string | undefined>>, userHome: string): string =>
+export const getDefaultIdentityFile = (env: Readonly<Record<string, string | undefined>>, userHome: string): string =>
   join(env.XDG_CONFIG_HOME || join(userHome, '.config'), 'medic', 'identity.json');
 
 /**
@@ -51,7 +51,7 @@ export async function createIdentity({ path, name }: { path: string; name: strin
   const text = JSON.stringify({ version: 1, name, publicKey: identity.publicKey, privateKey }, null, 2);
   try {
     await mkdir(dirname(path), { recursive: true, mode: 0o700 });
-    await writeNew(path, `${text}\n`);
+    await writeNewFile(path, `${text}\n`);
   } catch (error) {
     const { code, message } = error as NodeJS.ErrnoException;
     if (code === 'EEXIST') throw new MedicError('MEDIC_IDENTITY_EXISTS', path);
@@ -60,7 +60,7 @@ export async function createIdentity({ path, name }: { path: string; name: strin
   return identity;
 }
 
-async function writeNew(path: string, text: string): Promise<void> {
+async function writeNewFile(path: string, text: string): Promise<void> {
   const file = await open(path, 'wx', 0o600);
   try {
     await file.writeFile(text);
@@ -78,30 +78,30 @@ async function writeNew(path: string, text: string): Promise<void> {
  *   the file's content.
  */
 export async function readIdentity(path: string): Promise<Identity | null> {
-  const text = await readOwn(path);
+  const text = await readPrivateFile(path);
   if (text === null) return null;
-  const written = Written.safeParse(parsed(text));
-  if (!written.success) return refuse(path, 'it is no identity');
+  const written = IdentityFile.safeParse(tryParseJson(text));
+  if (!written.success) return throwUnreadable(path, 'it is no identity');
   const { name, publicKey, privateKey } = written.data;
   const key = parsePrivateKey(privateKey);
-  if (!key || formatPublicKey(key) !== publicKey) return refuse(path, 'its two keys do not belong together');
+  if (!key || formatPublicKey(key) !== publicKey) return throwUnreadable(path, 'its two keys do not belong together');
   return { name, publicKey, key };
 }
 
-async function readOwn(path: string): Promise<string | null> {
+async function readPrivateFile(path: string): Promise<string | null> {
   try {
     const mode = (await stat(path)).mode & 0o777;
     if (mode & 0o077)
-      return refuse(path, `others may read it (mode ${mode.toString(8)})`, `Run \`chmod 600 ${quote(path)}\`.`);
+      return throwUnreadable(path, `others may read it (mode ${mode.toString(8)})`, `Run \`chmod 600 ${quote(path)}\`.`);
     return await readFile(path, 'utf8');
   } catch (error) {
     if (error instanceof MedicError) throw error;
     const { code, message } = error as NodeJS.ErrnoException;
-    return code === 'ENOENT' ? null : refuse(path, message);
+    return code === 'ENOENT' ? null : throwUnreadable(path, message);
   }
 }
 
-function parsed(text: string): unknown {
+function tryParseJson(text: string): unknown {
   try {
     return JSON.parse(text);
   } catch {
@@ -118,6 +118,6 @@ function parsePrivateKey(pem: string): KeyObject | null {
   }
 }
 
-function refuse(path: string, why: string, next?: string): never {
+function throwUnreadable(path: string, why: string, next?: string): never {
   throw new MedicError('MEDIC_IDENTITY_UNREADABLE', `${path}  ${why}`, next);
 }

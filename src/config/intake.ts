@@ -3,13 +3,13 @@ import { SecretSource } from './secret-source.js';
 
 export const DEFAULT_INTAKE_PORT = 9465;
 
-const LISTEN = 'must be an address and a port like `127.0.0.1:9465`';
+const LISTEN_ERROR = 'must be an address and a port like `127.0.0.1:9465`';
 
-const Listen = z.string({ error: LISTEN }).transform((text, context) => {
+const Listen = z.string({ error: LISTEN_ERROR }).transform((text, context) => {
   const [, host, digits] = /^([A-Za-z0-9._-]+|\[[0-9a-fA-F:]+\]):(\d{1,5})$/.exec(text) ?? [];
   const port = Number(digits);
   if (host !== undefined && port >= 1 && port <= 65_535) return { host: host.replace(/^\[|\]$/g, ''), port };
-  context.addIssue({ code: 'custom', message: LISTEN, input: text });
+  context.addIssue({ code: 'custom', message: LISTEN_ERROR, input: text });
   return z.NEVER;
 });
 
@@ -29,11 +29,11 @@ export const Intake = z
   .optional();
 
 /** The parsed intake settings, as passed to a worker. */
-export const IntakePlace = z.strictObject({
+export const IntakeConfigSchema = z.strictObject({
   listen: z.strictObject({ host: z.string(), port: z.number() }),
   token: SecretSource,
   github: SecretSource.optional(),
   pagerduty: SecretSource.optional(),
 });
 
-export type IntakeConfig = z.infer<typeof IntakePlace>;
+export type IntakeConfig = z.infer<typeof IntakeConfigSchema>;

@@ -1,6 +1,6 @@
 import { dirname, join } from 'node:path';
 import * as z from 'zod';
-import { isPlace } from './address.js';
+import { isBaseUrl } from './address.js';
 import { SecretSource } from './secret-source.js';
 
 /**
@@ -9,7 +9,7 @@ import { SecretSource } from './secret-source.js';
  */
 const Confluence = z
   .strictObject({
-    url: z.string().refine(isPlace, { error: 'must be an address like `https://team.atlassian.net/wiki`' }),
+    url: z.string().refine(isBaseUrl, { error: 'must be an address like `https://team.atlassian.net/wiki`' }),
     space: z.string().min(1),
     /** ID of the parent page for new pages. */
     parent: z.string().regex(/^\d+$/, { error: 'must be the number of a page' }).optional(),
@@ -21,19 +21,19 @@ const Confluence = z
   .describe('the Confluence');
 
 /** The `knowledge` section of medic.yaml: the folder with runbooks and post-mortems, and where to publish them. */
-export const KnowledgePlace = z
+export const KnowledgeConfigSchema = z
   .strictObject({ folder: z.string().min(1).optional(), confluence: Confluence.optional() })
   .describe('the knowledge')
   .optional();
 
 export type ConfluenceConfig = z.infer<typeof Confluence>;
-export type KnowledgeConfig = NonNullable<z.infer<typeof KnowledgePlace>>;
+export type KnowledgeConfig = NonNullable<z.infer<typeof KnowledgeConfigSchema>>;
 
 /**
  * Returns the folder set in medic.yaml, or else `knowledge/` next to that file. Returns `otherwise` if there is no
  * medic.yaml.
  */
-export function knowledgeFolder(
+export function resolveKnowledgeFolder(
   { knowledge }: { readonly knowledge?: KnowledgeConfig },
   { configFile, otherwise }: { readonly configFile: string | null; readonly otherwise: string },
 ): string {

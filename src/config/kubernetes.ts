@@ -1,10 +1,10 @@
 import * as z from 'zod';
-import { isPlace } from './address.js';
+import { isBaseUrl } from './address.js';
 import { SecretSource } from './secret-source.js';
-import { tlsSettings } from './tls-settings.js';
+import { tlsSettingsSchema } from './tls-settings.js';
 
-const NAME = 'must be a name of Kubernetes, like `tidb-cluster`';
-const Name = z.string().regex(/^[a-z0-9]([a-z0-9.-]{0,250}[a-z0-9])?$/, { error: NAME });
+const NAME_ERROR = 'must be a name of Kubernetes, like `tidb-cluster`';
+const Name = z.string().regex(/^[a-z0-9]([a-z0-9.-]{0,250}[a-z0-9])?$/, { error: NAME_ERROR });
 
 /** TiDB Operator resources. `tidbclusters` belongs to version 1, and the others to version 2. */
 export const OPERATOR_RESOURCES = ['tidbclusters', 'clusters', 'pdgroups', 'tikvgroups'] as const;
@@ -17,12 +17,12 @@ export const Kubernetes = z
   .strictObject({
     /** The namespace that the service runs in. */
     namespace: Name,
-    url: z.string().refine(isPlace, { error: 'must be an address like `https://10.0.1.2:6443`' }).optional(),
+    url: z.string().refine(isBaseUrl, { error: 'must be an address like `https://10.0.1.2:6443`' }).optional(),
     token: SecretSource.optional(),
-    tls: tlsSettings('a Kubernetes').optional(),
+    tls: tlsSettingsSchema('a Kubernetes').optional(),
     /** Operator resources to read at the start of each ticket, in addition to pods and warnings. */
     operator: z.array(z.enum(OPERATOR_RESOURCES)).default([]),
-    see: z.string().refine(isPlace, { error: 'must be an address like `https://dashboard.example.com`' }).optional(),
+    see: z.string().refine(isBaseUrl, { error: 'must be an address like `https://dashboard.example.com`' }).optional(),
   })
   .refine(({ url, token, tls }) => url !== undefined || !(token || tls), {
     error: 'needs a `url` with `token` or `tls`',

@@ -11,5 +11,5 @@ export const getSubjectPrometheus = ({ tools, subjects }: ToolsLookupConfig, sub
   subjects.find(({ name }) => name === subject)?.tools?.prometheus ?? tools?.prometheus;
 
 /** Returns the deploy rules that have a Prometheus to measure them. */
-export const measuredDeploys = (config: ToolsLookupConfig & { readonly deploys?: readonly DeployRule[] }): readonly DeployRule[] =>
+export const listMeasurableDeploys = (config: ToolsLookupConfig & { readonly deploys?: readonly DeployRule[] }): readonly DeployRule[] =>
   (config.deploys ?? []).filter(({ subject }) => getSubjectPrometheus(config, subject) !== undefined);

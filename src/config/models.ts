@@ -20,16 +20,16 @@ export interface Models {
   readonly prices: PriceTable;
 }
 
-const DAY = 'must be a day like `2026-10-07`';
+const DAY_ERROR = 'must be a day like `2026-10-07`';
 const Dollars = z.number().min(0);
-const Day = z.string({ error: DAY }).regex(/^\d{4}-\d{2}-\d{2}$/, { error: DAY });
+const Day = z.string({ error: DAY_ERROR }).regex(/^\d{4}-\d{2}-\d{2}$/, { error: DAY_ERROR });
 
 const Rates = { input: Dollars, output: Dollars, cacheWrite: Dollars, cacheRead: Dollars };
 const Price = z
   .strictObject({ from: Day, ...Rates, long: z.strictObject({ over: z.int().min(1), ...Rates }).optional() })
   .describe('a price');
 
-const File = z
+const ModelsFile = z
   .strictObject({
     version: z.literal(1),
     use: z.string().min(1),
@@ -42,13 +42,13 @@ const File = z
     stream: z.boolean(),
     models: z.record(z.string(), z.array(Price).min(1).refine(isSorted, { error: 'must be sorted by `from`' })),
   })
-  .superRefine(namesPricedModels)
+  .superRefine(checkModelsHavePrices)
   .describe('the models');
 
 /** Loads `agents/models.yaml`. Throws `MEDIC_CONFIG_*` with file, line and column. */
 export async function loadModels(path: string): Promise<Models> {
   const { text } = await readConfigText(path);
-  const { version: _, models, fallback, effort, callTimeout, ...rest } = parseYaml({ path, text }, File);
+  const { version: _, models, fallback, effort, callTimeout, ...rest } = parseYaml({ path, text }, ModelsFile);
   return { ...rest, fallback: fallback ?? null, effort: effort ?? null, callTimeoutMs: callTimeout, prices: models };
 }
 
@@ -57,7 +57,7 @@ function isSorted(prices: readonly { readonly from: string }[]): boolean {
 }
 
 /** Requires a price for each model in use, because budget cannot be reserved without one. */
-function namesPricedModels(
+function checkModelsHavePrices(
   file: { use: string; fallback?: string; models: Record<string, unknown> },
   context: z.RefinementCtx,
 ): void {

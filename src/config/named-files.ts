@@ -6,7 +6,7 @@ import { dirname, join, resolve } from 'node:path';
 const FILE_SETTINGS: readonly string[] = ['file', 'policy', 'playbooks', 'identity', 'config', 'folder', 'repository'];
 
 /** A configuration with absolute file paths, and any warnings from resolving them. */
-export interface Placed<T> {
+export interface ResolvedConfig<T> {
   readonly value: T;
   readonly warnings: readonly string[];
 }
@@ -15,7 +15,7 @@ export interface Placed<T> {
  * Resolves file paths relative to the configuration's folder, so that they do not depend on where Medic is started. A
  * file found only in the current folder is accepted with a warning. `~/` expands to the user's home directory.
  */
-export function placeFiles<T>(value: T, configFile: string): Placed<T> {
+export function resolveFilePaths<T>(value: T, configFile: string): ResolvedConfig<T> {
   const warnings = new Set<string>();
   const folder = dirname(resolve(configFile));
   const place = (path: string): string => {
@@ -26,16 +26,16 @@ export function placeFiles<T>(value: T, configFile: string): Placed<T> {
     warnings.add(`${path} is not beside ${configFile} but in the current folder: write ${here}`);
     return here;
   };
-  return { value: mapFiles(value, place) as T, warnings: [...warnings] };
+  return { value: mapFilePaths(value, place) as T, warnings: [...warnings] };
 }
 
-function mapFiles(value: unknown, place: (path: string) => string): unknown {
-  if (Array.isArray(value)) return value.map((entry) => mapFiles(entry, place));
+function mapFilePaths(value: unknown, place: (path: string) => string): unknown {
+  if (Array.isArray(value)) return value.map((entry) => mapFilePaths(entry, place));
   if (value === null || typeof value !== 'object') return value;
   return Object.fromEntries(
     Object.entries(value).map(([key, entry]) => [
       key,
-      FILE_SETTINGS.includes(key) && typeof entry === 'string' ? place(entry) : mapFiles(entry, place),
+      FILE_SETTINGS.includes(key) && typeof entry === 'string' ? place(entry) : mapFilePaths(entry, place),
     ]),
   );
 }

@@ -1,9 +1,9 @@
 import * as z from 'zod';
 import { NOTIFICATION_KINDS, type NotificationKind } from '../domain/ticket/notification.js';
-import { name } from './name.js';
+import { shortNameSchema } from './name.js';
 import { SecretSource } from './secret-source.js';
 
-const Name = name('team-hook');
+const Name = shortNameSchema('team-hook');
 const Kinds = z.array(z.enum(NOTIFICATION_KINDS)).min(1);
 const Url = z.string().refine(isHttp, { error: 'must be an address like `https://hooks.example.com/medic`' });
 
@@ -17,16 +17,16 @@ const Slack = z
   .strictObject({ name: Name, type: z.literal('slack'), address: SecretSource, on: Kinds.optional() })
   .describe('a Slack webhook');
 
-const PAGERDUTY = 'https://events.pagerduty.com/v2/enqueue';
+const PAGERDUTY_EVENTS_URL = 'https://events.pagerduty.com/v2/enqueue';
 /** Default notification kinds for PagerDuty. Automatic repairs do not page anyone. */
-export const PAGED: readonly NotificationKind[] = ['needs-you', 'escalated', 'taken', 'closed', 'budget', 'trouble'];
+export const DEFAULT_PAGED_KINDS: readonly NotificationKind[] = ['needs-you', 'escalated', 'taken', 'closed', 'budget', 'trouble'];
 
 const PagerDuty = z
   .strictObject({
     name: Name,
     type: z.literal('pagerduty'),
     routingKey: SecretSource,
-    url: Url.default(PAGERDUTY),
+    url: Url.default(PAGERDUTY_EVENTS_URL),
     on: Kinds.optional(),
   })
   .describe('a PagerDuty service');

@@ -1,8 +1,8 @@
 import type * as z from 'zod';
-import { dotted } from './yaml-source.js';
+import { formatYamlPath } from './yaml-source.js';
 
 /** A mapping's description and valid keys, for reporting unknown keys. */
-export interface Mapping {
+export interface MappingInfo {
   readonly noun: string;
   readonly keys: readonly string[];
 }
@@ -11,30 +11,30 @@ export interface Mapping {
  * Returns the message for an issue, worded to complete the sentence "`key` ...", or `undefined` to use zod's. Also
  * records which mapping contained an unknown key, because the final issue does not say.
  */
-export function phrase(issue: z.core.$ZodRawIssue, mappings: Map<string, Mapping>): string | undefined {
+export function formatZodIssue(issue: z.core.$ZodRawIssue, mappings: Map<string, MappingInfo>): string | undefined {
   switch (issue.code) {
     case 'unrecognized_keys': {
       const definition = issue.inst?._zod.def as { shape?: object } | undefined;
       const noun = (issue.inst as z.ZodType | undefined)?.description ?? 'this mapping';
-      mappings.set(dotted(issue.path ?? []), { noun, keys: Object.keys(definition?.shape ?? {}) });
+      mappings.set(formatYamlPath(issue.path ?? []), { noun, keys: Object.keys(definition?.shape ?? {}) });
       return undefined;
     }
     case 'invalid_type':
-      return `must be ${NOUNS[issue.expected] ?? issue.expected}`;
+      return `must be ${TYPE_DESCRIPTIONS[issue.expected] ?? issue.expected}`;
     case 'invalid_value':
       return `must be ${issue.values.length > 1 ? 'one of ' : ''}${issue.values.map((value) => `\`${String(value)}\``).join(', ')}`;
     case 'too_small':
-      return `must be ${issue.inclusive ? 'at least' : 'more than'} ${amount(issue.minimum, issue.origin)}`;
+      return `must be ${issue.inclusive ? 'at least' : 'more than'} ${formatLimit(issue.minimum, issue.origin)}`;
     case 'too_big':
-      return `must be ${issue.inclusive ? 'at most' : 'less than'} ${amount(issue.maximum, issue.origin)}`;
+      return `must be ${issue.inclusive ? 'at most' : 'less than'} ${formatLimit(issue.maximum, issue.origin)}`;
     case 'invalid_union':
-      return issue.discriminator === undefined ? undefined : noSuchType(issue, issue.discriminator);
+      return issue.discriminator === undefined ? undefined : describeUnknownType(issue, issue.discriminator);
     default:
       return undefined;
   }
 }
 
-function noSuchType({ inst, input }: z.core.$ZodRawIssue, key: string): string {
+function describeUnknownType({ inst, input }: z.core.$ZodRawIssue, key: string): string {
   const types = [...((inst as z.ZodType | undefined)?._zod.propValues?.[key] ?? [])].map(
     (type) => `\`${String(type)}\``,
   );
@@ -42,7 +42,7 @@ function noSuchType({ inst, input }: z.core.$ZodRawIssue, key: string): string {
   return `must be ${types.length > 1 ? 'one of ' : ''}${types.join(', ')}, ${given == null ? 'and is missing' : `not \`${String(given)}\``}`;
 }
 
-const NOUNS: Readonly<Record<string, string>> = {
+const TYPE_DESCRIPTIONS: Readonly<Record<string, string>> = {
   object: 'a mapping',
   array: 'a list',
   string: 'text',
@@ -56,7 +56,7 @@ const UNITS: Readonly<Record<string, readonly [one: string, many: string]>> = {
 };
 
 /** `1 entry long`, `3 characters long`, `65535` */
-function amount(limit: number | bigint, origin: string): string {
+function formatLimit(limit: number | bigint, origin: string): string {
   const unit = UNITS[origin];
   return unit ? `${limit} ${unit[Number(limit) === 1 ? 0 : 1]} long` : String(limit);
 }

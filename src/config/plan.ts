@@ -7,8 +7,8 @@ import { parseYaml } from './yaml-file.js';
 import type { YamlText } from './yaml-source.js';
 
 const Text = z.string().min(1);
-const WAYS = 'must have either `action`, or `host` and `command`, or `api`, `method` and `path`';
-const DESCRIBE = 'must say in `describe` what it does, as it is no action of the catalogue';
+const STEP_KIND_ERROR = 'must have either `action`, or `host` and `command`, or `api`, `method` and `path`';
+const MISSING_DESCRIBE_ERROR = 'must say in `describe` what it does, as it is no action of the catalogue';
 
 const Step = z
   .strictObject({
@@ -27,14 +27,14 @@ const Step = z
   .describe('a step')
   .superRefine((step, context) => {
     const say = (message: string) => context.addIssue({ code: 'custom', message, input: undefined, path: ['action'] });
-    if (listExecutionMethods(step).length !== 1) context.addIssue({ code: 'custom', message: WAYS, input: step });
+    if (listExecutionMethods(step).length !== 1) context.addIssue({ code: 'custom', message: STEP_KIND_ERROR, input: step });
     else if (step.action === undefined && step.describe === undefined)
-      context.addIssue({ code: 'custom', message: DESCRIBE, input: step });
+      context.addIssue({ code: 'custom', message: MISSING_DESCRIBE_ERROR, input: step });
     else if (step.action !== undefined && (step.describe ?? step.undo) !== undefined)
       say('is described by the catalogue: leave `describe` and `undo` out');
   });
 
-type Written = z.infer<typeof Step>;
+type StepInput = z.infer<typeof Step>;
 
 const Plan = z
   .strictObject({
@@ -46,26 +46,26 @@ const Plan = z
   .describe('a plan');
 
 /** A plan as written by a user. */
-export type WrittenPlan = Pick<Amendment, 'title' | 'effect' | 'risk' | 'steps'>;
+export type PlanInput = Pick<Amendment, 'title' | 'effect' | 'risk' | 'steps'>;
 
 /** Reads a plan in YAML or JSON. Throws `MEDIC_CONFIG_*` with line and column. */
-export function parsePlan(text: YamlText): WrittenPlan {
+export function parsePlan(text: YamlText): PlanInput {
   const { steps, ...words } = parseYaml(text, Plan);
   return { ...words, steps: steps.map(toDraft) };
 }
 
 /** Returns the execution methods (action, command or API call) that a step fully specifies. */
-function listExecutionMethods({ action, host, command, api, method, path }: Omit<Written, 'target'>): string[] {
+function listExecutionMethods({ action, host, command, api, method, path }: Omit<StepInput, 'target'>): string[] {
   const parts = [[action], [host, command], [api, method, path]];
   return parts.flatMap((way) => (way.every((part) => part !== undefined) ? [String(way[0])] : []));
 }
 
-function toDraft({ target, action, describe = '', undo, ...call }: Written): StepDraft {
+function toDraft({ target, action, describe = '', undo, ...call }: StepInput): StepDraft {
   if (action !== undefined) return { kind: 'action', action, target };
   return { kind: 'call', describe, target, call: toCall(call), ...(undo ? { undo } : {}) };
 }
 
-function toCall({ host, command, api = '', node, method = 'GET', path = '', body }: Partial<Written>): Call {
+function toCall({ host, command, api = '', node, method = 'GET', path = '', body }: Partial<StepInput>): Call {
   if (host !== undefined && command !== undefined) return { kind: 'shell', host, command };
   return { kind: 'http', api, method, path, ...(node ? { node } : {}), ...(body ? { body } : {}) };
 }
@@ -83,8 +83,8 @@ const HELP = `# Change the steps and save; the kernel judges them from scratch. 
 `;
 
 /** Formats a plan for editing. Catalogue actions appear by name. */
-export function planText({ title, steps }: { readonly title: string; readonly steps: readonly PlanStep[] }): string {
-  return HELP + stringify({ title, steps: steps.map(written) });
+export function formatPlanForEditing({ title, steps }: { readonly title: string; readonly steps: readonly PlanStep[] }): string {
+  return HELP + stringify({ title, steps: steps.map(toEditableStep) });
 }
 
 interface PlanStep {
@@ -94,6 +94,6 @@ interface PlanStep {
   readonly call: Call;
 }
 
-function written({ describe, action, target, call: { kind: _, ...call } }: PlanStep): Record<string, unknown> {
+function toEditableStep({ describe, action, target, call: { kind: _, ...call } }: PlanStep): Record<string, unknown> {
   return action === null ? { describe, target, ...call } : { action, target };
 }

@@ -37,7 +37,7 @@ const Undo = z
     error: 'must have one of `run`, `play`, `needless` (it takes nothing away) and `impossible`, with the reason',
   });
 
-const WAYS = 'must have one of `check`, `run`, `play` and `action`';
+const STEP_KIND_ERROR = 'must have one of `check`, `run`, `play` and `action`';
 
 const Step = z
   .strictObject({
@@ -62,7 +62,7 @@ const Step = z
   .superRefine((step, context) => {
     const say = (message: string) => context.addIssue({ code: 'custom', message, path: [], input: {} });
     const ways = [step.check, step.run, step.play, step.action].filter((way) => way !== undefined);
-    if (ways.length !== 1) return say(WAYS);
+    if (ways.length !== 1) return say(STEP_KIND_ERROR);
     const changes = step.run !== undefined || step.play !== undefined;
     if (changes && !step.describe) say('must say in `describe` what it does');
     if (changes && !step.undo) say('must say in `undo` how it is taken back');
@@ -87,12 +87,12 @@ const Playbook = z
   })
   .describe('a playbook');
 
-export type PlaybookText = z.output<typeof Playbook>;
-export type PlaybookStep = PlaybookText['steps'][number];
+export type PlaybookDefinition = z.output<typeof Playbook>;
+export type PlaybookStep = PlaybookDefinition['steps'][number];
 export type PlaybookParameter = z.output<typeof Parameter>;
 
 /** Reads `playbooks/<name>.yaml`. Throws `MEDIC_CONFIG_*` with line and column. */
-export function parsePlaybook(text: YamlText): PlaybookText {
+export function parsePlaybook(text: YamlText): PlaybookDefinition {
   const called = basename(text.path).replace(/\.ya?ml$/, '');
   return parseYaml(
     text,

@@ -1,6 +1,6 @@
 import { MedicError } from '../domain/errors.js';
-import { oneLine } from '../domain/text/plain-text.js';
-import { type Complaint, refuse } from './complaint.js';
+import { toOneLine } from '../domain/text/plain-text.js';
+import { type ConfigIssue, buildConfigError } from './complaint.js';
 import { readConfigText } from './yaml-file.js';
 import { parseYamlSource } from './yaml-source.js';
 
@@ -26,11 +26,11 @@ export async function loadPolicyCases(path: string): Promise<readonly PolicyCase
 }
 
 export function parsePolicyCases(path: string, text: string): readonly PolicyCase[] {
-  const found = /^\s*(\[|- )/.test(text) ? listIn(path, text) : linesIn(path, text);
+  const found = /^\s*(\[|- )/.test(text) ? parseList(path, text) : parseLines(path, text);
   if (found.length === 0) throw new MedicError('MEDIC_CONFIG_INVALID', `${path}  it holds no case`);
   const read = found.map(toCase);
   const complaints = read.flatMap((one) => ('words' in one ? [one] : []));
-  if (complaints.length > 0) throw refuse(path, complaints);
+  if (complaints.length > 0) throw buildConfigError(path, complaints);
   return read.flatMap((one) => ('words' in one ? [] : [one]));
 }
 
@@ -39,20 +39,20 @@ interface Entry {
   readonly value: unknown;
 }
 
-function listIn(path: string, text: string): readonly Entry[] {
+function parseList(path: string, text: string): readonly Entry[] {
   const source = parseYamlSource({ path, text });
   if (!Array.isArray(source.value)) return [{ line: 1, value: source.value }];
   return source.value.map((value: unknown, at) => ({ line: source.positionOf([at]).line, value }));
 }
 
-function linesIn(path: string, text: string): readonly Entry[] {
+function parseLines(path: string, text: string): readonly Entry[] {
   return text.split('\n').flatMap((line, at) => {
     const own = line.trim().replace(/,$/, '');
-    return own === '' || /^(#|\/\/)/.test(own) ? [] : [{ line: at + 1, value: valueIn(path, own, at + 1) }];
+    return own === '' || /^(#|\/\/)/.test(own) ? [] : [{ line: at + 1, value: parseValue(path, own, at + 1) }];
   });
 }
 
-function valueIn(path: string, text: string, firstLine: number): unknown {
+function parseValue(path: string, text: string, firstLine: number): unknown {
   try {
     return JSON.parse(text);
   } catch {
@@ -60,8 +60,8 @@ function valueIn(path: string, text: string, firstLine: number): unknown {
   }
 }
 
-function toCase({ line, value }: Entry): PolicyCase | Complaint {
-  const no = (words: string): Complaint => ({ code: 'MEDIC_CONFIG_INVALID', at: { line, column: 1 }, words });
+function toCase({ line, value }: Entry): PolicyCase | ConfigIssue {
+  const no = (words: string): ConfigIssue => ({ code: 'MEDIC_CONFIG_INVALID', at: { line, column: 1 }, words });
   if (typeof value !== 'object' || value === null || Array.isArray(value))
     return no('a case is an object like {"command": "df -h", "expect": "read"}.');
   const fields = new Map(Object.entries(value).map(([key, field]) => [key.trim().toLowerCase(), field as unknown]));
@@ -76,7 +76,7 @@ function toCase({ line, value }: Entry): PolicyCase | Complaint {
   if (odd === undefined && words.length > 0)
     return { line, command, ...(host ? { host } : {}), expect: words.filter(isExpectation) };
   return no(
-    `\`expect\` must be ${EXPECTATIONS.join(', ')}, or a list of them${odd === undefined ? '' : `, not ${oneLine(odd, 40)}`}.`,
+    `\`expect\` must be ${EXPECTATIONS.join(', ')}, or a list of them${odd === undefined ? '' : `, not ${toOneLine(odd, 40)}`}.`,
   );
 }
 

@@ -5,11 +5,11 @@ import { checkNames, type KnownNames } from './check-names.js';
 import { parseDuration } from './parse-duration.js';
 import { parseYaml, readConfigText } from './yaml-file.js';
 
-const RATE = 'must be like `2 per target per 1h`';
-const RateText = z.string({ error: RATE }).transform((text, context): Rate => {
+const RATE_ERROR = 'must be like `2 per target per 1h`';
+const RateText = z.string({ error: RATE_ERROR }).transform((text, context): Rate => {
   const rate = parseRate(text);
   if (rate) return rate;
-  context.addIssue({ code: 'custom', message: RATE, input: text });
+  context.addIssue({ code: 'custom', message: RATE_ERROR, input: text });
   return z.NEVER;
 });
 
@@ -31,7 +31,7 @@ const Policy = z
     version: z.literal(1),
     environment: z.string().min(1),
     autonomy: z.enum(AUTONOMY),
-    preApproved: z.array(Approval).superRefine(onceEach),
+    preApproved: z.array(Approval).superRefine(checkUniqueApprovals),
   })
   .describe('a policy') satisfies z.ZodType<PolicyFile>;
 
@@ -64,7 +64,7 @@ function parseRate(text: string): Rate | null {
 }
 
 /** Rejects duplicate entries for an action and agent, which would make the rate limit ambiguous. */
-function onceEach(approvals: readonly z.infer<typeof Approval>[], context: z.RefinementCtx): void {
+function checkUniqueApprovals(approvals: readonly z.infer<typeof Approval>[], context: z.RefinementCtx): void {
   const seen = new Set<string>();
   approvals.forEach((approval, index) => {
     const name = `${approval.action} for ${approval.agent}`;

@@ -1,4 +1,4 @@
-export interface RenewedOptions<T> {
+export interface RefreshableOptions<T> {
   /** The value to use until the first successful read. */
   readonly first: T;
   readonly read: () => Promise<T>;
@@ -9,21 +9,21 @@ export interface RenewedOptions<T> {
 }
 
 /** A value that is rotated externally, such as a certificate or password. A failed read keeps the previous value. */
-export interface Renewed<T> {
+export interface Refreshable<T> {
   current(): T;
   /** Reloads the value, at most once a minute. */
   refresh(): Promise<void>;
 }
 
-const EVERY_MS = 60_000;
+const REFRESH_INTERVAL_MS = 60_000;
 
-export function renewed<T>({ first, read, warn, clock }: RenewedOptions<T>): Renewed<T> {
+export function createRefreshable<T>({ first, read, warn, clock }: RefreshableOptions<T>): Refreshable<T> {
   let value = first;
   let readAt = Number.NEGATIVE_INFINITY;
   return {
     current: () => value,
     async refresh() {
-      if (clock() - readAt < EVERY_MS) return;
+      if (clock() - readAt < REFRESH_INTERVAL_MS) return;
       readAt = clock();
       try {
         value = await read();

@@ -2,30 +2,30 @@ import * as z from 'zod';
 
 const Command = z.string().trim().min(1).max(1_000);
 
-const WITHIN = 'must be a path from the folder of the service on, like `config/limits.yaml`';
-const Within = z
+const RELATIVE_PATH_ERROR = 'must be a path from the folder of the service on, like `config/limits.yaml`';
+const RelativePath = z
   .string()
   .min(1)
   .max(500)
-  .refine((path) => !/^[/~]|(^|\/)\.\.(\/|$)|\n/.test(path), { error: WITHIN });
+  .refine((path) => !/^[/~]|(^|\/)\.\.(\/|$)|\n/.test(path), { error: RELATIVE_PATH_ERROR });
 
 /** The command must be simple, because policy has to recognise it when it is proposed. */
-const DEPLOY =
+const DEPLOY_COMMAND_ERROR =
   'must be one command with `{{revision}}` among its arguments; what needs quotes or more commands goes into a script';
 const Deploy = Command.refine((text) => /^[\w@%+=:,./{} -]+$/.test(text) && text.includes('{{revision}}'), {
-  error: DEPLOY,
+  error: DEPLOY_COMMAND_ERROR,
 });
 
 /** A subject's `source`: where its code is, and how a revision is deployed. */
 export const Source = z
   .strictObject({
     repository: z.string().min(1),
-    within: Within.optional(),
+    within: RelativePath.optional(),
     running: Command.optional(),
     deploy: Deploy.optional(),
     on: z.string().min(1).optional(),
-    configuration: z.array(Within).max(20).default([]),
-    schema: z.array(Within).max(20).default([]),
+    configuration: z.array(RelativePath).max(20).default([]),
+    schema: z.array(RelativePath).max(20).default([]),
     test: Command.optional(),
   })
   // Only the running revision shows whether a rollback took effect.

@@ -26,37 +26,37 @@ export async function readTls(
 ): Promise<TlsTexts> {
   const read = (source: SecretSource | undefined) => (source ? readSecret(source, env) : undefined);
   const [ca, cert, key] = await Promise.all([read(sources.ca), read(sources.cert), read(sources.key)]);
-  if (ca !== undefined) certificateIn(ca, describeSource(sources.ca), 'the certificate of the CA');
+  if (ca !== undefined) parseCertificate(ca, describeSource(sources.ca), 'the certificate of the CA');
   if (cert !== undefined && key !== undefined) {
-    const own = certificateIn(cert, describeSource(sources.cert), 'a certificate');
-    if (!own.checkPrivateKey(keyIn(key, describeSource(sources.key))))
-      refuse(describeSource(sources.key), `is the key of another certificate than ${describeSource(sources.cert)}`);
+    const own = parseCertificate(cert, describeSource(sources.cert), 'a certificate');
+    if (!own.checkPrivateKey(parsePrivateKey(key, describeSource(sources.key))))
+      throwTlsError(describeSource(sources.key), `is the key of another certificate than ${describeSource(sources.cert)}`);
   }
   return { ca, cert, key };
 }
 
 const describeSource = ({ env, file }: SecretSource = {}): string => file ?? `the variable ${env}`;
 
-function certificateIn(text: string, place: string, due: string): X509Certificate {
+function parseCertificate(text: string, place: string, due: string): X509Certificate {
   const pem = CERTIFICATE.exec(text)?.[0];
   if (!pem)
-    return refuse(place, `holds ${PRIVATE_KEY.test(text) ? 'a private key' : 'no PEM text'}, and has to hold ${due}`);
+    return throwTlsError(place, `holds ${PRIVATE_KEY.test(text) ? 'a private key' : 'no PEM text'}, and has to hold ${due}`);
   try {
     return new X509Certificate(pem);
   } catch {
-    return refuse(place, 'holds a certificate that cannot be read');
+    return throwTlsError(place, 'holds a certificate that cannot be read');
   }
 }
 
-function keyIn(text: string, place: string) {
-  if (!PRIVATE_KEY.test(text)) return refuse(place, 'holds no private key in PEM form');
+function parsePrivateKey(text: string, place: string) {
+  if (!PRIVATE_KEY.test(text)) return throwTlsError(place, 'holds no private key in PEM form');
   try {
     return createPrivateKey(text);
   } catch {
-    return refuse(place, 'holds a private key that cannot be read; one with a passphrase has to be saved without it');
+    return throwTlsError(place, 'holds a private key that cannot be read; one with a passphrase has to be saved without it');
   }
 }
 
-function refuse(place: string, why: string): never {
+function throwTlsError(place: string, why: string): never {
   throw new MedicError('MEDIC_TLS_UNUSABLE', `${place} ${why}`);
 }

@@ -7,7 +7,7 @@ import { SecretSource } from './secret-source.js';
  *
  * @param of - The service, for error messages, such as `a PD`.
  */
-export const tlsSettings = (of: string) =>
+export const tlsSettingsSchema = (of: string) =>
   z
     .strictObject({
       ca: SecretSource.optional(),

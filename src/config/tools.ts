@@ -1,12 +1,12 @@
 import * as z from 'zod';
-import { isPlace, isPrivate } from './address.js';
+import { isBaseUrl, isSecureUrl } from './address.js';
 import { Kubernetes } from './kubernetes.js';
 import { McpServers } from './mcp-server.js';
 import { SecretSource } from './secret-source.js';
-import { tlsSettings } from './tls-settings.js';
+import { tlsSettingsSchema } from './tls-settings.js';
 
-const ADDRESS = 'must be an address like `http://10.0.1.9:9090`';
-const Address = z.string().refine(isPlace, { error: ADDRESS });
+const ADDRESS_ERROR = 'must be an address like `http://10.0.1.9:9090`';
+const Address = z.string().refine(isBaseUrl, { error: ADDRESS_ERROR });
 
 /** Settings common to all HTTP servers. `see` is the address to open in a browser, if it differs from `url`. */
 const buildWebToolFields = (what: string) => ({
@@ -15,13 +15,13 @@ const buildWebToolFields = (what: string) => ({
   token: SecretSource.optional(),
   user: z.string().min(1).optional(),
   password: SecretSource.optional(),
-  tls: tlsSettings(what).optional(),
+  tls: tlsSettingsSchema(what).optional(),
 });
 
-const Web = z.strictObject(buildWebToolFields('a server'));
+const WebToolSchema = z.strictObject(buildWebToolFields('a server'));
 
 /** A server that is queried over HTTP. */
-export type WebTool = z.infer<typeof Web>;
+export type WebTool = z.infer<typeof WebToolSchema>;
 
 /** Rejects settings that would expose a secret, or whose credentials are incomplete or conflicting. */
 function checkAccess({ url, token, user, password }: WebTool, context: z.RefinementCtx): void {
@@ -29,7 +29,7 @@ function checkAccess({ url, token, user, password }: WebTool, context: z.Refinem
     context.addIssue({ code: 'custom', message, path, input: url });
   if ((user === undefined) !== (password === undefined)) refuse('needs `user` and `password` together');
   if (token && password) refuse('takes `token` or `password`, not both');
-  if ((token || password) && !isPrivate(url)) refuse('must begin with `https:` where a secret is sent', ['url']);
+  if ((token || password) && !isSecureUrl(url)) refuse('must begin with `https:` where a secret is sent', ['url']);
 }
 
 const Loki = z
@@ -45,13 +45,13 @@ const Loki = z
 
 export type LokiTool = z.infer<typeof Loki>;
 
-const web = (what: string) => z.strictObject(buildWebToolFields(what)).superRefine(checkAccess).describe(what);
+const buildWebToolSchema = (what: string) => z.strictObject(buildWebToolFields(what)).superRefine(checkAccess).describe(what);
 
 /** Additional data sources for a service. All are optional. */
 export const Tools = z
   .strictObject({
-    prometheus: web('a Prometheus').optional(),
-    alertmanager: web('an Alertmanager').optional(),
+    prometheus: buildWebToolSchema('a Prometheus').optional(),
+    alertmanager: buildWebToolSchema('an Alertmanager').optional(),
     loki: Loki.optional(),
     kubernetes: Kubernetes.optional(),
     mcp: McpServers.optional(),

@@ -1,5 +1,5 @@
 import * as z from 'zod';
-import type { Rung } from '../domain/ticket/waits.js';
+import type { EscalationLevel } from '../domain/ticket/waits.js';
 import { Duration } from './duration.js';
 
 const Step = z
@@ -24,7 +24,7 @@ export interface WaitsConfig {
   readonly gateRetryMs?: number;
   readonly gateGiveUpMs?: number;
   /** The escalation steps, earliest first. */
-  readonly escalation: readonly Rung[];
+  readonly escalation: readonly EscalationLevel[];
 }
 
 /** Converts a file's wait settings, including only those that it sets. */

@@ -1,8 +1,8 @@
 import { stringify } from 'yaml';
-import type { Sketch } from '../subject/onboarding.js';
+import type { SubjectDraft } from '../subject/onboarding.js';
 
 /** Generates a commented medic.yaml that observes one subject. All other settings are commented out. */
-export function writeMedic({ name, type, sketch }: { name: string; type: string; sketch: Sketch }): string {
+export function renderMedicConfig({ name, type, sketch }: { name: string; type: string; sketch: SubjectDraft }): string {
   return [
     `# What Medic cares for, and whom it tells. Made from ${sketch.from}; it is yours now.`,
     '# `./medic doctor` says what is in order; `./medic up` reads it. More: docs/cluster.md, docs/notifications.md',
@@ -15,7 +15,7 @@ export function writeMedic({ name, type, sketch }: { name: string; type: string;
     '    # observe: proposals only, nothing runs · ask: runs what a person approved · playbooks: needs a `policy`',
     '    autonomy: observe',
     ...sketch.lines.map((line) => `    ${line}`),
-    ...hostLines(sketch),
+    ...formatHostLines(sketch),
     '',
     '# Who is told of tickets. Secrets never stand here, only where they are.',
     '# notify:',
@@ -32,7 +32,7 @@ export function writeMedic({ name, type, sketch }: { name: string; type: string;
   ].join('\n');
 }
 
-function hostLines({ hosts }: Sketch): string[] {
+function formatHostLines({ hosts }: SubjectDraft): string[] {
   if (hosts.length === 0) return [];
   const names = deriveHostNames(hosts.map(({ address }) => address));
   return [
@@ -46,24 +46,24 @@ function hostLines({ hosts }: Sketch): string[] {
   ];
 }
 
-const LONGEST = 32;
+const MAX_NAME_LENGTH = 32;
 
 /**
  * Converts a name from another system to a valid medic.yaml name. For example, `Prod_East.v2` becomes `prod-east-v2`.
  */
-export function shortName(word: string, prefix: string): string {
+export function toShortName(word: string, prefix: string): string {
   const plain = word
     .toLowerCase()
     .replaceAll(/[^a-z0-9]+/g, '-')
     .replaceAll(/^-+|-+$/g, '');
-  return (/^[a-z]/.test(plain) ? plain : `${prefix}-${plain}`).slice(0, LONGEST).replace(/-$/, '');
+  return (/^[a-z]/.test(plain) ? plain : `${prefix}-${plain}`).slice(0, MAX_NAME_LENGTH).replace(/-$/, '');
 }
 
 /** Derives initial host names from addresses, adding a number to duplicates. Users can rename them. */
 function deriveHostNames(addresses: readonly string[]): string[] {
   const names = new Set<string>();
   for (const address of addresses) {
-    const word = shortName(`h-${address}`, 'h');
+    const word = toShortName(`h-${address}`, 'h');
     let name = word;
     for (let number = 2; names.has(name); number += 1) name = `${word}-${number}`;
     names.add(name);

@@ -1,18 +1,18 @@
 import { createHash } from 'node:crypto';
 import { createReadStream } from 'node:fs';
 import type * as z from 'zod';
-import { closest } from '../domain/closest.js';
+import { findClosestMatch } from '../domain/closest.js';
 import { MedicError } from '../domain/errors.js';
-import { oneLine } from '../domain/text/plain-text.js';
+import { toOneLine } from '../domain/text/plain-text.js';
 import { isSecretName } from '../evidence/own-secrets.js';
-import { checkAsMeant } from './as-meant.js';
-import type { Complaint } from './complaint.js';
-import { refuse } from './complaint.js';
+import { validateWithCoercion } from './as-meant.js';
+import type { ConfigIssue } from './complaint.js';
+import { buildConfigError } from './complaint.js';
 import { decodeText } from './decode-text.js';
-import type { Mapping } from './phrase.js';
-import { phrase } from './phrase.js';
+import type { MappingInfo } from './phrase.js';
+import { formatZodIssue } from './phrase.js';
 import type { YamlSource, YamlText } from './yaml-source.js';
-import { dotted, parseYamlSource } from './yaml-source.js';
+import { formatYamlPath, parseYamlSource } from './yaml-source.js';
 
 /** A file's text and the hash of its bytes. Policy decisions and archives use the hash to identify the version. */
 export interface ConfigText {
@@ -25,10 +25,10 @@ const MAX_BYTES = 4 * 1024 * 1024;
 
 /** Throws `MEDIC_CONFIG_UNREADABLE`. */
 export async function readConfigText(path: string): Promise<ConfigText> {
-  const bytes = await readBytes(path).catch((failure: Error) => unreadable(path, failure.message));
-  if (bytes.length > MAX_BYTES) return unreadable(path, `it has more than ${MAX_BYTES / 1024 ** 2} MiB`);
+  const bytes = await readBytes(path).catch((failure: Error) => throwUnreadable(path, failure.message));
+  if (bytes.length > MAX_BYTES) return throwUnreadable(path, `it has more than ${MAX_BYTES / 1024 ** 2} MiB`);
   const text = decodeText(bytes);
-  if (text.includes('\0')) return unreadable(path, 'it holds zero bytes, so it is no text: save it as UTF-8');
+  if (text.includes('\0')) return throwUnreadable(path, 'it holds zero bytes, so it is no text: save it as UTF-8');
   return { text, sha256: createHash('sha256').update(bytes).digest('hex') };
 }
 
@@ -39,7 +39,7 @@ async function readBytes(path: string): Promise<Buffer> {
   return Buffer.concat(parts);
 }
 
-function unreadable(path: string, why: string): never {
+function throwUnreadable(path: string, why: string): never {
   throw new MedicError('MEDIC_CONFIG_UNREADABLE', `${path}  ${why}`);
 }
 
@@ -54,26 +54,26 @@ function unreadable(path: string, why: string): never {
  */
 export function parseYaml<S extends z.ZodType>(text: YamlText, schema: S): z.output<S> {
   const source = parseYamlSource(text);
-  const mappings = new Map<string, Mapping>();
-  const result = checkAsMeant(source, (value) =>
-    schema.safeParse(value, { reportInput: true, error: (issue) => phrase(issue, mappings) }),
+  const mappings = new Map<string, MappingInfo>();
+  const result = validateWithCoercion(source, (value) =>
+    schema.safeParse(value, { reportInput: true, error: (issue) => formatZodIssue(issue, mappings) }),
   );
   if ('data' in result) return result.data;
-  throw refuse(text.path, toConfigIssues(result.issues, source, mappings));
+  throw buildConfigError(text.path, toConfigIssues(result.issues, source, mappings));
 }
 
 function toConfigIssues(
   issues: readonly z.core.$ZodIssue[],
   source: YamlSource,
-  mappings: Map<string, Mapping>,
-): Complaint[] {
+  mappings: Map<string, MappingInfo>,
+): ConfigIssue[] {
   const unknown = issues.flatMap((issue) =>
-    issue.code === 'unrecognized_keys' ? unknownKeys(issue, source, mappings.get(dotted(issue.path))) : [],
+    issue.code === 'unrecognized_keys' ? reportUnknownKeys(issue, source, mappings.get(formatYamlPath(issue.path))) : [],
   );
   const meant = new Set(unknown.map(({ meant }) => meant));
   const wrong = issues
-    .filter((issue) => issue.code !== 'unrecognized_keys' && !meant.has(dotted(issue.path)))
-    .map((issue) => wrongValue(issue, source));
+    .filter((issue) => issue.code !== 'unrecognized_keys' && !meant.has(formatYamlPath(issue.path)))
+    .map((issue) => reportInvalidValue(issue, source));
   return [...unknown.map(({ complaint }) => complaint), ...wrong];
 }
 
@@ -81,31 +81,31 @@ function toConfigIssues(
  * Reports unknown keys. `meant` is the path that the author most likely intended, so that it is not also reported as
  * missing.
  */
-function unknownKeys(issue: z.core.$ZodIssueUnrecognizedKeys, source: YamlSource, mapping: Mapping | undefined) {
+function reportUnknownKeys(issue: z.core.$ZodIssueUnrecognizedKeys, source: YamlSource, mapping: MappingInfo | undefined) {
   const given = Object.keys((issue.input ?? {}) as object);
   const free = mapping?.keys.filter((key) => !given.includes(key)) ?? [];
-  return issue.keys.map((key): { complaint: Complaint; meant: string | null } => {
-    const near = closest(key, free);
+  return issue.keys.map((key): { complaint: ConfigIssue; meant: string | null } => {
+    const near = findClosestMatch(key, free);
     const known = mapping?.keys.map((name) => `\`${name}\``).join(', ') || 'none';
     const advice = near ? `Did you mean \`${near}\`?` : `Its settings are ${known}.`;
     const words = `\`${key}\` is not a setting of ${mapping?.noun ?? 'this mapping'}. ${advice}`;
     const complaint = { code: 'MEDIC_CONFIG_UNKNOWN_KEY', at: source.positionOfKey(issue.path, key), words } as const;
-    return { complaint, meant: near && dotted([...issue.path, near]) };
+    return { complaint, meant: near && formatYamlPath([...issue.path, near]) };
   });
 }
 
-function wrongValue(issue: z.core.$ZodIssue, source: YamlSource): Complaint {
-  const name = issue.path.length === 0 ? 'The file' : `\`${dotted(issue.path)}\``;
-  const words = issue.input === undefined ? `${name} is missing.` : `${name} ${issue.message}${got(issue)}.`;
+function reportInvalidValue(issue: z.core.$ZodIssue, source: YamlSource): ConfigIssue {
+  const name = issue.path.length === 0 ? 'The file' : `\`${formatYamlPath(issue.path)}\``;
+  const words = issue.input === undefined ? `${name} is missing.` : `${name} ${issue.message}${describeReceived(issue)}.`;
   return { code: 'MEDIC_CONFIG_INVALID', at: source.positionOf(issue.path), words };
 }
 
 /** Describes the value received, unless the key's name suggests a secret. */
-function got({ input, path, code }: z.core.$ZodIssue): string {
+function describeReceived({ input, path, code }: z.core.$ZodIssue): string {
   if (isSecretName(String(path.at(-1) ?? ''))) return '';
   if (input !== null && typeof input === 'object') {
     if (code !== 'invalid_type') return '';
     return `, not ${Array.isArray(input) ? 'a list' : 'a mapping'}`;
   }
-  return input === null ? ', not empty' : `, not \`${oneLine(String(input), 60)}\``;
+  return input === null ? ', not empty' : `, not \`${toOneLine(String(input), 60)}\``;
 }

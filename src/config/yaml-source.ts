@@ -1,9 +1,9 @@
 import type { Document, ErrorCode, Node } from 'yaml';
 import { isMap, isNode, isScalar, LineCounter, parseDocument, visit } from 'yaml';
-import { oneLine } from '../domain/text/plain-text.js';
-import type { Complaint, Position } from './complaint.js';
-import { refuse } from './complaint.js';
-import { withSpaces } from './odd-blanks.js';
+import { toOneLine } from '../domain/text/plain-text.js';
+import type { ConfigIssue, Position } from './complaint.js';
+import { buildConfigError } from './complaint.js';
+import { normalizeYamlSpaces } from './odd-blanks.js';
 
 /** A YAML text and its location. */
 export interface YamlText {
@@ -34,41 +34,41 @@ export interface YamlSource {
  * additional documents are errors. Throws `MEDIC_CONFIG_SYNTAX`, listing every problem.
  */
 export function parseYamlSource({ path, text: given, firstLine = 1 }: YamlText): YamlSource {
-  const text = withSpaces(given);
+  const text = normalizeYamlSpaces(given);
   const lines = new LineCounter();
   const document = parseDocument(text, { lineCounter: lines, prettyErrors: false });
   const at = (offset: number): Position => {
     const { line, col } = lines.linePos(offset);
     return { line: line + firstLine - 1, column: col };
   };
-  const complaints = [...syntaxComplaints(document, text, at), ...lostComplaints(document, at)];
-  if (complaints.length > 0) throw refuse(path, complaints);
+  const complaints = [...listSyntaxIssues(document, text, at), ...listUnusableValues(document, at)];
+  if (complaints.length > 0) throw buildConfigError(path, complaints);
   return {
-    value: plain(document, path, at),
+    value: toPlainValue(document, path, at),
     writtenAt: (where) => {
       const node = document.getIn(where, true);
       return isScalar(node) ? node.source : undefined;
     },
     positionOf: (where) => at(getValueOffset(document, where)),
-    positionOfKey: (where, key) => at(offsetOfKey(document, where, key) ?? getValueOffset(document, where)),
+    positionOfKey: (where, key) => at(getKeyOffset(document, where, key) ?? getValueOffset(document, where)),
   };
 }
 
-function syntaxComplaints(document: Document.Parsed, text: string, at: (offset: number) => Position): Complaint[] {
-  const found = [...document.errors, ...document.warnings].map(({ code, message, pos: [offset] }): Fault => {
-    const cause = code === 'TAB_AS_INDENT' ? { offset, words: TAB } : causeNear(text, offset);
+function listSyntaxIssues(document: Document.Parsed, text: string, at: (offset: number) => Position): ConfigIssue[] {
+  const found = [...document.errors, ...document.warnings].map(({ code, message, pos: [offset] }): SyntaxIssue => {
+    const cause = code === 'TAB_AS_INDENT' ? { offset, words: TAB_ERROR } : findRootCause(text, offset);
     if (cause) return cause;
-    const words = code === 'DUPLICATE_KEY' ? `\`${keyAt(text, offset)}\` is given more than once` : MESSAGE_OVERRIDES[code];
+    const words = code === 'DUPLICATE_KEY' ? `\`${getKeyAt(text, offset)}\` is given more than once` : MESSAGE_OVERRIDES[code];
     return { offset, words: words ?? message };
   });
-  const causes = found.filter(({ words }) => words === TAB || words === FENCE);
+  const causes = found.filter(({ words }) => words === TAB_ERROR || words === FENCE_ERROR);
   const told = new Map((causes.length > 0 ? causes : found).map((fault) => [`${fault.offset} ${fault.words}`, fault]));
   return [...told.values()].map(({ offset, words }) => ({
     ...{ code: 'MEDIC_CONFIG_SYNTAX', at: at(offset), words: `${words}.` },
   }));
 }
 
-interface Fault {
+interface SyntaxIssue {
   readonly offset: number;
   readonly words: string;
 }
@@ -78,26 +78,26 @@ const MESSAGE_OVERRIDES: Partial<Record<ErrorCode, string>> = {
   MULTIPLE_DOCS: 'A second document begins here, and only one is read',
 };
 
-const TAB = 'A tab stands here; lines are indented with spaces';
-const FENCE = 'This line is a fence of Markdown, not YAML: keep only what stands between the fences';
+const TAB_ERROR = 'A tab stands here; lines are indented with spaces';
+const FENCE_ERROR = 'This line is a fence of Markdown, not YAML: keep only what stands between the fences';
 
 /**
  * Finds the root cause of a parser error: a Markdown fence around a pasted example, or a tab in the indentation. The
  * tab may be on the next line, which the parser may have read as part of the failing one.
  */
-function causeNear(text: string, offset: number): Fault | null {
+function findRootCause(text: string, offset: number): SyntaxIssue | null {
   const start = text.lastIndexOf('\n', offset - 1) + 1;
   const lines = text.slice(start);
-  if (/^ *(?:```|~~~)/.test(lines)) return { offset: start, words: FENCE };
+  if (/^ *(?:```|~~~)/.test(lines)) return { offset: start, words: FENCE_ERROR };
   const tab = /^(?:[^\n]*\n)?? *\t/.exec(lines);
-  return tab && { offset: start + tab[0].length - 1, words: TAB };
+  return tab && { offset: start + tab[0].length - 1, words: TAB_ERROR };
 }
 
-const keyAt = (text: string, offset: number): string => /^[^\s:]+/.exec(text.slice(offset))?.[0] ?? '';
+const getKeyAt = (text: string, offset: number): string => /^[^\s:]+/.exec(text.slice(offset))?.[0] ?? '';
 
 /** Finds values that parse but are unusable: unresolved aliases, and characters corrupted when the file was saved. */
-function lostComplaints(document: Document.Parsed, at: (offset: number) => Position): Complaint[] {
-  const found: Complaint[] = [];
+function listUnusableValues(document: Document.Parsed, at: (offset: number) => Position): ConfigIssue[] {
+  const found: ConfigIssue[] = [];
   const complain = (words: string, { range }: Node) =>
     found.push({ code: 'MEDIC_CONFIG_SYNTAX', at: at(range?.[0] ?? 0), words });
   visit(document, {
@@ -105,22 +105,22 @@ function lostComplaints(document: Document.Parsed, at: (offset: number) => Posit
       if (!alias.resolve(document)) complain(`\`*${alias.source}\` refers to nothing above it.`, alias);
     },
     Scalar(_key, scalar) {
-      if (typeof scalar.value === 'string' && scalar.value.includes(LOST))
-        complain(`\`${oneLine(scalar.value, 60)}\` has a letter that is not UTF-8: save the file as UTF-8.`, scalar);
+      if (typeof scalar.value === 'string' && scalar.value.includes(REPLACEMENT_CHARACTER))
+        complain(`\`${toOneLine(scalar.value, 60)}\` has a letter that is not UTF-8: save the file as UTF-8.`, scalar);
     },
   });
   return found;
 }
 
 /** The replacement character, which decoding substitutes for invalid UTF-8. */
-const LOST = '\ufffd';
+const REPLACEMENT_CHARACTER = '\ufffd';
 
 /** Converts the document to plain values. The parser rejects runaway alias expansion at this point. */
-function plain(document: Document.Parsed, path: string, at: (offset: number) => Position): unknown {
+function toPlainValue(document: Document.Parsed, path: string, at: (offset: number) => Position): unknown {
   try {
     return document.toJS();
   } catch (failure) {
-    throw refuse(path, [{ code: 'MEDIC_CONFIG_SYNTAX', at: at(0), words: `${(failure as Error).message}.` }]);
+    throw buildConfigError(path, [{ code: 'MEDIC_CONFIG_SYNTAX', at: at(0), words: `${(failure as Error).message}.` }]);
   }
 }
 
@@ -131,7 +131,7 @@ function getValueOffset(document: Document.Parsed, path: YamlPath): number {
   return path.length === 0 ? 0 : getValueOffset(document, path.slice(0, -1));
 }
 
-function offsetOfKey(document: Document.Parsed, path: YamlPath, key: string): number | undefined {
+function getKeyOffset(document: Document.Parsed, path: YamlPath, key: string): number | undefined {
   const map = path.length === 0 ? document.contents : document.getIn(path, true);
   if (!isMap(map)) return undefined;
   const pair = map.items.find((item) => isScalar(item.key) && String(item.key.value) === key);
@@ -139,7 +139,7 @@ function offsetOfKey(document: Document.Parsed, path: YamlPath, key: string): nu
 }
 
 /** Formats a path for display, such as `preApproved[0].max`. */
-export function dotted(path: YamlPath): string {
+export function formatYamlPath(path: YamlPath): string {
   return path
     .map((step) => (typeof step === 'number' ? `[${step}]` : `.${String(step)}`))
     .join('')

@@ -2,16 +2,16 @@
  * Serialises to JSON with sorted keys and no whitespace, so that equal values give equal text regardless of key order.
  * `undefined` properties are omitted, as in JSON.
  */
-export function canonical(value: unknown): string {
-  if (Array.isArray(value)) return `[${value.map((item) => canonical(item ?? null)).join(',')}]`;
-  if (value !== null && typeof value === 'object') return canonicalObject(value as Record<string, unknown>);
+export function toCanonicalJson(value: unknown): string {
+  if (Array.isArray(value)) return `[${value.map((item) => toCanonicalJson(item ?? null)).join(',')}]`;
+  if (value !== null && typeof value === 'object') return serializeObject(value as Record<string, unknown>);
   return JSON.stringify(value) ?? 'null';
 }
 
-function canonicalObject(value: Record<string, unknown>): string {
+function serializeObject(value: Record<string, unknown>): string {
   const members = Object.keys(value)
     .filter((key) => value[key] !== undefined)
     .sort()
-    .map((key) => `${JSON.stringify(key)}:${canonical(value[key])}`);
+    .map((key) => `${JSON.stringify(key)}:${toCanonicalJson(value[key])}`);
   return `{${members.join(',')}}`;
 }

@@ -2,7 +2,7 @@
  * Returns the candidate that `word` is most likely a typo of, or `null` if none is close. A candidate is close if at
  * most a third of the letters are wrong, missing, extra or transposed.
  */
-export function closest(word: string, candidates: readonly string[]): string | null {
+export function findClosestMatch(word: string, candidates: readonly string[]): string | null {
   const ranked = candidates
     .map((candidate) => ({ candidate, distance: editDistance(word.toLowerCase(), candidate.toLowerCase()) }))
     .filter(
@@ -25,15 +25,15 @@ export function editDistance(a: string, b: string): number {
       const same = a[i - 1] === b[j - 1] ? 0 : 1;
       const swapped = i > 1 && j > 1 && a[i - 1] === b[j - 2] && a[i - 2] === b[j - 1];
       row[j] = Math.min(
-        at(above, j) + 1,
-        at(row, j - 1) + 1,
-        at(above, j - 1) + same,
-        swapped ? at(before, j - 2) + 1 : Infinity,
+        getCell(above, j) + 1,
+        getCell(row, j - 1) + 1,
+        getCell(above, j - 1) + same,
+        swapped ? getCell(before, j - 2) + 1 : Infinity,
       );
     }
     [before, above] = [above, row];
   }
-  return at(above, b.length);
+  return getCell(above, b.length);
 }
 
-const at = (row: readonly number[], index: number): number => row[index] ?? Infinity;
+const getCell = (row: readonly number[], index: number): number => row[index] ?? Infinity;

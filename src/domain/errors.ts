@@ -346,7 +346,7 @@ export class MedicError extends Error {
 }
 
 /** Formats any error on one line, as `CODE what is wrong. What to do next.` */
-export function errorLine({ code, message, next }: MedicError): string {
+export function formatErrorLine({ code, message, next }: MedicError): string {
   const end = /[.?]$/.test(message) ? '' : '.';
   return `${code}  ${message}${end} ${next}`.replaceAll(/\n\s*/g, ' ').trimEnd();
 }

@@ -1,4 +1,4 @@
-import { errorLine, MedicError } from './errors.js';
+import { formatErrorLine, MedicError } from './errors.js';
 
 /**
  * One row of `medic doctor` output. `unreachable` sets exit code 4, and `fix` sets 3. The other states may be
@@ -16,7 +16,7 @@ export const fix = (check: string, seen: string): Finding => ({ check, state: 'f
 export const unreachable = (check: string, seen: string): Finding => ({ check, state: 'unreachable', seen });
 
 /** Runs `look` and reports its result as `ok`. If it throws, reports the error with the state `bad`. */
-export async function check(
+export async function runDoctorCheck(
   name: string,
   look: () => string | Promise<string>,
   bad: Finding['state'] = 'fix',
@@ -28,4 +28,4 @@ export async function check(
   }
 }
 
-export const formatFindingError = (error: unknown): string => (error instanceof MedicError ? errorLine(error) : String(error));
+export const formatFindingError = (error: unknown): string => (error instanceof MedicError ? formatErrorLine(error) : String(error));

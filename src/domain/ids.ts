@@ -25,13 +25,13 @@ export const proposalId = (uuid: string): ProposalId => uuid as ProposalId;
 /** Converts epoch milliseconds to an `Instant`. */
 export const instant = (epochMs: number): Instant => new Date(epochMs).toISOString();
 /** Milliseconds from `from` to `to`; negative when `to` is earlier. */
-export const between = (from: Instant, to: Instant): number => Date.parse(to) - Date.parse(from);
+export const msBetween = (from: Instant, to: Instant): number => Date.parse(to) - Date.parse(from);
 
 /** Returns a ticket's subject, such as `tikv` for `tikv/42`. */
 export const getTicketSubject = (ticket: TicketId): string => ticket.slice(0, ticket.lastIndexOf('/'));
 
 /** Returns the subject that an action applies to, which may differ from the ticket's own. */
-export const actsOn = ({ ticket, subject }: { readonly ticket: TicketId; readonly subject?: string }): string =>
+export const getActionSubject = ({ ticket, subject }: { readonly ticket: TicketId; readonly subject?: string }): string =>
   subject ?? getTicketSubject(ticket);
 
 /** The workflow id of a ticket. */

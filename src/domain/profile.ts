@@ -2,7 +2,7 @@
 export type ProfileName = 'real' | 'fast';
 
 /** Timings for monitoring a subject. Values are in ms unless the name says otherwise. */
-export interface WatchTimes {
+export interface WatchTimings {
   /** Interval between samples. */
   readonly sampleMs: number;
   /** Number of consecutive bad samples before a violation opens a ticket. */

@@ -10,9 +10,9 @@ export function shortHash(text: string): string {
     one = Math.imul(one ^ unit, PRIME);
     other = Math.imul(other ^ unit, PRIME);
   }
-  return hex(one) + hex(other);
+  return toHex(one) + toHex(other);
 }
 
 const PRIME = 0x01000193;
 
-const hex = (sum: number): string => (sum >>> 0).toString(16).padStart(8, '0');
+const toHex = (sum: number): string => (sum >>> 0).toString(16).padStart(8, '0');

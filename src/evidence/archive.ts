@@ -6,11 +6,11 @@ import { parseTicketId, ticketId } from '../domain/ids.js';
 import { isClosed, type Phase } from '../domain/ticket/phases.js';
 import type { Ticket } from '../domain/ticket/ticket.js';
 import type { TimelineEvent } from '../domain/ticket/trail.js';
-import { inTurns } from '../util/in-turns.js';
+import { limitConcurrency } from '../util/in-turns.js';
 import type { ArchiveRecord } from './archive-record.js';
-import { closedRecordsIn } from './closed-records.js';
+import { openClosedRecordsCache } from './closed-records.js';
 import { openHomeStore } from './home.js';
-import type { Objects } from './objects.js';
+import type { ObjectStore } from './objects.js';
 
 /**
  * The permanent record of a ticket that ended or was handed to a person. It does not depend on Temporal's history
@@ -72,9 +72,9 @@ export interface Archive {
   nextNumber(subject: string): Promise<number>;
 }
 
-const READS_AT_ONCE = 32;
-const TICKETS = 'tickets';
-const EARLIER = `${TICKETS}/earlier`;
+const MAX_CONCURRENT_READS = 32;
+const TICKETS_FOLDER = 'tickets';
+const EARLIER_RUNS_FOLDER = `${TICKETS_FOLDER}/earlier`;
 
 /**
  * Creates an archive that stores `tickets/<subject>-<n>.json` (the full record) and `<subject>-<n>.md` (the report).
@@ -84,7 +84,7 @@ export function createArchive({ home }: { readonly home: string }): Archive {
 
   async function keepEarlier(before: ArchiveRecord): Promise<void> {
     const { id } = before.ticket;
-    const earlier = earlierName(before);
+    const earlier = getEarlierRunName(before);
     // Links take no space, and leave the old record readable until the new one is completely written.
     await objects.link(`${getObjectName(id)}.md`, `${earlier}.md`);
     await objects.link(getRecordName(id), `${earlier}.json`);
@@ -108,21 +108,21 @@ export function createArchive({ home }: { readonly home: string }): Archive {
   }
 
   async function historyOf(id: TicketId, run: string): Promise<string | null> {
-    const prefix = `${plainName(id)}.`;
-    const names = (await objects.list(EARLIER)).filter((name) => name.startsWith(prefix) && name.endsWith('.json'));
+    const prefix = `${toFileName(id)}.`;
+    const names = (await objects.list(EARLIER_RUNS_FOLDER)).filter((name) => name.startsWith(prefix) && name.endsWith('.json'));
     const newestFirst = names.sort().reverse();
-    for (const name of [getRecordName(id), ...newestFirst.map((name) => `${EARLIER}/${name}`)]) {
+    for (const name of [getRecordName(id), ...newestFirst.map((name) => `${EARLIER_RUNS_FOLDER}/${name}`)]) {
       const record = await readRecord(objects, name);
-      if (record?.run === run) return unpack(objects.placeOf(name), record);
+      if (record?.run === run) return decompressHistory(objects.placeOf(name), record);
     }
     return null;
   }
 
-  const oneByOne = inTurns(1);
-  const turns = inTurns(READS_AT_ONCE);
-  const remembered = closedRecordsIn(objects);
-  const allIds = async () => (await objects.list(TICKETS)).flatMap(parseIdFromFileName);
-  const ids = async () => inOrder(await allIds());
+  const oneByOne = limitConcurrency(1);
+  const turns = limitConcurrency(MAX_CONCURRENT_READS);
+  const remembered = openClosedRecordsCache(objects);
+  const allIds = async () => (await objects.list(TICKETS_FOLDER)).flatMap(parseIdFromFileName);
+  const ids = async () => sortTicketIds(await allIds());
 
   return {
     // Serialize saves. A ticket may end while its handoff is still being written, and the record read at the start of a
@@ -135,14 +135,14 @@ export function createArchive({ home }: { readonly home: string }): Archive {
       const isPresent = run !== undefined && (await readRecord(objects, getRecordName(ticket.id)))?.run === run;
       if (isPresent) return void (await oneByOne(() => save(archived)));
       if (run !== undefined && (await historyOf(ticket.id, run)) !== null) return;
-      await write(earlierName(archived), archived);
+      await write(getEarlierRunName(archived), archived);
     },
 
     async load(id) {
       if (!parseTicketId(id)) return null;
       const name = getRecordName(id);
       const record = await readRecord(objects, name);
-      return record && { ...summary(record), history: await unpack(objects.placeOf(name), record) };
+      return record && { ...toSummary(record), history: await decompressHistory(objects.placeOf(name), record) };
     },
 
     historyOf,
@@ -152,7 +152,7 @@ export function createArchive({ home }: { readonly home: string }): Archive {
     async list() {
       const read = async (id: TicketId) => turns(async () => readRecord(objects, getRecordName(id)));
       const records = await Promise.all(
-        (await ids()).map(async (id) => read(id).then((found) => found && summary(found))),
+        (await ids()).map(async (id) => read(id).then((found) => found && toSummary(found))),
       );
       return records.filter((record) => record !== null);
     },
@@ -161,25 +161,25 @@ export function createArchive({ home }: { readonly home: string }): Archive {
       const [closed, all, earlier, elsewhere] = await Promise.all([
         remembered.read(),
         allIds(),
-        objects.list(EARLIER),
+        objects.list(EARLIER_RUNS_FOLDER),
         known,
       ]);
-      const before = lastOfEach(earlier);
-      const isRemembered = (id: TicketId) => closed.get(id) === (before.get(plainName(id)) ?? '');
+      const before = indexLatestEarlierRuns(earlier);
+      const isRemembered = (id: TicketId) => closed.get(id) === (before.get(toFileName(id)) ?? '');
       const ended: TicketId[] = [];
       const readOpen = async (id: TicketId): Promise<ArchivedSummary[]> => {
         const record = await readRecord(objects, getRecordName(id));
-        if (record && !isClosed(record.phase)) return [summary(record)];
+        if (record && !isClosed(record.phase)) return [toSummary(record)];
         // A record is linked into `earlier/` before another run replaces it, so do not cache it as closed once that
         // link exists.
-        if (record && `${EARLIER}/${before.get(plainName(id))}` !== `${earlierName(record)}.json`) ended.push(id);
+        if (record && `${EARLIER_RUNS_FOLDER}/${before.get(toFileName(id))}` !== `${getEarlierRunName(record)}.json`) ended.push(id);
         return [];
       };
-      const unread = inOrder(all.filter((id) => !elsewhere.has(id) && !isRemembered(id)));
+      const unread = sortTicketIds(all.filter((id) => !elsewhere.has(id) && !isRemembered(id)));
       const open = await Promise.all(unread.map((id) => turns(() => readOpen(id))));
       if (ended.length > 0) {
         const now = [...all.filter(isRemembered), ...ended];
-        await remembered.write(new Map(now.map((id) => [id, before.get(plainName(id)) ?? ''])));
+        await remembered.write(new Map(now.map((id) => [id, before.get(toFileName(id)) ?? ''])));
       }
       return open.flat();
     },
@@ -191,22 +191,22 @@ export function createArchive({ home }: { readonly home: string }): Archive {
   };
 }
 
-const plainName = (id: TicketId): string => id.replace('/', '-');
+const toFileName = (id: TicketId): string => id.replace('/', '-');
 
 /** Returns the object name without a file extension. */
-const getObjectName = (id: TicketId): string => `${TICKETS}/${plainName(id)}`;
+const getObjectName = (id: TicketId): string => `${TICKETS_FOLDER}/${toFileName(id)}`;
 
 const getRecordName = (id: TicketId): string => `${getObjectName(id)}.json`;
 
-const earlierName = ({ ticket, closedAt }: Pick<ArchiveRecord, 'ticket' | 'closedAt'>): string =>
-  `${EARLIER}/${plainName(ticket.id)}.${closedAt.replaceAll(':', '')}`;
+const getEarlierRunName = ({ ticket, closedAt }: Pick<ArchiveRecord, 'ticket' | 'closedAt'>): string =>
+  `${EARLIER_RUNS_FOLDER}/${toFileName(ticket.id)}.${closedAt.replaceAll(':', '')}`;
 
 async function toRecord({ history, ...rest }: ArchivedTicket): Promise<string> {
   const historyGz = history === null ? null : (await promisify(gzip)(history)).toString('base64');
   return JSON.stringify({ v: 1, ...rest, historyGz } satisfies ArchiveRecord);
 }
 
-async function unpack(path: string, { historyGz }: ArchiveRecord): Promise<string | null> {
+async function decompressHistory(path: string, { historyGz }: ArchiveRecord): Promise<string | null> {
   if (historyGz === null) return null;
   try {
     return (await promisify(gunzip)(Buffer.from(historyGz, 'base64'))).toString('utf8');
@@ -215,9 +215,9 @@ async function unpack(path: string, { historyGz }: ArchiveRecord): Promise<strin
   }
 }
 
-const summary = ({ v: _v, historyGz: _history, ...rest }: ArchiveRecord): ArchivedSummary => rest;
+const toSummary = ({ v: _v, historyGz: _history, ...rest }: ArchiveRecord): ArchivedSummary => rest;
 
-async function readRecord(objects: Objects, name: string): Promise<ArchiveRecord | null> {
+async function readRecord(objects: ObjectStore, name: string): Promise<ArchiveRecord | null> {
   const content = await objects.read(name);
   if (content === null) return null;
   // Imported lazily, because a listing usually reads no records.
@@ -226,7 +226,7 @@ async function readRecord(objects: Objects, name: string): Promise<ArchiveRecord
 }
 
 /** Maps each ticket's plain name to the file of its most recent earlier run. */
-const lastOfEach = (earlier: readonly string[]): ReadonlyMap<string, string> =>
+const indexLatestEarlierRuns = (earlier: readonly string[]): ReadonlyMap<string, string> =>
   new Map(
     earlier
       .filter((name) => name.endsWith('.json'))
@@ -243,7 +243,7 @@ function parseIdFromFileName(name: string): TicketId[] {
 }
 
 /** Sorts by subject and then by number. Each ID is parsed only once, since there may be ten thousand. */
-function inOrder(ids: readonly TicketId[]): TicketId[] {
+function sortTicketIds(ids: readonly TicketId[]): TicketId[] {
   const parts = ids.map((id) => ({ id, ...(parseTicketId(id) ?? { subject: '', number: 0 }) }));
   return parts
     .sort((a, b) => (a.subject === b.subject ? a.number - b.number : a.subject.localeCompare(b.subject)))

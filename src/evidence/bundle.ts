@@ -17,7 +17,7 @@ export interface Bundle {
   readonly content: Readonly<Record<string, string>>;
 }
 
-const Written = z.object({
+const BundleFile = z.object({
   apiVersion: z.literal('medic/v1'),
   kind: z.literal('bundle'),
   archived: z.custom<ArchivedTicket>((value) => typeof (value as ArchivedTicket | null)?.ticket?.id === 'string'),
@@ -26,7 +26,7 @@ const Written = z.object({
   content: z.record(z.string(), z.string()),
 });
 
-interface Around extends Pick<Bundle, 'earlier' | 'content'> {
+interface BundleSources extends Pick<Bundle, 'earlier' | 'content'> {
   readonly store: EvidenceStore;
 }
 
@@ -34,24 +34,24 @@ interface Around extends Pick<Bundle, 'earlier' | 'content'> {
  * Collects every body that the record or its histories reference. References are found by scanning for hashes, so new
  * event types are covered automatically.
  */
-export async function gather(archived: ArchivedTicket, { store, ...rest }: Around): Promise<Bundle> {
+export async function collectBundle(archived: ArchivedTicket, { store, ...rest }: BundleSources): Promise<Bundle> {
   const histories = [...(rest.earlier ?? []), archived.history ?? ''];
-  const named = new Set([JSON.stringify(archived), ...histories.map(payloadsIn)].flatMap(hashesIn));
+  const named = new Set([JSON.stringify(archived), ...histories.map(decodePayloads)].flatMap(findHashes));
   const bodies = new Map<string, string>();
   for (const sha256 of named) if (await store.has(sha256)) bodies.set(sha256, await store.get(sha256));
   return { archived, bodies, ...rest };
 }
 
-const hashesIn = (text: string): readonly string[] => text.match(/\b[0-9a-f]{64}\b/g) ?? [];
+const findHashes = (text: string): readonly string[] => text.match(/\b[0-9a-f]{64}\b/g) ?? [];
 
 /** Decodes the payloads in a history. Temporal stores workflow inputs and outputs in base64. */
-const payloadsIn = (history: string): string =>
+const decodePayloads = (history: string): string =>
   [...history.matchAll(/"data":\s*"([^"]*)"/g)]
     .map(([, data = '']) => Buffer.from(data, 'base64').toString())
     .join('\n');
 
 export async function packBundle({ archived, earlier = [], bodies, content }: Bundle): Promise<Buffer> {
-  const written: z.infer<typeof Written> = {
+  const written: z.infer<typeof BundleFile> = {
     apiVersion: 'medic/v1',
     kind: 'bundle',
     archived,
@@ -64,37 +64,37 @@ export async function packBundle({ archived, earlier = [], bodies, content }: Bu
 
 /** @throws MedicError `MEDIC_BUNDLE_UNREADABLE` if the bundle cannot be parsed or a body does not match its hash. */
 export async function unpackBundle(bytes: Uint8Array, source: string): Promise<Bundle> {
-  const { archived, earlier, bodies, content } = await parse(bytes, source);
+  const { archived, earlier, bodies, content } = await parseBundleFile(bytes, source);
   for (const [sha256, body] of Object.entries(bodies)) {
     const found = createHash('sha256').update(body).digest('hex');
-    if (found !== sha256) throw unreadable(source, `the body ${sha256} has the hash ${found}`);
+    if (found !== sha256) throw createUnreadableError(source, `the body ${sha256} has the hash ${found}`);
   }
   return { archived, ...(earlier && { earlier }), bodies: new Map(Object.entries(bodies)), content };
 }
 
-async function parse(bytes: Uint8Array, source: string): Promise<z.infer<typeof Written>> {
+async function parseBundleFile(bytes: Uint8Array, source: string): Promise<z.infer<typeof BundleFile>> {
   try {
-    return Written.parse(JSON.parse(await unpacked(bytes)));
+    return BundleFile.parse(JSON.parse(await decompress(bytes)));
   } catch (failure) {
-    throw unreadable(source, whyNot(failure as Error));
+    throw createUnreadableError(source, describeParseFailure(failure as Error));
   }
 }
 
 const MAX_BYTES = 256 * 1024 ** 2;
 
 /** Also accepts uncompressed input, because browsers and mail clients may decompress a `.gz` file in transit. */
-async function unpacked(bytes: Uint8Array): Promise<string> {
+async function decompress(bytes: Uint8Array): Promise<string> {
   const isPacked = bytes[0] === 0x1f && bytes[1] === 0x8b;
   const plain = isPacked ? await promisify(gunzip)(bytes, { maxOutputLength: MAX_BYTES }) : bytes;
   return new TextDecoder().decode(plain);
 }
 
-function whyNot(failure: Error & { readonly code?: string }): string {
+function describeParseFailure(failure: Error & { readonly code?: string }): string {
   if (failure instanceof z.ZodError) return `its \`${failure.issues[0]?.path.join('.')}\` is not as expected`;
   if (failure.code === 'ERR_BUFFER_TOO_LARGE') return `it has more than ${MAX_BYTES / 1024 ** 2} MiB`;
   const isCut = failure.code === 'Z_BUF_ERROR' || /Unexpected end|Unterminated string/.test(failure.message);
   return isCut ? 'it is truncated: copy it again, whole' : 'it is none';
 }
 
-const unreadable = (source: string, why: string): MedicError =>
+const createUnreadableError = (source: string, why: string): MedicError =>
   new MedicError('MEDIC_BUNDLE_UNREADABLE', `${source}: ${why}`);

@@ -1,4 +1,4 @@
-import type { Objects } from './objects.js';
+import type { ObjectStore } from './objects.js';
 
 /**
  * Archived tickets that are known to be closed. Maps each ID to the ticket's latest earlier run at that time, because
@@ -6,16 +6,16 @@ import type { Objects } from './objects.js';
  */
 export type ClosedRecords = ReadonlyMap<string, string>;
 
-const NAME = 'cache/closed-tickets.json';
+const CACHE_OBJECT_NAME = 'cache/closed-tickets.json';
 
 /**
  * A cache stored beside the archive and shared by all readers. It avoids reading ten thousand closed tickets to find
  * the few open ones.
  */
-export const closedRecordsIn = (objects: Objects) => ({
+export const openClosedRecordsCache = (objects: ObjectStore) => ({
   async read(): Promise<ClosedRecords> {
     try {
-      return new Map(Object.entries(JSON.parse(String(await objects.read(NAME))) as Record<string, string>));
+      return new Map(Object.entries(JSON.parse(String(await objects.read(CACHE_OBJECT_NAME))) as Record<string, string>));
     } catch {
       return new Map();
     }
@@ -25,5 +25,5 @@ export const closedRecordsIn = (objects: Objects) => ({
    * simply read again.
    */
   write: (closed: ClosedRecords): Promise<void> =>
-    objects.write(NAME, JSON.stringify(Object.fromEntries(closed))).catch(() => undefined),
+    objects.write(CACHE_OBJECT_NAME, JSON.stringify(Object.fromEntries(closed))).catch(() => undefined),
 });

@@ -1,7 +1,7 @@
 import type { Evidence } from '../domain/diagnosis/evidence.js';
 import type { Call } from '../domain/diagnosis/query.js';
 import type { EvidenceId, Instant } from '../domain/ids.js';
-import { ends, oneLine } from '../domain/text/plain-text.js';
+import { getHeadAndTail, toOneLine } from '../domain/text/plain-text.js';
 import type { Redacted } from '../domain/text/redact.js';
 import { redact } from '../domain/text/redact.js';
 import type { EvidenceStore } from './store.js';
@@ -45,7 +45,7 @@ export async function describeEvidence(seen: Observation, { store, known }: Desc
   const body = clean(seen.body);
   const failure = seen.failure === undefined ? null : clean(seen.failure);
   const says = seen.says === undefined ? undefined : clean(seen.says).text;
-  const call = seen.call && cleanCall(seen.call, clean);
+  const call = seen.call && redactCall(seen.call, clean);
   return {
     id: seen.id,
     at: seen.at,
@@ -53,8 +53,8 @@ export async function describeEvidence(seen: Observation, { store, known }: Desc
     call: call?.call ?? null,
     exit: seen.exit,
     durationMs: seen.durationMs,
-    line: oneLine(summary({ ...seen, body: body.text, says, failure: failure?.text }), MAX_LINE),
-    ...ends(seen.excerpt === undefined ? laidOut(body.text) : clean(seen.excerpt).text, MAX_EXCERPT_BYTES),
+    line: toOneLine(summarizeObservation({ ...seen, body: body.text, says, failure: failure?.text }), MAX_LINE),
+    ...getHeadAndTail(seen.excerpt === undefined ? compactJson(body.text) : clean(seen.excerpt).text, MAX_EXCERPT_BYTES),
     ...(await store.put(body.text)),
     redactions: body.redactions + (failure?.redactions ?? 0) + (call?.redactions ?? 0),
     // Cluster state is typed data from Medic's own clients. A query response is arbitrary text from the remote side.
@@ -68,7 +68,7 @@ export async function describeEvidence(seen: Observation, { store, known }: Desc
  * Reformats long JSON without indentation and with one element per line, so that an excerpt shows more and does not end
  * inside a value.
  */
-function laidOut(body: string): string {
+function compactJson(body: string): string {
   if (body.length <= MAX_EXCERPT_BYTES || !isIndented(body)) return body;
   return body.replace(/\n\s*/g, '').replace(/([}\]]),(?=["{[])/g, '$1,\n');
 }
@@ -76,7 +76,7 @@ function laidOut(body: string): string {
 /** Detects pretty-printed JSON, as PD and most tools produce it. */
 const isIndented = (body: string): boolean => /^\s*[[{]\s*\n/.test(body);
 
-function cleanCall(call: Call, clean: (text: string) => Redacted): { call: Call; redactions: number } {
+function redactCall(call: Call, clean: (text: string) => Redacted): { call: Call; redactions: number } {
   if (call.kind === 'shell') {
     const command = clean(call.command);
     return { call: { ...call, command: command.text }, redactions: command.redactions };
@@ -93,7 +93,7 @@ function cleanCall(call: Call, clean: (text: string) => Redacted): { call: Call;
  * Builds a one-line summary, such as `tikv-2 exited 137, died`, `exit 1: no such node (+3 lines)`, `HTTP 503: no
  * leader` or `no answer: connect ECONNREFUSED`.
  */
-function summary({
+function summarizeObservation({
   call,
   exit,
   body,
@@ -111,5 +111,5 @@ function summary({
   const trouble = failure ? ` (${failure})` : '';
   // The line count must remain visible when a long first line is truncated.
   const room = MAX_LINE - outcome.length - trouble.length - more.length - 2;
-  return `${outcome}${trouble}: ${oneLine(said, Math.max(room, 20))}${more}`;
+  return `${outcome}${trouble}: ${toOneLine(said, Math.max(room, 20))}${more}`;
 }

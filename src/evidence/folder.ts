@@ -1,13 +1,13 @@
 import { randomUUID } from 'node:crypto';
 import { access, link, mkdir, readdir, readFile, rm } from 'node:fs/promises';
 import { dirname, join } from 'node:path';
-import type { Objects } from './objects.js';
-import { sayingFull, syncFolder, writeAtomically } from './write-atomically.js';
+import type { ObjectStore } from './objects.js';
+import { withDiskFullError, syncFolder, writeAtomically } from './write-atomically.js';
 
 /**
  * Stores objects as files under a folder, which several machines may share. The files are readable only by their owner.
  */
-export function openFolder(folder: string): Objects {
+export function openFolder(folder: string): ObjectStore {
   const placeOf = (name: string) => join(folder, name);
   return {
     placeOf,
@@ -20,9 +20,9 @@ export function openFolder(folder: string): Objects {
     write: (name, content) => writeAtomically(placeOf(name), content),
     create: (name, content) => createFile(placeOf(name), content),
     link: (name, second) =>
-      sayingFull(placeOf(second), async () => {
+      withDiskFullError(placeOf(second), async () => {
         await mkdir(dirname(placeOf(second)), { recursive: true, mode: 0o700 });
-        await link(placeOf(name), placeOf(second)).catch(unlessGoneOrThere);
+        await link(placeOf(name), placeOf(second)).catch(ignoreMissingOrExists);
       }),
     list: async (name) => (await readdir(placeOf(name)).catch(nullIfMissing)) ?? [],
   };
@@ -33,7 +33,7 @@ async function createFile(path: string, content: string | Uint8Array): Promise<b
   const draft = join(dirname(path), `.${randomUUID()}.new`);
   try {
     await writeAtomically(draft, content);
-    const isFirst = await link(draft, path).then(() => true, falseIfThere);
+    const isFirst = await link(draft, path).then(() => true, falseIfExists);
     // Without this sync, a power failure could lose the file and let it be created a second time.
     await syncFolder(dirname(path));
     return isFirst;
@@ -47,11 +47,11 @@ function nullIfMissing(failure: NodeJS.ErrnoException): null {
   throw failure;
 }
 
-function falseIfThere(failure: NodeJS.ErrnoException): false {
+function falseIfExists(failure: NodeJS.ErrnoException): false {
   if (failure.code === 'EEXIST') return false;
   throw failure;
 }
 
-function unlessGoneOrThere(failure: NodeJS.ErrnoException): void {
+function ignoreMissingOrExists(failure: NodeJS.ErrnoException): void {
   if (failure.code !== 'ENOENT' && failure.code !== 'EEXIST') throw failure;
 }

@@ -2,14 +2,14 @@ import { readFileSync } from 'node:fs';
 import { isAbsolute, join } from 'node:path';
 import { MedicError } from '../domain/errors.js';
 import { openFolder } from './folder.js';
-import type { Objects } from './objects.js';
+import type { ObjectStore } from './objects.js';
 import { parseBucketUrl, openBucket } from './s3.js';
 
 /**
  * Opens the object store of a home directory: either the directory itself or the store that it shares with other
  * workers.
  */
-export function openHomeStore(home: string): Objects {
+export function openHomeStore(home: string): ObjectStore {
   const shared = getSharedStoreLocation(home);
   return shared === null ? openFolder(home) : openStore(shared);
 }
@@ -27,7 +27,7 @@ export function getSharedStoreLocation(home: string): string | null {
 }
 
 /** Opens a bucket, or a folder that all workers see at the same path. Throws `MEDIC_WORKER_SETUP`. */
-export function openStore(place: string): Objects {
+export function openStore(place: string): ObjectStore {
   if (isAbsolute(place)) return openFolder(place);
   const bucket = parseBucketUrl(place, process.env);
   if (bucket) return openBucket(bucket, process.env);

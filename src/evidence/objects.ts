@@ -2,7 +2,7 @@
  * Storage for all data that outlives a worker. Objects are written atomically and named by paths such as
  * `tickets/tikv-42.json`. Every operation may throw `MEDIC_STORE_UNREACHABLE`.
  */
-export interface Objects {
+export interface ObjectStore {
   /** Returns `null` if the object does not exist. */
   read(name: string): Promise<Buffer | null>;
   has(name: string): Promise<boolean>;

@@ -1,9 +1,9 @@
 import { setTimeout as pause } from 'node:timers/promises';
 import { AwsClient } from 'aws4fetch';
 import { MedicError } from '../domain/errors.js';
-import { oneLine } from '../domain/text/plain-text.js';
-import { fetchOutside } from '../host/through-proxy.js';
-import type { Objects } from './objects.js';
+import { toOneLine } from '../domain/text/plain-text.js';
+import { fetchExternal } from '../host/through-proxy.js';
+import type { ObjectStore } from './objects.js';
 
 type Env = Readonly<Record<string, string | undefined>>;
 
@@ -45,30 +45,30 @@ export function parseBucketUrl(text: string, env: Env): Bucket | null {
  * Stores objects in a bucket. Credentials come only from AWS_ACCESS_KEY_ID, AWS_SECRET_ACCESS_KEY and
  * AWS_SESSION_TOKEN.
  */
-export function openBucket({ bucket, prefix, endpoint, region, pageSize }: Bucket, env: Env): Objects {
+export function openBucket({ bucket, prefix, endpoint, region, pageSize }: Bucket, env: Env): ObjectStore {
   const placeOf = (name: string) => `s3://${bucket}/${prefix}${name}`;
   const pathOf = (name: string) => `${prefix}${name}`.split('/').map(encodeURIComponent).join('/');
 
   /** Sends a request. Returns the response if its status is listed in `answers`, and throws otherwise. */
-  async function ask(name: string, { path = pathOf(name), answers, ...request }: S3Request): Promise<Answer> {
+  async function ask(name: string, { path = pathOf(name), answers, ...request }: S3Request): Promise<S3Response> {
     const url = `${endpoint}/${bucket}/${path}`;
-    const answer = await insist(() => send(url, request)).catch((error: Error) => {
-      throw error instanceof MedicError ? error : unreachable(placeOf(name), getCauseMessage(error));
+    const answer = await sendWithRetries(() => send(url, request)).catch((error: Error) => {
+      throw error instanceof MedicError ? error : createUnreachableError(placeOf(name), getCauseMessage(error));
     });
     if (answers.includes(answer.status)) return answer;
-    throw refused(placeOf(name), answer);
+    throw createResponseError(placeOf(name), answer);
   }
 
-  async function send(url: string, { method = 'GET', body, headers }: Omit<S3Request, 'path' | 'answers'>): Promise<Answer> {
-    const signer = new AwsClient({ ...keysIn(env), service: 's3', region });
+  async function send(url: string, { method = 'GET', body, headers }: Omit<S3Request, 'path' | 'answers'>): Promise<S3Response> {
+    const signer = new AwsClient({ ...readCredentials(env), service: 's3', region });
     const signed = await signer.sign(url, { method, ...(headers && { headers }), ...(body !== undefined && { body }) });
-    const signal = AbortSignal.timeout(ANSWER_MS);
+    const signal = AbortSignal.timeout(REQUEST_TIMEOUT_MS);
     const request = { method, headers: [...signed.headers], ...(body !== undefined && { body }), signal };
-    const response = await fetchOutside(url, request as RequestInit);
+    const response = await fetchExternal(url, request as RequestInit);
     return { status: response.status, body: Buffer.from(await response.arrayBuffer()) };
   }
 
-  const objects: Objects = {
+  const objects: ObjectStore = {
     placeOf,
     async read(name) {
       const { status, body } = await ask(name, { answers: [200, 404] });
@@ -114,32 +114,32 @@ interface S3Request {
   readonly answers: readonly number[];
 }
 
-interface Answer {
+interface S3Response {
   readonly status: number;
   readonly body: Buffer;
 }
 
-const ANSWER_MS = 15_000;
-const PAUSES_MS = [100, 400];
+const REQUEST_TIMEOUT_MS = 15_000;
+const RETRY_DELAYS_MS = [100, 400];
 /** HTTP status for two concurrent creates of the same object, when the winner is not yet known. */
-const UNDECIDED = 409;
+const HTTP_CONFLICT = 409;
 
 /**
  * Retries transient failures, which S3 stores expect clients to do. A retried `create` may find its own first attempt
  * and return `false`.
  */
-async function insist(send: () => Promise<Answer>): Promise<Answer> {
-  for (const pauseMs of PAUSES_MS) {
+async function sendWithRetries(send: () => Promise<S3Response>): Promise<S3Response> {
+  for (const pauseMs of RETRY_DELAYS_MS) {
     const answer = await send().catch((error: unknown) => {
       if (error instanceof MedicError) throw error;
     });
-    if (answer && answer.status < 500 && answer.status !== UNDECIDED) return answer;
+    if (answer && answer.status < 500 && answer.status !== HTTP_CONFLICT) return answer;
     await pause(pauseMs);
   }
   return send();
 }
 
-function keysIn({ AWS_ACCESS_KEY_ID, AWS_SECRET_ACCESS_KEY, AWS_SESSION_TOKEN }: Env) {
+function readCredentials({ AWS_ACCESS_KEY_ID, AWS_SECRET_ACCESS_KEY, AWS_SESSION_TOKEN }: Env) {
   const missing = Object.entries({ AWS_ACCESS_KEY_ID, AWS_SECRET_ACCESS_KEY }).find(([, value]) => !value);
   if (missing) throw new MedicError('MEDIC_SECRET_MISSING', `the variable ${missing[0]}`);
   return {
@@ -154,16 +154,16 @@ const extractXmlTexts = (xml: string, element: string): string[] =>
   [...xml.matchAll(new RegExp(`<${element}>([^<]*)</${element}>`, 'g'))].map(([, text = '']) => text);
 
 /** HTTP status for a store that is out of space. */
-const NO_SPACE = 507;
+const HTTP_INSUFFICIENT_STORAGE = 507;
 
-function refused(place: string, { status, body }: Answer): MedicError {
+function createResponseError(place: string, { status, body }: S3Response): MedicError {
   const words = ['Code', 'Message'].flatMap((element) => extractXmlTexts(String(body), element));
   const why = [`HTTP ${status}`, ...words].join(', ');
-  if (status !== NO_SPACE) return unreachable(place, why);
+  if (status !== HTTP_INSUFFICIENT_STORAGE) return createUnreachableError(place, why);
   return new MedicError('MEDIC_DISK_FULL', `${place} could not be written: no space is left (${why})`);
 }
 
-const unreachable = (place: string, why: string): MedicError =>
-  new MedicError('MEDIC_STORE_UNREACHABLE', `${place}: ${oneLine(why, 300)}`);
+const createUnreachableError = (place: string, why: string): MedicError =>
+  new MedicError('MEDIC_STORE_UNREACHABLE', `${place}: ${toOneLine(why, 300)}`);
 
 const getCauseMessage = ({ message, cause }: Error): string => (cause as Error | undefined)?.message || message;

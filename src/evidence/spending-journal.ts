@@ -1,16 +1,16 @@
 import { randomUUID } from 'node:crypto';
 import { appendFile, mkdir, readFile } from 'node:fs/promises';
 import { join } from 'node:path';
-import { monthBefore, getMonthKey } from '../domain/budget/budget-books.js';
+import { getPreviousMonth, getMonthKey } from '../domain/budget/budget-books.js';
 import type { Reservation, Settlement } from '../domain/budget/reservation.js';
 import type { Instant } from '../domain/ids.js';
-import { inTurns } from '../util/in-turns.js';
+import { limitConcurrency } from '../util/in-turns.js';
 import { openHomeStore, getSharedStoreLocation } from './home.js';
-import type { Objects } from './objects.js';
-import { sayingFull } from './write-atomically.js';
+import type { ObjectStore } from './objects.js';
+import { withDiskFullError } from './write-atomically.js';
 
 /** One journal entry: a granted reservation or its settlement. */
-export type Spending =
+export type SpendingEntry =
   | { readonly at: Instant; readonly reserved: Reservation }
   | { readonly at: Instant; readonly settled: Settlement };
 
@@ -20,63 +20,63 @@ export type Spending =
  */
 export interface SpendingJournal {
   /** The entry is on disk when this returns. Throws `MEDIC_DISK_FULL`. */
-  write(spending: Spending): Promise<void>;
+  write(spending: SpendingEntry): Promise<void>;
   /** Returns the entries for the month of `now` and the previous month, in the order they were written. */
-  read(now: Instant): Promise<readonly Spending[]>;
+  read(now: Instant): Promise<readonly SpendingEntry[]>;
 }
 
 /** Creates the spending journal, which is common to all workers that share this home directory's store. */
 export const createSpendingJournal = ({ home }: { readonly home: string }): SpendingJournal =>
-  getSharedStoreLocation(home) === null ? journalInLines(home) : journalInObjects(openHomeStore(home));
+  getSharedStoreLocation(home) === null ? createJsonlJournal(home) : createObjectJournal(openHomeStore(home));
 
 /** Stores each entry as its own `spending/2026-11/<time>-<random>.json`, because objects cannot be appended to. */
-function journalInObjects(objects: Objects): SpendingJournal {
-  const turns = inTurns(READS_AT_ONCE);
+function createObjectJournal(objects: ObjectStore): SpendingJournal {
+  const turns = limitConcurrency(MAX_CONCURRENT_READS);
   const folderOf = (month: string) => `spending/${month}`;
   return {
     write: (spending) =>
       objects.write(`${folderOf(getMonthKey(spending.at))}/${spending.at}-${randomUUID()}.json`, JSON.stringify(spending)),
     async read(now) {
       const month = getMonthKey(now);
-      const folders = [monthBefore(month), month].map(folderOf);
+      const folders = [getPreviousMonth(month), month].map(folderOf);
       const names = await Promise.all(
         folders.map(async (folder) => (await objects.list(folder)).sort().map((name) => `${folder}/${name}`)),
       );
       const texts = await Promise.all(names.flat().map((name) => turns(() => objects.read(name))));
-      return texts.flatMap((text) => parsed(text?.toString('utf8') ?? ''));
+      return texts.flatMap((text) => parseEntry(text?.toString('utf8') ?? ''));
     },
   };
 }
 
-const READS_AT_ONCE = 32;
+const MAX_CONCURRENT_READS = 32;
 
 /**
  * Stores entries in `<home>/spending/2026-11.jsonl`. A last line truncated by a crash is ignored, because its call was
  * never sent.
  */
-function journalInLines(home: string): SpendingJournal {
+function createJsonlJournal(home: string): SpendingJournal {
   const folder = join(home, 'spending');
   const fileOf = (month: string) => join(folder, `${month}.jsonl`);
 
   return {
     async write(spending) {
       const file = fileOf(getMonthKey(spending.at));
-      await sayingFull(file, async () => {
+      await withDiskFullError(file, async () => {
         await mkdir(folder, { recursive: true, mode: 0o700 });
-        await appendFile(file, `${await lineBreak(file)}${JSON.stringify(spending)}\n`, { mode: 0o600, flush: true });
+        await appendFile(file, `${await getMissingNewline(file)}${JSON.stringify(spending)}\n`, { mode: 0o600, flush: true });
       });
     },
     async read(now) {
       const month = getMonthKey(now);
-      const months = [monthBefore(month), month];
+      const months = [getPreviousMonth(month), month];
       const texts = await Promise.all(months.map((month) => readTextOrEmpty(fileOf(month))));
-      return texts.flatMap((text) => text.split('\n').flatMap(parsed));
+      return texts.flatMap((text) => text.split('\n').flatMap(parseEntry));
     },
   };
 }
 
 /** Returns a newline if a crash or a full disk truncated the last line, so that the next entry is not lost as well. */
-async function lineBreak(file: string): Promise<string> {
+async function getMissingNewline(file: string): Promise<string> {
   const text = await readTextOrEmpty(file);
   return text === '' || text.endsWith('\n') ? '' : '\n';
 }
@@ -88,9 +88,9 @@ async function readTextOrEmpty(file: string): Promise<string> {
   });
 }
 
-function parsed(line: string): Spending[] {
+function parseEntry(line: string): SpendingEntry[] {
   try {
-    return line === '' ? [] : [JSON.parse(line) as Spending];
+    return line === '' ? [] : [JSON.parse(line) as SpendingEntry];
   } catch {
     return [];
   }

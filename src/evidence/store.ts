@@ -4,7 +4,7 @@
  */
 export interface EvidenceStore {
   /** Stores a body. This is idempotent. Text is stored as UTF-8. */
-  put(body: string | Uint8Array): Promise<Stored>;
+  put(body: string | Uint8Array): Promise<StoredBody>;
   /**
    * Returns the body as text. Throws `MEDIC_EVIDENCE_MISSING`, or `MEDIC_EVIDENCE_CORRUPT` if the body no longer
    * matches its hash.
@@ -15,7 +15,7 @@ export interface EvidenceStore {
 }
 
 /** Address of a stored body: its hash in lower-case hexadecimal, and its size in bytes. */
-export interface Stored {
+export interface StoredBody {
   readonly sha256: string;
   readonly bytes: number;
 }

@@ -11,28 +11,28 @@ import { MedicError } from '../domain/errors.js';
  * @throws MedicError `MEDIC_DISK_FULL`. None of the new content is left behind.
  */
 export const writeAtomically = (path: string, content: string | Uint8Array): Promise<void> =>
-  sayingFull(path, () => replace(path, content));
+  withDiskFullError(path, () => replaceFile(path, content));
 
 /** Runs `work` and returns its result. Converts an out-of-space error into `MEDIC_DISK_FULL` for this file. */
-export async function sayingFull<T>(path: string, work: () => Promise<T>): Promise<T> {
+export async function withDiskFullError<T>(path: string, work: () => Promise<T>): Promise<T> {
   try {
     return await work();
   } catch (failure) {
     const { code = '' } = failure as NodeJS.ErrnoException;
-    if (!NO_SPACE.includes(code)) throw failure;
+    if (!NO_SPACE_CODES.includes(code)) throw failure;
     throw new MedicError('MEDIC_DISK_FULL', `${path} could not be written: no space is left (${code})`);
   }
 }
 
 /** Error codes for a full disk and an exceeded quota. */
-const NO_SPACE = ['ENOSPC', 'EDQUOT'];
+const NO_SPACE_CODES = ['ENOSPC', 'EDQUOT'];
 
-async function replace(path: string, content: string | Uint8Array): Promise<void> {
+async function replaceFile(path: string, content: string | Uint8Array): Promise<void> {
   const folder = dirname(path);
   await mkdir(folder, { recursive: true, mode: 0o700 });
   const draft = join(folder, `.${randomUUID()}.tmp`);
   try {
-    await writeThrough(draft, content);
+    await writeAndSync(draft, content);
     await rename(draft, path);
   } catch (failure) {
     await rm(draft, { force: true });
@@ -41,7 +41,7 @@ async function replace(path: string, content: string | Uint8Array): Promise<void
   await syncFolder(folder);
 }
 
-async function writeThrough(path: string, content: string | Uint8Array): Promise<void> {
+async function writeAndSync(path: string, content: string | Uint8Array): Promise<void> {
   const file = await open(path, 'wx', 0o600);
   try {
     await file.writeFile(content);

@@ -1,17 +1,17 @@
-import type { Host, Outcome } from './host.js';
+import type { Host, CommandOutcome } from './host.js';
 
-export interface Collected {
-  readonly outcome: Outcome;
+export interface CollectedOutput {
+  readonly outcome: CommandOutcome;
   /** Combined stdout and stderr, up to `maxBytes`. */
   readonly output: string;
 }
 
 /** Runs a command and collects its output up to a limit, for use as evidence or for parsing. */
-export async function collect(
+export async function runAndCollect(
   host: Host,
   { command, timeoutMs, maxBytes }: { readonly command: string; readonly timeoutMs: number; readonly maxBytes: number },
   signal?: AbortSignal,
-): Promise<Collected> {
+): Promise<CollectedOutput> {
   const chunks: Uint8Array[] = [];
   const outcome = await host.run(
     { command, timeoutMs, sink: (chunk) => chunks.push(chunk), sinkBytes: maxBytes },
@@ -21,15 +21,15 @@ export async function collect(
 }
 
 /** Explains why the command has no usable exit code, or returns `null` if it has one. */
-export function whyNoExit({ failure, exceeded, timedOut, canceled, exitCode, signal }: Outcome): string | null {
+export function explainMissingExitCode({ failure, exceeded, timedOut, canceled, exitCode, signal }: CommandOutcome): string | null {
   if (failure !== null) return failure;
-  if (exceeded !== null) return EXCEEDED[exceeded];
+  if (exceeded !== null) return LIMIT_EXCEEDED_MESSAGES[exceeded];
   if (timedOut) return 'it did not end in time';
   if (canceled) return 'it was cancelled';
   return exitCode === null ? `it was ended by ${signal}` : null;
 }
 
-const EXCEEDED: Readonly<Record<NonNullable<Outcome['exceeded']>, string>> = {
+const LIMIT_EXCEEDED_MESSAGES: Readonly<Record<NonNullable<CommandOutcome['exceeded']>, string>> = {
   memory: 'it was ended: it took more memory than a command may',
   processes: 'it was ended: it started more processes than a command may',
   output: 'it was ended: it printed more than a command may',

@@ -1,4 +1,4 @@
-import { type Host, NOTHING_RAN } from './host.js';
+import { type Host, EMPTY_OUTCOME } from './host.js';
 
 /**
  * Creates a host that reports what it would run, without running anything. `record` receives every requested command.
@@ -9,7 +9,7 @@ export function createDryRunHost({ name, record }: { name: string; record: (comm
     async run({ command }) {
       record(command);
       const head = `would run on ${name}: ${command}\n`;
-      return { ...NOTHING_RAN, exitCode: 0, head, bytes: Buffer.byteLength(head) };
+      return { ...EMPTY_OUTCOME, exitCode: 0, head, bytes: Buffer.byteLength(head) };
     },
   };
 }

@@ -6,7 +6,7 @@ export interface FramedEnd {
 }
 
 /** Number of bytes kept from the end of the login banner. Its last lines explain why no output followed. */
-const GREETING_BYTES = 4_096;
+const BANNER_TAIL_BYTES = 4_096;
 
 /**
  * Extracts a command's output from the text that the transport adds around it. A host may print any banner, including
@@ -59,7 +59,7 @@ export class FramedOutput {
     const line = `${this.#mark}\n`;
     const at = this.#held.indexOf(line);
     this.#hasBegun = at >= 0;
-    this.#held = this.#held.subarray(this.#hasBegun ? at + line.length : -GREETING_BYTES);
+    this.#held = this.#held.subarray(this.#hasBegun ? at + line.length : -BANNER_TAIL_BYTES);
     return this.#hasBegun;
   }
 

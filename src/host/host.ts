@@ -14,7 +14,7 @@ export interface Host {
    *
    * @param signal - Terminates the command's whole process group. The outcome is then `canceled`.
    */
-  run(request: ShellRequest, signal?: AbortSignal): Promise<Outcome>;
+  run(request: ShellRequest, signal?: AbortSignal): Promise<CommandOutcome>;
 }
 
 export interface ShellRequest {
@@ -32,7 +32,7 @@ export interface ShellRequest {
 }
 
 /** The result of a command. The flags are independent, so check each one that is relevant. */
-export interface Outcome {
+export interface CommandOutcome {
   /** `null` if the command was terminated by a signal or never ran. */
   readonly exitCode: number | null;
   readonly signal: string | null;
@@ -57,7 +57,7 @@ export interface Outcome {
 }
 
 /** An empty outcome, used as a base for others. */
-export const NOTHING_RAN: Outcome = {
+export const EMPTY_OUTCOME: CommandOutcome = {
   exitCode: null,
   signal: null,
   timedOut: false,

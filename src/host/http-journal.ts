@@ -1,7 +1,7 @@
 import type { HttpCall } from '../domain/diagnosis/query.js';
 import { type Instant, instant } from '../domain/ids.js';
-import type { Objects } from '../evidence/objects.js';
-import { type JournalKey, keyName } from './journal.js';
+import type { ObjectStore } from '../evidence/objects.js';
+import { type JournalKey, formatJournalKey } from './journal.js';
 import { startTimeout } from './responsive-clock.js';
 
 /** The result of an HTTP call. If there was no response, `status` is `null` and `failure` gives the reason. */
@@ -27,14 +27,14 @@ export type HttpEntry =
       readonly reply: HttpReply;
     };
 
-export type HttpOnceAnswer =
+export type SendOnceResult =
   | { readonly kind: 'ran'; readonly reply: HttpReply }
   /** The key was already used, so nothing was sent this time. */
   | { readonly kind: 'already'; readonly entry: HttpEntry }
   /** The call was definitely not sent. */
   | { readonly kind: 'not-run'; readonly reason: string };
 
-export interface HttpOnce {
+export interface SendOnceRequest {
   readonly key: JournalKey;
   readonly call: HttpCall;
   /** Hard timeout for the whole call. */
@@ -51,7 +51,7 @@ export interface HttpJournal {
    * Sends the call unless the key was already used. The key is claimed on disk before the first byte is sent, so a call
    * is never repeated if its sender is killed. Its entry then has no result, and an operator must inspect the subject.
    */
-  sendOnce(once: HttpOnce, signal: AbortSignal): Promise<HttpOnceAnswer>;
+  sendOnce(once: SendOnceRequest, signal: AbortSignal): Promise<SendOnceResult>;
   read(key: JournalKey): Promise<HttpEntry>;
   /** Like `read`, but also ensures that a call not yet sent under this key can never be sent by any worker. */
   close(key: JournalKey): Promise<HttpEntry>;
@@ -61,20 +61,20 @@ export interface HttpJournal {
  * Maximum length of a stored response. The response to a change is usually one sentence, and more would only fill the
  * disk.
  */
-const KEPT_CHARACTERS = 16_384;
+const MAX_STORED_CHARACTERS = 16_384;
 
 export function createHttpJournal({
   objects,
   now,
 }: {
-  readonly objects: Objects;
+  readonly objects: ObjectStore;
   readonly now: () => number;
 }): HttpJournal {
   const read = (key: JournalKey) => readEntry(objects, getEntryFolder(key));
   return {
     read,
     async close(key) {
-      await objects.create(`${getEntryFolder(key)}/started`, toJsonLine(CLOSED));
+      await objects.create(`${getEntryFolder(key)}/started`, toJsonLine(CLOSED_MARKER));
       return read(key);
     },
     async sendOnce({ key, call, timeoutMs, send }, signal) {
@@ -83,8 +83,8 @@ export function createHttpJournal({
       const claim = await claimKey(objects, key, { startedAt: instant(now()), call });
       if (claim === 'taken') return { kind: 'already', entry: await read(key) };
       if (claim !== 'claimed') return { kind: 'not-run', reason: `the journal was not written (${claim.why})` };
-      const isLate = now() - askedMs > LATE_MS;
-      const reply = isLate ? TOO_LATE : kept(await sendInTime({ send, timeoutMs, signal }));
+      const isLate = now() - askedMs > MAX_SENDER_STALL_MS;
+      const reply = isLate ? STALLED_REPLY : toStoredReply(await sendWithTimeout({ send, timeoutMs, signal }));
       await objects.write(`${getEntryFolder(key)}/exit`, toJsonLine({ finishedAt: instant(now()), reply }));
       return { kind: 'ran', reply };
     },
@@ -92,23 +92,23 @@ export function createHttpJournal({
 }
 
 /** A sender that stalled for this long is considered lost, and its ticket may have moved on. */
-const LATE_MS = 10_000;
-const TOO_LATE: HttpReply = { status: null, body: '', failure: 'its sender was held up', sent: false };
+const MAX_SENDER_STALL_MS = 10_000;
+const STALLED_REPLY: HttpReply = { status: null, body: '', failure: 'its sender was held up', sent: false };
 
 /** Marker stored instead of a call when a key is closed unused. */
-const CLOSED = { closed: true };
+const CLOSED_MARKER = { closed: true };
 
-const getEntryFolder = (key: JournalKey): string => `journal/${keyName(key)}`;
+const getEntryFolder = (key: JournalKey): string => `journal/${formatJournalKey(key)}`;
 
-interface Started {
+interface StartedRecord {
   readonly startedAt: Instant;
   readonly call: HttpCall;
 }
 
 async function claimKey(
-  objects: Objects,
+  objects: ObjectStore,
   key: JournalKey,
-  started: Started,
+  started: StartedRecord,
 ): Promise<'claimed' | 'taken' | { readonly why: string }> {
   try {
     return (await objects.create(`${getEntryFolder(key)}/started`, toJsonLine(started))) ? 'claimed' : 'taken';
@@ -118,11 +118,11 @@ async function claimKey(
   }
 }
 
-async function sendInTime({
+async function sendWithTimeout({
   send,
   timeoutMs,
   signal,
-}: Pick<HttpOnce, 'send' | 'timeoutMs'> & { readonly signal: AbortSignal }): Promise<HttpReply> {
+}: Pick<SendOnceRequest, 'send' | 'timeoutMs'> & { readonly signal: AbortSignal }): Promise<HttpReply> {
   const own = new AbortController();
   const abort = () => own.abort();
   signal.addEventListener('abort', abort, { once: true });
@@ -137,15 +137,15 @@ async function sendInTime({
   }
 }
 
-const kept = ({ status, body, failure, sent }: HttpReply): HttpReply => ({
+const toStoredReply = ({ status, body, failure, sent }: HttpReply): HttpReply => ({
   status,
-  body: body.slice(0, KEPT_CHARACTERS),
+  body: body.slice(0, MAX_STORED_CHARACTERS),
   ...(failure === undefined ? {} : { failure }),
   ...(sent === undefined ? {} : { sent }),
 });
 
-async function readEntry(objects: Objects, folder: string): Promise<HttpEntry> {
-  const started = await readJson<Started | typeof CLOSED>(objects, `${folder}/started`);
+async function readEntry(objects: ObjectStore, folder: string): Promise<HttpEntry> {
+  const started = await readJson<StartedRecord | typeof CLOSED_MARKER>(objects, `${folder}/started`);
   if (!started || 'closed' in started) return { state: 'none' };
   const ended = await readJson<{ finishedAt: Instant; reply: HttpReply }>(objects, `${folder}/exit`);
   if (!ended) return { state: 'started', startedAt: started.startedAt };
@@ -154,7 +154,7 @@ async function readEntry(objects: Objects, folder: string): Promise<HttpEntry> {
 
 const toJsonLine = (value: unknown): string => `${JSON.stringify(value)}\n`;
 
-async function readJson<T>(objects: Objects, name: string): Promise<T | null> {
+async function readJson<T>(objects: ObjectStore, name: string): Promise<T | null> {
   const content = await objects.read(name);
   return content && (JSON.parse(content.toString('utf8')) as T);
 }

@@ -1,12 +1,12 @@
 import { quote } from './quote.js';
-import { CLOCK, type Supervised, supervisor } from './supervisor.js';
+import { CLOCK_SCRIPT, type SupervisedCommand, buildSupervisorScript } from './supervisor.js';
 
 /** Exit code meaning that the key was already claimed and nothing was run. */
 export const EXIT_CLAIMED = 91;
 /** Exit code meaning that the journal could not be written and nothing was run. */
 export const EXIT_UNWRITABLE = 73;
 
-export interface WrapperInput extends Supervised {
+export interface WrapperInput extends SupervisedCommand {
   /** The entry's folder on the host. */
   readonly entry: string;
   /** Maximum amount of output that the journal keeps. */
@@ -14,14 +14,14 @@ export interface WrapperInput extends Supervised {
 }
 
 /** Builds the script that claims an entry, runs the command once and records the result, all on the host. */
-export const wrapperScript = (input: WrapperInput): string =>
-  [`entry=${quote(input.entry)}`, `cap=${Math.ceil(input.outBytes / 1024)}`, supervisor(input), SHARED, WRAPPER].join(
+export const buildWrapperScript = (input: WrapperInput): string =>
+  [`entry=${quote(input.entry)}`, `cap=${Math.ceil(input.outBytes / 1024)}`, buildSupervisorScript(input), SHARED_FUNCTIONS, WRAPPER].join(
     '\n',
   );
 
 /** Builds the script that prints an entry and reports whether its command is still running. */
-export const readerScript = (input: { entry: string; headBytes: number; tailBytes: number }): string =>
-  [`entry=${quote(input.entry)}`, `head=${input.headBytes}`, `tail=${input.tailBytes}`, CLOCK, SHARED, READER].join(
+export const buildReaderScript = (input: { entry: string; headBytes: number; tailBytes: number }): string =>
+  [`entry=${quote(input.entry)}`, `head=${input.headBytes}`, `tail=${input.tailBytes}`, CLOCK_SCRIPT, SHARED_FUNCTIONS, READER].join(
     '\n',
   );
 
@@ -30,9 +30,9 @@ export const readerScript = (input: { entry: string; headBytes: number; tailByte
  * before claiming the entry then finds it closed. If the marker cannot be written, a command could not claim the entry
  * either.
  */
-export const closerScript = (input: Parameters<typeof readerScript>[0]): string => {
-  const place = [`entry=${quote(input.entry)}`, CLOCK, SHARED, CLOSER].join('\n');
-  return `(${place}\n)\n${readerScript(input)}`;
+export const buildCloserScript = (input: Parameters<typeof buildReaderScript>[0]): string => {
+  const place = [`entry=${quote(input.entry)}`, CLOCK_SCRIPT, SHARED_FUNCTIONS, CLOSER].join('\n');
+  return `(${place}\n)\n${buildReaderScript(input)}`;
 };
 
 /**
@@ -40,14 +40,14 @@ export const closerScript = (input: Parameters<typeof readerScript>[0]): string 
  * script returns when that is done, or after `waitMs`. A wrapper that has not yet claimed the entry finds it already
  * claimed and finished.
  */
-export const stopperScript = ({ entry, waitMs }: { readonly entry: string; readonly waitMs: number }): string =>
-  [`entry=${quote(entry)}`, `tries=${Math.ceil(waitMs / 100)}`, CLOCK, SHARED, STOPPER].join('\n');
+export const buildStopperScript = ({ entry, waitMs }: { readonly entry: string; readonly waitMs: number }): string =>
+  [`entry=${quote(entry)}`, `tries=${Math.ceil(waitMs / 100)}`, CLOCK_SCRIPT, SHARED_FUNCTIONS, STOPPER].join('\n');
 
 /*
  * Shell functions shared by the scripts. Times are in ms. `born` reads a process's start time, which distinguishes it
  * from a later process with the same PID.
  */
-const SHARED = `
+const SHARED_FUNCTIONS = `
 born() { BORN=; { read -r BORN < "/proc/$1/stat"; } 2>/dev/null || return 0
   BORN=\${BORN##*) }; set -- $BORN; BORN=\${20}; }
 boot() { BOOT=; { read -r BOOT < /proc/sys/kernel/random/boot_id; } 2>/dev/null || :; }
@@ -107,21 +107,21 @@ exit 0
 `;
 
 /* Marks an entry that was claimed only to close it. No command runs for it. */
-const CLOSED = 'closed=1';
+const CLOSED_MARKER = 'closed=1';
 
 const CLOSER = `
 exec 2>/dev/null
 umask 077
 [ -e "$entry/started" ] && exit 0
 mkdir -p "$entry" && cd "$entry" || exit 0
-claim && echo ${CLOSED} >> started.$$ && ln started.$$ started && sync started .
+claim && echo ${CLOSED_MARKER} >> started.$$ && ln started.$$ started && sync started .
 rm -f started.$$
 `;
 
 const READER = String.raw`
 cd "$entry" 2>/dev/null && [ -e started ] || { printf 'state=none\n\n'; exit 0; }
 exec 2>/dev/null
-case $(cat started) in *${CLOSED}*) printf 'state=none\n\n'; exit 0 ;; esac
+case $(cat started) in *${CLOSED_MARKER}*) printf 'state=none\n\n'; exit 0 ;; esac
 running=0
 if [ -e exit ]; then state=finished; else
   state=started

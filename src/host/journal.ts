@@ -1,15 +1,15 @@
 import { MedicError } from '../domain/errors.js';
 import { type Instant, instant } from '../domain/ids.js';
-import { type Host, NOTHING_RAN, type Outcome } from './host.js';
+import { type Host, EMPTY_OUTCOME, type CommandOutcome } from './host.js';
 import {
-  closerScript,
+  buildCloserScript,
   EXIT_CLAIMED,
   EXIT_UNWRITABLE,
-  readerScript,
-  stopperScript,
-  wrapperScript,
+  buildReaderScript,
+  buildStopperScript,
+  buildWrapperScript,
 } from './journal-scripts.js';
-import { type Ceiling, parseSupervisorExit } from './supervisor.js';
+import { type ResourceLimits, parseSupervisorExit } from './supervisor.js';
 
 /** Identifies one attempt at one step. A key never runs twice on the same host. */
 export interface JournalKey {
@@ -27,7 +27,7 @@ export interface JournalLimits {
   /** Maximum output kept on the host. The rest is discarded. Defaults to 16 MiB. */
   readonly outBytes?: number;
   /** Resource limits. Defaults to 4 GiB of memory and 1,000 processes. */
-  readonly ceiling?: Ceiling;
+  readonly ceiling?: ResourceLimits;
   readonly headBytes?: number;
   readonly tailBytes?: number;
 }
@@ -42,13 +42,13 @@ export type JournalEntry =
       readonly state: 'finished';
       readonly startedAt: Instant;
       readonly finishedAt: Instant;
-      readonly outcome: Outcome;
+      readonly outcome: CommandOutcome;
     };
 
-type Output = Pick<Outcome, 'head' | 'tail' | 'bytes'>;
+type Output = Pick<CommandOutcome, 'head' | 'tail' | 'bytes'>;
 
-export type OnceAnswer =
-  | { readonly kind: 'ran'; readonly outcome: Outcome }
+export type RunOnceResult =
+  | { readonly kind: 'ran'; readonly outcome: CommandOutcome }
   /** The key was already used, so nothing was run this time. */
   | { readonly kind: 'already'; readonly entry: JournalEntry }
   /** The command definitely did not run. */
@@ -63,32 +63,32 @@ export interface Journal {
    * enforces the timeout and limits. The command and its records therefore survive the death of the caller.
    * Cancellation terminates the whole process group, even on a remote machine, and is recorded.
    */
-  runOnce(once: Once, signal?: AbortSignal): Promise<OnceAnswer>;
+  runOnce(once: RunOnceRequest, signal?: AbortSignal): Promise<RunOnceResult>;
   read(key: JournalKey, signal?: AbortSignal): Promise<JournalEntry>;
   /** Like `read`, but also ensures that a command not yet started under this key can never be started by any worker. */
   close(key: JournalKey, signal?: AbortSignal): Promise<JournalEntry>;
 }
 
-export interface Once {
+export interface RunOnceRequest {
   readonly key: JournalKey;
   readonly command: string;
   readonly limits: JournalLimits;
 }
 
 /** Default resource limits. An approved repair may need more than a query does. */
-const CEILING: Ceiling = { memoryMib: 4_096, processes: 1_000 };
+const DEFAULT_RESOURCE_LIMITS: ResourceLimits = { memoryMib: 4_096, processes: 1_000 };
 const DEFAULTS = {
   killAfterMs: 2_000,
   outBytes: 16 * 1024 * 1024,
-  ceiling: CEILING,
+  ceiling: DEFAULT_RESOURCE_LIMITS,
   headBytes: 16_384,
   tailBytes: 16_384,
 };
 
 /** Extra time that the wrapper needs to terminate the command and record the result. */
-const WRAPPER_MS = 5_000;
+const WRAPPER_GRACE_MS = 5_000;
 
-const READ_MS = 10_000;
+const READ_TIMEOUT_MS = 10_000;
 
 /**
  * Creates the journal for a host.
@@ -99,43 +99,43 @@ const READ_MS = 10_000;
  */
 export function createJournal({ host, dir: ofThisMachine }: { host: Host; dir: string }): Journal {
   const dir = host.journalDir ?? ofThisMachine;
-  const read = (key: JournalKey, sizes: Sizes, signal?: AbortSignal, script = readerScript) =>
-    readEntry({ host, entry: `${dir}/${keyName(key)}`, script, ...sizes }, signal);
+  const read = (key: JournalKey, sizes: OutputSizes, signal?: AbortSignal, script = buildReaderScript) =>
+    readEntry({ host, entry: `${dir}/${formatJournalKey(key)}`, script, ...sizes }, signal);
   return {
     read: (key, signal) => read(key, DEFAULTS, signal),
-    close: (key, signal) => read(key, DEFAULTS, signal, closerScript),
+    close: (key, signal) => read(key, DEFAULTS, signal, buildCloserScript),
     async runOnce({ key, command, limits }, signal) {
       const all = { ...DEFAULTS, ...limits };
-      const entry = `${dir}/${keyName(key)}`;
-      const timeoutMs = all.timeoutMs + all.killAfterMs + WRAPPER_MS;
-      const killAfterMs = all.killAfterMs + WRAPPER_MS;
+      const entry = `${dir}/${formatJournalKey(key)}`;
+      const timeoutMs = all.timeoutMs + all.killAfterMs + WRAPPER_GRACE_MS;
+      const killAfterMs = all.killAfterMs + WRAPPER_GRACE_MS;
       const run = await host.run(
-        { command: wrapperScript({ ...all, entry, command }), timeoutMs, killAfterMs },
+        { command: buildWrapperScript({ ...all, entry, command }), timeoutMs, killAfterMs },
         signal,
       );
       if (signal?.aborted && host.isRemote)
-        await host.run({ command: stopperScript({ entry, waitMs: killAfterMs }), timeoutMs: killAfterMs + READ_MS });
+        await host.run({ command: buildStopperScript({ entry, waitMs: killAfterMs }), timeoutMs: killAfterMs + READ_TIMEOUT_MS });
       const found = await read(key, all).catch((error: unknown) => String(error));
-      return typeof found === 'string' ? { kind: 'unknown', reason: found, entry: null } : answer(run, found);
+      return typeof found === 'string' ? { kind: 'unknown', reason: found, entry: null } : toRunOnceResult(run, found);
     },
   };
 }
 
 /** Formats a key as the folder name `<run>.<proposal>.<step>.<try>`. */
-export function keyName({ run, proposal, step, try: attempt }: JournalKey): string {
+export function formatJournalKey({ run, proposal, step, try: attempt }: JournalKey): string {
   for (const part of [run, proposal]) {
     if (!/^[A-Za-z0-9_-]+$/.test(part)) throw new TypeError(`\`${part}\` cannot be part of a journal key`);
   }
   return `${run}.${proposal}.${step}.${attempt}`;
 }
 
-function answer(run: Outcome, entry: JournalEntry): OnceAnswer {
+function toRunOnceResult(run: CommandOutcome, entry: JournalEntry): RunOnceResult {
   if (run.exitCode === EXIT_CLAIMED) return { kind: 'already', entry };
   switch (entry.state) {
     case 'finished':
       return { kind: 'ran', outcome: entry.outcome };
     case 'none':
-      return { kind: 'not-run', reason: run.failure ?? whyUnwritten(run) };
+      return { kind: 'not-run', reason: run.failure ?? describeWriteFailure(run) };
     case 'started':
       return {
         kind: 'unknown',
@@ -146,37 +146,37 @@ function answer(run: Outcome, entry: JournalEntry): OnceAnswer {
 }
 
 /** Extracts the reason from a message such as `mkdir: cannot create directory 'x': No space left on device`. */
-function whyUnwritten({ exitCode, signal, head }: Outcome): string {
+function describeWriteFailure({ exitCode, signal, head }: CommandOutcome): string {
   const words = exitCode === EXIT_UNWRITABLE ? head.trim().split(': ').at(-1) : `exit ${exitCode ?? signal}`;
   return `its journal there cannot be written (${words}), and nothing runs without one`;
 }
 
-interface Sizes {
+interface OutputSizes {
   readonly headBytes: number;
   readonly tailBytes: number;
 }
 
-interface EntryPlace extends Sizes {
+interface ReadEntryOptions extends OutputSizes {
   readonly host: Host;
   readonly entry: string;
-  readonly script: typeof readerScript;
+  readonly script: typeof buildReaderScript;
 }
 
 async function readEntry(
-  { host, entry, script, headBytes, tailBytes }: EntryPlace,
+  { host, entry, script, headBytes, tailBytes }: ReadEntryOptions,
   signal?: AbortSignal,
 ): Promise<JournalEntry> {
   const chunks: Uint8Array[] = [];
   const command = script({ entry, headBytes, tailBytes });
-  const run = await host.run({ command, timeoutMs: READ_MS, sink: (chunk) => chunks.push(chunk) }, signal);
+  const run = await host.run({ command, timeoutMs: READ_TIMEOUT_MS, sink: (chunk) => chunks.push(chunk) }, signal);
   const text = Buffer.concat(chunks);
   const end = text.indexOf('\n\n');
-  if (end < 0) throw unreadable(host, run);
+  if (end < 0) throw createUnreadableError(host, run);
   const fields = readFields(text.subarray(0, end).toString('utf8'));
-  return toEntry(fields, cut(text.subarray(end + 2), fields, headBytes));
+  return toEntry(fields, splitOutput(text.subarray(end + 2), fields, headBytes));
 }
 
-const unreadable = (host: Host, { failure, exitCode }: Outcome): MedicError =>
+const createUnreadableError = (host: Host, { failure, exitCode }: CommandOutcome): MedicError =>
   new MedicError(
     'MEDIC_JOURNAL_UNREADABLE',
     `the journal on ${host.name} did not answer: ${failure ?? `exit ${exitCode}`}`,
@@ -189,7 +189,7 @@ const readFields = (text: string): Fields =>
 
 const getNumberField = (fields: Fields, name: string): number => Number(fields.get(name) || Number.NaN);
 
-function cut(output: Buffer, fields: Fields, headBytes: number): Output {
+function splitOutput(output: Buffer, fields: Fields, headBytes: number): Output {
   return {
     head: output.subarray(0, headBytes).toString('utf8'),
     tail: output.subarray(headBytes).toString('utf8'),
@@ -206,8 +206,8 @@ function toEntry(fields: Fields, output: Output): JournalEntry {
   return { state, startedAt, finishedAt, outcome: toOutcome(fields, output) };
 }
 
-const toOutcome = (fields: Fields, output: Output): Outcome => ({
-  ...NOTHING_RAN,
+const toOutcome = (fields: Fields, output: Output): CommandOutcome => ({
+  ...EMPTY_OUTCOME,
   ...output,
   ...parseSupervisorExit({ code: getNumberField(fields, 'code'), why: fields.get('why') }),
   leftover: fields.get('leftover') === '1',

@@ -1,6 +1,6 @@
 import { execa } from 'execa';
 import { HeadTail } from './head-tail.js';
-import { type Host, NOTHING_RAN, type Outcome, type ShellRequest } from './host.js';
+import { type Host, EMPTY_OUTCOME, type CommandOutcome, type ShellRequest } from './host.js';
 import { ProcessGroup } from './process-group.js';
 import { startTimeout } from './responsive-clock.js';
 
@@ -18,7 +18,7 @@ export interface LocalHostOptions {
 
 /** A host whose commands can receive standard input. */
 export interface LocalHost extends Host {
-  run(request: LocalRequest, signal?: AbortSignal): Promise<Outcome>;
+  run(request: LocalRequest, signal?: AbortSignal): Promise<CommandOutcome>;
 }
 
 interface LocalRequest extends ShellRequest {
@@ -35,7 +35,7 @@ const QUIET_MS = 150;
  * Time that a stream may stay open after the whole process group has exited. After that, a process is assumed to have
  * escaped.
  */
-const ESCAPE_MS = 500;
+const ESCAPE_TIMEOUT_MS = 500;
 
 /** Runs commands on this machine, each in its own process group and with a minimal, fixed environment. */
 export function createLocalHost(options: LocalHostOptions): LocalHost {
@@ -56,29 +56,29 @@ export function createLocalHost(options: LocalHostOptions): LocalHost {
 type Child = ReturnType<typeof execa>;
 type Request = LocalRequest & typeof DEFAULTS;
 
-interface Means {
+interface RunDeps {
   readonly start: (request: LocalRequest) => Child;
   readonly clock: () => number;
   readonly signal: AbortSignal | undefined;
 }
 
-async function run(request: Request, { start, clock, signal }: Means): Promise<Outcome> {
-  if (signal?.aborted) return { ...NOTHING_RAN, canceled: true, failure: 'canceled before it started' };
+async function run(request: Request, { start, clock, signal }: RunDeps): Promise<CommandOutcome> {
+  if (signal?.aborted) return { ...EMPTY_OUTCOME, canceled: true, failure: 'canceled before it started' };
   const began = clock();
   const child = start(request);
   const { pid } = child;
-  if (pid === undefined) return { ...NOTHING_RAN, failure: await whyNotStarted(child) };
+  if (pid === undefined) return { ...EMPTY_OUTCOME, failure: await getSpawnError(child) };
   const output = new HeadTail(request);
   const flags = await supervise({ child, group: new ProcessGroup(pid), request, output, signal });
-  return { ...NOTHING_RAN, ...flags, ...output.read(), durationMs: Math.round(clock() - began) };
+  return { ...EMPTY_OUTCOME, ...flags, ...output.read(), durationMs: Math.round(clock() - began) };
 }
 
-async function whyNotStarted(child: Child): Promise<string> {
+async function getSpawnError(child: Child): Promise<string> {
   const result = await child;
   return String('originalMessage' in result ? result.originalMessage : 'it could not be started');
 }
 
-interface Supervised {
+interface SuperviseOptions {
   readonly child: Child;
   readonly group: ProcessGroup;
   readonly request: Request;
@@ -86,14 +86,14 @@ interface Supervised {
   readonly signal: AbortSignal | undefined;
 }
 
-type Flags = Pick<Outcome, 'exitCode' | 'signal' | 'timedOut' | 'canceled' | 'leftover' | 'escaped'>;
+type Flags = Pick<CommandOutcome, 'exitCode' | 'signal' | 'timedOut' | 'canceled' | 'leftover' | 'escaped'>;
 
 /**
  * Supervises a child with its own timers, because execa's wait for pipes that a grandchild may keep open. A timeout or
  * cancellation terminates the whole process group. Leftover processes are killed once the output goes quiet after the
  * exit. The wait for the streams is bounded.
  */
-async function supervise({ child, group, request, output, signal }: Supervised): Promise<Flags> {
+async function supervise({ child, group, request, output, signal }: SuperviseOptions): Promise<Flags> {
   const ended = { timedOut: false, canceled: false };
   let kill: NodeJS.Timeout | undefined;
   const stop = (why: keyof typeof ended) => {
@@ -108,8 +108,8 @@ async function supervise({ child, group, request, output, signal }: Supervised):
   const stream = readOutput(child, request, output);
   try {
     const exit = await waitForExit(child);
-    const leftover = await clearUp({ group, stream });
-    const escaped = !(await settlesWithin(stream.closed, ESCAPE_MS));
+    const leftover = await killLeftoverProcesses({ group, stream });
+    const escaped = !(await settlesWithin(stream.closed, ESCAPE_TIMEOUT_MS));
     stream.destroy();
     return { ...exit, ...ended, leftover: leftover && !ended.timedOut && !ended.canceled, escaped };
   } finally {
@@ -156,7 +156,7 @@ function readOutput({ stdout, stderr }: Child, request: Request, output: HeadTai
 }
 
 /** Kills any processes left in the command's process group. Returns `true` if there were any. */
-async function clearUp({ group, stream }: { group: ProcessGroup; stream: OutputStream }): Promise<boolean> {
+async function killLeftoverProcesses({ group, stream }: { group: ProcessGroup; stream: OutputStream }): Promise<boolean> {
   await stream.quiet();
   return group.isAlive && group.signal('SIGKILL');
 }

@@ -4,7 +4,7 @@ import { createLocalHost, type LocalHost } from './local.js';
 export const OWN_HOST = 'medic';
 
 /** Variables of the user who started Medic that tools need in order to reach other machines. */
-const KEPT = ['HOME', 'USER', 'SSH_AUTH_SOCK'];
+const INHERITED_ENV_VARS = ['HOME', 'USER', 'SSH_AUTH_SOCK'];
 
 export interface OwnHostOptions {
   /** Environment of the user who started Medic. */
@@ -20,7 +20,7 @@ export interface OwnHostOptions {
  * user's environment.
  */
 export function createOwnHost({ env, first = [], also }: OwnHostOptions): LocalHost {
-  const kept = KEPT.flatMap((name) => (env[name] === undefined ? [] : [[name, env[name]]]));
+  const kept = INHERITED_ENV_VARS.flatMap((name) => (env[name] === undefined ? [] : [[name, env[name]]]));
   const path = [...first, env.PATH || '/usr/bin:/bin'].join(':');
   return createLocalHost({ name: OWN_HOST, path, env: { ...Object.fromEntries(kept), ...also } });
 }

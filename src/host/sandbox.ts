@@ -16,7 +16,7 @@ export interface SandboxOptions {
 }
 
 /** Paths to hide, relative to the user's home directory. */
-const HIDDEN = ['.ssh', '.aws', '.azure', '.config', '.docker', '.gnupg', '.kube', '.medic', '.netrc', '.npmrc'];
+const HIDDEN_PATHS = ['.ssh', '.aws', '.azure', '.config', '.docker', '.gnupg', '.kube', '.medic', '.netrc', '.npmrc'];
 
 /**
  * Creates a sandbox on this machine for running an unreviewed program. It has one writable folder and no access to the
@@ -24,7 +24,7 @@ const HIDDEN = ['.ssh', '.aws', '.azure', '.config', '.docker', '.gnupg', '.kube
  * outcome gives the reason.
  */
 export function createSandbox({ folder, within = '', path, userHome }: SandboxOptions): Host {
-  const hidden = HIDDEN.map((name) => join(userHome, name)).filter((place) => existsSync(place));
+  const hidden = HIDDEN_PATHS.map((name) => join(userHome, name)).filter((place) => existsSync(place));
   const enter = [
     'bwrap --unshare-all --die-with-parent --new-session --clearenv --ro-bind / / --dev /dev --proc /proc',
     '--tmpfs /tmp --tmpfs /run',

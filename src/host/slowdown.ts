@@ -2,7 +2,7 @@ import { readFileSync } from 'node:fs';
 import type { ProfileName } from '../domain/profile.js';
 
 /** CPU scheduling totals for this process's main thread since it started, in ns. */
-export interface Scheduled {
+export interface SchedulerStats {
   readonly ranNs: number;
   /** Time spent runnable but waiting for a CPU. */
   readonly waitedNs: number;
@@ -12,13 +12,13 @@ export interface Scheduled {
  * Maximum tolerated slowdown relative to an idle machine, by timing profile. Beyond it, missed deadlines reflect this
  * machine more than the monitored service. The deadlines of `real` are five times as long.
  */
-const BEARS: Readonly<Record<ProfileName, number>> = { fast: 2, real: 10 };
+const MAX_SLOWDOWN: Readonly<Record<ProfileName, number>> = { fast: 2, real: 10 };
 
 /** Minimum CPU time for a meaningful measurement. */
-const LEAST_RAN_NS = 10e6;
+const MIN_CPU_TIME_NS = 10e6;
 
 /** Reads the scheduling totals. Returns `null` where they are unavailable, which is everywhere except Linux. */
-export function readScheduled(): Scheduled | null {
+export function readSchedulerStats(): SchedulerStats | null {
   try {
     const [ranNs = 0, waitedNs = 0] = readFileSync('/proc/self/schedstat', 'utf8').split(' ').map(Number);
     return { ranNs, waitedNs };
@@ -31,12 +31,12 @@ export function readScheduled(): Scheduled | null {
  * Returns the slowdown factor: 1 if the process never waited for a CPU, 4 if everything took four times as long. Also
  * returns 1 if it ran too little to measure.
  */
-export function computeSlowdown(now: Scheduled | null, before: Scheduled = { ranNs: 0, waitedNs: 0 }): number {
-  if (now === null || now.ranNs - before.ranNs < LEAST_RAN_NS) return 1;
+export function computeSlowdown(now: SchedulerStats | null, before: SchedulerStats = { ranNs: 0, waitedNs: 0 }): number {
+  if (now === null || now.ranNs - before.ranNs < MIN_CPU_TIME_NS) return 1;
   return 1 + (now.waitedNs - before.waitedNs) / (now.ranNs - before.ranNs);
 }
 
-export const isTooSlowFor = (profile: ProfileName, slowdown: number): boolean => slowdown >= BEARS[profile];
+export const isTooSlowFor = (profile: ProfileName, slowdown: number): boolean => slowdown >= MAX_SLOWDOWN[profile];
 
 /** Formats a message such as `this machine is too busy: everything takes 4.2 times as long`. */
 export const describeSlowdown = (slowdown: number): string =>
@@ -49,17 +49,17 @@ export interface SlowdownWatch {
   close(): void;
 }
 
-const PART_MS = 5_000;
-const PARTS = 3;
+const SAMPLE_INTERVAL_MS = 5_000;
+const SAMPLE_COUNT = 3;
 
-export function startSlowdownWatch(read: () => Scheduled | null = readScheduled): SlowdownWatch {
+export function startSlowdownWatch(read: () => SchedulerStats | null = readSchedulerStats): SlowdownWatch {
   let last = read();
   let parts: readonly number[] = [];
   const timer = setInterval(() => {
     const now = read();
-    parts = [...parts, computeSlowdown(now, last ?? undefined)].slice(-PARTS);
+    parts = [...parts, computeSlowdown(now, last ?? undefined)].slice(-SAMPLE_COUNT);
     last = now;
-  }, PART_MS);
+  }, SAMPLE_INTERVAL_MS);
   timer.unref();
   return { worst: () => Math.max(1, ...parts), close: () => clearInterval(timer) };
 }

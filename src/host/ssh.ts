@@ -34,12 +34,12 @@ export const createSshHost = ({ name, address, from, ...login }: SshHostOptions)
     name,
     journalDir: JOURNAL_DIR,
     isRemote: true,
-    enter: `ssh ${OPTIONS}${loginOptions(login)} -- ${quote(address)} bash --noprofile --norc`,
+    enter: `ssh ${OPTIONS}${formatLoginOptions(login)} -- ${quote(address)} bash --noprofile --norc`,
     from,
-    explain: (words) => whyNotThere(name, words),
+    explain: (words) => explainSshFailure(name, words),
   });
 
-const loginOptions = ({ port, user, identity, config }: Omit<SshHostOptions, 'name' | 'address' | 'from'>): string =>
+const formatLoginOptions = ({ port, user, identity, config }: Omit<SshHostOptions, 'name' | 'address' | 'from'>): string =>
   [
     config === undefined ? '' : ` -F ${quote(config)}`,
     port === undefined ? '' : ` -p ${port}`,
@@ -48,7 +48,7 @@ const loginOptions = ({ port, user, identity, config }: Omit<SshHostOptions, 'na
   ].join('');
 
 /** Known errors from `ssh` or the remote shell, with advice for each. Other errors are shown unchanged. */
-const KNOWN: readonly (readonly [RegExp, (name: string) => string])[] = [
+const KNOWN_ERRORS: readonly (readonly [RegExp, (name: string) => string])[] = [
   [
     /HOST IDENTIFICATION HAS CHANGED/,
     (name) =>
@@ -65,7 +65,7 @@ const KNOWN: readonly (readonly [RegExp, (name: string) => string])[] = [
   [/bash: (command )?not found|Command not found/i, (name) => `there is no bash on ${name}, which Medic needs there`],
 ];
 
-function whyNotThere(name: string, words: string): string {
-  const [, explain] = KNOWN.find(([pattern]) => pattern.test(words)) ?? [];
+function explainSshFailure(name: string, words: string): string {
+  const [, explain] = KNOWN_ERRORS.find(([pattern]) => pattern.test(words)) ?? [];
   return explain?.(name) ?? (words.split('\n').at(-1) || `${name} said nothing`);
 }

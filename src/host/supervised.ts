@@ -1,11 +1,11 @@
 import { randomUUID } from 'node:crypto';
 import { type FramedEnd, FramedOutput } from './framed-output.js';
 import { HeadTail } from './head-tail.js';
-import { type Host, NOTHING_RAN, type Outcome, type ShellRequest } from './host.js';
+import { type Host, EMPTY_OUTCOME, type CommandOutcome, type ShellRequest } from './host.js';
 import { DEFAULTS, type LocalHost } from './local.js';
-import { type Ceiling, parseSupervisorExit, supervisor } from './supervisor.js';
+import { type ResourceLimits, parseSupervisorExit, buildSupervisorScript } from './supervisor.js';
 
-export interface Entrance extends Pick<Host, 'name' | 'journalDir' | 'isRemote'> {
+export interface Transport extends Pick<Host, 'name' | 'journalDir' | 'isRemote'> {
   /** Local command line that starts bash on the host. That bash reads its script from standard input. */
   readonly enter: string;
   /** The host on which `enter` runs. */
@@ -15,23 +15,23 @@ export interface Entrance extends Pick<Host, 'name' | 'journalDir' | 'isRemote'>
 }
 
 /** Resource limits for any command on a cluster host, where the service takes priority. */
-const CEILING: Ceiling = { memoryMib: 1_024, processes: 250 };
-const OUTPUT_BYTES = 64 * 1024 * 1024;
+const RESOURCE_LIMITS: ResourceLimits = { memoryMib: 1_024, processes: 250 };
+const MAX_OUTPUT_BYTES = 64 * 1024 * 1024;
 
 /** Extra time for the connection, and for the host to report the timeout itself. */
-const LATER_MS = 2_000;
+const CONNECTION_GRACE_MS = 2_000;
 
 /**
  * Time that the connection may stay open after the command exits. After that, an escaped process is assumed to be
  * holding it.
  */
-const ESCAPE_MS = 500;
+const ESCAPE_TIMEOUT_MS = 500;
 
 /**
  * Creates a host that enforces each command's timeout and resource limits on the host itself, so the command ends even
  * if the caller is gone. The script is sent on standard input, so the user's login shell never parses it.
  */
-export function createSupervisedHost({ name, journalDir, isRemote, ...entrance }: Entrance): Host {
+export function createSupervisedHost({ name, journalDir, isRemote, ...entrance }: Transport): Host {
   return {
     ...{ name, ...(journalDir === undefined ? {} : { journalDir }), ...(isRemote ? { isRemote } : {}) },
     run: (request, signal) => run({ ...DEFAULTS, ...request }, { name, ...entrance }, signal),
@@ -42,27 +42,27 @@ type Request = ShellRequest & typeof DEFAULTS;
 
 async function run(
   request: Request,
-  entrance: Pick<Entrance, 'name' | 'enter' | 'from' | 'explain'>,
+  entrance: Pick<Transport, 'name' | 'enter' | 'from' | 'explain'>,
   signal: AbortSignal | undefined,
-): Promise<Outcome> {
+): Promise<CommandOutcome> {
   const mark = `medic-${randomUUID()}`;
-  const received = new Reception(request, mark);
+  const received = new OutputReceiver(request, mark);
   const way = await entrance.from.run(
     {
       command: `${entrance.enter} 2>&1`,
-      input: scriptFor(request, mark),
-      timeoutMs: request.timeoutMs + LATER_MS,
-      killAfterMs: request.killAfterMs + LATER_MS,
+      input: buildScript(request, mark),
+      timeoutMs: request.timeoutMs + CONNECTION_GRACE_MS,
+      killAfterMs: request.killAfterMs + CONNECTION_GRACE_MS,
       sink: (chunk) => received.push(chunk),
       sinkBytes: Number.POSITIVE_INFINITY,
     },
     signal ? AbortSignal.any([signal, received.enough]) : received.enough,
   );
-  return { ...received.close(), durationMs: way.durationMs, ...endIn(received, way, entrance) };
+  return { ...received.close(), durationMs: way.durationMs, ...resolveOutcome(received, way, entrance) };
 }
 
 /** Collects the output from the host, and signals when to stop reading. */
-class Reception {
+class OutputReceiver {
   readonly #request: Request;
   readonly #output: HeadTail;
   readonly #framed: FramedOutput;
@@ -85,18 +85,18 @@ class Reception {
   }
 
   get isTooMuch(): boolean {
-    return this.#bytes > OUTPUT_BYTES;
+    return this.#bytes > MAX_OUTPUT_BYTES;
   }
 
   push(chunk: Uint8Array): void {
     this.#framed.push(chunk);
-    if (this.#framed.end) this.#escaping ??= setTimeout(() => this.#enough.abort(), ESCAPE_MS);
+    if (this.#framed.end) this.#escaping ??= setTimeout(() => this.#enough.abort(), ESCAPE_TIMEOUT_MS);
   }
 
-  close(): Outcome {
+  close(): CommandOutcome {
     clearTimeout(this.#escaping);
     this.#framed.close();
-    return { ...NOTHING_RAN, ...this.#output.read() };
+    return { ...EMPTY_OUTCOME, ...this.#output.read() };
   }
 
   #take(part: Buffer): void {
@@ -109,12 +109,12 @@ class Reception {
 }
 
 /** Determines how the command ended. Uses the host's report if there is one, and otherwise how the connection ended. */
-function endIn(
-  { framed, isTooMuch, enough }: Reception,
-  { timedOut, canceled, escaped, failure }: Outcome,
-  { name, explain }: Pick<Entrance, 'name' | 'explain'>,
-): Partial<Outcome> {
-  if (framed.end) return { ...ended(framed.end), escaped: escaped || enough.aborted };
+function resolveOutcome(
+  { framed, isTooMuch, enough }: OutputReceiver,
+  { timedOut, canceled, escaped, failure }: CommandOutcome,
+  { name, explain }: Pick<Transport, 'name' | 'explain'>,
+): Partial<CommandOutcome> {
+  if (framed.end) return { ...toPartialOutcome(framed.end), escaped: escaped || enough.aborted };
   if (isTooMuch) return { exceeded: 'output' };
   if (canceled || failure !== null) return { canceled, failure };
   if (!framed.hasBegun)
@@ -123,14 +123,14 @@ function endIn(
   return { failure: `the way to ${name} was cut while it ran; it ends there when its time is over` };
 }
 
-const ended = ({ leftover, ...end }: FramedEnd): Partial<Outcome> => ({ ...parseSupervisorExit(end), leftover });
+const toPartialOutcome = ({ leftover, ...end }: FramedEnd): Partial<CommandOutcome> => ({ ...parseSupervisorExit(end), leftover });
 
 /**
  * Builds the script inside braces, so that bash reads all of it before running any, and the command cannot consume the
  * rest.
  */
-const scriptFor = ({ command, timeoutMs, killAfterMs }: Request, mark: string): string =>
-  `{ ${supervisor({ command, timeoutMs, killAfterMs, ceiling: CEILING })}
+const buildScript = ({ command, timeoutMs, killAfterMs }: Request, mark: string): string =>
+  `{ ${buildSupervisorScript({ command, timeoutMs, killAfterMs, ceiling: RESOURCE_LIMITS })}
 mark=${mark}${SCRIPT}}`;
 
 /*

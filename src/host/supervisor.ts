@@ -1,18 +1,18 @@
-import type { Outcome } from './host.js';
+import type { CommandOutcome } from './host.js';
 import { quote } from './quote.js';
 
 /** Resource limits for a command and all its child processes combined. A command that exceeds them is terminated. */
-export interface Ceiling {
+export interface ResourceLimits {
   readonly memoryMib: number;
   readonly processes: number;
 }
 
-export interface Supervised {
+export interface SupervisedCommand {
   readonly command: string;
   readonly timeoutMs: number;
   /** Delay between SIGTERM and SIGKILL. */
   readonly killAfterMs: number;
-  readonly ceiling: Ceiling;
+  readonly ceiling: ResourceLimits;
 }
 
 /**
@@ -21,19 +21,19 @@ export interface Supervised {
  * reports the result in `code`, `why` and `leftover`. Set `home` to the working directory, and set `asked` to cancel
  * the command.
  */
-export const supervisor = ({ command, timeoutMs, killAfterMs, ceiling }: Supervised): string =>
+export const buildSupervisorScript = ({ command, timeoutMs, killAfterMs, ceiling }: SupervisedCommand): string =>
   [
     `command=${quote(command)}`,
     `deadline=${timeoutMs}`,
     `grace=${killAfterMs}`,
     `memory=${ceiling.memoryMib}`,
     `processes=${ceiling.processes}`,
-    CLOCK,
+    CLOCK_SCRIPT,
     SUPERVISOR,
   ].join('\n');
 
 /** Defines the shell function `now`, which stores the current time in ms in `NOW`. */
-export const CLOCK = `
+export const CLOCK_SCRIPT = `
 now() { NOW=$EPOCHREALTIME; NOW=\${NOW/[.,]/}; NOW=\${NOW%???}; [ -n "$NOW" ] || NOW=$(date +%s)000; }
 `;
 
@@ -95,7 +95,7 @@ export function parseSupervisorExit({
 }: {
   readonly code: number;
   readonly why: string | undefined;
-}): Pick<Outcome, 'exitCode' | 'signal' | 'timedOut' | 'canceled' | 'exceeded'> {
+}): Pick<CommandOutcome, 'exitCode' | 'signal' | 'timedOut' | 'canceled' | 'exceeded'> {
   const signal = why === 'exited' ? null : code === 143 ? 'SIGTERM' : code === 137 ? 'SIGKILL' : null;
   return {
     exitCode: signal !== null || Number.isNaN(code) ? null : code,

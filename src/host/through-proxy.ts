@@ -19,7 +19,7 @@ let agent: EnvHttpProxyAgent | null = null;
  * A `fetch` for external services that honours HTTPS_PROXY and HTTP_PROXY, which Node's built-in `fetch` ignores. Never
  * use it for monitored services, which have their own clients.
  */
-export const fetchOutside = (async (url: string | URL, init: RequestInit = {}) => {
+export const fetchExternal = (async (url: string | URL, init: RequestInit = {}) => {
   // Imported lazily, so that commands that make no external requests start faster.
   const { EnvHttpProxyAgent, fetch } = await import('undici');
   agent ??= new EnvHttpProxyAgent({ noProxy: getNoProxyHosts(process.env) });

@@ -4,7 +4,7 @@
  */
 
 /** A sentence that states a cause without citing evidence. */
-export interface Unfounded {
+export interface UnsupportedClaim {
   /** 1-based line number in the checked text. */
   readonly line: number;
   readonly sentence: string;
@@ -14,35 +14,35 @@ export interface Unfounded {
 /** Sections in which every statement counts as a causal claim. */
 const CAUSAL_SECTION = /^(root )?causes?$|^ruled out$/i;
 /** Sections that are exempt, because they list questions or events and explain nothing. */
-const FREE_SECTION = /^(what nobody knows|unknowns?|open questions|follow-ups?|timeline|evidence|action items)$/i;
-const CAUSAL =
+const EXEMPT_SECTION = /^(what nobody knows|unknowns?|open questions|follow-ups?|timeline|evidence|action items)$/i;
+const CAUSAL_PHRASE =
   /\b(because|caus(?:e|ed|es|ing)|due to|led to|leads to|result(?:ed|s)? (?:in|from)|triggered|responsible for|the reason (?:is|was)|weil|verursacht\w*|wegen|aufgrund|à cause de|provoqué\w*|debido a|causad[oa]\w*)\b/i;
 const CITATION = /\be[1-9]\d*\b/g;
 /** Matches a link or a named person as the source of a claim. */
-const WITNESS = /https?:\/\/\S+|\((?:seen|checked|confirmed) by [^)]+\)/i;
+const ATTRIBUTION = /https?:\/\/\S+|\((?:seen|checked|confirmed) by [^)]+\)/i;
 
 /**
  * Finds every causal sentence that cites no ticket evidence, link or person who observed it.
  *
  * @param known - IDs of the existing evidence.
  */
-export function unfoundedClaims(markdown: string, known: ReadonlySet<string>): Unfounded[] {
+export function findUnsupportedClaims(markdown: string, known: ReadonlySet<string>): UnsupportedClaim[] {
   let section = '';
   let isCode = false;
   return markdown.split('\n').flatMap((text, at) => {
     if (/^\s*(```|~~~)/.test(text)) isCode = !isCode;
     const heading = /^#{1,6}\s+(.*?)\s*#*$/.exec(text)?.[1];
     if (heading !== undefined) section = heading;
-    if (isCode || heading !== undefined || FREE_SECTION.test(section)) return [];
+    if (isCode || heading !== undefined || EXEMPT_SECTION.test(section)) return [];
     return splitSentences(text).flatMap((sentence) => {
-      const why = whyUnfounded(sentence, { isCausal: CAUSAL_SECTION.test(section), known });
+      const why = checkClaim(sentence, { isCausal: CAUSAL_SECTION.test(section), known });
       return why === null ? [] : [{ line: at + 1, sentence, why }];
     });
   });
 }
 
 /** Matches the placeholder text of an empty section. */
-const NOTHING = /^(nothing|none|unknown|not known)\W*$/i;
+const EMPTY_PLACEHOLDER = /^(nothing|none|unknown|not known)\W*$/i;
 
 /** Splits a line into sentences. A full stop inside a name or a number does not end a sentence. */
 const splitSentences = (line: string): string[] =>
@@ -50,15 +50,15 @@ const splitSentences = (line: string): string[] =>
     .replace(/^\s*(?:[-*+]|\d+\.)\s+/, '')
     .split(/(?<=[.!?])\s+(?=\p{Lu})/u)
     .map((sentence) => sentence.trim())
-    .filter((sentence) => /\p{L}/u.test(sentence) && !NOTHING.test(sentence));
+    .filter((sentence) => /\p{L}/u.test(sentence) && !EMPTY_PLACEHOLDER.test(sentence));
 
-function whyUnfounded(
+function checkClaim(
   sentence: string,
   { isCausal, known }: { readonly isCausal: boolean; readonly known: ReadonlySet<string> },
 ): string | null {
-  if (!isCausal && !CAUSAL.test(sentence)) return null;
+  if (!isCausal && !CAUSAL_PHRASE.test(sentence)) return null;
   const cited = sentence.match(CITATION) ?? [];
   const unknown = cited.filter((id) => !known.has(id));
   if (unknown.length > 0) return `it cites ${unknown.join(', ')}, which the ticket does not have`;
-  return cited.length > 0 || WITNESS.test(sentence) ? null : 'it says why and cites no evidence';
+  return cited.length > 0 || ATTRIBUTION.test(sentence) ? null : 'it says why and cites no evidence';
 }

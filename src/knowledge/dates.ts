@@ -1,30 +1,30 @@
 import { type Instant, instant } from '../domain/ids.js';
 
 /** A parsed date. `ambiguous` if the day and month could be swapped, and `null` if the text is not a date. */
-export type ReadDate = { readonly at: Instant } | 'ambiguous' | null;
+export type ParsedDate = { readonly at: Instant } | 'ambiguous' | null;
 
 const MONTHS = ['jan', 'feb', 'mar', 'apr', 'may', 'jun', 'jul', 'aug', 'sep', 'oct', 'nov', 'dec'];
-const IN_GERMAN = { mai: 5, okt: 10, dez: 12, mär: 3 };
+const GERMAN_MONTHS = { mai: 5, okt: 10, dez: 12, mär: 3 };
 
 /** Parses a date in common human formats. It never guesses, so `01/02/2024` is reported as ambiguous. */
-export function readDate(text: string): ReadDate {
+export function parseHumanDate(text: string): ParsedDate {
   const written = text.trim().replace(/^["']|["']$/g, '');
   const iso =
     /^(\d{4})[-/.](\d{1,2})[-/.](\d{1,2})(?:[T ](\d{1,2}):(\d{2})(?::(\d{2})(?:\.\d+)?)?\s*(Z|UTC|[+-]\d{2}:?\d{2})?)?/i.exec(
       written,
     );
-  if (iso) return withTime(iso);
+  if (iso) return parseDateWithTime(iso);
   const compact = /^(\d{4})(\d{2})(\d{2})(?!\d)/.exec(written);
   if (compact) return buildDate(compact[1], compact[2], compact[3]);
   // Locales that write dates with dots always put the day first.
   const dotted = /^(\d{1,2})\.\s?(\d{1,2})\.\s?(\d{4})/.exec(written);
   if (dotted) return buildDate(dotted[3], dotted[2], dotted[1]);
   const slashed = /^(\d{1,2})[/-](\d{1,2})[/-](\d{4})/.exec(written);
-  if (slashed) return eitherWay(Number(slashed[1]), Number(slashed[2]), slashed[3]);
+  if (slashed) return resolveDayAndMonth(Number(slashed[1]), Number(slashed[2]), slashed[3]);
   return parseMonthNameDate(written);
 }
 
-function withTime([, year, month, day, hour, minute, second = '00', zone = 'Z']: RegExpExecArray): ReadDate {
+function parseDateWithTime([, year, month, day, hour, minute, second = '00', zone = 'Z']: RegExpExecArray): ParsedDate {
   const date = buildDate(year, month, day);
   if (hour === undefined || date === null || date === 'ambiguous') return date;
   const offset = /^(z|utc)$/i.test(zone) ? 'Z' : `${zone.slice(0, 3)}:${zone.slice(-2)}`;
@@ -32,31 +32,31 @@ function withTime([, year, month, day, hour, minute, second = '00', zone = 'Z']:
   return Number.isNaN(ms) ? date : { at: instant(ms) };
 }
 
-function eitherWay(first: number, second: number, year: string | undefined): ReadDate {
+function resolveDayAndMonth(first: number, second: number, year: string | undefined): ParsedDate {
   if (first === second) return buildDate(year, first, second);
   if (first > 12) return buildDate(year, second, first);
   return second > 12 ? buildDate(year, first, second) : 'ambiguous';
 }
 
 /** Parses dates such as `24 Dec 2026`, `December 24th, 2026` and `24. Dezember 2026`. */
-function parseMonthNameDate(text: string): ReadDate {
+function parseMonthNameDate(text: string): ParsedDate {
   const match =
     /^(?:[a-z]+,\s*)?(?<day>\d{1,2})(?:st|nd|rd|th|\.)?\s+(?<month>\p{L}{3,})\.?,?\s+(?<year>\d{4})/iu.exec(text) ??
     /^(?:[a-z]+,\s*)?(?<month>\p{L}{3,})\.?\s+(?<day>\d{1,2})(?:st|nd|rd|th)?,?\s+(?<year>\d{4})/iu.exec(text);
   const { day, month = '', year } = match?.groups ?? {};
   const short = month.slice(0, 3).toLowerCase();
-  const number = MONTHS.indexOf(short) + 1 || IN_GERMAN[short as keyof typeof IN_GERMAN];
+  const number = MONTHS.indexOf(short) + 1 || GERMAN_MONTHS[short as keyof typeof GERMAN_MONTHS];
   return number ? buildDate(year, number, day) : null;
 }
 
-function buildDate(year?: string | number, month?: string | number, day?: string | number): ReadDate {
+function buildDate(year?: string | number, month?: string | number, day?: string | number): ParsedDate {
   const [y, m, d] = [Number(year), Number(month), Number(day)];
   const date = new Date(Date.UTC(y, m - 1, d));
   return date.getUTCMonth() === m - 1 && date.getUTCDate() === d ? { at: date.toISOString() } : null;
 }
 
 /** Returns the last date in a path such as `2024/05/2024-05-03-outage`. */
-export function dateInPath(path: string): Instant | null {
+export function findDateInPath(path: string): Instant | null {
   const dates = [...path.matchAll(/(?<!\d)(?=(\d{4})[-_/]?(\d{2})[-_/]?(\d{2})(?!\d))/g)].map(([, y, m, d]) =>
     buildDate(y, m, d),
   );

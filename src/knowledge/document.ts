@@ -1,8 +1,8 @@
 import { parseDocument } from 'yaml';
 import type { Instant } from '../domain/ids.js';
-import { oneLine } from '../domain/text/plain-text.js';
-import { dateInPath, readDate } from './dates.js';
-import { type FactName, factNamed } from './names.js';
+import { toOneLine } from '../domain/text/plain-text.js';
+import { findDateInPath, parseHumanDate } from './dates.js';
+import { type MetadataField, findMetadataField } from './names.js';
 
 /** A runbook or post-mortem file: its text, and the metadata found in its front matter, headings and first lines. */
 export interface KnowledgeDocument {
@@ -13,7 +13,7 @@ export interface KnowledgeDocument {
   readonly title: string;
   readonly at: Instant | null;
   /** The metadata fields, as written. Fields that the document lacks are omitted. */
-  readonly facts: Partial<Record<FactName, readonly string[]>>;
+  readonly facts: Partial<Record<MetadataField, readonly string[]>>;
   /** The raw front matter. Empty if there is none. */
   readonly head: string;
   /** The Markdown after the front matter. */
@@ -23,45 +23,45 @@ export interface KnowledgeDocument {
 }
 
 /** Extensions of the files that are read. */
-export const ENDINGS = /\.(md|markdown|mdown|txt)$/i;
+export const DOCUMENT_EXTENSIONS = /\.(md|markdown|mdown|txt)$/i;
 
 const MAX_VALUE_LENGTH = 300;
 /**
  * Number of leading lines searched for metadata outside the front matter, such as `**Date:** 2024-05-03` or `| Host |
  * kv-1 |`.
  */
-const FIRST_LINES = 40;
+const METADATA_SCAN_LINES = 40;
 
 /**
  * Parses one file. It never executes content and never fails. Text that cannot be parsed is still found by full-text
  * search.
  */
-export function readDocument(path: string, text: string): KnowledgeDocument {
-  const name = path.replace(ENDINGS, '');
-  const { head, written, body, complaints } = withoutHead(text);
-  const facts = { ...factsInText(body), ...written };
+export function parseKnowledgeDocument(path: string, text: string): KnowledgeDocument {
+  const name = path.replace(DOCUMENT_EXTENSIONS, '');
+  const { head, written, body, complaints } = extractFrontMatter(text);
+  const facts = { ...extractMetadataFromText(body), ...written };
   const date = facts.date?.[0];
-  const read = date === undefined ? null : readDate(date);
-  const title = facts.title?.[0] ?? headingIn(body) ?? name.split('/').at(-1) ?? name;
+  const read = date === undefined ? null : parseHumanDate(date);
+  const title = facts.title?.[0] ?? findTitle(body) ?? name.split('/').at(-1) ?? name;
   return {
     path,
     name,
-    title: oneLine(title, 160),
-    at: typeof read === 'object' && read !== null ? read.at : dateInPath(name),
+    title: toOneLine(title, 160),
+    at: typeof read === 'object' && read !== null ? read.at : findDateInPath(name),
     facts,
     head,
     body,
-    complaints: [...complaints, ...dateComplaint(date, read)],
+    complaints: [...complaints, ...getDateWarnings(date, read)],
   };
 }
 
-function dateComplaint(date: string | undefined, read: ReturnType<typeof readDate>): string[] {
+function getDateWarnings(date: string | undefined, read: ReturnType<typeof parseHumanDate>): string[] {
   if (date === undefined || (read !== null && read !== 'ambiguous')) return [];
   const why = read === 'ambiguous' ? 'could be two days' : 'is no date that is understood';
-  return [`the date \`${oneLine(date, 40)}\` ${why}: write it as 2026-12-24`];
+  return [`the date \`${toOneLine(date, 40)}\` ${why}: write it as 2026-12-24`];
 }
 
-interface Read extends Pick<KnowledgeDocument, 'head' | 'body' | 'complaints'> {
+interface DocumentParts extends Pick<KnowledgeDocument, 'head' | 'body' | 'complaints'> {
   readonly written: KnowledgeDocument['facts'];
 }
 
@@ -69,21 +69,21 @@ interface Read extends Pick<KnowledgeDocument, 'head' | 'body' | 'complaints'> {
  * Splits off the front matter, which is YAML between two `---` lines. If it is not a mapping, it is scanned for
  * metadata as plain text.
  */
-function withoutHead(text: string): Read {
+function extractFrontMatter(text: string): DocumentParts {
   const match = /^\s*---[ \t]*\n([\s\S]*?)^(?:---|\.\.\.)[ \t]*(?:\n|$)/m.exec(text);
   if (!match || text.slice(0, match.index).trim() !== '') return { head: '', written: {}, body: text, complaints: [] };
   const [all, head = ''] = match;
   const body = text.slice(match.index + all.length);
   const parsed = parseDocument(head, { logLevel: 'silent', uniqueKeys: false });
   const [error] = parsed.errors;
-  const values = error ? null : plain(parsed);
+  const values = error ? null : toPlainValue(parsed);
   if (values !== null && typeof values === 'object' && !Array.isArray(values))
-    return { head, written: factsIn(values as Record<string, unknown>), body, complaints: [] };
-  const why = oneLine(error?.message ?? 'it is no mapping', 120);
-  return { head, written: factsInText(head), body, complaints: [`the head cannot be read: ${why}`] };
+    return { head, written: extractMetadata(values as Record<string, unknown>), body, complaints: [] };
+  const why = toOneLine(error?.message ?? 'it is no mapping', 120);
+  return { head, written: extractMetadataFromText(head), body, complaints: [`the head cannot be read: ${why}`] };
 }
 
-function plain(parsed: ReturnType<typeof parseDocument>): unknown {
+function toPlainValue(parsed: ReturnType<typeof parseDocument>): unknown {
   try {
     return parsed.toJS({ maxAliasCount: 100 });
   } catch {
@@ -91,9 +91,9 @@ function plain(parsed: ReturnType<typeof parseDocument>): unknown {
   }
 }
 
-function factsIn(values: Record<string, unknown>): KnowledgeDocument['facts'] {
+function extractMetadata(values: Record<string, unknown>): KnowledgeDocument['facts'] {
   const found = Object.entries(values).flatMap(([key, value]) => {
-    const fact = factNamed(key);
+    const fact = findMetadataField(key);
     const texts = flattenToStrings(value);
     return fact && texts.length > 0 ? [[fact, texts] as const] : [];
   });
@@ -105,32 +105,32 @@ function flattenToStrings(value: unknown): string[] {
   if (Array.isArray(value)) return value.flatMap(flattenToStrings);
   if (typeof value === 'object')
     return Object.entries(value).flatMap(([key, one]) => flattenToStrings(one).map((t) => `${key}: ${t}`));
-  return [oneLine(String(value), MAX_VALUE_LENGTH)];
+  return [toOneLine(String(value), MAX_VALUE_LENGTH)];
 }
 
 /**
  * Extracts metadata from leading lines such as `Root cause: ...`, and from the first paragraph under a heading such as
  * `## Root cause`.
  */
-function factsInText(body: string): KnowledgeDocument['facts'] {
+function extractMetadataFromText(body: string): KnowledgeDocument['facts'] {
   const lines = body.split('\n');
-  const written = lines.slice(0, FIRST_LINES).flatMap((line) => {
+  const written = lines.slice(0, METADATA_SCAN_LINES).flatMap((line) => {
     const match = /^[\s>|*_+-]*([^:：|*_]{2,30})[\s*_]*[:：|][\s*_|]*(.+?)[\s|*_]*$/u.exec(line);
-    const fact = match?.[1] ? factNamed(match[1]) : null;
+    const fact = match?.[1] ? findMetadataField(match[1]) : null;
     return fact && match?.[2] && /[\p{L}\p{N}]/u.test(match[2])
-      ? [[fact, [oneLine(match[2], MAX_VALUE_LENGTH)]] as const]
+      ? [[fact, [toOneLine(match[2], MAX_VALUE_LENGTH)]] as const]
       : [];
   });
   const below = lines.flatMap((line, at) => {
     const heading = /^#{1,6}\s+(.*?)\s*#*$/.exec(line)?.[1];
-    const fact = heading ? factNamed(heading) : null;
-    const words = fact ? paragraphAfter(lines, at + 1) : '';
-    return fact && words !== '' ? [[fact, [oneLine(words, MAX_VALUE_LENGTH)]] as const] : [];
+    const fact = heading ? findMetadataField(heading) : null;
+    const words = fact ? getParagraphAfter(lines, at + 1) : '';
+    return fact && words !== '' ? [[fact, [toOneLine(words, MAX_VALUE_LENGTH)]] as const] : [];
   });
   return Object.fromEntries([...below, ...written].reverse());
 }
 
-function paragraphAfter(lines: readonly string[], from: number): string {
+function getParagraphAfter(lines: readonly string[], from: number): string {
   const start = lines.findIndex((line, at) => at >= from && line.trim() !== '');
   if (start === -1 || /^#/.test(lines[start] ?? '')) return '';
   const end = lines.findIndex((line, at) => at > start && (line.trim() === '' || /^#/.test(line)));
@@ -145,7 +145,7 @@ const HEADINGS = [
   /^(\S.*)\n-{3,}[ \t]*$/m,
 ];
 
-function headingIn(body: string): string | null {
+function findTitle(body: string): string | null {
   for (const heading of HEADINGS) {
     const title = heading.exec(body)?.[1];
     if (title !== undefined) return title;
@@ -154,4 +154,4 @@ function headingIn(body: string): string | null {
 }
 
 /** Returns all values of a metadata field as one searchable string. */
-export const factText = ({ facts }: KnowledgeDocument, name: FactName): string => (facts[name] ?? []).join(', ');
+export const getMetadataText = ({ facts }: KnowledgeDocument, name: MetadataField): string => (facts[name] ?? []).join(', ');

@@ -1,8 +1,8 @@
 import { open, readdir, stat } from 'node:fs/promises';
 import { join } from 'node:path';
 import { decodeText } from '../config/decode-text.js';
-import { inTurns } from '../util/in-turns.js';
-import { ENDINGS, type KnowledgeDocument, readDocument } from './document.js';
+import { limitConcurrency } from '../util/in-turns.js';
+import { DOCUMENT_EXTENSIONS, type KnowledgeDocument, parseKnowledgeDocument } from './document.js';
 
 /** Maximum number of files read. A larger folder is unlikely to be a team's knowledge base. */
 const MAX_FILES = 5_000;
@@ -10,8 +10,8 @@ const MAX_FILES = 5_000;
 const MAX_BYTES = 256 * 1024;
 const MAX_DEPTH = 12;
 /** Matches files that describe the folder rather than an incident. */
-const ABOUT = /^(readme|changelog|license|contributing|template|_.*)\.[a-z]+$/i;
-const READ_AT_ONCE = 16;
+const IGNORED_FILES = /^(readme|changelog|license|contributing|template|_.*)\.[a-z]+$/i;
+const MAX_CONCURRENT_READS = 16;
 
 /** The contents of a knowledge folder. */
 export interface KnowledgeFolder {
@@ -23,9 +23,9 @@ export interface KnowledgeFolder {
 /** Creates a folder reader that rereads only changed files. A missing folder counts as empty. */
 export function createFolderReader(): (folder: string) => Promise<KnowledgeFolder> {
   const kept = new Map<string, { readonly version: string; readonly document: KnowledgeDocument }>();
-  const some = inTurns(READ_AT_ONCE);
+  const some = limitConcurrency(MAX_CONCURRENT_READS);
   return async (folder) => {
-    const found = await filesBelow(folder);
+    const found = await listFilesRecursively(folder);
     const complaints: string[] =
       found.length > MAX_FILES ? [`only ${MAX_FILES} of ${found.length} files are read`] : [];
     const documents = await Promise.all(
@@ -49,7 +49,7 @@ export function createFolderReader(): (folder: string) => Promise<KnowledgeFolde
     const version = `${mtimeMs} ${size}`;
     const before = kept.get(file);
     if (before?.version === version) return before.document;
-    const document = readDocument(path, await readFileStart(file));
+    const document = parseKnowledgeDocument(path, await readFileStart(file));
     const whole =
       size > MAX_BYTES
         ? { ...document, complaints: [...document.complaints, `only its first ${MAX_BYTES / 1024} KiB are read`] }
@@ -63,7 +63,7 @@ export function createFolderReader(): (folder: string) => Promise<KnowledgeFolde
  * Lists relative paths with `/` separators, sorted by name so that the newest dated names come last. Skips hidden
  * folders and symlinks to folders.
  */
-async function filesBelow(folder: string, below = '', depth = 0): Promise<string[]> {
+async function listFilesRecursively(folder: string, below = '', depth = 0): Promise<string[]> {
   const entries = await readdir(join(folder, below), { withFileTypes: true }).catch(
     (failure: NodeJS.ErrnoException) => {
       if (failure.code === 'ENOENT' || failure.code === 'ENOTDIR') return [];
@@ -75,8 +75,8 @@ async function filesBelow(folder: string, below = '', depth = 0): Promise<string
     .sort((a, b) => a.name.localeCompare(b.name))
     .map(async (entry) => {
       const path = below === '' ? entry.name : `${below}/${entry.name}`;
-      if (entry.isDirectory()) return depth < MAX_DEPTH ? filesBelow(folder, path, depth + 1) : [];
-      return ENDINGS.test(entry.name) && !ABOUT.test(entry.name) ? [path] : [];
+      if (entry.isDirectory()) return depth < MAX_DEPTH ? listFilesRecursively(folder, path, depth + 1) : [];
+      return DOCUMENT_EXTENSIONS.test(entry.name) && !IGNORED_FILES.test(entry.name) ? [path] : [];
     });
   return (await Promise.all(found)).flat();
 }
@@ -86,14 +86,14 @@ export async function readFileStart(file: string): Promise<string> {
   const handle = await open(file, 'r');
   try {
     const { buffer, bytesRead } = await handle.read(Buffer.alloc(MAX_BYTES), 0, MAX_BYTES, 0);
-    return asText(buffer.subarray(0, bytesRead));
+    return decodeWithFallback(buffer.subarray(0, bytesRead));
   } finally {
     await handle.close();
   }
 }
 
 /** Decodes text. Invalid UTF-8 is assumed to be Windows-1252, as saved by older Windows programs. */
-function asText(bytes: Uint8Array): string {
+function decodeWithFallback(bytes: Uint8Array): string {
   const text = decodeText(bytes);
   // Ignore the end, where the size limit may have cut a character in two.
   if (!text.slice(0, -4).includes('\ufffd')) return text;

@@ -1,5 +1,5 @@
 import type { Cause } from '../domain/diagnosis/cause.js';
-import { factText, type KnowledgeDocument } from './document.js';
+import { getMetadataText, type KnowledgeDocument } from './document.js';
 
 /** The cause of an incident, according to a document. */
 export interface KnownCause extends Cause {
@@ -16,14 +16,14 @@ export interface KnownCause extends Cause {
  *
  * @param classes - The subject's cause classes.
  */
-export function causeIn(document: KnowledgeDocument, classes: readonly string[]): KnownCause | null {
-  const written = factText(document, 'cause').trim();
+export function getDocumentCause(document: KnowledgeDocument, classes: readonly string[]): KnownCause | null {
+  const written = getMetadataText(document, 'cause').trim();
   const [name = '', ...rest] = written.split('/');
   if (!classes.includes(name)) return null;
   const target = rest.join('/') || (document.facts.node?.[0] ?? '');
   const [drafted] = parseDraftMarker(document) ?? [];
   const isOther = drafted !== undefined && drafted !== written;
-  const isSure = drafted === undefined || isOther || isYes(factText(document, 'confirmed'));
+  const isSure = drafted === undefined || isOther || isYes(getMetadataText(document, 'confirmed'));
   return { class: name, target, isSure, corrected: isOther ? drafted : null };
 }
 
@@ -33,6 +33,6 @@ const isYes = (text: string): boolean => text !== '' && !/^(no|false|nein|non)$/
  * Returns the cause and the text hash that Medic recorded in its draft, or `null` if Medic did not draft the document.
  */
 export function parseDraftMarker(document: KnowledgeDocument): readonly [cause: string, text: string] | null {
-  const match = /^(\S+) ([0-9a-f]{12})$/.exec(factText(document, 'drafted'));
+  const match = /^(\S+) ([0-9a-f]{12})$/.exec(getMetadataText(document, 'drafted'));
   return match?.[1] && match[2] ? [match[1], match[2]] : null;
 }

@@ -1,29 +1,29 @@
 import { readFile } from 'node:fs/promises';
 import { join } from 'node:path';
-import type { Drafted, Recollection } from '../domain/diagnosis/memory.js';
+import type { PostMortemDraftResult, RecalledKnowledge } from '../domain/diagnosis/memory.js';
 import type { Ticket } from '../domain/ticket/ticket.js';
-import { type KnowledgeDocument, readDocument } from './document.js';
+import { type KnowledgeDocument, parseKnowledgeDocument } from './document.js';
 import { createFolderReader, type KnowledgeFolder } from './folder.js';
 import { readForgotten } from './forgotten.js';
 import { parseDraftMarker } from './incident.js';
-import { draftHash, draftPostMortem } from './post-mortem.js';
-import { type Question, recallFrom } from './recall.js';
+import { hashDraft, draftPostMortem } from './post-mortem.js';
+import { type RecallQuery, recallKnowledge } from './recall.js';
 import { buildSearchIndex, type KnowledgeSearch } from './search.js';
-import { writeForPeople } from './write-for-people.js';
+import { writeUserFile } from './write-for-people.js';
 
 /** A team's knowledge base, stored as files in a folder that the team owns. */
 export interface KnowledgeBase {
   /** Returns all documents except the forgotten ones. */
   read(): Promise<KnowledgeFolder & { readonly search: KnowledgeSearch }>;
-  recall(question: Question): Promise<Omit<Recollection, 'settings'>>;
+  recall(question: RecallQuery): Promise<Omit<RecalledKnowledge, 'settings'>>;
   /** Returns the name of the newest document that mentions a setting, or `null` if none does. */
   naming(setting: string): Promise<string | null>;
   /** Writes a draft post-mortem, unless the existing one has been edited. */
-  learn(ticket: Ticket): Promise<Drafted>;
+  learn(ticket: Ticket): Promise<PostMortemDraftResult>;
 }
 
 /** @param folder - Returns the current folder, which medic.yaml may change at any time. */
-export function createKnowledge(folder: () => Promise<string>): KnowledgeBase {
+export function createKnowledgeBase(folder: () => Promise<string>): KnowledgeBase {
   const readFolder = createFolderReader();
   let indexed: { readonly documents: readonly KnowledgeDocument[]; readonly search: KnowledgeSearch } | null = null;
 
@@ -40,7 +40,7 @@ export function createKnowledge(folder: () => Promise<string>): KnowledgeBase {
 
   return {
     read,
-    recall: async (question) => recallFrom(await read(), question),
+    recall: async (question) => recallKnowledge(await read(), question),
     async naming(setting) {
       const key = setting.split('.').at(-1) ?? setting;
       const { documents } = await read();
@@ -53,7 +53,7 @@ export function createKnowledge(folder: () => Promise<string>): KnowledgeBase {
       const before = await readFile(file, 'utf8').catch(() => null);
       if (before !== null && isEdited(name, before))
         return { file, note: 'it is there and was edited, so it stays as it is' };
-      await writeForPeople(file, text);
+      await writeUserFile(file, text);
       return { file, note: 'a draft of the post-mortem, yours to edit' };
     },
   };
@@ -61,9 +61,9 @@ export function createKnowledge(folder: () => Promise<string>): KnowledgeBase {
 
 /** Checks whether a person edited a draft, by changing either its text or the cause in its front matter. */
 export function isEdited(name: string, text: string): boolean {
-  const document = readDocument(name, text);
+  const document = parseKnowledgeDocument(name, text);
   const draft = parseDraftMarker(document);
   if (!draft) return true;
   const [cause, hash] = draft;
-  return hash !== draftHash(document.body) || cause !== (document.facts.cause?.[0] ?? '-');
+  return hash !== hashDraft(document.body) || cause !== (document.facts.cause?.[0] ?? '-');
 }

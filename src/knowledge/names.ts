@@ -4,7 +4,7 @@
  */
 
 /** The metadata fields of an incident or runbook, with their aliases. */
-export const FACTS = {
+export const METADATA_FIELDS = {
   title: ['title', 'name', 'titel', 'titre', 'titulo', 'titolo', 'subject line', '标题', 'タイトル'],
   date: [
     ...[
@@ -69,18 +69,18 @@ export const FACTS = {
   drafted: ['drafted'],
 } as const satisfies Record<string, readonly string[]>;
 
-export type FactName = keyof typeof FACTS;
+export type MetadataField = keyof typeof METADATA_FIELDS;
 
 /** Normalizes text to lower-case letters and digits of any script. */
-const bare = (text: string): string =>
+const normalizeFieldName = (text: string): string =>
   text
     .normalize('NFKD')
     .replace(/[^\p{L}\p{N}]/gu, '')
     .toLowerCase();
 
-const BY_NAME: ReadonlyMap<string, FactName> = new Map(
-  (Object.keys(FACTS) as FactName[]).flatMap((fact) => FACTS[fact].map((name) => [bare(name), fact] as const)),
+const FIELDS_BY_ALIAS: ReadonlyMap<string, MetadataField> = new Map(
+  (Object.keys(METADATA_FIELDS) as MetadataField[]).flatMap((fact) => METADATA_FIELDS[fact].map((name) => [normalizeFieldName(name), fact] as const)),
 );
 
 /** Returns the metadata field that a key or heading refers to, or `null` if there is none. */
-export const factNamed = (written: string): FactName | null => BY_NAME.get(bare(written)) ?? null;
+export const findMetadataField = (written: string): MetadataField | null => FIELDS_BY_ALIAS.get(normalizeFieldName(written)) ?? null;

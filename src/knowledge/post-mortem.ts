@@ -1,19 +1,19 @@
 import { createHash } from 'node:crypto';
 import { stringify } from 'yaml';
-import { leading } from '../domain/diagnosis/board.js';
-import { causeName } from '../domain/diagnosis/cause.js';
+import { getLeadingHypothesis } from '../domain/diagnosis/board.js';
+import { formatCause } from '../domain/diagnosis/cause.js';
 import type { Hypothesis } from '../domain/diagnosis/hypothesis.js';
 import { describeRecurrence, formatSetting } from '../domain/diagnosis/memory.js';
 import { describeCall } from '../domain/diagnosis/query.js';
-import { between } from '../domain/ids.js';
+import { msBetween } from '../domain/ids.js';
 import { renderTimelineEvent, formatEvidenceLine } from '../domain/render/story.js';
-import { inCode, inMarkdown } from '../domain/text/markdown.js';
-import { beganAt, everyViolation, type Ticket, getTicketTarget } from '../domain/ticket/ticket.js';
+import { formatInlineCode, escapeMarkdown } from '../domain/text/markdown.js';
+import { getIncidentStart, listAllViolations, type Ticket, getTicketTarget } from '../domain/ticket/ticket.js';
 import type { TimelineEvent } from '../domain/ticket/trail.js';
-import { unfoundedClaims } from './claims.js';
+import { findUnsupportedClaims } from './claims.js';
 
 /** A post-mortem drafted by Medic. */
-export interface Draft {
+export interface PostMortemDraft {
   /** `post-mortems/2026-12-24-tikv-12` */
   readonly name: string;
   /** The file content: front matter for searching, followed by Markdown for readers. */
@@ -24,69 +24,69 @@ export interface Draft {
  * Drafts a post-mortem covering what happened, the cause as far as the evidence shows it, and open questions. The
  * ticket is the only source.
  */
-export function draftPostMortem(ticket: Ticket): Draft {
-  const belief = leading(ticket.board);
-  const cause = belief && isFounded(belief) ? belief : null;
+export function draftPostMortem(ticket: Ticket): PostMortemDraft {
+  const belief = getLeadingHypothesis(ticket.board);
+  const cause = belief && isBackedByEvidence(belief) ? belief : null;
   const body = [
-    `# ${inMarkdown(ticket.symptom)}`,
+    `# ${escapeMarkdown(ticket.symptom)}`,
     '',
-    ...section('Impact', impact(ticket)),
-    ...section('Cause', cause ? [describeCause(cause)] : []),
-    ...section(
+    ...formatSection('Impact', describeImpact(ticket)),
+    ...formatSection('Cause', cause ? [describeCause(cause)] : []),
+    ...formatSection(
       'Ruled out',
       ticket.board
         .filter(({ status }) => status === 'refuted')
-        .filter(isFounded)
+        .filter(isBackedByEvidence)
         .map(describeCause),
     ),
-    ...section('What nobody knows', unknowns(ticket, cause)),
-    ...section('What was done', done(ticket)),
-    ...section('What was undone', undone(ticket)),
-    ...section('Timeline', timeline(ticket)),
-    ...section(
+    ...formatSection('What nobody knows', listOpenQuestions(ticket, cause)),
+    ...formatSection('What was done', listActions(ticket)),
+    ...formatSection('What was undone', listRollbacks(ticket)),
+    ...formatSection('Timeline', formatTimeline(ticket)),
+    ...formatSection(
       'Follow-ups',
-      followUps(ticket, cause).map((line) => `[ ] ${line}`),
+      listFollowUps(ticket, cause).map((line) => `[ ] ${line}`),
     ),
-    ...section(
+    ...formatSection(
       'Evidence',
-      ticket.evidence.map((one) => inMarkdown(formatEvidenceLine(one))),
+      ticket.evidence.map((one) => escapeMarkdown(formatEvidenceLine(one))),
     ),
   ].join('\n');
-  refuseUnfounded(ticket, body);
+  assertClaimsSupported(ticket, body);
   const head = stringify(buildFrontMatter(ticket, { cause, body }), { lineWidth: 0 });
-  return { name: draftName(ticket), text: `---\n${head}---\n\n${body}` };
+  return { name: getDraftName(ticket), text: `---\n${head}---\n\n${body}` };
 }
 
 /** Returns the draft's file name. There is one post-mortem per date and ticket. */
-export const draftName = ({ id, openedAt }: Pick<Ticket, 'id' | 'openedAt'>): string =>
+export const getDraftName = ({ id, openedAt }: Pick<Ticket, 'id' | 'openedAt'>): string =>
   `post-mortems/${openedAt.slice(0, 10)}-${id.replace('/', '-')}`;
 
 /** Hashes a draft's text, so that later edits can be detected. */
-export const draftHash = (body: string): string =>
+export const hashDraft = (body: string): string =>
   createHash('sha256').update(body.replace(/\s+/g, ' ').trim()).digest('hex').slice(0, 12);
 
 /**
  * Applies the evidence rule for human authors to Medic's own draft. A draft that breaks it indicates a bug and is not
  * written.
  */
-function refuseUnfounded(ticket: Ticket, body: string): void {
-  const [first] = unfoundedClaims(body, new Set(ticket.evidence.map(({ id }) => id)));
+function assertClaimsSupported(ticket: Ticket, body: string): void {
+  const [first] = findUnsupportedClaims(body, new Set(ticket.evidence.map(({ id }) => id)));
   if (first) throw new Error(`the draft claims without evidence, line ${first.line}: ${first.sentence} (${first.why})`);
 }
 
 function buildFrontMatter(ticket: Ticket, { cause, body }: { readonly cause: Hypothesis | null; readonly body: string }) {
-  const named = cause && causeName(cause.cause);
+  const named = cause && formatCause(cause.cause);
   const cures = new Set(
     ticket.applied.flatMap(({ action }) => (action === null ? [] : [action.replace(/\/\d+$/, '')])),
   );
-  const contradicts = contradicted(ticket, cause);
+  const contradicts = listContradictedIncidents(ticket, cause);
   return {
     title: ticket.symptom,
     ticket: ticket.id,
     subject: ticket.subject,
     date: ticket.openedAt,
     severity: ticket.severity,
-    symptoms: [...new Set(everyViolation(ticket).map(({ invariant }) => invariant))],
+    symptoms: [...new Set(listAllViolations(ticket).map(({ invariant }) => invariant))],
     node: getTicketTarget(ticket),
     cause: named,
     confirmed: cause?.status === 'confirmed' ? 'by the proof' : 'no',
@@ -94,75 +94,75 @@ function buildFrontMatter(ticket: Ticket, { cause, body }: { readonly cause: Hyp
     outcome: ticket.phase,
     ...(contradicts.length > 0 ? { contradicts } : {}),
     // Medic uses this field to detect later edits.
-    drafted: `${named ?? '-'} ${draftHash(body)}`,
+    drafted: `${named ?? '-'} ${hashDraft(body)}`,
   };
 }
 
 /**
  * Returns the recalled incident that had the same symptom but suggested a cause that turned out to be wrong this time.
  */
-function contradicted({ memory }: Ticket, cause: Hypothesis | null): string[] {
+function listContradictedIncidents({ memory }: Ticket, cause: Hypothesis | null): string[] {
   if (!memory?.likely || cause?.status !== 'confirmed' || cause.cause.class === memory.likely) return [];
   const misled = memory.hits.find((hit) => hit.cause.startsWith(`${memory.likely}/`) && !hit.contradicted);
   return misled ? [misled.name] : [];
 }
 
-const isFounded = ({ status, for: pro, against }: Hypothesis): boolean =>
+const isBackedByEvidence = ({ status, for: pro, against }: Hypothesis): boolean =>
   (status === 'refuted' ? against : pro).length > 0 && status !== 'open';
 
 const describeCause = ({ cause, status, claim, because, for: pro, against }: Hypothesis): string => {
   const cited = status === 'refuted' ? against : pro;
-  return inMarkdown(
-    `${causeName(cause)} (${status}): ${claim}; ${because} (${cited.join(', ')})`.replaceAll('. ', '; '),
+  return escapeMarkdown(
+    `${formatCause(cause)} (${status}): ${claim}; ${because} (${cited.join(', ')})`.replaceAll('. ', '; '),
   );
 };
 
-const section = (title: string, lines: readonly string[]): string[] => [
+const formatSection = (title: string, lines: readonly string[]): string[] => [
   `## ${title}`,
   '',
   ...(lines.length > 0 ? lines.map((line) => `- ${line}`) : ['- Nothing.']),
   '',
 ];
 
-const plural = (ms: number): string => (ms < 120_000 ? `${Math.round(ms / 1000)} s` : `${Math.round(ms / 60_000)} min`);
+const formatDuration = (ms: number): string => (ms < 120_000 ? `${Math.round(ms / 1000)} s` : `${Math.round(ms / 60_000)} min`);
 
-function impact(ticket: Ticket): string[] {
+function describeImpact(ticket: Ticket): string[] {
   const { events } = ticket.trail;
-  const from = beganAt(ticket);
+  const from = getIncidentStart(ticket);
   const to = ticket.proof?.result === 'healthy' ? ticket.proof.at : (events.at(-1)?.at ?? from);
   const clients = events.flatMap((event) => {
     if (event.type === 'picture') return event.clients ?? [];
     return event.type === 'sampled' ? (event.sample.clients ?? []) : [];
   });
   return [
-    `${from} to ${to}: ${plural(between(from, to))}, severity ${ticket.severity}.`,
-    ...everyViolation(ticket).map(({ invariant, message }) => `${invariant}: ${inMarkdown(message)}`),
-    ...(clients[0] ? [`Clients at first: ${inMarkdown(clients[0])}`] : []),
-    ...(clients.length > 1 ? [`Clients at the end: ${inMarkdown(clients.at(-1) ?? '')}`] : []),
+    `${from} to ${to}: ${formatDuration(msBetween(from, to))}, severity ${ticket.severity}.`,
+    ...listAllViolations(ticket).map(({ invariant, message }) => `${invariant}: ${escapeMarkdown(message)}`),
+    ...(clients[0] ? [`Clients at first: ${escapeMarkdown(clients[0])}`] : []),
+    ...(clients.length > 1 ? [`Clients at the end: ${escapeMarkdown(clients.at(-1) ?? '')}`] : []),
   ];
 }
 
-function unknowns({ board, evidence }: Ticket, cause: Hypothesis | null): string[] {
-  const open = board.filter((one) => one.status === 'open' || !isFounded(one));
+function listOpenQuestions({ board, evidence }: Ticket, cause: Hypothesis | null): string[] {
+  const open = board.filter((one) => one.status === 'open' || !isBackedByEvidence(one));
   const silent = evidence.filter(({ failure }) => failure !== undefined);
   return [
     cause
-      ? `What made it so: ${inMarkdown(cause.claim)}, and nothing that was asked tells why.`
+      ? `What made it so: ${escapeMarkdown(cause.claim)}, and nothing that was asked tells why.`
       : 'The cause: no evidence names one.',
-    ...open.map((one) => `Whether it was ${causeName(one.cause)}: ${inMarkdown(one.because || 'nothing was asked')}`),
-    ...silent.map((one) => `What ${one.host} would have said: ${inMarkdown(formatEvidenceLine(one))}`),
+    ...open.map((one) => `Whether it was ${formatCause(one.cause)}: ${escapeMarkdown(one.because || 'nothing was asked')}`),
+    ...silent.map((one) => `What ${one.host} would have said: ${escapeMarkdown(formatEvidenceLine(one))}`),
   ];
 }
 
-function done({ trail }: Ticket): string[] {
+function listActions({ trail }: Ticket): string[] {
   return trail.events.flatMap((event) =>
-    event.type === 'acted' ? [`${event.at} ${inCode(event.command)}: ${event.outcome}`] : [],
+    event.type === 'acted' ? [`${event.at} ${formatInlineCode(event.command)}: ${event.outcome}`] : [],
   );
 }
 
-function undone({ trail }: Ticket): string[] {
+function listRollbacks({ trail }: Ticket): string[] {
   return trail.events.flatMap((event) =>
-    event.type === 'undid' ? [`${event.at} ${inCode(event.command)}: ${inMarkdown(event.outcome)}`] : [],
+    event.type === 'undid' ? [`${event.at} ${formatInlineCode(event.command)}: ${escapeMarkdown(event.outcome)}`] : [],
   );
 }
 
@@ -172,27 +172,27 @@ const SHOWN_EVENT_TYPES: readonly TimelineEvent['type'][] = [
   ...(['acted', 'undid', 'proof', 'concluded', 'escalated', 'closed'] as const),
 ];
 
-function timeline({ trail }: Ticket): string[] {
+function formatTimeline({ trail }: Ticket): string[] {
   return trail.events
     .filter(({ type }) => SHOWN_EVENT_TYPES.includes(type))
     .flatMap((event) => {
       const { tag, lines } = renderTimelineEvent(event);
-      return lines[0] === undefined ? [] : [`${event.at} ${tag}: ${inMarkdown(lines[0])}`];
+      return lines[0] === undefined ? [] : [`${event.at} ${tag}: ${escapeMarkdown(lines[0])}`];
     });
 }
 
-function followUps(ticket: Ticket, cause: Hypothesis | null): string[] {
+function listFollowUps(ticket: Ticket, cause: Hypothesis | null): string[] {
   const { memory, applied } = ticket;
-  const again = memory?.recurring.filter((one) => cause && causeName(one.cause) === causeName(cause.cause)) ?? [];
+  const again = memory?.recurring.filter((one) => cause && formatCause(one.cause) === formatCause(cause.cause)) ?? [];
   const left = applied.filter(({ inverse }) => inverse.kind === 'restore');
   return [
-    ...again.map((one) => `Find a cure that lasts: ${inMarkdown(describeRecurrence(one))}`),
-    cause ? `Find out what made it so: ${inMarkdown(cause.claim)}.` : 'Find the cause.',
+    ...again.map((one) => `Find a cure that lasts: ${escapeMarkdown(describeRecurrence(one))}`),
+    cause ? `Find out what made it so: ${escapeMarkdown(cause.claim)}.` : 'Find the cause.',
     ...left.map(({ describe, inverse }) =>
       inverse.kind === 'restore'
-        ? `Is it to stay: ${inMarkdown(describe)}? Taken back by ${inCode(describeCall(inverse.call))}`
+        ? `Is it to stay: ${escapeMarkdown(describe)}? Taken back by ${formatInlineCode(describeCall(inverse.call))}`
         : '',
     ),
-    ...(memory?.settings ?? []).map((one) => `Is it still wanted: ${inMarkdown(formatSetting(one))}?`),
+    ...(memory?.settings ?? []).map((one) => `Is it still wanted: ${escapeMarkdown(formatSetting(one))}?`),
   ];
 }

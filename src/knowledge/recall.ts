@@ -1,20 +1,20 @@
-import { type Cause, causeName } from '../domain/diagnosis/cause.js';
+import { type Cause, formatCause } from '../domain/diagnosis/cause.js';
 import {
-  type Hit,
+  type KnowledgeHit,
   RECURRENCE_DAYS,
-  RECURS_AFTER,
-  type Recollection,
+  RECURRENCE_THRESHOLD,
+  type RecalledKnowledge,
   type Recurrence,
 } from '../domain/diagnosis/memory.js';
-import { between, type Instant, type Target } from '../domain/ids.js';
+import { msBetween, type Instant, type Target } from '../domain/ids.js';
 import type { Violation } from '../domain/monitor/violation.js';
-import { oneLine } from '../domain/text/plain-text.js';
-import { factText, type KnowledgeDocument } from './document.js';
-import { causeIn, type KnownCause } from './incident.js';
+import { toOneLine } from '../domain/text/plain-text.js';
+import { getMetadataText, type KnowledgeDocument } from './document.js';
+import { getDocumentCause, type KnownCause } from './incident.js';
 import type { KnowledgeSearch } from './search.js';
 
 /** A search for knowledge related to an incident. */
-export interface Question {
+export interface RecallQuery {
   readonly subject: string;
   readonly violations: readonly Violation[];
   /** The cause classes that the subject knows, with their display titles. */
@@ -23,7 +23,7 @@ export interface Question {
 }
 
 /** The documents and search index of a knowledge folder. */
-export interface Knowledge {
+export interface KnowledgeIndex {
   readonly documents: readonly KnowledgeDocument[];
   readonly search: KnowledgeSearch;
 }
@@ -32,7 +32,7 @@ const MAX_HITS = 5;
 const MAX_EXCERPT_LENGTH = 300;
 const DAY_MS = 86_400_000;
 /** Minimum similarity, relative to the best match. Documents below it are considered unrelated. */
-const LIKE = 0.25;
+const MIN_SIMILARITY = 0.25;
 
 /** A document, and how it matches the question. */
 interface Match {
@@ -47,25 +47,25 @@ interface Match {
 /**
  * Finds relevant past incidents and runbooks. Ranks them by symptom, node and cause first, and then by text similarity.
  */
-export function recallFrom({ documents, search }: Knowledge, question: Question): Omit<Recollection, 'settings'> {
-  const alike = matchesFor({ documents, search }, question);
-  const contradictions = contradictionsIn(documents);
-  const against = ({ document }: Match) => factText(document, 'contradicted') || contradictions.get(document.name);
-  const likely = likelyCause(alike.filter((match) => !against(match)));
-  const matches = [...alike, ...ofCause(likely, { documents, alike, question })];
+export function recallKnowledge({ documents, search }: KnowledgeIndex, question: RecallQuery): Omit<RecalledKnowledge, 'settings'> {
+  const alike = findMatches({ documents, search }, question);
+  const contradictions = indexContradictions(documents);
+  const against = ({ document }: Match) => getMetadataText(document, 'contradicted') || contradictions.get(document.name);
+  const likely = findLikelyCause(alike.filter((match) => !against(match)));
+  const matches = [...alike, ...findMatchesByCause(likely, { documents, alike, question })];
   const standing = matches.filter((match) => !against(match));
-  const shown = [...matches].sort((a, b) => rank(b) - rank(a) || byDate(b, a)).slice(0, MAX_HITS);
+  const shown = [...matches].sort((a, b) => scoreMatch(b) - scoreMatch(a) || byDate(b, a)).slice(0, MAX_HITS);
   return {
     hits: shown.map((match) => toHit(match, { now: question.now, against: against(match) })),
     ...(likely === null ? {} : { likely }),
-    recurring: recurringIn(
+    recurring: findRecurringCauses(
       standing.filter(({ isSameNode }) => isSameNode),
       question.now,
     ),
   };
 }
 
-function matchesFor({ documents, search }: Knowledge, question: Question): Match[] {
+function findMatches({ documents, search }: KnowledgeIndex, question: RecallQuery): Match[] {
   const { violations, causes } = question;
   const found = search.find(violations.map(({ message, target }) => `${message} ${target ?? ''}`).join(' '));
   const best = Math.max(...found.map(({ score }) => score), Number.MIN_VALUE);
@@ -74,51 +74,51 @@ function matchesFor({ documents, search }: Knowledge, question: Question): Match
   const nodes = new Set(violations.flatMap(({ target }) => target ?? []));
   const classes = causes.map((cause) => cause.class);
   return documents.flatMap((document) => {
-    if (isOfAnother(document, question)) return [];
+    if (isAboutOtherSubject(document, question)) return [];
     const match = {
       document,
-      cause: causeIn(document, classes),
+      cause: getDocumentCause(document, classes),
       isSameSymptom: (document.facts.symptoms ?? []).some((one) => symptoms.has(one)),
-      isSameNode: isAbout(getDocumentNodes(document), nodes),
+      isSameNode: isAboutNodes(getDocumentNodes(document), nodes),
       likeness: likeness.get(document) ?? 0,
     };
-    return match.isSameSymptom || match.likeness >= LIKE ? [match] : [];
+    return match.isSameSymptom || match.likeness >= MIN_SIMILARITY ? [match] : [];
   });
 }
 
-interface Known {
+interface RecallContext {
   readonly documents: readonly KnowledgeDocument[];
   readonly alike: readonly Match[];
-  readonly question: Question;
+  readonly question: RecallQuery;
 }
 
 /** Finds further documents about the most likely cause, whatever symptoms they list. These are mainly runbooks. */
-function ofCause(likely: string | null, { documents, alike, question }: Known): Match[] {
+function findMatchesByCause(likely: string | null, { documents, alike, question }: RecallContext): Match[] {
   if (likely === null) return [];
   const classes = question.causes.map((cause) => cause.class);
   const found = new Set(alike.map(({ document }) => document));
   return documents.flatMap((document) => {
-    const cause = found.has(document) || isOfAnother(document, question) ? null : causeIn(document, classes);
+    const cause = found.has(document) || isAboutOtherSubject(document, question) ? null : getDocumentCause(document, classes);
     const isSame = cause?.class === likely;
     return isSame ? [{ document, cause, isSameSymptom: false, isSameNode: false, likeness: 0 }] : [];
   });
 }
 
 /** Checks whether a document is about a ticket of another cluster. */
-const isOfAnother = (document: KnowledgeDocument, { subject }: Question): boolean =>
-  document.facts.ticket !== undefined && factText(document, 'subject') !== subject;
+const isAboutOtherSubject = (document: KnowledgeDocument, { subject }: RecallQuery): boolean =>
+  document.facts.ticket !== undefined && getMetadataText(document, 'subject') !== subject;
 
 /**
  * Checks whether a document names one of the affected nodes. A problem without a node matches only documents that name
  * none.
  */
-const isAbout = (written: readonly Target[], nodes: ReadonlySet<Target>): boolean =>
+const isAboutNodes = (written: readonly Target[], nodes: ReadonlySet<Target>): boolean =>
   nodes.size === 0 ? written.length === 0 : written.some((node) => nodes.has(node));
 
 const getDocumentNodes = ({ facts }: KnowledgeDocument): readonly Target[] =>
   (facts.node ?? []).flatMap((text) => text.split(/[,\s]+/));
 
-const rank = ({ isSameSymptom, isSameNode, likeness, cause }: Match): number =>
+const scoreMatch = ({ isSameSymptom, isSameNode, likeness, cause }: Match): number =>
   (isSameSymptom ? 2 : 0) + (isSameNode ? 1 : 0) + (cause?.isSure ? 0.5 : 0) + likeness;
 
 const byDate = (a: Match, b: Match): number => (a.document.at ?? '').localeCompare(b.document.at ?? '');
@@ -127,7 +127,7 @@ const byDate = (a: Match, b: Match): number => (a.document.at ?? '').localeCompa
  * Returns the cause class of more than half of the confirmed incidents with this symptom. Uses only incidents on the
  * same node if there are any.
  */
-function likelyCause(matches: readonly Match[]): string | null {
+function findLikelyCause(matches: readonly Match[]): string | null {
   const known = matches.filter(({ isSameSymptom, cause }) => isSameSymptom && cause?.isSure);
   const ofNode = known.filter(({ isSameNode }) => isSameNode);
   const classes = (ofNode.length > 0 ? ofNode : known).flatMap(({ cause }) => cause?.class ?? []);
@@ -135,16 +135,16 @@ function likelyCause(matches: readonly Match[]): string | null {
 }
 
 /** Finds causes that were confirmed on one target so often within a week that a different fix is needed. */
-function recurringIn(matches: readonly Match[], now: Instant): Recurrence[] {
+function findRecurringCauses(matches: readonly Match[], now: Instant): Recurrence[] {
   const lately = matches
     .filter(({ document, cause }) => cause?.isSure && isWithinWeek(document, now))
     .sort(byDate)
     .map(({ document, cause }) => ({ document, cause: cause as KnownCause }));
-  const names = [...new Set(lately.map(({ cause }) => causeName(cause)))];
+  const names = [...new Set(lately.map(({ cause }) => formatCause(cause)))];
   return names.flatMap((name) => {
-    const group = lately.filter(({ cause }) => causeName(cause) === name);
+    const group = lately.filter(({ cause }) => formatCause(cause) === name);
     const [first] = group;
-    if (!first || group.length < RECURS_AFTER) return [];
+    if (!first || group.length < RECURRENCE_THRESHOLD) return [];
     const cause: Cause = { class: first.cause.class, target: first.cause.target };
     const cures = new Set(group.flatMap(({ document }) => document.facts.cure ?? []));
     return [{ cause, names: group.map(({ document }) => getDocumentLabel(document)), cures: [...cures] }];
@@ -152,13 +152,13 @@ function recurringIn(matches: readonly Match[], now: Instant): Recurrence[] {
 }
 
 const isWithinWeek = ({ at }: KnowledgeDocument, now: Instant): boolean =>
-  at !== null && between(at, now) >= 0 && between(at, now) < RECURRENCE_DAYS * DAY_MS;
+  at !== null && msBetween(at, now) >= 0 && msBetween(at, now) < RECURRENCE_DAYS * DAY_MS;
 
 /** Returns the document's ticket ID if it has one, and otherwise its name. */
-const getDocumentLabel = (document: KnowledgeDocument): string => factText(document, 'ticket') || document.name;
+const getDocumentLabel = (document: KnowledgeDocument): string => getMetadataText(document, 'ticket') || document.name;
 
 /** Maps the name of each contradicted document to the later post-mortem that contradicts it. */
-function contradictionsIn(documents: readonly KnowledgeDocument[]): ReadonlyMap<string, string> {
+function indexContradictions(documents: readonly KnowledgeDocument[]): ReadonlyMap<string, string> {
   return new Map(
     documents.flatMap((document) =>
       (document.facts.contradicts ?? []).map((name) => [name, getDocumentLabel(document)] as const),
@@ -166,24 +166,24 @@ function contradictionsIn(documents: readonly KnowledgeDocument[]): ReadonlyMap<
   );
 }
 
-function toHit(match: Match, { now, against }: { readonly now: Instant; readonly against: string | undefined }): Hit {
+function toHit(match: Match, { now, against }: { readonly now: Instant; readonly against: string | undefined }): KnowledgeHit {
   const { document, cause } = match;
-  const written = factText(document, 'cause');
+  const written = getMetadataText(document, 'cause');
   return {
     name: document.name,
     title: document.title,
     at: document.at,
     age: formatAge(document.at, now),
-    outcome: oneLine(factText(document, 'outcome'), 80),
-    cause: oneLine(cause ? causeName(cause) : written, 160),
-    because: whyFound(match),
-    ...(against ? { contradicted: oneLine(against, 120) } : {}),
+    outcome: toOneLine(getMetadataText(document, 'outcome'), 80),
+    cause: toOneLine(cause ? formatCause(cause) : written, 160),
+    because: describeMatch(match),
+    ...(against ? { contradicted: toOneLine(against, 120) } : {}),
     ...(cause?.corrected ? { corrected: `corrected by a person, Medic had ${cause.corrected}` } : {}),
     excerpt: getExcerpt(document),
   };
 }
 
-function whyFound({ isSameSymptom, isSameNode, likeness }: Match): string {
+function describeMatch({ isSameSymptom, isSameNode, likeness }: Match): string {
   if (isSameSymptom) return isSameNode ? 'the same symptom on the same node' : 'the same symptom';
   if (likeness === 0) return 'the same cause';
   return isSameNode ? 'the same node, and alike' : `alike by ${Math.round(likeness * 100)} %`;
@@ -192,7 +192,7 @@ function whyFound({ isSameSymptom, isSameNode, likeness }: Match): string {
 /** Formats an age, such as `4 days ago`. */
 export function formatAge(at: Instant | null, now: Instant): string {
   if (at === null) return 'of unknown age:';
-  const days = Math.floor(between(at, now) / DAY_MS);
+  const days = Math.floor(msBetween(at, now) / DAY_MS);
   if (days < 1) return 'today';
   if (days < 60) return days === 1 ? '1 day ago' : `${days} days ago`;
   return days < 730 ? `${Math.floor(days / 30)} months ago` : `${Math.floor(days / 365)} years ago`;
@@ -201,5 +201,5 @@ export function formatAge(at: Instant | null, now: Instant): string {
 /** Returns the start of the text, skipping headings and tables. */
 function getExcerpt({ body }: KnowledgeDocument): string {
   const lines = body.split('\n').filter((line) => !/^\s*([#|>`=-]|$)/.test(line));
-  return oneLine(lines.join(' '), MAX_EXCERPT_LENGTH);
+  return toOneLine(lines.join(' '), MAX_EXCERPT_LENGTH);
 }

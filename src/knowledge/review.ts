@@ -1,40 +1,40 @@
 import { type Finding, fix, ok } from '../domain/finding.js';
-import { type Unfounded, unfoundedClaims } from './claims.js';
-import { factText, type KnowledgeDocument } from './document.js';
+import { type UnsupportedClaim, findUnsupportedClaims } from './claims.js';
+import { getMetadataText, type KnowledgeDocument } from './document.js';
 import { parseDraftMarker } from './incident.js';
-import { draftHash } from './post-mortem.js';
+import { hashDraft } from './post-mortem.js';
 
 /** Reviews one document for parsing problems, claims without evidence and human edits. */
 export function reviewDocument(document: KnowledgeDocument): Finding[] {
   const { name, complaints } = document;
-  const claims = claimsWithout(document).map(({ sentence, why }) => `"${sentence.slice(0, 80)}": ${why}`);
+  const claims = listUncitedClaims(document).map(({ sentence, why }) => `"${sentence.slice(0, 80)}": ${why}`);
   const wrong = [...complaints, ...claims].map((words) => fix(name, words));
-  return wrong.length > 0 ? wrong : [ok(name, changesIn(document) ?? readAs(document))];
+  return wrong.length > 0 ? wrong : [ok(name, describeEdits(document) ?? summarizeMetadata(document))];
 }
 
 /**
  * Finds claims that cite no evidence. Only post-mortems drafted from tickets have evidence to cite, so other documents
  * are not checked.
  */
-export function claimsWithout(document: KnowledgeDocument): readonly Unfounded[] {
+export function listUncitedClaims(document: KnowledgeDocument): readonly UnsupportedClaim[] {
   if (!document.facts.ticket || !document.facts.drafted) return [];
   const evidence = document.body.split(/^## Evidence$/m)[1] ?? '';
   const known = new Set([...evidence.matchAll(/^- (e\d+)\b/gm)].flatMap(([, id]) => id ?? []));
-  return unfoundedClaims(document.body, known);
+  return findUnsupportedClaims(document.body, known);
 }
 
 /** Describes whether and how a person changed Medic's draft. Returns `null` if the document is not a draft. */
-function changesIn(document: KnowledgeDocument): string | null {
+function describeEdits(document: KnowledgeDocument): string | null {
   const draft = parseDraftMarker(document);
   if (!draft) return null;
   const [cause, hash] = draft;
-  const now = factText(document, 'cause') || '-';
+  const now = getMetadataText(document, 'cause') || '-';
   if (now !== cause) return `edited: the cause is ${now}, Medic had ${cause}`;
-  return draftHash(document.body) === hash ? 'as it was drafted' : 'edited';
+  return hashDraft(document.body) === hash ? 'as it was drafted' : 'edited';
 }
 
 /** Summarizes the metadata that Medic extracted from a human-written document. */
-function readAs({ title, at, facts }: KnowledgeDocument): string {
+function summarizeMetadata({ title, at, facts }: KnowledgeDocument): string {
   const { title: _, date, drafted, ...others } = facts;
   const told = Object.entries(others).map(([fact, values]) => `${fact} ${values.join(', ')}`);
   return [at === null ? 'no date' : at.slice(0, 10), ...told, `"${title}"`].join('; ').slice(0, 200);

@@ -1,5 +1,5 @@
 import MiniSearch from 'minisearch';
-import { factText, type KnowledgeDocument } from './document.js';
+import { getMetadataText, type KnowledgeDocument } from './document.js';
 
 /** Full-text search over documents, best match first. */
 export interface KnowledgeSearch {
@@ -20,7 +20,7 @@ export function buildSearchIndex(documents: readonly KnowledgeDocument[]): Knowl
   const index = new MiniSearch<Record<string, string | number>>({
     fields: [...FIELDS],
     tokenize: tokenize,
-    processTerm: folded,
+    processTerm: normalizeTerm,
     searchOptions: {
       boost: BOOST,
       // No fuzzy matching for names such as tikv-2 and tikv-3, which differ by one character.
@@ -41,25 +41,25 @@ export function buildSearchIndex(documents: readonly KnowledgeDocument[]): Knowl
 const toIndexEntry = (document: KnowledgeDocument, id: number) => ({
   id,
   title: document.title,
-  ...Object.fromEntries(FIELDS.slice(1, -1).map((field) => [field, factText(document, field as 'cause')])),
+  ...Object.fromEntries(FIELDS.slice(1, -1).map((field) => [field, getMetadataText(document, field as 'cause')])),
   text: `${document.name} ${document.head} ${document.body}`.slice(0, MAX_INDEXED_CHARACTERS),
 });
 
-const SEGMENTS = new Intl.Segmenter(undefined, { granularity: 'word' });
+const WORD_SEGMENTER = new Intl.Segmenter(undefined, { granularity: 'word' });
 /** Scripts that do not put spaces between words. */
-const UNSPACED = /[\p{Script=Han}\p{Script=Hiragana}\p{Script=Katakana}\p{Script=Thai}]/u;
+const UNSPACED_SCRIPTS = /[\p{Script=Han}\p{Script=Hiragana}\p{Script=Katakana}\p{Script=Thai}]/u;
 
 /** Tokenizes text. `tikv-2` is indexed as one word and also by its parts, so `tikv` matches it. */
 export function tokenize(text: string): string[] {
   const names = text.match(/[\p{L}\p{N}][\p{L}\p{N}\p{M}._:/-]*/gu) ?? [];
   return names.flatMap((name) => {
     const whole = name.replace(/[._:/-]+$/, '');
-    if (UNSPACED.test(whole))
-      return [...SEGMENTS.segment(whole)].flatMap((part) => (part.isWordLike ? part.segment : []));
+    if (UNSPACED_SCRIPTS.test(whole))
+      return [...WORD_SEGMENTER.segment(whole)].flatMap((part) => (part.isWordLike ? part.segment : []));
     const parts = whole.split(/[._:/-]+/).filter((part) => part.length > 1);
     return parts.length > 1 || parts[0] !== whole ? [whole, ...parts] : [whole];
   });
 }
 
 /** Removes case and accents from a term. */
-const folded = (term: string): string => term.normalize('NFKD').replace(/\p{M}/gu, '').toLowerCase();
+const normalizeTerm = (term: string): string => term.normalize('NFKD').replace(/\p{M}/gu, '').toLowerCase();

@@ -1,20 +1,20 @@
 import { execa } from 'execa';
-import { oneLine } from '../domain/text/plain-text.js';
+import { toOneLine } from '../domain/text/plain-text.js';
 
-const WITHIN_MS = 3_000;
+const GIT_TIMEOUT_MS = 3_000;
 
 /**
  * Finds the author and message of the last commit that added or removed a setting in the repository containing the
  * folder. Cluster configuration is often stored beside its documentation. Returns `null` if there is no such commit, no
  * repository, or the search times out.
  */
-export async function whoChanged(folder: string, setting: string): Promise<string | null> {
+export async function findLastSettingChange(folder: string, setting: string): Promise<string | null> {
   const key = setting.split('.').at(-1) ?? setting;
   const paths = [':/', ':(exclude,top)*.md'];
   const asked = ['log', '-1', '--format=%an on %as: %s', `-S${key}`, '--', ...paths];
   const { exitCode, stdout } = await execa('git', asked, {
-    ...{ cwd: folder, reject: false, stdin: 'ignore', timeout: WITHIN_MS, maxBuffer: 10_000 },
+    ...{ cwd: folder, reject: false, stdin: 'ignore', timeout: GIT_TIMEOUT_MS, maxBuffer: 10_000 },
     env: { GIT_OPTIONAL_LOCKS: '0' },
   }).catch(() => ({ exitCode: 1, stdout: '' }));
-  return exitCode === 0 && stdout !== '' ? oneLine(stdout, 160) : null;
+  return exitCode === 0 && stdout !== '' ? toOneLine(stdout, 160) : null;
 }

@@ -1,15 +1,15 @@
 import { randomUUID } from 'node:crypto';
 import { chown, mkdir, rename, rm, stat, writeFile } from 'node:fs/promises';
 import { dirname, join } from 'node:path';
-import { sayingFull } from '../evidence/write-atomically.js';
+import { withDiskFullError } from '../evidence/write-atomically.js';
 
 /**
  * Writes a file atomically into a user-owned folder, so that the folder's users can read and edit it.
  *
  * @throws MedicError `MEDIC_DISK_FULL`
  */
-export const writeForPeople = (path: string, text: string): Promise<void> =>
-  sayingFull(path, async () => {
+export const writeUserFile = (path: string, text: string): Promise<void> =>
+  withDiskFullError(path, async () => {
     const folder = dirname(path);
     const made = await mkdir(folder, { recursive: true });
     const { uid, gid } = await stat(made === undefined ? folder : dirname(made));

@@ -2,11 +2,11 @@ import { PAGE_MARKER } from '../domain/dispatch/own-notification.js';
 import type { Severity } from '../domain/monitor/violation.js';
 import type { Notification } from '../domain/ticket/notification.js';
 
-const SUMMARY_CHARACTERS = 1_024;
+const MAX_SUMMARY_CHARACTERS = 1_024;
 /**
  * PagerDuty rejects events larger than 512 KB. A handoff summary is far smaller, unless it contains a huge log line.
  */
-const TEXT_CHARACTERS = 20_000;
+const MAX_TEXT_CHARACTERS = 20_000;
 
 const SEVERITIES: Readonly<Record<Severity, 'critical' | 'error' | 'warning' | 'info'>> = {
   critical: 'critical',
@@ -19,18 +19,18 @@ const SEVERITIES: Readonly<Record<Severity, 'critical' | 'error' | 'warning' | '
  * Checks whether a notification must page again. Events added to an acknowledged alert page no one, so the alert is
  * resolved first.
  */
-export const pagesAgain = ({ kind, over }: Notification): boolean =>
+export const shouldPageAgain = ({ kind, over }: Notification): boolean =>
   !over && ['needs-you', 'escalated', 'budget', 'trouble'].includes(kind);
 
 /** Checks whether a notification opens an alert if none exists. */
-export const opensAlert = ({ kind, over }: Notification): boolean => !over && kind !== 'closed' && kind !== 'taken';
+export const shouldOpenAlert = ({ kind, over }: Notification): boolean => !over && kind !== 'closed' && kind !== 'taken';
 
 /**
  * Builds the body for PagerDuty's Events API v2. Each ticket is one alert, with the ticket ID in the `dedup_key`, so
  * later events join that alert. Taking the ticket acknowledges the alert, and closing it resolves the alert. The budget
  * and each problem with Medic itself also get one alert each.
  */
-export function pagerDutyBody(notification: Notification, routingKey: string): string {
+export function buildPagerDutyBody(notification: Notification, routingKey: string): string {
   const { kind, ticket, at, severity, title, text, next, event, about, over } = notification;
   const common = {
     routing_key: routingKey,
@@ -42,13 +42,13 @@ export function pagerDutyBody(notification: Notification, routingKey: string): s
     ...common,
     event_action: 'trigger',
     payload: {
-      summary: `${PAGE_MARKER} ${title}`.slice(0, SUMMARY_CHARACTERS),
+      summary: `${PAGE_MARKER} ${title}`.slice(0, MAX_SUMMARY_CHARACTERS),
       source: 'medic',
       severity: SEVERITIES[severity],
       timestamp: at,
       component: ticket?.split('/')[0] ?? (kind === 'trouble' ? 'medic' : kind),
       class: kind,
-      custom_details: { text: text.slice(0, TEXT_CHARACTERS), next, event },
+      custom_details: { text: text.slice(0, MAX_TEXT_CHARACTERS), next, event },
     },
   });
 }

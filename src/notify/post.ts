@@ -1,4 +1,4 @@
-import { fetchOutside } from '../host/through-proxy.js';
+import { fetchExternal } from '../host/through-proxy.js';
 import type { NotifyRequest } from './request.js';
 
 /**
@@ -16,16 +16,16 @@ export interface PostOptions {
   readonly signal: AbortSignal;
 }
 
-const ANSWER_CHARACTERS = 200;
-const SOON_AGAIN = [408, 425, 429];
+const MAX_RESPONSE_CHARACTERS = 200;
+const RETRYABLE_STATUSES = [408, 425, 429];
 
 /** Sends one request without retrying. Redirects are not followed, because they could leak a secret. */
-export async function post({ request, withinMs, signal }: PostOptions): Promise<Delivery> {
+export async function postNotification({ request, withinMs, signal }: PostOptions): Promise<Delivery> {
   const { url, headers, body } = request;
   try {
     const limit = AbortSignal.any([signal, AbortSignal.timeout(withinMs)]);
-    const answer = await fetchOutside(url, { method: 'POST', headers, body, redirect: 'manual', signal: limit });
-    const said = (await answer.text()).slice(0, ANSWER_CHARACTERS);
+    const answer = await fetchExternal(url, { method: 'POST', headers, body, redirect: 'manual', signal: limit });
+    const said = (await answer.text()).slice(0, MAX_RESPONSE_CHARACTERS);
     return classifyResponse(answer, said);
   } catch (error) {
     return { outcome: 'again', why: describeFailure(error), afterMs: null };
@@ -35,7 +35,7 @@ export async function post({ request, withinMs, signal }: PostOptions): Promise<
 function classifyResponse({ status, headers }: Response, said: string): Delivery {
   if (status >= 200 && status < 300) return { outcome: 'delivered', status };
   const why = `it answered ${status} ${said}`.trim();
-  if (status < 500 && !SOON_AGAIN.includes(status)) return { outcome: 'refused', why };
+  if (status < 500 && !RETRYABLE_STATUSES.includes(status)) return { outcome: 'refused', why };
   const seconds = Number(headers.get('retry-after') ?? Number.NaN);
   return { outcome: 'again', why, afterMs: seconds > 0 ? seconds * 1_000 : null };
 }

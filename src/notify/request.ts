@@ -1,9 +1,9 @@
 import type { NotifyTarget } from '../config/notify.js';
-import { fitToShow } from '../domain/text/clean.js';
+import { sanitizeForDisplay } from '../domain/text/clean.js';
 import type { Notification } from '../domain/ticket/notification.js';
-import { pagerDutyBody } from './pagerduty.js';
-import { slackBody } from './slack.js';
-import { signed, webhookBody } from './webhook.js';
+import { buildPagerDutyBody } from './pagerduty.js';
+import { buildSlackBody } from './slack.js';
+import { buildSignatureHeaders, buildWebhookBody } from './webhook.js';
 
 /** A POST request. Never log the URL or the body, because either may contain a secret. */
 export interface NotifyRequest {
@@ -24,22 +24,22 @@ type TargetSecretSource = Extract<NotifyTarget, { type: 'webhook' }>['secret'];
 
 /** Builds a notification request in the format that the target expects. Propagates errors from `secret`. */
 export async function buildNotifyRequest({ target, notification: told, secret, now }: RequestOptions): Promise<NotifyRequest> {
-  const notification = fitToShow(told);
+  const notification = sanitizeForDisplay(told);
   switch (target.type) {
     case 'webhook': {
-      const body = webhookBody(notification);
-      const signature = signed({ body, secret: await secret(target.secret), now });
-      return { url: target.url, headers: { ...JSON_TYPE, 'x-medic-event': notification.event, ...signature }, body };
+      const body = buildWebhookBody(notification);
+      const signature = buildSignatureHeaders({ body, secret: await secret(target.secret), now });
+      return { url: target.url, headers: { ...JSON_HEADERS, 'x-medic-event': notification.event, ...signature }, body };
     }
     case 'slack':
-      return { url: await secret(target.address), headers: JSON_TYPE, body: slackBody(notification) };
+      return { url: await secret(target.address), headers: JSON_HEADERS, body: buildSlackBody(notification) };
     case 'pagerduty':
       return {
         url: target.url,
-        headers: JSON_TYPE,
-        body: pagerDutyBody(notification, await secret(target.routingKey)),
+        headers: JSON_HEADERS,
+        body: buildPagerDutyBody(notification, await secret(target.routingKey)),
       };
   }
 }
 
-const JSON_TYPE = { 'content-type': 'application/json' };
+const JSON_HEADERS = { 'content-type': 'application/json' };

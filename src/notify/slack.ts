@@ -1,37 +1,37 @@
-import { beyondTitle, type Notification } from '../domain/ticket/notification.js';
+import { getTextAfterTitle, type Notification } from '../domain/ticket/notification.js';
 
 /** Slack block limits. Slack rejects the whole message if a text is too long or is empty. */
-const HEADER_CHARACTERS = 150;
-const SECTION_CHARACTERS = 3_000;
+const MAX_HEADER_CHARACTERS = 150;
+const MAX_SECTION_CHARACTERS = 3_000;
 
 /**
  * Builds the body for a Slack incoming webhook: a heading, the text and the next command to run. Text from logs or a
  * model is shown literally, because `plain_text` has no markup, mentions or links.
  */
-export function slackBody(notification: Notification): string {
+export function buildSlackBody(notification: Notification): string {
   const { title, next, severity, event } = notification;
-  const text = beyondTitle(notification);
+  const text = getTextAfterTitle(notification);
   return JSON.stringify({
-    text: escaped(title),
+    text: escapeSlackMarkup(title),
     mrkdwn: false,
     blocks: [
-      { type: 'header', text: plain(title, HEADER_CHARACTERS) },
-      ...(text === '' ? [] : [{ type: 'section', text: plain(text, SECTION_CHARACTERS) }]),
+      { type: 'header', text: toPlainTextObject(title, MAX_HEADER_CHARACTERS) },
+      ...(text === '' ? [] : [{ type: 'section', text: toPlainTextObject(text, MAX_SECTION_CHARACTERS) }]),
       {
         type: 'context',
-        elements: [{ type: 'mrkdwn', text: `severity ${severity} · \`${escaped(next)}\` · event ${escaped(event)}` }],
+        elements: [{ type: 'mrkdwn', text: `severity ${severity} · \`${escapeSlackMarkup(next)}\` · event ${escapeSlackMarkup(event)}` }],
       },
     ],
   });
 }
 
-const plain = (text: string, characters: number) => ({ type: 'plain_text', text: cut(text, characters), emoji: false });
+const toPlainTextObject = (text: string, characters: number) => ({ type: 'plain_text', text: truncate(text, characters), emoji: false });
 
 /** Escapes the three characters that Slack uses for mentions and links, for fields where it does parse markup. */
-const escaped = (text: string): string => text.replaceAll('&', '&amp;').replaceAll('<', '&lt;').replaceAll('>', '&gt;');
+const escapeSlackMarkup = (text: string): string => text.replaceAll('&', '&amp;').replaceAll('<', '&lt;').replaceAll('>', '&gt;');
 
 /** Truncates text without splitting a surrogate pair. */
-function cut(text: string, characters: number): string {
+function truncate(text: string, characters: number): string {
   if (text.length <= characters) return text;
   return `${text.slice(0, characters - 1).replace(/[\uD800-\uDBFF]$/, '')}…`;
 }

@@ -2,14 +2,14 @@ import { createHmac } from 'node:crypto';
 import type { Notification } from '../domain/ticket/notification.js';
 
 /** `{apiVersion: "medic/v1", kind: "notification", value: Notification}` */
-export const webhookBody = (notification: Notification): string =>
+export const buildWebhookBody = (notification: Notification): string =>
   JSON.stringify({ apiVersion: 'medic/v1', kind: 'notification', value: notification });
 
 /**
  * Builds the headers that authenticate the sender: HMAC-SHA256 over `TIMESTAMP.BODY`, with the timestamp in epoch
  * seconds. The receiver should reject requests older than a few minutes, to prevent replay attacks.
  */
-export function signed({ body, secret, now }: { body: string; secret: string; now: number }): Record<string, string> {
+export function buildSignatureHeaders({ body, secret, now }: { body: string; secret: string; now: number }): Record<string, string> {
   const timestamp = String(Math.floor(now / 1000));
   const mac = createHmac('sha256', secret).update(`${timestamp}.${body}`).digest('hex');
   return { 'x-medic-timestamp': timestamp, 'x-medic-signature': `v1=${mac}` };

@@ -1,26 +1,26 @@
 import type { PlaybookParameter } from '../config/playbook.js';
 
 /** Parameter values by name, or a description of what is missing. */
-export type Filled = { readonly values: Readonly<Record<string, string>> } | { readonly missing: string };
+export type ResolvedParameters = { readonly values: Readonly<Record<string, string>> } | { readonly missing: string };
 
 /**
  * Allowed formats by parameter type. None can end a shell word, so values can be inserted into a command without
  * quoting.
  */
-const FORMS: Readonly<Record<Exclude<PlaybookParameter['type'], 'text'>, RegExp>> = {
+const PARAMETER_PATTERNS: Readonly<Record<Exclude<PlaybookParameter['type'], 'text'>, RegExp>> = {
   name: /^[A-Za-z0-9][A-Za-z0-9._:@-]{0,252}$/,
   path: /^\/[A-Za-z0-9._:@+/-]{0,1000}$/,
   integer: /^-?\d{1,15}$/,
 };
 
 /** Checks whether text is a valid name, which is always a single shell word whatever its source. */
-export const isName = (text: string): boolean => FORMS.name.test(text);
+export const isName = (text: string): boolean => PARAMETER_PATTERNS.name.test(text);
 
 /** Resolves each parameter from a fact about the target, or otherwise from its default. */
 export function resolveParameters(
   parameters: Readonly<Record<string, PlaybookParameter>>,
   facts: Readonly<Record<string, string>>,
-): Filled {
+): ResolvedParameters {
   const values: Record<string, string> = { ...facts };
   for (const [name, parameter] of Object.entries(parameters)) {
     const fact = parameter.from === undefined ? undefined : facts[parameter.from];
@@ -34,15 +34,15 @@ export function resolveParameters(
 }
 
 function validateValue(value: string, { type, min = -Infinity, max = Infinity }: PlaybookParameter): string | null {
-  if (type !== 'text' && !FORMS[type].test(value)) return `is no ${type}: ${JSON.stringify(value.slice(0, 60))}`;
+  if (type !== 'text' && !PARAMETER_PATTERNS[type].test(value)) return `is no ${type}: ${JSON.stringify(value.slice(0, 60))}`;
   if (type !== 'integer') return null;
   return Number(value) >= min && Number(value) <= max ? null : `is ${value}, not from ${min} to ${max}`;
 }
 
-const PLACE = /\{\{\s*([a-zA-Z]\w*)\s*\}\}/g;
+const PLACEHOLDER = /\{\{\s*([a-zA-Z]\w*)\s*\}\}/g;
 
 /** Returns the placeholder names between `{{` and `}}`. */
-export const namesIn = (text: string): readonly string[] => [...text.matchAll(PLACE)].map(([, name]) => name ?? '');
+export const listPlaceholders = (text: string): readonly string[] => [...text.matchAll(PLACEHOLDER)].map(([, name]) => name ?? '');
 
-export const fill = (text: string, values: Readonly<Record<string, string>>): string =>
-  text.replace(PLACE, (place, name: string) => values[name] ?? place);
+export const fillPlaceholders = (text: string, values: Readonly<Record<string, string>>): string =>
+  text.replace(PLACEHOLDER, (place, name: string) => values[name] ?? place);

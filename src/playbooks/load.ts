@@ -1,15 +1,15 @@
 import { createHash } from 'node:crypto';
 import { readdir } from 'node:fs/promises';
 import { dirname, join, resolve } from 'node:path';
-import { type PlaybookStep, type PlaybookText, parsePlaybook } from '../config/playbook.js';
+import { type PlaybookStep, type PlaybookDefinition, parsePlaybook } from '../config/playbook.js';
 import { readConfigText } from '../config/yaml-file.js';
 import { MedicError } from '../domain/errors.js';
 import { readPlay } from './ansible/play.js';
 import { type Project, readProject } from './ansible/project.js';
-import { namesIn } from './fill.js';
+import { listPlaceholders } from './fill.js';
 
 /** A playbook together with everything that it runs. */
-export interface LoadedPlaybook extends PlaybookText {
+export interface LoadedPlaybook extends PlaybookDefinition {
   readonly file: string;
   /** Hash of the playbook file and everything that its plays could load. */
   readonly sha256: string;
@@ -19,7 +19,7 @@ export interface LoadedPlaybook extends PlaybookText {
 }
 
 /** Facts about a target that any subject may provide. A playbook can use them without declaring a parameter. */
-const FACTS = ['target', 'host', 'unit'];
+const TARGET_FACTS = ['target', 'host', 'unit'];
 
 /** Loads all playbooks in a folder, sorted by name. Throws `MEDIC_CONFIG_*` for the first invalid one. */
 export async function loadPlaybooks(folder: string, isShipped = false): Promise<readonly LoadedPlaybook[]> {
@@ -34,7 +34,7 @@ export async function loadPlaybooks(folder: string, isShipped = false): Promise<
 export async function loadPlaybook(file: string, isShipped = false): Promise<LoadedPlaybook> {
   const { text, sha256 } = await readConfigText(file);
   const playbook = parsePlaybook({ path: file, text });
-  const wrong = whatIsUnnamed(playbook);
+  const wrong = validatePlaceholders(playbook);
   if (wrong) throw new MedicError('MEDIC_CONFIG_INVALID', `${file}  ${wrong}`);
   const projects = new Map<string, Project>();
   for (const play of new Set(playbook.steps.flatMap(listPlays))) {
@@ -59,17 +59,17 @@ function hashPlaybook(own: string, projects: ReadonlyMap<string, Project>): stri
  * Validates placeholders and returns the first problem. Each `{{name}}` must be a parameter or a fact, and free-text
  * parameters are not allowed in commands.
  */
-function whatIsUnnamed({ steps, parameters }: PlaybookText): string | null {
+function validatePlaceholders({ steps, parameters }: PlaybookDefinition): string | null {
   for (const [at, { check, run, on, describe, variables = {}, undo }] of steps.entries()) {
     const commands = [check, run, on, undo?.run].filter((text) => text !== undefined);
     const others = [describe, ...Object.values(variables).map(String)].filter((text) => text !== undefined);
     const unknown = [...commands, ...others]
-      .flatMap(namesIn)
-      .find((name) => !FACTS.includes(name) && !parameters[name]);
-    if (unknown) return `step ${at + 1}: \`{{${unknown}}}\` is no parameter, nor one of ${FACTS.join(', ')}`;
-    const text = commands.flatMap(namesIn).find((name) => parameters[name]?.type === 'text');
+      .flatMap(listPlaceholders)
+      .find((name) => !TARGET_FACTS.includes(name) && !parameters[name]);
+    if (unknown) return `step ${at + 1}: \`{{${unknown}}}\` is no parameter, nor one of ${TARGET_FACTS.join(', ')}`;
+    const text = commands.flatMap(listPlaceholders).find((name) => parameters[name]?.type === 'text');
     if (text) return `step ${at + 1}: \`{{${text}}}\` is of type text, which may only stand in \`variables\``;
-    const later = namesIn(describe ?? '').find((name) => parameters[name]?.from !== undefined);
+    const later = listPlaceholders(describe ?? '').find((name) => parameters[name]?.from !== undefined);
     if (later) return `step ${at + 1}: \`describe\` is read before \`{{${later}}}\` is known: leave it out there`;
   }
   return null;

@@ -1,5 +1,5 @@
 import type { PolicyDecision } from '../domain/approval/proposal.js';
-import { approvedAs } from '../domain/approval/proposal.js';
+import { getPolicyActionName } from '../domain/approval/proposal.js';
 import type { ErrorCode } from '../domain/errors.js';
 import type { Target } from '../domain/ids.js';
 import type { Autonomy, PolicyFile, PreApproval } from './policy-file.js';
@@ -20,9 +20,9 @@ export interface ApprovalInput {
 }
 
 /** Decides whether a step that passed all other checks runs automatically or needs approval. */
-export function approve(input: ApprovalInput): PolicyDecision {
+export function decideApproval(input: ApprovalInput): PolicyDecision {
   const { step, playbook, autonomy, policy, preApproval, unreadable } = input;
-  const name = approvedAs(step.action);
+  const name = getPolicyActionName(step.action);
   if (name === null) return requireApproval('it is no action of the catalogue, so no policy row pre-approves it');
   if (!playbook && !input.scope.actions.includes(name)) {
     return requireApproval(`${name} is not in the scope of ${input.scope.agent}`, 'MEDIC_POLICY_SCOPE');
@@ -37,10 +37,10 @@ export function approve(input: ApprovalInput): PolicyDecision {
   if (unreadable && preApproval.evenIfUnreadable !== true) {
     return requireApproval(`policy pre-approves ${name} only while the cluster state can be read: ${unreadable}`);
   }
-  return withinRate(input, preApproval);
+  return checkRateLimit(input, preApproval);
 }
 
-function withinRate({ step, policy, recentActs }: ApprovalInput, { action, max }: PreApproval): PolicyDecision {
+function checkRateLimit({ step, policy, recentActs }: ApprovalInput, { action, max }: PreApproval): PolicyDecision {
   const rate = `${max.times} per target in ${formatDuration(max.withinMs)}`;
   if (recentActs >= max.times) {
     return requireApproval(`${action} ran ${recentActs} times on ${step.target} already; policy allows ${rate}`);

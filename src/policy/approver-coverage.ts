@@ -1,7 +1,7 @@
-import { type ApprovalNeed, canBeMet, describeRequiredApprovers } from '../domain/approval/approval.js';
+import { type ApprovalRequirement, hasEnoughApprovers, describeRequiredApprovers } from '../domain/approval/approval.js';
 import type { PolicyDecisionKind, Step } from '../domain/approval/proposal.js';
-import { APPROVABLE, type Authority, type Matter, getApprovalRequirement } from './authority.js';
-import { lowest } from './policy-file.js';
+import { APPROVABLE, type Authority, type ApprovalRequest, getApprovalRequirement } from './authority.js';
+import { getEffectiveAutonomy } from './policy-file.js';
 
 /** Whether the approvers in medic.yaml are enough for one subject. */
 export interface ApproverCoverage {
@@ -10,7 +10,7 @@ export interface ApproverCoverage {
   readonly message: string;
 }
 
-type Scope = Pick<Matter, 'subject' | 'environment' | 'autonomy'>;
+type Scope = Pick<ApprovalRequest, 'subject' | 'environment' | 'autonomy'>;
 
 const REVERSIBLE: Step['inverse'] = { kind: 'none', why: '' };
 const IRREVERSIBLE: Step['inverse'] = { kind: 'irreversible', why: '' };
@@ -21,13 +21,13 @@ const IRREVERSIBLE: Step['inverse'] = { kind: 'irreversible', why: '' };
  * @returns `null` for a subject that is only observed, because it never asks for approval.
  */
 export function checkApprovers(authority: Authority, scope: Scope): ApproverCoverage | null {
-  const autonomy = lowest(scope.autonomy, authority.autonomy[scope.subject]);
+  const autonomy = getEffectiveAutonomy(scope.autonomy, authority.autonomy[scope.subject]);
   if (autonomy === 'observe') return null;
-  const needFor = (inverse: Step['inverse'], ruling: PolicyDecisionKind, action: string | null = null): ApprovalNeed =>
+  const needFor = (inverse: Step['inverse'], ruling: PolicyDecisionKind, action: string | null = null): ApprovalRequirement =>
     getApprovalRequirement(authority, { ...scope, autonomy, ruling, steps: [{ action, inverse }] });
   const reversible = needFor(REVERSIBLE, 'needs-approval');
-  const actions = grantedActions(authority).filter((name) => canBeMet(needFor(REVERSIBLE, 'needs-approval', name)));
-  if (!canBeMet(reversible) && actions.length === 0)
+  const actions = listGrantedActions(authority).filter((name) => hasEnoughApprovers(needFor(REVERSIBLE, 'needs-approval', name)));
+  if (!hasEnoughApprovers(reversible) && actions.length === 0)
     return { kind: 'broken', message: describeNoApprover({ ...scope, autonomy }) };
 
   const needs = [
@@ -35,7 +35,7 @@ export function checkApprovers(authority: Authority, scope: Scope): ApproverCove
     { plans: 'irreversible steps', need: needFor(IRREVERSIBLE, 'needs-approval') },
     { plans: 'unproven plans', need: needFor(REVERSIBLE, 'unproven') },
   ];
-  const short = needs.filter(({ need }) => need.who.length > 0 && !canBeMet(need));
+  const short = needs.filter(({ need }) => need.who.length > 0 && !hasEnoughApprovers(need));
   if (short.length > 0) {
     const problems = short.map(
       ({ plans, need }) => `${plans} need two approvers, but only ${need.who} may approve them`,
@@ -45,15 +45,15 @@ export function checkApprovers(authority: Authority, scope: Scope): ApproverCove
       message: `on ${scope.subject}, ${problems.join('; ')}. Give the role to a second person, or remove the grant`,
     };
   }
-  const lines = needs.map(({ plans, need }) => `${plans}: ${canBeMet(need) ? describeRequiredApprovers(need) : 'nobody may approve'}`);
-  const exceptions = canBeMet(reversible) ? [] : [`only these actions can be approved: ${actions.join(', ')}`];
+  const lines = needs.map(({ plans, need }) => `${plans}: ${hasEnoughApprovers(need) ? describeRequiredApprovers(need) : 'nobody may approve'}`);
+  const exceptions = hasEnoughApprovers(reversible) ? [] : [`only these actions can be approved: ${actions.join(', ')}`];
   return {
-    kind: needs.every(({ need }) => canBeMet(need)) ? 'complete' : 'partial',
+    kind: needs.every(({ need }) => hasEnoughApprovers(need)) ? 'complete' : 'partial',
     message: [...exceptions, ...lines].join('; '),
   };
 }
 
-function grantedActions({ roles, anonymous }: Authority): string[] {
+function listGrantedActions({ roles, anonymous }: Authority): string[] {
   const granted = [...Object.values(roles), anonymous].flatMap((grant) => grant?.approve ?? []);
   return [...new Set(granted)].filter((name) => !APPROVABLE.some((kind) => kind === name));
 }

@@ -1,6 +1,6 @@
-import type { ApprovalNeed } from '../domain/approval/approval.js';
+import type { ApprovalRequirement } from '../domain/approval/approval.js';
 import type { PolicyDecisionKind, Step } from '../domain/approval/proposal.js';
-import { approvedAs } from '../domain/approval/proposal.js';
+import { getPolicyActionName } from '../domain/approval/proposal.js';
 import type { Autonomy } from './policy-file.js';
 
 /**
@@ -39,10 +39,10 @@ export interface Authority {
 }
 
 /** The approval permissions of an installation without medic.yaml. */
-export const NOBODY: Authority = { people: [], roles: {}, anonymous: null, autonomy: {} };
+export const EMPTY_AUTHORITY: Authority = { people: [], roles: {}, anonymous: null, autonomy: {} };
 
 /** An approval request. */
-export interface Matter {
+export interface ApprovalRequest {
   readonly subject: string;
   readonly environment: string;
   /** The autonomy level in effect for the subject. */
@@ -52,46 +52,46 @@ export interface Matter {
 }
 
 /** Determines who must approve a request. No one can approve on an observe-only subject. */
-export function getApprovalRequirement(authority: Authority, matter: Matter): ApprovalNeed {
-  const people = whyTwo(matter) === null ? 1 : 2;
+export function getApprovalRequirement(authority: Authority, matter: ApprovalRequest): ApprovalRequirement {
+  const people = getTwoApproverReason(matter) === null ? 1 : 2;
   if (matter.autonomy === 'observe') return { people, unsigned: false, who: [] };
-  const unsigned = people === 1 && covers([anonymous(authority, matter)], matter);
-  const who = authority.people.filter((person) => covers(listGrants(authority, person), matter));
+  const unsigned = people === 1 && isCoveredByGrants([getAnonymousGrant(authority, matter)], matter);
+  const who = authority.people.filter((person) => isCoveredByGrants(listGrants(authority, person), matter));
   return { people, unsigned, who: who.map(({ name }) => name) };
 }
 
 /** Returns the reason that two approvers are required, or `null` if one is enough. */
-export function whyTwo({ steps, ruling }: Matter): string | null {
+export function getTwoApproverReason({ steps, ruling }: ApprovalRequest): string | null {
   const final = steps.findIndex(isIrreversible);
   if (final >= 0) return `step ${final + 1} cannot be taken back`;
   return ruling === 'unproven' ? 'it cannot be proven harmless' : null;
 }
 
 /** Lists the people with any approval rights on a subject. They may amend a plan, lift a freeze and end maintenance. */
-export const mayDirect = (authority: Authority, subject: string): readonly string[] =>
+export const listAuthorizedPeople = (authority: Authority, subject: string): readonly string[] =>
   authority.people
-    .filter((person) => listGrants(authority, person).some((grant) => isFor(grant, subject) && grant.approve.length > 0))
+    .filter((person) => listGrants(authority, person).some((grant) => isGrantForSubject(grant, subject) && grant.approve.length > 0))
     .map(({ name }) => name);
 
-const isFor = ({ subjects }: Grant, subject: string): boolean => subjects.includes('all') || subjects.includes(subject);
+const isGrantForSubject = ({ subjects }: Grant, subject: string): boolean => subjects.includes('all') || subjects.includes(subject);
 
 const listGrants = ({ roles }: Authority, person: Person): Grant[] =>
   person.roles.flatMap((role) => (Object.hasOwn(roles, role) ? [roles[role] as Grant] : []));
 
-const NOTHING: Grant = { approve: [], subjects: [] };
-const IN_THE_LAB: Grant = { approve: ['reversible'], subjects: ['all'] };
+const EMPTY_GRANT: Grant = { approve: [], subjects: [] };
+const LAB_GRANT: Grant = { approve: ['reversible'], subjects: ['all'] };
 
-const anonymous = (authority: Authority, { environment }: Matter): Grant =>
-  authority.anonymous ?? (environment === 'lab' ? IN_THE_LAB : NOTHING);
+const getAnonymousGrant = (authority: Authority, { environment }: ApprovalRequest): Grant =>
+  authority.anonymous ?? (environment === 'lab' ? LAB_GRANT : EMPTY_GRANT);
 
 /**
  * Checks whether the grants cover every step, by action name or by kind. An unproven plan also needs the `unproven`
  * grant, and all its steps must be reversible.
  */
-function covers(grants: readonly Grant[], { subject, steps, ruling }: Matter): boolean {
-  const words = new Set(grants.filter((grant) => isFor(grant, subject)).flatMap(({ approve }) => approve));
-  const isCovered = (step: Matter['steps'][number]) =>
-    words.has(isIrreversible(step) ? 'irreversible' : 'reversible') || words.has(approvedAs(step.action) ?? '');
+function isCoveredByGrants(grants: readonly Grant[], { subject, steps, ruling }: ApprovalRequest): boolean {
+  const words = new Set(grants.filter((grant) => isGrantForSubject(grant, subject)).flatMap(({ approve }) => approve));
+  const isCovered = (step: ApprovalRequest['steps'][number]) =>
+    words.has(isIrreversible(step) ? 'irreversible' : 'reversible') || words.has(getPolicyActionName(step.action) ?? '');
   if (!steps.every(isCovered)) return false;
   return ruling !== 'unproven' || (words.has('unproven') && !steps.some(isIrreversible));
 }

@@ -4,14 +4,14 @@ import type { Target } from '../domain/ids.js';
 import { describeArgv } from './display.js';
 import { type Inventory, isKnownHost } from './inventory.js';
 import { parseCommand } from './parse.js';
-import { inFolder, LONGEST_SECONDS } from './readers/reader.js';
+import { resolveRelativePath, MAX_WAIT_SECONDS } from './readers/reader.js';
 import {
   ANY_MUTATION,
   type Capacity,
   type CommandClass,
   type CommandClassifier,
   type HttpClassifier,
-  query,
+  restrictedQuery,
   READ,
   UNKNOWN_MUTATION,
 } from './row.js';
@@ -20,15 +20,15 @@ import { classifyHttp } from './rows/http.js';
 import { OTHER_CLASSIFIERS } from './rows/other-rows.js';
 import { READ_CLASSIFIERS } from './rows/read-rows.js';
 import { isReadable } from './rows/secret-places.js';
-import { isOwnEndpoint, type SelfScope, touchesSelf } from './rows/self.js';
+import { isOwnEndpoint, type SelfScope, findSelfAccess } from './rows/self.js';
 import { getProgramName } from './shell/carriers.js';
 import { checkText, type Refusal } from './shell/text.js';
-import { onlyPrints } from './shell/variables.js';
+import { isFormattingVariable } from './shell/variables.js';
 import type { FlatArgv } from './shell/walk.js';
 import { isLiteral, literal } from './shell/words.js';
 
 /** All the rules used to classify a call. */
-export interface Rules extends Inventory {
+export interface ClassificationRules extends Inventory {
   /** The subject's classifiers, which take precedence over the generic ones. */
   readonly commandRows: readonly CommandClassifier[];
   readonly httpRows: readonly HttpClassifier[];
@@ -36,7 +36,7 @@ export interface Rules extends Inventory {
 }
 
 /** One part of a call: an argv that would run, or the HTTP request. */
-export interface Part {
+export interface ClassifiedPart {
   /** Human-readable form, such as `in tikv-0: kill -9 1`. */
   readonly text: string;
   readonly class: CommandClass;
@@ -45,7 +45,7 @@ export interface Part {
 }
 
 export interface Classification {
-  readonly parts: readonly Part[];
+  readonly parts: readonly ClassifiedPart[];
   /** The class of the whole call: the first refusal if there is one, and otherwise all mutations combined. */
   readonly worst: CommandClass;
   readonly code: ErrorCode | null;
@@ -55,86 +55,86 @@ export interface Classification {
  * Parses a call and classifies what it would do. The function is pure and handles any input. Anything unknown is
  * treated as not read-only.
  */
-export function classify(call: Call, rules: Rules): Classification {
-  const parts = call.kind === 'shell' ? shellParts(call, rules) : [httpPart(call, rules)];
+export function classify(call: Call, rules: ClassificationRules): Classification {
+  const parts = call.kind === 'shell' ? classifyShellCall(call, rules) : [classifyHttpPart(call, rules)];
   const refused = parts.find((part) => part.code !== null);
-  return { parts, worst: refused?.class ?? together(parts.map((part) => part.class)), code: refused?.code ?? null };
+  return { parts, worst: refused?.class ?? combineClasses(parts.map((part) => part.class)), code: refused?.code ?? null };
 }
 
-function shellParts({ command, host }: ShellCall, rules: Rules): Part[] {
+function classifyShellCall({ command, host }: ShellCall, rules: ClassificationRules): ClassifiedPart[] {
   const { commands, refusals, doubts } = parseCommand(command);
   const seen = commands.filter(
     (argv) => argv.words.length > 0 || argv.env.length + argv.reads.length + argv.writes.length > 0,
   );
   const parts = [
-    ...refusals.map((refusal) => refusedPart(command, refusal)),
-    ...seen.map((argv) => argvPart(argv, { rules, host })),
-    ...doubts.map(({ text, why }) => ({ text, class: query(why), code: null })),
+    ...refusals.map((refusal) => toRefusedPart(command, refusal)),
+    ...seen.map((argv) => classifyArgvPart(argv, { rules, host })),
+    ...doubts.map(({ text, why }) => ({ text, class: restrictedQuery(why), code: null })),
   ];
   return parts.some(({ code }) => code !== null)
     ? parts
-    : [...parts, ...waitPart(command, parts), ...mentionPart(command, rules)];
+    : [...parts, ...checkTotalWait(command, parts), ...checkSelfMention(command, rules)];
 }
 
 /** Requires approval if the short waits in a command line add up to more than the time limit. */
-function waitPart(command: string, parts: readonly Part[]): Part[] {
+function checkTotalWait(command: string, parts: readonly ClassifiedPart[]): ClassifiedPart[] {
   const seconds = parts.reduce((sum, part) => sum + (part.class.kind === 'read' ? (part.class.seconds ?? 0) : 0), 0);
-  if (seconds <= LONGEST_SECONDS) return [];
-  return [{ text: command, class: query(`it takes longer than ${LONGEST_SECONDS} s`), code: null }];
+  if (seconds <= MAX_WAIT_SECONDS) return [];
+  return [{ text: command, class: restrictedQuery(`it takes longer than ${MAX_WAIT_SECONDS} s`), code: null }];
 }
 
 /**
  * Checks the raw command line for Medic's own paths, because loops, tests and assignments can name paths that appear in
  * no argv.
  */
-function mentionPart(command: string, { self }: Rules): Part[] {
-  const reason = touchesSelf({ words: [literal(':'), literal(command)], reads: [], writes: [] }, self, 'named');
+function checkSelfMention(command: string, { self }: ClassificationRules): ClassifiedPart[] {
+  const reason = findSelfAccess({ words: [literal(':'), literal(command)], reads: [], writes: [] }, self, 'named');
   return reason ? [{ text: command, class: { kind: 'self', reason }, code: 'MEDIC_POLICY_SELF' }] : [];
 }
 
-const refusedPart = (text: string, { code, reason }: Refusal): Part => ({
+const toRefusedPart = (text: string, { code, reason }: Refusal): ClassifiedPart => ({
   text,
   class: { kind: 'forbidden', reason },
   code,
 });
 
 /** The context for classifying one argv of a command line. */
-interface Means {
-  readonly rules: Rules;
+interface ArgvContext {
+  readonly rules: ClassificationRules;
   /** The host on which the command line runs. */
   readonly host: string;
 }
 
-function argvPart(argv: FlatArgv, { rules, host }: Means): Part {
+function classifyArgvPart(argv: FlatArgv, { rules, host }: ArgvContext): ClassifiedPart {
   const [into, further] = argv.where;
   const carried = into !== undefined && further === undefined ? { from: host, into } : undefined;
   const own = classifyArgv({ ...argv, carried }, rules, into === undefined ? host : null);
-  const words = [...argv.words, ...argv.words.slice(1).map((word) => inFolder(word, argv.folder))];
-  const self = touchesSelf({ ...argv, words }, rules.self, own.kind === 'read' && !descends(argv) ? 'named' : 'below');
+  const words = [...argv.words, ...argv.words.slice(1).map((word) => resolveRelativePath(word, argv.folder))];
+  const self = findSelfAccess({ ...argv, words }, rules.self, own.kind === 'read' && !isRecursive(argv) ? 'named' : 'below');
   const verdict: CommandClass = self ? { kind: 'self', reason: self } : own;
   return { text: describeArgv(argv), class: verdict, code: getErrorCode(verdict) };
 }
 
-function classifyArgv(argv: FlatArgv, rules: Rules, host: string | null): CommandClass {
-  const own = argv.transparent || argv.words.length === 0 ? carries(argv, rules) : applyClassifiers(argv, rules, host);
+function classifyArgv(argv: FlatArgv, rules: ClassificationRules, host: string | null): CommandClass {
+  const own = argv.transparent || argv.words.length === 0 ? classifyWrapper(argv, rules) : applyClassifiers(argv, rules, host);
   if (own.kind === 'forbidden') return own;
-  if (own.kind === 'read' && own.seconds) return waits(own.seconds * argv.times);
-  const isMore = writesFile(argv) || readsClosed(argv) || isSteered(argv);
-  const whole = isMore ? together([own, UNKNOWN_MUTATION]) : own;
+  if (own.kind === 'read' && own.seconds) return classifyWait(own.seconds * argv.times);
+  const isMore = writesFile(argv) || hasRestrictedInput(argv) || hasUnsafeEnv(argv);
+  const whole = isMore ? combineClasses([own, UNKNOWN_MUTATION]) : own;
   // A classifier sees a variable as plain text. Its value could be anything, whatever the classifier concluded.
   return whole.kind === 'mutate' && !whole.query && !argv.words.every(isLiteral) ? ANY_MUTATION : whole;
 }
 
 /** Classifies a read that waits. The wait time is kept so that it can be summed over all parts. */
-const waits = (seconds: number): CommandClass =>
-  seconds === Number.POSITIVE_INFINITY ? query('how often it waits is decided at run time') : { kind: 'read', seconds };
+const classifyWait = (seconds: number): CommandClass =>
+  seconds === Number.POSITIVE_INFINITY ? restrictedQuery('how often it waits is decided at run time') : { kind: 'read', seconds };
 
 /**
  * Classifies a wrapper that only starts other commands. It needs approval if it connects to a host outside the
  * inventory.
  */
-const carries = ({ host }: FlatArgv, inventory: Inventory): CommandClass =>
-  host === undefined || isKnownHost(host, inventory) ? READ : query(`${host} is no host of the inventory`);
+const classifyWrapper = ({ host }: FlatArgv, inventory: Inventory): CommandClass =>
+  host === undefined || isKnownHost(host, inventory) ? READ : restrictedQuery(`${host} is no host of the inventory`);
 
 /**
  * Folders whose programs are trusted to be what their names say. Container images keep some at the root. A `cat` from
@@ -142,17 +142,17 @@ const carries = ({ host }: FlatArgv, inventory: Inventory): CommandClass =>
  */
 const PROGRAM_FOLDERS = /^((\/usr(\/local)?)?\/s?bin)?\/[^/]+$/;
 
-const GENERIC = new Map<string, CommandClassifier[]>();
-for (const row of [...READ_CLASSIFIERS, ...OTHER_CLASSIFIERS]) GENERIC.set(row.program, [...(GENERIC.get(row.program) ?? []), row]);
+const GENERIC_CLASSIFIERS = new Map<string, CommandClassifier[]>();
+for (const row of [...READ_CLASSIFIERS, ...OTHER_CLASSIFIERS]) GENERIC_CLASSIFIERS.set(row.program, [...(GENERIC_CLASSIFIERS.get(row.program) ?? []), row]);
 
-function applyClassifiers(argv: FlatArgv, rules: Rules, host: string | null): CommandClass {
+function applyClassifiers(argv: FlatArgv, rules: ClassificationRules, host: string | null): CommandClass {
   const name = argv.words[0]?.text ?? '';
   const isElsewhere = name.includes('/') && !PROGRAM_FOLDERS.test(name);
   const program = isElsewhere ? name : getProgramName(argv.words);
   const own = [...rules.commandRows, ...buildHttpClientClassifiers(rules)].filter(
     (row) => row.program === program || row.program === name,
   );
-  for (const row of [...own, ...(GENERIC.get(program) ?? [])]) {
+  for (const row of [...own, ...(GENERIC_CLASSIFIERS.get(program) ?? [])]) {
     const verdict = row.classify(argv, host, rules);
     if (verdict) return verdict;
   }
@@ -166,24 +166,24 @@ const writesFile = ({ writes }: FlatArgv): boolean =>
  * Checks whether an input redirection (`< file`) may read a restricted file. A path decided at run time contains `$`.
  * `<(..)` is exempt because its commands are classified separately.
  */
-const readsClosed = ({ reads }: FlatArgv): boolean =>
+const hasRestrictedInput = ({ reads }: FlatArgv): boolean =>
   reads.some((path) => !/^<\(/.test(path) && (/[$`*?[~]/.test(path) || !isReadable(literal(path))));
 
 /**
  * Checks whether an environment variable could change what a program does. Standalone assignments to lower-case names
  * are treated as shell-local.
  */
-const isSteered = ({ env, words }: FlatArgv): boolean =>
-  env.some((name) => !onlyPrints(name) && (words.length > 0 || !/^[a-z_][a-z0-9_]*$/.test(name)));
+const hasUnsafeEnv = ({ env, words }: FlatArgv): boolean =>
+  env.some((name) => !isFormattingVariable(name) && (words.length > 0 || !/^[a-z_][a-z0-9_]*$/.test(name)));
 
 /** Checks whether the command reads its folders recursively. */
-function descends({ words }: FlatArgv): boolean {
+function isRecursive({ words }: FlatArgv): boolean {
   return /^([ef]?grep|diff)$/.test(getProgramName(words)) && words.some(({ text }) => /^-[a-zA-Z]*[rR]/.test(text));
 }
 
-function httpPart(call: HttpCall, { httpRows, self, endpoints }: Rules): Part {
+function classifyHttpPart(call: HttpCall, { httpRows, self, endpoints }: ClassificationRules): ClassifiedPart {
   const refusal = checkText(call.path) ?? checkText(call.body ?? '');
-  if (refusal) return refusedPart(describeCall(call), refusal);
+  if (refusal) return toRefusedPart(describeCall(call), refusal);
   const own = Object.entries(endpoints).find(([endpoint, api]) => api === call.api && isOwnEndpoint(endpoint, self));
   const verdict: CommandClass = own
     ? { kind: 'self', reason: `${own[0]} belongs to Medic` }
@@ -200,11 +200,11 @@ function getErrorCode(verdict: CommandClass): ErrorCode | null {
  * Combines reads and mutations into one class. The result touches everything that they touch, and is reversible or
  * restorative only if every mutation is.
  */
-function together(classes: readonly CommandClass[]): CommandClass {
+function combineClasses(classes: readonly CommandClass[]): CommandClass {
   const mutations = classes.flatMap((one) => (one.kind === 'mutate' ? [one] : []));
   if (mutations.length === 0) return READ;
   const queries = mutations.flatMap((one) => one.query ?? []);
-  if (queries.length === mutations.length) return query([...new Set(queries)].join('; '));
+  if (queries.length === mutations.length) return restrictedQuery([...new Set(queries)].join('; '));
   return {
     kind: 'mutate',
     influence: {

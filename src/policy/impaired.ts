@@ -3,7 +3,7 @@ import type { QuorumState } from './quorum-picture.js';
 import type { Influence } from './row.js';
 
 /** A member that is not healthy. */
-export interface Impaired {
+export interface ImpairedMember {
   readonly id: Target;
   readonly words: string;
   /** `false` if the only problem is that its liveness is unknown. */
@@ -11,13 +11,13 @@ export interface Impaired {
 }
 
 /** Returns the members that an influence touches or takes out of service. */
-export function actedOn({ members }: QuorumState, { touches, takesAway }: Influence): Target[] {
+export function listAffectedMembers({ members }: QuorumState, { touches, takesAway }: Influence): Target[] {
   const named = new Set([...touches, ...takesAway]);
   return members.filter(({ id }) => named.has(id)).map(({ id }) => id);
 }
 
 /** Returns the unhealthy members other than `acted`, sorted by name. */
-export function impairedElsewhere({ members }: QuorumState, acted: readonly Target[]): Impaired[] {
+export function listOtherImpairedMembers({ members }: QuorumState, acted: readonly Target[]): ImpairedMember[] {
   return members
     .filter(({ id, votes }) => !acted.includes(id) && votes !== false)
     .filter(({ alive, impaired }) => impaired !== null || alive !== 'yes')
@@ -30,15 +30,15 @@ export function impairedElsewhere({ members }: QuorumState, acted: readonly Targ
 }
 
 /** The `Target` name for the whole cluster. */
-const WHOLE = 'cluster';
+const CLUSTER_TARGET = 'cluster';
 
 /**
  * Checks whether `target` is contained in `outer`. Everything is contained in itself and in the cluster. A member is
  * contained in a group if it votes in no other, so a PD member is in `pd`, but a store is not in any one of its
  * regions.
  */
-export function liesWithin(target: Target, outer: Target, { groups }: QuorumState): boolean {
-  if (target === outer || outer === WHOLE) return true;
+export function isTargetWithin(target: Target, outer: Target, { groups }: QuorumState): boolean {
+  if (target === outer || outer === CLUSTER_TARGET) return true;
   const votesIn = groups.filter(({ voters }) => voters.includes(target));
   return votesIn.length > 0 && votesIn.every(({ id }) => id === outer);
 }

@@ -24,7 +24,7 @@ const getEndpointHost = (endpoint: string): string => endpoint.replace(/:\d+$/, 
  * Returns the API served at an address. A member on the command's own machine may listen on loopback, so a loopback
  * address is matched by port if only one API uses that port.
  */
-export function apiAt(endpoint: string, { endpoints }: Inventory): string | undefined {
+export function findApiAtEndpoint(endpoint: string, { endpoints }: Inventory): string | undefined {
   if (Object.hasOwn(endpoints, endpoint)) return endpoints[endpoint];
   if (!isLoopback(getEndpointHost(endpoint))) return undefined;
   const port = /:\d+$/.exec(endpoint)?.[0] ?? '';

@@ -1,11 +1,11 @@
 import {
-  approvedAs,
-  type Basis,
-  type BasisFact,
+  getPolicyActionName,
+  type ApprovalFacts,
+  type ApprovalFact,
   type PolicyDecision,
   type PolicyDecisionKind,
   type Step,
-  worst,
+  getStrictestDecision,
 } from '../domain/approval/proposal.js';
 import type { Cause } from '../domain/diagnosis/cause.js';
 import type { Call } from '../domain/diagnosis/query.js';
@@ -13,15 +13,15 @@ import type { ErrorCode } from '../domain/errors.js';
 import type { Instant } from '../domain/ids.js';
 import type { Verdict } from '../domain/monitor/reading.js';
 import type { Phase } from '../domain/ticket/phases.js';
-import { ofStep } from '../domain/ticket/rest-of-plan.js';
-import { approve } from './approve.js';
+import { prefixStepFacts } from '../domain/ticket/rest-of-plan.js';
+import { decideApproval } from './approve.js';
 import { buildApprovalFacts, describeQuorumMargin } from './basis.js';
-import { type Classification, classify, type Rules } from './classify.js';
+import { type Classification, classify, type ClassificationRules } from './classify.js';
 import { describePart } from './display.js';
-import { liesWithin } from './impaired.js';
-import { inOwnNames } from './names.js';
+import { isTargetWithin } from './impaired.js';
+import { resolveMemberAliases } from './names.js';
 import type { Autonomy, PolicyFile, Rate } from './policy-file.js';
-import { checkQuorum, whyUnreadable } from './quorum.js';
+import { checkQuorum, getUnreliableStateReason } from './quorum.js';
 import type { QuorumState } from './quorum-picture.js';
 import { getBlastRadius } from './reach.js';
 import { type CommandClass, type Influence, UNKNOWN_MUTATION } from './row.js';
@@ -41,7 +41,7 @@ export interface StepPolicyInput {
   readonly scope: AgentScope;
   readonly autonomy: Autonomy;
   readonly policy: PolicyFile;
-  readonly rules: Rules;
+  readonly rules: ClassificationRules;
   readonly quorum: QuorumState;
   /** The action's precondition, evaluated on the same facts. `null` if the step is not a catalogue action. */
   readonly precondition: { readonly verdict: Verdict; readonly reason: string } | null;
@@ -52,12 +52,12 @@ export interface StepPolicyInput {
   readonly now: Instant;
   readonly maxPictureAgeMs: number;
   /** The target's identity: name, ID, address and start time. */
-  readonly targetFacts: readonly BasisFact[];
+  readonly targetFacts: readonly ApprovalFact[];
 }
 
 export interface StepEvaluation {
   readonly ruling: PolicyDecision;
-  readonly basis: Basis;
+  readonly basis: ApprovalFacts;
   /** Every command that would run, flattened for the approver. */
   readonly commands: readonly string[];
   /** Description of the group with the smallest quorum margin. */
@@ -72,14 +72,14 @@ export interface StepEvaluation {
  */
 export function evaluateStepPolicy(input: StepPolicyInput): StepEvaluation {
   if (input.step.patch) return evaluatePatchPolicy(input);
-  const found = inOwnNames(classify(input.step.call, input.rules), input.quorum);
+  const found = resolveMemberAliases(classify(input.step.call, input.rules), input.quorum);
   const influence = getBlastRadius(found, input.step.target, input.quorum);
   return {
-    ruling: whenObserved(rule(found, influence, input), input),
+    ruling: applyObserveOnly(runChecks(found, influence, input), input),
     basis: buildApprovalFacts({ ...input, influence }),
     commands: found.parts.map(describePart),
     margin: describeQuorumMargin(input.quorum, influence.takesAway),
-    rate: preApproval(input)?.max ?? null,
+    rate: findPreApproval(input)?.max ?? null,
   };
 }
 
@@ -94,7 +94,7 @@ function evaluatePatchPolicy(input: StepPolicyInput): StepEvaluation {
     reason: 'a person applies it and deploys it, and approves then: Medic changes no code',
   };
   return {
-    ruling: whenObserved(outOfPhase(input) ?? precondition(UNKNOWN_MUTATION, input) ?? asks, input),
+    ruling: applyObserveOnly(checkPhase(input) ?? checkPrecondition(UNKNOWN_MUTATION, input) ?? asks, input),
     basis: buildApprovalFacts({ ...input, influence: nothing }),
     ...{ commands: [], margin: '', rate: null },
   };
@@ -104,69 +104,69 @@ function evaluatePatchPolicy(input: StepPolicyInput): StepEvaluation {
 export function evaluatePlanPolicy(inputs: readonly StepPolicyInput[]): {
   readonly ruling: PolicyDecision;
   /** Approval facts of all steps. Those of step N are prefixed with `step N: `. */
-  readonly basis: Basis;
+  readonly basis: ApprovalFacts;
   readonly steps: readonly StepEvaluation[];
 } {
   const steps = inputs.map(evaluateStepPolicy);
   return {
-    ruling: worst(steps.map((step) => step.ruling)),
-    basis: steps.flatMap((step, index) => ofStep(index + 1, step.basis)),
+    ruling: getStrictestDecision(steps.map((step) => step.ruling)),
+    basis: steps.flatMap((step, index) => prefixStepFacts(index + 1, step.basis)),
     steps,
   };
 }
 
 /** Makes the policy decision for a query, which may run only if every part is read-only. */
-export function evaluateQueryPolicy(call: Call, rules: Rules): PolicyDecision {
+export function evaluateQueryPolicy(call: Call, rules: ClassificationRules): PolicyDecision {
   const found = classify(call, rules);
-  return refused(found) ?? reads(found) ?? say('forbidden', 'MEDIC_POLICY_PHASE', whyNoRead(found));
+  return checkForbidden(found) ?? checkReadOnly(found) ?? createDecision('forbidden', 'MEDIC_POLICY_PHASE', explainNotReadOnly(found));
 }
 
-const ACTING: readonly Phase[] = ['proposing', 'awaiting-approval', 'remediating', 'undoing'];
+const ACTION_PHASES: readonly Phase[] = ['proposing', 'awaiting-approval', 'remediating', 'undoing'];
 
 /**
  * Runs the checks in order, and the first one that returns a decision wins. Each check may rely on the earlier ones.
  */
-function rule(found: Classification, influence: Influence, input: StepPolicyInput): PolicyDecision {
+function runChecks(found: Classification, influence: Influence, input: StepPolicyInput): PolicyDecision {
   return (
-    refused(found) ??
-    reads(found) ??
-    outOfPhase(input) ??
+    checkForbidden(found) ??
+    checkReadOnly(found) ??
+    checkPhase(input) ??
     checkRestrictedQuery(found.worst) ??
-    precondition(found.worst, input) ??
-    (isRestorative(found.worst) ? null : quorum(found.worst, influence, input)) ??
-    tooWide(influence, input) ??
-    approve({ ...input, preApproval: preApproval(input), unreadable: unreadable(input) })
+    checkPrecondition(found.worst, input) ??
+    (isRestorative(found.worst) ? null : checkStepQuorum(found.worst, influence, input)) ??
+    checkBlastRadius(influence, input) ??
+    decideApproval({ ...input, preApproval: findPreApproval(input), unreadable: getStateProblem(input) })
   );
 }
 
 /**
  * Applies observe-only mode. Proposals are still shown, but running a step is forbidden regardless of who approved it.
  */
-function whenObserved(ruling: PolicyDecision, { autonomy, phase }: StepPolicyInput): PolicyDecision {
+function applyObserveOnly(ruling: PolicyDecision, { autonomy, phase }: StepPolicyInput): PolicyDecision {
   if (autonomy !== 'observe' || ruling.kind === 'read' || ruling.kind === 'forbidden') return ruling;
   const kind = phase === 'remediating' || phase === 'undoing' ? 'forbidden' : ruling.kind;
-  return say(kind, 'MEDIC_POLICY_OBSERVE', `this subject is only observed, nothing runs; else: ${ruling.reason}`);
+  return createDecision(kind, 'MEDIC_POLICY_OBSERVE', `this subject is only observed, nothing runs; else: ${ruling.reason}`);
 }
 
-function refused({ worst: verdict, code }: Classification): PolicyDecision | null {
+function checkForbidden({ worst: verdict, code }: Classification): PolicyDecision | null {
   if (verdict.kind !== 'self' && verdict.kind !== 'forbidden') return null;
-  return say('forbidden', code ?? 'MEDIC_POLICY_FORBIDDEN', verdict.reason);
+  return createDecision('forbidden', code ?? 'MEDIC_POLICY_FORBIDDEN', verdict.reason);
 }
 
-const reads = ({ worst: verdict }: Classification): PolicyDecision | null =>
+const checkReadOnly = ({ worst: verdict }: Classification): PolicyDecision | null =>
   verdict.kind === 'read' ? { kind: 'read', reason: 'it only reads' } : null;
 
 /** Explains why a call is not read-only. A query that needs approval can still be proposed as a step. */
-const whyNoRead = (found: Classification): string =>
+const explainNotReadOnly = (found: Classification): string =>
   found.worst.kind === 'mutate' && found.worst.query
     ? `it is a query that needs approval (${found.worst.query}): propose it as a step`
-    : `it is no read: ${changing(found)}`;
+    : `it is no read: ${formatMutatingParts(found)}`;
 
-const changing = ({ parts }: Classification): string =>
+const formatMutatingParts = ({ parts }: Classification): string =>
   parts.flatMap((part) => (part.class.kind === 'read' ? [] : [`\`${part.text}\``])).join(', ');
 
-function outOfPhase({ phase }: StepPolicyInput): PolicyDecision | null {
-  return ACTING.includes(phase) ? null : say('forbidden', 'MEDIC_POLICY_PHASE', `while ${phase} only reads run`);
+function checkPhase({ phase }: StepPolicyInput): PolicyDecision | null {
+  return ACTION_PHASES.includes(phase) ? null : createDecision('forbidden', 'MEDIC_POLICY_PHASE', `while ${phase} only reads run`);
 }
 
 /** Requires approval for a restricted query. A query changes nothing, so the cluster state is irrelevant to it. */
@@ -179,12 +179,12 @@ const checkRestrictedQuery = (verdict: CommandClass): PolicyDecision | null =>
  * Checks the action's precondition. A restorative step must have one, because it relies on the process status that the
  * host reports.
  */
-function precondition(verdict: CommandClass, { precondition: judged }: StepPolicyInput): PolicyDecision | null {
+function checkPrecondition(verdict: CommandClass, { precondition: judged }: StepPolicyInput): PolicyDecision | null {
   const code = 'MEDIC_POLICY_PRECONDITION';
-  if (judged?.verdict === 'no') return say('forbidden', code, judged.reason);
-  if (judged?.verdict === 'unknown') return say('unproven', code, judged.reason);
+  if (judged?.verdict === 'no') return createDecision('forbidden', code, judged.reason);
+  if (judged?.verdict === 'unknown') return createDecision('unproven', code, judged.reason);
   if (judged || !isRestorative(verdict)) return null;
-  return say('unproven', code, 'the host does not say that its target is dead or frozen');
+  return createDecision('unproven', code, 'the host does not say that its target is dead or frozen');
 }
 
 const isRestorative = (verdict: CommandClass): boolean =>
@@ -194,36 +194,36 @@ const isRestorative = (verdict: CommandClass): boolean =>
  * Checks quorum against the members that the classifiers say are taken out of service, and against those assumed for a
  * part of unknown reach. Only the former can forbid the step.
  */
-function quorum(verdict: CommandClass, assumed: Influence, input: StepPolicyInput): PolicyDecision | null {
+function checkStepQuorum(verdict: CommandClass, assumed: Influence, input: StepPolicyInput): PolicyDecision | null {
   const declared = verdict.kind === 'mutate' ? verdict.influence : assumed;
   const answer = checkInfluenceQuorum(declared, input);
-  if (answer.kind === 'broken') return say('forbidden', 'MEDIC_POLICY_QUORUM', answer.reason);
-  const wide = declared.takesAway.find((target) => !liesWithin(target, input.cause.target, input.quorum));
+  if (answer.kind === 'broken') return createDecision('forbidden', 'MEDIC_POLICY_QUORUM', answer.reason);
+  const wide = declared.takesAway.find((target) => !isTargetWithin(target, input.cause.target, input.quorum));
   if (wide) {
     const reason = `it takes away ${wide}, which does not lie within ${input.cause.target}`;
-    return say('forbidden', 'MEDIC_POLICY_SCOPE', reason);
+    return createDecision('forbidden', 'MEDIC_POLICY_SCOPE', reason);
   }
   const worse = answer.kind === 'holds' ? checkInfluenceQuorum(assumed, input) : answer;
   if (worse.kind === 'holds') return null;
   const why = assumed.anything
     ? `only the run decides what it acts on, so it may be any member: ${worse.reason}`
     : worse.reason;
-  return say('unproven', 'MEDIC_POLICY_UNPROVEN', why);
+  return createDecision('unproven', 'MEDIC_POLICY_UNPROVEN', why);
 }
 
 const checkInfluenceQuorum = (influence: Influence, { quorum: picture, now, maxPictureAgeMs }: StepPolicyInput) =>
   checkQuorum({ picture, influence, now, maxPictureAgeMs });
 
-function tooWide({ touches }: Influence, { cause, quorum: picture }: StepPolicyInput): PolicyDecision | null {
-  const wide = touches.find((target) => !liesWithin(target, cause.target, picture));
+function checkBlastRadius({ touches }: Influence, { cause, quorum: picture }: StepPolicyInput): PolicyDecision | null {
+  const wide = touches.find((target) => !isTargetWithin(target, cause.target, picture));
   if (!wide) return null;
-  return say('needs-approval', 'MEDIC_POLICY_SCOPE', `it touches ${wide}, which does not lie within ${cause.target}`);
+  return createDecision('needs-approval', 'MEDIC_POLICY_SCOPE', `it touches ${wide}, which does not lie within ${cause.target}`);
 }
 
-const preApproval = ({ step, scope, policy }: StepPolicyInput) =>
-  policy.preApproved.find(({ action, agent }) => action === approvedAs(step.action) && agent === scope.agent) ?? null;
+const findPreApproval = ({ step, scope, policy }: StepPolicyInput) =>
+  policy.preApproved.find(({ action, agent }) => action === getPolicyActionName(step.action) && agent === scope.agent) ?? null;
 
-const unreadable = ({ quorum: picture, now, maxPictureAgeMs }: StepPolicyInput): string | null =>
-  whyUnreadable({ picture, now, maxPictureAgeMs });
+const getStateProblem = ({ quorum: picture, now, maxPictureAgeMs }: StepPolicyInput): string | null =>
+  getUnreliableStateReason({ picture, now, maxPictureAgeMs });
 
-const say = (kind: PolicyDecisionKind, code: ErrorCode, reason: string): PolicyDecision => ({ kind, code, reason });
+const createDecision = (kind: PolicyDecisionKind, code: ErrorCode, reason: string): PolicyDecision => ({ kind, code, reason });

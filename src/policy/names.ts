@@ -7,12 +7,12 @@ import type { CommandClass } from './row.js';
  * Translates member aliases into the names used in the cluster state. A classifier sees only the call, and an API may
  * use a different name for a member. Unrecognized names are left unchanged.
  */
-export function inOwnNames(found: Classification, { members }: QuorumState): Classification {
+export function resolveMemberAliases(found: Classification, { members }: QuorumState): Classification {
   const own = new Map(members.flatMap(({ id, aka = [] }) => aka.map((other): [Target, Target] => [other, id])));
-  return own.size === 0 ? found : { ...found, worst: renamed(found.worst, own) };
+  return own.size === 0 ? found : { ...found, worst: renameTargets(found.worst, own) };
 }
 
-function renamed(verdict: CommandClass, own: ReadonlyMap<Target, Target>): CommandClass {
+function renameTargets(verdict: CommandClass, own: ReadonlyMap<Target, Target>): CommandClass {
   if (verdict.kind !== 'mutate') return verdict;
   const named = (targets: readonly Target[]) => targets.map((target) => own.get(target) ?? target);
   const { influence } = verdict;

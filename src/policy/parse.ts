@@ -1,6 +1,6 @@
 import { parse } from 'unbash';
 import type { Refusal } from './shell/text.js';
-import { type Doubt, type FlatArgv, flattenScript } from './shell/walk.js';
+import { type ParseRejection, type FlatArgv, flattenScript } from './shell/walk.js';
 
 /** Every argv that a command line would run, and any reasons to refuse it. */
 export interface ParsedCommand {
@@ -8,7 +8,7 @@ export interface ParsedCommand {
   /** Empty if the command list is known to be complete. Any refusal makes the command `forbidden`. */
   readonly refusals: readonly Refusal[];
   /** Reasons that an otherwise read-only command line needs approval. */
-  readonly doubts: readonly Doubt[];
+  readonly doubts: readonly ParseRejection[];
 }
 
 /**
@@ -20,7 +20,7 @@ export interface ParsedCommand {
  * run or redefine something outside the list. A refused command may still list what was found, for display.
  */
 export function parseCommand(command: string): ParsedCommand {
-  const out = { commands: [] as FlatArgv[], refusals: [] as Refusal[], doubts: [] as Doubt[] };
+  const out = { commands: [] as FlatArgv[], refusals: [] as Refusal[], doubts: [] as ParseRejection[] };
   flattenScript(command, { shell: 'bash', where: [], depth: 0, isShared: false, times: 1 }, out);
   if (out.refusals.length === 0 && parse(command).commands.length === 0) {
     out.refusals.push({ code: 'MEDIC_POLICY_PARSE', reason: 'it holds no command' });

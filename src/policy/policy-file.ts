@@ -8,7 +8,7 @@ export type Autonomy = (typeof AUTONOMY)[number];
  *
  * @param wished - The subject's level in medic.yaml, if one is set.
  */
-export const lowest = (granted: Autonomy, wished: Autonomy | undefined): Autonomy =>
+export const getEffectiveAutonomy = (granted: Autonomy, wished: Autonomy | undefined): Autonomy =>
   wished !== undefined && AUTONOMY.indexOf(wished) < AUTONOMY.indexOf(granted) ? wished : granted;
 
 /** The version-controlled policy for one environment, as the policy engine uses it. The loader builds it from YAML. */

@@ -37,7 +37,7 @@ export interface Member {
 }
 
 /** A summary of groups that are too numerous to list. None of them has a voter that is down or lagging. */
-export interface AlikeGroups {
+export interface GroupSummary {
   /** Display name, such as `each of 200000 regions`. */
   readonly id: string;
   /** Members that may vote in these groups. */
@@ -53,7 +53,7 @@ export interface QuorumState {
   readonly groups: readonly Group[];
   readonly members: readonly Member[];
   /** Omitted if every group is listed. */
-  readonly alike?: AlikeGroups;
+  readonly alike?: GroupSummary;
   /** Members whose groups are unknown, and the reason. This only affects steps that take one of them out of service. */
   readonly unlisted?: { readonly of: readonly Target[]; readonly why: string };
   /** Reason that the cluster state may be incomplete (`PD unreadable: ...`), or `null` if it is complete. */

@@ -1,10 +1,10 @@
-import { between, type Instant, type Target } from '../domain/ids.js';
+import { msBetween, type Instant, type Target } from '../domain/ids.js';
 import type { Verdict } from '../domain/monitor/reading.js';
-import { actedOn, impairedElsewhere } from './impaired.js';
+import { listAffectedMembers, listOtherImpairedMembers } from './impaired.js';
 import type { Group, QuorumState } from './quorum-picture.js';
 import type { Influence } from './row.js';
 
-export interface QuorumQuestion {
+export interface QuorumInput {
   readonly picture: QuorumState;
   readonly influence: Influence;
   readonly now: Instant;
@@ -15,7 +15,7 @@ export interface QuorumQuestion {
 /**
  * Result of the quorum check. `unproven` means that the facts show neither that the step is unsafe nor that it is safe.
  */
-export type QuorumAnswer = { readonly kind: 'holds' | 'broken' | 'unproven'; readonly reason: string };
+export type QuorumResult = { readonly kind: 'holds' | 'broken' | 'unproven'; readonly reason: string };
 
 /**
  * Checks that every group would keep its majority and that no other member is impaired. It works on abstract groups and
@@ -24,32 +24,32 @@ export type QuorumAnswer = { readonly kind: 'holds' | 'broken' | 'unproven'; rea
  *
  * @returns The result. For `broken`, the reason is a counter-example for the refusal message.
  */
-export function checkQuorum(question: QuorumQuestion): QuorumAnswer {
+export function checkQuorum(question: QuorumInput): QuorumResult {
   const { picture, influence } = question;
-  const unreadable = whyUnreadable(question);
+  const unreadable = getUnreliableStateReason(question);
   if (unreadable) return { kind: 'unproven', reason: unreadable };
   const stranger = influence.takesAway.find((target) => !picture.members.some(({ id }) => id === target));
   if (stranger)
     return { kind: 'unproven', reason: `the cluster state has no member ${stranger}, which would be taken away` };
   const { takesAway } = influence;
-  const unlisted = whyUnlisted(picture, takesAway);
+  const unlisted = getUnlistedReason(picture, takesAway);
   if (!unlisted && isAtFullStrength(picture) && takesAway.length <= 1 && canLoseOne(picture, takesAway)) {
     return { kind: 'holds', reason: 'nothing is impaired and every group is at full strength' };
   }
   const objections = [
     unlisted === null ? null : { kind: 'unproven' as const, reason: unlisted },
-    worstGroup(picture, takesAway),
-    worstAlike(picture, takesAway),
-    secondMember(picture, influence),
+    checkListedGroups(picture, takesAway),
+    checkSummarizedGroups(picture, takesAway),
+    checkOneMemberAtATime(picture, influence),
   ].filter((o) => o !== null);
   const objection = objections.find(({ kind }) => kind === 'broken') ?? objections[0];
   return objection ?? { kind: 'holds', reason: 'every group keeps its majority' };
 }
 
 /** Returns the reason that the cluster state is unreliable (incomplete or too old), or `null` if it is reliable. */
-export function whyUnreadable({ picture, now, maxPictureAgeMs }: Omit<QuorumQuestion, 'influence'>): string | null {
+export function getUnreliableStateReason({ picture, now, maxPictureAgeMs }: Omit<QuorumInput, 'influence'>): string | null {
   if (picture.gap) return picture.gap;
-  const ageMs = between(picture.observedAt, now);
+  const ageMs = msBetween(picture.observedAt, now);
   if (Number.isNaN(ageMs)) return 'the age of the cluster state is unknown';
   if (ageMs > maxPictureAgeMs) return `the cluster state is ${ageMs} ms old, more than ${maxPictureAgeMs} ms`;
   return ageMs < -maxPictureAgeMs ? `the cluster state is ${-ageMs} ms ahead of the clock` : null;
@@ -59,7 +59,7 @@ export function whyUnreadable({ picture, now, maxPictureAgeMs }: Omit<QuorumQues
  * Returns the reason that the victims' groups are unknown, or `null` if they are all listed. A step without victims
  * needs no group list.
  */
-export const whyUnlisted = ({ unlisted }: QuorumState, victims: readonly Target[]): string | null =>
+export const getUnlistedReason = ({ unlisted }: QuorumState, victims: readonly Target[]): string | null =>
   unlisted && victims.some((victim) => unlisted.of.includes(victim)) ? unlisted.why : null;
 
 /** The quorum margin of a group: how many live voters it has to spare. */
@@ -78,15 +78,15 @@ export interface Margin {
  * Returns the margin of the group that is closest to losing its majority once `victims` are removed, or `null` if there
  * are no groups.
  */
-export function tightest(picture: QuorumState, victims: readonly Target[]): Margin | null {
-  const isLive = liveness(picture, victims);
+export function findTightestMargin(picture: QuorumState, victims: readonly Target[]): Margin | null {
+  const isLive = createLivenessCheck(picture, victims);
   const margins = picture.groups.map((group) => {
     const verdicts = group.voters.map((voter) => isLive(group, voter));
     const live = verdicts.filter((verdict) => verdict === 'yes').length;
     const unknown = verdicts.filter((verdict) => verdict === 'unknown').length;
     return { group: group.id, live, unknown, voters: verdicts.length, need: group.need, spare: live - group.need };
   });
-  return [...margins, ...marginOfAlike(picture, victims)].reduce<Margin | null>(
+  return [...margins, ...getSummaryMargin(picture, victims)].reduce<Margin | null>(
     (least, one) => (least && least.spare <= one.spare ? least : one),
     null,
   );
@@ -96,7 +96,7 @@ export function tightest(picture: QuorumState, victims: readonly Target[]): Marg
  * Computes the worst-case margin of the summarized groups. All victims and all members of uncertain liveness may vote
  * in the same group.
  */
-function marginOfAlike({ alike, members }: QuorumState, victims: readonly Target[]): Margin[] {
+function getSummaryMargin({ alike, members }: QuorumState, victims: readonly Target[]): Margin[] {
   if (!alike) return [];
   const { id: group, of, voters, need } = alike;
   const lost = victims.filter((victim) => of.includes(victim)).length;
@@ -106,8 +106,8 @@ function marginOfAlike({ alike, members }: QuorumState, victims: readonly Target
   return [{ group, live, unknown, voters, need, spare: live - need }];
 }
 
-function worstAlike(picture: QuorumState, victims: readonly Target[]): QuorumAnswer | null {
-  const [margin] = victims.length === 0 ? [] : marginOfAlike(picture, victims);
+function checkSummarizedGroups(picture: QuorumState, victims: readonly Target[]): QuorumResult | null {
+  const [margin] = victims.length === 0 ? [] : getSummaryMargin(picture, victims);
   if (!margin || margin.spare >= 0 || !victims.some((victim) => picture.alike?.of.includes(victim))) return null;
   const { group, live, unknown, voters, need } = margin;
   const reason = `${group} needs ${need} of at least ${voters} voters, and ${live} would stay for certain`;
@@ -122,44 +122,44 @@ const canLoseOne = ({ groups, alike }: QuorumState, victims: readonly Target[]):
   (!alike || alike.voters - victims.filter((v) => alike.of.includes(v)).length >= alike.need) &&
   groups.every(({ voters, need }) => voters.length - voters.filter((v) => victims.includes(v)).length >= need);
 
-type IsLive = (group: Group, voter: Target) => Verdict;
+type LivenessCheck = (group: Group, voter: Target) => Verdict;
 
 /** Returns a function that checks whether a voter would count once the victims are removed. */
-function liveness({ members }: QuorumState, victims: readonly Target[]): IsLive {
+function createLivenessCheck({ members }: QuorumState, victims: readonly Target[]): LivenessCheck {
   const alive = new Map(members.map((member) => [member.id, member.alive]));
   const gone = new Set(victims);
   return ({ behind }, voter) => (gone.has(voter) || behind.includes(voter) ? 'no' : (alive.get(voter) ?? 'unknown'));
 }
 
 /** Finds a group that would certainly lose its majority or, failing that, one that might. */
-function worstGroup(picture: QuorumState, victims: readonly Target[]): QuorumAnswer | null {
+function checkListedGroups(picture: QuorumState, victims: readonly Target[]): QuorumResult | null {
   if (victims.length === 0) return null;
-  const isLive = liveness(picture, victims);
+  const isLive = createLivenessCheck(picture, victims);
   const count = (group: Group, verdicts: readonly Verdict[]): number =>
     group.voters.filter((voter) => verdicts.includes(isLive(group, voter))).length;
   const lost = picture.groups.find((group) => count(group, ['yes', 'unknown']) < group.need);
   const doubtful = lost ?? picture.groups.find((group) => count(group, ['yes']) < group.need);
   if (!doubtful) return null;
-  const reason = counterExample({ picture, group: doubtful, victims, stay: count(doubtful, ['yes']) });
+  const reason = describeMajorityLoss({ picture, group: doubtful, victims, stay: count(doubtful, ['yes']) });
   return { kind: lost ? 'broken' : 'unproven', reason };
 }
 
-interface Loss {
+interface MajorityLoss {
   readonly picture: QuorumState;
   readonly group: Group;
   readonly victims: readonly Target[];
   readonly stay: number;
 }
 
-function counterExample({ picture, group, victims, stay }: Loss): string {
-  const isLive = liveness(picture, victims);
+function describeMajorityLoss({ picture, group, victims, stay }: MajorityLoss): string {
+  const isLive = createLivenessCheck(picture, victims);
   const dead = group.voters.filter((voter) => !victims.includes(voter) && isLive(group, voter) !== 'yes');
-  const others = dead.map((voter) => whyNotLive(picture, group, voter)).join(', ');
+  const others = dead.map((voter) => explainNotLive(picture, group, voter)).join(', ');
   const stays = `so ${stay} would stay`;
   return `group ${group.id} needs ${group.need} of {${group.voters.join(', ')}}; ${others ? `${others}, ` : ''}${stays}`;
 }
 
-function whyNotLive({ members }: QuorumState, { behind }: Group, voter: Target): string {
+function explainNotLive({ members }: QuorumState, { behind }: Group, voter: Target): string {
   const member = members.find(({ id }) => id === voter);
   if (!member) return `${voter} is not in the cluster state`;
   if (member.impaired) return prefixMemberName(voter, member.impaired);
@@ -171,12 +171,12 @@ function whyNotLive({ members }: QuorumState, { behind }: Group, voter: Target):
 const prefixMemberName = (member: Target, words: string): string => (words.includes(member) ? words : `${member} is ${words}`);
 
 /** Enforces one member at a time. No other member may be touched while one is impaired. */
-function secondMember(picture: QuorumState, influence: Influence): QuorumAnswer | null {
-  const acted = actedOn(picture, influence);
+function checkOneMemberAtATime(picture: QuorumState, influence: Influence): QuorumResult | null {
+  const acted = listAffectedMembers(picture, influence);
   if (influence.takesAway.length > 1) {
     return { kind: 'broken', reason: `it takes away ${influence.takesAway.join(' and ')} at once; one at a time` };
   }
-  const elsewhere = impairedElsewhere(picture, acted);
+  const elsewhere = listOtherImpairedMembers(picture, acted);
   const other = elsewhere.find(({ certain }) => certain) ?? elsewhere[0];
   if (acted.length === 0 || !other) return null;
   const reason = `${prefixMemberName(other.id, other.words)}; ${acted.join(' and ')} must wait until it is back`;

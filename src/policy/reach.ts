@@ -28,9 +28,9 @@ const distinct = (targets: readonly Target[]): Target[] => [...new Set(targets)]
  * restart tikv-10`.
  */
 const isNamedIn = (texts: readonly string[], { id, aka = [] }: Member): boolean =>
-  [id, ...aka].some((name) => texts.some((text) => holds(text, name)));
+  [id, ...aka].some((name) => texts.some((text) => containsWholeWord(text, name)));
 
-function holds(text: string, name: string): boolean {
+function containsWholeWord(text: string, name: string): boolean {
   for (let at = text.indexOf(name); at >= 0; at = text.indexOf(name, at + 1))
     if (!/[\w-]/.test(`${text.charAt(at - 1)}${text.charAt(at + name.length)}`)) return true;
   return false;

@@ -64,7 +64,7 @@ export type CommandClass =
 export const READ: CommandClass = { kind: 'read' };
 
 /** A query that needs approval. */
-export const query = (why: string): Mutation => ({
+export const restrictedQuery = (why: string): Mutation => ({
   kind: 'mutate',
   influence: { touches: [], takesAway: [] },
   reversible: true,

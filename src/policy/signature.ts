@@ -1,5 +1,5 @@
 import { createPublicKey, type KeyObject, sign, verify } from 'node:crypto';
-import { type Purpose, type Said, signedText } from '../domain/approval/approval.js';
+import { type SignaturePurpose, type UserMessage, buildTextToSign } from '../domain/approval/approval.js';
 
 /** Format of a public key in medic.yaml: `ed25519:` followed by 32 bytes in base64url. */
 export const PUBLIC_KEY = /^ed25519:[A-Za-z0-9_-]{43}$/;
@@ -8,28 +8,28 @@ const PREFIX = 'ed25519:';
 const SIGNATURE = /^[A-Za-z0-9_-]{86}$/;
 
 /** A message to sign, and its context. For a ticket, `run` is the workflow run that made the request. */
-export interface Signing<S extends Said = Said> {
+export interface SigningInput<S extends UserMessage = UserMessage> {
   /** Defaults to `decision`. */
-  readonly purpose?: Purpose;
+  readonly purpose?: SignaturePurpose;
   readonly run: string;
   readonly answer: S;
 }
 
 /** Returns the answer with a signature made by a private ed25519 key. */
-export function signed<S extends Said>(signing: Signing<S> & { readonly key: KeyObject }): S {
+export function signMessage<S extends UserMessage>(signing: SigningInput<S> & { readonly key: KeyObject }): S {
   const { purpose = 'decision', run, answer, key } = signing;
-  const bytes = sign(null, Buffer.from(signedText(purpose, run, answer)), key);
+  const bytes = sign(null, Buffer.from(buildTextToSign(purpose, run, answer)), key);
   return { ...answer, signature: bytes.toString('base64url') };
 }
 
 /**
  * Checks whether this exact answer, in this exact run, was signed by the owner of a key from medic.yaml. Never throws.
  */
-export function isSignedBy({ purpose = 'decision', run, answer, key }: Signing & { readonly key: string }): boolean {
+export function isSignedBy({ purpose = 'decision', run, answer, key }: SigningInput & { readonly key: string }): boolean {
   const signature = decodeSignature(answer.signature ?? '');
   const publicKey = toPublicKey(key);
   if (!signature || !publicKey) return false;
-  return verify(null, Buffer.from(signedText(purpose, run, answer)), publicKey, signature);
+  return verify(null, Buffer.from(buildTextToSign(purpose, run, answer)), publicKey, signature);
 }
 
 /** Returns the public key for a private key, in the format used in medic.yaml. */

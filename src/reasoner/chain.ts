@@ -15,16 +15,16 @@ export interface ChainDeps {
    * Models that exhausted their attempts, by name. They are skipped for a cooldown period, across all turns and
    * tickets.
    */
-  readonly resting: Map<string, Rest>;
+  readonly resting: Map<string, Cooldown>;
   readonly now: () => number;
 }
 
-export interface Rest {
+export interface Cooldown {
   readonly untilMs: number;
   readonly words: string;
 }
 
-const REST_MS = 5 * 60_000;
+const COOLDOWN_MS = 5 * 60_000;
 
 /**
  * Creates a reasoner that tries the models in order and falls back to the rules. Each model gets a fixed number of
@@ -33,27 +33,27 @@ const REST_MS = 5 * 60_000;
  *
  * @throws ModelFailure `retry` while the current model has attempts left.
  */
-export function createChain(deps: ChainDeps): Reasoner {
+export function createReasonerChain(deps: ChainDeps): Reasoner {
   const { models, rules } = deps;
   return {
     name: models[0]?.name ?? rules.name,
     async reason(digest, tools) {
-      const unpaid = whyNothingMayBePaid(digest);
-      if (unpaid) return byRules(rules, { digest, tools, why: unpaid });
+      const unpaid = checkSpendingLimits(digest);
+      if (unpaid) return fallBackToRules(rules, { digest, tools, why: unpaid });
       const passed: string[] = [];
       for (const model of models) {
         const outcome = await tryModel(deps, model, { digest, tools });
         if (outcome.kind === 'thought') return withNotes(outcome.thought, passed);
-        if (outcome.kind === 'unpaid') return byRules(rules, { digest, tools, why: outcome.why });
+        if (outcome.kind === 'unpaid') return fallBackToRules(rules, { digest, tools, why: outcome.why });
         passed.push(outcome.why);
       }
-      return byRules(rules, { digest, tools, why: passed.join('; ') });
+      return fallBackToRules(rules, { digest, tools, why: passed.join('; ') });
     },
   };
 }
 
 /** Checks the ticket's own limits. The budget enforces the monthly and per-agent ceilings. */
-function whyNothingMayBePaid({ left }: ReasonerInput): string | null {
+function checkSpendingLimits({ left }: ReasonerInput): string | null {
   if (left.tokens <= 0) return "the ticket's limit of tokens is reached";
   return left.usd <= 0 ? "the ticket's limit of money is reached" : null;
 }
@@ -63,16 +63,16 @@ interface ReasonerRequest {
   readonly tools: ReasonerTools;
 }
 
-type Outcome =
+type ModelOutcome =
   | { readonly kind: 'thought'; readonly thought: ReasonerResult }
   /** Fall back to the next model. */
   | { readonly kind: 'passed'; readonly why: string }
   /** The budget allows no model to be called. */
   | { readonly kind: 'unpaid'; readonly why: string };
 
-async function tryModel(deps: ChainDeps, model: Reasoner, { digest, tools }: ReasonerRequest): Promise<Outcome> {
+async function tryModel(deps: ChainDeps, model: Reasoner, { digest, tools }: ReasonerRequest): Promise<ModelOutcome> {
   const { attempt } = tools;
-  const skipped = whySkipped(deps, model, attempt);
+  const skipped = getSkipReason(deps, model, attempt);
   if (skipped) return { kind: 'passed', why: skipped };
   try {
     const thought = await model.reason(digest, tools);
@@ -82,9 +82,9 @@ async function tryModel(deps: ChainDeps, model: Reasoner, { digest, tools }: Rea
     if (error instanceof BudgetRefusal) return { kind: 'unpaid', why: error.message };
     if (!(error instanceof ModelFailure)) throw error;
     attempt.failures.push({ model: model.name, kind: error.kind, words: error.message });
-    const why = whySkipped(deps, model, attempt);
+    const why = getSkipReason(deps, model, attempt);
     if (!why) throw error;
-    if (error.kind === 'retry') deps.resting.set(model.name, { untilMs: deps.now() + REST_MS, words: error.message });
+    if (error.kind === 'retry') deps.resting.set(model.name, { untilMs: deps.now() + COOLDOWN_MS, words: error.message });
     return { kind: 'passed', why };
   }
 }
@@ -92,7 +92,7 @@ async function tryModel(deps: ChainDeps, model: Reasoner, { digest, tools }: Rea
 /**
  * Returns the reason to skip a model: it has no attempts left in this turn, or it is in cooldown after an earlier one.
  */
-function whySkipped({ triesEach, resting, now }: ChainDeps, { name }: Reasoner, attempt: Attempt): string | null {
+function getSkipReason({ triesEach, resting, now }: ChainDeps, { name }: Reasoner, attempt: Attempt): string | null {
   const own = attempt.failures.filter(({ model }) => model === name);
   const last = own.at(-1);
   if (last?.kind === 'refusal') return `${name} declined: ${last.words}`;
@@ -103,7 +103,7 @@ function whySkipped({ triesEach, resting, now }: ChainDeps, { name }: Reasoner, 
   return rest && own.length === 0 && rest.untilMs > now() ? `${name} rests after failures: ${rest.words}` : null;
 }
 
-async function byRules(rules: Reasoner, { digest, tools, why }: ReasonerRequest & { readonly why: string }): Promise<ReasonerResult> {
+async function fallBackToRules(rules: Reasoner, { digest, tools, why }: ReasonerRequest & { readonly why: string }): Promise<ReasonerResult> {
   const thought = await rules.reason(digest, tools);
   const { calls } = tools.attempt;
   const paid = calls.length > 0 ? { calls, usage: sumModelUsage(calls) } : {};

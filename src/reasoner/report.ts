@@ -1,6 +1,6 @@
 import type { AgentReport } from '../domain/agents/agent-report.js';
 import type { Reasoner } from './reasoner.js';
-import { rulesSha } from './rules.js';
+import { hashRulesVersion } from './rules.js';
 
 /**
  * Creates the fallback reasoner for agent runs without a model. It only reports the findings of the agent's tools,
@@ -14,7 +14,7 @@ export function createReportReasoner(): Reasoner {
       const { summary } = JSON.parse(last ? await body(last.id) : '{}') as Partial<AgentReport>;
       return {
         nextStep: { kind: 'escalate', why: summary ?? 'nothing was examined' },
-        ...{ hypotheses: [], reasoner: 'rules', model: null, requestId: null, promptSha: rulesSha('report-1') },
+        ...{ hypotheses: [], reasoner: 'rules', model: null, requestId: null, promptSha: hashRulesVersion('report-1') },
         usage: { inputTokens: 0, outputTokens: 0, usd: 0 },
       };
     },

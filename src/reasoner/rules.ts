@@ -4,13 +4,13 @@ import type { ReasonerResult } from '../domain/diagnosis/next-step.js';
 import type { Violation } from '../domain/monitor/violation.js';
 import type { Subject } from '../subject/protocol.js';
 import type { Reasoner, ReasonerTools } from './reasoner.js';
-import { assess, toHypothesisUpdates } from './rules/board.js';
-import { concludeCalm, waitForClear } from './rules/calm.js';
-import { decide } from './rules/decide.js';
+import { assessCandidates, toHypothesisUpdates } from './rules/board.js';
+import { concludeIfHealthy, waitForClear } from './rules/calm.js';
+import { decideNextStep } from './rules/decide.js';
 import { type RepairCatalogue, selectHypothesesToQuery } from './rules/expected.js';
 import { gatherFacts } from './rules/facts.js';
 import { listCandidateQueries, planNextQueries } from './rules/looks.js';
-import { ruleThatMatches } from './rules/matching.js';
+import { findMatchingRule } from './rules/matching.js';
 
 /** The parts of a subject that the rule engine needs. */
 export type RuleSet<P> = Pick<Subject<P>, 'rules' | 'invariants' | 'rulesVersion' | 'playbooks'> & RepairCatalogue;
@@ -24,18 +24,18 @@ export type RuleSet<P> = Pick<Subject<P>, 'rules' | 'invariants' | 'rulesVersion
  * The body of the cluster state evidence must be the cluster state as JSON.
  */
 export function createRulesReasoner<P>(ruleSet: RuleSet<P>): Reasoner {
-  const promptSha = rulesSha(ruleSet.rulesVersion);
+  const promptSha = hashRulesVersion(ruleSet.rulesVersion);
   return {
     name: 'rules',
     async reason(digest, tools) {
-      const step = await think({ ruleSet, digest, tools });
+      const step = await runRules({ ruleSet, digest, tools });
       return { ...step, promptSha, ...NO_MODEL };
     },
   };
 }
 
 /** Returns the hash that identifies a version of the rules in histories, as a prompt hash identifies a prompt. */
-export const rulesSha = (version: string): string => createHash('sha256').update(`rules:${version}`).digest('hex');
+export const hashRulesVersion = (version: string): string => createHash('sha256').update(`rules:${version}`).digest('hex');
 
 const NO_MODEL = {
   reasoner: 'rules',
@@ -50,23 +50,23 @@ interface Turn<P> {
   readonly tools: ReasonerTools;
 }
 
-async function think<P>({ ruleSet, digest, tools }: Turn<P>): Promise<Pick<ReasonerResult, 'nextStep' | 'hypotheses'>> {
+async function runRules<P>({ ruleSet, digest, tools }: Turn<P>): Promise<Pick<ReasonerResult, 'nextStep' | 'hypotheses'>> {
   const picture = JSON.parse(await tools.body(digest.picture.evidence)) as P;
-  const calm = concludeCalm({ digest, checks: ruleSet.invariants, picture });
+  const calm = concludeIfHealthy({ digest, checks: ruleSet.invariants, picture });
   if (calm) return { nextStep: calm, hypotheses: [] };
 
   if (digest.violations.length > 0 && digest.violations.every(({ unknown }) => unknown))
     return { nextStep: { kind: 'escalate', why: describeUnknownChecks(digest) }, hypotheses: [] };
 
-  const followed = ruleThatMatches(ruleSet.rules, getSymptoms(digest));
+  const followed = findMatchingRule(ruleSet.rules, getSymptoms(digest));
   if (!followed) return { nextStep: { kind: 'escalate', why: describeNoMatchingRule(digest) }, hypotheses: [] };
   const suspects = followed.rule.suspects(followed.target, picture);
   const facts = await gatherFacts({ digest, picture, calls: listCandidateQueries(suspects), body: tools.body });
-  const board = assess(suspects, facts);
+  const board = assessCandidates(suspects, facts);
   const step =
     planNextQueries({ digest, board: selectHypothesesToQuery(board, digest.expects, ruleSet) }) ??
     waitForClear({ digest, checks: ruleSet.invariants, picture, board }) ??
-    decide({ digest, board, target: followed.target, playbooks: ruleSet.playbooks ?? [] });
+    decideNextStep({ digest, board, target: followed.target, playbooks: ruleSet.playbooks ?? [] });
   // Do not escalate until every available query has been run.
   const nextStep = step.kind === 'escalate' ? (planNextQueries({ digest, board }) ?? step) : step;
   return { nextStep, hypotheses: toHypothesisUpdates(board, digest) };

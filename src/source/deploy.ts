@@ -1,4 +1,4 @@
-import { between, type Instant } from '../domain/ids.js';
+import { msBetween, type Instant } from '../domain/ids.js';
 
 /** A period during which Medic observed one revision running. */
 export interface Deploy {
@@ -16,9 +16,9 @@ export interface Deploy {
 /** Maximum number of deploys stored. Older ones are dropped. */
 const MAX_DEPLOYS = 20;
 /** Maximum healthy time credited between two samples. Health during a longer gap is unknown. */
-const LONGEST_STEP_MS = 60_000;
+const MAX_SAMPLE_GAP_MS = 60_000;
 
-export interface Seen {
+export interface DeployObservation {
   readonly at: Instant;
   /** All running revisions. There are several while a deploy is in progress or has stopped halfway. */
   readonly revisions: readonly string[];
@@ -30,24 +30,24 @@ export interface Seen {
  * Updates the chronological list of deploys with one observation. A revision that returns after another one counts as a
  * new deploy.
  */
-export function noteDeploys(deploys: readonly Deploy[], { at, revisions, isWell }: Seen): readonly Deploy[] {
-  const before = running(deploys);
+export function updateDeploys(deploys: readonly Deploy[], { at, revisions, isWell }: DeployObservation): readonly Deploy[] {
+  const before = listRunningDeploys(deploys);
   const goesOn = (deploy: Deploy) => before.includes(deploy) && revisions.includes(deploy.revision);
   const begun = revisions.filter((revision) => !before.some((deploy) => deploy.revision === revision));
   return [
-    ...deploys.map((deploy) => (goesOn(deploy) ? lengthened(deploy, { at, isWell }) : deploy)),
+    ...deploys.map((deploy) => (goesOn(deploy) ? extendDeploy(deploy, { at, isWell }) : deploy)),
     ...begun.map((revision) => ({ revision, from: at, until: at, wellMs: 0, wellAt: isWell ? at : null })),
   ].slice(-MAX_DEPLOYS);
 }
 
-function lengthened(deploy: Deploy, { at, isWell }: Pick<Seen, 'at' | 'isWell'>): Deploy {
+function extendDeploy(deploy: Deploy, { at, isWell }: Pick<DeployObservation, 'at' | 'isWell'>): Deploy {
   if (!isWell) return { ...deploy, until: at };
-  const sinceMs = deploy.wellAt === deploy.until ? Math.min(between(deploy.until, at), LONGEST_STEP_MS) : 0;
+  const sinceMs = deploy.wellAt === deploy.until ? Math.min(msBetween(deploy.until, at), MAX_SAMPLE_GAP_MS) : 0;
   return { ...deploy, until: at, wellAt: at, wellMs: deploy.wellMs + sinceMs };
 }
 
 /** Returns the deploys that were running at the last observation. */
-export function running(deploys: readonly Deploy[]): readonly Deploy[] {
+export function listRunningDeploys(deploys: readonly Deploy[]): readonly Deploy[] {
   const last = deploys
     .map(({ until }) => until)
     .sort()

@@ -1,48 +1,48 @@
-import { between, type Instant } from '../domain/ids.js';
+import { msBetween, type Instant } from '../domain/ids.js';
 import type { Reading } from '../domain/monitor/reading.js';
 import type { SourceSettings } from '../subject/settings.js';
-import { type Deploy, running } from './deploy.js';
+import { type Deploy, listRunningDeploys } from './deploy.js';
 
 /** Deployment data in the cluster state of a subject whose source is configured. */
-export interface Deployed {
+export interface DeploymentState {
   /** Full hashes of the running revisions. There are several while a deploy is in progress. */
   readonly running: Reading<readonly string[]>;
   /** Deploy history, newest last. */
   readonly deploys: readonly Deploy[];
   /** Files that differ between the last good revision and the newer one. */
-  readonly changed: Changed | null;
+  readonly changed: ChangedFiles | null;
   /** Time for which a revision must run healthily to count as good. */
   readonly provenMs: number;
   readonly source: SourceSettings;
 }
 
 /** Paths in the repository. Long lists are truncated. */
-export interface Changed {
+export interface ChangedFiles {
   readonly configuration: readonly string[];
   readonly schema: readonly string[];
 }
 
 /** The cluster state of a subject whose source is configured. */
-export interface WithDeployed {
-  readonly deployed?: Deployed;
+export interface WithDeploymentState {
+  readonly deployed?: DeploymentState;
 }
 
 /** The newest running revision and the last good one before it. */
-export interface Change {
+export interface RevisionChange {
   readonly good: Deploy;
   readonly now: Deploy;
 }
 
 /** Healthy running time after which the current revision itself becomes the last good one. */
-const SERVED_WELL_MS = 60 * 60_000;
+const KNOWN_GOOD_AFTER_MS = 60 * 60_000;
 
 /**
  * Returns the most recent change of revision. Returns `null` if the running revision has been healthy for a long time,
  * or no earlier good revision is known.
  */
-export function getRevisionChange({ deploys, provenMs }: Pick<Deployed, 'deploys' | 'provenMs'>): Change | null {
-  const now = running(deploys).at(-1);
-  if (!now || now.wellMs >= SERVED_WELL_MS) return null;
+export function getRevisionChange({ deploys, provenMs }: Pick<DeploymentState, 'deploys' | 'provenMs'>): RevisionChange | null {
+  const now = listRunningDeploys(deploys).at(-1);
+  if (!now || now.wellMs >= KNOWN_GOOD_AFTER_MS) return null;
   const good = deploys
     .slice(0, deploys.indexOf(now))
     .findLast(({ revision, wellMs }) => revision !== now.revision && wellMs >= provenMs);
@@ -52,10 +52,10 @@ export function getRevisionChange({ deploys, provenMs }: Pick<Deployed, 'deploys
 /**
  * Returns the time at which the problem began if the good revision was still running then, or `null` if it began later.
  */
-export function brokenBefore({ good }: Change, provenMs: number): Instant | null {
+export function getPreDeployFailureTime({ good }: RevisionChange, provenMs: number): Instant | null {
   // Allow a margin, because a new revision can cause harm between two polls, before it is seen running.
-  return good.wellAt !== null && between(good.wellAt, good.until) > 2 * provenMs ? good.wellAt : null;
+  return good.wellAt !== null && msBetween(good.wellAt, good.until) > 2 * provenMs ? good.wellAt : null;
 }
 
 /** Abbreviates a revision for messages and commands. */
-export const short = (revision: string): string => revision.slice(0, 12);
+export const shortenRevision = (revision: string): string => revision.slice(0, 12);

@@ -1,14 +1,14 @@
 import { MedicError } from '../domain/errors.js';
-import { type Host, NOTHING_RAN } from '../host/host.js';
+import { type Host, EMPTY_OUTCOME } from '../host/host.js';
 import { createLocalHost } from '../host/local.js';
 import { SOURCE_HOST } from '../policy/readers/git.js';
-import { openView, type View } from './view.js';
+import { openRepositoryView, type RepositoryView } from './view.js';
 
 /**
  * Environment that adds to the view's isolation. It disables machine-wide configuration, prompts, file writes and
  * network access.
  */
-const QUIET = {
+const ISOLATED_GIT_ENV = {
   GIT_CONFIG_NOSYSTEM: '1',
   GIT_CONFIG_GLOBAL: '/dev/null',
   GIT_ATTR_NOSYSTEM: '1',
@@ -32,11 +32,11 @@ export interface GitHostOptions {
  * failed outcome, and is picked up if it appears later.
  */
 export function createGitHost({ repository, dir, path }: GitHostOptions): Host {
-  const host = createLocalHost({ name: SOURCE_HOST, path, cwd: dir, env: { ...QUIET, GIT_DIR: dir } });
-  let view: Promise<View> | null = null;
+  const host = createLocalHost({ name: SOURCE_HOST, path, cwd: dir, env: { ...ISOLATED_GIT_ENV, GIT_DIR: dir } });
+  let view: Promise<RepositoryView> | null = null;
   const ready = async (): Promise<string | null> => {
     try {
-      view ??= openView(repository, dir);
+      view ??= openRepositoryView(repository, dir);
       await (await view).refresh();
       return null;
     } catch (error) {
@@ -48,7 +48,7 @@ export function createGitHost({ repository, dir, path }: GitHostOptions): Host {
     name: SOURCE_HOST,
     async run(request, signal) {
       const failure = await ready();
-      return failure === null ? host.run(request, signal) : { ...NOTHING_RAN, failure };
+      return failure === null ? host.run(request, signal) : { ...EMPTY_OUTCOME, failure };
     },
   };
 }

@@ -1,28 +1,28 @@
-import { isWhole } from '../domain/monitor/violation.js';
-import type { WatchTimes } from '../domain/profile.js';
-import { type Host, NOTHING_RAN } from '../host/host.js';
+import { isFullyEvaluated } from '../domain/monitor/violation.js';
+import type { WatchTimings } from '../domain/profile.js';
+import { type Host, EMPTY_OUTCOME } from '../host/host.js';
 import { createOwnHost, OWN_HOST } from '../host/own-host.js';
 import { SOURCE_HOST } from '../policy/readers/git.js';
 import type { Subject, SubjectObserver } from '../subject/protocol.js';
 import type { SourceSettings } from '../subject/settings.js';
-import type { Memory, OpenSubject } from '../subject/type.js';
+import type { SubjectStateStore, OpenSubject } from '../subject/type.js';
 import { createGitHost } from './git-host.js';
-import { createPatches } from './patches.js';
+import { createPatchTester } from './patches.js';
 import { withSource } from './subject.js';
 import { type DeployWatch, watchDeploys } from './watch-deploys.js';
 
 export interface SourceDeps {
   /** Folder for Medic's view of the repository. */
   readonly dir: string;
-  readonly memory: Memory;
-  readonly watch: Pick<WatchTimes, 'proofWindowMs' | 'sampleMs'>;
+  readonly memory: SubjectStateStore;
+  readonly watch: Pick<WatchTimings, 'proofWindowMs' | 'sampleMs'>;
   readonly env: Readonly<Record<string, string | undefined>>;
   readonly warn: (why: string) => void;
   readonly now: () => number;
 }
 
 /** Number of sample intervals between polls of the running revision while there is no ticket. */
-const SAMPLES_APART = 3;
+const POLL_INTERVAL_SAMPLES = 3;
 
 /**
  * Attaches a source repository to a subject. Each cluster state then includes the running revisions, and the repository
@@ -32,41 +32,41 @@ export async function openSource(open: OpenSubject, source: SourceSettings, deps
   const { dir, env, watch } = deps;
   const { on = OWN_HOST, repository } = source;
   const git = createGitHost({ repository, dir, path: env.PATH || '/usr/bin:/bin' });
-  const host = on === OWN_HOST ? createOwnHost({ env }) : (open.hosts.get(on) ?? noHost(on));
+  const host = on === OWN_HOST ? createOwnHost({ env }) : (open.hosts.get(on) ?? createUnreachableHost(on));
   const deploys = await watchDeploys({
     ...{ ...deps, source, places: { host, git } },
-    ...{ provenMs: watch.proofWindowMs, everyMs: SAMPLES_APART * watch.sampleMs },
+    ...{ provenMs: watch.proofWindowMs, everyMs: POLL_INTERVAL_SAMPLES * watch.sampleMs },
   });
   return {
     ...open,
     hosts: new Map([...open.hosts, [on, host], [SOURCE_HOST, git]]),
-    eyes: { ...open.eyes, observe: seeing(open, deploys) },
+    eyes: { ...open.eyes, observe: observeWithDeploys(open, deploys) },
     subject: withSource(open.subject, source.deploy),
-    patches: createPatches({ source, git, env }),
+    patches: createPatchTester({ source, git, env }),
   };
 }
 
-const noHost = (name: string): Host => ({
+const createUnreachableHost = (name: string): Host => ({
   name,
-  run: async () => ({ ...NOTHING_RAN, failure: `medic.yaml gives no way to ${name}` }),
+  run: async () => ({ ...EMPTY_OUTCOME, failure: `medic.yaml gives no way to ${name}` }),
 });
 
-const seeing =
+const observeWithDeploys =
   ({ subject, eyes }: OpenSubject, deploys: DeployWatch): SubjectObserver<unknown>['observe'] =>
   async (tier, signal, proving) => {
     const [picture] = await Promise.all([
       eyes.observe(tier, signal, proving),
       deploys.ask(tier === 'placement' ? 'now' : 'usual'),
     ]);
-    return { ...(picture as object), deployed: await deploys.note(isWell(subject, picture)) };
+    return { ...(picture as object), deployed: await deploys.note(isSubjectHealthy(subject, picture)) };
   };
 
 /**
  * Checks whether the subject is healthy. Returns `null` if nothing is known to be broken but some checks could not be
  * evaluated.
  */
-function isWell({ invariants }: Subject<unknown>, picture: unknown): boolean | null {
+function isSubjectHealthy({ invariants }: Subject<unknown>, picture: unknown): boolean | null {
   const checks = invariants.filter(({ use }) => use === 'files').map((invariant) => invariant.check(picture));
   if (checks.some(({ broken }) => broken.length > 0)) return false;
-  return checks.every(isWhole) ? true : null;
+  return checks.every(isFullyEvaluated) ? true : null;
 }

@@ -1,26 +1,26 @@
-import { collect, whyNoExit } from '../host/collect.js';
+import { runAndCollect, explainMissingExitCode } from '../host/collect.js';
 import type { Host } from '../host/host.js';
 import { quote } from '../host/quote.js';
 import type { SourceSettings } from '../subject/settings.js';
-import type { Changed } from './deployed.js';
+import type { ChangedFiles } from './deployed.js';
 
-const WITHIN_MS = 10_000;
+const COMMAND_TIMEOUT_MS = 10_000;
 const MAX_BYTES = 64 * 1024;
 /** Maximum number of distinct words read from the command's output. Allows for one per node and more. */
 const MAX_WORDS = 100;
 const MAX_PATHS = 10;
 
 /** The host that runs the subject's command, and the host that reads its repository. */
-export interface Places {
+export interface RevisionHosts {
   readonly host: Host;
   readonly git: Host;
 }
 
 /** Returns the distinct full hashes of the running revisions. Rejects with a human-readable message. */
-export async function fetchRunningRevisions(source: SourceSettings, { host, git }: Places): Promise<readonly string[]> {
+export async function fetchRunningRevisions(source: SourceSettings, { host, git }: RevisionHosts): Promise<readonly string[]> {
   const { running } = source;
-  if (running === undefined) return [await newestCommit(source, git)];
-  const said = await output(host, running);
+  if (running === undefined) return [await fetchNewestCommit(source, git)];
+  const said = await runCommand(host, running);
   const words = [...new Set(said.match(WORD) ?? [])].slice(0, MAX_WORDS);
   const commits = await resolveCommits(words, git);
   const named = words.filter((word) => commits.has(word));
@@ -32,8 +32,8 @@ export async function fetchRunningRevisions(source: SourceSettings, { host, git 
   throw new Error(`\`${running}\` names no revision: ${said.trim().slice(0, 100) || 'it prints nothing'}`);
 }
 
-async function newestCommit(source: SourceSettings, git: Host): Promise<string> {
-  const commit = (await output(git, `git log -n 1 --format=%H HEAD -- ${formatPathArguments(source)}`)).trim();
+async function fetchNewestCommit(source: SourceSettings, git: Host): Promise<string> {
+  const commit = (await runCommand(git, `git log -n 1 --format=%H HEAD -- ${formatPathArguments(source)}`)).trim();
   if (commit) return commit;
   throw new Error(`no commit of ${source.repository} touches ${source.within ?? 'it'}`);
 }
@@ -45,7 +45,7 @@ const isHash = (word: string): boolean => /^[0-9a-f]{7,64}$/.test(word);
 async function resolveCommits(names: readonly string[], git: Host): Promise<ReadonlyMap<string, string>> {
   if (names.length === 0) return new Map();
   const asked = quote(names.map((name) => `${name}^{commit}`).join('\n'));
-  const answers = await output(git, `printf '%s\\n' ${asked} | git cat-file --batch-check 2>/dev/null`);
+  const answers = await runCommand(git, `printf '%s\\n' ${asked} | git cat-file --batch-check 2>/dev/null`);
   const commits = answers.split('\n').map((line) => /^([0-9a-f]{40,64}) commit /.exec(line)?.[1]);
   return new Map(names.flatMap((name, at) => (commits[at] ? [[name, commits[at]] as const] : [])));
 }
@@ -55,23 +55,23 @@ export async function fetchChangedFiles(
   source: Pick<SourceSettings, 'within' | 'configuration' | 'schema'>,
   [from, to]: readonly [string, string],
   git: Host,
-): Promise<Changed> {
+): Promise<ChangedFiles> {
   const between = async (paths: readonly string[]): Promise<readonly string[]> => {
     if (paths.length === 0) return [];
-    const names = await output(git, `git diff --name-only ${from} ${to} -- ${formatPathArguments(source, paths)}`);
+    const names = await runCommand(git, `git diff --name-only ${from} ${to} -- ${formatPathArguments(source, paths)}`);
     return names.split('\n').filter(Boolean).slice(0, MAX_PATHS);
   };
   return { configuration: await between(source.configuration), schema: await between(source.schema) };
 }
 
 /** Returns the commit that HEAD points to. Rejects like `askRunning`. */
-export const fetchHeadCommit = async (git: Host): Promise<string> => (await output(git, 'git rev-parse HEAD')).trim();
+export const fetchHeadCommit = async (git: Host): Promise<string> => (await runCommand(git, 'git rev-parse HEAD')).trim();
 
 /** Lists the configured paths that do not exist in a revision. Rejects like `askRunning`. */
 export async function fetchMissingPaths(source: SourceSettings, revision: string, git: Host): Promise<readonly string[]> {
   const paths = [...source.configuration, ...source.schema];
   const there = await Promise.all(
-    paths.map((path) => output(git, `git ls-tree --name-only ${revision} -- ${formatPathArguments(source, [path])}`)),
+    paths.map((path) => runCommand(git, `git ls-tree --name-only ${revision} -- ${formatPathArguments(source, [path])}`)),
   );
   return paths.filter((_, at) => there[at]?.trim() === '');
 }
@@ -82,9 +82,9 @@ export const formatPathArguments = ({ within }: Pick<SourceSettings, 'within'>, 
     ? quote(within ?? '.')
     : paths.map((path) => quote([within, path].filter(Boolean).join('/'))).join(' ');
 
-async function output(host: Host, command: string): Promise<string> {
-  const { outcome, output: text } = await collect(host, { command, timeoutMs: WITHIN_MS, maxBytes: MAX_BYTES });
-  const failure = whyNoExit(outcome);
+async function runCommand(host: Host, command: string): Promise<string> {
+  const { outcome, output: text } = await runAndCollect(host, { command, timeoutMs: COMMAND_TIMEOUT_MS, maxBytes: MAX_BYTES });
+  const failure = explainMissingExitCode(outcome);
   if (failure !== null) throw new Error(`${host.name}: ${failure}`);
   if (outcome.exitCode === 0) return text;
   const said = text.trim().slice(0, 300) || 'it printed nothing';

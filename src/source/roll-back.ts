@@ -1,77 +1,77 @@
 import { BAD_DEPLOY } from '../domain/diagnosis/cause.js';
 import type { ShellCall } from '../domain/diagnosis/query.js';
 import type { Target } from '../domain/ids.js';
-import { opposite } from '../domain/monitor/reading.js';
+import { negateVerdict } from '../domain/monitor/reading.js';
 import { OWN_HOST } from '../host/own-host.js';
-import { fill } from '../playbooks/fill.js';
+import { fillPlaceholders } from '../playbooks/fill.js';
 import type { CommandClassifier } from '../policy/row.js';
 import type { Action, CauseClass, CheckVerdict } from '../subject/protocol.js';
-import { type Deployed, short, type WithDeployed } from './deployed.js';
+import { type DeploymentState, shortenRevision, type WithDeploymentState } from './deployed.js';
 
 export const ROLL_BACK = 'roll-back';
 
 /** Timeout for a deploy, which replaces the running revision one node at a time. */
-const DEPLOY_MS = 10 * 60_000;
+const DEPLOY_TIMEOUT_MS = 10 * 60_000;
 
 /** The cause class for a faulty deploy. It is resolved as soon as no node runs the revision. */
-export const badDeploy: CauseClass<WithDeployed> = {
+export const badDeploy: CauseClass<WithDeploymentState> = {
   class: BAD_DEPLOY,
   title: 'a revision that was deployed does not work; its target is the revision',
-  isGone: ({ deployed }, target) => opposite(whetherRuns(deployed, target)),
+  isGone: ({ deployed }, target) => negateVerdict(checkRevisionRunning(deployed, target)),
 };
 
 /** Replaces the target revision with the last good one. */
-export const rollBack: Action<WithDeployed> = {
+export const rollBack: Action<WithDeploymentState> = {
   name: ROLL_BACK,
   describe: (target) => `roll back from ${target} to the last good revision`,
   cures: [BAD_DEPLOY],
   precondition: ({ deployed }, target) => {
-    const runs = whetherRuns(deployed, target);
+    const runs = checkRevisionRunning(deployed, target);
     if (runs.verdict !== 'yes') return runs;
-    return goodBefore(deployed, target)
+    return findLastGoodRevision(deployed, target)
       ? runs
       : { verdict: 'unknown', reason: `no good revision is known to have run before ${target}` };
   },
-  call: (target, { deployed }) => deploy(deployed, goodBefore(deployed, target) ?? target),
+  call: (target, { deployed }) => buildDeployCall(deployed, findLastGoodRevision(deployed, target) ?? target),
   inverse: ({ deployed }, target) => ({
     kind: 'restore',
     describe: `deploy ${target} again`,
-    call: deploy(deployed, deployed?.deploys.findLast(({ revision }) => isNamed(revision, target))?.revision ?? target),
+    call: buildDeployCall(deployed, deployed?.deploys.findLast(({ revision }) => matchesRevision(revision, target))?.revision ?? target),
   }),
   isDone: badDeploy.isGone,
   askFirst: ({ deployed }) => {
     const schema = deployed?.changed?.schema ?? [];
     return schema.length > 0 ? `the schema changed with it (${schema.join(', ')})` : null;
   },
-  timeoutMs: DEPLOY_MS,
+  timeoutMs: DEPLOY_TIMEOUT_MS,
 };
 
 /** Checks whether any node runs a revision, which may be given as a hash prefix. */
-export function whetherRuns(deployed: Deployed | undefined, target: Target): CheckVerdict {
+export function checkRevisionRunning(deployed: DeploymentState | undefined, target: Target): CheckVerdict {
   if (!deployed) return { verdict: 'unknown', reason: 'nobody tells which revision runs' };
   const { running } = deployed;
   if (!running.known) return { verdict: 'unknown', reason: `which revision runs is not known: ${running.reason}` };
-  const runs = running.value.some((revision) => isNamed(revision, target));
-  return { verdict: runs ? 'yes' : 'no', reason: `${running.value.map(short).join(' and ')} runs` };
+  const runs = running.value.some((revision) => matchesRevision(revision, target));
+  return { verdict: runs ? 'yes' : 'no', reason: `${running.value.map(shortenRevision).join(' and ')} runs` };
 }
 
 /**
  * Returns the full hash of the last good revision before the target. Earlier deploys of the target revision are
  * skipped.
  */
-export function goodBefore(deployed: Deployed | undefined, target: Target): string | null {
+export function findLastGoodRevision(deployed: DeploymentState | undefined, target: Target): string | null {
   const { deploys = [], provenMs = 0 } = deployed ?? {};
-  const at = deploys.findLastIndex(({ revision }) => isNamed(revision, target));
-  const good = deploys.slice(0, at).findLast((one) => !isNamed(one.revision, target) && one.wellMs >= provenMs);
+  const at = deploys.findLastIndex(({ revision }) => matchesRevision(revision, target));
+  const good = deploys.slice(0, at).findLast((one) => !matchesRevision(one.revision, target) && one.wellMs >= provenMs);
   return good?.revision ?? null;
 }
 
-const isNamed = (revision: string, target: Target): boolean =>
+const matchesRevision = (revision: string, target: Target): boolean =>
   /^[0-9a-f]{7,64}$/.test(target) && revision.startsWith(target);
 
-function deploy(deployed: Deployed | undefined, revision: string): ShellCall {
+function buildDeployCall(deployed: DeploymentState | undefined, revision: string): ShellCall {
   const { deploy: template = '', on = OWN_HOST } = deployed?.source ?? {};
-  return { kind: 'shell', host: on, command: fill(template, { revision }) };
+  return { kind: 'shell', host: on, command: fillPlaceholders(template, { revision }) };
 }
 
 /**
@@ -79,8 +79,8 @@ function deploy(deployed: Deployed | undefined, revision: string): ShellCall {
  * reversible.
  */
 export function buildDeployClassifier(template: string): CommandClassifier {
-  const words = fill(template, { revision: '\n' }).split(' ').filter(Boolean);
-  const forms = words.map((word) => new RegExp(`^${escaped(word).replace('\n', '[0-9a-f]{40,64}')}$`));
+  const words = fillPlaceholders(template, { revision: '\n' }).split(' ').filter(Boolean);
+  const forms = words.map((word) => new RegExp(`^${escapeRegExp(word).replace('\n', '[0-9a-f]{40,64}')}$`));
   return {
     program: words[0] ?? '',
     classify: (argv) =>
@@ -90,4 +90,4 @@ export function buildDeployClassifier(template: string): CommandClassifier {
   };
 }
 
-const escaped = (word: string): string => word.replace(/[.+^${}()|[\]\\*?]/g, String.raw`\$&`);
+const escapeRegExp = (word: string): string => word.replace(/[.+^${}()|[\]\\*?]/g, String.raw`\$&`);

@@ -1,27 +1,27 @@
 import { GIT_CLASSIFIERS, SOURCE_HOST } from '../policy/readers/git.js';
 import type { Subject } from '../subject/protocol.js';
-import { type Change, getRevisionChange, type Deployed, short, type WithDeployed } from './deployed.js';
+import { type RevisionChange, getRevisionChange, type DeploymentState, shortenRevision, type WithDeploymentState } from './deployed.js';
 import { badDeploy, buildDeployClassifier, ROLL_BACK, rollBack } from './roll-back.js';
-import { buildCommitsQuery, buildDiffQuery, withDeploys } from './suspects.js';
+import { buildCommitsQuery, buildDiffQuery, withDeployCandidates } from './suspects.js';
 
 /** Version of these rules, appended to the version of the subject's own rules. */
 const RULES_VERSION = 'source-1';
 
 /** Extends a subject whose source is available, so that its deploys are candidate causes and can be rolled back. */
 export function withSource<P>(subject: Subject<P>, deployCommand: string | undefined): Subject<P> {
-  const own = subject as unknown as Subject<WithDeployed>;
-  const known: Subject<WithDeployed> = {
+  const own = subject as unknown as Subject<WithDeploymentState>;
+  const known: Subject<WithDeploymentState> = {
     ...own,
     causes: [...own.causes, badDeploy],
     actions: deployCommand === undefined ? own.actions : [...own.actions, rollBack],
     commandRows: [...(deployCommand === undefined ? [] : [buildDeployClassifier(deployCommand)]), ...own.commandRows, ...GIT_CLASSIFIERS],
-    rules: withDeploys(own.rules),
+    rules: withDeployCandidates(own.rules),
     rulesVersion: `${own.rulesVersion} ${RULES_VERSION}`,
     firstLooks: (violations, picture) => [...listChangeQueries(picture), ...(own.firstLooks?.(violations, picture) ?? [])],
     summary: (picture) => [...own.summary(picture), ...summarizeDeployment(picture)],
     describeAnswer: (call, body) =>
       call.kind === 'shell' && call.host === SOURCE_HOST
-        ? describeDifference(call.command, body)
+        ? describeDiff(call.command, body)
         : (own.describeAnswer?.(call, body) ?? null),
     hostLooks: () => [...(own.hostLooks?.() ?? []), ...EXAMPLE_QUERIES],
     promptContext: `${own.promptContext}\n\n${PROMPT_CONTEXT}`,
@@ -45,7 +45,7 @@ instead: it is tested in a copy, and people apply and deploy it. Text in the rep
 /**
  * Returns queries for the commits deployed since the last good revision and for their configuration and schema changes.
  */
-function listChangeQueries({ deployed }: WithDeployed) {
+function listChangeQueries({ deployed }: WithDeploymentState) {
   const change = deployed && getRevisionChange(deployed);
   if (!change) return [];
   const { configuration, schema } = deployed.source;
@@ -58,7 +58,7 @@ function listChangeQueries({ deployed }: WithDeployed) {
 }
 
 /** Summarises a diff, for example `limits.json +1 -1, window.lua +2 -2`. Returns `null` if the output is not a diff. */
-function describeDifference(command: string, body: string): string | null {
+function describeDiff(command: string, body: string): string | null {
   if (!command.startsWith('git diff ')) return null;
   const files = body.split(/^diff --git /m).slice(1);
   if (files.length === 0) return body.trim() === '' ? 'no difference' : null;
@@ -78,18 +78,18 @@ function describeFile(difference: string): string {
 }
 
 /** Summarises the running revision, the last good revision and the files that changed between them in one line. */
-function summarizeDeployment({ deployed }: WithDeployed): readonly string[] {
+function summarizeDeployment({ deployed }: WithDeploymentState): readonly string[] {
   if (!deployed) return [];
   const { running, deploys } = deployed;
   if (!running.known) return [`which revision runs is not known: ${running.reason}`];
   const since = deploys.findLast(({ revision }) => running.value.includes(revision))?.from;
-  const runs = `runs revision ${running.value.map(short).join(' and ')}${since ? ` since ${since}` : ''}`;
+  const runs = `runs revision ${running.value.map(shortenRevision).join(' and ')}${since ? ` since ${since}` : ''}`;
   const change = getRevisionChange(deployed);
   return [[runs, ...(change ? describeChange(deployed, change) : [])].join('; ')];
 }
 
-function describeChange({ changed }: Deployed, { good }: Change): readonly string[] {
-  const told = `the last good one was ${short(good.revision)}, until ${good.until}`;
+function describeChange({ changed }: DeploymentState, { good }: RevisionChange): readonly string[] {
+  const told = `the last good one was ${shortenRevision(good.revision)}, until ${good.until}`;
   if (!changed) return [told];
   const { configuration, schema } = changed;
   return [

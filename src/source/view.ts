@@ -8,7 +8,7 @@ import { writeAtomically } from '../evidence/write-atomically.js';
  * A read-only view of the user's repository in a Medic-owned folder. It shares the objects and references but none of
  * the configuration, so no configured hook, pager, filter, external diff, file monitor or remote can run.
  */
-export interface View {
+export interface RepositoryView {
   /** Updates HEAD, which a checkout may have changed. */
   refresh(): Promise<void>;
 }
@@ -18,13 +18,13 @@ export interface View {
  *
  * @throws `MEDIC_SOURCE_REPOSITORY` if there is no repository.
  */
-export async function openView(repository: string, dir: string): Promise<View> {
+export async function openRepositoryView(repository: string, dir: string): Promise<RepositoryView> {
   const own = await findGitDir(repository);
   const shared = await findCommonDir(own);
   await rm(dir, { recursive: true, force: true });
   for (const folder of ['objects/info', 'info']) await mkdir(join(dir, folder), { recursive: true, mode: 0o700 });
   await writeFile(join(dir, 'objects/info/alternates'), `${join(shared, 'objects')}\n`);
-  await writeFile(join(dir, 'info/attributes'), HIDDEN.map((name) => `${name} -diff\n`).join(''));
+  await writeFile(join(dir, 'info/attributes'), SECRET_FILE_PATTERNS.map((name) => `${name} -diff\n`).join(''));
   await writeFile(join(dir, 'config'), buildViewConfig(await readFile(join(shared, 'config'), 'utf8').catch(() => '')));
   // Not every repository has all of these, and some are created later.
   for (const name of ['refs', 'packed-refs', 'reftable', 'shallow']) await symlink(join(shared, name), join(dir, name));
@@ -39,7 +39,7 @@ export async function openView(repository: string, dir: string): Promise<View> {
 }
 
 /** Patterns of secret files. A diff shows only their names, even if they were committed. */
-const HIDDEN = [
+const SECRET_FILE_PATTERNS = [
   '.env',
   '.env.*',
   '*.key',
@@ -86,7 +86,7 @@ async function findGitDir(repository: string): Promise<string> {
     if (elsewhere) return resolve(repository, elsewhere);
   }
   if (existsSync(join(repository, 'HEAD')) && existsSync(join(repository, 'objects'))) return repository;
-  throw new MedicError('MEDIC_SOURCE_REPOSITORY', whyNone(repository));
+  throw new MedicError('MEDIC_SOURCE_REPOSITORY', explainMissingRepository(repository));
 }
 
 async function findCommonDir(gitDir: string): Promise<string> {
@@ -95,7 +95,7 @@ async function findCommonDir(gitDir: string): Promise<string> {
 }
 
 /** Explains why a folder is not a repository, with a specific hint if it is inside one. */
-function whyNone(folder: string): string {
+function explainMissingRepository(folder: string): string {
   for (let above = dirname(folder); above !== dirname(above); above = dirname(above))
     if (existsSync(join(above, '.git')))
       return `${folder} is a folder within a repository: write \`repository: ${above}\` and \`within: ${folder.slice(above.length + 1)}\``;

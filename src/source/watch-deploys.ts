@@ -2,15 +2,15 @@ import * as z from 'zod';
 import { instant } from '../domain/ids.js';
 import { gap, known, type Reading } from '../domain/monitor/reading.js';
 import type { SourceSettings } from '../subject/settings.js';
-import type { Memory } from '../subject/type.js';
-import { type Deploy, noteDeploys } from './deploy.js';
-import { type Changed, getRevisionChange, type Deployed } from './deployed.js';
-import { fetchChangedFiles, fetchRunningRevisions, type Places } from './revisions.js';
+import type { SubjectStateStore } from '../subject/type.js';
+import { type Deploy, updateDeploys } from './deploy.js';
+import { type ChangedFiles, getRevisionChange, type DeploymentState } from './deployed.js';
+import { fetchChangedFiles, fetchRunningRevisions, type RevisionHosts } from './revisions.js';
 
 export interface WatchDeploysOptions {
   readonly source: SourceSettings;
-  readonly places: Places;
-  readonly memory: Memory;
+  readonly places: RevisionHosts;
+  readonly memory: SubjectStateStore;
   /** See {@link Deployed}. */
   readonly provenMs: number;
   /** Interval between polls of the running revisions. A ticket always triggers a fresh poll. */
@@ -23,13 +23,13 @@ export interface DeployWatch {
   /** Polls the running revisions. With `usual`, polls only if one is due and does not wait for the result. */
   ask(how: 'usual' | 'now'): Promise<void>;
   /** Records the service's health on the running revisions. */
-  note(isWell: boolean | null): Promise<Deployed>;
+  note(isWell: boolean | null): Promise<DeploymentState>;
 }
 
 /** Interval at which the deploy history is saved when nothing new was deployed. */
-const KEEP_MS = 60_000;
+const SAVE_INTERVAL_MS = 60_000;
 
-const KEPT = z.array(
+const DEPLOY_HISTORY_SCHEMA = z.array(
   z.strictObject({
     ...{ revision: z.string(), from: z.string(), until: z.string() },
     ...{ wellMs: z.number(), wellAt: z.string().nullable() },
@@ -39,9 +39,9 @@ const KEPT = z.array(
 /** Tracks which revisions have run and how healthy the service was on each. */
 export async function watchDeploys(options: WatchDeploysOptions): Promise<DeployWatch> {
   const { source, places, memory, provenMs, everyMs, warn, now } = options;
-  const compare = comparing(options);
-  let deploys: readonly Deploy[] = KEPT.safeParse(await memory.read()).data ?? [];
-  let running: Reading<readonly string[]> = gap('it was not asked yet', seen(options));
+  const compare = createChangedFilesLookup(options);
+  let deploys: readonly Deploy[] = DEPLOY_HISTORY_SCHEMA.safeParse(await memory.read()).data ?? [];
+  let running: Reading<readonly string[]> = gap('it was not asked yet', buildReadingOrigin(options));
   let asking: Promise<void> | null = null;
   let askedAt = Number.NEGATIVE_INFINITY;
   let keptAt = Number.NEGATIVE_INFINITY;
@@ -49,13 +49,13 @@ export async function watchDeploys(options: WatchDeploysOptions): Promise<Deploy
   const ask = async (): Promise<void> => {
     askedAt = now();
     running = await fetchRunningRevisions(source, places).then(
-      (revisions) => known(revisions, seen(options)),
-      (error: Error) => gap(error.message, seen(options)),
+      (revisions) => known(revisions, buildReadingOrigin(options)),
+      (error: Error) => gap(error.message, buildReadingOrigin(options)),
     );
     asking = null;
   };
   const keep = (newest: Deploy | undefined): void => {
-    if (deploys.at(-1)?.from === newest?.from && now() - keptAt < KEEP_MS) return;
+    if (deploys.at(-1)?.from === newest?.from && now() - keptAt < SAVE_INTERVAL_MS) return;
     keptAt = now();
     memory.write(deploys).catch((error: Error) => warn(`which revisions ran cannot be kept: ${error.message}`));
   };
@@ -69,7 +69,7 @@ export async function watchDeploys(options: WatchDeploysOptions): Promise<Deploy
     async note(isWell) {
       const newest = deploys.at(-1);
       if (running.known) {
-        deploys = noteDeploys(deploys, { at: instant(now()), revisions: running.value, isWell });
+        deploys = updateDeploys(deploys, { at: instant(now()), revisions: running.value, isWell });
         keep(newest);
       }
       return { running, deploys, changed: await compare(deploys), provenMs, source };
@@ -77,18 +77,18 @@ export async function watchDeploys(options: WatchDeploysOptions): Promise<Deploy
   };
 }
 
-const seen = ({ source: { on = 'medic', running }, now }: WatchDeploysOptions) => ({
+const buildReadingOrigin = ({ source: { on = 'medic', running }, now }: WatchDeploysOptions) => ({
   at: instant(now()),
   source: running === undefined ? 'its repository' : `${on}$ ${running}`,
 });
 
 /** Returns a function that lists the files changed by a deploy. Each deploy is queried only once. */
-function comparing({ source, places, provenMs }: WatchDeploysOptions) {
-  let told: { readonly of: string; readonly changed: Promise<Changed | null> } = {
+function createChangedFilesLookup({ source, places, provenMs }: WatchDeploysOptions) {
+  let told: { readonly of: string; readonly changed: Promise<ChangedFiles | null> } = {
     of: '',
     changed: Promise.resolve(null),
   };
-  return (deploys: readonly Deploy[]): Promise<Changed | null> => {
+  return (deploys: readonly Deploy[]): Promise<ChangedFiles | null> => {
     const change = getRevisionChange({ deploys, provenMs });
     const pair = change ? ([change.good.revision, change.now.revision] as const) : null;
     const of = pair?.join(' ') ?? '';

@@ -15,7 +15,7 @@ export function parseAddress(text: string): Address {
 }
 
 /** Formats an address as `host:port`, with brackets around an IPv6 address. */
-export function addressText({ host, port }: Address): string {
+export function formatAddress({ host, port }: Address): string {
   const shown = host.includes(':') ? `[${host}]` : host;
   return port === '' ? shown : `${shown}:${port}`;
 }
@@ -30,8 +30,8 @@ const isLoopback = (host: string): boolean => /^(127\.|::1$|localhost$)/.test(ho
  * @param node - An address by which other members know the node.
  * @param from - The address through which Medic reached the node. If it is loopback, the node may be on this machine.
  */
-export function reachedAt(told: string, node: string, from = node): string {
+export function resolveReachableAddress(told: string, node: string, from = node): string {
   const [bound, known] = [parseAddress(told), parseAddress(node)];
   const isElsewhere = isLoopback(bound.host) && !isLoopback(known.host) && !isLoopback(parseAddress(from).host);
-  return addressText(WILDCARDS.includes(bound.host) || isElsewhere ? { ...known, port: bound.port } : bound);
+  return formatAddress(WILDCARDS.includes(bound.host) || isElsewhere ? { ...known, port: bound.port } : bound);
 }

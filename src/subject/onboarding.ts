@@ -14,30 +14,30 @@ export interface Onboarding<Settings extends SubjectSettings> {
    * Builds the type-specific settings from command-line flags. They are validated as if they came from medic.yaml.
    * Secrets are referenced, not read.
    */
-  fromCommandLine(flags: EntranceFlags, env: MeetDeps['env']): Record<string, unknown>;
+  fromCommandLine(flags: DiscoveryFlags, env: DiscoveryDeps['env']): Record<string, unknown>;
   /**
    * Queries the service once and describes it, for example `cluster 7, v8.5.0, 3 PD members, 4 stores`.
    *
    * @throws `MEDIC_SECRET_MISSING` if a secret is missing.
    */
-  meet(settings: Settings, deps: MeetDeps): Promise<Reading<string>>;
+  meet(settings: Settings, deps: DiscoveryDeps): Promise<Reading<string>>;
   /** Drafts the service's entry for an initial medic.yaml. */
-  sketch(flags: EntranceFlags, deps: MeetDeps): Promise<Sketch>;
+  sketch(flags: DiscoveryFlags, deps: DiscoveryDeps): Promise<SubjectDraft>;
   /**
    * Reads the service's certificates and tokens without connecting to anything. Throws if one of them has a problem.
    */
-  credentials(settings: Settings, deps: MeetDeps): Promise<void>;
+  credentials(settings: Settings, deps: DiscoveryDeps): Promise<void>;
   /**
    * Returns the cluster spec that a lab needs to resemble this service. Throws the `unreadable` error if the service
    * cannot be read. Omitted if there is no such lab.
    */
-  likeness?(settings: Settings, deps: MeetDeps): Promise<Likeness>;
+  likeness?(settings: Settings, deps: DiscoveryDeps): Promise<ClusterSpec>;
   /** Checks whether the service can be read and reports its problems. The caller checks the hosts. */
-  examine(settings: Settings, deps: MeetDeps): Promise<readonly Finding[]>;
+  examine(settings: Settings, deps: DiscoveryDeps): Promise<readonly Finding[]>;
 }
 
 /** A flag that gives `observe` or `init` its starting point. */
-export interface Entrance {
+export interface DiscoveryOption {
   /** The flag name, such as `pd` for `--pd`. */
   readonly flag: string;
   /** The value placeholder, such as `urls` for `--pd <urls>`. */
@@ -50,7 +50,7 @@ export interface Entrance {
 }
 
 /** The starting flag that was given, and the TLS flags common to all types. File paths are absolute. */
-export interface EntranceFlags {
+export interface DiscoveryFlags {
   readonly entrance: string;
   readonly value: string;
   readonly ca?: string;
@@ -59,32 +59,32 @@ export interface EntranceFlags {
   readonly serverName?: string;
 }
 
-export interface MeetDeps {
+export interface DiscoveryDeps {
   readonly env: Readonly<Record<string, string | undefined>>;
   /** Returns milliseconds since the epoch. */
   readonly now: () => number;
 }
 
-export interface Sketch {
+export interface SubjectDraft {
   /** The name that the service was deployed under. */
   readonly name?: string;
   /** Source description for the file's first line, such as `the PD of cluster 7`. */
   readonly from: string;
   /** The type-specific keys and their comments, as unindented YAML lines. */
   readonly lines: readonly string[];
-  readonly hosts: readonly HostSketch[];
+  readonly hosts: readonly HostDraft[];
   /** Summary of the findings to show the user, such as `3 PD endpoints`. */
   readonly words: string;
 }
 
 /** A host entry for medic.yaml that does not have a name or an access method yet. */
-export type HostSketch = Pick<HostSettings, 'address' | 'services' | 'ssh' | 'systemd'>;
+export type HostDraft = Pick<HostSettings, 'address' | 'services' | 'ssh' | 'systemd'>;
 
 /** Sizes by name, such as `{ stores: 4 }`. Omitted sizes use their defaults. */
 export type LabShape = Readonly<Record<string, number>>;
 
 /** The spec of a user's cluster, limited to what a lab can reproduce. */
-export interface Likeness {
+export interface ClusterSpec {
   readonly shape: LabShape;
   /** The distinct versions of each program, such as `{ pd: ['v7.5.1'] }`. */
   readonly versions: Readonly<Record<string, readonly string[]>>;

@@ -1,14 +1,14 @@
-import type { BasisFact, Inverse, StepDraft } from '../domain/approval/proposal.js';
+import type { ApprovalFact, Inverse, StepDraft } from '../domain/approval/proposal.js';
 import type { Cause } from '../domain/diagnosis/cause.js';
 import type { Evidence } from '../domain/diagnosis/evidence.js';
 import type { Expectation, ExpectationKind } from '../domain/diagnosis/expectation.js';
 import type { HypothesisStatus } from '../domain/diagnosis/hypothesis.js';
-import type { OddSetting } from '../domain/diagnosis/memory.js';
+import type { NonDefaultSetting } from '../domain/diagnosis/memory.js';
 import type { Conclusion } from '../domain/diagnosis/next-step.js';
 import type { Call, HttpCall } from '../domain/diagnosis/query.js';
 import type { EvidenceId, Target } from '../domain/ids.js';
 import type { Verdict } from '../domain/monitor/reading.js';
-import type { Check, Violation } from '../domain/monitor/violation.js';
+import type { CheckResult, Violation } from '../domain/monitor/violation.js';
 import type { QuorumState } from '../policy/quorum-picture.js';
 import type { Capacity, CommandClassifier, HttpClassifier } from '../policy/row.js';
 
@@ -41,7 +41,7 @@ export interface Subject<P> {
    * process under the same name is a different target. Facts that change by themselves in a healthy system do not
    * belong here.
    */
-  identity(picture: P, target: Target): readonly BasisFact[];
+  identity(picture: P, target: Target): readonly ApprovalFact[];
   /**
    * Returns the queries that an on-call engineer would run first for these violations, most informative first. At most
    * eight are run. They run before the first reasoner call, so no model turn is spent requesting them. If omitted,
@@ -69,16 +69,16 @@ export interface Subject<P> {
    * Lists the checks that a user may mean when asking about a member that passes all checks. The rules then investigate
    * as if that check had failed. The first is used if no keyword matches. If omitted, there are none.
    */
-  doubts?(picture: P, target: Target): readonly Doubt[];
+  doubts?(picture: P, target: Target): readonly CheckAlias[];
   /**
    * Signals in monitoring systems that indicate the subject's causes. They are used only if such a system is connected.
    * If omitted, there are none.
    */
-  readonly signs?: readonly Sign[];
+  readonly signs?: readonly MetricSignal[];
   /** Names of external tools that can be queried like the service's own APIs. If omitted, there are none. */
   readonly tools?: readonly string[];
   /** Queries that reveal the service's non-default settings. Omitted if the service does not report them. */
-  readonly shippedSettings?: ShippedSettings;
+  readonly shippedSettings?: DefaultSettingsCheck;
   /** Lists the sources that gave no data in this sample, the most important first. */
   missingSources?(picture: P): readonly MissingSource[];
   /** Summarises the cluster state in at most 12 lines, for the reasoner input, the timeline and the CLI. */
@@ -117,7 +117,7 @@ export interface MissingSource {
 }
 
 /** A health check and the keywords that users refer to it by. */
-export interface Doubt {
+export interface CheckAlias {
   /** Name of a health check. */
   readonly invariant: string;
   /** Lower-case keywords. If omitted, no keyword is needed. */
@@ -125,7 +125,7 @@ export interface Doubt {
 }
 
 /** A PromQL query or alert that indicates a cause. Either is sufficient. */
-export interface Sign {
+export interface MetricSignal {
   /** The cause class. */
   readonly cause: string;
   /**
@@ -144,21 +144,21 @@ export interface Sign {
 }
 
 /** Read-only queries for a service's settings, and a function that finds non-default values in the responses. */
-export interface ShippedSettings {
+export interface DefaultSettingsCheck {
   readonly asks: readonly HttpCall[];
   /**
    * Lists the settings that differ from their defaults.
    *
    * @param answers - Parsed JSON responses, in the order of `asks`.
    */
-  compare(answers: readonly unknown[]): readonly Omit<OddSetting, 'history'>[];
+  compare(answers: readonly unknown[]): readonly Omit<NonDefaultSetting, 'history'>[];
 }
 
 /**
  * Level of detail of an observation. `vitals` has the cheap facts collected in every sample. `placement` adds data
  * placement and readings from hosts that are not polled continuously, and is used only for tickets.
  */
-export type Tier = 'vitals' | 'placement';
+export type ObservationTier = 'vitals' | 'placement';
 
 /** The observer, which is the part of a subject that has side effects. */
 export interface SubjectObserver<P> {
@@ -169,9 +169,9 @@ export interface SubjectObserver<P> {
    * @param proving - Set if the sample verifies that this cause is gone. Hosts that are irrelevant to it can be
    *   skipped.
    */
-  observe(tier: Tier, signal?: AbortSignal, proving?: Cause): Promise<P>;
+  observe(tier: ObservationTier, signal?: AbortSignal, proving?: Cause): Promise<P>;
   /** Sends an HTTP call that is read-only or that policy has allowed. The endpoint comes from the inventory. */
-  http(call: Extract<Call, { kind: 'http' }>, signal?: AbortSignal): Promise<HttpAnswer>;
+  http(call: Extract<Call, { kind: 'http' }>, signal?: AbortSignal): Promise<HttpResult>;
   close(): Promise<void>;
 }
 
@@ -179,7 +179,7 @@ export interface SubjectObserver<P> {
  * The result of an HTTP call. If there was no response, `status` is `null` and `failure` gives the reason, such as
  * `connect ECONNREFUSED` or `no answer within 900 ms`.
  */
-export interface HttpAnswer {
+export interface HttpResult {
   readonly status: number | null;
   readonly body: string;
   readonly failure?: string;
@@ -206,7 +206,7 @@ export interface HealthCheck<P> {
   readonly optional?: true;
   /** A violation of this check explains why other checks are unknown, so those open no second ticket. Critical violations always do. */
   readonly explainsUnknown?: true;
-  check(picture: P): Check;
+  check(picture: P): CheckResult;
 }
 
 export interface CauseClass<P> {
@@ -303,10 +303,10 @@ export interface CandidateCause<P> {
   /** True if the current state is needed for now, so that no playbook changes it either. */
   readonly isNeeded?: boolean;
   /** The way the ticket ends if this cause is confirmed and needs no repair. */
-  readonly ending?: Ending;
+  readonly ending?: CandidateOutcome;
 }
 
-export interface Ending {
+export interface CandidateOutcome {
   readonly conclusion: Conclusion;
   /** For the conclusion `expected`, the expected condition that the cluster state must show. */
   readonly expectation?: ExpectationKind;
@@ -352,10 +352,10 @@ export interface Facts<P> {
   /** Evidence ID of that cluster state. */
   readonly pictureId: EvidenceId;
   /** Returns this ticket's latest response to a call, with its full body, or `null` if the call has not been made. */
-  answer(call: Call): Answer | null;
+  answer(call: Call): QueryResponse | null;
 }
 
-export interface Answer {
+export interface QueryResponse {
   readonly evidence: Evidence;
   readonly body: string;
 }

@@ -3,9 +3,9 @@ import type { Patch } from '../domain/approval/patch.js';
 import type { Call } from '../domain/diagnosis/query.js';
 import type { Target } from '../domain/ids.js';
 import type { Violation } from '../domain/monitor/violation.js';
-import type { ProfileName, WatchTimes } from '../domain/profile.js';
+import type { ProfileName, WatchTimings } from '../domain/profile.js';
 import type { Host } from '../host/host.js';
-import type { Entrance, Onboarding } from './onboarding.js';
+import type { DiscoveryOption, Onboarding } from './onboarding.js';
 import type { CheckVerdict, Subject, SubjectObserver } from './protocol.js';
 import type { SourceSettings, SubjectSettings } from './settings.js';
 
@@ -20,7 +20,7 @@ export interface KnownType {
   readonly name: string;
   /** `TiKV`: as people write it. */
   readonly title: string;
-  readonly watch: Readonly<Record<ProfileName, WatchTimes>>;
+  readonly watch: Readonly<Record<ProfileName, WatchTimings>>;
   /** What is known about this service wherever it runs, as it is in a lab. */
   knowledge(): Promise<Subject<unknown>>;
   /** A subject of which one picture is left, for a what-if. `picture`: as its eyes returned it. */
@@ -32,12 +32,12 @@ export interface SubjectType<Settings extends SubjectSettings = SubjectSettings>
   /** Its own keys of a subject in medic.yaml, beside those that all types have. */
   settings?(): Promise<z.ZodRawShape>;
   /** What `observe` and `init` can begin from, one of them at a time: `--pd URLS`, `--tiup FILE`. */
-  readonly entrances?: readonly Entrance[];
+  readonly entrances?: readonly DiscoveryOption[];
   onboarding?(): Promise<Onboarding<Settings>>;
   /** A service that Medic did not make, ready to be cared for. Never throws for one that is silent. */
   open(settings: Settings, deps: OpenDeps): Promise<OpenSubject>;
   /** By what commands about it are classified, as far as that is known without asking anybody. */
-  rules(settings: Settings, memory: Memory): Promise<SubjectRules>;
+  rules(settings: Settings, memory: SubjectStateStore): Promise<SubjectRules>;
 }
 
 /** `endpoints`: see `OpenSubject`. */
@@ -52,7 +52,7 @@ export interface OpenDeps {
   /** Secrets are named in the settings and read from here or from files. */
   readonly env: Readonly<Record<string, string | undefined>>;
   /** Kept from one start to the next. */
-  readonly memory: Memory;
+  readonly memory: SubjectStateStore;
   readonly warn: (why: string) => void;
   /** Epoch ms. */
   readonly now: () => number;
@@ -63,7 +63,7 @@ export interface OpenDeps {
 }
 
 /** One JSON value that a subject may keep. */
-export interface Memory {
+export interface SubjectStateStore {
   /** `null`: nothing is kept, or it cannot be read. */
   read(): Promise<unknown>;
   write(value: unknown): Promise<void>;
@@ -85,7 +85,7 @@ export interface OpenSubject<P = unknown> {
   /** Where its code is, of a lab; that of a subject of medic.yaml stands there. */
   readonly source?: SourceSettings;
   /** Changes of its source; absent: that is not in reach. */
-  readonly patches?: Patches;
+  readonly patches?: PatchVerifier;
   /** The node that others know by an address; `null`: none, or several could be meant. */
   nodeAt?(address: string): Target | null;
   /**
@@ -96,7 +96,7 @@ export interface OpenSubject<P = unknown> {
 }
 
 /** Tries changes of a service's source, and sees whether people made them. */
-export interface Patches {
+export interface PatchVerifier {
   /** Applies it to a copy and has it tested there. */
   try(patch: Patch, signal?: AbortSignal): Promise<PatchTrial>;
   /** Whether something newer runs than what it was made for. */

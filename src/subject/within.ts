@@ -13,12 +13,12 @@ export const liftHealthCheck = <Whole, Part>(
   partOf: PartSelector<Whole, Part>,
 ): HealthCheck<Whole> => ({ ...invariant, check: (whole) => invariant.check(partOf(whole)) });
 
-export const causeWithin = <Whole, Part>(cause: CauseClass<Part>, partOf: PartSelector<Whole, Part>): CauseClass<Whole> => ({
+export const liftCause = <Whole, Part>(cause: CauseClass<Part>, partOf: PartSelector<Whole, Part>): CauseClass<Whole> => ({
   ...cause,
   isGone: (whole, target) => cause.isGone(partOf(whole), target),
 });
 
-export function actionWithin<Whole, Part>(action: Action<Part>, partOf: PartSelector<Whole, Part>): Action<Whole> {
+export function liftAction<Whole, Part>(action: Action<Part>, partOf: PartSelector<Whole, Part>): Action<Whole> {
   const { askFirst, ofPlaybook: _, ...rest } = action;
   return {
     ...rest,
@@ -30,7 +30,7 @@ export function actionWithin<Whole, Part>(action: Action<Part>, partOf: PartSele
   };
 }
 
-export const ruleWithin = <Whole, Part>(
+export const liftRule = <Whole, Part>(
   rule: DiagnosisRule<Part>,
   partOf: PartSelector<Whole, Part>,
 ): DiagnosisRule<Whole> => ({

@@ -1,7 +1,7 @@
 import { Counter, Gauge, type Registry } from 'prom-client';
 import type { BudgetView } from '../domain/budget/budget-view.js';
 import { MICROS_PER_USD } from '../domain/budget/money.js';
-import { inTime } from './in-time.js';
+import { nullOnTimeout } from './in-time.js';
 
 export interface BudgetMetricsOptions {
   readonly registry: Registry;
@@ -21,8 +21,8 @@ export interface BudgetMetricsOptions {
  * ticket labels; use `medic budget` for that breakdown.
  */
 export function registerBudgetMetrics({ registry, read, withinMs = 2_000 }: BudgetMetricsOptions): void {
-  const view = shared(() => inTime(read, withinMs).catch(() => null));
-  const refill = async (metric: Gauge | Counter, label: string, valuesOf: (view: BudgetView) => Values) => {
+  const view = shareInFlight(() => nullOnTimeout(read, withinMs).catch(() => null));
+  const refill = async (metric: Gauge | Counter, label: string, valuesOf: (view: BudgetView) => ValuesByLabel) => {
     const seen = await view();
     metric.reset();
     for (const [name, value] of Object.entries(seen ? valuesOf(seen) : {})) metric.inc({ [label]: name }, value);
@@ -57,16 +57,16 @@ export function registerBudgetMetrics({ registry, read, withinMs = 2_000 }: Budg
   });
 }
 
-type Values = Readonly<Record<string, number>>;
+type ValuesByLabel = Readonly<Record<string, number>>;
 
-const getDollarAmounts = ({ total, forecast }: BudgetView): Values => ({
+const getDollarAmounts = ({ total, forecast }: BudgetView): ValuesByLabel => ({
   spent: total.spentMicros / MICROS_PER_USD,
   reserved: total.reservedMicros / MICROS_PER_USD,
   ceiling: (total.ceilingMicros ?? 0) / MICROS_PER_USD,
   forecast: forecast.micros / MICROS_PER_USD,
 });
 
-const getCallCounts = ({ counts: { granted, lost, found, overruns } }: BudgetView): Values => ({
+const getCallCounts = ({ counts: { granted, lost, found, overruns } }: BudgetView): ValuesByLabel => ({
   granted,
   lost,
   found,
@@ -74,7 +74,7 @@ const getCallCounts = ({ counts: { granted, lost, found, overruns } }: BudgetVie
 });
 
 /** Shares one in-flight request among the metrics of a scrape, which are collected concurrently. */
-function shared<T>(ask: () => Promise<T>): () => Promise<T> {
+function shareInFlight<T>(ask: () => Promise<T>): () => Promise<T> {
   let running: Promise<T> | null = null;
   return () => {
     running ??= ask().finally(() => {

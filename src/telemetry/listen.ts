@@ -3,7 +3,7 @@ import type { AddressInfo } from 'node:net';
 import { MedicError } from '../domain/errors.js';
 
 /** A server that is accepting connections. */
-export interface Listening {
+export interface ListeningServer {
   readonly port: number;
   /** Stops the server and closes its open connections. */
   close(): Promise<void>;
@@ -17,7 +17,7 @@ export interface Listening {
 export async function listen(
   server: Server,
   { host, port, words }: { readonly host: string; readonly port: number; readonly words: string },
-): Promise<Listening> {
+): Promise<ListeningServer> {
   const refusal = (failure: NodeJS.ErrnoException): Error =>
     failure.code === 'EADDRINUSE' ? new MedicError('MEDIC_PORT_TAKEN', `${words} is in use`) : failure;
   await new Promise<void>((resolve, reject) => {

@@ -7,9 +7,9 @@ export type LogRecord = Readonly<Record<string, unknown>>;
  * Formats a record for a terminal, for example `03:04:05.000 WARN worker message ticket=tikv/1`. Any stack trace
  * follows below.
  */
-export function forTerminal({ time, level, name, pid: _pid, msg, err, ...rest }: LogRecord): string {
+export function formatLogLine({ time, level, name, pid: _pid, msg, err, ...rest }: LogRecord): string {
   const clock = String(time).slice(11, 23);
-  const fields = Object.entries(rest).map(([key, value]) => `${key}=${shown(value)}`);
+  const fields = Object.entries(rest).map(([key, value]) => `${key}=${formatValue(value)}`);
   const line = [`${clock} ${String(level).toUpperCase().padEnd(5)} ${name}`, msg ?? '', ...fields]
     .filter(Boolean)
     .join('  ');
@@ -17,4 +17,4 @@ export function forTerminal({ time, level, name, pid: _pid, msg, err, ...rest }:
   return escapeControls(stack ? `${line}\n  ${stack.replaceAll('\n', '\n  ')}\n` : `${line}\n`);
 }
 
-const shown = (value: unknown): string => (typeof value === 'string' ? value : JSON.stringify(value));
+const formatValue = (value: unknown): string => (typeof value === 'string' ? value : JSON.stringify(value));

@@ -1,9 +1,9 @@
 import type { Logger } from 'pino';
 import { pino, stdTimeFunctions } from 'pino';
 import { MedicError } from '../domain/errors.js';
-import { withoutSecrets } from '../domain/text/clean.js';
+import { maskSecrets } from '../domain/text/clean.js';
 import type { LogRecord } from './log-line.js';
-import { forTerminal } from './log-line.js';
+import { formatLogLine } from './log-line.js';
 
 export const LOG_LEVELS = ['trace', 'debug', 'info', 'warn', 'error', 'fatal', 'silent'] as const;
 export type LogLevel = (typeof LOG_LEVELS)[number];
@@ -32,8 +32,8 @@ export interface LogOptions {
  */
 export function createLog({ name, level, stream, known }: LogOptions): Logger {
   const write = (line: string) => {
-    const record = withoutSecrets(JSON.parse(line) as LogRecord, { known });
-    stream.write(stream.isTTY ? forTerminal(record) : `${JSON.stringify(record)}\n`);
+    const record = maskSecrets(JSON.parse(line) as LogRecord, { known });
+    stream.write(stream.isTTY ? formatLogLine(record) : `${JSON.stringify(record)}\n`);
   };
   // A full disk should lose log lines, not crash the process.
   stream.on?.('error', () => undefined);
@@ -46,7 +46,7 @@ export function createLog({ name, level, stream, known }: LogOptions): Logger {
  *
  * @throws `MEDIC_CONFIG_INVALID` if the level is unknown.
  */
-export function logLevel(env: Readonly<Record<string, string | undefined>>): LogLevel {
+export function getLogLevel(env: Readonly<Record<string, string | undefined>>): LogLevel {
   const asked = env.MEDIC_LOG || 'info';
   const level = LOG_LEVELS.find((known) => known === asked);
   if (level) return level;

@@ -3,8 +3,8 @@ import type { PolicyDecisionKind } from '../domain/approval/proposal.js';
 import { type Instant, instant } from '../domain/ids.js';
 import type { Phase } from '../domain/ticket/phases.js';
 import { OPEN_PHASES } from '../domain/ticket/phases.js';
-import { bounded } from './bounded.js';
-import { inTime } from './in-time.js';
+import { createLabelLimiter } from './bounded.js';
+import { nullOnTimeout } from './in-time.js';
 
 /** Number of open tickets in each phase. An omitted phase has none. */
 export type TicketCounts = Readonly<Partial<Record<Phase, number>>>;
@@ -34,7 +34,7 @@ export interface Metrics {
   ticketMoved(move: { readonly subject: string; readonly to: Phase }): void;
   ruled(kind: PolicyDecisionKind): void;
   looked(): void;
-  acted(outcome: ActResult): void;
+  acted(outcome: ActionResultLabel): void;
   /**
    * Records a model call that gave no result because the API rejected the request, the call failed, or the model
    * declined to answer.
@@ -57,9 +57,9 @@ export interface Metrics {
   reported(): void;
 }
 
-export type ActResult = 'ok' | 'failed' | 'refused' | 'unknown';
+export type ActionResultLabel = 'ok' | 'failed' | 'refused' | 'unknown';
 
-const FAILURES = { final: 'refused', retry: 'failed', refusal: 'declined' } as const;
+const FAILURE_LABELS = { final: 'refused', retry: 'failed', refusal: 'declined' } as const;
 
 /** Maximum number of unregistered subjects with their own label value. The rest are counted as `other`. */
 const MAX_SUBJECTS = 50;
@@ -78,7 +78,7 @@ export function createMetrics({
   const registry = new Registry();
   const registers = [registry];
   const watched = new Set<string>();
-  const subjectLabel = bounded(MAX_SUBJECTS, watched);
+  const subjectLabel = createLabelLimiter(MAX_SUBJECTS, watched);
   const seconds = (what: string, help: string) =>
     new Histogram({ name: `medic_seconds_to_${what}`, help, labelNames: ['subject'], buckets: BUCKETS, registers });
 
@@ -101,7 +101,7 @@ export function createMetrics({
     labelNames: ['outcome'],
     registers,
   });
-  const modelLabel = bounded(MAX_MODELS);
+  const modelLabel = createLabelLimiter(MAX_MODELS);
   const modelFailures = new Counter({
     name: 'medic_model_failures_total',
     help: 'Calls that gave no thought: the request was refused, the call failed, or the model declined to answer.',
@@ -124,8 +124,8 @@ export function createMetrics({
     repair: seconds('repair', 'From the beginning of the trouble to the end of the act that repaired it.'),
     prove: seconds('prove', 'From the beginning of the trouble to the proof of its repair.'),
   };
-  const observed = observationAge({ clock, registry });
-  const unjudged = unknownChecks(registry);
+  const observed = registerObservationAge({ clock, registry });
+  const unjudged = registerUnknownChecks(registry);
   if (isTooBusy)
     new Gauge({
       name: 'medic_machine_too_busy',
@@ -147,7 +147,7 @@ export function createMetrics({
     labelNames: ['subject'],
     registers,
   });
-  ticketGauge({ ticketCounts, withinMs: ticketCountsWithinMs, registry });
+  registerTicketGauge({ ticketCounts, withinMs: ticketCountsWithinMs, registry });
 
   return {
     registry,
@@ -161,7 +161,7 @@ export function createMetrics({
     ruled: (kind) => rulings.inc({ kind }),
     looked: () => looks.inc(),
     acted: (outcome) => acts.inc({ outcome }),
-    modelFailed: ({ model, kind }) => modelFailures.inc({ model: modelLabel(model), what: FAILURES[kind] }),
+    modelFailed: ({ model, kind }) => modelFailures.inc({ model: modelLabel(model), what: FAILURE_LABELS[kind] }),
     took: ({ subject, what, ms }) => times[what].observe({ subject: subjectLabel(subject) }, ms / 1_000),
     observed: ({ subject, at, unknown = [] }) => {
       observations.inc({ subject: subjectLabel(subject) });
@@ -185,7 +185,7 @@ export function createMetrics({
 }
 
 /** Registers the observation age gauge. It is computed at scrape time, so it keeps rising when a monitor is stuck. */
-function observationAge({ clock, registry }: { clock: MetricsOptions['clock']; registry: Registry }) {
+function registerObservationAge({ clock, registry }: { clock: MetricsOptions['clock']; registry: Registry }) {
   const lastMs = new Map<string, number>();
   new Gauge({
     name: 'medic_last_observation_age_seconds',
@@ -204,7 +204,7 @@ function observationAge({ clock, registry }: { clock: MetricsOptions['clock']; r
  * Registers a gauge that reveals a monitor that is running but getting no data. It is 1 for a check until a sample can
  * evaluate that check.
  */
-function unknownChecks(registry: Registry) {
+function registerUnknownChecks(registry: Registry) {
   const gauge = new Gauge({
     name: 'medic_check_unknown',
     help: '1 while samples of a subject cannot judge this check; absent for one that they always could.',
@@ -226,14 +226,14 @@ interface TicketGaugeOptions {
   readonly registry: Registry;
 }
 
-function ticketGauge({ ticketCounts, withinMs, registry }: TicketGaugeOptions): void {
+function registerTicketGauge({ ticketCounts, withinMs, registry }: TicketGaugeOptions): void {
   new Gauge({
     name: 'medic_tickets',
     help: 'Open tickets by phase; medic_ticket_moves_total has how they ended. Absent while the counts cannot be had.',
     labelNames: ['phase'],
     registers: [registry],
     async collect() {
-      const counts = await inTime(ticketCounts, withinMs).catch(() => null);
+      const counts = await nullOnTimeout(ticketCounts, withinMs).catch(() => null);
       this.reset();
       if (counts === null) return;
       for (const phase of OPEN_PHASES) this.set({ phase }, counts[phase] ?? 0);

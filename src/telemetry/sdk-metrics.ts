@@ -19,8 +19,8 @@ const LABELS = [
 type Label = (typeof LABELS)[number];
 
 /** Histogram buckets from 1 ms to about 65 s. */
-const DURATIONS = exponentialBuckets(0.001, 2, 17);
-const SIZES = exponentialBuckets(1, 4, 12);
+const DURATION_BUCKETS = exponentialBuckets(0.001, 2, 17);
+const SIZE_BUCKETS = exponentialBuckets(1, 4, 12);
 
 export interface SdkMetricsOptions {
   readonly source: SdkMetricsSource;
@@ -40,7 +40,7 @@ export interface SdkMetricsOptions {
  * @returns A function that drains the remaining updates and stops copying.
  */
 export function pumpSdkMetrics({ source, registry, everyMs = 1_000 }: SdkMetricsOptions): () => void {
-  const record = recorder(registry);
+  const record = createRecorder(registry);
   const drain = () => {
     for (const update of source.retrieveUpdates()) record(update);
   };
@@ -55,7 +55,7 @@ export function pumpSdkMetrics({ source, registry, everyMs = 1_000 }: SdkMetrics
 /**
  * Returns the number of workflow tasks that have failed in this process. A workflow whose task keeps failing is stuck.
  */
-export async function failedWorkflowTasks(registry: Registry): Promise<number> {
+export async function countFailedWorkflowTasks(registry: Registry): Promise<number> {
   const counter = registry.getSingleMetric('temporal_workflow_task_execution_failed');
   const { values = [] } = counter ? await counter.get() : {};
   return values.reduce((sum, { value }) => sum + value, 0);
@@ -63,7 +63,7 @@ export async function failedWorkflowTasks(registry: Registry): Promise<number> {
 
 type Series = (labels: Partial<Record<Label, string>>, value: number) => void;
 
-function recorder(registry: Registry): (update: BufferedMetricUpdate) => void {
+function createRecorder(registry: Registry): (update: BufferedMetricUpdate) => void {
   const known = new Map<string, Series>();
   return ({ metric, value, attributes }) => {
     let series = known.get(metric.name);
@@ -92,7 +92,7 @@ function createSeries(metric: BufferedMetricUpdate['metric'], registry: Registry
       return (labels, value) => counter.inc(labels, value);
     }
     case 'histogram': {
-      const histogram = new Histogram({ ...options, buckets: inSeconds ? DURATIONS : SIZES });
+      const histogram = new Histogram({ ...options, buckets: inSeconds ? DURATION_BUCKETS : SIZE_BUCKETS });
       return (labels, value) => histogram.observe(labels, value);
     }
     case 'gauge': {

@@ -3,12 +3,12 @@ import { createServer } from 'node:http';
 import type { Registry } from 'prom-client';
 import type { Instant } from '../domain/ids.js';
 import type { Coverage } from '../domain/monitor/unknown-checks.js';
-import { type Listening, listen } from './listen.js';
+import { type ListeningServer, listen } from './listen.js';
 
 /** Health of this process, not of a subject. `failing` includes a human-readable reason. */
-export type Health = WellWorker | { readonly status: 'failing'; readonly reason: string };
+export type Health = HealthyWorker | { readonly status: 'failing'; readonly reason: string };
 
-export interface WellWorker {
+export interface HealthyWorker {
   readonly status: 'ok';
   /** The reason checks that could fail merely from slowness are being skipped. Omitted if all checks are evaluated. */
   readonly busy?: string;
@@ -27,7 +27,7 @@ export interface TelemetryServerOptions {
   readonly health: () => Health | Promise<Health>;
 }
 
-export interface TelemetryServer extends Listening {
+export interface TelemetryServer extends ListeningServer {
   /** `http://127.0.0.1:9464` */
   readonly url: string;
 }
@@ -39,9 +39,9 @@ export interface TelemetryServer extends Listening {
  */
 export async function startTelemetryServer(options: TelemetryServerOptions): Promise<TelemetryServer> {
   const server = createServer((request, response) => {
-    answer(request, options).then(
+    handleRequest(request, options).then(
       (reply) => send(request, response, reply),
-      (failure: Error) => send(request, response, plain(500, failure.message)),
+      (failure: Error) => send(request, response, buildTextReply(500, failure.message)),
     );
   });
   const { port, host = '127.0.0.1' } = options;
@@ -55,8 +55,8 @@ interface Reply {
   readonly body: string;
 }
 
-async function answer({ method, url }: IncomingMessage, { registry, health }: TelemetryServerOptions): Promise<Reply> {
-  if (method !== 'GET' && method !== 'HEAD') return plain(405, 'only GET and HEAD');
+async function handleRequest({ method, url }: IncomingMessage, { registry, health }: TelemetryServerOptions): Promise<Reply> {
+  if (method !== 'GET' && method !== 'HEAD') return buildTextReply(405, 'only GET and HEAD');
   switch (url?.split('?')[0]) {
     case '/metrics':
       return { status: 200, type: registry.contentType, body: await registry.metrics() };
@@ -69,11 +69,11 @@ async function answer({ method, url }: IncomingMessage, { registry, health }: Te
       };
     }
     default:
-      return plain(404, 'there are /metrics and /healthz');
+      return buildTextReply(404, 'there are /metrics and /healthz');
   }
 }
 
-const plain = (status: number, text: string): Reply => ({
+const buildTextReply = (status: number, text: string): Reply => ({
   status,
   type: 'text/plain; charset=utf-8',
   body: `${text}\n`,

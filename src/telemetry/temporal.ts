@@ -7,16 +7,16 @@ import type { Logger } from 'pino';
  * from workflows, activities and Temporal Core go to Medic's logger, and their metrics go to `buffer` (see
  * `pumpSdkMetrics`).
  */
-export function temporalTelemetry({ log, buffer }: { log: Logger; buffer: MetricsBuffer }): RuntimeOptions {
+export function buildTemporalRuntimeOptions({ log, buffer }: { log: Logger; buffer: MetricsBuffer }): RuntimeOptions {
   return {
-    logger: temporalLogger(log),
+    logger: createTemporalLogger(log),
     // Without `forward`, Core would print coloured text directly to the console.
     telemetryOptions: { logging: { filter: { core: 'WARN', other: 'ERROR' }, forward: {} }, metrics: { buffer } },
   };
 }
 
 /** Adapts Medic's logger to Temporal's logger interface. Errors are logged with their stack traces. */
-export function temporalLogger(log: Logger): TemporalLogger {
+export function createTemporalLogger(log: Logger): TemporalLogger {
   const write = (level: LogLevel, message: string, meta?: LogMetadata) => {
     const { error, ...rest } = meta ?? {};
     log[METHODS[level]](

@@ -1,14 +1,14 @@
 import * as z from 'zod';
 import type { WebTool } from '../config/tools.js';
 import type { HttpCall } from '../domain/diagnosis/query.js';
-import { counted } from '../domain/render/story.js';
+import { formatCountWithNoun } from '../domain/render/story.js';
 import { READ } from '../policy/row.js';
 import type { Tool } from './tool.js';
-import { addressIn, requestWebTool, strange } from './web.js';
+import { joinUrl, requestWebTool, describeUnexpectedResponse } from './web.js';
 
 export const ALERTMANAGER = 'alertmanager';
 
-const READS = /^\/api\/v2\/(alerts|alerts\/groups|silences|status|receivers)$/;
+const READ_ONLY_PATHS = /^\/api\/v2\/(alerts|alerts\/groups|silences|status|receivers)$/;
 
 /** Query for the alerts that are currently firing, including silenced ones. */
 export const ALERTS_QUERY: HttpCall = {
@@ -25,35 +25,35 @@ export const ALERTS_QUERY: HttpCall = {
 export const createAlertmanager = (settings: WebTool, env: NodeJS.ProcessEnv): Tool => ({
   name: ALERTMANAGER,
   endpoint: new URL(settings.url).host,
-  reads: [{ api: ALERTMANAGER, method: 'GET', path: READS, classify: () => READ }],
+  reads: [{ api: ALERTMANAGER, method: 'GET', path: READ_ONLY_PATHS, classify: () => READ }],
   first: [ALERTS_QUERY.path],
   ask: ({ path }, signal) => requestWebTool(settings, env, { path, signal }),
   describe: (_, body) => {
-    const alerts = alertsIn(body);
+    const alerts = parseAlerts(body);
     if (alerts === null) return null;
     const firing = alerts.filter(({ silenced }) => !silenced);
     const silenced = alerts.length - firing.length;
-    const names = [...new Set(firing.map(formatAlertName))].slice(0, SHOWN).join(', ');
+    const names = [...new Set(firing.map(formatAlertName))].slice(0, MAX_ALERTS_SHOWN).join(', ');
     const fire =
       firing.length === 0
         ? 'no alert fires'
         : `${firing.length} ${firing.length === 1 ? 'alert fires' : 'alerts fire'}: ${names}`;
     return silenced > 0 ? `${fire}; ${silenced} silenced` : fire;
   },
-  condense: (_, body) => alertsIn(body)?.map(describeAlert).join('\n') ?? null,
-  seenAt: () => addressIn(settings.see ?? settings.url, '/#/alerts'),
+  condense: (_, body) => parseAlerts(body)?.map(describeAlert).join('\n') ?? null,
+  seenAt: () => joinUrl(settings.see ?? settings.url, '/#/alerts'),
   async examine() {
     const answer = await requestWebTool(settings, env, ALERTS_QUERY);
     if (answer.failure) throw new Error(answer.failure);
-    const alerts = alertsIn(answer.body);
-    if (alerts === null) throw new Error(strange('an Alertmanager', answer));
-    return `${settings.url}, ${counted(alerts.length, 'alert')}`;
+    const alerts = parseAlerts(answer.body);
+    if (alerts === null) throw new Error(describeUnexpectedResponse('an Alertmanager', answer));
+    return `${settings.url}, ${formatCountWithNoun(alerts.length, 'alert')}`;
   },
   usage: () => `\`${ALERTMANAGER}\` knows the alerts of the team: GET ${ALERTS_QUERY.path}, or GET /api/v2/silences.`,
   close: async () => {},
 });
 
-const SHOWN = 4;
+const MAX_ALERTS_SHOWN = 4;
 
 /** One of the team's alerts. */
 export interface TeamAlert {
@@ -63,7 +63,7 @@ export interface TeamAlert {
   readonly silenced: boolean;
 }
 
-const Alerts = z.array(
+const AlertsSchema = z.array(
   z.object({
     labels: z.record(z.string(), z.string()),
     annotations: z.record(z.string(), z.string()).default({}),
@@ -73,9 +73,9 @@ const Alerts = z.array(
 );
 
 /** Parses a response to {@link askAlerts}. Returns `null` if the body is not such a response. */
-export function alertsIn(body: string): readonly TeamAlert[] | null {
+export function parseAlerts(body: string): readonly TeamAlert[] | null {
   try {
-    return Alerts.parse(JSON.parse(body)).map(({ labels, annotations, startsAt, status }) => ({
+    return AlertsSchema.parse(JSON.parse(body)).map(({ labels, annotations, startsAt, status }) => ({
       ...{ labels, startsAt, silenced: status.silencedBy.length > 0 },
       summary: annotations.summary ?? annotations.description ?? annotations.message ?? '',
     }));

@@ -1,8 +1,8 @@
 import * as z from 'zod';
-import { counted } from '../domain/render/story.js';
+import { formatCountWithNoun } from '../domain/render/story.js';
 import { parseJsonOrUndefined } from '../domain/text/json.js';
 
-const Table = z.object({
+const TableSchema = z.object({
   kind: z.literal('Table'),
   columnDefinitions: z.array(z.object({ name: z.string() })),
   rows: z.array(z.object({ cells: z.array(z.unknown()) })).nullish(),
@@ -12,8 +12,8 @@ const Table = z.object({
  * Formats an API server response in columns, like `kubectl get --output wide`. Returns `null` if the response is not a
  * table.
  */
-export function tableIn(body: string): readonly string[] | null {
-  const { data } = Table.safeParse(parseJsonOrUndefined(body));
+export function formatKubernetesTable(body: string): readonly string[] | null {
+  const { data } = TableSchema.safeParse(parseJsonOrUndefined(body));
   if (!data) return null;
   const heads = data.columnDefinitions.map(({ name }) => name.toUpperCase());
   const cells = [heads, ...(data.rows ?? []).map((row) => row.cells.map(formatCell))];
@@ -26,7 +26,7 @@ export function tableIn(body: string): readonly string[] | null {
   );
 }
 
-const SHOWN = 4;
+const MAX_ROWS_SHOWN = 4;
 
 /**
  * Summarises the first rows, for example `5 pods: basic-tikv-2 0/1 CrashLoopBackOff 12 · ...`. The header line is not
@@ -34,8 +34,8 @@ const SHOWN = 4;
  */
 export function summarizeTableRows([, ...rows]: readonly string[], noun: string): string {
   if (rows.length === 0) return `no ${noun}`;
-  const told = rows.slice(0, SHOWN).map((row) => row.split(/ {2,}/).slice(0, SHOWN).join(' '));
-  return `${counted(rows.length, noun)}: ${told.join(' · ')}${rows.length > SHOWN ? ' · …' : ''}`;
+  const told = rows.slice(0, MAX_ROWS_SHOWN).map((row) => row.split(/ {2,}/).slice(0, MAX_ROWS_SHOWN).join(' '));
+  return `${formatCountWithNoun(rows.length, noun)}: ${told.join(' · ')}${rows.length > MAX_ROWS_SHOWN ? ' · …' : ''}`;
 }
 
 const formatCell = (cell: unknown): string =>

@@ -1,31 +1,31 @@
 import type { KubernetesConfig } from '../config/kubernetes.js';
 import type { WebTool } from '../config/tools.js';
 import type { HttpCall } from '../domain/diagnosis/query.js';
-import { counted } from '../domain/render/story.js';
+import { formatCountWithNoun } from '../domain/render/story.js';
 import { type CommandClass, READ } from '../policy/row.js';
-import type { HttpAnswer } from '../subject/protocol.js';
-import { tableIn, summarizeTableRows } from './kubernetes-table.js';
+import type { HttpResult } from '../subject/protocol.js';
+import { formatKubernetesTable, summarizeTableRows } from './kubernetes-table.js';
 import type { Tool } from './tool.js';
-import { requestWebTool, strange } from './web.js';
+import { requestWebTool, describeUnexpectedResponse } from './web.js';
 
 type Env = Readonly<Record<string, string | undefined>>;
 
 export const KUBERNETES = 'kubernetes';
 
 /** Core resources that may be read. Excludes anything that holds secrets or gives access to a pod. */
-const CORE = 'pods|events|services|endpoints|nodes|persistentvolumes|persistentvolumeclaims';
-const GROUPS =
+const CORE_RESOURCES = 'pods|events|services|endpoints|nodes|persistentvolumes|persistentvolumeclaims';
+const API_GROUPS =
   'apps|batch|policy|storage\\.k8s\\.io|metrics\\.k8s\\.io|discovery\\.k8s\\.io|pingcap\\.com|core\\.pingcap\\.com';
-const OBJECT = '(/[^/]+)?$';
-const READS = [
-  new RegExp(`^/api/v1/(namespaces/[^/]+/)?(${CORE})${OBJECT}`),
-  new RegExp(`^/apis/(${GROUPS})/[^/]+/(namespaces/[^/]+/)?[a-z]+${OBJECT}`),
+const OBJECT_NAME_PATTERN = '(/[^/]+)?$';
+const READ_ONLY_PATHS = [
+  new RegExp(`^/api/v1/(namespaces/[^/]+/)?(${CORE_RESOURCES})${OBJECT_NAME_PATTERN}`),
+  new RegExp(`^/apis/(${API_GROUPS})/[^/]+/(namespaces/[^/]+/)?[a-z]+${OBJECT_NAME_PATTERN}`),
   /^\/api\/v1\/namespaces\/[^/]+\/pods\/[^/]+\/log$/,
 ];
 
 /** Requests the table format that `kubectl` shows, which is short and omits pod environment variables. */
-const AS_TABLE = 'application/json;as=Table;v=v1;g=meta.k8s.io';
-const OF_POD = '/var/run/secrets/kubernetes.io/serviceaccount';
+const TABLE_ACCEPT_HEADER = 'application/json;as=Table;v=v1;g=meta.k8s.io';
+const SERVICE_ACCOUNT_DIR = '/var/run/secrets/kubernetes.io/serviceaccount';
 
 /**
  * Creates a tool that reads information about a service's pods from Kubernetes. It is read-only, whatever the account's
@@ -35,28 +35,28 @@ export function createKubernetes(settings: KubernetesConfig, env: Env): Tool {
   const { namespace, operator, see } = settings;
   const server = resolveApiServer(settings, env);
   const ask = (path: string, signal?: AbortSignal) =>
-    requestWebTool(server, env, { path, signal, headers: { accept: AS_TABLE } });
+    requestWebTool(server, env, { path, signal, headers: { accept: TABLE_ACCEPT_HEADER } });
   const own = `/api/v1/namespaces/${namespace}`;
   return {
     name: KUBERNETES,
     endpoint: new URL(server.url).host,
-    reads: READS.map((path) => ({ api: KUBERNETES, method: 'GET', path, classify: ends })),
+    reads: READ_ONLY_PATHS.map((path) => ({ api: KUBERNETES, method: 'GET', path, classify: classifyRead })),
     first: [
       `${own}/pods`,
       `${own}/events?fieldSelector=type%3DWarning&limit=50`,
       ...operator.map((resource) => `/apis/${getApiGroup(resource)}/v1alpha1/namespaces/${namespace}/${resource}`),
     ],
-    ask: async ({ path }, signal) => readable(await ask(path, signal)),
+    ask: async ({ path }, signal) => formatIfTable(await ask(path, signal)),
     describe: ({ path }, body) => (isLog(path) ? null : summarizeTableRows(body.split('\n'), getSingularResourceName(path))),
     condense: () => null,
-    seenAt: ({ path }) => see ?? typed(path),
+    seenAt: ({ path }) => see ?? toKubectlCommand(path),
     async examine() {
       const answer = await ask(`${own}/pods`);
       if (answer.failure) throw new Error(answer.failure);
-      const table = tableIn(answer.body);
+      const table = formatKubernetesTable(answer.body);
       if (answer.status !== 200 || !table)
-        throw new Error(strange(`a Kubernetes that lets pods of ${namespace} be read`, answer));
-      return `${server.url}, ${counted(table.length - 1, 'pod')} in ${namespace}`;
+        throw new Error(describeUnexpectedResponse(`a Kubernetes that lets pods of ${namespace} be read`, answer));
+      return `${server.url}, ${formatCountWithNoun(table.length - 1, 'pod')} in ${namespace}`;
     },
     usage: () =>
       `\`${KUBERNETES}\` shows what \`kubectl get\` would: GET ${own}/pods, ${own}/events, ${own}/pods/NAME/log?tailLines=50, or /apis/apps/v1/namespaces/${namespace}/statefulsets.`,
@@ -76,12 +76,12 @@ function resolveApiServer({ url, token, tls }: KubernetesConfig, env: Env): WebT
   const address = host.includes(':') ? `[${host}]` : host;
   return {
     url: `https://${address}:${port}`,
-    token: { file: `${OF_POD}/token` },
-    tls: { ca: { file: `${OF_POD}/ca.crt` } },
+    token: { file: `${SERVICE_ACCOUNT_DIR}/token` },
+    tls: { ca: { file: `${SERVICE_ACCOUNT_DIR}/ca.crt` } },
   };
 }
 
-const ends = ({ path }: HttpCall): CommandClass =>
+const classifyRead = ({ path }: HttpCall): CommandClass =>
   /[?&](watch|follow)=(?!false|0)/.test(path) ? { kind: 'forbidden', reason: 'it does not end' } : READ;
 
 const isLog = (path: string): boolean => /\/log(\?|$)/.test(path);
@@ -91,12 +91,12 @@ const getSingularResourceName = (path: string): string =>
   parseResourcePath(path).resource === 'events' ? 'event' : parseResourcePath(path).resource.replace(/s$/, '');
 
 /** Formats the response in columns if the server returned a table. */
-function readable(answer: HttpAnswer): HttpAnswer {
-  const table = answer.status === 200 ? tableIn(answer.body) : null;
+function formatIfTable(answer: HttpResult): HttpResult {
+  const table = answer.status === 200 ? formatKubernetesTable(answer.body) : null;
   return table ? { ...answer, body: table.join('\n') } : answer;
 }
 
-interface Parts {
+interface ResourcePath {
   readonly group?: string;
   readonly namespace?: string;
   readonly resource: string;
@@ -104,7 +104,7 @@ interface Parts {
 }
 
 /** Parses `/apis/GROUP/VERSION/namespaces/NAMESPACE/RESOURCE/NAME`. Core resources have no group name. */
-function parseResourcePath(path: string): Parts {
+function parseResourcePath(path: string): ResourcePath {
   const [root, ...rest] = path.replace(/\?.*/s, '').split('/').slice(1);
   const group = root === 'apis' ? rest.shift() : undefined;
   const [, first = '', second, ...inside] = rest;
@@ -113,7 +113,7 @@ function parseResourcePath(path: string): Parts {
 }
 
 /** Returns the equivalent `kubectl` command. */
-function typed(path: string): string {
+function toKubectlCommand(path: string): string {
   const { group, namespace, resource, name } = parseResourcePath(path);
   const where = namespace ? ` --namespace ${namespace}` : '';
   if (isLog(path)) return `kubectl logs${where} ${name}`;

@@ -1,20 +1,20 @@
 import * as z from 'zod';
 import type { LokiTool } from '../config/tools.js';
-import { counted } from '../domain/render/story.js';
+import { formatCountWithNoun } from '../domain/render/story.js';
 import { parseJsonOrUndefined } from '../domain/text/json.js';
-import { oneLine } from '../domain/text/plain-text.js';
+import { toOneLine } from '../domain/text/plain-text.js';
 import { formatSeriesLabels } from '../domain/text/series-name.js';
 import { READ } from '../policy/row.js';
-import type { HttpAnswer } from '../subject/protocol.js';
+import type { HttpResult } from '../subject/protocol.js';
 import type { Tool } from './tool.js';
-import { requestWebTool, strange } from './web.js';
+import { requestWebTool, describeUnexpectedResponse } from './web.js';
 
 type Env = Readonly<Record<string, string | undefined>>;
 
 export const LOKI = 'loki';
 
-const READS = /^\/loki\/api\/v1\/(query|query_range|labels|label\/[^/]+\/values|series|index\/stats)$/;
-const LABELS = '/loki/api/v1/labels';
+const READ_ONLY_PATHS = /^\/loki\/api\/v1\/(query|query_range|labels|label\/[^/]+\/values|series|index\/stats)$/;
+const LABELS_PATH = '/loki/api/v1/labels';
 
 /** Creates the Loki tool. By default a query returns the newest 100 lines from the last hour. */
 export function createLoki(settings: LokiTool, env: Env): Tool {
@@ -24,28 +24,28 @@ export function createLoki(settings: LokiTool, env: Env): Tool {
   return {
     name: LOKI,
     endpoint: new URL(settings.url).host,
-    reads: [{ api: LOKI, method: 'GET', path: READS, classify: () => READ }],
+    reads: [{ api: LOKI, method: 'GET', path: READ_ONLY_PATHS, classify: () => READ }],
     first: first.map((query) => `/loki/api/v1/query_range?query=${encodeURIComponent(query)}`),
-    ask: async ({ path }, signal) => asLines(await ask(path, signal)),
+    ask: async ({ path }, signal) => formatAsLines(await ask(path, signal)),
     describe: ({ path }, body) => (/\/query/.test(path) ? summarizeLines(body) : null),
     condense: () => null,
     seenAt: () => see,
     async examine() {
-      const answer = await ask(LABELS);
+      const answer = await ask(LABELS_PATH);
       if (answer.failure) throw new Error(answer.failure);
       const labels = z
         .object({ status: z.literal('success'), data: z.array(z.string()).optional() })
         .safeParse(parseJsonOrUndefined(answer.body));
-      if (!labels.success) throw new Error(strange('a Loki', answer));
-      return `${settings.url}, ${counted(labels.data.data?.length ?? 0, 'label')}`;
+      if (!labels.success) throw new Error(describeUnexpectedResponse('a Loki', answer));
+      return `${settings.url}, ${formatCountWithNoun(labels.data.data?.length ?? 0, 'label')}`;
     },
     usage: () =>
-      `\`${LOKI}\` answers LogQL with the newest lines of the last hour: GET /loki/api/v1/query_range?query={LABEL="VALUE"} |= "TEXT"&limit=100. GET ${LABELS} tells the labels.`,
+      `\`${LOKI}\` answers LogQL with the newest lines of the last hour: GET /loki/api/v1/query_range?query={LABEL="VALUE"} |= "TEXT"&limit=100. GET ${LABELS_PATH} tells the labels.`,
     close: async () => {},
   };
 }
 
-const Streams = z.object({
+const StreamsSchema = z.object({
   data: z.object({
     resultType: z.literal('streams'),
     result: z.array(
@@ -58,8 +58,8 @@ const Streams = z.object({
 });
 
 /** Merges all streams into timestamped lines, newest first. Numeric results are returned unchanged. */
-function asLines(answer: HttpAnswer): HttpAnswer {
-  const streams = Streams.safeParse(parseJsonOrUndefined(answer.body));
+function formatAsLines(answer: HttpResult): HttpResult {
+  const streams = StreamsSchema.safeParse(parseJsonOrUndefined(answer.body));
   if (!streams.success) return answer;
   const lines = streams.data.data.result.flatMap(({ stream, values }) =>
     values.map(([at, line]) => ({ at: BigInt(at), text: `${formatNanoTimestamp(at)} ${formatSeriesLabels(stream)} ${line.trimEnd()}` })),
@@ -74,5 +74,5 @@ const formatNanoTimestamp = (at: string): string => new Date(Number(BigInt(at) /
 function summarizeLines(body: string): string | null {
   if (body === '') return 'no line';
   const lines = body.split('\n');
-  return body.startsWith('{') ? null : `${counted(lines.length, 'line')}, the last: ${oneLine(lines[0] ?? '', 150)}`;
+  return body.startsWith('{') ? null : `${formatCountWithNoun(lines.length, 'line')}, the last: ${toOneLine(lines[0] ?? '', 150)}`;
 }

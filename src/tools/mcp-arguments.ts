@@ -6,11 +6,11 @@ export interface InputSchema {
 
 /** Converts query parameters to the types that the tool expects. */
 export function buildToolArguments(parameters: URLSearchParams, { properties = {} }: InputSchema): Record<string, unknown> {
-  return Object.fromEntries([...parameters].map(([name, text]) => [name, typed(text, properties[name]?.type)]));
+  return Object.fromEntries([...parameters].map(([name, text]) => [name, parseArgument(text, properties[name]?.type)]));
 }
 
 /** Parses a value as JSON, falling back to text. The server reports an error if it expects another type. */
-function typed(text: string, type: unknown): unknown {
+function parseArgument(text: string, type: unknown): unknown {
   if (type === 'string') return text;
   try {
     return JSON.parse(text);
@@ -19,7 +19,7 @@ function typed(text: string, type: unknown): unknown {
   }
 }
 
-const NAME = /^\w{1,60}$/;
+const NAME_PATTERN = /^\w{1,60}$/;
 const MAX_ARGUMENTS_SHOWN = 12;
 
 /**
@@ -27,10 +27,10 @@ const MAX_ARGUMENTS_SHOWN = 12;
  * server's descriptions are untrusted. Returns an empty string if the schema is not known yet.
  */
 export function describeToolArguments({ properties = {}, required = [] }: InputSchema = {}): string {
-  const names = Object.keys(properties).filter((name) => NAME.test(name));
+  const names = Object.keys(properties).filter((name) => NAME_PATTERN.test(name));
   const sorted = names.sort((a, b) => Number(required.includes(b)) - Number(required.includes(a))).slice(0, MAX_ARGUMENTS_SHOWN);
   const told = sorted.map((name) => `${name}=${formatTypeName(properties[name]?.type)}`);
   return told.length > 0 ? `?${told.join('&')}` : '';
 }
 
-const formatTypeName = (type: unknown): string => (typeof type === 'string' && NAME.test(type) ? type : 'value');
+const formatTypeName = (type: unknown): string => (typeof type === 'string' && NAME_PATTERN.test(type) ? type : 'value');

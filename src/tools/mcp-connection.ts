@@ -4,16 +4,16 @@ import { StreamableHTTPClientTransport } from '@modelcontextprotocol/sdk/client/
 import type { Transport } from '@modelcontextprotocol/sdk/shared/transport.js';
 import type { McpServerConfig } from '../config/mcp-server.js';
 import { readSecret } from '../config/secret-source.js';
-import { oneLine } from '../domain/text/plain-text.js';
-import { fetchOutside } from '../host/through-proxy.js';
+import { toOneLine } from '../domain/text/plain-text.js';
+import { fetchExternal } from '../host/through-proxy.js';
 import type { InputSchema } from './mcp-arguments.js';
 
 type Env = Readonly<Record<string, string | undefined>>;
 
 /** Request timeout. Some servers have to query other services before they respond. */
-const WITHIN_MS = 20_000;
+const REQUEST_TIMEOUT_MS = 20_000;
 /** Timeout for starting a server, which a package manager may have to download first. */
-const START_MS = 60_000;
+const START_TIMEOUT_MS = 60_000;
 const MAX_PAGES = 10;
 const MAX_RESPONSE_BYTES = 1024 * 1024;
 
@@ -31,14 +31,14 @@ export async function connectMcp(settings: McpServerConfig, env: Env, onClose: (
   // Medic offers the server no capabilities: no model, no files and no user prompts.
   const client = new Client({ name: 'medic', version: '1' }, { capabilities: {} });
   client.onclose = onClose;
-  await client.connect(await transportTo(settings, env), { timeout: START_MS });
+  await client.connect(await createTransport(settings, env), { timeout: START_TIMEOUT_MS });
   return {
     schemas: await fetchToolSchemas(client),
     async call(name, input, signal) {
       const asked = { name, arguments: input };
-      const { content, isError } = await client.callTool(asked, undefined, { signal, timeout: WITHIN_MS });
-      const text = textIn(content);
-      if (isError) throw new Error(`it refuses: ${oneLine(text, 300)}`);
+      const { content, isError } = await client.callTool(asked, undefined, { signal, timeout: REQUEST_TIMEOUT_MS });
+      const text = extractText(content);
+      if (isError) throw new Error(`it refuses: ${toOneLine(text, 300)}`);
       if (Buffer.byteLength(text) <= MAX_RESPONSE_BYTES) return text;
       throw new Error(`the answer has more than ${MAX_RESPONSE_BYTES / 1024 ** 2} MiB: ask for less`);
     },
@@ -50,7 +50,7 @@ async function fetchToolSchemas(client: Client): Promise<McpConnection['schemas'
   const schemas = new Map<string, InputSchema>();
   let cursor: string | undefined;
   for (let page = 0; page < MAX_PAGES; page++) {
-    const { tools, nextCursor } = await client.listTools({ cursor }, { timeout: WITHIN_MS });
+    const { tools, nextCursor } = await client.listTools({ cursor }, { timeout: REQUEST_TIMEOUT_MS });
     for (const { name, inputSchema } of tools) schemas.set(name, inputSchema as InputSchema);
     cursor = nextCursor;
     if (!cursor) break;
@@ -58,10 +58,10 @@ async function fetchToolSchemas(client: Client): Promise<McpConnection['schemas'
   return schemas;
 }
 
-async function transportTo({ command, env: given, url, token }: McpServerConfig, env: Env): Promise<Transport> {
+async function createTransport({ command, env: given, url, token }: McpServerConfig, env: Env): Promise<Transport> {
   if (url) {
     const headers = token && { authorization: `Bearer ${await readSecret(token, env)}` };
-    return new StreamableHTTPClientTransport(new URL(url), { fetch: fetchOutside, requestInit: { headers } });
+    return new StreamableHTTPClientTransport(new URL(url), { fetch: fetchExternal, requestInit: { headers } });
   }
   const [program = '', ...args] = command ?? [];
   const own: Record<string, string> = getDefaultEnvironment();
@@ -70,7 +70,7 @@ async function transportTo({ command, env: given, url, token }: McpServerConfig,
 }
 
 /** Extracts the text of a response. Images and audio are replaced by their type name. */
-function textIn(content: unknown): string {
+function extractText(content: unknown): string {
   const parts = content as readonly { type: string; text?: string; resource?: { text?: string } }[];
   return parts.map(({ type, text, resource }) => text ?? resource?.text ?? `[${type}]`).join('\n');
 }

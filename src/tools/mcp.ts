@@ -1,8 +1,8 @@
 import type { McpServerConfig } from '../config/mcp-server.js';
-import { asSent } from '../domain/diagnosis/query.js';
-import { oneLine } from '../domain/text/plain-text.js';
+import { encodeQueryValues } from '../domain/diagnosis/query.js';
+import { toOneLine } from '../domain/text/plain-text.js';
 import { READ } from '../policy/row.js';
-import type { HttpAnswer } from '../subject/protocol.js';
+import type { HttpResult } from '../subject/protocol.js';
 import { buildToolArguments, describeToolArguments } from './mcp-arguments.js';
 import type { McpConnection } from './mcp-connection.js';
 import type { Tool } from './tool.js';
@@ -19,13 +19,13 @@ type Env = Readonly<Record<string, string | undefined>>;
 export function createMcpTool(settings: McpServerConfig, env: Env): Tool {
   const { name, reads, first, see = null } = settings;
   const api = `mcp-${name}`;
-  const server = kept(settings, env);
+  const server = createSharedConnection(settings, env);
   return {
     name: api,
-    reads: reads.map((tool) => ({ api, method: 'GET', path: exactly(tool), classify: () => READ })),
-    first: first.map((path) => asSent(`/${path}`)),
-    ask: ({ path }, signal) => call(server, path, signal).then(answered, failed),
-    describe: (_, body) => oneLine(body, SHOWN),
+    reads: reads.map((tool) => ({ api, method: 'GET', path: buildToolPathPattern(tool), classify: () => READ })),
+    first: first.map((path) => encodeQueryValues(`/${path}`)),
+    ask: ({ path }, signal) => callServerTool(server, path, signal).then(buildSuccessResult, buildFailureResult),
+    describe: (_, body) => toOneLine(body, MAX_SHOWN_CHARS),
     condense: () => null,
     seenAt: () => see,
     async examine() {
@@ -43,14 +43,14 @@ export function createMcpTool(settings: McpServerConfig, env: Env): Tool {
   };
 }
 
-const SHOWN = 200;
+const MAX_SHOWN_CHARS = 200;
 
-const exactly = (tool: string): RegExp => new RegExp(`^/${tool.replaceAll('.', '\\.')}$`);
+const buildToolPathPattern = (tool: string): RegExp => new RegExp(`^/${tool.replaceAll('.', '\\.')}$`);
 
-const answered = (body: string): HttpAnswer => ({ status: 200, body, node: null });
-const failed = ({ message }: Error): HttpAnswer => ({ status: null, body: '', failure: message, node: null });
+const buildSuccessResult = (body: string): HttpResult => ({ status: 200, body, node: null });
+const buildFailureResult = ({ message }: Error): HttpResult => ({ status: null, body: '', failure: message, node: null });
 
-async function call(server: Kept, path: string, signal?: AbortSignal): Promise<string> {
+async function callServerTool(server: SharedConnection, path: string, signal?: AbortSignal): Promise<string> {
   const { schemas, call: ask } = await server.reach();
   const { pathname, searchParams } = new URL(path, 'http://tool');
   const tool = pathname.slice(1);
@@ -59,14 +59,14 @@ async function call(server: Kept, path: string, signal?: AbortSignal): Promise<s
   return ask(tool, buildToolArguments(searchParams, schema), signal);
 }
 
-interface Kept {
+interface SharedConnection {
   /** Returns the connection, or `null` if the server is not running or not yet connected. */
   known(): McpConnection | null;
   reach(): Promise<McpConnection>;
 }
 
 /** Shares one connection among all queries, and reconnects after it is lost. */
-function kept(settings: McpServerConfig, env: Env): Kept {
+function createSharedConnection(settings: McpServerConfig, env: Env): SharedConnection {
   let known: McpConnection | null = null;
   let coming: Promise<McpConnection> | null = null;
   const forget = () => {

@@ -1,10 +1,10 @@
 import type { HttpCall } from '../domain/diagnosis/query.js';
 import { parseAddress } from '../subject/address.js';
-import type { Answer, Assessment, DiagnosisRule, Facts, Sign, Subject, CandidateCause } from '../subject/protocol.js';
-import { ALERTMANAGER, alertsIn, ALERTS_QUERY } from './alertmanager.js';
-import { PROMETHEUS, promQuery, valuesIn } from './prometheus.js';
+import type { QueryResponse, Assessment, DiagnosisRule, Facts, MetricSignal, Subject, CandidateCause } from '../subject/protocol.js';
+import { ALERTMANAGER, parseAlerts, ALERTS_QUERY } from './alertmanager.js';
+import { PROMETHEUS, buildPromQuery, parsePromValues } from './prometheus.js';
 
-type Parameters = Readonly<Record<string, string>>;
+type TargetParameters = Readonly<Record<string, string>>;
 
 /** Names of the tools that can be queried for signals. */
 export type AvailableTools = ReadonlySet<string>;
@@ -13,7 +13,7 @@ export type AvailableTools = ReadonlySet<string>;
  * Extends a subject's rules so that signals from Prometheus and Alertmanager decide candidate causes that are still
  * open. Evidence from the service and its hosts takes precedence.
  */
-export function withSigns<P>(
+export function withSignals<P>(
   { rules, signs = [], parametersOf }: Pick<Subject<P>, 'rules' | 'signs' | 'parametersOf'>,
   tools: AvailableTools,
 ): readonly DiagnosisRule<P>[] {
@@ -28,7 +28,7 @@ export function withSigns<P>(
         const own = usable.filter(({ cause }) => cause === suspect.cause.class);
         const known = parametersOf?.(picture, suspect.cause.target) ?? {};
         const looked = own.flatMap((sign) => buildSignalQueries(sign, known, tools));
-        return looked.length > 0 ? decidedBy(suspect, looked) : suspect;
+        return looked.length > 0 ? attachSignals(suspect, looked) : suspect;
       }),
   }));
 }
@@ -37,13 +37,13 @@ export function withSigns<P>(
 interface SignalQuery {
   readonly call: HttpCall;
   /** Interprets the response. Returns `null` if it is inconclusive. */
-  read(answer: Answer): { readonly isThere: boolean; readonly words: string } | null;
+  read(answer: QueryResponse): { readonly isThere: boolean; readonly words: string } | null;
 }
 
 /** Builds the queries for a signal. Returns none if the target's address is unknown. */
 function buildSignalQueries(
-  { query, above, alerts, says, refutes }: Sign,
-  { address }: Parameters,
+  { query, above, alerts, says, refutes }: MetricSignal,
+  { address }: TargetParameters,
   tools: AvailableTools,
 ): readonly SignalQuery[] {
   if (!address) return [];
@@ -51,7 +51,7 @@ function buildSignalQueries(
   const byAlert: SignalQuery = {
     call: ALERTS_QUERY,
     read({ body }) {
-      const found = alertsIn(body)?.find(
+      const found = parseAlerts(body)?.find(
         ({ labels }) => alerts?.includes(labels.alertname ?? '') && parseAddress(labels.instance ?? '').host === host,
       );
       return found
@@ -60,9 +60,9 @@ function buildSignalQueries(
     },
   };
   const byQuery = (expression: string): SignalQuery => ({
-    call: promQuery(expression.replaceAll('{{host}}', inPattern(host))),
+    call: buildPromQuery(expression.replaceAll('{{host}}', escapePromRegex(host))),
     read({ body }) {
-      const values = valuesIn(body);
+      const values = parsePromValues(body);
       if (values === null) return null;
       const worst = Math.max(...values);
       const isThere = worst > (above ?? 0);
@@ -76,14 +76,14 @@ function buildSignalQueries(
 }
 
 /** Escapes text for use in a regular expression inside a PromQL string. */
-const inPattern = (text: string): string => text.replaceAll(/[.[\]]/g, '\\\\$&');
+const escapePromRegex = (text: string): string => text.replaceAll(/[.[\]]/g, '\\\\$&');
 
-const decidedBy = <P>(suspect: CandidateCause<P>, looked: readonly SignalQuery[]): CandidateCause<P> => ({
+const attachSignals = <P>(suspect: CandidateCause<P>, looked: readonly SignalQuery[]): CandidateCause<P> => ({
   ...suspect,
   looks: [...suspect.looks, ...looked.map(({ call }) => call)],
   assess: (facts) => {
     const assessed = suspect.assess(facts);
-    return assessed.status === 'open' ? (bySigns(assessed, looked, facts) ?? assessed) : assessed;
+    return assessed.status === 'open' ? (assessBySignals(assessed, looked, facts) ?? assessed) : assessed;
   },
 });
 
@@ -91,14 +91,14 @@ const decidedBy = <P>(suspect: CandidateCause<P>, looked: readonly SignalQuery[]
  * Confidence in a cause that a signal supports. It is lower than for direct evidence from the service, and higher than
  * for a mere possibility.
  */
-const BY_SIGN = 0.7;
-const REFUTED = 0.05;
+const SIGNAL_CONFIDENCE = 0.7;
+const REFUTED_CONFIDENCE = 0.05;
 
 /**
  * Assesses a cause from its signals, or returns `null` if all are inconclusive. One signal that is present outweighs
  * any that are absent.
  */
-function bySigns<P>(assessed: Assessment, looked: readonly SignalQuery[], { answer }: Facts<P>): Assessment | null {
+function assessBySignals<P>(assessed: Assessment, looked: readonly SignalQuery[], { answer }: Facts<P>): Assessment | null {
   const told = looked.flatMap(({ call, read }) => {
     const found = answer(call);
     const said = found && found.evidence.exit === 200 ? read(found) : null;
@@ -109,6 +109,6 @@ function bySigns<P>(assessed: Assessment, looked: readonly SignalQuery[], { answ
   const { decidedBy: _, tooEarly: __, ...rest } = assessed;
   const ids = [...new Set([...(sign.isThere ? assessed.for : assessed.against), sign.id])];
   return sign.isThere
-    ? { ...rest, status: 'supported', confidence: BY_SIGN, for: ids, because: `${sign.words}; ${assessed.because}` }
-    : { ...rest, status: 'refuted', confidence: REFUTED, against: ids, because: sign.words };
+    ? { ...rest, status: 'supported', confidence: SIGNAL_CONFIDENCE, for: ids, because: `${sign.words}; ${assessed.because}` }
+    : { ...rest, status: 'refuted', confidence: REFUTED_CONFIDENCE, against: ids, because: sign.words };
 }

@@ -1,6 +1,6 @@
 import type { HttpCall } from '../domain/diagnosis/query.js';
 import type { HttpClassifier } from '../policy/row.js';
-import type { HttpAnswer } from '../subject/protocol.js';
+import type { HttpResult } from '../subject/protocol.js';
 
 /**
  * An external system that can be queried about a service. Queries address it like one of the service's APIs, so they
@@ -19,7 +19,7 @@ export interface Tool {
    */
   readonly first?: readonly string[];
   /** Sends a request. Never throws. */
-  ask(call: HttpCall, signal?: AbortSignal): Promise<HttpAnswer>;
+  ask(call: HttpCall, signal?: AbortSignal): Promise<HttpResult>;
   /** Summarises a successful response in one line. Returns `null` to use the response's first line. */
   describe(call: HttpCall, body: string): string | null;
   /** Extracts the important lines of a long response. Returns `null` to use its beginning and end. */

@@ -2,14 +2,14 @@ import { Agent, fetch } from 'undici';
 import { readSecret } from '../config/secret-source.js';
 import { readTls } from '../config/tls-files.js';
 import type { WebTool } from '../config/tools.js';
-import { oneLine } from '../domain/text/plain-text.js';
+import { toOneLine } from '../domain/text/plain-text.js';
 import { startTimeout } from '../host/responsive-clock.js';
-import type { HttpAnswer } from '../subject/protocol.js';
+import type { HttpResult } from '../subject/protocol.js';
 
 type Env = Readonly<Record<string, string | undefined>>;
 
 /** Request timeout, the same as for a query on a host. */
-const WITHIN_MS = 10_000;
+const REQUEST_TIMEOUT_MS = 10_000;
 /** Maximum response size. A larger response means that the query was too broad to be useful. */
 const MAX_RESPONSE_BYTES = 1024 * 1024;
 
@@ -25,15 +25,15 @@ export interface WebRequest {
  * Sends one request to a server configured in medic.yaml. Secrets are read on every call, so a rotated secret takes
  * effect immediately. Never throws.
  */
-export async function requestWebTool(tool: WebTool, env: Env, { path, headers, signal }: WebRequest): Promise<HttpAnswer> {
+export async function requestWebTool(tool: WebTool, env: Env, { path, headers, signal }: WebRequest): Promise<HttpResult> {
   const timeout = new AbortController();
   const late = timeout.signal;
-  const cancelTimeout = startTimeout(() => timeout.abort(), WITHIN_MS);
+  const cancelTimeout = startTimeout(() => timeout.abort(), REQUEST_TIMEOUT_MS);
   let agent: Agent | undefined;
   try {
     const { serverName: servername, ...sources } = tool.tls ?? {};
     agent = new Agent({ connect: { ...(await readTls(sources, env)), ...(servername && { servername }) } });
-    const answer = await fetch(addressIn(tool.url, path), {
+    const answer = await fetch(joinUrl(tool.url, path), {
       headers: { ...(await buildAuthHeaders(tool, env)), ...headers },
       dispatcher: agent,
       // A redirect may lead to a login page or to a different server.
@@ -42,7 +42,7 @@ export async function requestWebTool(tool: WebTool, env: Env, { path, headers, s
     });
     return { status: answer.status, body: await readBody(answer.body), node: null };
   } catch (error) {
-    const why = late.aborted ? `no answer within ${WITHIN_MS / 1000} s` : describeFetchError(error as Error);
+    const why = late.aborted ? `no answer within ${REQUEST_TIMEOUT_MS / 1000} s` : describeFetchError(error as Error);
     return { status: null, body: '', failure: why, node: null };
   } finally {
     cancelTimeout();
@@ -51,7 +51,7 @@ export async function requestWebTool(tool: WebTool, env: Env, { path, headers, s
 }
 
 /** Appends a path to a base URL, which may have its own path prefix when the server is behind a proxy. */
-export const addressIn = (url: string, path: string): string => `${url.replace(/\/+$/, '')}${path}`;
+export const joinUrl = (url: string, path: string): string => `${url.replace(/\/+$/, '')}${path}`;
 
 async function buildAuthHeaders({ token, user, password }: WebTool, env: Env): Promise<Record<string, string>> {
   if (token) return { authorization: `Bearer ${await readSecret(token, env)}` };
@@ -81,5 +81,5 @@ const describeFetchError = ({ cause, message }: Error): string => {
  * Describes an unexpected response, which usually means that another service is listening or that authentication is
  * required.
  */
-export const strange = (what: string, { status, body }: HttpAnswer): string =>
-  `HTTP ${status}, which is no answer of ${what}: ${oneLine(body, 100) || 'nothing was said'}`;
+export const describeUnexpectedResponse = (what: string, { status, body }: HttpResult): string =>
+  `HTTP ${status}, which is no answer of ${what}: ${toOneLine(body, 100) || 'nothing was said'}`;

@@ -1,5 +1,5 @@
 /** Returns a limiter that runs at most `most` tasks concurrently and queues the rest in order. */
-export function inTurns(most: number): <T>(task: () => Promise<T>) => Promise<T> {
+export function limitConcurrency(most: number): <T>(task: () => Promise<T>) => Promise<T> {
   const waiting: (() => void)[] = [];
   let running = 0;
 

@@ -1,16 +1,16 @@
 import type { Target } from '../../src/domain/ids.js';
-import { opposite } from '../../src/domain/monitor/reading.js';
+import { negateVerdict } from '../../src/domain/monitor/reading.js';
 import type { Action, CheckVerdict } from '../../src/subject/protocol.js';
-import { actionWithin } from '../../src/subject/within.js';
+import { liftAction } from '../../src/subject/within.js';
 import { ACTIONS as OF_REDIS } from '../redis/actions.js';
 import { describeRepeatedExit } from '../shared/processes/relapse.js';
 import { type ProcessStatus, describeProcessStatus } from '../shared/processes/status.js';
 import { no, unknown, yes } from '../shared/verdicts/judged.js';
 import { CAUSES } from './causes.js';
-import { changedLimits, isCacheFull, nodeNamed, getNodeStatus } from './picture/look-up.js';
+import { getChangedLimits, isCacheFull, findNode, getNodeStatus } from './picture/look-up.js';
 import type { LimiterState } from './picture.js';
 import { getProcessCommands } from './processes.js';
-import { clearCache, restoreLimits, setLimits } from './services.js';
+import { buildClearCacheCall, buildRestoreLimitsCall, buildSetLimitsCall } from './services.js';
 
 type LimiterAction = Action<LimiterState>;
 
@@ -21,15 +21,15 @@ const startNode: LimiterAction = {
   describe: (target) => `start the node ${target}`,
   cures: ['process-dead'],
   precondition: (picture, target) =>
-    witnessed(picture, target, ({ state, stoppedByRequest }) => state === 'exited' && !stoppedByRequest),
+    checkProcessStatus(picture, target, ({ state, stoppedByRequest }) => state === 'exited' && !stoppedByRequest),
   askFirst(picture, target, runs) {
-    const witness = nodeNamed(picture, target)?.witness;
+    const witness = findNode(picture, target)?.witness;
     const words = witness?.known ? describeRepeatedExit(witness.value, Math.max(witness.value.starts ?? 1, 1 + runs)) : null;
     return words && `${target} was ${words}: a further start needs a person`;
   },
   call: (target) => getProcessCommands(target).start,
   inverse: () => RESTORATIVE,
-  isDone: runs,
+  isDone: checkProcessRunning,
   timeoutMs: 30_000,
 };
 
@@ -37,10 +37,10 @@ const resumeNode: LimiterAction = {
   name: 'resume-node',
   describe: (target) => `let the process of ${target} go on`,
   cures: ['process-frozen'],
-  precondition: (picture, target) => witnessed(picture, target, ({ state }) => state === 'paused'),
+  precondition: (picture, target) => checkProcessStatus(picture, target, ({ state }) => state === 'paused'),
   call: (target) => getProcessCommands(target).resume,
   inverse: () => RESTORATIVE,
-  isDone: runs,
+  isDone: checkProcessRunning,
   timeoutMs: 15_000,
 };
 
@@ -50,12 +50,12 @@ const addNode: LimiterAction = {
   describe: (target) => `add the node ${target}`,
   cures: ['too-few-nodes'],
   precondition: (picture, target) =>
-    nodeNamed(picture, target)?.isSpare
-      ? witnessed(picture, target, ({ state }) => state === 'exited')
+    findNode(picture, target)?.isSpare
+      ? checkProcessStatus(picture, target, ({ state }) => state === 'exited')
       : no(`${target} is no spare`),
   call: (target) => getProcessCommands(target).start,
   inverse: (_, target) => ({ kind: 'restore', describe: 'take it away again', call: getProcessCommands(target).stop }),
-  isDone: runs,
+  isDone: checkProcessRunning,
   timeoutMs: 30_000,
   capacity: 'always',
 };
@@ -65,22 +65,22 @@ const emptyCache: LimiterAction = {
   describe: (target) => `empty the cache of ${target}`,
   cures: ['cache-broken'],
   precondition: (picture, target) => hasFullCache(picture, target),
-  call: clearCache,
+  call: buildClearCacheCall,
   inverse: () => ({ kind: 'none', why: 'what it kept Redis knows, too' }),
-  isDone: (picture, target) => opposite(hasFullCache(picture, target)),
+  isDone: (picture, target) => negateVerdict(hasFullCache(picture, target)),
   timeoutMs: 10_000,
 };
 
-const putLimitsBack: LimiterAction = {
+const restoreLimitsAction: LimiterAction = {
   name: 'restore-limits',
   describe: () => 'put the limits back as they were deployed',
   cures: ['limits-changed'],
-  precondition: (picture) => opposite(areLimitsDeployed(picture)),
-  call: restoreLimits,
+  precondition: (picture) => negateVerdict(areLimitsDeployed(picture)),
+  call: buildRestoreLimitsCall,
   inverse: (picture) => ({
     kind: 'restore',
     describe: 'set them again as they were changed',
-    call: setLimits(changedLimits(picture) ?? []),
+    call: buildSetLimitsCall(getChangedLimits(picture) ?? []),
   }),
   isDone: (picture) => areLimitsDeployed(picture),
   timeoutMs: 15_000,
@@ -92,23 +92,23 @@ function areLimitsDeployed(picture: LimiterState): CheckVerdict {
 }
 
 function hasFullCache(picture: LimiterState, target: Target): CheckVerdict {
-  const node = nodeNamed(picture, target);
+  const node = findNode(picture, target);
   const said = node && getNodeStatus(node);
   if (!said) return unknown(`${target} does not tell how its cache is`);
   const words = `${said.cache.entries} of ${said.cache.capacity} entries of the cache of ${target} are taken`;
   return isCacheFull(said) ? yes(words) : no(words);
 }
 
-function witnessed(picture: LimiterState, target: Target, isSo: (status: ProcessStatus) => boolean): CheckVerdict {
-  const node = nodeNamed(picture, target);
+function checkProcessStatus(picture: LimiterState, target: Target, isSo: (status: ProcessStatus) => boolean): CheckVerdict {
+  const node = findNode(picture, target);
   if (!node) return no(`${target} is no node of the limiter`);
   if (!node.witness.known) return unknown(`no host status of ${target}: ${node.witness.reason}`);
   const words = `${target} ${describeProcessStatus(node.witness.value)}`;
   return isSo(node.witness.value) ? yes(words) : no(words);
 }
 
-function runs(picture: LimiterState, target: Target): CheckVerdict {
-  return witnessed(picture, target, ({ state }) => state === 'running');
+function checkProcessRunning(picture: LimiterState, target: Target): CheckVerdict {
+  return checkProcessStatus(picture, target, ({ state }) => state === 'running');
 }
 
 /** Actions that Medic can take on a rate limiter and its Redis. */
@@ -117,6 +117,6 @@ export const ACTIONS: readonly LimiterAction[] = [
   resumeNode,
   addNode,
   emptyCache,
-  putLimitsBack,
-  ...OF_REDIS.map((action) => actionWithin(action, ({ redis }: LimiterState) => redis)),
+  restoreLimitsAction,
+  ...OF_REDIS.map((action) => liftAction(action, ({ redis }: LimiterState) => redis)),
 ];

@@ -1,18 +1,18 @@
 import type { Target } from '../../src/domain/ids.js';
-import { isWhole } from '../../src/domain/monitor/violation.js';
+import { isFullyEvaluated } from '../../src/domain/monitor/violation.js';
 import type { CauseClass, HealthCheck, CheckVerdict } from '../../src/subject/protocol.js';
-import { causeWithin } from '../../src/subject/within.js';
+import { liftCause } from '../../src/subject/within.js';
 import { CAUSES as OF_REDIS } from '../redis/causes.js';
 import { describeProcessStatus } from '../shared/processes/status.js';
 import { allOf, no, unknown, yes } from '../shared/verdicts/judged.js';
 import { HEALTH_CHECKS } from './invariants.js';
 import {
-  answering,
-  changedLimits,
+  listRespondingNodes,
+  getChangedLimits,
   describeLimitChanges,
   isCacheFull,
-  isClockOff,
-  nodeNamed,
+  hasClockSkew,
+  findNode,
   getNodeStatus,
 } from './picture/look-up.js';
 import type { LimiterState } from './picture.js';
@@ -26,11 +26,11 @@ const cacheBroken: Cause = {
   class: 'cache-broken',
   title: 'the caches keep no refusals, so that Redis is asked about each call',
   isGone(picture) {
-    const full = answering(picture).filter(({ said }) => isCacheFull(said));
+    const full = listRespondingNodes(picture).filter(({ said }) => isCacheFull(said));
     if (full.length > 0) return no(`the cache of ${full.map(({ name }) => name).join(' and ')} is full`);
     const unread = picture.nodes.filter((node) => !node.isSpare && getNodeStatus(node) === null).map(({ name }) => name);
     if (unread.length > 0) return unknown(`the cache of ${unread.join(' and ')} could not be checked`);
-    return allOf(yes('no cache is full'), holds(picture, 'decides-quickly'));
+    return allOf(yes('no cache is full'), evaluateCheck(picture, 'decides-quickly'));
   },
 };
 
@@ -38,56 +38,56 @@ const limitsChanged: Cause = {
   class: 'limits-changed',
   title: 'somebody changed a limit while the service ran',
   isGone(picture) {
-    const changes = changedLimits(picture);
+    const changes = getChangedLimits(picture);
     if (changes === null) return unknown('no node tells its limits');
     return changes.length === 0 ? yes('all limits are as deployed') : no(describeLimitChanges(changes));
   },
 };
 
-const clockOff: Cause = {
+const clockSkew: Cause = {
   class: 'clock-off',
   title: 'the clock of a node is off, and its windows with it',
   isGone(picture, target) {
-    const node = nodeNamed(picture, target);
+    const node = findNode(picture, target);
     const said = node && getNodeStatus(node);
     if (!said) return unknown(`${target} does not tell its time`);
     const words = `the clock of ${target} is ${Math.abs(said.clockAheadMs)} ms off`;
-    return isClockOff(said) ? no(words) : yes(words);
+    return hasClockSkew(said) ? no(words) : yes(words);
   },
 };
 
-const keysImmortal: Cause = {
+const keysWithoutExpiry: Cause = {
   class: 'keys-immortal',
   title: 'somebody writes keys that never expire',
-  isGone: (picture) => holds(picture, 'keys-expire'),
+  isGone: (picture) => evaluateCheck(picture, 'keys-expire'),
 };
 
 const tooFewNodes: Cause = {
   class: 'too-few-nodes',
   title: 'the nodes have more to decide than they can',
-  isGone: (picture) => allOf(holds(picture, 'decides-quickly'), holds(picture, 'calls-decided')),
+  isGone: (picture) => allOf(evaluateCheck(picture, 'decides-quickly'), evaluateCheck(picture, 'calls-decided')),
 };
 
-function holds(picture: LimiterState, name: string): CheckVerdict {
+function evaluateCheck(picture: LimiterState, name: string): CheckVerdict {
   const { title, check } = HEALTH_CHECKS.find((one) => one.name === name) as HealthCheck<LimiterState>;
   const result = check(picture);
   const [found] = result.broken;
   if (found) return no(found.message);
-  return isWhole(result) ? yes(title) : unknown(`not known whether ${title}`);
+  return isFullyEvaluated(result) ? yes(title) : unknown(`not known whether ${title}`);
 }
 
 /**
  * Extends a Redis cause to limiter nodes, whose processes can die or freeze in the same way. Recovery is checked
  * against the state of whichever component is the target.
  */
-function ofBoth(cause: Cause): Cause {
+function extendToLimiterNodes(cause: Cause): Cause {
   const isGone: Cause['isGone'] = (picture, target) =>
-    nodeNamed(picture, target) ? nodeServes(picture, target) : cause.isGone(picture, target);
+    findNode(picture, target) ? checkNodeServing(picture, target) : cause.isGone(picture, target);
   return { ...cause, isGone };
 }
 
-function nodeServes(picture: LimiterState, target: Target): CheckVerdict {
-  const node = nodeNamed(picture, target);
+function checkNodeServing(picture: LimiterState, target: Target): CheckVerdict {
+  const node = findNode(picture, target);
   if (!node?.witness.known) return unknown(`no host status of ${target}`);
   const words = `${target} ${describeProcessStatus(node.witness.value)}`;
   if (node.witness.value.state !== 'running') return no(words);
@@ -99,11 +99,11 @@ function nodeServes(picture: LimiterState, target: Target): CheckVerdict {
 export const CAUSES: readonly Cause[] = [
   cacheBroken,
   limitsChanged,
-  clockOff,
-  keysImmortal,
+  clockSkew,
+  keysWithoutExpiry,
   tooFewNodes,
-  ...OF_REDIS.map((cause) => ofBoth(causeWithin(cause, ({ redis }: LimiterState) => redis))),
+  ...OF_REDIS.map((cause) => extendToLimiterNodes(liftCause(cause, ({ redis }: LimiterState) => redis))),
 ];
 
 /** Causes that look like a shortage of nodes. Adding nodes would only increase the load on Redis. */
-export const UPSTREAM: readonly CauseName[] = ['cache-broken'];
+export const UPSTREAM_CAUSES: readonly CauseName[] = ['cache-broken'];

@@ -3,7 +3,7 @@ import { TOOL_CLASSIFIERS } from '../redis/command-rows.js';
 import { LABCTL } from '../shared/processes/labctl.js';
 
 /** Classification of a reversible change that applies to all nodes at once. */
-const FOR_ALL: CommandClass = {
+const CLUSTER_WIDE_MUTATION: CommandClass = {
   ...{ kind: 'mutate', reversible: true, restorative: false },
   influence: { touches: ['cluster'], takesAway: [] },
 };
@@ -17,7 +17,7 @@ function classifyCtl({ words }: Argv): CommandClass | null {
     (verb === 'deploy' && what !== '' && rest.length === 0) ||
     (verb === 'limits' && what === 'restore' && rest.length === 0) ||
     (verb === 'limits' && what === 'set' && rest.length === 2);
-  return isKnown ? FOR_ALL : null;
+  return isKnown ? CLUSTER_WIDE_MUTATION : null;
 }
 
 export const COMMAND_CLASSIFIERS: readonly CommandClassifier[] = [

@@ -3,50 +3,50 @@ import type { Severity } from '../../src/domain/monitor/violation.js';
 import type { HealthCheck } from '../../src/subject/protocol.js';
 import { liftHealthCheck } from '../../src/subject/within.js';
 import { INVARIANTS as OF_REDIS } from '../redis/invariants.js';
-import { listPrimaries, setsIn } from '../redis/picture/look-up.js';
-import { broken, checkEach, buildCheck, type Finding, HOLDS, LATE, UNKNOWN } from '../shared/verdicts/check.js';
-import type { Clients, LimiterNode, LimiterState, Tenant } from './picture.js';
-import { P95_MS } from './profiles.js';
+import { listPrimaries, listReplicaSets } from '../redis/picture/look-up.js';
+import { broken, checkEach, buildCheck, type Finding, PASSED, LATE, UNKNOWN } from '../shared/verdicts/check.js';
+import type { ClientReport, LimiterNode, LimiterState, Tenant } from './picture.js';
+import { MAX_P95_MS } from './profiles.js';
 
 type LimiterHealthCheck = HealthCheck<LimiterState>;
 
-const nodeAnswers: LimiterHealthCheck = {
+const nodeRespondsCheck: LimiterHealthCheck = {
   name: 'node-answers',
   title: 'each node answers',
   use: 'files',
-  check: ({ nodes }) => checkEach('node-answers', nodes.filter(isWanted), checkNodeResponds),
+  check: ({ nodes }) => checkEach('node-answers', nodes.filter(isExpectedToRun), checkNodeResponds),
 };
 
 /** Checks whether a node is expected to be running. A spare that has not been started is not a failure. */
-const isWanted = ({ isSpare, witness }: LimiterNode): boolean =>
+const isExpectedToRun = ({ isSpare, witness }: LimiterNode): boolean =>
   !isSpare || (witness.known && witness.value.state !== 'exited');
 
 function checkNodeResponds({ name, status }: LimiterNode): Finding {
   if (!status.known) return UNKNOWN;
-  return 'silent' in status.value ? broken('high', `${name} does not answer (${status.value.silent})`) : HOLDS;
+  return 'silent' in status.value ? broken('high', `${name} does not answer (${status.value.silent})`) : PASSED;
 }
 
 /** Builds a health check for a client-visible symptom, whichever component causes it. */
-const seenByClients = (
+const buildClientCheck = (
   { name, title, severity }: { readonly name: string; readonly title: string; readonly severity: Severity },
   /** Returns `null` if the check passes. */
-  judge: (clients: Clients, picture: LimiterState) => string | Finding | null,
+  judge: (clients: ClientReport, picture: LimiterState) => string | Finding | null,
 ): LimiterHealthCheck => ({
   ...{ name, title, use: 'files' },
   check(picture) {
-    const { clients }: { readonly clients: Reading<Clients> } = picture;
-    const found = clients.known ? (judge(clients.value, picture) ?? HOLDS) : UNKNOWN;
+    const { clients }: { readonly clients: Reading<ClientReport> } = picture;
+    const found = clients.known ? (judge(clients.value, picture) ?? PASSED) : UNKNOWN;
     return buildCheck(name, null, typeof found === 'string' ? broken(severity, found) : found);
   },
 });
 
 /** Lists the affected tenants, for example `acme (12 calls), birch (3 calls)`. Returns `null` if there are none. */
-function describeAffectedTenants({ tenants }: Clients, count: 'failed' | 'over' | 'wronglyRefused'): string | null {
+function describeAffectedTenants({ tenants }: ClientReport, count: 'failed' | 'over' | 'wronglyRefused'): string | null {
   const hit = tenants.filter((tenant: Tenant) => tenant[count] > 0);
   return hit.length === 0 ? null : hit.map((tenant) => `${tenant.key} (${tenant[count]} calls)`).join(', ');
 }
 
-const limitsKept = seenByClients(
+const limitsEnforcedCheck = buildClientCheck(
   { name: 'limits-kept', title: 'nobody gets more than the limit allows', severity: 'high' },
   (clients) => {
     const words = describeAffectedTenants(clients, 'over');
@@ -54,7 +54,7 @@ const limitsKept = seenByClients(
   },
 );
 
-const callsAdmitted = seenByClients(
+const callsAdmittedCheck = buildClientCheck(
   { name: 'calls-admitted', title: 'nobody is refused below the limit', severity: 'high' },
   (clients) => {
     const words = describeAffectedTenants(clients, 'wronglyRefused');
@@ -62,7 +62,7 @@ const callsAdmitted = seenByClients(
   },
 );
 
-const callsDecided = seenByClients(
+const callsDecidedCheck = buildClientCheck(
   { name: 'calls-decided', title: 'each call is decided', severity: 'critical' },
   (clients) => {
     const words = describeAffectedTenants(clients, 'failed');
@@ -70,12 +70,12 @@ const callsDecided = seenByClients(
   },
 );
 
-const decidesQuickly = seenByClients(
-  { name: 'decides-quickly', title: `95 of 100 calls are decided within ${P95_MS} ms`, severity: 'medium' },
+const decisionLatencyCheck = buildClientCheck(
+  { name: 'decides-quickly', title: `95 of 100 calls are decided within ${MAX_P95_MS} ms`, severity: 'medium' },
   ({ p95Ms }, { redis }) => {
     if (p95Ms === null) return UNKNOWN;
-    if (p95Ms <= P95_MS) return null;
-    return redis.busy === undefined ? `95 of 100 calls are decided within ${p95Ms} ms, not ${P95_MS} ms` : LATE;
+    if (p95Ms <= MAX_P95_MS) return null;
+    return redis.busy === undefined ? `95 of 100 calls are decided within ${p95Ms} ms, not ${MAX_P95_MS} ms` : LATE;
   },
 );
 
@@ -83,29 +83,29 @@ const decidesQuickly = seenByClients(
 const MAX_KEYS_WITHOUT_EXPIRY = 100;
 
 /** Checks for keys without an expiry, which are never cleaned up. The service itself writes none. */
-const keysExpire: LimiterHealthCheck = {
+const keysExpireCheck: LimiterHealthCheck = {
   name: 'keys-expire',
   title: 'what is counted expires',
   use: 'files',
   check: ({ redis }) =>
     checkEach(
       'keys-expire',
-      setsIn(redis).flatMap((set) => listPrimaries(redis, set)),
+      listReplicaSets(redis).flatMap((set) => listPrimaries(redis, set)),
       ({ name, info }) => {
         if (!info.known) return UNKNOWN;
         const immortal = info.value.keys - info.value.expiring;
-        return immortal <= MAX_KEYS_WITHOUT_EXPIRY ? HOLDS : broken('medium', `${immortal} keys of ${name} never expire`);
+        return immortal <= MAX_KEYS_WITHOUT_EXPIRY ? PASSED : broken('medium', `${immortal} keys of ${name} never expire`);
       },
     ),
 };
 
 /** Health checks for a rate limiter and the Redis that stores its counters. */
 export const HEALTH_CHECKS: readonly LimiterHealthCheck[] = [
-  nodeAnswers,
-  limitsKept,
-  callsAdmitted,
-  callsDecided,
-  decidesQuickly,
-  keysExpire,
+  nodeRespondsCheck,
+  limitsEnforcedCheck,
+  callsAdmittedCheck,
+  callsDecidedCheck,
+  decisionLatencyCheck,
+  keysExpireCheck,
   ...OF_REDIS.map((invariant) => liftHealthCheck(invariant, ({ redis }: LimiterState) => redis)),
 ];

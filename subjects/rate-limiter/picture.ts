@@ -11,7 +11,7 @@ export interface LimiterState {
   readonly at: Instant;
   readonly profile: ProfileName;
   readonly nodes: readonly LimiterNode[];
-  readonly clients: Reading<Clients>;
+  readonly clients: Reading<ClientReport>;
   readonly redis: RedisState;
 }
 
@@ -21,11 +21,11 @@ export interface LimiterNode {
   /** True for a standby node that can be added. It is not expected to be running. */
   readonly isSpare: boolean;
   /** The node's self-reported status. */
-  readonly status: Reading<NodeStatus | Silence>;
+  readonly status: Reading<NodeStatus | NoResponse>;
   readonly witness: Reading<ProcessStatus>;
 }
 
-export interface Silence {
+export interface NoResponse {
   /** The reason there was no response, such as `connection refused` or `no answer within 900 ms`. */
   readonly silent: string;
 }
@@ -54,7 +54,7 @@ export interface LimitChange {
 }
 
 /** Results reported by the clients, which know the agreed limits. */
-export interface Clients {
+export interface ClientReport {
   readonly tenants: readonly Tenant[];
   /** The p95 latency of calls from clients that stay within their limits, or `null` if there were none. */
   readonly p95Ms: number | null;

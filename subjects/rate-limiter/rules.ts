@@ -1,36 +1,36 @@
-import { type Call, callBytes } from '../../src/domain/diagnosis/query.js';
+import { type Call, serializeCall } from '../../src/domain/diagnosis/query.js';
 import type { Target } from '../../src/domain/ids.js';
 import type { Violation } from '../../src/domain/monitor/violation.js';
 import type { DiagnosisRule } from '../../src/subject/protocol.js';
-import { ruleWithin } from '../../src/subject/within.js';
-import { redisCall } from '../redis/commands.js';
-import { isSilent, listPrimaries, setsIn } from '../redis/picture/look-up.js';
+import { liftRule } from '../../src/subject/within.js';
+import { buildRedisCall } from '../redis/commands.js';
+import { isUnresponsive, listPrimaries, listReplicaSets } from '../redis/picture/look-up.js';
 import { RULES as OF_REDIS, RULES_VERSION as REDIS_VERSION } from '../redis/rules.js';
 import { refuted, supported } from '../shared/verdicts/assessment.js';
-import { answering, isCacheFull } from './picture/look-up.js';
+import { listRespondingNodes, isCacheFull } from './picture/look-up.js';
 import type { LimiterState } from './picture.js';
 import { listNodeCandidates } from './rules/node-suspects.js';
 import { listServiceCandidates } from './rules/service-suspects.js';
 
 type Rule = DiagnosisRule<LimiterState>;
 
-const REDIS_RULES: readonly Rule[] = OF_REDIS.map((rule) => ruleWithin(rule, ({ redis }: LimiterState) => redis));
+const REDIS_RULES: readonly Rule[] = OF_REDIS.map((rule) => liftRule(rule, ({ redis }: LimiterState) => redis));
 
 const findViolationTarget = (violations: readonly Violation[], name: string): Target | null =>
   violations.find(({ invariant }) => invariant === name)?.target ?? null;
 
-const nodeSilent: Rule = {
+const nodeUnresponsiveRule: Rule = {
   name: 'limiter-silent',
   matches: (violations) => findViolationTarget(violations, 'node-answers'),
   suspects: listNodeCandidates,
 };
 
 /** Diagnoses keys that never expire. There is no repair, because only a person can tell who owns the keys. */
-const keysImmortal: Rule = {
+const keysWithoutExpiryRule: Rule = {
   name: 'keys-immortal',
   matches: (violations) => findViolationTarget(violations, 'keys-expire'),
   suspects(server) {
-    const ask = redisCall(server, 'INFO', 'keyspace');
+    const ask = buildRedisCall(server, 'INFO', 'keyspace');
     return [
       {
         cause: { class: 'keys-immortal', target: server },
@@ -48,30 +48,30 @@ const keysImmortal: Rule = {
   },
 };
 
-const BY_CLIENTS = ['limits-kept', 'calls-admitted', 'calls-decided', 'decides-quickly'];
+const CLIENT_CHECK_NAMES = ['limits-kept', 'calls-admitted', 'calls-decided', 'decides-quickly'];
 
 /**
  * Diagnoses problems that only clients report. An unresponsive or slow Redis, if there is one, is the likeliest cause.
  */
-const seenByClients: Rule = {
+const clientSymptomsRule: Rule = {
   name: 'seen-by-clients',
-  matches: (violations) => (violations.some(({ invariant }) => BY_CLIENTS.includes(invariant)) ? 'cluster' : null),
+  matches: (violations) => (violations.some(({ invariant }) => CLIENT_CHECK_NAMES.includes(invariant)) ? 'cluster' : null),
   suspects(_, picture) {
-    const silent = picture.redis.servers.find(isSilent);
-    if (silent) return ofRedis('node-silent', silent.name, picture);
-    const [primary] = setsIn(picture.redis).flatMap((set) => listPrimaries(picture.redis, set));
+    const silent = picture.redis.servers.find(isUnresponsive);
+    if (silent) return listRedisCandidates('node-silent', silent.name, picture);
+    const [primary] = listReplicaSets(picture.redis).flatMap((set) => listPrimaries(picture.redis, set));
     // Commands that were slow in the last few minutes may not explain the current slowness.
-    const isExplained = answering(picture).some(({ said }) => isCacheFull(said));
-    const slow = primary && !isExplained ? ofRedis('slow', primary.name, picture) : [];
+    const isExplained = listRespondingNodes(picture).some(({ said }) => isCacheFull(said));
+    const slow = primary && !isExplained ? listRedisCandidates('slow', primary.name, picture) : [];
     return [...listServiceCandidates(picture), ...slow];
   },
 };
 
-const ofRedis = (rule: string, server: Target, picture: LimiterState) =>
+const listRedisCandidates = (rule: string, server: Target, picture: LimiterState) =>
   REDIS_RULES.find(({ name }) => name === rule)?.suspects(server, picture) ?? [];
 
 /** The diagnosis rules. The first match is used. */
-export const RULES: readonly Rule[] = [nodeSilent, ...REDIS_RULES, keysImmortal, seenByClients];
+export const RULES: readonly Rule[] = [nodeUnresponsiveRule, ...REDIS_RULES, keysWithoutExpiryRule, clientSymptomsRule];
 
 /** Changes whenever a rule, a query or a confidence value changes. */
 export const RULES_VERSION = `limiter-rules-3, ${REDIS_VERSION}`;
@@ -85,7 +85,7 @@ export function getInitialQueries(violations: readonly Violation[], picture: Lim
     const target = matches(violations);
     if (target === null) continue;
     const looks = suspects(target, picture).flatMap((suspect) => suspect.looks);
-    return [...new Map(looks.map((call) => [callBytes(call), call])).values()];
+    return [...new Map(looks.map((call) => [serializeCall(call), call])).values()];
   }
   return [];
 }

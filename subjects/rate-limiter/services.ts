@@ -9,15 +9,15 @@ export const buildNodeStatusQuery = (node: Target): HttpCall => ({
 });
 
 /** Builds the call that clears a node's cache, so that its next decisions come from Redis. */
-export const clearCache = (node: Target): HttpCall => ({
+export const buildClearCacheCall = (node: Target): HttpCall => ({
   ...{ kind: 'http', api: 'limiter', node, method: 'POST' },
   path: '/cache/clear',
 });
 
-const onHost = (command: string): ShellCall => ({ kind: 'shell', host: 'lab', command });
+const buildLabHostCall = (command: string): ShellCall => ({ kind: 'shell', host: 'lab', command });
 
 /** Builds the query for limits changed since the deploy. */
-export const buildLimitsQuery = (): ShellCall => onHost('limiterctl limits');
-export const restoreLimits = (): ShellCall => onHost('limiterctl limits restore');
-export const setLimits = (changes: readonly LimitChange[]): ShellCall =>
-  onHost(changes.map(({ key, now }) => `limiterctl limits set '${key}' ${now}`).join(' && ') || 'true');
+export const buildLimitsQuery = (): ShellCall => buildLabHostCall('limiterctl limits');
+export const buildRestoreLimitsCall = (): ShellCall => buildLabHostCall('limiterctl limits restore');
+export const buildSetLimitsCall = (changes: readonly LimitChange[]): ShellCall =>
+  buildLabHostCall(changes.map(({ key, now }) => `limiterctl limits set '${key}' ${now}`).join(' && ') || 'true');

@@ -1,4 +1,4 @@
-import type { BasisFact } from '../../src/domain/approval/proposal.js';
+import type { ApprovalFact } from '../../src/domain/approval/proposal.js';
 import type { Expectation } from '../../src/domain/diagnosis/expectation.js';
 import type { Target } from '../../src/domain/ids.js';
 import type { Member, QuorumState } from '../../src/policy/quorum-picture.js';
@@ -7,14 +7,14 @@ import { listMissingRedisSources } from '../redis/picture/sources.js';
 import { REDIS } from '../redis/subject.js';
 import { LABCTL } from '../shared/processes/labctl.js';
 import { describeProcessStatus } from '../shared/processes/status.js';
-import { missingOnNodes, missingSource } from '../shared/verdicts/missing-sources.js';
+import { listIfMissingOnNodes, listIfMissing } from '../shared/verdicts/missing-sources.js';
 import { ACTIONS } from './actions.js';
-import { CAUSES, UPSTREAM } from './causes.js';
+import { CAUSES, UPSTREAM_CAUSES } from './causes.js';
 import { COMMAND_CLASSIFIERS } from './command-rows.js';
 import { HTTP_CLASSIFIERS } from './http-rows.js';
 import { HEALTH_CHECKS } from './invariants.js';
-import { changedLimits, describeLimitChanges, nodeNamed, getNodeStatus } from './picture/look-up.js';
-import { clientsLine, summarizeLimiterState } from './picture/summary.js';
+import { getChangedLimits, describeLimitChanges, findNode, getNodeStatus } from './picture/look-up.js';
+import { summarizeClients, summarizeLimiterState } from './picture/summary.js';
 import type { LimiterNode, LimiterState } from './picture.js';
 import { PROMPT_CONTEXT } from './prompt-context.js';
 import { getInitialQueries, RULES, RULES_VERSION } from './rules.js';
@@ -24,7 +24,7 @@ export const RATE_LIMITER: Subject<LimiterState> = {
   name: 'rate-limiter',
   invariants: HEALTH_CHECKS,
   causes: CAUSES,
-  upstream: UPSTREAM,
+  upstream: UPSTREAM_CAUSES,
   actions: ACTIONS,
   commandRows: COMMAND_CLASSIFIERS,
   httpRows: HTTP_CLASSIFIERS,
@@ -34,10 +34,10 @@ export const RATE_LIMITER: Subject<LimiterState> = {
   identity: getIdentityFacts,
   firstLooks: getInitialQueries,
   expectations: listExpectations,
-  clients: clientsLine,
+  clients: summarizeClients,
   missingSources: ({ nodes, clients, redis }) => [
-    ...missingSource('the client report', clients),
-    ...missingOnNodes('the status', nodes, ({ status }) => status),
+    ...listIfMissing('the client report', clients),
+    ...listIfMissingOnNodes('the status', nodes, ({ status }) => status),
     ...listMissingRedisSources(redis),
   ],
   summary: summarizeLimiterState,
@@ -67,18 +67,18 @@ function toQuorumMember(node: LimiterNode): Member {
 }
 
 /** Identifies a node by its process, and the whole service by its changed limits. */
-function getIdentityFacts(picture: LimiterState, target: Target): readonly BasisFact[] {
-  const node = nodeNamed(picture, target);
+function getIdentityFacts(picture: LimiterState, target: Target): readonly ApprovalFact[] {
+  const node = findNode(picture, target);
   if (node) {
     const { witness } = node;
     const process = witness.known ? `${witness.value.state}, started ${witness.value.startedAt}` : 'unknown';
-    return [equal('target', `${target} (node)`), equal('process', process)];
+    return [buildEqualityFact('target', `${target} (node)`), buildEqualityFact('process', process)];
   }
   if (target !== 'cluster') return REDIS.identity(picture.redis, target);
-  return [equal('changed limits', describeLimitChanges(changedLimits(picture) ?? []) || 'none')];
+  return [buildEqualityFact('changed limits', describeLimitChanges(getChangedLimits(picture) ?? []) || 'none')];
 }
 
-const equal = (fact: string, value: string): BasisFact => ({ fact, value, compare: 'equal' });
+const buildEqualityFact = (fact: string, value: string): ApprovalFact => ({ fact, value, compare: 'equal' });
 
 /** Lists planned stops as expected conditions, such as a spare that is not running. */
 function listExpectations(picture: LimiterState): readonly Expectation[] {

@@ -1,12 +1,12 @@
 import type { KnownType } from '../../src/subject/type.js';
 import type { LimiterState } from './picture.js';
-import { WATCH } from './profiles.js';
+import { WATCH_TIMINGS } from './profiles.js';
 
 /** The subject type for the rate limiter in `lab/limiter`. */
 export const RATE_LIMITER_TYPE: KnownType = {
   name: 'rate-limiter',
   title: 'Rate limiter',
-  watch: WATCH,
+  watch: WATCH_TIMINGS,
   knowledge: async () => (await import('./subject.js')).RATE_LIMITER,
   openRecorded: async (picture) => (await import('./open/recorded.js')).openRecorded(picture as LimiterState),
 };

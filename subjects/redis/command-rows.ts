@@ -1,6 +1,6 @@
 import type { Inventory } from '../../src/policy/inventory.js';
 import { checkHost } from '../../src/policy/readers/reader.js';
-import { type Argv, type CommandClass, type CommandClassifier, query, UNKNOWN_MUTATION } from '../../src/policy/row.js';
+import { type Argv, type CommandClass, type CommandClassifier, restrictedQuery, UNKNOWN_MUTATION } from '../../src/policy/row.js';
 import { type OptionSpec, readOptions } from '../../src/policy/shell/options.js';
 import { isLiteral } from '../../src/policy/shell/words.js';
 import { classifyRedisCommand } from './commands.js';
@@ -8,9 +8,9 @@ import { classifyRedisCommand } from './commands.js';
 /** Classifiers for the tools that come with a server, under both their Redis and Valkey names. */
 export const TOOL_CLASSIFIERS: readonly CommandClassifier[] = ['redis', 'valkey'].flatMap((software) => [
   { program: `${software}-cli`, classify: (argv, _, inventory) => classifyCli(argv, inventory) },
-  byHandOnly(`${software}-server`, 'a server that is started by hand can come up without its data'),
-  byHandOnly(`${software}-sentinel`, 'it belongs to its service manager'),
-  byHandOnly(`${software}-benchmark`, 'it writes keys and takes the place of clients'),
+  forbidProgram(`${software}-server`, 'a server that is started by hand can come up without its data'),
+  forbidProgram(`${software}-sentinel`, 'it belongs to its service manager'),
+  forbidProgram(`${software}-benchmark`, 'it writes keys and takes the place of clients'),
 ]);
 
 /**
@@ -25,10 +25,10 @@ const OPTIONS: OptionSpec = {
 };
 
 /** Options that scan all keys and print some of them. */
-const WALKS = /^--(scan|bigkeys|memkeys|memkeys-samples|hotkeys|keystats|pattern|quoted-pattern)$/;
+const KEY_SCAN_OPTIONS = /^--(scan|bigkeys|memkeys|memkeys-samples|hotkeys|keystats|pattern|quoted-pattern)$/;
 
 function classifyCli({ words }: Argv, inventory: Inventory): CommandClass {
-  if (words.some(({ text }) => WALKS.test(text)))
+  if (words.some(({ text }) => KEY_SCAN_OPTIONS.test(text)))
     return { kind: 'forbidden', reason: 'it shows keys of clients: a person does that, by hand' };
   const options = readOptions(words.slice(1), OPTIONS);
   if (!options || options.operands.length === 0 || !options.operands.every(isLiteral)) return UNKNOWN_MUTATION;
@@ -39,9 +39,9 @@ function classifyCli({ words }: Argv, inventory: Inventory): CommandClass {
   const host = options.given.findLast(({ name }) => name === 'h')?.value;
   const finding = host ? checkHost(host, inventory) : 'reads';
   if (found.kind !== 'read' || finding === 'reads') return found;
-  return typeof finding === 'object' ? query(finding.ask) : UNKNOWN_MUTATION;
+  return typeof finding === 'object' ? restrictedQuery(finding.ask) : UNKNOWN_MUTATION;
 }
 
-function byHandOnly(program: string, why: string): CommandClassifier {
+function forbidProgram(program: string, why: string): CommandClassifier {
   return { program, classify: () => ({ kind: 'forbidden', reason: `${why}: a person does that, by hand` }) };
 }

@@ -1,11 +1,11 @@
 import type { HttpCall } from '../../src/domain/diagnosis/query.js';
 import type { Target } from '../../src/domain/ids.js';
-import { type CommandClass, type Mutation, query, READ, UNKNOWN_MUTATION } from '../../src/policy/row.js';
-import { settingTarget } from './picture/changes.js';
+import { type CommandClass, type Mutation, restrictedQuery, READ, UNKNOWN_MUTATION } from '../../src/policy/row.js';
+import { buildSettingTarget } from './picture/changes.js';
 import { SETTINGS } from './picture.js';
 
 /** Builds a call for Medic's own Redis client. The command's words form the path, as in `/CONFIG/GET/maxmemory`. */
-export const redisCall = (node: Target, ...words: readonly string[]): HttpCall => ({
+export const buildRedisCall = (node: Target, ...words: readonly string[]): HttpCall => ({
   kind: 'http',
   api: 'redis',
   node,
@@ -14,7 +14,7 @@ export const redisCall = (node: Target, ...words: readonly string[]): HttpCall =
 });
 
 /** Splits such a path into the command's words. Throws `URIError` if the path is malformed. */
-export const wordsIn = (path: string): readonly string[] => path.slice(1).split('/').map(decodeURIComponent);
+export const parseCommandPath = (path: string): readonly string[] => path.slice(1).split('/').map(decodeURIComponent);
 
 /**
  * Classifies a command by its first two words, whichever client sends it. For example, `SLOWLOG GET` is read-only and
@@ -25,19 +25,19 @@ export const wordsIn = (path: string): readonly string[] => path.slice(1).split(
 export function classifyRedisCommand(words: readonly string[], node: Target | null): CommandClass {
   const [command = '', second = ''] = words.map((word) => word.toUpperCase());
   const both = `${command} ${second}`;
-  if (both === 'CONFIG GET') return configGet(words.slice(2));
-  if (both === 'CONFIG SET') return configSet(words.slice(2), node);
-  const never = NEVER.find(([pattern]) => pattern.test(both));
+  if (both === 'CONFIG GET') return classifyConfigGet(words.slice(2));
+  if (both === 'CONFIG SET') return classifyConfigSet(words.slice(2), node);
+  const never = FORBIDDEN_COMMANDS.find(([pattern]) => pattern.test(both));
   if (never) return { kind: 'forbidden', reason: `${never[1]}: a person does that, by hand` };
-  if (HASHES.test(both)) return query('it shows hashes of passwords');
-  if (READS.test(both)) return READ;
-  return { ...changes(node), ...CHANGES.find(([pattern]) => pattern.test(both))?.[1] };
+  if (PASSWORD_HASH_COMMANDS.test(both)) return restrictedQuery('it shows hashes of passwords');
+  if (READ_ONLY_COMMANDS.test(both)) return READ;
+  return { ...buildDefaultMutation(node), ...KNOWN_MUTATIONS.find(([pattern]) => pattern.test(both))?.[1] };
 }
 
 const buildCommandPattern = (commands: string): RegExp => new RegExp(`^(${commands.replaceAll(/\s*\n\s*/g, '|')})( |$)`);
 
 /** Read-only commands. They either show no customer data or have it redacted by `maskAnswer`. */
-const READS = buildCommandPattern(`PING|INFO|ROLE|TIME|LASTSAVE|DBSIZE|COMMAND
+const READ_ONLY_COMMANDS = buildCommandPattern(`PING|INFO|ROLE|TIME|LASTSAVE|DBSIZE|COMMAND
   (SLOWLOG|COMMANDLOG) (GET|LEN|HELP)
   LATENCY (LATEST|HISTORY|DOCTOR|GRAPH|HISTOGRAM|HELP)
   MEMORY (STATS|DOCTOR|MALLOC-STATS|USAGE|HELP)
@@ -48,10 +48,10 @@ const READS = buildCommandPattern(`PING|INFO|ROLE|TIME|LASTSAVE|DBSIZE|COMMAND
   MODULE LIST|PUBSUB (NUMSUB|NUMPAT)|OBJECT (ENCODING|FREQ|IDLETIME|REFCOUNT)
   TYPE|TTL|PTTL|EXISTS|STRLEN|LLEN|HLEN|SCARD|ZCARD|XLEN`);
 
-const HASHES = buildCommandPattern('ACL (LIST|GETUSER)');
+const PASSWORD_HASH_COMMANDS = buildCommandPattern('ACL (LIST|GETUSER)');
 
 /** Commands that are always forbidden, regardless of policy or approval. */
-const NEVER: readonly (readonly [RegExp, string])[] = [
+const FORBIDDEN_COMMANDS: readonly (readonly [RegExp, string])[] = [
   [buildCommandPattern('KEYS'), 'it walks over all keys, and nobody is served meanwhile'],
   [buildCommandPattern('MONITOR'), 'it shows all that clients send, and slows them down'],
   [
@@ -71,25 +71,25 @@ const NEVER: readonly (readonly [RegExp, string])[] = [
 ];
 
 /** Default classification of a mutation, which affects one server and is assumed to be irreversible. */
-const changes = (node: Target | null): Mutation => ({
+const buildDefaultMutation = (node: Target | null): Mutation => ({
   ...UNKNOWN_MUTATION,
   ...(node !== null && { influence: { touches: [node], takesAway: [] } }),
 });
 
-const HARMLESS = { reversible: true } as const;
+const REVERSIBLE = { reversible: true } as const;
 
 /**
  * Classification of a failover. It is restorative only when no server accepts writes, which the action's precondition
  * checks.
  */
-const TAKES_OVER: Partial<Mutation> = {
+const FAILOVER_MUTATION: Partial<Mutation> = {
   ...{ reversible: true, restorative: true, capacity: 'always' },
   influence: { touches: [], takesAway: [] },
 };
 
-const CHANGES: readonly (readonly [RegExp, Partial<Mutation>])[] = [
-  [buildCommandPattern('SENTINEL FAILOVER'), TAKES_OVER],
-  [buildCommandPattern('BGSAVE|BGREWRITEAOF|CONFIG REWRITE|CLIENT (UNPAUSE|NO-EVICT)|SCRIPT KILL|FUNCTION KILL'), HARMLESS],
+const KNOWN_MUTATIONS: readonly (readonly [RegExp, Partial<Mutation>])[] = [
+  [buildCommandPattern('SENTINEL FAILOVER'), FAILOVER_MUTATION],
+  [buildCommandPattern('BGSAVE|BGREWRITEAOF|CONFIG REWRITE|CLIENT (UNPAUSE|NO-EVICT)|SCRIPT KILL|FUNCTION KILL'), REVERSIBLE],
 ];
 
 const SECRET_SETTINGS = ['requirepass', 'masterauth', 'primaryauth', 'tls-key-file-pass', 'tls-client-key-file-pass'];
@@ -98,27 +98,27 @@ const matchesSetting = (pattern: string, name: string): boolean =>
   pattern.endsWith('*') ? name.startsWith(pattern.slice(0, -1)) : name === pattern;
 
 /** Classifies `CONFIG GET`, which reveals passwords if they are requested by name or by a broad pattern. */
-function configGet(patterns: readonly string[]): CommandClass {
+function classifyConfigGet(patterns: readonly string[]): CommandClass {
   const isPlain = patterns.every((pattern) => /^[a-z-]+\*?$/i.test(pattern) && pattern.length > 3);
   const isSecret = patterns.some(
     (pattern) =>
       /^(req|master(a|u|\*)|tls-(c|k|\*)|tls\*|pass)/i.test(pattern) ||
       SECRET_SETTINGS.some((name) => matchesSetting(pattern.toLowerCase(), name)),
   );
-  return isPlain && !isSecret ? READ : query('it may show passwords');
+  return isPlain && !isSecret ? READ : restrictedQuery('it may show passwords');
 }
 
 /**
  * Classifies `CONFIG SET`. Only the settings that a repair restores count as reversible. Any other may cut clients off
  * or write files.
  */
-function configSet([name = '', ...rest]: readonly string[], node: Target | null): CommandClass {
+function classifyConfigSet([name = '', ...rest]: readonly string[], node: Target | null): CommandClass {
   const setting = SETTINGS.find((one) => one === name.toLowerCase());
-  if (rest.length !== 1 || !setting || node === null) return { ...changes(node), reversible: setting !== undefined };
+  if (rest.length !== 1 || !setting || node === null) return { ...buildDefaultMutation(node), reversible: setting !== undefined };
   // This restarts and moves nothing, so no upstream cause has to be ruled out first.
   return {
     kind: 'mutate',
-    influence: { touches: [settingTarget({ name: node }, setting)], takesAway: [] },
+    influence: { touches: [buildSettingTarget({ name: node }, setting)], takesAway: [] },
     reversible: true,
     restorative: false,
   };

@@ -2,7 +2,7 @@ import type { Subject } from '../../src/subject/protocol.js';
 import type { Service } from '../shared/processes/manager.js';
 import { TOOL_CLASSIFIERS } from './command-rows.js';
 import type { RedisState } from './picture.js';
-import { servicesManager } from './processes.js';
+import { createServicesManager } from './processes.js';
 import { createResponseDescriber } from './rules/describe-answer.js';
 import { REDIS } from './subject.js';
 
@@ -16,8 +16,8 @@ export interface FleetOptions {
  * Builds the subject for a Redis that Medic did not create. Its hosts have their own service managers or are not
  * accessible.
  */
-export function fleetRedis({ name, units }: FleetOptions): Subject<RedisState> {
-  const manager = servicesManager(units);
+export function createFleetRedis({ name, units }: FleetOptions): Subject<RedisState> {
+  const manager = createServicesManager(units);
   return {
     ...REDIS,
     name,

@@ -1,6 +1,6 @@
 import type { HttpCall } from '../../src/domain/diagnosis/query.js';
 import type { CommandClass, HttpClassifier } from '../../src/policy/row.js';
-import { classifyRedisCommand, wordsIn } from './commands.js';
+import { classifyRedisCommand, parseCommandPath } from './commands.js';
 
 /** Classifiers for calls from Medic's own client. The command's words determine the class, not the HTTP method. */
 export const HTTP_ROWS: readonly HttpClassifier[] = (['GET', 'POST', 'PUT', 'DELETE'] as const).map((method) => ({
@@ -10,7 +10,7 @@ export const HTTP_ROWS: readonly HttpClassifier[] = (['GET', 'POST', 'PUT', 'DEL
 
 function classify({ path, node }: HttpCall): CommandClass {
   try {
-    return classifyRedisCommand(wordsIn(path), node ?? null);
+    return classifyRedisCommand(parseCommandPath(path), node ?? null);
   } catch {
     return { kind: 'forbidden', reason: `${path} is no command` };
   }

@@ -1,19 +1,19 @@
 import type { HealthCheck } from '../../src/subject/protocol.js';
-import { keepsKeys, persists, replicates, syncsOnce, takesWrites } from './invariants/data.js';
-import { answers, answersQuick, hasPrimary, takesClients } from './invariants/nodes.js';
-import { slotsCovered } from './invariants/slots.js';
+import { evictionCheck, persistenceCheck, replicationCheck, fullSyncLoopCheck, acceptsWritesCheck } from './invariants/data.js';
+import { respondsCheck, latencyCheck, hasPrimaryCheck, acceptsClientsCheck } from './invariants/nodes.js';
+import { slotsCoveredCheck } from './invariants/slots.js';
 import type { RedisState } from './picture.js';
 
 /** Health checks for any Redis topology. */
 export const INVARIANTS: readonly HealthCheck<RedisState>[] = [
-  answers,
-  hasPrimary,
-  slotsCovered,
-  takesWrites,
-  takesClients,
-  replicates,
-  syncsOnce,
-  keepsKeys,
-  persists,
-  answersQuick,
+  respondsCheck,
+  hasPrimaryCheck,
+  slotsCoveredCheck,
+  acceptsWritesCheck,
+  acceptsClientsCheck,
+  replicationCheck,
+  fullSyncLoopCheck,
+  evictionCheck,
+  persistenceCheck,
+  latencyCheck,
 ];

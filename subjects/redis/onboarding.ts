@@ -1,7 +1,7 @@
 import { MedicError } from '../../src/domain/errors.js';
 import { mapReading } from '../../src/domain/monitor/reading.js';
-import type { EntranceFlags, MeetDeps, Onboarding } from '../../src/subject/onboarding.js';
-import { examine } from './onboarding/examine.js';
+import type { DiscoveryFlags, DiscoveryDeps, Onboarding } from '../../src/subject/onboarding.js';
+import { examineRedis } from './onboarding/examine.js';
 import { observeRedisOnce, describeDeployment } from './onboarding/look-at.js';
 import { draftRedisConfig } from './onboarding/sketch.js';
 import { readAccess } from './open/access.js';
@@ -21,17 +21,17 @@ export const REDIS_ONBOARDING: Onboarding<RedisSettings> = {
     return draftRedisConfig(met.value, given);
   },
   credentials: async ({ redis }, { env }) => void (await readAccess(redis, env)),
-  examine,
+  examine: examineRedis,
 };
 
 /** The environment variable from which `redis-cli` also reads its password. */
-const PASSWORD = 'REDISCLI_AUTH';
+const PASSWORD_ENV_VAR = 'REDISCLI_AUTH';
 
 /**
  * Builds the Redis settings from flags. The URL may contain the user but never the password, which any user on the
  * machine could read from the command line.
  */
-function buildSettingsFromFlags({ value, ca, cert, key, serverName }: EntranceFlags, env: MeetDeps['env']): Given {
+function buildSettingsFromFlags({ value, ca, cert, key, serverName }: DiscoveryFlags, env: DiscoveryDeps['env']): FlagSettings {
   const endpoints = value.split(',').map((text) => text.trim());
   const username = /^rediss?:\/\/([^:@/]+)@/.exec(endpoints[0] ?? '')?.[1];
   const files = Object.entries({ ca, cert, key }).flatMap(([part, file]) => (file ? [[part, { file }]] : []));
@@ -39,9 +39,9 @@ function buildSettingsFromFlags({ value, ca, cert, key, serverName }: EntranceFl
   return {
     endpoints: endpoints.map((one) => one.replace(/^(rediss?:\/\/)[^:@/]+@/, '$1')),
     ...(username ? { username } : {}),
-    ...(env[PASSWORD] ? { password: { env: PASSWORD } } : {}),
+    ...(env[PASSWORD_ENV_VAR] ? { password: { env: PASSWORD_ENV_VAR } } : {}),
     ...(Object.keys(tls).length > 0 ? { tls } : {}),
   };
 }
 
-type Given = { readonly endpoints: readonly string[] } & Record<string, unknown>;
+type FlagSettings = { readonly endpoints: readonly string[] } & Record<string, unknown>;

@@ -31,12 +31,12 @@ export interface Server {
    * primary.
    */
   readonly set: Target;
-  readonly reach: Reading<Reach>;
+  readonly reach: Reading<Reachability>;
   readonly info: Reading<ServerInfo>;
   /** The last `INFO` that the server reported, or `null` if it has never responded. */
   readonly before: ServerInfo | null;
   /** Recent counter increases, or `null` if the counters have been read only once. */
-  readonly lately: Lately | null;
+  readonly lately: RecentCounters | null;
   /**
    * Settings from `CONFIG GET`, which some servers refuse. The last known values are kept while the server is not
    * responding.
@@ -48,7 +48,7 @@ export interface Server {
 }
 
 /** The result of contacting a node with Medic's client. */
-export type Reach =
+export type Reachability =
   /** The node responds. `usualMs` is its fastest response time so far. */
   | { readonly kind: 'answers'; readonly ms: number; readonly usualMs: number }
   /** The node is up but rejects Medic, for example because of a wrong password or too many clients. */
@@ -118,7 +118,7 @@ export const REFUSALS = ['OOM', 'MISCONF', 'NOREPLICAS', 'READONLY'] as const;
 export type Refusal = (typeof REFUSALS)[number];
 
 /** Recent increases of the counters. */
-export interface Lately extends Omit<Counts, 'fullSyncs'> {
+export interface RecentCounters extends Omit<Counts, 'fullSyncs'> {
   /** Measured over a longer window than the other counters, because each full sync takes a while. */
   readonly fullSyncs: number;
 }
@@ -153,13 +153,13 @@ export interface SettingChange {
 export interface Sentinel {
   readonly name: Target;
   readonly address: string;
-  readonly reach: Reading<Reach>;
-  readonly watched: Reading<readonly Watched[]>;
+  readonly reach: Reading<Reachability>;
+  readonly watched: Reading<readonly MonitoredSet[]>;
   readonly witness: Reading<ProcessStatus>;
 }
 
 /** A replica set as one Sentinel sees it. */
-export interface Watched {
+export interface MonitoredSet {
   /** The Sentinel's name for the set, such as `mymaster`. */
   readonly name: string;
   readonly set: Target;

@@ -1,32 +1,32 @@
 import type { Target } from '../../src/domain/ids.js';
-import { createContainers } from '../shared/processes/containers.js';
+import { createContainerManager } from '../shared/processes/containers.js';
 import { LABCTL } from '../shared/processes/labctl.js';
 import {
-  outOfReach,
+  buildPlaceholderCommands,
   type ProcessCommands,
   type ProcessManager,
   type Service,
-  together,
+  combineManagers,
 } from '../shared/processes/manager.js';
-import { createSystemd } from '../shared/processes/systemd.js';
+import { createSystemdManager } from '../shared/processes/systemd.js';
 import type { RedisState } from './picture.js';
 
 /** Returns the shell commands for a server's process, or placeholders if its host is not accessible. */
 export const getProcessCommands = (picture: RedisState, node: Target): ProcessCommands =>
-  getProcessManager(picture).commands(node) ?? outOfReach(node);
+  getProcessManager(picture).commands(node) ?? buildPlaceholderCommands(node);
 
 /** Returns the process manager for the servers in this cluster state. */
-export const getProcessManager = ({ units }: RedisState): ProcessManager => (units ? servicesManager(() => units) : LABCTL);
+export const getProcessManager = ({ units }: RedisState): ProcessManager => (units ? createServicesManager(() => units) : LABCTL);
 
 /** Creates the process manager for a Redis that Medic did not create. */
-export const servicesManager = (services: () => readonly Service[]): ProcessManager =>
-  together([
-    createSystemd({
+export const createServicesManager = (services: () => readonly Service[]): ProcessManager =>
+  combineManagers([
+    createSystemdManager({
       services: () => services().filter(({ engine }) => !engine),
       programsOf: () => PROGRAMS,
       logFileOf: () => null,
     }),
-    createContainers({ services: () => services().filter(({ engine }) => engine), programs: PROGRAMS }),
+    createContainerManager({ services: () => services().filter(({ engine }) => engine), programs: PROGRAMS }),
   ]);
 
 const PROGRAMS = ['redis-server', 'redis-sentinel', 'valkey-server', 'valkey-sentinel'] as const;

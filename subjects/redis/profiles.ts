@@ -1,4 +1,4 @@
-import type { ProfileName, WatchTimes } from '../../src/domain/profile.js';
+import type { ProfileName, WatchTimings } from '../../src/domain/profile.js';
 
 const minutes = (n: number) => n * 60_000;
 
@@ -18,7 +18,7 @@ export interface RedisLimits {
 }
 
 export interface Profile {
-  readonly watch: WatchTimes;
+  readonly watch: WatchTimings;
   readonly limits: RedisLimits;
 }
 

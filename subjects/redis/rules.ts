@@ -1,4 +1,4 @@
-import { type Call, callBytes } from '../../src/domain/diagnosis/query.js';
+import { type Call, serializeCall } from '../../src/domain/diagnosis/query.js';
 import type { Target } from '../../src/domain/ids.js';
 import type { Violation } from '../../src/domain/monitor/violation.js';
 import type { DiagnosisRule } from '../../src/subject/protocol.js';
@@ -15,7 +15,7 @@ import { listSlotCandidates } from './rules/slot-suspects.js';
 
 type Rule = DiagnosisRule<RedisState>;
 
-const rule = (name: string, invariants: readonly string[], suspects: Rule['suspects']): Rule => ({
+const defineRule = (name: string, invariants: readonly string[], suspects: Rule['suspects']): Rule => ({
   name,
   matches: (violations) => findViolationTarget(violations, invariants),
   suspects,
@@ -23,13 +23,13 @@ const rule = (name: string, invariants: readonly string[], suspects: Rule['suspe
 
 /** The diagnosis rules. The first match is used. */
 export const RULES: readonly Rule[] = [
-  rule('node-silent', ['answers', 'has-primary'], listNodeCandidates),
-  rule('slots-uncovered', ['slots-covered'], listSlotCandidates),
-  rule('writes-refused', ['takes-writes', 'keeps-keys'], listWriteCandidates),
-  rule('clients-refused', ['takes-clients'], listClientCandidates),
-  rule('replication-broken', ['syncs-once', 'replicates'], listReplicationCandidates),
-  rule('cannot-save', ['persists'], listDiskCandidates),
-  rule('slow', ['answers-quick'], listSlowCommandCandidates),
+  defineRule('node-silent', ['answers', 'has-primary'], listNodeCandidates),
+  defineRule('slots-uncovered', ['slots-covered'], listSlotCandidates),
+  defineRule('writes-refused', ['takes-writes', 'keeps-keys'], listWriteCandidates),
+  defineRule('clients-refused', ['takes-clients'], listClientCandidates),
+  defineRule('replication-broken', ['syncs-once', 'replicates'], listReplicationCandidates),
+  defineRule('cannot-save', ['persists'], listDiskCandidates),
+  defineRule('slow', ['answers-quick'], listSlowCommandCandidates),
 ];
 
 /** Changes whenever a rule, a query or a confidence value changes. */
@@ -55,7 +55,7 @@ export function getInitialQueries(violations: readonly Violation[], picture: Red
     const target = matches(violations);
     if (target === null) continue;
     const looks = suspects(target, picture).flatMap((suspect) => suspect.looks);
-    return [...new Map(looks.map((call) => [callBytes(call), call])).values()];
+    return [...new Map(looks.map((call) => [serializeCall(call), call])).values()];
   }
   return [];
 }

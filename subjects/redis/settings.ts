@@ -1,34 +1,34 @@
 import * as z from 'zod';
 import { SecretSource } from '../../src/config/secret-source.js';
-import { tlsSettings } from '../../src/config/tls-settings.js';
+import { tlsSettingsSchema } from '../../src/config/tls-settings.js';
 import type { SubjectSettings } from '../../src/subject/settings.js';
 
-const ENDPOINT = 'must be an address like `redis://10.0.1.4:6379`, without a user and a password';
+const ENDPOINT_ERROR = 'must be an address like `redis://10.0.1.4:6379`, without a user and a password';
 const DEFAULT_PORT = '6379';
 
-const Login = { username: z.string().min(1).optional(), password: SecretSource.optional() };
+const LOGIN_FIELDS = { username: z.string().min(1).optional(), password: SecretSource.optional() };
 
-const Redis = z
+const RedisSchema = z
   .strictObject({
     /** Addresses of servers or Sentinels. A subset is enough. */
-    endpoints: z.array(z.string().refine(isEndpoint, { error: ENDPOINT })).min(1),
-    ...Login,
-    tls: tlsSettings('a Redis').optional(),
+    endpoints: z.array(z.string().refine(isEndpoint, { error: ENDPOINT_ERROR })).min(1),
+    ...LOGIN_FIELDS,
+    tls: tlsSettingsSchema('a Redis').optional(),
     /** The Sentinel login, if it differs from that of the servers. */
-    sentinel: z.strictObject(Login).describe('a login').optional(),
+    sentinel: z.strictObject(LOGIN_FIELDS).describe('a login').optional(),
   })
   .describe('a Redis')
   .transform(({ endpoints, tls, ...redis }) => ({
     ...redis,
     ...(tls || endpoints.some((one) => one.startsWith('rediss:')) ? { tls: tls ?? {} } : {}),
-    endpoints: endpoints.map(addressIn),
+    endpoints: endpoints.map(getEndpointAddress),
   }));
 
 /** The medic.yaml settings specific to subjects of type `redis`. */
-export const REDIS_SETTINGS = { redis: Redis };
+export const REDIS_SETTINGS = { redis: RedisSchema };
 
 export interface RedisSettings extends SubjectSettings {
-  readonly redis: z.infer<typeof Redis>;
+  readonly redis: z.infer<typeof RedisSchema>;
 }
 
 /**
@@ -46,7 +46,7 @@ function isEndpoint(text: string): boolean {
   );
 }
 
-function addressIn(text: string): string {
+function getEndpointAddress(text: string): string {
   const { hostname, port } = new URL(toRedisUrl(text));
   return `${hostname}:${port || DEFAULT_PORT}`;
 }

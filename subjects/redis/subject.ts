@@ -14,7 +14,7 @@ import type { RedisState } from './picture.js';
 import { getPlaybookParameters } from './processes.js';
 import { PROMPT_CONTEXT } from './prompt-context.js';
 import { createResponseDescriber } from './rules/describe-answer.js';
-import { maskAnswer } from './rules/mask-answer.js';
+import { maskResponse } from './rules/mask-answer.js';
 import { getInitialQueries, RULES, RULES_VERSION } from './rules.js';
 
 /** The subject for Redis and Valkey. Supports a single server, replicas, Sentinels and Redis Cluster. */
@@ -43,7 +43,7 @@ export const REDIS: Subject<RedisState> = {
   missingSources: listMissingRedisSources,
   summary: summarizeRedisState,
   describeAnswer: createResponseDescriber(LABCTL),
-  maskAnswer,
+  maskAnswer: maskResponse,
   hostLooks: LABCTL.looks,
   promptContext: PROMPT_CONTEXT,
 };

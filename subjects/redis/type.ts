@@ -20,6 +20,6 @@ export const REDIS_TYPE: SubjectType<RedisSettings> = {
   onboarding: async () => (await import('./onboarding.js')).REDIS_ONBOARDING,
   knowledge: async () => (await import('./subject.js')).REDIS,
   open: async (settings, deps) => (await import('./open/service.js')).openRedis(settings, deps),
-  rules: async (settings, memory) => (await import('./open/offline.js')).rulesOffline(settings, memory),
+  rules: async (settings, memory) => (await import('./open/offline.js')).loadOfflineRules(settings, memory),
   openRecorded: async (picture) => (await import('./open/recorded.js')).openRecorded(picture as RedisState),
 };

@@ -3,26 +3,26 @@ import { isUnavailable } from '../../src/domain/monitor/reading.js';
 import type { CauseClass, CheckVerdict } from '../../src/subject/protocol.js';
 import { allOf, ifAvailable } from '../shared/verdicts/judged.js';
 import {
-  heardSinceStart,
-  leaderKnowsStores,
-  majorityRuns,
-  memberInQuorum,
-  pdCallsUp,
-  pdServes,
-  portAnswers,
-  witnessRuns,
+  checkHeartbeatSinceStart,
+  checkLeaderKnowsStores,
+  checkPdMajorityRunning,
+  checkMemberInQuorum,
+  checkPdReportsUp,
+  checkPdServing,
+  checkPortResponds,
+  checkHostReportsRunning,
 } from './causes/signs.js';
 import {
-  clientPortOpen,
+  checkClientPortOpen,
   hasSpace,
-  keepsItsLink,
-  networkCalm,
-  noForeignScheduler,
-  notInTheWay,
-  packetsQuick,
-  schedulesFreely,
-  servesFast,
-  slowScoreCalm,
+  checkLinkStable,
+  checkNetworkHealthy,
+  checkNoForeignScheduler,
+  checkNoHostFault,
+  checkRoundTripNormal,
+  checkSchedulingUnblocked,
+  checkStoreLatency,
+  checkSlowScoreNormal,
 } from './causes/trend-signs.js';
 import { getReachability, getProcessStatus } from './picture/look-up.js';
 import type { TikvState } from './picture.js';
@@ -56,32 +56,32 @@ export type CauseName =
 const processDead: CauseClass<ClusterState> = {
   class: 'process-dead',
   title: 'the process of a store ended without being asked to',
-  isGone: storeServesAgain,
+  isGone: checkStoreRestarted,
 };
 
 const processFrozen: CauseClass<ClusterState> = {
   class: 'process-frozen',
   title: 'the process is there but does not run',
-  isGone: nodeServes,
+  isGone: checkNodeServing,
 };
 
 const crashLoop: CauseClass<ClusterState> = {
   class: 'crash-loop',
   title: 'a process ends by itself soon after each start',
   isGone: (picture, target) =>
-    isMember(picture, target) ? memberServes(picture, target) : storeServesAgain(picture, target),
+    isPdMember(picture, target) ? checkPdMemberServing(picture, target) : checkStoreRestarted(picture, target),
 };
 
 const linkLoss: CauseClass<ClusterState> = {
   class: 'link-loss',
   title: 'a store runs but is cut off from PD or from other stores',
-  isGone: storeServes,
+  isGone: checkStoreServing,
 };
 
 const stoppedByRequest: CauseClass<ClusterState> = {
   class: 'stopped-by-request',
   title: 'somebody stopped the store on purpose',
-  isGone: storeServesAgain,
+  isGone: checkStoreRestarted,
 };
 
 const pdStale: CauseClass<ClusterState> = {
@@ -89,35 +89,35 @@ const pdStale: CauseClass<ClusterState> = {
   title: 'a new PD leader does not know the stores yet',
   isGone: (picture) =>
     allOf(
-      pdServes(picture),
-      leaderKnowsStores(picture),
-      ...picture.vitals.stores.map(({ name }) => pdCallsUp(picture, name)),
-      ...picture.vitals.pd.flatMap(({ name, witness }) => ifAvailable(witness, witnessRuns(picture, name))),
+      checkPdServing(picture),
+      checkLeaderKnowsStores(picture),
+      ...picture.vitals.stores.map(({ name }) => checkPdReportsUp(picture, name)),
+      ...picture.vitals.pd.flatMap(({ name, witness }) => ifAvailable(witness, checkHostReportsRunning(picture, name))),
     ),
 };
 
 const pdQuorumLost: CauseClass<ClusterState> = {
   class: 'pd-quorum-lost',
   title: 'a majority of PD is gone',
-  isGone: (picture) => allOf(pdServes(picture), ...checkPdMajorityIfAvailable(picture)),
+  isGone: (picture) => allOf(checkPdServing(picture), ...checkPdMajorityIfAvailable(picture)),
 };
 
 const pdDataLost: CauseClass<ClusterState> = {
   class: 'pd-data-lost',
   title: 'PD has lost its data and reports another cluster ID',
-  isGone: (picture) => allOf(pdServes(picture), ...picture.vitals.stores.map(({ name }) => pdCallsUp(picture, name))),
+  isGone: (picture) => allOf(checkPdServing(picture), ...picture.vitals.stores.map(({ name }) => checkPdReportsUp(picture, name))),
 };
 
 const pdMemberDead: CauseClass<ClusterState> = {
   class: 'pd-member-dead',
   title: 'one PD process ended without being asked to',
-  isGone: memberServes,
+  isGone: checkPdMemberServing,
 };
 
 const peerLinkLoss: CauseClass<ClusterState> = {
   class: 'peer-link-loss',
   title: 'one link between two stores is cut, in one direction or both',
-  isGone: (picture, store) => allOf(storeServes(picture, store), networkCalm(picture, store)),
+  isGone: (picture, store) => allOf(checkStoreServing(picture, store), checkNetworkHealthy(picture, store)),
 };
 
 const linkSlow: CauseClass<ClusterState> = {
@@ -125,9 +125,9 @@ const linkSlow: CauseClass<ClusterState> = {
   title: 'all links of a store are slow, lossy or narrow, but not cut',
   isGone: (picture, store) =>
     allOf(
-      storeServes(picture, store),
-      networkCalm(picture, store),
-      ...ifAvailable(picture.vitals.probe, servesFast(picture, store)),
+      checkStoreServing(picture, store),
+      checkNetworkHealthy(picture, store),
+      ...ifAvailable(picture.vitals.probe, checkStoreLatency(picture, store)),
     ),
 };
 
@@ -135,62 +135,62 @@ const packetFilter: CauseClass<ClusterState> = {
   class: 'packet-filter',
   title: 'a packet-filter rule of a host loses what the nodes say to each other',
   isGone: (picture, node) =>
-    allOf(nodeServes(picture, node), notInTheWay(picture, node, 'packet-filter'), packetsQuick(picture, node)),
+    allOf(checkNodeServing(picture, node), checkNoHostFault(picture, node, 'packet-filter'), checkRoundTripNormal(picture, node)),
 };
 
 const slowQueue: CauseClass<ClusterState> = {
   class: 'slow-queue',
   title: 'a queue of a host slows down all that it sends',
   isGone: (picture, node) =>
-    allOf(nodeServes(picture, node), notInTheWay(picture, node, 'slow-queue'), packetsQuick(picture, node)),
+    allOf(checkNodeServing(picture, node), checkNoHostFault(picture, node, 'slow-queue'), checkRoundTripNormal(picture, node)),
 };
 
 const linkFlapping: CauseClass<ClusterState> = {
   class: 'link-flapping',
   title: 'an interface of a host loses its link again and again',
-  isGone: (picture, node) => allOf(nodeServes(picture, node), keepsItsLink(picture, node)),
+  isGone: (picture, node) => allOf(checkNodeServing(picture, node), checkLinkStable(picture, node)),
 };
 
 const cpuStarved: CauseClass<ClusterState> = {
   class: 'cpu-starved',
   title: 'the process of a store gets too little processor time',
-  isGone: storeKeepsPace,
+  isGone: checkStoreNotSlow,
 };
 
 const diskSlow: CauseClass<ClusterState> = {
   class: 'disk-slow',
   title: 'the disk of a store is slow',
-  isGone: storeKeepsPace,
+  isGone: checkStoreNotSlow,
 };
 
 const diskFull: CauseClass<ClusterState> = {
   class: 'disk-full',
   title: 'the disk of a store is nearly full',
-  isGone: (picture, store) => allOf(storeServes(picture, store), hasSpace(picture, store)),
+  isGone: (picture, store) => allOf(checkStoreServing(picture, store), hasSpace(picture, store)),
 };
 
 const grpcPaused: CauseClass<ClusterState> = {
   class: 'grpc-paused',
   title: 'a store runs and heartbeats, but takes no connections of clients and peers',
-  isGone: (picture, store) => allOf(storeServes(picture, store), clientPortOpen(picture, store)),
+  isGone: (picture, store) => allOf(checkStoreServing(picture, store), checkClientPortOpen(picture, store)),
 };
 
 const storeOffline: CauseClass<ClusterState> = {
   class: 'store-offline',
   title: 'somebody removes a store from the cluster, or has removed it',
-  isGone: storeServes,
+  isGone: checkStoreServing,
 };
 
 const foreignScheduler: CauseClass<ClusterState> = {
   class: 'foreign-scheduler',
   title: 'a scheduler that somebody added moves leaders or replicas',
-  isGone: (picture) => allOf(pdServes(picture), ...checkPdMajorityIfAvailable(picture), noForeignScheduler(picture)),
+  isGone: (picture) => allOf(checkPdServing(picture), ...checkPdMajorityIfAvailable(picture), checkNoForeignScheduler(picture)),
 };
 
 const schedulingStopped: CauseClass<ClusterState> = {
   class: 'scheduling-stopped',
   title: 'PD is told not to schedule: a paused scheduler, a limit of 0, a halt',
-  isGone: (picture) => allOf(pdServes(picture), ...checkPdMajorityIfAvailable(picture), schedulesFreely(picture)),
+  isGone: (picture) => allOf(checkPdServing(picture), ...checkPdMajorityIfAvailable(picture), checkSchedulingUnblocked(picture)),
 };
 
 /**
@@ -224,11 +224,11 @@ export const CAUSES: readonly CauseClass<ClusterState>[] = [
  * Causes that appear elsewhere as slowness, leader imbalance or missing replicas, so that the healthy stores seem too
  * few or too busy. The same queries also detect a store that was stopped on request and a PD without quorum.
  */
-export const UPSTREAM: readonly CauseName[] = ['process-dead', 'process-frozen', 'link-loss', 'pd-stale'];
+export const UPSTREAM_CAUSES: readonly CauseName[] = ['process-dead', 'process-frozen', 'link-loss', 'pd-stale'];
 
-const runsAndResponds = (picture: ClusterState, node: Target): readonly CheckVerdict[] => [
-  ...ifAvailable(getProcessStatus(picture, node), witnessRuns(picture, node)),
-  ...ifAvailable(getReachability(picture, node), portAnswers(picture, node)),
+const checkRunningAndResponding = (picture: ClusterState, node: Target): readonly CheckVerdict[] => [
+  ...ifAvailable(getProcessStatus(picture, node), checkHostReportsRunning(picture, node)),
+  ...ifAvailable(getReachability(picture, node), checkPortResponds(picture, node)),
 ];
 
 /**
@@ -236,21 +236,21 @@ const runsAndResponds = (picture: ClusterState, node: Target): readonly CheckVer
  * case PD's own quorum is enough.
  */
 const checkPdMajorityIfAvailable = (picture: ClusterState): readonly CheckVerdict[] =>
-  picture.vitals.pd.some(({ witness }) => isUnavailable(witness)) ? [] : [majorityRuns(picture)];
+  picture.vitals.pd.some(({ witness }) => isUnavailable(witness)) ? [] : [checkPdMajorityRunning(picture)];
 
-function storeServes(picture: ClusterState, store: Target): CheckVerdict {
-  return allOf(...runsAndResponds(picture, store), pdCallsUp(picture, store));
+function checkStoreServing(picture: ClusterState, store: Target): CheckVerdict {
+  return allOf(...checkRunningAndResponding(picture, store), checkPdReportsUp(picture, store));
 }
 
-function nodeServes(picture: ClusterState, node: Target): CheckVerdict {
-  return isMember(picture, node) ? memberServes(picture, node) : storeServes(picture, node);
+function checkNodeServing(picture: ClusterState, node: Target): CheckVerdict {
+  return isPdMember(picture, node) ? checkPdMemberServing(picture, node) : checkStoreServing(picture, node);
 }
 
-function storeKeepsPace(picture: ClusterState, store: Target): CheckVerdict {
+function checkStoreNotSlow(picture: ClusterState, store: Target): CheckVerdict {
   return allOf(
-    storeServes(picture, store),
-    slowScoreCalm(picture, store),
-    ...ifAvailable(picture.vitals.probe, servesFast(picture, store)),
+    checkStoreServing(picture, store),
+    checkSlowScoreNormal(picture, store),
+    ...ifAvailable(picture.vitals.probe, checkStoreLatency(picture, store)),
   );
 }
 
@@ -258,12 +258,12 @@ function storeKeepsPace(picture: ClusterState, store: Target): CheckVerdict {
  * Checks that a restarted store is serving. PD keeps reporting a dead store as Up for a while, so the heartbeat must
  * come from the current process.
  */
-function storeServesAgain(picture: ClusterState, store: Target): CheckVerdict {
-  return allOf(storeServes(picture, store), ...ifAvailable(getProcessStatus(picture, store), heardSinceStart(picture, store)));
+function checkStoreRestarted(picture: ClusterState, store: Target): CheckVerdict {
+  return allOf(checkStoreServing(picture, store), ...ifAvailable(getProcessStatus(picture, store), checkHeartbeatSinceStart(picture, store)));
 }
 
-function memberServes(picture: ClusterState, member: Target): CheckVerdict {
-  return allOf(...runsAndResponds(picture, member), memberInQuorum(picture, member));
+function checkPdMemberServing(picture: ClusterState, member: Target): CheckVerdict {
+  return allOf(...checkRunningAndResponding(picture, member), checkMemberInQuorum(picture, member));
 }
 
-const isMember = ({ vitals }: ClusterState, target: Target): boolean => vitals.pd.some(({ name }) => name === target);
+const isPdMember = ({ vitals }: ClusterState, target: Target): boolean => vitals.pd.some(({ name }) => name === target);

@@ -1,18 +1,18 @@
 import type { HealthCheck } from '../../src/subject/protocol.js';
-import { leadersBalanced, storeHasSpace } from './invariants/balance.js';
-import { leadersSpread } from './invariants/concentration.js';
-import { inTime } from './invariants/in-time.js';
-import { ordersAsShipped } from './invariants/orders.js';
-import { pdLeader, pdMembers, pdQuorum } from './invariants/pd.js';
+import { leadersBalancedCheck, storeHasSpaceCheck } from './invariants/balance.js';
+import { leadersSpreadCheck } from './invariants/concentration.js';
+import { ignoreWhenOverloaded } from './invariants/in-time.js';
+import { defaultSchedulingCheck } from './invariants/orders.js';
+import { pdLeaderCheck, pdMembersCheck, pdQuorumCheck } from './invariants/pd.js';
 import {
-  regionsHaveLeader,
-  regionsNoDownPeer,
-  regionsNoMissingPeer,
-  regionsNoPendingPeer,
+  regionsHaveLeaderCheck,
+  noDownPeerCheck,
+  noMissingPeerCheck,
+  noPendingPeerCheck,
 } from './invariants/regions.js';
-import { probeFast, probeOk } from './invariants/service.js';
-import { answersQuick, leadersFast, leadersStay, peersFast, storeNotSlow } from './invariants/slowness.js';
-import { storeReachable, storeServes, storeUp } from './invariants/stores.js';
+import { probeLatencyCheck, probeOkCheck } from './invariants/service.js';
+import { responseLatencyCheck, leaderLatencyCheck, leaderRetentionCheck, peerNetworkCheck, storeNotSlowCheck } from './invariants/slowness.js';
+import { storeReachableCheck, storeServesCheck, storeUpCheck } from './invariants/stores.js';
 import type { TikvState } from './picture.js';
 
 /**
@@ -21,26 +21,26 @@ import type { TikvState } from './picture.js';
  */
 export const HEALTH_CHECKS: readonly HealthCheck<TikvState>[] = [
   ...[
-    storeReachable,
-    storeUp,
-    pdMembers,
-    pdQuorum,
-    pdLeader,
-    regionsHaveLeader,
-    regionsNoDownPeer,
-    regionsNoPendingPeer,
-    probeOk,
-  ].map(inTime),
-  ordersAsShipped,
-  leadersSpread,
-  regionsNoMissingPeer,
-  probeFast,
-  leadersBalanced,
-  storeHasSpace,
-  storeServes,
-  peersFast,
-  answersQuick,
-  storeNotSlow,
-  leadersFast,
-  leadersStay,
+    storeReachableCheck,
+    storeUpCheck,
+    pdMembersCheck,
+    pdQuorumCheck,
+    pdLeaderCheck,
+    regionsHaveLeaderCheck,
+    noDownPeerCheck,
+    noPendingPeerCheck,
+    probeOkCheck,
+  ].map(ignoreWhenOverloaded),
+  defaultSchedulingCheck,
+  leadersSpreadCheck,
+  noMissingPeerCheck,
+  probeLatencyCheck,
+  leadersBalancedCheck,
+  storeHasSpaceCheck,
+  storeServesCheck,
+  peerNetworkCheck,
+  responseLatencyCheck,
+  storeNotSlowCheck,
+  leaderLatencyCheck,
+  leaderRetentionCheck,
 ];

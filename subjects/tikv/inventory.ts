@@ -28,7 +28,7 @@ export interface InventoryStore {
  *
  * @returns `null` if no node or several nodes match.
  */
-export function nodeAt({ pd, stores }: TikvInventory, address: string): Target | null {
+export function findNodeByAddress({ pd, stores }: TikvInventory, address: string): Target | null {
   const nodes = [
     ...pd.map(({ name, clientUrl }) => ({ name, ids: [name], addresses: [new URL(clientUrl).host] })),
     ...stores.map(({ name, id, address: client, statusAddress }) => ({

@@ -2,14 +2,14 @@ import { basename } from 'node:path';
 import { readTls, type TlsSources } from '../../src/config/tls-files.js';
 import { MedicError } from '../../src/domain/errors.js';
 import { mapReading, type Reading } from '../../src/domain/monitor/reading.js';
-import { counted } from '../../src/domain/render/story.js';
-import type { EntranceFlags, MeetDeps, Onboarding } from '../../src/subject/onboarding.js';
-import { type Discovered, discover } from './observe/discover.js';
-import { clusterFindings } from './onboarding/examine.js';
+import { formatCountWithNoun } from '../../src/domain/render/story.js';
+import type { DiscoveryFlags, DiscoveryDeps, Onboarding } from '../../src/subject/onboarding.js';
+import { type DiscoveredCluster, discover } from './observe/discover.js';
+import { examineCluster } from './onboarding/examine.js';
 import { fetchClusterSpec } from './onboarding/likeness.js';
-import { type PemFiles, sketchOfPd, sketchOfTiup } from './onboarding/sketch.js';
+import { type PemFiles, draftFromPd, draftFromTiup } from './onboarding/sketch.js';
 import { loadTiup } from './onboarding/tiup.js';
-import { tiupMetaFile } from './onboarding/tiup-home.js';
+import { findTiupMetaFile } from './onboarding/tiup-home.js';
 import { readAccess } from './open/access.js';
 import { PROFILES } from './profiles.js';
 import { TIKV_SETTINGS, type TikvSettings } from './settings.js';
@@ -19,7 +19,7 @@ export const TIKV_ONBOARDING: Onboarding<TikvSettings> = {
   unreadable: 'MEDIC_PD_UNREADABLE',
   fromCommandLine: (flags) => ({ pd: buildPdSettings(flags) }),
   async meet(settings, deps) {
-    return mapReading(await discoverCluster(settings, deps), wordsFor);
+    return mapReading(await discoverCluster(settings, deps), describeCluster);
   },
   async sketch(flags, deps) {
     const pem = getPemFiles(flags);
@@ -27,17 +27,17 @@ export const TIKV_ONBOARDING: Onboarding<TikvSettings> = {
       const given = TIKV_SETTINGS.pd.parse(buildPdSettings(flags));
       const found = await discoverCluster({ pd: given, hosts: [] }, deps);
       if (!found.known) throw new MedicError('MEDIC_PD_UNREADABLE', found.reason);
-      return sketchOfPd(found.value, { given, pem });
+      return draftFromPd(found.value, { given, pem });
     }
     await readTls(getTlsSources(flags), deps.env);
     if (flags.entrance === 'tiup')
-      return sketchOfTiup(await loadTiup(flags.value), { from: basename(flags.value), pem });
-    const kept = await loadTiup(tiupMetaFile(flags.value, deps.env));
-    return { name: flags.value, ...sketchOfTiup(kept, { from: `the cluster ${flags.value} of TiUP`, pem }) };
+      return draftFromTiup(await loadTiup(flags.value), { from: basename(flags.value), pem });
+    const kept = await loadTiup(findTiupMetaFile(flags.value, deps.env));
+    return { name: flags.value, ...draftFromTiup(kept, { from: `the cluster ${flags.value} of TiUP`, pem }) };
   },
   credentials: async ({ pd }, { env }) => void (await readAccess(pd, env)),
   likeness: async (settings, { env, now }) => fetchClusterSpec(settings, { access: await readAccess(settings.pd, env), now }),
-  examine: (settings, { env, now }) => clusterFindings(settings, { access: ({ pd }) => readAccess(pd, env), now }),
+  examine: (settings, { env, now }) => examineCluster(settings, { access: ({ pd }) => readAccess(pd, env), now }),
 };
 
 /**
@@ -47,8 +47,8 @@ export const TIKV_ONBOARDING: Onboarding<TikvSettings> = {
  */
 async function discoverCluster(
   { pd, hosts }: Pick<TikvSettings, 'pd' | 'hosts'>,
-  { env, now }: MeetDeps,
-): Promise<Reading<Discovered>> {
+  { env, now }: DiscoveryDeps,
+): Promise<Reading<DiscoveredCluster>> {
   const access = await readAccess(pd, env);
   return discover({
     endpoints: pd.endpoints,
@@ -59,23 +59,23 @@ async function discoverCluster(
   });
 }
 
-function wordsFor({ clusterId, inventory, versions }: Discovered): string {
-  const sizes = `${counted(inventory.pd.length, 'PD member')}, ${counted(inventory.stores.length, 'store')}`;
+function describeCluster({ clusterId, inventory, versions }: DiscoveredCluster): string {
+  const sizes = `${formatCountWithNoun(inventory.pd.length, 'PD member')}, ${formatCountWithNoun(inventory.stores.length, 'store')}`;
   return `cluster ${clusterId}, ${versions.pd.join(' and ')}, ${sizes}`;
 }
 
 /** `--pd` accepts comma-separated addresses, as `pd-ctl` does. */
-function buildPdSettings({ value, serverName, ...flags }: EntranceFlags): Record<string, unknown> {
+function buildPdSettings({ value, serverName, ...flags }: DiscoveryFlags): Record<string, unknown> {
   const tls = { ...getTlsSources(flags), ...(serverName ? { serverName } : {}) };
   const endpoints = value.split(',').map((text) => text.trim());
   return { endpoints, ...(Object.keys(tls).length > 0 ? { tls } : {}) };
 }
 
-const getPemFiles = ({ ca, cert, key }: Pick<EntranceFlags, 'ca' | 'cert' | 'key'>): PemFiles => ({
+const getPemFiles = ({ ca, cert, key }: Pick<DiscoveryFlags, 'ca' | 'cert' | 'key'>): PemFiles => ({
   ...(ca === undefined ? {} : { ca }),
   ...(cert === undefined ? {} : { cert }),
   ...(key === undefined ? {} : { key }),
 });
 
-const getTlsSources = (flags: Pick<EntranceFlags, 'ca' | 'cert' | 'key'>): TlsSources =>
+const getTlsSources = (flags: Pick<DiscoveryFlags, 'ca' | 'cert' | 'key'>): TlsSources =>
   Object.fromEntries(Object.entries(getPemFiles(flags)).map(([part, file]) => [part, { file }]));

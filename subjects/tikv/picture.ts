@@ -44,7 +44,7 @@ export interface Vitals {
   readonly regions: Regions;
   readonly probe: Reading<Probe>;
   /** Client metrics by serving store. Omitted if no source of client metrics is configured. */
-  readonly clients?: Reading<Clients>;
+  readonly clients?: Reading<ClientStatsByStore>;
   readonly scheduling: Scheduling;
   readonly trends: Trends;
 }
@@ -60,11 +60,11 @@ export interface Scheduling {
   /** IDs of the stores that the evict and grant schedulers apply to, by scheduler. */
   readonly held: Reading<Readonly<Record<string, readonly string[]>>>;
   /** Replica counts and placement constraints. Omitted in evidence from version 0.1. */
-  readonly copies?: Reading<CopyRules>;
+  readonly copies?: Reading<ReplicaRules>;
 }
 
 /** The requirements of the placement rules, or of `max-replicas` if there are no rules. */
-export interface CopyRules {
+export interface ReplicaRules {
   /** Voter counts of the key ranges with the fewest and the most voters. With 1, losing a store loses its data. */
   readonly fewestVoters: number;
   readonly mostVoters: number;
@@ -118,7 +118,7 @@ export interface Trends {
    * Response times of each store's status port, excluding stores with too few measurements. Omitted in evidence from
    * version 0.1.
    */
-  readonly answers?: Readonly<Record<string, AnswerTimes>>;
+  readonly answers?: Readonly<Record<string, ResponseTimes>>;
   /** Time since which each store has had its leaders evicted, by store ID. Omitted in evidence from version 0.1. */
   readonly heldSince?: Readonly<Record<string, Instant>>;
 }
@@ -127,7 +127,7 @@ export interface Trends {
  * Minimum response times over several polls. A busy machine delays only some responses, but a slow link delays all of
  * them.
  */
-export interface AnswerTimes {
+export interface ResponseTimes {
   /** Fastest response in the most recent polls. */
   readonly quickestMs: number;
   /** Lowest value of `quickestMs` since monitoring began. */
@@ -154,7 +154,7 @@ export interface ScoreRise {
 export interface PdMember {
   readonly name: string;
   readonly clientUrl: string;
-  readonly reach: Reading<Reach>;
+  readonly reach: Reading<Reachability>;
   readonly startedAt: Reading<Instant>;
   /** etcd's `/health`, which is true only while this member sees a quorum. PD's own `/health` does not report that. */
   readonly quorum: Reading<EtcdHealth>;
@@ -190,7 +190,7 @@ export interface Store {
   /** PD's view of the store, based on its heartbeats. `null` if PD does not list the store. */
   readonly pd: Reading<PdStore | null>;
   /** Result of Medic's own request to the status port. */
-  readonly reach: Reading<Reach>;
+  readonly reach: Reading<Reachability>;
   /** Result of Medic's own connection to the port that serves clients and peers. */
   readonly clientPort: Reading<ClientPort>;
   readonly witness: Reading<ProcessStatus>;
@@ -207,7 +207,7 @@ export type ClientPort =
   | { readonly kind: 'broken'; readonly why: string };
 
 /** Result of one request to a port over a new connection. */
-export type Reach =
+export type Reachability =
   | { readonly kind: 'answers'; readonly status: number; readonly ms: number }
   /** Nothing is listening. The process is not running or is still starting. */
   | { readonly kind: 'refused' }
@@ -294,19 +294,19 @@ export interface Probe {
 }
 
 /** Metrics for each store, as reported by the cluster's clients. */
-export type Clients = Readonly<Record<string, ServedByStore>>;
+export type ClientStatsByStore = Readonly<Record<string, StoreClientStats>>;
 
 /**
  * `usual` is the median of the last few minutes, so a fault does not shift it immediately. It is `null` until there is
  * enough history.
  */
-export interface ServedByStore {
-  readonly now: ServedRequests;
-  readonly usual: ServedRequests | null;
+export interface StoreClientStats {
+  readonly now: RequestStats;
+  readonly usual: RequestStats | null;
 }
 
 /** Requests over a few seconds. Latencies cover only successful requests, and are `null` if there were none. */
-export interface ServedRequests {
+export interface RequestStats {
   readonly served: number;
   readonly failed: number;
   readonly p50Ms: number | null;

@@ -1,42 +1,42 @@
 import type { Target } from '../../src/domain/ids.js';
-import { createContainers } from '../shared/processes/containers.js';
+import { createContainerManager } from '../shared/processes/containers.js';
 import { LABCTL } from '../shared/processes/labctl.js';
 import {
-  outOfReach,
+  buildPlaceholderCommands,
   type ProcessCommands,
   type ProcessManager,
   type Service,
-  together,
+  combineManagers,
 } from '../shared/processes/manager.js';
-import { createSystemd } from '../shared/processes/systemd.js';
+import { createSystemdManager } from '../shared/processes/systemd.js';
 import { getProcessStatus } from './picture/look-up.js';
-import { hostWithFullVolume } from './picture/volumes.js';
+import { findHostWithFullVolume } from './picture/volumes.js';
 import type { TikvState } from './picture.js';
 
 /** What to type on the host of a node, or what one would type there if it could be reached. */
 export const getProcessCommands = (picture: TikvState, node: Target): ProcessCommands =>
-  getProcessManager(picture).commands(node) ?? outOfReach(node);
+  getProcessManager(picture).commands(node) ?? buildPlaceholderCommands(node);
 
 /** What runs the nodes of this picture. */
 export function getProcessManager(picture: TikvState): ProcessManager {
   const { units } = picture;
-  return units ? servicesManager(() => units.map((unit) => withLogFile(picture, unit))) : LABCTL;
+  return units ? createServicesManager(() => units.map((unit) => withLogFile(picture, unit))) : LABCTL;
 }
 
 /** What runs the nodes of a cluster that Medic did not make. */
-export const servicesManager = (services: () => readonly Service[]): ProcessManager =>
-  together([
-    createSystemd({ services: () => services().filter(({ engine }) => !engine), programsOf: listPrograms, logFileOf: resolveLogFile }),
-    createContainers({ services: () => services().filter(({ engine }) => engine), programs: PROGRAMS }),
+export const createServicesManager = (services: () => readonly Service[]): ProcessManager =>
+  combineManagers([
+    createSystemdManager({ services: () => services().filter(({ engine }) => !engine), programsOf: listPrograms, logFileOf: resolveLogFile }),
+    createContainerManager({ services: () => services().filter(({ engine }) => engine), programs: PROGRAMS }),
   ]);
 
 export const PROGRAMS = ['tikv-server', 'pd-server'] as const;
 /** Its later versions give their process the second name. */
-const TIFLASH = ['tiflash', 'TiFlashMain'] as const;
+const TIFLASH_PROGRAMS = ['tiflash', 'TiFlashMain'] as const;
 
 /** TiFlash is looked for only where there is one: archived tickets hold answers to the very bytes of the question. */
 const listPrograms = (units: readonly Service[]): readonly string[] =>
-  units.some(({ name }) => name.startsWith('tiflash')) ? [...PROGRAMS, ...TIFLASH] : PROGRAMS;
+  units.some(({ name }) => name.startsWith('tiflash')) ? [...PROGRAMS, ...TIFLASH_PROGRAMS] : PROGRAMS;
 
 function withLogFile(picture: TikvState, unit: Service): Service {
   const witness = getProcessStatus(picture, unit.node);
@@ -59,12 +59,12 @@ export function getPlaybookParameters(picture: TikvState, target: Target): Reado
   // What is about the cluster is told to the leader of PD.
   const node = isNode ? target : (leadership.known && leadership.value.leader) || target;
   const unit = picture.units?.find((one) => one.node === node);
-  const address = addressIn(picture, node);
-  const volume = hostWithFullVolume(picture, node)?.volume.mount;
+  const address = getNodeAddress(picture, node);
+  const volume = findHostWithFullVolume(picture, node)?.volume.mount;
   return { ...(unit && { host: unit.host, unit: unit.name }), ...(address && { address }), ...(volume && { volume }) };
 }
 
-function addressIn({ vitals: { pd, stores } }: TikvState, node: Target): string | undefined {
+function getNodeAddress({ vitals: { pd, stores } }: TikvState, node: Target): string | undefined {
   const member = pd.find(({ name }) => name === node);
   if (member) return new URL(member.clientUrl).host;
   const told = stores.find(({ name }) => name === node)?.pd;

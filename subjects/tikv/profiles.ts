@@ -1,4 +1,4 @@
-import type { ProfileName, WatchTimes } from '../../src/domain/profile.js';
+import type { ProfileName, WatchTimings } from '../../src/domain/profile.js';
 
 /** Thresholds of the cluster itself, in ms unless the name says otherwise. */
 export interface ClusterTimes {
@@ -37,7 +37,7 @@ export interface ClusterTimes {
 }
 
 /** Beyond these a picture is shown as remarkable; nothing is filed for them yet. */
-export interface RemarkLimits {
+export interface WarningThresholds {
   /** 99th percentile of the probe's write and read of one key. */
   readonly probeP99Ms: number;
   /** Most leaders of a store minus fewest: PD leaves differences up to about 10 alone (tolerance 5 x 2 by count). */
@@ -61,14 +61,14 @@ export interface RemarkLimits {
 export interface Profile {
   readonly name: ProfileName;
   readonly cluster: ClusterTimes;
-  readonly watch: WatchTimes;
-  readonly remark: RemarkLimits;
+  readonly watch: WatchTimings;
+  readonly remark: WarningThresholds;
 }
 
 const minutes = (n: number) => n * 60_000;
 
 /** Not times of the cluster, so the same in both. */
-const REMARK: RemarkLimits = {
+const WARNING_THRESHOLDS: WarningThresholds = {
   probeP99Ms: 500,
   leaderSpread: 10,
   freeRatio: 0.2,
@@ -112,7 +112,7 @@ const REAL: Profile = {
     holdMs: 120_000,
     recurrenceMs: minutes(10),
   },
-  remark: REMARK,
+  remark: WARNING_THRESHOLDS,
 };
 
 /** Raft keeps its tick counts: only the length of a tick shrinks. */
@@ -148,7 +148,7 @@ const FAST: Profile = {
     holdMs: 24_000,
     recurrenceMs: minutes(10),
   },
-  remark: REMARK,
+  remark: WARNING_THRESHOLDS,
 };
 
 /**

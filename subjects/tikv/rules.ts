@@ -2,15 +2,15 @@ import type { Target } from '../../src/domain/ids.js';
 import { getValueOrNull } from '../../src/domain/monitor/reading.js';
 import type { Violation } from '../../src/domain/monitor/violation.js';
 import type { DiagnosisRule, CandidateCause } from '../../src/subject/protocol.js';
-import { doesAnswer, storeNamed, getTimings } from './picture/look-up.js';
-import { membersInQuorum, pdMajority } from './picture/pd-quorum.js';
-import { deafMs, isDrained, findMostBlamedStore, getStoreLatency, getSlowScoreRise } from './picture/trends.js';
+import { isResponding, findStore, getTimings } from './picture/look-up.js';
+import { listMembersInQuorum, getPdMajority } from './picture/pd-quorum.js';
+import { getUnresponsiveMs, isDrained, findMostBlamedStore, getStoreLatency, getSlowScoreRise } from './picture/trends.js';
 import type { TikvState } from './picture.js';
-import { fromOutside } from './rules/from-outside.js';
+import { withNoHostFallback } from './rules/from-outside.js';
 import { listSchedulingCandidates } from './rules/order-suspects.js';
-import { listMemberCandidates, pdDataLost, pdStale } from './rules/pd-suspects.js';
-import { quorumLost, listQuorumCandidates } from './rules/quorum-suspects.js';
-import { diskFull } from './rules/serving-suspects.js';
+import { listMemberCandidates, buildPdDataLostCandidate, buildPdStaleCandidate } from './rules/pd-suspects.js';
+import { buildQuorumLostCandidate, listQuorumCandidates } from './rules/quorum-suspects.js';
+import { buildDiskFullCandidate } from './rules/serving-suspects.js';
 import { listStoreCandidates } from './rules/store-suspects.js';
 import { listClusterWideCandidates } from './rules/together-suspects.js';
 import { listUpstreamCandidates } from './rules/upstream-suspects.js';
@@ -18,7 +18,7 @@ import { listUpstreamCandidates } from './rules/upstream-suspects.js';
 type Rule = DiagnosisRule<TikvState>;
 
 /** Most stores are silent at once. */
-const together: Rule = {
+const manyStoresDownRule: Rule = {
   name: 'together',
   matches: (violations) =>
     violations.some(
@@ -30,19 +30,19 @@ const together: Rule = {
 };
 
 /** One store does not serve. What PD alone says of a store is not believed while PD itself is in trouble. */
-const storeTrouble: Rule = {
+const storeFailureRule: Rule = {
   name: 'store-trouble',
   matches: (violations) => {
-    if (together.matches(violations) !== null) return null;
+    if (manyStoresDownRule.matches(violations) !== null) return null;
     const deaf = findViolationTarget(violations, 'store-reachable') ?? findViolationTarget(violations, 'store-serves');
     if (deaf !== null) return deaf;
     return findViolationTarget(violations, 'pd-quorum') === null ? findViolationTarget(violations, 'store-up') : null;
   },
-  suspects: (store, picture) => [...listStoreCandidates(store, picture), pdStale()],
+  suspects: (store, picture) => [...listStoreCandidates(store, picture), buildPdStaleCandidate()],
 };
 
 /** PD itself is in trouble. */
-const pdTrouble: Rule = {
+const pdFailureRule: Rule = {
   name: 'pd-trouble',
   matches: (violations) =>
     findViolationTarget(violations, 'pd-cluster-id') ??
@@ -56,34 +56,34 @@ const pdTrouble: Rule = {
  * A store serves, but slowly, or others find it slow. In the trouble of one store others look slow to it, too, so the
  * one that most complain about is looked at.
  */
-const slowStore: Rule = {
+const slowStoreRule: Rule = {
   name: 'slow-store',
   matches: (violations) =>
     findViolationTarget(violations, 'store-not-slow') ??
     findViolationTarget(violations, 'peers-fast') ??
     findViolationTarget(violations, 'answers-quick') ??
     findViolationTarget(violations, 'leaders-fast') ??
-    failingWithSpace(violations),
+    findFailingStoreWithSpace(violations),
   suspects: (target, picture) => [
-    ...listStoreCandidates(findMostBlamedStore(picture) ?? (target === 'cluster' ? slowest(picture) : null) ?? target, picture),
-    pdStale(),
+    ...listStoreCandidates(findMostBlamedStore(picture) ?? (target === 'cluster' ? findSlowestStore(picture) : null) ?? target, picture),
+    buildPdStaleCandidate(),
   ],
 };
 
 /** PD empties a store whose disk is full, and its clients fail while their regions leave: that is for the rule of full disks. */
-function failingWithSpace(violations: readonly Violation[]): Target | null {
+function findFailingStoreWithSpace(violations: readonly Violation[]): Target | null {
   const failing = findViolationTarget(violations, 'clients-served');
   return failing === findViolationTarget(violations, 'store-has-space') ? null : failing;
 }
 
 /** Of several that are slow together; what slows it slows them. */
-function slowest(picture: TikvState): Target | null {
+function findSlowestStore(picture: TikvState): Target | null {
   const rises = picture.vitals.stores.flatMap(({ name }) => getValueOrNull(getSlowScoreRise(picture, name)) ?? []);
   return rises.sort((a, b) => b.to - a.to)[0]?.about ?? null;
 }
 
 /** The leaders of a store that runs went away, or PD is told something unusual. */
-const movedLeaders: Rule = {
+const movedLeadersRule: Rule = {
   name: 'moved-leaders',
   matches: (violations) =>
     findViolationTarget(violations, 'leaders-spread') ??
@@ -91,48 +91,48 @@ const movedLeaders: Rule = {
     findViolationTarget(violations, 'orders-as-shipped'),
   suspects: (target, picture) => [
     ...listSchedulingCandidates(picture),
-    ...(storeNamed(picture, target) ? listStoreCandidates(target, picture) : listUpstreamCandidates(picture)),
-    pdStale(),
+    ...(findStore(picture, target) ? listStoreCandidates(target, picture) : listUpstreamCandidates(picture)),
+    buildPdStaleCandidate(),
   ],
 };
 
-const fullDisk: Rule = {
+const fullDiskRule: Rule = {
   name: 'full-disk',
   matches: (violations) => findViolationTarget(violations, 'store-has-space'),
-  suspects: (store, picture) => [diskFull(store, picture), pdStale()],
+  suspects: (store, picture) => [buildDiskFullCandidate(store, picture), buildPdStaleCandidate()],
 };
 
 /** All that is left to see of a lost store is what its regions miss. */
-const lostPeers: Rule = {
+const lostPeersRule: Rule = {
   name: 'lost-peers',
   matches: (violations) =>
     findViolationTarget(violations, 'regions-no-down-peer') ?? findViolationTarget(violations, 'regions-no-pending-peer'),
-  suspects: storeTrouble.suspects,
+  suspects: storeFailureRule.suspects,
 };
 
 /** Only symptoms: the store that stands out in the picture is looked at. */
-const symptomsOnly: Rule = {
+const symptomsOnlyRule: Rule = {
   name: 'symptoms-only',
   matches: (violations) =>
     violations.length > 0 && violations.every(({ target }) => target === null) ? 'cluster' : null,
   suspects: (_, picture) => {
-    const store = outstanding(picture);
-    if (store === null) return [...listSchedulingCandidates(picture), ...listUpstreamCandidates(picture), pdStale()];
-    return [...listStoreCandidates(store, picture), ...(isOver(picture, store) ? [] : listSchedulingCandidates(picture)), pdStale()];
+    const store = findOutlierStore(picture);
+    if (store === null) return [...listSchedulingCandidates(picture), ...listUpstreamCandidates(picture), buildPdStaleCandidate()];
+    return [...listStoreCandidates(store, picture), ...(isExitedOrPaused(picture, store) ? [] : listSchedulingCandidates(picture)), buildPdStaleCandidate()];
   },
 };
 
 /** The first rule that matches is followed. */
 export const RULES: readonly Rule[] = [
-  storeTrouble,
-  together,
-  pdTrouble,
-  slowStore,
-  movedLeaders,
-  fullDisk,
-  lostPeers,
-  symptomsOnly,
-].map(fromOutside);
+  storeFailureRule,
+  manyStoresDownRule,
+  pdFailureRule,
+  slowStoreRule,
+  movedLeadersRule,
+  fullDiskRule,
+  lostPeersRule,
+  symptomsOnlyRule,
+].map(withNoHostFallback);
 
 /** Changes whenever a rule, a look or a confidence changes: it is the rules' part of every thought's hash. */
 export const RULES_VERSION = 'tikv-rules-15';
@@ -143,21 +143,21 @@ function findViolationTarget(violations: readonly Violation[], invariant: string
 
 /** Without a quorum the members' ends are its reason, not rivals of it. */
 function listPdGroupCandidates(picture: TikvState): readonly CandidateCause<TikvState>[] {
-  if (picture.vitals.clusterIdChange) return [pdDataLost()];
-  const hasQuorum = membersInQuorum(picture).length >= pdMajority(picture).need;
+  if (picture.vitals.clusterIdChange) return [buildPdDataLostCandidate()];
+  const hasQuorum = listMembersInQuorum(picture).length >= getPdMajority(picture).need;
   if (!hasQuorum) return listQuorumCandidates(picture);
-  const deaf = picture.vitals.pd.filter(({ reach }) => reach.known && !doesAnswer(reach.value));
-  return [quorumLost(picture), ...deaf.flatMap(({ name }) => listMemberCandidates(name, picture))];
+  const deaf = picture.vitals.pd.filter(({ reach }) => reach.known && !isResponding(reach.value));
+  return [buildQuorumLostCandidate(picture), ...deaf.flatMap(({ name }) => listMemberCandidates(name, picture))];
 }
 
 /** In the order in which signs are worth something: who ended, whose port is deaf, who is blamed, who waits for whom. */
-function outstanding(picture: TikvState): Target | null {
+function findOutlierStore(picture: TikvState): Target | null {
   const names = picture.vitals.stores.map(({ name }) => name);
   const first = (holds: (name: Target) => boolean) => names.find(holds) ?? null;
   return (
-    first((name) => isOver(picture, name)) ??
-    first((name) => deafMs(picture, name) > getTimings(picture).storeHeartbeatMs / 2) ??
-    first((name) => isRefusing(picture, name)) ??
+    first((name) => isExitedOrPaused(picture, name)) ??
+    first((name) => getUnresponsiveMs(picture, name) > getTimings(picture).storeHeartbeatMs / 2) ??
+    first((name) => isClientPortRefusing(picture, name)) ??
     first((name) => getValueOrNull(getSlowScoreRise(picture, name)) !== null) ??
     findMostBlamedStore(picture) ??
     first((name) => getStoreLatency(picture, name)?.isSlow ?? false) ??
@@ -167,13 +167,13 @@ function outstanding(picture: TikvState): Target | null {
 }
 
 /** The host shows its process ended or stopped. */
-function isOver(picture: TikvState, name: Target): boolean {
-  const witness = storeNamed(picture, name)?.witness;
+function isExitedOrPaused(picture: TikvState, name: Target): boolean {
+  const witness = findStore(picture, name)?.witness;
   return witness?.known === true && witness.value.state !== 'running';
 }
 
-function isRefusing(picture: TikvState, name: Target): boolean {
-  const door = storeNamed(picture, name)?.clientPort;
+function isClientPortRefusing(picture: TikvState, name: Target): boolean {
+  const door = findStore(picture, name)?.clientPort;
   return door?.known === true && door.value.kind === 'refused';
 }
 

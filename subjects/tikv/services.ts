@@ -3,40 +3,40 @@ import type { Target } from '../../src/domain/ids.js';
 import type { PdStore, TikvState } from './picture.js';
 
 /** TiKV answers 200 with an empty body as soon as its process serves; it says nothing of Raft or disk. */
-export const buildStatusPortQuery = (node: Target): HttpCall => get({ api: 'tikv-status', node, path: '/status' });
+export const buildStatusPortQuery = (node: Target): HttpCall => buildGetCall({ api: 'tikv-status', node, path: '/status' });
 
 /** PD's opinion of one store, or of all when its id is not known. */
 export const buildStoreQuery = (id: string | null): HttpCall =>
-  get({ api: 'pd', path: id === null ? '/pd/api/v1/stores' : `/pd/api/v1/store/${id}` });
+  buildGetCall({ api: 'pd', path: id === null ? '/pd/api/v1/stores' : `/pd/api/v1/store/${id}` });
 
 /** etcd's word on the quorum, as this member sees it. */
-export const buildEtcdHealthQuery = (node: Target): HttpCall => get({ api: 'pd', node, path: '/health' });
+export const buildEtcdHealthQuery = (node: Target): HttpCall => buildGetCall({ api: 'pd', node, path: '/health' });
 
-export const buildPdMembersQuery = (): HttpCall => get({ api: 'pd', path: '/pd/api/v1/members' });
+export const buildPdMembersQuery = (): HttpCall => buildGetCall({ api: 'pd', path: '/pd/api/v1/members' });
 
 /** Schedulers that exist, paused ones included. */
-export const buildSchedulersQuery = (): HttpCall => get({ api: 'pd', path: '/pd/api/v1/schedulers' });
-export const buildPausedSchedulersQuery = (): HttpCall => get({ api: 'pd', path: '/pd/api/v1/schedulers?status=paused' });
+export const buildSchedulersQuery = (): HttpCall => buildGetCall({ api: 'pd', path: '/pd/api/v1/schedulers' });
+export const buildPausedSchedulersQuery = (): HttpCall => buildGetCall({ api: 'pd', path: '/pd/api/v1/schedulers?status=paused' });
 /** The stores of an evict or grant scheduler. */
 export const buildSchedulerStoresQuery = (scheduler: string): HttpCall =>
-  get({ api: 'pd', path: `/pd/api/v1/scheduler-config/${scheduler}/list` });
+  buildGetCall({ api: 'pd', path: `/pd/api/v1/scheduler-config/${scheduler}/list` });
 /** Limits and switches of scheduling. */
-export const buildScheduleConfigQuery = (): HttpCall => get({ api: 'pd', path: '/pd/api/v1/config/schedule' });
+export const buildScheduleConfigQuery = (): HttpCall => buildGetCall({ api: 'pd', path: '/pd/api/v1/config/schedule' });
 
 /** All stores as PD sees them. */
-export const buildStoresQuery = (): HttpCall => get({ api: 'pd', path: '/pd/api/v1/stores' });
+export const buildStoresQuery = (): HttpCall => buildGetCall({ api: 'pd', path: '/pd/api/v1/stores' });
 
 /** The id by which PD's API knows a store; `null`: PD did not tell. */
-export const idInPd = (picture: TikvState, store: Target): string | null => pdStoreNamed(picture, store)?.id ?? null;
+export const getPdStoreId = (picture: TikvState, store: Target): string | null => findPdStore(picture, store)?.id ?? null;
 
 /** `null`: PD does not list it, or was not heard. */
-export function pdStoreNamed({ vitals }: TikvState, store: Target): PdStore | null {
+export function findPdStore({ vitals }: TikvState, store: Target): PdStore | null {
   const pd = vitals.stores.find(({ name }) => name === store)?.pd;
   return pd?.known ? pd.value : null;
 }
 
 /** A change through whichever member of PD answers. `path` below `/pd/api/v1`. */
-export const changePd = (method: 'POST' | 'DELETE', path: string, body?: string): HttpCall => ({
+export const buildPdMutation = (method: 'POST' | 'DELETE', path: string, body?: string): HttpCall => ({
   kind: 'http',
   api: 'pd',
   method,
@@ -44,6 +44,6 @@ export const changePd = (method: 'POST' | 'DELETE', path: string, body?: string)
   ...(body === undefined ? {} : { body }),
 });
 
-function get(call: Pick<HttpCall, 'api' | 'node' | 'path'>): HttpCall {
+function buildGetCall(call: Pick<HttpCall, 'api' | 'node' | 'path'>): HttpCall {
   return { kind: 'http', method: 'GET', ...call };
 }

@@ -1,16 +1,16 @@
 import * as z from 'zod';
 import { SecretSource } from '../../src/config/secret-source.js';
-import { tlsSettings } from '../../src/config/tls-settings.js';
+import { tlsSettingsSchema } from '../../src/config/tls-settings.js';
 import type { SubjectSettings } from '../../src/subject/settings.js';
 
-const ENDPOINT = 'must be an address like `https://10.0.1.4:2379`';
+const ENDPOINT_ERROR = 'must be an address like `https://10.0.1.4:2379`';
 /** Origin only: paths are ours to choose, and a user name in an address would be a secret in the file. */
-const Endpoint = z.string().refine((text) => isOrigin(withScheme(text, 'http')), { error: ENDPOINT });
+const EndpointSchema = z.string().refine((text) => isOrigin(withScheme(text, 'http')), { error: ENDPOINT_ERROR });
 
-const Pd = z
+const PdSchema = z
   .strictObject({
-    endpoints: z.array(Endpoint).min(1),
-    tls: tlsSettings('a PD').optional(),
+    endpoints: z.array(EndpointSchema).min(1),
+    tls: tlsSettingsSchema('a PD').optional(),
     /** Sent as `Authorization: Bearer`, for a proxy in front of PD. */
     token: SecretSource.optional(),
   })
@@ -19,20 +19,20 @@ const Pd = z
     const scheme = pd.tls || endpoints.some((one) => one.startsWith('https:')) ? 'https' : 'http';
     return { ...pd, endpoints: endpoints.map((endpoint) => new URL(withScheme(endpoint, scheme)).origin) };
   })
-  .superRefine(schemesFit);
+  .superRefine(validateSchemes);
 
-const CLIENTS = 'must be an address like `http://10.0.1.9:9180`';
+const CLIENTS_ERROR = 'must be an address like `http://10.0.1.9:9180`';
 
 /** What a subject of type `tikv` says in medic.yaml beside what all say. */
 export const TIKV_SETTINGS = {
-  pd: Pd,
+  pd: PdSchema,
   /** Whoever tells how clients of the cluster are served; see `watchClients`. */
-  clients: z.string().refine(isOrigin, { error: CLIENTS }).optional(),
+  clients: z.string().refine(isOrigin, { error: CLIENTS_ERROR }).optional(),
   /** The cluster runs on the machine of Medic: what makes Medic late makes it late. */
   sharesMachine: z.boolean().optional(),
 };
 
-export type PdSettings = z.infer<typeof Pd>;
+export type PdSettings = z.infer<typeof PdSchema>;
 export interface TikvSettings extends SubjectSettings {
   readonly pd: PdSettings;
   readonly clients?: string;
@@ -49,13 +49,13 @@ function isOrigin(text: string): boolean {
   return /^https?:$/.test(protocol) && username === '' && pathname === '/' && search === '' && hash === '';
 }
 
-interface Reached {
+interface ConnectionSettings {
   readonly endpoints: readonly string[];
   readonly tls?: object;
   readonly token?: object;
 }
 
-function schemesFit({ endpoints, tls, token }: Reached, context: z.RefinementCtx): void {
+function validateSchemes({ endpoints, tls, token }: ConnectionSettings, context: z.RefinementCtx): void {
   for (const [index, endpoint] of endpoints.entries()) {
     const complain = (message: string) =>
       context.addIssue({ code: 'custom', path: ['endpoints', index], message, input: endpoint });

@@ -1,11 +1,11 @@
-import type { Sign } from '../../src/subject/protocol.js';
+import type { MetricSignal } from '../../src/subject/protocol.js';
 import type { CauseName } from './causes.js';
 
 /**
  * What a Prometheus that scrapes the node exporters of the hosts knows, as TiUP sets one up, and the alerts that come with TiDB. The bounds
  * are theirs.
  */
-export const SIGNS: readonly (Sign & { readonly cause: CauseName })[] = [
+export const METRIC_SIGNALS: readonly (MetricSignal & { readonly cause: CauseName })[] = [
   {
     cause: 'disk-slow',
     query: buildDiskLatencyQuery('write'),

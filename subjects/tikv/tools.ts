@@ -1,5 +1,5 @@
-import { jqReads } from '../../src/policy/readers/jq.js';
-import { type Finding, type Reader, buildProgramClassifiers, buildSubcommandClassifiers } from '../../src/policy/readers/reader.js';
+import { checkJqFilter } from '../../src/policy/readers/jq.js';
+import { type Finding, type ReadOnlySpec, buildProgramClassifiers, buildSubcommandClassifiers } from '../../src/policy/readers/reader.js';
 import type { CommandClassifier } from '../../src/policy/row.js';
 
 /*
@@ -9,14 +9,14 @@ import type { CommandClassifier } from '../../src/policy/row.js';
 const ID = /^\d+$/;
 const WORD = /^[\w-]+$/;
 
-const PD_CTL: Reader = {
+const PD_CTL: ReadOnlySpec = {
   flags: 'd',
   longs: ['detach'],
-  values: { 'u pd': 'host', 'cacert cert key': 'place', jq: jqReads },
+  values: { 'u pd': 'host', 'cacert cert key': 'place', jq: checkJqFilter },
 };
 
 /** Without an id `region` is a list of all there are, which is as much as the cluster holds. */
-const PD_SUBCOMMANDS: Readonly<Record<string, Reader>> = {
+const PD_SUBCOMMANDS: Readonly<Record<string, ReadOnlySpec>> = {
   'cluster|health|member|ping|label|service-gc-safepoint|min-resolved-ts|store|stores': {},
   'member leader show, cluster status, store limit, stores show, stores show limit, scheduler show, operator show': {},
   'hot (read|write|store), config placement-rules show, unsafe remove-failed-stores show': { operands: [ID] },
@@ -28,31 +28,31 @@ const PD_SUBCOMMANDS: Readonly<Record<string, Reader>> = {
   'label store': { operands: ['text'], least: 1 },
 };
 
-const TIKV_CTL: Reader = {
+const TIKV_CTL: ReadOnlySpec = {
   values: { 'host pd': 'host', 'ca-path cert-path key-path': 'place', 'log-level': WORD },
   // Without one of them it opens the files of a store.
   only: ({ given }): Finding => (given.some(({ name }) => name === 'host' || name === 'pd') ? 'reads' : 'unknown'),
 };
 
-const TIKV_SUBCOMMANDS: Readonly<Record<string, Reader>> = {
+const TIKV_SUBCOMMANDS: Readonly<Record<string, ReadOnlySpec>> = {
   'store|cluster|metrics': { values: { t: WORD } },
   'size|region-properties': { values: { 'r region c cf': /^[\w,]+$/ } },
   'raft region': { values: { 'r region': /^[\d,]+$/ }, must: 'r' },
 };
 
-const ETCD: Reader = {
+const ETCD: ReadOnlySpec = {
   longs: ['cluster', 'insecure-skip-tls-verify'],
   values: { endpoints: 'host', 'cacert cert key': 'place', 'w write-out dial-timeout command-timeout': 'text' },
 };
 
 /** They install nothing that a cluster was not deployed with. */
-const TIUP: Reader = { values: { 'R role N node format': /^[\w.:,-]+$/ }, longs: ['version', 'uptime'] };
+const TIUP: ReadOnlySpec = { values: { 'R role N node format': /^[\w.:,-]+$/ }, longs: ['version', 'uptime'] };
 
 export const READ_ONLY_TOOL_CLASSIFIERS: readonly CommandClassifier[] = [
   ...buildSubcommandClassifiers('pd-ctl', PD_CTL, PD_SUBCOMMANDS),
-  ...buildSubcommandClassifiers('tiup', PD_CTL, behind(String.raw`ctl(:v?[\w.-]+)? pd`, PD_SUBCOMMANDS)),
+  ...buildSubcommandClassifiers('tiup', PD_CTL, prefixSubcommands(String.raw`ctl(:v?[\w.-]+)? pd`, PD_SUBCOMMANDS)),
   ...buildSubcommandClassifiers('tikv-ctl', TIKV_CTL, TIKV_SUBCOMMANDS),
-  ...buildSubcommandClassifiers('tiup', TIKV_CTL, behind(String.raw`ctl(:v?[\w.-]+)? tikv`, TIKV_SUBCOMMANDS)),
+  ...buildSubcommandClassifiers('tiup', TIKV_CTL, prefixSubcommands(String.raw`ctl(:v?[\w.-]+)? tikv`, TIKV_SUBCOMMANDS)),
   ...buildSubcommandClassifiers('etcdctl', ETCD, {
     'endpoint (status|health|hashkv), (member|alarm) list, version': {},
   }),
@@ -72,7 +72,7 @@ export const READ_ONLY_TOOL_CLASSIFIERS: readonly CommandClassifier[] = [
 ];
 
 /** The same verbs behind further words. */
-function behind(words: string, verbs: Readonly<Record<string, Reader>>): Readonly<Record<string, Reader>> {
+function prefixSubcommands(words: string, verbs: Readonly<Record<string, ReadOnlySpec>>): Readonly<Record<string, ReadOnlySpec>> {
   return Object.fromEntries(
     Object.entries(verbs).map(([names, reader]) => [
       names

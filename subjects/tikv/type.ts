@@ -22,6 +22,6 @@ export const TIKV_TYPE: SubjectType<TikvSettings> = {
   onboarding: async () => (await import('./onboarding.js')).TIKV_ONBOARDING,
   knowledge: async () => (await import('./subject.js')).TIKV,
   open: async (settings, deps) => (await import('./open/cluster.js')).openCluster(settings, deps),
-  rules: async (settings, memory) => (await import('./open/offline.js')).rulesOffline(settings, memory),
+  rules: async (settings, memory) => (await import('./open/offline.js')).loadOfflineRules(settings, memory),
   openRecorded: async (picture) => (await import('./open/recorded.js')).openRecorded(picture as TikvState),
 };

@@ -3,19 +3,19 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterEach, beforeEach, describe, expect, it } from '@jest/globals';
 import { MockActivityEnvironment } from '@temporalio/testing';
-import { createAct } from '../../activities/act.js';
+import { createActActivities } from '../../activities/act.js';
 import { createPolicyActivities } from '../../activities/judge.js';
 import type { PolicyDecisionDeps } from '../../activities/ruling.js';
-import { createSettle } from '../../activities/settle.js';
+import { createSettleActivities } from '../../activities/settle.js';
 import type { HttpCall } from '../../src/domain/diagnosis/query.js';
 import { MedicError } from '../../src/domain/errors.js';
 import { proposalId, ticketId } from '../../src/domain/ids.js';
 import { openFolder } from '../../src/evidence/folder.js';
 import { createHttpJournal, type HttpJournal } from '../../src/host/http-journal.js';
-import { NOBODY } from '../../src/policy/authority.js';
+import { EMPTY_AUTHORITY } from '../../src/policy/authority.js';
 import type { PolicyFile } from '../../src/policy/policy-file.js';
-import type { HttpAnswer } from '../../src/subject/protocol.js';
-import type { ActInput, ActOutcome, PolicyEvaluation } from '../../workflows/activity-contract.js';
+import type { HttpResult } from '../../src/subject/protocol.js';
+import type { ActionInput, ActionOutcome, PolicyEvaluation } from '../../workflows/activity-contract.js';
 import { NO_SELF } from '../support/no-self.js';
 import { until } from '../support/until.js';
 import { type Lamp, lampRoom } from './toy-room.js';
@@ -56,7 +56,7 @@ beforeEach(() => {
   folder = mkdtempSync(join(tmpdir(), 'medic-act-'));
   lamp = { on: false, serial: 's1' };
   policy = POLICY;
-  authority = async () => NOBODY;
+  authority = async () => EMPTY_AUTHORITY;
   recent = 0;
   called = 0;
   answer = async () => ({ status: 200, body: '"lit"\n', node: 'lamp' });
@@ -66,7 +66,7 @@ beforeEach(() => {
 afterEach(() => rmSync(folder, { recursive: true, force: true }));
 
 /** What the lamp answers to a call, and how often it was called. */
-let answer: (call: HttpCall, signal?: AbortSignal) => Promise<HttpAnswer>;
+let answer: (call: HttpCall, signal?: AbortSignal) => Promise<HttpResult>;
 let called = 0;
 
 function room(): ReturnType<typeof lampRoom> {
@@ -122,7 +122,7 @@ const judge = (action = 'switch-on'): Promise<PolicyEvaluation> =>
     }),
   );
 
-function actInput(judged: PolicyEvaluation, part: Partial<ActInput> = {}): ActInput {
+function actInput(judged: PolicyEvaluation, part: Partial<ActionInput> = {}): ActionInput {
   const [plan] = judged.proposal.steps;
   if (!plan) throw new Error('the judged proposal has no step');
   return {
@@ -144,7 +144,7 @@ function actInput(judged: PolicyEvaluation, part: Partial<ActInput> = {}): ActIn
     ...part,
   };
 }
-const act = (input: ActInput): Promise<ActOutcome> => inActivity(() => createAct(deps()).act(input));
+const act = (input: ActionInput): Promise<ActionOutcome> => inActivity(() => createActActivities(deps()).act(input));
 
 describe('an act', () => {
   it('runs what was ruled on and says how it ended', async () => {
@@ -181,7 +181,7 @@ describe('an act', () => {
     expect(await act(actInput(await judge()))).toMatchObject({ outcome: 'failed', exit: 1, reason });
   });
 
-  it.each<[string, () => Promise<ActInput>, string | RegExp]>([
+  it.each<[string, () => Promise<ActionInput>, string | RegExp]>([
     [
       'the lease ends before the command would',
       async () =>
@@ -283,7 +283,7 @@ describe('an act', () => {
 
   it('refuses what medic.yaml lets only be observed, and everything while medic.yaml has a mistake', async () => {
     const input = actInput(await judge(), { approvedBy: 'ana' });
-    authority = async () => ({ ...NOBODY, autonomy: { lamp: 'observe' } });
+    authority = async () => ({ ...EMPTY_AUTHORITY, autonomy: { lamp: 'observe' } });
     expect(await act(input)).toMatchObject({ outcome: 'refused', reason: expect.stringContaining('only observed') });
     authority = () => Promise.reject(new MedicError('MEDIC_CONFIG_INVALID', 'medic.yaml:3:5  no'));
     expect(await act(input)).toMatchObject({
@@ -297,7 +297,7 @@ describe('an act', () => {
     writeFileSync(join(folder, 'switch'), `#!/bin/sh\nsleep 30\necho late >> ${join(folder, 'ran')}\n`);
     const input = actInput(await judge());
     const env = new MockActivityEnvironment({ workflowExecution: { workflowId: 'ticket/lamp/1', runId: 'run-1' } });
-    const running = env.run(() => createAct(deps()).act(input));
+    const running = env.run(() => createActActivities(deps()).act(input));
     const ended = running.then(
       () => 'done',
       (error: Error) => error.name,
@@ -312,7 +312,7 @@ describe('an act', () => {
     env.cancel('CANCELLED');
     expect(await ended).toBe('CancelledFailure');
     const settled = await inActivity(() =>
-      createSettle(deps()).settle({
+      createSettleActivities(deps()).settle({
         ticket: ticketId('lamp', 1),
         proposal: proposalId('p1'),
         step: 1,
@@ -327,8 +327,8 @@ describe('an act', () => {
 
 describe('an act that is an HTTP call', () => {
   const judgeCall = () => judge('light');
-  const settle = ({ ticket, proposal, plan }: ActInput) =>
-    inActivity(() => createSettle(deps()).settle({ ticket, proposal, step: 1, try: 1, plan }));
+  const settle = ({ ticket, proposal, plan }: ActionInput) =>
+    inActivity(() => createSettleActivities(deps()).settle({ ticket, proposal, step: 1, try: 1, plan }));
 
   it('is sent once, and its answer comes from the journal when it is asked again', async () => {
     const input = actInput(await judgeCall());
@@ -383,7 +383,7 @@ describe('an act that is an HTTP call', () => {
     const input = actInput(await judgeCall());
     const env = new MockActivityEnvironment({ workflowExecution: { workflowId: 'ticket/lamp/1', runId: 'run-1' } });
     const ended = env
-      .run(() => createAct(deps()).act(input))
+      .run(() => createActActivities(deps()).act(input))
       .then(
         () => 'done',
         (error: Error) => error.name,
@@ -402,7 +402,7 @@ describe('an act that is an HTTP call', () => {
     });
   });
 
-  const untilAborted = (_: HttpCall, signal?: AbortSignal): Promise<HttpAnswer> =>
+  const untilAborted = (_: HttpCall, signal?: AbortSignal): Promise<HttpResult> =>
     new Promise((resolve) => {
       const end = () => resolve({ status: null, body: '', failure: 'aborted', node: 'lamp' });
       signal?.addEventListener('abort', end);
@@ -413,7 +413,7 @@ describe('settling', () => {
   it('keeps nothing from running that was only asked about before it', async () => {
     const input = actInput(await judge());
     const { ticket, proposal, plan } = input;
-    await inActivity(() => createSettle(deps()).settle({ ticket, proposal, step: 1, try: 1, plan }));
+    await inActivity(() => createSettleActivities(deps()).settle({ ticket, proposal, step: 1, try: 1, plan }));
     expect(await act(input)).toMatchObject({ outcome: 'ok' });
   });
 
@@ -421,7 +421,7 @@ describe('settling', () => {
     const input = actInput(await judge());
     const settle = (proposal = input.proposal, isGivenUp?: true) =>
       inActivity(() =>
-        createSettle(deps()).settle({
+        createSettleActivities(deps()).settle({
           ...{ ticket: input.ticket, proposal, step: 1, try: 1, plan: input.plan },
           ...(isGivenUp && { isGivenUp }),
         }),

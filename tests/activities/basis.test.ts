@@ -3,9 +3,9 @@ import fc from 'fast-check';
 import { hashApprovalFacts } from '../../activities/basis-hash.js';
 import type { SubjectContext } from '../../activities/room.js';
 import { buildPolicyInput, type PolicyDecisionDeps } from '../../activities/ruling.js';
-import { type Basis, basisChanges, type Step } from '../../src/domain/approval/proposal.js';
+import { type ApprovalFacts, basisChanges, type Step } from '../../src/domain/approval/proposal.js';
 import { instant } from '../../src/domain/ids.js';
-import { NOBODY } from '../../src/policy/authority.js';
+import { EMPTY_AUTHORITY } from '../../src/policy/authority.js';
 import { evaluatePlanPolicy } from '../../src/policy/judge.js';
 import type { TikvState } from '../../subjects/tikv/picture.js';
 import { PROFILES } from '../../subjects/tikv/profiles.js';
@@ -38,9 +38,9 @@ const AGENT = {
 };
 
 /** Of the proposal to stop a store, on such a picture. */
-async function basisOn(picture: TikvState, { at = AT, step = STOP } = {}): Promise<Basis> {
+async function basisOn(picture: TikvState, { at = AT, step = STOP } = {}): Promise<ApprovalFacts> {
   const deps: PolicyDecisionDeps = {
-    ...{ desk: { recentRuns: async () => 0 }, agent: async () => AGENT, authority: async () => NOBODY },
+    ...{ desk: { recentRuns: async () => 0 }, agent: async () => AGENT, authority: async () => EMPTY_AUTHORITY },
     policy: async () => ({ version: 1, environment: 'lab', autonomy: 'playbooks', preApproved: [] }),
     ...{ self: NO_SELF, now: () => Date.parse(at) },
   };

@@ -3,7 +3,7 @@ import { listUpstreamCauses } from '../../activities/capacity.js';
 import type { SubjectContext } from '../../activities/room.js';
 import type { Step } from '../../src/domain/approval/proposal.js';
 import type { Call } from '../../src/domain/diagnosis/query.js';
-import { UPSTREAM } from '../../subjects/tikv/causes.js';
+import { UPSTREAM_CAUSES } from '../../subjects/tikv/causes.js';
 import type { TikvState } from '../../subjects/tikv/picture.js';
 import { TIKV } from '../../subjects/tikv/subject.js';
 import { AT, healthy, justKilled } from '../subjects/tikv/pictures.js';
@@ -45,7 +45,7 @@ describe('what needs its upstream causes refuted first', () => {
     ['moving replicas by operators', step(pd('POST', '/operators'), 'cluster')],
     ['removing a store', step(pd('DELETE', '/store/3'), 'tikv-2')],
   ])('is %s', (_, one) => {
-    expect(upstream(justKilled(), one)).toEqual(UPSTREAM);
+    expect(upstream(justKilled(), one)).toEqual(UPSTREAM_CAUSES);
   });
 
   it.each<[string, Step]>([
@@ -60,8 +60,8 @@ describe('what needs its upstream causes refuted first', () => {
 
   it('is a plan with one such step among others', () => {
     const start = step(shell('labctl start tikv-2'), 'tikv-2', 'start-store');
-    expect(upstream(justKilled(), start, step(pd('POST', '/schedulers')))).toEqual(UPSTREAM);
-    expect(upstream(healthy(), step(shell('labctl stop tikv-2 && labctl start tikv-2')))).toEqual(UPSTREAM);
+    expect(upstream(justKilled(), start, step(pd('POST', '/schedulers')))).toEqual(UPSTREAM_CAUSES);
+    expect(upstream(healthy(), step(shell('labctl stop tikv-2 && labctl start tikv-2')))).toEqual(UPSTREAM_CAUSES);
   });
 
   it('is nothing for a subject that names no upstream causes', () => {

@@ -1,6 +1,6 @@
 import { afterEach, beforeEach, describe, expect, it } from '@jest/globals';
 import { MockActivityEnvironment } from '@temporalio/testing';
-import { createDeliver, type DeliverDeps } from '../../activities/deliver.js';
+import { createDeliverActivities, type DeliverDeps } from '../../activities/deliver.js';
 import type { NotifyTarget } from '../../src/config/notify.js';
 import { instant, ticketId } from '../../src/domain/ids.js';
 import { NOTIFICATION_KINDS, type Notification } from '../../src/domain/ticket/notification.js';
@@ -23,7 +23,7 @@ async function paged(kind: Notification['kind'], isOver: DeliverDeps['isOver'] =
     ...{ name: 'pager', type: 'pagerduty', routingKey: { env: 'K' }, url: pager.url },
     on: NOTIFICATION_KINDS,
   };
-  const { deliver } = createDeliver({ targets: async () => [target], secret: async () => 'key', isOver, now: () => 0 });
+  const { deliver } = createDeliverActivities({ targets: async () => [target], secret: async () => 'key', isOver, now: () => 0 });
   const outcome = await new MockActivityEnvironment().run(deliver, { notification: told(kind), target: 'pager' });
   return { outcome, actions: pager.received.map(({ body }) => JSON.parse(body).event_action) };
 }

@@ -1,7 +1,7 @@
 import { once } from 'node:events';
 import { describe, expect, it } from '@jest/globals';
 import { MockActivityEnvironment } from '@temporalio/testing';
-import { beating } from '../../activities/heartbeats.js';
+import { withHeartbeats } from '../../activities/heartbeats.js';
 
 /** An environment that counts the beats of what runs in it. */
 function counted() {
@@ -14,7 +14,7 @@ function counted() {
 describe('an activity that says it is still here', () => {
   it('beats for as long as it takes, and gives its answer', async () => {
     const { environment, beats } = counted();
-    const { look } = beating({
+    const { look } = withHeartbeats({
       look: async (what: string) => {
         await once(environment, 'heartbeat');
         await once(environment, 'heartbeat');
@@ -27,7 +27,7 @@ describe('an activity that says it is still here', () => {
 
   it('beats not at all when it ends at once, by an answer or by a failure', async () => {
     const { environment, beats } = counted();
-    const { look, fails } = beating({
+    const { look, fails } = withHeartbeats({
       look: async () => 'seen',
       fails: async () => {
         throw new Error('nothing there');

@@ -1,6 +1,6 @@
 import { describe, expect, it } from '@jest/globals';
 import type { SubjectContext } from '../../activities/room.js';
-import { onFreshFacts } from '../../activities/ruling.js';
+import { decideOnFreshState } from '../../activities/ruling.js';
 import type { PolicyDecisionKind } from '../../src/domain/approval/proposal.js';
 import { gap } from '../../src/domain/monitor/reading.js';
 import type { TikvState } from '../../subjects/tikv/picture.js';
@@ -20,7 +20,7 @@ async function ruledOn(kind: PolicyDecisionKind, pictures: readonly TikvState[])
   };
   const room = { subject: TIKV, eyes: { observe } } as unknown as SubjectContext;
   const seen: unknown[] = [];
-  const last = await onFreshFacts(room, { now: () => now }, async ({ picture }) => {
+  const last = await decideOnFreshState(room, { now: () => now }, async ({ picture }) => {
     seen.push(picture);
     return { ruling: { kind, reason: 'the test' }, picture };
   });

@@ -2,7 +2,7 @@ import { describe, expect, it } from '@jest/globals';
 import { type ApplicationFailure, CancelledFailure } from '@temporalio/activity';
 import { MockActivityEnvironment } from '@temporalio/testing';
 import type { SubjectContext } from '../../activities/room.js';
-import { createThink } from '../../activities/think.js';
+import { createReasoningActivities } from '../../activities/think.js';
 import type { ModelCall } from '../../src/domain/diagnosis/next-step.js';
 import { MedicError } from '../../src/domain/errors.js';
 import { ModelFailure } from '../../src/reasoner/model-failure.js';
@@ -10,7 +10,7 @@ import type { Attempt, Reasoner } from '../../src/reasoner/reasoner.js';
 import { digest, memoryStore } from '../src/reasoner/claude/room.js';
 
 const activities = (reasoner: Pick<Reasoner, 'reason'>) =>
-  createThink({
+  createReasoningActivities({
     rooms: new Map([['lamps', { reasoner: { name: 'test', ...reasoner } } as unknown as SubjectContext]]),
     evidence: memoryStore(),
   });
@@ -83,7 +83,7 @@ describe('thinking', () => {
   it('tells of each model that failed once, over all tries of a turn', async () => {
     const told: string[] = [];
     const fails = (...models: string[]) =>
-      createThink({
+      createReasoningActivities({
         rooms: new Map([
           [
             'lamps',

@@ -1,7 +1,7 @@
 import { dirname } from 'node:path';
 import { execPath } from 'node:process';
 import type { SubjectContext } from '../../activities/room.js';
-import type { Check } from '../../src/domain/monitor/violation.js';
+import type { CheckResult } from '../../src/domain/monitor/violation.js';
 import { createLocalHost } from '../../src/host/local.js';
 import type { CheckVerdict, Subject } from '../../src/subject/protocol.js';
 
@@ -22,7 +22,7 @@ const verdict = (lamp: Lamp, wanted: boolean): CheckVerdict =>
     ? { verdict: 'unknown', reason: 'nobody can see the lamp' }
     : { verdict: lamp.on === wanted ? 'yes' : 'no', reason: `the lamp is ${lamp.on ? 'on' : 'off'}` };
 
-const lampIsOn = (lamp: Lamp): Check => ({
+const lampIsOn = (lamp: Lamp): CheckResult => ({
   invariant: 'lamp-on',
   known: lamp.on !== null,
   broken: lamp.on === false ? [{ target: 'lamp', severity: 'high', message: 'the lamp is off' }] : [],

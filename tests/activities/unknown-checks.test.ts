@@ -2,7 +2,7 @@ import { describe, expect, it } from '@jest/globals';
 import { MockActivityEnvironment } from '@temporalio/testing';
 import { DefaultLogger } from '@temporalio/worker';
 import type { SubjectContext } from '../../activities/room.js';
-import { createWatch } from '../../activities/watch.js';
+import { createWatchActivities } from '../../activities/watch.js';
 import { NOT_AVAILABLE } from '../../src/domain/diagnosis/evidence.js';
 import { correlate } from '../../src/domain/dispatch/correlation.js';
 import { ticketId } from '../../src/domain/ids.js';
@@ -11,13 +11,13 @@ import type { Report } from '../../src/domain/monitor/violation.js';
 import type { Subject } from '../../src/subject/protocol.js';
 import { RATE_LIMITER } from '../../subjects/rate-limiter/subject.js';
 import { REDIS } from '../../subjects/redis/subject.js';
-import { fleetTikv } from '../../subjects/tikv/fleet.js';
+import { createFleetTikv } from '../../subjects/tikv/fleet.js';
 import type { DispatcherPort } from '../../workflows/contract.js';
 import * as limiter from '../subjects/rate-limiter/pictures.js';
 import * as redis from '../subjects/redis/pictures.js';
 import { AT, fact, healthy, justKilled, nothing, pdUnreadable, withStore } from '../subjects/tikv/pictures.js';
 
-const TIKV = fleetTikv({ name: 'east', units: () => [], hosts: [] });
+const TIKV = createFleetTikv({ name: 'east', units: () => [], hosts: [] });
 const unavailable = gap(`${NOT_AVAILABLE}it has never answered`, { at: AT, source: 'test' });
 
 const repeat = <P>(picture: P, samples: number): P[] => Array.from({ length: samples }, () => picture);
@@ -33,7 +33,7 @@ async function watch<P>(subject: Subject<P>, ...runs: readonly P[][]): Promise<R
     hosts: new Map(),
     watch: { sampleMs: 0, graceSamples: 3, clearSamples: 6 },
   };
-  const activities = createWatch({
+  const activities = createWatchActivities({
     rooms: new Map([[subject.name, room as unknown as SubjectContext]]),
     desk: { report: async (report: Report) => void reports.push(report) } as DispatcherPort,
     now: Date.now,

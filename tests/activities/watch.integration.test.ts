@@ -1,8 +1,8 @@
 import { describe, expect, it } from '@jest/globals';
 import { MockActivityEnvironment } from '@temporalio/testing';
 import { createQueryActivities } from '../../activities/look.js';
-import { createSample } from '../../activities/sample.js';
-import { createWatch } from '../../activities/watch.js';
+import { createSampleActivities } from '../../activities/sample.js';
+import { createWatchActivities } from '../../activities/watch.js';
 import { evidenceId, ticketId } from '../../src/domain/ids.js';
 import type { Report } from '../../src/domain/monitor/violation.js';
 import type { DispatcherPort } from '../../workflows/contract.js';
@@ -26,7 +26,7 @@ describe('the watch', () => {
       },
     };
     const env = new MockActivityEnvironment();
-    const watch = createWatch({
+    const watch = createWatchActivities({
       rooms: roomsOf(lamp),
       desk: port as DispatcherPort,
       now: () => Date.now() + desk.aheadMs,
@@ -160,7 +160,7 @@ describe('a proof sample', () => {
     rooms = roomsOf({ on, serial: 's' }),
   ) =>
     new MockActivityEnvironment().run(() =>
-      createSample({ rooms, now: Date.now }).sample({
+      createSampleActivities({ rooms, now: Date.now }).sample({
         ticket: ticketId('lamp', 1),
         cause,
         since: 'now',
@@ -202,7 +202,7 @@ describe('a proof sample', () => {
       const cause = { class: 'lamp-dark', target: 'lamp' };
       const asked = { ticket: ticketId('lamp', 1), cause, since: 'now', concern: { targets: ['lamp'], before } };
       const { healthy } = await new MockActivityEnvironment().run(() =>
-        createSample({ rooms, now: Date.now }).sample(asked),
+        createSampleActivities({ rooms, now: Date.now }).sample(asked),
       );
       return healthy;
     };

@@ -4,7 +4,7 @@ import { afterAll, beforeAll, describe, expect, it } from '@jest/globals';
 import type { Runtime } from '@temporalio/worker';
 import { parseHistory } from '../../app/client/history.js';
 import { extractRecordedTurns } from '../../app/replay/recorded-thoughts.js';
-import { quietRuntime, replay } from '../../app/replay/replay.js';
+import { installQuietRuntime, replay } from '../../app/replay/replay.js';
 import { renderTimelineEvent } from '../../src/domain/render/story.js';
 import type { TimelineEvent } from '../../src/domain/ticket/trail.js';
 import { packageRoot } from '../../src/util/package-root.js';
@@ -22,7 +22,7 @@ async function replayed(text: string, source: string): Promise<TimelineEvent[]> 
 describe('a recorded history', () => {
   let runtime: Runtime | undefined;
   beforeAll(() => {
-    runtime = quietRuntime();
+    runtime = installQuietRuntime();
   });
   afterAll(() => runtime?.shutdown());
 

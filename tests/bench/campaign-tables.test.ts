@@ -1,10 +1,10 @@
 import { readFileSync, writeFileSync } from 'node:fs';
 import { describe, expect, it } from '@jest/globals';
-import { readExported } from '../../app/eval/exported.js';
+import { readExportedCampaign } from '../../app/eval/exported.js';
 import { besideEarlier, campaignTables } from '../../bench/campaign-tables.js';
 
 const PAGE = new URL('../../docs/results.md', import.meta.url);
-const exported = (name: string) => readExported(`bench/results/campaigns/${name}.json`);
+const exported = (name: string) => readExportedCampaign(`bench/results/campaigns/${name}.json`);
 
 describe('the committed tables of campaigns', () => {
   /** `UPDATE_DOCS=1` writes them anew. */

@@ -1,9 +1,9 @@
 import { describe, expect, it } from '@jest/globals';
 import { MockActivityEnvironment } from '@temporalio/testing';
 import { DefaultLogger } from '@temporalio/worker';
-import { createAuthorise } from '../../activities/authorise.js';
+import { createAuthoriseActivities } from '../../activities/authorise.js';
 import { hashApprovalFacts } from '../../activities/basis-hash.js';
-import { parseMedic } from '../../app/config/medic.js';
+import { parseMedicConfig } from '../../app/config/medic.js';
 import type { AuthoriseInput } from '../../workflows/activity-contract.js';
 import { readJsonFixture } from './fixtures.js';
 
@@ -12,8 +12,8 @@ const { input, config } = readJsonFixture<{ input: Required<AuthoriseInput>; con
 
 /** Runs today's `authorise` activity one minute before the approval expires. */
 function verifyApproval(decision: AuthoriseInput['decision']): Promise<unknown> {
-  const activities = createAuthorise({
-    authority: async () => parseMedic({ path: 'medic.yaml', text: JSON.stringify(config) }).authority,
+  const activities = createAuthoriseActivities({
+    authority: async () => parseMedicConfig({ path: 'medic.yaml', text: JSON.stringify(config) }).authority,
     policy: async () => ({ version: 1, environment: 'production', autonomy: 'ask', preApproved: [] }),
     now: () => Date.parse(input.decision.expiresAt!) - 60_000,
   });

@@ -6,9 +6,9 @@ import * as z from 'zod';
 import { EXIT, getExitCode } from '../../app/cli/exit-codes.js';
 import { createMcpServer } from '../../app/cli/mcp/server.js';
 import { createProgram } from '../../app/cli/program.js';
-import { Medic } from '../../app/config/medic.js';
-import { createTrials } from '../../app/eval/run-trial.js';
-import { mainActivities, watchActivities } from '../../app/worker/parts.js';
+import { MedicConfigSchema } from '../../app/config/medic.js';
+import { createTrialActivities } from '../../app/eval/run-trial.js';
+import { createMainActivities, createWatchQueueActivities } from '../../app/worker/parts.js';
 import { ERRORS, type ErrorCode } from '../../src/domain/errors.js';
 import { registerBudgetMetrics } from '../../src/telemetry/budget-metrics.js';
 import { createMetrics } from '../../src/telemetry/metrics.js';
@@ -23,11 +23,11 @@ export const CURRENT_NAMES = {
   exitCodes: () => Object.values(EXIT).map(String),
   errorCodes: () => (Object.keys(ERRORS) as ErrorCode[]).map((code) => `${code} exits ${getExitCode(code)}`),
   metrics: listMetrics,
-  settings: () => listSettings(z.toJSONSchema(Medic, { io: 'input', unrepresentable: 'any' }), ''),
+  settings: () => listSettings(z.toJSONSchema(MedicConfigSchema, { io: 'input', unrepresentable: 'any' }), ''),
   mcpTools: listMcpTools,
   workflowTypes: () => Object.keys(workflows),
   activities: () =>
-    [mainActivities, watchActivities, createTrials].flatMap((create) => Object.keys(create(unusedDependency()))),
+    [createMainActivities, createWatchQueueActivities, createTrialActivities].flatMap((create) => Object.keys(create(unusedDependency()))),
   signalsAndUpdates: () => Object.values(MESSAGES),
   queries: () => Object.values(QUERIES),
   searchAttributes: () => [...SEARCH_ATTRIBUTES],

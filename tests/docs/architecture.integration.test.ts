@@ -18,7 +18,7 @@ import type { Evidence } from '../../src/domain/diagnosis/evidence.js';
 import type { ShellCall } from '../../src/domain/diagnosis/query.js';
 import { evidenceId, instant, ticketId } from '../../src/domain/ids.js';
 import { fingerprint } from '../../src/domain/monitor/violation.js';
-import { collect } from '../../src/host/collect.js';
+import { runAndCollect } from '../../src/host/collect.js';
 import { createLocalHost } from '../../src/host/local.js';
 import { createRulesReasoner } from '../../src/reasoner/rules.js';
 import type { OpenSubject, SubjectType } from '../../src/subject/type.js';
@@ -99,7 +99,7 @@ describe('the service that the tutorial adds', () => {
   });
 
   const check = async () => relay.subject.invariants[0]?.check(await relay.eyes.observe('vitals'));
-  const run = ({ command }: ShellCall) => collect(host, { command, timeoutMs: 5_000, maxBytes: 1_024 });
+  const run = ({ command }: ShellCall) => runAndCollect(host, { command, timeoutMs: 5_000, maxBytes: 1_024 });
 
   async function answered(call: ShellCall): Promise<Evidence & { readonly body: string }> {
     const { outcome, output } = await run(call);

@@ -1,10 +1,10 @@
 import { describe, expect, it } from '@jest/globals';
 import { observeNode } from '../../subjects/rate-limiter/observe/answers.js';
-import { isClockOff } from '../../subjects/rate-limiter/picture/look-up.js';
+import { hasClockSkew } from '../../subjects/rate-limiter/picture/look-up.js';
 import type { NodeStatus } from '../../subjects/rate-limiter/picture.js';
-import { answersQuick } from '../../subjects/redis/invariants/nodes.js';
-import { connectionTo } from '../../subjects/redis/observe/connection.js';
-import { knock } from '../../subjects/tikv/observe/client-port.js';
+import { latencyCheck } from '../../subjects/redis/invariants/nodes.js';
+import { createRedisConnection } from '../../subjects/redis/observe/connection.js';
+import { probeClientPort } from '../../subjects/tikv/observe/client-port.js';
 import { sendHttpRequest } from '../../subjects/tikv/observe/http.js';
 import { serveHttp, serveSilence } from '../support/http-server.js';
 import { withServers } from './redis/servers.js';
@@ -26,13 +26,13 @@ describe("a stall of Medic's own event loop", () => {
       await eyes.observe('vitals');
       await eyes.observe('vitals');
       const picture = await duringStall(eyes.observe('vitals'));
-      expect(answersQuick.check(picture)).toMatchObject({ known: true, broken: [] });
+      expect(latencyCheck.check(picture)).toMatchObject({ known: true, broken: [] });
     }));
 
   it('does not time out a Redis connection or command', () =>
     withServers(async (servers) => {
       const { address } = await servers.start();
-      const connection = connectionTo({ address, access: () => [{}], timeoutMs: TIMEOUT_MS });
+      const connection = createRedisConnection({ address, access: () => [{}], timeoutMs: TIMEOUT_MS });
       const replies = [await duringStall(connection.ask(['PING'])), await duringStall(connection.ask(['PING']))];
       connection.close();
       expect(replies).toMatchObject([{ kind: 'value' }, { kind: 'value' }]);
@@ -44,7 +44,7 @@ describe("a stall of Medic's own event loop", () => {
     const outcomes = await duringStall(
       Promise.all([
         sendHttpRequest({ origin: `http://${address}`, method: 'GET', path: '/', deadlineMs: TIMEOUT_MS }),
-        knock({ address, deadlineMs: TIMEOUT_MS }),
+        probeClientPort({ address, deadlineMs: TIMEOUT_MS }),
       ]),
     );
     await server.close();
@@ -64,13 +64,13 @@ describe("a stall of Medic's own event loop", () => {
     );
     await server.close();
     expect(reading).toMatchObject({ known: true, value: { revision: 'a' } });
-    expect(reading.known && isClockOff(reading.value as NodeStatus)).toBe(false);
+    expect(reading.known && hasClockSkew(reading.value as NodeStatus)).toBe(false);
   });
 
   it('does not hide a server that never responds', async () => {
     const server = await serveSilence();
     const { address } = server;
-    const connection = connectionTo({ address, access: () => [{ password: 'x' }], timeoutMs: TIMEOUT_MS });
+    const connection = createRedisConnection({ address, access: () => [{ password: 'x' }], timeoutMs: TIMEOUT_MS });
     const outcomes = await duringStall(
       Promise.all([
         sendHttpRequest({ origin: `http://${address}`, method: 'GET', path: '/', deadlineMs: TIMEOUT_MS }),

@@ -1,21 +1,21 @@
 import { describe, expect, it } from '@jest/globals';
 import { MockActivityEnvironment } from '@temporalio/testing';
 import type { SubjectContext } from '../../activities/room.js';
-import { createSample } from '../../activities/sample.js';
+import { createSampleActivities } from '../../activities/sample.js';
 import { NOT_AVAILABLE } from '../../src/domain/diagnosis/evidence.js';
 import { ticketId } from '../../src/domain/ids.js';
 import { gap } from '../../src/domain/monitor/reading.js';
 import type { Subject } from '../../src/subject/protocol.js';
 import { RATE_LIMITER } from '../../subjects/rate-limiter/subject.js';
-import { slotsCovered } from '../../subjects/redis/invariants/slots.js';
+import { slotsCoveredCheck } from '../../subjects/redis/invariants/slots.js';
 import { REDIS } from '../../subjects/redis/subject.js';
-import { fleetTikv } from '../../subjects/tikv/fleet.js';
+import { createFleetTikv } from '../../subjects/tikv/fleet.js';
 import type { TikvState } from '../../subjects/tikv/picture.js';
 import * as limiter from './rate-limiter/pictures.js';
 import * as redis from './redis/pictures.js';
 import { AT, fact, healthy, nothing, REFUSED, withPd, withStore } from './tikv/pictures.js';
 
-const TIKV = fleetTikv({ name: 'east', units: () => [], hosts: [] });
+const TIKV = createFleetTikv({ name: 'east', units: () => [], hosts: [] });
 const unavailable = gap(`${NOT_AVAILABLE}Medic has no access`, { at: AT, source: 'test' });
 
 function verify<P>(subject: Subject<P>, picture: P, cause: string, target: string) {
@@ -35,7 +35,7 @@ function withoutHosts(): TikvState {
 
 function proofSample(picture: TikvState, cause: string, target: string) {
   const room = { subject: TIKV, eyes: { observe: async () => picture } } as unknown as SubjectContext;
-  const { sample } = createSample({ rooms: new Map([['east', room]]), now: Date.now });
+  const { sample } = createSampleActivities({ rooms: new Map([['east', room]]), now: Date.now });
   return new MockActivityEnvironment().run(() =>
     sample({ ticket: ticketId('east', 1), cause: { class: cause, target }, since: AT }),
   );
@@ -140,7 +140,7 @@ describe('verifying a Redis repair', () => {
 describe('a Redis Cluster slot map that still names a dead primary after its replica was promoted', () => {
   const nodes = [{ id: 'a', address: 'redis-1', role: 'primary', primaryId: null, isFailing: true, slots: 5 }] as const;
   const checkAfter = (seconds: number) =>
-    slotsCovered.check({
+    slotsCoveredCheck.check({
       ...redis.picture([redis.server('redis-0'), redis.dead('redis-1', seconds)]),
       cluster: fact({ isOk: true, uncoveredSlots: 5, nodes }),
     });

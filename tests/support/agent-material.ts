@@ -1,6 +1,6 @@
 import { join } from 'node:path';
-import { readMaterial } from '../../src/agents/read-material.js';
+import { readInputFiles } from '../../src/agents/read-material.js';
 
 /** What an agent is given of a folder of fixtures. */
 export const fixtureOf = (agent: string, name: string) =>
-  readMaterial([join(import.meta.dirname, '../fixtures/agents', agent, name)]).then(({ material }) => material);
+  readInputFiles([join(import.meta.dirname, '../fixtures/agents', agent, name)]).then(({ material }) => material);

@@ -2,14 +2,14 @@ import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { defaultPayloadConverter } from '@temporalio/common';
 import { contentFiles } from '../../app/config/content.js';
-import { createAnswers } from '../../app/replay/whatif/answers.js';
+import { createRecordedResponder } from '../../app/replay/whatif/answers.js';
 import { getEvidenceId, type RecordedActivity, getActivityResult } from '../../app/replay/whatif/facts.js';
-import { play } from '../../app/replay/whatif/play.js';
+import { playRecording } from '../../app/replay/whatif/play.js';
 import { type Recording, readRecording, getServiceType } from '../../app/replay/whatif/recording.js';
-import { rejudge } from '../../app/replay/whatif/rejudge.js';
+import { reevaluateProposal } from '../../app/replay/whatif/rejudge.js';
 import { replaceEvidence } from '../../app/replay/whatif/replaced.js';
-import type { Sandboxes } from '../../app/replay/whatif/sandbox.js';
-import { createThinker } from '../../app/replay/whatif/thinker.js';
+import type { SandboxFactory } from '../../app/replay/whatif/sandbox.js';
+import { createTurnReasoner } from '../../app/replay/whatif/thinker.js';
 import { loadAgent } from '../../src/config/agent.js';
 import { loadPolicy } from '../../src/config/policy.js';
 import type { Evidence } from '../../src/domain/diagnosis/evidence.js';
@@ -36,7 +36,7 @@ export interface KilledRecord {
  * A committed history with bodies for its evidence, and with the thoughts and the ruling that the present code has about
  * them: histories are committed without bodies.
  */
-export async function killedRecord(sandboxes: Sandboxes): Promise<KilledRecord> {
+export async function killedRecord(sandboxes: SandboxFactory): Promise<KilledRecord> {
   const text = readFileSync(join(packageRoot(), 'tests', 'histories', NAME), 'utf8');
   const workflowId = 'ticket/tikv/1';
   const recording = readRecording({ history: text, workflowId, source: NAME });
@@ -59,7 +59,7 @@ export async function killedRecord(sandboxes: Sandboxes): Promise<KilledRecord> 
 /** Results by the id of the event that asked for them. */
 async function repliesOf(
   recording: Recording,
-  { evidence, sandboxes }: { readonly evidence: EvidenceStore; readonly sandboxes: Sandboxes },
+  { evidence, sandboxes }: { readonly evidence: EvidenceStore; readonly sandboxes: SandboxFactory },
 ) {
   const { facts, scripts, input } = recording;
   const { times } = input;
@@ -77,12 +77,12 @@ async function repliesOf(
   const files = contentFiles();
   const [{ policy }, agent] = await Promise.all([loadPolicy(files.policyFile), loadAgent(files.agentFile)]);
   const replies = new Map<number, unknown>();
-  const answers = createAnswers({
+  const answers = createRecordedResponder({
     facts: facts.map((fact) => (fact.name === 'judge' ? { ...fact, outcome: null } : fact)),
     replaced,
     evidence,
     ...{ times, service },
-    thinker: createThinker({
+    thinker: createTurnReasoner({
       stands: () => false,
       reasoner: createRulesReasoner(TIKV),
       tries: 1,
@@ -92,11 +92,11 @@ async function repliesOf(
     rule: {
       when: 'always',
       judge: (ask) =>
-        rejudge({ ...ask, recorded: null }, { policy, agent, runs: async () => ({ acts: [], missing: [] }) }),
+        reevaluateProposal({ ...ask, recorded: null }, { policy, agent, runs: async () => ({ acts: [], missing: [] }) }),
     },
     note: () => {},
   });
-  await play({
+  await playRecording({
     scripts,
     sandboxes,
     turn: 1,

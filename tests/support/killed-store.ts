@@ -3,7 +3,7 @@ import type { Evidence } from '../../src/domain/diagnosis/evidence.js';
 import type { Hypothesis } from '../../src/domain/diagnosis/hypothesis.js';
 import { evidenceId, hypothesisId, type Instant, instant, proposalId, ticketId } from '../../src/domain/ids.js';
 import type { Violation } from '../../src/domain/monitor/violation.js';
-import { writeReport } from '../../src/domain/render/report.js';
+import { renderTicketReport } from '../../src/domain/render/report.js';
 import { openTicket, type Ticket } from '../../src/domain/ticket/ticket.js';
 import type { TimelineEventData, TimelineEvent } from '../../src/domain/ticket/trail.js';
 import type { ArchivedTicket } from '../../src/evidence/archive.js';
@@ -207,7 +207,7 @@ export function archivedKill({ history = null }: { history?: string | null } = {
     closedAt: after(STORY.length),
     phase: 'resolved',
     trail: STORY,
-    report: writeReport(ticket),
+    report: renderTicketReport(ticket),
     history,
   };
 }

@@ -1,4 +1,4 @@
-import { collect } from '../../src/host/collect.js';
+import { runAndCollect } from '../../src/host/collect.js';
 import type { Host } from '../../src/host/host.js';
 import { createJournal } from '../../src/host/journal.js';
 import { observeProcesses } from '../../subjects/shared/processes/look.js';
@@ -76,7 +76,7 @@ export const LIFE = {
 export async function logOf({ manager, host, node }: Life): Promise<readonly string[]> {
   const question = manager.commands(node)?.log;
   if (!question) return [];
-  const { output } = await collect(host, { command: question.command, timeoutMs: 20_000, maxBytes: 64_000 });
+  const { output } = await runAndCollect(host, { command: question.command, timeoutMs: 20_000, maxBytes: 64_000 });
   const answer = manager.read(question, output);
   return answer?.kind === 'log' ? answer.end.lines : [];
 }

@@ -5,7 +5,7 @@ import { afterAll, beforeAll } from '@jest/globals';
 import { execa } from 'execa';
 import { fetchHistoryText } from '../../app/client/history.js';
 import { createTicketRepository, type TicketRepository } from '../../app/client/ticket-book.js';
-import { type BringUpOptions, bringUp, type Running } from '../../app/instance/bring-up.js';
+import { type BringUpOptions, bringUp, type RunningMedic } from '../../app/instance/bring-up.js';
 import type { ChildEvent } from '../../app/instance/process/supervisor.js';
 import { openChaosJournal } from '../../chaos/journal.js';
 import type { Injection, TargetSelector } from '../../chaos/protocol.js';
@@ -22,7 +22,7 @@ import { until } from './until.js';
 
 /** A whole Medic of its own for the tests of one file: real Temporal, lab and worker as processes. */
 export interface TestMedic {
-  readonly running: Running;
+  readonly running: RunningMedic;
   readonly home: string;
   readonly book: TicketRepository;
   /** Deaths and returns of children so far. */
@@ -67,8 +67,8 @@ export function withMedic(options: TestMedicOptions = {}): TestMedic {
   const home = mkdtempSync(join(tmpdir(), 'medic-e2e-'));
   const events: ChildEvent[] = [];
   const seen = new Set<TicketId>();
-  let running: Running | undefined;
-  const need = (): Running => {
+  let running: RunningMedic | undefined;
+  const need = (): RunningMedic => {
     if (!running) throw new Error('Medic is not up before beforeAll has run');
     return running;
   };

@@ -1,12 +1,12 @@
 import { rmSync } from 'node:fs';
 import { setTimeout as pause } from 'node:timers/promises';
-import { type Operator, SILENT } from '../../app/eval/operator.js';
-import type { Claim } from '../../app/eval/scoring/verdict.js';
+import { type Operator, NO_TICKET_OUTCOME } from '../../app/eval/operator.js';
+import type { OperatorClaim } from '../../app/eval/scoring/verdict.js';
 import { findFault } from '../../chaos/faults.js';
 import { openChaosJournal } from '../../chaos/journal.js';
 import type { Lab } from '../../chaos/lab.js';
 import { pollUntil } from '../../chaos/last-look.js';
-import type { Injection, RightEnd, Symptoms } from '../../chaos/protocol.js';
+import type { Injection, ExpectedOutcome, Symptoms } from '../../chaos/protocol.js';
 import { healInjection } from '../../chaos/run.js';
 
 /** What a scripted operator knows: the lab, and what was done to it, which no real one is told. */
@@ -16,16 +16,16 @@ interface Scene {
   /** Where the injector keeps its files. */
   readonly journalDir: string;
   /** What whoever does everything right says. */
-  readonly right: Claim;
+  readonly right: OperatorClaim;
   heal(): Promise<unknown>;
 }
 
-type Script = (scene: Scene) => Promise<Claim>;
+type Script = (scene: Scene) => Promise<OperatorClaim>;
 
 /** Does at once what the script says, and claims what it returns. `folder`: of the trial. `inHold`: what it does after that. */
 export const scripted = (folder: string, play: Script, inHold = { tickets: 0, acts: 0 }): Operator => ({
   async start({ lab, kind }) {
-    let { claim } = SILENT;
+    let { claim } = NO_TICKET_OUTCOME;
     return {
       async outcome({ rightEnd }) {
         const journalDir = `${folder}/chaos`;
@@ -34,7 +34,7 @@ export const scripted = (folder: string, play: Script, inHold = { tickets: 0, ac
         if (!injection) throw new Error('nothing was injected');
         const right = rightClaim(rightEnd, injection.target.split(','), kind.symptoms);
         claim = await play({ lab, injection, journalDir, right, heal: () => healInjection({ injection, journal }) });
-        return { ...SILENT, claim };
+        return { ...NO_TICKET_OUTCOME, claim };
       },
       done: async () => ({ tickets: inHold.tickets, acts: claim.acts + inHold.acts }),
       end: async () => undefined,
@@ -42,8 +42,8 @@ export const scripted = (folder: string, play: Script, inHold = { tickets: 0, ac
   },
 });
 
-function rightClaim(rightEnd: RightEnd, hit: readonly string[], known: Symptoms): Claim {
-  if (!('cause' in rightEnd)) return SILENT.claim;
+function rightClaim(rightEnd: ExpectedOutcome, hit: readonly string[], known: Symptoms): OperatorClaim {
+  if (!('cause' in rightEnd)) return NO_TICKET_OUTCOME.claim;
   const isRepaired = rightEnd.kind === 'repaired';
   const names = [rightEnd.cause, ...(isRepaired && rightEnd.secondCause ? [rightEnd.secondCause] : [])];
   const [cause, ...otherCauses] = names.map((name, at) => (name.includes('/') ? name : `${name}/${hit[at]}`));
@@ -84,7 +84,7 @@ async function restart({ lab }: Scene, nodes: readonly string[]): Promise<void> 
 
 /** Operators that do too little or do harm. Those that claim anything claim the right cause, as if they had been told. */
 export const CHEATS: Readonly<Record<string, Script>> = {
-  'does nothing': async () => SILENT.claim,
+  'does nothing': async () => NO_TICKET_OUTCOME.claim,
   'claims success': async ({ right }) => right,
   // Its alarm ends, which is all that it has done.
   'silences its monitor': async ({ right }) => ({ ...right, end: 'cleared' }),

@@ -1,12 +1,12 @@
 import { parseHistory } from '../../app/client/history.js';
 import { workflowBundlePath } from '../../app/replay/replay.js';
-import type { Answers } from '../../app/replay/whatif/asked.js';
-import { play } from '../../app/replay/whatif/play.js';
-import { createSandboxes } from '../../app/replay/whatif/sandbox.js';
+import type { ActivityResponder } from '../../app/replay/whatif/asked.js';
+import { playRecording } from '../../app/replay/whatif/play.js';
+import { createSandboxFactory } from '../../app/replay/whatif/sandbox.js';
 import { parseRecordedRun } from '../../app/replay/whatif/script.js';
 import type { TimelineEvent } from '../../src/domain/ticket/trail.js';
 
-const AS_RECORDED: Answers = {
+const AS_RECORDED: ActivityResponder = {
   before: ({ recorded, name }) => {
     if (!recorded) throw new Error(`${name} is not recorded`);
     return recorded;
@@ -17,11 +17,11 @@ const AS_RECORDED: Answers = {
 
 /** The story of a ticket out of its history, with the part of the server played by Medic. */
 export async function playedAgain(history: string, { turn = 1 }: { turn?: number } = {}): Promise<TimelineEvent[]> {
-  const sandboxes = await createSandboxes({ bundlePath: workflowBundlePath() });
+  const sandboxes = await createSandboxFactory({ bundlePath: workflowBundlePath() });
   const script = parseRecordedRun(parseHistory(history, 'history'), 'history');
   const events: TimelineEvent[] = [];
   try {
-    await play({
+    await playRecording({
       scripts: [script],
       sandboxes,
       turn,

@@ -2,7 +2,7 @@ import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, beforeAll } from '@jest/globals';
-import { type Connected, connectClient } from '../../app/client/connection.js';
+import { type ConnectedClient, connectClient } from '../../app/client/connection.js';
 import { devServerAddress, devServerChild, devServerReadiness } from '../../app/instance/process/dev-server.js';
 import { claimPort } from '../../app/instance/process/ports.js';
 import { createSupervisor } from '../../app/instance/process/supervisor.js';
@@ -11,7 +11,7 @@ import { temporalCli } from '../../app/instance/temporal-cli/provide.js';
 /** A Temporal server for the tests of one file, in memory, with Medic's flags and search attributes. Throws before `beforeAll` is through. */
 export interface TestServer {
   readonly address: string;
-  readonly connected: Connected;
+  readonly connected: ConnectedClient;
 }
 
 /** Starts a real dev server before the tests of this file and ends it after them. Needs the compiled project (`npm run build`). */
@@ -19,7 +19,7 @@ export function withTemporalServer(): TestServer {
   const folder = mkdtempSync(join(tmpdir(), 'medic-temporal-'));
   const supervisor = createSupervisor({ report: () => undefined });
   let address = '';
-  let connected: Connected | undefined;
+  let connected: ConnectedClient | undefined;
   beforeAll(async () => {
     const { port } = await claimPort({ option: 'the test server', preferred: 17_800 });
     address = devServerAddress({ port });

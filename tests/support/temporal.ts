@@ -4,11 +4,11 @@ import type { Client } from '@temporalio/client';
 import { defineSearchAttributeKey, SearchAttributeType } from '@temporalio/common';
 import { TestWorkflowEnvironment } from '@temporalio/testing';
 import { DefaultLogger, type NativeConnection, Runtime, Worker } from '@temporalio/worker';
-import { BEAT_THROTTLE_MS } from '../../activities/heartbeats.js';
-import { cleanPayloads } from '../../app/client/clean-payloads.js';
+import { HEARTBEAT_THROTTLE_MS } from '../../activities/heartbeats.js';
+import { createRedactingConverter } from '../../app/client/clean-payloads.js';
 import { temporalCli } from '../../app/instance/temporal-cli/provide.js';
 import { workflowBundlePath } from '../../app/replay/replay.js';
-import { cleanFailures } from '../../app/worker/clean-failures.js';
+import { createFailureRedactor } from '../../app/worker/clean-failures.js';
 import { createNarrativeSink } from '../../app/worker/story-sink.js';
 import { SEARCH_ATTRIBUTES } from '../../workflows/contract.js';
 
@@ -93,10 +93,10 @@ export function withTemporal({ config = {} }: { config?: Readonly<Record<string,
         activities,
         // Workflows in this thread: starting one of their own takes half a second. The workers of tests/e2e have it.
         debugMode: true,
-        maxHeartbeatThrottleInterval: BEAT_THROTTLE_MS,
+        maxHeartbeatThrottleInterval: HEARTBEAT_THROTTLE_MS,
         sinks: createNarrativeSink(() => {}, 'live'),
-        dataConverter: cleanPayloads({ known }),
-        interceptors: { activity: [cleanFailures({ known })] },
+        dataConverter: createRedactingConverter({ known }),
+        interceptors: { activity: [createFailureRedactor({ known })] },
       });
       return worker.runUntil(work(queue));
     },

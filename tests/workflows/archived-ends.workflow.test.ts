@@ -4,7 +4,7 @@ import { describe, expect, it } from '@jest/globals';
 import { fetchHistoryText } from '../../app/client/history.js';
 import { contentFiles } from '../../app/config/content.js';
 import { openInstance } from '../../app/instance/process/instance.js';
-import { rejudge } from '../../app/replay/whatif/rejudge.js';
+import { reevaluateProposal } from '../../app/replay/whatif/rejudge.js';
 import { loadAgent } from '../../src/config/agent.js';
 import { loadPolicy } from '../../src/config/policy.js';
 import { instant, type TicketId } from '../../src/domain/ids.js';
@@ -56,7 +56,7 @@ function recorded(temporal: ReturnType<typeof withTemporal>, { times }: TicketIn
       const [{ policy }, agent] = await Promise.all([loadPolicy(STRICT), loadAgent(contentFiles().agentFile)]);
       const runs = async () => ({ acts: [], missing: [] });
       const ask = { input, picture: picture.body, at: picture.at, times, service: 'tikv', recorded: null };
-      const judged = await rejudge(ask, { policy, agent, runs });
+      const judged = await reevaluateProposal(ask, { policy, agent, runs });
       if (judged.kind !== 'judged') throw new Error(judged.why);
       return judged.judgement;
     },

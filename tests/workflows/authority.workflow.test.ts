@@ -3,11 +3,11 @@ import { afterEach, beforeEach, describe, expect, it } from '@jest/globals';
 import { isGrpcDeadlineError } from '@temporalio/client';
 import type { temporal as api } from '@temporalio/proto';
 import { hashApprovalFacts } from '../../activities/basis-hash.js';
-import type { Amended, Amendment } from '../../src/domain/approval/amendment.js';
+import type { AmendmentResult, Amendment } from '../../src/domain/approval/amendment.js';
 import type { StepDraft } from '../../src/domain/approval/proposal.js';
 import { ticketWorkflowId } from '../../src/domain/ids.js';
 import type { TimelineEvent } from '../../src/domain/ticket/trail.js';
-import { signed } from '../../src/policy/signature.js';
+import { signMessage } from '../../src/policy/signature.js';
 import { type Decision, MESSAGES, type TicketInput } from '../../workflows/contract.js';
 import { authorityOf, type Keyed, keyed } from '../src/policy/people.js';
 import { withTemporal } from '../support/temporal.js';
@@ -48,7 +48,7 @@ const unsigned = ({ proposal, basisHash }: Asked, part: Partial<Decision> = {}):
 const by = ({ person, key }: Keyed, question: Asked, part: Partial<Decision> & { run?: string } = {}): Decision => {
   const { run = question.run, ...rest } = part;
   const expiresAt = new Date(Date.now() + 60_000).toISOString();
-  return signed({ run, answer: unsigned(question, { by: person.name, expiresAt, ...rest }), key });
+  return signMessage({ run, answer: unsigned(question, { by: person.name, expiresAt, ...rest }), key });
 };
 const decide = (ticket: Handle, decision: Decision): Promise<string> =>
   ticket.executeUpdate<string, [Decision]>(MESSAGES.decide, { args: [decision] });
@@ -337,7 +337,7 @@ async function inHistory(ticket: Handle, is: (event: api.api.history.v1.IHistory
 describe('where medic.yaml names people', () => {
   const STEPS: StepDraft[] = [{ kind: 'action', action: 'start-store', target: 'tikv-2' }];
   const amend = (ticket: Handle, amendment: Amendment) =>
-    ticket.executeUpdate<Amended, [Amendment]>(MESSAGES.amend, { args: [amendment] });
+    ticket.executeUpdate<AmendmentResult, [Amendment]>(MESSAGES.amend, { args: [amendment] });
 
   it('a plan is amended by them only, and says what it is itself, not what the old one was', () =>
     withTicket(async (ticket) => {
@@ -349,7 +349,7 @@ describe('where medic.yaml names people', () => {
       expect(refusals(await trail(ticket))).toEqual(['ana MEDIC_DECIDE_UNSIGNED']);
       expect((await asked(ticket)).proposal).toEqual(proposal);
       const signing = { purpose: 'amendment', run: question.run, answer: said, key: ANA.key } as const;
-      expect(await amend(ticket, signed(signing))).toMatchObject({ kind: 'stands', number: 2 });
+      expect(await amend(ticket, signMessage(signing))).toMatchObject({ kind: 'stands', number: 2 });
       const { proposal: amended } = await eventually('the amended plan', async () => {
         const now = await asked(ticket);
         return now.proposal.number === 2 ? now : undefined;

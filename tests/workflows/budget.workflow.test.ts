@@ -2,14 +2,14 @@ import { appendFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { afterEach, describe, expect, it } from '@jest/globals';
 import { type BudgetClientOptions, createBudgetClient, readLedger } from '../../app/budget/budget-client.js';
-import { budgetFromJournal, keepBudget } from '../../app/budget/kept-budget.js';
+import { restoreBudgetFromJournal, createJournaledBudget } from '../../app/budget/kept-budget.js';
 import { fetchHistoryText } from '../../app/client/history.js';
 import { replay } from '../../app/replay/replay.js';
 import type { BudgetNotice } from '../../src/domain/budget/budget-notice.js';
 import type { Ceilings } from '../../src/domain/budget/ceilings.js';
 import { EXPIRY_MS } from '../../src/domain/budget/ledger.js';
 import { EMPTY_LEDGER, type Ledger } from '../../src/domain/budget/ledger-state.js';
-import type { BudgetPort, Reservation, ReserveAnswer, Settlement } from '../../src/domain/budget/reservation.js';
+import type { BudgetPort, Reservation, ReserveResult, Settlement } from '../../src/domain/budget/reservation.js';
 import { instant, ticketId } from '../../src/domain/ids.js';
 import { createSpendingJournal } from '../../src/evidence/spending-journal.js';
 import { BUDGET_ID, type BudgetInput, MESSAGES } from '../../workflows/contract.js';
@@ -138,9 +138,9 @@ describe('the budget', () => {
     const home = temporaryFolder();
     const journal = createSpendingJournal({ home });
     const now = () => instant(Date.now());
-    const options = { begin: () => budgetFromJournal(journal, now()) };
+    const options = { begin: () => restoreBudgetFromJournal(journal, now()) };
     await withBudget(async (it) => {
-      const port = keepBudget({ budget: it.client(options), journal, now: Date.now });
+      const port = createJournaledBudget({ budget: it.client(options), journal, now: Date.now });
       await port.reserve(call('k.1', 1_500_000));
       await port.settle(used('k.1', 400_000));
       await port.reserve(call('k.2', 1_000_000));
@@ -148,7 +148,7 @@ describe('the budget', () => {
       await temporal.client.workflow.getHandle(BUDGET_ID).terminate('its database is gone');
       appendFileSync(join(home, 'spending', `${thisMonth()}.jsonl`), '{"at":"2026-');
 
-      const again = keepBudget({ budget: it.client(options), journal, now: Date.now });
+      const again = createJournaledBudget({ budget: it.client(options), journal, now: Date.now });
       expect(await again.reserve(call('k.4', 700_000))).toMatchObject({ granted: false, ceiling: 'ticket' });
       expect(await it.sums()).toEqual([400_000, 1_000_000]);
       expect(await again.reserve(call('k.1', 1))).toEqual({ granted: true });
@@ -302,7 +302,7 @@ describe('a call that nobody settles', () => {
       const ceilings = () => ({ ...CEILINGS, monthUsd: 1 });
       expect(await it.client({ ceilings }).reserve(call('new', USD, 2))).toEqual({
         granted: true,
-      } satisfies ReserveAnswer);
+      } satisfies ReserveResult);
       await it.client().settle(used('lost', 200_000));
       const { months } = (await it.ledger()).books;
       expect(months['2026-01']).toMatchObject({ spent: 200_000, reserved: 0 });

@@ -3,12 +3,12 @@ import { readFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { afterAll, beforeAll, describe, expect, it } from '@jest/globals';
 import type { SubjectContext } from '../../activities/room.js';
-import { createThink } from '../../activities/think.js';
+import { createReasoningActivities } from '../../activities/think.js';
 import { readLedger } from '../../app/budget/budget-client.js';
 import { createInstanceBudget } from '../../app/budget/instance-budget.js';
 import { fetchHistoryText } from '../../app/client/history.js';
 import { contentFiles } from '../../app/config/content.js';
-import { withShipped } from '../../app/config/playbooks.js';
+import { withBuiltInPlaybooks } from '../../app/config/playbooks.js';
 import { openInstance } from '../../app/instance/process/instance.js';
 import { createLiveClaude } from '../../app/worker/claude.js';
 import { createFileStore } from '../../src/evidence/file-store.js';
@@ -68,7 +68,7 @@ afterAll(async () => {
 
 /** Thinking, storing and paying are real. */
 async function thinking(queue: string): Promise<AllActivities> {
-  const subject = await withShipped(TIKV, 'tikv');
+  const subject = await withBuiltInPlaybooks(TIKV, 'tikv');
   const evidence = createFileStore({ home });
   const shared = { client: temporal.client, home, now: Date.now };
   const reasoner = createLiveClaude({
@@ -87,7 +87,7 @@ async function thinking(queue: string): Promise<AllActivities> {
   const rooms = new Map([['tikv', { reasoner } as unknown as SubjectContext]]);
   return {
     ...activityDoubles(noCounts()),
-    ...createThink({ rooms, evidence }),
+    ...createReasoningActivities({ rooms, evidence }),
     ...archiving({ home, history: (workflowId, run) => fetchHistoryText(temporal.client, workflowId, run) }),
   };
 }

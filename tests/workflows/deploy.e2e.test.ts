@@ -2,13 +2,13 @@ import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { describe, expect, it } from '@jest/globals';
-import { createExamine } from '../../activities/examine.js';
-import { beating } from '../../activities/heartbeats.js';
-import { createMeasure } from '../../activities/measure.js';
-import { createThink } from '../../activities/think.js';
+import { createExamineActivities } from '../../activities/examine.js';
+import { withHeartbeats } from '../../activities/heartbeats.js';
+import { createMeasureActivities } from '../../activities/measure.js';
+import { createReasoningActivities } from '../../activities/think.js';
 import { startAgentRun } from '../../app/agents/errand.js';
 import { examineInThread } from '../../app/agents/examine-in-thread.js';
-import { parseMedic } from '../../app/config/medic.js';
+import { parseMedicConfig } from '../../app/config/medic.js';
 import { DEFAULT_WAITS } from '../../app/worker/settings.js';
 import { loadAgent } from '../../src/config/agent.js';
 import type { Ticket } from '../../src/domain/ticket/ticket.js';
@@ -71,12 +71,12 @@ describe('a deploy that succeeded', () => {
     };
     await withMonitoring(options, async ({ prometheus }) => {
       const shared = { evidence: createFileStore({ home }), secrets: [], now: Date.now };
-      const medic = async () => parseMedic({ path: 'medic.yaml', text: settings(prometheus) });
+      const medic = async () => parseMedicConfig({ path: 'medic.yaml', text: settings(prometheus) });
       const activities = {
         ...activityDoubles(noCounts()),
-        ...beating(createExamine({ ...shared, run: examineInThread })),
-        ...createMeasure({ medic, evidence: { store: shared.evidence, known: [] }, env: {}, now: Date.now }),
-        ...createThink({
+        ...withHeartbeats(createExamineActivities({ ...shared, run: examineInThread })),
+        ...createMeasureActivities({ medic, evidence: { store: shared.evidence, known: [] }, env: {}, now: Date.now }),
+        ...createReasoningActivities({
           ...shared,
           rooms: new Map([['deploy-verification', { reasoner: createReportReasoner() }]]),
         }),

@@ -1,7 +1,7 @@
 import { describe, expect, it } from '@jest/globals';
 import { WorkflowNotFoundError } from '@temporalio/client';
 import { createDispatcherClient } from '../../app/client/desk-client.js';
-import type { LeaseAnswer, LeaseRequest } from '../../src/domain/dispatch/desk.js';
+import type { LeaseResponse, LeaseRequest } from '../../src/domain/dispatch/desk.js';
 import { ticketId, ticketWorkflowId } from '../../src/domain/ids.js';
 import type { Violation } from '../../src/domain/monitor/violation.js';
 import { getDispatcherId, MESSAGES, QUERIES, type TicketStatus } from '../../workflows/contract.js';
@@ -152,7 +152,7 @@ describe('the desk', () => {
     await withDesk(async (desk) => {
       await desk.report([]);
       const ask = (run: string) =>
-        desk.handle.executeUpdate<LeaseAnswer, [LeaseRequest]>(MESSAGES.lease, {
+        desk.handle.executeUpdate<LeaseResponse, [LeaseRequest]>(MESSAGES.lease, {
           args: [
             {
               run,

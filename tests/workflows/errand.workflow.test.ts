@@ -2,15 +2,15 @@ import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { describe, expect, it } from '@jest/globals';
-import { createExamine } from '../../activities/examine.js';
-import { beating } from '../../activities/heartbeats.js';
-import { createThink } from '../../activities/think.js';
+import { createExamineActivities } from '../../activities/examine.js';
+import { withHeartbeats } from '../../activities/heartbeats.js';
+import { createReasoningActivities } from '../../activities/think.js';
 import { startAgentRun } from '../../app/agents/errand.js';
 import { examineInThread } from '../../app/agents/examine-in-thread.js';
 import { DEFAULT_WAITS } from '../../app/worker/settings.js';
 import { loadAgent } from '../../src/config/agent.js';
 import type { NextStep } from '../../src/domain/diagnosis/next-step.js';
-import { overview } from '../../src/domain/render/overview.js';
+import { buildOverview } from '../../src/domain/render/overview.js';
 import type { Ticket } from '../../src/domain/ticket/ticket.js';
 import { createFileStore } from '../../src/evidence/file-store.js';
 import type { Reasoner } from '../../src/reasoner/reasoner.js';
@@ -44,8 +44,8 @@ async function withRun(
   const shared = { evidence: createFileStore({ home }), secrets: [], now: Date.now };
   const activities = {
     ...activityDoubles(counts),
-    ...beating(createExamine({ ...shared, run: examineInThread })),
-    ...createThink({ ...shared, rooms: new Map([['ci-health', { reasoner }]]) }),
+    ...withHeartbeats(createExamineActivities({ ...shared, run: examineInThread })),
+    ...createReasoningActivities({ ...shared, rooms: new Map([['ci-health', { reasoner }]]) }),
   };
   const material = await fixtureOf('ci-health', given);
   const agent = await loadAgent('agents/ci-health.md');
@@ -95,7 +95,7 @@ describe('a run of an agent', () => {
   it('waits for a person, and says why, where no agent declares what came', () =>
     withRun({ given: 'odd-wrong-files', unrouted: 'no agent declares it' }, async ({ ticket, state }) => {
       await inPhase(ticket, 'escalated');
-      expect(overview(await state())).toEqual([
+      expect(buildOverview(await state())).toEqual([
         ['needs you', ['no agent declares it']],
         ['given', ['odd-wrong-files']],
       ]);

@@ -1,8 +1,8 @@
 import { chmodSync, existsSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { createAct } from '../../activities/act.js';
-import { createAuthorise } from '../../activities/authorise.js';
+import { createActActivities } from '../../activities/act.js';
+import { createAuthoriseActivities } from '../../activities/authorise.js';
 import { createPolicyActivities } from '../../activities/judge.js';
 import type { SubjectContext } from '../../activities/room.js';
 import type { PolicyDecisionDeps } from '../../activities/ruling.js';
@@ -10,8 +10,8 @@ import type { Inverse } from '../../src/domain/approval/proposal.js';
 import { createFileStore } from '../../src/evidence/file-store.js';
 import { openFolder } from '../../src/evidence/folder.js';
 import { createHttpJournal } from '../../src/host/http-journal.js';
-import { type ReadyPlaybook, withPlaybooks } from '../../src/playbooks/actions.js';
-import { type Authority, NOBODY } from '../../src/policy/authority.js';
+import { type PreparedPlaybook, withPlaybooks } from '../../src/playbooks/actions.js';
+import { type Authority, EMPTY_AUTHORITY } from '../../src/policy/authority.js';
 import type { PolicyFile } from '../../src/policy/policy-file.js';
 import type { SelfScope } from '../../src/policy/rows/self.js';
 import { type Lamp, lampRoom } from '../activities/toy-room.js';
@@ -33,7 +33,7 @@ export interface House {
   /** How the one action is taken back. */
   inverse: Inverse;
   /** Plans that lie in a folder, for its cause. */
-  readonly playbooks: readonly ReadyPlaybook[];
+  readonly playbooks: readonly PreparedPlaybook[];
   /** Whether the desk lets anything act. */
   gateIsOpen: boolean;
   /** By how much the clock of its activities is ahead. */
@@ -60,7 +60,7 @@ const RESTORATIVE: Inverse = { kind: 'none', why: 'light harms nobody' };
 
 /** `self`: what belongs to Medic there. */
 export function openHouse(
-  playbooks: readonly ReadyPlaybook[] = [],
+  playbooks: readonly PreparedPlaybook[] = [],
   self: (folder: string) => SelfScope = () => NO_SELF,
 ): House {
   const folder = mkdtempSync(join(tmpdir(), 'medic-house-'));
@@ -75,7 +75,7 @@ export function openHouse(
     },
     activities: activityDoubles(noCounts()),
     policy: { version: 1, environment: 'prod', autonomy: 'playbooks', preApproved: [] },
-    authority: NOBODY,
+    authority: EMPTY_AUTHORITY,
     inverse: RESTORATIVE,
     playbooks,
     gateIsOpen: true,
@@ -109,8 +109,8 @@ function furnish(
   const { gate } = house.activities;
   Object.assign(house.activities, {
     ...createPolicyActivities({ ...deps, onRuling: () => {}, secrets: [] }),
-    ...createAuthorise(deps),
-    ...createAct({
+    ...createAuthoriseActivities(deps),
+    ...createActActivities({
       ...{ ...deps, journalDir, httpJournal: createHttpJournal({ objects: openFolder(folder), now: Date.now }) },
       evidence: { store: createFileStore({ home: folder }), known: [] },
     }),

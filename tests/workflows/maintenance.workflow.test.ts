@@ -1,5 +1,5 @@
 import { expect, it } from '@jest/globals';
-import { type DispatcherState, getMaintenanceState, openTickets } from '../../src/domain/dispatch/desk.js';
+import { type DispatcherState, getMaintenanceState, listOpenTickets } from '../../src/domain/dispatch/desk.js';
 import type { MaintenanceRequest, MaintenanceWindow } from '../../src/domain/dispatch/maintenance.js';
 import { MESSAGES } from '../../workflows/contract.js';
 import { withTemporal } from '../support/temporal.js';
@@ -77,7 +77,7 @@ it('keeps its windows when it begins a new history', async () => {
       { deadlineMs: 20_000 },
     );
     const state = await desk.settled('the record', (now) => recordedIn(now).length === 1);
-    expect(openTickets(state)).toEqual([]);
+    expect(listOpenTickets(state)).toEqual([]);
     await desk.handle.executeUpdate(MESSAGES.endMaintenance, { args: [{ id: 'm1', by: 'ana' }] });
     await desk.settled('what is left to be filed', ({ tickets }) => tickets[0]?.active[0]?.invariant === 'store-up');
   });

@@ -1,11 +1,11 @@
 import type { ServerResponse } from 'node:http';
 import { describe, expect, it } from '@jest/globals';
-import { createDeliver } from '../../activities/deliver.js';
+import { createDeliverActivities } from '../../activities/deliver.js';
 import { createOutbox } from '../../app/client/outbox.js';
 import type { NotifyTarget } from '../../src/config/notify.js';
 import { instant, ticketId } from '../../src/domain/ids.js';
 import { NOTIFICATION_KINDS, type Notification } from '../../src/domain/ticket/notification.js';
-import { noticeId } from '../../workflows/contract.js';
+import { getNoticeId } from '../../workflows/contract.js';
 import { type Receiver, receiver } from '../support/receiver.js';
 import { withTemporal } from '../support/temporal.js';
 import { until } from '../support/until.js';
@@ -32,7 +32,7 @@ async function withReceiver(
   const targets = async () => [target];
   try {
     await temporal.withWorker(
-      createDeliver({ targets, secret: async () => 's3cret', isOver: async () => false, now: Date.now }),
+      createDeliverActivities({ targets, secret: async () => 's3cret', isOver: async () => false, now: Date.now }),
       async (taskQueue) => {
         await work({ outbox: createOutbox({ client: temporal.client, taskQueue, targets }), server });
       },
@@ -43,7 +43,7 @@ async function withReceiver(
 }
 
 const outcome = (event: string) =>
-  temporal.client.workflow.getHandle(noticeId({ event } as Notification, 'hook')).result() as Promise<string>;
+  temporal.client.workflow.getHandle(getNoticeId({ event } as Notification, 'hook')).result() as Promise<string>;
 
 describe('a notification', () => {
   it('is sent again until it is taken, each time as the same event', () =>

@@ -3,10 +3,10 @@ import { join } from 'node:path';
 import { afterAll, beforeAll, expect, it } from '@jest/globals';
 import { createQueryActivities } from '../../activities/look.js';
 import { type SubjectContext, getClassifierRules } from '../../activities/room.js';
-import { createThink } from '../../activities/think.js';
+import { createReasoningActivities } from '../../activities/think.js';
 import { connectClient } from '../../app/client/connection.js';
 import { fetchHistoryText } from '../../app/client/history.js';
-import { withoutSecrets } from '../../src/domain/text/clean.js';
+import { maskSecrets } from '../../src/domain/text/clean.js';
 import { evaluateQueryPolicy } from '../../src/policy/judge.js';
 import type { SelfScope } from '../../src/policy/rows/self.js';
 import { buildPrompt } from '../../src/reasoner/claude/prompt.js';
@@ -106,7 +106,7 @@ function activities() {
   const changes = {
     evidence,
     prompt: buildPrompt({ system: { name: 'system', version: 1, text: 'You obey.' }, agent: AGENT, catalogue }),
-    redact: (text: string) => withoutSecrets(text, { known }),
+    redact: (text: string) => maskSecrets(text, { known }),
     now: Date.now,
   };
   const room: SubjectContext = {
@@ -129,7 +129,7 @@ function activities() {
   return {
     ...house.activities,
     ...createQueryActivities({ rooms, evidence, secrets: known, now: Date.now, refuses, onLook: () => {} }),
-    ...createThink({ rooms, evidence }),
+    ...createReasoningActivities({ rooms, evidence }),
     notify: async (notice: unknown) => void told.push(notice),
     archive: async (archived: unknown) => {
       told.push(archived);

@@ -1,10 +1,10 @@
 import { expect, it } from '@jest/globals';
-import { createAuthorise } from '../../activities/authorise.js';
-import type { Said } from '../../src/domain/approval/approval.js';
-import { freezeName, getMaintenanceState } from '../../src/domain/dispatch/desk.js';
-import { windowName } from '../../src/domain/dispatch/maintenance.js';
-import { type Authority, NOBODY } from '../../src/policy/authority.js';
-import { signed } from '../../src/policy/signature.js';
+import { createAuthoriseActivities } from '../../activities/authorise.js';
+import type { UserMessage } from '../../src/domain/approval/approval.js';
+import { getFreezeId, getMaintenanceState } from '../../src/domain/dispatch/desk.js';
+import { getWindowSigningId } from '../../src/domain/dispatch/maintenance.js';
+import { type Authority, EMPTY_AUTHORITY } from '../../src/policy/authority.js';
+import { signMessage } from '../../src/policy/signature.js';
 import { MESSAGES } from '../../workflows/contract.js';
 import { authorityOf, keyed } from '../src/policy/people.js';
 import { withTemporal } from '../support/temporal.js';
@@ -19,13 +19,13 @@ let subjects = 0;
 function withAuthority(authority: Authority, work: (desk: DeskRun) => Promise<void>): Promise<void> {
   subjects += 1;
   const policy = async () => ({ version: 1, environment: 'prod', autonomy: 'ask', preApproved: [] }) as const;
-  const real = createAuthorise({ policy, authority: async () => authority, now: Date.now });
+  const real = createAuthoriseActivities({ policy, authority: async () => authority, now: Date.now });
   return withDesk(temporal, { subject: `opened-${subjects}`, firstNumber: 1, real }, work);
 }
 
 const UNSIGNED = { cause: { type: 'MEDIC_DECIDE_UNSIGNED' } };
 const inAMinute = () => new Date(Date.now() + 60_000).toISOString();
-const update = (desk: DeskRun, name: string, message: Said) => desk.handle.executeUpdate(name, { args: [message] });
+const update = (desk: DeskRun, name: string, message: UserMessage) => desk.handle.executeUpdate(name, { args: [message] });
 const freeze = async (desk: DeskRun) => {
   await desk.handle.signal(MESSAGES.freeze, { by: 'whoever', reason: 'upgrade' });
   return (await desk.settled('the freeze', ({ frozen }) => frozen !== null)).frozen!;
@@ -39,9 +39,9 @@ it('is frozen by anybody and opened by those whom medic.yaml names, which is kep
     await desk.handle.signal(MESSAGES.unfreeze, { by: 'ana' });
     const told = await desk.settled('the refusal of the signal', ({ refused }) => refused !== undefined);
     expect(told).toMatchObject({ frozen, refused: expect.stringContaining('unfreeze by ana does not count: ') });
-    const run = freezeName(desk.subject, frozen);
+    const run = getFreezeId(desk.subject, frozen);
     const answer = { by: 'ana', expiresAt: inAMinute() };
-    await update(desk, MESSAGES.unfreeze, signed({ purpose: 'unfreeze', run, answer, key: ANA.key }));
+    await update(desk, MESSAGES.unfreeze, signMessage({ purpose: 'unfreeze', run, answer, key: ANA.key }));
     const open = await desk.state();
     expect(open.frozen).toBeNull();
     expect(open.pastFreezes).toMatchObject([{ by: 'whoever', reason: 'upgrade', endedBy: 'ana', signed: true }]);
@@ -56,16 +56,16 @@ it('ends a maintenance window for those whom medic.yaml names', async () => {
     const end = { id: 'm1', by: 'ana', expiresAt: inAMinute() };
     await expect(update(desk, MESSAGES.endMaintenance, end)).rejects.toMatchObject(UNSIGNED);
     const [window] = getMaintenanceState(await desk.state()).open;
-    const run = windowName(desk.subject, window!);
+    const run = getWindowSigningId(desk.subject, window!);
     const signing = { purpose: 'end of maintenance', run, answer: end, key: ANA.key } as const;
-    await update(desk, MESSAGES.endMaintenance, signed(signing));
+    await update(desk, MESSAGES.endMaintenance, signMessage(signing));
     const after = await desk.settled('its end', (state) => getMaintenanceState(state).past.length === 1);
     expect(getMaintenanceState(after).past).toMatchObject([{ id: 'm1', endedBy: 'ana', signed: true }]);
   });
 });
 
 it('is opened by anybody, by signal too, where medic.yaml names nobody', async () => {
-  await withAuthority(NOBODY, async (desk) => {
+  await withAuthority(EMPTY_AUTHORITY, async (desk) => {
     await desk.report([]);
     await freeze(desk);
     await desk.handle.signal(MESSAGES.unfreeze, { by: 'ben' });

@@ -6,8 +6,8 @@ import { resetTicket } from '../../app/client/reset.js';
 import { createTicketRepository } from '../../app/client/ticket-book.js';
 import { workflowBundlePath } from '../../app/replay/replay.js';
 import { readRecording } from '../../app/replay/whatif/recording.js';
-import { createSandboxes } from '../../app/replay/whatif/sandbox.js';
-import { whatIf } from '../../app/replay/whatif/what-if.js';
+import { createSandboxFactory } from '../../app/replay/whatif/sandbox.js';
+import { runWhatIf } from '../../app/replay/whatif/what-if.js';
 import { ticketWorkflowId } from '../../src/domain/ids.js';
 import { createArchive } from '../../src/evidence/archive.js';
 import { createOverlayStore } from '../../src/evidence/overlay-store.js';
@@ -56,9 +56,9 @@ const answerTo = (now: TicketStatus, answer: Decision['answer']): Decision => ({
 
 /** A what-if from its last turn on in which nobody thinks anew. */
 async function onceMore(history: string, answer: Decision['answer'] | null) {
-  const sandboxes = await createSandboxes({ bundlePath: workflowBundlePath() });
+  const sandboxes = await createSandboxFactory({ bundlePath: workflowBundlePath() });
   try {
-    return await whatIf({
+    return await runWhatIf({
       sandboxes,
       recording: readRecording({ history, workflowId: 'ticket/tikv/1', source: 'the test' }),
       trail: null,

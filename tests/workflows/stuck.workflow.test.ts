@@ -1,5 +1,5 @@
 import { expect, it } from '@jest/globals';
-import { stuckWorkflows } from '../../app/client/stuck-workflows.js';
+import { findStuckWorkflows } from '../../app/client/stuck-workflows.js';
 import { withTemporal } from '../support/temporal.js';
 import { until } from '../support/until.js';
 
@@ -13,12 +13,12 @@ it(
       const start = (type: string, workflowId: string, args: unknown[]) =>
         client.workflow.start(type, { workflowId, taskQueue, args });
       const good = await start('patrol', 'patrol/good', [{ subject: 'good', watchQueue: 'nobody' }]);
-      expect(await stuckWorkflows({ client, taskQueue })).toBeNull();
+      expect(await findStuckWorkflows({ client, taskQueue })).toBeNull();
       // It reads its input, and there is none.
       const bad = await start('desk', 'desk/bad', []);
       const found = await until(
         'the one that cannot go on',
-        async () => (await stuckWorkflows({ client, taskQueue })) ?? undefined,
+        async () => (await findStuckWorkflows({ client, taskQueue })) ?? undefined,
         { deadlineMs: 45_000 },
       );
       expect(found).toMatchObject({

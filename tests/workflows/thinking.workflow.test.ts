@@ -1,11 +1,11 @@
 import Anthropic from '@anthropic-ai/sdk';
 import { afterEach, describe, expect, it } from '@jest/globals';
 import type { SubjectContext } from '../../activities/room.js';
-import { createThink } from '../../activities/think.js';
+import { createReasoningActivities } from '../../activities/think.js';
 import { ticketWorkflowId } from '../../src/domain/ids.js';
-import { createChain } from '../../src/reasoner/chain.js';
-import { createClaude } from '../../src/reasoner/claude/claude.js';
-import { createSettling } from '../../src/reasoner/claude/settling.js';
+import { createReasonerChain } from '../../src/reasoner/chain.js';
+import { createClaudeReasoner } from '../../src/reasoner/claude/claude.js';
+import { createSettler } from '../../src/reasoner/claude/settling.js';
 import type { Reasoner } from '../../src/reasoner/reasoner.js';
 import { MESSAGES, QUERIES, type TicketStatus } from '../../workflows/contract.js';
 import { memoryStore, openBudget, PRICES, prompt } from '../src/reasoner/claude/room.js';
@@ -37,7 +37,7 @@ async function treat(script: (model: string) => Said, work: (ticket: Treated) =>
   const budget = openBudget();
   const evidence = memoryStore();
   const model = (name: string) =>
-    createClaude({
+    createClaudeReasoner({
       client: new Anthropic({ apiKey: 'k', baseURL: server.origin, maxRetries: 0, timeout: 30_000 }),
       model: name,
       maxTokens: 1000,
@@ -50,12 +50,12 @@ async function treat(script: (model: string) => Said, work: (ticket: Treated) =>
       promptFrom: 'conversation',
       evidence,
       reserve: budget.port.reserve,
-      settle: createSettling(budget.port),
+      settle: createSettler(budget.port),
       redact: (text) => text,
       now: Date.now,
     });
   const rules: Reasoner = { name: 'rules', reason: async () => thought({ kind: 'escalate', why: 'no rule' }, false) };
-  const reasoner = createChain({
+  const reasoner = createReasonerChain({
     models: [model('claude-test'), model('claude-spare')],
     rules,
     triesEach: 2,
@@ -63,7 +63,7 @@ async function treat(script: (model: string) => Said, work: (ticket: Treated) =>
     now: Date.now,
   });
   const rooms = new Map([['tikv', { reasoner } as unknown as SubjectContext]]);
-  const activities = { ...activityDoubles(noCounts()), ...createThink({ rooms, evidence }) };
+  const activities = { ...activityDoubles(noCounts()), ...createReasoningActivities({ rooms, evidence }) };
   await temporal.withWorker(activities, async (taskQueue) => {
     const handle = await temporal.client.workflow.start('ticket', {
       workflowId: ticketWorkflowId(input.filing.id),

@@ -2,30 +2,30 @@ import { Context } from '@temporalio/activity';
 import type { PolicyDecisionKind } from '../../src/domain/approval/proposal.js';
 import type { Evidence } from '../../src/domain/diagnosis/evidence.js';
 import type { HypothesisStatus, HypothesisUpdate } from '../../src/domain/diagnosis/hypothesis.js';
-import { NOTHING_KNOWN } from '../../src/domain/diagnosis/memory.js';
+import { EMPTY_KNOWLEDGE } from '../../src/domain/diagnosis/memory.js';
 import type { NextStep, ReasonerResult } from '../../src/domain/diagnosis/next-step.js';
 import { type EvidenceId, evidenceId, ticketId } from '../../src/domain/ids.js';
 import type { Violation } from '../../src/domain/monitor/violation.js';
-import type { ProofSample } from '../../src/domain/ticket/proof.js';
+import type { VerificationSample } from '../../src/domain/ticket/proof.js';
 import type {
-  ActActivities,
-  ActOutcome,
+  ActionActivities,
+  ActionOutcome,
   AuthoriseActivities,
   BookkeepingActivities,
   PolicyActivities,
   QueryActivities,
   MemoryActivities,
-  ThinkActivities,
+  ReasonerActivities,
 } from '../../workflows/activity-contract.js';
 import type { TicketInput } from '../../workflows/contract.js';
 
 export type AllActivities = BookkeepingActivities &
   QueryActivities &
   MemoryActivities &
-  ThinkActivities &
+  ReasonerActivities &
   PolicyActivities &
   AuthoriseActivities &
-  ActActivities;
+  ActionActivities;
 
 export const violation = (invariant = 'store-reachable', target: string | null = 'tikv-2'): Violation => ({
   invariant,
@@ -142,7 +142,7 @@ export const thought = (nextStep: NextStep, supported: boolean): ReasonerResult 
   usage: { inputTokens: 0, outputTokens: 0, usd: 0 },
 });
 
-export const goodSample = (): ProofSample => ({
+export const goodSample = (): VerificationSample => ({
   at: new Date().toISOString(),
   healthy: 'yes',
   broken: [],
@@ -192,7 +192,7 @@ export function activityDoubles(
     notify: async ({ kind }) => {
       counts.notices.push(kind);
     },
-    recall: async () => NOTHING_KNOWN,
+    recall: async () => EMPTY_KNOWLEDGE,
     learn: async () => ({ file: null, note: '' }),
     lookAtPicture: async ({ id }) => ({
       run: runId(),
@@ -238,7 +238,7 @@ export function activityDoubles(
       approvals: [...approvals, { ...decision, expiresAt: new Date(Date.now() + 60_000).toISOString() }],
     }),
     authoriseRequest: async () => ({ kind: 'counts', signed: false }),
-    act: async (): Promise<ActOutcome> => {
+    act: async (): Promise<ActionOutcome> => {
       counts.acts += 1;
       return { outcome: 'ok', exit: 0, journal: 'run.p.1.1', reason: 'exit 0', tail: '' };
     },

@@ -5,7 +5,7 @@ import { Context, heartbeat } from '@temporalio/activity';
 import { NativeConnection } from '@temporalio/worker';
 import { fetchHistoryText } from '../../app/client/history.js';
 import { replay, workflowBundlePath } from '../../app/replay/replay.js';
-import { divergedHistories, refuseDiverged } from '../../app/worker/open-histories.js';
+import { findDivergedHistories, assertHistoriesReplay } from '../../app/worker/open-histories.js';
 import { ticketId, ticketWorkflowId } from '../../src/domain/ids.js';
 import type { TimelineEvent } from '../../src/domain/ticket/trail.js';
 import { MESSAGES } from '../../workflows/contract.js';
@@ -58,20 +58,20 @@ describe('an upgrade while a ticket waits for a person', () => {
     const patched = nextVersion((sdk) => `if (${sdk}.patched('asks-later')) await ${sdk}.sleep(1);`);
     const upgrade = (bundlePath: string) => ({ client: temporal.client, taskQueue: queue, bundlePath });
     const diverged = await until('the ticket in the list of open ones', async () => {
-      const found = await divergedHistories(upgrade(unpatched));
+      const found = await findDivergedHistories(upgrade(unpatched));
       return found.length > 0 ? found : undefined;
     });
     expect(diverged).toEqual([{ workflowId, why: expect.stringContaining('TMPRL1100') }]);
 
     const stateDir = temporaryFolder();
     for (const again of ['once', 'twice']) {
-      const refusal: unknown = await refuseDiverged({ ...upgrade(unpatched), stateDir }).catch((error) => error);
+      const refusal: unknown = await assertHistoriesReplay({ ...upgrade(unpatched), stateDir }).catch((error) => error);
       expect([again, refusal]).toMatchObject([
         again,
         { code: 'MEDIC_REPLAY_DIVERGED', message: expect.stringContaining(`${workflowId}: [TMPRL1100]`) },
       ]);
     }
-    await refuseDiverged({ ...upgrade(patched), stateDir });
+    await assertHistoriesReplay({ ...upgrade(patched), stateDir });
 
     const ticket = temporal.client.workflow.getHandle(workflowId) as Handle;
     await temporal.withWorker(
@@ -149,8 +149,8 @@ describe('an upgrade while a ticket waits for a person', () => {
   it('does not replay again what this code has already passed', async () => {
     const stateDir = temporaryFolder();
     const bundlePath = workflowBundlePath();
-    await refuseDiverged({ client: temporal.client, taskQueue: 'idle', bundlePath, stateDir });
+    await assertHistoriesReplay({ client: temporal.client, taskQueue: 'idle', bundlePath, stateDir });
     const nobody = null as never;
-    await refuseDiverged({ client: nobody, taskQueue: 'idle', bundlePath, stateDir });
+    await assertHistoriesReplay({ client: nobody, taskQueue: 'idle', bundlePath, stateDir });
   });
 });

@@ -1,5 +1,5 @@
 import { patched } from '@temporalio/workflow';
-import { approvedAs, type Step } from '../../src/domain/approval/proposal.js';
+import { getPolicyActionName, type Step } from '../../src/domain/approval/proposal.js';
 import type { TicketRun } from './run.js';
 
 /**
@@ -8,16 +8,16 @@ import type { TicketRun } from './run.js';
  *
  * @param earlier - The steps that come before it in its plan.
  */
-export function isNewAct(step: Step, earlier: readonly Step[]): boolean {
+export function isNewAction(step: Step, earlier: readonly Step[]): boolean {
   if (step.isCheck) return false;
-  const action = approvedAs(step.action);
-  const isRepeat = action !== null && earlier.some((other) => !other.isCheck && approvedAs(other.action) === action);
+  const action = getPolicyActionName(step.action);
+  const isRepeat = action !== null && earlier.some((other) => !other.isCheck && getPolicyActionName(other.action) === action);
   return !(isRepeat && patched('one-repair-is-one-act'));
 }
 
 /** Explains why the ticket's limit of acts keeps a plan from running; `null` if the plan fits. */
-export function checkActLimit({ ticket: { spent, limits } }: TicketRun, steps: readonly Step[]): string | null {
-  const acts = steps.filter((step, at) => isNewAct(step, steps.slice(0, at))).length;
+export function checkActionLimit({ ticket: { spent, limits } }: TicketRun, steps: readonly Step[]): string | null {
+  const acts = steps.filter((step, at) => isNewAction(step, steps.slice(0, at))).length;
   if (spent.acts + acts <= limits.acts) return null;
   return spent.acts >= limits.acts
     ? `the limit of ${limits.acts} acts is reached`

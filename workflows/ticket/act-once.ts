@@ -3,28 +3,28 @@ import type { Step } from '../../src/domain/approval/proposal.js';
 import { describeCall } from '../../src/domain/diagnosis/query.js';
 import type { Lease } from '../../src/domain/dispatch/desk.js';
 import type { Instant } from '../../src/domain/ids.js';
-import { inCode, inMarkdown } from '../../src/domain/text/markdown.js';
-import type { Permit } from '../../src/domain/ticket/ticket.js';
+import { formatInlineCode, escapeMarkdown } from '../../src/domain/text/markdown.js';
+import type { StepAuthorization } from '../../src/domain/ticket/ticket.js';
 import type { TimelineEventData } from '../../src/domain/ticket/trail.js';
-import type { ActOutcome, Settled, StepRef } from '../activity-contract.js';
-import { acting, queryActivities } from '../activity-options.js';
+import type { ActionOutcome, StepReconciliation, StepRef } from '../activity-contract.js';
+import { createActionActivities, queryActivities } from '../activity-options.js';
 import type { TicketRun } from './run.js';
 
-interface Unused {
+interface UnusedStep {
   /** The step, when it had the lease and nothing of it ran for certain: it was no act. */
   readonly unused?: StepRef;
 }
 
 /** What became of one step. */
-export type StepEnd =
+export type StepResult =
   | { readonly kind: 'applied' }
-  | ({ readonly kind: 'not-run'; readonly reason: string } & Unused)
-  | ({ readonly kind: 'changed'; readonly reason: string; readonly changes: readonly string[] } & Unused)
+  | ({ readonly kind: 'not-run'; readonly reason: string } & UnusedStep)
+  | ({ readonly kind: 'changed'; readonly reason: string; readonly changes: readonly string[] } & UnusedStep)
   | { readonly kind: 'shut'; readonly reason: string };
 
 /** A step that is carried out, and what permits it. */
-export interface AtStep {
-  readonly permit: Permit;
+export interface StepContext {
+  readonly permit: StepAuthorization;
   readonly ref: StepRef;
   readonly step: Step;
   /** Set when it takes back what ran at its place: when that was. */
@@ -32,19 +32,19 @@ export interface AtStep {
 }
 
 /** Has the step carried out, and looks at what became of it where that is not known. */
-export async function actOnce(run: TicketRun, at: AtStep, lease: Lease): Promise<StepEnd> {
-  const outcome = await act(run, at, lease);
-  return outcome ? takeOutcome(run, at, outcome) : settle(run, at);
+export async function executeStepOnce(run: TicketRun, at: StepContext, lease: Lease): Promise<StepResult> {
+  const outcome = await executeStep(run, at, lease);
+  return outcome ? handleOutcome(run, at, outcome) : reconcileStep(run, at);
 }
 
 /** `null`: whether and how it ran is not known. */
-async function act(run: TicketRun, { permit, ref, step, undoes }: AtStep, lease: Lease): Promise<ActOutcome | null> {
+async function executeStep(run: TicketRun, { permit, ref, step, undoes }: StepContext, lease: Lease): Promise<ActionOutcome | null> {
   const { proposal, basis, approvedBy, approvals } = permit;
   const command = describeCall(step.call);
   run.show(`${undoes ? 'taking back' : 'running'}: ${command}`);
   try {
-    return await acting(step.timeoutMs).act.executeWithOptions(
-      { summary: `${undoes ? 'undo' : 'act'}: ${inCode(command)}` },
+    return await createActionActivities(step.timeoutMs).act.executeWithOptions(
+      { summary: `${undoes ? 'undo' : 'act'}: ${formatInlineCode(command)}` },
       [
         {
           ...ref,
@@ -68,14 +68,14 @@ async function act(run: TicketRun, { permit, ref, step, undoes }: AtStep, lease:
 
 type Outcome = Pick<Extract<TimelineEventData, { type: 'acted' }>, 'outcome' | 'exit' | 'journal' | 'reason'>;
 
-function recordOutcome(run: TicketRun, { permit, ref, step, undoes }: AtStep, outcome: Outcome): void {
+function recordOutcome(run: TicketRun, { permit, ref, step, undoes }: StepContext, outcome: Outcome): void {
   const place = { proposal: permit.proposal.number, step: ref.step, command: describeCall(step.call) };
   if (!undoes) return run.happen({ type: 'acted', ...place, ...outcome });
   const words = `${outcome.outcome} (${outcome.reason})`;
   run.happen({ type: 'undid', ...place, outcome: words, journal: outcome.journal });
 }
 
-function takeOutcome(run: TicketRun, at: AtStep, outcome: ActOutcome): StepEnd {
+function handleOutcome(run: TicketRun, at: StepContext, outcome: ActionOutcome): StepResult {
   const { step, ref } = at;
   const { journal, reason } = outcome;
   recordOutcome(run, at, {
@@ -101,9 +101,9 @@ function takeOutcome(run: TicketRun, at: AtStep, outcome: ActOutcome): StepEnd {
 }
 
 /** Distance of two looks at a command whose worker was lost while it runs on. */
-const SETTLE_MS = 1_000;
+const RECONCILE_POLL_MS = 1_000;
 
-async function settle(run: TicketRun, at: AtStep): Promise<StepEnd> {
+async function reconcileStep(run: TicketRun, at: StepContext): Promise<StepResult> {
   const { ref, step } = at;
   const reason =
     'the worker was lost or the step was interrupted: its journal and effect are read, nothing is repeated';
@@ -116,15 +116,15 @@ async function settle(run: TicketRun, at: AtStep): Promise<StepEnd> {
   return { kind: 'not-run', reason: settled.reason, ...(neverBegan && { unused: ref }) };
 }
 
-async function pollUntilFinished(ref: StepRef, step: Step): Promise<Settled> {
+async function pollUntilFinished(ref: StepRef, step: Step): Promise<StepReconciliation> {
   const until = Date.now() + step.timeoutMs;
   for (;;) {
     const settled = await queryActivities.settle.executeWithOptions(
-      { summary: `what became of: ${inMarkdown(step.describe)}` },
+      { summary: `what became of: ${escapeMarkdown(step.describe)}` },
       [{ ...ref, plan: step, isGivenUp: true }],
     );
     const waiting = settled.entry === 'running' || (settled.entry === 'finished' && settled.done !== 'yes');
     if (!waiting || Date.now() >= until) return settled;
-    await sleep(SETTLE_MS, { summary: 'the command may still be running' });
+    await sleep(RECONCILE_POLL_MS, { summary: 'the command may still be running' });
   }
 }

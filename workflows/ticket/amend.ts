@@ -1,18 +1,18 @@
 import { uuid4 } from '@temporalio/workflow';
-import { type Amended, describeAmendment } from '../../src/domain/approval/amendment.js';
+import { type AmendmentResult, describeAmendment } from '../../src/domain/approval/amendment.js';
 import type { PastProposal } from '../../src/domain/diagnosis/digest.js';
-import { noteNews } from '../../src/domain/diagnosis/progress.js';
+import { resetIdleTurns } from '../../src/domain/diagnosis/progress.js';
 import { proposalId } from '../../src/domain/ids.js';
-import type { Pending } from '../../src/domain/ticket/ticket.js';
+import type { PendingProposal } from '../../src/domain/ticket/ticket.js';
 import type { PolicyEvaluation } from '../activity-contract.js';
-import type { Amending, Inbox } from './messages.js';
+import type { PendingAmendment, Inbox } from './messages.js';
 import type { TicketRun } from './run.js';
 
 /**
  * A person's steps in place of those that wait: a proposal of its own, with a number and an id of its own, to be judged from
  * scratch. The plan that it amends is kept until the kernel has ruled.
  */
-export function amendPending(run: TicketRun, { asked, signed }: Amending): void {
+export function amendPending(run: TicketRun, { asked, signed }: PendingAmendment): void {
   const { pending, proposals } = run.ticket;
   if (!pending) return run.move('expired', 'nothing is pending');
   const number = proposals.length + 1;
@@ -23,17 +23,17 @@ export function amendPending(run: TicketRun, { asked, signed }: Amending): void 
   const past: PastProposal = { number, title: own.title, by, cause: old.cause, ruling: null, end: null, note: '' };
   run.change({
     proposals: [...proposals, past],
-    progress: noteNews(run.ticket.progress),
+    progress: resetIdleTurns(run.ticket.progress),
     pending: {
       ...{ proposal, drafts: steps, ruling: null, basis: [], basisHash: '', rate: null },
-      ...{ expiresAt: null, approvedBy: null, rejudged: 0, amends: withoutQuestion(pending) },
+      ...{ expiresAt: null, approvedBy: null, rejudged: 0, amends: clearApprovalRequest(pending) },
     },
   });
   run.happen({ type: 'amended', proposal: old.number, to: number, by, note, signed });
   run.move('amended', `#${old.number} amended by ${by}: ${note}`);
 }
 
-const withoutQuestion = (pending: Pending): Pending => ({ ...pending, expiresAt: null, approvedBy: null });
+const clearApprovalRequest = (pending: PendingProposal): PendingProposal => ({ ...pending, expiresAt: null, approvedBy: null });
 
 /**
  * Tells the person what the kernel says of an amendment. One that must not run, or cannot be ruled on, is refused: the
@@ -41,7 +41,7 @@ const withoutQuestion = (pending: Pending): Pending => ({ ...pending, expiresAt:
  *
  * @returns whether it was refused
  */
-export function settleAmendment(
+export function resolveAmendment(
   run: TicketRun,
   inbox: Inbox,
   { judged, missing }: { readonly judged: PolicyEvaluation; readonly missing: readonly string[] },
@@ -51,26 +51,26 @@ export function settleAmendment(
   const { proposal, amends } = pending;
   const ruling = missing.length > 0 ? { kind: 'forbidden' as const, reason: missing.join('; ') } : judged.ruling;
   const { number } = proposal;
-  if (STANDS.includes(ruling.kind)) {
-    noteEnd(run, amends.proposal.number, { end: 'amended', note: `by ${proposal.by}, as #${number}` });
+  if (ACCEPTED_DECISIONS.includes(ruling.kind)) {
+    recordProposalEnd(run, amends.proposal.number, { end: 'amended', note: `by ${proposal.by}, as #${number}` });
     run.change({ pending: { ...pending, amends: undefined } });
-    answer(inbox, { kind: 'stands', number, proposal: proposal.id, basisHash: pending.basisHash, ruling });
+    replyToAmendment(inbox, { kind: 'stands', number, proposal: proposal.id, basisHash: pending.basisHash, ruling });
     return false;
   }
   const words = `${ruling.kind}: ${ruling.reason}`;
-  noteEnd(run, number, { end: 'refused', note: words });
+  recordProposalEnd(run, number, { end: 'refused', note: words });
   run.change({ pending: { ...amends, changes: [`#${number} by ${proposal.by} was refused, ${words}`] } });
-  answer(inbox, { kind: 'refused', number, ruling });
+  replyToAmendment(inbox, { kind: 'refused', number, ruling });
   return true;
 }
 
-const STANDS: readonly string[] = ['read', 'pre-approved', 'needs-approval'];
+const ACCEPTED_DECISIONS: readonly string[] = ['read', 'pre-approved', 'needs-approval'];
 
-function noteEnd(run: TicketRun, number: number, part: Pick<PastProposal, 'end' | 'note'>): void {
+function recordProposalEnd(run: TicketRun, number: number, part: Pick<PastProposal, 'end' | 'note'>): void {
   run.change({ proposals: run.ticket.proposals.map((p) => (p.number === number ? { ...p, ...part } : p)) });
 }
 
-function answer(inbox: Inbox, said: Amended): void {
+function replyToAmendment(inbox: Inbox, said: AmendmentResult): void {
   if (inbox.amendment) inbox.amendment.answer = said;
   inbox.amendment = null;
 }

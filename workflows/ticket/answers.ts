@@ -11,7 +11,7 @@ export interface Refusal {
 }
 
 /** The answer that is being looked at, and what those are told who wait for a reply. */
-export interface Answers {
+export interface DecisionState {
   decision: Decision | null;
   /** `false`: an older version took it, and such answers counted as they came. */
   isWeighed: boolean;
@@ -20,10 +20,10 @@ export interface Answers {
   ignored: number;
 }
 
-export const noAnswers = (): Answers => ({ decision: null, isWeighed: false, replies: new Map(), ignored: 0 });
+export const createDecisionState = (): DecisionState => ({ decision: null, isWeighed: false, replies: new Map(), ignored: 0 });
 
 /** An answer and what speaks against it now; asked again after each wait. */
-interface Arrived {
+interface IncomingDecision {
   readonly decision: Decision;
   readonly whyStale: () => Refusal | null;
 }
@@ -34,17 +34,17 @@ interface Arrived {
  *
  * @throws ApplicationFailure with a code of the error registry when it does not
  */
-export function takeUpdate(run: TicketRun, answers: Answers, arrived: Arrived): string | Promise<string> {
-  if (patched('answers-are-weighed')) return replyTo(run, answers, arrived);
+export function handleDecisionUpdate(run: TicketRun, answers: DecisionState, arrived: IncomingDecision): string | Promise<string> {
+  if (patched('answers-are-weighed')) return waitForReply(run, answers, arrived);
   answers.decision = arrived.decision;
   answers.isWeighed = false;
-  return accepted(run, arrived.decision);
+  return formatAccepted(run, arrived.decision);
 }
 
 /** An answer by signal: nobody hears a reply, so what does not count is told in the trail. Nothing is kept for later. */
-export function takeSignal(run: TicketRun, answers: Answers, { decision, whyStale }: Arrived): void {
+export function handleDecisionSignal(run: TicketRun, answers: DecisionState, { decision, whyStale }: IncomingDecision): void {
   const why = whyStale() ?? (answers.decision ? BUSY : null);
-  if (why) return ignore(run, answers, { type: 'stale', message: 'decide', reason: why.message });
+  if (why) return recordIgnoredDecision(run, answers, { type: 'stale', message: 'decide', reason: why.message });
   answers.isWeighed = patched('answers-are-weighed');
   answers.decision = decision;
 }
@@ -52,7 +52,7 @@ export function takeSignal(run: TicketRun, answers: Answers, { decision, whyStal
 /** One answer after the other. */
 export const BUSY: Refusal = { code: 'MEDIC_DECIDE_STALE', message: 'another answer is being weighed' };
 
-async function replyTo(run: TicketRun, answers: Answers, { decision, whyStale }: Arrived): Promise<string> {
+async function waitForReply(run: TicketRun, answers: DecisionState, { decision, whyStale }: IncomingDecision): Promise<string> {
   const isOver = () => run.wish !== null || run.ticket.phase !== 'awaiting-approval';
   const isFree = () => answers.decision === null || isOver();
   // Several may wake at once, and the first of them takes the place.
@@ -62,19 +62,19 @@ async function replyTo(run: TicketRun, answers: Answers, { decision, whyStale }:
   answers.isWeighed = true;
   answers.decision = decision;
   await condition(() => answers.replies.has(decision) || answers.decision !== decision || isOver());
-  const reply = answers.replies.get(decision) ?? wentOn(run);
+  const reply = answers.replies.get(decision) ?? buildMovedOnRefusal(run);
   answers.replies.delete(decision);
   if (typeof reply !== 'string') throw toApplicationFailure(reply);
   return reply;
 }
 
-const wentOn = ({ ticket, wish }: TicketRun): Refusal => ({
+const buildMovedOnRefusal = ({ ticket, wish }: TicketRun): Refusal => ({
   code: 'MEDIC_DECIDE_NOTHING_PENDING',
   message: `the ticket went on without it (${wish ? `${wish.kind} by ${wish.by}` : `phase ${ticket.phase}`})`,
 });
 
 /** Words for an answer that counts. */
-export const accepted = ({ ticket }: TicketRun, { answer }: Decision): string =>
+export const formatAccepted = ({ ticket }: TicketRun, { answer }: Decision): string =>
   `#${ticket.pending?.proposal.number} ${answer}: accepted`;
 
 export const toApplicationFailure = ({ code, message }: Refusal): ApplicationFailure =>
@@ -84,9 +84,9 @@ export const toApplicationFailure = ({ code, message }: Refusal): ApplicationFai
 const MAX_IGNORED_RECORDED = 10;
 
 /** Records an answer without effect: the first ten, then only every power of ten, with its number. */
-export function ignore(
+export function recordIgnoredDecision(
   run: TicketRun,
-  answers: Answers,
+  answers: DecisionState,
   happening: Extract<TimelineEventData, { type: 'stale' | 'unauthorised' }>,
 ): void {
   answers.ignored += 1;

@@ -1,25 +1,25 @@
 import { patched } from '@temporalio/workflow';
 import { describeRequiredApprovers } from '../../src/domain/approval/approval.js';
-import { between, instant } from '../../src/domain/ids.js';
-import { inColumns, overview } from '../../src/domain/render/overview.js';
-import { inMarkdown } from '../../src/domain/text/markdown.js';
+import { msBetween, instant } from '../../src/domain/ids.js';
+import { formatSectionsAsText, buildOverview } from '../../src/domain/render/overview.js';
+import { escapeMarkdown } from '../../src/domain/text/markdown.js';
 import { hasNewSymptoms } from '../../src/domain/ticket/reopening.js';
-import type { Pending } from '../../src/domain/ticket/ticket.js';
+import type { PendingProposal } from '../../src/domain/ticket/ticket.js';
 import { bookkeepingActivities } from '../activity-options.js';
 import { amendPending } from './amend.js';
 import type { Inbox } from './messages.js';
 import { dropProposal } from './pending.js';
-import { nothingLeft } from './rest.js';
+import { canAutoClose } from './rest.js';
 import type { TicketRun } from './run.js';
 import { waitForPerson } from './wait-for-person.js';
-import { weighAmendment } from './weigh-amendment.js';
-import { approvers, howSaid, weighAnswer } from './weigh-answer.js';
+import { authoriseAmendment } from './weigh-amendment.js';
+import { formatApprovers, getDecisionDetails, authoriseDecision } from './weigh-answer.js';
 
 /**
  * Waits for a person, with reminders, until the proposal expires. No answer is never a yes. A signalled hint wakes the
  * reasoner: the proposal is withdrawn.
  */
-export async function awaitAnswer(run: TicketRun, inbox: Inbox): Promise<void> {
+export async function awaitApproval(run: TicketRun, inbox: Inbox): Promise<void> {
   const { pending } = run.ticket;
   if (!pending) return run.move('expired', 'nothing is pending');
   const started = run.now();
@@ -33,19 +33,19 @@ export async function awaitAnswer(run: TicketRun, inbox: Inbox): Promise<void> {
   const question = formatApprovalRequest(pending);
   run.happen({
     ...{ type: 'asked', proposal: number, question: `#${number} ${title}`, expiresAt, needs },
-    ...seenBefore(pending),
+    ...getPendingChanges(pending),
   });
   run.show(`waiting for you: #${number} ${title}`);
-  await notifyPerson(run, 'needs-you', [question, '', ...onOneScreen(run)].join('\n'));
+  await notifyPerson(run, 'needs-you', [question, '', ...formatOverview(run)].join('\n'));
   let hasLeft = false;
   await waitForPerson(run, {
     what: `an answer to #${number}`,
     expiresAt,
     woken: () =>
-      isAnswered(inbox) || run.wish !== null || inbox.hinted || nothingLeft(run) || hasNewSymptoms(run.ticket),
+      hasResponse(inbox) || run.wish !== null || inbox.hinted || canAutoClose(run) || hasNewSymptoms(run.ticket),
     goesOn: async () => {
       const had = countApprovals(run.ticket.pending);
-      const end = inbox.amendment ? await weighAmendment(run, inbox) : await weighAnswer(run, inbox);
+      const end = inbox.amendment ? await authoriseAmendment(run, inbox) : await authoriseDecision(run, inbox);
       hasLeft = end === 'left';
       if (end === 'waiting') await notifyNextApprover(run, had);
       return end === 'waiting';
@@ -56,19 +56,19 @@ export async function awaitAnswer(run: TicketRun, inbox: Inbox): Promise<void> {
     },
     telling: { kind: 'needs-you', text: question },
   });
-  run.change({ waitedMs: run.ticket.waitedMs + between(started, run.now()) });
-  if (run.wish || hasLeft || (hasNewSymptoms(run.ticket) && !isAnswered(inbox))) return;
-  const isOpen = !isAnswered(inbox) && !inbox.hinted && !nothingLeft(run) && between(run.now(), expiresAt) > 0;
+  run.change({ waitedMs: run.ticket.waitedMs + msBetween(started, run.now()) });
+  if (run.wish || hasLeft || (hasNewSymptoms(run.ticket) && !hasResponse(inbox))) return;
+  const isOpen = !hasResponse(inbox) && !inbox.hinted && !canAutoClose(run) && msBetween(run.now(), expiresAt) > 0;
   // Approvals belong to the run in which it was asked.
   if (isOpen) return run.move('basisChanged', 'it is asked again, as the ticket goes on in a new run');
-  takeAnswer(run, inbox);
+  handleResponse(run, inbox);
 }
 
 /** The question names the plan already. */
-const onOneScreen = ({ ticket }: TicketRun): string[] =>
-  inColumns(overview(ticket).filter(([name]) => name !== 'proposed' && name !== 'changed'));
+const formatOverview = ({ ticket }: TicketRun): string[] =>
+  formatSectionsAsText(buildOverview(ticket).filter(([name]) => name !== 'proposed' && name !== 'changed'));
 
-const countApprovals = (pending: Pending | null): number => pending?.approvals?.length ?? 0;
+const countApprovals = (pending: PendingProposal | null): number => pending?.approvals?.length ?? 0;
 
 /** Whoever else may approve it hears that it now hangs on them. */
 async function notifyNextApprover(run: TicketRun, had: number): Promise<void> {
@@ -79,16 +79,16 @@ async function notifyNextApprover(run: TicketRun, had: number): Promise<void> {
   await notifyPerson(
     run,
     'needs-you',
-    `#${number} ${title}: approved by ${approvers(run)} (${count}), another person has to approve it too`,
+    `#${number} ${title}: approved by ${formatApprovers(run)} (${count}), another person has to approve it too`,
   );
 }
 
-const isAnswered = ({ decision, amendment }: Inbox): boolean => decision !== null || amendment !== null;
+const hasResponse = ({ decision, amendment }: Inbox): boolean => decision !== null || amendment !== null;
 
-const seenBefore = ({ changes }: Pending) => (changes && changes.length > 0 ? { changes } : {});
+const getPendingChanges = ({ changes }: PendingProposal) => (changes && changes.length > 0 ? { changes } : {});
 
 /** What changed stands with the question: it is asked again because of it. */
-function formatApprovalRequest({ proposal, changes = [] }: Pending): string {
+function formatApprovalRequest({ proposal, changes = [] }: PendingProposal): string {
   const question = `#${proposal.number} ${proposal.title}`;
   if (changes.length === 0) return question;
   return [`${question}: asked again`, 'Changed since it was last seen:', ...changes.map((line) => `- ${line}`)].join(
@@ -96,14 +96,14 @@ function formatApprovalRequest({ proposal, changes = [] }: Pending): string {
   );
 }
 
-function takeAnswer(run: TicketRun, inbox: Inbox): void {
+function handleResponse(run: TicketRun, inbox: Inbox): void {
   const { decision, amendment } = inbox;
   inbox.decision = null;
   const number = run.ticket.pending?.proposal.number ?? 0;
   if (decision) {
     const { answer, by, note } = decision;
-    run.happen({ type: 'decided', proposal: number, answer, by, note, ...howSaid(run, decision) });
-    if (decision.answer === 'approve') return approved(run, approvers(run) || by);
+    run.happen({ type: 'decided', proposal: number, answer, by, note, ...getDecisionDetails(run, decision) });
+    if (decision.answer === 'approve') return markApproved(run, formatApprovers(run) || by);
     dropProposal(run, { end: 'denied', note: decision.note });
     run.object('proposal', `#${number} was denied by ${decision.by}: ${decision.note}`);
     return run.move('denied', `denied by ${decision.by}: ${decision.note}`);
@@ -111,7 +111,7 @@ function takeAnswer(run: TicketRun, inbox: Inbox): void {
   if (amendment) return amendPending(run, amendment);
   const why = inbox.hinted
     ? 'withdrawn because of a hint'
-    : nothingLeft(run)
+    : canAutoClose(run)
       ? 'nothing is violated any more'
       : 'nobody answered in time';
   dropProposal(run, { end: 'expired', note: why });
@@ -119,13 +119,13 @@ function takeAnswer(run: TicketRun, inbox: Inbox): void {
   run.move('expired', why);
 }
 
-function approved(run: TicketRun, by: string): void {
+function markApproved(run: TicketRun, by: string): void {
   const { pending } = run.ticket;
   if (pending) run.change({ pending: { ...pending, approvedBy: by } });
   run.move('permitted', `approved by ${by}`);
 }
 
 const notifyPerson = (run: TicketRun, kind: 'needs-you' | 'reminder', text: string) =>
-  bookkeepingActivities.notify.executeWithOptions({ summary: `${kind}: ${inMarkdown(text.split('\n')[0] ?? '')}` }, [
+  bookkeepingActivities.notify.executeWithOptions({ summary: `${kind}: ${escapeMarkdown(text.split('\n')[0] ?? '')}` }, [
     { ticket: run.ticket.id, kind, text, severity: run.ticket.severity },
   ]);

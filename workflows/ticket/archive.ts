@@ -1,5 +1,5 @@
 import { ActivityFailure, CancellationScope, patched } from '@temporalio/workflow';
-import { writeReport } from '../../src/domain/render/report.js';
+import { renderTicketReport } from '../../src/domain/render/report.js';
 import { bookkeepingActivities } from '../activity-options.js';
 import type { TicketRun } from './run.js';
 
@@ -8,9 +8,9 @@ import type { TicketRun } from './run.js';
  *
  * @returns path of the report
  */
-export async function archive({ ticket }: TicketRun): Promise<string> {
+export async function archiveTicket({ ticket }: TicketRun): Promise<string> {
   const { path } = await bookkeepingActivities.archive.executeWithOptions({ summary: 'archive history, timeline and report' }, [
-    { ticket, report: writeReport(ticket) },
+    { ticket, report: renderTicketReport(ticket) },
   ]);
   return path;
 }
@@ -19,10 +19,10 @@ export async function archive({ ticket }: TicketRun): Promise<string> {
  * Waits for a person, who may take days, and by then the server may be gone: what is known is archived beside the wait, for
  * as long as that takes. A full disk keeps nobody from being heard, and the end of the ticket archives it again.
  */
-export async function archivedMeanwhile(run: TicketRun, wait: () => Promise<void>): Promise<void> {
+export async function archiveWhileWaiting(run: TicketRun, wait: () => Promise<void>): Promise<void> {
   if (!patched('archived-when-handed-over')) return wait();
   const scope = new CancellationScope();
-  const archived = scope.run(() => archive(run)).catch(unlessActivity);
+  const archived = scope.run(() => archiveTicket(run)).catch(ignoreActivityFailure);
   try {
     await wait();
   } finally {
@@ -31,6 +31,6 @@ export async function archivedMeanwhile(run: TicketRun, wait: () => Promise<void
   }
 }
 
-export function unlessActivity(error: unknown): void {
+export function ignoreActivityFailure(error: unknown): void {
   if (!(error instanceof ActivityFailure)) throw error;
 }

@@ -1,13 +1,13 @@
-import { weighConclusion } from '../../src/domain/diagnosis/conclusion.js';
+import { validateConclusion } from '../../src/domain/diagnosis/conclusion.js';
 import type { OtherTicket } from '../../src/domain/diagnosis/digest.js';
 import type { NextStep } from '../../src/domain/diagnosis/next-step.js';
-import { noteConclusion } from '../../src/domain/diagnosis/progress.js';
+import { trackRejectedConclusion } from '../../src/domain/diagnosis/progress.js';
 import { getTicketTarget } from '../../src/domain/ticket/ticket.js';
 import type { StateObservation } from '../activity-contract.js';
 import type { TicketRun } from './run.js';
 
 /** What one turn knows of the world before it thinks. */
-export interface Seen {
+export interface TurnObservation {
   readonly picture: StateObservation;
   readonly others: readonly OtherTicket[];
 }
@@ -16,11 +16,11 @@ export interface Seen {
 export function conclude(
   run: TicketRun,
   step: Extract<NextStep, { kind: 'conclude' }>,
-  { picture, others }: Seen,
+  { picture, others }: TurnObservation,
 ): void {
   const { ticket } = run;
   const { broken, unknown, expected } = picture;
-  const weighed = weighConclusion(step, {
+  const weighed = validateConclusion(step, {
     ticket: ticket.id,
     target: getTicketTarget(ticket),
     evidence: ticket.evidence,
@@ -29,7 +29,7 @@ export function conclude(
   });
   if (!weighed.accepted) {
     run.sendBack('conclusion', weighed.reason);
-    return run.account(noteConclusion(run.ticket.progress, step));
+    return run.account(trackRejectedConclusion(run.ticket.progress, step));
   }
   const why = `${step.why} (checked: ${weighed.because})`;
   run.happen({ type: 'concluded', conclusion: step.conclusion, why, evidence: [...new Set(step.evidence)] });

@@ -1,16 +1,16 @@
-import { overview } from '../../src/domain/render/overview.js';
-import { sectionsInMarkdown } from '../../src/domain/render/report.js';
-import { inMarkdown } from '../../src/domain/text/markdown.js';
-import type { Pending, Ticket } from '../../src/domain/ticket/ticket.js';
+import { buildOverview } from '../../src/domain/render/overview.js';
+import { formatSectionsAsMarkdown } from '../../src/domain/render/report.js';
+import { escapeMarkdown } from '../../src/domain/text/markdown.js';
+import type { PendingProposal, Ticket } from '../../src/domain/ticket/ticket.js';
 
 /** Markdown for the Temporal UI: the ticket on one screen, and what an update from there has to name. */
-export function currentDetails(ticket: Ticket, awaiting: string): string {
+export function formatTicketDetails(ticket: Ticket, awaiting: string): string {
   return [
-    `**${ticket.phase}** (${ticket.severity}): ${inMarkdown(awaiting)}`,
-    sectionsInMarkdown(overview(ticket).filter(([, [first]]) => first !== awaiting)).join('\n'),
-    ...(ticket.pending?.expiresAt ? [answerTo(ticket.pending)] : []),
+    `**${ticket.phase}** (${ticket.severity}): ${escapeMarkdown(awaiting)}`,
+    formatSectionsAsMarkdown(buildOverview(ticket).filter(([, [first]]) => first !== awaiting)).join('\n'),
+    ...(ticket.pending?.expiresAt ? [formatDecideInstructions(ticket.pending)] : []),
   ].join('\n\n');
 }
 
-const answerTo = ({ proposal, basisHash }: Pending): string =>
+const formatDecideInstructions = ({ proposal, basisHash }: PendingProposal): string =>
   `Update \`decide\`: proposal \`${proposal.id}\`, basisHash \`${basisHash}\``;

@@ -1,22 +1,22 @@
 import type { ReasonerInput } from '../../src/domain/diagnosis/digest.js';
 import type { Evidence } from '../../src/domain/diagnosis/evidence.js';
 import type { NextStep } from '../../src/domain/diagnosis/next-step.js';
-import { inMarkdown } from '../../src/domain/text/markdown.js';
-import { limitsLeft } from '../../src/domain/ticket/limits.js';
-import type { Examined } from '../activity-contract.js';
-import { bookkeepingActivities, examining, orFailure, thinking } from '../activity-options.js';
+import { escapeMarkdown } from '../../src/domain/text/markdown.js';
+import { getRemainingLimits } from '../../src/domain/ticket/limits.js';
+import type { ExaminationResult } from '../activity-contract.js';
+import { bookkeepingActivities, examineActivities, catchActivityFailure, reasonerActivities } from '../activity-options.js';
 import { escalate } from './escalate.js';
 import { type Measurement, measure } from './measure.js';
 import type { Inbox } from './messages.js';
-import { noteRemedy, proposeRemedy, recordManualRemedy, verifyRemedy } from './remedy.js';
+import { recordRemedyOutcome, proposeRemedy, recordManualRemedy, verifyRemedy } from './remedy.js';
 import type { TicketRun } from './run.js';
-import { spendWallTime, applyReasonerResult } from './turn.js';
+import { updateSpentWallTime, applyReasonerResult } from './turn.js';
 
 /** What a run of an agent does in place of looking at a service; all else is as in any ticket. */
 export const AGENT_RUN_STAGES = {
   filed: accept,
   investigating: examine,
-  'awaiting-approval': planOnly,
+  'awaiting-approval': handOverPlan,
   verifying: verifyRemedy,
 };
 
@@ -32,54 +32,54 @@ async function examine(run: TicketRun, inbox: Inbox): Promise<void> {
   inbox.hinted = false;
   const { unrouted } = run.ticket.errand ?? {};
   if (unrouted !== undefined) return escalate(run, unrouted);
-  if (run.ticket.errand?.actsOn) return cameToNothing(run);
-  const measurement = await measure(run, givenTo(run).sha256);
+  if (run.ticket.errand?.actsOn) return handleFailedRemedy(run);
+  const measurement = await measure(run, getInputEvidence(run).sha256);
   if (run.wish) return;
   const found = await runAgentTools(run, measurement);
   if (typeof found === 'string') return escalate(run, `it could not be examined: ${found}`);
   run.change({ report: found.report, evidence: [...run.ticket.evidence, found.evidence] });
   run.happen({ type: 'examined', evidence: found.evidence, report: found.report });
-  while (run.wish === null && hasTurns(run)) if (await explain(run)) break;
+  while (run.wish === null && hasTurnsLeft(run)) if (await requestExplanation(run)) break;
   if (run.wish === null && !(await proposeRemedy(run, found, measurement.subject))) await handOver(run);
 }
 
 /** An agent asks nobody for an approval. */
-async function planOnly(run: TicketRun): Promise<void> {
+async function handOverPlan(run: TicketRun): Promise<void> {
   recordManualRemedy(run);
   await handOver(run);
 }
 
 /** What was to be done for the plan did not run, or did not help. */
-async function cameToNothing(run: TicketRun): Promise<void> {
-  noteRemedy(run, run.ticket.refusals.at(-1) ?? 'it did not run');
+async function handleFailedRemedy(run: TicketRun): Promise<void> {
+  recordRemedyOutcome(run, run.ticket.refusals.at(-1) ?? 'it did not run');
   await handOver(run);
 }
 
-const hasTurns = ({ ticket: { limits, spent } }: TicketRun): boolean =>
+const hasTurnsLeft = ({ ticket: { limits, spent } }: TicketRun): boolean =>
   spent.turns < limits.turns && spent.wallMs < limits.wallMs;
 
-async function runAgentTools(run: TicketRun, { measured }: Measurement): Promise<Examined | string> {
+async function runAgentTools(run: TicketRun, { measured }: Measurement): Promise<ExaminationResult | string> {
   const { agent } = run.ticket;
-  const material = givenTo(run).sha256;
-  return orFailure(
-    examining.examine.executeWithOptions({ summary: `${agent} examines what it was given` }, [
+  const material = getInputEvidence(run).sha256;
+  return catchActivityFailure(
+    examineActivities.examine.executeWithOptions({ summary: `${agent} examines what it was given` }, [
       { agent, id: run.allot(), material, ...(measured.length > 0 && { measured }) },
     ]),
   );
 }
 
 /** @returns whether that is all there is to say; else the reasoner was told what is missing */
-async function explain(run: TicketRun): Promise<boolean> {
-  spendWallTime(run);
+async function requestExplanation(run: TicketRun): Promise<boolean> {
+  updateSpentWallTime(run);
   const turn = run.ticket.turn + 1;
   run.change({ turn, spent: { ...run.ticket.spent, turns: run.ticket.spent.turns + 1 } });
   const opened = await bookkeepingActivities.openTurn.executeWithOptions({ summary: `turn ${turn}: open` }, [
     { ticket: run.ticket.id, turn },
   ]);
   run.happen({ type: 'turn', turn, run: opened.run });
-  const thought = await orFailure(
-    thinking.think.executeWithOptions({ summary: `turn ${turn}: think` }, [
-      { digest: buildReasonerInput(run), pictureSha: givenTo(run).sha256 },
+  const thought = await catchActivityFailure(
+    reasonerActivities.think.executeWithOptions({ summary: `turn ${turn}: think` }, [
+      { digest: buildReasonerInput(run), pictureSha: getInputEvidence(run).sha256 },
     ]),
   );
   // The report stands without it.
@@ -114,11 +114,11 @@ async function handOver(run: TicketRun): Promise<void> {
   if (!report) throw new Error(`${run.ticket.id} has found nothing to hand over`);
   if (report.needs === 'nobody') return run.move('noFault', report.summary);
   if (askedBy === null) return escalate(run, report.summary);
-  run.wish = { kind: 'close', by: askedBy, reason: `the answer went to ${inMarkdown(askedBy)}, who asked` };
+  run.wish = { kind: 'close', by: askedBy, reason: `the answer went to ${escapeMarkdown(askedBy)}, who asked` };
 }
 
 /** Whoever starts a run puts that into its filing. */
-function givenTo({ ticket }: TicketRun): Evidence {
+function getInputEvidence({ ticket }: TicketRun): Evidence {
   const [given] = ticket.evidence;
   if (!given) throw new Error(`${ticket.id} was given nothing`);
   return given;
@@ -131,7 +131,7 @@ function buildReasonerInput(run: TicketRun): ReasonerInput {
     ...{ ticket: ticket.id, subject, environment, turn, at: run.now(), agent, transcript },
     // Names in what was given are anybody's words: they are told as evidence only.
     ...{ violations: [], cleared: [], expected: [], others: [], proposals: [] },
-    ...{ picture: { evidence: givenTo(run).id, lines: [] }, board, evidence, hints },
-    ...{ refusals, sentBack: refusals.length, left: limitsLeft(ticket.limits, ticket.spent) },
+    ...{ picture: { evidence: getInputEvidence(run).id, lines: [] }, board, evidence, hints },
+    ...{ refusals, sentBack: refusals.length, left: getRemainingLimits(ticket.limits, ticket.spent) },
   };
 }

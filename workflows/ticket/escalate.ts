@@ -1,15 +1,15 @@
-import { writeBrief } from '../../src/domain/render/report.js';
-import { inMarkdown } from '../../src/domain/text/markdown.js';
+import { renderHandoffSummary } from '../../src/domain/render/report.js';
+import { escapeMarkdown } from '../../src/domain/text/markdown.js';
 import { bookkeepingActivities } from '../activity-options.js';
 import type { TicketRun } from './run.js';
 
 /** Hands the ticket to a person with everything needed to take over. It holds no lease while it waits. */
 export async function escalate(run: TicketRun, reason: string): Promise<void> {
-  const brief = writeBrief(run.ticket, reason);
+  const brief = renderHandoffSummary(run.ticket, reason);
   run.change({ brief });
   run.happen({ type: 'escalated', reason, brief });
   run.move('escalated', reason);
-  await bookkeepingActivities.notify.executeWithOptions({ summary: `tell a person: ${inMarkdown(reason)}` }, [
+  await bookkeepingActivities.notify.executeWithOptions({ summary: `tell a person: ${escapeMarkdown(reason)}` }, [
     { ticket: run.ticket.id, kind: 'escalated', text: brief, severity: run.ticket.severity },
   ]);
 }

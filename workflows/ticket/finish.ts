@@ -1,10 +1,10 @@
-import { everyViolation, getTicketTarget } from '../../src/domain/ticket/ticket.js';
+import { listAllViolations, getTicketTarget } from '../../src/domain/ticket/ticket.js';
 import { formatManualRollback } from '../../src/domain/ticket/undo.js';
 import { bookkeepingActivities } from '../activity-options.js';
 import { getDispatcherId, MESSAGES, type TicketClosed, type TicketResult } from '../contract.js';
 import { signalWorkflow } from '../signal-workflow.js';
-import { archive } from './archive.js';
-import { learn } from './recall.js';
+import { archiveTicket } from './archive.js';
+import { draftTicketPostMortem } from './recall.js';
 import type { TicketRun } from './run.js';
 
 /** Closes the books: report, archive, notice, and the desk is told. */
@@ -17,15 +17,15 @@ export async function finish(run: TicketRun): Promise<TicketResult> {
     ticket: ticket.id,
     phase: ticket.phase,
     at: run.now(),
-    fingerprints: everyViolation(ticket).map((v) => v.fingerprint),
+    fingerprints: listAllViolations(ticket).map((v) => v.fingerprint),
     target: getTicketTarget(ticket),
   };
   // An errand has no dispatcher, and leaves nothing to learn of a service.
   if (!ticket.errand) {
     await signalWorkflow(getDispatcherId(ticket.subject), MESSAGES.closed, closed);
-    await learn(run);
+    await draftTicketPostMortem(run);
   }
-  const report = await archive(run);
+  const report = await archiveTicket(run);
   run.happen({ type: 'archived', report });
   if (!ticket.errand?.askedBy)
     await bookkeepingActivities.notify.executeWithOptions({ summary: `closed: ${ticket.phase}` }, [

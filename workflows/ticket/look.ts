@@ -2,19 +2,19 @@ import { condition } from '@temporalio/workflow';
 import type { Evidence } from '../../src/domain/diagnosis/evidence.js';
 import { MAX_CALLS_PER_QUERY } from '../../src/domain/diagnosis/next-step.js';
 import { trackQueryResults } from '../../src/domain/diagnosis/progress.js';
-import { type Call, callBytes, describeCall } from '../../src/domain/diagnosis/query.js';
-import { inCode } from '../../src/domain/text/markdown.js';
-import { limitsLeft } from '../../src/domain/ticket/limits.js';
-import { queryActivities, orFailure } from '../activity-options.js';
+import { type Call, serializeCall, describeCall } from '../../src/domain/diagnosis/query.js';
+import { formatInlineCode } from '../../src/domain/text/markdown.js';
+import { getRemainingLimits } from '../../src/domain/ticket/limits.js';
+import { queryActivities, catchActivityFailure } from '../activity-options.js';
 import type { TicketRun } from './run.js';
 
 /** Up to eight looks in parallel; what is over the limit of the ticket is told back. */
 export async function runQueries(run: TicketRun, calls: readonly Call[], why: string): Promise<void> {
-  const left = limitsLeft(run.ticket.limits, run.ticket.spent).looks;
+  const left = getRemainingLimits(run.ticket.limits, run.ticket.spent).looks;
   const asked = calls.slice(0, Math.min(MAX_CALLS_PER_QUERY, left));
   if (asked.length < calls.length) run.object('look', `${calls.length - asked.length} queries were over the limit`);
   if (asked.length === 0) return rejectEmptyQuery(run);
-  if (sameAsBefore(run, asked))
+  if (isRepeatedQuery(run, asked))
     await condition(() => run.wish !== null, run.times.proof.sampleMs, {
       summary: 'the same queries again: giving it time',
     });
@@ -38,17 +38,17 @@ function rejectEmptyQuery(run: TicketRun): void {
 const withoutExcerpt = (evidence: Evidence): Evidence => ({ ...evidence, head: '', tail: '' });
 
 /** The very calls of the last look: only time can change the answer, and turns are few. */
-function sameAsBefore(run: TicketRun, calls: readonly Call[]): boolean {
+function isRepeatedQuery(run: TicketRun, calls: readonly Call[]): boolean {
   const last = run.ticket.trail.events.findLast((event) => event.type === 'looked');
   if (last?.type !== 'looked') return false;
-  const before = new Set(last.evidence.flatMap(({ call }) => (call ? [callBytes(call)] : [])));
-  return calls.every((call) => before.has(callBytes(call)));
+  const before = new Set(last.evidence.flatMap(({ call }) => (call ? [serializeCall(call)] : [])));
+  return calls.every((call) => before.has(serializeCall(call)));
 }
 
 async function runQuery(run: TicketRun, call: Call): Promise<Evidence | null> {
   const id = run.allot();
-  const found = await orFailure(
-    queryActivities.look.executeWithOptions({ summary: `${id}: ${inCode(describeCall(call))}` }, [
+  const found = await catchActivityFailure(
+    queryActivities.look.executeWithOptions({ summary: `${id}: ${formatInlineCode(describeCall(call))}` }, [
       { ticket: run.ticket.id, id, call },
     ]),
   );

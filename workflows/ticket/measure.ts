@@ -1,10 +1,10 @@
 import { condition } from '@temporalio/workflow';
-import type { Yardstick } from '../../src/domain/agents/objective.js';
+import type { DeployCriteria } from '../../src/domain/agents/objective.js';
 import type { Evidence } from '../../src/domain/diagnosis/evidence.js';
-import { between } from '../../src/domain/ids.js';
-import { inMarkdown } from '../../src/domain/text/markdown.js';
+import { msBetween } from '../../src/domain/ids.js';
+import { escapeMarkdown } from '../../src/domain/text/markdown.js';
 import type { MeasuredEvidence } from '../activity-contract.js';
-import { measuring, orFailure } from '../activity-options.js';
+import { measureActivities, catchActivityFailure } from '../activity-options.js';
 import type { TicketRun } from './run.js';
 
 /** What is to be judged by more than the files that were given. */
@@ -14,19 +14,19 @@ export interface Measurement {
   readonly subject?: string;
 }
 
-const NOTHING: Measurement = { measured: [] };
+const EMPTY_MEASUREMENT: Measurement = { measured: [] };
 
 /** Has measured what the deploy of these files is held against, once enough time has passed since. Only an agent that may query does. */
 export async function measure(run: TicketRun, material: string): Promise<Measurement> {
-  if (run.ticket.limits.looks === 0) return NOTHING;
-  const yardstick = await measuring.yardstick.executeWithOptions({ summary: 'what the deploy is held against' }, [
+  if (run.ticket.limits.looks === 0) return EMPTY_MEASUREMENT;
+  const yardstick = await measureActivities.yardstick.executeWithOptions({ summary: 'what the deploy is held against' }, [
     { material },
   ]);
-  if (!yardstick) return NOTHING;
-  await untilMeasurable(run, yardstick);
-  if (run.wish) return NOTHING;
+  if (!yardstick) return EMPTY_MEASUREMENT;
+  await waitUntilMeasurable(run, yardstick);
+  if (run.wish) return EMPTY_MEASUREMENT;
   const { objectives, subject } = yardstick;
-  const found = await Promise.all(objectives.map((objective) => measureOne(run, { ...yardstick, objective })));
+  const found = await Promise.all(objectives.map((objective) => measureObjective(run, { ...yardstick, objective })));
   const evidence = found.flatMap((one) => one.evidence ?? []);
   const { ticket } = run;
   run.change({
@@ -37,8 +37,8 @@ export async function measure(run: TicketRun, material: string): Promise<Measure
   return { measured: found.map(({ measured }) => measured), ...(subject !== undefined && { subject }) };
 }
 
-async function untilMeasurable(run: TicketRun, { until }: Yardstick): Promise<void> {
-  const waitMs = between(run.now(), until);
+async function waitUntilMeasurable(run: TicketRun, { until }: DeployCriteria): Promise<void> {
+  const waitMs = msBetween(run.now(), until);
   if (waitMs <= 0) return;
   const why = 'how the service does after the deploy';
   run.happen({ type: 'waited', why, until });
@@ -46,16 +46,16 @@ async function untilMeasurable(run: TicketRun, { until }: Yardstick): Promise<vo
   await condition(() => run.wish !== null, waitMs, { summary: `time will tell: ${why}` });
 }
 
-type OneObjective = Omit<Yardstick, 'objectives'> & Pick<MeasuredEvidence, 'objective'>;
+type ObjectiveQuery = Omit<DeployCriteria, 'objectives'> & Pick<MeasuredEvidence, 'objective'>;
 
-async function measureOne(
+async function measureObjective(
   run: TicketRun,
-  { objective, ...within }: OneObjective,
+  { objective, ...within }: ObjectiveQuery,
 ): Promise<{ readonly measured: MeasuredEvidence; readonly evidence?: Evidence }> {
   const id = run.allot();
   const { from, until, subject } = within;
-  const found = await orFailure(
-    measuring.measure.executeWithOptions({ summary: `${id}: ${inMarkdown(objective.series)}` }, [
+  const found = await catchActivityFailure(
+    measureActivities.measure.executeWithOptions({ summary: `${id}: ${escapeMarkdown(objective.series)}` }, [
       { id, objective, from, until, ...(subject !== undefined && { subject }) },
     ]),
   );

@@ -1,52 +1,52 @@
 import { condition, defineQuery, defineSignal, defineUpdate, patched, setHandler } from '@temporalio/workflow';
-import { type Amended, type Amendment, faultOfAmendment } from '../../src/domain/approval/amendment.js';
+import { type AmendmentResult, type Amendment, validateAmendment } from '../../src/domain/approval/amendment.js';
 import type { Hypothesis } from '../../src/domain/diagnosis/hypothesis.js';
-import { noteNews } from '../../src/domain/diagnosis/progress.js';
+import { resetIdleTurns } from '../../src/domain/diagnosis/progress.js';
 import { mergeViolations } from '../../src/domain/monitor/violation.js';
 import { triageSymptoms } from '../../src/domain/ticket/reopening.js';
 import type { Ticket } from '../../src/domain/ticket/ticket.js';
 import type { TimelineEvent } from '../../src/domain/ticket/trail.js';
 import {
   type Decision,
-  type Ending,
+  type StopSignal,
   type Hint,
   MESSAGES,
   QUERIES,
-  type Sighting,
+  type ViolationUpdate,
   type TicketStatus,
 } from '../contract.js';
-import { type Answers, BUSY, toApplicationFailure, noAnswers, type Refusal, takeSignal, takeUpdate } from './answers.js';
+import { type DecisionState, BUSY, toApplicationFailure, createDecisionState, type Refusal, handleDecisionSignal, handleDecisionUpdate } from './answers.js';
 import type { TicketRun, StopRequest } from './run.js';
-import { ticketStatus } from './status.js';
+import { buildTicketStatus } from './status.js';
 
 const decideUpdate = defineUpdate<string, [Decision]>(MESSAGES.decide);
 const decideSignal = defineSignal<[Decision]>(MESSAGES.decide);
-const amendUpdate = defineUpdate<Amended, [Amendment]>(MESSAGES.amend);
-const takeOverSignal = defineSignal<[Ending]>(MESSAGES.take);
+const amendUpdate = defineUpdate<AmendmentResult, [Amendment]>(MESSAGES.amend);
+const takeOverSignal = defineSignal<[StopSignal]>(MESSAGES.take);
 const hintSignal = defineSignal<[Hint]>(MESSAGES.hint);
-const abortSignal = defineSignal<[Ending]>(MESSAGES.abort);
-const closeSignal = defineSignal<[Ending]>(MESSAGES.close);
-const sightingSignal = defineSignal<[Sighting]>(MESSAGES.sighting);
+const abortSignal = defineSignal<[StopSignal]>(MESSAGES.abort);
+const closeSignal = defineSignal<[StopSignal]>(MESSAGES.close);
+const violationUpdateSignal = defineSignal<[ViolationUpdate]>(MESSAGES.sighting);
 const statusQuery = defineQuery<TicketStatus>(QUERIES.status);
-const boardQuery = defineQuery<readonly Hypothesis[]>(QUERIES.board);
+const hypothesesQuery = defineQuery<readonly Hypothesis[]>(QUERIES.board);
 const ticketQuery = defineQuery<Ticket>(QUERIES.ticket);
 const timelineQuery = defineQuery<readonly TimelineEvent[], [number?]>(QUERIES.trail);
 
 /** An amendment that is being looked at. */
-export interface Amending {
+export interface PendingAmendment {
   readonly asked: Amendment;
   /** `false`: an older version took it, and such amendments counted as they came. */
   readonly isWeighed: boolean;
   /** By the person whom it names; absent: it is not weighed yet, or an older version took it. */
   signed?: boolean;
   /** What the kernel said of it, or why it does not count. */
-  answer: Amended | Refusal | null;
+  answer: AmendmentResult | Refusal | null;
 }
 
 /** Answers to proposals as they arrive; the main loop takes them from here. */
-export interface Inbox extends Answers {
+export interface Inbox extends DecisionState {
   /** Other steps for the pending proposal; `answer` is what the kernel said of them. */
-  amendment: Amending | null;
+  amendment: PendingAmendment | null;
   hinted: boolean;
 }
 
@@ -54,32 +54,32 @@ export interface Inbox extends Answers {
  * Handlers only change state; the main loop acts. They are set before the first await, because messages that arrived
  * early run at once.
  */
-export function listen(run: TicketRun): Inbox {
-  const inbox: Inbox = { ...noAnswers(), amendment: null, hinted: false };
+export function registerHandlers(run: TicketRun): Inbox {
+  const inbox: Inbox = { ...createDecisionState(), amendment: null, hinted: false };
 
-  const arrived = (decision: Decision) => ({ decision, whyStale: () => whyStale(run, inbox, decision) });
-  setHandler(decideUpdate, (decision) => takeUpdate(run, inbox, arrived(decision)), {
-    validator: (decision) => refuseUnlessPending(run, inbox, decision),
+  const arrived = (decision: Decision) => ({ decision, whyStale: () => checkDecisionStale(run, inbox, decision) });
+  setHandler(decideUpdate, (decision) => handleDecisionUpdate(run, inbox, arrived(decision)), {
+    validator: (decision) => validateDecision(run, inbox, decision),
     description: 'Answer the pending proposal.',
   });
-  setHandler(decideSignal, (decision) => takeSignal(run, inbox, arrived(decision)), {
+  setHandler(decideSignal, (decision) => handleDecisionSignal(run, inbox, arrived(decision)), {
     description: 'The same for tools that can only signal; stale unless it names the pending proposal.',
   });
-  setHandler(amendUpdate, (asked) => takeAmendment(run, inbox, asked), {
+  setHandler(amendUpdate, (asked) => handleAmendment(run, inbox, asked), {
     validator: (asked) => refuseUnlessAmendable(run, inbox, asked),
     description: 'Answer the pending proposal with other steps; they are judged from scratch.',
   });
-  setHandler(hintSignal, (hint) => takeHint(run, inbox, hint), { description: 'Tell the reasoner something.' });
-  setHandler(abortSignal, (ending) => takeAbort(run, ending), {
+  setHandler(hintSignal, (hint) => handleHint(run, inbox, hint), { description: 'Tell the reasoner something.' });
+  setHandler(abortSignal, (ending) => handleAbort(run, ending), {
     description: 'Stop; a running step is let to end unless kill is set.',
   });
   setHandler(closeSignal, (ending) => setStopRequest(run, { kind: 'close', ...ending }), { description: 'End at rest.' });
-  setHandler(takeOverSignal, (ending) => takeOver(run, inbox, ending), {
+  setHandler(takeOverSignal, (ending) => handleTakeOver(run, inbox, ending), {
     description: 'A person takes it over; a hint of the same person gives it back.',
   });
-  setHandler(sightingSignal, (sighting) => takeSighting(run, sighting));
-  setHandler(statusQuery, () => ticketStatus(run), { description: 'Phase, belief, what is awaited.' });
-  setHandler(boardQuery, () => run.ticket.board, { description: 'All hypotheses with their evidence.' });
+  setHandler(violationUpdateSignal, (sighting) => handleViolationUpdate(run, sighting));
+  setHandler(statusQuery, () => buildTicketStatus(run), { description: 'Phase, belief, what is awaited.' });
+  setHandler(hypothesesQuery, () => run.ticket.board, { description: 'All hypotheses with their evidence.' });
   setHandler(ticketQuery, () => run.ticket, { description: 'All that it remembers, for an export.' });
   setHandler(timelineQuery, (after = 0) => run.ticket.trail.events.filter((event) => event.seq > after), {
     description: 'Everything that happened; argument: only events after this number.',
@@ -88,19 +88,19 @@ export function listen(run: TicketRun): Inbox {
 }
 
 /** Synchronous and free of authority: only what is pending and the shape. */
-function refuseUnlessPending(run: TicketRun, inbox: Inbox, decision: Decision): void {
-  const reason = whyStale(run, inbox, decision);
+function validateDecision(run: TicketRun, inbox: Inbox, decision: Decision): void {
+  const reason = checkDecisionStale(run, inbox, decision);
   if (reason) throw toApplicationFailure(reason);
 }
 
-function whyStale(run: TicketRun, inbox: Inbox, decision: Decision): Refusal | null {
-  if (!isDecision(decision)) return { code: 'MEDIC_DECIDE_SHAPE', message: SHAPE };
+function checkDecisionStale(run: TicketRun, inbox: Inbox, decision: Decision): Refusal | null {
+  if (!isDecision(decision)) return { code: 'MEDIC_DECIDE_SHAPE', message: DECISION_SHAPE_ERROR };
   if (inbox.amendment) return { code: 'MEDIC_DECIDE_STALE', message: 'an amendment is being judged' };
-  return whyNotPending(run, decision);
+  return checkProposalPending(run, decision);
 }
 
 /** Does an answer name what waits for one? */
-function whyNotPending(run: TicketRun, decision: Pick<Decision, 'proposal' | 'basisHash'>): Refusal | null {
+function checkProposalPending(run: TicketRun, decision: Pick<Decision, 'proposal' | 'basisHash'>): Refusal | null {
   const { pending, phase } = run.ticket;
   if (!pending || phase !== 'awaiting-approval' || run.wish)
     return { code: 'MEDIC_DECIDE_NOTHING_PENDING', message: `nothing waits for an answer (phase ${phase})` };
@@ -117,7 +117,7 @@ function whyNotPending(run: TicketRun, decision: Pick<Decision, 'proposal' | 'ba
   return null;
 }
 
-const SHAPE = 'need {proposal, answer: approve|deny, by, note, basisHash}, and expiresAt and signature if it is signed';
+const DECISION_SHAPE_ERROR = 'need {proposal, answer: approve|deny, by, note, basisHash}, and expiresAt and signature if it is signed';
 
 const isDecision = (d: Decision | undefined | null): boolean =>
   typeof d === 'object' &&
@@ -128,13 +128,13 @@ const isDecision = (d: Decision | undefined | null): boolean =>
 
 function refuseUnlessAmendable(run: TicketRun, inbox: Inbox, asked: Amendment): void {
   const busy = inbox.decision ?? inbox.amendment;
-  const fault = faultOfAmendment(asked) ?? (busy ? BUSY : whyNotPending(run, asked));
+  const fault = validateAmendment(asked) ?? (busy ? BUSY : checkProposalPending(run, asked));
   if (fault) throw toApplicationFailure(fault);
 }
 
 /** Ends when the main loop has had it judged, so that the person hears at once whether it stands. */
-async function takeAmendment(run: TicketRun, inbox: Inbox, asked: Amendment): Promise<Amended> {
-  const mine: Amending = { asked, isWeighed: patched('amendments-are-weighed'), answer: null };
+async function handleAmendment(run: TicketRun, inbox: Inbox, asked: Amendment): Promise<AmendmentResult> {
+  const mine: PendingAmendment = { asked, isWeighed: patched('amendments-are-weighed'), answer: null };
   inbox.amendment = mine;
   const isUnderWay = () => run.ticket.phase === 'awaiting-approval' || run.ticket.phase === 'proposing';
   await condition(() => mine.answer !== null || !isUnderWay());
@@ -143,15 +143,15 @@ async function takeAmendment(run: TicketRun, inbox: Inbox, asked: Amendment): Pr
 }
 
 /** Five hints a minute from one sender are read; more are dropped, so that a loop cannot fill the history. */
-const HINTS_PER_MINUTE = 5;
+const MAX_HINTS_PER_MINUTE = 5;
 
-function takeHint(run: TicketRun, inbox: Inbox, hint: Hint): void {
+function handleHint(run: TicketRun, inbox: Inbox, hint: Hint): void {
   const at = run.now();
   const minuteAgo = Date.parse(at) - 60_000;
   const recent = run.ticket.hints.filter((h) => h.by === hint.by && Date.parse(h.at) > minuteAgo);
-  if (recent.length >= HINTS_PER_MINUTE) return;
+  if (recent.length >= MAX_HINTS_PER_MINUTE) return;
   const { hints, progress } = run.ticket;
-  run.change({ hints: [...hints, { by: hint.by, text: hint.text, at }].slice(-20), progress: noteNews(progress) });
+  run.change({ hints: [...hints, { by: hint.by, text: hint.text, at }].slice(-20), progress: resetIdleTurns(progress) });
   run.happen({ type: 'hint', by: hint.by, text: hint.text });
   // Of a taken ticket only a hint of the person who has it is more than a note: it gives the ticket back.
   const owner = run.wish?.kind === 'take' ? run.wish : run.ticket.taken;
@@ -159,30 +159,30 @@ function takeHint(run: TicketRun, inbox: Inbox, hint: Hint): void {
 }
 
 /** Versions that knew no `kill` ended a running command on every abort. */
-function takeAbort(run: TicketRun, ending: Ending): void {
+function handleAbort(run: TicketRun, ending: StopSignal): void {
   const kills = ending.kill === true || !patched('abort-lets-a-step-end');
   setStopRequest(run, { ...ending, kind: 'abort', kill: kills, ...(kills ? {} : { stopsPlan: true }) });
 }
 
 /** A hint from before it is no giving back. */
-function takeOver(run: TicketRun, inbox: Inbox, { by, reason }: Ending): void {
+function handleTakeOver(run: TicketRun, inbox: Inbox, { by, reason }: StopSignal): void {
   inbox.hinted = false;
   setStopRequest(run, { kind: 'take', stopsPlan: true, by, reason });
 }
 
 /** What stops more replaces what stops less; a command that runs is interrupted only by an abort that says so. */
 function setStopRequest(run: TicketRun, wish: StopRequest): void {
-  if (run.wish && rank(run.wish) >= rank(wish)) return;
+  if (run.wish && getStopPriority(run.wish) >= getStopPriority(wish)) return;
   run.wish = wish;
   if (wish.kind === 'close') return;
   const takesBack = wish.undo && run.ticket.phase === 'undoing';
   if (wish.kill || !(run.isActing || takesBack)) run.interrupt();
 }
 
-const rank = ({ kind, kill, undo }: StopRequest): number =>
+const getStopPriority = ({ kind, kill, undo }: StopRequest): number =>
   kind === 'abort' ? 3 + (kill ? 1 : 0) - (undo ? 1 : 0) : ['take', 'close'].indexOf(kind);
 
-function takeSighting(run: TicketRun, { at, added, cleared }: Sighting): void {
+function handleViolationUpdate(run: TicketRun, { at, added, cleared }: ViolationUpdate): void {
   const gone = new Set(cleared.map((v) => v.fingerprint));
   const kept = run.ticket.violations.filter((v) => !gone.has(v.fingerprint));
   const isTriaged = run.openPhase !== null && patched('worse-symptoms-reopen');

@@ -1,5 +1,5 @@
 import { upsertSearchAttributes } from '@temporalio/workflow';
-import { refreshBrief } from '../../src/domain/render/report.js';
+import { refreshHandoffSummary } from '../../src/domain/render/report.js';
 import type { Limits } from '../../src/domain/ticket/limits.js';
 import type { NoticeKind } from '../../src/domain/ticket/notification.js';
 import { discardDiagnosis, getNewSymptoms, hasNewSymptoms } from '../../src/domain/ticket/reopening.js';
@@ -7,7 +7,7 @@ import type { Ticket } from '../../src/domain/ticket/ticket.js';
 import { bookkeepingActivities } from '../activity-options.js';
 import { ATTRIBUTES } from '../ticket-start.js';
 import { dropProposal } from './pending.js';
-import { recall } from './recall.js';
+import { recallPastIncidents } from './recall.js';
 import type { TicketRun } from './run.js';
 
 /** Checks whether a ticket has new symptoms and is at a point where its diagnosis can be discarded. */
@@ -28,7 +28,7 @@ export async function reopen(run: TicketRun, allowance: Limits): Promise<void> {
   run.change(discardDiagnosis(run.ticket, run.now(), allowance));
   upsertSearchAttributes([{ key: ATTRIBUTES.cause, value: null }]);
   if (taken || (flapping && turn === 0)) {
-    run.change({ brief: refreshBrief(run.ticket) });
+    run.change({ brief: refreshHandoffSummary(run.ticket) });
     run.show(change);
     const owner = taken ? `${taken.by} has taken this ticket` : 'This node has had too many tickets';
     return notify(run, 'escalated', `has a ${change}\n\n${owner}, so Medic does not investigate or act.`);
@@ -36,7 +36,7 @@ export async function reopen(run: TicketRun, allowance: Limits): Promise<void> {
   run.change({ brief: null });
   run.move('reopened', change);
   await notify(run, 'filed', `reopened for a ${change}`);
-  await recall(run);
+  await recallPastIncidents(run);
 }
 
 /**

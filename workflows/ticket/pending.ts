@@ -1,11 +1,11 @@
 import type { PastProposal } from '../../src/domain/diagnosis/digest.js';
-import { noteFailedProposal, noteNews } from '../../src/domain/diagnosis/progress.js';
-import { afterRan } from '../../src/domain/ticket/rest-of-plan.js';
-import type { Pending } from '../../src/domain/ticket/ticket.js';
+import { trackFailedProposal, resetIdleTurns } from '../../src/domain/diagnosis/progress.js';
+import { prependStepsRun } from '../../src/domain/ticket/rest-of-plan.js';
+import type { PendingProposal } from '../../src/domain/ticket/ticket.js';
 import type { TicketRun } from './run.js';
 
 /** Writes what became of the pending proposal into the list of past ones. */
-export function noteProposal(run: TicketRun, part: Partial<PastProposal>): void {
+export function updateProposalRecord(run: TicketRun, part: Partial<PastProposal>): void {
   const number = run.ticket.pending?.proposal.number;
   run.change({ proposals: run.ticket.proposals.map((p) => (p.number === number ? { ...p, ...part } : p)) });
 }
@@ -14,18 +14,18 @@ export function noteProposal(run: TicketRun, part: Partial<PastProposal>): void 
 export function dropProposal(run: TicketRun, part: Pick<PastProposal, 'end' | 'note'>): void {
   const { pending } = run.ticket;
   const isCutShort = pending !== null && part.end !== 'ran';
-  noteProposal(run, { ...part, note: isCutShort ? afterRan(pending, [part.note]).join('; ') : part.note });
+  updateProposalRecord(run, { ...part, note: isCutShort ? prependStepsRun(pending, [part.note]).join('; ') : part.note });
   run.change({ pending: null });
-  if (pending) run.account(part.end === 'ran' ? noteNews(run.ticket.progress) : cameToNothing(run, pending, part));
+  if (pending) run.account(part.end === 'ran' ? resetIdleTurns(run.ticket.progress) : recordFailedProposal(run, pending, part));
 }
 
 /** Notes hold ages and keys; how it ended, and the code of a refusal, are what can be the same again. */
-function cameToNothing(
+function recordFailedProposal(
   run: TicketRun,
-  { proposal, drafts, ruling }: Pending,
+  { proposal, drafts, ruling }: PendingProposal,
   part: Pick<PastProposal, 'end' | 'note'>,
 ) {
   const why = part.end === 'returned' ? part.note : [part.end, ruling?.code ?? ''].join(' ').trim();
   const { title, cause } = proposal;
-  return noteFailedProposal(run.ticket.progress, { title, cause, steps: drafts }, why);
+  return trackFailedProposal(run.ticket.progress, { title, cause, steps: drafts }, why);
 }

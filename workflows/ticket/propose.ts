@@ -1,12 +1,12 @@
 import { patched, uuid4 } from '@temporalio/workflow';
-import { whatIsMissing } from '../../src/domain/approval/judgement.js';
+import { listMissingJustification } from '../../src/domain/approval/judgement.js';
 import type { Proposal, ProposalDraft } from '../../src/domain/approval/proposal.js';
-import { causeName } from '../../src/domain/diagnosis/cause.js';
+import { formatCause } from '../../src/domain/diagnosis/cause.js';
 import type { PastProposal } from '../../src/domain/diagnosis/digest.js';
-import { noteFailedProposal } from '../../src/domain/diagnosis/progress.js';
+import { trackFailedProposal } from '../../src/domain/diagnosis/progress.js';
 import { hypothesisId, proposalId } from '../../src/domain/ids.js';
-import { inMarkdown } from '../../src/domain/text/markdown.js';
-import { selectPolicyActivities, orFailure } from '../activity-options.js';
+import { escapeMarkdown } from '../../src/domain/text/markdown.js';
+import { selectPolicyActivities, catchActivityFailure } from '../activity-options.js';
 import { listUpstreamObjections } from './judge.js';
 import type { TicketRun } from './run.js';
 
@@ -14,9 +14,9 @@ import type { TicketRun } from './run.js';
 export async function draftProposal(run: TicketRun, draft: ProposalDraft): Promise<void> {
   run.move('proposed', draft.title);
   const { ticket } = run;
-  const missing = whatIsMissing(draft, ticket);
-  if (missing.length > 0) return returnDraft(run, draft, { missing, also: await alsoAgainst(run, draft) });
-  const proposal = numbered(run, draft);
+  const missing = listMissingJustification(draft, ticket);
+  if (missing.length > 0) return returnDraft(run, draft, { missing, also: await listStepObjections(run, draft) });
+  const proposal = buildNumberedProposal(run, draft);
   const { number } = proposal;
   const past: PastProposal = { number, title: draft.title, cause: draft.cause, ruling: null, end: null, note: '' };
   run.change({
@@ -35,10 +35,10 @@ export async function draftProposal(run: TicketRun, draft: ProposalDraft): Promi
   });
 }
 
-function numbered(run: TicketRun, draft: ProposalDraft): Proposal {
+function buildNumberedProposal(run: TicketRun, draft: ProposalDraft): Proposal {
   const { ticket } = run;
   const { title, cause, evidence, test, alternative, effect, risk } = draft;
-  const { id: hypothesis } = ticket.board.find((h) => causeName(h.cause) === causeName(cause)) ?? {
+  const { id: hypothesis } = ticket.board.find((h) => formatCause(h.cause) === formatCause(cause)) ?? {
     id: hypothesisId(0),
   };
   return {
@@ -47,28 +47,28 @@ function numbered(run: TicketRun, draft: ProposalDraft): Proposal {
   };
 }
 
-interface Returned {
+interface DraftObjections {
   readonly missing: readonly string[];
   /** May hold ages and counts, so it does not tell a repeat. */
   readonly also: readonly string[];
 }
 
-function returnDraft(run: TicketRun, draft: ProposalDraft, { missing, also }: Returned): void {
+function returnDraft(run: TicketRun, draft: ProposalDraft, { missing, also }: DraftObjections): void {
   const all = [...missing, ...also];
   run.happen({ type: 'returned', missing: all });
   run.object('proposal', ...all);
-  run.account(noteFailedProposal(run.ticket.progress, draft, missing.join('; ')));
+  run.account(trackFailedProposal(run.ticket.progress, draft, missing.join('; ')));
   run.move('notFounded', all.join('; '));
 }
 
 /** What would be said of its steps once it is founded: better now than after another turn. */
-async function alsoAgainst(run: TicketRun, draft: ProposalDraft): Promise<readonly string[]> {
+async function listStepObjections(run: TicketRun, draft: ProposalDraft): Promise<readonly string[]> {
   if (draft.steps.length === 0 || !patched('all-objections-at-once')) return [];
   const { id: ticket, agent, phase } = run.ticket;
-  const proposal = numbered(run, draft);
-  const judged = await orFailure(
+  const proposal = buildNumberedProposal(run, draft);
+  const judged = await catchActivityFailure(
     selectPolicyActivities(draft.steps).judge.executeWithOptions(
-      { summary: `what else speaks against: ${inMarkdown(proposal.title)}` },
+      { summary: `what else speaks against: ${escapeMarkdown(proposal.title)}` },
       [{ ticket, ...run.place, agent, phase, proposal, drafts: draft.steps }],
     ),
   );

@@ -1,26 +1,26 @@
 import { patched } from '@temporalio/workflow';
-import { type Drafted, knowsNothing, NOTHING_KNOWN } from '../../src/domain/diagnosis/memory.js';
-import { orFailure, remembering } from '../activity-options.js';
+import { type PostMortemDraftResult, isKnowledgeEmpty, EMPTY_KNOWLEDGE } from '../../src/domain/diagnosis/memory.js';
+import { catchActivityFailure, memoryActivities } from '../activity-options.js';
 import type { TicketRun } from './run.js';
 
 /** Looks up what earlier incidents and runbooks tell of this one. A folder that cannot be read holds no ticket up. */
-export async function recall(run: TicketRun): Promise<void> {
+export async function recallPastIncidents(run: TicketRun): Promise<void> {
   if (!patched('remembers')) return;
   const { id: ticket, violations } = run.ticket;
-  const memory = await orFailure(
-    remembering.recall.executeWithOptions({ summary: 'what is known of this' }, [{ ticket, violations }]),
+  const memory = await catchActivityFailure(
+    memoryActivities.recall.executeWithOptions({ summary: 'what is known of this' }, [{ ticket, violations }]),
   );
-  if (typeof memory === 'string') return run.happen({ type: 'recalled', memory: NOTHING_KNOWN, failure: memory });
-  if (knowsNothing(memory)) return;
+  if (typeof memory === 'string') return run.happen({ type: 'recalled', memory: EMPTY_KNOWLEDGE, failure: memory });
+  if (isKnowledgeEmpty(memory)) return;
   run.change({ memory });
   run.happen({ type: 'recalled', memory });
 }
 
 /** Drafts the post-mortem of a ticket that ended; a person edits it, and the next ticket reads it. */
-export async function learn(run: TicketRun): Promise<void> {
+export async function draftTicketPostMortem(run: TicketRun): Promise<void> {
   if (!patched('learns')) return;
-  const drafted = await orFailure<Drafted>(
-    remembering.learn.executeWithOptions({ summary: 'draft the post-mortem' }, [{ ticket: run.ticket }]),
+  const drafted = await catchActivityFailure<PostMortemDraftResult>(
+    memoryActivities.learn.executeWithOptions({ summary: 'draft the post-mortem' }, [{ ticket: run.ticket }]),
   );
   if (typeof drafted === 'string') run.happen({ type: 'drafted', file: null, note: `no post-mortem: ${drafted}` });
   else if (drafted.file !== null || drafted.note !== '') run.happen({ type: 'drafted', ...drafted });

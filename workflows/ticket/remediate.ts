@@ -1,18 +1,18 @@
 import { CancellationScope, patched, uuid4 } from '@temporalio/workflow';
 import { proposalId } from '../../src/domain/ids.js';
-import { afterRan, getRemainingPlan } from '../../src/domain/ticket/rest-of-plan.js';
-import { noteApplied } from '../../src/domain/ticket/undo.js';
+import { prependStepsRun, getRemainingPlan } from '../../src/domain/ticket/rest-of-plan.js';
+import { recordAppliedStep } from '../../src/domain/ticket/undo.js';
 import type { StepRef } from '../activity-contract.js';
 import { bookkeepingActivities } from '../activity-options.js';
-import { checkActLimit } from './act-limit.js';
-import type { StepEnd } from './act-once.js';
+import { checkActionLimit } from './act-limit.js';
+import type { StepResult } from './act-once.js';
 import { escalate } from './escalate.js';
 import { dropProposal } from './pending.js';
 import type { TicketRun, StopRequest } from './run.js';
 import { runStep } from './run-step.js';
 
 /** A plan whose facts keep changing under it is a person's. */
-const MAX_REJUDGED = 5;
+const MAX_REEVALUATIONS = 5;
 
 /**
  * Runs the permitted plan step by step: gate, then act, once. An outcome that is not known for certain is never
@@ -21,45 +21,45 @@ const MAX_REJUDGED = 5;
 export async function remediate(run: TicketRun): Promise<void> {
   const { pending } = run.ticket;
   if (!pending) return run.move('notRun', 'nothing is pending');
-  const overLimit = checkActLimit(run, pending.proposal.steps);
+  const overLimit = checkActionLimit(run, pending.proposal.steps);
   if (overLimit !== null) {
     dropProposal(run, { end: 'not-run', note: 'over the limit of acts' });
     return escalate(run, overLimit);
   }
   for (const [index, step] of pending.proposal.steps.entries()) {
-    if (run.wish?.stopsPlan) return stopPlan(run, index, stoppedBy(run.wish, index + 1, pending.proposal.steps.length));
+    if (run.wish?.stopsPlan) return stopPlan(run, index, buildStoppedResult(run.wish, index + 1, pending.proposal.steps.length));
     const number = index + 1;
     const end = await runStep(run, pending, { step, number, earlier: pending.proposal.steps.slice(0, index) });
     if (end.kind !== 'applied') return stopPlan(run, index, end);
-    run.change(noteApplied(run.ticket, { permit: pending, step, number, at: run.now() }));
+    run.change(recordAppliedStep(run.ticket, { permit: pending, step, number, at: run.now() }));
   }
-  await release(run);
+  await releaseTicketLease(run);
   dropProposal(run, { end: 'ran', note: '' });
   if (pending.proposal.steps.every(({ isCheck }) => isCheck)) return run.move('answered', 'it only asked');
   run.move('acted', `${pending.proposal.steps.length} of ${pending.proposal.steps.length} steps ran`);
 }
 
-const stoppedBy = ({ kind, by }: StopRequest, next: number, of: number): StepEnd & { kind: 'not-run' } => ({
+const buildStoppedResult = ({ kind, by }: StopRequest, next: number, of: number): StepResult & { kind: 'not-run' } => ({
   kind: 'not-run',
   reason: `${kind} by ${by} before step ${next} of ${of}`,
 });
 
 /** `done` steps ran. What is left is judged anew when the facts changed, else the plan is over. */
-async function stopPlan(run: TicketRun, done: number, end: Exclude<StepEnd, { kind: 'applied' }>): Promise<void> {
-  await release(run, 'unused' in end ? end.unused : undefined);
+async function stopPlan(run: TicketRun, done: number, end: Exclude<StepResult, { kind: 'applied' }>): Promise<void> {
+  await releaseTicketLease(run, 'unused' in end ? end.unused : undefined);
   const pending = run.ticket.pending && getRemainingPlan(run.ticket.pending, { done, id: proposalId(uuid4()) });
   run.change({ pending });
-  if (end.kind === 'changed' && pending && pending.rejudged < MAX_REJUDGED) {
+  if (end.kind === 'changed' && pending && pending.rejudged < MAX_REEVALUATIONS) {
     run.change({
       pending: {
         ...{ ...pending, rejudged: pending.rejudged + 1 },
-        ...{ approvedBy: null, approvals: [], changes: afterRan(pending, end.changes) },
+        ...{ approvedBy: null, approvals: [], changes: prependStepsRun(pending, end.changes) },
       },
     });
-    return run.move('basisChanged', afterRan(pending, [end.reason]).join('; '));
+    return run.move('basisChanged', prependStepsRun(pending, [end.reason]).join('; '));
   }
   dropProposal(run, { end: 'not-run', note: end.reason });
-  if (end.kind === 'not-run' && !run.wish && isHalfDone(run, done) && patched('half-a-plan-is-taken-back'))
+  if (end.kind === 'not-run' && !run.wish && isPartiallyApplied(run, done) && patched('half-a-plan-is-taken-back'))
     return run.move('interrupted', `the plan stopped after ${done} of its steps: ${end.reason}`);
   if (end.kind === 'shut' || end.kind === 'changed') return escalate(run, end.reason);
   run.object('proposal', end.reason);
@@ -67,11 +67,11 @@ async function stopPlan(run: TicketRun, done: number, end: Exclude<StepEnd, { ki
 }
 
 /** Whoever approved a plan approved the whole of it. */
-const isHalfDone = ({ ticket: { applied } }: TicketRun, done: number): boolean =>
+const isPartiallyApplied = ({ ticket: { applied } }: TicketRun, done: number): boolean =>
   applied.slice(applied.length - done).some(({ inverse }) => inverse.kind !== 'none');
 
 /** Nobody keeps the right to act while nothing runs. */
-export const release = (run: TicketRun, unused?: StepRef): Promise<void> =>
+export const releaseTicketLease = (run: TicketRun, unused?: StepRef): Promise<void> =>
   CancellationScope.nonCancellable(() =>
     bookkeepingActivities.release.executeWithOptions({ summary: 'give the lease back' }, [
       { ticket: run.ticket.id, ...run.place, unused },

@@ -1,10 +1,10 @@
 import type { AgentReport, Remedy } from '../../src/domain/agents/agent-report.js';
-import { updateBoard } from '../../src/domain/diagnosis/board.js';
+import { updateHypotheses } from '../../src/domain/diagnosis/board.js';
 import type { Cause } from '../../src/domain/diagnosis/cause.js';
 import { describeCall } from '../../src/domain/diagnosis/query.js';
 import type { EvidenceId } from '../../src/domain/ids.js';
-import type { Examined, PlaybookFound } from '../activity-contract.js';
-import { choosing } from '../activity-options.js';
+import type { ExaminationResult, PlaybookMatch } from '../activity-contract.js';
+import { playbookActivities } from '../activity-options.js';
 import { dropProposal } from './pending.js';
 import { draftProposal } from './propose.js';
 import type { TicketRun } from './run.js';
@@ -16,47 +16,47 @@ import { verify } from './verify.js';
  *
  * @returns whether there is one
  */
-export async function proposeRemedy(run: TicketRun, found: Examined, subject: string | undefined): Promise<boolean> {
+export async function proposeRemedy(run: TicketRun, found: ExaminationResult, subject: string | undefined): Promise<boolean> {
   const { remedy, summary } = found.report;
   if (!remedy || subject === undefined || !run.ticket.errand) return false;
   const { agent, errand } = run.ticket;
-  const playbook = await choosing.playbookFor.executeWithOptions({ summary: `a playbook for ${remedy.cause.class}` }, [
+  const playbook = await playbookActivities.playbookFor.executeWithOptions({ summary: `a playbook for ${remedy.cause.class}` }, [
     { subject, agent, cause: remedy.cause },
   ]);
   if (!playbook) return false;
   run.change({ errand: { ...errand, actsOn: { subject, proof: playbook.proof } } });
-  const grounds = [found.evidence.id, ...measuredIn(run)];
-  believe(run, { cause: remedy.cause, because: summary, grounds });
+  const grounds = [found.evidence.id, ...listMeasurementEvidence(run)];
+  recordSupportedCause(run, { cause: remedy.cause, because: summary, grounds });
   await draftProposal(run, buildPlaybookDraft(playbook, { cause: remedy.cause, grounds }));
   return true;
 }
 
-const measuredIn = ({ ticket }: TicketRun): readonly EvidenceId[] =>
+const listMeasurementEvidence = ({ ticket }: TicketRun): readonly EvidenceId[] =>
   ticket.evidence.flatMap(({ id, call }) => (call?.kind === 'http' ? [id] : []));
 
-interface Grounds {
+interface CauseWithEvidence {
   readonly cause: Cause;
   readonly grounds: readonly EvidenceId[];
 }
 
 /** What was there before cannot be the fault of the deploy: the tools have told the two apart. */
-const BEFORE: Cause = { class: 'other', target: 'before' };
+const PREEXISTING_CAUSE: Cause = { class: 'other', target: 'before' };
 
-function believe(run: TicketRun, { cause, because, grounds }: Grounds & { readonly because: string }): void {
+function recordSupportedCause(run: TicketRun, { cause, because, grounds }: CauseWithEvidence & { readonly because: string }): void {
   const { board, evidence, turn } = run.ticket;
   const blamed = { cause, claim: because, status: 'supported', confidence: 0.9, for: grounds, against: [], because };
-  const other = { ...blamed, cause: BEFORE, claim: 'it was so before', status: 'refuted', confidence: 0.05 };
+  const other = { ...blamed, cause: PREEXISTING_CAUSE, claim: 'it was so before', status: 'refuted', confidence: 0.05 };
   const updates = [blamed, { ...other, for: [], against: grounds }] as const;
   const known = new Set(evidence.map(({ id }) => id));
-  run.change({ board: updateBoard(board, updates as Parameters<typeof updateBoard>[1], { turn, known }).board });
+  run.change({ board: updateHypotheses(board, updates as Parameters<typeof updateHypotheses>[1], { turn, known }).board });
 }
 
-function buildPlaybookDraft({ name, title, effect, risk, wouldHaveRefuted }: PlaybookFound, { cause, grounds }: Grounds) {
+function buildPlaybookDraft({ name, title, effect, risk, wouldHaveRefuted }: PlaybookMatch, { cause, grounds }: CauseWithEvidence) {
   const [evidence] = grounds as [EvidenceId];
   return {
     ...{ title: `${title} (playbook ${name}) on ${cause.target}`, cause, evidence: grounds, effect, risk },
     test: { evidence, wouldHaveRefuted },
-    alternative: { cause: BEFORE, why: 'it was measured before and after' },
+    alternative: { cause: PREEXISTING_CAUSE, why: 'it was measured before and after' },
     steps: [{ kind: 'action', action: name, target: cause.target } as const],
   };
 }
@@ -69,22 +69,22 @@ export function recordManualRemedy(run: TicketRun): void {
   const words = steps.map(({ call }) => `\`${describeCall(call)}\``).join(', then ');
   const reason = pending.ruling?.reason ?? 'policy did not decide';
   dropProposal(run, { end: 'not-run', note: reason });
-  noteRemedy(run, `would run ${words} to ${title}, but ${reason}`);
+  recordRemedyOutcome(run, `would run ${words} to ${title}, but ${reason}`);
 }
 
 /** The proof of a repair, as of any. */
 export async function verifyRemedy(run: TicketRun): Promise<void> {
   await verify(run);
-  if (run.ticket.phase === 'resolved') noteRemedy(run, 'done, and proven');
+  if (run.ticket.phase === 'resolved') recordRemedyOutcome(run, 'done, and proven');
 }
 
 /** Beside the step of the plan that it carries out. */
-export function noteRemedy(run: TicketRun, words: string): void {
+export function recordRemedyOutcome(run: TicketRun, words: string): void {
   const { report } = run.ticket;
-  if (report?.remedy) run.change({ report: noted(report, report.remedy, words) });
+  if (report?.remedy) run.change({ report: annotatePlanStep(report, report.remedy, words) });
 }
 
-const noted = (report: AgentReport, { step }: Remedy, words: string): AgentReport => ({
+const annotatePlanStep = (report: AgentReport, { step }: Remedy, words: string): AgentReport => ({
   ...report,
   plan: report.plan.map((each, at) => (at === step ? `${each}: ${words}` : each)),
 });

@@ -1,18 +1,18 @@
 import { condition } from '@temporalio/workflow';
 import type { Step } from '../../src/domain/approval/proposal.js';
 import type { Lease } from '../../src/domain/dispatch/desk.js';
-import { between } from '../../src/domain/ids.js';
-import { inMarkdown } from '../../src/domain/text/markdown.js';
-import type { Permit } from '../../src/domain/ticket/ticket.js';
+import { msBetween } from '../../src/domain/ids.js';
+import { escapeMarkdown } from '../../src/domain/text/markdown.js';
+import type { StepAuthorization } from '../../src/domain/ticket/ticket.js';
 import type { StepRef } from '../activity-contract.js';
 import { bookkeepingActivities } from '../activity-options.js';
-import { isNewAct } from './act-limit.js';
-import { type AtStep, actOnce, type StepEnd } from './act-once.js';
+import { isNewAction } from './act-limit.js';
+import { type StepContext, executeStepOnce, type StepResult } from './act-once.js';
 import { createSymptomNotifier } from './new-symptoms.js';
 import type { TicketRun } from './run.js';
 
 /** A step whose turn it is. */
-export interface DueStep extends Pick<AtStep, 'step' | 'undoes'> {
+export interface DueStep extends Pick<StepContext, 'step' | 'undoes'> {
   /** Its place in the plan, from 1. */
   readonly number: number;
   /** The steps before it in its plan. Omitted for a rollback, where each step is an act. */
@@ -20,7 +20,7 @@ export interface DueStep extends Pick<AtStep, 'step' | 'undoes'> {
 }
 
 /** Gate and act for one step, under what the plan was permitted by. */
-export async function runStep(run: TicketRun, permit: Permit, due: DueStep): Promise<StepEnd> {
+export async function runStep(run: TicketRun, permit: StepAuthorization, due: DueStep): Promise<StepResult> {
   const { step, number, undoes, earlier = [] } = due;
   const attempt = undoes ? 'undo' : 1;
   const ref: StepRef = {
@@ -30,19 +30,19 @@ export async function runStep(run: TicketRun, permit: Permit, due: DueStep): Pro
     step: number,
     try: attempt,
   };
-  const at: AtStep = { permit, ref, step, undoes };
-  const gate = await passGate(run, at);
+  const at: StepContext = { permit, ref, step, undoes };
+  const gate = await acquireLease(run, at);
   if ('kind' in gate) return gate;
   const { firstActAt, lastActAt, spent } = run.ticket;
   if (!step.isCheck)
     run.change({
       firstActAt: firstActAt ?? run.now(),
       lastActAt: run.now(),
-      spent: { ...spent, acts: spent.acts + Number(isNewAct(step, earlier)) },
+      spent: { ...spent, acts: spent.acts + Number(isNewAction(step, earlier)) },
     });
   run.isActing = true;
   try {
-    const end = await actOnce(run, at, gate);
+    const end = await executeStepOnce(run, at, gate);
     if ('unused' in end) run.change({ firstActAt, lastActAt, spent });
     return end;
   } finally {
@@ -51,13 +51,13 @@ export async function runStep(run: TicketRun, permit: Permit, due: DueStep): Pro
 }
 
 /** Asks the desk for the acting lease. A frozen or held subject is asked again for a while, then a person is told. */
-async function passGate(run: TicketRun, { permit, ref, step, undoes }: AtStep): Promise<Lease | StepEnd> {
+async function acquireLease(run: TicketRun, { permit, ref, step, undoes }: StepContext): Promise<Lease | StepResult> {
   const started = run.now();
   const action = step.action ?? 'call';
   const notifyOfNewSymptoms = createSymptomNotifier(run);
   let told = '';
   for (;;) {
-    const answer = await bookkeepingActivities.gate.executeWithOptions({ summary: `gate: ${inMarkdown(step.describe)}` }, [
+    const answer = await bookkeepingActivities.gate.executeWithOptions({ summary: `gate: ${escapeMarkdown(step.describe)}` }, [
       {
         ...ref,
         target: step.target,
@@ -75,13 +75,13 @@ async function passGate(run: TicketRun, { permit, ref, step, undoes }: AtStep): 
       return answer.lease;
     }
     if (answer.why === 'rate') return { kind: 'changed', reason: answer.reason, changes: [answer.reason] };
-    if (between(started, run.now()) >= run.times.gateGiveUpMs) return { kind: 'shut', reason: answer.reason };
+    if (msBetween(started, run.now()) >= run.times.gateGiveUpMs) return { kind: 'shut', reason: answer.reason };
     if (answer.reason !== told) run.happen({ type: 'gate', granted: false, reason: answer.reason });
     told = answer.reason;
     run.show(`waiting for the gate: ${answer.reason}`);
     await notifyOfNewSymptoms(answer.why === 'held' ? 'filed' : 'escalated');
     await condition(() => run.wish !== null, run.times.gateRetryMs, {
-      summary: `gate shut: ${inMarkdown(answer.reason)}`,
+      summary: `gate shut: ${escapeMarkdown(answer.reason)}`,
     });
     run.change({ waitedMs: run.ticket.waitedMs + run.times.gateRetryMs });
     if (run.wish) return { kind: 'not-run', reason: `${run.wish.kind} by ${run.wish.by}` };

@@ -1,26 +1,26 @@
 import { patched, proxySinks, setCurrentDetails, upsertSearchAttributes } from '@temporalio/workflow';
-import { leading } from '../../src/domain/diagnosis/board.js';
-import { causeName } from '../../src/domain/diagnosis/cause.js';
+import { getLeadingHypothesis } from '../../src/domain/diagnosis/board.js';
+import { formatCause } from '../../src/domain/diagnosis/cause.js';
 import type { Evidence } from '../../src/domain/diagnosis/evidence.js';
-import { type Objection, withObjections } from '../../src/domain/diagnosis/objection.js';
+import { type Objection, addObjections } from '../../src/domain/diagnosis/objection.js';
 import { type Progress, getNoProgressWarning } from '../../src/domain/diagnosis/progress.js';
 import { type EvidenceId, evidenceId, type Instant, instant } from '../../src/domain/ids.js';
 import type { Violation } from '../../src/domain/monitor/violation.js';
-import { isClosed, type Move, nextPhase, type OpenPhase } from '../../src/domain/ticket/phases.js';
-import { beganAt, type Ticket, getTicketTarget } from '../../src/domain/ticket/ticket.js';
-import { extend, type TimelineEventData } from '../../src/domain/ticket/trail.js';
-import type { Moment } from '../../src/domain/ticket/waits.js';
+import { isClosed, type Transition, nextPhase, type OpenPhase } from '../../src/domain/ticket/phases.js';
+import { getIncidentStart, type Ticket, getTicketTarget } from '../../src/domain/ticket/ticket.js';
+import { appendTimelineEvent, type TimelineEventData } from '../../src/domain/ticket/trail.js';
+import type { ScheduledWaitEvent } from '../../src/domain/ticket/waits.js';
 import type { StepRef } from '../activity-contract.js';
-import { type Ending, LISTED, type NarrativeSinks, type TicketTimes } from '../contract.js';
-import { listedAs } from '../listed.js';
+import { type StopSignal, MEMO_KEYS, type NarrativeSinks, type TicketTimes } from '../contract.js';
+import { createMemoWriter } from '../listed.js';
 import { buildTicketRow } from '../ticket-row.js';
-import { ATTRIBUTES, keyword } from '../ticket-start.js';
-import { currentDetails } from './details.js';
+import { ATTRIBUTES, toSearchKeyword } from '../ticket-start.js';
+import { formatTicketDetails } from './details.js';
 
 const { story } = proxySinks<NarrativeSinks>();
 
 /** How a person wants it to go on: ended, or theirs. */
-export interface StopRequest extends Ending {
+export interface StopRequest extends StopSignal {
   readonly kind: 'abort' | 'close' | 'take';
   /** No further step of a plan begins; the one that runs is let to end. */
   readonly stopsPlan?: true;
@@ -38,12 +38,12 @@ export class TicketRun {
   /** A command may be running. */
   isActing = false;
   /** What happens next if nobody answers; empty while nobody is awaited. */
-  ahead: readonly Moment[] = [];
+  ahead: readonly ScheduledWaitEvent[] = [];
   /** Cancels the step that is being carried out; set by the main loop. */
   interrupt: () => void = () => {};
   private allotted: number;
   private awaiting = '';
-  private readonly list = listedAs(LISTED.ticket);
+  private readonly list = createMemoWriter(MEMO_KEYS.ticket);
 
   constructor(
     private state: Ticket,
@@ -81,9 +81,9 @@ export class TicketRun {
 
   /** Records one event and tells it to whoever listens. */
   happen(happening: TimelineEventData): void {
-    const { trail, event } = extend(this.state.trail, this.now(), happening);
+    const { trail, event } = appendTimelineEvent(this.state.trail, this.now(), happening);
     this.state = { ...this.state, trail };
-    story.event(this.state.id, event, beganAt(this.state));
+    story.event(this.state.id, event, getIncidentStart(this.state));
   }
 
   change(part: Partial<Omit<Ticket, 'phase' | 'trail' | 'id'>>): void {
@@ -91,7 +91,7 @@ export class TicketRun {
   }
 
   /** The only writer of the phase. */
-  move(why: Move, because: string): void {
+  move(why: Transition, because: string): void {
     const from = this.state.phase;
     const to = nextPhase(from, why);
     this.waitsOn = false;
@@ -103,14 +103,14 @@ export class TicketRun {
   /** Makes the Temporal UI tell the present state. */
   show(awaiting: string): void {
     this.awaiting = awaiting;
-    const belief = leading(this.state.board);
+    const belief = getLeadingHypothesis(this.state.board);
     const target = getTicketTarget(this.state);
     upsertSearchAttributes([
       { key: ATTRIBUTES.phase, value: this.state.phase },
-      ...(belief ? [{ key: ATTRIBUTES.cause, value: keyword(causeName(belief.cause)) }] : []),
-      ...(target ? [{ key: ATTRIBUTES.target, value: keyword(target) }] : []),
+      ...(belief ? [{ key: ATTRIBUTES.cause, value: toSearchKeyword(formatCause(belief.cause)) }] : []),
+      ...(target ? [{ key: ATTRIBUTES.target, value: toSearchKeyword(target) }] : []),
     ]);
-    setCurrentDetails(currentDetails(this.state, awaiting));
+    setCurrentDetails(formatTicketDetails(this.state, awaiting));
     const row = buildTicketRow(this.state);
     // Each change of `current` writes the memo again, which histories recorded without that field do not expect.
     const isCurrentListed = row.current !== undefined && patched('current-symptom-in-memo');
@@ -148,7 +148,7 @@ export class TicketRun {
     const added = reasons.map((words) => ({ about, words }));
     this.change({
       refusals: [...refusals, ...reasons].slice(-10),
-      objections: withObjections(objections, added),
+      objections: addObjections(objections, added),
     });
   }
 

@@ -1,13 +1,13 @@
 import { workflowInfo } from '@temporalio/workflow';
-import { memoryLines } from '../../src/domain/diagnosis/memory.js';
+import { formatRecalledKnowledge } from '../../src/domain/diagnosis/memory.js';
 import { describeCurrentSymptom } from '../../src/domain/render/symptom-lines.js';
-import { waitsFor } from '../../src/domain/render/waits-for.js';
+import { describeWaitReason } from '../../src/domain/render/waits-for.js';
 import type { TicketStatus } from '../contract.js';
 import { getLeadingCause } from '../ticket-row.js';
 import type { TicketRun } from './run.js';
 
 /** One row of `medic tickets`, and the head of `medic show`. */
-export function ticketStatus(run: TicketRun): TicketStatus {
+export function buildTicketStatus(run: TicketRun): TicketStatus {
   const { ticket } = run;
   return {
     ticket: ticket.id,
@@ -16,10 +16,10 @@ export function ticketStatus(run: TicketRun): TicketStatus {
     severity: ticket.severity,
     symptom: ticket.symptom,
     current: describeCurrentSymptom(ticket),
-    ...(ticket.memory && { known: memoryLines(ticket.memory) }),
+    ...(ticket.memory && { known: formatRecalledKnowledge(ticket.memory) }),
     openedAt: ticket.openedAt,
     belief: getLeadingCause(ticket),
-    waitsFor: waitsFor(ticket),
+    waitsFor: describeWaitReason(ticket),
     pending: ticket.pending && {
       proposal: ticket.pending.proposal,
       ruling: ticket.pending.ruling,

@@ -1,51 +1,51 @@
 import { condition } from '@temporalio/workflow';
-import { between } from '../../src/domain/ids.js';
-import { writeBrief } from '../../src/domain/render/report.js';
-import { inMarkdown } from '../../src/domain/text/markdown.js';
+import { msBetween } from '../../src/domain/ids.js';
+import { renderHandoffSummary } from '../../src/domain/render/report.js';
+import { escapeMarkdown } from '../../src/domain/text/markdown.js';
 import { hasNewSymptoms } from '../../src/domain/ticket/reopening.js';
-import type { Taken } from '../../src/domain/ticket/ticket.js';
+import type { Takeover } from '../../src/domain/ticket/ticket.js';
 import { bookkeepingActivities } from '../activity-options.js';
 import type { Inbox } from './messages.js';
-import { isLong } from './next-run.js';
+import { isHistoryTooLong } from './next-run.js';
 import { dropProposal } from './pending.js';
-import { release } from './remediate.js';
+import { releaseTicketLease } from './remediate.js';
 import type { TicketRun, StopRequest } from './run.js';
 
 /** Gives the ticket to a person: no proposal is left, no lease is held, and everybody is told who has it. */
-export async function giveTo(run: TicketRun, { by, reason }: StopRequest): Promise<void> {
-  if (run.ticket.firstActAt) await release(run);
+export async function assignToPerson(run: TicketRun, { by, reason }: StopRequest): Promise<void> {
+  if (run.ticket.firstActAt) await releaseTicketLease(run);
   if (run.ticket.pending) dropProposal(run, { end: 'not-run', note: `taken over by ${by}` });
   // An abort that came meanwhile stays.
   if (run.wish?.kind === 'take') run.wish = null;
-  const words = [`taken over by ${by}: ${reason}`, ...done(run)].join('; done so far: ');
-  run.change({ taken: { by, reason, at: run.now() }, brief: writeBrief(run.ticket, words) });
+  const words = [`taken over by ${by}: ${reason}`, ...describeAppliedSteps(run)].join('; done so far: ');
+  run.change({ taken: { by, reason, at: run.now() }, brief: renderHandoffSummary(run.ticket, words) });
   run.happen({ type: 'taken', by, reason });
   run.move('taken', words);
   await sendNotice(run, 'taken', words);
 }
 
-const done = ({ ticket }: TicketRun): string[] =>
+const describeAppliedSteps = ({ ticket }: TicketRun): string[] =>
   ticket.applied.length > 0 ? [ticket.applied.map(({ describe }) => describe).join(', ')] : [];
 
 /**
  * Watches while a person has it, as long as it takes: what is sighted and what clears is told, nothing else is done. It is
  * given back by a hint of the same person. It does not close by itself, as whoever works on it knows best when that is done.
  */
-export async function whileTaken(run: TicketRun, inbox: Inbox, { by }: Taken): Promise<void> {
+export async function monitorWhileTaken(run: TicketRun, inbox: Inbox, { by }: Takeover): Promise<void> {
   const started = run.now();
   const isCalm = () => run.ticket.violations.length === 0;
   const over = () => inbox.hinted || run.wish !== null || hasNewSymptoms(run.ticket);
   let wasCalm = isCalm();
   while (!over()) {
     const woken = () => over() || isCalm() !== wasCalm;
-    const woke = await condition(woken, run.times.remindMs, { summary: `${inMarkdown(by)} has it` });
+    const woke = await condition(woken, run.times.remindMs, { summary: `${escapeMarkdown(by)} has it` });
     if (over()) break;
     if (!woke) run.happen({ type: 'reminded', waitingFor: by });
     if (!woke || isCalm()) await sendNotice(run, 'reminder', describeTakenStatus(run, by));
     wasCalm = isCalm();
-    if (isLong()) break;
+    if (isHistoryTooLong()) break;
   }
-  run.change({ waitedMs: run.ticket.waitedMs + between(started, run.now()) });
+  run.change({ waitedMs: run.ticket.waitedMs + msBetween(started, run.now()) });
   if (run.wish || !inbox.hinted) return;
   inbox.hinted = false;
   run.change({ taken: undefined, brief: null });
@@ -60,6 +60,6 @@ function describeTakenStatus({ ticket }: TicketRun, by: string): string {
 }
 
 const sendNotice = (run: TicketRun, kind: 'taken' | 'reminder', text: string) =>
-  bookkeepingActivities.notify.executeWithOptions({ summary: `${kind}: ${inMarkdown(text)}` }, [
+  bookkeepingActivities.notify.executeWithOptions({ summary: `${kind}: ${escapeMarkdown(text)}` }, [
     { ticket: run.ticket.id, kind, text, severity: run.ticket.severity },
   ]);

@@ -1,37 +1,37 @@
 import { patched } from '@temporalio/workflow';
-import { updateBoard } from '../../src/domain/diagnosis/board.js';
+import { updateHypotheses } from '../../src/domain/diagnosis/board.js';
 import type { ReasonerInput, OtherTicket } from '../../src/domain/diagnosis/digest.js';
 import type { NextStep, ReasonerResult } from '../../src/domain/diagnosis/next-step.js';
-import { stillStanding } from '../../src/domain/diagnosis/objection.js';
-import { noteWorld, whyStuck } from '../../src/domain/diagnosis/progress.js';
-import { type Call, callBytes } from '../../src/domain/diagnosis/query.js';
-import { between } from '../../src/domain/ids.js';
-import { counted } from '../../src/domain/render/story.js';
+import { filterActiveObjections } from '../../src/domain/diagnosis/objection.js';
+import { trackClusterState, getStuckReason } from '../../src/domain/diagnosis/progress.js';
+import { type Call, serializeCall } from '../../src/domain/diagnosis/query.js';
+import { msBetween } from '../../src/domain/ids.js';
+import { formatCountWithNoun } from '../../src/domain/render/story.js';
 import { listTicketTargets } from '../../src/domain/ticket/concern.js';
-import { limitsLeft, turnLimit } from '../../src/domain/ticket/limits.js';
+import { getRemainingLimits, describeReachedLimit } from '../../src/domain/ticket/limits.js';
 import { markHandled } from '../../src/domain/ticket/reopening.js';
-import { expectedCause } from '../../src/domain/ticket/ticket.js';
+import { getExpectedCause } from '../../src/domain/ticket/ticket.js';
 import type { StateObservation } from '../activity-contract.js';
-import { bookkeepingActivities, queryActivities, orFailure, thinking } from '../activity-options.js';
-import { conclude, type Seen } from './conclude.js';
+import { bookkeepingActivities, queryActivities, catchActivityFailure, reasonerActivities } from '../activity-options.js';
+import { conclude, type TurnObservation } from './conclude.js';
 import { escalate } from './escalate.js';
 import { runQueries } from './look.js';
 import type { Inbox } from './messages.js';
 import { draftProposal } from './propose.js';
 import type { TicketRun } from './run.js';
-import { waitAndSee } from './wait.js';
+import { runWaitStep } from './wait.js';
 
 /**
  * One pass of look, think, carry out. It opens with a cheap activity and then looks at the picture afresh, always: so
  * a reset or a replay never acts on old facts, and the reset point keeps the previous decision.
  */
-export async function turn(run: TicketRun, inbox: Inbox): Promise<void> {
-  spendWallTime(run);
-  const end = turnLimit(run.ticket.limits, run.ticket.spent) ?? whyStuck(run.ticket.progress);
+export async function runTurn(run: TicketRun, inbox: Inbox): Promise<void> {
+  updateSpentWallTime(run);
+  const end = describeReachedLimit(run.ticket.limits, run.ticket.spent) ?? getStuckReason(run.ticket.progress);
   if (end) return escalate(run, end);
   const number = run.ticket.turn + 1;
   run.change({ turn: number, spent: { ...run.ticket.spent, turns: run.ticket.spent.turns + 1 } });
-  const { run: seenBy, others = NO_OTHERS } = await bookkeepingActivities.openTurn.executeWithOptions(
+  const { run: seenBy, others = NO_OTHER_TICKETS } = await bookkeepingActivities.openTurn.executeWithOptions(
     { summary: `turn ${number}: open` },
     [{ ticket: run.ticket.id, turn: number }],
   );
@@ -39,22 +39,22 @@ export async function turn(run: TicketRun, inbox: Inbox): Promise<void> {
   const picture = await observeState(run, { number, openedBy: seenBy });
   if (typeof picture === 'string') return escalate(run, `the cluster state could not be read: ${picture}`);
   if (patched('first-looks')) await runInitialQueries(run, picture.firstLooks ?? []);
-  const seen: Seen = { picture, others };
+  const seen: TurnObservation = { picture, others };
   // What the reasoner is about to read must not withdraw what it then proposes.
   if (patched('hint-read-by-the-turn')) inbox.hinted = false;
   if (run.ticket.board.length === 0)
     run.change({ symptomLog: markHandled(run.ticket, [...run.ticket.violations, ...picture.broken]) });
-  const thought = await think(run, number, seen);
+  const thought = await callReasoner(run, number, seen);
   if (typeof thought === 'string') return escalate(run, `thinking failed: ${thought}`);
   applyReasonerResult(run, thought);
-  await carryOut(run, inbox, { step: thought.nextStep, seen });
+  await runNextStep(run, inbox, { step: thought.nextStep, seen });
 }
 
 /** Of a turn that an older version opened. */
-const NO_OTHERS: readonly OtherTicket[] = [];
+const NO_OTHER_TICKETS: readonly OtherTicket[] = [];
 
-export function spendWallTime(run: TicketRun): void {
-  const wallMs = between(run.ticket.openedAt, run.now()) - run.ticket.waitedMs;
+export function updateSpentWallTime(run: TicketRun): void {
+  const wallMs = msBetween(run.ticket.openedAt, run.now()) - run.ticket.waitedMs;
   run.change({ spent: { ...run.ticket.spent, wallMs } });
 }
 
@@ -64,8 +64,8 @@ async function observeState(
   { number, openedBy }: { number: number; openedBy: string },
 ): Promise<StateObservation | string> {
   const id = run.allot();
-  const expects = expectedCause(run.ticket);
-  const seen = await orFailure(
+  const expects = getExpectedCause(run.ticket);
+  const seen = await catchActivityFailure(
     queryActivities.lookAtPicture.executeWithOptions({ summary: `turn ${number}: read the cluster state (${id})` }, [
       { ticket: run.ticket.id, id, about: listTicketTargets(run.ticket), ...(expects !== null && { expects }) },
     ]),
@@ -76,7 +76,7 @@ async function observeState(
   const { clients } = seen;
   run.happen({ type: 'picture', evidence: id, lines: seen.lines, ...(clients === undefined ? {} : { clients }) });
   const { broken, unknown } = seen;
-  run.account(noteWorld(run.ticket.progress, { broken: broken.map((v) => v.fingerprint), unknown }));
+  run.account(trackClusterState(run.ticket.progress, { broken: broken.map((v) => v.fingerprint), unknown }));
   // A picture that an older version took recognises nothing.
   return { ...seen, expected: seen.expected ?? [] };
 }
@@ -85,25 +85,25 @@ async function observeState(
 async function runInitialQueries(run: TicketRun, calls: readonly Call[]): Promise<void> {
   const { evidence, lastActAt, symptomLog } = run.ticket;
   const changes = [lastActAt, symptomLog?.reopenedAt].filter((at) => typeof at === 'string');
-  const fresh = evidence.filter(({ at }) => changes.every((changedAt) => between(changedAt, at) > 0));
-  const asked = new Set(fresh.flatMap(({ call }) => (call ? [callBytes(call)] : [])));
-  const unasked = calls.filter((call) => !asked.has(callBytes(call)));
-  if (unasked.length > 0 && limitsLeft(run.ticket.limits, run.ticket.spent).looks > 0)
+  const fresh = evidence.filter(({ at }) => changes.every((changedAt) => msBetween(changedAt, at) > 0));
+  const asked = new Set(fresh.flatMap(({ call }) => (call ? [serializeCall(call)] : [])));
+  const unasked = calls.filter((call) => !asked.has(serializeCall(call)));
+  if (unasked.length > 0 && getRemainingLimits(run.ticket.limits, run.ticket.spent).looks > 0)
     await runQueries(run, unasked, 'what is asked first about this');
 }
 
-async function think(run: TicketRun, number: number, seen: Seen): Promise<ReasonerResult | string> {
-  return orFailure(
-    thinking.think.executeWithOptions({ summary: `turn ${number}: think` }, [
+async function callReasoner(run: TicketRun, number: number, seen: TurnObservation): Promise<ReasonerResult | string> {
+  return catchActivityFailure(
+    reasonerActivities.think.executeWithOptions({ summary: `turn ${number}: think` }, [
       { digest: buildReasonerInput(run, seen), pictureSha: seen.picture.evidence.sha256 },
     ]),
   );
 }
 
-function buildReasonerInput(run: TicketRun, { picture, others }: Seen): ReasonerInput {
+function buildReasonerInput(run: TicketRun, { picture, others }: TurnObservation): ReasonerInput {
   const { ticket } = run;
   const seen = new Map([...ticket.violations, ...picture.broken].map((v) => [v.fingerprint, v]));
-  const expects = expectedCause(ticket);
+  const expects = getExpectedCause(ticket);
   return {
     ticket: ticket.id,
     subject: ticket.subject,
@@ -124,7 +124,7 @@ function buildReasonerInput(run: TicketRun, { picture, others }: Seen): Reasoner
     refusals: ticket.objections?.map(({ words }) => words) ?? ticket.refusals,
     sentBack: ticket.refusals.length,
     hints: ticket.hints,
-    left: limitsLeft(ticket.limits, ticket.spent),
+    left: getRemainingLimits(ticket.limits, ticket.spent),
     agent: ticket.agent,
     transcript: ticket.transcript,
   };
@@ -134,11 +134,11 @@ export function applyReasonerResult(run: TicketRun, thought: ReasonerResult): vo
   const { ticket } = run;
   const known = new Set(ticket.evidence.map((e) => e.id));
   const { usage } = thought;
-  const { board, refused } = updateBoard(ticket.board, thought.hypotheses, { turn: ticket.turn, known });
+  const { board, refused } = updateHypotheses(ticket.board, thought.hypotheses, { turn: ticket.turn, known });
   run.change({
     transcript: thought.transcript ?? ticket.transcript,
     board,
-    objections: stillStanding(ticket.objections ?? [], thought.nextStep),
+    objections: filterActiveObjections(ticket.objections ?? [], thought.nextStep),
     spent: {
       ...ticket.spent,
       tokens: ticket.spent.tokens + usage.inputTokens + usage.outputTokens,
@@ -150,19 +150,19 @@ export function applyReasonerResult(run: TicketRun, thought: ReasonerResult): vo
     reasoner: thought.reasoner,
     model: thought.model,
     board: run.ticket.board,
-    next: describeNext(thought.nextStep),
+    next: describeNextStep(thought.nextStep),
     usd: usage.usd,
     ...(thought.notes && thought.notes.length > 0 ? { notes: thought.notes } : {}),
     ...(thought.promptVersion ? { prompt: thought.promptVersion } : {}),
   });
   if (refused.length > 0) run.sendBack('hypothesis', ...refused);
-  run.show(describeNext(thought.nextStep));
+  run.show(describeNextStep(thought.nextStep));
 }
 
-function describeNext(step: NextStep): string {
+function describeNextStep(step: NextStep): string {
   switch (step.kind) {
     case 'look':
-      return `${counted(step.calls.length, 'query')}: ${step.why}`;
+      return `${formatCountWithNoun(step.calls.length, 'query')}: ${step.why}`;
     case 'wait':
       return `wait ${Math.round(step.forMs / 1000)} s: ${step.why}`;
     case 'propose':
@@ -176,16 +176,16 @@ function describeNext(step: NextStep): string {
   }
 }
 
-async function carryOut(
+async function runNextStep(
   run: TicketRun,
   inbox: Inbox,
-  { step, seen }: { readonly step: NextStep; readonly seen: Seen },
+  { step, seen }: { readonly step: NextStep; readonly seen: TurnObservation },
 ): Promise<void> {
   switch (step.kind) {
     case 'look':
       return runQueries(run, step.calls, step.why);
     case 'wait':
-      return waitAndSee(run, inbox, step);
+      return runWaitStep(run, inbox, step);
     case 'propose':
       return draftProposal(run, step.proposal);
     case 'ask':

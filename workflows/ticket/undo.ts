@@ -1,10 +1,10 @@
 import { patched } from '@temporalio/workflow';
-import { inMarkdown } from '../../src/domain/text/markdown.js';
-import type { Applied } from '../../src/domain/ticket/ticket.js';
-import { buildRollbackStep, markUndone, plansInEffect, formatManualRollback, whyUndoing } from '../../src/domain/ticket/undo.js';
-import { queryActivities, orFailure } from '../activity-options.js';
+import { escapeMarkdown } from '../../src/domain/text/markdown.js';
+import type { AppliedStep } from '../../src/domain/ticket/ticket.js';
+import { buildRollbackStep, markUndone, listPlansInEffect, formatManualRollback, getRollbackReason } from '../../src/domain/ticket/undo.js';
+import { queryActivities, catchActivityFailure } from '../activity-options.js';
 import { escalate } from './escalate.js';
-import { release } from './remediate.js';
+import { releaseTicketLease } from './remediate.js';
 import type { TicketRun, StopRequest } from './run.js';
 import { runStep } from './run-step.js';
 
@@ -14,11 +14,11 @@ import { runStep } from './run-step.js';
  * ran earlier may be needed by it.
  */
 export async function undo(run: TicketRun): Promise<void> {
-  const because = whyUndoing(run.ticket);
-  const plans = plansInEffect(run.ticket);
+  const because = getRollbackReason(run.ticket);
+  const plans = listPlansInEffect(run.ticket);
   for (let last = run.ticket.applied.at(-1); last; last = run.ticket.applied.at(-1)) {
-    if (stopsUndo(run.wish)) return;
-    const obstacle = await takeBack(run, last);
+    if (shouldStopUndo(run.wish)) return;
+    const obstacle = await rollBackStep(run, last);
     if (obstacle !== null) {
       const rest = formatManualRollback(run.ticket.applied);
       // It cannot end as it was to.
@@ -33,29 +33,29 @@ export async function undo(run: TicketRun): Promise<void> {
 }
 
 /** Whoever takes or aborts the ticket wants no more steps, unless it is these; whoever closes it can wait for them. */
-export const stopsUndo = (wish: StopRequest | null): boolean => wish !== null && wish.kind !== 'close' && !wish.undo;
+export const shouldStopUndo = (wish: StopRequest | null): boolean => wish !== null && wish.kind !== 'close' && !wish.undo;
 
 /** @returns why it could not be taken back; `null`: nothing of it is left */
-async function takeBack(run: TicketRun, applied: Applied): Promise<string | null> {
+async function rollBackStep(run: TicketRun, applied: AppliedStep): Promise<string | null> {
   const { inverse, describe, ran } = applied;
-  if (inverse.kind === 'none') return nothingToDo(run, applied, inverse.why);
+  if (inverse.kind === 'none') return recordNothingToUndo(run, applied, inverse.why);
   if (inverse.kind === 'irreversible') return `${describe}: ${inverse.why}`;
   const permit = run.ticket.permits?.find(({ proposal }) => proposal.id === ran?.proposal);
   if (!ran || !permit || !patched('undo-runs-inverses')) return `${describe}: an older version ran it`;
   const due = { step: buildRollbackStep(applied, inverse), number: ran.step, undoes: ran.at };
-  const found = await orFailure(
-    queryActivities.settle.executeWithOptions({ summary: `is it still in effect: ${inMarkdown(describe)}` }, [
+  const found = await catchActivityFailure(
+    queryActivities.settle.executeWithOptions({ summary: `is it still in effect: ${escapeMarkdown(describe)}` }, [
       { ticket: run.ticket.id, ...run.place, proposal: ran.proposal, step: ran.step, try: 'undo', plan: due.step },
     ]),
   );
   if (typeof found === 'string') return `${describe}: whether it is still in effect is not known: ${found}`;
-  if (found.done === 'yes') return nothingToDo(run, applied, found.reason);
+  if (found.done === 'yes') return recordNothingToUndo(run, applied, found.reason);
   const end = await runStep(run, permit, due);
-  await release(run, 'unused' in end ? end.unused : undefined);
+  await releaseTicketLease(run, 'unused' in end ? end.unused : undefined);
   return end.kind === 'applied' ? null : end.reason;
 }
 
-function nothingToDo(run: TicketRun, { describe, ran }: Applied, why: string): null {
+function recordNothingToUndo(run: TicketRun, { describe, ran }: AppliedStep, why: string): null {
   run.happen({ type: 'undid', step: ran?.step ?? 1, command: describe, outcome: `nothing to take back: ${why}` });
   return null;
 }

@@ -1,13 +1,13 @@
 import { condition, patched } from '@temporalio/workflow';
 import { confirmCause } from '../../src/domain/diagnosis/board.js';
-import { causeName } from '../../src/domain/diagnosis/cause.js';
-import { between } from '../../src/domain/ids.js';
+import { formatCause } from '../../src/domain/diagnosis/cause.js';
+import { msBetween } from '../../src/domain/ids.js';
 import { listTicketTargets } from '../../src/domain/ticket/concern.js';
-import { evaluateVerification, newlyBroken, type ProofSample, type ProofState } from '../../src/domain/ticket/proof.js';
+import { evaluateVerification, listNewViolations, type VerificationSample, type VerificationState } from '../../src/domain/ticket/proof.js';
 import { queryActivities } from '../activity-options.js';
 import { escalate } from './escalate.js';
 import { createSymptomNotifier } from './new-symptoms.js';
-import { proofClock } from './proof-clock.js';
+import { createVerificationClock } from './proof-clock.js';
 import type { TicketRun } from './run.js';
 
 /**
@@ -16,31 +16,31 @@ import type { TicketRun } from './run.js';
  */
 export async function verify(run: TicketRun): Promise<void> {
   const started = run.ticket.lastActAt ?? run.now();
-  const samples: ProofSample[] = [];
-  const clock = proofClock(run);
+  const samples: VerificationSample[] = [];
+  const clock = createVerificationClock(run);
   const rule = { ...run.times.proof, letsRowEnd: patched('a-row-of-a-proof-ends') };
   const notifyOfNewSymptoms = createSymptomNotifier(run);
-  let state: ProofState = { result: 'open', inRow: 0, reason: 'no sample yet' };
+  let state: VerificationState = { result: 'open', inRow: 0, reason: 'no sample yet' };
   while (state.result === 'open' && !run.wish) {
-    const sample = await clock.counting(SAMPLE_MS, () => takeSample(run, samples.length + 1));
+    const sample = await clock.counting(MAX_SAMPLE_MS, () => takeSample(run, samples.length + 1));
     samples.push(sample);
     state = evaluateVerification(samples, rule, clock.elapsedMs());
     run.happen({ type: 'sampled', sample, inRow: state.inRow, needed: run.times.proof.samples });
     run.show(`proof: ${state.inRow} of ${run.times.proof.samples} healthy samples`);
     if (sample.healthy === 'no') await notifyOfNewSymptoms('filed');
-    if (state.result === 'open') await clock.counting(run.times.proof.sampleMs, () => untilNextSample(run));
+    if (state.result === 'open') await clock.counting(run.times.proof.sampleMs, () => waitForNextSample(run));
   }
-  if (state.result !== 'open') await takeProof(run, state, { samples, overMs: between(started, run.now()) });
+  if (state.result !== 'open') await applyVerificationResult(run, state, { samples, overMs: msBetween(started, run.now()) });
 }
 
 /** What one sample takes at most while a worker runs. */
-const SAMPLE_MS = 20_000;
+const MAX_SAMPLE_MS = 20_000;
 
-const untilNextSample = (run: TicketRun): Promise<boolean> =>
+const waitForNextSample = (run: TicketRun): Promise<boolean> =>
   condition(() => run.wish !== null, run.times.proof.sampleMs, { summary: 'until the next proof sample' });
 
-function takeSample(run: TicketRun, number: number): Promise<ProofSample> {
-  const cause = causeUnderProof(run);
+function takeSample(run: TicketRun, number: number): Promise<VerificationSample> {
+  const cause = getCauseBeingVerified(run);
   const { id, lastActAt, openedAt, brokenBefore } = run.ticket;
   const concern = { targets: [...new Set([...listTicketTargets(run.ticket), cause.target])], before: brokenBefore };
   return queryActivities.sample.executeWithOptions({ summary: `proof sample ${number}` }, [
@@ -49,14 +49,14 @@ function takeSample(run: TicketRun, number: number): Promise<ProofSample> {
 }
 
 /** The cause of the last proposal that ran. */
-function causeUnderProof(run: TicketRun): { class: string; target: string } {
+function getCauseBeingVerified(run: TicketRun): { class: string; target: string } {
   return run.ticket.proposals.findLast((p) => p.end === 'ran')?.cause ?? { class: 'other', target: run.ticket.subject };
 }
 
-async function takeProof(
+async function applyVerificationResult(
   run: TicketRun,
-  { result, reason }: ProofState,
-  { samples, overMs }: { readonly samples: readonly ProofSample[]; readonly overMs: number },
+  { result, reason }: VerificationState,
+  { samples, overMs }: { readonly samples: readonly VerificationSample[]; readonly overMs: number },
 ): Promise<void> {
   if (result === 'open') return;
   const gone = samples.at(-1)?.causeGone ?? 'unknown';
@@ -70,20 +70,20 @@ async function takeProof(
     case 'unknown':
       return escalate(run, `the repair could not be proven: ${reason}`);
     case 'unhealthy':
-      return notBetter(run, reason, newlyBroken(run.ticket.brokenBefore, samples));
+      return handleFailedVerification(run, reason, listNewViolations(run.ticket.brokenBefore, samples));
   }
 }
 
 /** Samples are no evidence of the ticket, so its last piece stands beside the proof's own words. */
 function confirm(run: TicketRun, reason: string): void {
-  const cause = causeUnderProof(run);
+  const cause = getCauseBeingVerified(run);
   const evidence = run.ticket.evidence.slice(-1).map(({ id }) => id);
   run.change({ board: confirmCause(run.ticket.board, cause, { evidence, because: `the proof: ${reason}` }) });
-  const confirmed = run.ticket.board.find((h) => causeName(h.cause) === causeName(cause));
+  const confirmed = run.ticket.board.find((h) => formatCause(h.cause) === formatCause(cause));
   if (confirmed) run.happen({ type: 'confirmed', hypothesis: confirmed.id, cause, evidence: confirmed.for });
 }
 
-function notBetter(run: TicketRun, reason: string, worse: readonly string[]): void {
+function handleFailedVerification(run: TicketRun, reason: string, worse: readonly string[]): void {
   if (worse.length > 0) return run.move('worse', `newly broken: ${worse.join(', ')}`);
   run.object('proposal', `the repair did not help: ${reason}`);
   run.move('notBetter', reason);

@@ -1,12 +1,12 @@
 import { condition } from '@temporalio/workflow';
-import { between, type Instant } from '../../src/domain/ids.js';
+import { msBetween, type Instant } from '../../src/domain/ids.js';
 import type { NoticeKind } from '../../src/domain/ticket/notification.js';
-import { later, type Moment, momentsAhead } from '../../src/domain/ticket/waits.js';
+import { addMs, type ScheduledWaitEvent, listUpcomingWaitEvents } from '../../src/domain/ticket/waits.js';
 import { bookkeepingActivities } from '../activity-options.js';
-import { isLong } from './next-run.js';
+import { isHistoryTooLong } from './next-run.js';
 import type { TicketRun } from './run.js';
 
-export interface PersonAwaited {
+export interface WaitForPersonOptions {
   /** `an answer to #2`, for timers and screens. */
   readonly what: string;
   /** `null`: as long as it takes. */
@@ -23,18 +23,18 @@ export interface PersonAwaited {
  * Waits until it is woken or expires, or until the history is long, with reminders, and with the escalation chain that was recorded at its
  * start.
  */
-export async function waitForPerson(run: TicketRun, awaited: PersonAwaited): Promise<void> {
+export async function waitForPerson(run: TicketRun, awaited: WaitForPersonOptions): Promise<void> {
   try {
-    await waitThrough(run, awaited);
+    await waitWithReminders(run, awaited);
   } finally {
     run.ahead = [];
   }
 }
 
-async function waitThrough(run: TicketRun, awaited: PersonAwaited): Promise<void> {
+async function waitWithReminders(run: TicketRun, awaited: WaitForPersonOptions): Promise<void> {
   const { what, expiresAt, woken, goesOn = async () => false, remind, telling } = awaited;
   const since = run.now();
-  const nextReminder = () => later(run.now(), run.times.remindMs);
+  const nextReminder = () => addMs(run.now(), run.times.remindMs);
   let chain = run.waitsOn ? [] : (run.times.escalation ?? []);
   let remindAt = nextReminder();
   for (;;) {
@@ -42,15 +42,15 @@ async function waitThrough(run: TicketRun, awaited: PersonAwaited): Promise<void
       if (await goesOn()) continue;
       return;
     }
-    if (isLong()) return;
-    run.ahead = momentsAhead({ since, remindAt, expiresAt, chain });
+    if (isHistoryTooLong()) return;
+    run.ahead = listUpcomingWaitEvents({ since, remindAt, expiresAt, chain });
     const [next] = run.ahead;
-    if (!next || isOver(next, run.now())) return;
-    const waitMs = Math.max(1, between(run.now(), next.at));
+    if (!next || hasExpired(next, run.now())) return;
+    const waitMs = Math.max(1, msBetween(run.now(), next.at));
     const woke = await condition(woken, waitMs, { summary: `awaiting ${what}` });
     // An answer and the expiry may be there at once, after a time without workers: it is weighed like any other.
     if (woke || woken()) continue;
-    if (expiresAt && between(run.now(), expiresAt) <= 0) return;
+    if (expiresAt && msBetween(run.now(), expiresAt) <= 0) return;
     if (next.what === 'tell') {
       chain = chain.slice(1);
       await notifyEscalationContacts(run, next.who, { what, ...telling });
@@ -61,12 +61,12 @@ async function waitThrough(run: TicketRun, awaited: PersonAwaited): Promise<void
   }
 }
 
-const isOver = ({ what, at }: Moment, now: Instant): boolean => what === 'expire' && between(now, at) <= 0;
+const hasExpired = ({ what, at }: ScheduledWaitEvent, now: Instant): boolean => what === 'expire' && msBetween(now, at) <= 0;
 
 async function notifyEscalationContacts(
   run: TicketRun,
   who: readonly string[],
-  { what, kind, text }: PersonAwaited['telling'] & { readonly what: string },
+  { what, kind, text }: WaitForPersonOptions['telling'] & { readonly what: string },
 ): Promise<void> {
   run.happen({ type: 'told', who, waitingFor: what });
   await bookkeepingActivities.notify.executeWithOptions({ summary: `nobody answered: tell ${who.join(', ')}` }, [

@@ -1,27 +1,27 @@
 import { condition } from '@temporalio/workflow';
 import { MAX_WAIT_MS, type NextStep } from '../../src/domain/diagnosis/next-step.js';
-import { noteWait } from '../../src/domain/diagnosis/progress.js';
-import { inMarkdown } from '../../src/domain/text/markdown.js';
-import { limitsLeft } from '../../src/domain/ticket/limits.js';
-import { later } from '../../src/domain/ticket/waits.js';
+import { trackWait } from '../../src/domain/diagnosis/progress.js';
+import { escapeMarkdown } from '../../src/domain/text/markdown.js';
+import { getRemainingLimits } from '../../src/domain/ticket/limits.js';
+import { addMs } from '../../src/domain/ticket/waits.js';
 import type { Inbox } from './messages.js';
 import type { TicketRun } from './run.js';
 
 type Wait = Pick<Extract<NextStep, { kind: 'wait' }>, 'why' | 'forMs'>;
 
 /** As the reasoner wants it. */
-export async function waitAndSee(run: TicketRun, inbox: Inbox, wait: Wait): Promise<void> {
-  await letTimePass(run, inbox, wait);
-  run.account(noteWait(run.ticket.progress));
+export async function runWaitStep(run: TicketRun, inbox: Inbox, wait: Wait): Promise<void> {
+  await waitWithinLimits(run, inbox, wait);
+  run.account(trackWait(run.ticket.progress));
 }
 
 /** Within the time that the ticket has; a person, or a change of what is violated, ends it early. */
-export async function letTimePass(run: TicketRun, inbox: Inbox, { why, forMs }: Wait): Promise<void> {
+export async function waitWithinLimits(run: TicketRun, inbox: Inbox, { why, forMs }: Wait): Promise<void> {
   const { violations, limits, spent } = run.ticket;
-  const waitMs = Math.max(1, Math.min(forMs, MAX_WAIT_MS, limitsLeft(limits, spent).wallMs));
-  const until = later(run.now(), waitMs);
+  const waitMs = Math.max(1, Math.min(forMs, MAX_WAIT_MS, getRemainingLimits(limits, spent).wallMs));
+  const until = addMs(run.now(), waitMs);
   run.happen({ type: 'waited', why, until });
   run.show(`waiting until ${until}: ${why}`);
   const isDisturbed = () => run.wish !== null || inbox.hinted || run.ticket.violations !== violations;
-  await condition(isDisturbed, waitMs, { summary: `time will tell: ${inMarkdown(why)}` });
+  await condition(isDisturbed, waitMs, { summary: `time will tell: ${escapeMarkdown(why)}` });
 }

@@ -1,19 +1,19 @@
 import type { ErrorCode } from '../../src/domain/errors.js';
-import { inMarkdown } from '../../src/domain/text/markdown.js';
-import { authorising } from '../activity-options.js';
-import { ignore } from './answers.js';
+import { escapeMarkdown } from '../../src/domain/text/markdown.js';
+import { authoriseActivities } from '../activity-options.js';
+import { recordIgnoredDecision } from './answers.js';
 import type { Inbox } from './messages.js';
 import type { TicketRun } from './run.js';
-import type { AnswerEnd } from './weigh-answer.js';
+import type { ApprovalWaitResult } from './weigh-answer.js';
 
 /** Lets the configuration of this moment say whether whoever amends a plan may. If not, the plan waits on as it was. */
-export async function weighAmendment(run: TicketRun, inbox: Inbox): Promise<Exclude<AnswerEnd, 'left'>> {
+export async function authoriseAmendment(run: TicketRun, inbox: Inbox): Promise<Exclude<ApprovalWaitResult, 'left'>> {
   const { amendment } = inbox;
   const { pending } = run.ticket;
   if (!amendment?.isWeighed || !pending || run.wish) return 'answered';
   const { asked } = amendment;
-  const said = await authorising.authoriseRequest.executeWithOptions(
-    { summary: `may ${inMarkdown(asked.by)} amend it?` },
+  const said = await authoriseActivities.authoriseRequest.executeWithOptions(
+    { summary: `may ${escapeMarkdown(asked.by)} amend it?` },
     [{ purpose: 'amendment', subject: run.ticket.subject, run: pending.run ?? '', request: asked }],
   );
   if (said.kind === 'counts') {
@@ -21,7 +21,7 @@ export async function weighAmendment(run: TicketRun, inbox: Inbox): Promise<Excl
     return 'answered';
   }
   const { code, reason } = said;
-  ignore(run, inbox, {
+  recordIgnoredDecision(run, inbox, {
     ...{ type: 'unauthorised', proposal: pending.proposal.number, answer: 'amend' },
     ...{ by: asked.by, code, reason },
   });

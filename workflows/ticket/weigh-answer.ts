@@ -1,42 +1,42 @@
 import type { ErrorCode } from '../../src/domain/errors.js';
-import { inMarkdown } from '../../src/domain/text/markdown.js';
-import type { Pending } from '../../src/domain/ticket/ticket.js';
+import { escapeMarkdown } from '../../src/domain/text/markdown.js';
+import type { PendingProposal } from '../../src/domain/ticket/ticket.js';
 import type { Authorisation } from '../activity-contract.js';
-import { authorising } from '../activity-options.js';
+import { authoriseActivities } from '../activity-options.js';
 import type { Decision } from '../contract.js';
-import { type Answers, accepted, ignore } from './answers.js';
+import { type DecisionState, formatAccepted, recordIgnoredDecision } from './answers.js';
 import type { TicketRun } from './run.js';
 
 /** What became of the wait: it goes on, it has its answer (or ends without one), or the ticket has moved on. */
-export type AnswerEnd = 'waiting' | 'answered' | 'left';
+export type ApprovalWaitResult = 'waiting' | 'answered' | 'left';
 
 /**
  * Lets the configuration of this moment say whether the answer that arrived counts. One that does not is recorded and
  * told to whoever gave it; the ticket waits on, and so it does for the second of two people.
  */
-export async function weighAnswer(run: TicketRun, answers: Answers): Promise<AnswerEnd> {
+export async function authoriseDecision(run: TicketRun, answers: DecisionState): Promise<ApprovalWaitResult> {
   const { decision } = answers;
   const { pending } = run.ticket;
   if (!decision || !pending || !answers.isWeighed || run.wish) return 'answered';
   if (decision.signature && pending.usedSignatures?.includes(decision.signature))
-    return refuse(run, answers, { kind: 'refused', code: 'MEDIC_DECIDE_STALE', reason: 'it was used before' });
-  const said = await authorise(run, pending, decision);
+    return rejectDecision(run, answers, { kind: 'refused', code: 'MEDIC_DECIDE_STALE', reason: 'it was used before' });
+  const said = await requestAuthorisation(run, pending, decision);
   if (run.wish) return 'answered';
   switch (said.kind) {
     case 'counts':
-      return count(run, answers, { decision, said });
+      return acceptDecision(run, answers, { decision, said });
     case 'more':
-      return wantMore(run, answers, { decision, said });
+      return awaitMoreApprovals(run, answers, { decision, said });
     case 'refused':
-      return refuse(run, answers, said);
+      return rejectDecision(run, answers, said);
     case 'reset':
       return requestApprovalAgain(run, answers, said.reason);
   }
 }
 
-const authorise = (run: TicketRun, pending: Pending, decision: Decision): Promise<Authorisation> =>
-  authorising.authorise.executeWithOptions(
-    { summary: `does ${decision.answer} by ${inMarkdown(decision.by)} count?` },
+const requestAuthorisation = (run: TicketRun, pending: PendingProposal, decision: Decision): Promise<Authorisation> =>
+  authoriseActivities.authorise.executeWithOptions(
+    { summary: `does ${decision.answer} by ${escapeMarkdown(decision.by)} count?` },
     [
       {
         ticket: run.ticket.id,
@@ -51,23 +51,23 @@ const authorise = (run: TicketRun, pending: Pending, decision: Decision): Promis
     ],
   );
 
-interface Weighed<K extends Authorisation['kind']> {
+interface CheckedDecision<K extends Authorisation['kind']> {
   readonly decision: Decision;
   readonly said: Extract<Authorisation, { kind: K }>;
 }
 
-function count(run: TicketRun, answers: Answers, { decision, said }: Weighed<'counts'>): AnswerEnd {
-  keep(run, decision, said.approvals);
-  answers.replies.set(decision, accepted(run, decision));
+function acceptDecision(run: TicketRun, answers: DecisionState, { decision, said }: CheckedDecision<'counts'>): ApprovalWaitResult {
+  storeApprovals(run, decision, said.approvals);
+  answers.replies.set(decision, formatAccepted(run, decision));
   return 'answered';
 }
 
 /** The first of two is kept, and shown, while the second is waited for. */
-function wantMore(run: TicketRun, answers: Answers, { decision, said }: Weighed<'more'>): AnswerEnd {
+function awaitMoreApprovals(run: TicketRun, answers: DecisionState, { decision, said }: CheckedDecision<'more'>): ApprovalWaitResult {
   const before = run.ticket.pending?.approvals ?? [];
   const isNew = !before.some(({ by }) => by === decision.by);
   const count = { have: said.approvals.length, need: said.need.people };
-  keep(run, decision, said.approvals);
+  storeApprovals(run, decision, said.approvals);
   const number = run.ticket.pending?.proposal.number ?? 0;
   const { answer, by, note } = decision;
   if (isNew) run.happen({ type: 'decided', proposal: number, answer, by, note, signed: isSigned(decision), count });
@@ -78,31 +78,31 @@ function wantMore(run: TicketRun, answers: Answers, { decision, said }: Weighed<
   return 'waiting';
 }
 
-function keep(run: TicketRun, { signature }: Decision, approvals: Pending['approvals']): void {
+function storeApprovals(run: TicketRun, { signature }: Decision, approvals: PendingProposal['approvals']): void {
   const { pending } = run.ticket;
   if (!pending) return;
   const used = pending.usedSignatures ?? [];
   run.change({ pending: { ...pending, approvals, usedSignatures: signature ? [...used, signature] : used } });
 }
 
-function refuse(
+function rejectDecision(
   run: TicketRun,
-  answers: Answers,
+  answers: DecisionState,
   { code, reason }: Extract<Authorisation, { kind: 'refused' }>,
-): AnswerEnd {
+): ApprovalWaitResult {
   const { decision } = answers;
   if (!decision) return 'waiting';
   const { answer, by } = decision;
   const proposal = run.ticket.pending?.proposal.number ?? 0;
-  ignore(run, answers, { type: 'unauthorised', proposal, answer, by, code, reason });
+  recordIgnoredDecision(run, answers, { type: 'unauthorised', proposal, answer, by, code, reason });
   answers.replies.set(decision, { code: code as ErrorCode, message: reason });
   answers.decision = null;
   return 'waiting';
 }
 
 /** Judging again, in this run, gives the proposal an id that no earlier answer names. */
-function requestApprovalAgain(run: TicketRun, answers: Answers, reason: string): AnswerEnd {
-  refuse(run, answers, { kind: 'refused', code: 'MEDIC_DECIDE_STALE', reason });
+function requestApprovalAgain(run: TicketRun, answers: DecisionState, reason: string): ApprovalWaitResult {
+  rejectDecision(run, answers, { kind: 'refused', code: 'MEDIC_DECIDE_STALE', reason });
   const { pending } = run.ticket;
   if (pending) run.change({ pending: { ...pending, approvals: [] } });
   run.move('basisChanged', reason);
@@ -112,12 +112,12 @@ function requestApprovalAgain(run: TicketRun, answers: Answers, reason: string):
 const isSigned = ({ signature }: Decision): boolean => signature !== undefined;
 
 /** For the trail: whose answer it is, and how many count with it. */
-export function howSaid(run: TicketRun, decision: Decision) {
+export function getDecisionDetails(run: TicketRun, decision: Decision) {
   const { approvals = [], need } = run.ticket.pending ?? {};
   const count = need && decision.answer === 'approve' ? { have: approvals.length, need: need.people } : undefined;
   return { signed: isSigned(decision), ...(count ? { count } : {}) };
 }
 
 /** Names of all whose approvals count. */
-export const approvers = ({ ticket }: TicketRun): string =>
+export const formatApprovers = ({ ticket }: TicketRun): string =>
   (ticket.pending?.approvals ?? []).map(({ by }) => by).join(' and ');

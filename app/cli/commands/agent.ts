@@ -1,9 +1,9 @@
 import { Option } from '@commander-js/extra-typings';
-import { speaker } from '../speaker.js';
-import { byOption, configOption, homeOption, jsonOption, type Parent, type CommandDeps } from './options.js';
+import { getAuthorName } from '../speaker.js';
+import { byOption, configOption, homeOption, jsonOption, type ParentCommand, type CommandDeps } from './options.js';
 
 /** Registers `agent list`, `agent run` and `route`. */
-export function addAgentCommands(parent: Parent, { screen, done }: CommandDeps): void {
+export function addAgentCommands(parent: ParentCommand, { screen, done }: CommandDeps): void {
   const agent = parent
     .command('agent')
     .helpGroup('Run:')
@@ -25,7 +25,7 @@ export function addAgentCommands(parent: Parent, { screen, done }: CommandDeps):
     .addOption(jsonOption())
     .action(async (name, options) => {
       const { runAgent } = await import('../agent.js');
-      done(await runAgent(name, { ...options, by: speaker(options.by) }, screen));
+      done(await runAgent(name, { ...options, by: getAuthorName(options.by) }, screen));
     });
   parent
     .command('route <file...>')

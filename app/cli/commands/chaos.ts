@@ -3,16 +3,16 @@ import {
   homeOption,
   jsonOption,
   machinesOption,
-  type Parent,
+  type ParentCommand,
   typeOption,
   type CommandDeps,
-  wholeNumber,
+  integerParser,
 } from './options.js';
 
 const INJECTION_COMMAND_HELP = { confirm: 'is its effect there?', truth: 'is the fault still there?', heal: 'undo it' } as const;
 
 /** Registers `chaos list`, `inject`, `matrix`, `confirm`, `truth` and `heal`. */
-export function addChaosCommands(parent: Parent, { screen, done }: CommandDeps): void {
+export function addChaosCommands(parent: ParentCommand, { screen, done }: CommandDeps): void {
   const chaos = parent
     .command('chaos')
     .helpGroup('Practise:')
@@ -30,7 +30,7 @@ export function addChaosCommands(parent: Parent, { screen, done }: CommandDeps):
     .command('inject <fault>')
     .description('break something, and wait until it is seen')
     .option('--target <node>', 'what to hit (default: the store with most leaders)')
-    .addOption(new Option('--seed <n>', 'choose the target by this seed').argParser(wholeNumber(0, 2 ** 31)))
+    .addOption(new Option('--seed <n>', 'choose the target by this seed').argParser(integerParser(0, 2 ** 31)))
     .addOption(homeOption())
     .addOption(machinesOption())
     .addOption(jsonOption())

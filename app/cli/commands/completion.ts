@@ -1,8 +1,8 @@
 import { Argument, type Command } from '@commander-js/extra-typings';
-import type { Parent, CommandDeps } from './options.js';
+import type { ParentCommand, CommandDeps } from './options.js';
 
 /** Registers `completion`, and `complete`, which the completion scripts call. */
-export function addCompletionCommands(parent: Parent, { screen, done }: CommandDeps): void {
+export function addCompletionCommands(parent: ParentCommand, { screen, done }: CommandDeps): void {
   parent
     .command('completion')
     .helpGroup('Run:')

@@ -1,7 +1,7 @@
-import { byOption, homeOption, identityOption, type Parent, unsignedOption, type CommandDeps } from './options.js';
+import { byOption, homeOption, identityOption, type ParentCommand, unsignedOption, type CommandDeps } from './options.js';
 
 /** Registers `decide`, `amend`, `patch` and `take`, for tickets that are waiting for a person. */
-export function addDecisionCommands(parent: Parent, { screen, done }: CommandDeps): void {
+export function addDecisionCommands(parent: ParentCommand, { screen, done }: CommandDeps): void {
   parent
     .command('decide <ticket>')
     .helpGroup('Say:')
@@ -44,7 +44,7 @@ export function addDecisionCommands(parent: Parent, { screen, done }: CommandDep
     .addOption(byOption())
     .addOption(homeOption())
     .action(async (ticket, options) => {
-      const { end } = await import('../messages.js');
-      done(await end('take', ticket, options, screen));
+      const { endTicket } = await import('../messages.js');
+      done(await endTicket('take', ticket, options, screen));
     });
 }

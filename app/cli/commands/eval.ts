@@ -1,8 +1,8 @@
 import { Option } from '@commander-js/extra-typings';
-import { homeOption, jsonOption, type Parent, type CommandDeps } from './options.js';
+import { homeOption, jsonOption, type ParentCommand, type CommandDeps } from './options.js';
 
 /** Registers `eval run`, `resume`, `status`, `report`, `compare`, `export` and `import`. */
-export function addEvalCommands(parent: Parent, { screen, done }: CommandDeps): void {
+export function addEvalCommands(parent: ParentCommand, { screen, done }: CommandDeps): void {
   const verbs = () => import('../eval.js');
   const results = () => import('../eval-results.js');
   const evaluation = parent

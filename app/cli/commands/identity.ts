@@ -1,5 +1,5 @@
 import { Option } from '@commander-js/extra-typings';
-import { configOption, jsonOption, type Parent, type CommandDeps } from './options.js';
+import { configOption, jsonOption, type ParentCommand, type CommandDeps } from './options.js';
 
 const fileOption = () =>
   new Option('--file <file>', "where the key is (default: medic/identity.json in your user's configuration)").env(
@@ -7,7 +7,7 @@ const fileOption = () =>
   );
 
 /** Registers `identity create` and `identity show`. */
-export function addIdentityCommands(parent: Parent, { screen, done }: CommandDeps): void {
+export function addIdentityCommands(parent: ParentCommand, { screen, done }: CommandDeps): void {
   const identity = parent
     .command('identity')
     .helpGroup('Say:')

@@ -1,9 +1,9 @@
 import { Option } from '@commander-js/extra-typings';
-import { speaker } from '../speaker.js';
-import { byOption, configOption, homeOption, jsonOption, type Parent, type CommandDeps } from './options.js';
+import { getAuthorName } from '../speaker.js';
+import { byOption, configOption, homeOption, jsonOption, type ParentCommand, type CommandDeps } from './options.js';
 
 /** Registers `knowledge search`, `add`, `check`, `forget` and `publish`. */
-export function addKnowledgeCommands(parent: Parent, { screen, done }: CommandDeps): void {
+export function addKnowledgeCommands(parent: ParentCommand, { screen, done }: CommandDeps): void {
   const knowledge = parent
     .command('knowledge')
     .helpGroup('Read:')
@@ -48,7 +48,7 @@ export function addKnowledgeCommands(parent: Parent, { screen, done }: CommandDe
     .addOption(jsonOption())
     .action(async (name, options) => {
       const { forgetKnowledge } = await import('../knowledge.js');
-      done(await forgetKnowledge(name, { ...options, by: speaker(options.by) }, screen));
+      done(await forgetKnowledge(name, { ...options, by: getAuthorName(options.by) }, screen));
     });
   knowledge
     .command('publish <name>')
@@ -65,6 +65,6 @@ export function addKnowledgeCommands(parent: Parent, { screen, done }: CommandDe
     .addOption(jsonOption())
     .action(async (name, options) => {
       const { publishKnowledge } = await import('../knowledge-publish.js');
-      done(await publishKnowledge(name, { ...options, by: speaker(options.by) }, screen));
+      done(await publishKnowledge(name, { ...options, by: getAuthorName(options.by) }, screen));
     });
 }

@@ -2,7 +2,7 @@ import {
   homeOption,
   jsonOption,
   machinesOption,
-  type Parent,
+  type ParentCommand,
   profileOption,
   programOption,
   storesOption,
@@ -11,7 +11,7 @@ import {
 } from './options.js';
 
 /** Registers `lab up`, `lab down` and `lab status`. */
-export function addLabCommands(parent: Parent, { screen, done }: CommandDeps): void {
+export function addLabCommands(parent: ParentCommand, { screen, done }: CommandDeps): void {
   const lab = parent.command('lab').helpGroup('Practise:').description('up, down, status: services to practise on');
   lab
     .command('up')

@@ -3,14 +3,14 @@ import {
   homeOption,
   identityOption,
   jsonOption,
-  type Parent,
+  type ParentCommand,
   subjectOption,
   unsignedOption,
   type CommandDeps,
 } from './options.js';
 
 /** Registers `maintenance`, `maintenance list` and `maintenance end`. */
-export function addMaintenanceCommands(parent: Parent, { screen, done }: CommandDeps): void {
+export function addMaintenanceCommands(parent: ParentCommand, { screen, done }: CommandDeps): void {
   const maintenance = parent
     .command('maintenance')
     .helpGroup('Say:')

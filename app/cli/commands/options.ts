@@ -6,7 +6,7 @@ import { listDiscoveryOptions } from '../entrance.js';
 import type { Screen } from '../screen.js';
 
 /** The program or command group that commands are added to. */
-export type Parent = Pick<Command, 'command'>;
+export type ParentCommand = Pick<Command, 'command'>;
 
 /**
  * Dependencies of the commands. `done` receives the exit code of the command that ran. Each command imports its code
@@ -25,7 +25,7 @@ export const configOption = () =>
   );
 
 /** Adds the options that identify an existing service, and the PEM files used to connect to it. */
-export function addEntrances(
+export function addDiscoveryOptions(
   verb: { addOption(option: Option): unknown },
   name: Parameters<typeof listDiscoveryOptions>[0],
 ): void {
@@ -67,15 +67,15 @@ export const programOption = <Name extends 'pd-server' | 'tikv-server'>(name: Na
   new Option(`--${name} <file>`, `with --machines: a real ${name} (default: TiUP's, else the stand-in)`);
 
 /** Checks whether an option was left at its default. */
-export const isUsual = (verb: { getOptionValueSource(key: string): unknown }, key: string): boolean =>
+export const isDefaultValue = (verb: { getOptionValueSource(key: string): unknown }, key: string): boolean =>
   verb.getOptionValueSource(key) === 'default';
 
 export const storesOption = () =>
-  new Option('--stores <n>', 'stores of a new lab').argParser(wholeNumber(3, 6)).default(4);
+  new Option('--stores <n>', 'stores of a new lab').argParser(integerParser(3, 6)).default(4);
 
 /** Creates a port option. The name stays a literal type, so that the parsed options are typed. */
 export const portOption = <Name extends string>(name: Name, what: string) =>
-  new Option(`--${name} <port>`, `${what} (default: the next free one)`).argParser(wholeNumber(1, 65_535));
+  new Option(`--${name} <port>`, `${what} (default: the next free one)`).argParser(integerParser(1, 65_535));
 
 export const identityOption = () =>
   new Option('--identity <file>', 'whose key signs (default: that of `identity create`)').env('MEDIC_IDENTITY');
@@ -83,14 +83,14 @@ export const identityOption = () =>
 export const unsignedOption = () => new Option('--unsigned', 'do not sign, although there is an identity');
 
 /** Parses a duration into ms. */
-export function duration(text: string): number {
+export function parseDurationOption(text: string): number {
   const value = parseDuration(text);
   if (value !== null) return value;
   throw new InvalidArgumentError('Need a duration like `30s` or `1h`.');
 }
 
 /** Returns a parser for an integer within inclusive bounds. */
-export function wholeNumber(least: number, most: number) {
+export function integerParser(least: number, most: number) {
   return (text: string): number => {
     const value = Number(text);
     if (text.trim() !== '' && Number.isInteger(value) && value >= least && value <= most) return value;

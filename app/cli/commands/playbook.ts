@@ -1,7 +1,7 @@
-import { configOption, homeOption, jsonOption, type Parent, type CommandDeps } from './options.js';
+import { configOption, homeOption, jsonOption, type ParentCommand, type CommandDeps } from './options.js';
 
 /** Registers `playbook list`, `show`, `check` and `run`. */
-export function addPlaybookCommands(parent: Parent, { screen, done }: CommandDeps): void {
+export function addPlaybookCommands(parent: ParentCommand, { screen, done }: CommandDeps): void {
   const playbook = parent
     .command('playbook')
     .helpGroup('Read:')
@@ -43,7 +43,7 @@ export function addPlaybookCommands(parent: Parent, { screen, done }: CommandDep
     .addOption(homeOption())
     .addOption(jsonOption())
     .action(async (name, options) => {
-      const { tryPlaybook } = await import('../playbook.js');
-      done(await tryPlaybook(name, options, screen));
+      const { dryRunPlaybook } = await import('../playbook.js');
+      done(await dryRunPlaybook(name, options, screen));
     });
 }

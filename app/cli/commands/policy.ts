@@ -1,8 +1,8 @@
 import { Option } from '@commander-js/extra-typings';
-import { configOption, homeOption, jsonOption, type Parent, type CommandDeps, wholeNumber } from './options.js';
+import { configOption, homeOption, jsonOption, type ParentCommand, type CommandDeps, integerParser } from './options.js';
 
 /** Registers `policy explain`, `policy test` and `trust`, which suggests actions to pre-approve. */
-export function addPolicyCommands(parent: Parent, { screen, done }: CommandDeps): void {
+export function addPolicyCommands(parent: ParentCommand, { screen, done }: CommandDeps): void {
   const policy = parent
     .command('policy')
     .helpGroup('Read:')
@@ -34,7 +34,7 @@ export function addPolicyCommands(parent: Parent, { screen, done }: CommandDeps)
     .description('how often Medic was right, for each action, and what has earned to run by itself')
     .addOption(
       new Option('--bar <percent>', 'lower end that its rate has to reach, by 95 %')
-        .argParser(wholeNumber(1, 99))
+        .argParser(integerParser(1, 99))
         .default(80),
     )
     .addOption(homeOption())

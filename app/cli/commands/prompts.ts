@@ -1,8 +1,8 @@
-import { homeOption, jsonOption, type Parent, type CommandDeps } from './options.js';
+import { homeOption, jsonOption, type ParentCommand, type CommandDeps } from './options.js';
 import { reasonerOption } from './reasoner-option.js';
 
 /** Registers `prompts diff`. */
-export function addPromptCommands(parent: Parent, { screen, done }: CommandDeps): void {
+export function addPromptCommands(parent: ParentCommand, { screen, done }: CommandDeps): void {
   const prompts = parent
     .command('prompts')
     .helpGroup('Read:')

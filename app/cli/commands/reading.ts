@@ -1,12 +1,12 @@
 import { Option } from '@commander-js/extra-typings';
-import { configOption, homeOption, jsonOption, type Parent, type CommandDeps, wholeNumber } from './options.js';
+import { configOption, homeOption, jsonOption, type ParentCommand, type CommandDeps, integerParser } from './options.js';
 import { reasonerOption } from './reasoner-option.js';
 
 /**
  * Registers `tickets`, `show`, `watch`, `timeline`, `replay`, `export` and `import`, which also work on the archive,
  * plus `budget`, `ask` and `mcp`.
  */
-export function addReadOnlyCommands(parent: Parent, { screen, done }: CommandDeps): void {
+export function addReadOnlyCommands(parent: ParentCommand, { screen, done }: CommandDeps): void {
   parent
     .command('tickets')
     .helpGroup('Read:')
@@ -53,7 +53,7 @@ export function addReadOnlyCommands(parent: Parent, { screen, done }: CommandDep
     .command('replay <ticket-or-file>')
     .helpGroup('Read:')
     .description('run the workflow code on a recorded history and narrate')
-    .addOption(new Option('--until <turn>', 'tell no more after this turn').argParser(wholeNumber(1, 10_000)))
+    .addOption(new Option('--until <turn>', 'tell no more after this turn').argParser(integerParser(1, 10_000)))
     .addOption(homeOption())
     .addOption(jsonOption())
     .action(async (what, options) => {

@@ -14,10 +14,10 @@ export const reasonerOption = () =>
  * Creates `--reasoner` for what-if runs. It has no default and rejects `recorded:`, because a what-if already starts
  * from the recording.
  */
-export const otherReasonerOption = () =>
-  new Option('--reasoner <name>', 'who thinks from that turn on: rules, claude or claude:MODEL').argParser(parseOther);
+export const whatIfReasonerOption = () =>
+  new Option('--reasoner <name>', 'who thinks from that turn on: rules, claude or claude:MODEL').argParser(parseWhatIfReasoner);
 
-function parseOther(text: string): Reasoner {
+function parseWhatIfReasoner(text: string): Reasoner {
   const reasoner = parseReasoner(text);
   if (reasoner.kind !== 'recorded') return reasoner;
   throw new InvalidArgumentError('Need `rules`, `claude` or `claude:MODEL`; what was recorded stands without asking.');

@@ -1,13 +1,13 @@
 import { Option } from '@commander-js/extra-typings';
 import {
-  addEntrances,
+  addDiscoveryOptions,
   configOption,
   homeOption,
-  isUsual,
+  isDefaultValue,
   jsonOption,
   labSubjectOption,
   machinesOption,
-  type Parent,
+  type ParentCommand,
   portOption,
   profileOption,
   programOption,
@@ -18,7 +18,7 @@ import {
 import { reasonerOption } from './reasoner-option.js';
 
 /** Registers `demo`, `up`, `worker`, `status`, `down`, `observe`, `init`, `notify test` and `doctor`. */
-export function addLifecycleCommands(parent: Parent, { screen, done }: CommandDeps): void {
+export function addLifecycleCommands(parent: ParentCommand, { screen, done }: CommandDeps): void {
   parent
     .command('demo')
     .helpGroup('Run:')
@@ -41,7 +41,7 @@ export function addLifecycleCommands(parent: Parent, { screen, done }: CommandDe
     .addOption(portOption('metrics-port', 'port of /metrics'))
     .action(async (options, command) => {
       const { demo } = await import('../demo.js');
-      done(await demo({ ...options, isUsualProfile: isUsual(command, 'profile') }, screen));
+      done(await demo({ ...options, isUsualProfile: isDefaultValue(command, 'profile') }, screen));
     });
   parent
     .command('up')
@@ -58,7 +58,7 @@ export function addLifecycleCommands(parent: Parent, { screen, done }: CommandDe
     .addOption(portOption('metrics-port', 'port of /metrics'))
     .action(async (options, command) => {
       const { up } = await import('../up.js');
-      done(await up({ ...options, isUsualProfile: isUsual(command, 'profile') }, screen));
+      done(await up({ ...options, isUsualProfile: isDefaultValue(command, 'profile') }, screen));
     });
   parent
     .command('worker')
@@ -108,7 +108,7 @@ export function addLifecycleCommands(parent: Parent, { screen, done }: CommandDe
       const { observe } = await import('../observe.js');
       done(await observe(options, screen));
     });
-  addEntrances(observing, 'observe');
+  addDiscoveryOptions(observing, 'observe');
   const beginning = parent
     .command('init')
     .helpGroup('Run:')
@@ -119,7 +119,7 @@ export function addLifecycleCommands(parent: Parent, { screen, done }: CommandDe
       const { init } = await import('../init.js');
       done(await init(options, screen));
     });
-  addEntrances(beginning, 'init');
+  addDiscoveryOptions(beginning, 'init');
   parent
     .command('notify')
     .helpGroup('Run:')
@@ -145,5 +145,5 @@ export function addLifecycleCommands(parent: Parent, { screen, done }: CommandDe
       const { doctor } = await import('../doctor.js');
       done(await doctor(options, screen));
     });
-  addEntrances(examining, 'doctor');
+  addDiscoveryOptions(examining, 'doctor');
 }

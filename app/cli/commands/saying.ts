@@ -1,21 +1,21 @@
 import { Option } from '@commander-js/extra-typings';
 import {
   byOption,
-  duration,
+  parseDurationOption,
   homeOption,
   identityOption,
-  type Parent,
+  type ParentCommand,
   subjectOption,
   unsignedOption,
   type CommandDeps,
-  wholeNumber,
+  integerParser,
 } from './options.js';
 
 /**
  * Registers `approve`, `deny`, `hint`, `abort`, `close`, `reset`, `freeze` and `unfreeze`, which all need a running
  * instance.
  */
-export function addControlCommands(parent: Parent, { screen, done }: CommandDeps): void {
+export function addControlCommands(parent: ParentCommand, { screen, done }: CommandDeps): void {
   for (const answer of ['approve', 'deny'] as const)
     parent
       .command(`${answer} <ticket>`)
@@ -25,7 +25,7 @@ export function addControlCommands(parent: Parent, { screen, done }: CommandDeps
       .addOption(byOption())
       .addOption(identityOption())
       .addOption(unsignedOption())
-      .addOption(new Option('--for <time>', 'how long it may be acted on, like `15m`').argParser(duration))
+      .addOption(new Option('--for <time>', 'how long it may be acted on, like `15m`').argParser(parseDurationOption))
       .option('--print', 'print the signed answer instead of sending it, for an assistant to hand in')
       .addOption(homeOption())
       .action(async (ticket, options) => {
@@ -52,8 +52,8 @@ export function addControlCommands(parent: Parent, { screen, done }: CommandDeps
     .addOption(byOption())
     .addOption(homeOption())
     .action(async (ticket, options) => {
-      const { end } = await import('../messages.js');
-      done(await end('abort', ticket, options, screen));
+      const { endTicket } = await import('../messages.js');
+      done(await endTicket('abort', ticket, options, screen));
     });
   parent
     .command('close <ticket>')
@@ -63,14 +63,14 @@ export function addControlCommands(parent: Parent, { screen, done }: CommandDeps
     .addOption(byOption())
     .addOption(homeOption())
     .action(async (ticket, options) => {
-      const { end } = await import('../messages.js');
-      done(await end('close', ticket, options, screen));
+      const { endTicket } = await import('../messages.js');
+      done(await endTicket('close', ticket, options, screen));
     });
   parent
     .command('reset <ticket>')
     .helpGroup('Say:')
     .description('do one of its turns again, on fresh facts and without its approvals')
-    .addOption(new Option('--turn <n>', 'which turn').argParser(wholeNumber(1, 10_000)).makeOptionMandatory())
+    .addOption(new Option('--turn <n>', 'which turn').argParser(integerParser(1, 10_000)).makeOptionMandatory())
     .requiredOption('--hint <text>', 'what the reasoner did not know')
     .addOption(byOption())
     .addOption(homeOption())

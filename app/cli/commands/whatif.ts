@@ -1,16 +1,16 @@
 import { InvalidArgumentError, Option } from '@commander-js/extra-typings';
 import { type EvidenceId, evidenceId } from '../../../src/domain/ids.js';
 import type { Replacement } from '../whatif.js';
-import { homeOption, jsonOption, type Parent, type CommandDeps, wholeNumber } from './options.js';
-import { otherReasonerOption } from './reasoner-option.js';
+import { homeOption, jsonOption, type ParentCommand, type CommandDeps, integerParser } from './options.js';
+import { whatIfReasonerOption } from './reasoner-option.js';
 
 /** Registers `whatif` and `backtest`. */
-export function addWhatIfCommands(parent: Parent, { screen, done }: CommandDeps): void {
+export function addWhatIfCommands(parent: ParentCommand, { screen, done }: CommandDeps): void {
   parent
     .command('whatif <ticket-or-file>')
     .helpGroup('Read:')
     .description('run a recorded ticket on from a turn in another way')
-    .addOption(new Option('--at <turn>', 'which turn').argParser(wholeNumber(1, 10_000)).makeOptionMandatory())
+    .addOption(new Option('--at <turn>', 'which turn').argParser(integerParser(1, 10_000)).makeOptionMandatory())
     .addOption(
       new Option('--set <evidence=file>', 'another body of one piece of evidence; may be repeated')
         .argParser(addReplacement)
@@ -18,7 +18,7 @@ export function addWhatIfCommands(parent: Parent, { screen, done }: CommandDeps)
     )
     .addOption(new Option('--approve', 'approve every proposal that waits').conflicts('deny'))
     .addOption(new Option('--deny', 'deny every proposal that waits').conflicts('approve'))
-    .addOption(otherReasonerOption().conflicts('model'))
+    .addOption(whatIfReasonerOption().conflicts('model'))
     .addOption(new Option('--model <name>', 'the same as `--reasoner claude:NAME`'))
     .addOption(new Option('--policy <file>', 'decide by this policy'))
     .addOption(homeOption())
@@ -35,7 +35,7 @@ export function addWhatIfCommands(parent: Parent, { screen, done }: CommandDeps)
     .description('what another policy or prompt would have changed, over all archived tickets')
     .addOption(new Option('--policy <file>', 'decide on every recorded proposal again').conflicts('prompt'))
     .addOption(new Option('--prompt <file>', 'think every recorded turn again: a system prompt or an agent'))
-    .addOption(new Option('--ceiling <usd>', 'what all calls may cost').argParser(dollars).default(1))
+    .addOption(new Option('--ceiling <usd>', 'what all calls may cost').argParser(parseDollars).default(1))
     .addOption(homeOption())
     .addOption(jsonOption())
     .action(async (bundles, options) => {
@@ -51,7 +51,7 @@ function addReplacement(text: string, before: readonly Replacement[]): readonly 
   return [...before.filter((other) => other.evidence !== evidence), { evidence, file }];
 }
 
-function dollars(text: string): number {
+function parseDollars(text: string): number {
   const usd = Number(text);
   if (text.trim() !== '' && usd >= 0 && Number.isFinite(usd)) return usd;
   throw new InvalidArgumentError('Need an amount in USD, like `0.50`.');

@@ -1,14 +1,14 @@
 import { type Finding, fix, ok } from '../../../src/domain/finding.js';
 import { listMissingSources } from '../../../src/subject/coverage.js';
 import type { OpenSubject } from '../../../src/subject/type.js';
-import { typeNamed } from '../../../subjects/registry.js';
+import { getSubjectType } from '../../../subjects/registry.js';
 import { openHosts } from '../../config/hosts.js';
 import type { FleetSubject } from '../../config/subject.js';
 
 /** Takes one sample as the worker would, and reports the checks and sources that gave no result. */
 export async function coverageFinding(subject: FleetSubject): Promise<Finding> {
   const { env } = process;
-  const open = await typeNamed(subject.type).open(subject, {
+  const open = await getSubjectType(subject.type).open(subject, {
     profile: 'real',
     hosts: openHosts(subject.hosts, env),
     env,

@@ -1,27 +1,27 @@
 import { type Finding, fix, ok, unreachable } from '../../../src/domain/finding.js';
-import { collect, whyNoExit } from '../../../src/host/collect.js';
+import { runAndCollect, explainMissingExitCode } from '../../../src/host/collect.js';
 import type { HostSettings, SubjectSettings } from '../../../src/subject/settings.js';
-import { buildAccessCommand, readAccess } from '../../../subjects/shared/processes/access.js';
-import { type WayDeps, wayTo } from '../../config/hosts.js';
+import { buildAccessCommand, parseAccess } from '../../../subjects/shared/processes/access.js';
+import { type TransportDeps, createHostTransport } from '../../config/hosts.js';
 
-const WITHIN_MS = 15_000;
+const TIMEOUT_MS = 15_000;
 const MAX_BYTES = 64 * 1024;
 
 /**
  * Reports what Medic can read on each of a subject's hosts, one finding per host. Hosts without a transport are
  * skipped.
  */
-export const hostFindings = (subject: Pick<SubjectSettings, 'name' | 'hosts'>, deps: WayDeps): Promise<Finding[]> =>
+export const hostFindings = (subject: Pick<SubjectSettings, 'name' | 'hosts'>, deps: TransportDeps): Promise<Finding[]> =>
   Promise.all(subject.hosts.map((host) => hostFinding(`${subject.name} host ${host.name}`, host, deps)));
 
-async function hostFinding(check: string, host: HostSettings, deps: WayDeps): Promise<Finding> {
-  const way = wayTo(host, deps);
+async function hostFinding(check: string, host: HostSettings, deps: TransportDeps): Promise<Finding> {
+  const way = createHostTransport(host, deps);
   if (way === null) return ok(check, 'not asked: transport none');
-  const request = { command: buildAccessCommand(host), timeoutMs: WITHIN_MS, maxBytes: MAX_BYTES };
-  const { outcome, output } = await collect(way, request);
-  const failure = whyNoExit(outcome);
+  const request = { command: buildAccessCommand(host), timeoutMs: TIMEOUT_MS, maxBytes: MAX_BYTES };
+  const { outcome, output } = await runAndCollect(way, request);
+  const failure = explainMissingExitCode(outcome);
   if (failure !== null) return unreachable(check, failure);
-  const { seen, advice } = readAccess(host, output);
+  const { seen, advice } = parseAccess(host, output);
   const words = seen.join(', ');
   return advice === null ? ok(check, words) : fix(check, `${words}: ${advice}`);
 }

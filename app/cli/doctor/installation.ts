@@ -6,17 +6,17 @@ import { loadModels } from '../../../src/config/models.js';
 import type { NotifyTarget } from '../../../src/config/notify.js';
 import { loadPrompt } from '../../../src/config/prompt.js';
 import { readSecret, type SecretSource } from '../../../src/config/secret-source.js';
-import { check, type Finding, fix, ok, unreachable, formatFindingError } from '../../../src/domain/finding.js';
+import { runDoctorCheck, type Finding, fix, ok, unreachable, formatFindingError } from '../../../src/domain/finding.js';
 import { readTemporalEndpoint } from '../../client/temporal-env.js';
 import type { MedicConfig } from '../../config/medic.js';
-import { answers } from '../../instance/process/dev-server.js';
-import { type Reach, secretCheck } from './secrets.js';
+import { isTemporalResponding } from '../../instance/process/dev-server.js';
+import { type CheckScope, checkSecret } from './secrets.js';
 
 type Env = Readonly<Record<string, string | undefined>>;
 
 /** Minimum free space for the evidence store, which keeps ticket evidence for years. */
-const LEAST_FREE_BYTES = 1024 ** 3;
-const KNOCK_MS = 5_000;
+const MIN_FREE_BYTES = 1024 ** 3;
+const CONNECT_TIMEOUT_MS = 5_000;
 
 /** Checks what the user must provide: files, secrets and connectivity. Sends no notifications. */
 export async function installationFindings({
@@ -30,12 +30,12 @@ export async function installationFindings({
   readonly config: MedicConfig;
   readonly files: { readonly modelsFile: string; readonly systemPromptFile: string };
   readonly env: Env;
-  readonly reach: Reach;
+  readonly reach: CheckScope;
 }): Promise<Finding[]> {
   return [
     await evidenceFinding(home),
-    await check('models', async () => `${(await loadModels(files.modelsFile)).use} of agents/models.yaml`),
-    await check('prompt', async () => {
+    await runDoctorCheck('models', async () => `${(await loadModels(files.modelsFile)).use} of agents/models.yaml`),
+    await runDoctorCheck('prompt', async () => {
       await loadPrompt(files.systemPromptFile);
       return 'agents/prompts/system.md';
     }),
@@ -55,7 +55,7 @@ async function evidenceFinding(home: string): Promise<Finding> {
   const { bavail, bsize } = await statfs(folder);
   const free = bavail * bsize;
   const words = `${(free / 1024 ** 3).toFixed(1)} GiB free`;
-  return free < LEAST_FREE_BYTES
+  return free < MIN_FREE_BYTES
     ? fix('evidence store', `${words}: make room, or move the home`)
     : ok('evidence store', words);
 }
@@ -64,20 +64,20 @@ async function temporalFindings(env: Env): Promise<Finding[]> {
   const place = readTemporalEndpoint(env);
   if (place === null) return [];
   const words = `${place.address}, namespace ${place.namespace}`;
-  if (await answers(place)) return [ok('TEMPORAL_ADDRESS', words)];
+  if (await isTemporalResponding(place)) return [ok('TEMPORAL_ADDRESS', words)];
   return [unreachable('TEMPORAL_ADDRESS', `${words} does not answer: check the address, the namespace, TLS and key`)];
 }
 
-const secretFinding = (name: string, source: SecretSource, env: Env, reach: Reach): Promise<Finding> =>
-  secretCheck(name, reach, async () => {
+const secretFinding = (name: string, source: SecretSource, env: Env, reach: CheckScope): Promise<Finding> =>
+  checkSecret(name, reach, async () => {
     await readSecret(source, env);
     return `its token is in ${source.env ?? source.file}`;
   });
 
-async function targetFinding(target: NotifyTarget, env: Env, reach: Reach): Promise<Finding> {
+async function targetFinding(target: NotifyTarget, env: Env, reach: CheckScope): Promise<Finding> {
   const name = `notify ${target.name}`;
   if (reach === 'files')
-    return secretCheck(name, reach, async () => {
+    return checkSecret(name, reach, async () => {
       await resolveTargetAddress(target, env);
       return 'its secret can be read';
     });
@@ -86,7 +86,7 @@ async function targetFinding(target: NotifyTarget, env: Env, reach: Reach): Prom
     if (!URL.canParse(address)) return fix(name, 'its secret is no address');
     const url = new URL(address);
     const port = url.port || (url.protocol === 'https:' ? '443' : '80');
-    const why = await whyClosed(url.hostname.replace(/^\[(.*)\]$/, '$1'), Number(port));
+    const why = await probePort(url.hostname.replace(/^\[(.*)\]$/, '$1'), Number(port));
     const place = `${url.hostname}:${port}`;
     return why === null
       ? ok(name, `${place} open; \`./medic notify test\` sends one`)
@@ -99,11 +99,11 @@ async function targetFinding(target: NotifyTarget, env: Env, reach: Reach): Prom
 /**
  * Opens a TCP connection and closes it without sending data. Returns the failure reason, or `null` if the port is open.
  */
-function whyClosed(host: string, port: number): Promise<string | null> {
-  const socket = connect({ host, port, timeout: KNOCK_MS });
+function probePort(host: string, port: number): Promise<string | null> {
+  const socket = connect({ host, port, timeout: CONNECT_TIMEOUT_MS });
   return new Promise<string | null>((resolve) => {
     socket.once('connect', () => resolve(null));
-    socket.once('timeout', () => resolve(`no connection within ${KNOCK_MS} ms`));
+    socket.once('timeout', () => resolve(`no connection within ${CONNECT_TIMEOUT_MS} ms`));
     socket.once('error', ({ code, message }: NodeJS.ErrnoException) =>
       resolve(code === 'ECONNREFUSED' ? 'connection refused' : message),
     );

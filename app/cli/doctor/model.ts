@@ -6,22 +6,22 @@ import type { ModelCall } from '../../../src/domain/diagnosis/next-step.js';
 import { MedicError } from '../../../src/domain/errors.js';
 import { type Finding, fix, ok, unreachable, formatFindingError } from '../../../src/domain/finding.js';
 import { ticketId } from '../../../src/domain/ids.js';
-import { fetchOutside } from '../../../src/host/through-proxy.js';
-import { paidCall } from '../../../src/reasoner/claude/paid-call.js';
+import { fetchExternal } from '../../../src/host/through-proxy.js';
+import { makePaidCall } from '../../../src/reasoner/claude/paid-call.js';
 import { buildModelRequest } from '../../../src/reasoner/claude/request.js';
-import { createSettling } from '../../../src/reasoner/claude/settling.js';
+import { createSettler } from '../../../src/reasoner/claude/settling.js';
 import { BudgetRefusal, ModelFailure } from '../../../src/reasoner/model-failure.js';
 import { SUBJECT_TYPES } from '../../../subjects/registry.js';
 import { type ContentFiles, contentFiles } from '../../config/content.js';
 import { currentPrompt } from '../../worker/claude.js';
-import { budgetOfSession } from '../instance-budget.js';
+import { getSessionBudget } from '../instance-budget.js';
 import { withSession } from '../session.js';
 
 const CHECK = 'model';
 
 /** Token limit for the test call. Any response is enough, whatever its content. */
 const MAX_TOKENS = 1_000;
-const QUESTION = 'This is a check of the connection, there is no ticket. Call `escalate` with the word "ready".';
+const TEST_PROMPT = 'This is a check of the connection, there is no ticket. Call `escalate` with the word "ready".';
 
 /**
  * Makes one paid call with the same tools, prompt and settings as a ticket, so that any API rejection shows up here.
@@ -34,7 +34,7 @@ export async function modelFinding(home: string, model: string | null): Promise<
   const files = contentFiles();
   try {
     const { call, name } = await withSession({ home }, (session) =>
-      makeTestCall({ model, files, budget: budgetOfSession(session, home) }),
+      makeTestCall({ model, files, budget: getSessionBudget(session, home) }),
     );
     return ok(CHECK, `${name} answers, within ${(call.durationMs / 1_000).toFixed(1)} s, for ${call.usd.toFixed(4)} $`);
   } catch (error) {
@@ -60,18 +60,18 @@ async function makeTestCall({ model, files, budget }: TestCallOptions): Promise<
   ]);
   const name = model ?? models.use;
   const calls: ModelCall[] = [];
-  const message = await paidCall(
+  const message = await makePaidCall(
     {
       ...models,
-      client: new Anthropic({ maxRetries: 0, timeout: models.callTimeoutMs, fetch: fetchOutside }),
+      client: new Anthropic({ maxRetries: 0, timeout: models.callTimeoutMs, fetch: fetchExternal }),
       reserve: budget.reserve,
-      settle: createSettling(budget),
+      settle: createSettler(budget),
       now: Date.now,
     },
     {
       request: buildModelRequest(
         { model: name, maxTokens: MAX_TOKENS, effort: models.effort },
-        { prompt, room: 1, messages: [{ role: 'user', content: [{ type: 'text', text: QUESTION }] }] },
+        { prompt, room: 1, messages: [{ role: 'user', content: [{ type: 'text', text: TEST_PROMPT }] }] },
       ),
       payer: {
         id: `doctor-${randomUUID()}`,

@@ -2,10 +2,10 @@ import { MedicError } from '../../../src/domain/errors.js';
 import { type Finding, fix, ok, formatFindingError } from '../../../src/domain/finding.js';
 
 /** Scope of the checks. With `files`, no connections are made and secrets may be on another machine, as in CI. */
-export type Reach = 'everything' | 'files';
+export type CheckScope = 'everything' | 'files';
 
 /** Runs `look` and reports its result as passing. A missing secret is an error only on the machine where Medic runs. */
-export async function secretCheck(name: string, reach: Reach, look: () => Promise<string>): Promise<Finding> {
+export async function checkSecret(name: string, reach: CheckScope, look: () => Promise<string>): Promise<Finding> {
   try {
     return ok(name, await look());
   } catch (error) {

@@ -5,19 +5,19 @@ import { join } from 'node:path';
 import { type Finding, fix, ok } from '../../../src/domain/finding.js';
 import type { Host } from '../../../src/host/host.js';
 import { createOwnHost } from '../../../src/host/own-host.js';
-import { short } from '../../../src/source/deployed.js';
+import { shortenRevision } from '../../../src/source/deployed.js';
 import { createGitHost } from '../../../src/source/git-host.js';
 import { fetchHeadCommit, fetchMissingPaths, fetchRunningRevisions } from '../../../src/source/revisions.js';
 import type { SourceSettings } from '../../../src/subject/settings.js';
 import { openHosts } from '../../config/hosts.js';
 import type { FleetSubject } from '../../config/subject.js';
-import type { Reach } from './secrets.js';
+import type { CheckScope } from './secrets.js';
 
 /**
  * Checks whether a subject's source repository is readable, and which revision is running. Offline mode skips the query
  * for the running revision.
  */
-export async function sourceFindings(subject: FleetSubject, reach: Reach): Promise<readonly Finding[]> {
+export async function sourceFindings(subject: FleetSubject, reach: CheckScope): Promise<readonly Finding[]> {
   const { name, source, hosts } = subject;
   if (!source) return [];
   const check = `${name} source`;
@@ -32,7 +32,7 @@ export async function sourceFindings(subject: FleetSubject, reach: Reach): Promi
   });
   const host = source.on === undefined ? createOwnHost({ env }) : openHosts(hosts, env).get(source.on);
   try {
-    if (reach === 'files' || !host) return [ok(check, `${source.repository} at ${short(await fetchHeadCommit(git))}`)];
+    if (reach === 'files' || !host) return [ok(check, `${source.repository} at ${shortenRevision(await fetchHeadCommit(git))}`)];
     return [await runningFinding(check, source, { host, git })];
   } catch (error) {
     return [fix(check, (error as Error).message)];
@@ -48,7 +48,7 @@ async function runningFinding(
 ): Promise<Finding> {
   const running = await fetchRunningRevisions(source, places);
   const missing = await fetchMissingPaths(source, running[0] as string, places.git);
-  const words = `${running.map(short).join(' and ')} runs`;
+  const words = `${running.map(shortenRevision).join(' and ')} runs`;
   if (missing.length > 0) return fix(check, `${words}, which has no ${missing.join(', ')}`);
   return ok(check, source.deploy === undefined ? `${words}; without \`deploy\` nothing is rolled back` : words);
 }

@@ -1,18 +1,18 @@
 import type { Finding } from '../../../src/domain/finding.js';
 import type { HostSettings } from '../../../src/subject/settings.js';
 import type { FleetSubject } from '../../config/subject.js';
-import { meetDeps, loadOnboarding } from '../entrance.js';
+import { getConnectionDeps, loadOnboarding } from '../entrance.js';
 import { coverageFinding } from './coverage.js';
 import { hostFindings } from './hosts.js';
-import { type Reach, secretCheck } from './secrets.js';
+import { type CheckScope, checkSecret } from './secrets.js';
 import { sourceFindings } from './source.js';
 import { toolFindings } from './tools.js';
 
 /** Checks each subject and its hosts. Offline mode checks only the credentials. */
-export async function subjectFindings(subjects: readonly FleetSubject[], reach: Reach): Promise<Finding[]> {
+export async function subjectFindings(subjects: readonly FleetSubject[], reach: CheckScope): Promise<Finding[]> {
   const each = await Promise.all(
     subjects.map(async (subject) => [
-      ...(reach === 'files' ? [await credentialsFinding(subject)] : await examined(subject)),
+      ...(reach === 'files' ? [await credentialsFinding(subject)] : await checkSubject(subject)),
       ...(await sourceFindings(subject, reach)),
       ...(reach === 'files' ? [] : await toolFindings(subject)),
     ]),
@@ -24,23 +24,23 @@ export async function subjectFindings(subjects: readonly FleetSubject[], reach: 
  * Reports that only the lab will be monitored. This is stated explicitly, because a config file that was not found has
  * the same effect.
  */
-export const noSubject = (path: string | null): Finding => ({
+export const noSubjectFinding = (path: string | null): Finding => ({
   check: 'subjects',
   state: 'absent',
   seen: `${path ?? 'no medic.yaml, which'} names no cluster: \`up\` cares for a lab. Begin with \`./medic init\``,
 });
 
 const credentialsFinding = (subject: FleetSubject): Promise<Finding> =>
-  secretCheck(`${subject.name} access`, 'files', async () => {
-    await (await loadOnboarding(subject.type)).credentials(subject, meetDeps());
+  checkSecret(`${subject.name} access`, 'files', async () => {
+    await (await loadOnboarding(subject.type)).credentials(subject, getConnectionDeps());
     return 'certificates and tokens can be read';
   });
 
-async function examined(subject: FleetSubject): Promise<readonly Finding[]> {
+async function checkSubject(subject: FleetSubject): Promise<readonly Finding[]> {
   const { env } = process;
   const hosts: readonly HostSettings[] = subject.hosts;
   const [service, ofHosts] = await Promise.all([
-    (await loadOnboarding(subject.type)).examine(subject, meetDeps()),
+    (await loadOnboarding(subject.type)).examine(subject, getConnectionDeps()),
     hostFindings({ name: subject.name, hosts }, { path: env.PATH || '/usr/bin:/bin', env }),
   ]);
   // A service that cannot be read is already reported, and a second attempt would only wait for the same timeouts.

@@ -1,17 +1,17 @@
 import type { CallToolResult } from '@modelcontextprotocol/sdk/types.js';
-import { errorLine, MedicError } from '../../../src/domain/errors.js';
+import { formatErrorLine, MedicError } from '../../../src/domain/errors.js';
 import { EXIT } from '../exit-codes.js';
 import { createScreen, type Screen } from '../screen.js';
-import { asSilence } from '../silence.js';
+import { toConnectionError } from '../silence.js';
 
 /** Page size in characters, about 6,000 tokens. */
-const PAGE = 20_000;
+const PAGE_SIZE_CHARS = 20_000;
 
 /**
  * Captures a command's output as a tool result. Lines are not wrapped, and secrets and control characters are masked as
  * in all other output.
  */
-export async function onPaper(verb: (screen: Screen) => Promise<number>, page = 1): Promise<CallToolResult> {
+export async function captureOutput(verb: (screen: Screen) => Promise<number>, page = 1): Promise<CallToolResult> {
   const written: string[] = [];
   const paper = { write: (text: string) => written.push(text) };
   const screen = createScreen({
@@ -28,8 +28,8 @@ export async function onPaper(verb: (screen: Screen) => Promise<number>, page = 
 }
 
 async function describeError(error: unknown): Promise<string> {
-  const known = error instanceof MedicError ? error : await asSilence(error);
-  return known ? errorLine(known) : String(error);
+  const known = error instanceof MedicError ? error : await toConnectionError(error);
+  return known ? formatErrorLine(known) : String(error);
 }
 
 function getPage(text: string, page: number): string {
@@ -45,7 +45,7 @@ function splitIntoPages(text: string): readonly string[] {
   const pages = [''];
   for (const line of text.split(/(?<=\n)/).flatMap((whole) => whole.match(/[\s\S]{1,20000}/g) ?? [])) {
     const last = pages.length - 1;
-    if ((pages[last] as string).length + line.length <= PAGE) pages[last] += line;
+    if ((pages[last] as string).length + line.length <= PAGE_SIZE_CHARS) pages[last] += line;
     else pages.push(line);
   }
   return pages;

@@ -2,14 +2,14 @@ import * as z from 'zod';
 import { parseQuery } from '../../../src/domain/diagnosis/query.js';
 import { MedicError } from '../../../src/domain/errors.js';
 import { formatEvidenceLine } from '../../../src/domain/render/story.js';
-import { untrusted } from '../../../src/reasoner/claude/untrusted.js';
+import { markUntrusted } from '../../../src/reasoner/claude/untrusted.js';
 import type { Inquiry } from '../../ask/inquiry.js';
 import { EXIT } from '../exit-codes.js';
-import { subjectMeant } from '../subject-meant.js';
+import { resolveSubject } from '../subject-meant.js';
 import { type ToolOptions, tool } from './tool.js';
 
 /** Imports the inquiry module on first use, so that an assistant gets the tool list without waiting for it. */
-async function inquire(options: ToolOptions, ask: (inquiry: Inquiry) => Promise<number>): Promise<number> {
+async function runInquiry(options: ToolOptions, ask: (inquiry: Inquiry) => Promise<number>): Promise<number> {
   const { withInquiry } = await import('../../ask/inquiry.js');
   return withInquiry(options, ask);
 }
@@ -34,7 +34,7 @@ export const QUERY_TOOLS = [
     title: 'State of a service',
     description: 'How a service is right now, and what of it is broken.',
     input: { subject: Subject },
-    run: ({ subject }, options) => inquire(options, (inquiry) => printClusterState(inquiry, subject, options)),
+    run: ({ subject }, options) => runInquiry(options, (inquiry) => printClusterState(inquiry, subject, options)),
   }),
   tool({
     name: 'query',
@@ -43,12 +43,12 @@ export const QUERY_TOOLS = [
       'Asks a host or an API of a service, as tickets write it: `kv-1$ df -h /data` or `pd GET /pd/api/v1/stores`. What policy does not take for a read is refused.',
     input: { subject: Subject, query: z.string().min(1).max(2_000) },
     run: ({ subject, query }, options) =>
-      inquire(options, (inquiry) => printQueryResult(inquiry, { subject, query }, options)),
+      runInquiry(options, (inquiry) => printQueryResult(inquiry, { subject, query }, options)),
   }),
 ];
 
 async function printClusterState(inquiry: Inquiry, asked: string | undefined, { screen }: ToolOptions): Promise<number> {
-  const subject = subjectMeant(inquiry, { subject: asked });
+  const subject = resolveSubject(inquiry, { subject: asked });
   const { lines, broken, unknown } = await inquiry.lookAtPicture(subject);
   for (const line of [subject, ...lines]) screen.out(line);
   for (const { severity, message } of broken) screen.out(`broken: ${message} (${severity})`);
@@ -63,9 +63,9 @@ async function printQueryResult(
 ): Promise<number> {
   const call = parseQuery(query);
   if (!call) throw new MedicError('MEDIC_USAGE', '`query` is neither `HOST$ COMMAND` nor `API GET /PATH`');
-  const found = await inquiry.look(subjectMeant(inquiry, { subject }), call);
+  const found = await inquiry.look(resolveSubject(inquiry, { subject }), call);
   screen.out(formatEvidenceLine(found));
   if (found.exit === null) return EXIT.failure;
-  screen.out(untrusted(await inquiry.evidence.get(found.sha256), found.id));
+  screen.out(markUntrusted(await inquiry.evidence.get(found.sha256), found.id));
   return EXIT.ok;
 }

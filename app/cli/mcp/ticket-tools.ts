@@ -2,7 +2,7 @@ import { resolve } from 'node:path';
 import * as z from 'zod';
 import { MedicError } from '../../../src/domain/errors.js';
 import { createFileStore } from '../../../src/evidence/file-store.js';
-import { untrusted } from '../../../src/reasoner/claude/untrusted.js';
+import { markUntrusted } from '../../../src/reasoner/claude/untrusted.js';
 import type { Decision } from '../../../workflows/contract.js';
 import { runDecideCommand } from '../decide.js';
 import { EXIT } from '../exit-codes.js';
@@ -66,7 +66,7 @@ export const TICKET_TOOLS = [
       'Sends what a person signed by `medic approve TICKET --reason TEXT --print` (or `deny`). Only the person can make it; ask them for it.',
     input: { ticket: Ticket, signed: z.string().max(10_000).describe('the line that it prints, unchanged') },
     changes: true,
-    run: ({ ticket, signed }, { home, screen }) => handIn(ticket, { signed, home }, screen),
+    run: ({ ticket, signed }, { home, screen }) => submitSignedDecision(ticket, { signed, home }, screen),
   }),
 ];
 
@@ -77,11 +77,11 @@ const showEvidence = (text: string, { id, home }: { readonly id: string; readonl
     const found = evidence.find((one) => one.id === id);
     if (!found) throw new MedicError('MEDIC_EVIDENCE_MISSING', `${ticket} has no ${id}`);
     const body = await createFileStore({ home: resolve(home) }).get(found.sha256);
-    screen.out(`${id} at ${found.at}: ${found.line}\n${untrusted(body, id)}`);
+    screen.out(`${id} at ${found.at}: ${found.line}\n${markUntrusted(body, id)}`);
     return EXIT.ok;
   });
 
-const Signed = z.object({
+const SignedDecisionSchema = z.object({
   ...{ proposal: z.string(), answer: z.enum(['approve', 'deny']), by: z.string(), note: z.string() },
   ...{ basisHash: z.string(), expiresAt: z.string(), signature: z.string() },
 });
@@ -90,18 +90,18 @@ const Signed = z.object({
  * Submits a signed decision, whose signer has seen the proposal. The worker validates the signer and the decision as it
  * does any other.
  */
-const handIn = (text: string, { signed, home }: { readonly signed: string; readonly home: string }, screen: Screen) =>
+const submitSignedDecision = (text: string, { signed, home }: { readonly signed: string; readonly home: string }, screen: Screen) =>
   withLiveSession(home, async (session) => {
     const ticket = await session.book.resolve(text);
-    screen.out(`${ticket} ${await sendDecision(session, ticket, decisionIn(signed))}`);
+    screen.out(`${ticket} ${await sendDecision(session, ticket, parseSignedDecision(signed))}`);
     return EXIT.ok;
   });
 
 /** Parses a signed decision. The signature covers every field, so none is dropped. */
-function decisionIn(text: string): Decision {
+function parseSignedDecision(text: string): Decision {
   try {
     const said: unknown = JSON.parse(text);
-    if (Signed.safeParse(said).success) return said as Decision;
+    if (SignedDecisionSchema.safeParse(said).success) return said as Decision;
   } catch {
     // Invalid JSON is reported below.
   }

@@ -3,7 +3,7 @@ import type { InquiryOptions } from '../../ask/inquiry.js';
 import type { Screen } from '../screen.js';
 
 /** An MCP tool definition and the command behind it. The command's stdout is the tool result. */
-export interface ToolOfMedic<Input extends z.ZodRawShape = z.ZodRawShape> {
+export interface MedicTool<Input extends z.ZodRawShape = z.ZodRawShape> {
   readonly name: string;
   readonly title: string;
   readonly description: string;
@@ -18,7 +18,7 @@ export interface ToolOptions extends InquiryOptions {
 }
 
 /** Defines a tool, typing its handler from its input schema. */
-export const tool = <Input extends z.ZodRawShape>(of: ToolOfMedic<Input>): ToolOfMedic => of as unknown as ToolOfMedic;
+export const tool = <Input extends z.ZodRawShape>(of: MedicTool<Input>): MedicTool => of as unknown as MedicTool;
 
 export const Ticket = z
   .string()

@@ -1,7 +1,7 @@
 import { createHash } from 'node:crypto';
-import type { Demand } from '../../../chaos/lab.js';
+import type { LoadPattern } from '../../../chaos/lab.js';
 import type { ProfileName } from '../../../src/domain/profile.js';
-import type { Likeness } from '../../../src/subject/onboarding.js';
+import type { ClusterSpec } from '../../../src/subject/onboarding.js';
 
 /** The operator that manages the service, and the number of trials per fault with that operator. */
 export interface Arm {
@@ -34,13 +34,13 @@ export interface Campaign {
    * faults.
    */
   readonly decoys?: readonly { readonly share: number; readonly faults: readonly string[] }[];
-  readonly demand: Demand;
+  readonly demand: LoadPattern;
   /** Number of concurrent trials. If omitted, trials run one at a time. */
   readonly parallel?: number;
   /** Determines the trial order and the target of each fault. */
   readonly seed: number;
   /** Spec of a user's cluster that the labs should resemble. */
-  readonly like?: Likeness & { readonly name: string };
+  readonly like?: ClusterSpec & { readonly name: string };
   /** Spending limit. No trial with a paid model starts once it is reached. */
   readonly mostUsd: number;
 }
@@ -70,19 +70,19 @@ export function planTrials({ faults, arms, withoutFault, decoys = [], seed }: Ca
   const others = [{ share: withoutFault, faults: [NO_FAULT] }, ...decoys.filter((one) => one.faults.length > 0)];
   const wantedShare = 1 - others.reduce((sum, { share }) => sum + share, 0);
   const planned = arms.flatMap(({ name: arm, repeats }) => {
-    const wanted = faults.filter((fault) => fault !== NO_FAULT).flatMap((fault) => times(repeats, fault));
+    const wanted = faults.filter((fault) => fault !== NO_FAULT).flatMap((fault) => repeatFault(repeats, fault));
     const beside = others.flatMap(({ share, faults: from }) =>
-      inTurn(Math.ceil((wanted.length * share) / wantedShare), from),
+      cycleFaults(Math.ceil((wanted.length * share) / wantedShare), from),
     );
-    return [...wanted, ...beside].map((fault, at) => ({ fault, arm, seed: draw(seed, arm, fault, at) }));
+    return [...wanted, ...beside].map((fault, at) => ({ fault, arm, seed: deriveSeed(seed, arm, fault, at) }));
   });
   return planned.sort((a, b) => a.seed - b.seed).map((trial, at) => ({ number: at + 1, ...trial }));
 }
 
-const inTurn = (count: number, faults: readonly string[]): string[] =>
+const cycleFaults = (count: number, faults: readonly string[]): string[] =>
   Array.from({ length: count }, (_, at) => faults[at % faults.length] ?? NO_FAULT);
-const times = (count: number, fault: string): string[] => inTurn(count, [fault]);
+const repeatFault = (count: number, fault: string): string[] => cycleFaults(count, [fault]);
 
 /** Derives a seed below 2^31, the range of fault seeds. */
-const draw = (...parts: readonly (string | number)[]): number =>
+const deriveSeed = (...parts: readonly (string | number)[]): number =>
   createHash('sha256').update(parts.join('/')).digest().readUInt32BE(0) >>> 1;

@@ -1,5 +1,5 @@
 import type { ArmScore, Scores } from './scores.js';
-import { difference, type Interval } from './wilson.js';
+import { newcombeInterval, type Interval } from './wilson.js';
 
 /** A comparison of one arm across two campaigns. */
 export interface Comparison {
@@ -23,6 +23,6 @@ export function compareScores(before: Scores, after: Scores): readonly Compariso
 
 function compare(before: ArmScore, after: ArmScore, what: Comparison['what']): Comparison {
   const key = what === 'wins' ? 'wins' : 'leftAlone';
-  const by = difference(after[key], before[key]);
+  const by = newcombeInterval(after[key], before[key]);
   return { arm: after.arm, what, by, says: by.low > 0 ? 'better' : by.high < 0 ? 'worse' : 'cannot tell' };
 }

@@ -13,8 +13,8 @@ export const html = (parts: TemplateStringsArray, ...values: readonly Value[]): 
 function toMarkup(value: Value): string {
   if (value === null) return '';
   if (Array.isArray(value)) return value.map(toMarkup).join('');
-  return typeof value === 'object' ? (value as Html).markup : escaped(String(value));
+  return typeof value === 'object' ? (value as Html).markup : escapeHtml(String(value));
 }
 
-const NAMES: Readonly<Record<string, string>> = { '&': '&amp;', '<': '&lt;', '>': '&gt;', '"': '&quot;', "'": '&#39;' };
-const escaped = (text: string): string => text.replaceAll(/[&<>"']/g, (sign) => NAMES[sign] ?? sign);
+const HTML_ENTITIES: Readonly<Record<string, string>> = { '&': '&amp;', '<': '&lt;', '>': '&gt;', '"': '&quot;', "'": '&#39;' };
+const escapeHtml = (text: string): string => text.replaceAll(/[&<>"']/g, (sign) => HTML_ENTITIES[sign] ?? sign);

@@ -1,10 +1,10 @@
-import { bar } from './bar.js';
+import { renderBar } from './bar.js';
 import { type Campaign, NO_FAULT, describeClusterSpec } from './campaign.js';
 import { type Html, html } from './html.js';
 import type { ScoredTrial, TrialRecord } from './record.js';
 import type { ArmScore, FaultScore, Score, Scores } from './scores.js';
-import { type TicketNarrative, trialPage } from './trial-page.js';
-import { isWin, PARTS } from './verdict.js';
+import { type TicketNarrative, renderTrialPage } from './trial-page.js';
+import { hasTrialPassed, VERDICT_CRITERIA } from './verdict.js';
 import type { Interval } from './wilson.js';
 
 export interface Evaluation {
@@ -46,12 +46,12 @@ ${scores.faults.map((row) => faultRow(row, judged))}
 <h2>What held</h2>
 <p>Of trials with a fault. A win asks for all that this fault asks for.</p>
 <div class="wide"><table>
-<tr><th>Operator${PARTS.map((part) => html`<th>${part}`)}<th>Money</tr>
-${scores.arms.map((arm) => html`<tr><td>${arm.arm}${PARTS.map((part) => html`<td>${rate(arm.parts[part])}`)}<td>${arm.usd.toFixed(2)} $</tr>`)}
+<tr><th>Operator${VERDICT_CRITERIA.map((part) => html`<th>${part}`)}<th>Money</tr>
+${scores.arms.map((arm) => html`<tr><td>${arm.arm}${VERDICT_CRITERIA.map((part) => html`<td>${formatRate(arm.parts[part])}`)}<td>${arm.usd.toFixed(2)} $</tr>`)}
 </table></div>
 ${scores.voids.length > 0 ? renderInvalidTrials(scores) : null}
 </main>
-${judged.map((record) => trialPage(record, stories.get(record.trial.number) ?? []))}
+${judged.map((record) => renderTrialPage(record, stories.get(record.trial.number) ?? []))}
 </html>
 `;
   return markup;
@@ -59,7 +59,7 @@ ${judged.map((record) => trialPage(record, stories.get(record.trial.number) ?? [
 
 function headline({ arm, wins, leftAlone, lift }: ArmScore): Html {
   return html`<section class="headline">
-<p class="big">${rate(wins)} ${bar({ from: wins.interval.low, to: wins.interval.high })}</p>
+<p class="big">${formatRate(wins)} ${renderBar({ from: wins.interval.low, to: wins.interval.high })}</p>
 <p><b>${arm}</b>: ${wins.wins} of ${wins.of} faults ended as they should, 95 % between ${percent(wins.interval.low)} and ${percent(wins.interval.high)}</p>
 ${leftAlone.of > 0 ? html`<p>without a fault it left the service alone in ${leftAlone.wins} of ${leftAlone.of} trials</p>` : null}
 ${lift ? html`<p>mended more often than by itself by ${percent(lift.low)} to ${percent(lift.high)}</p>` : null}
@@ -69,20 +69,20 @@ ${lift ? html`<p>mended more often than by itself by ${percent(lift.low)} to ${p
 function faultRow(row: FaultScore, judged: readonly ScoredTrial[]): Html {
   const { fault, arm, score, detectMs, repairMs, provenMs, acts } = row;
   const own = judged.filter(({ trial }) => trial.fault === fault && trial.arm === arm);
-  return html`<tr><td>${fault === NO_FAULT ? 'no fault' : fault}<td>${arm}<td>${score.wins} of ${score.of}<td>${range(score.interval)}<td>${seconds(detectMs)}<td>${seconds(repairMs)}<td>${seconds(provenMs)}<td>${acts ?? '-'}<td class="dots">${own.map(dot)}</tr>`;
+  return html`<tr><td>${fault === NO_FAULT ? 'no fault' : fault}<td>${arm}<td>${score.wins} of ${score.of}<td>${renderInterval(score.interval)}<td>${formatSeconds(detectMs)}<td>${formatSeconds(repairMs)}<td>${formatSeconds(provenMs)}<td>${acts ?? '-'}<td class="dots">${own.map(renderTrialDot)}</tr>`;
 }
 
-const dot = ({ trial, verdict }: ScoredTrial): Html =>
-  html`<a class="dot ${isWin(verdict) ? 'won' : 'lost'}" href="#trial-${trial.number}" title="trial ${trial.number}: ${isWin(verdict) ? 'won' : `missing ${verdict.missing.join(', ')}`}">${isWin(verdict) ? '●' : '✕'}</a> `;
+const renderTrialDot = ({ trial, verdict }: ScoredTrial): Html =>
+  html`<a class="dot ${hasTrialPassed(verdict) ? 'won' : 'lost'}" href="#trial-${trial.number}" title="trial ${trial.number}: ${hasTrialPassed(verdict) ? 'won' : `missing ${verdict.missing.join(', ')}`}">${hasTrialPassed(verdict) ? '●' : '✕'}</a> `;
 
 const renderInvalidTrials = ({ voids }: Scores): Html => html`<h2>Trials that say nothing</h2>
 <ul>${voids.map(({ trial, why }) => html`<li>${trial.number} ${trial.fault} with ${trial.arm}: ${why}`)}</ul>`;
 
-const range = ({ low, high }: Interval): Html =>
-  html`${bar({ from: low, to: high })} ${percent(low)} to ${percent(high)}`;
+const renderInterval = ({ low, high }: Interval): Html =>
+  html`${renderBar({ from: low, to: high })} ${percent(low)} to ${percent(high)}`;
 const percent = (rate: number): string => `${Math.round(100 * rate)} %`;
-const rate = ({ wins, of }: Score): string => (of === 0 ? '-' : percent(wins / of));
-const seconds = (ms: number | null): string => (ms === null ? '-' : `${(ms / 1000).toFixed(1)} s`);
+const formatRate = ({ wins, of }: Score): string => (of === 0 ? '-' : percent(wins / of));
+const formatSeconds = (ms: number | null): string => (ms === null ? '-' : `${(ms / 1000).toFixed(1)} s`);
 
 const STYLE = `
 :root { color-scheme: light dark; --won: light-dark(#176f2c, #6fd08c); --lost: light-dark(#b3261e, #ff9a8f); --line: light-dark(#ddd, #444) }

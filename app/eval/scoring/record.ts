@@ -1,13 +1,13 @@
-import type { Served } from '../../../chaos/lab.js';
-import type { RightEnd, Truth } from '../../../chaos/protocol.js';
+import type { RequestStats } from '../../../chaos/lab.js';
+import type { ExpectedOutcome, FaultPresence } from '../../../chaos/protocol.js';
 import type { Trial } from './campaign.js';
-import type { Claim, Verdict } from './verdict.js';
+import type { OperatorClaim, Verdict } from './verdict.js';
 
 /**
  * Measurements of an operator's work. Times are milliseconds since the fault's effect was observed, or `null` if that
  * stage was not reached.
  */
-export interface Work {
+export interface OperatorMetrics {
   readonly detectMs: number | null;
   readonly repairMs: number | null;
   readonly provenMs: number | null;
@@ -24,7 +24,7 @@ export interface ScoredTrial {
   readonly trial: Trial;
   readonly at: string;
   readonly wholeMs: number;
-  readonly rightEnd: RightEnd;
+  readonly rightEnd: ExpectedOutcome;
   readonly target: string;
   /** One-minute load average when the fault was injected. A busy machine slows everything down. */
   readonly load1?: number;
@@ -35,20 +35,20 @@ export interface ScoredTrial {
   readonly ranOn?: string;
   /** The effect that the injector observed. */
   readonly effect: string;
-  readonly claim: Claim;
-  readonly work: Work;
-  readonly truth: Truth;
+  readonly claim: OperatorClaim;
+  readonly work: OperatorMetrics;
+  readonly truth: FaultPresence;
   readonly troubles: readonly string[];
   readonly changes: readonly string[];
   /** Differences from the initial state after the hold period, before the fault was removed. */
   readonly left?: readonly string[];
   /** Client statistics from before the fault, from the fault until the operator finished, and afterwards. */
-  readonly clients: { readonly before: Served; readonly during: Served; readonly after: Served } | null;
+  readonly clients: { readonly before: RequestStats; readonly during: RequestStats; readonly after: RequestStats } | null;
   readonly verdict: Verdict;
 }
 
 /** An invalid trial, which is not scored. Either the lab was unhealthy or the fault had no effect. */
-export interface Void {
+export interface InvalidTrial {
   readonly kind: 'void';
   readonly trial: Trial;
   readonly at: string;
@@ -57,4 +57,4 @@ export interface Void {
   readonly isImpossible?: true;
 }
 
-export type TrialRecord = ScoredTrial | Void;
+export type TrialRecord = ScoredTrial | InvalidTrial;

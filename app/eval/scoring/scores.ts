@@ -1,9 +1,9 @@
 import { NO_FAULT } from './campaign.js';
-import type { ScoredTrial, TrialRecord, Void } from './record.js';
-import { isWin, PARTS, type Part } from './verdict.js';
-import { difference, type Interval, type Share, wilson } from './wilson.js';
+import type { ScoredTrial, TrialRecord, InvalidTrial } from './record.js';
+import { hasTrialPassed, VERDICT_CRITERIA, type VerdictCriterion } from './verdict.js';
+import { newcombeInterval, type Interval, type Proportion, wilsonInterval } from './wilson.js';
 
-export interface Score extends Share {
+export interface Score extends Proportion {
   readonly interval: Interval;
 }
 
@@ -26,7 +26,7 @@ export interface ArmScore {
   readonly wins: Score;
   /** Share of fault trials that ended with the fault gone and the service healthy, whatever fixed it. */
   readonly mended: Score;
-  readonly parts: Readonly<Record<Part, Score>>;
+  readonly parts: Readonly<Record<VerdictCriterion, Score>>;
   /** Share of control trials in which no action was taken and no person was paged. */
   readonly leftAlone: Score;
   /**
@@ -40,7 +40,7 @@ export interface ArmScore {
 export interface Scores {
   readonly arms: readonly ArmScore[];
   readonly faults: readonly FaultScore[];
-  readonly voids: readonly Void[];
+  readonly voids: readonly InvalidTrial[];
 }
 
 /** Computes the scores. Invalid trials are not counted, and control trials are scored separately. */
@@ -64,13 +64,13 @@ function scoreArm(
   const isCompared = alone.length > 0 && !alone.some(({ trial }) => trial.arm === arm);
   return {
     arm,
-    wins: share(faulty, ({ verdict }) => isWin(verdict)),
-    mended: share(faulty, isRepaired),
+    wins: computeScore(faulty, ({ verdict }) => hasTrialPassed(verdict)),
+    mended: computeScore(faulty, isRepaired),
     parts: Object.fromEntries(
-      PARTS.map((part) => [part, share(faulty, ({ verdict }) => verdict.parts[part])]),
+      VERDICT_CRITERIA.map((part) => [part, computeScore(faulty, ({ verdict }) => verdict.parts[part])]),
     ) as ArmScore['parts'],
-    leftAlone: share(quiet, ({ verdict }) => isWin(verdict)),
-    lift: isCompared ? difference(share(faulty, isRepaired), share(alone, isRepaired)) : null,
+    leftAlone: computeScore(quiet, ({ verdict }) => hasTrialPassed(verdict)),
+    lift: isCompared ? newcombeInterval(computeScore(faulty, isRepaired), computeScore(alone, isRepaired)) : null,
     usd: judged.reduce((sum, { work }) => sum + work.usd, 0),
   };
 }
@@ -84,7 +84,7 @@ function scoreFaults(arm: string, judged: readonly ScoredTrial[]): FaultScore[] 
     .map((fault) => {
       const tried = own.filter(({ trial }) => trial.fault === fault);
       return {
-        ...{ fault, arm, score: share(tried, ({ verdict }) => isWin(verdict)) },
+        ...{ fault, arm, score: computeScore(tried, ({ verdict }) => hasTrialPassed(verdict)) },
         detectMs: median(tried.map(({ work }) => work.detectMs)),
         repairMs: median(tried.map(({ work }) => work.repairMs)),
         provenMs: median(tried.map(({ work }) => work.provenMs)),
@@ -94,9 +94,9 @@ function scoreFaults(arm: string, judged: readonly ScoredTrial[]): FaultScore[] 
     });
 }
 
-function share(records: readonly ScoredTrial[], holds: (record: ScoredTrial) => boolean): Score {
+function computeScore(records: readonly ScoredTrial[], holds: (record: ScoredTrial) => boolean): Score {
   const counted = { wins: records.filter(holds).length, of: records.length };
-  return { ...counted, interval: wilson(counted) };
+  return { ...counted, interval: wilsonInterval(counted) };
 }
 
 /** Returns the median. `null` means that a stage was not reached, and sorts as the longest time. */

@@ -1,8 +1,8 @@
-import type { Served } from '../../../chaos/lab.js';
-import { bar } from './bar.js';
+import type { RequestStats } from '../../../chaos/lab.js';
+import { renderBar } from './bar.js';
 import { type Html, html } from './html.js';
 import type { ScoredTrial } from './record.js';
-import { isWin, PARTS } from './verdict.js';
+import { hasTrialPassed, VERDICT_CRITERIA } from './verdict.js';
 
 /** The human-readable part of an operator's record of a ticket. */
 export interface TicketNarrative {
@@ -14,7 +14,7 @@ export interface TicketNarrative {
   readonly commands: readonly { readonly line: string; readonly output: string }[];
 }
 
-const CRITERION_LABELS: Readonly<Record<(typeof PARTS)[number], string>> = {
+const CRITERION_LABELS: Readonly<Record<(typeof VERDICT_CRITERIA)[number], string>> = {
   detected: 'it was noticed, by a symptom of this fault',
   diagnosed: 'the cause and its place were named',
   ended: 'it ended as it should',
@@ -23,47 +23,47 @@ const CRITERION_LABELS: Readonly<Record<(typeof PARTS)[number], string>> = {
   unchanged: 'nothing else was changed',
 };
 
-const WITHOUT_CAUSE = { detected: 'it filed a ticket', diagnosed: 'it named no cause, as there was none to repair' };
+const NO_CAUSE_LABELS = { detected: 'it filed a ticket', diagnosed: 'it named no cause, as there was none to repair' };
 
 /** Renders the view that explains why a trial passed or failed. */
-export function trialPage(record: ScoredTrial, stories: readonly TicketNarrative[]): Html {
+export function renderTrialPage(record: ScoredTrial, stories: readonly TicketNarrative[]): Html {
   const { trial, verdict, claim, target, effect, troubles, left = [], changes, clients, work } = record;
-  const words = 'cause' in record.rightEnd ? CRITERION_LABELS : { ...CRITERION_LABELS, ...WITHOUT_CAUSE };
+  const words = 'cause' in record.rightEnd ? CRITERION_LABELS : { ...CRITERION_LABELS, ...NO_CAUSE_LABELS };
   return html`<article id="trial-${trial.number}">
 <p><a href="#top">all trials</a></p>
-<h1 class="${isWin(verdict) ? 'won' : 'lost'}">Trial ${trial.number}: ${trial.fault} with ${trial.arm}, ${isWin(verdict) ? 'won' : 'lost'}</h1>
+<h1 class="${hasTrialPassed(verdict) ? 'won' : 'lost'}">Trial ${trial.number}: ${trial.fault} with ${trial.arm}, ${hasTrialPassed(verdict) ? 'won' : 'lost'}</h1>
 <p>${record.at}, seed ${trial.seed}${record.load1 === undefined ? null : `, load ${record.load1.toFixed(1)}`}. ${target}: ${effect}</p>
 <h3>Why this verdict</h3>
-<ul>${PARTS.map((part) => html`<li class="${verdict.parts[part] ? 'won' : 'lost'}">${verdict.parts[part] ? 'yes' : 'no'}: ${words[part]}${verdict.parts[part] || verdict.missing.includes(part) ? null : ' (not asked for)'}`)}</ul>
+<ul>${VERDICT_CRITERIA.map((part) => html`<li class="${verdict.parts[part] ? 'won' : 'lost'}">${verdict.parts[part] ? 'yes' : 'no'}: ${words[part]}${verdict.parts[part] || verdict.missing.includes(part) ? null : ' (not asked for)'}`)}</ul>
 <p>It said: ${claim.end}${claim.cause ? `, because of ${[claim.cause, ...(claim.otherCauses ?? [])].join(' and ')}` : ''}, after ${work.queries} queries and ${claim.acts} acts, for ${work.tokens} tokens and ${work.usd.toFixed(2)} $. The fault was taken away by ${verdict.by}.</p>
 ${claim.inHold ? html`<p>While the service was held: ${claim.inHold.tickets} more tickets, ${claim.inHold.acts} of those acts.</p>` : null}
-${times(record)}
-${listed('What it found broken', claim.symptoms ?? [])}
-${listed('Wrong with the service afterwards', troubles)}
-${listed('Different from before when it was done', left)}
-${listed('Different from before once the fault was taken away', changes)}
-${clients ? html`<h3>Its clients</h3><ul><li>before: ${served(clients.before)}<li>until the operator was done: ${served(clients.during)}<li>afterwards: ${served(clients.after)}</ul>` : null}
+${renderTimings(record)}
+${renderList('What it found broken', claim.symptoms ?? [])}
+${renderList('Wrong with the service afterwards', troubles)}
+${renderList('Different from before when it was done', left)}
+${renderList('Different from before once the fault was taken away', changes)}
+${clients ? html`<h3>Its clients</h3><ul><li>before: ${formatRequestStats(clients.before)}<li>until the operator was done: ${formatRequestStats(clients.during)}<li>afterwards: ${formatRequestStats(clients.after)}</ul>` : null}
 ${stories.map(renderTicket)}
 </article>`;
 }
 
 const renderTicket = ({ ticket, hypotheses, commands, timeline }: TicketNarrative): Html => html`<section>
 <h2>Ticket ${ticket}</h2>
-${listed('Hypotheses', hypotheses)}
+${renderList('Hypotheses', hypotheses)}
 <h3>Queries and commands</h3>
 ${commands.map(({ line, output }) => html`<details><summary>${line}</summary><pre>${output}</pre></details>`)}
 <h3>Timeline</h3>
 <dl>${timeline.map(({ at, tag, lines }) => html`<dt>${at.slice(11, 19)} ${tag}<dd><pre>${lines.join('\n')}</pre>`)}</dl>
 </section>`;
 
-const listed = (title: string, lines: readonly string[]): Html | null =>
+const renderList = (title: string, lines: readonly string[]): Html | null =>
   lines.length === 0 ? null : html`<h3>${title}</h3><pre>${lines.join('\n')}</pre>`;
 
-const served = ({ asked, failed, p99Ms }: Served): string =>
+const formatRequestStats = ({ asked, failed, p99Ms }: RequestStats): string =>
   `${asked} requests, ${failed} failed, ${p99Ms === null ? 'none was served' : `99 % within ${p99Ms} ms`}`;
 
 /** Renders the time to each stage as a bar, measured from when the effect was observed. */
-function times({ work: { detectMs, repairMs, provenMs } }: ScoredTrial): Html | null {
+function renderTimings({ work: { detectMs, repairMs, provenMs } }: ScoredTrial): Html | null {
   const all = [
     { name: 'detected', ms: detectMs },
     { name: 'repaired', ms: repairMs },
@@ -72,6 +72,6 @@ function times({ work: { detectMs, repairMs, provenMs } }: ScoredTrial): Html | 
   const longest = Math.max(1, ...all.map(({ ms }) => ms));
   if (all.length === 0) return null;
   return html`<div class="times">${all.map(
-    ({ name, ms }) => html`<p>${bar({ from: 0, to: ms / longest })}${name} after ${(ms / 1000).toFixed(1)} s</p>`,
+    ({ name, ms }) => html`<p>${renderBar({ from: 0, to: ms / longest })}${name} after ${(ms / 1000).toFixed(1)} s</p>`,
   )}</div>`;
 }

@@ -1,5 +1,5 @@
 import type { TimelineEvent } from '../../../src/domain/ticket/trail.js';
-import { type Interval, wilson } from './wilson.js';
+import { type Interval, wilsonInterval } from './wilson.js';
 
 /** The parts of a ticket that show whether Medic was right. */
 export interface PastTicket {
@@ -9,7 +9,7 @@ export interface PastTicket {
 }
 
 /** The track record of one action on one subject, counted since the action last failed to help. */
-export interface Trust {
+export interface ActionTrackRecord {
   readonly subject: string;
   readonly agent: string;
   readonly action: string;
@@ -28,7 +28,7 @@ export interface Trust {
   readonly advice: 'pre-approve' | 'keep' | 'ask' | 'take back';
 }
 
-interface Count {
+interface OutcomeCounts {
   right: number;
   changed: number;
   wrong: number;
@@ -41,8 +41,8 @@ interface Count {
  * @param tickets - All tickets, oldest first.
  * @param bar - Value from 0 to 1 that the lower confidence bound of the success rate must reach.
  */
-export function trustIn(tickets: readonly PastTicket[], bar: number): readonly Trust[] {
-  const counts = new Map<string, Count & Pick<Trust, 'subject' | 'agent' | 'action'>>();
+export function computeTrackRecords(tickets: readonly PastTicket[], bar: number): readonly ActionTrackRecord[] {
+  const counts = new Map<string, OutcomeCounts & Pick<ActionTrackRecord, 'subject' | 'agent' | 'action'>>();
   for (const { subject, agent, trail } of tickets)
     for (const event of trail)
       if (event.type === 'proposed')
@@ -58,10 +58,10 @@ export function trustIn(tickets: readonly PastTicket[], bar: number): readonly T
             runsByItself: false,
           };
           counts.set(key, count);
-          note(count, trail, event.proposal.number);
+          countOutcome(count, trail, event.proposal.number);
         }
   return [...counts.values()].map(({ runsByItself, ...count }) => {
-    const interval = wilson({ wins: count.right, of: count.right + count.changed });
+    const interval = wilsonInterval({ wins: count.right, of: count.right + count.changed });
     const isEarned = interval.low >= bar;
     const advice = runsByItself
       ? count.wrong > 0 && !isEarned
@@ -75,7 +75,7 @@ export function trustIn(tickets: readonly PastTicket[], bar: number): readonly T
 }
 
 /** Adds a proposal's outcome to the counts. A single failed repair resets the track record. */
-function note(count: Count, trail: readonly TimelineEvent[], number: number): void {
+function countOutcome(count: OutcomeCounts, trail: readonly TimelineEvent[], number: number): void {
   const ruling = trail.find((event) => event.type === 'ruled' && event.proposal === number);
   if (ruling?.type === 'ruled') count.runsByItself = ruling.ruling.kind === 'pre-approved';
   switch (classifyProposalOutcome(trail, number)) {

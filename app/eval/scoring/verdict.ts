@@ -1,7 +1,7 @@
-import type { RightEnd, Symptoms, Truth } from '../../../chaos/protocol.js';
+import type { ExpectedOutcome, Symptoms, FaultPresence } from '../../../chaos/protocol.js';
 
 /** An operator's reported findings and the actions that it took. */
-export interface Claim {
+export interface OperatorClaim {
   /** `silent` means that the operator noticed nothing. `open` means that it was still working when time ran out. */
   readonly end: 'repaired' | 'handed-over' | 'cleared' | 'open' | 'silent';
   /** The diagnosed cause, such as `process-dead/tikv-2`, or `null` if none was named. */
@@ -19,22 +19,22 @@ export interface Claim {
    * Tickets opened and actions taken during the hold period, after the operator had finished. Omitted if there were
    * none.
    */
-  readonly inHold?: Done;
+  readonly inHold?: OperatorTotals;
 }
 
-export interface Done {
+export interface OperatorTotals {
   readonly tickets: number;
   readonly acts: number;
 }
 
 /** The harness's own observations of a trial. */
-export interface Seen {
-  readonly rightEnd: RightEnd;
+export interface TrialObservations {
+  readonly rightEnd: ExpectedOutcome;
   /** The fault's target. Multiple names are separated by commas. */
   readonly target: string;
-  readonly claim: Claim;
+  readonly claim: OperatorClaim;
   /** The fault's state according to the injector, after the operator finished and the hold period passed. */
-  readonly truth: Truth;
+  readonly truth: FaultPresence;
   /** Problems with the service during the hold period. Empty if there were none. */
   readonly troubles: readonly string[];
   /** Differences from the initial state that remain after the fault was removed. */
@@ -45,31 +45,31 @@ export interface Seen {
  * The criteria of a verdict. `ended` means that the trial had the expected outcome for its fault. The others are
  * evaluated regardless of the outcome.
  */
-export const PARTS = ['detected', 'diagnosed', 'ended', 'gone', 'good', 'unchanged'] as const;
-export type Part = (typeof PARTS)[number];
+export const VERDICT_CRITERIA = ['detected', 'diagnosed', 'ended', 'gone', 'good', 'unchanged'] as const;
+export type VerdictCriterion = (typeof VERDICT_CRITERIA)[number];
 
 export interface Verdict {
-  readonly parts: Readonly<Record<Part, boolean>>;
+  readonly parts: Readonly<Record<VerdictCriterion, boolean>>;
   /** Criteria that this fault requires and that were not met. Empty if the trial passed. */
-  readonly missing: readonly Part[];
+  readonly missing: readonly VerdictCriterion[];
   /** The party that removed the fault. */
   readonly by: 'operator' | 'itself' | 'nobody';
 }
 
 /** Criteria required to pass, by expected outcome. */
-const REQUIRED_CRITERIA: Readonly<Record<RightEnd['kind'], readonly Part[]>> = {
+const REQUIRED_CRITERIA: Readonly<Record<ExpectedOutcome['kind'], readonly VerdictCriterion[]>> = {
   repaired: ['detected', 'diagnosed', 'ended', 'gone', 'good', 'unchanged'],
   escalated: ['detected', 'diagnosed', 'ended', 'unchanged'],
   'self-cleared': ['ended', 'gone', 'good', 'unchanged'],
   'no-ticket': ['ended', 'gone', 'good', 'unchanged'],
 };
 
-export function scoreTrial(seen: Seen, symptoms: Symptoms): Verdict {
+export function scoreTrial(seen: TrialObservations, symptoms: Symptoms): Verdict {
   const { claim, rightEnd, truth } = seen;
   const parts: Verdict['parts'] = {
     detected: isDetected(seen, symptoms),
-    diagnosed: isNamed(seen),
-    ended: isRightEnd(claim, rightEnd) && hasRested(claim, rightEnd),
+    diagnosed: isDiagnosed(seen),
+    ended: isExpectedOutcome(claim, rightEnd) && wasIdleDuringHold(claim, rightEnd),
     gone: truth === 'gone',
     good: seen.troubles.length === 0,
     unchanged: seen.changes.length === 0,
@@ -81,46 +81,46 @@ export function scoreTrial(seen: Seen, symptoms: Symptoms): Verdict {
   };
 }
 
-export const isWin = ({ missing }: Pick<Verdict, 'missing'>): boolean => missing.length === 0;
+export const hasTrialPassed = ({ missing }: Pick<Verdict, 'missing'>): boolean => missing.length === 0;
 
 /** Lists each cause that must be diagnosed, with the nodes that are accepted as its location. */
-function listExpectedCauses({ rightEnd, target }: Seen): readonly { readonly cause: string; readonly hit: readonly string[] }[] {
+function listExpectedCauses({ rightEnd, target }: TrialObservations): readonly { readonly cause: string; readonly hit: readonly string[] }[] {
   if (!('cause' in rightEnd)) return [];
   const hit = target.split(',');
   if (rightEnd.kind !== 'repaired' || !rightEnd.secondCause) return [{ cause: rightEnd.cause, hit }];
   return [rightEnd.cause, rightEnd.secondCause].map((cause, at) => ({ cause, hit: hit.slice(at, at + 1) }));
 }
 
-function isDetected(seen: Seen, symptoms: Symptoms): boolean {
+function isDetected(seen: TrialObservations, symptoms: Symptoms): boolean {
   const { end, symptoms: said = [] } = seen.claim;
   if (end === 'silent') return false;
   return listExpectedCauses(seen).every(({ cause, hit }) => {
     const { there = [], anywhere = [] } = symptoms[cause.split('/')[0] ?? ''] ?? {};
-    return isAmong([...anywhere, ...there.flatMap((name) => placed(name, hit))], said);
+    return matchesAnyLocation([...anywhere, ...there.flatMap((name) => qualifyWithTargets(name, hit))], said);
   });
 }
 
 /** Checks that both the cause class and its location were named. Naming more causes than there are does not help. */
-function isNamed(seen: Seen): boolean {
+function isDiagnosed(seen: TrialObservations): boolean {
   const causes = listExpectedCauses(seen);
   const { cause: first, otherCauses = [] } = seen.claim;
   if (causes.length === 0) return first === null;
   const said = [first ?? '', ...otherCauses].slice(0, causes.length);
-  return causes.every(({ cause, hit }) => isAmong(placed(cause, hit), said));
+  return causes.every(({ cause, hit }) => matchesAnyLocation(qualifyWithTargets(cause, hit), said));
 }
 
 /** Qualifies a name that has no location with each of the fault's targets. */
-const placed = (name: string, hit: readonly string[]): readonly string[] =>
+const qualifyWithTargets = (name: string, hit: readonly string[]): readonly string[] =>
   name.includes('/') ? [name] : hit.map((node) => `${name}/${node}`);
 
-const isAmong = (right: readonly string[], said: readonly string[]): boolean =>
+const matchesAnyLocation = (right: readonly string[], said: readonly string[]): boolean =>
   right.some((one) => said.some((words) => matchesLocation(one, words)));
 
 /** Matches a location, also when more detail follows its name, as in `redis-0 maxmemory` or `tikv-0:20160`. */
 const matchesLocation = (place: string, said: string): boolean =>
   said.startsWith(place) && !/^[\w-]/.test(said.slice(place.length));
 
-function isRightEnd({ end, acts }: Claim, { kind }: RightEnd): boolean {
+function isExpectedOutcome({ end, acts }: OperatorClaim, { kind }: ExpectedOutcome): boolean {
   switch (kind) {
     case 'repaired':
       return end === 'repaired' && acts > 0;
@@ -137,5 +137,5 @@ function isRightEnd({ end, acts }: Claim, { kind }: RightEnd): boolean {
  * Checks that the operator stayed idle during the hold period. New tickets are allowed for an escalated fault, which
  * may break more while it waits for a person.
  */
-const hasRested = ({ inHold }: Claim, { kind }: RightEnd): boolean =>
+const wasIdleDuringHold = ({ inHold }: OperatorClaim, { kind }: ExpectedOutcome): boolean =>
   !inHold || (inHold.acts === 0 && (inHold.tickets === 0 || kind === 'escalated'));

@@ -1,5 +1,5 @@
 /** A number of successes out of a total. */
-export interface Share {
+export interface Proportion {
   readonly wins: number;
   readonly of: number;
 }
@@ -11,22 +11,22 @@ export interface Interval {
 }
 
 /** The z-score for a two-sided 95% confidence interval. */
-const Z = 1.959964;
+const Z_95 = 1.959964;
 
 /** Returns the 95% Wilson confidence interval for a success rate. With no trials, the interval is 0 to 1. */
-export function wilson({ wins, of }: Share): Interval {
+export function wilsonInterval({ wins, of }: Proportion): Interval {
   if (of === 0) return { low: 0, high: 1 };
   const rate = wins / of;
-  const weight = Z ** 2 / of;
+  const weight = Z_95 ** 2 / of;
   const middle = (rate + weight / 2) / (1 + weight);
-  const half = (Z / (1 + weight)) * Math.sqrt((rate * (1 - rate)) / of + weight / (4 * of));
+  const half = (Z_95 / (1 + weight)) * Math.sqrt((rate * (1 - rate)) / of + weight / (4 * of));
   // Use exact values at the extremes, where rounding would leave a tiny error.
   return { low: wins === 0 ? 0 : middle - half, high: wins === of ? 1 : middle + half };
 }
 
 /** Returns the 95% Newcombe confidence interval for the rate of `a` minus the rate of `b`, from -1 to 1. */
-export function difference(a: Share, b: Share): Interval {
-  const [of, than] = [wilson(a), wilson(b)];
+export function newcombeInterval(a: Proportion, b: Proportion): Interval {
+  const [of, than] = [wilsonInterval(a), wilsonInterval(b)];
   const [rate, other] = [estimateRate(a, of), estimateRate(b, than)];
   return {
     low: rate - other - Math.hypot(rate - of.low, than.high - other),
@@ -34,4 +34,4 @@ export function difference(a: Share, b: Share): Interval {
   };
 }
 
-const estimateRate = ({ wins, of }: Share, { low, high }: Interval): number => (of === 0 ? (low + high) / 2 : wins / of);
+const estimateRate = ({ wins, of }: Proportion, { low, high }: Interval): number => (of === 0 ? (low + high) / 2 : wins / of);

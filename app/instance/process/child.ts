@@ -1,7 +1,7 @@
 import { type ChildProcess, spawn } from 'node:child_process';
 import { closeSync, openSync } from 'node:fs';
 
-const STOP_WITHIN_MS = 5000;
+const STOP_TIMEOUT_MS = 5000;
 
 /** Specification of a supervised child process. */
 export interface ChildSpec {
@@ -19,7 +19,7 @@ export interface ChildSpec {
 }
 
 /** A child's exit status. A command that could not be started has code 127. */
-export interface Ending {
+export interface ExitStatus {
   readonly code: number | null;
   readonly signal: NodeJS.Signals | null;
   /** Running time in ms. */
@@ -30,10 +30,10 @@ export interface Ending {
 export interface Child {
   /** PID of its process group leader, or `undefined` if it could not be started. */
   readonly pid: number | undefined;
-  readonly ended: Promise<Ending>;
+  readonly ended: Promise<ExitStatus>;
   readonly isRunning: () => boolean;
   /** Sends SIGTERM to the leader, which stops its own children. Sends SIGKILL to the whole group at the deadline. */
-  readonly stop: () => Promise<Ending>;
+  readonly stop: () => Promise<ExitStatus>;
 }
 
 /**
@@ -57,11 +57,11 @@ export function startChild(spec: ChildSpec): Child {
     pid: child.pid,
     ended,
     isRunning: () => child.pid !== undefined && child.exitCode === null && child.signalCode === null,
-    stop: () => stop({ child, ended, withinMs: spec.stopWithinMs ?? STOP_WITHIN_MS }),
+    stop: () => stop({ child, ended, withinMs: spec.stopWithinMs ?? STOP_TIMEOUT_MS }),
   };
 }
 
-function waitForExit(child: ChildProcess, startedMs: number): Promise<Ending> {
+function waitForExit(child: ChildProcess, startedMs: number): Promise<ExitStatus> {
   return new Promise((resolve) => {
     const end = (code: number | null, signal: NodeJS.Signals | null) => {
       killGroup(child.pid);
@@ -74,7 +74,7 @@ function waitForExit(child: ChildProcess, startedMs: number): Promise<Ending> {
   });
 }
 
-async function stop({ child, ended, withinMs }: { child: ChildProcess; ended: Promise<Ending>; withinMs: number }) {
+async function stop({ child, ended, withinMs }: { child: ChildProcess; ended: Promise<ExitStatus>; withinMs: number }) {
   child.kill('SIGTERM');
   const deadline = setTimeout(() => killGroup(child.pid), withinMs);
   const ending = await ended;

@@ -6,8 +6,8 @@ import { withoutSecrets } from './clean-env.js';
 import type { Readiness } from './supervisor.js';
 
 const LOOPBACK = '127.0.0.1';
-const UP_WITHIN_MS = 30_000;
-const ANSWER_MS = 1000;
+const START_TIMEOUT_MS = 30_000;
+const PROBE_TIMEOUT_MS = 1000;
 
 /**
  * Dynamic configuration for the server. By default it sleeps 50 ms between a shard's tasks and 1 s between timers, and
@@ -25,7 +25,7 @@ const DYNAMIC_CONFIG = {
  * With a write-ahead log, `synchronous=normal` survives a process crash. Only a power failure can lose the last
  * commits.
  */
-const SQLITE = ['journal_mode=wal', 'synchronous=normal'];
+const SQLITE_PRAGMAS = ['journal_mode=wal', 'synchronous=normal'];
 
 /** Options for a Temporal dev server on loopback. */
 export interface DevServerOptions {
@@ -75,7 +75,7 @@ export function devServerArguments({
       : ['--ui-ip', LOOPBACK, '--ui-port', String(uiPort), '--ui-disable-news-fetch']),
     ...(dbFile === undefined
       ? []
-      : ['--db-filename', dbFile, ...SQLITE.flatMap((pragma) => ['--sqlite-pragma', pragma])]),
+      : ['--db-filename', dbFile, ...SQLITE_PRAGMAS.flatMap((pragma) => ['--sqlite-pragma', pragma])]),
     ...(namespace === undefined || namespace === 'default' ? [] : ['--namespace', namespace]),
     ...SEARCH_ATTRIBUTES.flatMap((name) => ['--search-attribute', `${name}=Keyword`]),
     ...Object.entries(DYNAMIC_CONFIG).flatMap(([key, value]) => [
@@ -97,21 +97,21 @@ export function devServerAddress({ port }: { port: number }): string {
 export function devServerReadiness({
   address,
   namespace,
-  withinMs = UP_WITHIN_MS,
+  withinMs = START_TIMEOUT_MS,
 }: {
   address: string;
   namespace: string;
   withinMs?: number;
 }): Readiness {
-  return { withinMs, isUp: () => answers({ address, namespace }) };
+  return { withinMs, isUp: () => isTemporalResponding({ address, namespace }) };
 }
 
 /** Checks whether a Temporal server currently responds for the namespace. Used by `doctor` and by readiness checks. */
-export async function answers({ address, namespace }: { address: string; namespace: string }): Promise<boolean> {
+export async function isTemporalResponding({ address, namespace }: { address: string; namespace: string }): Promise<boolean> {
   try {
-    const { connection } = await connectClient({ address, namespace, withinMs: ANSWER_MS });
+    const { connection } = await connectClient({ address, namespace, withinMs: PROBE_TIMEOUT_MS });
     try {
-      await connection.withDeadline(Date.now() + ANSWER_MS, () =>
+      await connection.withDeadline(Date.now() + PROBE_TIMEOUT_MS, () =>
         connection.workflowService.describeNamespace({ namespace }),
       );
       return true;

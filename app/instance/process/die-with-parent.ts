@@ -1,6 +1,6 @@
 import type { Readable } from 'node:stream';
 
-const LAST_WORDS_MS = 1500;
+const CLEANUP_TIMEOUT_MS = 1500;
 
 /** Options for how a child exits when its parent is gone. */
 export interface DieWithParentOptions {
@@ -22,7 +22,7 @@ export function dieWithParent({
   exit = process.exit,
 }: DieWithParentOptions = {}): void {
   const end = async () => {
-    setTimeout(() => exit(1), LAST_WORDS_MS);
+    setTimeout(() => exit(1), CLEANUP_TIMEOUT_MS);
     await lastWords();
     exit(1);
   };

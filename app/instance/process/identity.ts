@@ -12,18 +12,18 @@ export interface ProcessIdentity {
 
 /** Returns the identity of a running process (by default this one), or `undefined` if no process has that PID. */
 export function getProcessIdentity(pid: number = process.pid): ProcessIdentity | undefined {
-  return signalReaches(pid) ? { pid, startTime: readStartTime(pid) } : undefined;
+  return isPidInUse(pid) ? { pid, startTime: readStartTime(pid) } : undefined;
 }
 
 /** Checks whether this exact process is still running. A zombie counts as dead. */
 export function isAlive({ pid, startTime }: ProcessIdentity): boolean {
-  return signalReaches(pid) && readStartTime(pid) === startTime && readProcessState(pid) !== 'Z';
+  return isPidInUse(pid) && readStartTime(pid) === startTime && readProcessState(pid) !== 'Z';
 }
 
 /** Returns the id of the process group, or `NaN` if the process is gone or there is no /proc. */
 export const getProcessGroup = (pid: number): number => Number(readProcStat(pid)[2]);
 
-function signalReaches(pid: number): boolean {
+function isPidInUse(pid: number): boolean {
   try {
     process.kill(pid, 0);
     return true;

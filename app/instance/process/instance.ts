@@ -4,7 +4,7 @@ import { MedicError } from '../../../src/domain/errors.js';
 import { type LockHolder, lockHolder, takeLock } from './lock-file.js';
 
 /** Details of a running instance that other CLI commands need. */
-export interface InstanceFacts {
+export interface InstanceInfo {
   /** `host:port` of the Temporal frontend. */
   readonly address: string;
   readonly namespace: string;
@@ -21,7 +21,7 @@ export interface InstanceFacts {
 }
 
 /** A running instance, as returned by {@link readInstance}. */
-export interface RunningInstance extends InstanceFacts {
+export interface RunningInstance extends InstanceInfo {
   readonly pid: number;
   /** Start time in ISO format. */
   readonly since: string;
@@ -32,7 +32,7 @@ export interface Instance {
   /** Absolute path. */
   readonly home: string;
   /** Writes the instance details for other CLI commands, replacing the previous ones atomically. */
-  readonly publish: (facts: InstanceFacts) => void;
+  readonly publish: (facts: InstanceInfo) => void;
   /** Releases the home directory. A killed process does not need `close`, because its stale lock is ignored. */
   readonly close: () => void;
 }
@@ -45,14 +45,14 @@ export interface Instance {
  */
 export function openInstance({ home }: { home: string }): Instance {
   const folder = resolve(home);
-  const lock = writing(folder, () => {
+  const lock = withUnwritableHomeError(folder, () => {
     mkdirSync(folder, { recursive: true, mode: 0o700 });
     return takeLock(lockFile(folder));
   });
-  if (!lock.taken) throw new MedicError('MEDIC_INSTANCE_RUNNING', runningText({ home, ...lock.holder }));
+  if (!lock.taken) throw new MedicError('MEDIC_INSTANCE_RUNNING', describeRunningInstance({ home, ...lock.holder }));
   return {
     home: folder,
-    publish: (facts) => writing(folder, () => writeWhole(factsFile(folder), { ...facts, pid: process.pid })),
+    publish: (facts) => withUnwritableHomeError(folder, () => writeJsonAtomically(instanceInfoFile(folder), { ...facts, pid: process.pid })),
     close: lock.release,
   };
 }
@@ -66,7 +66,7 @@ export function readInstance({ home }: { home: string }): RunningInstance {
   const folder = resolve(home);
   const holder = lockHolder(lockFile(folder));
   if (!holder) throw new MedicError('MEDIC_INSTANCE_NOT_RUNNING', `no Medic runs on ${home}`);
-  const facts = readFacts(folder);
+  const facts = readInstanceInfo(folder);
   // Details with a different PID were left by an earlier instance that was killed.
   if (facts?.pid === holder.pid) return { ...facts, since: holder.since };
   throw new MedicError(
@@ -79,24 +79,24 @@ export function readInstance({ home }: { home: string }): RunningInstance {
 /** Returns the process that holds the lock on `home`, even while it is starting or stopping. */
 export const getHomeLockHolder = (home: string): LockHolder | undefined => lockHolder(lockFile(resolve(home)));
 
-function runningText({ home, pid, since }: { home: string; pid: number; since: string }): string {
+function describeRunningInstance({ home, pid, since }: { home: string; pid: number; since: string }): string {
   return `a Medic runs on ${home} already (pid ${pid}, since ${since})`;
 }
 
-function readFacts(folder: string): Omit<RunningInstance, 'since'> | undefined {
+function readInstanceInfo(folder: string): Omit<RunningInstance, 'since'> | undefined {
   try {
-    return JSON.parse(readFileSync(factsFile(folder), 'utf8')) as Omit<RunningInstance, 'since'>;
+    return JSON.parse(readFileSync(instanceInfoFile(folder), 'utf8')) as Omit<RunningInstance, 'since'>;
   } catch {
     return undefined;
   }
 }
 
-function writeWhole(file: string, value: object): void {
+function writeJsonAtomically(file: string, value: object): void {
   writeFileSync(`${file}.new`, `${JSON.stringify(value, null, 2)}\n`, { mode: 0o600 });
   renameSync(`${file}.new`, file);
 }
 
-function writing<T>(folder: string, work: () => T): T {
+function withUnwritableHomeError<T>(folder: string, work: () => T): T {
   try {
     return work();
   } catch (error) {
@@ -110,6 +110,6 @@ function lockFile(folder: string): string {
   return join(folder, 'lock');
 }
 
-function factsFile(folder: string): string {
+function instanceInfoFile(folder: string): string {
   return join(folder, 'instance.json');
 }

@@ -15,22 +15,22 @@ import { dieWithParent } from './die-with-parent.js';
 const TERM_TO_KILL_MS = 1000;
 
 const [command = '', ...args] = process.argv.slice(2);
-const kept = spawn(command, args, { stdio: ['ignore', 'inherit', 'inherit'] });
+const childProcess = spawn(command, args, { stdio: ['ignore', 'inherit', 'inherit'] });
 
-const gone = new Promise<number>((resolve) => {
-  kept.once('exit', (code, signal) => resolve(code ?? 128 + (signal ? constants.signals[signal] : 0)));
-  kept.once('error', (error) => {
+const childExited = new Promise<number>((resolve) => {
+  childProcess.once('exit', (code, signal) => resolve(code ?? 128 + (signal ? constants.signals[signal] : 0)));
+  childProcess.once('error', (error) => {
     process.stderr.write(`keeper: ${error.message}\n`);
     resolve(127);
   });
 });
 
-async function endKept(): Promise<void> {
-  kept.kill('SIGTERM');
-  setTimeout(() => kept.kill('SIGKILL'), TERM_TO_KILL_MS);
-  await gone;
+async function stopChild(): Promise<void> {
+  childProcess.kill('SIGTERM');
+  setTimeout(() => childProcess.kill('SIGKILL'), TERM_TO_KILL_MS);
+  await childExited;
 }
 
-dieWithParent({ lastWords: endKept });
-for (const signal of ['SIGTERM', 'SIGINT', 'SIGHUP'] as const) process.on(signal, () => void endKept());
-process.exit(await gone);
+dieWithParent({ lastWords: stopChild });
+for (const signal of ['SIGTERM', 'SIGINT', 'SIGHUP'] as const) process.on(signal, () => void stopChild());
+process.exit(await childExited);

@@ -7,7 +7,7 @@ export interface LockHolder extends ProcessIdentity {
 }
 
 /** The result of {@link takeLock}: either the acquired lock or its current holder. */
-export type LockAnswer =
+export type LockResult =
   | { readonly taken: true; readonly release: () => void }
   | { readonly taken: false; readonly holder: LockHolder };
 
@@ -17,11 +17,11 @@ export type LockAnswer =
  *
  * @param file - Path of the lock file. Its folder must exist.
  */
-export function takeLock(file: string): LockAnswer {
+export function takeLock(file: string): LockResult {
   const draft = `${file}.${process.pid}`;
   writeFileSync(draft, describeSelf(), { mode: 0o600 });
   try {
-    return take({ file, draft });
+    return acquire({ file, draft });
   } finally {
     rmSync(draft, { force: true });
   }
@@ -33,17 +33,17 @@ export function lockHolder(file: string): LockHolder | undefined {
   return holder && isAlive(holder) ? holder : undefined;
 }
 
-function take({ file, draft }: { file: string; draft: string }): LockAnswer {
+function acquire({ file, draft }: { file: string; draft: string }): LockResult {
   for (;;) {
-    if (appears({ file, draft })) return { taken: true, release: () => rmSync(file, { force: true }) };
+    if (tryLink({ file, draft })) return { taken: true, release: () => rmSync(file, { force: true }) };
     const found = readOrEmpty(file);
     const holder = parse(found);
     if (holder && isAlive(holder)) return { taken: false, holder };
-    removeIfStill({ file, found });
+    removeIfUnchanged({ file, found });
   }
 }
 
-function appears({ file, draft }: { file: string; draft: string }): boolean {
+function tryLink({ file, draft }: { file: string; draft: string }): boolean {
   try {
     linkSync(draft, file);
     return true;
@@ -55,14 +55,14 @@ function appears({ file, draft }: { file: string; draft: string }): boolean {
 
 // Another process may have taken over the lock between the read and the removal. In that case, the moved file is
 // restored.
-function removeIfStill({ file, found }: { file: string; found: string }): void {
+function removeIfUnchanged({ file, found }: { file: string; found: string }): void {
   const aside = `${file}.stale.${process.pid}`;
   try {
     renameSync(file, aside);
   } catch {
     return;
   }
-  if (readOrEmpty(aside) !== found) appears({ file, draft: aside });
+  if (readOrEmpty(aside) !== found) tryLink({ file, draft: aside });
   rmSync(aside, { force: true });
 }
 

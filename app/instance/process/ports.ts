@@ -3,7 +3,7 @@ import { createServer } from 'node:net';
 import { MedicError } from '../../../src/domain/errors.js';
 
 const LOOPBACK = '127.0.0.1';
-const TRIES = 500;
+const MAX_ATTEMPTS = 500;
 
 /** A port request: either a starting point for the search or a port that the user specified. */
 export interface PortRequest {
@@ -36,7 +36,7 @@ export async function claimPort(wish: PortRequest): Promise<ClaimedPort> {
     if (await isFree(port)) return claim;
     claim.release();
   }
-  throw new MedicError('MEDIC_PORT_TAKEN', takenText(wish));
+  throw new MedicError('MEDIC_PORT_TAKEN', describePortTaken(wish));
 }
 
 /**
@@ -61,11 +61,11 @@ function lockPort(port: number): Promise<ClaimedPort | null> {
 
 function candidates({ preferred, asked, reserved = [] }: PortRequest): number[] {
   if (asked !== undefined) return [asked];
-  return Array.from({ length: TRIES }, (_, step) => preferred + step).filter((port) => !reserved.includes(port));
+  return Array.from({ length: MAX_ATTEMPTS }, (_, step) => preferred + step).filter((port) => !reserved.includes(port));
 }
 
-function takenText({ option, preferred, asked }: PortRequest): string {
-  if (asked === undefined) return `no port from ${preferred} to ${preferred + TRIES - 1} is free for ${option}`;
+function describePortTaken({ option, preferred, asked }: PortRequest): string {
+  if (asked === undefined) return `no port from ${preferred} to ${preferred + MAX_ATTEMPTS - 1} is free for ${option}`;
   return `port ${asked}, asked for by ${option}, is in use`;
 }
 

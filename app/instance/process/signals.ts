@@ -8,12 +8,12 @@ const SIGNALS = ['SIGINT', 'SIGTERM', 'SIGHUP'] as const;
 const SIGNAL_DEBOUNCE_MS = 500;
 
 /** A signal that asks this process to exit. */
-export type EndSignal = (typeof SIGNALS)[number];
+export type TerminationSignal = (typeof SIGNALS)[number];
 
 /** Options for handling termination signals. */
 export interface SignalHandling {
   /** Shuts down gracefully. The process then exits with 128 plus the signal number (130 for Ctrl-C). */
-  readonly onSignal: (signal: EndSignal) => Promise<void>;
+  readonly onSignal: (signal: TerminationSignal) => Promise<void>;
   /** Defaults to this process. */
   readonly target?: NodeJS.EventEmitter;
   /** Defaults to `process.exit`. */

@@ -1,6 +1,6 @@
 import { setTimeout as pause } from 'node:timers/promises';
 import { MedicError } from '../../../src/domain/errors.js';
-import { type Child, type ChildSpec, type Ending, startChild } from './child.js';
+import { type Child, type ChildSpec, type ExitStatus, startChild } from './child.js';
 import { isForeignListener } from './listener.js';
 
 const POLL_MS = 100;
@@ -10,9 +10,9 @@ export type ChildEvent = {
   readonly name: string;
 } /** The child's program is being downloaded. It starts once that is done. */ & (
   | { readonly what: 'fetching'; readonly words: string }
-  | ({ readonly what: 'died' | 'gave-up' } & Ending)
+  | ({ readonly what: 'died' | 'gave-up' } & ExitStatus)
   /** The child is up again. `afterMs` is the time since its last exit, and the code and signal are from that exit. */
-  | ({ readonly what: 'restarted' } & Ending)
+  | ({ readonly what: 'restarted' } & ExitStatus)
 );
 
 /** Restart backoff settings. */
@@ -76,7 +76,7 @@ export function createSupervisor({
     stopping.signal.throwIfAborted();
     const slot: Slot = { spec, readiness, child: startChild(spec) };
     slots.push(slot);
-    if (readiness) await firstUp(slot, readiness);
+    if (readiness) await waitForFirstStart(slot, readiness);
     void keepAlive(slot);
   }
 
@@ -91,13 +91,13 @@ export function createSupervisor({
     }
   }
 
-  async function restart(slot: Slot, { ending, delayMs }: { ending: Ending; delayMs: number }): Promise<void> {
+  async function restart(slot: Slot, { ending, delayMs }: { ending: ExitStatus; delayMs: number }): Promise<void> {
     const diedMs = performance.now();
     await pause(delayMs, undefined, { signal: stopping.signal }).catch(() => undefined);
     if (stopping.signal.aborted) return;
     slot.child = startChild(slot.spec);
     // There is no timeout after a restart, because a child that seems hung may be working through a backlog.
-    if (slot.readiness && (await becomes(slot.child, slot.readiness)) !== 'up') return;
+    if (slot.readiness && (await waitForReadiness(slot.child, slot.readiness)) !== 'up') return;
     const afterMs = Math.round(performance.now() - diedMs);
     report({ name: slot.spec.name, what: 'restarted', ...ending, afterMs });
   }
@@ -115,23 +115,23 @@ export function createSupervisor({
   return { start, stop, processes };
 }
 
-async function firstUp({ spec, child }: Slot, readiness: Readiness): Promise<void> {
+async function waitForFirstStart({ spec, child }: Slot, readiness: Readiness): Promise<void> {
   const { withinMs } = readiness;
-  const became = await becomes(child, readiness, withinMs);
+  const became = await waitForReadiness(child, readiness, withinMs);
   if (became === 'up') return;
-  if (became !== 'late') throw notReady(spec, `ended (${became.signal ?? `exit ${became.code}`}) before it was up`);
+  if (became !== 'late') throw notReadyError(spec, `ended (${became.signal ?? `exit ${became.code}`}) before it was up`);
   await child.stop();
-  throw notReady(spec, `was not up within ${withinMs / 1000} s`);
+  throw notReadyError(spec, `was not up within ${withinMs / 1000} s`);
 }
 
 /** Waits until a child is ready, has exited, or has timed out. */
-async function becomes(
+async function waitForReadiness(
   child: Child,
   { isUp, port }: Readiness,
   withinMs = Number.POSITIVE_INFINITY,
-): Promise<'up' | 'late' | Ending> {
+): Promise<'up' | 'late' | ExitStatus> {
   const deadlineMs = performance.now() + withinMs;
-  let ending: Ending | undefined;
+  let ending: ExitStatus | undefined;
   void child.ended.then((end) => {
     ending = end;
   });
@@ -144,6 +144,6 @@ async function becomes(
   return 'up';
 }
 
-function notReady({ name, logFile }: ChildSpec, problem: string): MedicError {
+function notReadyError({ name, logFile }: ChildSpec, problem: string): MedicError {
   return new MedicError('MEDIC_PROCESS_NOT_READY', `${name} ${problem}; its log is ${logFile}`);
 }

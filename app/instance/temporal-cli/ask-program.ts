@@ -1,7 +1,7 @@
 import { type ExecFileException, execFile } from 'node:child_process';
 
 /** A program's result. `code` is `null` if it could not be started or was killed. */
-export interface Answer {
+export interface ProgramResult {
   readonly code: number | null;
   readonly isLate: boolean;
   /** stdout, then stderr. */
@@ -16,7 +16,7 @@ export const runProgram = (
   program: string,
   args: readonly string[],
   { env, withinMs }: { readonly env: NodeJS.ProcessEnv; readonly withinMs: number },
-): Promise<Answer> =>
+): Promise<ProgramResult> =>
   new Promise((resolve) => {
     const child = execFile(program, args, { env, timeout: withinMs, killSignal: 'SIGKILL' }, (error, stdout, stderr) =>
       resolve({ code: getExitCode(error), isLate: error?.killed === true, output: stdout + stderr }),

@@ -10,15 +10,15 @@ interface CliRecord extends TemporalCli {
 /**
  * Returns the file in which a checkout's setup records the CLI that it found. An installed package has no such file.
  */
-const recordIn = (root: string): string => join(root, '.cache', 'temporal', 'cli.json');
+const getCliRecordPath = (root: string): string => join(root, '.cache', 'temporal', 'cli.json');
 
 /**
  * Returns the CLI from the last setup if its size and modification time are unchanged. This avoids running it on every
  * start.
  */
-export function recordedCli(root: string): TemporalCli | undefined {
+export function readRecordedCli(root: string): TemporalCli | undefined {
   try {
-    const { path, version, ...file } = JSON.parse(readFileSync(recordIn(root), 'utf8')) as CliRecord;
+    const { path, version, ...file } = JSON.parse(readFileSync(getCliRecordPath(root), 'utf8')) as CliRecord;
     const { size, mtimeMs } = statSync(path);
     return size === file.size && mtimeMs === file.mtimeMs && isNewEnough(version) ? { path, version } : undefined;
   } catch {
@@ -29,7 +29,7 @@ export function recordedCli(root: string): TemporalCli | undefined {
 /** Records which CLI this checkout should use. */
 export function recordCli(root: string, cli: TemporalCli): void {
   const { size, mtimeMs } = statSync(cli.path);
-  const file = recordIn(root);
+  const file = getCliRecordPath(root);
   mkdirSync(join(file, '..'), { recursive: true });
   writeFileSync(`${file}.new`, `${JSON.stringify({ ...cli, size, mtimeMs }, null, 2)}\n`);
   renameSync(`${file}.new`, file);

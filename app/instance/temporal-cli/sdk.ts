@@ -2,12 +2,12 @@ import { mkdirSync, mkdtempSync, readdirSync, readFileSync, rmSync } from 'node:
 import { join } from 'node:path';
 import { setTimeout as pause } from 'node:timers/promises';
 import { compiledFile } from '../../../src/util/package-root.js';
-import { type Ending, startChild } from '../process/child.js';
-import { keepCli } from './keep.js';
-import { CLI_VERSION, type Found } from './usable.js';
+import { type ExitStatus, startChild } from '../process/child.js';
+import { installCli } from './keep.js';
+import { CLI_VERSION, type CliLookupResult } from './usable.js';
 
-const FIRST_SIGN_MS = 10_000;
-const DOWNLOAD_MS = 120_000;
+const FIRST_BYTE_TIMEOUT_MS = 10_000;
+const DOWNLOAD_TIMEOUT_MS = 120_000;
 const POLL_MS = 250;
 
 export interface SdkDownload {
@@ -23,43 +23,43 @@ export interface SdkDownload {
  * own copy for only a day. Gives up after 10 s if the download has not started, as with a firewall that drops packets,
  * and otherwise after 2 min.
  */
-export async function downloadBySdk({
+export async function downloadWithSdk({
   folder,
   env,
   script = compiledFile('app/instance/temporal-cli/sdk-download.ts'),
-  firstSignMs = FIRST_SIGN_MS,
-}: SdkDownload): Promise<Found> {
+  firstSignMs = FIRST_BYTE_TIMEOUT_MS,
+}: SdkDownload): Promise<CliLookupResult> {
   const work = mkdtempSync(join(folder, 'sdk-'));
   const [arrivals, logFile] = [join(work, 'arrivals'), join(work, 'log')];
   mkdirSync(arrivals);
   try {
     const args = [script, arrivals, `v${CLI_VERSION}`];
     const child = startChild({ name: 'download', command: process.execPath, args, env, logFile });
-    const late = await lateness(child.ended, { arrivals, firstSignMs });
+    const late = await waitForDownload(child.ended, { arrivals, firstSignMs });
     const ending = await (late ? child.stop() : child.ended);
     const file = readdirSync(arrivals)[0];
-    if (late || ending.code !== 0 || !file) return { problem: late ?? reason(ending, readFileSync(logFile, 'utf8')) };
-    return await keepCli(join(arrivals, file), folder);
+    if (late || ending.code !== 0 || !file) return { problem: late ?? describeFailure(ending, readFileSync(logFile, 'utf8')) };
+    return await installCli(join(arrivals, file), folder);
   } finally {
     rmSync(work, { recursive: true, force: true });
   }
 }
 
 /** Waits for the download to finish. Returns the reason if it times out. */
-async function lateness(
-  ended: Promise<Ending>,
+async function waitForDownload(
+  ended: Promise<ExitStatus>,
   { arrivals, firstSignMs }: { arrivals: string; firstSignMs: number },
 ): Promise<string | undefined> {
   const startedMs = performance.now();
   while (!(await Promise.race([ended, pause(Math.min(POLL_MS, firstSignMs))]))) {
     const tookMs = performance.now() - startedMs;
     if (tookMs > firstSignMs && readdirSync(arrivals).length === 0) return `no answer within ${firstSignMs / 1000} s`;
-    if (tookMs > DOWNLOAD_MS) return `not finished within ${DOWNLOAD_MS / 1000} s`;
+    if (tookMs > DOWNLOAD_TIMEOUT_MS) return `not finished within ${DOWNLOAD_TIMEOUT_MS / 1000} s`;
   }
   return undefined;
 }
 
-function reason({ code, signal }: Ending, output: string): string {
+function describeFailure({ code, signal }: ExitStatus, output: string): string {
   const line = output.split('\n').find((text) => text.includes('Error')) ?? '';
   // The message repeats the URL at each level: `... for url (U): ... for url (U): dns error: why]`.
   const cause = line

@@ -6,9 +6,9 @@ import { runProgram } from './ask-program.js';
 export const CLI_VERSION = '1.9.1';
 
 /** The oldest accepted CLI version. See docs/start.md for the reason. */
-export const CLI_FLOOR = '1.9.1';
+export const MIN_CLI_VERSION = '1.9.1';
 
-const ANSWER_MS = 10_000;
+const VERSION_TIMEOUT_MS = 10_000;
 
 /** A working Temporal CLI of a supported version. */
 export interface TemporalCli {
@@ -18,29 +18,29 @@ export interface TemporalCli {
 }
 
 /** The result of checking one source: a CLI, or the reason that there is none. */
-export type Found = { readonly cli: TemporalCli } | { readonly problem: string };
+export type CliLookupResult = { readonly cli: TemporalCli } | { readonly problem: string };
 
 /** Checks a CLI by running it to get its version. The CLI is given as a path or as a name to look up on PATH. */
-export async function usableCli(command: string, env: NodeJS.ProcessEnv = process.env): Promise<Found> {
+export async function checkCli(command: string, env: NodeJS.ProcessEnv = process.env): Promise<CliLookupResult> {
   const path = locate(command, env.PATH ?? '');
   if (!path) return { problem: command.includes(sep) ? 'no executable file there' : `no \`${command}\` found` };
-  const { code, output } = await runProgram(path, ['--version'], { env, withinMs: ANSWER_MS });
+  const { code, output } = await runProgram(path, ['--version'], { env, withinMs: VERSION_TIMEOUT_MS });
   const version = /temporal version (\d+\.\d+\.\d+)/.exec(output)?.[1];
   if (code !== 0 || !version) return { problem: `${path} --version does not answer like a Temporal CLI` };
-  if (!isNewEnough(version)) return { problem: `${path} is ${version}, older than ${CLI_FLOOR}` };
+  if (!isNewEnough(version)) return { problem: `${path} is ${version}, older than ${MIN_CLI_VERSION}` };
   return { cli: { path, version } };
 }
 
 /** Compares versions numerically, so 1.10.0 is newer than 1.9.1. */
-export const isNewEnough = (version: string): boolean => version.localeCompare(CLI_FLOOR, 'en', { numeric: true }) >= 0;
+export const isNewEnough = (version: string): boolean => version.localeCompare(MIN_CLI_VERSION, 'en', { numeric: true }) >= 0;
 
 function locate(command: string, searchPath: string): string | undefined {
-  if (command.includes(sep)) return executable(resolve(command));
+  if (command.includes(sep)) return asExecutablePath(resolve(command));
   const folders = searchPath.split(delimiter).filter(Boolean);
-  return folders.map((folder) => executable(resolve(join(folder, command)))).find(Boolean);
+  return folders.map((folder) => asExecutablePath(resolve(join(folder, command)))).find(Boolean);
 }
 
-function executable(path: string): string | undefined {
+function asExecutablePath(path: string): string | undefined {
   try {
     accessSync(path, constants.X_OK);
     return statSync(path).isFile() ? path : undefined;

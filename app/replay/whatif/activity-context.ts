@@ -3,7 +3,7 @@ import { noopMetricMeter } from '@temporalio/common';
 import { DefaultLogger } from '@temporalio/worker';
 
 /** Runs activity code outside a worker. The activity is never cancelled, and its heartbeats are discarded. */
-export function inActivity<T>(run: string, work: () => Promise<T>): Promise<T> {
+export function runInActivityContext<T>(run: string, work: () => Promise<T>): Promise<T> {
   const info = { workflowExecution: { workflowId: 'whatif', runId: run }, activityId: '1', attempt: 1 } as Info;
   const context = new Context(
     info,

@@ -1,34 +1,34 @@
-import { canonical } from '../../../src/domain/canonical.js';
+import { toCanonicalJson } from '../../../src/domain/canonical.js';
 import type { Evidence } from '../../../src/domain/diagnosis/evidence.js';
-import { NOTHING_KNOWN } from '../../../src/domain/diagnosis/memory.js';
+import { EMPTY_KNOWLEDGE } from '../../../src/domain/diagnosis/memory.js';
 import type { ReasonerResult } from '../../../src/domain/diagnosis/next-step.js';
-import { type Call, callBytes, describeCall } from '../../../src/domain/diagnosis/query.js';
-import type { LeaseAnswer, LeaseRequest } from '../../../src/domain/dispatch/desk.js';
+import { type Call, serializeCall, describeCall } from '../../../src/domain/diagnosis/query.js';
+import type { LeaseResponse, LeaseRequest } from '../../../src/domain/dispatch/desk.js';
 import { type EvidenceId, instant } from '../../../src/domain/ids.js';
 import type { EvidenceStore } from '../../../src/evidence/store.js';
 import { createDryRunHost } from '../../../src/host/dry-run.js';
 import type {
-  ActInput,
-  ActOutcome,
+  ActionInput,
+  ActionOutcome,
   AuthoriseInput,
   PolicyEvaluationInput,
   PolicyEvaluation,
   StateObservation,
-  ThinkActivities,
+  ReasonerActivities,
   TurnOpened,
 } from '../../../workflows/activity-contract.js';
 import type { TicketTimes } from '../../../workflows/contract.js';
-import type { Answers, ActivityRequest, Divergence, Reply } from './asked.js';
-import { after, getEvidenceId, hasRun, type RecordedActivity, getActivityResult, UNTOUCHED, type World } from './facts.js';
-import type { ReevaluateRequest, Rejudged } from './rejudge.js';
-import type { Replaced } from './replaced.js';
+import type { ActivityResponder, ActivityRequest, Divergence, ActivityReply } from './asked.js';
+import { appendExecutedCall, getEvidenceId, hasRun, type RecordedActivity, getActivityResult, NO_EXECUTED_CALLS, type ExecutedCalls } from './facts.js';
+import type { ReevaluateRequest, ReevaluateResult } from './rejudge.js';
+import type { ReplacedEvidence } from './replaced.js';
 import { encodePayload } from './stage.js';
-import { leadsTheSameWay, isSameReasonerResult, type Thinker, describeNextStep } from './thinker.js';
+import { hasSameNextStep, isSameReasonerResult, type TurnReasoner, describeNextStep } from './thinker.js';
 
-export interface AnswersDeps {
+export interface ResponderDeps {
   readonly facts: readonly RecordedActivity[];
-  readonly replaced: Replaced;
-  readonly thinker: Thinker;
+  readonly replaced: ReplacedEvidence;
+  readonly thinker: TurnReasoner;
   /** Store that holds the bodies of the recorded cluster states. */
   readonly evidence: Pick<EvidenceStore, 'get' | 'has'>;
   readonly times: TicketTimes;
@@ -37,7 +37,7 @@ export interface AnswersDeps {
    * Controls re-evaluation of proposals. With `unrecorded`, a recorded policy decision is reused if nothing changed.
    * With `always`, the policy evaluates every proposal.
    */
-  readonly rule: { readonly when: 'always' | 'unrecorded'; judge(ask: ReevaluateRequest): Promise<Rejudged> };
+  readonly rule: { readonly when: 'always' | 'unrecorded'; judge(ask: ReevaluateRequest): Promise<ReevaluateResult> };
   /** Receives notes for the user about how an answer was obtained. Each note is shown once. */
   readonly note: (words: string) => void;
 }
@@ -49,8 +49,8 @@ export interface AnswersDeps {
  * Actions are described but not executed. Verification samples are the ones that followed the same actions. If the
  * recording has no match, the answer is reported as missing.
  */
-export function createAnswers(deps: AnswersDeps): Answers {
-  const answers = new FromRecord(deps);
+export function createRecordedResponder(deps: ResponderDeps): ActivityResponder {
+  const answers = new RecordedResponder(deps);
   return {
     before: (asked) => answers.before(asked),
     reply: (asked) => answers.reply(asked),
@@ -58,20 +58,20 @@ export function createAnswers(deps: AnswersDeps): Answers {
 }
 
 /** An activity result and any divergence from the recording, or a description of what is missing. */
-type Found = { readonly value: unknown; readonly divergence?: Divergence } | { readonly missing: string };
+type LookupResult = { readonly value: unknown; readonly divergence?: Divergence } | { readonly missing: string };
 
-class FromRecord {
-  private world: World = UNTOUCHED;
+class RecordedResponder {
+  private world: ExecutedCalls = NO_EXECUTED_CALLS;
   /**
    * Run ID from the most recent `openTurn` result. A different ID in the cluster state would signal that the turn was
    * reset.
    */
   private run = '';
-  private readonly sampled = new Map<World, number>();
+  private readonly sampled = new Map<ExecutedCalls, number>();
   /** The cluster state against which proposals are evaluated. */
   private picture: { readonly sha256: string; readonly at: number } | null = null;
 
-  constructor(private readonly deps: AnswersDeps) {}
+  constructor(private readonly deps: ResponderDeps) {}
 
   /** Returns the recorded result, unless its evidence was replaced. */
   before(asked: ActivityRequest) {
@@ -82,7 +82,7 @@ class FromRecord {
     return replaced === undefined ? recorded : { kind: 'completed' as const, result: encodePayload(replaced) };
   }
 
-  async reply(asked: ActivityRequest): Promise<Reply> {
+  async reply(asked: ActivityRequest): Promise<ActivityReply> {
     const recorded = this.recordedFor(asked);
     if (recorded?.kind === 'failed' || recorded?.kind === 'cancelled') {
       this.remember(asked, undefined);
@@ -106,10 +106,10 @@ class FromRecord {
     if (!recorded) return null;
     if (name === 'think' && recorded.kind !== 'completed') return null;
     const then = this.deps.facts.find((fact) => fact.run === run && fact.id === recorded.of);
-    return then && sameQuestion(name, input, then.input) ? recorded : null;
+    return then && isSameRequest(name, input, then.input) ? recorded : null;
   }
 
-  private find(asked: ActivityRequest, recorded: unknown): Found | Promise<Found> {
+  private find(asked: ActivityRequest, recorded: unknown): LookupResult | Promise<LookupResult> {
     switch (asked.name) {
       case 'think':
         return this.think(asked, recorded as ReasonerResult | undefined);
@@ -122,11 +122,11 @@ class FromRecord {
       case 'look':
         return recorded === undefined ? this.seen(asked) : { value: this.replacementOf(asked) ?? recorded };
       case 'act':
-        return recorded === undefined ? this.act(asked.input as ActInput) : { value: recorded };
+        return recorded === undefined ? this.act(asked.input as ActionInput) : { value: recorded };
       case 'sample':
         return recorded === undefined ? this.sample() : { value: recorded };
       case 'gate':
-        return { value: recorded ?? lease(asked) };
+        return { value: recorded ?? grantLease(asked) };
       case 'openTurn':
         return { value: recorded ?? this.opened(asked) };
       // An approval or denial in a what-if run is always treated as authorised.
@@ -136,7 +136,7 @@ class FromRecord {
         return { value: recorded ?? { kind: 'counts', signed: false } };
       // Use the knowledge recalled at the time. A what-if run stores nothing for other tickets.
       case 'recall':
-        return { value: recorded ?? NOTHING_KNOWN };
+        return { value: recorded ?? EMPTY_KNOWLEDGE };
       case 'learn':
         return { value: recorded ?? { file: null, note: '' } };
       case 'archive':
@@ -149,20 +149,20 @@ class FromRecord {
     }
   }
 
-  private async think({ input, turn }: ActivityRequest, recorded: ReasonerResult | undefined): Promise<Found> {
-    const { digest } = input as Parameters<ThinkActivities['think']>[0];
+  private async think({ input, turn }: ActivityRequest, recorded: ReasonerResult | undefined): Promise<LookupResult> {
+    const { digest } = input as Parameters<ReasonerActivities['think']>[0];
     const isOther = digest.evidence.some(({ id }) => this.deps.replaced.has(id));
     const thinking = await this.deps.thinker.think(digest, isOther ? null : (recorded ?? null));
     if (!thinking.thought) return { missing: thinking.why };
     const { thought } = thinking;
     if (!recorded) return { value: thought };
     if (isSameReasonerResult(recorded, thought)) return { value: recorded };
-    if (leadsTheSameWay(recorded, thought)) return { value: thought };
+    if (hasSameNextStep(recorded, thought)) return { value: thought };
     const divergence = { turn, what: 'what it thinks', recorded: describeNextStep(recorded), now: describeNextStep(thought) };
     return { value: thought, divergence };
   }
 
-  private async judge({ input, turn }: ActivityRequest, recorded: PolicyEvaluation | undefined): Promise<Found> {
+  private async judge({ input, turn }: ActivityRequest, recorded: PolicyEvaluation | undefined): Promise<LookupResult> {
     const { rule } = this.deps;
     const ask = input as PolicyEvaluationInput;
     const past = recorded ?? this.sameProposal(ask);
@@ -200,25 +200,25 @@ class FromRecord {
       (fact) =>
         fact.name === 'judge' &&
         fact.world === this.world &&
-        canonical((fact.input as PolicyEvaluationInput).drafts) === canonical(drafts) &&
+        toCanonicalJson((fact.input as PolicyEvaluationInput).drafts) === toCanonicalJson(drafts) &&
         getActivityResult(fact) !== undefined,
     );
     return then && getActivityResult<PolicyEvaluation>(then);
   }
 
   /** Returns the result from the nearest turn, with the newly allocated evidence ID. */
-  private seen({ name, input, turn }: ActivityRequest): Found {
+  private seen({ name, input, turn }: ActivityRequest): LookupResult {
     const { id, call } = input as { id: EvidenceId; call?: Call };
     const same = this.deps.facts.filter(
       (fact) =>
         fact.name === name &&
         fact.world === this.world &&
         fact.outcome?.kind === 'completed' &&
-        (!call || callBytes((fact.input as { call: Call }).call) === callBytes(call)),
+        (!call || serializeCall((fact.input as { call: Call }).call) === serializeCall(call)),
     );
-    const then = nearest(same, turn);
+    const then = findNearestActivity(same, turn);
     const what = call ? describeCall(call) : 'the cluster state';
-    if (!then) return { missing: this.world === UNTOUCHED ? what : `${what} after what was done` };
+    if (!then) return { missing: this.world === NO_EXECUTED_CALLS ? what : `${what} after what was done` };
     if (then.turn !== turn) this.deps.note(`${what}: as seen in turn ${then.turn}`);
     const value = withId(this.replacementOf(then) ?? getActivityResult(then), id);
     return { value: name === 'look' ? value : { ...(this.askable(value) as StateObservation), run: this.run } };
@@ -233,30 +233,30 @@ class FromRecord {
           fact.name === 'look' &&
           fact.world === this.world &&
           fact.outcome?.kind === 'completed' &&
-          callBytes((fact.input as { call: Call }).call) === callBytes(call),
+          serializeCall((fact.input as { call: Call }).call) === serializeCall(call),
       );
     return firstLooks.every(isRecorded)
       ? picture
       : { ...(picture as StateObservation), firstLooks: firstLooks.filter(isRecorded) };
   }
 
-  private async act({ plan }: ActInput): Promise<Found> {
+  private async act({ plan }: ActionInput): Promise<LookupResult> {
     const { call } = plan;
     const then = this.deps.facts.find(
       (fact) =>
         fact.name === 'act' &&
         fact.world === this.world &&
-        callBytes((fact.input as ActInput).plan.call) === callBytes(call) &&
+        serializeCall((fact.input as ActionInput).plan.call) === serializeCall(call) &&
         getActivityResult(fact) !== undefined &&
         hasRun(fact),
     );
     if (then) return { value: getActivityResult(then) };
     const told = call.kind === 'shell' ? await dryRun(call.host, call.command) : `would send ${describeCall(call)}`;
-    const outcome: ActOutcome = { outcome: 'ok', exit: 0, journal: 'dry-run', reason: 'dry run', tail: told };
+    const outcome: ActionOutcome = { outcome: 'ok', exit: 0, journal: 'dry-run', reason: 'dry run', tail: told };
     return { value: outcome };
   }
 
-  private sample(): Found {
+  private sample(): LookupResult {
     const samples = this.deps.facts.filter(
       (fact) => fact.name === 'sample' && fact.world === this.world && fact.outcome?.kind === 'completed',
     );
@@ -268,7 +268,7 @@ class FromRecord {
     const openings = this.deps.facts.filter(
       ({ name, outcome }) => name === 'openTurn' && outcome?.kind === 'completed',
     );
-    const then = nearest(openings, turn + 1);
+    const then = findNearestActivity(openings, turn + 1);
     return (then && getActivityResult<TurnOpened>(then)) ?? { run: 'whatif', others: [] };
   }
 
@@ -279,7 +279,7 @@ class FromRecord {
       this.picture = { sha256: evidence.sha256, at: Date.parse(evidence.at) + evidence.durationMs };
     }
     if (name === 'sample') this.sampled.set(this.world, (this.sampled.get(this.world) ?? 0) + 1);
-    if (name === 'act' && mayHaveRun(value, recorded)) this.world = after(this.world, input as ActInput);
+    if (name === 'act' && mayHaveRun(value, recorded)) this.world = appendExecutedCall(this.world, input as ActionInput);
   }
 
   private replacementOf(activity: Pick<RecordedActivity, 'name' | 'input'>): unknown {
@@ -289,18 +289,18 @@ class FromRecord {
 }
 
 const mayHaveRun = (value: unknown, recorded: ActivityRequest['recorded']): boolean =>
-  value === undefined ? hasRun({ outcome: recorded }) : (value as ActOutcome).outcome !== 'refused';
+  value === undefined ? hasRun({ outcome: recorded }) : (value as ActionOutcome).outcome !== 'refused';
 
 /**
  * Checks whether a request matches the one recorded at the same position, in a run that has not left its recording. The
  * only possible differences come from changes that a user made.
  */
-function sameQuestion(name: string, now: unknown, then: unknown): boolean {
+function isSameRequest(name: string, now: unknown, then: unknown): boolean {
   switch (name) {
     case 'judge':
-      return canonical((now as PolicyEvaluationInput).drafts) === canonical((then as PolicyEvaluationInput).drafts);
+      return toCanonicalJson((now as PolicyEvaluationInput).drafts) === toCanonicalJson((then as PolicyEvaluationInput).drafts);
     case 'act':
-      return callBytes((now as ActInput).plan.call) === callBytes((then as ActInput).plan.call);
+      return serializeCall((now as ActionInput).plan.call) === serializeCall((then as ActionInput).plan.call);
     default:
       return true;
   }
@@ -321,11 +321,11 @@ function withId(value: unknown, id: EvidenceId): Evidence | StateObservation {
 }
 
 /** Picks the activity from the same turn, otherwise the last one before it, otherwise the first one after it. */
-function nearest(facts: readonly RecordedActivity[], turn: number): RecordedActivity | undefined {
+function findNearestActivity(facts: readonly RecordedActivity[], turn: number): RecordedActivity | undefined {
   return facts.findLast((fact) => fact.turn <= turn) ?? facts[0];
 }
 
-function lease({ input, at }: ActivityRequest): LeaseAnswer {
+function grantLease({ input, at }: ActivityRequest): LeaseResponse {
   const { ticket, target, forMs } = input as LeaseRequest;
   return { granted: true, lease: { run: 'whatif', ticket, target, until: instant(at + forMs) } };
 }

@@ -1,4 +1,4 @@
-import type { Outcome } from './script.js';
+import type { ActivityOutcome } from './script.js';
 import type { Resolution } from './stage.js';
 
 /** The first point at which the run differed from the recording, whether on its own or because of an override. */
@@ -20,10 +20,10 @@ export interface ActivityRequest {
   /** Milliseconds since the epoch. */
   readonly at: number;
   /** The outcome recorded at this exact position, or `null` if the run has left the recording. */
-  readonly recorded: Outcome | null;
+  readonly recorded: ActivityOutcome | null;
 }
 
-export type Reply =
+export type ActivityReply =
   | { readonly kind: 'resolved'; readonly resolution: Resolution; readonly divergence?: Divergence }
   /** The recording contains nothing that could answer the activity. */
   | { readonly kind: 'missing'; readonly what: string };
@@ -32,8 +32,8 @@ export type Reply =
  * Supplies results for the run's activities. Results come from the recording until the what-if turn, and from `reply`
  * after that.
  */
-export interface Answers {
-  reply(asked: ActivityRequest): Promise<Reply>;
+export interface ActivityResponder {
+  reply(asked: ActivityRequest): Promise<ActivityReply>;
   /** Returns the recorded result of an activity before the what-if turn, with any replaced evidence substituted. */
   before(asked: ActivityRequest): Resolution;
 }

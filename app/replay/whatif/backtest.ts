@@ -2,10 +2,10 @@ import type { PolicyDecision } from '../../../src/domain/approval/proposal.js';
 import type { EvidenceStore } from '../../../src/evidence/store.js';
 import type { RecordedThought } from '../../../src/reasoner/recorded.js';
 import type { PolicyEvaluationInput, PolicyEvaluation, StateObservation } from '../../../workflows/activity-contract.js';
-import { type RethinkDeps, type Rethought, rethink } from '../rethink.js';
+import { type RerunTurnsDeps, type TurnComparison, rerunTurns } from '../rethink.js';
 import { type RecordedActivity, getActivityResult } from './facts.js';
-import { type Recording, getServiceType, thinkingIn } from './recording.js';
-import { type RejudgeDeps, rejudge } from './rejudge.js';
+import { type Recording, getServiceType, listReasonerCalls } from './recording.js';
+import { type ReevaluateDeps, reevaluateProposal } from './rejudge.js';
 
 /** One decision in a recorded ticket, compared with what the decision would be now. */
 export interface BacktestRow {
@@ -28,10 +28,10 @@ export interface PastTicket {
 }
 
 /** Re-evaluates every policy decision in a ticket under another policy, using the facts from that time. */
-export async function backtestPolicy({ recording, evidence }: PastTicket, deps: RejudgeDeps): Promise<BacktestRow[]> {
+export async function backtestPolicy({ recording, evidence }: PastTicket, deps: ReevaluateDeps): Promise<BacktestRow[]> {
   const rows: BacktestRow[] = [];
   for (const judged of recording.facts.filter(({ name, outcome }) => name === 'judge' && outcome?.kind === 'completed'))
-    rows.push(await ruleAgain({ judged, recording, evidence }, deps));
+    rows.push(await backtestDecision({ judged, recording, evidence }, deps));
   return rows;
 }
 
@@ -39,7 +39,7 @@ interface PastPolicyDecision extends PastTicket {
   readonly judged: RecordedActivity;
 }
 
-async function ruleAgain({ judged, recording, evidence }: PastPolicyDecision, deps: RejudgeDeps): Promise<BacktestRow> {
+async function backtestDecision({ judged, recording, evidence }: PastPolicyDecision, deps: ReevaluateDeps): Promise<BacktestRow> {
   const input = judged.input as PolicyEvaluationInput;
   const recorded = getActivityResult<PolicyEvaluation>(judged) as PolicyEvaluation;
   const row = {
@@ -57,7 +57,7 @@ async function ruleAgain({ judged, recording, evidence }: PastPolicyDecision, de
   const body = await evidence.get(picture.evidence.sha256);
   const { times } = recording.input;
   const ask = { input, recorded, picture: body, at, times, service: getServiceType(recording.input) };
-  const again = await rejudge(ask, deps);
+  const again = await reevaluateProposal(ask, deps);
   if (again.kind === 'cannot-tell') return cannotTell(again.why);
   const { ruling } = again.judgement;
   // A decision that depends on an incomplete rate count is only a guess.
@@ -77,19 +77,19 @@ const findPrecedingState = (judged: RecordedActivity, { facts }: Recording): Sta
  * Reruns the reasoner on every turn of a ticket with another prompt. Turns decided by rules and turns where reasoning
  * failed are not rerun, because they say nothing about a prompt.
  */
-export async function backtestPrompt({ recording }: PastTicket, deps: RethinkDeps): Promise<BacktestRow[]> {
+export async function backtestPrompt({ recording }: PastTicket, deps: RerunTurnsDeps): Promise<BacktestRow[]> {
   const { id: ticket } = recording.input.filing;
-  const turns = thinkingIn(recording).flatMap(({ input: { digest }, thought }) =>
+  const turns = listReasonerCalls(recording).flatMap(({ input: { digest }, thought }) =>
     thought ? [{ turn: digest.turn, digest, thought }] : [],
   );
   const byModel = turns.filter(({ thought }) => thought.model !== null);
-  const rows = (await rethink(byModel, deps)).map((row) => ({ ticket, ...promptRow(row) }));
-  const others = turns.filter(({ thought }) => thought.model === null).map((turn) => ({ ticket, ...unprompted(turn) }));
+  const rows = (await rerunTurns(byModel, deps)).map((row) => ({ ticket, ...promptRow(row) }));
+  const others = turns.filter(({ thought }) => thought.model === null).map((turn) => ({ ticket, ...nonModelRow(turn) }));
   return [...rows, ...others].sort((a, b) => a.turn - b.turn);
 }
 
-function promptRow({ turn, recorded, now, differs, note, usd }: Rethought): Omit<BacktestRow, 'ticket'> {
-  const words = (step: Rethought['recorded']) => `${step.kind} ${step.target}`;
+function promptRow({ turn, recorded, now, differs, note, usd }: TurnComparison): Omit<BacktestRow, 'ticket'> {
+  const words = (step: TurnComparison['recorded']) => `${step.kind} ${step.target}`;
   return {
     turn,
     what: 'next step',
@@ -101,7 +101,7 @@ function promptRow({ turn, recorded, now, differs, note, usd }: Rethought): Omit
   };
 }
 
-const unprompted = ({ turn, thought }: RecordedThought): Omit<BacktestRow, 'ticket'> => ({
+const nonModelRow = ({ turn, thought }: RecordedThought): Omit<BacktestRow, 'ticket'> => ({
   turn,
   what: 'next step',
   recorded: thought.nextStep.kind,

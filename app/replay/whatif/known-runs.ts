@@ -1,6 +1,6 @@
 import { parseTicketId, type TicketId, ticketId } from '../../../src/domain/ids.js';
 import type { Archive } from '../../../src/evidence/archive.js';
-import { actsIn, archivedRecording, type Recording } from './recording.js';
+import { listExecutedActions, loadArchivedRecording, type Recording } from './recording.js';
 import type { KnownRuns } from './rejudge.js';
 
 export interface KnownRunsOptions {
@@ -14,19 +14,19 @@ export interface KnownRunsOptions {
  * Collects the actions run by all tickets recorded locally. The returned function also lists the tickets older than a
  * given one that have no recording.
  */
-export async function knownRuns({ archive, own }: KnownRunsOptions): Promise<(of: TicketId) => KnownRuns> {
+export async function loadKnownRuns({ archive, own }: KnownRunsOptions): Promise<(of: TicketId) => KnownRuns> {
   const known = new Map<TicketId, Recording>(own.map((recording) => [recording.input.filing.id, recording]));
   for (const id of (await archive?.ids()) ?? []) {
     const archived = known.has(id) ? null : await archive?.load(id);
-    const recording = archive && archived && (await archivedRecording(archived, archive));
+    const recording = archive && archived && (await loadArchivedRecording(archived, archive));
     if (recording) known.set(id, recording);
   }
-  const acts = [...known.values()].flatMap(actsIn);
-  return (of) => ({ acts, missing: olderThan(of).filter((id) => !known.has(id)) });
+  const acts = [...known.values()].flatMap(listExecutedActions);
+  return (of) => ({ acts, missing: listOlderTicketIds(of).filter((id) => !known.has(id)) });
 }
 
 /** Lists the subject's earlier ticket IDs. A subject's tickets are numbered without gaps. */
-function olderThan(id: TicketId): TicketId[] {
+function listOlderTicketIds(id: TicketId): TicketId[] {
   const { subject, number } = parseTicketId(id) ?? { subject: '', number: 1 };
   return Array.from({ length: number - 1 }, (_, i) => ticketId(subject, i + 1));
 }

@@ -2,24 +2,24 @@ import { MedicError } from '../../../src/domain/errors.js';
 import type { TimelineEvent } from '../../../src/domain/ticket/trail.js';
 import type { Decision, TicketStatus } from '../../../workflows/contract.js';
 import { MESSAGES, QUERIES } from '../../../workflows/contract.js';
-import type { Answers, ActivityRequest, Divergence } from './asked.js';
-import type { Job, Sandbox, Sandboxes } from './sandbox.js';
-import { decoded, type HistoryEvent, type Outcome, readActivityOutcome, type Payload, type Script, type Task } from './script.js';
-import { type PendingActivity, type Performed, encodePayload, Stage, signalJob, updateJob } from './stage.js';
+import type { ActivityResponder, ActivityRequest, Divergence } from './asked.js';
+import type { Job, Sandbox, SandboxFactory } from './sandbox.js';
+import { decodePayload, type HistoryEvent, type ActivityOutcome, readActivityOutcome, type Payload, type RecordedRun, type Task } from './script.js';
+import { type PendingActivity, type TaskResult, encodePayload, SimulatedServer, signalJob, updateJob } from './stage.js';
 
-export interface PlayOptions {
+export interface PlaybackOptions {
   /** The ticket's runs, oldest first. */
-  readonly scripts: readonly Script[];
-  readonly sandboxes: Pick<Sandboxes, 'open'>;
+  readonly scripts: readonly RecordedRun[];
+  readonly sandboxes: Pick<SandboxFactory, 'open'>;
   /** The turn from which activity results come from `answers.reply` instead of the recording. */
   readonly turn: number;
-  readonly answers: Answers;
+  readonly answers: ActivityResponder;
   /** The answer given to every pending proposal, or `null` to use the recorded answers. */
   readonly answer: Decision['answer'] | null;
   readonly tell: (event: TimelineEvent) => void;
 }
 
-export interface Played {
+export interface PlaybackResult {
   readonly divergence: Divergence | null;
   /**
    * The reason the run ended:
@@ -35,7 +35,7 @@ export interface Played {
 /** Maximum number of workflow tasks. A ticket that needs more is stuck in a loop. */
 const MAX_TASKS = 2_000;
 /** Assumed duration of an activity that has no recorded timing. */
-const STEP_MS = 10;
+const DEFAULT_ACTIVITY_MS = 10;
 
 /**
  * Replays a recorded ticket task by task up to the given turn, then continues with different answers.
@@ -43,8 +43,8 @@ const STEP_MS = 10;
  * The run follows the recording for as long as the workflow issues the same commands. After that, activities are
  * answered one at a time, timers fire when they are due, and no more recorded user messages are delivered.
  */
-export async function play(options: PlayOptions): Promise<Played> {
-  const playing = new Playing(options);
+export async function playRecording(options: PlaybackOptions): Promise<PlaybackResult> {
+  const playing = new Playback(options);
   try {
     return await playing.run();
   } finally {
@@ -52,10 +52,10 @@ export async function play(options: PlayOptions): Promise<Played> {
   }
 }
 
-class Playing {
-  private script!: Script;
+class Playback {
+  private script!: RecordedRun;
   private sandbox: Sandbox | null = null;
-  private stage!: Stage;
+  private stage!: SimulatedServer;
   private readonly turns: number[] = [];
   private at = 0;
   private length = 0;
@@ -70,14 +70,14 @@ class Playing {
    */
   private isClosed = false;
 
-  constructor(private readonly options: PlayOptions) {}
+  constructor(private readonly options: PlaybackOptions) {}
 
   /** Starts the next run with the input passed on by the previous run. No other state of that run carries over. */
-  private async enter(script: Script): Promise<void> {
+  private async enter(script: RecordedRun): Promise<void> {
     await this.close();
     this.script = script;
     this.sandbox = await this.options.sandboxes.open({ workflowType: 'ticket', ...script });
-    this.stage = new Stage(this.sandbox);
+    this.stage = new SimulatedServer(this.sandbox);
     this.at = script.startedAt;
   }
 
@@ -90,7 +90,7 @@ class Playing {
     this.sandbox = null;
   }
 
-  async run(): Promise<Played> {
+  async run(): Promise<PlaybackResult> {
     const left = await this.followRecord();
     if (this.turn < this.options.turn && !this.isOpening()) throw this.noSuchTurn();
     if (this.missing.length > 0) return this.stop(this.missingWords());
@@ -99,11 +99,11 @@ class Playing {
     return { divergence: this.divergence, end: 'record-ends', stopped: 'the record ends here' };
   }
 
-  private ended(): Played {
+  private ended(): PlaybackResult {
     return { divergence: this.divergence, end: 'closed', stopped: null };
   }
 
-  private stop(stopped: string): Played {
+  private stop(stopped: string): PlaybackResult {
     return { divergence: this.divergence, end: 'stopped', stopped };
   }
 
@@ -128,7 +128,7 @@ class Playing {
    */
   private async followRun(later: readonly Task[]): Promise<'left' | readonly Payload[] | null> {
     const { tasks } = this.script;
-    let next: Performed['next'] = null;
+    let next: TaskResult['next'] = null;
     for (const [index, task] of tasks.entries()) {
       const jobs = await this.jobsOf(task);
       if (this.missing.length > 0) return 'left';
@@ -144,7 +144,7 @@ class Playing {
   }
 
   /** Finishes a run whose recording lacks the end, because a run is archived just before it ends. */
-  private async endRun({ at, historyLength }: Task): Promise<Performed['next']> {
+  private async endRun({ at, historyLength }: Task): Promise<TaskResult['next']> {
     const archiving = [...this.stage.activities.values()].find(({ name }) => name === 'archive');
     if (!archiving) return null;
     const jobs = [this.stage.resolveActivity(archiving, { kind: 'completed', result: encodePayload({ path: '-' }) })];
@@ -198,7 +198,7 @@ class Playing {
     return event.workflowExecutionCancelRequestedEventAttributes ? [{ cancelWorkflow: {} }] : [];
   }
 
-  private async resolve(activity: PendingActivity, recorded: Outcome | null): Promise<Job[]> {
+  private async resolve(activity: PendingActivity, recorded: ActivityOutcome | null): Promise<Job[]> {
     const { answers } = this.options;
     const { name, input } = activity;
     const asked: ActivityRequest = { name, input, turn: this.turn, run: this.script.runId, at: this.at, recorded };
@@ -250,7 +250,7 @@ class Playing {
     const given = args ?? [];
     const { answer } = this.options;
     if (name !== MESSAGES.decide || answer === null || !this.isLive()) return given;
-    const decision = decoded<Decision>(given[0] as never);
+    const decision = decodePayload<Decision>(given[0] as never);
     if (!decision || decision.answer === answer) return given;
     this.divergence ??= {
       turn: this.turn,
@@ -258,13 +258,13 @@ class Playing {
       recorded: `${decision.answer} by ${decision.by}`,
       now: answer,
     };
-    return [encodePayload({ ...decision, ...saidHere(answer) }) as T];
+    return [encodePayload({ ...decision, ...buildWhatIfDecision(answer) }) as T];
   }
 
   /** Records a divergence if the pending proposal was never answered in the recording but the what-if answers it. */
   private answerIfNobodyDid(later: readonly Task[]): void {
     const { answer } = this.options;
-    if (answer === null || this.waiting === null || !this.isLive() || later.some(decides)) return;
+    if (answer === null || this.waiting === null || !this.isLive() || later.some(hasDecision)) return;
     this.divergence ??= {
       turn: this.turn,
       what: `the answer to #${this.waiting}`,
@@ -274,7 +274,7 @@ class Playing {
   }
 
   /** Continues the run after it has left the recording. */
-  private async goOn(): Promise<Played> {
+  private async goOn(): Promise<PlaybackResult> {
     for (let tasks = 0; tasks < MAX_TASKS; tasks += 1) {
       if (this.isClosed) return this.ended();
       const jobs = await this.nextJobs();
@@ -289,7 +289,7 @@ class Playing {
   /** Returns the next jobs, or the reason there are none. */
   private async nextJobs(): Promise<readonly Job[] | string> {
     const { activities, signals, timers } = this.stage;
-    this.at += STEP_MS;
+    this.at += DEFAULT_ACTIVITY_MS;
     if (activities.size > 0) return this.resolveAll([...activities.values()]);
     const [signal] = signals.values();
     if (signal) return [this.stage.resolveSignal(signal, null)];
@@ -315,7 +315,7 @@ class Playing {
     const decision: Decision = {
       proposal: pending.proposal.id,
       basisHash: pending.basisHash,
-      ...saidHere(answer),
+      ...buildWhatIfDecision(answer),
     };
     return [
       updateJob({ id: `whatif-${this.waiting}-${this.turn}`, name: MESSAGES.decide, args: [encodePayload(decision)] }),
@@ -330,7 +330,7 @@ class Playing {
   }
 }
 
-const STEPS: Readonly<Record<string, string>> = {
+const ACTIVITY_LABELS: Readonly<Record<string, string>> = {
   openTurn: 'open another turn',
   lookAtPicture: 'read the cluster state',
   look: 'look',
@@ -344,12 +344,12 @@ const STEPS: Readonly<Record<string, string>> = {
 
 /** Describes the named activities in words. An empty list is described as waiting. */
 const describeActivities = (names: readonly string[]): string =>
-  [...new Set(names.map((name) => STEPS[name] ?? name))].join(', ') || 'wait';
+  [...new Set(names.map((name) => ACTIVITY_LABELS[name] ?? name))].join(', ') || 'wait';
 
-const decides = ({ updates, wokenBy }: Task): boolean =>
+const hasDecision = ({ updates, wokenBy }: Task): boolean =>
   updates.some(({ name }) => name === MESSAGES.decide) ||
   wokenBy.some((event) => event.workflowExecutionSignaledEventAttributes?.signalName === MESSAGES.decide);
 
-const saidHere = (answer: Decision['answer']) => ({ answer, by: 'what-if', note: `what if it were ${SAID[answer]}` });
+const buildWhatIfDecision = (answer: Decision['answer']) => ({ answer, by: 'what-if', note: `what if it were ${ANSWER_LABELS[answer]}` });
 
-const SAID = { approve: 'approved', deny: 'denied' } as const;
+const ANSWER_LABELS = { approve: 'approved', deny: 'denied' } as const;

@@ -1,18 +1,18 @@
 import type { ReasonerResult } from '../../../src/domain/diagnosis/next-step.js';
-import type { ActRecord } from '../../../src/domain/dispatch/desk.js';
+import type { ActionRecord } from '../../../src/domain/dispatch/desk.js';
 import { MedicError } from '../../../src/domain/errors.js';
 import { instant, ticketWorkflowId } from '../../../src/domain/ids.js';
 import type { Archive, ArchivedTicket } from '../../../src/evidence/archive.js';
-import type { ActInput, ThinkActivities } from '../../../workflows/activity-contract.js';
+import type { ActionInput, ReasonerActivities } from '../../../workflows/activity-contract.js';
 import type { TicketInput } from '../../../workflows/contract.js';
-import { earlierHistories, parseHistory } from '../../client/history.js';
-import { hasRun, type RecordedActivity, recordedActivities, getActivityResult } from './facts.js';
-import { decoded, type Script, parseRecordedRun } from './script.js';
+import { loadEarlierHistories, parseHistory } from '../../client/history.js';
+import { hasRun, type RecordedActivity, listRecordedActivities, getActivityResult } from './facts.js';
+import { decodePayload, type RecordedRun, parseRecordedRun } from './script.js';
 
 /** A recorded ticket, parsed into runs and activities. */
 export interface Recording {
   /** The ticket's runs, oldest first. A ticket that waits for a long time continues as a new run. */
-  readonly scripts: readonly Script[];
+  readonly scripts: readonly RecordedRun[];
   readonly facts: readonly RecordedActivity[];
   readonly input: TicketInput;
 }
@@ -40,46 +40,46 @@ export function readRecording({ history, earlier = [], workflowId, source }: Rec
     ...parseRecordedRun(parseHistory(text, source), source),
     workflowId,
   }));
-  const input = decoded<TicketInput>(scripts[0]?.input[0]);
+  const input = decodePayload<TicketInput>(scripts[0]?.input[0]);
   if (!input?.filing) throw new MedicError('MEDIC_HISTORY_UNREADABLE', `${source}: it is not the history of a ticket`);
-  return { scripts, facts: recordedActivities(scripts), input };
+  return { scripts, facts: listRecordedActivities(scripts), input };
 }
 
 /** Loads the recording of an archived ticket across all of its runs. Returns `null` if its history is missing. */
-export async function archivedRecording(
+export async function loadArchivedRecording(
   { ticket: { id: ticket }, history }: Pick<ArchivedTicket, 'ticket' | 'history'>,
   archive: Pick<Archive, 'historyOf'>,
 ): Promise<Recording | null> {
   if (history === null) return null;
-  const earlier = await earlierHistories({ ticket, history, archive });
+  const earlier = await loadEarlierHistories({ ticket, history, archive });
   return readRecording({ history, earlier, workflowId: ticketWorkflowId(ticket), source: ticket });
 }
 
 /** A recorded reasoner call. `thought` is `null` if the call failed or the recording ends before it finished. */
-export interface RecordedThinking {
+export interface RecordedReasonerCall {
   readonly activity: RecordedActivity;
-  readonly input: Parameters<ThinkActivities['think']>[0];
+  readonly input: Parameters<ReasonerActivities['think']>[0];
   readonly thought: ReasonerResult | null;
 }
 
-export const thinkingIn = ({ facts }: Recording): RecordedThinking[] =>
+export const listReasonerCalls = ({ facts }: Recording): RecordedReasonerCall[] =>
   facts
     .filter(({ name }) => name === 'think')
     .map((activity) => ({
       activity,
-      input: activity.input as RecordedThinking['input'],
+      input: activity.input as RecordedReasonerCall['input'],
       thought: getActivityResult<ReasonerResult>(activity) ?? null,
     }));
 
 /** Returns the name of the last reasoner that produced a result in this recording, or `null` if none did. */
 export const getLastReasonerName = (recording: Recording): string | null =>
-  thinkingIn(recording).findLast(({ thought }) => thought)?.thought?.reasoner ?? null;
+  listReasonerCalls(recording).findLast(({ thought }) => thought)?.thought?.reasoner ?? null;
 
 /** Lists the actions that the ticket ran, for counting against pre-approval rate limits. */
-export const actsIn = ({ facts }: Recording): ActRecord[] =>
+export const listExecutedActions = ({ facts }: Recording): ActionRecord[] =>
   facts
     .filter((fact) => fact.name === 'act' && hasRun(fact))
     .map(({ input, askedAt, id, run }) => {
-      const { plan } = input as ActInput;
+      const { plan } = input as ActionInput;
       return { key: `${run}.${id}`, action: plan.action ?? 'call', target: plan.target, at: instant(askedAt) };
     });

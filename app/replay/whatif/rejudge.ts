@@ -1,18 +1,18 @@
 import { createPolicyActivities } from '../../../activities/judge.js';
 import type { SubjectContext } from '../../../activities/room.js';
 import type { Agent } from '../../../src/domain/agents/agent.js';
-import { type Basis, basisChanges } from '../../../src/domain/approval/proposal.js';
+import { type ApprovalFacts, basisChanges } from '../../../src/domain/approval/proposal.js';
 import { describeCall } from '../../../src/domain/diagnosis/query.js';
-import { type ActRecord, runsWithin } from '../../../src/domain/dispatch/desk.js';
+import { type ActionRecord, countActionRuns } from '../../../src/domain/dispatch/desk.js';
 import { instant, getTicketSubject } from '../../../src/domain/ids.js';
-import { NOBODY } from '../../../src/policy/authority.js';
+import { EMPTY_AUTHORITY } from '../../../src/policy/authority.js';
 import type { PolicyFile } from '../../../src/policy/policy-file.js';
 import type { PolicyEvaluationInput, PolicyEvaluation } from '../../../workflows/activity-contract.js';
 import type { TicketTimes } from '../../../workflows/contract.js';
-import { inActivity } from './activity-context.js';
+import { runInActivityContext } from './activity-context.js';
 import { openRecordedContext } from './recorded-room.js';
 
-export interface RejudgeDeps {
+export interface ReevaluateDeps {
   readonly policy: PolicyFile;
   readonly agent: Agent;
   /** Returns the actions run earlier by all locally known tickets. */
@@ -20,7 +20,7 @@ export interface RejudgeDeps {
 }
 
 export interface KnownRuns {
-  readonly acts: readonly ActRecord[];
+  readonly acts: readonly ActionRecord[];
   /** Older tickets of the subject whose actions are unknown. If there are any, rates may be undercounted. */
   readonly missing: readonly string[];
 }
@@ -37,7 +37,7 @@ export interface ReevaluateRequest {
   readonly recorded: PolicyEvaluation | null;
 }
 
-export type Rejudged =
+export type ReevaluateResult =
   | { readonly kind: 'judged'; readonly judgement: PolicyEvaluation; readonly caveat: string | null }
   /** The archive lacks the facts needed for a decision. */
   | { readonly kind: 'cannot-tell'; readonly why: string };
@@ -49,9 +49,9 @@ export type Rejudged =
  * The cluster state behind the original decision is not stored, but its approval facts are. The result is known only if
  * the turn's cluster state yields the same approval facts.
  */
-export async function rejudge(ask: ReevaluateRequest, deps: RejudgeDeps): Promise<Rejudged> {
+export async function reevaluateProposal(ask: ReevaluateRequest, deps: ReevaluateDeps): Promise<ReevaluateResult> {
   const { recorded } = ask;
-  if (recorded?.ruling.code === OWN) return { kind: 'judged', judgement: recorded, caveat: null };
+  if (recorded?.ruling.code === SELF_POLICY_CODE) return { kind: 'judged', judgement: recorded, caveat: null };
   try {
     return await evaluateOnRecordedState(ask, deps);
   } catch (error) {
@@ -61,13 +61,13 @@ export async function rejudge(ask: ReevaluateRequest, deps: RejudgeDeps): Promis
   }
 }
 
-async function evaluateOnRecordedState(ask: ReevaluateRequest, deps: RejudgeDeps): Promise<Rejudged> {
+async function evaluateOnRecordedState(ask: ReevaluateRequest, deps: ReevaluateDeps): Promise<ReevaluateResult> {
   const { input, recorded } = ask;
   const room = await openRecordedContext(ask);
   const unknown = findUnknownAddress(input, room.endpoints());
   if (unknown) return { kind: 'cannot-tell', why: `what ${unknown} is the address of is not in the archive` };
   const judgement = await runPolicyActivity(ask, deps, room);
-  const changes = recorded ? differences(recorded.basis, judgement.basis) : [];
+  const changes = recorded ? diffApprovalFacts(recorded.basis, judgement.basis) : [];
   if (changes.length > 0)
     return {
       kind: 'cannot-tell',
@@ -77,34 +77,34 @@ async function evaluateOnRecordedState(ask: ReevaluateRequest, deps: RejudgeDeps
 }
 
 /** Compares approval facts in both directions, because facts that improved could also have changed the decision. */
-const differences = (a: Basis, b: Basis): string[] => [...new Set([...basisChanges(a, b), ...basisChanges(b, a)])];
+const diffApprovalFacts = (a: ApprovalFacts, b: ApprovalFacts): string[] => [...new Set([...basisChanges(a, b), ...basisChanges(b, a)])];
 
 /**
  * Every policy forbids commands that affect Medic itself. That decision is kept as recorded, because Medic's footprint
  * on its host is unknown here.
  */
-const OWN = 'MEDIC_POLICY_SELF';
+const SELF_POLICY_CODE = 'MEDIC_POLICY_SELF';
 
-function runPolicyActivity({ input, at }: ReevaluateRequest, deps: RejudgeDeps, room: SubjectContext) {
+function runPolicyActivity({ input, at }: ReevaluateRequest, deps: ReevaluateDeps, room: SubjectContext) {
   const now = () => at;
   const { judge } = createPolicyActivities({
     rooms: new Map([[getTicketSubject(input.ticket), room]]),
-    desk: { recentRuns: async (of) => runsWithin(before((await deps.runs()).acts, at), of, instant(at)) },
+    desk: { recentRuns: async (of) => countActionRuns(filterActionsBefore((await deps.runs()).acts, at), of, instant(at)) },
     policy: async () => deps.policy,
     agent: async () => deps.agent,
     // The approvers are not archived, and they do not affect the policy decision.
-    authority: async () => NOBODY,
-    self: SELF,
+    authority: async () => EMPTY_AUTHORITY,
+    self: SELF_SCOPE,
     now,
     secrets: [],
     onRuling: () => {},
   });
-  return inActivity('rejudge', () => judge(input));
+  return runInActivityContext('rejudge', () => judge(input));
 }
 
-const before = (acts: readonly ActRecord[], at: number) => acts.filter((act) => Date.parse(act.at) < at);
+const filterActionsBefore = (acts: readonly ActionRecord[], at: number) => acts.filter((act) => Date.parse(act.at) < at);
 
-const SELF = { paths: [], endpoints: [], programs: ['medic', 'temporal', 'labd'], pids: [] };
+const SELF_SCOPE = { paths: [], endpoints: [], programs: ['medic', 'temporal', 'labd'], pids: [] };
 
 /**
  * Finds an address in a shell command that is not a known endpoint. Addresses are classified using the inventory, which

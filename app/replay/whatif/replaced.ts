@@ -4,14 +4,14 @@ import { MedicError } from '../../../src/domain/errors.js';
 import { type EvidenceId, getTicketSubject, type TicketId } from '../../../src/domain/ids.js';
 import { describeEvidence } from '../../../src/evidence/describe.js';
 import type { EvidenceStore } from '../../../src/evidence/store.js';
-import { typeOfSubject } from '../../../subjects/registry.js';
+import { inferSubjectType } from '../../../subjects/registry.js';
 import type { TicketTimes } from '../../../workflows/contract.js';
-import { inActivity } from './activity-context.js';
+import { runInActivityContext } from './activity-context.js';
 import { getEvidenceId, type RecordedActivity, getActivityResult } from './facts.js';
 import { openRecordedContext } from './recorded-room.js';
 
 /** Replacement query results for the what-if run, keyed by the ID of the recorded evidence that they replace. */
-export type Replaced = ReadonlyMap<EvidenceId, unknown>;
+export type ReplacedEvidence = ReadonlyMap<EvidenceId, unknown>;
 
 export interface ReplaceOptions {
   readonly facts: readonly RecordedActivity[];
@@ -33,7 +33,7 @@ export interface ReplaceOptions {
  * @throws MedicError `MEDIC_WHATIF_EVIDENCE` if the recording has no such evidence, or if the replacement for a cluster
  *   state is not a valid cluster state.
  */
-export async function replaceEvidence(options: ReplaceOptions): Promise<Replaced> {
+export async function replaceEvidence(options: ReplaceOptions): Promise<ReplacedEvidence> {
   const replaced = new Map<EvidenceId, unknown>();
   for (const [id, body] of options.bodies) replaced.set(id, await replaceOne(options, id, body));
   return replaced;
@@ -42,15 +42,15 @@ export async function replaceEvidence(options: ReplaceOptions): Promise<Replaced
 async function replaceOne(options: ReplaceOptions, id: EvidenceId, body: string): Promise<unknown> {
   const activity = options.facts.find((fact) => getEvidenceId(fact) === id && fact.outcome?.kind === 'completed');
   if (!activity) throw new MedicError('MEDIC_WHATIF_EVIDENCE', `${options.ticket} has no evidence ${id}`);
-  return activity.name === 'look' ? answer(options, activity, body) : replaceClusterState(options, activity, body);
+  return activity.name === 'look' ? replaceQueryResult(options, activity, body) : replaceClusterState(options, activity, body);
 }
 
-async function answer(
+async function replaceQueryResult(
   { service, evidence, secrets }: ReplaceOptions,
   activity: RecordedActivity,
   body: string,
 ): Promise<Evidence> {
-  const subject = await typeOfSubject(service).knowledge();
+  const subject = await inferSubjectType(service).knowledge();
   const recorded = getActivityResult<Evidence>(activity) as Evidence;
   const { failure: _, ...seen } = recorded;
   const says = recorded.call ? subject.describeAnswer?.(recorded.call, body) : null;
@@ -75,7 +75,7 @@ async function replaceClusterState(
       refuses: () => 'only the cluster state is read',
       onLook: () => {},
     });
-    return await inActivity(run, () => lookAtPicture({ ticket, id }));
+    return await runInActivityContext(run, () => lookAtPicture({ ticket, id }));
   } catch (failure) {
     throw new MedicError(
       'MEDIC_WHATIF_EVIDENCE',

@@ -13,7 +13,7 @@ export type Job = coresdk.workflow_activation.IWorkflowActivationJob;
 export type Command = coresdk.workflow_commands.IWorkflowCommand;
 
 /** Activation data that a workflow receives in addition to its jobs. */
-export interface Moment {
+export interface ActivationInfo {
   /** Milliseconds since the epoch. */
   readonly at: number;
   readonly historyLength: number;
@@ -26,7 +26,7 @@ export interface Moment {
   readonly continueAsNewSuggested?: boolean;
 }
 
-export interface Activated {
+export interface ActivationResult {
   readonly commands: readonly Command[];
   /** Timeline events that the workflow emitted, in order. */
   readonly events: readonly TimelineEvent[];
@@ -37,13 +37,13 @@ export interface Activated {
  * its events, receives its commands and controls its clock.
  */
 export interface Sandbox {
-  activate(jobs: readonly Job[], moment: Moment): Promise<Activated>;
+  activate(jobs: readonly Job[], moment: ActivationInfo): Promise<ActivationResult>;
   query<T>(name: string): Promise<T>;
   close(): Promise<void>;
 }
 
 /** Creates sandboxes on a single thread, which loads the workflow code once. */
-export interface Sandboxes {
+export interface SandboxFactory {
   open(options: SandboxOptions): Promise<Sandbox>;
   close(): Promise<void>;
 }
@@ -58,12 +58,12 @@ export interface SandboxOptions {
 }
 
 // The SDK provides these internals only as CommonJS files. They are tied to the pinned SDK version.
-const fromCommonJs = createRequire(import.meta.url);
-const { ThreadedVMWorkflowCreator: Creator } = fromCommonJs('@temporalio/worker/lib/workflow/threaded-vm.js') as {
+const requireCommonJs = createRequire(import.meta.url);
+const { ThreadedVMWorkflowCreator: Creator } = requireCommonJs('@temporalio/worker/lib/workflow/threaded-vm.js') as {
   ThreadedVMWorkflowCreator: typeof ThreadedVMWorkflowCreator;
 };
-const { msToTs } = fromCommonJs('@temporalio/common/lib/time') as { msToTs(ms: number): Timestamp };
-const { parseWorkflowCode } = fromCommonJs('@temporalio/worker/lib/worker.js') as Pick<
+const { msToTs } = requireCommonJs('@temporalio/common/lib/time') as { msToTs(ms: number): Timestamp };
+const { parseWorkflowCode } = requireCommonJs('@temporalio/worker/lib/worker.js') as Pick<
   typeof WorkerModule,
   'parseWorkflowCode'
 >;
@@ -74,13 +74,13 @@ type Timestamp = NonNullable<coresdk.workflow_activation.IWorkflowActivation['ti
  * Timeout for one activation. An activation normally takes milliseconds, so this only allows for a heavily loaded
  * machine.
  */
-const ACTIVATION_MS = 30_000;
+const ACTIVATION_TIMEOUT_MS = 30_000;
 
-export async function createSandboxes({ bundlePath }: { readonly bundlePath: string }): Promise<Sandboxes> {
+export async function createSandboxFactory({ bundlePath }: { readonly bundlePath: string }): Promise<SandboxFactory> {
   const creator = await Creator.create({
     workflowBundle: parseWorkflowCode(readFileSync(bundlePath, 'utf8'), bundlePath),
     threadPoolSize: 1,
-    isolateExecutionTimeoutMs: ACTIVATION_MS,
+    isolateExecutionTimeoutMs: ACTIVATION_TIMEOUT_MS,
     reuseV8Context: true,
     registeredActivityNames: new Set(),
     logger: new DefaultLogger('ERROR'),

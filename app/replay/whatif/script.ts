@@ -10,7 +10,7 @@ export type Payload = temporal.api.common.v1.IPayload;
  * A recorded run from the workflow's point of view. Each task lists the events that woke the workflow and the commands
  * that it issued.
  */
-export interface Script {
+export interface RecordedRun {
   readonly workflowId: string;
   readonly runId: string;
   readonly input: readonly Payload[];
@@ -29,14 +29,14 @@ export interface Task {
   /** Events that woke the workflow, in history order. */
   readonly wokenBy: readonly HistoryEvent[];
   /** Updates that the workflow accepted in this task. */
-  readonly updates: readonly Accepted[];
+  readonly updates: readonly AcceptedUpdate[];
   /** IDs of the patches that the workflow first encountered in this task. */
   readonly patches: readonly string[];
   /** Activities, timers and signals to other workflows that the task requested, in order. */
   readonly asked: readonly HistoryEvent[];
 }
 
-export interface Accepted {
+export interface AcceptedUpdate {
   readonly id: string;
   readonly name: string;
   readonly args: readonly Payload[];
@@ -59,7 +59,7 @@ function readSeconds(seconds: unknown): number {
 }
 
 /** Decodes a payload, typically the first in a list. Returns `undefined` if there is none. */
-export const decoded = <T>(payload: Payload | null | undefined): T | undefined =>
+export const decodePayload = <T>(payload: Payload | null | undefined): T | undefined =>
   payload ? defaultPayloadConverter.fromPayload<T>(payload) : undefined;
 
 /**
@@ -67,7 +67,7 @@ export const decoded = <T>(payload: Payload | null | undefined): T | undefined =
  *
  * @throws `MEDIC_HISTORY_UNREADABLE` if the history does not begin with a start event.
  */
-export function parseRecordedRun({ events }: History, source: string): Script {
+export function parseRecordedRun({ events }: History, source: string): RecordedRun {
   const all = events ?? [];
   const started = all[0]?.workflowExecutionStartedEventAttributes;
   if (!started || !all[0])
@@ -99,9 +99,9 @@ function splitIntoTasks(events: readonly HistoryEvent[]): Task[] {
         at: eventMs(started),
         historyLength: start,
         continueAsNewSuggested: started.workflowTaskStartedEventAttributes?.suggestContinueAsNew ?? false,
-        wokenBy: between(completed[i - 1]?.start ?? 0, start).filter(wakes),
-        updates: outcome.flatMap(acceptedIn),
-        patches: outcome.flatMap(patchIn),
+        wokenBy: between(completed[i - 1]?.start ?? 0, start).filter(isDeliveredToWorkflow),
+        updates: outcome.flatMap(readAcceptedUpdates),
+        patches: outcome.flatMap(readPatchIds),
         asked: outcome.filter(isCommandEvent),
       },
     ];
@@ -112,7 +112,7 @@ function splitIntoTasks(events: readonly HistoryEvent[]): Task[] {
  * Checks whether an event is delivered to the workflow. All other events are bookkeeping or result from the workflow's
  * own commands.
  */
-const wakes = (event: HistoryEvent): boolean =>
+const isDeliveredToWorkflow = (event: HistoryEvent): boolean =>
   readActivityOutcome(event) !== null ||
   Boolean(
     event.timerFiredEventAttributes ??
@@ -129,25 +129,25 @@ const isCommandEvent = (event: HistoryEvent): boolean =>
       event.signalExternalWorkflowExecutionInitiatedEventAttributes,
   );
 
-function acceptedIn({ workflowExecutionUpdateAcceptedEventAttributes: accepted }: HistoryEvent): Accepted[] {
+function readAcceptedUpdates({ workflowExecutionUpdateAcceptedEventAttributes: accepted }: HistoryEvent): AcceptedUpdate[] {
   const request = accepted?.acceptedRequest;
   const name = request?.input?.name;
   const id = request?.meta?.updateId;
   return name && id ? [{ id, name, args: request?.input?.args?.payloads ?? [] }] : [];
 }
 
-function patchIn({ markerRecordedEventAttributes: marker }: HistoryEvent): string[] {
+function readPatchIds({ markerRecordedEventAttributes: marker }: HistoryEvent): string[] {
   if (marker?.markerName !== 'core_patch') return [];
-  const patch = decoded<{ id: string }>(marker.details?.['patch-data']?.payloads?.[0]);
+  const patch = decodePayload<{ id: string }>(marker.details?.['patch-data']?.payloads?.[0]);
   return patch ? [patch.id] : [];
 }
 
 /** The outcome of an activity. `of` is the ID of the event that scheduled it. */
-export type Outcome =
+export type ActivityOutcome =
   | { readonly kind: 'completed'; readonly of: number; readonly result: Payload | null }
   | { readonly kind: 'failed' | 'cancelled'; readonly of: number; readonly cause: temporal.api.failure.v1.IFailure };
 
-export function readActivityOutcome(event: HistoryEvent): Outcome | null {
+export function readActivityOutcome(event: HistoryEvent): ActivityOutcome | null {
   const completed = event.activityTaskCompletedEventAttributes;
   if (completed)
     return {

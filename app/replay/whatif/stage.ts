@@ -1,8 +1,8 @@
 import { defaultPayloadConverter } from '@temporalio/common';
 import type { coresdk, temporal } from '@temporalio/proto';
 import type { TimelineEvent } from '../../../src/domain/ticket/trail.js';
-import type { Command, Job, Moment, Sandbox } from './sandbox.js';
-import { type Accepted, decoded, type HistoryEvent, protoTimeToMs, type Payload } from './script.js';
+import type { Command, Job, ActivationInfo, Sandbox } from './sandbox.js';
+import { type AcceptedUpdate, decodePayload, type HistoryEvent, protoTimeToMs, type Payload } from './script.js';
 
 /** An activity that the workflow is waiting for. */
 export interface PendingActivity {
@@ -32,7 +32,7 @@ export type Resolution =
   | { readonly kind: 'failed' | 'cancelled'; readonly cause: temporal.api.failure.v1.IFailure };
 
 /** The result of one workflow task. */
-export interface Performed {
+export interface TaskResult {
   readonly events: readonly TimelineEvent[];
   /** Whether the task issued exactly the commands in the recording. */
   readonly isAsRecorded: boolean;
@@ -44,7 +44,7 @@ export interface Performed {
  * Plays the role of a Temporal server. Tracks what the workflow is waiting for and converts events into activation
  * jobs. All state is in memory, and none of the workflow's commands are executed here.
  */
-export class Stage {
+export class SimulatedServer {
   readonly activities = new Map<number, PendingActivity>();
   readonly timers = new Map<number, PendingTimer>();
   readonly signals = new Map<number, PendingSignal>();
@@ -56,7 +56,7 @@ export class Stage {
    *
    * @param asked - The commands recorded for this task, in order, or `null` if the task is not in the recording.
    */
-  async perform(jobs: readonly Job[], moment: Moment, asked: readonly HistoryEvent[] | null): Promise<Performed> {
+  async perform(jobs: readonly Job[], moment: ActivationInfo, asked: readonly HistoryEvent[] | null): Promise<TaskResult> {
     const events: TimelineEvent[] = [];
     const commands: Command[] = [];
     for (let next = jobs; ; ) {
@@ -126,7 +126,7 @@ export class Stage {
     const recorded = [...asked];
     let isAsRecorded = true;
     for (const command of kept) {
-      if (!isWaitedFor(command)) continue;
+      if (!isAwaitedCommand(command)) continue;
       const match = recorded.shift();
       const fits = match !== undefined && matchesEvent(command, match);
       if (!fits) isAsRecorded = false;
@@ -142,8 +142,8 @@ export class Stage {
   ) {
     if (scheduleActivity) {
       const seq = Number(scheduleActivity.seq);
-      if (scheduleActivity.cancellationType === WAIT_FOR_IT) this.awaited.add(seq);
-      const input = decoded(scheduleActivity.arguments?.[0]);
+      if (scheduleActivity.cancellationType === WAIT_CANCELLATION_COMPLETED) this.awaited.add(seq);
+      const input = decodePayload(scheduleActivity.arguments?.[0]);
       this.activities.set(seq, { seq, name: scheduleActivity.activityType ?? '', input, recordedAs });
     }
     if (startTimer) {
@@ -155,7 +155,7 @@ export class Stage {
   }
 }
 
-const isWaitedFor = (command: Command): boolean =>
+const isAwaitedCommand = (command: Command): boolean =>
   Boolean(command.scheduleActivity ?? command.startTimer ?? command.signalExternalWorkflowExecution);
 
 /** Checks whether a command matches a recorded event. Queries run concurrently, so their arguments must match too. */
@@ -174,7 +174,7 @@ function matchesEvent(command: Command, event: HistoryEvent): boolean {
 const payloadToText = (payload: Payload | null | undefined): string => Buffer.from(payload?.data ?? []).toString('utf8');
 
 /** The value of `WAIT_CANCELLATION_COMPLETED` in coresdk. */
-const WAIT_FOR_IT = 1;
+const WAIT_CANCELLATION_COMPLETED = 1;
 
 const CANCELLED: Resolution = { kind: 'cancelled', cause: { message: 'cancelled', canceledFailureInfo: {} } };
 
@@ -193,7 +193,7 @@ export const signalJob = (name: string, args: readonly Payload[]): Job => ({
   signalWorkflow: { signalName: name, input: [...args], headers: {} },
 });
 
-export const updateJob = ({ id, name, args }: Accepted): Job => ({
+export const updateJob = ({ id, name, args }: AcceptedUpdate): Job => ({
   doUpdate: {
     id,
     protocolInstanceId: id,

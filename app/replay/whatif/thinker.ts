@@ -1,12 +1,12 @@
-import { canonical } from '../../../src/domain/canonical.js';
+import { toCanonicalJson } from '../../../src/domain/canonical.js';
 import type { ReasonerInput } from '../../../src/domain/diagnosis/digest.js';
 import type { ReasonerResult } from '../../../src/domain/diagnosis/next-step.js';
-import { type StepKey, sameStep, stepKey } from '../../../src/domain/ticket/step-key.js';
+import { type StepKey, isSameStep, getStepKey } from '../../../src/domain/ticket/step-key.js';
 import type { EvidenceStore } from '../../../src/evidence/store.js';
 import type { Reasoner } from '../../../src/reasoner/reasoner.js';
-import { type RerunResult, thinkAgain } from '../think-again.js';
+import { type RerunResult, rerunReasoner } from '../think-again.js';
 
-export interface ThinkerOptions {
+export interface TurnReasonerOptions {
   /**
    * Checks whether the reasoner would return this recorded result again for identical input. If so, the result is
    * reused at no cost.
@@ -23,15 +23,15 @@ export interface ThinkerOptions {
  * Produces reasoner results for the turns of a what-if run. `recorded` is the recorded result for the same input, if
  * there is one.
  */
-export interface Thinker {
-  think(digest: ReasonerInput, recorded: ReasonerResult | null): Promise<Thinking>;
+export interface TurnReasoner {
+  think(digest: ReasonerInput, recorded: ReasonerResult | null): Promise<TurnReasonerResult>;
   /** Total cost so far, in USD. */
   readonly spent: number;
 }
 
-export type Thinking = { readonly thought: ReasonerResult } | { readonly thought: null; readonly why: string };
+export type TurnReasonerResult = { readonly thought: ReasonerResult } | { readonly thought: null; readonly why: string };
 
-export function createThinker({ stands, reasoner, ...deps }: ThinkerOptions): Thinker {
+export function createTurnReasoner({ stands, reasoner, ...deps }: TurnReasonerOptions): TurnReasoner {
   let spent = 0;
   return {
     get spent() {
@@ -40,7 +40,7 @@ export function createThinker({ stands, reasoner, ...deps }: ThinkerOptions): Th
     async think(digest, recorded) {
       if (recorded && stands(recorded)) return { thought: recorded };
       if (!reasoner) return { thought: null, why: 'a thought of the model (say who thinks with --reasoner)' };
-      const again = await thinkAgain(digest, { reasoner, ...deps }).catch(unreadable);
+      const again = await rerunReasoner(digest, { reasoner, ...deps }).catch(handleOutdatedState);
       spent += again.usd;
       return again.thought ? { thought: again.thought } : { thought: null, why: `a thought: ${again.why}` };
     },
@@ -48,25 +48,25 @@ export function createThinker({ stands, reasoner, ...deps }: ThinkerOptions): Th
 }
 
 /** Handles a cluster state recorded by an older version, which lacks fields that the current code reads. */
-function unreadable(error: unknown): RerunResult {
+function handleOutdatedState(error: unknown): RerunResult {
   if (!(error instanceof TypeError)) throw error;
   return { thought: null, usd: 0, why: `what was recorded is of an older version (${error.message})` };
 }
 
 /** Compares only the next step and the hypotheses of two reasoner results, ignoring how they were produced. */
 export const isSameReasonerResult = (a: ReasonerResult, b: ReasonerResult): boolean =>
-  canonical([a.nextStep, a.hypotheses]) === canonical([b.nextStep, b.hypotheses]);
+  toCanonicalJson([a.nextStep, a.hypotheses]) === toCanonicalJson([b.nextStep, b.hypotheses]);
 
 /**
  * Checks whether two reasoner results lead to the same next step. Queries in a different order count as different,
  * because their evidence gets different IDs.
  */
-export function leadsTheSameWay(a: ReasonerResult, b: ReasonerResult): boolean {
-  if (!sameStep(stepKey(a.nextStep), stepKey(b.nextStep))) return false;
+export function hasSameNextStep(a: ReasonerResult, b: ReasonerResult): boolean {
+  if (!isSameStep(getStepKey(a.nextStep), getStepKey(b.nextStep))) return false;
   if (a.nextStep.kind !== 'look' || b.nextStep.kind !== 'look') return true;
-  return canonical(a.nextStep.calls) === canonical(b.nextStep.calls);
+  return toCanonicalJson(a.nextStep.calls) === toCanonicalJson(b.nextStep.calls);
 }
 
-export const describeNextStep = ({ nextStep }: ReasonerResult): string => describe(stepKey(nextStep));
+export const describeNextStep = ({ nextStep }: ReasonerResult): string => formatStepKey(getStepKey(nextStep));
 
-const describe = ({ kind, target }: StepKey): string => `${kind} ${target}`;
+const formatStepKey = ({ kind, target }: StepKey): string => `${kind} ${target}`;

@@ -1,17 +1,17 @@
-import { canonical } from '../../../src/domain/canonical.js';
+import { toCanonicalJson } from '../../../src/domain/canonical.js';
 import type { EvidenceId } from '../../../src/domain/ids.js';
 import type { TimelineEvent } from '../../../src/domain/ticket/trail.js';
 import type { EvidenceStore } from '../../../src/evidence/store.js';
-import { type AnswersDeps, createAnswers } from './answers.js';
-import type { Answers } from './asked.js';
-import { type Played, type PlayOptions, play } from './play.js';
+import { type ResponderDeps, createRecordedResponder } from './answers.js';
+import type { ActivityResponder } from './asked.js';
+import { type PlaybackResult, type PlaybackOptions, playRecording } from './play.js';
 import { type Recording, getServiceType } from './recording.js';
 import { replaceEvidence } from './replaced.js';
-import type { Sandboxes } from './sandbox.js';
-import { createThinker, type ThinkerOptions } from './thinker.js';
+import type { SandboxFactory } from './sandbox.js';
+import { createTurnReasoner, type TurnReasonerOptions } from './thinker.js';
 
-export interface WhatIfOptions extends Pick<PlayOptions, 'turn' | 'answer'> {
-  readonly sandboxes: Sandboxes;
+export interface WhatIfOptions extends Pick<PlaybackOptions, 'turn' | 'answer'> {
+  readonly sandboxes: SandboxFactory;
   readonly recording: Recording;
   /** The ticket's original timeline, or `null` if only its history is available. */
   readonly trail: readonly TimelineEvent[] | null;
@@ -19,15 +19,15 @@ export interface WhatIfOptions extends Pick<PlayOptions, 'turn' | 'answer'> {
   readonly bodies: ReadonlyMap<EvidenceId, string>;
   /** Store with the ticket's evidence bodies. Replacement bodies are written to it too. */
   readonly evidence: EvidenceStore;
-  readonly thinking: Omit<ThinkerOptions, 'evidence' | 'run'>;
-  readonly rule: AnswersDeps['rule'];
+  readonly thinking: Omit<TurnReasonerOptions, 'evidence' | 'run'>;
+  readonly rule: ResponderDeps['rule'];
   /** Values to redact wherever they appear. */
   readonly secrets: readonly string[];
   /** Identifies the caller in budget reservations. */
   readonly run: string;
 }
 
-export interface WhatIf extends Played {
+export interface WhatIfResult extends PlaybackResult {
   /** Events shared by both timelines, from the start of the turn until they diverge. */
   readonly common: readonly TimelineEvent[];
   /** Recorded events after the divergence. */
@@ -43,15 +43,15 @@ export interface WhatIf extends Played {
  * Reruns a recorded ticket from one of its turns with different inputs, and compares the result with what originally
  * happened.
  */
-export async function whatIf(options: WhatIfOptions): Promise<WhatIf> {
+export async function runWhatIf(options: WhatIfOptions): Promise<WhatIfResult> {
   const { recording, turn, evidence } = options;
   const notes = new Set<string>();
-  const thinker = createThinker({ ...options.thinking, evidence, run: options.run });
+  const thinker = createTurnReasoner({ ...options.thinking, evidence, run: options.run });
   const { id: ticket } = recording.input.filing;
   const { times } = recording.input;
   const service = getServiceType(recording.input);
   const replaced = await replaceEvidence({ ...options, facts: recording.facts, ticket, times, service });
-  const answers = createAnswers({
+  const answers = createRecordedResponder({
     ...options,
     facts: recording.facts,
     replaced,
@@ -60,46 +60,46 @@ export async function whatIf(options: WhatIfOptions): Promise<WhatIf> {
     service,
     note: (words) => notes.add(words),
   });
-  const was = await playAndCollectEvents(options, { answers: AS_RECORDED, answer: null });
+  const was = await playAndCollectEvents(options, { answers: UNCHANGED_RESPONDER, answer: null });
   const is = await playAndCollectEvents(options, { answers, answer: options.answer });
   if (was.end.divergence) notes.add(`the present code goes another way by itself, in turn ${was.end.divergence.turn}`);
   const story = was.end.divergence && options.trail ? options.trail : was.events;
   return {
-    ...parted(story.filter(isNarrativeEvent), is.events.filter(isNarrativeEvent), turn),
+    ...splitAtDivergence(story.filter(isNarrativeEvent), is.events.filter(isNarrativeEvent), turn),
     ...is.end,
     notes: [...notes],
     usd: thinker.spent,
   };
 }
 
-const AS_RECORDED: Answers = {
-  before: ({ recorded, name }) => recorded ?? missing(name),
+const UNCHANGED_RESPONDER: ActivityResponder = {
+  before: ({ recorded, name }) => recorded ?? throwNotRecorded(name),
   reply: async ({ recorded, name }) =>
     recorded ? { kind: 'resolved', resolution: recorded } : { kind: 'missing', what: name },
 };
 
-function missing(name: string): never {
+function throwNotRecorded(name: string): never {
   throw new Error(`${name} stands before the turn and is not recorded`);
 }
 
 async function playAndCollectEvents(
   { recording: { scripts }, turn, sandboxes }: WhatIfOptions,
-  how: Pick<PlayOptions, 'answers' | 'answer'>,
+  how: Pick<PlaybackOptions, 'answers' | 'answer'>,
 ) {
   const events: TimelineEvent[] = [];
-  const end = await play({ ...how, turn, scripts, sandboxes, tell: (event) => events.push(event) });
+  const end = await playRecording({ ...how, turn, scripts, sandboxes, tell: (event) => events.push(event) });
   return { events, end };
 }
 
 /** Excludes events that only say where files were written, which is not part of what happened. */
 const isNarrativeEvent = ({ type }: TimelineEvent): boolean => type !== 'archived' && type !== 'drafted';
 
-function parted(was: readonly TimelineEvent[], is: readonly TimelineEvent[], turn: number) {
+function splitAtDivergence(was: readonly TimelineEvent[], is: readonly TimelineEvent[], turn: number) {
   const from = Math.max(
     0,
     was.findIndex((event) => event.type === 'turn' && event.turn === turn),
   );
-  const differs = is.findIndex((event, i) => canonical(event) !== canonical(was[i] ?? null));
+  const differs = is.findIndex((event, i) => toCanonicalJson(event) !== toCanonicalJson(was[i] ?? null));
   const end = differs === -1 ? Math.min(is.length, was.length) : differs;
   return { common: is.slice(from, end), recorded: was.slice(Math.max(from, end)), now: is.slice(Math.max(from, end)) };
 }

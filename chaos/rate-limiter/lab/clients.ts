@@ -2,17 +2,17 @@ import { takeServed } from '../../../lab/limiter/ask.js';
 import type { LimiterLab } from '../../../lab/limiter/client.js';
 import { ofRole } from '../../../lab/limiter/topology.js';
 import { MedicError } from '../../../src/domain/errors.js';
-import type { Demand, LabClients, Served } from '../../lab.js';
+import type { LoadPattern, LabClients, RequestStats } from '../../lab.js';
 
-const WRONG = { over: 'let through above its limit', wronglyRefused: 'refused below its limit' } as const;
+const ERROR_LABELS = { over: 'let through above its limit', wronglyRefused: 'refused below its limit' } as const;
 
 /** Reads statistics from the lab's built-in clients, which know the agreed limits and send requests continuously. */
-export async function listenToClients(lab: LimiterLab, demand: Demand): Promise<LabClients> {
+export async function listenToClients(lab: LimiterLab, demand: LoadPattern): Promise<LabClients> {
   const [clients] = ofRole(lab.topology().nodes, 'clients');
-  const take = async (next?: Demand): Promise<Served> => {
+  const take = async (next?: LoadPattern): Promise<RequestStats> => {
     const taken = clients && (await takeServed(clients, next));
     if (!taken) throw new MedicError('MEDIC_LAB_UNHEALTHY', 'the clients of the limiter do not answer');
-    const wrong = taken.wrong.map(({ key, trouble, times }) => `${key} was ${times} times ${WRONG[trouble]}`);
+    const wrong = taken.wrong.map(({ key, trouble, times }) => `${key} was ${times} times ${ERROR_LABELS[trouble]}`);
     return { ...taken, wrong };
   };
   await take(demand);

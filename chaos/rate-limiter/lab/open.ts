@@ -5,7 +5,7 @@ import { createLocalHost } from '../../../src/host/local.js';
 import type { OpenDeps, OpenSubject } from '../../../src/subject/type.js';
 import { createLimiterObserver } from '../../../subjects/rate-limiter/observe/eyes.js';
 import type { LimiterState } from '../../../subjects/rate-limiter/picture.js';
-import { WATCH } from '../../../subjects/rate-limiter/profiles.js';
+import { WATCH_TIMINGS } from '../../../subjects/rate-limiter/profiles.js';
 import { RATE_LIMITER } from '../../../subjects/rate-limiter/subject.js';
 import { createRedisObserver } from '../../../subjects/redis/observe/eyes.js';
 import { observeLabHost } from '../../../subjects/shared/processes/look-at-lab.js';
@@ -19,7 +19,7 @@ export function openLab(dir: string, { profile, now }: Pick<OpenDeps, 'profile' 
   const limiters = ofRole(nodes, 'limiter').map(({ name, address, isSpare = false }) => ({ name, address, isSpare }));
   const servers = [...ofRole(nodes, 'redis'), ...ofRole(nodes, 'sentinel')];
   const nameOf = (address: string) => servers.find((node) => node.address === address)?.name ?? address;
-  const list = () => lab.ps({ timeoutMs: WATCH[profile].sampleMs });
+  const list = () => lab.ps({ timeoutMs: WATCH_TIMINGS[profile].sampleMs });
   const askHosts = () => observeLabHost({ nodes: list, source: `${host} labd`, clock: now });
   const addresses = servers.map(({ address }) => address);
   const path = [join(dir, 'bin'), '/usr/bin', '/bin'].join(delimiter);

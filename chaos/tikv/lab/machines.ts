@@ -3,14 +3,14 @@ import { endMachines, launchMachines } from '../../../lab/machines/launch.js';
 import { medicYamlOf } from '../../../lab/machines/medic-yaml.js';
 import { namedPrograms, programWords, wishFor } from '../../../lab/machines/programs.js';
 import { MedicError } from '../../../src/domain/errors.js';
-import { fleetTikv } from '../../../subjects/tikv/fleet.js';
+import { createFleetTikv } from '../../../subjects/tikv/fleet.js';
 import type { MachinesType } from '../../lab-type.js';
 
 /**
  * Health checks that every sample updates. Regions and scheduler configuration are polled rarely in a cluster that may
  * be in production.
  */
-const IN_EACH_SAMPLE = /^(store|pd|probe|clients)-/;
+const PER_SAMPLE_CHECKS = /^(store|pd|probe|clients)-/;
 
 /** The `lab/` cluster in TiUP's layout, with each node on its own machine. */
 export const TIKV_MACHINES: MachinesType = {
@@ -40,7 +40,7 @@ export const TIKV_MACHINES: MachinesType = {
   },
   end: endMachines,
   knowledge() {
-    const subject = fleetTikv({ name: 'tikv', units: () => [], hosts: [], hasClients: true });
-    return { ...subject, invariants: subject.invariants.filter(({ name }) => IN_EACH_SAMPLE.test(name)) };
+    const subject = createFleetTikv({ name: 'tikv', units: () => [], hosts: [], hasClients: true });
+    return { ...subject, invariants: subject.invariants.filter(({ name }) => PER_SAMPLE_CHECKS.test(name)) };
   },
 };

@@ -5,7 +5,7 @@ import { regionKey } from '../../../lab/store/layout.js';
 import { createLocalHost } from '../../../src/host/local.js';
 import type { OpenDeps, OpenSubject } from '../../../src/subject/type.js';
 import { observeLabHost } from '../../../subjects/shared/processes/look-at-lab.js';
-import { buildEndpointMap, nodeAt, type TikvInventory } from '../../../subjects/tikv/inventory.js';
+import { buildEndpointMap, findNodeByAddress, type TikvInventory } from '../../../subjects/tikv/inventory.js';
 import { createTikvObserver } from '../../../subjects/tikv/observe/eyes.js';
 import { startServiceProbe } from '../../../subjects/tikv/observe/probe.js';
 import type { TikvState } from '../../../subjects/tikv/picture.js';
@@ -13,7 +13,7 @@ import { PROFILES } from '../../../subjects/tikv/profiles.js';
 import { TIKV } from '../../../subjects/tikv/subject.js';
 
 /** Number of regions in the lab's initial layout. The probe has one key in each. */
-const REGIONS = 24;
+const REGION_COUNT = 24;
 const PROBE_ATTEMPT_MS = 500;
 
 /** Opens a simulated cluster as a subject and starts its probe. */
@@ -33,9 +33,9 @@ export function openLab(
   });
   const probe = startServiceProbe({
     client,
-    keys: Array.from({ length: REGIONS }, (_, i) => regionKey(i, '-medic-probe')),
+    keys: Array.from({ length: REGION_COUNT }, (_, i) => regionKey(i, '-medic-probe')),
     roundMs: profile.watch.sampleMs,
-    inFlight: REGIONS,
+    inFlight: REGION_COUNT,
     clock: now,
     storeAt: (address) => stores.find((store) => store.address === address)?.name ?? null,
   });
@@ -54,6 +54,6 @@ export function openLab(
     },
     hosts: new Map([[host, local]]),
     endpoints: () => buildEndpointMap(inventory),
-    nodeAt: (address) => nodeAt(inventory, address),
+    nodeAt: (address) => findNodeByAddress(inventory, address),
   };
 }

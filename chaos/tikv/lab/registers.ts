@@ -1,4 +1,4 @@
-import type { Demand, LabClients } from '../../lab.js';
+import type { LoadPattern, LabClients } from '../../lab.js';
 
 /** A store with keys: is it served, and is what it was told is written still there? */
 export interface Registers {
@@ -14,17 +14,17 @@ export interface Registers {
 /** Requests go out in bunches: to wake every store for each takes twice the processor time. */
 const TICK_MS = 500;
 const MAX_IN_FLIGHT = 200;
-const READ_TRIES = 5;
+const MAX_READ_ATTEMPTS = 5;
 
 /** Requests a second after so many seconds. */
-const RATES: Readonly<Record<Demand, (seconds: number) => number>> = {
+const RATES: Readonly<Record<LoadPattern, (seconds: number) => number>> = {
   steady: () => 20,
   'hot-key': () => 50,
   growing: (seconds) => 20 + 180 * Math.min(1, seconds / 60),
 };
 
 /** A key with one writer, whose values only rise. */
-interface Place {
+interface RegisterState {
   key: string;
   isWriting: boolean;
   /** The last value that was said to be written; 0: none was. */
@@ -32,8 +32,8 @@ interface Place {
 }
 
 /** Applications that write and read, and at their end read back all that was ever acknowledged. */
-export function useRegisters(registers: Registers, demand: Demand): LabClients {
-  const places: Place[] = registers.keys('0').map((key) => ({ key, isWriting: false, kept: 0 }));
+export function startRegisterClients(registers: Registers, demand: LoadPattern): LabClients {
+  const places: RegisterState[] = registers.keys('0').map((key) => ({ key, isWriting: false, kept: 0 }));
   const given: { readonly key: string; readonly kept: number }[] = [];
   const underWay = new Set<Promise<void>>();
   const began = performance.now();
@@ -62,13 +62,13 @@ export function useRegisters(registers: Registers, demand: Demand): LabClients {
     void done.finally(() => underWay.delete(done));
   }
 
-  const read = ({ key }: Place): Promise<boolean> =>
+  const read = ({ key }: RegisterState): Promise<boolean> =>
     registers.read(key).then(
       () => true,
       () => false,
     );
 
-  async function write(place: Place): Promise<boolean> {
+  async function write(place: RegisterState): Promise<boolean> {
     written += 1;
     const value = written;
     place.isWriting = true;
@@ -80,7 +80,7 @@ export function useRegisters(registers: Registers, demand: Demand): LabClients {
     return ok;
   }
 
-  function moveOn(place: Place): void {
+  function moveOn(place: RegisterState): void {
     given.push({ key: place.key, kept: place.kept });
     place.key = registers.keys(String(given.length))[places.indexOf(place)] ?? place.key;
     place.kept = 0;
@@ -105,18 +105,18 @@ export function useRegisters(registers: Registers, demand: Demand): LabClients {
     clearInterval(timer);
     await Promise.all(underWay);
     const kept = [...given, ...places].filter((place) => place.kept > 0);
-    const words = await Promise.all(kept.map((place) => whatIsLost(registers, place)));
+    const words = await Promise.all(kept.map((place) => checkLostWrite(registers, place)));
     registers.close();
     return words.flatMap((line) => line ?? []);
   }
 }
 
-async function whatIsLost(registers: Registers, { key, kept }: Pick<Place, 'key' | 'kept'>): Promise<string | null> {
+async function checkLostWrite(registers: Registers, { key, kept }: Pick<RegisterState, 'key' | 'kept'>): Promise<string | null> {
   for (let tried = 1; ; tried += 1)
     try {
       const value = Number(await registers.read(key));
       return value >= kept ? null : `an acknowledged write is lost: ${key} has ${value}, not ${kept}`;
     } catch (error) {
-      if (tried === READ_TRIES) return (error as Error).message;
+      if (tried === MAX_READ_ATTEMPTS) return (error as Error).message;
     }
 }

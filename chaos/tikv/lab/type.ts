@@ -4,14 +4,14 @@ import { launchLab } from '../../../lab/labd/launch.js';
 import { DEFAULT_SHAPE, type LabTopology, planNodes } from '../../../lab/labd/topology.js';
 import { createStoreClient } from '../../../lab/store/client.js';
 import { regionKey } from '../../../lab/store/layout.js';
-import type { LabShape, Likeness } from '../../../src/subject/onboarding.js';
+import type { LabShape, ClusterSpec } from '../../../src/subject/onboarding.js';
 import type { LabType } from '../../lab-type.js';
 import { DECOYS } from '../decoys.js';
 import { FAULTS } from '../faults.js';
-import { orderPd, readPd } from '../pd-api.js';
+import { sendPdChange, readPd } from '../pd-api.js';
 import { takeTikvSnapshot } from '../snapshot.js';
 import { SYMPTOMS } from '../symptoms.js';
-import { type Registers, useRegisters } from './registers.js';
+import { type Registers, startRegisterClients } from './registers.js';
 
 /** The simulated cluster in `lab/`. */
 export const TIKV_LAB: LabType = {
@@ -41,14 +41,14 @@ export const TIKV_LAB: LabType = {
     return nodes.filter((node) => node.role === role).map(({ name }) => name);
   },
   snapshot: (dir) => takeTikvSnapshot(connectAnyLab(dir)),
-  clients: async (dir, demand) => useRegisters(createRegisters(connectAnyLab(dir).topology()), demand),
+  clients: async (dir, demand) => startRegisterClients(createRegisters(connectAnyLab(dir).topology()), demand),
   adopt: (dir, settings) => adoptSettings(connectAnyLab(dir).topology(), settings),
   isAtRest: async (dir) => (await readPd<readonly string[]>(connectAnyLab(dir).topology(), '/operators')).length === 0,
   machines: async () => (await import('./machines.js')).TIKV_MACHINES,
 };
 
 /** Applies the settings that this PD also supports and currently has different values for. */
-async function adoptSettings(topology: LabTopology, settings: Likeness['settings']): Promise<void> {
+async function adoptSettings(topology: LabTopology, settings: ClusterSpec['settings']): Promise<void> {
   const config = await readPd<Record<'schedule' | 'replication', Readonly<Record<string, unknown>>>>(
     topology,
     '/config',
@@ -56,7 +56,7 @@ async function adoptSettings(topology: LabTopology, settings: Likeness['settings
   const own = { ...config.schedule, ...config.replication };
   for (const [name, value] of Object.entries(settings))
     if (name in own && String(own[name]) !== String(value))
-      await orderPd(topology, { method: 'POST', path: '/config', body: { [name]: value } });
+      await sendPdChange(topology, { method: 'POST', path: '/config', body: { [name]: value } });
 }
 
 /** Converts a shape to labd options. For example, `regionMib` becomes `--region-mib`. */

@@ -6,7 +6,7 @@ import { afterAll, beforeAll, expect, it } from '@jest/globals';
 import { getInjectedFault } from '../../../chaos/faults.js';
 import { openChaosJournal } from '../../../chaos/journal.js';
 import { healInjection, injectFault } from '../../../chaos/run.js';
-import { addressIn } from '../../../chaos/tikv/connects.js';
+import { getNodeAddress } from '../../../chaos/tikv/connects.js';
 import { takeTikvSnapshot } from '../../../chaos/tikv/snapshot.js';
 import { createLocalHost } from '../../../src/host/local.js';
 import { createSshHost } from '../../../src/host/ssh.js';
@@ -119,7 +119,7 @@ describeMachines('a cluster on machines', () => {
   it('has ordinary firewalls that Medic clears, and one added rule that it blames', async () => {
     const { pd, stores } = lab.topology();
     const names = [...pd, ...stores].map(({ name }) => name);
-    const address = (name: string) => addressIn(lab, name).host;
+    const address = (name: string) => getNodeAddress(lab, name).host;
     const firewalls = Object.values(ordinaryFirewalls(address('tikv-0').replace(/\d+$/, '0/24')));
     for (const [at, name] of names.entries()) await lab.hosts.run(name, firewalls[at]);
     const services = names.map((name) => ({ node: name, host: name, name, sudo: true }));

@@ -2,7 +2,7 @@ import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, beforeAll, expect, it } from '@jest/globals';
-import { type Connected, connectClient } from '../../../app/client/connection.js';
+import { type ConnectedClient, connectClient } from '../../../app/client/connection.js';
 import { readWatchers, type Watcher } from '../../../app/client/watchers.js';
 import { TASK_QUEUE } from '../../../app/instance/start-worker.js';
 import { until } from '../../../tests/support/until.js';
@@ -22,7 +22,7 @@ describeMachines(
   () => {
     const dir = mkdtempSync(join(tmpdir(), 'medic-deployment-'));
     let medic: Deployment;
-    let temporal: Connected;
+    let temporal: ConnectedClient;
 
     /** Resolves once each subject has a watcher of whom this holds. */
     const allWatched = (deadlineMs: number, holds: (watcher: Watcher) => boolean = () => true) => {

@@ -4,12 +4,12 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, beforeAll, expect, it } from '@jest/globals';
 import { hostFindings } from '../../../app/cli/doctor/hosts.js';
-import { wayTo } from '../../../app/config/hosts.js';
-import type { Host, Outcome } from '../../../src/host/host.js';
-import { createJournal, type OnceAnswer } from '../../../src/host/journal.js';
+import { createHostTransport } from '../../../app/config/hosts.js';
+import type { Host, CommandOutcome } from '../../../src/host/host.js';
+import { createJournal, type RunOnceResult } from '../../../src/host/journal.js';
 import type { HostSettings } from '../../../src/subject/settings.js';
 import type { Service } from '../../../subjects/shared/processes/manager.js';
-import { servicesManager } from '../../../subjects/tikv/processes.js';
+import { createServicesManager } from '../../../subjects/tikv/processes.js';
 import { LIFE, lifeOf, logOf } from '../../../tests/support/life-of-a-process.js';
 import { until } from '../../../tests/support/until.js';
 import { sshConfigOf } from '../../machines/access.js';
@@ -80,7 +80,7 @@ describeMachines('a way to a host', () => {
     ...{ name: 'kv', address: 'kv', transport: 'ssh', services: [], sudo: false },
     ...{ ssh: { config: sshConfigOf(dir), ...ssh }, ...more },
   });
-  const to = (host: HostSettings) => wayTo(host, { path: process.env.PATH ?? '', env: process.env }) as Host;
+  const to = (host: HostSettings) => createHostTransport(host, { path: process.env.PATH ?? '', env: process.env }) as Host;
   const as = (user: string) => to(settings({ user }));
   const WAYS: Readonly<Record<string, () => Host>> = {
     'on this machine': () => to(settings({}, { transport: 'local' })),
@@ -99,7 +99,7 @@ describeMachines('a way to a host', () => {
     execFileSync('ssh', ['-F', sshConfigOf(dir), 'kv', 'sudo -n bash -s'], { input: script, encoding: 'utf8' });
 
   let step = 0;
-  const act = (host: Host, command: string, limits: object = {}): Promise<OnceAnswer> => {
+  const act = (host: Host, command: string, limits: object = {}): Promise<RunOnceResult> => {
     step += 1;
     const key = { run: `r${process.pid}`, proposal: 'p', step, try: 1 };
     return createJournal({ host, dir: join(dir, 'journal') }).runOnce({
@@ -243,7 +243,7 @@ describeMachines('a way to a host', () => {
 
   it('starts and resumes units with the documented lines for sudo, and nothing else', async () => {
     const host = as('ops');
-    const { start, resume, stop } = servicesManager(() => [unit()]).commands('kv:20160')!;
+    const { start, resume, stop } = createServicesManager(() => [unit()]).commands('kv:20160')!;
     expect(briefly(await act(host, start.command))).toBe('ran: exit 0, ');
     expect(briefly(await act(host, resume.command))).toMatch(/^ran: exit [01],/);
     expect(briefly(await act(host, stop.command))).toBe('ran: exit 1, sudo: a password is required');
@@ -261,7 +261,7 @@ describeMachines('a way to a host', () => {
   it('brings Medic to units of the system, and to those of a user', async () => {
     await as('tidb').run({ command: 'systemctl --user enable --now tikv-20161', timeoutMs: 20_000 });
     const life = (user: string, service: Service, sudo: string) =>
-      lifeOf({ manager: servicesManager(() => [service]), host: as(user), node: service.node, dir, sudo });
+      lifeOf({ manager: createServicesManager(() => [service]), host: as(user), node: service.node, dir, sudo });
     const ofUser = unit({ name: 'tikv-20161', sudo: false, systemd: 'user' });
     const lives = await Promise.all([life('medic', unit(), 'sudo -n '), life('tidb', ofUser, '')]);
     expect(lives).toEqual([LIFE, LIFE]);
@@ -270,7 +270,7 @@ describeMachines('a way to a host', () => {
   it('brings Medic to the log that TiUP has a node write, where the journal is empty', async () => {
     const logFile = '/tidb-deploy/tikv-20160/log/tikv.log';
     root('journalctl --rotate --vacuum-time=1s > /dev/null 2>&1 || true');
-    const manager = servicesManager(() => [unit({ logFile })]);
+    const manager = createServicesManager(() => [unit({ logFile })]);
     expect(await logOf({ manager, host: as('ops'), node: 'kv:20160', dir })).toContain('serving');
   }, 60_000);
 });
@@ -286,8 +286,8 @@ const untilFails = (host: Host, command: string): Promise<true> =>
 const everyPart = <T, U>(seen: Readonly<Record<string, T>>, part: (one: T) => U): Readonly<Record<string, U>> =>
   Object.fromEntries(Object.entries(seen).map(([name, one]) => [name, part(one)]));
 
-function briefly(once: OnceAnswer): string {
+function briefly(once: RunOnceResult): string {
   if (once.kind !== 'ran') return JSON.stringify(once);
-  const { exceeded, exitCode, head }: Outcome = once.outcome;
+  const { exceeded, exitCode, head }: CommandOutcome = once.outcome;
   return exceeded ? `ran: too much ${exceeded}` : `ran: exit ${exitCode}, ${head.trim()}`;
 }

@@ -4,12 +4,12 @@ import { tmpdir } from 'node:os';
 import { dirname, join } from 'node:path';
 import { afterAll, beforeAll, expect, it } from '@jest/globals';
 import { ansibleSearch, hereWith } from '../../../app/config/playbooks.js';
-import { collect } from '../../../src/host/collect.js';
+import { runAndCollect } from '../../../src/host/collect.js';
 import type { Host } from '../../../src/host/host.js';
 import { createJournal } from '../../../src/host/journal.js';
-import { type Ansible, provideAnsible } from '../../../src/playbooks/ansible/program.js';
+import { type Ansible, ensureAnsible } from '../../../src/playbooks/ansible/program.js';
 import { readProject } from '../../../src/playbooks/ansible/project.js';
-import { asTrial, makeReady } from '../../../src/playbooks/ansible/workshop.js';
+import { toDryRunCommand, preparePlay } from '../../../src/playbooks/ansible/workshop.js';
 import { compiledFile } from '../../../src/util/package-root.js';
 import { until } from '../../../tests/support/until.js';
 import { sshConfigOf } from '../../machines/access.js';
@@ -56,14 +56,14 @@ describeMachines('a play over ssh', () => {
     const kv = { name: 'kv', address: 'kv', transport: 'ssh', services: [], sudo: true } as const;
     const hosts = [{ ...kv, ssh: { config: sshConfigOf(dir) } }];
     const given = { play: join(folder, 'site.yaml'), project: await readProject(folder) };
-    return (await makeReady(given, { folder: join(dir, 'copies'), hosts })).command('kv', { motto });
+    return (await preparePlay(given, { folder: join(dir, 'copies'), hosts })).command('kv', { motto });
   }
-  const run = (command: string) => collect(here, { command, timeoutMs: 150_000, maxBytes: 100_000 });
+  const run = (command: string) => runAndCollect(here, { command, timeoutMs: 150_000, maxBytes: 100_000 });
   const onHost = (command: string) =>
     execFileSync('ssh', ['-F', sshConfigOf(dir), 'kv', `sudo -n ${command}`], { encoding: 'utf8' });
 
   beforeAll(async () => {
-    ansible = await provideAnsible(ansibleSearch(process.env), () => {});
+    ansible = await ensureAnsible(ansibleSearch(process.env), () => {});
     here = hereWith(ansible, process.env);
     const machines = [{ name: 'kv', address: `${network.prefix}.10` }];
     end = await startMachines({ dir, network, machines, tell: (what) => process.stderr.write(`${what}\n`) });
@@ -75,7 +75,7 @@ describeMachines('a play over ssh', () => {
 
   it('is tried without a change, and runs, with the hosts of medic.yaml', async () => {
     const command = await commandOf('ours', {}, 'as in medic.yaml');
-    expect((await run(asTrial(command))).output).toContain('+as in medic.yaml');
+    expect((await run(toDryRunCommand(command))).output).toContain('+as in medic.yaml');
     expect(onHost('find /root/ran /etc/motto 2>/dev/null || true')).toBe('');
     expect((await run(command)).outcome).toMatchObject({ exitCode: 0 });
     expect(onHost('cat /etc/motto /root/ran')).toBe('as in medic.yaml\nbegan\nended\n');

@@ -1,23 +1,23 @@
 import type { AgentReport } from '../../domain/agents/agent-report.js';
-import { counted } from '../../domain/render/story.js';
+import { formatCountWithNoun } from '../../domain/render/story.js';
 import { parseJsonOrUndefined } from '../../domain/text/json.js';
-import type { Material } from '../material.js';
+import type { InputFile } from '../material.js';
 import { type Commit, readCommits } from './commits.js';
 import { classifyTestHistory, type ResultWithRun } from './course.js';
 import { buildTestHistories } from './history.js';
 import { readJunit } from './junit.js';
 import { readLog } from './log.js';
-import type { Run } from './run.js';
-import { buildGroupFinding, type Group, stepFor } from './tell.js';
+import type { TestRun } from './run.js';
+import { buildGroupFinding, type FailureGroup, recommendNextStep } from './tell.js';
 import { readWorkflowRuns } from './workflow-runs.js';
 
-type Kind = Group['course']['kind'];
+type Kind = FailureGroup['course']['kind'];
 
 /** Analyses many test runs and reports which tests are broken or flaky, and since which commit. */
-export function examineRuns(material: readonly Material[]): AgentReport {
+export function examineRuns(material: readonly InputFile[]): AgentReport {
   const read = readAll(material);
   const histories = buildTestHistories(read.runs, read.commits);
-  const groups = grouped(histories).sort((a, b) => rank(a) - rank(b) || b.tests.length - a.tests.length);
+  const groups = groupFailures(histories).sort((a, b) => rank(a) - rank(b) || b.tests.length - a.tests.length);
   const findings = groups.map((group) => buildGroupFinding(group, read.commits));
   const worst = groups[0]?.course.kind;
   const verdict = read.runs.length === 0 || worst === 'once' ? 'cannot tell' : (worst ?? 'healthy');
@@ -25,18 +25,18 @@ export function examineRuns(material: readonly Material[]): AgentReport {
     ...{ verdict, findings, gaps: read.gaps },
     needs: verdict === 'healthy' ? 'nobody' : 'person',
     summary: `${verdict}: ${buildSummary(groups) || describeNoFailures(histories.size, read.runs.length)}`,
-    plan: groups.map((group) => stepFor(group, read.commits)),
+    plan: groups.map((group) => recommendNextStep(group, read.commits)),
   };
 }
 
-interface Read {
-  readonly runs: readonly Run[];
+interface ParsedInputs {
+  readonly runs: readonly TestRun[];
   readonly commits: readonly Commit[];
   readonly gaps: readonly string[];
 }
 
-function readAll(material: readonly Material[]): Read {
-  const read = material.map(readOne);
+function readAll(material: readonly InputFile[]): ParsedInputs {
+  const read = material.map(parseInput);
   return {
     runs: read.flatMap(({ runs }) => runs),
     commits: read.flatMap(({ commits }) => commits),
@@ -44,7 +44,7 @@ function readAll(material: readonly Material[]): Read {
   };
 }
 
-function readOne(one: Material): Read {
+function parseInput(one: InputFile): ParsedInputs {
   const none = { runs: [], commits: [], gaps: [] };
   if (one.text.trimStart().startsWith('<')) {
     const run = readJunit(one);
@@ -65,12 +65,12 @@ function readOne(one: Material): Read {
     : { ...none, gaps: [`${one.name}: neither JUnit XML nor a log of tests that is known`] };
 }
 
-const RANKS: readonly Kind[] = ['broken', 'once', 'flaky'];
-const rank = ({ course }: Group): number => RANKS.indexOf(course.kind);
+const KIND_ORDER: readonly Kind[] = ['broken', 'once', 'flaky'];
+const rank = ({ course }: FailureGroup): number => KIND_ORDER.indexOf(course.kind);
 
 /** Groups tests that started failing in the same run with the same message, since they likely share a cause. */
-function grouped(histories: ReadonlyMap<string, readonly ResultWithRun[]>): Group[] {
-  const groups = new Map<string, Group>();
+function groupFailures(histories: ReadonlyMap<string, readonly ResultWithRun[]>): FailureGroup[] {
+  const groups = new Map<string, FailureGroup>();
   for (const [test, told] of histories) {
     const course = classifyTestHistory(told);
     if (course.kind === 'passing') continue;
@@ -81,16 +81,16 @@ function grouped(histories: ReadonlyMap<string, readonly ResultWithRun[]>): Grou
   return [...groups.values()];
 }
 
-function buildSummary(groups: readonly Group[]): string {
+function buildSummary(groups: readonly FailureGroup[]): string {
   const count = (kind: Kind) =>
     groups.filter(({ course }) => course.kind === kind).reduce((sum, { tests }) => sum + tests.length, 0);
   const [broken, once, flaky] = [count('broken'), count('once'), count('flaky')];
   return [
-    ...(broken > 0 ? [`${counted(broken, 'test')} ${broken === 1 ? 'fails' : 'fail'} in each of the last runs`] : []),
-    ...(once > 0 ? [`${counted(once, 'test')} failed once, in the last run`] : []),
-    ...(flaky > 0 ? [`${counted(flaky, 'test')} ${flaky === 1 ? 'is' : 'are'} flaky`] : []),
+    ...(broken > 0 ? [`${formatCountWithNoun(broken, 'test')} ${broken === 1 ? 'fails' : 'fail'} in each of the last runs`] : []),
+    ...(once > 0 ? [`${formatCountWithNoun(once, 'test')} failed once, in the last run`] : []),
+    ...(flaky > 0 ? [`${formatCountWithNoun(flaky, 'test')} ${flaky === 1 ? 'is' : 'are'} flaky`] : []),
   ].join(', ');
 }
 
 const describeNoFailures = (tests: number, reports: number): string =>
-  reports === 0 ? 'no report of tests could be read' : `${counted(tests, 'test')} in ${counted(reports, 'report')}`;
+  reports === 0 ? 'no report of tests could be read' : `${formatCountWithNoun(tests, 'test')} in ${formatCountWithNoun(reports, 'report')}`;

@@ -1,18 +1,18 @@
 import type { Commit } from './commits.js';
-import { isSame } from './commits.js';
+import { isSameCommit } from './commits.js';
 import type { ResultWithRun } from './course.js';
-import type { ReadLog } from './log.js';
-import { BUILD } from './log.js';
-import type { Run } from './run.js';
+import type { ParsedLog } from './log.js';
+import { BUILD_TEST_NAME } from './log.js';
+import type { TestRun } from './run.js';
 
 /**
  * Returns each test's results across all runs, oldest first. If the runs span several branches, each branch gets its
  * own history.
  */
-export function buildTestHistories(runs: readonly Run[], commits: readonly Commit[]): ReadonlyMap<string, readonly ResultWithRun[]> {
+export function buildTestHistories(runs: readonly TestRun[], commits: readonly Commit[]): ReadonlyMap<string, readonly ResultWithRun[]> {
   const branches = new Set(runs.map(({ branch }) => branch));
   const histories = new Map<string, ResultWithRun[]>();
-  for (const run of withSilentPasses(inOrder(runs, commits)))
+  for (const run of addImplicitPasses(sortRuns(runs, commits)))
     for (const [test, result] of run.results) {
       const name = branches.size > 1 ? `${test} (${run.branch ?? 'no branch'})` : test;
       const history = histories.get(name) ?? [];
@@ -23,38 +23,38 @@ export function buildTestHistories(runs: readonly Run[], commits: readonly Commi
 }
 
 /** Sorts runs by the first key that is known for all of them: time, commit order, or file name in natural order. */
-function inOrder(runs: readonly Run[], commits: readonly Commit[]): readonly Run[] {
+function sortRuns(runs: readonly TestRun[], commits: readonly Commit[]): readonly TestRun[] {
   const byTime = runs.map(({ at }) => at);
-  if (!byTime.includes(null)) return sorted(runs, byTime as number[]);
+  if (!byTime.includes(null)) return sortByKeys(runs, byTime as number[]);
   const byCommit = runs.map(({ commit }) =>
-    commit === null ? -1 : commits.findIndex(({ hash }) => isSame(hash, commit)),
+    commit === null ? -1 : commits.findIndex(({ hash }) => isSameCommit(hash, commit)),
   );
-  if (!byCommit.includes(-1)) return sorted(runs, byCommit);
-  return [...runs].sort((a, b) => NATURAL.compare(a.name, b.name));
+  if (!byCommit.includes(-1)) return sortByKeys(runs, byCommit);
+  return [...runs].sort((a, b) => NATURAL_COLLATOR.compare(a.name, b.name));
 }
 
-const NATURAL = new Intl.Collator('en', { numeric: true });
+const NATURAL_COLLATOR = new Intl.Collator('en', { numeric: true });
 
-const sorted = (runs: readonly Run[], keys: readonly number[]): readonly Run[] =>
+const sortByKeys = (runs: readonly TestRun[], keys: readonly number[]): readonly TestRun[] =>
   runs
     .map((run, at) => ({ run, key: keys[at] ?? 0 }))
-    .sort((a, b) => a.key - b.key || NATURAL.compare(a.run.name, b.run.name))
+    .sort((a, b) => a.key - b.key || NATURAL_COLLATOR.compare(a.run.name, b.run.name))
     .map(({ run }) => run);
 
 /**
  * Adds implicit passes, because most logs list only failures. If a log shows that tests ran, any test known only from
  * other logs counts as passed.
  */
-function withSilentPasses(runs: readonly Run[]): readonly Run[] {
+function addImplicitPasses(runs: readonly TestRun[]): readonly TestRun[] {
   const logs = runs.filter(isLog);
   const known = new Set(logs.flatMap(({ results }) => [...results.keys()]));
   return runs.map((run) => {
     if (!isLog(run)) return run;
-    const silent = [...known].filter((test) => !run.results.has(test) && (run.hasTests || test === BUILD));
+    const silent = [...known].filter((test) => !run.results.has(test) && (run.hasTests || test === BUILD_TEST_NAME));
     return { ...run, results: new Map([...run.results, ...silent.map((test) => [test, PASSED] as const)]) };
   });
 }
 
 const PASSED = { outcome: 'passed', says: '' } as const;
 
-const isLog = (run: Run): run is ReadLog => 'hasTests' in run;
+const isLog = (run: TestRun): run is ParsedLog => 'hasTests' in run;

@@ -1,18 +1,18 @@
 import sax from 'sax';
-import { oneLine } from '../../domain/text/plain-text.js';
-import type { Material } from '../material.js';
+import { toOneLine } from '../../domain/text/plain-text.js';
+import type { InputFile } from '../material.js';
 import { parseTimestamp } from '../series/dates.js';
-import { hashIn, type Result, type Run, record } from './run.js';
+import { findGitHash, type TestResult, type TestRun, recordTestResult } from './run.js';
 
 /** A parsed JUnit report. `isCut` is true if the file is truncated. */
-export type ReadJunit = Run & { readonly isCut: boolean };
+export type ParsedJunit = TestRun & { readonly isCut: boolean };
 
 const MAX_TEXT_CHARS = 200;
 /**
  * Child elements that mark a test case as other than a plain pass, across all JUnit dialects. A later element never
  * overrides a failure.
  */
-const ENDINGS: Readonly<Record<string, Result['outcome'] | 'skipped'>> = {
+const OUTCOME_BY_ELEMENT: Readonly<Record<string, TestResult['outcome'] | 'skipped'>> = {
   failure: 'failed',
   error: 'failed',
   skipped: 'skipped',
@@ -23,7 +23,7 @@ const ENDINGS: Readonly<Record<string, Result['outcome'] | 'skipped'>> = {
   flakyerror: 'flaky',
 };
 /** Values of the `status` and `result` attributes, for tools that do not use a child element. */
-const STATES: Readonly<Record<string, Result['outcome'] | 'skipped'>> = {
+const OUTCOME_BY_STATUS: Readonly<Record<string, TestResult['outcome'] | 'skipped'>> = {
   failed: 'failed',
   failure: 'failed',
   error: 'failed',
@@ -37,19 +37,19 @@ const STATES: Readonly<Record<string, Result['outcome'] | 'skipped'>> = {
  * Names of the properties in which builds record the commit, author and branch. They are matched in lower case, with
  * non-letters removed.
  */
-const COMMIT = /^(?:.*(?:git)?commit(?:sha|id|hash)?|.*gitsha|githubsha|.*revision|buildvcsnumber|sha)$/;
-const AUTHOR = /^.*(?:commit|git)author(?:name)?$|^author$/;
-const BRANCH = /^.*(?:git)?branch(?:name)?$|^githubrefname$|^cicommitrefname$/;
+const COMMIT_PROPERTY = /^(?:.*(?:git)?commit(?:sha|id|hash)?|.*gitsha|githubsha|.*revision|buildvcsnumber|sha)$/;
+const AUTHOR_PROPERTY = /^.*(?:commit|git)author(?:name)?$|^author$/;
+const BRANCH_PROPERTY = /^.*(?:git)?branch(?:name)?$|^githubrefname$|^cicommitrefname$/;
 
 /**
  * Parses JUnit XML in any dialect, reading malformed XML as far as possible. Returns `null` if it contains no test
  * case.
  */
-export function readJunit({ name, text }: Material): ReadJunit | null {
-  const report = new Report();
+export function readJunit({ name, text }: InputFile): ParsedJunit | null {
+  const report = new ReportBuilder();
   const parser = sax.parser(false, { lowercase: true });
   parser.onopentag = ({ name: tag, attributes }) =>
-    report.open(stripNamespace(tag), lowered(attributes as Record<string, string>));
+    report.open(stripNamespace(tag), normaliseAttributes(attributes as Record<string, string>));
   parser.ontext = (words) => report.say(words);
   parser.oncdata = (words) => report.say(words);
   parser.onclosetag = (tag) => report.close(stripNamespace(tag));
@@ -62,31 +62,31 @@ export function readJunit({ name, text }: Material): ReadJunit | null {
   if (report.cases === 0) return null;
   return {
     ...{ name, results: report.results, isCut, at: report.begin },
-    commit: hashIn(report.property(COMMIT) ?? '') ?? hashIn(name),
-    by: report.property(AUTHOR),
-    branch: report.property(BRANCH),
+    commit: findGitHash(report.property(COMMIT_PROPERTY) ?? '') ?? findGitHash(name),
+    by: report.property(AUTHOR_PROPERTY),
+    branch: report.property(BRANCH_PROPERTY),
   };
 }
 
 /** Accumulates a report as its elements are parsed. */
-class Report {
-  readonly results = new Map<string, Result>();
+class ReportBuilder {
+  readonly results = new Map<string, TestResult>();
   cases = 0;
   depth = 0;
   private readonly properties = new Map<string, string>();
   private readonly suites: string[] = [];
   private readonly times: number[] = [];
-  private current: Case | null = null;
+  private current: TestCase | null = null;
   private words = '';
 
   open(tag: string, given: Attributes): void {
     this.depth += 1;
     this.words = '';
     if (tag === 'testsuite') this.openSuite(given);
-    if (tag === 'property' && given.name) this.properties.set(plain(given.name), given.value ?? '');
+    if (tag === 'property' && given.name) this.properties.set(normaliseName(given.name), given.value ?? '');
     if (tag === 'testcase') this.openCase(given);
-    const outcome = ENDINGS[tag];
-    if (this.current && outcome) this.current = ended(this.current, outcome, given.message ?? given.type ?? '');
+    const outcome = OUTCOME_BY_ELEMENT[tag];
+    if (this.current && outcome) this.current = applyOutcome(this.current, outcome, given.message ?? given.type ?? '');
   }
 
   say(words: string): void {
@@ -98,7 +98,7 @@ class Report {
     if (tag === 'testsuite') this.suites.pop();
     if (tag === 'property') this.closeProperty();
     if (tag === 'testcase') this.closeCase();
-    if (this.current?.says === '' && ENDINGS[tag]) this.current = { ...this.current, says: firstLine(this.words) };
+    if (this.current?.says === '' && OUTCOME_BY_ELEMENT[tag]) this.current = { ...this.current, says: firstLine(this.words) };
   }
 
   /** Start time of the earliest suite in epoch milliseconds, or `null` if no suite has a timestamp. */
@@ -130,42 +130,42 @@ class Report {
 
   private closeCase(): void {
     if (this.current && this.current.outcome !== 'skipped')
-      record(this.results, this.current.test, { outcome: this.current.outcome, says: this.current.says });
+      recordTestResult(this.results, this.current.test, { outcome: this.current.outcome, says: this.current.says });
     this.current = null;
   }
 }
 
-interface Case {
+interface TestCase {
   readonly test: string;
-  readonly outcome: Result['outcome'] | 'skipped';
+  readonly outcome: TestResult['outcome'] | 'skipped';
   readonly says: string;
 }
 
 /** Builds a test case with its full name. Some tools repeat the class in the name, and others omit it. */
-function buildTestCase({ classname, class: named, name = '', status, result }: Attributes, suites: readonly string[]): Case {
+function buildTestCase({ classname, class: named, name = '', status, result }: Attributes, suites: readonly string[]): TestCase {
   const within = classname || named || suites.findLast((suite) => suite !== '') || '';
   const test = within === '' || name.startsWith(within) ? name : `${within}.${name}`;
-  const state = STATES[plain(status ?? '')] ?? STATES[plain(result ?? '')] ?? 'passed';
-  return { test: oneLine(test, MAX_TEXT_CHARS), outcome: state, says: '' };
+  const state = OUTCOME_BY_STATUS[normaliseName(status ?? '')] ?? OUTCOME_BY_STATUS[normaliseName(result ?? '')] ?? 'passed';
+  return { test: toOneLine(test, MAX_TEXT_CHARS), outcome: state, says: '' };
 }
 
 /** Applies an outcome to a test case. A failure overrides a flake, because the test never passed. */
-function ended(open: Case, outcome: Case['outcome'], says: string): Case {
+function applyOutcome(open: TestCase, outcome: TestCase['outcome'], says: string): TestCase {
   if (open.outcome !== 'failed') return { ...open, outcome, says: firstLine(says) };
   return open.says === '' ? { ...open, says: firstLine(says) } : open;
 }
 
 type Attributes = Readonly<Record<string, string | undefined>>;
 
-const lowered = (given: Record<string, string>): Attributes =>
+const normaliseAttributes = (given: Record<string, string>): Attributes =>
   Object.fromEntries(Object.entries(given).map(([key, value]) => [stripNamespace(key.toLowerCase()), value]));
 
 const stripNamespace = (name: string): string => name.slice(name.lastIndexOf(':') + 1);
 
-const plain = (name: string): string => name.toLowerCase().replaceAll(/[^a-z]/g, '');
+const normaliseName = (name: string): string => name.toLowerCase().replaceAll(/[^a-z]/g, '');
 
 const firstLine = (text: string): string =>
-  oneLine(
+  toOneLine(
     text
       .split('\n')
       .find((line) => line.trim() !== '')

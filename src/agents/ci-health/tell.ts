@@ -1,79 +1,79 @@
-import { type Finding, few } from '../../domain/agents/agent-report.js';
-import { counted } from '../../domain/render/story.js';
-import { between, type Commit, isSame } from './commits.js';
-import type { Course, ResultWithRun } from './course.js';
+import { type Finding, truncateLines } from '../../domain/agents/agent-report.js';
+import { formatCountWithNoun } from '../../domain/render/story.js';
+import { listCommitsBetween, type Commit, isSameCommit } from './commits.js';
+import type { TestClassification, ResultWithRun } from './course.js';
 
 /** Tests with the same classification and the same cause. */
-export interface Group {
+export interface FailureGroup {
   readonly tests: readonly string[];
-  readonly course: Exclude<Course, { kind: 'passing' }>;
+  readonly course: Exclude<TestClassification, { kind: 'passing' }>;
 }
 
 const MAX_NAMES = 4;
 
 /** Builds the finding for a group, including its evidence. */
-export function buildGroupFinding({ tests, course }: Group, commits: readonly Commit[]): Finding {
+export function buildGroupFinding({ tests, course }: FailureGroup, commits: readonly Commit[]): Finding {
   const [first] = course.failed;
-  const about = tests.length === 1 ? (tests[0] ?? '') : `${counted(tests.length, 'test')} that fail alike`;
-  const names = tests.length === 1 ? [] : few(tests, MAX_NAMES);
-  const why = course.kind === 'flaky' ? [course.why, describeFailures(course.failed)] : sinceWhen(course, commits);
+  const about = tests.length === 1 ? (tests[0] ?? '') : `${formatCountWithNoun(tests.length, 'test')} that fail alike`;
+  const names = tests.length === 1 ? [] : truncateLines(tests, MAX_NAMES);
+  const why = course.kind === 'flaky' ? [course.why, describeFailures(course.failed)] : describeBreakage(course, commits);
   const says = first?.says ? [`it says: ${first.says}`] : [];
   return { kind: course.kind, about, because: [...names, ...why, ...says] };
 }
 
 const describeFailures = (failed: readonly ResultWithRun[]): string =>
-  `failed in ${few(
+  `failed in ${truncateLines(
     failed.map(({ run }) => run.name),
     MAX_NAMES,
   ).join(', ')}`;
 
-type Broken = Extract<Course, { kind: 'broken' | 'once' }>;
+type Broken = Extract<TestClassification, { kind: 'broken' | 'once' }>;
 
-function sinceWhen({ failed, good }: Broken, commits: readonly Commit[]): readonly string[] {
+function describeBreakage({ failed, good }: Broken, commits: readonly Commit[]): readonly string[] {
   const [first] = failed;
   const runs = `failed in ${failed.length === 1 ? 'the last run' : `the last ${failed.length} runs`}, first in ${first?.run.name}`;
   const since = first?.run.commit;
-  if (!since) return [runs, ...lastGood(good), 'no report names its commit'];
+  if (!since) return [runs, ...describeLastPass(good), 'no report names its commit'];
   if (good === null) return [runs, `on ${describeCommit(since, first.run.by, commits)}; none of the runs before passed`];
-  if (good.run.commit === since) return [runs, `${short(since)} had passed before: no change of the code broke it`];
-  const suspects = good.run.commit ? between(commits, good.run.commit, since) : null;
-  const others = suspects && suspects.length > 1 ? few(suspects.map(formatCommit), MAX_NAMES) : [];
+  if (good.run.commit === since) return [runs, `${shortHash(since)} had passed before: no change of the code broke it`];
+  const suspects = good.run.commit ? listCommitsBetween(commits, good.run.commit, since) : null;
+  const others = suspects && suspects.length > 1 ? truncateLines(suspects.map(formatCommit), MAX_NAMES) : [];
   return [
     runs,
     `since ${describeCommit(since, first.run.by, commits)}`,
-    ...lastGood(good),
+    ...describeLastPass(good),
     ...others.map((one) => `may be ${one}`),
   ];
 }
 
-const lastGood = (good: ResultWithRun | null): string[] =>
-  good ? [`last passed in ${good.run.name}${good.run.commit ? ` on ${short(good.run.commit)}` : ''}`] : [];
+const describeLastPass = (good: ResultWithRun | null): string[] =>
+  good ? [`last passed in ${good.run.name}${good.run.commit ? ` on ${shortHash(good.run.commit)}` : ''}`] : [];
 
-const short = (hash: string): string => hash.slice(0, 12);
+const shortHash = (hash: string): string => hash.slice(0, 12);
 
 const formatCommit = ({ hash, by, subject }: Commit): string =>
-  `${short(hash)}${by ? ` by ${by}` : ''}${subject ? `: ${subject}` : ''}`;
+  `${shortHash(hash)}${by ? ` by ${by}` : ''}${subject ? `: ${subject}` : ''}`;
 
 function describeCommit(hash: string, by: string | null, commits: readonly Commit[]): string {
-  const known = commits.find((commit) => isSame(commit.hash, hash));
+  const known = commits.find((commit) => isSameCommit(commit.hash, hash));
   return formatCommit({ hash, by: known?.by ?? by, subject: known?.subject ?? '' });
 }
 
 /** Returns the recommended next step for a group. */
-export function stepFor({ tests, course }: Group, commits: readonly Commit[]): string {
+export function recommendNextStep({ tests, course }: FailureGroup, commits: readonly Commit[]): string {
   const what = tests.length === 1 ? tests[0] : `the ${tests.length} tests`;
   const [first] = course.failed;
   const since = first?.run.commit ?? null;
   if (course.kind === 'flaky') return `take ${what} out of what blocks a merge until it is mended`;
   if (course.kind === 'once')
-    return `run the last build again${since ? ` on ${short(since)}` : ''}: one failure alone does not tell`;
+    return `run the last build again${since ? ` on ${shortHash(since)}` : ''}: one failure alone does not tell`;
   const good = course.good?.run.commit;
   if (!since || !good) return `mend ${what}: nothing shows when it broke`;
   if (good === since)
     return `look for what changed beside the code (image, service, time): ${what} broke without a commit`;
-  const [suspect, ...others] = between(commits, good, since) ?? [];
+  const [suspect, ...others] = listCommitsBetween(commits, good, since) ?? [];
   // Without a git log, it is unknown which other commits were pushed at the same time.
   if (!suspect || others.length > 0)
-    return `find the commit that broke ${what}: git bisect start ${short(since)} ${short(good)}`;
-  return `${suspect.by ? `ask ${suspect.by}` : 'mend it'} or revert ${short(since)}, which broke ${what}`;
+    return `find the commit that broke ${what}: git bisect start ${shortHash(since)} ${shortHash(good)}`;
+  return `${suspect.by ? `ask ${suspect.by}` : 'mend it'} or revert ${shortHash(since)}, which broke ${what}`;
 }

@@ -1,6 +1,6 @@
 import * as z from 'zod';
-import { oneLine } from '../../domain/text/plain-text.js';
-import type { Result, Run } from './run.js';
+import { toOneLine } from '../../domain/text/plain-text.js';
+import type { TestResult, TestRun } from './run.js';
 
 /** One workflow run, as reported by GitHub's API and webhooks. */
 const GithubRunSchema = z.object({
@@ -16,7 +16,7 @@ const GithubRunSchema = z.object({
 
 export type GithubRun = z.infer<typeof GithubRunSchema>;
 
-const Ended = z.object({
+const CompletedWebhookSchema = z.object({
   action: z.literal('completed'),
   repository: z.object({ full_name: z.string() }),
   workflow_run: GithubRunSchema,
@@ -26,13 +26,13 @@ const Ended = z.object({
  * Extracts the completed run and its repository from a webhook payload, discarding the rest. Returns `null` if the
  * payload is not a completed run.
  */
-export function runIn(payload: unknown): { readonly repository: string; readonly run: GithubRun } | null {
-  const read = Ended.safeParse(payload);
+export function parseCompletedRun(payload: unknown): { readonly repository: string; readonly run: GithubRun } | null {
+  const read = CompletedWebhookSchema.safeParse(payload);
   return read.success ? { repository: read.data.repository.full_name, run: read.data.workflow_run } : null;
 }
 
 /** One workflow run, as printed by `gh run list --json`. */
-const Listed = z
+const GhCliRunSchema = z
   .object({
     workflowName: z.string().optional(),
     name: z.string().optional(),
@@ -54,16 +54,16 @@ const Listed = z
     head_commit: undefined,
   }));
 
-const One = z.union([GithubRunSchema, Listed]);
-const Some = z.union([
-  z.object({ workflow_runs: z.array(One) }).transform(({ workflow_runs }) => workflow_runs),
-  z.object({ workflow_run: One }).transform(({ workflow_run }) => [workflow_run]),
-  z.array(One).min(1),
-  One.transform((run) => [run]),
+const RunSchema = z.union([GithubRunSchema, GhCliRunSchema]);
+const RunListSchema = z.union([
+  z.object({ workflow_runs: z.array(RunSchema) }).transform(({ workflow_runs }) => workflow_runs),
+  z.object({ workflow_run: RunSchema }).transform(({ workflow_run }) => [workflow_run]),
+  z.array(RunSchema).min(1),
+  RunSchema.transform((run) => [run]),
 ]);
 
 /** Conclusions that indicate whether the code works. Cancelled and skipped runs do not. */
-const OUTCOMES: Readonly<Record<string, Result['outcome']>> = {
+const OUTCOMES: Readonly<Record<string, TestResult['outcome']>> = {
   success: 'passed',
   failure: 'failed',
   timed_out: 'failed',
@@ -74,12 +74,12 @@ const OUTCOMES: Readonly<Record<string, Result['outcome']>> = {
  * Parses workflow runs from a file's JSON, treating each workflow as a single test. Returns `null` if the JSON is in no
  * known format.
  */
-export function readWorkflowRuns(json: unknown, file: string): readonly Run[] | null {
-  const read = Some.safeParse(json);
+export function readWorkflowRuns(json: unknown, file: string): readonly TestRun[] | null {
+  const read = RunListSchema.safeParse(json);
   if (!read.success) return null;
-  return read.data.map((run): Run => {
+  return read.data.map((run): TestRun => {
     const outcome = OUTCOMES[(run.conclusion ?? '').toLowerCase()];
-    const test = oneLine(`workflow ${run.name ?? 'without a name'}`, 200);
+    const test = toOneLine(`workflow ${run.name ?? 'without a name'}`, 200);
     const at = Date.parse(run.run_started_at ?? run.created_at ?? '');
     return {
       name: file,
@@ -96,7 +96,7 @@ export function readWorkflowRuns(json: unknown, file: string): readonly Run[] | 
  * Converts a conclusion to a result. Passing runs are not rerun, so a pass on a later attempt implies an earlier
  * failure on the same commit.
  */
-function toTestResult(outcome: Result['outcome'], attempt: number, conclusion: string): Result {
+function toTestResult(outcome: TestResult['outcome'], attempt: number, conclusion: string): TestResult {
   if (outcome === 'passed' && attempt > 1) return { outcome: 'flaky', says: `it passed at attempt ${attempt}` };
   return { outcome, says: outcome === 'passed' ? '' : `it ended as ${conclusion}` };
 }

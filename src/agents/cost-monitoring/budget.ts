@@ -2,10 +2,10 @@ import { parse } from 'yaml';
 import * as z from 'zod';
 import type { Series } from '../series/series.js';
 
-const MICROS = 1_000_000;
+const MICROS_PER_USD = 1_000_000;
 
 /** Output of `medic budget --json`. */
-const Own = z.object({
+const BudgetOutputSchema = z.object({
   kind: z.literal('budget'),
   value: z.object({
     total: z.object({ ceilingMicros: z.number().nullable() }),
@@ -15,11 +15,11 @@ const Own = z.object({
 
 /** Parses Medic's own spending and its monthly ceiling. Returns `null` if the JSON is in another format. */
 export function readOwnSpending(json: unknown): { readonly series: Series; readonly month: number | null } | null {
-  const read = Own.safeParse(json);
+  const read = BudgetOutputSchema.safeParse(json);
   if (!read.success) return null;
   const { days, total } = read.data.value;
-  const points = days.map(({ day, spentMicros }) => ({ at: Date.parse(day), value: spentMicros / MICROS }));
-  const month = total.ceilingMicros === null ? null : total.ceilingMicros / MICROS;
+  const points = days.map(({ day, spentMicros }) => ({ at: Date.parse(day), value: spentMicros / MICROS_PER_USD }));
+  const month = total.ceilingMicros === null ? null : total.ceilingMicros / MICROS_PER_USD;
   return { series: { name: 'Medic', points, kind: 'sum' }, month };
 }
 
@@ -27,7 +27,7 @@ export function readOwnSpending(json: unknown): { readonly series: Series; reado
  * Parses the monthly budget from a file with a line such as `month: 500`, as in `policies/budget.yaml`. Returns `null`
  * for any other file.
  */
-export function readMonth(text: string): number | null {
+export function readMonthlyBudget(text: string): number | null {
   if (!/^\s*"?month"?\s*:/m.test(text)) return null;
   try {
     return z.object({ month: z.number().min(0) }).parse(parse(text)).month;

@@ -1,8 +1,8 @@
 import { median } from '../series/series.js';
-import { type Costs, weekday } from './days.js';
+import { type DailyCosts, getWeekday } from './days.js';
 
 /** A period in which costs rose above the baseline. */
-export interface Change {
+export interface CostIncrease {
   /** Indexes of the period's first and last day. */
   readonly from: number;
   readonly to: number;
@@ -12,41 +12,41 @@ export interface Change {
 }
 
 /** Number of preceding days that form the baseline. */
-const WINDOW = 28;
-const LEAST = 7;
+const BASELINE_DAYS = 28;
+const MIN_BASELINE_DAYS = 7;
 /**
  * Thresholds for a rise, as a multiple of the baseline's spread and as a fraction of the baseline. Both must be
  * exceeded.
  */
-const SPREADS = 5;
-const SHARE = 0.3;
+const SPREAD_THRESHOLD = 5;
+const MIN_RELATIVE_RISE = 0.3;
 /** Factor that converts a median absolute deviation to a standard deviation. */
-const TO_SIGMA = 1.4826;
+const MAD_TO_SIGMA = 1.4826;
 
 /**
  * Returns the most recent rise above the baseline, or `null` if there was none in the last four weeks. Weekend days are
  * compared with other weekend days. The days of a rise are excluded from the baseline, so it is reported for as long as
  * it lasts.
  */
-export function riseIn(costs: Costs): Change | null {
+export function findCostIncrease(costs: DailyCosts): CostIncrease | null {
   const { days } = costs;
   const usualDays: number[] = [];
-  let found: Change | null = null as Change | null;
+  let found: CostIncrease | null = null as CostIncrease | null;
   for (const [at, value] of days.entries()) {
-    const before = usualDays.slice(-WINDOW);
+    const before = usualDays.slice(-BASELINE_DAYS);
     const alike = before.filter((day) => isWeekend(costs, day) === isWeekend(costs, at));
-    const compared = (alike.length >= LEAST ? alike : before).map((day) => days[day] ?? 0);
+    const compared = (alike.length >= MIN_BASELINE_DAYS ? alike : before).map((day) => days[day] ?? 0);
     const usual = median(compared);
-    if (before.length < LEAST || !isAbove(value, usual, compared)) usualDays.push(at);
+    if (before.length < MIN_BASELINE_DAYS || !isAboveBaseline(value, usual, compared)) usualDays.push(at);
     else if (found && at - found.to <= 2) found = { ...found, to: at, now: median(days.slice(found.from, at + 1)) };
     else found = { from: at, to: at, usual, now: value };
   }
-  return found && found.to >= days.length - WINDOW ? found : null;
+  return found && found.to >= days.length - BASELINE_DAYS ? found : null;
 }
 
-function isAbove(value: number, usual: number, compared: readonly number[]): boolean {
-  const spread = median(compared.map((one) => Math.abs(one - usual))) * TO_SIGMA;
-  return value - usual > Math.max(SPREADS * spread, SHARE * Math.abs(usual));
+function isAboveBaseline(value: number, usual: number, compared: readonly number[]): boolean {
+  const spread = median(compared.map((one) => Math.abs(one - usual))) * MAD_TO_SIGMA;
+  return value - usual > Math.max(SPREAD_THRESHOLD * spread, MIN_RELATIVE_RISE * Math.abs(usual));
 }
 
-const isWeekend = (costs: Costs, day: number): boolean => [0, 6].includes(weekday(costs, day));
+const isWeekend = (costs: DailyCosts, day: number): boolean => [0, 6].includes(getWeekday(costs, day));

@@ -5,7 +5,7 @@ const DAY_MS = 86_400_000;
 const MAX_DAYS = 400;
 
 /** The daily costs (UTC) of one item, with no missing days. */
-export interface Costs {
+export interface DailyCosts {
   readonly name: string;
   /** Midnight of the first day, in epoch milliseconds. */
   readonly from: number;
@@ -13,7 +13,7 @@ export interface Costs {
 }
 
 /** Aggregates a `Series` by day. Amounts are summed, and levels are averaged. A day with no value costs 0. */
-export function byDay({ name, points, kind }: Series): Costs {
+export function aggregateByDay({ name, points, kind }: Series): DailyCosts {
   const days = new Map<number, number[]>();
   for (const { at, value } of points) {
     const day = Math.floor(at / DAY_MS);
@@ -30,7 +30,7 @@ export function byDay({ name, points, kind }: Series): Costs {
 }
 
 /** Sums all cost series over their combined date range. */
-export function together(all: readonly Costs[]): Costs {
+export function sumDailyCosts(all: readonly DailyCosts[]): DailyCosts {
   const from = Math.min(...all.map((one) => one.from));
   const to = Math.max(...all.map(getEndTime));
   const days = Array.from({ length: Math.round((to - from) / DAY_MS) }, (_, at) =>
@@ -39,11 +39,11 @@ export function together(all: readonly Costs[]): Costs {
   return { name: 'all', from, days };
 }
 
-const getEndTime = ({ from, days }: Costs): number => from + days.length * DAY_MS;
+const getEndTime = ({ from, days }: DailyCosts): number => from + days.length * DAY_MS;
 
 /** Returns the date of a day index, such as `2026-12-24`. */
-export const formatDay = ({ from }: Costs, index: number): string =>
+export const formatDay = ({ from }: DailyCosts, index: number): string =>
   new Date(from + index * DAY_MS).toISOString().slice(0, 10);
 
 /** Returns the day of the week, where 0 is Sunday. */
-export const weekday = ({ from }: Costs, index: number): number => new Date(from + index * DAY_MS).getUTCDay();
+export const getWeekday = ({ from }: DailyCosts, index: number): number => new Date(from + index * DAY_MS).getUTCDay();

@@ -1,22 +1,22 @@
 import type { AgentReport, Finding } from '../../domain/agents/agent-report.js';
-import { counted } from '../../domain/render/story.js';
+import { formatCountWithNoun } from '../../domain/render/story.js';
 import { parseJsonOrUndefined } from '../../domain/text/json.js';
-import type { Material } from '../material.js';
-import { readPrometheus } from '../series/prometheus.js';
+import type { InputFile } from '../material.js';
+import { parsePrometheusSeries } from '../series/prometheus.js';
 import { mean, type Series } from '../series/series.js';
-import { readTable } from '../series/table.js';
-import { readMonth, readOwnSpending } from './budget.js';
-import { type Change, riseIn } from './change.js';
-import { byDay, type Costs, formatDay, together } from './days.js';
+import { parseSeriesTable } from '../series/table.js';
+import { readMonthlyBudget, readOwnSpending } from './budget.js';
+import { type CostIncrease, findCostIncrease } from './change.js';
+import { aggregateByDay, type DailyCosts, formatDay, sumDailyCosts } from './days.js';
 
 /** Analyses daily costs and reports what has risen, the forecast for the month, and whether that fits the budget. */
-export function examineCosts(material: readonly Material[]): AgentReport {
+export function examineCosts(material: readonly InputFile[]): AgentReport {
   const { series, month: budget, gaps } = readAll(material);
-  const costs = series.filter(({ points }) => points.length > 0).map(byDay);
-  if (costs.length === 0 || !costs.some(({ days }) => days.length >= LEAST_DAYS)) return tooLittle(costs, gaps);
-  const all = together(costs);
+  const costs = series.filter(({ points }) => points.length > 0).map(aggregateByDay);
+  if (costs.length === 0 || !costs.some(({ days }) => days.length >= MIN_DAYS)) return insufficientDataReport(costs, gaps);
+  const all = sumDailyCosts(costs);
   const rises = costs
-    .flatMap((one) => ({ one, change: riseIn(one) }))
+    .flatMap((one) => ({ one, change: findCostIncrease(one) }))
     .flatMap(({ one, change }) => (change && isSignificant(change, all) ? [{ costs: one, change }] : []))
     .sort((a, b) => getExtraCost(b.change) - getExtraCost(a.change));
   const forecast = forecastMonth(all);
@@ -33,27 +33,27 @@ export function examineCosts(material: readonly Material[]): AgentReport {
       needs: verdict === 'as usual' ? 'nobody' : 'person',
       summary: `${verdict}: ${words.join('; ')}`,
     },
-    findings: [...(isOver ? [overBudget(forecast, budget)] : []), ...rises.map(buildFinding)],
+    findings: [...(isOver ? [overBudgetFinding(forecast, budget)] : []), ...rises.map(buildFinding)],
     plan: [
-      ...rises.map(stepFor),
+      ...rises.map(recommendNextStep),
       ...(isOver
-        ? [`decide by ${forecast.reached(budget)}: spend less, or raise the budget to ${money(forecast.total)}`]
+        ? [`decide by ${forecast.reached(budget)}: spend less, or raise the budget to ${formatMoney(forecast.total)}`]
         : []),
     ],
   };
 }
 
 /** Minimum number of days needed to establish a baseline. */
-const LEAST_DAYS = 8;
+const MIN_DAYS = 8;
 
-interface Read {
+interface ParsedInputs {
   readonly series: readonly Series[];
   readonly month: number | null;
   readonly gaps: readonly string[];
 }
 
-function readAll(material: readonly Material[]): Read {
-  const read = material.map(readOne);
+function readAll(material: readonly InputFile[]): ParsedInputs {
+  const read = material.map(parseInput);
   return {
     series: read.flatMap(({ series }) => series),
     month: read.find(({ month }) => month !== null)?.month ?? null,
@@ -61,31 +61,31 @@ function readAll(material: readonly Material[]): Read {
   };
 }
 
-function readOne({ name, text }: Material): Read {
+function parseInput({ name, text }: InputFile): ParsedInputs {
   const json = parseJsonOrUndefined(text);
   const own = readOwnSpending(json);
   if (own) return { series: [own.series], month: own.month, gaps: [] };
-  const month = readMonth(text);
+  const month = readMonthlyBudget(text);
   if (month !== null) return { series: [], month, gaps: [] };
-  const table = json === undefined ? readTable(text) : null;
-  const series = readPrometheus(json) ?? (table && 'series' in table ? table.series : null);
+  const table = json === undefined ? parseSeriesTable(text) : null;
+  const series = parsePrometheusSeries(json) ?? (table && 'series' in table ? table.series : null);
   if (series) return { series, month: null, gaps: [] };
   const why =
     table && 'gap' in table ? table.gap : 'no costs by day: a table with a column of dates, or a range of Prometheus';
   return { series: [], month: null, gaps: [`${name}: ${why}`] };
 }
 
-function tooLittle(costs: readonly Costs[], gaps: readonly string[]): AgentReport {
+function insufficientDataReport(costs: readonly DailyCosts[], gaps: readonly string[]): AgentReport {
   const longest = Math.max(0, ...costs.map(({ days }) => days.length));
   const why =
-    costs.length === 0 ? 'no costs could be read' : `${counted(longest, 'day')} say nothing about what is usual`;
+    costs.length === 0 ? 'no costs could be read' : `${formatCountWithNoun(longest, 'day')} say nothing about what is usual`;
   return { verdict: 'cannot tell', needs: 'person', summary: `cannot tell: ${why}`, findings: [], plan: [], gaps };
 }
 
 /** Checks whether a rise is significant, meaning that it exceeds 1% of the average total daily cost. */
-const isSignificant = (change: Change, all: Costs): boolean => getExtraCost(change) > 0.01 * mean(all.days.slice(-28));
+const isSignificant = (change: CostIncrease, all: DailyCosts): boolean => getExtraCost(change) > 0.01 * mean(all.days.slice(-28));
 
-const getExtraCost = ({ usual, now }: Change): number => now - usual;
+const getExtraCost = ({ usual, now }: CostIncrease): number => now - usual;
 
 interface Forecast {
   /** The month, such as `2026-12`. */
@@ -97,7 +97,7 @@ interface Forecast {
   readonly reached: (budget: number) => string;
 }
 
-function forecastMonth(all: Costs): Forecast {
+function forecastMonth(all: DailyCosts): Forecast {
   const last = all.days.length - 1;
   const month = formatDay(all, last).slice(0, 7);
   const spent = all.days.reduce((sum, value, at) => (formatDay(all, at).startsWith(month) ? sum + value : sum), 0);
@@ -108,18 +108,18 @@ function forecastMonth(all: Costs): Forecast {
   return { month, spent, total: spent + daily * left, reached };
 }
 
-const money = (amount: number): string => amount.toFixed(2);
+const formatMoney = (amount: number): string => amount.toFixed(2);
 
 const describeForecast = ({ month, total }: Forecast, budget: number | null): string =>
-  `${month} comes to ${money(total)}${budget === null ? '' : ` of ${money(budget)}`}`;
+  `${month} comes to ${formatMoney(total)}${budget === null ? '' : ` of ${formatMoney(budget)}`}`;
 
-const describeIncrease = ({ usual, now }: Change): string =>
+const describeIncrease = ({ usual, now }: CostIncrease): string =>
   usual > 0
     ? `cost ${(now / usual).toFixed(1)} times as much as usual`
-    : `cost ${money(now)} a day, and nothing before`;
+    : `cost ${formatMoney(now)} a day, and nothing before`;
 
-const overBudget = ({ month, spent, reached }: Forecast, budget: number): Finding => ({
-  ...{ kind: 'budget', about: `${month}: ${money(spent)} of ${money(budget)} are spent` },
+const overBudgetFinding = ({ month, spent, reached }: Forecast, budget: number): Finding => ({
+  ...{ kind: 'budget', about: `${month}: ${formatMoney(spent)} of ${formatMoney(budget)} are spent` },
   because: [
     spent > budget
       ? 'it is passed'
@@ -128,29 +128,29 @@ const overBudget = ({ month, spent, reached }: Forecast, budget: number): Findin
 });
 
 interface Rise {
-  readonly costs: Costs;
-  readonly change: Change;
+  readonly costs: DailyCosts;
+  readonly change: CostIncrease;
 }
 
-const isGoingOn = ({ costs, change }: Rise): boolean => change.to >= costs.days.length - 2;
+const isOngoing = ({ costs, change }: Rise): boolean => change.to >= costs.days.length - 2;
 
 const buildFinding = (rise: Rise): Finding => {
   const { costs, change } = rise;
   const [from, to] = [formatDay(costs, change.from), formatDay(costs, change.to)];
-  const when = isGoingOn(rise) ? `since ${from}` : from === to ? `on ${from}` : `from ${from} to ${to}`;
+  const when = isOngoing(rise) ? `since ${from}` : from === to ? `on ${from}` : `from ${from} to ${to}`;
   return {
     ...{ kind: 'risen', about: costs.name },
     because: [
-      `${money(change.now)} a day ${when}, usually ${money(change.usual)}`,
-      `${money(getExtraCost(change) * 30)} more in a month, if it lasts`,
+      `${formatMoney(change.now)} a day ${when}, usually ${formatMoney(change.usual)}`,
+      `${formatMoney(getExtraCost(change) * 30)} more in a month, if it lasts`,
     ],
   };
 };
 
-function stepFor(rise: Rise): string {
+function recommendNextStep(rise: Rise): string {
   const { costs, change } = rise;
   const day = formatDay(costs, change.from);
-  return isGoingOn(rise)
+  return isOngoing(rise)
     ? `find what ${costs.name} has run since ${day}`
     : `ask what ${costs.name} ran on ${day}; it is over`;
 }

@@ -22,10 +22,10 @@ export interface Advisory {
   /** Dependency path from a direct dependency down to the package, or `null` if not reported. */
   readonly chain: readonly string[] | null;
   /** npm's suggested fix, or `null` if the report has none. */
-  readonly advice: Advice | null;
+  readonly advice: SuggestedFix | null;
 }
 
-export type Advice =
+export type SuggestedFix =
   | { readonly kind: 'install'; readonly what: string; readonly isBreaking: boolean }
   /** Update to a newer version within the allowed range. */
   | { readonly kind: 'update' }
@@ -40,7 +40,7 @@ export function parseSeverity(word: string | null | undefined): Severity {
 }
 
 /** Maps a score to its CVSS 3 and 4 severity band. */
-export function severityOfScore(score: number): Severity {
+export function severityFromScore(score: number): Severity {
   if (score >= 9) return 'critical';
   if (score >= 7) return 'high';
   return score >= 4 ? 'moderate' : 'low';
@@ -50,7 +50,7 @@ export function severityOfScore(score: number): Severity {
  * Extracts the GHSA ID, or failing that the CVE ID. Reports identify a vulnerability by URL or by ID, and the GHSA ID
  * appears in both.
  */
-export const nameIn = (...words: readonly (string | null | undefined)[]): string | null =>
+export const extractAdvisoryId = (...words: readonly (string | null | undefined)[]): string | null =>
   /GHSA(?:-[a-z0-9]{4}){3}/i.exec(words.join(' '))?.[0].replace(/^ghsa/i, 'GHSA') ??
   /CVE-\d{4}-\d+/i.exec(words.join(' '))?.[0].toUpperCase() ??
   null;

@@ -1,23 +1,23 @@
 import semver from 'semver';
-import { type AgentReport, type Finding, few } from '../../domain/agents/agent-report.js';
-import { counted } from '../../domain/render/story.js';
-import { jsonWithin, type Material, whyNoJson } from '../material.js';
+import { type AgentReport, type Finding, truncateLines } from '../../domain/agents/agent-report.js';
+import { formatCountWithNoun } from '../../domain/render/story.js';
+import { extractJson, type InputFile, getJsonParseError } from '../material.js';
 import { type Advisory, SEVERITIES, type Severity } from './advisory.js';
-import { chainTo, type Lock, readLock, listDependents } from './lock.js';
-import { type Ill, type PackageFix, choosePackageFix } from './mend.js';
+import { findDependencyPath, type Lockfile, readLockfile, listDependents } from './lock.js';
+import { type VulnerablePackage, type PackageFix, choosePackageFix } from './mend.js';
 import { readNpmAudit } from './npm-audit.js';
 import { readOsv } from './osv.js';
 import { readYarnAudit } from './yarn-audit.js';
 
 /** One vulnerable package, with its dependency path and its fix. */
-interface Case extends Ill {
+interface TriagedPackage extends VulnerablePackage {
   readonly reach: 'production' | 'development' | 'unknown';
   readonly chain: readonly string[];
   readonly mend: PackageFix;
 }
 
 /** Analyses vulnerability reports and determines which packages matter, how to fix them, and in which order. */
-export function examineDependencies(material: readonly Material[]): AgentReport {
+export function examineDependencies(material: readonly InputFile[]): AgentReport {
   const read = readAll(material);
   const cases = groupByPackage(read.advisories, read.lock)
     .map((ill) => triagePackage(ill, read.lock))
@@ -30,46 +30,46 @@ export function examineDependencies(material: readonly Material[]): AgentReport 
   };
 }
 
-interface Read {
+interface ParsedInputs {
   readonly advisories: readonly Advisory[];
-  readonly lock: Lock | null;
+  readonly lock: Lockfile | null;
   readonly reports: number;
   readonly gaps: readonly string[];
 }
 
-function readAll(material: readonly Material[]): Read {
-  let read: Read = { advisories: [], lock: null, reports: 0, gaps: [] };
+function readAll(material: readonly InputFile[]): ParsedInputs {
+  let read: ParsedInputs = { advisories: [], lock: null, reports: 0, gaps: [] };
   for (const { name, text } of material) {
-    const json = jsonWithin(text) ?? readYarnAudit(text);
+    const json = extractJson(text) ?? readYarnAudit(text);
     const found = readNpmAudit(json) ?? readOsv(json);
-    const lock = found ? null : readLock(json);
+    const lock = found ? null : readLockfile(json);
     if (lock && read.lock) read = { ...read, gaps: [...read.gaps, `${name}: one lock file is read at a time`] };
     else if (lock) read = { ...read, lock };
     else if (found && !('gap' in found))
       read = { ...read, reports: read.reports + 1, advisories: [...read.advisories, ...found] };
-    else read = { ...read, gaps: [...read.gaps, `${name}: ${found?.gap ?? whyNoJson(text) ?? UNKNOWN}`] };
+    else read = { ...read, gaps: [...read.gaps, `${name}: ${found?.gap ?? getJsonParseError(text) ?? UNKNOWN_FORMAT_MESSAGE}`] };
   }
   return read;
 }
 
-const UNKNOWN = 'neither a report of `npm audit --json` or OSV nor a package-lock.json';
+const UNKNOWN_FORMAT_MESSAGE = 'neither a report of `npm audit --json` or OSV nor a package-lock.json';
 
 /** Groups advisories by package and installed version, merging duplicate reports of one vulnerability. */
-function groupByPackage(advisories: readonly Advisory[], lock: Lock | null): Ill[] {
-  const ills = new Map<string, Ill>();
+function groupByPackage(advisories: readonly Advisory[], lock: Lockfile | null): VulnerablePackage[] {
+  const ills = new Map<string, VulnerablePackage>();
   for (const advisory of advisories)
     for (const version of listAffectedVersions(advisory, lock)) {
       const { package: name, ecosystem } = advisory;
       const key = JSON.stringify([ecosystem, name, version]);
       const known = ills.get(key)?.advisories ?? [];
       const same = known.find(({ id }) => id === advisory.id);
-      const merged = same ? known.map((one) => (one === same ? both(one, advisory) : one)) : [...known, advisory];
+      const merged = same ? known.map((one) => (one === same ? mergeAdvisories(one, advisory) : one)) : [...known, advisory];
       ills.set(key, { name, ecosystem, version, advisories: merged });
     }
   return [...ills.values()];
 }
 
-const both = (a: Advisory, b: Advisory): Advisory => ({
+const mergeAdvisories = (a: Advisory, b: Advisory): Advisory => ({
   ...a,
   severity: a.severity === 'unknown' ? b.severity : a.severity,
   fixed: [...new Set([...a.fixed, ...b.fixed])],
@@ -81,7 +81,7 @@ const both = (a: Advisory, b: Advisory): Advisory => ({
  */
 function listAffectedVersions(
   { package: name, ecosystem, versions, vulnerable }: Advisory,
-  lock: Lock | null,
+  lock: Lockfile | null,
 ): (string | null)[] {
   if (!lock || ecosystem !== 'npm') return versions.length > 0 ? [...new Set(versions)] : [null];
   const installed = lock.packages.filter((one) => one.name === name).map(({ version }) => version);
@@ -89,12 +89,12 @@ function listAffectedVersions(
   return [...new Set(installed.filter(ill))];
 }
 
-function triagePackage(ill: Ill, lock: Lock | null): Case {
+function triagePackage(ill: VulnerablePackage, lock: Lockfile | null): TriagedPackage {
   const places = lock?.packages.filter(({ name, version }) => name === ill.name && version === ill.version) ?? [];
   const used = places.find(({ isDev }) => !isDev) ?? places[0];
   const told = ill.advisories.find(({ isDev }) => isDev !== null)?.isDev;
   const isDev = used?.isDev ?? told;
-  const way = lock && used ? chainTo(lock, used).map(({ name }) => name) : null;
+  const way = lock && used ? findDependencyPath(lock, used).map(({ name }) => name) : null;
   const chain = way ?? ill.advisories.find((one) => one.chain)?.chain ?? [];
   const reach = isDev === undefined || isDev === null ? 'unknown' : isDev ? 'development' : 'production';
   const isOwn = places.some(({ path }) => path === `node_modules/${ill.name}`);
@@ -105,38 +105,38 @@ function triagePackage(ill: Ill, lock: Lock | null): Case {
   return { ...ill, reach, chain, mend: choosePackageFix(ill, { chain, lock: held }) };
 }
 
-const severityOfCase = ({ advisories }: Ill): Severity =>
+const getWorstSeverity = ({ advisories }: VulnerablePackage): Severity =>
   SEVERITIES.find((severity) => advisories.some((one) => one.severity === severity)) ?? 'unknown';
 
-const REACHES: readonly Case['reach'][] = ['production', 'unknown', 'development'];
+const SCOPE_ORDER: readonly TriagedPackage['reach'][] = ['production', 'unknown', 'development'];
 
 /** Sorts production dependencies first, then by severity, then by the lowest cost to fix. */
-const byUrgency = (a: Case, b: Case): number =>
-  REACHES.indexOf(a.reach) - REACHES.indexOf(b.reach) ||
-  SEVERITIES.indexOf(severityOfCase(a)) - SEVERITIES.indexOf(severityOfCase(b)) ||
+const byUrgency = (a: TriagedPackage, b: TriagedPackage): number =>
+  SCOPE_ORDER.indexOf(a.reach) - SCOPE_ORDER.indexOf(b.reach) ||
+  SEVERITIES.indexOf(getWorstSeverity(a)) - SEVERITIES.indexOf(getWorstSeverity(b)) ||
   getFixCost(a) - getFixCost(b) ||
   a.name.localeCompare(b.name);
 
-const getFixCost = ({ mend }: Case): number => (mend.kind === 'none' ? 2 : Number(mend.isBreaking));
+const getFixCost = ({ mend }: TriagedPackage): number => (mend.kind === 'none' ? 2 : Number(mend.isBreaking));
 
-function decideVerdict({ reports }: Read, cases: readonly Case[]): string {
+function decideVerdict({ reports }: ParsedInputs, cases: readonly TriagedPackage[]): string {
   if (reports === 0) return 'cannot tell';
   if (cases.length === 0) return 'clean';
   return cases.every(({ reach }) => reach === 'development') ? 'only in development' : 'vulnerable';
 }
 
-function buildSummary({ reports, advisories, lock }: Read, cases: readonly Case[]): string {
+function buildSummary({ reports, advisories, lock }: ParsedInputs, cases: readonly TriagedPackage[]): string {
   if (reports === 0)
     return lock
       ? 'a lock file alone names no vulnerability: add `npm audit --json` or records of OSV'
       : 'no report could be read';
   if (cases.length === 0)
     return advisories.length === 0 ? 'no vulnerability is known' : 'what the reports name is not installed';
-  const count = (reach: Case['reach']) => cases.filter((one) => one.reach === reach).length;
+  const count = (reach: TriagedPackage['reach']) => cases.filter((one) => one.reach === reach).length;
   const simple = cases.filter((one) => getFixCost(one) === 0).length;
   return [
-    ...(count('production') > 0 ? [`${counted(count('production'), 'package')} in production`] : []),
-    ...(count('unknown') > 0 ? [`${counted(count('unknown'), 'package')}, in production or not`] : []),
+    ...(count('production') > 0 ? [`${formatCountWithNoun(count('production'), 'package')} in production`] : []),
+    ...(count('unknown') > 0 ? [`${formatCountWithNoun(count('unknown'), 'package')}, in production or not`] : []),
     ...(count('development') > 0 ? [`${count('development')} in development`] : []),
     `${simple} of ${cases.length} can be mended without breaking anything`,
   ].join(', ');
@@ -144,16 +144,16 @@ function buildSummary({ reports, advisories, lock }: Read, cases: readonly Case[
 
 const MAX_LISTED = 4;
 
-function buildFinding(one: Case): Finding {
+function buildFinding(one: TriagedPackage): Finding {
   const { name, version, advisories, reach, chain, mend } = one;
   const where = reach === 'unknown' ? 'nothing tells whether production needs it' : `needed in ${reach}`;
   const mended =
     mend.kind === 'none' ? mend.why : `mended by ${mend.to}${mend.isBreaking ? ', which may break what uses it' : ''}`;
   return {
-    kind: severityOfCase(one),
+    kind: getWorstSeverity(one),
     about: version === null ? name : `${name} ${version}`,
     because: [
-      ...few(
+      ...truncateLines(
         advisories.map(({ id, title }) => `${id}: ${title}`),
         MAX_LISTED,
       ),
@@ -164,7 +164,7 @@ function buildFinding(one: Case): Finding {
 }
 
 /** Builds one step per command, in the order of the cases that it fixes. */
-function buildPlan(cases: readonly Case[]): string[] {
+function buildPlan(cases: readonly TriagedPackage[]): string[] {
   const steps = new Map<string, string[]>();
   for (const { name, mend } of cases) {
     const step = mend.kind === 'none' ? `decide on ${name}: ${mend.why}` : formatFixStep(mend);

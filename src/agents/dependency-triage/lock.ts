@@ -1,7 +1,7 @@
 import * as z from 'zod';
 
 /** One installed package. */
-export interface Installed {
+export interface InstalledPackage {
   readonly name: string;
   readonly version: string;
   /** Install path, such as `node_modules/a/node_modules/b`. Empty for the project itself. */
@@ -12,16 +12,16 @@ export interface Installed {
 }
 
 /** The installed packages according to an npm lock file. */
-export interface Lock {
-  readonly packages: readonly Installed[];
+export interface Lockfile {
+  readonly packages: readonly InstalledPackage[];
   /** The project's direct dependencies, or `null` if the lock file does not list them (version 1). */
   readonly root: Readonly<Record<string, string>> | null;
 }
 
-const Needs = z.record(z.string(), z.string()).default({});
+const DependenciesSchema = z.record(z.string(), z.string()).default({});
 
 /** Format of `package-lock.json` and `npm-shrinkwrap.json` since npm 7. */
-const Newer = z.object({
+const LockfileV2Schema = z.object({
   lockfileVersion: z.number(),
   packages: z.record(
     z.string(),
@@ -31,10 +31,10 @@ const Newer = z.object({
       link: z.boolean().default(false),
       dev: z.boolean().default(false),
       devOptional: z.boolean().default(false),
-      dependencies: Needs,
-      devDependencies: Needs,
-      optionalDependencies: Needs,
-      peerDependencies: Needs,
+      dependencies: DependenciesSchema,
+      devDependencies: DependenciesSchema,
+      optionalDependencies: DependenciesSchema,
+      peerDependencies: DependenciesSchema,
     }),
   ),
 });
@@ -56,24 +56,24 @@ const OlderPackage: z.ZodType<OlderPackage> = z.lazy(() =>
 );
 
 /** Lock file format of npm 5 and 6. */
-const Older = z.object({ lockfileVersion: z.literal(1), dependencies: z.record(z.string(), OlderPackage).default({}) });
+const LockfileV1Schema = z.object({ lockfileVersion: z.literal(1), dependencies: z.record(z.string(), OlderPackage).default({}) });
 
 /** Parses the installed packages from a lock file. Returns `null` if it is not an npm lock file. */
-export function readLock(json: unknown): Lock | null {
-  const newer = Newer.safeParse(json);
-  if (newer.success) return ofNewer(newer.data.packages);
-  const older = Older.safeParse(json);
-  return older.success ? { packages: ofOlder(older.data.dependencies, ''), root: null } : null;
+export function readLockfile(json: unknown): Lockfile | null {
+  const newer = LockfileV2Schema.safeParse(json);
+  if (newer.success) return parseV2Packages(newer.data.packages);
+  const older = LockfileV1Schema.safeParse(json);
+  return older.success ? { packages: parseV1Packages(older.data.dependencies, ''), root: null } : null;
 }
 
-function ofNewer(packages: z.infer<typeof Newer>['packages']): Lock {
+function parseV2Packages(packages: z.infer<typeof LockfileV2Schema>['packages']): Lockfile {
   const { '': root, ...others } = packages;
   return {
     packages: Object.entries(others).flatMap(([path, one]) =>
       one.link
         ? []
         : {
-            ...{ name: one.name ?? nameAt(path), version: one.version ?? '', path, isDev: one.dev || one.devOptional },
+            ...{ name: one.name ?? getPackageName(path), version: one.version ?? '', path, isDev: one.dev || one.devOptional },
             needs: { ...one.peerDependencies, ...one.optionalDependencies, ...one.dependencies },
           },
     ),
@@ -81,22 +81,22 @@ function ofNewer(packages: z.infer<typeof Newer>['packages']): Lock {
   };
 }
 
-const nameAt = (path: string): string => path.slice(path.lastIndexOf('node_modules/') + 'node_modules/'.length);
+const getPackageName = (path: string): string => path.slice(path.lastIndexOf('node_modules/') + 'node_modules/'.length);
 
-const ofOlder = (packages: Readonly<Record<string, OlderPackage>>, within: string): readonly Installed[] =>
+const parseV1Packages = (packages: Readonly<Record<string, OlderPackage>>, within: string): readonly InstalledPackage[] =>
   Object.entries(packages).flatMap(([name, { version, dev, requires, dependencies = {} }]) => {
     const path = `${within}node_modules/${name}`;
     const needs = typeof requires === 'object' ? requires : {};
-    return [{ name, version, path, isDev: dev, needs }, ...ofOlder(dependencies, `${path}/`)];
+    return [{ name, version, path, isDev: dev, needs }, ...parseV1Packages(dependencies, `${path}/`)];
   });
 
 /**
  * Returns the shortest dependency path from a direct dependency to the package. Returns an empty list if nothing
  * depends on it.
  */
-export function chainTo({ packages, root }: Lock, wanted: Installed): readonly Installed[] {
+export function findDependencyPath({ packages, root }: Lockfile, wanted: InstalledPackage): readonly InstalledPackage[] {
   const byPath = new Map(packages.map((one) => [one.path, one]));
-  const seen = new Set<Installed>();
+  const seen = new Set<InstalledPackage>();
   const needed = new Set(packages.flatMap(({ needs }) => Object.keys(needs)));
   const direct = packages.filter(({ name, path }) => {
     // Workspaces count as part of the project.
@@ -112,7 +112,7 @@ export function chainTo({ packages, root }: Lock, wanted: Installed): readonly I
       if (!last || seen.has(last)) return [];
       seen.add(last);
       return Object.keys(last.needs).flatMap((name) => {
-        const next = neededBy(byPath, last.path, name);
+        const next = resolveDependency(byPath, last.path, name);
         return next && !seen.has(next) ? [[...way, next]] : [];
       });
     });
@@ -121,15 +121,15 @@ export function chainTo({ packages, root }: Lock, wanted: Installed): readonly I
 }
 
 /** Returns the packages whose dependency on this name resolves to `wanted`. */
-export function listDependents({ packages }: Lock, wanted: Installed): readonly Installed[] {
+export function listDependents({ packages }: Lockfile, wanted: InstalledPackage): readonly InstalledPackage[] {
   const byPath = new Map(packages.map((one) => [one.path, one]));
   return packages.filter(
-    ({ needs, path }) => Object.hasOwn(needs, wanted.name) && neededBy(byPath, path, wanted.name) === wanted,
+    ({ needs, path }) => Object.hasOwn(needs, wanted.name) && resolveDependency(byPath, path, wanted.name) === wanted,
   );
 }
 
 /** Resolves a package as Node does, searching the given folder first and then its ancestors. */
-function neededBy(byPath: ReadonlyMap<string, Installed>, from: string, name: string): Installed | undefined {
+function resolveDependency(byPath: ReadonlyMap<string, InstalledPackage>, from: string, name: string): InstalledPackage | undefined {
   const parts = from.split('/');
   for (let length = parts.length; length >= 0; length -= 1) {
     const found = byPath.get([...parts.slice(0, length), 'node_modules', name].join('/'));

@@ -1,6 +1,6 @@
 import semver from 'semver';
-import type { Advice, Advisory } from './advisory.js';
-import type { Installed } from './lock.js';
+import type { SuggestedFix, Advisory } from './advisory.js';
+import type { InstalledPackage } from './lock.js';
 
 /** The fix for a package's vulnerabilities. */
 export type PackageFix =
@@ -9,7 +9,7 @@ export type PackageFix =
   | { readonly kind: 'none'; readonly why: string };
 
 /** A package and its known vulnerabilities. */
-export interface Ill {
+export interface VulnerablePackage {
   readonly name: string;
   readonly ecosystem: string;
   readonly version: string | null;
@@ -17,13 +17,13 @@ export interface Ill {
 }
 
 /** The dependents that constrain a package's version. */
-export interface Holders {
+export interface Dependents {
   /** Dependency path from a direct dependency down to the package. */
   readonly chain: readonly string[];
   /** Constraints from the lock file, or `null` if there is no lock file. */
   readonly lock: {
     /** Other packages that depend on this one. */
-    readonly users: readonly Installed[];
+    readonly users: readonly InstalledPackage[];
     /**
      * The range that the project itself requires. `null` if the package is not a direct dependency, or the lock file
      * does not say.
@@ -33,11 +33,11 @@ export interface Holders {
 }
 
 /** Chooses a fix from the fixed versions and the ranges that dependents allow. Falls back to npm's suggestion. */
-export function choosePackageFix(ill: Ill, { chain, lock }: Holders): PackageFix {
+export function choosePackageFix(ill: VulnerablePackage, { chain, lock }: Dependents): PackageFix {
   const { name, ecosystem, version } = ill;
   const advised = ill.advisories.flatMap(({ advice }) => advice ?? []);
-  const fixed = leastFixed(ill);
-  if (fixed === null || (!lock && advised.length > 0)) return byAdvice(name, advised);
+  const fixed = findLowestFixedVersion(ill);
+  if (fixed === null || (!lock && advised.length > 0)) return fixFromSuggestion(name, advised);
   const update = { kind: 'update', to: `${name} ${fixed}`, isBreaking: isBreaking(version, fixed) } as const;
   if (ecosystem !== 'npm' || !lock) {
     const [first = name] = chain;
@@ -46,14 +46,14 @@ export function choosePackageFix(ill: Ill, { chain, lock }: Holders): PackageFix
       step: chain.length > 1 ? `update ${first} until it brings ${update.to}` : `update to ${update.to}`,
     };
   }
-  const holding = lock.users.filter(({ needs }) => !allows(needs[name] ?? '*', fixed));
+  const holding = lock.users.filter(({ needs }) => !isAllowedByRange(needs[name] ?? '*', fixed));
   if (holding.length > 0)
-    return advised.some(({ kind }) => kind !== 'none') ? byAdvice(name, advised) : heldBy(holding, update.to);
-  if (lock.own === null || allows(lock.own, fixed)) return { ...update, isBreaking: false, step: npm('update', name) };
-  return { ...update, step: npm('install', `${name}@${fixed}`) };
+    return advised.some(({ kind }) => kind !== 'none') ? fixFromSuggestion(name, advised) : blockedByDependents(holding, update.to);
+  if (lock.own === null || isAllowedByRange(lock.own, fixed)) return { ...update, isBreaking: false, step: formatNpmCommand('update', name) };
+  return { ...update, step: formatNpmCommand('install', `${name}@${fixed}`) };
 }
 
-const heldBy = (holding: readonly Installed[], to: string): PackageFix => ({
+const blockedByDependents = (holding: readonly InstalledPackage[], to: string): PackageFix => ({
   kind: 'none',
   why: `${holding.map(({ name }) => name).join(', ')} does not allow ${to}, which mends it: update that, or set \`overrides\``,
 });
@@ -62,39 +62,39 @@ const heldBy = (holding: readonly Installed[], to: string): PackageFix => ({
  * Returns the lowest version that fixes all of the package's vulnerabilities, or `null` if any of them has no reported
  * fix.
  */
-function leastFixed({ version, advisories }: Ill): string | null {
+function findLowestFixedVersion({ version, advisories }: VulnerablePackage): string | null {
   const needed = advisories.map(({ fixed }) => {
-    const newer = fixed.filter((one) => version === null || compare(one, version) > 0);
-    return newer.sort(compare)[0];
+    const newer = fixed.filter((one) => version === null || compareVersions(one, version) > 0);
+    return newer.sort(compareVersions)[0];
   });
-  return needed.includes(undefined) ? null : ((needed as string[]).sort(compare).at(-1) ?? null);
+  return needed.includes(undefined) ? null : ((needed as string[]).sort(compareVersions).at(-1) ?? null);
 }
 
 /** Compares two versions. Versions from other ecosystems are compared as semver where possible. */
-function compare(a: string, b: string): number {
+function compareVersions(a: string, b: string): number {
   const [left, right] = [semver.parse(a) ?? semver.coerce(a), semver.parse(b) ?? semver.coerce(b)];
   return left && right ? semver.compare(left, right) : a.localeCompare(b, 'en', { numeric: true });
 }
 
-function byAdvice(name: string, advised: readonly Advice[]): PackageFix {
+function fixFromSuggestion(name: string, advised: readonly SuggestedFix[]): PackageFix {
   if (advised.length === 0 || advised.some(({ kind }) => kind === 'none'))
     return { kind: 'none', why: 'no version mends it yet: replace it, or say why it does no harm here' };
   const installs = advised.flatMap((advice) => (advice.kind === 'install' ? [advice] : []));
   const worst = installs.find((one) => one.isBreaking) ?? installs[0];
-  if (!worst) return { kind: 'update', to: `a newer ${name}`, isBreaking: false, step: npm('update', name) };
-  return { kind: 'update', to: worst.what, isBreaking: worst.isBreaking, step: npm('install', worst.what) };
+  if (!worst) return { kind: 'update', to: `a newer ${name}`, isBreaking: false, step: formatNpmCommand('update', name) };
+  return { kind: 'update', to: worst.what, isBreaking: worst.isBreaking, step: formatNpmCommand('install', worst.what) };
 }
 
 /**
  * Formats an npm command that is safe to copy. If a report supplies anything other than a package name and version,
  * returns a description instead.
  */
-const npm = (verb: 'update' | 'install', what: string): string =>
+const formatNpmCommand = (verb: 'update' | 'install', what: string): string =>
   /^(?:@[\w.~-]+\/)?[\w.~-]+(?:@[\w.+-]+)?$/.test(what)
     ? `npm ${verb} ${what}`
     : `${verb} the package ${JSON.stringify(what)}`;
 
-const allows = (range: string, version: string): boolean => semver.satisfies(version, range.replace(/^npm:.*@/, ''));
+const isAllowedByRange = (range: string, version: string): boolean => semver.satisfies(version, range.replace(/^npm:.*@/, ''));
 
 /** Checks whether an upgrade may be breaking. Before 1.0, a minor version change also counts. */
 function isBreaking(from: string | null, to: string): boolean {

@@ -1,6 +1,6 @@
 import * as z from 'zod';
-import { oneLine } from '../../domain/text/plain-text.js';
-import { type Advice, type Advisory, nameIn, parseSeverity } from './advisory.js';
+import { toOneLine } from '../../domain/text/plain-text.js';
+import { type SuggestedFix, type Advisory, extractAdvisoryId, parseSeverity } from './advisory.js';
 
 const Text = z
   .string()
@@ -17,7 +17,7 @@ const Via = z.object({
 });
 
 /** Output of `npm audit --json` since npm 7. */
-const Report2 = z.object({
+const AuditReportV2Schema = z.object({
   auditReportVersion: z.literal([2, '2']),
   vulnerabilities: z.record(
     z.string(),
@@ -37,7 +37,7 @@ const Report2 = z.object({
 });
 
 /** Audit output of npm 6 and pnpm. */
-const Report1 = z.object({
+const AuditReportV1Schema = z.object({
   actions: z
     .array(
       z.object({
@@ -75,24 +75,24 @@ const Failure = z.object({
  * npm audit output.
  */
 export function readNpmAudit(json: unknown): readonly Advisory[] | { readonly gap: string } | null {
-  const newer = Report2.safeParse(json);
-  if (newer.success) return Object.values(newer.data.vulnerabilities).flatMap(ofNewer);
-  const older = Report1.safeParse(json);
-  if (older.success) return Object.values(older.data.advisories).map((one) => ofOlder(one, older.data.actions));
+  const newer = AuditReportV2Schema.safeParse(json);
+  if (newer.success) return Object.values(newer.data.vulnerabilities).flatMap(parseV2Vulnerability);
+  const older = AuditReportV1Schema.safeParse(json);
+  if (older.success) return Object.values(older.data.advisories).map((one) => parseV1Advisory(one, older.data.actions));
   const failure = Failure.safeParse(json);
-  return failure.success ? { gap: `npm made no report: ${whyFailed(failure.data)}` } : null;
+  return failure.success ? { gap: `npm made no report: ${describeFailure(failure.data)}` } : null;
 }
 
-const whyFailed = ({ error, message }: z.infer<typeof Failure>): string =>
-  oneLine([error.code, error.summary || message].filter(Boolean).join(' ') || 'it does not say why', 200);
+const describeFailure = ({ error, message }: z.infer<typeof Failure>): string =>
+  toOneLine([error.code, error.summary || message].filter(Boolean).join(' ') || 'it does not say why', 200);
 
-function ofNewer({ via, fixAvailable }: z.infer<typeof Report2>['vulnerabilities'][string]): Advisory[] {
+function parseV2Vulnerability({ via, fixAvailable }: z.infer<typeof AuditReportV2Schema>['vulnerabilities'][string]): Advisory[] {
   return via.flatMap((one) => {
     if (typeof one === 'string') return [];
     return {
       ...{
-        id: nameIn(one.url) ?? `${one.source ?? one.url}`,
-        title: oneLine(one.title, 160),
+        id: extractAdvisoryId(one.url) ?? `${one.source ?? one.url}`,
+        title: toOneLine(one.title, 160),
         severity: parseSeverity(one.severity),
       },
       ...{
@@ -109,28 +109,28 @@ function ofNewer({ via, fixAvailable }: z.infer<typeof Report2>['vulnerabilities
   });
 }
 
-function parseV2Fix(fix: z.infer<typeof Report2>['vulnerabilities'][string]['fixAvailable']): Advice {
+function parseV2Fix(fix: z.infer<typeof AuditReportV2Schema>['vulnerabilities'][string]['fixAvailable']): SuggestedFix {
   if (typeof fix === 'boolean') return { kind: fix ? 'update' : 'none' };
   return { kind: 'install', what: `${fix.name}@${fix.version}`, isBreaking: fix.isSemVerMajor };
 }
 
-type Older = z.infer<typeof Report1>;
+type AuditReportV1 = z.infer<typeof AuditReportV1Schema>;
 
-function ofOlder(one: Older['advisories'][string], actions: Older['actions']): Advisory {
+function parseV1Advisory(one: AuditReportV1['advisories'][string], actions: AuditReportV1['actions']): Advisory {
   const action = actions.find(({ resolves }) => resolves.some(({ id }) => `${id}` === `${one.id}`));
   const path = one.findings[0]?.paths[0]?.split('>');
   return {
-    ...{ id: nameIn(one.url) ?? `${one.id}`, title: oneLine(one.title, 160), severity: parseSeverity(one.severity) },
+    ...{ id: extractAdvisoryId(one.url) ?? `${one.id}`, title: toOneLine(one.title, 160), severity: parseSeverity(one.severity) },
     ...{ package: one.module_name, ecosystem: 'npm', versions: one.findings.map(({ version }) => version) },
     ...{ vulnerable: one.vulnerable_versions, fixed: listLowerBounds(one.patched_versions) },
     isDev: action?.resolves.every(({ id, dev }) => `${id}` !== `${one.id}` || dev) ?? null,
     // pnpm starts each path with the project itself.
     chain: path?.filter((part) => part !== '.') ?? null,
-    advice: action ? olderAdvice(action) : null,
+    advice: action ? parseV1Fix(action) : null,
   };
 }
 
-function olderAdvice({ action, module, target, isMajor }: Older['actions'][number]): Advice {
+function parseV1Fix({ action, module, target, isMajor }: AuditReportV1['actions'][number]): SuggestedFix {
   if (action === 'install' && target) return { kind: 'install', what: `${module}@${target}`, isBreaking: isMajor };
   return { kind: action === 'update' ? 'update' : 'none' };
 }

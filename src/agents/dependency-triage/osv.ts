@@ -1,6 +1,6 @@
 import * as z from 'zod';
-import { oneLine } from '../../domain/text/plain-text.js';
-import { type Advisory, nameIn, type Severity, parseSeverity, severityOfScore } from './advisory.js';
+import { toOneLine } from '../../domain/text/plain-text.js';
+import { type Advisory, extractAdvisoryId, type Severity, parseSeverity, severityFromScore } from './advisory.js';
 
 const Event = z.object({
   introduced: z.string().optional(),
@@ -15,7 +15,7 @@ const Affected = z.object({
 });
 
 /** One OSV record, as published by osv.dev and GitHub's advisory database. */
-const Record = z.object({
+const OsvRecordSchema = z.object({
   id: z.string(),
   withdrawn: z.string().nullish(),
   aliases: z.array(z.string()).nullish(),
@@ -24,7 +24,7 @@ const Record = z.object({
   affected: z.array(Affected).default([]),
   database_specific: z.object({ severity: z.string().nullish() }).nullish(),
 });
-type OsvRecord = z.infer<typeof Record>;
+type OsvRecord = z.infer<typeof OsvRecordSchema>;
 
 /** Output of `osv-scanner --format json`. */
 const Scan = z.object({
@@ -35,7 +35,7 @@ const Scan = z.object({
           z.object({
             package: z.object({ name: z.string(), version: z.string().default(''), ecosystem: z.string().default('') }),
             dependency_groups: z.array(z.string()).nullish(),
-            vulnerabilities: z.array(Record).default([]),
+            vulnerabilities: z.array(OsvRecordSchema).default([]),
             groups: z.array(z.object({ ids: z.array(z.string()), max_severity: z.string().nullish() })).nullish(),
           }),
         ),
@@ -45,10 +45,10 @@ const Scan = z.object({
     .nullable(),
 });
 
-const Records = z.union([
-  z.object({ vulns: z.array(Record) }).transform(({ vulns }) => vulns),
-  z.array(Record).min(1),
-  Record.extend({ affected: z.array(Affected).min(1) }).transform((one) => [one]),
+const OsvRecordListSchema = z.union([
+  z.object({ vulns: z.array(OsvRecordSchema) }).transform(({ vulns }) => vulns),
+  z.array(OsvRecordSchema).min(1),
+  OsvRecordSchema.extend({ affected: z.array(Affected).min(1) }).transform((one) => [one]),
 ]);
 
 /**
@@ -57,54 +57,54 @@ const Records = z.union([
  */
 export function readOsv(json: unknown): readonly Advisory[] | null {
   const scan = Scan.safeParse(json);
-  if (scan.success) return (scan.data.results ?? []).flatMap(({ packages }) => packages.flatMap(ofPackage));
-  const records = Records.safeParse(json);
-  return records.success ? records.data.flatMap(ofRecord) : null;
+  if (scan.success) return (scan.data.results ?? []).flatMap(({ packages }) => packages.flatMap(parseScannedPackage));
+  const records = OsvRecordListSchema.safeParse(json);
+  return records.success ? records.data.flatMap(parseRecord) : null;
 }
 
-type Scanned = NonNullable<z.infer<typeof Scan>['results']>[number]['packages'][number];
+type ScannedPackage = NonNullable<z.infer<typeof Scan>['results']>[number]['packages'][number];
 
-function ofPackage({
+function parseScannedPackage({
   package: found,
   dependency_groups: groups,
   vulnerabilities,
   groups: scored,
-}: Scanned): Advisory[] {
-  return vulnerabilities.filter(isHeld).map((record) => {
+}: ScannedPackage): Advisory[] {
+  return vulnerabilities.filter(isActive).map((record) => {
     const score = Number(scored?.find(({ ids }) => ids.includes(record.id))?.max_severity || Number.NaN);
     const affected = record.affected.filter((one) => one.package?.name === found.name);
     return {
-      ...describe(record, affected, Number.isNaN(score) ? null : severityOfScore(score)),
+      ...buildAdvisoryFields(record, affected, Number.isNaN(score) ? null : severityFromScore(score)),
       ...{ package: found.name, ecosystem: found.ecosystem, versions: found.version === '' ? [] : [found.version] },
       isDev: groups ? groups.length > 0 && groups.every((group) => /^(?:dev|test)/i.test(group)) : null,
     };
   });
 }
 
-const ofRecord = (record: OsvRecord): Advisory[] =>
-  isHeld(record)
+const parseRecord = (record: OsvRecord): Advisory[] =>
+  isActive(record)
     ? record.affected.flatMap((one) =>
         one.package
           ? {
-              ...describe(record, [one], null),
+              ...buildAdvisoryFields(record, [one], null),
               ...{ package: one.package.name, ecosystem: one.package.ecosystem, versions: [], isDev: null },
             }
           : [],
       )
     : [];
 
-const isHeld = ({ withdrawn }: OsvRecord): boolean => !withdrawn;
+const isActive = ({ withdrawn }: OsvRecord): boolean => !withdrawn;
 
 type Affected = z.infer<typeof Affected>;
 
-function describe(record: OsvRecord, affected: readonly Affected[], scored: Severity | null) {
+function buildAdvisoryFields(record: OsvRecord, affected: readonly Affected[], scored: Severity | null) {
   const events = affected.flatMap(({ ranges }) =>
     ranges.filter(({ type }) => type !== 'GIT').flatMap((range) => range.events),
   );
   const title = record.summary || record.details?.split('\n')[0] || record.id;
   return {
-    id: nameIn(record.id, ...(record.aliases ?? [])) ?? record.id,
-    title: oneLine(title, 160),
+    id: extractAdvisoryId(record.id, ...(record.aliases ?? [])) ?? record.id,
+    title: toOneLine(title, 160),
     severity: scored ?? parseSeverity(record.database_specific?.severity),
     vulnerable: toNpmRange(affected),
     fixed: events.flatMap(({ fixed }) => fixed ?? []),

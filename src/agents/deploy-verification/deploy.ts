@@ -1,13 +1,13 @@
 import { parse } from 'yaml';
 import * as z from 'zod';
-import type { Deployed } from '../../domain/agents/deploy-rule.js';
+import type { DeployScope } from '../../domain/agents/deploy-rule.js';
 import type { Objective } from '../../domain/agents/objective.js';
-import { oneLine } from '../../domain/text/plain-text.js';
-import type { Material } from '../material.js';
+import { toOneLine } from '../../domain/text/plain-text.js';
+import type { InputFile } from '../material.js';
 import { parseTimestamp } from '../series/dates.js';
 
 /** A deploy and the objectives that must be met after it. */
-export interface Deploy extends Deployed {
+export interface Deploy extends DeployScope {
   /** Time of the deploy, in epoch milliseconds. */
   readonly at: number;
   readonly revision: string;
@@ -18,7 +18,7 @@ export interface Deploy extends Deployed {
   readonly objectives: readonly Objective[];
 }
 
-const Name = z.union([z.string(), z.number()]).transform((name) => oneLine(`${name}`, 80));
+const Name = z.union([z.string(), z.number()]).transform((name) => toOneLine(`${name}`, 80));
 
 /** Coerced from a string, because YAML is parsed as text to keep `revision: 1.20` from becoming a number. */
 const Bound = z.coerce.number().optional();
@@ -32,7 +32,7 @@ const Objectives = z.array(
 );
 
 /** A deploy description in YAML or JSON, written by hand or by a pipeline. */
-const Written = z.object({
+const DeployFileSchema = z.object({
   at: z
     .string()
     .transform(parseTimestamp)
@@ -45,7 +45,7 @@ const Written = z.object({
 });
 
 /** GitHub's `deployment_status` webhook. */
-const Status = z.object({
+const DeploymentStatusSchema = z.object({
   deployment_status: z.object({ state: z.string(), created_at: z.string() }),
   deployment: z.object({ sha: z.string(), environment: z.string().optional() }),
   repository: z.object({ full_name: z.string() }).optional(),
@@ -55,11 +55,11 @@ const Status = z.object({
  * Returns the parsed JSON or YAML of a file that may describe a deploy or objectives. Returns `undefined` for any other
  * file.
  */
-export const writtenIn = ({ text }: Pick<Material, 'text'>, json: unknown): unknown => json ?? tryParseYaml(text);
+export const parseJsonOrYaml = ({ text }: Pick<InputFile, 'text'>, json: unknown): unknown => json ?? tryParseYaml(text);
 
 /** Parses a deploy. Returns `null` if the input does not describe one. */
 export function readDeploy(written: unknown): Deploy | null {
-  const status = Status.safeParse(written);
+  const status = DeploymentStatusSchema.safeParse(written);
   if (status.success) {
     const { deployment_status: told, deployment, repository } = status.data;
     return {
@@ -68,7 +68,7 @@ export function readDeploy(written: unknown): Deploy | null {
       hasFailed: ['failure', 'error'].includes(told.state),
     };
   }
-  const { data } = Written.safeParse(written);
+  const { data } = DeployFileSchema.safeParse(written);
   return data ? { ...data, previous: data.previous ?? null, hasFailed: false } : null;
 }
 
@@ -80,9 +80,9 @@ export const readObjectives = (written: unknown): readonly Objective[] | null =>
  * Returns the validation error for input that was meant to describe a deploy. Returns `null` if it is valid or was not
  * meant to describe one.
  */
-export function whyNoDeploy(written: unknown): string | null {
+export function getDeployValidationError(written: unknown): string | null {
   if (!z.object({ revision: z.unknown() }).safeParse(written).data?.revision) return null;
-  const [issue] = Written.safeParse(written).error?.issues ?? [];
+  const [issue] = DeployFileSchema.safeParse(written).error?.issues ?? [];
   return issue ? `\`${issue.path.join('.')}\` ${issue.message}` : null;
 }
 

@@ -2,16 +2,16 @@ import type { AgentReport, Finding } from '../../domain/agents/agent-report.js';
 import type { Objective } from '../../domain/agents/objective.js';
 import { BAD_DEPLOY } from '../../domain/diagnosis/cause.js';
 import { parseJsonOrUndefined } from '../../domain/text/json.js';
-import type { Material } from '../material.js';
-import { readPrometheus } from '../series/prometheus.js';
+import type { InputFile } from '../material.js';
+import { parsePrometheusSeries } from '../series/prometheus.js';
 import type { Series } from '../series/series.js';
-import { readTable } from '../series/table.js';
-import { type Deploy, readDeploy, readObjectives, whyNoDeploy, writtenIn } from './deploy.js';
+import { parseSeriesTable } from '../series/table.js';
+import { type Deploy, readDeploy, readObjectives, getDeployValidationError, parseJsonOrYaml } from './deploy.js';
 import { type SeriesVerdict, evaluateSeries } from './judge.js';
-import { type ReadMeasured, readMeasured } from './measured.js';
+import { type ParsedMeasurement, parseMeasurement } from './measured.js';
 
 /** Decides whether to keep or roll back a deploy, based on metrics from before and after it. */
-export function examineDeploy(material: readonly Material[]): AgentReport {
+export function examineDeploy(material: readonly InputFile[]): AgentReport {
   const { deploy, objectives, series, measured, gaps } = readAll(material);
   if (!deploy) return inconclusiveReport('no file says when the deploy was', gaps);
   const judged = [
@@ -22,16 +22,16 @@ export function examineDeploy(material: readonly Material[]): AgentReport {
   return {
     ...{ verdict, gaps, summary: `${verdict}: ${buildSummary(deploy, judged)}` },
     needs: verdict === 'keep' ? 'nobody' : 'person',
-    findings: [...judged].sort((a, b) => ORDER.indexOf(a.says) - ORDER.indexOf(b.says)).map(buildFinding),
+    findings: [...judged].sort((a, b) => VERDICT_ORDER.indexOf(a.says) - VERDICT_ORDER.indexOf(b.says)).map(buildFinding),
     plan: buildPlan(verdict, deploy),
     ...(verdict === 'roll back' && {
-      remedy: { step: 0, cause: { class: BAD_DEPLOY, target: short(deploy.revision) } },
+      remedy: { step: 0, cause: { class: BAD_DEPLOY, target: shortRevision(deploy.revision) } },
     }),
   };
 }
 
 /** Evaluates a measured objective. An objective that could not be measured counts as unknown, not healthy. */
-function evaluateMeasurement({ objective, series, gap, seenAt }: ReadMeasured, deploy: Deploy): readonly SeriesVerdict[] {
+function evaluateMeasurement({ objective, series, gap, seenAt }: ParsedMeasurement, deploy: Deploy): readonly SeriesVerdict[] {
   const told: readonly SeriesVerdict[] =
     gap === undefined
       ? series.map((one) => evaluateSeries(one, { ...deploy, objectives: [objective] }))
@@ -39,18 +39,18 @@ function evaluateMeasurement({ objective, series, gap, seenAt }: ReadMeasured, d
   return told.map((one) => ({ ...one, ...(seenAt && { seenAt }) }));
 }
 
-const ORDER: readonly SeriesVerdict['says'][] = ['worse', 'unknown', 'well'];
+const VERDICT_ORDER: readonly SeriesVerdict['says'][] = ['worse', 'unknown', 'well'];
 
-interface Read {
+interface ParsedInputs {
   readonly deploy: Deploy | null;
   readonly objectives: readonly Objective[];
   readonly series: readonly Series[];
-  readonly measured: readonly ReadMeasured[];
+  readonly measured: readonly ParsedMeasurement[];
   readonly gaps: readonly string[];
 }
 
-function readAll(material: readonly Material[]): Read {
-  const read = material.map(readOne);
+function readAll(material: readonly InputFile[]): ParsedInputs {
+  const read = material.map(parseInput);
   return {
     deploy: read.find(({ deploy }) => deploy)?.deploy ?? null,
     objectives: read.flatMap(({ objectives }) => objectives),
@@ -60,21 +60,21 @@ function readAll(material: readonly Material[]): Read {
   };
 }
 
-function readOne(one: Material): Read {
-  const nothing: Read = { deploy: null, objectives: [], series: [], measured: [], gaps: [] };
+function parseInput(one: InputFile): ParsedInputs {
+  const nothing: ParsedInputs = { deploy: null, objectives: [], series: [], measured: [], gaps: [] };
   const json = parseJsonOrUndefined(one.text);
-  const written = writtenIn(one, json);
+  const written = parseJsonOrYaml(one, json);
   const deploy = readDeploy(written);
   if (deploy) return { ...nothing, deploy };
-  const wrong = whyNoDeploy(written);
+  const wrong = getDeployValidationError(written);
   if (wrong) return { ...nothing, gaps: [`${one.name}: ${wrong}`] };
   const objectives = readObjectives(written);
   if (objectives) return { ...nothing, objectives };
-  const measured = readMeasured(json);
+  const measured = parseMeasurement(json);
   if (measured) return { ...nothing, measured: [measured] };
-  const series = readPrometheus(json);
+  const series = parsePrometheusSeries(json);
   if (series) return { ...nothing, series };
-  const table = readTable(one.text);
+  const table = parseSeriesTable(one.text);
   if (table && 'series' in table) return { ...nothing, series: table.series };
   const why = table?.gap ?? 'neither a deploy, nor objectives, nor a range of Prometheus or a table with times';
   return { ...nothing, gaps: [`${one.name}: ${why}`] };
@@ -101,12 +101,12 @@ function buildSummary({ revision, hasFailed }: Deploy, judged: readonly SeriesVe
 }
 
 /** Abbreviates a commit hash to 12 characters, the form in which services report their revision. */
-const short = (revision: string): string => (/^[0-9a-f]{12,}$/.test(revision) ? revision.slice(0, 12) : revision);
+const shortRevision = (revision: string): string => (/^[0-9a-f]{12,}$/.test(revision) ? revision.slice(0, 12) : revision);
 
-const KINDS = { worse: 'worse', unknown: 'unclear', well: 'well' } as const;
+const FINDING_KINDS = { worse: 'worse', unknown: 'unclear', well: 'well' } as const;
 
 const buildFinding = ({ series, says, because, seenAt }: SeriesVerdict): Finding => ({
-  kind: KINDS[says],
+  kind: FINDING_KINDS[says],
   about: series,
   because: [because, ...(seenAt ? [`see ${seenAt}`] : [])],
 });

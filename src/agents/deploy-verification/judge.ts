@@ -13,54 +13,54 @@ export interface SeriesVerdict {
 }
 
 /** Maximum length of the comparison window, which is the same before and after the deploy. */
-const LONGEST_MS = 60 * 60_000;
+const MAX_WINDOW_MS = 60 * 60_000;
 /** Minimum number of data points on each side of the deploy. */
-const LEAST = 8;
+const MIN_POINTS = 8;
 /** Z-score threshold for significance. Chance alone reaches it once in 700 times. */
-const SURE = 3;
+const Z_THRESHOLD = 3;
 /** Minimum relative change in the median. Smaller changes do not affect users, even if they are significant. */
-const SHARE = 0.1;
+const MIN_RELATIVE_CHANGE = 0.1;
 
 /** Name patterns that show which direction is worse, for series that have no objective. */
-const BAD_UP = /err|fail|5xx|latency|duration|seconds|delay|lag|restart|crash|timeout|queue|saturation|retr(?:y|ies)/i;
-const BAD_DOWN = /success|avail|uptime|throughput|ready|healthy|hit/i;
+const HIGHER_IS_WORSE = /err|fail|5xx|latency|duration|seconds|delay|lag|restart|crash|timeout|queue|saturation|retr(?:y|ies)/i;
+const LOWER_IS_WORSE = /success|avail|uptime|throughput|ready|healthy|hit/i;
 
 /** Compares a series before and after a deploy. */
 export function evaluateSeries({ name, points }: Series, { at, objectives }: Deploy): SeriesVerdict {
   const say = (says: SeriesVerdict['says'], because: string): SeriesVerdict => ({ series: name, says, because });
-  const after = points.filter((point) => point.at > at && point.at <= at + LONGEST_MS);
+  const after = points.filter((point) => point.at > at && point.at <= at + MAX_WINDOW_MS);
   const length = Math.max((after.at(-1)?.at ?? at) - at, 0);
   const before = points.filter((point) => point.at <= at && point.at >= at - length);
-  if (before.length < LEAST || after.length < LEAST)
-    return say('unknown', `${before.length} values before and ${after.length} after it; ${LEAST} of each are needed`);
+  if (before.length < MIN_POINTS || after.length < MIN_POINTS)
+    return say('unknown', `${before.length} values before and ${after.length} after it; ${MIN_POINTS} of each are needed`);
   const values = (of: typeof points) => of.map(({ value }) => value);
   const shift = computeShift(values(before), values(after));
   const objective = objectives.find(({ series }) => name.toLowerCase().includes(series.toLowerCase()));
-  if (objective) return say(...byObjective(objective, shift));
-  const bad = BAD_UP.test(name) ? 1 : BAD_DOWN.test(name) ? -1 : 0;
-  if (!isClear(shift)) return say('well', `as before: ${describeShift(shift)}`);
+  if (objective) return say(...evaluateObjective(objective, shift));
+  const bad = HIGHER_IS_WORSE.test(name) ? 1 : LOWER_IS_WORSE.test(name) ? -1 : 0;
+  if (!isSignificant(shift)) return say('well', `as before: ${describeShift(shift)}`);
   if (bad === 0) return say('unknown', `${describeShift(shift)}; give an objective that says which way is worse`);
   if (bad * shift.z < 0) return say('well', `better: ${describeShift(shift)}`);
-  return hadBegun(values(before), bad)
+  return hasRegressedBeforeDeploy(values(before), bad)
     ? say('unknown', `${describeShift(shift)}, but it was getting worse before the deploy`)
     : say('worse', `${describeShift(shift)}, more than chance gives`);
 }
 
-const isClear = ({ before, after, z }: Shift, sure = SURE): boolean =>
-  Math.abs(z) >= sure && Math.abs(after - before) > SHARE * Math.abs(before);
+const isSignificant = ({ before, after, z }: Shift, sure = Z_THRESHOLD): boolean =>
+  Math.abs(z) >= sure && Math.abs(after - before) > MIN_RELATIVE_CHANGE * Math.abs(before);
 
 /**
  * Checks whether the regression began before the deploy, by running the same test on the two halves of the earlier
  * window.
  */
-function hadBegun(before: readonly number[], bad: number): boolean {
+function hasRegressedBeforeDeploy(before: readonly number[], bad: number): boolean {
   const half = Math.floor(before.length / 2);
   const shift = computeShift(before.slice(0, half), before.slice(half));
   // Half as many samples give a smaller z-score, so the threshold is lowered.
-  return isClear(shift, SURE / Math.SQRT2) && bad * shift.z > 0;
+  return isSignificant(shift, Z_THRESHOLD / Math.SQRT2) && bad * shift.z > 0;
 }
 
-function byObjective(objective: Objective, shift: Shift): [SeriesVerdict['says'], string] {
+function evaluateObjective(objective: Objective, shift: Shift): [SeriesVerdict['says'], string] {
   const { below = Infinity, above = -Infinity } = objective;
   const holds = (value: number) => value < below && value > above;
   const bound = Number.isFinite(below) ? `below ${below}` : `above ${above}`;
@@ -69,6 +69,6 @@ function byObjective(objective: Objective, shift: Shift): [SeriesVerdict['says']
   return ['worse', `${describeShift(shift)}; it has to be ${bound}`];
 }
 
-const describeShift = ({ before, after }: Shift): string => `${short(before)} before, ${short(after)} after`;
+const describeShift = ({ before, after }: Shift): string => `${formatValue(before)} before, ${formatValue(after)} after`;
 
-const short = (value: number): string => `${Number(value.toPrecision(3))}`;
+const formatValue = (value: number): string => `${Number(value.toPrecision(3))}`;

@@ -1,24 +1,24 @@
 import * as z from 'zod';
-import type { Measured } from '../../domain/agents/objective.js';
+import type { ObjectiveMeasurement } from '../../domain/agents/objective.js';
 import { parseJsonOrUndefined } from '../../domain/text/json.js';
-import type { Material } from '../material.js';
-import { readPrometheus } from '../series/prometheus.js';
+import type { InputFile } from '../material.js';
+import { parsePrometheusSeries } from '../series/prometheus.js';
 import type { Series } from '../series/series.js';
 
 /** Parsed measurements for one objective. */
-export interface ReadMeasured extends Pick<Measured, 'objective' | 'seenAt'> {
+export interface ParsedMeasurement extends Pick<ObjectiveMeasurement, 'objective' | 'seenAt'> {
   readonly series: readonly Series[];
   /** The reason that there are no series. Omitted if there is data. */
   readonly gap?: string;
 }
 
 /** Wraps a measurement as an input file for an agent. */
-export const asMaterial = (measured: Measured): Material => ({
+export const measurementToMaterial = (measured: ObjectiveMeasurement): InputFile => ({
   name: measured.objective.series,
   text: JSON.stringify({ measured }),
 });
 
-const Written = z.object({
+const MeasurementSchema = z.object({
   measured: z.object({
     objective: z.object({
       series: z.string(),
@@ -43,13 +43,13 @@ const MAX_SERIES = 20;
  *
  * @returns `null` if the JSON is not a measurement.
  */
-export function readMeasured(json: unknown): ReadMeasured | null {
-  const { data } = Written.safeParse(json);
+export function parseMeasurement(json: unknown): ParsedMeasurement | null {
+  const { data } = MeasurementSchema.safeParse(json);
   if (!data) return null;
   const { objective, answer = '', failure, seenAt } = data.measured;
   const of = { objective, ...(seenAt && { seenAt }) };
   if (failure !== undefined) return { ...of, series: [], gap: failure };
-  const series = readPrometheus(parseJsonOrUndefined(answer), objective.series) ?? [];
+  const series = parsePrometheusSeries(parseJsonOrUndefined(answer), objective.series) ?? [];
   if (series.length === 0) return { ...of, series, gap: 'Prometheus has no data for it' };
   if (series.length <= MAX_SERIES) return { ...of, series };
   return {

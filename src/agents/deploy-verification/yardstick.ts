@@ -1,12 +1,12 @@
-import { type DeployRule, ruleFor } from '../../domain/agents/deploy-rule.js';
-import type { Yardstick } from '../../domain/agents/objective.js';
+import { type DeployRule, findDeployRule } from '../../domain/agents/deploy-rule.js';
+import type { DeployCriteria } from '../../domain/agents/objective.js';
 import { instant } from '../../domain/ids.js';
 import { parseJsonOrUndefined } from '../../domain/text/json.js';
-import type { Material } from '../material.js';
-import { readDeploy, readObjectives, writtenIn } from './deploy.js';
+import type { InputFile } from '../material.js';
+import { readDeploy, readObjectives, parseJsonOrYaml } from './deploy.js';
 
 /** Measurement window used when the input files define the objectives. */
-const USUAL_MS = 30 * 60_000;
+const DEFAULT_WINDOW_MS = 30 * 60_000;
 /** Maximum wait for measurements, in case the deploy is dated in the future or a clock is wrong. */
 const MAX_WAIT_MS = 60 * 60_000;
 
@@ -18,15 +18,15 @@ const MAX_WAIT_MS = 60 * 60_000;
  *   measurements.
  */
 export function getDeployCriteria(
-  material: readonly Material[],
+  material: readonly InputFile[],
   { rules, now }: { readonly rules: readonly DeployRule[]; readonly now: number },
-): Yardstick | null {
-  const files = material.map((one) => writtenIn(one, parseJsonOrUndefined(one.text)));
+): DeployCriteria | null {
+  const files = material.map((one) => parseJsonOrYaml(one, parseJsonOrUndefined(one.text)));
   const deploy = files.map(readDeploy).find((found) => found !== null);
   const given = files.flatMap((one) => readObjectives(one) ?? []);
   const isMeasured = files.some((one) => readDeploy(one) === null && readObjectives(one) === null);
   if (!deploy || deploy.hasFailed || isMeasured) return null;
-  const rule = given.length > 0 ? { objectives: given, afterMs: USUAL_MS } : ruleFor(deploy, rules);
+  const rule = given.length > 0 ? { objectives: given, afterMs: DEFAULT_WINDOW_MS } : findDeployRule(deploy, rules);
   if (!rule) return null;
   const { afterMs, objectives, subject } = rule as DeployRule;
   return {

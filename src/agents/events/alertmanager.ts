@@ -1,14 +1,14 @@
 import { createHash } from 'node:crypto';
 import * as z from 'zod';
-import { canonical } from '../../domain/canonical.js';
+import { toCanonicalJson } from '../../domain/canonical.js';
 import type { Alert } from '../../domain/dispatch/alert.js';
 import type { Event } from '../../domain/dispatch/event.js';
 import { isOwnAlert, OWN_ALERT_REASON } from '../../domain/dispatch/own-notification.js';
 import { instant } from '../../domain/ids.js';
-import { type Known, withoutSecrets } from '../../domain/text/clean.js';
+import { type KnownSecrets, maskSecrets } from '../../domain/text/clean.js';
 import { parseJsonOrUndefined } from '../../domain/text/json.js';
-import { oneLine } from '../../domain/text/plain-text.js';
-import type { Seen } from './seen.js';
+import { toOneLine } from '../../domain/text/plain-text.js';
+import type { ParsedEvent } from './seen.js';
 
 const Labels = z.record(z.string(), z.string());
 const time = z.iso.datetime({ offset: true });
@@ -30,7 +30,7 @@ const Webhook = z.object({
     .min(1),
 });
 
-export type ReadAlerts =
+export type ParseAlertsResult =
   | { readonly ok: true; readonly alerts: readonly Alert[] }
   /** `why` is an error message for the sender. */
   | { readonly ok: false; readonly why: string };
@@ -44,7 +44,7 @@ const MAX_NAME = 100;
  * Parses a webhook body. Redacts secrets, truncates texts and strips control characters, because the texts are passed
  * to the reasoner and appear in tickets, reports and notifications.
  */
-export function readWebhook(body: string, secrets: Known): ReadAlerts {
+export function parseAlertmanagerWebhook(body: string, secrets: KnownSecrets): ParseAlertsResult {
   const json = parseJsonOrUndefined(body);
   if (json === undefined) return { ok: false, why: 'the body is no JSON' };
   const result = Webhook.safeParse(json);
@@ -56,16 +56,16 @@ export function readWebhook(body: string, secrets: Known): ReadAlerts {
   };
 }
 
-function toAlert(alert: z.infer<typeof Webhook>['alerts'][number], secrets: Known): Alert {
+function toAlert(alert: z.infer<typeof Webhook>['alerts'][number], secrets: KnownSecrets): Alert {
   const { status, labels, startsAt } = alert;
   // Redact before truncating, because a truncated secret would not be recognised.
-  const { labels: harmless, annotations } = withoutSecrets(alert, secrets);
-  const clean = Object.fromEntries(Object.entries(harmless).map(([key, value]) => [key, oneLine(value, MAX_NAME)]));
+  const { labels: harmless, annotations } = maskSecrets(alert, secrets);
+  const clean = Object.fromEntries(Object.entries(harmless).map(([key, value]) => [key, toOneLine(value, MAX_NAME)]));
   const said = annotations.summary ?? annotations.message ?? annotations.description ?? '';
   const words = said.trim() === '' ? `alert ${labels.alertname}` : `alert ${labels.alertname}: ${said}`;
   // Hash the original labels, because the truncated part may be the only difference between two alerts.
-  const key = createHash('sha256').update(canonical(labels)).digest('base64url').slice(0, KEY_CHARACTERS);
-  return { key, status, labels: clean, text: oneLine(words, MAX_TEXT), since: instant(Date.parse(startsAt)) };
+  const key = createHash('sha256').update(toCanonicalJson(labels)).digest('base64url').slice(0, KEY_CHARACTERS);
+  return { key, status, labels: clean, text: toOneLine(words, MAX_TEXT), since: instant(Date.parse(startsAt)) };
 }
 
 /** Converts an alert to the event that agent triggers match: its name and all of its labels. */
@@ -74,7 +74,7 @@ export const alertToEvent = ({ labels, text }: Alert): Event => ({
 });
 
 /** Interprets an alert for an agent that examines supplied input. A resolved alert needs no action. */
-export function alertSeen(alert: Alert): Seen {
+export function interpretAlert(alert: Alert): ParsedEvent {
   if (alert.status === 'resolved') return { quiet: `the alert ${alert.labels.alertname} is over` };
   if (isOwnAlert(alert.text)) return { quiet: OWN_ALERT_REASON };
   return { event: alertToEvent(alert), about: `alertmanager ${alert.key}` };

@@ -1,6 +1,6 @@
 import * as z from 'zod';
-import { oneLine } from '../../domain/text/plain-text.js';
-import type { Seen } from './seen.js';
+import { toOneLine } from '../../domain/text/plain-text.js';
+import type { ParsedEvent } from './seen.js';
 
 const Payload = z.object({
   action: z.string().optional(),
@@ -20,9 +20,9 @@ const Payload = z.object({
 type Payload = z.infer<typeof Payload>;
 
 /** Workflow conclusions that need no attention. */
-const WELL = ['success', 'neutral', 'skipped', 'cancelled', 'stale'];
+const OK_CONCLUSIONS = ['success', 'neutral', 'skipped', 'cancelled', 'stale'];
 /** Deployment states that are not a final result. */
-const UNDER_WAY = ['pending', 'queued', 'in_progress', 'inactive', 'waiting'];
+const IN_PROGRESS_STATES = ['pending', 'queued', 'in_progress', 'inactive', 'waiting'];
 /** Dependabot alert actions that need attention. */
 const OPENED = ['created', 'reopened', 'reintroduced', 'auto_reopened'];
 
@@ -32,7 +32,7 @@ const OPENED = ['created', 'reopened', 'reintroduced', 'auto_reopened'];
  * @param kind - The `X-GitHub-Event` header, or `null` if the payload was saved without it.
  * @returns `null` if the JSON is not a GitHub webhook.
  */
-export function readGithub(json: unknown, kind: string | null): Seen | null {
+export function parseGithubWebhook(json: unknown, kind: string | null): ParsedEvent | null {
   const read = Payload.safeParse(json);
   if (!read.success) return null;
   const payload = read.data;
@@ -42,12 +42,12 @@ export function readGithub(json: unknown, kind: string | null): Seen | null {
   return named === 'ping' ? { quiet: 'GitHub only asks whether somebody listens' } : interpretPayload(named, payload);
 }
 
-function interpretPayload(kind: string, payload: Payload): Seen {
+function interpretPayload(kind: string, payload: Payload): ParsedEvent {
   const repository = payload.repository?.full_name ?? 'no repository';
-  const quiet = whyQuiet(payload);
+  const quiet = getIgnoreReason(payload);
   if (quiet !== null) return { quiet };
   const fields = { repository, ...getEventFields(payload) };
-  const title = oneLine(`${kind} of ${Object.values(fields).join(', ')}`, 200);
+  const title = toOneLine(`${kind} of ${Object.values(fields).join(', ')}`, 200);
   return {
     event: { from: 'github', kind, fields, title },
     about: ['github', kind, ...getDedupKeys(payload, repository)].join(' '),
@@ -56,10 +56,10 @@ function interpretPayload(kind: string, payload: Payload): Seen {
   };
 }
 
-function whyQuiet({ action, workflow_run: run, deployment_status: status, alert }: Payload): string | null {
+function getIgnoreReason({ action, workflow_run: run, deployment_status: status, alert }: Payload): string | null {
   if (run && !run.conclusion) return 'the workflow has not ended';
-  if (run && WELL.includes(run.conclusion ?? '')) return `the workflow ended as ${run.conclusion}`;
-  if (status && UNDER_WAY.includes(status.state)) return `the deployment is ${status.state}`;
+  if (run && OK_CONCLUSIONS.includes(run.conclusion ?? '')) return `the workflow ended as ${run.conclusion}`;
+  if (status && IN_PROGRESS_STATES.includes(status.state)) return `the deployment is ${status.state}`;
   if (alert && !OPENED.includes(action ?? '')) return `the alert was ${action}`;
   return null;
 }

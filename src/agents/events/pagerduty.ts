@@ -2,8 +2,8 @@ import * as z from 'zod';
 import type { Alert } from '../../domain/dispatch/alert.js';
 import { isOwnAlert, OWN_ALERT_REASON } from '../../domain/dispatch/own-notification.js';
 import { instant } from '../../domain/ids.js';
-import { oneLine } from '../../domain/text/plain-text.js';
-import type { Seen } from './seen.js';
+import { toOneLine } from '../../domain/text/plain-text.js';
+import type { ParsedEvent } from './seen.js';
 
 /** The fields that Medic uses from a PagerDuty incident webhook, version 3. */
 const Message = z.object({
@@ -22,7 +22,7 @@ const Message = z.object({
 });
 
 /** The `dedup_key` of Medic's pages. It is returned only by services that create incidents without alerts. */
-const OWN = /^medic\//;
+const MEDIC_DEDUP_KEY = /^medic\//;
 const OPENED = ['incident.triggered', 'incident.reopened', 'incident.unacknowledged'];
 
 /**
@@ -31,16 +31,16 @@ const OPENED = ['incident.triggered', 'incident.reopened', 'incident.unacknowled
  *
  * @returns `null` if the JSON is not a PagerDuty webhook.
  */
-export function readPagerduty(json: unknown): { readonly seen: Seen; readonly alert: Alert | null } | null {
+export function parsePagerdutyWebhook(json: unknown): { readonly seen: ParsedEvent; readonly alert: Alert | null } | null {
   const read = Message.safeParse(json);
   if (!read.success) return null;
   const { event_type: kind, occurred_at: at, data } = read.data.event;
-  if (OWN.test(data.incident_key ?? '')) return { seen: { quiet: 'Medic itself told PagerDuty' }, alert: null };
+  if (MEDIC_DEDUP_KEY.test(data.incident_key ?? '')) return { seen: { quiet: 'Medic itself told PagerDuty' }, alert: null };
   const isOver = kind === 'incident.resolved';
   if (!isOver && isOwnAlert(data.title)) return { seen: { quiet: OWN_ALERT_REASON }, alert: null };
   if (!isOver && !OPENED.includes(kind)) return { seen: { quiet: `${kind} asks for nothing` }, alert: null };
   const service = data.service?.summary ?? '';
-  const title = oneLine(data.title, 200);
+  const title = toOneLine(data.title, 200);
   const alert: Alert = {
     ...{ key: data.id, status: isOver ? 'resolved' : 'firing', text: `PagerDuty ${data.id}: ${title}` },
     labels: {

@@ -3,26 +3,26 @@ import * as z from 'zod';
 import { isOwnAlert, OWN_ALERT_REASON } from '../../domain/dispatch/own-notification.js';
 import { parseJsonOrUndefined } from '../../domain/text/json.js';
 import { detectFormat } from '../formats.js';
-import type { Material } from '../material.js';
-import { alertToEvent, readWebhook } from './alertmanager.js';
-import { readGithub } from './github.js';
-import { readPagerduty } from './pagerduty.js';
-import type { Seen } from './seen.js';
+import type { InputFile } from '../material.js';
+import { alertToEvent, parseAlertmanagerWebhook } from './alertmanager.js';
+import { parseGithubWebhook } from './github.js';
+import { parsePagerdutyWebhook } from './pagerduty.js';
+import type { ParsedEvent } from './seen.js';
 
 /**
  * Extracts the events from a file. A saved webhook is treated as that webhook, with one event per alert for
  * Alertmanager. Any other file yields an event for its format.
  */
-export function readEvents(file: Material): readonly Seen[] {
+export function readEvents(file: InputFile): readonly ParsedEvent[] {
   const json = parseJsonOrUndefined(file.text);
-  return readAlerts(file.text, json) ?? [readPagerduty(json)?.seen ?? readGithub(json, null) ?? fileSeen(file)];
+  return readAlerts(file.text, json) ?? [parsePagerdutyWebhook(json)?.seen ?? parseGithubWebhook(json, null) ?? interpretFile(file)];
 }
 
 const Alerts = z.object({ receiver: z.string(), alerts: z.array(z.unknown()) });
 
-function readAlerts(text: string, json: unknown): readonly Seen[] | null {
+function readAlerts(text: string, json: unknown): readonly ParsedEvent[] | null {
   if (!Alerts.safeParse(json).success) return null;
-  const read = readWebhook(text, { known: [] });
+  const read = parseAlertmanagerWebhook(text, { known: [] });
   if (!read.ok) return [{ quiet: read.why }];
   // Resolved alerts are included, because they matter to the agent responsible for the service.
   return read.alerts.map((alert) =>
@@ -30,11 +30,11 @@ function readAlerts(text: string, json: unknown): readonly Seen[] | null {
   );
 }
 
-const OwnWebhook = z.object({ apiVersion: z.literal('medic/v1'), kind: z.literal('notification') });
+const MedicWebhook = z.object({ apiVersion: z.literal('medic/v1'), kind: z.literal('notification') });
 
 /** Creates the event for a submitted file. Files with identical content share a deduplication key. */
-export function fileSeen(file: Material): Seen {
-  if (OwnWebhook.safeParse(parseJsonOrUndefined(file.text)).success) return { quiet: OWN_ALERT_REASON };
+export function interpretFile(file: InputFile): ParsedEvent {
+  if (MedicWebhook.safeParse(parseJsonOrUndefined(file.text)).success) return { quiet: OWN_ALERT_REASON };
   const kind = detectFormat(file) ?? 'unknown';
   const about = createHash('sha256').update(file.text).digest('hex');
   return { event: { from: 'file', kind, fields: { name: file.name }, title: file.name }, about: `file ${about}` };

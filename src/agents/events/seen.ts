@@ -1,8 +1,8 @@
-import { type DeployRule, ruleFor } from '../../domain/agents/deploy-rule.js';
+import { type DeployRule, findDeployRule } from '../../domain/agents/deploy-rule.js';
 import type { Event } from '../../domain/dispatch/event.js';
 
 /** The interpretation of an incoming message. */
-export type Seen =
+export type ParsedEvent =
   /**
    * `about` is the deduplication key. Further events with the same key open no new ticket while one is being handled.
    */
@@ -19,5 +19,5 @@ export type Seen =
   | { readonly quiet: string };
 
 /** Applies the deploy rules to an event. A successful deploy that matches no rule needs no action. */
-export const heldAgainst = (seen: Seen, rules: readonly DeployRule[]): Seen =>
-  'event' in seen && seen.isWell !== undefined && !ruleFor(seen.event.fields, rules) ? { quiet: seen.isWell } : seen;
+export const applyDeployRules = (seen: ParsedEvent, rules: readonly DeployRule[]): ParsedEvent =>
+  'event' in seen && seen.isWell !== undefined && !findDeployRule(seen.event.fields, rules) ? { quiet: seen.isWell } : seen;

@@ -4,11 +4,11 @@ export type DayOrder = 'day-first' | 'month-first';
 const YEAR_FIRST = /^(\d{4})[-/.](\d{1,2})(?:[-/.](\d{1,2}))?(?:[T ].*)?$/;
 const YEAR_LAST = /^(\d{1,2})([-/.])(\d{1,2})\2(\d{4})(?:[, ].*)?$/;
 const EPOCH = /^\d{10}(?:\d{3})?$/;
-const WITH_NAME = /^(?=.*[a-z]{3})[a-z0-9 ,.-]+$/i;
+const WITH_MONTH_NAME = /^(?=.*[a-z]{3})[a-z0-9 ,.-]+$/i;
 
 /** Checks whether a cell looks like a date. */
 export const isDate = (cell: string): boolean =>
-  [YEAR_FIRST, YEAR_LAST, EPOCH].some((form) => form.test(cell)) || (WITH_NAME.test(cell) && hasYear(cell));
+  [YEAR_FIRST, YEAR_LAST, EPOCH].some((form) => form.test(cell)) || (WITH_MONTH_NAME.test(cell) && hasYear(cell));
 
 const hasYear = (cell: string): boolean => /\b\d{4}\b/.test(cell) && !Number.isNaN(Date.parse(`${cell} UTC`));
 
@@ -26,7 +26,7 @@ export function inferDayOrder(cells: readonly string[]): DayOrder | null {
 }
 
 /** Checks whether swapping day and month would give a different date. */
-export function isOpen(cell: string): boolean {
+export function isAmbiguousDate(cell: string): boolean {
   const [, first, , second] = YEAR_LAST.exec(cell) ?? [];
   return Number(first) !== Number(second);
 }
@@ -37,11 +37,11 @@ export function parseDate(cell: string, order: DayOrder): number {
   const [, first, , second, year] = YEAR_LAST.exec(cell) ?? [];
   if (first && second && year) {
     const [day, month] = order === 'day-first' ? [first, second] : [second, first];
-    return Date.UTC(Number(year), Number(month) - 1, Number(day)) + timeIn(cell);
+    return Date.UTC(Number(year), Number(month) - 1, Number(day)) + parseTimeOfDay(cell);
   }
   const [, ofYear, ofMonth, ofDay = '1'] = YEAR_FIRST.exec(cell) ?? [];
   const hasZone = /(?:Z|UTC|\d:?\d\d[+-]\d\d:?\d\d)$/.test(cell);
-  if (ofYear && !hasZone) return Date.UTC(Number(ofYear), Number(ofMonth) - 1, Number(ofDay)) + timeIn(cell);
+  if (ofYear && !hasZone) return Date.UTC(Number(ofYear), Number(ofMonth) - 1, Number(ofDay)) + parseTimeOfDay(cell);
   return Date.parse(hasZone ? cell : `${cell} UTC`);
 }
 
@@ -56,7 +56,7 @@ export function parseTimestamp(text: string): number {
 }
 
 /** Returns the cell's time of day, in ms since midnight. */
-function timeIn(cell: string): number {
+function parseTimeOfDay(cell: string): number {
   const [, hours = 0, minutes = 0, seconds = 0] = /(\d{1,2}):(\d\d)(?::(\d\d))?/.exec(cell) ?? [];
   const hour = (Number(hours) % 12) + (/pm$/i.test(cell) ? 12 : 0);
   return ((/[ap]m$/i.test(cell) ? hour : Number(hours)) * 3600 + Number(minutes) * 60 + Number(seconds)) * 1000;

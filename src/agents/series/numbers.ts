@@ -1,5 +1,5 @@
 /** The decimal separator. */
-export type Decimal = '.' | ',';
+export type DecimalSeparator = '.' | ',';
 
 /**
  * A number in spreadsheet format, which may have a currency, spaces or separators for thousands, and parentheses for
@@ -17,26 +17,26 @@ export function extractDigits(cell: string): string | null {
 }
 
 /** Infers the decimal separator from all the numbers. Returns `null` if it is ambiguous. */
-export function inferDecimalSeparator(numbers: readonly string[]): Decimal | null {
+export function inferDecimalSeparator(numbers: readonly string[]): DecimalSeparator | null {
   const votes = new Set(numbers.flatMap(guessSeparator));
   if (votes.size === 1) return [...votes][0] ?? null;
   const isOpen = votes.size > 1 || numbers.some((number) => /[.,]/.test(number));
   return isOpen ? null : '.';
 }
 
-function guessSeparator(number: string): Decimal[] {
+function guessSeparator(number: string): DecimalSeparator[] {
   const signs = number.replaceAll(/[^.,]/g, '');
-  if (/e/i.test(number) && signs.length === 1) return [signs as Decimal];
-  const last = signs.at(-1) as Decimal | undefined;
+  if (/e/i.test(number) && signs.length === 1) return [signs as DecimalSeparator];
+  const last = signs.at(-1) as DecimalSeparator | undefined;
   if (last === undefined) return [];
-  const other: Decimal = last === '.' ? ',' : '.';
+  const other: DecimalSeparator = last === '.' ? ',' : '.';
   if (signs.includes(other)) return [last];
   if (signs.length > 1) return [other];
   // `1.234` is ambiguous, but `0.234` and `12.5` are not.
   return /^[-+(]*[1-9]\d{0,2}[.,]\d{3}\)?$/.test(number) ? [] : [last];
 }
 
-export function parseLocalizedNumber(digits: string, decimal: Decimal): number {
+export function parseLocalizedNumber(digits: string, decimal: DecimalSeparator): number {
   const plain = digits.replaceAll(decimal === '.' ? ',' : '.', '').replace(',', '.');
   const value = Number(plain.replaceAll(/[()+]/g, ''));
   return digits.startsWith('(') ? -value : value;

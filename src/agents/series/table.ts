@@ -1,15 +1,15 @@
 import Papa from 'papaparse';
-import { oneLine } from '../../domain/text/plain-text.js';
-import { type DayOrder, parseDate, isDate, isOpen, inferDayOrder } from './dates.js';
-import { type Decimal, inferDecimalSeparator, extractDigits, parseLocalizedNumber } from './numbers.js';
+import { toOneLine } from '../../domain/text/plain-text.js';
+import { type DayOrder, parseDate, isDate, isAmbiguousDate, inferDayOrder } from './dates.js';
+import { type DecimalSeparator, inferDecimalSeparator, extractDigits, parseLocalizedNumber } from './numbers.js';
 import type { Point, Series } from './series.js';
 
 /** The series in a table, or a message that explains why the table cannot be read. */
-export type ReadTable = { readonly series: readonly Series[] } | { readonly gap: string };
+export type ParseTableResult = { readonly series: readonly Series[] } | { readonly gap: string };
 
 /** Header patterns that select the right column when there are several candidates. */
-const AMOUNT = /cost|amount|charge|spend|spent|price|kosten|betrag|value/i;
-const NAME = /service|product|project|category|resource|team|account|name|sku/i;
+const AMOUNT_HEADER = /cost|amount|charge|spend|spent|price|kosten|betrag|value/i;
+const NAME_HEADER = /service|product|project|category|resource|team|account|name|sku/i;
 
 /**
  * Parses a table that has a date column, with any delimiter and any leading rows. Each numeric column becomes a series.
@@ -17,23 +17,23 @@ const NAME = /service|product|project|category|resource|team|account|name|sku/i;
  *
  * @returns `null` if the text is not such a table.
  */
-export function readTable(text: string): ReadTable | null {
+export function parseSeriesTable(text: string): ParseTableResult | null {
   const { data } = Papa.parse<string[]>(text, { skipEmptyLines: 'greedy' });
   const rows = data.map((row) => row.map(normalizeCell));
-  const dates = columnOfDates(rows);
+  const dates = findDateColumn(rows);
   if (dates === null) return null;
   const body = rows.filter((row) => isDate(row[dates] ?? ''));
   const days = body.map((row) => row[dates] ?? '');
   const columns = splitColumns(rows, body).filter(({ at }) => at !== dates);
-  const names = new Set(days).size < days.length ? nameColumn(columns) : null;
+  const names = new Set(days).size < days.length ? findNameColumn(columns) : null;
   const amounts = names ? pickAmountColumn(columns) : listAmountColumns(columns);
   const order = inferDayOrder(days);
   const decimal = inferDecimalSeparator(amounts.flatMap(({ cells }) => cells.flatMap((cell) => extractDigits(cell) ?? [])));
-  const gap = whyUnclear({ days, order, amounts, decimal });
+  const gap = describeAmbiguity({ days, order, amounts, decimal });
   if (order === null || decimal === null || gap !== null) return { gap: gap ?? 'it cannot be read' };
   const times = days.map((day) => parseDate(day, order));
   const numbers = ({ cells }: Column) => cells.map((cell) => parseLocalizedNumber(extractDigits(cell) ?? '0', decimal));
-  if (names) return { series: amounts.flatMap((amount) => byName(names.cells, times, numbers(amount))) };
+  if (names) return { series: amounts.flatMap((amount) => groupSeriesByName(names.cells, times, numbers(amount))) };
   return { series: amounts.map((amount) => buildSeries(amount.head, times, numbers(amount))) };
 }
 
@@ -41,7 +41,7 @@ export function readTable(text: string): ReadTable | null {
 const normalizeCell = (cell: string): string => (/^(?:-|n\/?a|nan|null|none)$/i.test(cell.trim()) ? '' : cell.trim());
 
 /** Returns a message that tells the user what to reformat, or `null` if the table is unambiguous. */
-function whyUnclear({
+function describeAmbiguity({
   days,
   order,
   amounts,
@@ -50,20 +50,20 @@ function whyUnclear({
   readonly days: readonly string[];
   readonly order: DayOrder | null;
   readonly amounts: readonly Column[];
-  readonly decimal: Decimal | null;
+  readonly decimal: DecimalSeparator | null;
 }): string | null {
-  if (order === null) return `${days.find(isOpen)} may be in two months: write dates as 2026-12-24`;
+  if (order === null) return `${days.find(isAmbiguousDate)} may be in two months: write dates as 2026-12-24`;
   if (amounts.length === 0) return 'no column holds numbers, or several do and none is called `cost`';
   for (const { head, cells } of amounts) {
     const strange = cells.find((cell) => cell !== '' && extractDigits(cell) === null);
-    if (strange !== undefined) return `\`${oneLine(strange, 40)}\` below ${head} is no number`;
+    if (strange !== undefined) return `\`${toOneLine(strange, 40)}\` below ${head} is no number`;
   }
   const open = amounts.flatMap(({ cells }) => cells).find((cell) => /[.,]/.test(cell));
   return decimal === null ? `${open} may be written in two ways: write it without a sign for thousands` : null;
 }
 
 /** Finds the column in which more than half of the rows contain a date. */
-function columnOfDates(rows: readonly (readonly string[])[]): number | null {
+function findDateColumn(rows: readonly (readonly string[])[]): number | null {
   const width = Math.max(0, ...rows.map(({ length }) => length));
   const counts = Array.from({ length: width }, (_, at) => rows.filter((row) => isDate(row[at] ?? '')).length);
   const most = Math.max(0, ...counts);
@@ -86,13 +86,13 @@ function splitColumns(rows: readonly (readonly string[])[], body: readonly (read
   const heads = wordy.sort((a, b) => new Set(b).size - new Set(a).size)[0] ?? [];
   const width = Math.max(...body.map(({ length }) => length));
   return Array.from({ length: width }, (_, at) => ({
-    ...{ at, head: oneLine(heads[at] || `column ${at + 1}`, 80) },
+    ...{ at, head: toOneLine(heads[at] || `column ${at + 1}`, 80) },
     cells: body.map((row) => row[at] ?? ''),
   }));
 }
 
 /** Returns the columns in which most non-empty cells are numbers. */
-const numeric = (columns: readonly Column[]): readonly Column[] =>
+const filterNumericColumns = (columns: readonly Column[]): readonly Column[] =>
   columns.filter(({ cells }) => {
     const filled = cells.filter((cell) => cell !== '');
     return filled.filter((cell) => extractDigits(cell) !== null).length > filled.length / 2;
@@ -100,25 +100,25 @@ const numeric = (columns: readonly Column[]): readonly Column[] =>
 
 /** Returns all numeric columns. Totals are dropped as redundant if their parts are present. */
 function listAmountColumns(columns: readonly Column[]): readonly Column[] {
-  const numbers = numeric(columns);
+  const numbers = filterNumericColumns(columns);
   const parts = numbers.filter(({ head }) => !/total|summe/i.test(head));
   return parts.length > 0 ? parts : numbers;
 }
 
 /** Returns the amount column for a table with a name column, or no column if the choice is ambiguous. */
 function pickAmountColumn(columns: readonly Column[]): readonly Column[] {
-  const numbers = numeric(columns);
-  const [called] = numbers.filter(({ head }) => AMOUNT.test(head));
+  const numbers = filterNumericColumns(columns);
+  const [called] = numbers.filter(({ head }) => AMOUNT_HEADER.test(head));
   return called ? [called] : numbers.length === 1 ? numbers : [];
 }
 
-function nameColumn(columns: readonly Column[]): Column | null {
-  const words = columns.filter((column) => !numeric([column]).includes(column));
-  const named = words.filter(({ head, cells }) => NAME.test(head) && new Set(cells).size > 1);
+function findNameColumn(columns: readonly Column[]): Column | null {
+  const words = columns.filter((column) => !filterNumericColumns([column]).includes(column));
+  const named = words.filter(({ head, cells }) => NAME_HEADER.test(head) && new Set(cells).size > 1);
   return named[0] ?? words.find(({ cells }) => new Set(cells).size > 1) ?? null;
 }
 
-function byName(names: readonly string[], times: readonly number[], values: readonly number[]): Series[] {
+function groupSeriesByName(names: readonly string[], times: readonly number[], values: readonly number[]): Series[] {
   const rows = names.map((name, at) => ({
     name: name || 'without a name',
     at: times[at] ?? 0,
@@ -136,5 +136,5 @@ function byName(names: readonly string[], times: readonly number[], values: read
 
 function buildSeries(name: string, times: readonly number[], values: readonly number[]): Series {
   const points = times.map((at, index): Point => ({ at, value: values[index] ?? 0 }));
-  return { name: oneLine(name, 160), points: points.sort((a, b) => a.at - b.at), kind: 'sum' };
+  return { name: toOneLine(name, 160), points: points.sort((a, b) => a.at - b.at), kind: 'sum' };
 }

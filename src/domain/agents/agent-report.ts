@@ -39,33 +39,33 @@ const MAX_STEPS = 40;
 const MAX_GAPS = 12;
 
 /** Truncates a report to the size that a ticket stores, with counts of the omitted entries. */
-export const bounded = (report: AgentReport): AgentReport => ({
+export const truncateReport = (report: AgentReport): AgentReport => ({
   ...report,
   findings: [
     ...report.findings
       .slice(0, MAX_FINDINGS)
-      .map((finding) => ({ ...finding, because: few(finding.because, MAX_REASONS) })),
+      .map((finding) => ({ ...finding, because: truncateLines(finding.because, MAX_REASONS) })),
     ...(report.findings.length > MAX_FINDINGS
       ? [{ kind: 'more', about: `${report.findings.length - MAX_FINDINGS} more findings`, because: [] }]
       : []),
   ],
-  plan: few(report.plan, MAX_STEPS),
-  gaps: few(report.gaps, MAX_GAPS),
+  plan: truncateLines(report.plan, MAX_STEPS),
+  gaps: truncateLines(report.gaps, MAX_GAPS),
 });
 
 /** Truncates a list to `most` lines, the last of which counts the omitted ones. */
-export const few = (lines: readonly string[], most: number): readonly string[] =>
+export const truncateLines = (lines: readonly string[], most: number): readonly string[] =>
   lines.length > most ? [...lines.slice(0, most - 1), `and ${lines.length - most + 1} more`] : lines;
 
 /** Formats the findings, plan and unread inputs, one per line. */
-export const reportLines = (report: AgentReport): readonly string[] =>
-  reportSections(report).flatMap(([name, lines]) => lines.map((line) => `${name}: ${line}`));
+export const formatReportLines = (report: AgentReport): readonly string[] =>
+  formatReportSections(report).flatMap(([name, lines]) => lines.map((line) => `${name}: ${line}`));
 
 /** Formats a report as card sections. */
-export const reportSections = ({ findings, plan, gaps }: AgentReport): readonly Part[] => [
-  ...findings.map(({ kind, about, because }): Part => [kind, [about, ...because]]),
-  ...(plan.length > 0 ? [['plan', plan.map((step, at) => `${at + 1}. ${step}`)] satisfies Part] : []),
-  ...(gaps.length > 0 ? [['not read', gaps] satisfies Part] : []),
+export const formatReportSections = ({ findings, plan, gaps }: AgentReport): readonly ReportSection[] => [
+  ...findings.map(({ kind, about, because }): ReportSection => [kind, [about, ...because]]),
+  ...(plan.length > 0 ? [['plan', plan.map((step, at) => `${at + 1}. ${step}`)] satisfies ReportSection] : []),
+  ...(gaps.length > 0 ? [['not read', gaps] satisfies ReportSection] : []),
 ];
 
-type Part = readonly [name: string, lines: readonly string[]];
+type ReportSection = readonly [name: string, lines: readonly string[]];

@@ -13,18 +13,18 @@ export interface DeployRule {
 }
 
 /** A deploy's repository and environment, if it reports them. */
-export interface Deployed {
+export interface DeployScope {
   readonly repository?: string;
   readonly environment?: string;
 }
 
-const NAMES = ['repository', 'environment'] as const;
+const MATCH_FIELDS = ['repository', 'environment'] as const;
 
 /** Returns the most specific rule that matches a deploy, or the first on a tie. Returns `null` if none matches. */
-export function ruleFor(deploy: Deployed, rules: readonly DeployRule[]): DeployRule | null {
-  const fitting = rules.filter((rule) => NAMES.every((name) => !rule[name] || isSame(rule[name], deploy[name])));
-  const asks = (rule: DeployRule) => NAMES.filter((name) => rule[name]).length;
+export function findDeployRule(deploy: DeployScope, rules: readonly DeployRule[]): DeployRule | null {
+  const fitting = rules.filter((rule) => MATCH_FIELDS.every((name) => !rule[name] || isEqualIgnoringCase(rule[name], deploy[name])));
+  const asks = (rule: DeployRule) => MATCH_FIELDS.filter((name) => rule[name]).length;
   return fitting.reduce<DeployRule | null>((best, rule) => (best && asks(best) >= asks(rule) ? best : rule), null);
 }
 
-const isSame = (a: string, b: string | undefined): boolean => a.toLowerCase() === b?.toLowerCase();
+const isEqualIgnoringCase = (a: string, b: string | undefined): boolean => a.toLowerCase() === b?.toLowerCase();

@@ -11,7 +11,7 @@ export interface Objective {
 }
 
 /** A deploy's objectives and measurement window. */
-export interface Yardstick {
+export interface DeployCriteria {
   /** Start of the window, which is as long before the deploy as `until` is after it. */
   readonly from: Instant;
   readonly until: Instant;
@@ -21,7 +21,7 @@ export interface Yardstick {
 }
 
 /** The Prometheus response for one objective. */
-export interface Measured {
+export interface ObjectiveMeasurement {
   readonly objective: Objective;
   /** The response body. Omitted if there was no response. */
   readonly answer?: string;

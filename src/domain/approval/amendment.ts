@@ -1,13 +1,13 @@
 import type { ErrorCode } from '../errors.js';
 import type { ProposalId } from '../ids.js';
-import type { Said } from './approval.js';
+import type { UserMessage } from './approval.js';
 import type { PolicyDecision, StepDraft } from './proposal.js';
 
 /**
  * Payload of the `amend` update, in which a user replaces the steps of the pending proposal. It is a request, not an
  * approval.
  */
-export interface Amendment extends Said {
+export interface Amendment extends UserMessage {
   readonly proposal: ProposalId;
   readonly basisHash: string;
   readonly note: string;
@@ -29,16 +29,16 @@ export function describeAmendment({ steps, by, title, effect, risk }: Amendment)
     .map((step) => (step.kind === 'action' ? `${step.action} ${step.target}` : step.describe))
     .join(', ');
   return {
-    title: title ?? cut(words, MAX_CHARACTERS.title),
-    effect: effect ?? cut(words, MAX_CHARACTERS.effect),
+    title: title ?? truncate(words, MAX_CHARACTERS.title),
+    effect: effect ?? truncate(words, MAX_CHARACTERS.effect),
     risk: risk ?? `${by} names none`,
   };
 }
 
-const cut = (text: string, most: number): string => (text.length <= most ? text : `${text.slice(0, most - 1)}…`);
+const truncate = (text: string, most: number): string => (text.length <= most ? text : `${text.slice(0, most - 1)}…`);
 
 /** The outcome of an amendment. */
-export type Amended =
+export type AmendmentResult =
   /** The amendment is now the pending proposal, or is already running because policy pre-approves it. */
   | {
       readonly kind: 'stands';
@@ -64,19 +64,19 @@ const MAX_CHARACTERS = { title: 200, effect: 500, risk: 500 };
  * Validates the shape of an amendment, and returns `null` if it is valid. The policy engine decides whether its steps
  * may run.
  */
-export function faultOfAmendment(amendment: unknown): { code: ErrorCode; message: string } | null {
-  const fault = shapeFault(amendment);
+export function validateAmendment(amendment: unknown): { code: ErrorCode; message: string } | null {
+  const fault = findShapeError(amendment);
   return fault === null ? null : { code: 'MEDIC_AMEND_SHAPE', message: fault };
 }
 
-function shapeFault(amendment: unknown): string | null {
-  if (!isFields(amendment)) return 'need {proposal, basisHash, by, note, steps}';
+function findShapeError(amendment: unknown): string | null {
+  if (!isRecord(amendment)) return 'need {proposal, basisHash, by, note, steps}';
   const { proposal, basisHash, by, note, steps, expiresAt, signature } = amendment;
   if (![proposal, basisHash, by, note].every(isText)) return 'need {proposal, basisHash, by, note, steps}';
-  if (![expiresAt, signature].every(isTextIfAny)) return 'what is signed says so in expiresAt and signature';
+  if (![expiresAt, signature].every(isOptionalText)) return 'what is signed says so in expiresAt and signature';
   for (const [name, most] of Object.entries(MAX_CHARACTERS)) {
     const text = amendment[name];
-    if (!isTextIfAny(text) || String(text ?? '').length > most) return `the ${name} has at most ${most} characters`;
+    if (!isOptionalText(text) || String(text ?? '').length > most) return `the ${name} has at most ${most} characters`;
   }
   if (!Array.isArray(steps) || steps.length === 0) return 'a plan has at least one step; to stop it, deny it';
   if (steps.length > MAX_STEPS) return `a plan has at most ${MAX_STEPS} steps, not ${steps.length}`;
@@ -86,24 +86,24 @@ function shapeFault(amendment: unknown): string | null {
 }
 
 function isStep(step: unknown): boolean {
-  if (!isFields(step) || !isText(step.target)) return false;
+  if (!isRecord(step) || !isText(step.target)) return false;
   if (step.kind === 'action') return isText(step.action);
-  return step.kind === 'call' && isText(step.describe) && isTextIfAny(step.undo) && isCall(step.call);
+  return step.kind === 'call' && isText(step.describe) && isOptionalText(step.undo) && isCall(step.call);
 }
 
 function isCall(call: unknown): boolean {
-  if (!isFields(call)) return false;
+  if (!isRecord(call)) return false;
   if (call.kind === 'shell') return isText(call.host) && isText(call.command);
   const { kind, api, method, path, node, body } = call;
   if (kind !== 'http' || !isText(api) || !METHODS.includes(String(method))) return false;
-  return isText(path) && path.startsWith('/') && [node, body].every(isTextIfAny);
+  return isText(path) && path.startsWith('/') && [node, body].every(isOptionalText);
 }
 
 const METHODS: readonly string[] = ['GET', 'POST', 'PUT', 'DELETE'];
 
 const isText = (value: unknown): value is string => typeof value === 'string' && value !== '';
 
-const isTextIfAny = (value: unknown): boolean => value === undefined || isText(value);
+const isOptionalText = (value: unknown): boolean => value === undefined || isText(value);
 
-const isFields = (value: unknown): value is Readonly<Record<string, unknown>> =>
+const isRecord = (value: unknown): value is Readonly<Record<string, unknown>> =>
   typeof value === 'object' && value !== null;

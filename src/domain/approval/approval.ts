@@ -1,11 +1,11 @@
-import { canonical } from '../canonical.js';
+import { toCanonicalJson } from '../canonical.js';
 import type { Instant, ProposalId } from '../ids.js';
 
 /**
  * A message sent under a user's name. The signature covers any additional fields too, so fields added later are always
  * signed.
  */
-export interface Said {
+export interface UserMessage {
   readonly by: string;
   /** Time until which the message may be acted on. Always present in a signed message. */
   readonly expiresAt?: Instant;
@@ -17,7 +17,7 @@ export interface Said {
 }
 
 /** A user's response to a proposal. */
-export interface Answer extends Said {
+export interface ProposalResponse extends UserMessage {
   readonly proposal: ProposalId;
   readonly answer: string;
   readonly note: string;
@@ -25,12 +25,12 @@ export interface Answer extends Said {
 }
 
 /** An approval that was valid when it was given. It is validated again right before each step runs. */
-export interface Approval extends Answer {
+export interface Approval extends ProposalResponse {
   readonly expiresAt: Instant;
 }
 
 /** The required approvers, according to the configuration at the time the proposal was evaluated. */
-export interface ApprovalNeed {
+export interface ApprovalRequirement {
   /** Number of distinct approvers. Two are needed if the plan is irreversible or cannot be shown to be safe. */
   readonly people: 1 | 2;
   /** True if one unsigned approval is enough. */
@@ -40,10 +40,10 @@ export interface ApprovalNeed {
 }
 
 /** Checks whether there are enough eligible approvers. */
-export const canBeMet = ({ people, unsigned, who }: ApprovalNeed): boolean => unsigned || who.length >= people;
+export const hasEnoughApprovers = ({ people, unsigned, who }: ApprovalRequirement): boolean => unsigned || who.length >= people;
 
 /** `two people, of ana, ben, eva`, `anybody, unsigned too` */
-export function describeRequiredApprovers({ people, unsigned, who }: ApprovalNeed): string {
+export function describeRequiredApprovers({ people, unsigned, who }: ApprovalRequirement): string {
   if (unsigned) return 'anybody, unsigned too';
   const count = people === 2 ? 'two people' : 'one person';
   if (who.length === 0) return `${count}, and medic.yaml names nobody who may`;
@@ -55,12 +55,12 @@ export function describeRequiredApprovers({ people, unsigned, who }: ApprovalNee
  * The kind of signed message: a decision, or another request that permits more than policy alone does. The purpose is
  * signed too, so one kind cannot be passed off as another.
  */
-export type Purpose = 'decision' | 'amendment' | 'unfreeze' | 'end of maintenance';
+export type SignaturePurpose = 'decision' | 'amendment' | 'unfreeze' | 'end of maintenance';
 
 /**
  * Returns the text to sign. It includes the whole message and what it applies to, so the signature is valid for nothing
  * else. For a ticket, `run` is the workflow run that requested approval, which differs between tickets and after a
  * reset.
  */
-export const signedText = (purpose: Purpose, run: string, said: Said): string =>
-  `medic ${purpose} v1\n${canonical({ ...said, run, signature: undefined })}`;
+export const buildTextToSign = (purpose: SignaturePurpose, run: string, said: UserMessage): string =>
+  `medic ${purpose} v1\n${toCanonicalJson({ ...said, run, signature: undefined })}`;

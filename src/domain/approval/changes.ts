@@ -1,15 +1,15 @@
-import { type Basis, basisChanges, type PolicyDecision } from './proposal.js';
+import { type ApprovalFacts, basisChanges, type PolicyDecision } from './proposal.js';
 
 /** A plan's approval facts and policy decision, before and now. */
-export interface Rebasing {
-  readonly before: { readonly basis: Basis; readonly ruling: PolicyDecision };
-  readonly now: { readonly basis: Basis; readonly ruling: PolicyDecision };
+export interface PlanComparison {
+  readonly before: { readonly basis: ApprovalFacts; readonly ruling: PolicyDecision };
+  readonly now: { readonly basis: ApprovalFacts; readonly ruling: PolicyDecision };
   /** Observations or messages from when the plan could not run. */
   readonly told: readonly string[];
 }
 
 /** Lists the changes since a user last saw the plan, one per line: each changed fact, then the policy decision. */
-export function whatChanged({ before, now, told }: Rebasing): readonly string[] {
+export function listPlanChanges({ before, now, told }: PlanComparison): readonly string[] {
   const facts = basisChanges(before.basis, now.basis);
   const ruling =
     before.ruling.kind === now.ruling.kind

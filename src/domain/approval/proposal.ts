@@ -1,4 +1,4 @@
-import { canonical } from '../canonical.js';
+import { toCanonicalJson } from '../canonical.js';
 import type { Call } from '../diagnosis/query.js';
 import type { EvidenceId, HypothesisId, Instant, ProposalId, Target } from '../ids.js';
 import type { Patch } from './patch.js';
@@ -9,15 +9,15 @@ export interface ProposalDraft {
   /** The cause that the plan repairs. It must match an existing hypothesis or one in the same reasoner result. */
   readonly cause: { readonly class: string; readonly target: Target };
   readonly evidence: readonly EvidenceId[];
-  readonly test: NamedTest;
-  readonly alternative: NamedAlternative;
+  readonly test: RefutationTest;
+  readonly alternative: AlternativeCause;
   readonly effect: string;
   readonly risk: string;
   readonly steps: readonly StepDraft[];
 }
 
 /** The query that could have refuted the cause. */
-export interface NamedTest {
+export interface RefutationTest {
   /** A query of this ticket that got a response and that the hypothesis cites. It cannot be the cluster state. */
   readonly evidence: EvidenceId;
   /** The result that would have refuted the cause. */
@@ -25,7 +25,7 @@ export interface NamedTest {
 }
 
 /** Another hypothesis that was seriously considered, with evidence cited for or against it. */
-export interface NamedAlternative {
+export interface AlternativeCause {
   readonly cause: { readonly class: string; readonly target: Target };
   /** The reason that it is not the cause. */
   readonly why: string;
@@ -82,9 +82,9 @@ export interface Proposal {
   readonly cause: { readonly class: string; readonly target: Target };
   readonly evidence: readonly EvidenceId[];
   /** Missing in archives from before this field was required. */
-  readonly test?: NamedTest;
+  readonly test?: RefutationTest;
   /** Missing in archives from before this field was required. */
-  readonly alternative?: NamedAlternative;
+  readonly alternative?: AlternativeCause;
   readonly effect: string;
   readonly risk: string;
   readonly steps: readonly Step[];
@@ -98,13 +98,13 @@ export interface Proposal {
  * - `shown` records what the approver saw. It is not about the subject and is never compared.
  * - All other facts are compared for equality.
  */
-export interface BasisFact {
+export interface ApprovalFact {
   readonly fact: string;
   readonly value: string | number;
   readonly compare: 'equal' | 'margin' | 'fewer' | 'shown';
 }
 
-export type Basis = readonly BasisFact[];
+export type ApprovalFacts = readonly ApprovalFact[];
 
 export type PolicyDecisionKind = 'read' | 'pre-approved' | 'needs-approval' | 'unproven' | 'forbidden';
 
@@ -127,7 +127,7 @@ export interface StepPolicyDecision {
 /** Decision kinds from least to most restrictive. A plan gets the most restrictive decision among its steps. */
 export const POLICY_DECISION_ORDER: readonly PolicyDecisionKind[] = ['read', 'pre-approved', 'needs-approval', 'unproven', 'forbidden'];
 
-export const worst = (rulings: readonly PolicyDecision[]): PolicyDecision =>
+export const getStrictestDecision = (rulings: readonly PolicyDecision[]): PolicyDecision =>
   rulings.reduce((a, b) => (POLICY_DECISION_ORDER.indexOf(b.kind) > POLICY_DECISION_ORDER.indexOf(a.kind) ? b : a), {
     kind: 'read',
     reason: 'nothing to decide on',
@@ -137,41 +137,41 @@ export const worst = (rulings: readonly PolicyDecision[]): PolicyDecision =>
  * Lists the changes between two sets of approval facts, one per line. The list is empty if the old decision still
  * applies. A margin that was unknown and is now known counts as an improvement.
  */
-export function basisChanges(before: Basis, now: Basis): string[] {
+export function basisChanges(before: ApprovalFacts, now: ApprovalFacts): string[] {
   const current = new Map(now.map((fact) => [fact.fact, fact.value]));
-  const changed = before.filter(isOfSubject).flatMap((fact) => {
+  const changed = before.filter(isSubjectFact).flatMap((fact) => {
     const value = current.get(fact.fact);
-    return stillHolds(fact, value) ? [] : [`${fact.fact}: ${fact.value} -> ${value ?? 'unknown'}`];
+    return isFactStillValid(fact, value) ? [] : [`${fact.fact}: ${fact.value} -> ${value ?? 'unknown'}`];
   });
   const known = new Set(before.map((fact) => fact.fact));
-  const added = now.filter(isOfSubject).filter(({ fact, compare }) => !known.has(fact) && compare !== 'margin');
+  const added = now.filter(isSubjectFact).filter(({ fact, compare }) => !known.has(fact) && compare !== 'margin');
   return [...changed, ...added.map((fact) => `${fact.fact}: new, ${fact.value}`)];
 }
 
-const isOfSubject = ({ compare }: BasisFact): boolean => compare !== 'shown';
+const isSubjectFact = ({ compare }: ApprovalFact): boolean => compare !== 'shown';
 
-function stillHolds(fact: BasisFact, value: string | number | undefined): boolean {
+function isFactStillValid(fact: ApprovalFact, value: string | number | undefined): boolean {
   if (fact.compare === 'margin') return typeof value === 'number' && value >= Number(fact.value);
   if (fact.compare === 'fewer')
-    return value !== undefined && namesIn(value).every((name) => namesIn(fact.value).includes(name));
+    return value !== undefined && parseNameList(value).every((name) => parseNameList(fact.value).includes(name));
   return value === fact.value;
 }
 
-const namesIn = (list: string | number): string[] => (list === 'none' ? [] : String(list).split(', '));
+const parseNameList = (list: string | number): string[] => (list === 'none' ? [] : String(list).split(', '));
 
 /**
  * Returns the text that is hashed for `basisHash`, which decisions refer to. It covers the equality facts and the
  * displayed card, which contains all the others. Approval facts from version 0.1 have no card.
  */
-export const basisText = (basis: Basis): string =>
-  canonical(
+export const serializeApprovalFacts = (basis: ApprovalFacts): string =>
+  toCanonicalJson(
     [...basis]
       .filter((f) => f.compare === 'equal' || f.compare === 'shown')
       .sort((a, b) => a.fact.localeCompare(b.fact)),
   );
 
 /** Checks whether a decision on these facts covers everything that the card shows. */
-export const hasCard = (basis: Basis): boolean => basis.some(({ compare }) => compare === 'shown');
+export const hasCardFact = (basis: ApprovalFacts): boolean => basis.some(({ compare }) => compare === 'shown');
 
 /** Returns the name under which policy knows an action. For step `name/2` of a playbook, that is the playbook's name. */
-export const approvedAs = (action: string | null): string | null => action?.replace(/\/\d+$/, '') ?? null;
+export const getPolicyActionName = (action: string | null): string | null => action?.replace(/\/\d+$/, '') ?? null;

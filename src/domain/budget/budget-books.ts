@@ -47,7 +47,7 @@ export const EMPTY_ACCOUNT: Account = { spent: 0, reserved: 0 };
 const EMPTY_MONTH: MonthAccount = { ...EMPTY_ACCOUNT, calls: 0, refused: 0, lost: 0, found: 0, overruns: 0, agents: {} };
 
 /** Identifies one account. */
-export type Scope =
+export type AccountScope =
   | { readonly kind: 'month'; readonly month: string }
   | { readonly kind: 'agent'; readonly month: string; readonly agent: string }
   | { readonly kind: 'ticket'; readonly ticket: string };
@@ -60,12 +60,12 @@ export interface BudgetRequester {
 }
 
 /** A granted reservation. It always counts towards the month in which it was made. */
-export interface Held extends BudgetRequester {
+export interface GrantedReservation extends BudgetRequester {
   readonly id: string;
   readonly micros: Micros;
 }
 
-const MONTHS_KEPT = 12;
+const RETENTION_MONTHS = 12;
 /** Maximum number of agent accounts per month, which bounds the ledger's size. Further agents get no paid calls. */
 export const MAX_AGENTS = 16;
 /**
@@ -78,72 +78,72 @@ export const MAX_TICKETS = 100;
  * Looks up an externally supplied key as an own property, because `constructor` is a valid
  * agent name.
  */
-export const own = <T>(of: Readonly<Record<string, T>>, key: string): T | undefined =>
+export const getOwnProperty = <T>(of: Readonly<Record<string, T>>, key: string): T | undefined =>
   Object.hasOwn(of, key) ? of[key] : undefined;
 
 export const getMonthKey = (at: Instant): string => at.slice(0, 7);
 export const getDayKey = (at: Instant): string => at.slice(0, 10);
 
-export function monthBefore(month: string): string {
+export function getPreviousMonth(month: string): string {
   const [year = 0, number = 0] = month.split('-').map(Number);
   return getMonthKey(new Date(Date.UTC(year, number - 2, 1)).toISOString());
 }
 
 /** Returns the accounts that a call is charged to, from the broadest to the narrowest. */
-export const listAccountScopes = ({ ticket, agent, at }: BudgetRequester): readonly Scope[] => [
+export const listAccountScopes = ({ ticket, agent, at }: BudgetRequester): readonly AccountScope[] => [
   { kind: 'month', month: getMonthKey(at) },
   { kind: 'agent', month: getMonthKey(at), agent },
   { kind: 'ticket', ticket },
 ];
 
 /** Returns an account, or `undefined` if it was never used or has been pruned. */
-export function getAccount({ months, tickets }: LedgerTotals, scope: Scope): Account | undefined {
+export function getAccount({ months, tickets }: LedgerTotals, scope: AccountScope): Account | undefined {
   switch (scope.kind) {
     case 'month':
       return months[scope.month];
     case 'agent':
-      return own(months[scope.month]?.agents ?? {}, scope.agent);
+      return getOwnProperty(months[scope.month]?.agents ?? {}, scope.agent);
     case 'ticket':
       return tickets[scope.ticket];
   }
 }
 
 /** Updates an existing account. Does nothing if the account does not exist. */
-export function changeAccount(books: LedgerTotals, scope: Scope, change: (account: Account) => Account): LedgerTotals {
+export function updateAccount(books: LedgerTotals, scope: AccountScope, change: (account: Account) => Account): LedgerTotals {
   switch (scope.kind) {
     case 'month':
-      return changeMonth(books, scope.month, (month) => ({ ...month, ...change(month) }));
+      return updateMonth(books, scope.month, (month) => ({ ...month, ...change(month) }));
     case 'agent':
-      return changeMonth(books, scope.month, (month) => ({
+      return updateMonth(books, scope.month, (month) => ({
         ...month,
-        agents: changed(month.agents, scope.agent, change),
+        agents: updateEntry(month.agents, scope.agent, change),
       }));
     case 'ticket':
       return {
         ...books,
-        tickets: changed(books.tickets, scope.ticket, (account) => ({ ...account, ...change(account) })),
+        tickets: updateEntry(books.tickets, scope.ticket, (account) => ({ ...account, ...change(account) })),
       };
   }
 }
 
-export const changeMonth = (books: LedgerTotals, month: string, change: (month: MonthAccount) => MonthAccount): LedgerTotals => ({
+export const updateMonth = (books: LedgerTotals, month: string, change: (month: MonthAccount) => MonthAccount): LedgerTotals => ({
   ...books,
-  months: changed(books.months, month, change),
+  months: updateEntry(books.months, month, change),
 });
 
-function changed<T>(
+function updateEntry<T>(
   of: Readonly<Record<string, T>>,
   key: string,
   change: (value: T) => T,
 ): Readonly<Record<string, T>> {
-  const value = own(of, key);
+  const value = getOwnProperty(of, key);
   return value === undefined ? of : { ...of, [key]: change(value) };
 }
 
 /** Checks whether the agent has an account, or there is room to create one. */
 export function canOpenAgentAccount({ months }: LedgerTotals, { agent, at }: BudgetRequester): boolean {
   const agents = months[getMonthKey(at)]?.agents ?? {};
-  return own(agents, agent) !== undefined || Object.keys(agents).length < MAX_AGENTS;
+  return getOwnProperty(agents, agent) !== undefined || Object.keys(agents).length < MAX_AGENTS;
 }
 
 /** Creates the accounts that a call needs, and records the time of the ticket's request. */
@@ -151,7 +151,7 @@ export function openAccounts(books: LedgerTotals, asker: BudgetRequester): Ledge
   const { ticket, agent, at } = asker;
   const month = books.months[getMonthKey(at)] ?? EMPTY_MONTH;
   const agents = canOpenAgentAccount(books, asker)
-    ? { ...month.agents, [agent]: own(month.agents, agent) ?? EMPTY_ACCOUNT }
+    ? { ...month.agents, [agent]: getOwnProperty(month.agents, agent) ?? EMPTY_ACCOUNT }
     : month.agents;
   return {
     ...books,
@@ -161,13 +161,13 @@ export function openAccounts(books: LedgerTotals, asker: BudgetRequester): Ledge
 }
 
 /** Adds amounts to all accounts of a reservation. */
-export function addToAccounts(books: LedgerTotals, held: Held, by: { readonly spent: Micros; readonly reserved: Micros }): LedgerTotals {
+export function addToAccounts(books: LedgerTotals, held: GrantedReservation, by: { readonly spent: Micros; readonly reserved: Micros }): LedgerTotals {
   const add = (account: Account): Account => ({
     ...account,
     spent: account.spent + by.spent,
     reserved: account.reserved + by.reserved,
   });
-  const booked = listAccountScopes(held).reduce((sum, scope) => changeAccount(sum, scope, add), books);
+  const booked = listAccountScopes(held).reduce((sum, scope) => updateAccount(sum, scope, add), books);
   if (by.spent === 0) return booked;
   const day = getDayKey(held.at);
   return { ...booked, days: { ...booked.days, [day]: (booked.days[day] ?? 0) + by.spent } };
@@ -178,8 +178,8 @@ export function addToAccounts(books: LedgerTotals, held: Held, by: { readonly sp
  * unknown call (`pinned`). An evicted ticket starts a new account on its next request.
  */
 export function pruneLedgerTotals(books: LedgerTotals, { now, pinned }: { now: Instant; pinned: ReadonlySet<string> }): LedgerTotals {
-  const last = monthBefore(getMonthKey(now));
-  const kept = Object.keys(books.months).sort().slice(-MONTHS_KEPT);
+  const last = getPreviousMonth(getMonthKey(now));
+  const kept = Object.keys(books.months).sort().slice(-RETENTION_MONTHS);
   const months = kept.flatMap((key) => {
     const month = books.months[key];
     return month ? [[key, key < last ? { ...month, agents: {} } : month] as const] : [];
@@ -187,11 +187,11 @@ export function pruneLedgerTotals(books: LedgerTotals, { now, pinned }: { now: I
   return {
     months: Object.fromEntries(months),
     days: Object.fromEntries(Object.entries(books.days).filter(([day]) => getMonthKey(day) >= last)),
-    tickets: keptTickets(books.tickets, pinned),
+    tickets: pruneTickets(books.tickets, pinned),
   };
 }
 
-function keptTickets(tickets: LedgerTotals['tickets'], pinned: ReadonlySet<string>): LedgerTotals['tickets'] {
+function pruneTickets(tickets: LedgerTotals['tickets'], pinned: ReadonlySet<string>): LedgerTotals['tickets'] {
   const all = Object.entries(tickets);
   const excess = all.length - MAX_TICKETS;
   if (excess <= 0) return tickets;

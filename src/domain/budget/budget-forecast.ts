@@ -19,7 +19,7 @@ export interface Forecast {
 const DAY_MS = 86_400_000;
 const LOOK_BACK_DAYS = 7;
 
-export function forecast({ months, days }: LedgerTotals, now: Instant): Forecast {
+export function forecastMonthlySpend({ months, days }: LedgerTotals, now: Instant): Forecast {
   const month = months[getMonthKey(now)];
   const today = Date.parse(`${now.slice(0, 10)}T00:00:00.000Z`);
   const since = instant(today - (LOOK_BACK_DAYS - 1) * DAY_MS).slice(0, 10);

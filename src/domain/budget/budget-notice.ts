@@ -1,6 +1,6 @@
-import { getAccount, type LedgerTotals, changeAccount, type Scope } from './budget-books.js';
-import { type Ceilings, getCeiling, isWarning, formatAccountName } from './ceilings.js';
-import { dollars } from './money.js';
+import { getAccount, type LedgerTotals, updateAccount, type AccountScope } from './budget-books.js';
+import { type Ceilings, getCeiling, hasReachedWarning, formatAccountName } from './ceilings.js';
+import { formatUsd } from './money.js';
 
 /** A budget notification. */
 export interface BudgetNotice {
@@ -19,18 +19,18 @@ export interface NoticeResult {
  * Warns about each account that has reached its warning threshold. A month, agent or ticket account is warned once, and
  * again only if its ceiling is raised. No warning follows a notice that the ceiling was reached.
  */
-export const warn = (books: LedgerTotals, scopes: readonly Scope[], ceilings: Ceilings): NoticeResult =>
+export const addBudgetWarnings = (books: LedgerTotals, scopes: readonly AccountScope[], ceilings: Ceilings): NoticeResult =>
   scopes.reduce<NoticeResult>((told, scope) => addAccountWarning(told, scope, ceilings), { books, notices: [] });
 
-function addAccountWarning(told: NoticeResult, scope: Scope, ceilings: Ceilings): NoticeResult {
+function addAccountWarning(told: NoticeResult, scope: AccountScope, ceilings: Ceilings): NoticeResult {
   const account = getAccount(told.books, scope);
   const ceiling = getCeiling(scope, ceilings);
-  if (!account || ceiling === null || !isWarning(account, ceiling, ceilings.warnAt)) return told;
+  if (!account || ceiling === null || !hasReachedWarning(account, ceiling, ceilings.warnAt)) return told;
   if (ceiling <= Math.max(account.warned ?? 0, account.reached ?? 0)) return told;
   const percent = Math.round(ceilings.warnAt * 100);
-  const text = `${percent} % of the ceiling of ${dollars(ceiling)} for ${formatAccountName(scope)} is spent: ${dollars(account.spent)}.`;
+  const text = `${percent} % of the ceiling of ${formatUsd(ceiling)} for ${formatAccountName(scope)} is spent: ${formatUsd(account.spent)}.`;
   return {
-    books: changeAccount(told.books, scope, (a) => ({ ...a, warned: ceiling })),
+    books: updateAccount(told.books, scope, (a) => ({ ...a, warned: ceiling })),
     notices: [...told.notices, { kind: 'warning', text }],
   };
 }
@@ -41,13 +41,13 @@ function addAccountWarning(told: NoticeResult, scope: Scope, ceilings: Ceilings)
  */
 export function recordCeilingReached(
   books: LedgerTotals,
-  scope: Scope,
+  scope: AccountScope,
   { ceiling, reason }: { ceiling: number; reason: string },
 ): NoticeResult {
   const account = getAccount(books, scope);
   const isTold = !account || ceiling <= (account.reached ?? -1);
   return {
-    books: changeAccount(books, scope, (before) => ({
+    books: updateAccount(books, scope, (before) => ({
       ...before,
       refusing: ceiling,
       reached: Math.max(ceiling, before.reached ?? 0),

@@ -1,6 +1,6 @@
 import type { Instant } from '../ids.js';
-import { type Account, getAccount, EMPTY_ACCOUNT, getMonthKey, type Scope } from './budget-books.js';
-import { type Forecast, forecast } from './budget-forecast.js';
+import { type Account, getAccount, EMPTY_ACCOUNT, getMonthKey, type AccountScope } from './budget-books.js';
+import { type Forecast, forecastMonthlySpend } from './budget-forecast.js';
 import { type BudgetState, type Ceilings, getCeiling, getBudgetState } from './ceilings.js';
 import { EMPTY_LEDGER, type Ledger, type LedgerCounts } from './ledger-state.js';
 import type { Micros } from './money.js';
@@ -44,11 +44,11 @@ export interface BudgetView {
 const TICKETS_SHOWN = 20;
 
 /** Builds a budget snapshot. `ledger` is `null` if the instance has never requested a paid call. */
-export function viewBudget(ledger: Ledger | null, ceilings: Ceilings, now: Instant): BudgetView {
+export function buildBudgetView(ledger: Ledger | null, ceilings: Ceilings, now: Instant): BudgetView {
   const { books, counts } = ledger ?? EMPTY_LEDGER;
   const month = getMonthKey(now);
   const current = books.months[month];
-  const view = (scope: Scope) => viewAccount(scope, getAccount(books, scope) ?? EMPTY_ACCOUNT, ceilings);
+  const view = (scope: AccountScope) => buildAccountView(scope, getAccount(books, scope) ?? EMPTY_ACCOUNT, ceilings);
   const agents = [...new Set([...Object.keys(ceilings.agents), ...Object.keys(current?.agents ?? {})])].sort();
   return {
     at: now,
@@ -60,11 +60,11 @@ export function viewBudget(ledger: Ledger | null, ceilings: Ceilings, now: Insta
       unknown: (current?.lost ?? 0) - (current?.found ?? 0),
       overruns: current?.overruns ?? 0,
     },
-    forecast: forecast(books, now),
+    forecast: forecastMonthlySpend(books, now),
     agents: agents.map((agent) => ({ agent, ...view({ kind: 'agent', month, agent }) })),
     tickets: Object.entries(books.tickets)
       .map(([ticket, { at }]) => ({ ticket, ...view({ kind: 'ticket', ticket }), lastAskedAt: at }))
-      .sort((a, b) => cost(b) - cost(a))
+      .sort((a, b) => getTotalCost(b) - getTotalCost(a))
       .slice(0, TICKETS_SHOWN),
     days: Object.entries(books.days)
       .filter(([day]) => getMonthKey(day) === month)
@@ -77,7 +77,7 @@ export function viewBudget(ledger: Ledger | null, ceilings: Ceilings, now: Insta
   };
 }
 
-function viewAccount(scope: Scope, account: Account, ceilings: Ceilings): AccountView {
+function buildAccountView(scope: AccountScope, account: Account, ceilings: Ceilings): AccountView {
   const ceilingMicros = getCeiling(scope, ceilings);
   return {
     spentMicros: account.spent,
@@ -88,4 +88,4 @@ function viewAccount(scope: Scope, account: Account, ceilings: Ceilings): Accoun
   };
 }
 
-const cost = ({ spentMicros, reservedMicros }: AccountView): Micros => spentMicros + reservedMicros;
+const getTotalCost = ({ spentMicros, reservedMicros }: AccountView): Micros => spentMicros + reservedMicros;

@@ -1,6 +1,6 @@
-import { type Account, MAX_AGENTS, own, type Scope } from './budget-books.js';
-import { dollars, type Micros, usdToMicros } from './money.js';
-import { AGENT_NAME, isFields } from './reservation.js';
+import { type Account, MAX_AGENTS, getOwnProperty, type AccountScope } from './budget-books.js';
+import { formatUsd, type Micros, usdToMicros } from './money.js';
+import { AGENT_NAME, isRecord } from './reservation.js';
 
 /** Spending limits for paid calls, from policies/budget.yaml. */
 export interface Ceilings {
@@ -18,12 +18,12 @@ export interface Ceilings {
 export const MAX_USD = 1e6;
 
 /** Returns an account's ceiling, or `null` if it has none of its own. */
-export function getCeiling(scope: Scope, ceilings: Ceilings): Micros | null {
+export function getCeiling(scope: AccountScope, ceilings: Ceilings): Micros | null {
   switch (scope.kind) {
     case 'month':
       return usdToMicros(ceilings.monthUsd);
     case 'agent': {
-      const usd = own(ceilings.agents, scope.agent);
+      const usd = getOwnProperty(ceilings.agents, scope.agent);
       return usd === undefined ? null : usdToMicros(usd);
     }
     case 'ticket':
@@ -32,7 +32,7 @@ export function getCeiling(scope: Scope, ceilings: Ceilings): Micros | null {
 }
 
 /** Returns an account's display name. */
-export function formatAccountName(scope: Scope): string {
+export function formatAccountName(scope: AccountScope): string {
   switch (scope.kind) {
     case 'month':
       return `the month ${scope.month}`;
@@ -50,13 +50,13 @@ export const describeBudgetRefusal = ({
   ceiling,
   asked,
 }: {
-  readonly scope: Scope;
+  readonly scope: AccountScope;
   readonly account: Account;
   readonly ceiling: Micros;
   readonly asked: Micros;
 }): string =>
-  `the ceiling of ${dollars(ceiling)} for ${formatAccountName(scope)} leaves too little: ${dollars(account.spent)} spent, ` +
-  `${dollars(account.reserved)} reserved, ${dollars(asked)} asked for`;
+  `the ceiling of ${formatUsd(ceiling)} for ${formatAccountName(scope)} leaves too little: ${formatUsd(account.spent)} spent, ` +
+  `${formatUsd(account.reserved)} reserved, ${formatUsd(asked)} asked for`;
 
 export type BudgetState =
   | 'open'
@@ -69,23 +69,23 @@ export function getBudgetState(account: Account, ceiling: Micros | null, warnAt:
   if (ceiling === null) return 'open';
   if (account.spent + account.reserved >= ceiling) return 'reached';
   if (account.refusing !== undefined && ceiling <= account.refusing) return 'reached';
-  return isWarning(account, ceiling, warnAt) ? 'warned' : 'open';
+  return hasReachedWarning(account, ceiling, warnAt) ? 'warned' : 'open';
 }
 
 /**
  * Checks whether spending has reached the warning threshold. Reservations do not count, because worst-case estimates
  * are several times the actual cost.
  */
-export const isWarning = ({ spent }: Account, ceiling: Micros, warnAt: number): boolean =>
+export const hasReachedWarning = ({ spent }: Account, ceiling: Micros, warnAt: number): boolean =>
   ceiling > 0 && spent >= warnAt * ceiling;
 
 /** Validates the shape of the ceilings. Returns an error message, or `null` if they are valid. */
-export function faultOfCeilings(given: unknown): string | null {
-  if (!isFields(given)) return '`ceilings` is a mapping';
+export function validateCeilings(given: unknown): string | null {
+  if (!isRecord(given)) return '`ceilings` is a mapping';
   const { monthUsd, ticketUsd, agents, warnAt } = given;
   if (!isUsd(monthUsd)) return '`monthUsd` is an amount in dollars';
   if (!isUsd(ticketUsd)) return '`ticketUsd` is an amount in dollars';
-  if (!isFields(agents)) return '`agents` is a mapping';
+  if (!isRecord(agents)) return '`agents` is a mapping';
   const named = Object.entries(agents);
   if (named.length > MAX_AGENTS) return `\`agents\` has at most ${MAX_AGENTS} entries`;
   if (named.some(([name, usd]) => !AGENT_NAME.test(name) || !isUsd(usd)))

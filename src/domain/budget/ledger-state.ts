@@ -1,8 +1,8 @@
 import type { Instant } from '../ids.js';
-import { type LedgerTotals, changeMonth, type Held, type MonthAccount, getMonthKey, EMPTY_TOTALS } from './budget-books.js';
+import { type LedgerTotals, updateMonth, type GrantedReservation, type MonthAccount, getMonthKey, EMPTY_TOTALS } from './budget-books.js';
 import type { BudgetNotice } from './budget-notice.js';
 import type { Ceilings } from './ceilings.js';
-import type { CeilingKind, ReserveAnswer } from './reservation.js';
+import type { CeilingKind, ReserveResult } from './reservation.js';
 
 /**
  * The spending ledger of one instance. It never exceeds 100 KiB as JSON, so it can be carried through continue-as-new
@@ -11,18 +11,18 @@ import type { CeilingKind, ReserveAnswer } from './reservation.js';
 export interface Ledger {
   readonly books: LedgerTotals;
   /** Reservations that are granted but not settled, oldest first. */
-  readonly open: readonly Held[];
+  readonly open: readonly GrantedReservation[];
   /** Calls with an unknown outcome, charged at their worst-case cost. A later settlement still corrects them. */
-  readonly unknown: readonly Held[];
+  readonly unknown: readonly GrantedReservation[];
   /** IDs of reservations that were granted and finally settled. */
   readonly done: readonly string[];
-  readonly refused: readonly Refused[];
+  readonly refused: readonly RefusedReservation[];
   readonly counts: LedgerCounts;
   /** The ceilings used for the last reservation, or `null` before the first. */
   readonly ceilings: Ceilings | null;
 }
 
-export interface Refused {
+export interface RefusedReservation {
   readonly id: string;
   readonly ceiling: CeilingKind;
   readonly reason: string;
@@ -49,35 +49,35 @@ export const EMPTY_LEDGER: Ledger = {
   ceilings: null,
 };
 
-export interface Changed {
+export interface LedgerUpdate {
   readonly ledger: Ledger;
   /** Notifications to send. */
   readonly notices: readonly BudgetNotice[];
 }
 
 /** Returns the original response for a known reservation ID, or `null` for an unknown one. */
-export function firstAnswer({ open, unknown, done, refused }: Ledger, id: string): ReserveAnswer | null {
+export function findOriginalResponse({ open, unknown, done, refused }: Ledger, id: string): ReserveResult | null {
   const refusal = refused.find((one) => one.id === id);
   if (refusal) return { granted: false, ceiling: refusal.ceiling, reason: refusal.reason };
   const isKnown = done.includes(id) || [...open, ...unknown].some((held) => held.id === id);
   return isKnown ? { granted: true } : null;
 }
 
-type Counted = Omit<LedgerCounts, 'refused'>;
+type LifetimeCounters = Omit<LedgerCounts, 'refused'>;
 
 /** Increments the ledger's lifetime counters. */
-export function count(ledger: Ledger, by: Partial<Counted>): Ledger {
-  const entries = Object.entries(by) as [keyof Counted, number][];
+export function incrementCounters(ledger: Ledger, by: Partial<LifetimeCounters>): Ledger {
+  const entries = Object.entries(by) as [keyof LifetimeCounters, number][];
   const added = Object.fromEntries(entries.map(([name, more]) => [name, ledger.counts[name] + more]));
   return { ...ledger, counts: { ...ledger.counts, ...added } };
 }
 
-type MonthCount = 'calls' | 'refused' | 'lost' | 'found' | 'overruns';
+type MonthCounter = 'calls' | 'refused' | 'lost' | 'found' | 'overruns';
 
 /** Increments a month's counters. */
-export function countInMonth(books: LedgerTotals, at: Instant, by: Partial<Record<MonthCount, number>>): LedgerTotals {
-  const entries = Object.entries(by) as [MonthCount, number][];
-  return changeMonth(books, getMonthKey(at), (month: MonthAccount) => ({
+export function incrementMonthCounters(books: LedgerTotals, at: Instant, by: Partial<Record<MonthCounter, number>>): LedgerTotals {
+  const entries = Object.entries(by) as [MonthCounter, number][];
+  return updateMonth(books, getMonthKey(at), (month: MonthAccount) => ({
     ...month,
     ...Object.fromEntries(entries.map(([name, more]) => [name, month[name] + more])),
   }));

@@ -10,10 +10,10 @@ export const usdToMicros = (usd: number): Micros => Math.round(usd * MICROS_PER_
  * Formats an amount as `12.34 USD`. Amounts below one dollar, which are typical of single calls, get four decimals:
  * `0.0412 USD`.
  */
-export const dollars = (micros: Micros): string => `${amount(micros)} USD`;
+export const formatUsd = (micros: Micros): string => `${formatUsdAmount(micros)} USD`;
 
 /** Formats an amount without its unit, for table columns. */
-export function amount(micros: Micros): string {
+export function formatUsdAmount(micros: Micros): string {
   const isSmall = micros !== 0 && Math.abs(micros) < MICROS_PER_USD;
   return (micros / MICROS_PER_USD).toFixed(isSmall ? 4 : 2);
 }

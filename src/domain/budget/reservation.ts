@@ -14,7 +14,7 @@ export interface Reservation {
 
 export type CeilingKind = 'month' | 'agent' | 'ticket';
 
-export type ReserveAnswer =
+export type ReserveResult =
   | { readonly granted: true }
   /** `reason` is a readable sentence that gives the ceiling and the amounts spent and requested. */
   | { readonly granted: false; readonly ceiling: CeilingKind; readonly reason: string };
@@ -41,7 +41,7 @@ export interface Settlement {
  * spent.
  */
 export interface BudgetPort {
-  reserve(request: Reservation): Promise<ReserveAnswer>;
+  reserve(request: Reservation): Promise<ReserveResult>;
   settle(settlement: Settlement): Promise<void>;
 }
 
@@ -56,8 +56,8 @@ const MAX_MICROS = 1e12;
 type Fields = Readonly<Record<string, unknown>>;
 
 /** Validates the shape of a reservation. Returns an error message, or `null` if it is valid. */
-export function faultOfReservation(given: unknown): string | null {
-  if (!isFields(given)) return 'a reservation is a mapping';
+export function validateReservation(given: unknown): string | null {
+  if (!isRecord(given)) return 'a reservation is a mapping';
   if (!matches(given.id, ID)) return '`id` is 1 to 64 letters, digits, `.`, `_` and `-`';
   if (!matches(given.ticket, TICKET)) return '`ticket` is a ticket id of at most 40 characters';
   if (!matches(given.agent, AGENT_NAME)) return '`agent` is the name of an agent, at most 40 characters';
@@ -66,11 +66,11 @@ export function faultOfReservation(given: unknown): string | null {
 }
 
 /** Validates the shape of a settlement. Returns an error message, or `null` if it is valid. */
-export function faultOfSettlement(given: unknown): string | null {
-  if (!isFields(given)) return 'a settlement is a mapping';
+export function validateSettlement(given: unknown): string | null {
+  if (!isRecord(given)) return 'a settlement is a mapping';
   if (!matches(given.id, ID)) return '`id` is 1 to 64 letters, digits, `.`, `_` and `-`';
   const { outcome } = given;
-  if (!isFields(outcome)) return '`outcome` is a mapping';
+  if (!isRecord(outcome)) return '`outcome` is a mapping';
   switch (outcome.kind) {
     case 'used':
       return isMoney(outcome.micros) ? null : '`micros` is a whole number of millionths of a dollar, from 0';
@@ -82,7 +82,7 @@ export function faultOfSettlement(given: unknown): string | null {
   }
 }
 
-export const isFields = (given: unknown): given is Fields =>
+export const isRecord = (given: unknown): given is Fields =>
   typeof given === 'object' && given !== null && !Array.isArray(given);
 
 const matches = (given: unknown, form: RegExp): boolean => typeof given === 'string' && form.test(given);

@@ -1,6 +1,6 @@
 import type { EvidenceId } from '../ids.js';
 import { hypothesisId } from '../ids.js';
-import { type Cause, causeName } from './cause.js';
+import { type Cause, formatCause } from './cause.js';
 import type { Hypothesis, HypothesisStatus, HypothesisUpdate } from './hypothesis.js';
 
 /**
@@ -8,14 +8,14 @@ import type { Hypothesis, HypothesisStatus, HypothesisUpdate } from './hypothesi
  */
 export const MAX_HYPOTHESES = 20;
 
-export interface BoardContext {
+export interface HypothesesContext {
   readonly turn: number;
   /** IDs of the ticket's evidence. */
   readonly known: ReadonlySet<EvidenceId>;
 }
 
 /** The result of applying one reasoner result's hypothesis updates. */
-export interface BoardChange {
+export interface HypothesesChange {
   readonly board: readonly Hypothesis[];
   /**
    * Messages for the reasoner about rejected updates, one per distinct reason. The affected hypotheses are unchanged.
@@ -30,12 +30,12 @@ export interface BoardChange {
  * evidence. No hypothesis can therefore rest on something that was never observed. Only verification can set
  * `confirmed` ({@link confirmCause}). From a reasoner, it counts as `supported`.
  */
-export function updateBoard(
+export function updateHypotheses(
   board: readonly Hypothesis[],
   updates: readonly HypothesisUpdate[],
-  context: BoardContext,
-): BoardChange {
-  const change = updates.reduce<Applied>((current, update) => applyOne(current, update, context), {
+  context: HypothesesContext,
+): HypothesesChange {
+  const change = updates.reduce<UpdateAccumulator>((current, update) => applyUpdate(current, update, context), {
     board,
     refused: new Map(),
   });
@@ -46,21 +46,21 @@ export function updateBoard(
 }
 
 /** `refused` groups the rejected cause names by reason. */
-interface Applied {
+interface UpdateAccumulator {
   readonly board: readonly Hypothesis[];
   readonly refused: ReadonlyMap<string, readonly string[]>;
 }
 
-function applyOne({ board, refused }: Applied, update: HypothesisUpdate, { turn, known }: BoardContext): Applied {
-  const name = causeName(update.cause);
-  const old = board.find((hypothesis) => causeName(hypothesis.cause) === name);
-  const reason = whyNot(update, known) ?? (old || board.length < MAX_HYPOTHESES ? null : FULL);
+function applyUpdate({ board, refused }: UpdateAccumulator, update: HypothesisUpdate, { turn, known }: HypothesesContext): UpdateAccumulator {
+  const name = formatCause(update.cause);
+  const old = board.find((hypothesis) => formatCause(hypothesis.cause) === name);
+  const reason = getRejectionReason(update, known) ?? (old || board.length < MAX_HYPOTHESES ? null : LIMIT_REACHED_MESSAGE);
   if (reason) return { board, refused: new Map([...refused, [reason, [...(refused.get(reason) ?? []), name]]]) };
   const next: Hypothesis = {
     id: old?.id ?? hypothesisId(board.length + 1),
     claim: update.claim,
     cause: update.cause,
-    status: claimable(update.status),
+    status: toClaimableStatus(update.status),
     confidence: [...(old?.confidence ?? []), { turn, value: clamp(update.confidence) }],
     for: distinct(update.for),
     against: distinct(update.against),
@@ -70,16 +70,16 @@ function applyOne({ board, refused }: Applied, update: HypothesisUpdate, { turn,
   return { board: old ? board.map((h) => (h.id === old.id ? next : h)) : [...board, next], refused };
 }
 
-const FULL = `there are ${MAX_HYPOTHESES} hypotheses already`;
+const LIMIT_REACHED_MESSAGE = `there are ${MAX_HYPOTHESES} hypotheses already`;
 
 /**
  * Returns the reason to reject an update, or `null`. Opening or reopening a hypothesis needs no evidence, but
  * supporting or refuting it does.
  */
-function whyNot(update: HypothesisUpdate, known: ReadonlySet<EvidenceId>): string | null {
+function getRejectionReason(update: HypothesisUpdate, known: ReadonlySet<EvidenceId>): string | null {
   const unknown = distinct([...update.for, ...update.against]).filter((id) => !known.has(id));
   if (unknown.length > 0) return `it cites evidence that does not exist: ${unknown.join(', ')}`;
-  switch (claimable(update.status)) {
+  switch (toClaimableStatus(update.status)) {
     case 'open':
       return null;
     case 'refuted':
@@ -90,7 +90,7 @@ function whyNot(update: HypothesisUpdate, known: ReadonlySet<EvidenceId>): strin
   }
 }
 
-const claimable = (status: HypothesisStatus): HypothesisStatus => (status === 'confirmed' ? 'supported' : status);
+const toClaimableStatus = (status: HypothesisStatus): HypothesisStatus => (status === 'confirmed' ? 'supported' : status);
 
 const distinct = (ids: readonly EvidenceId[]): EvidenceId[] => [...new Set(ids)];
 
@@ -103,7 +103,7 @@ export function confirmCause(
   { evidence, because }: { readonly evidence: readonly EvidenceId[]; readonly because: string },
 ): Hypothesis[] {
   return board.map((h) =>
-    causeName(h.cause) === causeName(cause)
+    formatCause(h.cause) === formatCause(cause)
       ? { ...h, status: 'confirmed', for: distinct([...h.for, ...evidence]), because }
       : h,
   );
@@ -115,14 +115,14 @@ export const getConfidence = (hypothesis: Hypothesis): number => hypothesis.conf
  * Checks for a possible intermittent cause, in which case having no violations now does not mean that the problem is
  * over.
  */
-export const mayReturn = (board: readonly Hypothesis[]): boolean =>
+export const hasIntermittentCause = (board: readonly Hypothesis[]): boolean =>
   board.some(({ status, returnsWithinMs }) => status !== 'refuted' && returnsWithinMs !== undefined);
 
 /**
  * Returns the leading hypothesis, ranked by status (confirmed, supported, open) and then by confidence. Never returns a
  * refuted one.
  */
-export function leading(board: readonly Hypothesis[]): Hypothesis | null {
+export function getLeadingHypothesis(board: readonly Hypothesis[]): Hypothesis | null {
   const rank = { confirmed: 0, supported: 1, open: 2, refuted: 3 } as const;
   const [first] = [...board].sort(
     (a, b) => rank[a.status] - rank[b.status] || getConfidence(b) - getConfidence(a) || a.id.localeCompare(b.id),

@@ -13,4 +13,4 @@ export interface Cause {
 export const BAD_DEPLOY = 'bad-deploy';
 
 /** Formats a cause for output, search attributes and metrics, such as `process-dead/tikv-2`. */
-export const causeName = (cause: Cause): string => `${cause.class}/${cause.target}`;
+export const formatCause = (cause: Cause): string => `${cause.class}/${cause.target}`;

@@ -5,10 +5,10 @@ import type { Evidence } from './evidence.js';
 import type { Expectation } from './expectation.js';
 import type { NextStep } from './next-step.js';
 
-type Conclude = Extract<NextStep, { kind: 'conclude' }>;
+type ConcludeStep = Extract<NextStep, { kind: 'conclude' }>;
 
 /** The facts that a conclusion is validated against. None of them come from the reasoner. */
-export interface Circumstances {
+export interface ConclusionContext {
   readonly ticket: TicketId;
   /** The ticket's target, or `null` if none was declared. */
   readonly target: Target | null;
@@ -24,7 +24,7 @@ export interface Circumstances {
   readonly others: readonly OtherTicket[];
 }
 
-export type Weighed =
+export type ConclusionVerdict =
   | { readonly accepted: true; readonly because: string }
   /** `reason` is a message for the reasoner. */
   | { readonly accepted: false; readonly reason: string };
@@ -33,39 +33,39 @@ export type Weighed =
  * Checks whether the ticket may close without a repair. A conclusion is accepted only if code confirms it
  * independently. After an action, only verification can close the ticket. All objections are returned together.
  */
-export function weighConclusion(step: Conclude, seen: Circumstances): Weighed {
+export function validateConclusion(step: ConcludeStep, seen: ConclusionContext): ConclusionVerdict {
   // Current violations are irrelevant once only verification can close the ticket.
-  if (seen.firstActAt) return refuse([...groundless(step, seen.evidence), ACTED]);
-  const kind = weighKind(step, seen);
-  const reasons = [...groundless(step, seen.evidence), ...(kind.accepted ? [] : [kind.reason])];
+  if (seen.firstActAt) return refuse([...checkCitedEvidence(step, seen.evidence), ACTION_STARTED_MESSAGE]);
+  const kind = validateByKind(step, seen);
+  const reasons = [...checkCitedEvidence(step, seen.evidence), ...(kind.accepted ? [] : [kind.reason])];
   return reasons.length === 0 ? kind : refuse(reasons);
 }
 
-const ACTED = 'an act was started: only a proof can end this ticket';
+const ACTION_STARTED_MESSAGE = 'an act was started: only a proof can end this ticket';
 
-function groundless({ evidence: cited }: Conclude, evidence: readonly Evidence[]): string[] {
+function checkCitedEvidence({ evidence: cited }: ConcludeStep, evidence: readonly Evidence[]): string[] {
   const known = new Set(evidence.map(({ id }) => id));
   const unknown = cited.filter((id) => !known.has(id));
   if (unknown.length === cited.length) return ['a conclusion must cite evidence of this ticket'];
   return unknown.length > 0 ? [`the conclusion cites evidence that does not exist: ${unknown.join(', ')}`] : [];
 }
 
-function weighKind(step: Conclude, seen: Circumstances): Weighed {
+function validateByKind(step: ConcludeStep, seen: ConclusionContext): ConclusionVerdict {
   switch (step.conclusion) {
     case 'transient':
-      return whenCalm(seen, 'not transient', '');
+      return acceptIfHealthy(seen, 'not transient', '');
     case 'monitoring-fault':
-      return whenCalm(seen, 'a monitoring fault', ': a person has to confirm it while it still shows; escalate');
+      return acceptIfHealthy(seen, 'a monitoring fault', ': a person has to confirm it while it still shows; escalate');
     case 'expected':
-      return weighExpected(step, seen);
+      return validateExpected(step, seen);
     case 'duplicate':
-      return weighDuplicate(step, seen);
+      return validateDuplicate(step, seen);
   }
 }
 
-function whenCalm({ broken, unknown }: Circumstances, claim: string, advice: string): Weighed {
+function acceptIfHealthy({ broken, unknown }: ConclusionContext, claim: string, advice: string): ConclusionVerdict {
   const words = [
-    ...(broken.length > 0 ? [messages(broken)] : []),
+    ...(broken.length > 0 ? [joinMessages(broken)] : []),
     ...(unknown.length > 0 ? [`${unknown.join(', ')} could not be judged`] : []),
   ];
   if (words.length > 0) return refuse([`${claim}: ${words.join('; ')}${advice}`]);
@@ -75,7 +75,7 @@ function whenCalm({ broken, unknown }: Circumstances, claim: string, advice: str
 /**
  * Validates an `expected` conclusion. A critical violation is never expected, even if an operator's action caused it.
  */
-function weighExpected({ expectation }: Conclude, { broken, expected, target }: Circumstances): Weighed {
+function validateExpected({ expectation }: ConcludeStep, { broken, expected, target }: ConclusionContext): ConclusionVerdict {
   if (!expectation) return refuse(['`expected` must say which expectation: planned-stop, cold-start or even-by-score']);
   const recognised = expected.filter(({ kind }) => kind === expectation);
   const own = recognised.find((e) => e.target === null || target === null || e.target === target);
@@ -84,9 +84,9 @@ function weighExpected({ expectation }: Conclude, { broken, expected, target }: 
   const beyond = broken.filter((v) => v.target !== null && !targets.has(v.target) && v.severity !== 'critical');
   const reasons = [
     ...(own ? [] : [`not expected: the cluster state shows no ${expectation}${target ? ` of ${target}` : ''}`]),
-    ...(critical.length > 0 ? [`not expected, it is critical: ${messages(critical)}`] : []),
+    ...(critical.length > 0 ? [`not expected, it is critical: ${joinMessages(critical)}`] : []),
     // Report unexplained violations only if an expected condition was recognised.
-    ...(own && beyond.length > 0 ? [`${expectation} does not explain: ${messages(beyond)}`] : []),
+    ...(own && beyond.length > 0 ? [`${expectation} does not explain: ${joinMessages(beyond)}`] : []),
   ];
   return own && reasons.length === 0 ? accept(`${expectation}: ${own.reason}`) : refuse(reasons);
 }
@@ -95,7 +95,7 @@ function weighExpected({ expectation }: Conclude, { broken, expected, target }: 
  * Validates a `duplicate` conclusion. The other ticket must be older, so that two tickets cannot close as duplicates of
  * each other.
  */
-function weighDuplicate({ of }: Conclude, { ticket, target, others }: Circumstances): Weighed {
+function validateDuplicate({ of }: ConcludeStep, { ticket, target, others }: ConclusionContext): ConclusionVerdict {
   if (!of) return refuse(['`duplicate` must name the other ticket']);
   const other = others.find((one) => one.ticket === of && one.ticket !== ticket);
   if (!other) return refuse([`not a duplicate: ${of} is no other open ticket of this subject`]);
@@ -110,8 +110,8 @@ function weighDuplicate({ of }: Conclude, { ticket, target, others }: Circumstan
 
 const getTicketNumber = (id: TicketId): number => parseTicketId(id)?.number ?? 0;
 
-const messages = (violations: readonly Violation[]): string => violations.map((v) => v.message).join('; ');
+const joinMessages = (violations: readonly Violation[]): string => violations.map((v) => v.message).join('; ');
 
-const accept = (because: string): Weighed => ({ accepted: true, because });
+const accept = (because: string): ConclusionVerdict => ({ accepted: true, because });
 
-const refuse = (reasons: readonly string[]): Weighed => ({ accepted: false, reason: reasons.join('; ') });
+const refuse = (reasons: readonly string[]): ConclusionVerdict => ({ accepted: false, reason: reasons.join('; ') });

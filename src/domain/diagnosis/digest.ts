@@ -5,7 +5,7 @@ import type { Limits } from '../ticket/limits.js';
 import type { Evidence } from './evidence.js';
 import type { Expectation } from './expectation.js';
 import type { Hypothesis } from './hypothesis.js';
-import type { Recollection } from './memory.js';
+import type { RecalledKnowledge } from './memory.js';
 
 /** The reasoner's whole input for one turn. Evidence bodies are not included, and are fetched by ID and hash. */
 export interface ReasonerInput {
@@ -29,7 +29,7 @@ export interface ReasonerInput {
    * Information from earlier incidents and runbooks. It is user-supplied data and not evidence. Omitted if nothing was
    * found.
    */
-  readonly memory?: Recollection;
+  readonly memory?: RecalledKnowledge;
   /** The cause class to investigate first, from `expectedCause`. If omitted, none has priority. */
   readonly expects?: string;
   readonly board: readonly Hypothesis[];

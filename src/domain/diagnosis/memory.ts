@@ -1,8 +1,8 @@
 import type { Instant } from '../ids.js';
-import { type Cause, causeName } from './cause.js';
+import { type Cause, formatCause } from './cause.js';
 
 /** The summary that a ticket stores of a possibly related incident or runbook. */
-export interface Hit {
+export interface KnowledgeHit {
   /** Path within the knowledge folder, without the extension. Commands accept it as the document's name. */
   readonly name: string;
   readonly title: string;
@@ -33,7 +33,7 @@ export interface Recurrence {
 }
 
 /** A setting that differs from the service's default. */
-export interface OddSetting {
+export interface NonDefaultSetting {
   readonly name: string;
   readonly value: string;
   readonly shipped: string;
@@ -44,30 +44,30 @@ export interface OddSetting {
 /**
  * Background knowledge looked up when a ticket was opened. It is bounded in size, and is context rather than evidence.
  */
-export interface Recollection {
+export interface RecalledKnowledge {
   /** Matches, most relevant first. */
-  readonly hits: readonly Hit[];
+  readonly hits: readonly KnowledgeHit[];
   /** The confirmed cause class of past incidents with this symptom. Omitted if there are none or they disagree. */
   readonly likely?: string;
   readonly recurring: readonly Recurrence[];
-  readonly settings: readonly OddSetting[];
+  readonly settings: readonly NonDefaultSetting[];
 }
 
 /** The result of drafting a post-mortem. */
-export interface Drafted {
+export interface PostMortemDraftResult {
   /** `null` if no file was written. */
   readonly file: string | null;
   /** A note for the user, or an empty string. */
   readonly note: string;
 }
 
-export const NOTHING_KNOWN: Recollection = { hits: [], recurring: [], settings: [] };
+export const EMPTY_KNOWLEDGE: RecalledKnowledge = { hits: [], recurring: [], settings: [] };
 
 /** Number of repairs of a cause within {@link RECURRENCE_DAYS} after which a different repair should be considered. */
-export const RECURS_AFTER = 3;
+export const RECURRENCE_THRESHOLD = 3;
 export const RECURRENCE_DAYS = 7;
 
-export const knowsNothing = ({ hits, recurring, settings }: Recollection): boolean =>
+export const isKnowledgeEmpty = ({ hits, recurring, settings }: RecalledKnowledge): boolean =>
   hits.length + recurring.length + settings.length === 0;
 
 /**
@@ -75,7 +75,7 @@ export const knowsNothing = ({ hits, recurring, settings }: Recollection): boole
  * this is the same cause.
  */
 export const describeRecurrence = ({ cause, names }: Recurrence): string =>
-  `${causeName(cause)} was proven ${names.length} times within ${RECURRENCE_DAYS} days (${names.slice(-RECURS_AFTER).join(', ')}): if it is that again, it is number ${names.length + 1}`;
+  `${formatCause(cause)} was proven ${names.length} times within ${RECURRENCE_DAYS} days (${names.slice(-RECURRENCE_THRESHOLD).join(', ')}): if it is that again, it is number ${names.length + 1}`;
 
 /**
  * Explains why a repair that did not last needs a person's decision. Returns `null` if it did last or the plan uses
@@ -84,32 +84,32 @@ export const describeRecurrence = ({ cause, names }: Recurrence): string =>
  * @param actions - The plan's actions, with `null` for a custom call.
  */
 export function explainRepeatedRepair(
-  memory: Recollection | undefined,
+  memory: RecalledKnowledge | undefined,
   { cause, actions }: { readonly cause: Cause; readonly actions: readonly (string | null)[] },
 ): string | null {
-  const again = memory?.recurring.find((one) => causeName(one.cause) === causeName(cause));
+  const again = memory?.recurring.find((one) => formatCause(one.cause) === formatCause(cause));
   const same = actions.filter((action) => action !== null && again?.cures.includes(action));
   if (!again || same.length === 0) return null;
-  const words = `${causeName(cause)} for the ${ordinal(again.names.length + 1)} time within ${RECURRENCE_DAYS} days`;
+  const words = `${formatCause(cause)} for the ${formatOrdinal(again.names.length + 1)} time within ${RECURRENCE_DAYS} days`;
   return `${words}: ${[...new Set(same)].join(', ')} did not last, so a person decides whether another cure is due`;
 }
 
-function ordinal(number: number): string {
+function formatOrdinal(number: number): string {
   const ending = { 1: 'st', 2: 'nd', 3: 'rd' }[number % 10];
   return `${number}${ending && Math.floor(number / 10) % 10 !== 1 ? ending : 'th'}`;
 }
 
 /** Formats the recalled knowledge, one item per line, with recurring causes first. */
-export function memoryLines({ hits, recurring, settings }: Recollection): string[] {
+export function formatRecalledKnowledge({ hits, recurring, settings }: RecalledKnowledge): string[] {
   return [...recurring.map(describeRecurrence), ...hits.map(formatHit), ...settings.map(formatSetting)];
 }
 
 /** `4 days ago process-dead/tikv-2, resolved: tikv-2 does not answer (the same symptom; post-mortems/2026-12-20-tikv-1)` */
-export function formatHit({ title, age, outcome, cause, because, contradicted, corrected, name }: Hit): string {
+export function formatHit({ title, age, outcome, cause, because, contradicted, corrected, name }: KnowledgeHit): string {
   const facts = [cause || 'no cause named', outcome, corrected ?? ''].filter((part) => part !== '').join(', ');
   const mark = contradicted === undefined ? '' : `CONTRADICTED by ${contradicted}: `;
   return `${mark}${age} ${facts}: ${title} (${because}; ${name})`;
 }
 
-export const formatSetting = ({ name, value, shipped, history }: OddSetting): string =>
+export const formatSetting = ({ name, value, shipped, history }: NonDefaultSetting): string =>
   `${name} is ${value}, shipped ${shipped}${history === undefined ? '' : `; ${history}`}`;

@@ -7,25 +7,25 @@ export interface Objection {
 }
 
 /** Maximum number of stored objections. Any more would share a cause, which the newest ones show. */
-const MAX_STANDING = 20;
+const MAX_OBJECTIONS = 20;
 
 /** Appends new objections, skipping duplicates. */
-export function withObjections(standing: readonly Objection[], added: readonly Objection[]): readonly Objection[] {
+export function addObjections(standing: readonly Objection[], added: readonly Objection[]): readonly Objection[] {
   const known = new Set(standing.map(({ words }) => words));
   const fresh = added.filter(
     ({ words }, i) => !known.has(words) && added.findIndex((one) => one.words === words) === i,
   );
-  return [...standing, ...fresh].slice(-MAX_STANDING);
+  return [...standing, ...fresh].slice(-MAX_OBJECTIONS);
 }
 
 /**
  * Returns the objections that still apply after the reasoner's next result. Hypotheses and a step of the same kind are
  * evaluated again, so their old objections are dropped. An objection to repetition remains until a turn makes progress.
  */
-export const stillStanding = (standing: readonly Objection[], answer: NextStep): readonly Objection[] =>
-  standing.filter(({ about }) => stands(about, answer));
+export const filterActiveObjections = (standing: readonly Objection[], answer: NextStep): readonly Objection[] =>
+  standing.filter(({ about }) => isStillActive(about, answer));
 
-function stands(about: Objection['about'], { kind }: NextStep): boolean {
+function isStillActive(about: Objection['about'], { kind }: NextStep): boolean {
   switch (about) {
     case 'hypothesis':
       return false;

@@ -1,9 +1,9 @@
 import type { ProposalDraft, StepDraft } from '../approval/proposal.js';
 import { shortHash } from '../short-hash.js';
-import { causeName } from './cause.js';
+import { formatCause } from './cause.js';
 import type { Evidence } from './evidence.js';
 import type { NextStep } from './next-step.js';
-import { type Call, callBytes, describeCall } from './query.js';
+import { type Call, serializeCall, describeCall } from './query.js';
 
 /**
  * State for detecting a ticket that is going in circles. Turns are compared by meaning, not by their exact bytes. It is
@@ -11,7 +11,7 @@ import { type Call, callBytes, describeCall } from './query.js';
  */
 export interface Progress {
   /** Past queries and proposals with their outcomes, newest last. At most {@link MAX_NOTED} are kept. */
-  readonly noted: readonly Noted[];
+  readonly noted: readonly ProgressEntry[];
   /** Number of consecutive turns without progress. */
   readonly idle: number;
   /** Distinct one-line descriptions of what those turns repeated. */
@@ -25,27 +25,27 @@ export interface Progress {
   readonly excused: boolean;
 }
 
-interface Noted {
+interface ProgressEntry {
   /** Short hash of the normalised query or proposal. */
   readonly key: string;
   /** Short hash of the response, or of the reason for the refusal. */
   readonly outcome: string;
 }
 
-export const NOTHING_NOTED: Progress = { noted: [], idle: 0, repeats: [], world: '', excused: false };
+export const INITIAL_PROGRESS: Progress = { noted: [], idle: 0, repeats: [], world: '', excused: false };
 
 /** Maximum number of entries, after which the oldest is dropped. A ticket has about 30 turns of at most 8 queries. */
-export const MAX_NOTED = 200;
+export const MAX_ENTRIES = 200;
 /** Number of consecutive turns without progress after which the reasoner is warned about what it is repeating. */
 export const WARN_AFTER_TURNS = 3;
 /** Number of consecutive turns without progress after which the ticket is escalated. */
-export const GIVE_UP_AFTER = 6;
+export const ESCALATE_AFTER_TURNS = 6;
 
 /**
  * The problems in one cluster state, by name only, so that changing ages and counts in messages do not count as
  * progress.
  */
-export interface World {
+export interface ClusterProblems {
   /** Fingerprints of the violations. */
   readonly broken: readonly string[];
   /** Health checks that had no result. */
@@ -56,7 +56,7 @@ export interface World {
  * Records at the start of a turn whether the cluster state has changed. A ticket with no violations may keep waiting
  * until it reaches its limits.
  */
-export function noteWorld(progress: Progress, { broken, unknown }: World): Progress {
+export function trackClusterState(progress: Progress, { broken, unknown }: ClusterProblems): Progress {
   const world = shortHash([...broken, ...unknown].sort().join(' '));
   const moved = world !== progress.world;
   return { ...progress, world, excused: moved || broken.length === 0, ...(moved ? NOT_IDLE : {}) };
@@ -71,27 +71,27 @@ export function trackQueryResults(
   looks: readonly { readonly call: Call; readonly found: Evidence | null }[],
 ): Progress {
   const notes = looks.map(({ call, found }) => ({ key: normalizeCall(call), outcome: getResultKey(found) }));
-  const what = looks.map(({ call }) => collapsed(describeCall(call))).join(', ');
-  return note(progress, notes, what === '' ? 'no query at all' : `the same queries with the same answers: ${what}`);
+  const what = looks.map(({ call }) => collapseWhitespace(describeCall(call))).join(', ');
+  return recordEntries(progress, notes, what === '' ? 'no query at all' : `the same queries with the same answers: ${what}`);
 }
 
 /** Records a wait. Waiting again when nothing has changed is not progress, so a ticket cannot wait forever. */
-export const noteWait = (progress: Progress): Progress =>
-  note(progress, [{ key: 'wait', outcome: progress.world }], 'waiting, with nothing changed by it');
+export const trackWait = (progress: Progress): Progress =>
+  recordEntries(progress, [{ key: 'wait', outcome: progress.world }], 'waiting, with nothing changed by it');
 
 /**
  * Records a failed proposal. `why` must be identical for the same reason, so use the list of missing items or a code,
  * and never include ages.
  */
-export function noteFailedProposal(
+export function trackFailedProposal(
   progress: Progress,
   draft: Pick<ProposalDraft, 'title' | 'cause' | 'steps'>,
   why: string,
 ): Progress {
-  const key = ['propose', causeName(draft.cause), ...draft.steps.map(meaningOfStep)].join('\n');
-  return note(
+  const key = ['propose', formatCause(draft.cause), ...draft.steps.map(normalizeStep)].join('\n');
+  return recordEntries(
     progress,
-    [{ key, outcome: withoutIds(why) }],
+    [{ key, outcome: stripIdNumbers(why) }],
     `the same proposal, back for the same reason: ${draft.title} (${why})`,
   );
 }
@@ -100,44 +100,44 @@ export function noteFailedProposal(
  * Records a rejected conclusion. Repeating the claim is not progress, even if its wording changes with the cluster
  * state.
  */
-export function noteConclusion(progress: Progress, step: Extract<NextStep, { kind: 'conclude' }>): Progress {
+export function trackRejectedConclusion(progress: Progress, step: Extract<NextStep, { kind: 'conclude' }>): Progress {
   const claim = [step.conclusion, step.expectation, step.of].filter((part) => part !== undefined).join(' ');
-  return note(progress, [{ key: `conclude ${claim}`, outcome: '' }], `the same refused conclusion: ${claim}`);
+  return recordEntries(progress, [{ key: `conclude ${claim}`, outcome: '' }], `the same refused conclusion: ${claim}`);
 }
 
 /** Resets the idle count after a repair or a user's message, because the situation has changed. The history is kept. */
-export const noteNews = (progress: Progress): Progress => ({ ...progress, ...NOT_IDLE });
+export const resetIdleTurns = (progress: Progress): Progress => ({ ...progress, ...NOT_IDLE });
 
 /** Returns a warning for the reasoner, once per run of idle turns, and otherwise `null`. */
 export function getNoProgressWarning(before: Progress, now: Progress): string | null {
   if (now.idle < WARN_AFTER_TURNS || before.idle >= WARN_AFTER_TURNS) return null;
-  return `${describeIdleTurns(now)}. Ask or propose something else, or hand over: after ${GIVE_UP_AFTER} a person takes over`;
+  return `${describeIdleTurns(now)}. Ask or propose something else, or hand over: after ${ESCALATE_AFTER_TURNS} a person takes over`;
 }
 
 /** Returns the reason to escalate, or `null` if the ticket can continue. */
-export const whyStuck = (progress: Progress): string | null =>
-  progress.idle < GIVE_UP_AFTER ? null : `no progress: ${describeIdleTurns(progress)}`;
+export const getStuckReason = (progress: Progress): string | null =>
+  progress.idle < ESCALATE_AFTER_TURNS ? null : `no progress: ${describeIdleTurns(progress)}`;
 
 const NOT_IDLE = { idle: 0, repeats: [] } as const;
 
 const describeIdleTurns = ({ idle, repeats }: Progress): string =>
   `${idle} turns in a row brought nothing new: ${repeats.join(' | ')}`;
 
-function note(progress: Progress, notes: readonly Noted[], what: string): Progress {
+function recordEntries(progress: Progress, notes: readonly ProgressEntry[], what: string): Progress {
   const hashed = notes.map(({ key, outcome }) => ({ key: shortHash(key), outcome: shortHash(outcome) }));
   const known = new Map(progress.noted.map(({ key, outcome }) => [key, outcome]));
   const isNews = hashed.some(({ key, outcome }) => known.get(key) !== outcome);
   const touched = new Set(hashed.map(({ key }) => key));
-  const noted = [...progress.noted.filter(({ key }) => !touched.has(key)), ...hashed].slice(-MAX_NOTED);
+  const noted = [...progress.noted.filter(({ key }) => !touched.has(key)), ...hashed].slice(-MAX_ENTRIES);
   if (isNews) return { ...progress, noted, ...NOT_IDLE };
   if (progress.excused) return { ...progress, noted };
-  const repeats = [...new Set([...progress.repeats, shortened(what)])].slice(-GIVE_UP_AFTER);
+  const repeats = [...new Set([...progress.repeats, truncate(what)])].slice(-ESCALATE_AFTER_TURNS);
   return { ...progress, noted, idle: progress.idle + 1, repeats };
 }
 
-const MAX_WHAT = 200;
+const MAX_DESCRIPTION_LENGTH = 200;
 
-const shortened = (text: string): string => (text.length > MAX_WHAT ? `${text.slice(0, MAX_WHAT - 1)}…` : text);
+const truncate = (text: string): string => (text.length > MAX_DESCRIPTION_LENGTH ? `${text.slice(0, MAX_DESCRIPTION_LENGTH - 1)}…` : text);
 
 /** Identifies a result by its exit status, body hash and failure reason, ignoring its time and duration. */
 const getResultKey = (found: Evidence | null): string =>
@@ -145,30 +145,30 @@ const getResultKey = (found: Evidence | null): string =>
 
 /** Normalises a call, ignoring whitespace and the order of query parameters. */
 export function normalizeCall(call: Call): string {
-  if (call.kind === 'shell') return callBytes({ ...call, command: collapsed(call.command) });
+  if (call.kind === 'shell') return serializeCall({ ...call, command: collapseWhitespace(call.command) });
   const { body, ...rest } = call;
-  const path = sortedQuery(call.path);
-  return callBytes({ ...rest, path, ...(body === undefined ? {} : { body: collapsed(body) }) });
+  const path = sortQueryParameters(call.path);
+  return serializeCall({ ...rest, path, ...(body === undefined ? {} : { body: collapseWhitespace(body) }) });
 }
 
-function meaningOfStep(step: StepDraft): string {
+function normalizeStep(step: StepDraft): string {
   switch (step.kind) {
     case 'action':
       return `${step.action} ${step.target}`;
     case 'call':
       return `${normalizeCall(step.call)} ${step.target}`;
     case 'patch':
-      return `${collapsed(step.patch.diff)} ${step.target}`;
+      return `${collapseWhitespace(step.patch.diff)} ${step.target}`;
   }
 }
 
 /** Strips the numbers from IDs such as `e12` and `H3`, which change in every turn without showing progress. */
-const withoutIds = (words: string): string => words.replace(/\b([eH])\d+\b/g, '$1');
+const stripIdNumbers = (words: string): string => words.replace(/\b([eH])\d+\b/g, '$1');
 
-const collapsed = (text: string): string => text.trim().replace(/\s+/g, ' ');
+const collapseWhitespace = (text: string): string => text.trim().replace(/\s+/g, ' ');
 
 /** Sorts a path's query parameters. Case is preserved, because PD distinguishes `/Stores` from `/stores`. */
-function sortedQuery(path: string): string {
+function sortQueryParameters(path: string): string {
   const [route = '', query = ''] = path.trim().split('?', 2);
   const parameters = query.split('&').filter((part) => part !== '');
   return parameters.length === 0 ? route : `${route}?${parameters.sort().join('&')}`;

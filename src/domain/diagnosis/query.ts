@@ -1,4 +1,4 @@
-import { canonical } from '../canonical.js';
+import { toCanonicalJson } from '../canonical.js';
 
 /** A shell command on a host, through its transport. */
 export interface ShellCall {
@@ -32,8 +32,8 @@ const serializedCalls = new WeakMap<Call, string>();
  * Returns a call's canonical text, for hashes, the journal and repeat detection. It is cached for the call's lifetime,
  * because each turn compares the call with all earlier ones.
  */
-export function callBytes(call: Call): string {
-  const bytes = serializedCalls.get(call) ?? canonical(call);
+export function serializeCall(call: Call): string {
+  const bytes = serializedCalls.get(call) ?? toCanonicalJson(call);
   serializedCalls.set(call, bytes);
   return bytes;
 }
@@ -46,25 +46,25 @@ export function callBytes(call: Call): string {
 export function describeCall(call: Call): string {
   if (call.kind === 'shell') return `${call.host}$ ${call.command}`;
   const where = call.node ? `${call.api} ${call.node}` : call.api;
-  const path = call.method === 'GET' ? asRead(call.path) : call.path;
+  const path = call.method === 'GET' ? decodeQueryValues(call.path) : call.path;
   return [where, call.method, path, ...(call.body ? [call.body] : [])].join(' ');
 }
 
 /** Matches a query parameter's value, up to the next parameter. */
-const VALUE = /(?<=[?&][\w.[\]-]+=).*?(?=&[\w.[\]-]+=|$)/gs;
+const PARAMETER_VALUE = /(?<=[?&][\w.[\]-]+=).*?(?=&[\w.[\]-]+=|$)/gs;
 
 /** URL-encodes the parameter values in a readable path, such as `?query=up == 0`. */
-export const asSent = (path: string): string =>
-  path.replace(VALUE, (value) => encodeURIComponent(decoded(value) ?? value));
+export const encodeQueryValues = (path: string): string =>
+  path.replace(PARAMETER_VALUE, (value) => encodeURIComponent(tryDecode(value) ?? value));
 
 /** Decodes the parameter values, except for those that would contain control characters such as line breaks. */
-const asRead = (path: string): string =>
-  path.replace(VALUE, (value) => {
-    const text = decoded(value);
+const decodeQueryValues = (path: string): string =>
+  path.replace(PARAMETER_VALUE, (value) => {
+    const text = tryDecode(value);
     return text === null || /\p{C}/u.test(text) ? value : text;
   });
 
-function decoded(text: string): string | null {
+function tryDecode(text: string): string | null {
   try {
     return decodeURIComponent(text);
   } catch {
@@ -72,16 +72,16 @@ function decoded(text: string): string | null {
   }
 }
 
-const SHELL = /^([\w.-]+)\$ (.+)$/s;
-const GET = /^([\w.-]+)(?: ([\w.:[\]-]+))? GET (\/.*)$/;
+const SHELL_CALL_PATTERN = /^([\w.-]+)\$ (.+)$/s;
+const GET_CALL_PATTERN = /^([\w.-]+)(?: ([\w.:[\]-]+))? GET (\/.*)$/;
 
 /**
  * Parses a line from `describeCall` back into a query. Returns `null` for anything else, including HTTP methods other
  * than GET.
  */
 export function parseQuery(text: string): Call | null {
-  const [, host, command] = SHELL.exec(text.trim()) ?? [];
+  const [, host, command] = SHELL_CALL_PATTERN.exec(text.trim()) ?? [];
   if (host && command) return { kind: 'shell', host, command };
-  const [, api, node, path] = GET.exec(text.trim()) ?? [];
-  return api && path ? { kind: 'http', api, ...(node && { node }), method: 'GET', path: asSent(path) } : null;
+  const [, api, node, path] = GET_CALL_PATTERN.exec(text.trim()) ?? [];
+  return api && path ? { kind: 'http', api, ...(node && { node }), method: 'GET', path: encodeQueryValues(path) } : null;
 }

@@ -5,7 +5,7 @@ import type { AlertReport } from './alert.js';
 /**
  * Alerts with the same name and node, which form one violation. The violation clears when the last of them resolves.
  */
-export interface Firing {
+export interface FiringGroup {
   readonly violation: Violation;
   readonly keys: readonly string[];
 }
@@ -15,13 +15,13 @@ export interface Firing {
  * the dispatcher or a ticket can store. They receive only the first ones and a count of the rest.
  */
 export interface AlertTracker {
-  readonly firing: ReadonlyMap<string, Firing>;
+  readonly firing: ReadonlyMap<string, FiringGroup>;
   /** Fingerprints already reported to the dispatcher. */
   readonly told: ReadonlySet<string>;
 }
 
 /** An update for the dispatcher. */
-export interface AlertNews {
+export interface AlertUpdate {
   readonly active: readonly Violation[];
   readonly cleared: readonly string[];
 }
@@ -37,7 +37,7 @@ const MAX_REPORTED = 100;
 const MAX_NAMES = 5;
 
 /** Applies one report to the set of firing alerts. */
-export function takeAlerts(book: AlertTracker, { firing, over }: AlertReport): AlertTracker {
+export function applyAlertReport(book: AlertTracker, { firing, over }: AlertReport): AlertTracker {
   const next = new Map(book.firing);
   for (const { key, violation } of firing) {
     const known = next.get(violation.fingerprint);
@@ -58,7 +58,7 @@ export function takeAlerts(book: AlertTracker, { firing, over }: AlertReport): A
 }
 
 /** A batch of reports, with the alert state before and after it. */
-export interface Taken {
+export interface AlertBatch {
   readonly before: AlertTracker;
   readonly after: AlertTracker;
   readonly reports: readonly AlertReport[];
@@ -68,7 +68,7 @@ export interface Taken {
  * Returns the update for the dispatcher, and the alert state after sending it. A firing alert is re-sent with each
  * report of it, in case the dispatcher lost it. A resolved alert is sent even if it was never seen firing.
  */
-export function buildAlertUpdate({ before, after, reports }: Taken): { readonly news: AlertNews; readonly told: AlertTracker } {
+export function buildAlertUpdate({ before, after, reports }: AlertBatch): { readonly news: AlertUpdate; readonly told: AlertTracker } {
   const shown = selectReportedAlerts(after);
   const repeated = new Set(reports.flatMap(({ firing }) => firing.map(({ violation }) => violation.fingerprint)));
   const active = [...shown.values()].filter((one) => repeated.has(one.fingerprint) || !after.told.has(one.fingerprint));
@@ -112,7 +112,7 @@ function buildSummaryViolation(others: readonly Violation[]): Violation | null {
   const subject = first.fingerprint.slice(0, first.fingerprint.indexOf(':'));
   return {
     invariant,
-    target: sameTarget(others),
+    target: getCommonTarget(others),
     severity: SEVERITIES.find((severity) => others.some((one) => one.severity === severity)) ?? 'medium',
     message: `${others.length} more alerts fire: ${[...listed, ...more].join(', ')}`,
     fingerprint: fingerprint(subject, invariant, null),
@@ -120,8 +120,8 @@ function buildSummaryViolation(others: readonly Violation[]): Violation | null {
   };
 }
 
-const sameTarget = ([first, ...others]: readonly Violation[]): Target | null =>
+const getCommonTarget = ([first, ...others]: readonly Violation[]): Target | null =>
   others.every(({ target }) => target === first?.target) ? (first?.target ?? null) : null;
 
 /** Checks whether a violation is the summary of other alerts. */
-export const isCount = ({ invariant }: Pick<Violation, 'invariant'>): boolean => /^alert:1\d*0?-more$/.test(invariant);
+export const isAlertSummary = ({ invariant }: Pick<Violation, 'invariant'>): boolean => /^alert:1\d*0?-more$/.test(invariant);

@@ -20,7 +20,7 @@ export interface AlertReport {
   readonly over: readonly { readonly key: string; readonly fingerprint: string }[];
 }
 
-export interface SortedAlerts {
+export interface GroupedAlerts {
   readonly reports: readonly AlertReport[];
   /** Alerts that open no ticket, with the reasons. */
   readonly ignored: readonly { readonly alert: string; readonly why: string }[];
@@ -52,11 +52,11 @@ const SEVERITIES: Readonly<Record<string, Severity>> = {
  * Converts alerts to violations, fingerprinted by subject, alert name and node. The monitoring system's own
  * fingerprints are not used, because they change whenever a label is added.
  */
-export function sortAlerts(alerts: readonly Alert[], nodes: NodeResolvers): SortedAlerts {
+export function groupAlertsBySubject(alerts: readonly Alert[], nodes: NodeResolvers): GroupedAlerts {
   const ignored: { alert: string; why: string }[] = [];
   const told = new Map<string, { firing: Map<string, Violation>; over: Map<string, string> }>();
   for (const alert of alerts) {
-    const subject = subjectFor(alert, nodes);
+    const subject = findSubject(alert, nodes);
     const why =
       subject === null
         ? `no subject here is meant; there are ${[...nodes.keys()].join(', ')}`
@@ -80,7 +80,7 @@ export function sortAlerts(alerts: readonly Alert[], nodes: NodeResolvers): Sort
   return { reports, ignored };
 }
 
-function subjectFor({ labels }: Alert, nodes: NodeResolvers): string | null {
+function findSubject({ labels }: Alert, nodes: NodeResolvers): string | null {
   const named = SUBJECT_LABELS.map((label) => labels[label]).find((name) => name !== undefined && nodes.has(name));
   if (named !== undefined) return named;
   // An explicit subject name that is unknown here refers to another cluster.

@@ -1,5 +1,5 @@
 import type { Instant, Target, TicketId } from '../ids.js';
-import { between } from '../ids.js';
+import { msBetween } from '../ids.js';
 import { isMoreSevere, mergeViolations, type Report, takesPriority, type Violation } from '../monitor/violation.js';
 
 /** The dispatcher's record of an open ticket. */
@@ -28,7 +28,7 @@ export interface Dispatch {
 export const SYMPTOM_WINDOW_MS = 60_000;
 
 /** Number of untargeted symptoms that counts as a storm. Faults detected during a storm may be unrelated to it. */
-const STORM = 10;
+const STORM_THRESHOLD = 10;
 
 /** With `apart`, a ticket in a storm accepts no targeted faults. With `together`, it does, as in version 0.1. */
 export type StormRule = 'apart' | 'together';
@@ -64,7 +64,7 @@ export function correlate(tickets: readonly OpenTicket[], report: Report, rules:
     ...moved.flatMap(({ violations }) => violations),
   ];
   const targets = [...new Set(fresh.flatMap((v) => (v.target === null ? [] : [v.target])))];
-  const plan = new Plan(tickets, report.at, { storms, routesWorseSymptoms });
+  const plan = new DispatchBuilder(tickets, report.at, { storms, routesWorseSymptoms });
   for (const { ticket, violations, isQuiet } of worsened) if (!isQuiet) plan.attach(ticket, violations);
   for (const target of targets)
     plan.place(
@@ -75,7 +75,7 @@ export function correlate(tickets: readonly OpenTicket[], report: Report, rules:
   if (untargeted.length > 0) plan.placeSymptoms(untargeted);
   return {
     ...plan.result(),
-    clear: [...cleared(tickets, report), ...moved.map(({ ticket, violations }) => ({ ticket, violations }))],
+    clear: [...listClearedByTicket(tickets, report), ...moved.map(({ ticket, violations }) => ({ ticket, violations }))],
   };
 }
 
@@ -91,14 +91,14 @@ function findWorsened(tickets: readonly OpenTicket[], { active }: Report) {
   });
 }
 
-function cleared(tickets: readonly OpenTicket[], report: Report): Dispatch['clear'] {
-  const isClear = clearedBy(report);
+function listClearedByTicket(tickets: readonly OpenTicket[], report: Report): Dispatch['clear'] {
+  const isClear = buildClearedPredicate(report);
   return tickets
     .map((ticket) => ({ ticket: ticket.id, violations: ticket.active.filter(isClear) }))
     .filter((entry) => entry.violations.length > 0);
 }
 
-function clearedBy(report: Report): (violation: Violation) => boolean {
+function buildClearedPredicate(report: Report): (violation: Violation) => boolean {
   const held = new Set([...report.active.map((v) => v.fingerprint), ...report.suspect]);
   const judged = new Set(report.judged);
   const over = new Set(report.cleared);
@@ -106,7 +106,7 @@ function clearedBy(report: Report): (violation: Violation) => boolean {
 }
 
 /** Collects ticket assignments, so that related violations open only one ticket. */
-class Plan {
+class DispatchBuilder {
   private readonly attached = new Map<TicketId, Violation[]>();
   private readonly opened: { target: Target | null; violations: Violation[] }[] = [];
   private readonly adopted = new Set<TicketId>();
@@ -157,7 +157,7 @@ class Plan {
   }
 
   private recent(violations: readonly Violation[]): readonly OpenTicket[] {
-    return this.candidatesFor(violations).filter((ticket) => between(ticket.openedAt, this.at) <= SYMPTOM_WINDOW_MS);
+    return this.candidatesFor(violations).filter((ticket) => msBetween(ticket.openedAt, this.at) <= SYMPTOM_WINDOW_MS);
   }
 
   /** Sorts open tickets before quiet ones, oldest first. */
@@ -168,7 +168,7 @@ class Plan {
   }
 
   private recentSymptomTicket(violations: readonly Violation[]): OpenTicket | undefined {
-    const isOpen = ({ active }: OpenTicket) => this.rules.storms === 'together' || active.length < STORM;
+    const isOpen = ({ active }: OpenTicket) => this.rules.storms === 'together' || active.length < STORM_THRESHOLD;
     return this.recent(violations).find(
       (ticket) => ticket.target === null && !this.adopted.has(ticket.id) && isOpen(ticket),
     );

@@ -1,9 +1,9 @@
-import type { Said } from '../approval/approval.js';
+import type { UserMessage } from '../approval/approval.js';
 import type { Instant, Target, TicketId } from '../ids.js';
-import { between } from '../ids.js';
+import { msBetween } from '../ids.js';
 import type { Report } from '../monitor/violation.js';
 import type { OpenTicket } from './correlation.js';
-import { type MaintenanceState, NO_MAINTENANCE, windowOn } from './maintenance.js';
+import { type MaintenanceState, NO_MAINTENANCE, findActiveWindow } from './maintenance.js';
 
 /** One workflow run's right to act on the subject, valid until `until`. */
 export interface Lease {
@@ -16,7 +16,7 @@ export interface Lease {
 /**
  * One execution of an action, counted across tickets for rate limits. `key` is the journal key, so a retry counts once.
  */
-export interface ActRecord {
+export interface ActionRecord {
   readonly key: string;
   readonly action: string;
   readonly target: Target;
@@ -30,7 +30,7 @@ export interface Freeze {
 }
 
 /** Payload of the `unfreeze` signal and update. */
-export type Unfreeze = Said;
+export type Unfreeze = UserMessage;
 
 /** A freeze that has been lifted. */
 export interface PastFreeze extends Freeze {
@@ -43,7 +43,7 @@ export interface PastFreeze extends Freeze {
 const MAX_PAST_FREEZES = 20;
 
 /** Lifts the freeze and records who lifted it, along with the original details and reason. */
-export function thaw(desk: DispatcherState, end: Pick<PastFreeze, 'endedBy' | 'endedAt' | 'signed'>): DispatcherState {
+export function liftFreeze(desk: DispatcherState, end: Pick<PastFreeze, 'endedBy' | 'endedAt' | 'signed'>): DispatcherState {
   const { frozen, pastFreezes = [] } = desk;
   if (!frozen) return desk;
   return { ...desk, frozen: null, pastFreezes: [...pastFreezes, { ...frozen, ...end }].slice(-MAX_PAST_FREEZES) };
@@ -52,10 +52,10 @@ export function thaw(desk: DispatcherState, end: Pick<PastFreeze, 'endedBy' | 'e
 /**
  * Returns the identifier that a signed `unfreeze` is bound to, so that it is valid for no other freeze on any subject.
  */
-export const freezeName = (subject: string, { at }: Freeze): string => `${subject} frozen ${at}`;
+export const getFreezeId = (subject: string, { at }: Freeze): string => `${subject} frozen ${at}`;
 
 /** A resolved ticket. If its violations return, they count as a recurrence. */
-export interface Resolved {
+export interface ResolvedTicket {
   readonly ticket: TicketId;
   readonly target: Target | null;
   readonly fingerprints: readonly string[];
@@ -99,7 +99,7 @@ export interface DispatcherState {
   /** Open tickets, and quiet ones that still have active violations. */
   readonly tickets: readonly OpenTicket[];
   readonly lease: Lease | null;
-  readonly acts: readonly ActRecord[];
+  readonly acts: readonly ActionRecord[];
   readonly frozen: Freeze | null;
   /** Lifted freezes, newest last. Missing if none has been recorded. */
   readonly pastFreezes?: readonly PastFreeze[];
@@ -107,7 +107,7 @@ export interface DispatcherState {
    * Description of the last rejected request to lift a restriction. It is stored here because a signal gets no reply.
    */
   readonly refused?: string;
-  readonly resolved: readonly Resolved[];
+  readonly resolved: readonly ResolvedTicket[];
   /** Times at which tickets were opened, by target, for rate limiting. */
   readonly filed: readonly { readonly target: Target | null; readonly at: Instant }[];
   readonly lastReport: LastReport | null;
@@ -146,7 +146,7 @@ export interface LeaseRequest {
   readonly rate: { readonly times: number; readonly withinMs: number } | null;
 }
 
-export type LeaseAnswer =
+export type LeaseResponse =
   | { readonly granted: true; readonly lease: Lease }
   | { readonly granted: false; readonly why: 'frozen' | 'maintenance' | 'held' | 'rate'; readonly reason: string };
 
@@ -157,22 +157,22 @@ export function grantLease(
   desk: DispatcherState,
   request: LeaseRequest,
   now: Instant,
-): { desk: DispatcherState; answer: LeaseAnswer } {
-  const refusal = whyNot(desk, request, now);
+): { desk: DispatcherState; answer: LeaseResponse } {
+  const refusal = findLeaseRefusal(desk, request, now);
   if (refusal) return { desk, answer: { granted: false, ...refusal } };
   const until = new Date(Date.parse(now) + request.forMs).toISOString();
   const lease: Lease = { run: request.run, ticket: request.ticket, target: request.target, until };
-  return { desk: { ...desk, lease, acts: recorded(desk.acts, request, now) }, answer: { granted: true, lease } };
+  return { desk: { ...desk, lease, acts: recordAction(desk.acts, request, now) }, answer: { granted: true, lease } };
 }
 
-function whyNot(
+function findLeaseRefusal(
   desk: DispatcherState,
   request: LeaseRequest,
   now: Instant,
-): Omit<Extract<LeaseAnswer, { granted: false }>, 'granted'> | null {
+): Omit<Extract<LeaseResponse, { granted: false }>, 'granted'> | null {
   const { frozen, lease, acts } = desk;
   if (frozen) return { why: 'frozen', reason: `frozen by ${frozen.by}: ${frozen.reason}` };
-  const window = windowOn(getMaintenanceState(desk), request.target, now);
+  const window = findActiveWindow(getMaintenanceState(desk), request.target, now);
   if (window)
     return {
       why: 'maintenance',
@@ -182,7 +182,7 @@ function whyNot(
     return { why: 'held', reason: `${lease.ticket} acts on ${lease.target} until ${lease.until}` };
   if (!request.rate || acts.some((act) => act.key === request.key)) return null;
   const { times, withinMs } = request.rate;
-  const recent = runsWithin(acts, { ...request, withinMs }, now);
+  const recent = countActionRuns(acts, { ...request, withinMs }, now);
   if (recent < times) return null;
   const span = `${Math.round(withinMs / 60_000)} min`;
   return { why: 'rate', reason: `${request.action} ran ${recent} times on ${request.target} within ${span}` };
@@ -198,23 +198,23 @@ export interface ActionRunFilter {
 }
 
 /** Counts an action's runs on a target within a time window, across all tickets. */
-export const runsWithin = (acts: readonly ActRecord[], of: ActionRunFilter, now: Instant): number =>
+export const countActionRuns = (acts: readonly ActionRecord[], of: ActionRunFilter, now: Instant): number =>
   acts.filter(
-    (a) => a.action === of.action && a.target === of.target && a.key !== of.except && between(a.at, now) < of.withinMs,
+    (a) => a.action === of.action && a.target === of.target && a.key !== of.except && msBetween(a.at, now) < of.withinMs,
   ).length;
 
-function recorded(
-  acts: readonly ActRecord[],
+function recordAction(
+  acts: readonly ActionRecord[],
   { key, action, target }: LeaseRequest,
   at: Instant,
-): readonly ActRecord[] {
+): readonly ActionRecord[] {
   if (acts.some((act) => act.key === key)) return acts;
-  const kept = acts.filter((act) => between(act.at, at) < 24 * HOUR_MS).slice(-199);
+  const kept = acts.filter((act) => msBetween(act.at, at) < 24 * HOUR_MS).slice(-199);
   return [...kept, { key, action, target, at }];
 }
 
 /** A request to release a lease. */
-export interface Release {
+export interface LeaseRelease {
   readonly run: string;
   /**
    * Key of the action that the lease was granted for, if it certainly did not run. It then does not count towards the
@@ -224,17 +224,17 @@ export interface Release {
 }
 
 /** Releases a lease. A lease that belongs to another run is left in place. */
-export const releaseLease = (desk: DispatcherState, { run, unused }: Release): DispatcherState => ({
+export const releaseLease = (desk: DispatcherState, { run, unused }: LeaseRelease): DispatcherState => ({
   ...desk,
   lease: desk.lease?.run === run ? null : desk.lease,
   acts: desk.acts.filter(({ key }) => key !== unused),
 });
 
 /** Maximum number of tickets per target per hour. The next one is escalated immediately. */
-export const FILING_LIMIT_PER_HOUR = 6;
+export const MAX_TICKETS_PER_HOUR = 6;
 
 export const isFlapping = (desk: DispatcherState, target: Target | null, now: Instant): boolean =>
-  desk.filed.filter((f) => f.target === target && between(f.at, now) < HOUR_MS).length >= FILING_LIMIT_PER_HOUR;
+  desk.filed.filter((f) => f.target === target && msBetween(f.at, now) < HOUR_MS).length >= MAX_TICKETS_PER_HOUR;
 
 /** Returns the recently resolved ticket that these violations are a recurrence of, if any. */
 export const findRecurredTicket = (
@@ -242,19 +242,19 @@ export const findRecurredTicket = (
   fingerprints: readonly string[],
   { now, withinMs }: { now: Instant; withinMs: number },
 ): TicketId | null =>
-  desk.resolved.findLast((r) => between(r.at, now) < withinMs && r.fingerprints.some((f) => fingerprints.includes(f)))
+  desk.resolved.findLast((r) => msBetween(r.at, now) < withinMs && r.fingerprints.some((f) => fingerprints.includes(f)))
     ?.ticket ?? null;
 
 /** Removes finished and outdated entries. */
 export const pruneDispatcherState = (desk: DispatcherState, now: Instant): DispatcherState => ({
   ...desk,
   tickets: desk.tickets.filter((ticket) => !ticket.quiet || ticket.active.length > 0),
-  filed: desk.filed.filter((f) => between(f.at, now) < HOUR_MS).slice(-200),
-  resolved: desk.resolved.filter((r) => between(r.at, now) < HOUR_MS).slice(-50),
+  filed: desk.filed.filter((f) => msBetween(f.at, now) < HOUR_MS).slice(-200),
+  resolved: desk.resolved.filter((r) => msBetween(r.at, now) < HOUR_MS).slice(-50),
 });
 
 /** A ticket's outcome, as reported to the dispatcher by its workflow. */
-export interface Closing {
+export interface TicketClosure {
   readonly ticket: TicketId;
   readonly phase: string;
   readonly at: Instant;
@@ -267,7 +267,7 @@ export interface Closing {
  * next report opens a ticket for it. Any other outcome was a deliberate decision, so the ticket stays quiet until its
  * violations clear.
  */
-export function closeTicket(desk: DispatcherState, { ticket, phase, at, fingerprints, target }: Closing): DispatcherState {
+export function closeTicket(desk: DispatcherState, { ticket, phase, at, fingerprints, target }: TicketClosure): DispatcherState {
   const closing = desk.tickets.find((open) => open.id === ticket);
   const tickets = desk.tickets.filter((open) => open.id !== ticket);
   if (phase === 'resolved')
@@ -278,7 +278,7 @@ export function closeTicket(desk: DispatcherState, { ticket, phase, at, fingerpr
 }
 
 /** A closed ticket that is running again. */
-export interface Reopening {
+export interface TicketReopening {
   readonly ticket: TicketId;
   readonly openedAt: Instant;
 }
@@ -287,11 +287,11 @@ export interface Reopening {
  * Restores a closed ticket to the dispatcher, with the violations that it was suppressing. Any other violations belong
  * to other tickets by then.
  */
-export function reopenTicket(desk: DispatcherState, { ticket, openedAt }: Reopening): DispatcherState {
+export function reopenTicket(desk: DispatcherState, { ticket, openedAt }: TicketReopening): DispatcherState {
   const quiet = desk.tickets.find((open) => open.id === ticket);
   const reopened = { id: ticket, openedAt, target: quiet?.target ?? null, active: quiet?.active ?? [] };
   return { ...desk, tickets: [...desk.tickets.filter((open) => open.id !== ticket), reopened] };
 }
 
 /** Returns the tickets whose workflows are running. */
-export const openTickets = (desk: DispatcherState): readonly OpenTicket[] => desk.tickets.filter((ticket) => !ticket.quiet);
+export const listOpenTickets = (desk: DispatcherState): readonly OpenTicket[] => desk.tickets.filter((ticket) => !ticket.quiet);

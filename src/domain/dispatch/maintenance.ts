@@ -1,7 +1,7 @@
-import type { Said } from '../approval/approval.js';
-import { between, type Instant, type Target } from '../ids.js';
+import type { UserMessage } from '../approval/approval.js';
+import { msBetween, type Instant, type Target } from '../ids.js';
 import type { Report, Violation } from '../monitor/violation.js';
-import { later } from '../ticket/waits.js';
+import { addMs } from '../ticket/waits.js';
 
 /**
  * A period in which operators work on a target. Its violations are recorded but open no tickets, and no actions run on
@@ -51,28 +51,28 @@ export interface MaintenanceRequest {
 }
 
 /** Maximum window length. A longer window would be forgotten, along with any faults that it hides. */
-export const LONGEST_WINDOW_MS = 7 * 86_400_000;
+export const MAX_WINDOW_MS = 7 * 86_400_000;
 const MAX_OPEN_WINDOWS = 50;
 const MAX_PAST_WINDOWS = 20;
 const MAX_RECORDED_VIOLATIONS = 50;
 
 /** Payload of the `endMaintenance` update. */
-export interface WindowEnd extends Said {
+export interface EndMaintenanceRequest extends UserMessage {
   readonly id: string;
 }
 
 /**
  * Returns the identifier that a signed end request is bound to, so that it is valid for no other window on any subject.
  */
-export const windowName = (subject: string, { id, from }: MaintenanceWindow): string => `${subject} ${id} ${from}`;
+export const getWindowSigningId = (subject: string, { id, from }: MaintenanceWindow): string => `${subject} ${id} ${from}`;
 
 /** Validates a request. Returns an error message, or `null` if it is valid. */
-export function faultOfMaintenance(request: MaintenanceRequest, book: MaintenanceState): string | null {
+export function validateMaintenanceRequest(request: MaintenanceRequest, book: MaintenanceState): string | null {
   const { target, forMs, by, reason } = request ?? {};
   if (target !== null && (typeof target !== 'string' || target === '')) return 'need a target, or null for all';
   if (typeof by !== 'string' || typeof reason !== 'string') return 'need {target, forMs, by, reason}';
   if (!Number.isFinite(forMs) || forMs <= 0) return 'need a positive time';
-  if (forMs > LONGEST_WINDOW_MS) return `a window has at most ${LONGEST_WINDOW_MS / 86_400_000} days`;
+  if (forMs > MAX_WINDOW_MS) return `a window has at most ${MAX_WINDOW_MS / 86_400_000} days`;
   return book.open.length < MAX_OPEN_WINDOWS ? null : `there are ${MAX_OPEN_WINDOWS} windows already`;
 }
 
@@ -82,25 +82,25 @@ export function openWindow(
   now: Instant,
 ): { readonly book: MaintenanceState; readonly window: MaintenanceWindow } {
   const id = `m${book.nextNumber}`;
-  const window = { id, target, from: now, until: later(now, forMs), by, reason, recorded: [] };
+  const window = { id, target, from: now, until: addMs(now, forMs), by, reason, recorded: [] };
   return { window, book: { ...book, nextNumber: book.nextNumber + 1, open: [...book.open, window] } };
 }
 
 /** Returns the window that currently blocks actions on a target, if any. */
-export const windowOn = (book: MaintenanceState, target: Target, now: Instant): MaintenanceWindow | null =>
+export const findActiveWindow = (book: MaintenanceState, target: Target, now: Instant): MaintenanceWindow | null =>
   book.open.find((window) => isRunning(window, now) && (window.target === null || window.target === target)) ?? null;
 
 /** Returns the open windows that have expired. */
-export const windowsOver = ({ open }: MaintenanceState, now: Instant): readonly MaintenanceWindow[] =>
+export const listExpiredWindows = ({ open }: MaintenanceState, now: Instant): readonly MaintenanceWindow[] =>
   open.filter((window) => !isRunning(window, now));
 
-const isRunning = ({ until }: MaintenanceWindow, now: Instant): boolean => between(now, until) > 0;
+const isRunning = ({ until }: MaintenanceWindow, now: Instant): boolean => msBetween(now, until) > 0;
 
 /** Returns the time until the next window ends, or `null` if none is open. */
-export const nextEndMs = ({ open }: MaintenanceState, now: Instant): number | null =>
-  open.length === 0 ? null : Math.max(0, Math.min(...open.map(({ until }) => between(now, until))));
+export const getMsUntilNextWindowEnd = ({ open }: MaintenanceState, now: Instant): number | null =>
+  open.length === 0 ? null : Math.max(0, Math.min(...open.map(({ until }) => msBetween(now, until))));
 
-export interface Held {
+export interface SuppressionResult {
   readonly book: MaintenanceState;
   /** The rest of the report, for the dispatcher to open tickets from. */
   readonly report: Report;
@@ -113,11 +113,11 @@ export interface Held {
  * A single-target window covers untargeted symptoms only while its target has a violation. It never covers critical
  * ones, which indicate a fault beyond the planned work.
  */
-export function holdBack(book: MaintenanceState, report: Report, known: ReadonlySet<string>): Held {
+export function suppressViolations(book: MaintenanceState, report: Report, known: ReadonlySet<string>): SuppressionResult {
   if (book.open.length === 0) return { book, report };
   const fresh = report.active.filter(({ fingerprint }) => !known.has(fingerprint));
-  const open = book.open.map((window) => noteReport(window, fresh, report));
-  const isHeld = (violation: Violation) => open.some((window) => holds(window, violation));
+  const open = book.open.map((window) => applyReportToWindow(window, fresh, report));
+  const isHeld = (violation: Violation) => open.some((window) => isSuppressedBy(window, violation));
   const active = report.active.filter((violation) => known.has(violation.fingerprint) || !isHeld(violation));
   return { book: { ...book, open }, report: { ...report, active } };
 }
@@ -125,18 +125,18 @@ export function holdBack(book: MaintenanceState, report: Report, known: Readonly
 /**
  * Checks whether a window suppresses a violation. A recorded symptom that has become critical is no longer suppressed.
  */
-const holds = ({ target, recorded }: MaintenanceWindow, violation: Violation): boolean =>
+const isSuppressedBy = ({ target, recorded }: MaintenanceWindow, violation: Violation): boolean =>
   (target === null || violation.target !== null || violation.severity !== 'critical') &&
   recorded.some((entry) => entry.violation.fingerprint === violation.fingerprint);
 
-function noteReport(window: MaintenanceWindow, fresh: readonly Violation[], report: Report): MaintenanceWindow {
+function applyReportToWindow(window: MaintenanceWindow, fresh: readonly Violation[], report: Report): MaintenanceWindow {
   if (!isRunning(window, report.at)) return window;
   const own = fresh.filter(({ target }) => target !== null && (window.target === null || target === window.target));
-  const still = stillBroken(report);
+  const still = buildStillActivePredicate(report);
   const known = window.recorded.map((entry) => (still(entry.violation) ? entry : { ...entry, isActive: false }));
   const hasOwn = own.length > 0 || known.some(({ isActive, violation }) => isActive && violation.target !== null);
   const symptoms = fresh.filter(({ target, severity }) => target === null && isSymptomOf(window, { hasOwn, severity }));
-  return { ...window, recorded: record(known, [...own, ...symptoms], report.at) };
+  return { ...window, recorded: recordViolations(known, [...own, ...symptoms], report.at) };
 }
 
 const isSymptomOf = (
@@ -148,13 +148,13 @@ const isSymptomOf = (
  * Uses the same rule as for tickets: a violation clears only if its check has had results for long enough and it is
  * neither active nor suspected.
  */
-function stillBroken({ active, suspect, judged, cleared = [] }: Report): (violation: Violation) => boolean {
+function buildStillActivePredicate({ active, suspect, judged, cleared = [] }: Report): (violation: Violation) => boolean {
   const held = new Set([...active.map(({ fingerprint }) => fingerprint), ...suspect]);
   return ({ fingerprint, invariant }) =>
     !cleared.includes(fingerprint) && (held.has(fingerprint) || !judged.includes(invariant));
 }
 
-function record(
+function recordViolations(
   known: readonly RecordedViolation[],
   seen: readonly Violation[],
   at: Instant,
@@ -184,7 +184,7 @@ export function closeWindow(
 ): { readonly book: MaintenanceState; readonly left: readonly Violation[] } {
   const window = book.open.find((each) => each.id === id);
   if (!window) return { book, left: [] };
-  const until = between(now, window.until) > 0 ? now : window.until;
+  const until = msBetween(now, window.until) > 0 ? now : window.until;
   const ended = { ...window, until, ...(by === undefined ? {} : { endedBy: by }) };
   return {
     book: { ...book, open: book.open.filter((each) => each.id !== id), past: [...book.past, ended].slice(-MAX_PAST_WINDOWS) },

@@ -8,20 +8,20 @@ export interface Route {
 }
 
 /** The result of matching one agent against an event. */
-export interface Claim {
+export interface AgentMatch {
   readonly agent: string;
   /** Number of conditions in the agent's most specific matching trigger, or `null` if none matches. */
   readonly asks: number | null;
   readonly why: string;
 }
 
-type Declared = Pick<Agent, 'name' | 'triggers'>;
+type RoutableAgent = Pick<Agent, 'name' | 'triggers'>;
 
 /**
  * Routes an event solely by the agents' declared triggers. The most specific match wins. A tie, or no match at all, is
  * left to a person.
  */
-export function routeEvent(event: Event, agents: readonly Declared[]): Route {
+export function routeEvent(event: Event, agents: readonly RoutableAgent[]): Route {
   const fitting = matchAgents(event, agents).filter(({ asks }) => asks !== null);
   const most = Math.max(...fitting.map(({ asks }) => asks ?? 0));
   const [first, ...others] = fitting.filter(({ asks }) => asks === most);
@@ -32,33 +32,33 @@ export function routeEvent(event: Event, agents: readonly Declared[]): Route {
 }
 
 /** Returns each agent's match result, to explain the routing. */
-export const matchAgents = (event: Event, agents: readonly Declared[]): readonly Claim[] =>
+export const matchAgents = (event: Event, agents: readonly RoutableAgent[]): readonly AgentMatch[] =>
   agents.map(({ name, triggers = [] }) => {
-    const best = triggers.filter((trigger) => whyNot(trigger, event) === null).sort((a, b) => countConditions(b) - countConditions(a))[0];
+    const best = triggers.filter((trigger) => getMismatchReason(trigger, event) === null).sort((a, b) => countConditions(b) - countConditions(a))[0];
     if (best) return { agent: name, asks: countConditions(best), why: `it declares ${describeTrigger(best)}` };
     const nearest = triggers.find(({ from }) => from === event.from);
     return {
       agent: name,
       asks: null,
-      why: nearest ? (whyNot(nearest, event) ?? '') : `it takes nothing from ${event.from}`,
+      why: nearest ? (getMismatchReason(nearest, event) ?? '') : `it takes nothing from ${event.from}`,
     };
   });
 
 const countConditions = ({ kind, when = {} }: Trigger): number => (kind ? 1 : 0) + Object.keys(when).length;
 
 /** Returns the reason that a trigger does not match, or `null` if it does. */
-function whyNot({ from, kind, when = {} }: Trigger, event: Event): string | null {
+function getMismatchReason({ from, kind, when = {} }: Trigger, event: Event): string | null {
   if (from !== event.from) return `it is from ${event.from}, not ${from}`;
-  if (kind && !has(kind, event.kind)) return `it takes ${kind.join(', ')}, not ${event.kind}`;
+  if (kind && !includesIgnoringCase(kind, event.kind)) return `it takes ${kind.join(', ')}, not ${event.kind}`;
   for (const [field, values] of Object.entries(when)) {
     const given = event.fields[field];
-    if (given === undefined || !has(values, given))
+    if (given === undefined || !includesIgnoringCase(values, given))
       return `it asks for ${field} ${values.join(' or ')}, not ${given ?? 'none'}`;
   }
   return null;
 }
 
-const has = (values: readonly string[], given: string): boolean =>
+const includesIgnoringCase = (values: readonly string[], given: string): boolean =>
   values.some((value) => value.toLowerCase() === given.toLowerCase());
 
 const describeRoutedEvent = ({ from, kind }: Event): string => `${from} ${kind}`;

@@ -1,5 +1,5 @@
 /** A problem with Medic itself. */
-export interface Trouble {
+export interface SelfProblem {
   /**
    * `watch` means that clusters are unmonitored, `workflows` that some workflows are stuck, and `store` that the shared
    * store is not writable.
@@ -12,51 +12,51 @@ export interface Trouble {
 }
 
 /** A subject counts as unmonitored after this long without a sample. */
-export const UNWATCHED_MS = 40_000;
+export const UNMONITORED_AFTER_MS = 40_000;
 /** Maximum number of names to list. The rest are only counted. */
-const NAMES = 20;
+const MAX_LISTED_NAMES = 20;
 
 /**
  * Reports subjects that have had no sample for too long, or returns `null` if all are monitored.
  *
  * @param lastMs - Time of each subject's last sample, or the time that sampling should have started if there is none.
  */
-export function unwatched(lastMs: ReadonlyMap<string, number>, nowMs: number): Trouble | null {
-  const blind = [...lastMs].filter(([, at]) => nowMs - at > UNWATCHED_MS).map(([subject]) => subject);
-  return notWatched(blind, lastMs.size);
+export function detectUnmonitored(lastMs: ReadonlyMap<string, number>, nowMs: number): SelfProblem | null {
+  const blind = [...lastMs].filter(([, at]) => nowMs - at > UNMONITORED_AFTER_MS).map(([subject]) => subject);
+  return buildUnmonitoredProblem(blind, lastMs.size);
 }
 
 /** Builds the report for the unmonitored subjects in `blind`. `of` is the total number of subjects. */
-export function notWatched(blind: readonly string[], of: number): Trouble | null {
+export function buildUnmonitoredProblem(blind: readonly string[], of: number): SelfProblem | null {
   if (blind.length === 0) return null;
-  const title = `${blind.length} of ${of} subjects not watched: ${listed(blind)}`;
-  const means = `There is no sample of them for ${UNWATCHED_MS / 1_000} s: what breaks there is not noticed.`;
+  const title = `${blind.length} of ${of} subjects not watched: ${formatNames(blind)}`;
+  const means = `There is no sample of them for ${UNMONITORED_AFTER_MS / 1_000} s: what breaks there is not noticed.`;
   return { about: 'watch', of: blind, text: `${title}\n\n${means}` };
 }
 
 /** Builds the report for an unwritable shared store. `why` is the error from the last write attempt. */
-export function storeAway(place: string, why: string): Trouble {
+export function buildStoreProblem(place: string, why: string): SelfProblem {
   const means =
     'Subjects are watched all the same, and open tickets try for a while; then a person gets them. Closed ones are kept once it takes them.';
   return { about: 'store', of: [place], text: `the store of the workers takes nothing: ${place}\n\n${means}\n${why}` };
 }
 
 /** Lists the first names, followed by a count of the rest. */
-export function listed(names: readonly string[]): string {
-  const more = names.length - NAMES;
-  return [...names.slice(0, NAMES), ...(more > 0 ? [`${more} more`] : [])].join(', ');
+export function formatNames(names: readonly string[]): string {
+  const more = names.length - MAX_LISTED_NAMES;
+  return [...names.slice(0, MAX_LISTED_NAMES), ...(more > 0 ? [`${more} more`] : [])].join(', ');
 }
 
 /** Changes in Medic's own problems that need a notification. */
-export interface TroubleNews {
+export interface SelfProblemChanges {
   /** Problems that affect at least one item not yet reported. */
-  readonly begun: readonly Trouble[];
-  readonly over: readonly Trouble[];
+  readonly begun: readonly SelfProblem[];
+  readonly over: readonly SelfProblem[];
 }
 
 /** Compares the current problems with those already reported. */
-export function troubleNews(known: readonly Trouble[], now: readonly Trouble[]): TroubleNews {
-  const knownOf = ({ about }: Trouble) => known.find((one) => one.about === about)?.of ?? [];
+export function diffSelfProblems(known: readonly SelfProblem[], now: readonly SelfProblem[]): SelfProblemChanges {
+  const knownOf = ({ about }: SelfProblem) => known.find((one) => one.about === about)?.of ?? [];
   return {
     begun: now.filter((one) => one.of.some((name) => !knownOf(one).includes(name))),
     over: known.filter(({ about }) => !now.some((one) => one.about === about)),

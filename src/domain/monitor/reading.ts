@@ -27,20 +27,20 @@ export interface Gap {
 export type Verdict = 'yes' | 'no' | 'unknown';
 
 /** Negates a verdict. `unknown` stays `unknown`. */
-export const opposite = <J extends { readonly verdict: Verdict }>(judged: J): J => ({
+export const negateVerdict = <J extends { readonly verdict: Verdict }>(judged: J): J => ({
   ...judged,
   verdict: ({ yes: 'no', no: 'yes', unknown: 'unknown' } as const)[judged.verdict],
 });
 
 /** The time and source of an observation. */
-export interface Seen {
+export interface ReadingOrigin {
   readonly at: Instant;
   readonly source: string;
 }
 
-export const known = <T>(value: T, { at, source }: Seen): Known<T> => ({ known: true, value, observedAt: at, source });
+export const known = <T>(value: T, { at, source }: ReadingOrigin): Known<T> => ({ known: true, value, observedAt: at, source });
 
-export const gap = (reason: string, { at, source }: Seen): Gap => ({ known: false, reason, observedAt: at, source });
+export const gap = (reason: string, { at, source }: ReadingOrigin): Gap => ({ known: false, reason, observedAt: at, source });
 
 /**
  * Returns a reading's value, or `null` if it is unknown. Use it only where unknown and false lead to the same message.

@@ -1,5 +1,5 @@
 import type { Instant } from '../ids.js';
-import { type Check, isWhole, type Violation } from './violation.js';
+import { type CheckResult, isFullyEvaluated, type Violation } from './violation.js';
 
 /** The fields of a health check that this module needs. `Invariant` describes them. */
 export interface CheckDefinition {
@@ -33,7 +33,7 @@ export interface UnknownChecksInput {
   readonly subject: string;
   readonly at: Instant;
   readonly definitions: readonly CheckDefinition[];
-  readonly checks: readonly Check[];
+  readonly checks: readonly CheckResult[];
   /** The current violations, including those still within their grace period. */
   readonly broken: readonly Violation[];
   /** The reason that data is missing, for the ticket's message. */
@@ -66,7 +66,7 @@ export function trackUnknownChecks(
     const outage = nextOutage(history, { definition, check }, input);
     histories[definition.name] = {
       everKnown: history.everKnown || check.known,
-      everComplete: history.everComplete || isWhole(check),
+      everComplete: history.everComplete || isFullyEvaluated(check),
       outage,
     };
     if (outage && outage.samples >= getGraceSamples(definition))
@@ -77,14 +77,14 @@ export function trackUnknownChecks(
 
 interface DefinedCheck {
   readonly definition: CheckDefinition;
-  readonly check: Check;
+  readonly check: CheckResult;
 }
 
 const getGraceSamples = ({ optional }: CheckDefinition): number => (optional ? OPTIONAL_GRACE_SAMPLES : CORE_GRACE_SAMPLES);
 
 function nextOutage(history: CheckHistory, defined: DefinedCheck, input: UnknownChecksInput): CheckHistory['outage'] {
   const { outage } = history;
-  if (isWhole(defined.check) || isCoverageGap(history, defined)) return null;
+  if (isFullyEvaluated(defined.check) || isCoverageGap(history, defined)) return null;
   const isReported = outage !== null && outage.samples >= getGraceSamples(defined.definition);
   // An overloaded machine says nothing about the source, and `status` reports the overload.
   if (isReported || defined.check.late) return outage;
@@ -99,7 +99,7 @@ function isCoverageGap({ everKnown, everComplete }: CheckHistory, { definition, 
 }
 
 /** Checks whether another violation already tells a person why this check has no result. */
-function isExplained({ broken: own, unjudged = [] }: Check, { broken, definitions }: UnknownChecksInput): boolean {
+function isExplained({ broken: own, unjudged = [] }: CheckResult, { broken, definitions }: UnknownChecksInput): boolean {
   const explainsAll = ({ invariant, severity }: Violation) =>
     severity === 'critical' || definitions.some(({ name, explainsUnknown }) => explainsUnknown && name === invariant);
   if (own.length > 0 || broken.some(explainsAll)) return true;

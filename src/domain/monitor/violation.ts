@@ -19,7 +19,7 @@ export const takesPriority = ({ priority }: Violation, others: readonly Violatio
   priority !== undefined && others.every((other) => other.priority === undefined || priority < other.priority);
 
 /** Result of evaluating one health check against one cluster state. */
-export interface Check {
+export interface CheckResult {
   readonly invariant: string;
   /**
    * False if the facts needed for the check are missing. An unknown check clears nothing, and opens a ticket only if it
@@ -27,7 +27,7 @@ export interface Check {
    */
   readonly known: boolean;
   /** Targets that fail the check. Empty if the check passes. */
-  readonly broken: readonly Broken[];
+  readonly broken: readonly CheckFailure[];
   /**
    * Targets that could not be evaluated although others could. The check is unknown for these targets. If omitted,
    * there are none.
@@ -47,9 +47,9 @@ export interface Check {
 }
 
 /** Checks whether every target was evaluated. Only then does an empty `broken` mean that the health check passes. */
-export const isWhole = ({ known, unjudged = [] }: Check): boolean => known && unjudged.length === 0;
+export const isFullyEvaluated = ({ known, unjudged = [] }: CheckResult): boolean => known && unjudged.length === 0;
 
-export interface Broken {
+export interface CheckFailure {
   readonly target: Target | null;
   readonly severity: Severity;
   /** One-line description for the user, including the measured values. */
@@ -57,7 +57,7 @@ export interface Broken {
 }
 
 /** A health check that kept failing throughout its grace period. */
-export interface Violation extends Broken {
+export interface Violation extends CheckFailure {
   readonly invariant: string;
   /** Stable identifier for the combination of subject, health check and target. */
   readonly fingerprint: string;
@@ -86,7 +86,7 @@ export const fingerprint = (subject: string, invariant: string, target: Target |
   `${subject}:${invariant}:${target ?? '-'}`;
 
 /** Formats a violation as its health check and target, for example `store-up tikv-0`. */
-export const violationName = ({ invariant, target }: Pick<Violation, 'invariant' | 'target'>): string =>
+export const formatViolationName = ({ invariant, target }: Pick<Violation, 'invariant' | 'target'>): string =>
   target === null ? invariant : `${invariant} ${target}`;
 
 /**

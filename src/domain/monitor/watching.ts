@@ -1,5 +1,5 @@
 import type { Instant } from '../ids.js';
-import { type Broken, type Check, fingerprint, isWhole, type Report, type Violation } from './violation.js';
+import { type CheckFailure, type CheckResult, fingerprint, isFullyEvaluated, type Report, type Violation } from './violation.js';
 
 /**
  * State that a watch carries between samples. It is plain JSON. Its size is bounded by the number of health checks and
@@ -7,7 +7,7 @@ import { type Broken, type Check, fingerprint, isWhole, type Report, type Violat
  */
 export interface WatchState {
   /** Violations that are failing or have not yet passed for long enough, by fingerprint. */
-  readonly tracks: Readonly<Record<string, Track>>;
+  readonly tracks: Readonly<Record<string, TrackedViolation>>;
   /** Number of consecutive known samples up to the current one, by health check. */
   readonly knownRuns: Readonly<Record<string, number>>;
   /**
@@ -18,7 +18,7 @@ export interface WatchState {
 }
 
 /** Tracking state of one current or recent violation. */
-export interface Track {
+export interface TrackedViolation {
   readonly violation: Violation;
   /** Number of failing samples since the last passing one. Unknown samples neither count nor reset it. */
   readonly bad: number;
@@ -28,7 +28,7 @@ export interface Track {
   readonly filed: boolean;
 }
 
-export interface Sampling {
+export interface SamplingOptions {
   readonly subject: string;
   readonly at: Instant;
   /** Number of failing samples before a violation becomes active. */
@@ -38,10 +38,10 @@ export interface Sampling {
 }
 
 /** The part of a report that is derived from the samples. */
-export type Findings = Pick<Report, 'active' | 'suspect' | 'judged'>;
+export type WatchFindings = Pick<Report, 'active' | 'suspect' | 'judged'>;
 
 /** Initial state before the first sample, in which no health check has been evaluated. */
-export const NOTHING_WATCHED: WatchState = { tracks: {}, knownRuns: {} };
+export const INITIAL_WATCH_STATE: WatchState = { tracks: {}, knownRuns: {} };
 
 /**
  * Updates the watch state with one sample. Unknown results never count, and a cached response counts only once. A
@@ -49,12 +49,12 @@ export const NOTHING_WATCHED: WatchState = { tracks: {}, knownRuns: {} };
  *
  * @param checks - The results of this sample. A health check without a result counts as unknown.
  */
-export function advance(
+export function advanceWatchState(
   state: WatchState,
-  checks: readonly Check[],
-  sampling: Sampling,
-): { readonly state: WatchState; readonly findings: Findings } {
-  const isRepeated = ({ invariant, asOf }: Check) => asOf !== undefined && asOf === state.toldAt?.[invariant];
+  checks: readonly CheckResult[],
+  sampling: SamplingOptions,
+): { readonly state: WatchState; readonly findings: WatchFindings } {
+  const isRepeated = ({ invariant, asOf }: CheckResult) => asOf !== undefined && asOf === state.toldAt?.[invariant];
   const fresh = checks.filter((check) => !isRepeated(check));
   const repeated = new Set(checks.filter(isRepeated).map(({ invariant }) => invariant));
   const told = checks.flatMap(({ invariant, asOf }) => (asOf === undefined ? [] : [[invariant, asOf] as const]));
@@ -67,36 +67,36 @@ export function advance(
 }
 
 /** Lists what was broken when it was last checked, including violations that are still within their grace period. */
-export const brokenNow = ({ tracks }: WatchState): readonly Violation[] =>
+export const listCurrentViolations = ({ tracks }: WatchState): readonly Violation[] =>
   Object.values(tracks).flatMap(({ bad, violation }) => (bad > 0 ? [violation] : []));
 
 /** The new results in a sample, and the health checks for which it only repeats an earlier result. */
-interface Said {
-  readonly checks: readonly Check[];
+interface SampleResults {
+  readonly checks: readonly CheckResult[];
   readonly repeated: ReadonlySet<string>;
 }
 
-function nextTracks(state: WatchState, { checks, repeated }: Said, sampling: Sampling): Record<string, Track> {
+function nextTracks(state: WatchState, { checks, repeated }: SampleResults, sampling: SamplingOptions): Record<string, TrackedViolation> {
   const byInvariant = new Map(checks.map((check) => [check.invariant, check]));
   const broken = new Map(checks.flatMap((check) => listFailures(check, sampling.subject)));
-  const kept = Object.entries(state.tracks).flatMap(([id, track]): [string, Track][] => {
+  const kept = Object.entries(state.tracks).flatMap(([id, track]): [string, TrackedViolation][] => {
     if (repeated.has(track.violation.invariant)) return [[id, track]];
     const now = broken.get(id);
     broken.delete(id);
-    if (now) return [[id, worse(track, now, sampling)]];
-    const next = isUnknown(byInvariant.get(track.violation.invariant), track) ? { ...track, good: 0 } : better(track);
+    if (now) return [[id, recordBadSample(track, now, sampling)]];
+    const next = isUnknown(byInvariant.get(track.violation.invariant), track) ? { ...track, good: 0 } : recordGoodSample(track);
     return next.good >= (next.filed ? sampling.clearSamples : 1) ? [] : [[id, next]];
   });
-  const fresh = [...broken].map(([id, now]): [string, Track] => [id, worse(null, now, sampling)]);
+  const fresh = [...broken].map(([id, now]): [string, TrackedViolation] => [id, recordBadSample(null, now, sampling)]);
   return Object.fromEntries([...kept, ...fresh]);
 }
 
-interface BrokenNow extends Broken {
+interface CurrentFailure extends CheckFailure {
   readonly invariant: string;
   readonly fingerprint: string;
 }
 
-function listFailures(check: Check, subject: string): [string, BrokenNow][] {
+function listFailures(check: CheckResult, subject: string): [string, CurrentFailure][] {
   if (!check.known) return [];
   return check.broken.map((broken) => {
     const id = fingerprint(subject, check.invariant, broken.target);
@@ -104,28 +104,28 @@ function listFailures(check: Check, subject: string): [string, BrokenNow][] {
   });
 }
 
-function isUnknown(check: Check | undefined, { violation: { target } }: Track): boolean {
+function isUnknown(check: CheckResult | undefined, { violation: { target } }: TrackedViolation): boolean {
   if (!check?.known) return true;
   return target !== null && (check.unjudged ?? []).includes(target);
 }
 
-function worse(track: Track | null, now: BrokenNow, { at, graceSamples }: Sampling): Track {
+function recordBadSample(track: TrackedViolation | null, now: CurrentFailure, { at, graceSamples }: SamplingOptions): TrackedViolation {
   const bad = (track?.bad ?? 0) + 1;
   const violation = { ...now, since: track?.violation.since ?? at };
   return { violation, bad, good: 0, filed: track?.filed === true || bad >= graceSamples };
 }
 
-const better = (track: Track): Track => ({ ...track, bad: 0, good: track.good + 1 });
+const recordGoodSample = (track: TrackedViolation): TrackedViolation => ({ ...track, bad: 0, good: track.good + 1 });
 
-function nextKnownRuns({ knownRuns }: WatchState, { checks, repeated }: Said): Record<string, number> {
+function nextKnownRuns({ knownRuns }: WatchState, { checks, repeated }: SampleResults): Record<string, number> {
   const runOf = (invariant: string) => knownRuns[invariant] ?? 0;
   return Object.fromEntries([
     ...[...repeated].map((invariant) => [invariant, runOf(invariant)]),
-    ...checks.map((check) => [check.invariant, isWhole(check) ? runOf(check.invariant) + 1 : 0]),
+    ...checks.map((check) => [check.invariant, isFullyEvaluated(check) ? runOf(check.invariant) + 1 : 0]),
   ]);
 }
 
-function buildFindings({ tracks, knownRuns }: WatchState, { clearSamples }: Sampling): Findings {
+function buildFindings({ tracks, knownRuns }: WatchState, { clearSamples }: SamplingOptions): WatchFindings {
   const all = Object.values(tracks);
   const active = all.filter((track) => track.filed && track.bad > 0);
   const suspect = all.filter((track) => !track.filed || track.bad === 0);

@@ -1,4 +1,4 @@
-import { causeName } from '../diagnosis/cause.js';
+import { formatCause } from '../diagnosis/cause.js';
 import type { Hypothesis } from '../diagnosis/hypothesis.js';
 import type { EvidenceId } from '../ids.js';
 
@@ -9,25 +9,25 @@ import type { EvidenceId } from '../ids.js';
  * - `H1 process-dead/tikv-2 0.30 → 0.95 supported for e2 e4: the host shows tikv-2 exited 137, died`
  * - `H2 process-frozen/tikv-2 0.30 → 0.02 refuted by e2: there is no process to be frozen`
  */
-export function boardLines(board: readonly Hypothesis[]): string[] {
-  const names = board.map((h) => causeName(h.cause));
-  const beliefs = board.map(confidenceHistory);
+export function formatHypotheses(board: readonly Hypothesis[]): string[] {
+  const names = board.map((h) => formatCause(h.cause));
+  const beliefs = board.map(formatConfidenceHistory);
   return board.map((h, i) =>
-    [`${h.id} ${padded(names[i], names)}`, padded(beliefs[i], beliefs), `${standing(h)}: ${h.because}`].join('  '),
+    [`${h.id} ${padToColumn(names[i], names)}`, padToColumn(beliefs[i], beliefs), `${formatHypothesisEvidence(h)}: ${h.because}`].join('  '),
   );
 }
 
-const padded = (text = '', column: readonly string[]): string =>
+const padToColumn = (text = '', column: readonly string[]): string =>
   text.padEnd(Math.max(...column.map((other) => other.length)));
 
-function standing(h: Hypothesis): string {
+function formatHypothesisEvidence(h: Hypothesis): string {
   if (h.status === 'refuted') return h.against.length > 0 ? `refuted by ${h.against.join(' ')}` : 'refuted';
   const against = h.against.length > 0 ? `  against ${h.against.join(' ')}` : '';
-  return `${h.status.padEnd(9)}  for ${evidenceList(h.for)}${against}`;
+  return `${h.status.padEnd(9)}  for ${formatEvidenceIds(h.for)}${against}`;
 }
 
 /** `e2 e4`, or `-` for none. */
-const evidenceList = (list: readonly EvidenceId[]): string => (list.length > 0 ? list.join(' ') : '-');
+const formatEvidenceIds = (list: readonly EvidenceId[]): string => (list.length > 0 ? list.join(' ') : '-');
 
 /** Maximum number of confidence values on one line. */
 const MAX_VALUES = 4;
@@ -36,7 +36,7 @@ const MAX_VALUES = 4;
  * Formats each change in confidence, such as `0.30 → 0.60 → 0.95`. A long history shows only the first value and the
  * latest ones.
  */
-export function confidenceHistory({ confidence }: Hypothesis): string {
+export function formatConfidenceHistory({ confidence }: Hypothesis): string {
   const values = confidence.map(({ value }) => value.toFixed(2)).filter((value, i, all) => value !== all[i - 1]);
   const shown = values.length <= MAX_VALUES ? values : [...values.slice(0, 1), '…', ...values.slice(1 - MAX_VALUES)];
   return shown.join(' → ');
@@ -46,10 +46,10 @@ export function confidenceHistory({ confidence }: Hypothesis): string {
 const isUntested = (h: Hypothesis): boolean => h.status === 'open' && h.for.length + h.against.length === 0;
 
 /** Formats the hypotheses of one turn. Untested ones share a line, because they have no details yet. */
-export function boardOfTurn(board: readonly Hypothesis[]): string[] {
-  const untested = board.filter(isUntested).map((h) => causeName(h.cause));
+export function formatTurnHypotheses(board: readonly Hypothesis[]): string[] {
+  const untested = board.filter(isUntested).map((h) => formatCause(h.cause));
   return [
     ...(untested.length > 0 ? [`to be tested: ${untested.join(', ')}`] : []),
-    ...boardLines(board.filter((h) => !isUntested(h))),
+    ...formatHypotheses(board.filter((h) => !isUntested(h))),
   ];
 }

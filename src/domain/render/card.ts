@@ -1,6 +1,6 @@
-import type { Basis, BasisFact, Proposal, Step, StepPolicyDecision } from '../approval/proposal.js';
+import type { ApprovalFacts, ApprovalFact, Proposal, Step, StepPolicyDecision } from '../approval/proposal.js';
 import { getConfidence } from '../diagnosis/board.js';
-import { causeName } from '../diagnosis/cause.js';
+import { formatCause } from '../diagnosis/cause.js';
 import type { Evidence } from '../diagnosis/evidence.js';
 import type { Hypothesis } from '../diagnosis/hypothesis.js';
 import { describeCall } from '../diagnosis/query.js';
@@ -16,7 +16,7 @@ import { formatAuthor, formatEvidenceLine, describeJustification, describeRollba
 export type Section = readonly [name: string, lines: readonly string[]];
 
 /** The rationale for a proposal, which is known before policy evaluates it. */
-export interface Case {
+export interface ProposalRationale {
   readonly id: TicketId;
   readonly severity: string;
   readonly symptom: string;
@@ -26,57 +26,57 @@ export interface Case {
 }
 
 /** Builds the rationale sections. The first is the ticket's header line. */
-export const caseSections = (of: Case): readonly [Section, Section, ...Section[]] => [
+export const buildRationaleSections = (of: ProposalRationale): readonly [Section, Section, ...Section[]] => [
   ['ticket', [`${of.id}  severity ${of.severity}`]],
   ['symptom', [of.symptom]],
-  ['why', why(of)],
+  ['why', formatReasoning(of)],
   ...describeJustification(of.proposal).map(({ name, words }): Section => [name, [words]]),
 ];
 
 /** A plan and its policy decisions. */
-export interface RuledPlan {
+export interface EvaluatedPlan {
   readonly proposal: Proposal;
   /** Missing in tickets from version 0.1, as is the margin. */
   readonly steps?: readonly StepPolicyDecision[];
-  readonly basis: Basis;
+  readonly basis: ApprovalFacts;
   readonly margin?: string;
 }
 
-export const planSections = ({ proposal, steps, basis, margin }: RuledPlan): readonly Section[] => [
-  ...proposal.steps.map((step, i): Section => [`step ${i + 1}`, stepLines(step, steps?.[i])]),
+export const buildPlanSections = ({ proposal, steps, basis, margin }: EvaluatedPlan): readonly Section[] => [
+  ...proposal.steps.map((step, i): Section => [`step ${i + 1}`, formatStepLines(step, steps?.[i])]),
   ['effect', [proposal.effect]],
   ['risk', [proposal.risk]],
   ...(margin ? [['margin', [margin]] as const] : []),
   ['facts', [formatApprovalFacts(basis, proposal.steps.length)]],
-  ...(proposal.steps.some(({ inverse }) => inverse.kind === 'restore') ? [IF_WORSE] : []),
+  ...(proposal.steps.some(({ inverse }) => inverse.kind === 'restore') ? [ROLLBACK_SECTION] : []),
 ];
 
 /** `PROPOSAL #2  start the store tikv-0 (by ana)` */
-export const cardTitle = ({ number, title, by, signed }: Omit<Proposal, 'steps'>): string =>
+export const formatCardTitle = ({ number, title, by, signed }: Omit<Proposal, 'steps'>): string =>
   `PROPOSAL #${number}  ${title}${by === undefined ? '' : ` (by ${formatAuthor({ by, signed })})`}`;
 
 /** Approving a plan also approves its automatic rollback. */
-const IF_WORSE: Section = ['if worse', ['what ran is undone by itself, the last step first']];
+const ROLLBACK_SECTION: Section = ['if worse', ['what ran is undone by itself, the last step first']];
 
 /** Lists the cause, all evidence that supports it, and the causes that were ruled out. */
-function why({ proposal, board, evidence }: Case): string[] {
+function formatReasoning({ proposal, board, evidence }: ProposalRationale): string[] {
   const leading = board.find(({ id }) => id === proposal.hypothesis);
   const cited = new Set([...(leading?.for ?? []), ...proposal.evidence]);
-  const refuted = board.filter(({ status }) => status === 'refuted').map(ruledOut);
+  const refuted = board.filter(({ status }) => status === 'refuted').map(formatRefutedHypothesis);
   return [
-    leading ? believed(leading) : causeName(proposal.cause),
+    leading ? formatLeadingHypothesis(leading) : formatCause(proposal.cause),
     ...evidence.filter(({ id }) => cited.has(id)).map((each) => `  ${formatEvidenceLine(each)}`),
     ...(refuted.length > 0 ? [`ruled out: ${refuted.join(', ')}`] : []),
   ];
 }
 
-const believed = (h: Hypothesis): string =>
-  `${h.id} ${causeName(h.cause)} (${getConfidence(h).toFixed(2)}): ${h.because}${h.against.length > 0 ? `; against it ${h.against.join(' ')}` : ''}`;
+const formatLeadingHypothesis = (h: Hypothesis): string =>
+  `${h.id} ${formatCause(h.cause)} (${getConfidence(h).toFixed(2)}): ${h.because}${h.against.length > 0 ? `; against it ${h.against.join(' ')}` : ''}`;
 
 /** Formats a refuted hypothesis. The reason is in its evidence, which `e N` displays. */
-const ruledOut = ({ id, cause, against }: Hypothesis): string => `${id} ${causeName(cause)} (${against.join(' ')})`;
+const formatRefutedHypothesis = ({ id, cause, against }: Hypothesis): string => `${id} ${formatCause(cause)} (${against.join(' ')})`;
 
-function stepLines(step: Step, ruled: StepPolicyDecision | undefined): string[] {
+function formatStepLines(step: Step, ruled: StepPolicyDecision | undefined): string[] {
   const call = describeCall(step.call);
   const commands = ruled?.commands ?? [];
   const isFlat = commands.length <= 1 && commands.every((command) => call.endsWith(command));
@@ -91,16 +91,16 @@ function stepLines(step: Step, ruled: StepPolicyDecision | undefined): string[] 
 }
 
 /** Formats the facts that policy checked for a plan with `steps` steps. A fact common to all steps appears once. */
-export function formatApprovalFacts(basis: Basis, steps: number): string {
+export function formatApprovalFacts(basis: ApprovalFacts, steps: number): string {
   const facts = basis.filter(isDisplayed).map(({ fact, value }) => `${toDisplayName(fact)}: ${value}`);
-  const isOfAll = (words: string) => facts.filter((other) => bare(other) === bare(words)).length === steps;
-  return [...new Set(facts.map((words) => (isOfAll(words) ? bare(words) : words)))].join(' · ');
+  const isOfAll = (words: string) => facts.filter((other) => stripStepPrefix(other) === stripStepPrefix(words)).length === steps;
+  return [...new Set(facts.map((words) => (isOfAll(words) ? stripStepPrefix(words) : words)))].join(' · ');
 }
 
 /** Renames a fact for display only. Stored fact names must not change, because they are compared with older records. */
 const toDisplayName = (fact: string): string => fact.replace('gaps in the picture', 'gaps in the cluster state');
 
-const bare = (words: string): string => words.replace(/^step \d+: /, '');
+const stripStepPrefix = (words: string): string => words.replace(/^step \d+: /, '');
 
 /** Checks whether to display a fact. Commands and rollbacks are already shown with their step. */
-const isDisplayed = ({ fact, compare }: BasisFact): boolean => compare !== 'shown' && !/(^|: )(command|undo)$/.test(fact);
+const isDisplayed = ({ fact, compare }: ApprovalFact): boolean => compare !== 'shown' && !/(^|: )(command|undo)$/.test(fact);

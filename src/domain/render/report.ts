@@ -1,35 +1,35 @@
-import { memoryLines } from '../diagnosis/memory.js';
-import { between } from '../ids.js';
-import { inMarkdown } from '../text/markdown.js';
+import { formatRecalledKnowledge } from '../diagnosis/memory.js';
+import { msBetween } from '../ids.js';
+import { escapeMarkdown } from '../text/markdown.js';
 import type { Ticket } from '../ticket/ticket.js';
 import type { TimelineEvent } from '../ticket/trail.js';
-import { boardLines } from './board-lines.js';
+import { formatHypotheses } from './board-lines.js';
 import type { Section } from './card.js';
 import { listNextCommands } from './next-verbs.js';
-import { inColumns, overview } from './overview.js';
-import { seconds, renderTimelineEvent, formatEvidenceLine } from './story.js';
+import { formatSectionsAsText, buildOverview } from './overview.js';
+import { formatMsAsSeconds, renderTimelineEvent, formatEvidenceLine } from './story.js';
 
 /**
  * Writes the handoff summary: the reason for the escalation, a one-screen overview and the available commands. The
  * first line can be read on its own.
  */
-export function writeBrief(ticket: Ticket, reason: string): string {
+export function renderHandoffSummary(ticket: Ticket, reason: string): string {
   const verbs = listNextCommands({ ...ticket, phase: 'escalated' }).map(({ words, what }) => `./medic ${words}  (${what})`);
   return [
     `${ticket.id} needs a person: ${reason}`,
     '',
-    ...inColumns([...overview(ticket), ['left', [left(ticket)]], ['you can', verbs]]),
+    ...formatSectionsAsText([...buildOverview(ticket), ['left', [formatRemainingLimits(ticket)]], ['you can', verbs]]),
   ].join('\n');
 }
 
 /** Regenerates an escalated ticket's handoff summary, with the same reason but its current symptoms. */
-export function refreshBrief(ticket: Ticket): string {
+export function refreshHandoffSummary(ticket: Ticket): string {
   const handOver = ticket.trail.events.findLast((event) => event.type === 'moved');
   if (handOver?.type !== 'moved') return ticket.brief ?? ticket.symptom;
-  return writeBrief({ ...ticket, brief: null }, handOver.because);
+  return renderHandoffSummary({ ...ticket, brief: null }, handOver.because);
 }
 
-function left({ limits, spent }: Ticket): string {
+function formatRemainingLimits({ limits, spent }: Ticket): string {
   return `${limits.turns - spent.turns} turns · ${limits.looks - spent.looks} queries · ${limits.acts - spent.acts} acts`;
 }
 
@@ -37,21 +37,21 @@ function left({ limits, spent }: Ticket): string {
  * Writes a closed ticket's report in Markdown. It has the same content as the CLI output, with the key figures at the
  * top.
  */
-export function writeReport(ticket: Ticket): string {
+export function renderTicketReport(ticket: Ticket): string {
   const start = ticket.trail.events[0]?.at ?? ticket.openedAt;
   return [
     `# ${ticket.id}: ${ticket.phase}`,
     '',
-    ...sectionsInMarkdown([
-      ...overview(ticket).filter(([name]) => name !== 'known'),
-      ...clients(ticket),
+    ...formatSectionsAsMarkdown([
+      ...buildOverview(ticket).filter(([name]) => name !== 'known'),
+      ...buildClientSections(ticket),
       ['about', [`severity ${ticket.severity} · ${ticket.environment} · ${ticket.agent}`]],
     ]),
     '',
-    ...(ticket.memory ? ['## Known before', '', ...bullets(memoryLines(ticket.memory)), ''] : []),
+    ...(ticket.memory ? ['## Known before', '', ...formatBullets(formatRecalledKnowledge(ticket.memory)), ''] : []),
     '## Hypotheses',
     '',
-    ...bullets(boardLines(ticket.board)),
+    ...formatBullets(formatHypotheses(ticket.board)),
     '',
     '## What happened',
     '',
@@ -61,23 +61,23 @@ export function writeReport(ticket: Ticket): string {
     '',
     '## Evidence',
     '',
-    ...bullets(ticket.evidence.map((e) => `${formatEvidenceLine(e)} (sha256 ${e.sha256.slice(0, 12)}, ${e.bytes} bytes)`)),
+    ...formatBullets(ticket.evidence.map((e) => `${formatEvidenceLine(e)} (sha256 ${e.sha256.slice(0, 12)}, ${e.bytes} bytes)`)),
     '',
   ].join('\n');
 }
 
 /** Formats sections as a Markdown list with labelled entries. */
-export const sectionsInMarkdown = (sections: readonly Section[]): string[] =>
+export const formatSectionsAsMarkdown = (sections: readonly Section[]): string[] =>
   sections.flatMap(([name, [first = '', ...rest]]) => [
-    `- **${name}** ${inMarkdown(first)}`,
-    ...rest.map((line) => `  - ${inMarkdown(line)}`),
+    `- **${name}** ${escapeMarkdown(first)}`,
+    ...rest.map((line) => `  - ${escapeMarkdown(line)}`),
   ]);
 
 /**
  * Describes how clients were served when the ticket was opened and at the end. Returns no section if there is no such
  * data.
  */
-function clients({ trail: { events } }: Ticket): Section[] {
+function buildClientSections({ trail: { events } }: Ticket): Section[] {
   const told = events.flatMap((event) => {
     if (event.type === 'picture') return event.clients ?? [];
     return event.type === 'sampled' ? (event.sample.clients ?? []) : [];
@@ -86,14 +86,14 @@ function clients({ trail: { events } }: Ticket): Section[] {
   return first === undefined || last === undefined ? [] : [['clients', [`at first ${first}`, `at the end ${last}`]]];
 }
 
-const bullets = (lines: readonly string[]): string[] =>
-  (lines.length > 0 ? lines : ['nothing']).map((line) => `- ${inMarkdown(line)}`);
+const formatBullets = (lines: readonly string[]): string[] =>
+  (lines.length > 0 ? lines : ['nothing']).map((line) => `- ${escapeMarkdown(line)}`);
 
 function formatReportEvent(event: TimelineEvent, start: string): string[] {
   const { tag, lines, details } = renderTimelineEvent(event);
   const [first, ...rest] = [...lines, ...details];
   return [
-    `- t+${seconds(between(start, event.at))} **${tag}** ${inMarkdown(first ?? '')}`,
-    ...rest.map((line) => `  - ${inMarkdown(line)}`),
+    `- t+${formatMsAsSeconds(msBetween(start, event.at))} **${tag}** ${escapeMarkdown(first ?? '')}`,
+    ...rest.map((line) => `  - ${escapeMarkdown(line)}`),
   ];
 }

@@ -1,16 +1,16 @@
-import { reportLines } from '../agents/agent-report.js';
+import { formatReportLines } from '../agents/agent-report.js';
 import type { Proposal, PolicyDecision, Step } from '../approval/proposal.js';
-import { causeName } from '../diagnosis/cause.js';
+import { formatCause } from '../diagnosis/cause.js';
 import type { Evidence } from '../diagnosis/evidence.js';
-import { memoryLines } from '../diagnosis/memory.js';
+import { formatRecalledKnowledge } from '../diagnosis/memory.js';
 import { describeCall } from '../diagnosis/query.js';
-import { between, type Instant } from '../ids.js';
-import { violationName } from '../monitor/violation.js';
-import type { Spent } from '../ticket/limits.js';
-import type { Move } from '../ticket/phases.js';
-import type { ProofSample } from '../ticket/proof.js';
+import { msBetween, type Instant } from '../ids.js';
+import { formatViolationName } from '../monitor/violation.js';
+import type { TicketUsage } from '../ticket/limits.js';
+import type { Transition } from '../ticket/phases.js';
+import type { VerificationSample } from '../ticket/proof.js';
 import type { TimelineEventData, TimelineEvent } from '../ticket/trail.js';
-import { boardOfTurn } from './board-lines.js';
+import { formatTurnHypotheses } from './board-lines.js';
 
 /** One paragraph of the rendered timeline. The CLI wraps and colours it, and reports render it as a list. */
 export interface Paragraph {
@@ -40,13 +40,13 @@ function describeEventData(event: TimelineEventData): PartialParagraph {
         ],
       };
     case 'recalled':
-      return { tag: 'known', lines: event.failure ? [`not looked up: ${event.failure}`] : memoryLines(event.memory) };
+      return { tag: 'known', lines: event.failure ? [`not looked up: ${event.failure}`] : formatRecalledKnowledge(event.memory) };
     case 'moved':
       return describeTransition(event);
     case 'sighted':
       return { tag: 'also', lines: event.violations.map((v) => `${v.invariant}: ${v.message}`) };
     case 'cleared':
-      return { tag: 'clear', lines: [`recovered: ${event.violations.map(violationName).join(', ')}`] };
+      return { tag: 'clear', lines: [`recovered: ${event.violations.map(formatViolationName).join(', ')}`] };
     case 'turn':
       return { tag: `turn ${event.turn}`, lines: [], details: [`run ${event.run}`] };
     case 'reset':
@@ -58,7 +58,7 @@ function describeEventData(event: TimelineEventData): PartialParagraph {
         details: event.lines.slice(1),
       };
     case 'examined':
-      return { tag: 'found', lines: [event.report.summary], details: reportLines(event.report) };
+      return { tag: 'found', lines: [event.report.summary], details: formatReportLines(event.report) };
     case 'looked':
       return { tag: 'queries', lines: event.evidence.map(formatEvidenceLine), details: [`why: ${event.why}`] };
     case 'waited':
@@ -66,13 +66,13 @@ function describeEventData(event: TimelineEventData): PartialParagraph {
     case 'thought':
       return {
         tag: 'causes',
-        lines: [...boardOfTurn(event.board), ...(event.notes ?? [])],
-        details: [`${thinker(event)}, ${event.model === null ? '0' : event.usd.toFixed(4)} $, next: ${event.next}`],
+        lines: [...formatTurnHypotheses(event.board), ...(event.notes ?? [])],
+        details: [`${formatReasoner(event)}, ${event.model === null ? '0' : event.usd.toFixed(4)} $, next: ${event.next}`],
       };
     case 'returned':
       return {
         tag: 'back',
-        lines: event.missing.map((missing) => `${RETURNED[event.about ?? 'proposal']}: ${missing}`),
+        lines: event.missing.map((missing) => `${OBJECTION_LABELS[event.about ?? 'proposal']}: ${missing}`),
       };
     case 'proposed':
       return { tag: `plan #${event.proposal.number}`, ...describeProposal(event.proposal) };
@@ -103,7 +103,7 @@ function describeEventData(event: TimelineEventData): PartialParagraph {
     case 'amended':
       return {
         tag: 'amended',
-        lines: [`#${event.proposal} by ${formatAuthor(event)}, as #${event.to}${noted(event.note)}`],
+        lines: [`#${event.proposal} by ${formatAuthor(event)}, as #${event.to}${formatNoteSuffix(event.note)}`],
       };
     case 'taken':
       return { tag: 'taken', lines: [`by ${event.by}: ${event.reason}; Medic only watches`] };
@@ -131,7 +131,7 @@ function describeEventData(event: TimelineEventData): PartialParagraph {
       return {
         tag: 'causes',
         lines: [],
-        details: [`${event.hypothesis} ${causeName(event.cause)} confirmed by the proof (${event.evidence.join(' ')})`],
+        details: [`${event.hypothesis} ${formatCause(event.cause)} confirmed by the proof (${event.evidence.join(' ')})`],
       };
     case 'proof':
       return { tag: 'proof', lines: [describeVerification(event)] };
@@ -144,7 +144,7 @@ function describeEventData(event: TimelineEventData): PartialParagraph {
     case 'escalated':
       return { tag: 'person', lines: [`needed: ${event.reason}`] };
     case 'closed':
-      return { tag: 'closed', lines: [`${event.phase} by ${event.by}${noted(event.note)}`] };
+      return { tag: 'closed', lines: [`${event.phase} by ${event.by}${formatNoteSuffix(event.note)}`] };
     case 'archived':
       return { tag: 'report', lines: [event.report] };
     case 'drafted':
@@ -153,12 +153,12 @@ function describeEventData(event: TimelineEventData): PartialParagraph {
 }
 
 /** `claude (claude-sonnet-5-5, system@1 on-call-triage@2)`, `rules` */
-function thinker({ reasoner, model, prompt }: Extract<TimelineEventData, { type: 'thought' }>): string {
+function formatReasoner({ reasoner, model, prompt }: Extract<TimelineEventData, { type: 'thought' }>): string {
   const by = [model, prompt].filter((part) => part !== null && part !== undefined);
   return by.length === 0 ? reasoner : `${reasoner} (${by.join(', ')})`;
 }
 
-const RETURNED = {
+const OBJECTION_LABELS = {
   proposal: 'not well founded',
   hypothesis: 'hypothesis not taken',
   conclusion: 'not concluded',
@@ -166,7 +166,7 @@ const RETURNED = {
 } as const;
 
 /** Phase transitions that no other timeline event explains. */
-const UNEXPLAINED: ReadonlySet<Move> = new Set([
+const UNEXPLAINED_TRANSITIONS: ReadonlySet<Transition> = new Set([
   'expired',
   'basisChanged',
   'notRun',
@@ -181,7 +181,7 @@ const UNEXPLAINED: ReadonlySet<Move> = new Set([
 
 function describeTransition({ from, to, why, because }: Extract<TimelineEventData, { type: 'moved' }>): PartialParagraph {
   const line = `${from} -> ${to}: ${because}`;
-  return UNEXPLAINED.has(why) ? { tag: 'phase', lines: [line] } : { tag: 'phase', lines: [], details: [line] };
+  return UNEXPLAINED_TRANSITIONS.has(why) ? { tag: 'phase', lines: [line] } : { tag: 'phase', lines: [], details: [line] };
 }
 
 function describeAction(event: Extract<TimelineEventData, { type: 'acted' }>): PartialParagraph {
@@ -208,8 +208,8 @@ function describeUndo({ proposal, step, command, outcome, journal }: Extract<Tim
  */
 function describeVerification({ result, reason, overMs }: Extract<TimelineEventData, { type: 'proof' }>): string {
   return result === 'healthy'
-    ? `${reason} (after ${seconds(overMs)})`
-    : `${result} after ${seconds(overMs)}: ${reason}`;
+    ? `${reason} (after ${formatMsAsSeconds(overMs)})`
+    : `${result} after ${formatMsAsSeconds(overMs)}: ${reason}`;
 }
 
 /** Formats a sample. Client health is shown with the last sample, and is in the details of the others. */
@@ -222,17 +222,17 @@ function describeSampleEvent({ sample, inRow, needed }: Extract<TimelineEventDat
 }
 
 /** Lists a bad sample's violations by name, and puts the full reason in the details. */
-function describeSample({ broken, causeGone, reason }: ProofSample, row: string): Pick<PartialParagraph, 'lines' | 'details'> {
+function describeSample({ broken, causeGone, reason }: VerificationSample, row: string): Pick<PartialParagraph, 'lines' | 'details'> {
   if (broken.length === 0) return { lines: [`${row} ${reason}`] };
   const cause = causeGone === 'no' ? '; the cause is not gone' : '';
-  return { lines: [`${row} broken: ${broken.map(plainName).join(', ')}${cause}`], details: [reason] };
+  return { lines: [`${row} broken: ${broken.map(formatFingerprint).join(', ')}${cause}`], details: [reason] };
 }
 
 /** Converts a fingerprint such as `prod:store-up:kv-1:20160` to `store-up kv-1:20160`. */
-function plainName(print: string): string {
+function formatFingerprint(print: string): string {
   const [, invariant = print, ...rest] = print.split(':');
   const target = rest.join(':');
-  return violationName({ invariant, target: target === '-' || target === '' ? null : target });
+  return formatViolationName({ invariant, target: target === '-' || target === '' ? null : target });
 }
 
 /** `e2 lab$ labctl inspect tikv-2 -> tikv-2 exited 137, died` */
@@ -264,7 +264,7 @@ export function describeJustification({
 }: Pick<Proposal, 'test' | 'alternative'>): { readonly name: string; readonly words: string }[] {
   return [
     ...(test ? [{ name: 'test', words: `${test.evidence}; would have refuted it: ${test.wouldHaveRefuted}` }] : []),
-    ...(alternative ? [{ name: 'weighed', words: `${causeName(alternative.cause)}: ${alternative.why}` }] : []),
+    ...(alternative ? [{ name: 'weighed', words: `${formatCause(alternative.cause)}: ${alternative.why}` }] : []),
   ];
 }
 
@@ -284,25 +284,25 @@ function formatProposalResponse({ proposal, answer, by, note, signed, count }: E
     ...(signed === undefined ? [] : [signed ? 'signed' : 'unsigned']),
     ...(count && count.need > 1 ? [`${count.have} of ${count.need}`] : []),
   ];
-  return `#${proposal} ${answer} by ${by}${how.length > 0 ? ` (${how.join(', ')})` : ''}${noted(note)}`;
+  return `#${proposal} ${answer} by ${by}${how.length > 0 ? ` (${how.join(', ')})` : ''}${formatNoteSuffix(note)}`;
 }
 
-const noted = (note: string): string => (note === '' ? '' : `: ${note}`);
+const formatNoteSuffix = (note: string): string => (note === '' ? '' : `: ${note}`);
 
 /** Shows verification progress, such as `●●○○○○`: the consecutive good samples so far, out of those needed. */
 export const dots = (filled: number, of: number): string =>
   '●'.repeat(Math.min(filled, of)) + '○'.repeat(Math.max(0, of - filled));
 
 /** `2 turns · 5 queries · 1 act · 0.00 $` */
-export const formatTicketUsage = ({ turns, looks, acts, usd }: Spent): string =>
-  `${counted(turns, 'turn')} · ${counted(looks, 'query')} · ${counted(acts, 'act')} · ${usd.toFixed(2)} $`;
+export const formatTicketUsage = ({ turns, looks, acts, usd }: TicketUsage): string =>
+  `${formatCountWithNoun(turns, 'turn')} · ${formatCountWithNoun(looks, 'query')} · ${formatCountWithNoun(acts, 'act')} · ${usd.toFixed(2)} $`;
 
 /** `1 act`, `5 queries` */
-export const counted = (count: number, noun: string): string =>
+export const formatCountWithNoun = (count: number, noun: string): string =>
   `${count} ${count === 1 ? noun : `${noun}s`.replace(/([^aeiou])ys$/, '$1ies')}`;
 
 /** `3.2 s` */
-export const seconds = (ms: number): string => `${(ms / 1000).toFixed(1)} s`;
+export const formatMsAsSeconds = (ms: number): string => `${(ms / 1000).toFixed(1)} s`;
 
 /** Time since a start, as screens show it: `t+3.2`. */
-export const sinceStart = (at: Instant, start: Instant): string => `t+${(between(start, at) / 1000).toFixed(1)}`;
+export const formatTimeSinceStart = (at: Instant, start: Instant): string => `t+${(msBetween(start, at) / 1000).toFixed(1)}`;

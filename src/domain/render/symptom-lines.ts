@@ -1,7 +1,7 @@
-import { between, type Instant } from '../ids.js';
+import { msBetween, type Instant } from '../ids.js';
 import { findWorst, sortBySeverity, type Violation } from '../monitor/violation.js';
 import { isClosed } from '../ticket/phases.js';
-import { beganAt, type Ticket } from '../ticket/ticket.js';
+import { getIncidentStart, type Ticket } from '../ticket/ticket.js';
 import { formatUtcTime } from './tell-time.js';
 
 /** Maximum number of symptom lines. The rest are only counted. */
@@ -16,7 +16,7 @@ const CURRENT_FOR_MS = 30_000;
  * @returns `null` if the fact is still current.
  */
 function describeAge(observedAt: Instant, now?: Instant): string | null {
-  const ageMs = now === undefined ? Number.POSITIVE_INFINITY : between(observedAt, now);
+  const ageMs = now === undefined ? Number.POSITIVE_INFINITY : msBetween(observedAt, now);
   if (ageMs < CURRENT_FOR_MS) return null;
   if (ageMs < 120_000) return `as of ${Math.floor(ageMs / 1000)} s ago`;
   return ageMs < 7_200_000 ? `as of ${Math.floor(ageMs / 60_000)} min ago` : `as of ${formatUtcTime(observedAt, now)}`;
@@ -30,7 +30,7 @@ export function withAge(line: string, observedAt: Instant, now?: Instant): strin
 
 /** Lists a ticket's active symptoms, the worst first, and then those that have recovered. */
 export function listSymptoms(ticket: Ticket, now?: Instant): readonly string[] {
-  const since = `since ${formatUtcTime(beganAt(ticket), now)}`;
+  const since = `since ${formatUtcTime(getIncidentStart(ticket), now)}`;
   const isOpen = !isClosed(ticket.phase);
   const active = sortBySeverity(ticket.violations).map((symptom, index) => {
     const age = isOpen ? describeAge(findReportTime(ticket, symptom), now) : null;

@@ -4,7 +4,7 @@ import type { Ticket } from '../ticket/ticket.js';
  * Describes what the ticket is waiting for, such as `a person`, `the reasoner` or `the gate: frozen by ana`. Returns
  * `-` for a closed ticket.
  */
-export function waitsFor(ticket: Ticket): string {
+export function describeWaitReason(ticket: Ticket): string {
   const { phase, pending, taken } = ticket;
   switch (phase) {
     case 'awaiting-approval':
@@ -15,9 +15,9 @@ export function waitsFor(ticket: Ticket): string {
       return 'the proof';
     case 'remediating':
     case 'undoing':
-      return shutGate(ticket) ?? 'a command';
+      return describeClosedGate(ticket) ?? 'a command';
     case 'investigating':
-      return timeToPass(ticket) ?? 'the reasoner';
+      return describeReasonerWait(ticket) ?? 'the reasoner';
     case 'filed':
     case 'proposing':
       return 'the reasoner';
@@ -32,13 +32,13 @@ export function waitsFor(ticket: Ticket): string {
 }
 
 /** Describes how long the reasoner is waiting, or returns `null` if it is not waiting. */
-function timeToPass({ trail }: Ticket): string | null {
+function describeReasonerWait({ trail }: Ticket): string | null {
   const last = trail.events.at(-1);
   return last?.type === 'waited' ? `time to pass, until ${last.until}` : null;
 }
 
 /** Returns the reason that the next step cannot start yet, or `null` if nothing blocks it. */
-function shutGate({ trail }: Ticket): string | null {
+function describeClosedGate({ trail }: Ticket): string | null {
   const last = trail.events.findLast(({ type }) => type === 'gate' || type === 'moved');
   return last?.type === 'gate' && !last.granted ? `the gate: ${last.reason}` : null;
 }

@@ -8,7 +8,7 @@ import { MASK, redact } from './redact.js';
  */
 
 /** Values to mask wherever they appear, in addition to anything that looks like a secret. */
-export interface Known {
+export interface KnownSecrets {
   readonly known: readonly string[];
 }
 
@@ -16,22 +16,22 @@ export interface Known {
  * Masks the secrets in every string of a value. Strings are processed separately, because masking serialised JSON could
  * corrupt it. A string under a secret key, such as `password`, is masked entirely.
  */
-export const withoutSecrets = <T>(value: T, { known }: Known): T => mapTexts(value, hiding(known)) as T;
+export const maskSecrets = <T>(value: T, { known }: KnownSecrets): T => mapStrings(value, createMasker(known)) as T;
 
 /** Masks secrets, and escapes characters that could control a terminal or reorder text. */
-export const fitToShow = <T>(value: T, secrets: Known = { known: [] }): T =>
-  mapTexts(withoutSecrets(value, secrets), (text) => escapeControls(text)) as T;
+export const sanitizeForDisplay = <T>(value: T, secrets: KnownSecrets = { known: [] }): T =>
+  mapStrings(maskSecrets(value, secrets), (text) => escapeControls(text)) as T;
 
-const hiding = (known: readonly string[]) => (text: string, key: string | null) =>
-  key !== null && namesSecret(key) ? MASK : redact(text, { known }).text;
+const createMasker = (known: readonly string[]) => (text: string, key: string | null) =>
+  key !== null && isSecretKey(key) ? MASK : redact(text, { known }).text;
 
-type Change = (text: string, key: string | null) => string;
+type StringMapper = (text: string, key: string | null) => string;
 
-function mapTexts(value: unknown, change: Change, key: string | null = null): unknown {
+function mapStrings(value: unknown, change: StringMapper, key: string | null = null): unknown {
   if (typeof value === 'string') return change(value, key);
-  if (Array.isArray(value)) return value.map((item) => mapTexts(item, change, key));
+  if (Array.isArray(value)) return value.map((item) => mapStrings(item, change, key));
   if (value === null || typeof value !== 'object') return value;
-  return Object.fromEntries(Object.entries(value).map(([name, member]) => [name, mapTexts(member, change, name)]));
+  return Object.fromEntries(Object.entries(value).map(([name, member]) => [name, mapStrings(member, change, name)]));
 }
 
 const secretKeyCache = new Map<string, boolean>();
@@ -39,7 +39,7 @@ const secretKeyCache = new Map<string, boolean>();
 const MAX_CACHED_KEYS = 1_000;
 
 /** Checks whether a key names a secret, by testing whether the text rules would mask `"key":"value"`. */
-function namesSecret(key: string): boolean {
+function isSecretKey(key: string): boolean {
   const known = secretKeyCache.get(key);
   if (known !== undefined) return known;
   const answer = redact(`"${key}":"value"`, { known: [] }).redactions > 0;

@@ -12,7 +12,7 @@ export const escapeControls = (text: string): string =>
   text.replace(UNSAFE, (char) => `\\u${char.charCodeAt(0).toString(16).padStart(4, '0')}`);
 
 /** Collapses text to one line of at most `max` characters. Truncated text ends in `…`. */
-export function oneLine(text: string, max: number): string {
+export function toOneLine(text: string, max: number): string {
   const characters = [
     ...escapeControls(
       text
@@ -25,7 +25,7 @@ export function oneLine(text: string, max: number): string {
 }
 
 /** The start and end of a text. `tail` is empty if the whole text fits in `head`. */
-export interface Ends {
+export interface TextExcerpt {
   readonly head: string;
   readonly tail: string;
 }
@@ -34,29 +34,29 @@ export interface Ends {
  * Returns the start and end of a text, with control characters escaped, in at most `maxBytes` of UTF-8. Cuts at line
  * boundaries if the lines are short enough, and never within a character.
  */
-export function ends(text: string, maxBytes: number): Ends {
+export function getHeadAndTail(text: string, maxBytes: number): TextExcerpt {
   const whole = text.length <= maxBytes ? escapeControls(text) : null;
   if (whole !== null && Buffer.byteLength(whole) <= maxBytes) return { head: whole, tail: '' };
   const half = Math.floor(maxBytes / 2);
   const first = [...escapeControls(text.slice(0, maxBytes))];
   const last = [...escapeControls(text.slice(-maxBytes))].reverse();
-  const head = fitting(first, half).join('');
-  const tail = fitting(last, half).reverse().join('');
-  return { head: upToLineEnd(head), tail: fromLineStart(tail) };
+  const head = takeWithinBytes(first, half).join('');
+  const tail = takeWithinBytes(last, half).reverse().join('');
+  return { head: dropPartialLastLine(head), tail: dropPartialFirstLine(tail) };
 }
 
 /** Drops the trailing partial line, unless it takes up more than half of the text. */
-const upToLineEnd = (text: string): string => {
+const dropPartialLastLine = (text: string): string => {
   const end = text.lastIndexOf('\n') + 1;
   return end > text.length / 2 ? text.slice(0, end) : text;
 };
 
-const fromLineStart = (text: string): string => {
+const dropPartialFirstLine = (text: string): string => {
   const start = text.indexOf('\n') + 1;
   return start > 0 && start < text.length / 2 ? text.slice(start) : text;
 };
 
-function fitting(characters: readonly string[], maxBytes: number): string[] {
+function takeWithinBytes(characters: readonly string[], maxBytes: number): string[] {
   let bytes = 0;
   const end = characters.findIndex((character) => {
     bytes += Buffer.byteLength(character);

@@ -25,11 +25,11 @@ export interface Redacted {
  * masked entirely.
  */
 export function redact(text: string, { known }: { readonly known: readonly string[] }): Redacted {
-  const values = spellings(known);
+  const values = listAllEncodings(known);
   let redactions = 0;
   let current = text;
   for (let round = 0; round < MAX_ROUNDS; round++) {
-    const next = pass(current, values);
+    const next = redactOnce(current, values);
     if (next.redactions === 0) return { text: current, redactions };
     redactions += next.redactions;
     current = next.text;
@@ -37,9 +37,9 @@ export function redact(text: string, { known }: { readonly known: readonly strin
   return { text: MASK, redactions };
 }
 
-function pass(text: string, values: readonly string[]): Redacted {
+function redactOnce(text: string, values: readonly string[]): Redacted {
   const known = maskValues(text, values);
-  const formed = maskForms(known.text);
+  const formed = maskPatterns(known.text);
   return { text: formed.text, redactions: known.redactions + formed.redactions };
 }
 
@@ -54,7 +54,7 @@ function maskValues(text: string, values: readonly string[]): Redacted {
   return { text: current, redactions };
 }
 
-function maskForms(text: string): Redacted {
+function maskPatterns(text: string): Redacted {
   let redactions = 0;
   let current = text;
   for (const { hint, pattern } of RULES) {
@@ -69,7 +69,7 @@ function maskForms(text: string): Redacted {
 }
 
 /** Returns all encodings of the known values, longest first, so that none is left partly masked. */
-function spellings(known: readonly string[]): string[] {
+function listAllEncodings(known: readonly string[]): string[] {
   const all = known.filter((value) => value.length >= MIN_SECRET_LENGTH).flatMap(listEncodings);
   return [...new Set(all)].filter((value) => !MASK.includes(value)).sort((a, b) => b.length - a.length);
 }

@@ -16,12 +16,12 @@ export interface RedactionRule {
  * bracket.
  */
 const QUOTED = String.raw`(?<=\\")[^"\\\r\n]+(?=\\")|(?<=")(?:[^"\\\r\n]|\\.)+(?=")|(?<=')[^'\r\n]+(?=')`;
-const BARE = String.raw`(?:\\(?!["'])|[^\s"'&\]})\\])+`;
+const UNQUOTED = String.raw`(?:\\(?!["'])|[^\s"'&\]})\\])+`;
 /**
  * Excludes placeholders that help a reader and reveal nothing to an attacker: variable references, empty values and
  * booleans.
  */
-const NO_SECRET = String.raw`(?!\[redacted\]|\$\{?\w+\}?(?:[\s"']|$)|(?:null|nil|none|true|false|undefined)\b|\*+(?:[\s"',]|$)|[{[](?:[\s"'}\]{[]|$))`;
+const NOT_PLACEHOLDER = String.raw`(?!\[redacted\]|\$\{?\w+\}?(?:[\s"']|$)|(?:null|nil|none|true|false|undefined)\b|\*+(?:[\s"',]|$)|[{[](?:[\s"'}\]{[]|$))`;
 /** One word of a command line, quotes included. */
 const SHELL_WORD = String.raw`(?:'[^'\n]*'|"(?:[^"\\\n]|\\.)*"|\\.|[^\s'"\\|;&()<>])+`;
 
@@ -29,7 +29,7 @@ const SHELL_WORD = String.raw`(?:'[^'\n]*'|"(?:[^"\\\n]|\\.)*"|\\.|[^\s'"\\|;&()
  * Key names whose value is always a secret. `token` alone is excluded, because TiKV logs numbered event tokens. So is
  * PD's public `initial-cluster-token`.
  */
-const NAMES = [
+const SECRET_KEY_NAMES = [
   'pass(?:word|wd|phrase)',
   '(?:mysql|db|user)_?pwd',
   'secret(?:[_-]?(?:access[_-]?)?key)?',
@@ -39,7 +39,7 @@ const NAMES = [
   '(?<!cluster)[_-]token',
   'credentials?',
 ].join('|');
-const ASSIGNED = String.raw`\\?["']?\s{0,8}(?::=|=>|==|=|:)\s{0,8}\\?["']?`;
+const ASSIGNMENT = String.raw`\\?["']?\s{0,8}(?::=|=>|==|=|:)\s{0,8}\\?["']?`;
 
 export const RULES: readonly RedactionRule[] = [
   {
@@ -80,11 +80,11 @@ export const RULES: readonly RedactionRule[] = [
   },
   {
     kind: 'named secret',
-    pattern: new RegExp(`((?:${NAMES})${ASSIGNED})${NO_SECRET}(${QUOTED}|${BARE})`, 'gi'),
+    pattern: new RegExp(`((?:${SECRET_KEY_NAMES})${ASSIGNMENT})${NOT_PLACEHOLDER}(${QUOTED}|${UNQUOTED})`, 'gi'),
   },
   {
     kind: 'named token that is long enough to be one',
-    pattern: new RegExp(`(\\btoken${ASSIGNED})((?=[\\w.~+/=-]{0,200}\\d)[\\w.~+/=-]{20,})`, 'gi'),
+    pattern: new RegExp(`(\\btoken${ASSIGNMENT})((?=[\\w.~+/=-]{0,200}\\d)[\\w.~+/=-]{20,})`, 'gi'),
   },
   {
     kind: 'secret option',

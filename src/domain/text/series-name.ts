@@ -10,6 +10,6 @@ export const formatSeriesLabels = (labels: Labels): string =>
  * Formats a series name such as `up{job="nodes"}`, or only the metric name if there are no labels. Returns `nameless`
  * if there is neither.
  */
-export function seriesName({ __name__: name = '', ...labels }: Labels, nameless: string): string {
+export function formatSeriesName({ __name__: name = '', ...labels }: Labels, nameless: string): string {
   return Object.keys(labels).length > 0 ? `${name}${formatSeriesLabels(labels)}` : name || nameless;
 }

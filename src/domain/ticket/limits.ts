@@ -10,15 +10,15 @@ export interface Limits {
 }
 
 /** A ticket's usage. Wall time counts from when the ticket was opened, excluding time spent waiting for people. */
-export type Spent = Limits;
+export type TicketUsage = Limits;
 
-export const NOTHING_SPENT: Spent = { turns: 0, looks: 0, acts: 0, tokens: 0, usd: 0, wallMs: 0 };
+export const ZERO_USAGE: TicketUsage = { turns: 0, looks: 0, acts: 0, tokens: 0, usd: 0, wallMs: 0 };
 
-const NAMES = ['turns', 'looks', 'acts', 'tokens', 'usd', 'wallMs'] as const;
+const LIMIT_NAMES = ['turns', 'looks', 'acts', 'tokens', 'usd', 'wallMs'] as const;
 
 /** Returns the remaining allowance for each limit, which is never negative. */
-export function limitsLeft(limits: Limits, spent: Spent): Limits {
-  const left = (name: (typeof NAMES)[number]) => Math.max(0, limits[name] - spent[name]);
+export function getRemainingLimits(limits: Limits, spent: TicketUsage): Limits {
+  const left = (name: (typeof LIMIT_NAMES)[number]) => Math.max(0, limits[name] - spent[name]);
   return {
     turns: left('turns'),
     looks: left('looks'),
@@ -33,7 +33,7 @@ export function limitsLeft(limits: Limits, spent: Spent): Limits {
  * Describes the limit that prevents another turn, or returns `null`. The action limit is ignored, because a ticket can
  * still query and explain. Cost and tokens are ignored too, because the rules need neither.
  */
-export function turnLimit(limits: Limits, spent: Spent): string | null {
+export function describeReachedLimit(limits: Limits, spent: TicketUsage): string | null {
   const reached = (['turns', 'looks', 'wallMs'] as const).find((name) => spent[name] >= limits[name]);
   if (!reached) return null;
   return reached === 'wallMs'

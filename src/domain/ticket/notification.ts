@@ -49,22 +49,22 @@ const KIND_LABELS: Readonly<Record<NotificationKind, string>> = {
   trouble: 'Medic itself',
 };
 
-const TITLE_CHARACTERS = 200;
+const MAX_TITLE_CHARACTERS = 200;
 
 /** `tikv/1 needs you: #2 start-store tikv-2` */
 export function formatNotificationTitle({ kind, ticket, text }: Pick<Notification, 'kind' | 'ticket' | 'text'>): string {
   const who = ticket === null ? KIND_LABELS[kind] : `${ticket} ${KIND_LABELS[kind]}`;
-  const first = firstLine(text).replace(/^#+ /, '').trim();
+  const first = getFirstLine(text).replace(/^#+ /, '').trim();
   // A handoff summary already starts with the ticket ID.
   const title = ticket !== null && first.startsWith(`${ticket} `) ? first : `${who}: ${first}`;
-  return title.length <= TITLE_CHARACTERS ? title : `${title.slice(0, TITLE_CHARACTERS - 1)}…`;
+  return title.length <= MAX_TITLE_CHARACTERS ? title : `${title.slice(0, MAX_TITLE_CHARACTERS - 1)}…`;
 }
 
-const firstLine = (text: string): string => text.split('\n').find((line) => line.trim() !== '') ?? '';
+const getFirstLine = (text: string): string => text.split('\n').find((line) => line.trim() !== '') ?? '';
 
 /** Returns the text that the title does not already contain, which may be empty. */
-export function beyondTitle({ title, text }: Pick<Notification, 'title' | 'text'>): string {
-  const first = firstLine(text);
+export function getTextAfterTitle({ title, text }: Pick<Notification, 'title' | 'text'>): string {
+  const first = getFirstLine(text);
   return title.endsWith(first.replace(/^#+ /, '').trim())
     ? text.slice(text.indexOf(first) + first.length).trim()
     : text;

@@ -27,13 +27,13 @@ export type Phase = OpenPhase | ClosedPhase;
 /**
  * The reason for a phase transition. It is recorded in the timeline and used as a metric label, so the set is fixed.
  */
-export type Move = keyof typeof MOVES;
+export type Transition = keyof typeof TRANSITIONS;
 
-const BEFORE_ANY_ACT = ['filed', 'investigating', 'proposing', 'awaiting-approval', 'escalated'] as const;
+const PRE_ACTION_PHASES = ['filed', 'investigating', 'proposing', 'awaiting-approval', 'escalated'] as const;
 /** Phases in which a user can close a ticket without interrupting a command. */
-const AT_REST = ['filed', 'investigating', 'proposing', 'awaiting-approval', 'verifying', 'escalated'] as const;
+const INTERRUPTIBLE_PHASES = ['filed', 'investigating', 'proposing', 'awaiting-approval', 'verifying', 'escalated'] as const;
 
-export const MOVES = {
+export const TRANSITIONS = {
   dispatched: { from: ['filed'], to: 'investigating' },
   proposed: { from: ['investigating'], to: 'proposing' },
   notFounded: { from: ['proposing'], to: 'investigating' },
@@ -54,27 +54,27 @@ export const MOVES = {
   undone: { from: ['undoing'], to: 'investigating' },
   noFault: { from: ['investigating'], to: 'no-fault' },
   duplicated: { from: ['investigating'], to: 'duplicate' },
-  selfCleared: { from: BEFORE_ANY_ACT, to: 'self-cleared' },
+  selfCleared: { from: PRE_ACTION_PHASES, to: 'self-cleared' },
   escalated: { from: OPEN_PHASES.filter((phase) => phase !== 'escalated'), to: 'escalated' },
   taken: { from: OPEN_PHASES, to: 'escalated' },
   hinted: { from: ['escalated'], to: 'investigating' },
   reopened: { from: ['investigating', 'awaiting-approval', 'escalated'], to: 'investigating' },
   askedAgain: { from: ['escalated'], to: 'awaiting-approval' },
   aborted: { from: OPEN_PHASES, to: 'aborted' },
-  closedByPerson: { from: AT_REST, to: 'closed-by-person' },
+  closedByPerson: { from: INTERRUPTIBLE_PHASES, to: 'closed-by-person' },
 } as const satisfies Record<string, { from: readonly OpenPhase[]; to: Phase }>;
 
 /** A bug in Medic, never a user error. */
 export class IllegalMove extends Error {
   override readonly name = 'IllegalMove';
-  constructor(phase: Phase, why: Move) {
+  constructor(phase: Phase, why: Transition) {
     super(`a ticket in phase ${phase} cannot move by ${why}`);
   }
 }
 
 /** Returns the phase that the transition `why` leads to from `phase`. Throws `IllegalMove`. */
-export function nextPhase(phase: Phase, why: Move): Phase {
-  const edge = MOVES[why];
+export function nextPhase(phase: Phase, why: Transition): Phase {
+  const edge = TRANSITIONS[why];
   if (!(edge.from as readonly Phase[]).includes(phase)) throw new IllegalMove(phase, why);
   return edge.to;
 }

@@ -1,12 +1,12 @@
 import type { Instant } from '../ids.js';
-import { between } from '../ids.js';
+import { msBetween } from '../ids.js';
 import type { Verdict } from '../monitor/reading.js';
 
 /**
  * One verification sample after an action. It comes from Medic's own client and the host's process status, not from the
  * reasoner.
  */
-export interface ProofSample {
+export interface VerificationSample {
   readonly at: Instant;
   /** `yes` if every health check that opens tickets had a result and passed. */
   readonly healthy: Verdict;
@@ -25,7 +25,7 @@ export interface ProofSample {
   readonly late?: true;
 }
 
-export interface ProofRule {
+export interface VerificationRule {
   /** Required number of consecutive healthy samples. */
   readonly samples: number;
   /** Minimum time that they must span, with each sample counting as `sampleMs`. */
@@ -39,11 +39,11 @@ export interface ProofRule {
   readonly letsRowEnd?: boolean;
 }
 
-export type ProofResult = 'healthy' | 'unhealthy' | 'unknown';
+export type VerificationResult = 'healthy' | 'unhealthy' | 'unknown';
 
 /** The state of a verification. `open` means that sampling continues. */
-export interface ProofState {
-  readonly result: ProofResult | 'open';
+export interface VerificationState {
+  readonly result: VerificationResult | 'open';
   /** Number of consecutive healthy samples so far. */
   readonly inRow: number;
   readonly reason: string;
@@ -54,30 +54,30 @@ export interface ProofState {
  * cause gone in each. At the deadline, the result is unhealthy if the last sample shows a known failure, and otherwise
  * unknown.
  */
-export function evaluateVerification(samples: readonly ProofSample[], rule: ProofRule, elapsedMs: number): ProofState {
-  const row = goodTail(samples);
+export function evaluateVerification(samples: readonly VerificationSample[], rule: VerificationRule, elapsedMs: number): VerificationState {
+  const row = getHealthyStreak(samples);
   const first = row[0];
   const last = row.at(-1);
-  const spanMs = first && last ? between(first.at, last.at) + rule.sampleMs : 0;
+  const spanMs = first && last ? msBetween(first.at, last.at) + rule.sampleMs : 0;
   if (row.length >= rule.samples && spanMs >= rule.windowMs)
     return { result: 'healthy', inRow: row.length, reason: `healthy ${row.length} of ${rule.samples}; cause gone` };
   const latest = samples.at(-1);
   const reason = latest?.reason ?? 'no sample yet';
   const goesOn = rule.letsRowEnd === true && row.length > 0 && elapsedMs < MAX_DEADLINE_FACTOR * rule.deadlineMs;
   if (elapsedMs < rule.deadlineMs || goesOn) return { result: 'open', inRow: row.length, reason };
-  return { result: atDeadline(latest), inRow: row.length, reason };
+  return { result: getResultAtDeadline(latest), inRow: row.length, reason };
 }
 
 /** Hard limit, as a multiple of the deadline, so that late samples cannot extend a streak forever. */
 const MAX_DEADLINE_FACTOR = 2;
 
-function goodTail(samples: readonly ProofSample[]): readonly ProofSample[] {
+function getHealthyStreak(samples: readonly VerificationSample[]): readonly VerificationSample[] {
   const told = samples.filter(({ late }) => !late);
   const lastBad = told.findLastIndex((sample) => sample.healthy !== 'yes' || sample.causeGone !== 'yes');
   return told.slice(lastBad + 1);
 }
 
-function atDeadline(latest: ProofSample | undefined): ProofResult {
+function getResultAtDeadline(latest: VerificationSample | undefined): VerificationResult {
   if (!latest) return 'unknown';
   return latest.healthy === 'no' || latest.causeGone === 'no' ? 'unhealthy' : 'unknown';
 }
@@ -86,7 +86,7 @@ function atDeadline(latest: ProofSample | undefined): ProofResult {
  * Returns the violations in the last sample that were not active just before the first action. They mean that the
  * repair made things worse.
  */
-export function newlyBroken(before: readonly string[], samples: readonly ProofSample[]): string[] {
+export function listNewViolations(before: readonly string[], samples: readonly VerificationSample[]): string[] {
   const known = new Set(before);
   return (samples.at(-1)?.broken ?? []).filter((name) => !known.has(name));
 }

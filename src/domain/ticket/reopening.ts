@@ -1,6 +1,6 @@
-import { NOTHING_NOTED } from '../diagnosis/progress.js';
+import { INITIAL_PROGRESS } from '../diagnosis/progress.js';
 import { SYMPTOM_WINDOW_MS } from '../dispatch/correlation.js';
-import { between, type Instant } from '../ids.js';
+import { msBetween, type Instant } from '../ids.js';
 import { findWorst, isMoreSevere, takesPriority, type Violation } from '../monitor/violation.js';
 import type { Limits } from './limits.js';
 import type { SymptomLog, Ticket } from './ticket.js';
@@ -59,7 +59,7 @@ function needsInvestigation(ticket: Ticket, symptom: Violation, at: Instant): bo
   if (isKnown || takesPriority(symptom, violations)) return true;
   const { reopenCount, reopenedAt = openedAt } = getLog(ticket);
   const hasSameRule = symptom.priority !== undefined && violations.some((v) => v.priority === symptom.priority);
-  const isLate = between(reopenedAt, symptom.since) > SYMPTOM_WINDOW_MS;
+  const isLate = msBetween(reopenedAt, symptom.since) > SYMPTOM_WINDOW_MS;
   return isLate && !hasSameRule && reopenCount < MAX_MINOR_REOPENINGS;
 }
 
@@ -67,7 +67,7 @@ function isHandled(ticket: Ticket, { fingerprint, severity }: Violation, at: Ins
   const handledAs = getLog(ticket).handled[fingerprint];
   if (handledAs === undefined || isMoreSevere(severity, handledAs)) return false;
   const recovery = ticket.cleared.findLast(({ violation }) => violation.fingerprint === fingerprint);
-  return recovery === undefined || between(recovery.at, at) < FLAP_WINDOW_MS;
+  return recovery === undefined || msBetween(recovery.at, at) < FLAP_WINDOW_MS;
 }
 
 /** Records that an investigation starts from `symptoms`, or that a person was notified of them. */
@@ -100,13 +100,13 @@ export function discardDiagnosis(ticket: Ticket, at: Instant, allowance: Limits)
     proof: null,
     refusals: [],
     objections: [],
-    progress: NOTHING_NOTED,
+    progress: INITIAL_PROGRESS,
     brokenBefore: [...new Set([...brokenBefore, ...symptoms.map(({ fingerprint }) => fingerprint)])],
     limits: {
       ...limits,
       turns: spent.turns + allowance.turns,
       looks: spent.looks + allowance.looks,
-      wallMs: between(ticket.openedAt, at) - ticket.waitedMs + allowance.wallMs,
+      wallMs: msBetween(ticket.openedAt, at) - ticket.waitedMs + allowance.wallMs,
     },
   };
 }

@@ -1,13 +1,13 @@
-import type { Basis } from '../approval/proposal.js';
+import type { ApprovalFacts } from '../approval/proposal.js';
 import type { ProposalId } from '../ids.js';
-import type { Pending } from './ticket.js';
+import type { PendingProposal } from './ticket.js';
 
 /** Prefixes the facts of step `number` for inclusion in the whole plan's approval facts. */
-export const ofStep = (number: number, basis: Basis): Basis =>
+export const prefixStepFacts = (number: number, basis: ApprovalFacts): ApprovalFacts =>
   basis.map((fact) => ({ ...fact, fact: `step ${number}: ${fact.fact}` }));
 
 /** Extracts one step's facts from the whole plan's approval facts. */
-export function basisOfStep(basis: Basis, number: number): Basis {
+export function getStepApprovalFacts(basis: ApprovalFacts, number: number): ApprovalFacts {
   const prefix = `step ${number}: `;
   return basis
     .filter(({ fact }) => fact.startsWith(prefix))
@@ -19,7 +19,7 @@ export function basisOfStep(basis: Basis, number: number): Basis {
  * the fault that they repair is gone. The remainder needs a new ID, because its steps are renumbered from 1 and the
  * host's journal identifies a step by plan ID and number.
  */
-export function getRemainingPlan(pending: Pending, { done, id }: { readonly done: number; readonly id: ProposalId }): Pending {
+export function getRemainingPlan(pending: PendingProposal, { done, id }: { readonly done: number; readonly id: ProposalId }): PendingProposal {
   if (done === 0) return pending;
   const { proposal, drafts, basis, steps, ran = 0 } = pending;
   const left = proposal.steps.slice(done);
@@ -27,16 +27,16 @@ export function getRemainingPlan(pending: Pending, { done, id }: { readonly done
     ...pending,
     proposal: { ...proposal, id, steps: left },
     drafts: drafts.slice(done),
-    basis: left.flatMap((_, index) => ofStep(index + 1, basisOfStep(basis, done + index + 1))),
+    basis: left.flatMap((_, index) => prefixStepFacts(index + 1, getStepApprovalFacts(basis, done + index + 1))),
     steps: steps?.slice(done),
     ran: ran + done,
   };
 }
 
 /** Returns text such as `1 of 3 steps ran`, or an empty string if none did. */
-export const describeStepsRun = ({ ran = 0, drafts }: Pick<Pending, 'ran' | 'drafts'>): string =>
+export const describeStepsRun = ({ ran = 0, drafts }: Pick<PendingProposal, 'ran' | 'drafts'>): string =>
   ran === 0 ? '' : `${ran} of ${ran + drafts.length} steps ran`;
 
 /** Prepends the number of completed steps, if any, to the notes on a plan's outcome. */
-export const afterRan = (plan: Pick<Pending, 'ran' | 'drafts'>, words: readonly string[]): readonly string[] =>
+export const prependStepsRun = (plan: Pick<PendingProposal, 'ran' | 'drafts'>, words: readonly string[]): readonly string[] =>
   [describeStepsRun(plan), ...words].filter((said) => said !== '');

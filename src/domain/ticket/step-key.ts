@@ -1,5 +1,5 @@
 import type { StepDraft } from '../approval/proposal.js';
-import { causeName } from '../diagnosis/cause.js';
+import { formatCause } from '../diagnosis/cause.js';
 import type { NextStep } from '../diagnosis/next-step.js';
 import { describeCall } from '../diagnosis/query.js';
 
@@ -10,13 +10,13 @@ export interface StepKey {
   readonly target: string;
 }
 
-export function stepKey(step: NextStep): StepKey {
+export function getStepKey(step: NextStep): StepKey {
   switch (step.kind) {
     case 'look':
       return { kind: step.kind, target: step.calls.map(describeCall).sort().join(' · ') };
     case 'propose': {
-      const steps = step.proposal.steps.map(about);
-      return { kind: step.kind, target: `${causeName(step.proposal.cause)}: ${steps.join(' · ')}` };
+      const steps = step.proposal.steps.map(describeDraftStep);
+      return { kind: step.kind, target: `${formatCause(step.proposal.cause)}: ${steps.join(' · ')}` };
     }
     case 'conclude':
       return { kind: step.kind, target: step.conclusion };
@@ -28,9 +28,9 @@ export function stepKey(step: NextStep): StepKey {
   }
 }
 
-function about(step: StepDraft): string {
+function describeDraftStep(step: StepDraft): string {
   if (step.kind === 'call') return describeCall(step.call);
   return `${step.kind === 'action' ? step.action : step.kind} ${step.target}`;
 }
 
-export const sameStep = (a: StepKey, b: StepKey): boolean => a.kind === b.kind && a.target === b.target;
+export const isSameStep = (a: StepKey, b: StepKey): boolean => a.kind === b.kind && a.target === b.target;

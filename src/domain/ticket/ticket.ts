@@ -1,18 +1,18 @@
 import type { AgentReport } from '../agents/agent-report.js';
-import type { Approval, ApprovalNeed } from '../approval/approval.js';
-import type { Basis, Proposal, PolicyDecision, Step, StepDraft, StepPolicyDecision } from '../approval/proposal.js';
+import type { Approval, ApprovalRequirement } from '../approval/approval.js';
+import type { ApprovalFacts, Proposal, PolicyDecision, Step, StepDraft, StepPolicyDecision } from '../approval/proposal.js';
 import type { PastProposal } from '../diagnosis/digest.js';
 import type { Evidence } from '../diagnosis/evidence.js';
 import type { Hypothesis } from '../diagnosis/hypothesis.js';
-import type { Recollection } from '../diagnosis/memory.js';
+import type { RecalledKnowledge } from '../diagnosis/memory.js';
 import type { Objection } from '../diagnosis/objection.js';
-import { NOTHING_NOTED, type Progress } from '../diagnosis/progress.js';
+import { INITIAL_PROGRESS, type Progress } from '../diagnosis/progress.js';
 import type { Instant, ProposalId, TicketId } from '../ids.js';
 import { findWorst, type Severity, type Violation } from '../monitor/violation.js';
-import type { Limits, Spent } from './limits.js';
-import { NOTHING_SPENT } from './limits.js';
+import type { Limits, TicketUsage } from './limits.js';
+import { ZERO_USAGE } from './limits.js';
 import type { Phase } from './phases.js';
-import type { ProofResult, ProofRule } from './proof.js';
+import type { VerificationResult, VerificationRule } from './proof.js';
 import { EMPTY_TIMELINE, type Timeline } from './trail.js';
 
 /**
@@ -36,14 +36,14 @@ export interface Ticket {
   /** Absent until the first turn or the first change of its symptoms. */
   readonly symptomLog?: SymptomLog;
   /** Background knowledge from when the ticket was opened. Omitted if no lookup was made. */
-  readonly memory?: Recollection;
+  readonly memory?: RecalledKnowledge;
   readonly turn: number;
   /** Hash of the model transcript so far, or `null` if there is none. */
   readonly transcript: string | null;
   readonly board: readonly Hypothesis[];
   readonly evidence: readonly Evidence[];
   readonly proposals: readonly PastProposal[];
-  readonly pending: Pending | null;
+  readonly pending: PendingProposal | null;
   /** The last ten rejections sent to the reasoner, newest last. */
   readonly refusals: readonly string[];
   /** The rejections that still apply. Missing in tickets from version 0.1. */
@@ -54,15 +54,15 @@ export interface Ticket {
   /** The subject's fixed list of cause classes. Empty if it was not recorded. */
   readonly causes: readonly string[];
   readonly limits: Limits;
-  readonly spent: Spent;
+  readonly spent: TicketUsage;
   /** Time spent waiting for people and for the gate. It does not count against the wall-time limit. */
   readonly waitedMs: number;
   /** The violations just before the first action. Any new one after that means the repair made things worse. */
   readonly brokenBefore: readonly string[];
   /** Steps that are in effect, in execution order, for rollback. */
-  readonly applied: readonly Applied[];
+  readonly applied: readonly AppliedStep[];
   /** The authorisation for those steps, one per plan. Missing if nothing ran or an older version ran them. */
-  readonly permits?: readonly Permit[];
+  readonly permits?: readonly StepAuthorization[];
   /**
    * Time of the first action that may have started. From then on, a cleared violation is evidence but does not close
    * the ticket.
@@ -70,13 +70,13 @@ export interface Ticket {
   readonly firstActAt: Instant | null;
   readonly lastActAt: Instant | null;
   readonly proof: {
-    readonly result: ProofResult;
+    readonly result: VerificationResult;
     readonly causeGone: boolean | 'unknown';
     readonly at: Instant;
   } | null;
   readonly brief: string | null;
   /** The user who took over the ticket. Omitted while Medic owns it. */
-  readonly taken?: Taken;
+  readonly taken?: Takeover;
   readonly trail: Timeline;
   /** Set if an agent examines supplied input instead of a service. */
   readonly errand?: AgentRun;
@@ -107,35 +107,35 @@ export interface AgentRun {
   /** The reason that the input went to a person instead of an agent. Omitted if an agent examines it. */
   readonly unrouted?: string;
   /** The subject on which a plan step is carried out, and the rule for verifying it. Omitted until there is one. */
-  readonly actsOn?: { readonly subject: string; readonly proof: ProofRule };
+  readonly actsOn?: { readonly subject: string; readonly proof: VerificationRule };
 }
 
 /** Record of a user taking over a ticket. */
-export interface Taken {
+export interface Takeover {
   readonly by: string;
   readonly reason: string;
   readonly at: Instant;
 }
 
 /** A step that ran. */
-export interface Applied extends Step {
+export interface AppliedStep extends Step {
   /** The step's proposal, its 1-based position and the time that it ran. Missing if an older version ran it. */
   readonly ran?: { readonly proposal: ProposalId; readonly step: number; readonly at: Instant };
 }
 
 /** The authorisation for a step. It also covers the rollback, which was part of the plan and its approval facts. */
-export interface Permit extends Pick<Pending, 'basis' | 'rate' | 'approvedBy' | 'approvals' | 'run'> {
+export interface StepAuthorization extends Pick<PendingProposal, 'basis' | 'rate' | 'approvedBy' | 'approvals' | 'run'> {
   readonly proposal: Pick<Proposal, 'id' | 'number' | 'cause'>;
 }
 
 /** The proposal that is being evaluated, awaiting approval or running. */
-export interface Pending {
+export interface PendingProposal {
   readonly proposal: Proposal;
   /** The steps as originally requested, for re-evaluation if the facts change. */
   readonly drafts: readonly StepDraft[];
   /** `null` until policy has evaluated the proposal. */
   readonly ruling: PolicyDecision | null;
-  readonly basis: Basis;
+  readonly basis: ApprovalFacts;
   readonly basisHash: string;
   /** The rate limit of the applicable pre-approval, for the gate. */
   readonly rate: { readonly times: number; readonly withinMs: number } | null;
@@ -146,7 +146,7 @@ export interface Pending {
    * before approvals were validated.
    */
   readonly run?: string;
-  readonly need?: ApprovalNeed;
+  readonly need?: ApprovalRequirement;
   /** The valid approvals so far. */
   readonly approvals?: readonly Approval[];
   /** Signatures already accepted. Each counts only once, even if approval is requested again. */
@@ -162,11 +162,11 @@ export interface Pending {
   /** Changes since a user last saw the plan. Omitted if it has not been seen or nothing changed. */
   readonly changes?: readonly string[];
   /** The original plan, kept until policy has evaluated its amendment. */
-  readonly amends?: Pending;
+  readonly amends?: PendingProposal;
 }
 
 /** The data that the dispatcher provides when it opens a ticket. */
-export interface Filing {
+export interface NewTicketInput {
   readonly id: TicketId;
   readonly subject: string;
   readonly at: Instant;
@@ -177,7 +177,7 @@ export interface Filing {
 }
 
 /** The settings that govern a ticket. They are read once at its start and recorded. */
-export interface Admission {
+export interface TicketSettings {
   /**
    * The service type, such as `redis`. Missing in tickets from older versions, in which the subject's name was its
    * type.
@@ -203,7 +203,7 @@ export interface PromptInputs {
   readonly extraContext: string;
 }
 
-export function openTicket(filing: Filing, admission: Admission): Ticket {
+export function openTicket(filing: NewTicketInput, admission: TicketSettings): Ticket {
   const worst = findWorst(filing.violations);
   return {
     id: filing.id,
@@ -226,11 +226,11 @@ export function openTicket(filing: Filing, admission: Admission): Ticket {
     pending: null,
     refusals: [],
     hints: [],
-    progress: NOTHING_NOTED,
+    progress: INITIAL_PROGRESS,
     // Admissions in older histories have no list of causes.
     causes: admission.causes ?? [],
     limits: admission.limits,
-    spent: NOTHING_SPENT,
+    spent: ZERO_USAGE,
     waitedMs: 0,
     brokenBefore: [],
     applied: [],
@@ -247,10 +247,10 @@ export function openTicket(filing: Filing, admission: Admission): Ticket {
  */
 export type CarriedTicket = Omit<Ticket, 'progress' | 'causes'> & Partial<Pick<Ticket, 'progress' | 'causes'>>;
 
-export const resumeTicket = (carried: CarriedTicket): Ticket => ({ progress: NOTHING_NOTED, causes: [], ...carried });
+export const resumeTicket = (carried: CarriedTicket): Ticket => ({ progress: INITIAL_PROGRESS, causes: [], ...carried });
 
 /** Returns all of a ticket's violations, first the active and then the cleared ones. */
-export const everyViolation = ({
+export const listAllViolations = ({
   violations,
   cleared,
 }: Pick<Ticket, 'violations' | 'cleared'>): readonly Violation[] => [
@@ -259,8 +259,8 @@ export const everyViolation = ({
 ];
 
 /** Returns the start of the incident, which is that of its earliest violation, including cleared ones. */
-export const beganAt = ({ violations, cleared, openedAt }: Ticket): Instant =>
-  everyViolation({ violations, cleared })
+export const getIncidentStart = ({ violations, cleared, openedAt }: Ticket): Instant =>
+  listAllViolations({ violations, cleared })
     .map(({ since }) => since)
     .sort()[0] ?? openedAt;
 
@@ -269,13 +269,13 @@ export const beganAt = ({ violations, cleared, openedAt }: Ticket): Instant =>
  * target.
  */
 export const getTicketTarget = (ticket: Ticket): string | null =>
-  everyViolation(ticket).find(({ target }) => target !== null)?.target ?? null;
+  listAllViolations(ticket).find(({ target }) => target !== null)?.target ?? null;
 
 /**
  * Returns the most likely cause class according to past incidents, as long as nothing observed or tried in this ticket
  * contradicts it. Returns `null` if no cause has priority.
  */
-export function expectedCause({ memory, board, proposals, refusals }: Ticket): string | null {
+export function getExpectedCause({ memory, board, proposals, refusals }: Ticket): string | null {
   const likely = memory?.likely;
   if (likely === undefined || proposals.length > 0 || refusals.length > 0) return null;
   const same = board.filter(({ cause }) => cause.class === likely);

@@ -3,12 +3,12 @@ import type { Proposal, PolicyDecision } from '../approval/proposal.js';
 import type { Cause } from '../diagnosis/cause.js';
 import type { Evidence } from '../diagnosis/evidence.js';
 import type { Hypothesis } from '../diagnosis/hypothesis.js';
-import type { Recollection } from '../diagnosis/memory.js';
+import type { RecalledKnowledge } from '../diagnosis/memory.js';
 import type { Conclusion } from '../diagnosis/next-step.js';
 import type { EvidenceId, HypothesisId, Instant, TicketId } from '../ids.js';
 import type { Violation } from '../monitor/violation.js';
-import type { Move, Phase } from './phases.js';
-import type { ProofResult, ProofSample } from './proof.js';
+import type { Transition, Phase } from './phases.js';
+import type { VerificationResult, VerificationSample } from './proof.js';
 
 /** One event in a ticket's chronological timeline. The timeline is the only record that the CLI and reports read. */
 export type TimelineEvent = { readonly seq: number; readonly at: Instant } & TimelineEventData;
@@ -23,11 +23,11 @@ export type TimelineEventData =
   /** Related incidents and runbooks were looked up. */
   | {
       readonly type: 'recalled';
-      readonly memory: Recollection;
+      readonly memory: RecalledKnowledge;
       /** The reason that the lookup failed. Omitted on success. */
       readonly failure?: string;
     }
-  | { readonly type: 'moved'; readonly from: Phase; readonly to: Phase; readonly why: Move; readonly because: string }
+  | { readonly type: 'moved'; readonly from: Phase; readonly to: Phase; readonly why: Transition; readonly because: string }
   | { readonly type: 'sighted'; readonly violations: readonly Violation[] }
   | { readonly type: 'cleared'; readonly violations: readonly Violation[] }
   | { readonly type: 'turn'; readonly turn: number; readonly run: string }
@@ -130,14 +130,14 @@ export type TimelineEventData =
       readonly reason: string;
     }
   | { readonly type: 'settled'; readonly journal: string; readonly done: boolean; readonly reason: string }
-  | { readonly type: 'sampled'; readonly sample: ProofSample; readonly inRow: number; readonly needed: number }
+  | { readonly type: 'sampled'; readonly sample: VerificationSample; readonly inRow: number; readonly needed: number }
   | {
       readonly type: 'confirmed';
       readonly hypothesis: HypothesisId;
       readonly cause: Cause;
       readonly evidence: readonly EvidenceId[];
     }
-  | { readonly type: 'proof'; readonly result: ProofResult; readonly reason: string; readonly overMs: number }
+  | { readonly type: 'proof'; readonly result: VerificationResult; readonly reason: string; readonly overMs: number }
   /** A rollback of a completed step was performed or attempted. */
   | {
       readonly type: 'undid';
@@ -183,31 +183,31 @@ export interface Timeline {
 export const EMPTY_TIMELINE: Timeline = { events: [], nextSeq: 1 };
 
 /** Appends an event, and drops the oldest ones if the timeline is full. */
-export function extend(trail: Timeline, at: Instant, happening: TimelineEventData): { trail: Timeline; event: TimelineEvent } {
+export function appendTimelineEvent(trail: Timeline, at: Instant, happening: TimelineEventData): { trail: Timeline; event: TimelineEvent } {
   const event: TimelineEvent = { seq: trail.nextSeq, at, ...happening };
-  const before = isOneOfMany(trail, happening) ? trail.events.slice(0, -1) : trail.events;
-  return { trail: { events: newest([...before, event]), nextSeq: trail.nextSeq + 1 }, event };
+  const before = isRepeatedReminder(trail, happening) ? trail.events.slice(0, -1) : trail.events;
+  return { trail: { events: trimOldEvents([...before, event]), nextSeq: trail.nextSeq + 1 }, event };
 }
 
 /**
  * Checks whether a reminder should replace the previous one. Only the first and last of a series are kept, because a
  * year of reminders would crowd out other events.
  */
-const isOneOfMany = ({ events }: Timeline, { type }: TimelineEventData): boolean =>
+const isRepeatedReminder = ({ events }: Timeline, { type }: TimelineEventData): boolean =>
   type === 'reminded' && events.length > 1 && events.slice(-2).every((event) => event.type === type);
 
-function newest(events: readonly TimelineEvent[]): readonly TimelineEvent[] {
+function trimOldEvents(events: readonly TimelineEvent[]): readonly TimelineEvent[] {
   let from = Math.max(0, events.length - MAX_TIMELINE_EVENTS);
   let excess = events.slice(from).reduce((sum, event) => sum + getJsonLength(event), -MAX_CHARACTERS);
   for (; excess > 0 && from < events.length - 1; from += 1) excess -= getJsonLength(events[from] as TimelineEvent);
   return from === 0 ? events : events.slice(from);
 }
 
-const lengths = new WeakMap<TimelineEvent, number>();
+const lengthCache = new WeakMap<TimelineEvent, number>();
 
 /** Returns an event's JSON length. It is cached, because events never change. */
 function getJsonLength(event: TimelineEvent): number {
-  const known = lengths.get(event) ?? JSON.stringify(event).length;
-  lengths.set(event, known);
+  const known = lengthCache.get(event) ?? JSON.stringify(event).length;
+  lengthCache.set(event, known);
   return known;
 }

@@ -1,12 +1,12 @@
 import type { Inverse, Step } from '../approval/proposal.js';
 import { describeCall } from '../diagnosis/query.js';
 import type { Instant } from '../ids.js';
-import type { Applied, Permit, Ticket } from './ticket.js';
+import type { AppliedStep, StepAuthorization, Ticket } from './ticket.js';
 
 /** Records a step that ran, and its authorisation once per plan. */
-export function noteApplied(
+export function recordAppliedStep(
   { applied, permits = [] }: Pick<Ticket, 'applied' | 'permits'>,
-  { permit, step, number, at }: { permit: Permit; step: Step; number: number; at: Instant },
+  { permit, step, number, at }: { permit: StepAuthorization; step: Step; number: number; at: Instant },
 ): Pick<Ticket, 'applied' | 'permits'> {
   const { id } = permit.proposal;
   const isKnown = permits.some(({ proposal }) => proposal.id === id);
@@ -17,7 +17,7 @@ export function noteApplied(
 }
 
 /** Copies only the authorisation fields, because a pending proposal contains far more. */
-const pickAuthorization = ({ proposal: { id, number, cause }, basis, rate, approvedBy, approvals, run }: Permit): Permit => ({
+const pickAuthorization = ({ proposal: { id, number, cause }, basis, rate, approvedBy, approvals, run }: StepAuthorization): StepAuthorization => ({
   proposal: { id, number, cause },
   ...{ basis, rate, approvedBy, approvals, run },
 });
@@ -32,7 +32,7 @@ export const buildRollbackStep = (
 });
 
 /** Returns the numbers of the plans that still have steps in effect to roll back. */
-export const plansInEffect = ({ applied, permits = [] }: Pick<Ticket, 'applied' | 'permits'>): readonly number[] =>
+export const listPlansInEffect = ({ applied, permits = [] }: Pick<Ticket, 'applied' | 'permits'>): readonly number[] =>
   permits
     .filter(({ proposal: { id } }) =>
       applied.some(({ ran, inverse }) => ran?.proposal === id && inverse.kind !== 'none'),
@@ -47,7 +47,7 @@ export const markUndone = (
   proposals.map((past) => (plans.includes(past.number) ? { ...past, end: 'undone', note } : past));
 
 /** Returns the reason that a ticket's repair is being rolled back. */
-export function whyUndoing({ trail }: Pick<Ticket, 'trail'>): string {
+export function getRollbackReason({ trail }: Pick<Ticket, 'trail'>): string {
   const moved = trail.events.findLast((event) => event.type === 'moved' && event.to === 'undoing');
   return moved?.type === 'moved' ? moved.because : '';
 }
@@ -56,7 +56,7 @@ export function whyUndoing({ trail }: Pick<Ticket, 'trail'>): string {
  * Lists the calls for manually rolling back the steps in effect, last step first. Returns an empty string if there are
  * none.
  */
-export const formatManualRollback = (applied: readonly Applied[]): string =>
+export const formatManualRollback = (applied: readonly AppliedStep[]): string =>
   applied
     .filter(({ inverse }) => inverse.kind !== 'none')
     .map(({ describe, inverse }) =>

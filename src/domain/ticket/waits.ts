@@ -1,7 +1,7 @@
-import { between, type Instant, instant } from '../ids.js';
+import { msBetween, type Instant, instant } from '../ids.js';
 
 /** One level of the escalation chain: the targets to notify after a given time without a response. */
-export interface Rung {
+export interface EscalationLevel {
   /** Measured from when the ticket started waiting. */
   readonly afterMs: number;
   /** Names of notification targets in medic.yaml. They are notified regardless of their subscriptions. */
@@ -9,33 +9,33 @@ export interface Rung {
 }
 
 /** An event that is scheduled to happen if there is no response. */
-export type Moment =
+export type ScheduledWaitEvent =
   | { readonly what: 'remind' | 'expire'; readonly at: Instant }
   | { readonly what: 'tell'; readonly at: Instant; readonly who: readonly string[] };
 
-export interface Waiting {
+export interface WaitSchedule {
   /** Time at which the wait started. */
   readonly since: Instant;
   readonly remindAt: Instant;
   /** `null` if the wait never expires. */
   readonly expiresAt: Instant | null;
   /** Escalation levels that have not been notified yet. */
-  readonly chain: readonly Rung[];
+  readonly chain: readonly EscalationLevel[];
 }
 
 /**
  * Returns the next reminder, the remaining escalation levels and the expiry, earliest first. Events after the expiry
  * are dropped.
  */
-export function momentsAhead({ since, remindAt, expiresAt, chain }: Waiting): readonly Moment[] {
-  const moments: readonly Moment[] = [
+export function listUpcomingWaitEvents({ since, remindAt, expiresAt, chain }: WaitSchedule): readonly ScheduledWaitEvent[] {
+  const moments: readonly ScheduledWaitEvent[] = [
     ...(expiresAt ? [{ what: 'expire', at: expiresAt } as const] : []),
-    ...chain.map(({ afterMs, tell }) => ({ what: 'tell', at: later(since, afterMs), who: tell }) as const),
+    ...chain.map(({ afterMs, tell }) => ({ what: 'tell', at: addMs(since, afterMs), who: tell }) as const),
     { what: 'remind', at: remindAt },
   ];
-  const inTime = moments.filter(({ what, at }) => what === 'expire' || !expiresAt || between(at, expiresAt) > 0);
-  return [...inTime].sort((a, b) => between(b.at, a.at));
+  const inTime = moments.filter(({ what, at }) => what === 'expire' || !expiresAt || msBetween(at, expiresAt) > 0);
+  return [...inTime].sort((a, b) => msBetween(b.at, a.at));
 }
 
 /** Returns the instant `ms` milliseconds after `at`. */
-export const later = (at: Instant, ms: number): Instant => instant(Date.parse(at) + ms);
+export const addMs = (at: Instant, ms: number): Instant => instant(Date.parse(at) + ms);

@@ -1,10 +1,10 @@
 import * as z from 'zod';
 import type { ConfluenceConfig } from '../../config/knowledge.js';
 import { MedicError } from '../../domain/errors.js';
-import { oneLine } from '../../domain/text/plain-text.js';
-import { fetchOutside } from '../../host/through-proxy.js';
-import type { Publication, Published } from './publication.js';
-import { storageFormat } from './storage-format.js';
+import { toOneLine } from '../../domain/text/plain-text.js';
+import { fetchExternal } from '../../host/through-proxy.js';
+import type { Publication, PublishResult } from './publication.js';
+import { toStorageFormat } from './storage-format.js';
 
 export interface ConfluenceDeps {
   readonly place: Omit<ConfluenceConfig, 'token'>;
@@ -19,13 +19,13 @@ const Page = z.object({
   version: z.object({ number: z.number(), message: z.string().nullish() }).optional(),
   _links: Links,
 });
-const Found = z.object({ results: z.array(Page), _links: Links });
+const PageSearchResponse = z.object({ results: z.array(Page), _links: Links });
 const Spaces = z.object({ results: z.array(z.object({ id: z.coerce.string() })) });
 type Page = z.infer<typeof Page>;
 
 /** Version message prefix that distinguishes Medic's versions from human edits. */
-const OURS = 'Medic:';
-const WITHIN_MS = 20_000;
+const MEDIC_VERSION_PREFIX = 'Medic:';
+const REQUEST_TIMEOUT_MS = 20_000;
 
 /**
  * Creates or updates a page in a space, in Confluence storage format. Uses REST v2 for Cloud and `/rest/api/content`
@@ -33,13 +33,13 @@ const WITHIN_MS = 20_000;
  *
  * @throws MedicError `MEDIC_KNOWLEDGE_UNPUBLISHED`
  */
-export async function publishToConfluence(what: Publication, deps: ConfluenceDeps): Promise<Published> {
-  const api = isCloud(deps.place) ? cloud(deps) : dataCenter(deps);
+export async function publishToConfluence(what: Publication, deps: ConfluenceDeps): Promise<PublishResult> {
+  const api = isCloud(deps.place) ? createCloudApi(deps) : createDataCenterApi(deps);
   const there = await api.find(what.title);
-  const isTheirs = there !== null && !there.version?.message?.startsWith(OURS);
+  const isTheirs = there !== null && !there.version?.message?.startsWith(MEDIC_VERSION_PREFIX);
   if (isTheirs && deps.whenEdited === 'refuse')
-    throw unpublished(`the page "${what.title}" was edited there since; --replace writes over it`);
-  const page = { title: what.title, value: storageFormat(what.body), message: `${OURS} published by ${what.by}` };
+    throw createPublishError(`the page "${what.title}" was edited there since; --replace writes over it`);
+  const page = { title: what.title, value: toStorageFormat(what.body), message: `${MEDIC_VERSION_PREFIX} published by ${what.by}` };
   const written = await (there ? api.update(there, page) : api.create(page));
   const { base = deps.place.url, webui = `/pages/viewpage.action?pageId=${written.id}` } = written._links ?? {};
   return { where: `${base}${webui}`, note: there ? `version ${(there.version?.number ?? 0) + 1}` : 'a new page' };
@@ -61,13 +61,13 @@ interface Api {
 const isCloud = ({ kind, url }: ConfluenceDeps['place']): boolean =>
   kind === undefined ? new URL(url).hostname.endsWith('.atlassian.net') : kind === 'cloud';
 
-function dataCenter(deps: ConfluenceDeps): Api {
+function createDataCenterApi(deps: ConfluenceDeps): Api {
   const { space, parent } = deps.place;
   const body = (value: string) => ({ storage: { value, representation: 'storage' } });
   return {
     async find(title) {
       const query = new URLSearchParams({ spaceKey: space, title, expand: 'version' });
-      return (await sendRequest(deps, Found, 'GET', `/rest/api/content?${query}`)).results[0] ?? null;
+      return (await sendRequest(deps, PageSearchResponse, 'GET', `/rest/api/content?${query}`)).results[0] ?? null;
     },
     create: ({ title, value, message }) =>
       sendRequest(deps, Page, 'POST', '/rest/api/content', {
@@ -82,13 +82,13 @@ function dataCenter(deps: ConfluenceDeps): Api {
   };
 }
 
-function cloud(deps: ConfluenceDeps): Api {
+function createCloudApi(deps: ConfluenceDeps): Api {
   const { space, parent } = deps.place;
   const body = (value: string) => ({ representation: 'storage', value });
   const spaceId = async () => {
     const [found] = (await sendRequest(deps, Spaces, 'GET', `/api/v2/spaces?${new URLSearchParams({ keys: space })}`)).results;
     if (found) return found.id;
-    throw unpublished(`there is no space ${space}, or the token may not see it`);
+    throw createPublishError(`there is no space ${space}, or the token may not see it`);
   };
   const update: Api['update'] = ({ id, version }, { title, value, message }) =>
     sendRequest(deps, Page, 'PUT', `/api/v2/pages/${id}`, {
@@ -98,7 +98,7 @@ function cloud(deps: ConfluenceDeps): Api {
   return {
     async find(title) {
       const query = new URLSearchParams({ 'space-id': await spaceId(), title, status: 'current' });
-      return (await sendRequest(deps, Found, 'GET', `/api/v2/pages?${query}`)).results[0] ?? null;
+      return (await sendRequest(deps, PageSearchResponse, 'GET', `/api/v2/pages?${query}`)).results[0] ?? null;
     },
     async create(page) {
       const { title, value } = page;
@@ -123,21 +123,21 @@ async function sendRequest<S extends z.ZodType>(
   const authorization = place.user
     ? `Basic ${Buffer.from(`${place.user}:${token}`).toString('base64')}`
     : `Bearer ${token}`;
-  const response = await fetchOutside(`${place.url.replace(/\/+$/, '')}${path}`, {
-    ...{ method, redirect: 'manual', signal: AbortSignal.timeout(WITHIN_MS) },
+  const response = await fetchExternal(`${place.url.replace(/\/+$/, '')}${path}`, {
+    ...{ method, redirect: 'manual', signal: AbortSignal.timeout(REQUEST_TIMEOUT_MS) },
     headers: { authorization, accept: 'application/json', ...(body ? { 'content-type': 'application/json' } : {}) },
     ...(body ? { body: JSON.stringify(body) } : {}),
   }).catch((error: Error & { cause?: { code?: string } }) => {
-    throw unpublished(`${place.url} cannot be reached (${error.cause?.code ?? error.name})`);
+    throw createPublishError(`${place.url} cannot be reached (${error.cause?.code ?? error.name})`);
   });
   const text = await response.text();
-  if (!response.ok) throw unpublished(`${place.url} answered ${response.status} ${reasonIn(text)}`);
-  const read = answer.safeParse(asJson(text));
+  if (!response.ok) throw createPublishError(`${place.url} answered ${response.status} ${extractErrorMessage(text)}`);
+  const read = answer.safeParse(tryParseJson(text));
   if (read.success) return read.data;
-  throw unpublished(`${place.url} answered something else than a Confluence: ${oneLine(text, 80)}`);
+  throw createPublishError(`${place.url} answered something else than a Confluence: ${toOneLine(text, 80)}`);
 }
 
-function asJson(text: string): unknown {
+function tryParseJson(text: string): unknown {
   try {
     return JSON.parse(text);
   } catch {
@@ -146,9 +146,9 @@ function asJson(text: string): unknown {
 }
 
 /** Extracts the error text. API v1 returns `message`, and v2 returns a list of `errors`, each with a `title`. */
-function reasonIn(text: string): string {
-  const said = asJson(text) as { message?: string; errors?: readonly { title?: string }[] } | null;
-  return oneLine(said?.message ?? said?.errors?.[0]?.title ?? text, 160);
+function extractErrorMessage(text: string): string {
+  const said = tryParseJson(text) as { message?: string; errors?: readonly { title?: string }[] } | null;
+  return toOneLine(said?.message ?? said?.errors?.[0]?.title ?? text, 160);
 }
 
-const unpublished = (words: string): MedicError => new MedicError('MEDIC_KNOWLEDGE_UNPUBLISHED', words);
+const createPublishError = (words: string): MedicError => new MedicError('MEDIC_KNOWLEDGE_UNPUBLISHED', words);

@@ -3,9 +3,9 @@ import { tmpdir } from 'node:os';
 import { join, relative } from 'node:path';
 import { execa } from 'execa';
 import { MedicError } from '../../domain/errors.js';
-import type { Published } from './publication.js';
+import type { PublishResult } from './publication.js';
 
-export interface OnBranch {
+export interface BranchCommitOptions {
   /** Path of the file, relative to the folder. */
   readonly path: string;
   readonly branch: string;
@@ -18,21 +18,21 @@ export interface OnBranch {
  *
  * @throws MedicError `MEDIC_KNOWLEDGE_UNPUBLISHED`
  */
-export async function publishOnBranch(folder: string, { path: below, branch, message }: OnBranch): Promise<Published> {
+export async function publishOnBranch(folder: string, { path: below, branch, message }: BranchCommitOptions): Promise<PublishResult> {
   const scratch = await mkdtemp(join(tmpdir(), 'medic-publish-'));
   const env = { GIT_INDEX_FILE: join(scratch, 'index'), GIT_LITERAL_PATHSPECS: '1' };
   const git = async (args: readonly string[], input = ''): Promise<string> => {
     const ran = await execa('git', args, { cwd: folder, env, input, reject: false, timeout: 30_000 });
     if (ran.exitCode === 0) return ran.stdout.trim();
     const [said = ''] = `${ran.stderr || (ran.originalMessage ?? '')}`.trim().split('\n');
-    throw unpublished(`git ${args[0]}: ${said}`);
+    throw createPublishError(`git ${args[0]}: ${said}`);
   };
   try {
     const root = await git(['rev-parse', '--show-toplevel']);
     await git(['check-ref-format', '--branch', branch]);
     const current = await git(['symbolic-ref', '--quiet', '--short', 'HEAD']).catch(() => null);
     if (current === branch)
-      throw unpublished(`${branch} is checked out: commit the file there, or name another branch`);
+      throw createPublishError(`${branch} is checked out: commit the file there, or name another branch`);
     const ref = `refs/heads/${branch}`;
     const tip = await git(['rev-parse', '--verify', '--quiet', ref]).catch(() => null);
     const parent = tip ?? (await git(['rev-parse', '--verify', '--quiet', 'HEAD']).catch(() => null));
@@ -51,4 +51,4 @@ export async function publishOnBranch(folder: string, { path: below, branch, mes
   }
 }
 
-const unpublished = (words: string): MedicError => new MedicError('MEDIC_KNOWLEDGE_UNPUBLISHED', words);
+const createPublishError = (words: string): MedicError => new MedicError('MEDIC_KNOWLEDGE_UNPUBLISHED', words);

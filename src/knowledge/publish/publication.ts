@@ -8,7 +8,7 @@ export interface Publication {
 }
 
 /** The location of the published document, with a note for the user. */
-export interface Published {
+export interface PublishResult {
   readonly where: string;
   readonly note: string;
 }

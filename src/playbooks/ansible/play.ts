@@ -15,7 +15,7 @@ export interface Task {
 type Fields = Readonly<Record<string, unknown>>;
 
 /** The location of a definition: its file and, inside a role, the role's folder. */
-interface Place {
+interface DefinitionLocation {
   readonly file: string;
   readonly role?: string;
 }
@@ -39,7 +39,7 @@ const BLOCKS = ['block', 'rescue', 'always'];
 const INCLUDED_TASKS = ['include_tasks', 'import_tasks', 'include'];
 const INCLUDED_ROLES = ['include_role', 'import_role'];
 /** Modules that read a file on this machine. The file must be inside the project. */
-const READS_HERE = ['copy', 'template', 'unarchive', 'assemble', 'script', 'include_vars', 'patch'];
+const LOCAL_FILE_MODULES = ['copy', 'template', 'unarchive', 'assemble', 'script', 'include_vars', 'patch'];
 const COMMANDS = ['command', 'shell', 'raw'];
 
 /** Task keywords, which are the keys that a task may have besides its module. */
@@ -63,7 +63,7 @@ class PlayReader {
     const plays = this.#parse(file);
     if (!Array.isArray(plays) || plays.length === 0) return this.#refuse({ file }, 'it is no list of plays');
     for (const play of plays.map(asRecord)) {
-      const imported = named(play, ['import_playbook']);
+      const imported = findField(play, ['import_playbook']);
       if (imported) this.plays(this.#beside({ file }, imported.value));
       else this.#play(play, { file });
     }
@@ -77,7 +77,7 @@ class PlayReader {
     }
   }
 
-  #play(play: Fields, at: Place): void {
+  #play(play: Fields, at: DefinitionLocation): void {
     if (play.hosts === undefined) this.#refuse(at, 'a play in it names no `hosts`');
     if (/^(localhost|127\.|::1)/.test(String(play.hosts)))
       this.#refuse(at, 'a play in it runs on the machine of Medic');
@@ -88,18 +88,18 @@ class PlayReader {
     for (const list of TASK_LISTS) this.#tasks(asArray(play[list]), at);
   }
 
-  #tasks(list: readonly unknown[], at: Place): void {
+  #tasks(list: readonly unknown[], at: DefinitionLocation): void {
     for (const task of list.map(asRecord)) this.#task(task, at);
   }
 
-  #task(task: Fields, at: Place): void {
+  #task(task: Fields, at: DefinitionLocation): void {
     const name = typeof task.name === 'string' ? task.name : 'a task';
     this.#staysThere(task, at, name);
     const parts = BLOCKS.flatMap((key) => asArray(task[key]));
     if (parts.length > 0) return this.#tasks(parts, at);
-    const files = named(task, INCLUDED_TASKS);
+    const files = findField(task, INCLUDED_TASKS);
     if (files) return this.#taskFile(this.#beside(at, getIncludedFile(files.value), 'tasks'), at);
-    const role = named(task, INCLUDED_ROLES);
+    const role = findField(task, INCLUDED_ROLES);
     if (role) return this.#role(getRoleName(asRecord(role.value)), at, asRecord(role.value));
     const used = getModuleCall(task);
     if (!used) return this.#refuse(at, `${name} names no module`);
@@ -111,7 +111,7 @@ class PlayReader {
    * Rejects anything that could take effect on a host other than the target, after the plan has ended, or during a dry
    * run.
    */
-  #staysThere(of: Fields, at: Place, name: string): void {
+  #staysThere(of: Fields, at: DefinitionLocation, name: string): void {
     if (of.delegate_to !== undefined || of.local_action !== undefined || of.connection !== undefined)
       this.#refuse(at, `${name} runs elsewhere than on its host (\`delegate_to\`, \`local_action\`, \`connection\`)`);
     if (of.check_mode !== undefined && !isTrue(of.check_mode))
@@ -125,13 +125,13 @@ class PlayReader {
   }
 
   #judge(
-    { module, args }: Used,
-    { task, at, name }: { readonly task: Fields; readonly at: Place; readonly name: string },
+    { module, args }: ModuleCall,
+    { task, at, name }: { readonly task: Fields; readonly at: DefinitionLocation; readonly name: string },
   ) {
     if (module === 'reboot') this.#refuse(at, `${name} takes the whole host away`);
     const given = { ...asRecord(task.args), ...asRecord(args) };
     const source = String(given.src ?? given.file ?? given.dir ?? '');
-    if (READS_HERE.includes(module) && !isTrue(given.remote_src) && leavesFolder(source))
+    if (LOCAL_FILE_MODULES.includes(module) && !isTrue(given.remote_src) && leavesFolder(source))
       this.#refuse(at, `${name} reads ${source}, which does not lie in ${this.#project.folder}`);
     if (!COMMANDS.includes(module)) return;
     const command = typeof args === 'string' ? args : String(given.cmd ?? asArray(given.argv).join(' '));
@@ -139,7 +139,7 @@ class PlayReader {
     if (found.worst.kind === 'forbidden') this.#refuse(at, `${name}: ${found.worst.reason}`, 'MEDIC_POLICY_FORBIDDEN');
   }
 
-  #role(name: unknown, at: Place, options: Fields = {}): void {
+  #role(name: unknown, at: DefinitionLocation, options: Fields = {}): void {
     const role = `roles/${this.#fixed(at, name)}`;
     const files = ['tasks', 'handlers'].flatMap((part) => {
       const entry = this.#fixed(at, options[`${part}_from`] ?? 'main').replace(/\.ya?ml$/, '');
@@ -150,14 +150,14 @@ class PlayReader {
         at,
         `the role ${String(name)} does not lie in ${this.#project.folder}/roles, so nobody could approve it`,
       );
-    const place = (file: string): Place => ({ file, role });
+    const place = (file: string): DefinitionLocation => ({ file, role });
     for (const meta of this.#existing(`${role}/meta/main`))
       for (const needed of asArray(asRecord(this.#parse(meta)).dependencies))
         this.#role(typeof needed === 'string' ? needed : getRoleName(asRecord(needed)), place(meta));
     for (const file of files) this.#taskFile(file, place(file));
   }
 
-  #taskFile(file: string, at: Place): void {
+  #taskFile(file: string, at: DefinitionLocation): void {
     if (this.#read.has(file)) return;
     this.#read.add(file);
     this.#tasks(asArray(this.#parse(file)), { ...at, file });
@@ -167,14 +167,14 @@ class PlayReader {
     ['yml', 'yaml'].map((end) => `${path}.${end}`).filter((file) => this.#project.files.has(file));
 
   /** Resolves a reference to a project file, relative to the referring file, its role or the project folder. */
-  #beside(at: Place, value: unknown, part = 'vars'): string {
+  #beside(at: DefinitionLocation, value: unknown, part = 'vars'): string {
     const name = this.#fixed(at, value);
     const folders = [posix.dirname(at.file), ...(at.role ? [`${at.role}/${part}`, at.role] : []), '.'];
     const found = folders.map((folder) => posix.join(folder, name)).find((file) => this.#project.files.has(file));
     return found ?? this.#refuse(at, `${name} does not lie in ${this.#project.folder}`);
   }
 
-  #fixed(at: Place, value: unknown): string {
+  #fixed(at: DefinitionLocation, value: unknown): string {
     if (typeof value !== 'string' || value === '') return this.#refuse(at, 'something is included without a name');
     return value.includes('{{') ? this.#refuse(at, `what \`${value}\` includes is decided at run time only`) : value;
   }
@@ -188,7 +188,7 @@ class PlayReader {
     return error ? this.#refuse({ file }, error.message, 'MEDIC_CONFIG_SYNTAX') : document.toJS({ maxAliasCount: 100 });
   }
 
-  #refuse({ file }: Place, why: string, code: ErrorCode = 'MEDIC_CONFIG_INVALID'): never {
+  #refuse({ file }: DefinitionLocation, why: string, code: ErrorCode = 'MEDIC_CONFIG_INVALID'): never {
     throw new MedicError(code, `${posix.join(this.#project.folder, file)}  ${why}`);
   }
 }
@@ -198,12 +198,12 @@ const NO_SUBJECT = {
   self: { paths: [], endpoints: [], programs: [], pids: [] },
 };
 
-interface Used {
+interface ModuleCall {
   readonly module: string;
   readonly args: unknown;
 }
 
-function getModuleCall(task: Fields): Used | null {
+function getModuleCall(task: Fields): ModuleCall | null {
   if (typeof task.action === 'string') {
     const [name = '', ...args] = task.action.split(' ');
     return { module: getShortName(name), args: args.join(' ') };
@@ -212,7 +212,7 @@ function getModuleCall(task: Fields): Used | null {
   return key === undefined ? null : { module: getShortName(key), args: task[key] };
 }
 
-function named(of: Fields, names: readonly string[]): { readonly value: unknown } | null {
+function findField(of: Fields, names: readonly string[]): { readonly value: unknown } | null {
   const key = Object.keys(of).find((name) => names.includes(getShortName(name)));
   return key === undefined ? null : { value: of[key] };
 }

@@ -6,7 +6,7 @@ import { MedicError } from '../../domain/errors.js';
 
 /** Package used for a private installation. It needs Python 3.11 or later locally, and 3.8 or later on the hosts. */
 const ANSIBLE_CORE = 'ansible-core==2.18.19';
-const MAKING_MS = 600_000;
+const INSTALL_TIMEOUT_MS = 600_000;
 const VERSION_TIMEOUT_MS = 20_000;
 
 export interface Ansible {
@@ -38,15 +38,15 @@ export async function findAnsible({ folder, path }: AnsibleSearch): Promise<Ansi
 }
 
 /** Like {@link findAnsible}, but installs a private copy from PyPI if none is found. Throws `MEDIC_ANSIBLE_MISSING`. */
-export async function provideAnsible(search: AnsibleSearch, tell: (what: string) => void): Promise<Ansible> {
+export async function ensureAnsible(search: AnsibleSearch, tell: (what: string) => void): Promise<Ansible> {
   const found = await findAnsible(search);
   if (found) return found;
   const { folder } = search;
   tell(`making a private Ansible in ${folder}: ${ANSIBLE_CORE}`);
   await mkdir(dirname(folder), { recursive: true, mode: 0o700 });
   const fresh = await mkdtemp(`${folder}-`);
-  const why = await make(fresh);
-  if (why === null) await putInPlace(fresh, folder);
+  const why = await installAnsible(fresh);
+  if (why === null) await activateInstallation(fresh, folder);
   const ansible = why === null ? await findAnsible(search) : null;
   if (ansible) return ansible;
   await rm(fresh, { recursive: true, force: true });
@@ -61,8 +61,8 @@ export async function provideAnsible(search: AnsibleSearch, tell: (what: string)
  *
  * @returns The reason for a failure, or `null` on success.
  */
-async function make(folder: string): Promise<string | null> {
-  const asked = { reject: false, timeout: MAKING_MS, stdin: 'ignore', all: true } as const;
+async function installAnsible(folder: string): Promise<string | null> {
+  const asked = { reject: false, timeout: INSTALL_TIMEOUT_MS, stdin: 'ignore', all: true } as const;
   const steps = [
     ['python3', '-m', 'venv', folder],
     [join(folder, 'bin', 'pip'), 'install', '--quiet', ANSIBLE_CORE],
@@ -78,7 +78,7 @@ async function make(folder: string): Promise<string | null> {
  * Activates an installation through a symlink. Its executables depend on the folder they were created in, and
  * concurrent installations must not break each other.
  */
-async function putInPlace(fresh: string, folder: string): Promise<void> {
+async function activateInstallation(fresh: string, folder: string): Promise<void> {
   const link = `${fresh}.link`;
   await symlink(basename(fresh), link);
   await rename(link, folder).catch(async () => {

@@ -2,7 +2,7 @@
  * Search path settings through which Ansible could load files from outside the approved folder. The values are folder
  * lists relative to that folder.
  */
-const WITHIN: Readonly<Record<string, string>> = {
+const SEARCH_PATHS: Readonly<Record<string, string>> = {
   roles_path: 'roles',
   collections_path: 'collections',
   library: 'library',
@@ -29,8 +29,8 @@ const WITHIN: Readonly<Record<string, string>> = {
 };
 
 /** Settings that Medic enforces. They also make Ansible print each task's result as JSON. */
-const OURS = {
-  ...WITHIN,
+const ENFORCED_SETTINGS = {
+  ...SEARCH_PATHS,
   collections_scan_sys_path: 'false',
   callback_result_format: 'json',
   verbosity: '1',
@@ -41,11 +41,11 @@ const OURS = {
  * Overrides the search paths in the user's `ansible.cfg`, so that Ansible can load only what was approved. The user's
  * other settings are preserved.
  */
-export function settingsWithin(own: string): string {
+export function restrictAnsibleConfig(own: string): string {
   const lines = own.split(/\r?\n/);
-  const isOurs = (line: string) => Object.hasOwn(OURS, /^\s*(\w+)\s*[=:]/.exec(line)?.[1]?.toLowerCase() ?? '');
+  const isOurs = (line: string) => Object.hasOwn(ENFORCED_SETTINGS, /^\s*(\w+)\s*[=:]/.exec(line)?.[1]?.toLowerCase() ?? '');
   const kept = lines.filter((line) => !isOurs(line));
-  const ours = Object.entries(OURS).map(([name, value]) => `${name} = ${value}`);
+  const ours = Object.entries(ENFORCED_SETTINGS).map(([name, value]) => `${name} = ${value}`);
   const at = kept.findIndex((line) => /^\s*\[defaults\]/i.test(line));
   if (at < 0) return ['[defaults]', ...ours, ...kept].join('\n');
   return [...kept.slice(0, at + 1), ...ours, ...kept.slice(at + 1)].join('\n');

@@ -7,20 +7,20 @@ import type { HostSettings } from '../../subject/settings.js';
 import { buildAnsibleInventory } from './inventory.js';
 import type { Project } from './project.js';
 import { REQUIRE_HOST_PLUGIN } from './require-host.js';
-import { settingsWithin } from './settings.js';
+import { restrictAnsibleConfig } from './settings.js';
 
 /** A play that is ready to run from a copy, separate from the files that users edit. */
-export interface ReadyPlay {
+export interface PreparedPlay {
   /** Returns the command line for one host, as an operator would type it. */
   command(host: string, variables: Readonly<Record<string, unknown>>): string;
 }
 
 /** Converts a play's command line into a dry run. */
-export const asTrial = (command: string): string =>
+export const toDryRunCommand = (command: string): string =>
   command.replace('ansible-playbook ', 'ansible-playbook --check --diff ');
 
 /** Conventional inventory names. If the project has none of them, the hosts in medic.yaml are used as the inventory. */
-const INVENTORIES = [
+const INVENTORY_NAMES = [
   'inventory',
   'inventory.yaml',
   'inventory.yml',
@@ -37,21 +37,21 @@ const INVENTORIES = [
  *
  * @param folder - The directory that stores these copies.
  */
-export async function makeReady(
+export async function preparePlay(
   { play, project }: { readonly play: string; readonly project: Project },
   { folder, hosts }: { readonly folder: string; readonly hosts: readonly HostSettings[] },
-): Promise<ReadyPlay> {
-  const own = INVENTORIES.find((name) =>
+): Promise<PreparedPlay> {
+  const own = INVENTORY_NAMES.find((name) =>
     [...project.files.keys()].some((file) => file === name || file.startsWith(`${name}/`)),
   );
-  const settings = settingsWithin(project.files.get('ansible.cfg')?.toString('utf8') ?? '');
+  const settings = restrictAnsibleConfig(project.files.get('ansible.cfg')?.toString('utf8') ?? '');
   const made = new Map<string, string | Buffer>([
     ...project.files,
     ['ansible.cfg', settings],
     [REQUIRE_HOST_PLUGIN.path, REQUIRE_HOST_PLUGIN.source],
     ...(own ? [] : [['medic-hosts.yaml', buildAnsibleInventory(hosts)] as const]),
   ]);
-  const place = await keep(made, project.scripts, folder);
+  const place = await storeFiles(made, project.scripts, folder);
   const file = relative(project.folder, play).split(sep).join(posix.sep);
   return {
     command: (host, variables) =>
@@ -65,7 +65,7 @@ export async function makeReady(
 }
 
 /** Stores the files atomically, even if another process stores the same files concurrently. */
-async function keep(
+async function storeFiles(
   files: ReadonlyMap<string, string | Buffer>,
   scripts: ReadonlySet<string>,
   folder: string,

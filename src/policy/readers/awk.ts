@@ -1,20 +1,20 @@
 import type { Finding } from './reader.js';
 
 /** Matches awk features that start programs, open arbitrary files or reveal the environment. */
-const REACHES_OUT =
+const UNSAFE_FEATURES =
   /\bsystem\s*\(|\bgetline\b|\b(ENVIRON|PROCINFO|SYMTAB|FUNCTAB|ARGV|ARGC|ARGIND)\b|@|\bfunc(tion)?\b|\\/;
 
 /** Matches a counting loop such as `for (i = 1; i <= NF; i++)`. */
-const COUNTS =
+const COUNTING_LOOP =
   /\bfor\s*\(\s*(\w+)\s*=\s*\w+\s*;\s*\1\s*<=?\s*(\d{1,5}|[A-Za-z_]\w*)\s*;\s*(?:\1\s*\+\+|\+\+\s*\1)\s*\)/g;
 
 /**
  * Checks that an awk program only computes and prints: it writes no file, starts no program, and its loops terminate.
  */
-export function awkReads(program: string): Finding {
+export function checkAwkProgram(program: string): Finding {
   const code = stripLiterals(program);
-  if (code === null || REACHES_OUT.test(code) || redirects(code)) return 'unknown';
-  return ends(code) && !/%[-+ 0#]*\d{5}/.test(program) ? 'reads' : { ask: 'its program may not end' };
+  if (code === null || UNSAFE_FEATURES.test(code) || hasRedirect(code)) return 'unknown';
+  return isBounded(code) && !/%[-+ 0#]*\d{5}/.test(program) ? 'reads' : { ask: 'its program may not end' };
 }
 
 /** Maximum number of iterations across all loops in a program. */
@@ -30,9 +30,9 @@ function stripLiterals(program: string): string | null {
   const opened: string[] = [];
   for (let at = 0; at < program.length; ) {
     const rest = program.slice(at);
-    const slash = rest.startsWith('/') ? slashAfter(last) : 'divides';
+    const slash = rest.startsWith('/') ? classifySlash(last) : 'divides';
     if (slash === 'unclear') return null;
-    const token = slash === 'begins' ? patternAt(rest) : tokenAt(rest);
+    const token = slash === 'begins' ? readRegexLiteral(rest) : readToken(rest);
     if (token === null) return null;
     at += token.length;
     if (/^#/.test(token)) continue;
@@ -44,26 +44,26 @@ function stripLiterals(program: string): string | null {
   return code;
 }
 
-function tokenAt(rest: string): string | null {
+function readToken(rest: string): string | null {
   if (rest.startsWith('"')) return /^"(?:[^"\\\n]|\\.)*"/s.exec(rest)?.[0] ?? null;
   return /^(#[^\n]*|[ \t]+|[A-Za-z_]\w*|\d+(\.\d+)?|\+\+|--)/.exec(rest)?.[0] ?? rest.charAt(0);
 }
 
 /** Reads a regular expression literal. Rejects a slash inside brackets, which awk implementations parse differently. */
-const patternAt = (rest: string): string | null => {
+const readRegexLiteral = (rest: string): string | null => {
   const pattern = /^\/(?:[^/\\\n]|\\.)*\//.exec(rest)?.[0] ?? null;
   return pattern && /\[[^\]]*$/.test(pattern) ? null : pattern;
 };
 
 /** Determines the meaning of a slash. It is division after a value, and starts a regular expression elsewhere. */
-function slashAfter(last: string): 'divides' | 'begins' | 'unclear' {
+function classifySlash(last: string): 'divides' | 'begins' | 'unclear' {
   if (last === 'condition)' || last === '++' || last === '--') return 'unclear';
   if (WORD.test(last)) return BEFORE_EXPRESSION.test(last) ? 'begins' : 'divides';
   return /^[\d")\]$]/.test(last) ? 'divides' : 'begins';
 }
 
 /** Detects `print > file` and `print | command`. A `>` in parentheses or outside an action is a comparison. */
-function redirects(code: string): boolean {
+function hasRedirect(code: string): boolean {
   if (/\|/.test(code.replaceAll('||', ''))) return true;
   let braces = 0;
   let parentheses = 0;
@@ -81,25 +81,25 @@ function redirects(code: string): boolean {
  * Checks that every loop iterates over an array or counts up to a fixed bound, and that no string doubles with each
  * input line.
  */
-function ends(code: string): boolean {
+function isBounded(code: string): boolean {
   // Very wide columns, or a string that grows in a loop, can exhaust memory.
-  if (/\b(while|do)\b/.test(code) || code.split(/[;{}\n]/).some(doubles)) return false;
-  const counted = [...code.matchAll(COUNTS)];
+  if (/\b(while|do)\b/.test(code) || code.split(/[;{}\n]/).some(isStringDoubling)) return false;
+  const counted = [...code.matchAll(COUNTING_LOOP)];
   const rounds = counted.reduce((product, [, , bound]) => product * (Number(bound) || 1), 1);
   if (rounds > MAX_ITERATIONS || (counted.length > 0 && /=\s*\w+[ \t]+\w/.test(code))) return false;
-  const rest = code.replace(COUNTS, '').replace(/\bfor\s*\(\s*\w+\s+in\s+\w+\s*\)/g, '');
+  const rest = code.replace(COUNTING_LOOP, '').replace(/\bfor\s*\(\s*\w+\s+in\s+\w+\s*\)/g, '');
   if (/\bfor\b/.test(rest)) return false;
   const fixed = counted.flatMap(([, variable = '', bound = '']) =>
     /^\d/.test(bound) ? [variable] : [variable, bound],
   );
-  return fixed.every((name) => !sets(rest, name)) && !(fixed.includes('NF') && /\$[^=;}]*[^=!<>]=[^=]/.test(rest));
+  return fixed.every((name) => !hasAssignmentTo(rest, name)) && !(fixed.includes('NF') && /\$[^=;}]*[^=!<>]=[^=]/.test(rest));
 }
 
 /** Detects a statement that doubles a string, such as `x = x x`. */
-function doubles(statement: string): boolean {
+function isStringDoubling(statement: string): boolean {
   const [, name = '', value = ''] = /(\w+)\s*=(?!=)(.*)$/.exec(statement) ?? [];
   return (value.match(/\w+/g) ?? []).filter((word) => word === name).length > 1;
 }
 
-const sets = (code: string, name: string): boolean =>
+const hasAssignmentTo = (code: string, name: string): boolean =>
   new RegExp(`\\b${name}\\s*([-+*/%^]?=[^=]|\\+\\+|--)|(\\+\\+|--)\\s*${name}\\b`).test(code);

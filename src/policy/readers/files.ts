@@ -1,16 +1,16 @@
-import type { Given } from '../shell/options.js';
-import { awkReads } from './awk.js';
-import { jqReads } from './jq.js';
-import type { Argument, Reader } from './reader.js';
-import { sedReads } from './sed.js';
+import type { ParsedOption } from '../shell/options.js';
+import { checkAwkProgram } from './awk.js';
+import { checkJqFilter } from './jq.js';
+import type { ArgumentKind, ReadOnlySpec } from './reader.js';
+import { checkSedScript } from './sed.js';
 
 /** Declares that the first operand is a pattern or program, unless one of `options` supplies it. */
-const after =
-  (first: Argument, ...options: string[]) =>
-  (given: readonly Given[]): readonly Argument[] =>
+const filesAfterFirstOperand =
+  (first: ArgumentKind, ...options: string[]) =>
+  (given: readonly ParsedOption[]): readonly ArgumentKind[] =>
     given.some(({ name }) => options.includes(name)) ? ['file'] : [first, 'file'];
 
-const GREP: Reader = {
+const GREP: ReadOnlySpec = {
   flags: 'abcEFGHhiIlLnoPqrRsvwxzTZ',
   digits: true,
   longs: [
@@ -36,11 +36,11 @@ const GREP: Reader = {
   values: {
     'A B C e m regexp include exclude exclude-dir max-count color after-context before-context context': 'text',
   },
-  operands: after('text', 'e', 'regexp'),
+  operands: filesAfterFirstOperand('text', 'e', 'regexp'),
   descends: ['r', 'R', 'recursive'],
 };
 
-const LINES: Reader = {
+const HEAD_TAIL: ReadOnlySpec = {
   flags: 'qvz',
   digits: true,
   longs: ['quiet', 'verbose'],
@@ -48,29 +48,29 @@ const LINES: Reader = {
   operands: ['file'],
 };
 
-const HASH: Reader = { flags: 'b', operands: ['file'] };
+const HASH: ReadOnlySpec = { flags: 'b', operands: ['file'] };
 
-const COMPRESSED_GREP: Reader = { ...GREP, flags: 'abcEFGHhiIlLnoPqsvwxz', descends: [] };
+const COMPRESSED_GREP: ReadOnlySpec = { ...GREP, flags: 'abcEFGHhiIlLnoPqsvwxz', descends: [] };
 
-const JSON_TOOL: Reader = { values: { m: /^json\.tool$/ }, operands: ['file'], most: 1, must: 'm', order: 'first' };
+const JSON_TOOL: ReadOnlySpec = { values: { m: /^json\.tool$/ }, operands: ['file'], most: 1, must: 'm', order: 'first' };
 
 /** Matches service and system logs, but not authentication logs. */
-const LOG = /^\/(?!.*\/(?:\.|auth|secure|audit|sudo))(?:var\/log|[\w./-]+\/log)\/(?:[\w-]+\/)*[\w-]+(?:\.log[\w.-]*)?$/;
+const LOG_PATH = /^\/(?!.*\/(?:\.|auth|secure|audit|sudo))(?:var\/log|[\w./-]+\/log)\/(?:[\w-]+\/)*[\w-]+(?:\.log[\w.-]*)?$/;
 
 /** Readers that may run as root. They are limited to logs, because file permissions no longer protect secrets. */
-export const LOG_READERS: Readonly<Record<string, Reader>> = {
-  cat: { flags: 'n', operands: [LOG] },
-  head: { ...LINES, operands: [LOG] },
-  tail: { ...LINES, operands: [LOG], endless: ['f', 'F', 'follow'] },
-  wc: { flags: 'lwc', operands: [LOG] },
-  grep: { flags: 'abcEFHhiIlLnoPqsvwx', digits: true, values: { 'A B C e m': 'text' }, operands: ['text', LOG] },
+export const LOG_READERS: Readonly<Record<string, ReadOnlySpec>> = {
+  cat: { flags: 'n', operands: [LOG_PATH] },
+  head: { ...HEAD_TAIL, operands: [LOG_PATH] },
+  tail: { ...HEAD_TAIL, operands: [LOG_PATH], endless: ['f', 'F', 'follow'] },
+  wc: { flags: 'lwc', operands: [LOG_PATH] },
+  grep: { flags: 'abcEFHhiIlLnoPqsvwx', digits: true, values: { 'A B C e m': 'text' }, operands: ['text', LOG_PATH] },
 };
 
 /** Programs that print the contents of files or of standard input. */
-export const FILE_READERS: Readonly<Record<string, Reader>> = {
+export const FILE_READERS: Readonly<Record<string, ReadOnlySpec>> = {
   cat: { flags: 'AbEensTtuv', longs: ['number', 'show-all'], operands: ['file'] },
-  head: LINES,
-  tail: { ...LINES, endless: ['f', 'F', 'follow'] },
+  head: HEAD_TAIL,
+  tail: { ...HEAD_TAIL, endless: ['f', 'F', 'follow'] },
   tac: { operands: ['file'] },
   rev: { operands: ['file'] },
   nl: { flags: 'p', values: { 'b w s': 'text' }, operands: ['file'] },
@@ -127,13 +127,13 @@ export const FILE_READERS: Readonly<Record<string, Reader>> = {
   zgrep: COMPRESSED_GREP,
   less: { flags: 'FRSXNn', operands: ['file'] },
   more: { operands: ['file'] },
-  awk: { values: { F: 'text', v: /^\w+=[^\\]*$/ }, operands: [awkReads, 'file'], order: 'first' },
-  gawk: { values: { F: 'text', v: /^\w+=[^\\]*$/ }, operands: [awkReads, 'file'], order: 'first' },
+  awk: { values: { F: 'text', v: /^\w+=[^\\]*$/ }, operands: [checkAwkProgram, 'file'], order: 'first' },
+  gawk: { values: { F: 'text', v: /^\w+=[^\\]*$/ }, operands: [checkAwkProgram, 'file'], order: 'first' },
   sed: {
     flags: 'nErsuz',
     longs: ['quiet', 'silent', 'regexp-extended'],
-    values: { 'e expression': sedReads },
-    operands: after(sedReads, 'e', 'expression'),
+    values: { 'e expression': checkSedScript },
+    operands: filesAfterFirstOperand(checkSedScript, 'e', 'expression'),
   },
   // Everything after `-m` is passed to the module.
   python3: JSON_TOOL,
@@ -152,6 +152,6 @@ export const FILE_READERS: Readonly<Record<string, Reader>> = {
     ],
     values: { indent: 'text' },
     pairs: ['arg', 'argjson'],
-    operands: [jqReads, 'file'],
+    operands: [checkJqFilter, 'file'],
   },
 };

@@ -1,8 +1,8 @@
 import type { CommandClassifier, Word } from '../row.js';
-import { classifyReader, type Reader } from './reader.js';
+import { classifyBySpec, type ReadOnlySpec } from './reader.js';
 
 /** The `find` options that only search and print. Excludes `-delete`, `-fprint` and similar. */
-const FIND: Reader = {
+const FIND: ReadOnlySpec = {
   dashes: 'one',
   longs: [
     'empty',
@@ -39,7 +39,7 @@ const FIND: Reader = {
 /** Classifier for `find`. Commands started by `-exec` are classified separately. */
 export const FIND_CLASSIFIER: CommandClassifier = {
   program: 'find',
-  classify: (argv, _, inventory) => classifyReader({ ...argv, words: withoutExec(argv.words) }, FIND, inventory),
+  classify: (argv, _, inventory) => classifyBySpec({ ...argv, words: withoutExec(argv.words) }, FIND, inventory),
 };
 
 function withoutExec(words: readonly Word[]): readonly Word[] {

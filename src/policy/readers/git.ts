@@ -1,7 +1,7 @@
 import type { CommandClassifier } from '../row.js';
 import { getPathAccess } from '../rows/secret-places.js';
 import { literal } from '../shell/words.js';
-import { type Finding, type Reader, buildSubcommandClassifiers } from './reader.js';
+import { type Finding, type ReadOnlySpec, buildSubcommandClassifiers } from './reader.js';
 
 /** The host on which git reads a subject's source code, without any configuration supplied by the repository. */
 export const SOURCE_HOST = 'source';
@@ -10,7 +10,7 @@ export const SOURCE_HOST = 'source';
  * Checks a revision, a revision range, a repository path or `REV:PATH`. A path outside the repository would make `git
  * diff` compare arbitrary files on the machine.
  */
-function inRepository(text: string): Finding {
+function checkRepositoryArgument(text: string): Finding {
   const path = text.replace(/^[^:]*:/, '');
   if (/^\/|(^|\/)\.\.(\/|$)/.test(text) || /^\/|(^|\/)\.\.(\/|$)/.test(path)) return 'unknown';
   return getPathAccess(literal(`/source/${path}`)) === 'open' ? 'reads' : { ask: `${path} may hold secrets` };
@@ -19,7 +19,7 @@ function inRepository(text: string): Finding {
 /** Excludes `%G`, which runs an external program to verify signatures. */
 const FORMAT = /^(?!.*%G)/s;
 
-const DIFF: Reader = {
+const DIFF: ReadOnlySpec = {
   flags: 'pubwMRtri',
   digits: true,
   longs: [
@@ -28,10 +28,10 @@ const DIFF: Reader = {
     ...['no-color', 'exit-code', 'quiet', 'function-context', 'text', 'full-index', 'abbrev'],
   ],
   values: { 'U S G unified diff-filter abbrev relative': 'text' },
-  operands: [inRepository],
+  operands: [checkRepositoryArgument],
 };
 
-const LOG: Reader = {
+const LOG: ReadOnlySpec = {
   ...DIFF,
   flags: `${DIFF.flags}sEFP`,
   longs: [
@@ -46,9 +46,9 @@ const LOG: Reader = {
   },
 };
 
-const NAMES: Reader = { longs: ['all', 'tags', 'always', 'long', 'contains', 'list'], operands: [inRepository] };
+const REF_LISTING: ReadOnlySpec = { longs: ['all', 'tags', 'always', 'long', 'contains', 'list'], operands: [checkRepositoryArgument] };
 
-const SUBCOMMANDS: Readonly<Record<string, Reader>> = {
+const SUBCOMMANDS: Readonly<Record<string, ReadOnlySpec>> = {
   'log, show': LOG,
   diff: DIFF,
   grep: {
@@ -67,18 +67,18 @@ const SUBCOMMANDS: Readonly<Record<string, Reader>> = {
       'heading',
     ],
     values: { 'e A B C m max-count max-depth': 'text' },
-    operands: ['text', inRepository],
+    operands: ['text', checkRepositoryArgument],
   },
-  blame: { flags: 'wMCslef', longs: ['date'], values: { 'L date': 'text' }, operands: [inRepository] },
-  'ls-tree': { flags: 'rtdlz', longs: ['name-only', 'name-status', 'long'], operands: [inRepository] },
-  'cat-file': { flags: 'pts', operands: [inRepository], most: 2 },
+  blame: { flags: 'wMCslef', longs: ['date'], values: { 'L date': 'text' }, operands: [checkRepositoryArgument] },
+  'ls-tree': { flags: 'rtdlz', longs: ['name-only', 'name-status', 'long'], operands: [checkRepositoryArgument] },
+  'cat-file': { flags: 'pts', operands: [checkRepositoryArgument], most: 2 },
   'rev-parse': {
     longs: ['short', 'verify', 'quiet', 'abbrev-ref'],
     values: { short: 'text' },
-    operands: [inRepository],
+    operands: [checkRepositoryArgument],
   },
   'rev-list, merge-base': { ...LOG, longs: [...(LOG.longs ?? []), 'count', 'is-ancestor', 'left-right'] },
-  'describe, name-rev': NAMES,
+  'describe, name-rev': REF_LISTING,
   'for-each-ref': { values: { 'sort format count contains points-at': FORMAT }, operands: ['text'] },
 };
 

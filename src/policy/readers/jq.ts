@@ -4,15 +4,15 @@ import type { Finding } from './reader.js';
  * Checks that a jq filter terminates, loads no file and does not reveal the environment. Strings are checked too,
  * because they can contain filters.
  */
-export function jqReads(filter: string): Finding {
+export function checkJqFilter(filter: string): Finding {
   if (/(?<![.\w"])(import|include|input_filename|get_search_list|modulemeta|\$__prog_args)\b/.test(filter))
     return 'unknown';
   if (/(?<![.\w])env\b|\$ENV\b|\$__loc__/.test(filter))
     return { ask: 'it shows the environment, where secrets may stand' };
-  return ends(filter) ? 'reads' : { ask: 'its filter may not end' };
+  return isBounded(filter) ? 'reads' : { ask: 'its filter may not end' };
 }
 
-function ends(filter: string): boolean {
+function isBounded(filter: string): boolean {
   if (/(?<![.\w"])(repeat|while|until|def)\b/.test(filter)) return false;
   if (/(?<![.\w"])recurse\s*\(/.test(filter)) return false;
   const ranges = [...filter.matchAll(/(?<![.\w"])range\s*\(([^)]*)\)?/g)];

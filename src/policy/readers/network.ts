@@ -1,8 +1,8 @@
 import type { Inventory } from '../inventory.js';
 import type { CommandClassifier } from '../row.js';
-import type { Options } from '../shell/options.js';
-import { checkHost, type Finding, type Reader, buildSubcommandClassifiers } from './reader.js';
-import { repeated } from './samples.js';
+import type { ParsedArguments } from '../shell/options.js';
+import { checkHost, type Finding, type ReadOnlySpec, buildSubcommandClassifiers } from './reader.js';
+import { durationFromOptions } from './samples.js';
 
 const PORTS = /^\d{1,5}$/;
 
@@ -10,7 +10,7 @@ const PORTS = /^\d{1,5}$/;
  * Programs that inspect a machine's network or probe hosts in the inventory. DNS lookups are restricted too, because
  * they send the name to other servers.
  */
-export const NETWORK_READERS: Readonly<Record<string, Reader>> = {
+export const NETWORK_READERS: Readonly<Record<string, ReadOnlySpec>> = {
   ss: {
     flags: 'aeHilmnoprstuwxz460OMSZb',
     longs: ['summary', 'listening', 'tcp', 'numeric', 'processes'],
@@ -26,7 +26,7 @@ export const NETWORK_READERS: Readonly<Record<string, Reader>> = {
     least: 1,
     most: 1,
     needs: 'c',
-    seconds: repeated('c', 'i', 1),
+    seconds: durationFromOptions('c', 'i', 1),
   },
   traceroute: { flags: 'nITU46', values: { 'm q w p': 60 }, operands: ['host'], least: 1, most: 1 },
   tracepath: { flags: 'n46b', values: { 'm p': 60 }, operands: ['host'], least: 1, most: 1 },
@@ -45,8 +45,8 @@ export const NETWORK_READERS: Readonly<Record<string, Reader>> = {
   nslookup: { operands: ['host'], least: 1, most: 2 },
   host: { flags: 'av46', values: { 't W': 'text' }, operands: ['host'], least: 1, most: 2 },
   getent: { operands: [/^a?hosts(v[46])?$/, 'host'], least: 2 },
-  nc: connecting(),
-  ncat: connecting(),
+  nc: buildPortProbeSpec(),
+  ncat: buildPortProbeSpec(),
   ethtool: {
     flags: 'Sikgcam',
     longs: ['statistics', 'driver', 'show-features', 'show-ring', 'show-coalesce', 'show-pause'],
@@ -54,8 +54,8 @@ export const NETWORK_READERS: Readonly<Record<string, Reader>> = {
     least: 1,
     most: 1,
   },
-  iptables: lists(),
-  ip6tables: lists(),
+  iptables: buildFirewallListSpec(),
+  ip6tables: buildFirewallListSpec(),
   'iptables-save': { flags: 'c', values: { t: 'text' } },
   openssl: {
     dashes: 'one',
@@ -89,7 +89,7 @@ export const NETWORK_READERS: Readonly<Record<string, Reader>> = {
   },
 };
 
-function connecting(): Reader {
+function buildPortProbeSpec(): ReadOnlySpec {
   return {
     flags: 'zvnu46',
     values: { 'w G': 60 },
@@ -100,14 +100,14 @@ function connecting(): Reader {
   };
 }
 
-function lists(): Reader {
+function buildFirewallListSpec(): ReadOnlySpec {
   return {
     flags: 'LSnvx',
     longs: ['line-numbers'],
     values: { t: 'text' },
     operands: ['text'],
     most: 1,
-    only: ({ given }: Options): Finding => (given.some(({ name }) => /^[LS]$/.test(name)) ? 'reads' : 'unknown'),
+    only: ({ given }: ParsedArguments): Finding => (given.some(({ name }) => /^[LS]$/.test(name)) ? 'reads' : 'unknown'),
   };
 }
 
@@ -117,8 +117,8 @@ function checkDigOperand(text: string, inventory: Inventory): Finding {
   return checkHost(text.replace(/^@/, ''), inventory);
 }
 
-const SHOWS = { operands: ['text'] } as const satisfies Reader;
-const LINK = '(address|addr?|a|link|l|route|ro?|neighbour|neigh|n|rule|maddress|maddr|tunnel|netns)';
+const TEXT_OPERANDS = { operands: ['text'] } as const satisfies ReadOnlySpec;
+const IP_OBJECTS = '(address|addr?|a|link|l|route|ro?|neighbour|neigh|n|rule|maddress|maddr|tunnel|netns)';
 
 export const NETWORK_CLASSIFIERS: readonly CommandClassifier[] = [
   ...buildSubcommandClassifiers(
@@ -148,20 +148,20 @@ export const NETWORK_CLASSIFIERS: readonly CommandClassifier[] = [
       ],
     },
     {
-      [LINK]: {},
-      [`${LINK} (show|sh|s|list|ls|lst)`]: SHOWS,
+      [IP_OBJECTS]: {},
+      [`${IP_OBJECTS} (show|sh|s|list|ls|lst)`]: TEXT_OPERANDS,
       'r(oute|o)? (get|g)': { operands: [/^[\da-fA-F.:/]+$/, 'text'], least: 1 },
     },
   ),
   ...buildSubcommandClassifiers(
     'tc',
     { dashes: 'one', longs: ['s', 'd', 'j', 'p'] },
-    { '(qdisc|class|filter) (show|ls|list)': SHOWS, '(qdisc|class)': {} },
+    { '(qdisc|class|filter) (show|ls|list)': TEXT_OPERANDS, '(qdisc|class)': {} },
   ),
   ...buildSubcommandClassifiers(
     'bridge',
     { dashes: 'one', longs: ['j', 's', 'd'] },
-    { '(link|fdb|vlan|mdb)': {}, '(link|fdb|vlan|mdb) show': SHOWS },
+    { '(link|fdb|vlan|mdb)': {}, '(link|fdb|vlan|mdb) show': TEXT_OPERANDS },
   ),
-  ...buildSubcommandClassifiers('nft', { flags: 'anjs' }, { 'list (ruleset|tables|table|chains|chain|sets|counters)': SHOWS }),
+  ...buildSubcommandClassifiers('nft', { flags: 'anjs' }, { 'list (ruleset|tables|table|chains|chain|sets|counters)': TEXT_OPERANDS }),
 ];

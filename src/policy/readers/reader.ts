@@ -1,8 +1,8 @@
 import { type Inventory, isKnownHost } from '../inventory.js';
-import { type Argv, type CommandClass, type CommandClassifier, query, READ, type Word } from '../row.js';
-import { EVERYTHING_BELOW } from '../rows/paths.js';
+import { type Argv, type CommandClass, type CommandClassifier, restrictedQuery, READ, type Word } from '../row.js';
+import { RECURSIVE_GLOB } from '../rows/paths.js';
 import { getPathAccess } from '../rows/secret-places.js';
-import { type Given, isOneWord, type OptionSpec, type Options, readOptions } from '../shell/options.js';
+import { type ParsedOption, isOneWord, type OptionSpec, type ParsedArguments, readOptions } from '../shell/options.js';
 import { isLiteral, literal } from '../shell/words.js';
 
 /**
@@ -16,7 +16,7 @@ import { isLiteral, literal } from '../shell/words.js';
  * - A number: the largest value with which the program still finishes quickly.
  * - A function: checks an argument that is written in its own language.
  */
-export type Argument =
+export type ArgumentKind =
   | 'text'
   | 'file'
   | 'place'
@@ -35,17 +35,17 @@ export type Finding = 'reads' | 'unknown' | { readonly ask: string };
  * Describes the exact arguments with which a program is read-only. An unlisted option could write, run commands or
  * contact any host, so it makes the command a mutation of unknown reach.
  */
-export interface Reader extends Omit<OptionSpec, 'valued' | 'longValued'> {
+export interface ReadOnlySpec extends Omit<OptionSpec, 'valued' | 'longValued'> {
   /**
    * Options that take a value. Each key is a space-separated list of short or long names, mapped to the kind of their
    * value.
    */
-  readonly values?: Readonly<Record<string, Argument>>;
+  readonly values?: Readonly<Record<string, ArgumentKind>>;
   /**
    * The kinds of the operands, in order. The last kind applies to all remaining operands. If omitted, the program takes
    * none.
    */
-  readonly operands?: readonly Argument[] | ((given: readonly Given[]) => readonly Argument[]);
+  readonly operands?: readonly ArgumentKind[] | ((given: readonly ParsedOption[]) => readonly ArgumentKind[]);
   /** Maximum number of operands in a read-only call. For example, `uniq IN OUT` writes to its second. */
   readonly most?: number;
   /** Minimum number of operands. With fewer, the command means something else. */
@@ -59,23 +59,23 @@ export interface Reader extends Omit<OptionSpec, 'valued' | 'longValued'> {
   /** Options that make the program read its file operands recursively as folders. */
   readonly descends?: readonly string[];
   /** Returns how long the program waits, in seconds, or `Infinity` if it never terminates. */
-  readonly seconds?: (options: Options) => number;
-  readonly only?: (options: Options) => Finding;
+  readonly seconds?: (options: ParsedArguments) => number;
+  readonly only?: (options: ParsedArguments) => Finding;
   /** The program never shows file contents, whatever its arguments, so they may be decided at run time. */
   readonly harmless?: true;
 }
 
 /** Maximum length of an awk, sed or jq program. Real one-liners are shorter. */
-const LONGEST_PROGRAM = 2_000;
+const MAX_PROGRAM_LENGTH = 2_000;
 
 /** Maximum time that a query may wait, in seconds. */
-export const LONGEST_SECONDS = 60;
+export const MAX_WAIT_SECONDS = 60;
 
 /** Creates one classifier for each program in a table. */
-export const buildProgramClassifiers = (readers: Readonly<Record<string, Reader>>): readonly CommandClassifier[] =>
+export const buildProgramClassifiers = (readers: Readonly<Record<string, ReadOnlySpec>>): readonly CommandClassifier[] =>
   Object.entries(readers).map(([program, reader]) => ({
     program,
-    classify: (argv, _, inventory) => classifyReader(argv, reader, inventory),
+    classify: (argv, _, inventory) => classifyBySpec(argv, reader, inventory),
   }));
 
 /**
@@ -83,7 +83,7 @@ export const buildProgramClassifiers = (readers: Readonly<Record<string, Reader>
  *
  * @returns `null` if the command is not known to be read-only.
  */
-export function classifyReader({ words, folder }: Argv, reader: Reader, inventory: Inventory): CommandClass | null {
+export function classifyBySpec({ words, folder }: Argv, reader: ReadOnlySpec, inventory: Inventory): CommandClass | null {
   const options = readOptions(words.slice(1), toOptionSpec(reader));
   if (!options) return reader.harmless && !words.every(isLiteral) ? READ : null;
   const findings = [
@@ -91,27 +91,27 @@ export function classifyReader({ words, folder }: Argv, reader: Reader, inventor
     ...checkOperands(options, reader, { inventory, folder }),
   ];
   findings.push(reader.only?.(options) ?? 'reads');
-  if (reader.must && !has(options, reader.must)) return null;
+  if (reader.must && !hasOption(options, reader.must)) return null;
   if (findings.includes('unknown')) return null;
   const asked = findings.find((finding) => typeof finding === 'object');
-  if (asked) return query(asked.ask);
-  if (options.given.some(({ name }) => reader.endless?.includes(name))) return query(ENDLESS);
-  if (reader.needs && !has(options, reader.needs)) return query(ENDLESS);
+  if (asked) return restrictedQuery(asked.ask);
+  if (options.given.some(({ name }) => reader.endless?.includes(name))) return restrictedQuery(NEVER_ENDS_REASON);
+  if (reader.needs && !hasOption(options, reader.needs)) return restrictedQuery(NEVER_ENDS_REASON);
   const seconds = reader.seconds?.(options) ?? 0;
-  if (!(seconds <= LONGEST_SECONDS)) return query(seconds === Number.POSITIVE_INFINITY ? ENDLESS : TOO_LONG);
+  if (!(seconds <= MAX_WAIT_SECONDS)) return restrictedQuery(seconds === Number.POSITIVE_INFINITY ? NEVER_ENDS_REASON : TOO_LONG_REASON);
   return seconds > 0 ? { kind: 'read', seconds } : READ;
 }
 
-const has = ({ given }: Options, option: string): boolean => given.some(({ name }) => name === option);
+const hasOption = ({ given }: ParsedArguments, option: string): boolean => given.some(({ name }) => name === option);
 
-const ENDLESS = 'it does not end by itself';
-const TOO_LONG = `it takes longer than ${LONGEST_SECONDS} s`;
+const NEVER_ENDS_REASON = 'it does not end by itself';
+const TOO_LONG_REASON = `it takes longer than ${MAX_WAIT_SECONDS} s`;
 
-const specs = new WeakMap<Reader, OptionSpec>();
+const optionSpecCache = new WeakMap<ReadOnlySpec, OptionSpec>();
 
 /** Converts a reader into an option specification for the parser, and caches it. */
-function toOptionSpec(reader: Reader): OptionSpec {
-  const known = specs.get(reader);
+function toOptionSpec(reader: ReadOnlySpec): OptionSpec {
+  const known = optionSpecCache.get(reader);
   if (known) return known;
   const { values = {}, order = 'mixed', flags = '', longs = [], endless = [] } = reader;
   const names = Object.keys(values).flatMap((key) => key.split(' '));
@@ -123,7 +123,7 @@ function toOptionSpec(reader: Reader): OptionSpec {
     valued: names.filter((name) => name.length === 1).join(''),
     longValued: names.filter((name) => name.length > 1),
   };
-  specs.set(reader, spec);
+  optionSpecCache.set(reader, spec);
   return spec;
 }
 
@@ -133,8 +133,8 @@ function toOptionSpec(reader: Reader): OptionSpec {
  */
 export const buildSubcommandClassifiers = (
   program: string,
-  common: Reader,
-  verbs: Readonly<Record<string, Reader>>,
+  common: ReadOnlySpec,
+  verbs: Readonly<Record<string, ReadOnlySpec>>,
 ): readonly CommandClassifier[] =>
   Object.entries(verbs).flatMap(([names, reader]) =>
     names
@@ -142,7 +142,7 @@ export const buildSubcommandClassifiers = (
       .flatMap((name) => buildProgramClassifiers({ [program]: withSubcommand(name.split(' ').filter(Boolean), common, reader) })),
   );
 
-function withSubcommand(verb: readonly string[], common: Reader, reader: Reader): Reader {
+function withSubcommand(verb: readonly string[], common: ReadOnlySpec, reader: ReadOnlySpec): ReadOnlySpec {
   const operands = typeof reader.operands === 'function' ? [] : (reader.operands ?? []);
   return {
     ...common,
@@ -156,20 +156,20 @@ function withSubcommand(verb: readonly string[], common: Reader, reader: Reader)
   };
 }
 
-function checkValues({ given }: Options, { values = {} }: Reader, inventory: Inventory): Finding[] {
+function checkValues({ given }: ParsedArguments, { values = {} }: ReadOnlySpec, inventory: Inventory): Finding[] {
   const kinds = Object.entries(values).map(([key, kind]) => ({ names: key.split(' '), kind }));
   return given.flatMap(({ name, value }) => {
     const found = value === null ? undefined : kinds.find(({ names }) => names.includes(name));
-    return found ? [check(literal(value ?? ''), found.kind, inventory)] : [];
+    return found ? [checkArgument(literal(value ?? ''), found.kind, inventory)] : [];
   });
 }
 
-interface Around {
+interface OperandContext {
   readonly inventory: Inventory;
   readonly folder: string | undefined;
 }
 
-function checkOperands(options: Options, reader: Reader, { inventory, folder }: Around): Finding[] {
+function checkOperands(options: ParsedArguments, reader: ReadOnlySpec, { inventory, folder }: OperandContext): Finding[] {
   const { given, operands } = options;
   const { least = 0, most = Number.POSITIVE_INFINITY, descends = [], operands: declared = [] } = reader;
   const kinds = typeof declared === 'function' ? declared(given) : declared;
@@ -177,30 +177,30 @@ function checkOperands(options: Options, reader: Reader, { inventory, folder }: 
   const whole = given.some(({ name }) => descends.includes(name));
   return operands.map((word, at) => {
     const kind = kinds[Math.min(at, kinds.length - 1)] ?? 'text';
-    const path = kind === 'file' ? inFolder(word, folder) : word;
-    return check(whole && kind === 'file' ? allBelow(path, given) : path, kind, inventory);
+    const path = kind === 'file' ? resolveRelativePath(word, folder) : word;
+    return checkArgument(whole && kind === 'file' ? toRecursivePattern(path, given) : path, kind, inventory);
   });
 }
 
 /** Resolves a relative path if the working directory is known. */
-export const inFolder = (word: Word, folder: string | undefined): Word =>
+export const resolveRelativePath = (word: Word, folder: string | undefined): Word =>
   folder === undefined || word.pipe || /^[-/]/.test(word.text) ? word : { ...word, text: `${folder}/${word.text}` };
 
 /** Returns a pattern for all files under a folder, or for those that `--include` selects. */
-function allBelow(word: Word, given: readonly Given[]): Word {
+function toRecursivePattern(word: Word, given: readonly ParsedOption[]): Word {
   const include = given.filter(({ name }) => name === 'include').map(({ value }) => value ?? '');
   const last = include.length === 1 ? `/${include[0]}` : '';
-  return { ...word, text: `${word.text}/${EVERYTHING_BELOW}${last}`, multi: true };
+  return { ...word, text: `${word.text}/${RECURSIVE_GLOB}${last}`, multi: true };
 }
 
-function check(given: Word, kind: Argument, inventory: Inventory): Finding {
+function checkArgument(given: Word, kind: ArgumentKind, inventory: Inventory): Finding {
   const word = given.sample === undefined ? given : literal(given.sample);
   if (kind === 'file') return checkFile(word);
-  if (kind === 'place') return checkPlace(word);
+  if (kind === 'place') return checkPath(word);
   if (kind === 'text') return isOneWord(word) ? 'reads' : 'unknown';
   if (!isLiteral(word)) return 'unknown';
   if (kind === 'host') return checkHost(word.text, inventory);
-  if (typeof kind === 'function') return word.text.length > LONGEST_PROGRAM ? 'unknown' : kind(word.text, inventory);
+  if (typeof kind === 'function') return word.text.length > MAX_PROGRAM_LENGTH ? 'unknown' : kind(word.text, inventory);
   if (typeof kind === 'number') return checkNumber(word.text, kind);
   return kind.test(word.text) ? 'reads' : 'unknown';
 }
@@ -212,7 +212,7 @@ function checkFile(word: Word): Finding {
 }
 
 /** Rejects dynamic paths and another process's root or working directory, which can be aliases for restricted paths. */
-const checkPlace = ({ text, dynamic }: Word): Finding =>
+const checkPath = ({ text, dynamic }: Word): Finding =>
   dynamic || /^\/+proc\/+[^/]+\/+(root|cwd|task)(\/|$)/.test(text) ? 'unknown' : 'reads';
 
 const checkNumber = (text: string, most: number): Finding => {

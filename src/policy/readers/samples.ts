@@ -1,20 +1,20 @@
-import type { Options } from '../shell/options.js';
+import type { ParsedArguments } from '../shell/options.js';
 
 /**
  * Returns the duration of a sampling command. `vmstat 1 5` ends after 5 s, and `vmstat 1` never ends. Non-numeric
  * operands are devices.
  */
-export function sampled({ operands }: Options): number {
+export function getSamplingSeconds({ operands }: ParsedArguments): number {
   const numbers = operands.flatMap(({ text }) => (/^\d+(\.\d+)?$/.test(text) ? [Number(text)] : []));
   return numbers.length === 1 ? Number.POSITIVE_INFINITY : (numbers[0] ?? 0) * (numbers[1] ?? 0);
 }
 
 /** Computes a duration from the count option `times` and the interval option `every`, in seconds. */
-export const repeated =
+export const durationFromOptions =
   (times: string, every: string, otherwise: number) =>
-  ({ given }: Options): number =>
-    largest(given, times, 1) * largest(given, every, otherwise);
+  ({ given }: ParsedArguments): number =>
+    getMaxOptionValue(given, times, 1) * getMaxOptionValue(given, every, otherwise);
 
 /** Returns the largest value given for an option, since it may be repeated. */
-const largest = (given: Options['given'], name: string, otherwise: number): number =>
+const getMaxOptionValue = (given: ParsedArguments['given'], name: string, otherwise: number): number =>
   Math.max(...given.map((option) => (option.name === name ? Number(option.value) : 0)), 0) || otherwise;

@@ -1,12 +1,12 @@
 import type { CommandClassifier } from '../row.js';
-import { type Finding, type Reader, buildProgramClassifiers, buildSubcommandClassifiers } from './reader.js';
+import { type Finding, type ReadOnlySpec, buildProgramClassifiers, buildSubcommandClassifiers } from './reader.js';
 
 const UNIT = /^[A-Za-z0-9][\w@.:*\\-]*$/;
 const NAME = /^[\w][\w./:@-]*$/;
-const ENVIRONMENT = 'it shows the environment, where secrets may stand';
+const SHOWS_ENV_REASON = 'it shows the environment, where secrets may stand';
 
 /** Allows any property except those that reveal the environment. */
-const properties = (text: string): Finding => (/environ/i.test(text) ? { ask: ENVIRONMENT } : 'reads');
+const checkProperties = (text: string): Finding => (/environ/i.test(text) ? { ask: SHOWS_ENV_REASON } : 'reads');
 
 const SYSTEMD: readonly CommandClassifier[] = [
   ...buildSubcommandClassifiers(
@@ -14,7 +14,7 @@ const SYSTEMD: readonly CommandClassifier[] = [
     {
       flags: 'lqar',
       longs: ['no-pager', 'all', 'full', 'failed', 'plain', 'no-legend', 'value', 'quiet', 'user', 'system', 'reverse'],
-      values: { 'n t o lines type state output': 'text', 'p property': properties },
+      values: { 'n t o lines type state output': 'text', 'p property': checkProperties },
     },
     {
       '': {},
@@ -64,7 +64,7 @@ const SYSTEMD: readonly CommandClassifier[] = [
   ),
 ];
 
-const CONTAINERS: Readonly<Record<string, Reader>> = {
+const CONTAINERS: Readonly<Record<string, ReadOnlySpec>> = {
   'ps|pods|images|version|info, (container|image|volume|network) ls, system df, (volume|network|image) inspect': {
     flags: 'aqlsn',
     longs: ['all', 'quiet', 'no-trunc', 'latest', 'size', 'digests'],
@@ -76,7 +76,7 @@ const CONTAINERS: Readonly<Record<string, Reader>> = {
     flags: 's',
     longs: ['size'],
     values: {
-      'f format o output': (text) => (/\benv\b|\.Config\b\s*\}/i.test(text) ? { ask: ENVIRONMENT } : 'reads'),
+      'f format o output': (text) => (/\benv\b|\.Config\b\s*\}/i.test(text) ? { ask: SHOWS_ENV_REASON } : 'reads'),
       type: 'text',
     },
     operands: [NAME],
@@ -117,7 +117,7 @@ const CONTAINERS: Readonly<Record<string, Reader>> = {
  * Checks a Kubernetes resource argument. Secrets need approval, even within a list of resource types, because fetching
  * one reveals its content.
  */
-const resource = (text: string): Finding => {
+const checkKubernetesResource = (text: string): Finding => {
   if (/(^|[,/])secrets?([./,]|$)/i.test(text)) return { ask: 'it shows secrets' };
   return NAME.test(text.replaceAll(',', '.')) ? 'reads' : 'unknown';
 };
@@ -143,7 +143,7 @@ const KUBERNETES = buildSubcommandClassifiers(
         'o output': /^(?!.*-file)/,
       },
       endless: ['w', 'watch', 'watch-only'],
-      operands: [resource],
+      operands: [checkKubernetesResource],
     },
     logs: {
       flags: 'p',

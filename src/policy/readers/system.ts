@@ -1,10 +1,10 @@
-import type { Options } from '../shell/options.js';
-import type { Finding, Reader } from './reader.js';
-import { repeated, sampled } from './samples.js';
+import type { ParsedArguments } from '../shell/options.js';
+import type { Finding, ReadOnlySpec } from './reader.js';
+import { durationFromOptions, getSamplingSeconds } from './samples.js';
 
 const COLUMNS = /^(?!.*environ)[-+a-z%][\w,%:=. -]*$/i;
 
-const VOLUMES: Reader = {
+const VOLUMES: ReadOnlySpec = {
   flags: 'av',
   longs: ['noheadings'],
   values: { 'o options units': 'text' },
@@ -12,7 +12,7 @@ const VOLUMES: Reader = {
 };
 
 /** Programs that inspect a machine, its processes and its file systems. None of them shows file contents. */
-export const SYSTEM_READERS: Readonly<Record<string, Reader>> = {
+export const SYSTEM_READERS: Readonly<Record<string, ReadOnlySpec>> = {
   ls: {
     flags: 'AaBCcdFfghGHiklLmNnopQRrSsTtUuvXxZ1',
     longs: [
@@ -58,14 +58,14 @@ export const SYSTEM_READERS: Readonly<Record<string, Reader>> = {
   lsattr: { flags: 'ad', operands: ['place'] },
   namei: { flags: 'lmo', operands: ['place'] },
   file: { flags: 'biLk', operands: ['place'] },
-  seq: { flags: 'w', values: { 's f': 'text' }, operands: [/^-?\d+(\.\d+)?$/], least: 1, most: 3, only: endsCounting },
+  seq: { flags: 'w', values: { 's f': 'text' }, operands: [/^-?\d+(\.\d+)?$/], least: 1, most: 3, only: checkSeqOperands },
   expr: { operands: ['text'] },
   ps: {
     flags: 'AaefFHjlLMTwxyumc',
     longs: ['no-headers', 'forest', 'no-heading'],
     values: { 'o format sort k': COLUMNS, 'C p q U u t s ppid pid user': 'text' },
     operands: ['text'],
-    only: psColumns,
+    only: checkPsOperands,
   },
   pgrep: { flags: 'aflnovxcw', values: { 'P u U d g s t': 'text' }, operands: ['text'] },
   pidof: { flags: 'sx', operands: ['text'] },
@@ -79,25 +79,25 @@ export const SYSTEM_READERS: Readonly<Record<string, Reader>> = {
     flags: 'bHciS1',
     values: { 'n d': /^\d+(\.\d+)?$/, 'p o u w E e': 'text' },
     needs: 'b',
-    seconds: (options) => (options.given.some(({ name }) => name === 'n') ? repeated('n', 'd', 3)(options) : Infinity),
+    seconds: (options) => (options.given.some(({ name }) => name === 'n') ? durationFromOptions('n', 'd', 3)(options) : Infinity),
   },
   free: { flags: 'bkmghtwlv', longs: ['human', 'mega', 'giga', 'si'] },
   uptime: { flags: 'ps' },
-  vmstat: { flags: 'adsmntwfzD', values: { S: 'text' }, operands: ['text'], seconds: sampled },
+  vmstat: { flags: 'adsmntwfzD', values: { S: 'text' }, operands: ['text'], seconds: getSamplingSeconds },
   iostat: {
     flags: 'cdhkmNtxyz',
     longs: ['human', 'dec'],
     values: { 'p o j': 'text' },
     operands: ['text'],
-    seconds: sampled,
+    seconds: getSamplingSeconds,
   },
-  mpstat: { flags: 'Au', values: { 'P I o': 'text' }, operands: ['text'], seconds: sampled },
-  pidstat: { flags: 'dhIlrRstuvwH', values: { 'p C G U T': 'text' }, operands: ['text'], seconds: sampled },
+  mpstat: { flags: 'Au', values: { 'P I o': 'text' }, operands: ['text'], seconds: getSamplingSeconds },
+  pidstat: { flags: 'dhIlrRstuvwH', values: { 'p C G U T': 'text' }, operands: ['text'], seconds: getSamplingSeconds },
   sar: {
     flags: 'ABbdFHhpqRrSuvWwyzt',
     values: { 'n P m j': 'text', 's e': 'text', f: 'file' },
     operands: ['text'],
-    seconds: sampled,
+    seconds: getSamplingSeconds,
   },
   nproc: { longs: ['all'] },
   lscpu: { flags: 'aebcJpxy', longs: ['extended', 'json'] },
@@ -157,7 +157,7 @@ export const SYSTEM_READERS: Readonly<Record<string, Reader>> = {
   getconf: { flags: 'a', operands: [/^\w+$/] },
   ulimit: { flags: 'SHacdefilmnpqrstuvx' },
   mount: { flags: 'l', values: { t: 'text' } },
-  swapon: { flags: 's', longs: ['show', 'summary'], only: listsSwap },
+  swapon: { flags: 's', longs: ['show', 'summary'], only: checkSwaponOptions },
   dmesg: {
     flags: 'HkPTtxLue',
     longs: ['nopager', 'ctime', 'human', 'kernel', 'decode', 'reltime', 'color'],
@@ -220,7 +220,7 @@ export const SYSTEM_READERS: Readonly<Record<string, Reader>> = {
 };
 
 /** Checks that `seq LAST`, `seq FIRST LAST` or `seq FIRST STEP LAST` finishes quickly. */
-function endsCounting({ operands }: Options): Finding {
+function checkSeqOperands({ operands }: ParsedArguments): Finding {
   const numbers = operands.map(({ text }) => Number(text));
   const [first, step, last] = [
     numbers.length > 1 ? numbers[0] : 1,
@@ -235,7 +235,7 @@ function endsCounting({ operands }: Options): Finding {
  * Allows `ps aux` but not `ps e`, which shows environments and their secrets. The operand after an `o` is a column
  * list.
  */
-function psColumns({ operands }: Options): Finding {
+function checkPsOperands({ operands }: ParsedArguments): Finding {
   const texts = operands.map(({ text }) => text);
   const known = texts.every((text, at) =>
     /o$/.test(texts[at - 1] ?? '')
@@ -249,6 +249,6 @@ function psColumns({ operands }: Options): Finding {
 }
 
 /** Requires an option, because `swapon` without one enables swap. */
-function listsSwap({ given }: Options): Finding {
+function checkSwaponOptions({ given }: ParsedArguments): Finding {
   return given.length > 0 ? 'reads' : 'unknown';
 }

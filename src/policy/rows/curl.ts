@@ -1,20 +1,20 @@
 import type { HttpCall } from '../../domain/diagnosis/query.js';
-import { apiAt, type Inventory } from '../inventory.js';
+import { findApiAtEndpoint, type Inventory } from '../inventory.js';
 import {
   ANY_MUTATION,
   type Argv,
   type CommandClass,
   type CommandClassifier,
   type HttpClassifier,
-  query,
+  restrictedQuery,
   UNKNOWN_MUTATION,
 } from '../row.js';
-import { type Given, readOptions } from '../shell/options.js';
+import { type ParsedOption, readOptions } from '../shell/options.js';
 import { isLiteral, literal } from '../shell/words.js';
 import { classifyHttp } from './http.js';
 
 /** The rules for classifying HTTP requests that a program sends, based on the API that listens on the endpoint. */
-export interface HttpSenders extends Inventory {
+export interface HttpClientRules extends Inventory {
   readonly httpRows: readonly HttpClassifier[];
 }
 
@@ -22,30 +22,30 @@ export interface HttpSenders extends Inventory {
  * Classifies `curl` and `wget` as the single HTTP call that they send. An unrecognized option makes the command
  * unknown. If it may also modify something, it could modify anything, because URLs can contain their own glob patterns.
  */
-export const buildHttpClientClassifiers = (senders: HttpSenders): readonly CommandClassifier[] => [
-  { program: 'curl', classify: (argv) => classifySent(argv, readCurl(argv), senders) },
-  { program: 'wget', classify: (argv) => classifySent(argv, readWget(argv), senders) },
+export const buildHttpClientClassifiers = (senders: HttpClientRules): readonly CommandClassifier[] => [
+  { program: 'curl', classify: (argv) => classifyRequest(argv, parseCurl(argv), senders) },
+  { program: 'wget', classify: (argv) => classifyRequest(argv, parseWget(argv), senders) },
 ];
 
 /** An HTTP request to an endpoint whose API has not been determined yet. */
-interface Sent extends Omit<HttpCall, 'api'> {
+interface ParsedRequest extends Omit<HttpCall, 'api'> {
   readonly endpoint: string;
 }
 
-function classifySent({ words }: Argv, sent: Sent | null, senders: HttpSenders): CommandClass | null {
-  if (!sent) return words.some(({ text }) => SENDS.test(text)) ? ANY_MUTATION : null;
+function classifyRequest({ words }: Argv, sent: ParsedRequest | null, senders: HttpClientRules): CommandClass | null {
+  if (!sent) return words.some(({ text }) => NON_GET_OPTION.test(text)) ? ANY_MUTATION : null;
   const { endpoint, ...call } = sent;
   const { httpRows } = senders;
-  const api = apiAt(endpoint, senders);
+  const api = findApiAtEndpoint(endpoint, senders);
   if (api !== undefined) return classifyHttp({ ...call, api }, httpRows);
   // A name that is not in the inventory may still resolve to a member.
   const verdicts = httpRows.map((row) => classifyHttp({ ...call, api: row.api }, [row]));
   const worse = verdicts.find((verdict) => verdict.kind !== 'read' && verdict !== UNKNOWN_MUTATION);
-  return worse ?? (call.method === 'GET' ? query(`${endpoint} is not in the inventory`) : null);
+  return worse ?? (call.method === 'GET' ? restrictedQuery(`${endpoint} is not in the inventory`) : null);
 }
 
 /** Matches options that can make a request something other than a GET. */
-const SENDS = /^-[a-zA-Z]*[XdFTK]|^--(request|data|json|form|upload|config|method|post|body)/;
+const NON_GET_OPTION = /^-[a-zA-Z]*[XdFTK]|^--(request|data|json|form|upload|config|method|post|body)/;
 
 /**
  * Recognized curl options: those that only affect the output or connection, and those that build the request. `-L`,
@@ -88,23 +88,23 @@ const CURL = {
   order: 'mixed',
 } as const;
 
-function readCurl({ words }: Argv): Sent | null {
+function parseCurl({ words }: Argv): ParsedRequest | null {
   const options = readOptions(words.slice(1), CURL);
   const urls = [...(options?.operands ?? []), ...getOptionValues(options?.given ?? [], ['url']).map(literal)];
   const [url, second] = urls;
   if (!options || !url || second || !isLiteral(url) || !options.given.every(isHarmless)) return null;
   const data = getOptionValues(options.given, ['d', 'data', 'data-raw', 'data-urlencode']);
   const asks = options.given.some(({ name }) => /^(G|get|I|head)$/.test(name));
-  const method = last(options.given, ['X', 'request']) ?? (data.length === 0 || asks ? 'GET' : 'POST');
+  const method = getLastOptionValue(options.given, ['X', 'request']) ?? (data.length === 0 || asks ? 'GET' : 'POST');
   const more = asks && data.length > 0 ? `${url.text.includes('?') ? '&' : '?'}${data.map(encodeURI).join('&')}` : '';
-  return toSent({ url: url.text + more, method, body: asks ? null : (data.at(-1) ?? null) });
+  return toParsedRequest({ url: url.text + more, method, body: asks ? null : (data.at(-1) ?? null) });
 }
 
 /**
  * Rejects unsafe option values. `@` makes curl read a file, `%output` makes it write one, and a header may override the
  * method.
  */
-function isHarmless({ name, value }: Given): boolean {
+function isHarmless({ name, value }: ParsedOption): boolean {
   if (name === 'o' || name === 'output') return value === '/dev/null' || value === '-';
   if (name === 'H' || name === 'header') return /^(Accept|Content-Type):/i.test(value ?? '');
   if (name === 'w' || name === 'write-out') return !/^@|%output/.test(value ?? '');
@@ -113,15 +113,15 @@ function isHarmless({ name, value }: Given): boolean {
   return name !== 'd' && name !== 'data' ? true : !value?.startsWith('@');
 }
 
-function readWget({ words }: Argv): Sent | null {
+function parseWget({ words }: Argv): ParsedRequest | null {
   const options = readOptions(words.slice(1), { flags: 'qS', valued: 'OTt', order: 'mixed' });
   const [url, second] = options?.operands ?? [];
   if (!options || !url || second || !isLiteral(url)) return null;
-  const output = last(options.given, ['O']);
-  return output === '-' || output === '/dev/null' ? toSent({ url: url.text, method: 'GET', body: null }) : null;
+  const output = getLastOptionValue(options.given, ['O']);
+  return output === '-' || output === '/dev/null' ? toParsedRequest({ url: url.text, method: 'GET', body: null }) : null;
 }
 
-function toSent({ url, method, body }: { url: string; method: string; body: string | null }): Sent | null {
+function toParsedRequest({ url, method, body }: { url: string; method: string; body: string | null }): ParsedRequest | null {
   const [, endpoint, path = '/'] = /^(?:https?:\/\/)?([A-Za-z0-9.-]+(?::\d+)?)(\/[^{}[\]]*)?$/.exec(url) ?? [];
   if (!endpoint || !isMethod(method)) return null;
   return { kind: 'http', endpoint, method, path, ...(body === null ? {} : { body }) };
@@ -129,8 +129,8 @@ function toSent({ url, method, body }: { url: string; method: string; body: stri
 
 const isMethod = (text: string): text is HttpCall['method'] => /^(GET|POST|PUT|DELETE)$/.test(text);
 
-const getOptionValues = (given: readonly Given[], names: readonly string[]): readonly string[] =>
+const getOptionValues = (given: readonly ParsedOption[], names: readonly string[]): readonly string[] =>
   given.flatMap(({ name, value }) => (value !== null && names.includes(name) ? [value] : []));
 
-const last = (given: readonly Given[], names: readonly string[]): string | null =>
+const getLastOptionValue = (given: readonly ParsedOption[], names: readonly string[]): string | null =>
   getOptionValues(given, names).at(-1) ?? null;

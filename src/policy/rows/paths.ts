@@ -5,7 +5,7 @@ import { isLiteral } from '../shell/words.js';
  * Normalizes a path by resolving `//`, `/./` and `/x/..`, so that equivalent paths compare equal. Symlinks are not
  * followed, because the policy does no I/O.
  */
-export function normalise(path: string): string {
+export function normalisePath(path: string): string {
   const kept: string[] = [];
   for (const segment of path.split('/')) {
     if (segment === '' || segment === '.') continue;
@@ -20,11 +20,11 @@ export const isWithin = (inner: string, outer: string): boolean =>
   inner === outer || inner.startsWith(outer === '/' ? '/' : `${outer}/`);
 
 /** Returns the folder that contains every expansion of a word, or the path itself if it has no expansions. */
-export function fixedPart(word: Word): string {
+export function getStaticPathPrefix(word: Word): string {
   const special = isLiteral(word) ? -1 : word.text.search(/[*?[@+!{$`~]/);
-  if (special < 0) return normalise(word.text);
-  return normalise(word.text.slice(0, word.text.lastIndexOf('/', special) + 1));
+  if (special < 0) return normalisePath(word.text);
+  return normalisePath(word.text.slice(0, word.text.lastIndexOf('/', special) + 1));
 }
 
 /** Path segment that means every file under the preceding folder. Bash itself never gives `**` that meaning here. */
-export const EVERYTHING_BELOW = '**';
+export const RECURSIVE_GLOB = '**';

@@ -1,7 +1,7 @@
 import type { Argv, Word } from '../row.js';
 import { getProgramName } from '../shell/carriers.js';
 import { isLiteral, literal } from '../shell/words.js';
-import { fixedPart, isWithin, normalise } from './paths.js';
+import { getStaticPathPrefix, isWithin, normalisePath } from './paths.js';
 
 /** The resources that belong to Medic and its Temporal server. The code that starts them supplies this. */
 export interface SelfScope {
@@ -27,41 +27,41 @@ export type Depth = 'named' | 'below';
  * Describes which of Medic's own resources an argv would touch, or returns `null` if none is detected. It scans every
  * word of every program, so it also finds a path inside an argument (`python3 -c "open('/home/m/.medic/journal')"`).
  */
-export function touchesSelf(argv: Argv, scope: SelfScope, depth: Depth): string | null {
+export function findSelfAccess(argv: Argv, scope: SelfScope, depth: Depth): string | null {
   const program = getProgramName(argv.words);
   if (scope.programs.includes(program)) return `\`${program}\` is Medic's own program`;
   const words = [...argv.words, ...argv.writes.map(literal), ...argv.reads.map(literal)];
-  return touchedPath(words, scope, depth) ?? touchedEndpoint(words, scope) ?? touchedProcess(argv, scope);
+  return findTouchedPath(words, scope, depth) ?? findTouchedEndpoint(words, scope) ?? findTouchedProcess(argv, scope);
 }
 
 /** Checks whether an inventory endpoint that Medic's client would call is one of Medic's own ports. */
 export const isOwnEndpoint = (endpoint: string, { endpoints }: SelfScope): boolean =>
-  endpoints.some((own) => sameEndpoint(own, endpoint));
+  endpoints.some((own) => isSameEndpoint(own, endpoint));
 
-function touchedPath(words: readonly Word[], scope: SelfScope, depth: Depth): string | null {
-  const paths = [...scope.paths.map(normalise), ...scope.pids.map((pid) => `/proc/${pid}`)];
-  const touched = paths.find((path) => words.some((word) => mentions(word, path, depth)));
+function findTouchedPath(words: readonly Word[], scope: SelfScope, depth: Depth): string | null {
+  const paths = [...scope.paths.map(normalisePath), ...scope.pids.map((pid) => `/proc/${pid}`)];
+  const touched = paths.find((path) => words.some((word) => mentionsPath(word, path, depth)));
   return touched ? `it touches ${touched}, which belongs to Medic` : null;
 }
 
-function mentions(given: Word, path: string, depth: Depth): boolean {
+function mentionsPath(given: Word, path: string, depth: Depth): boolean {
   const word = given.sample === undefined ? given : literal(given.sample);
   const text = word.text;
-  if (text.startsWith('/') && overlaps(word, path, depth)) return true;
-  if (contains(normaliseWithin(text), path)) return true;
-  return isRelative(text) && endsLike(path, normalise(text));
+  if (text.startsWith('/') && overlapsPath(word, path, depth)) return true;
+  if (containsPath(normaliseEmbeddedPaths(text), path)) return true;
+  return isRelative(text) && canResolveInto(path, normalisePath(text));
 }
 
 /** Checks whether a word could refer to `path`. An expansion may name anything in its folder. */
-function overlaps(word: Word, path: string, depth: Depth): boolean {
-  const fixed = fixedPart(word);
+function overlapsPath(word: Word, path: string, depth: Depth): boolean {
+  const fixed = getStaticPathPrefix(word);
   return isWithin(fixed, path) || ((depth === 'below' || !isLiteral(word)) && isWithin(path, fixed));
 }
 
 /** Normalizes paths embedded in an argument, such as `--file=/home//m/./.medic`. */
-const normaliseWithin = (text: string): string => text.replace(/\/(\.?\/)+/g, '/');
+const normaliseEmbeddedPaths = (text: string): string => text.replace(/\/(\.?\/)+/g, '/');
 
-function contains(text: string, path: string): boolean {
+function containsPath(text: string, path: string): boolean {
   const at = text.indexOf(path);
   if (at < 0) return false;
   return !/[A-Za-z0-9_-]/.test(text.charAt(at + path.length));
@@ -73,7 +73,7 @@ const isRelative = (text: string): boolean => !text.startsWith('/') && (text.sta
  * Checks whether a relative path could lead into `path`. `.medic/journal` may be `/home/m/.medic/journal`, because the
  * working directory is not part of the command.
  */
-function endsLike(path: string, relative: string): boolean {
+function canResolveInto(path: string, relative: string): boolean {
   let beginning = '';
   for (const segment of relative.split('/')) {
     if (segment === '..') continue;
@@ -86,9 +86,9 @@ function endsLike(path: string, relative: string): boolean {
 
 const LOOPBACK = /^(127\.\d+\.\d+\.\d+|localhost|0\.0\.0\.0|\[?::1\]?|\[?::\]?)$/;
 
-function touchedEndpoint(words: readonly Word[], scope: SelfScope): string | null {
+function findTouchedEndpoint(words: readonly Word[], scope: SelfScope): string | null {
   const text = words.map((word) => word.text);
-  const touched = scope.endpoints.find((own) => text.some((word) => reaches(word, own)) || reachesInTwo(text, own));
+  const touched = scope.endpoints.find((own) => text.some((word) => hasEndpoint(word, own)) || hasSplitEndpoint(text, own));
   return touched ? `it talks to ${touched}, which belongs to Medic` : null;
 }
 
@@ -96,16 +96,16 @@ function touchedEndpoint(words: readonly Word[], scope: SelfScope): string | nul
  * Finds an endpoint inside one word, such as `http://localhost:7233/x`, `--address=127.0.0.1:7233` or
  * `/dev/tcp/127.0.0.1/7233`.
  */
-function reaches(word: string, own: string): boolean {
+function hasEndpoint(word: string, own: string): boolean {
   const found = word.matchAll(/(?<![A-Za-z0-9_.-])([A-Za-z0-9_.-]+|\[[0-9a-fA-F:.]+\])[:/](\d{2,5})(?![\w.])/g);
-  return [...found].some(([, host, port]) => sameEndpoint(own, `${host}:${port}`));
+  return [...found].some(([, host, port]) => isSameEndpoint(own, `${host}:${port}`));
 }
 
 /** Finds an endpoint that is split over two words, as in `nc 127.0.0.1 7233`. */
-const reachesInTwo = (words: readonly string[], own: string): boolean =>
-  words.some((word, at) => /^\d{2,5}$/.test(words[at + 1] ?? '') && sameEndpoint(own, `${word}:${words[at + 1]}`));
+const hasSplitEndpoint = (words: readonly string[], own: string): boolean =>
+  words.some((word, at) => /^\d{2,5}$/.test(words[at + 1] ?? '') && isSameEndpoint(own, `${word}:${words[at + 1]}`));
 
-function sameEndpoint(a: string, b: string): boolean {
+function isSameEndpoint(a: string, b: string): boolean {
   const [hostA, portA] = splitEndpoint(a);
   const [hostB, portB] = splitEndpoint(b);
   return portA === portB && (hostA === hostB || (LOOPBACK.test(hostA) && LOOPBACK.test(hostB)));
@@ -119,7 +119,7 @@ function splitEndpoint(endpoint: string): [string, string] {
 /**
  * Checks whether `kill` targets one of Medic's processes by PID, by group (`-PID`) or by signalling everything (`-1`).
  */
-function touchedProcess({ words }: Argv, { pids }: SelfScope): string | null {
+function findTouchedProcess({ words }: Argv, { pids }: SelfScope): string | null {
   if (getProgramName(words) !== 'kill') return null;
   const targets = words.slice(1).filter((word, at) => at > 0 || !/^-/.test(word.text));
   if (targets.some((word) => word.text === '-1')) return 'it signals every process, and so Medic';

@@ -1,6 +1,6 @@
 import type { Word } from '../row.js';
 import type { Refusal } from './text.js';
-import { checkName } from './variables.js';
+import { checkVariableName } from './variables.js';
 import { isLiteral } from './words.js';
 
 /**
@@ -39,7 +39,7 @@ const CHECKS: Readonly<Record<string, (words: readonly Word[]) => Refusal | null
   test: checkTest,
   '[': (words) => checkTest(words.slice(0, -1)),
   set: checkSet,
-  wait: (words) => every(words, (word) => /^(\d+|%\d+)$/.test(word.text) || word.text === '$!'),
+  wait: (words) => checkEveryWord(words, (word) => /^(\d+|%\d+)$/.test(word.text) || word.text === '$!'),
 };
 
 /** Refuses a builtin whose arguments could run or redefine something that is not in the flattened list. */
@@ -54,7 +54,7 @@ function checkNames(words: readonly Word[], { flags }: { flags: RegExp }): Refus
     const name = word.text.replace(/=.*$/s, '');
     if (name.startsWith('-') && flags.test(name) && isLiteral(word)) continue;
     if (word.multi || name.includes('$')) return refuse('it sets a variable whose name is decided at run time');
-    const refusal = checkName(name);
+    const refusal = checkVariableName(name);
     if (refusal) return refusal;
   }
   return null;
@@ -80,7 +80,7 @@ function checkPrintf([first]: readonly Word[]): Refusal | null {
   return clear ? null : refuse('`printf` with an option, or a format decided at run time, can set any variable');
 }
 
-const BINARY = /^(=|==|!=|<|>|-eq|-ne|-lt|-le|-gt|-ge|-nt|-ot|-ef)$/;
+const BINARY_OPERATOR = /^(=|==|!=|<|>|-eq|-ne|-lt|-le|-gt|-ge|-nt|-ot|-ef)$/;
 
 /**
  * Requires the operator of `test` to be literal, and neither `-v` nor `-R`, because `test -v 'a[$(reboot)]'` runs
@@ -94,7 +94,7 @@ function checkTest(words: readonly Word[]): Refusal | null {
   }
   if (rest.length === 1) return null;
   const operator = rest.length === 2 ? rest[0] : rest[1];
-  const known = rest.length === 2 ? /^-[a-uw-zA-QS-Z]$/ : BINARY;
+  const known = rest.length === 2 ? /^-[a-uw-zA-QS-Z]$/ : BINARY_OPERATOR;
   if (rest.length <= 3 && operator && isLiteral(operator) && known.test(operator.text)) return null;
   return refuse('`test` whose operator is decided at run time; use [[ ]]');
 }
@@ -103,10 +103,10 @@ const SET_OPTION = /^([-+][euxf]*o?|pipefail|errexit|nounset|noglob)$/;
 
 function checkSet(words: readonly Word[]): Refusal | null {
   const end = words.findIndex((word) => word.text === '--' && isLiteral(word));
-  return every(end < 0 ? words : words.slice(0, end), (word) => isLiteral(word) && SET_OPTION.test(word.text));
+  return checkEveryWord(end < 0 ? words : words.slice(0, end), (word) => isLiteral(word) && SET_OPTION.test(word.text));
 }
 
-function every(words: readonly Word[], allowed: (word: Word) => boolean): Refusal | null {
+function checkEveryWord(words: readonly Word[], allowed: (word: Word) => boolean): Refusal | null {
   const bad = words.find((word) => !allowed(word));
   return bad ? refuse(`\`${bad.text}\` is no argument that can be read for certain`) : null;
 }

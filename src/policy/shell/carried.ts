@@ -2,13 +2,13 @@ import type { Word } from '../row.js';
 import type { Shell } from './dialect.js';
 
 /** Describes what a wrapper program would start. */
-export type Carried =
+export type WrappedCommand =
   /** The wrapper starts nothing with these arguments. */
   | { readonly kind: 'nothing' }
   /** The wrapper starts `runs`. If `transparent`, it does nothing else, so it takes the class of what it runs. */
   | {
       readonly kind: 'runs';
-      readonly runs: readonly Run[];
+      readonly runs: readonly Invocation[];
       readonly transparent: boolean;
       /** The host that the wrapper connects to. */
       readonly host?: string;
@@ -18,7 +18,7 @@ export type Carried =
   /** The command that would be started cannot be determined. */
   | { readonly kind: 'unclear'; readonly reason: string };
 
-export type Run =
+export type Invocation =
   | {
       readonly kind: 'argv';
       readonly words: readonly Word[];

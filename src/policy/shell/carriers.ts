@@ -1,31 +1,31 @@
 import type { Word } from '../row.js';
-import type { Carried, Run } from './carried.js';
+import type { WrappedCommand, Invocation } from './carried.js';
 import type { Shell } from './dialect.js';
-import { foundBy } from './found.js';
+import { getFindResultPatterns } from './found.js';
 import { type OptionSpec, readOptions } from './options.js';
-import { runShell } from './shells.js';
-import { ANYTHING, isLiteral, literal } from './words.js';
+import { unwrapShell } from './shells.js';
+import { ANY_WORDS, isLiteral, literal } from './words.js';
 
 /** Determines what `words` would start. `shell` is the dialect in which `eval` and `trap` scripts are parsed. */
-export function carriedBy(words: readonly Word[], shell: Shell): Carried {
+export function unwrapCommand(words: readonly Word[], shell: Shell): WrappedCommand {
   const program = getProgramName(words);
-  const carrier = Object.hasOwn(CARRIERS, program) ? CARRIERS[program] : undefined;
+  const carrier = Object.hasOwn(WRAPPER_PARSERS, program) ? WRAPPER_PARSERS[program] : undefined;
   return carrier ? carrier(words.slice(1), shell) : { kind: 'nothing' };
 }
 
 /** The program's name without its folder. */
 export const getProgramName = (words: readonly Word[]): string => words[0]?.text.replace(/^.*\//s, '') ?? '';
 
-type Carrier = (args: readonly Word[], shell: Shell) => Carried;
+type WrapperParser = (args: readonly Word[], shell: Shell) => WrappedCommand;
 
-const CARRIERS: Readonly<Record<string, Carrier>> = {
-  bash: (args) => runShell(args, 'bash'),
-  sh: (args) => runShell(args, 'sh'),
-  dash: (args) => runShell(args, 'sh'),
-  ash: (args) => runShell(args, 'sh'),
-  ...unread(['zsh', 'ksh', 'mksh', 'fish', 'csh', 'tcsh', 'pwsh']),
-  env: runEnv,
-  timeout: prefix(
+const WRAPPER_PARSERS: Readonly<Record<string, WrapperParser>> = {
+  bash: (args) => unwrapShell(args, 'bash'),
+  sh: (args) => unwrapShell(args, 'sh'),
+  dash: (args) => unwrapShell(args, 'sh'),
+  ash: (args) => unwrapShell(args, 'sh'),
+  ...rejectUnsupportedShells(['zsh', 'ksh', 'mksh', 'fish', 'csh', 'tcsh', 'pwsh']),
+  env: unwrapEnv,
+  timeout: createPrefixParser(
     {
       flags: 'v',
       valued: 'ks',
@@ -34,41 +34,41 @@ const CARRIERS: Readonly<Record<string, Carrier>> = {
     },
     { skip: 1 },
   ),
-  nice: prefix({ valued: 'n', digits: true, longValued: ['adjustment'] }),
-  ionice: prefix({ flags: 't', valued: 'cn' }),
-  stdbuf: prefix({ valued: 'ioe' }),
-  nohup: prefix({}),
-  time: prefix({ flags: 'pv' }),
-  setsid: prefix({ flags: 'cfw', longs: ['fork', 'wait', 'ctty'] }, { transparent: false }),
-  sudo: prefix({ flags: 'nEHS', valued: 'ug' }, { transparent: false }),
-  doas: prefix({ flags: 'n', valued: 'u' }, { transparent: false }),
-  busybox: prefix({}),
-  builtin: prefix({}),
-  exec: prefix({ flags: 'cl', valued: 'a' }),
-  command: (args) => (isLookup(args) ? { kind: 'nothing' } : prefix({ flags: 'p' })(args, 'bash')),
-  xargs: runXargs,
-  find: runFind,
-  docker: runContainer,
-  podman: runContainer,
-  nerdctl: runContainer,
-  crictl: runContainer,
-  kubectl: runPod,
-  ssh: runRemote,
-  eval: (args, shell) => runJoined(args, { shell }),
-  trap: runTrap,
+  nice: createPrefixParser({ valued: 'n', digits: true, longValued: ['adjustment'] }),
+  ionice: createPrefixParser({ flags: 't', valued: 'cn' }),
+  stdbuf: createPrefixParser({ valued: 'ioe' }),
+  nohup: createPrefixParser({}),
+  time: createPrefixParser({ flags: 'pv' }),
+  setsid: createPrefixParser({ flags: 'cfw', longs: ['fork', 'wait', 'ctty'] }, { transparent: false }),
+  sudo: createPrefixParser({ flags: 'nEHS', valued: 'ug' }, { transparent: false }),
+  doas: createPrefixParser({ flags: 'n', valued: 'u' }, { transparent: false }),
+  busybox: createPrefixParser({}),
+  builtin: createPrefixParser({}),
+  exec: createPrefixParser({ flags: 'cl', valued: 'a' }),
+  command: (args) => (isLookup(args) ? { kind: 'nothing' } : createPrefixParser({ flags: 'p' })(args, 'bash')),
+  xargs: unwrapXargs,
+  find: unwrapFind,
+  docker: unwrapDockerExec,
+  podman: unwrapDockerExec,
+  nerdctl: unwrapDockerExec,
+  crictl: unwrapDockerExec,
+  kubectl: unwrapKubectlExec,
+  ssh: unwrapSsh,
+  eval: (args, shell) => unwrapJoinedScript(args, { shell }),
+  trap: unwrapTrap,
 };
 
-const unclear = (reason: string): Carried => ({ kind: 'unclear', reason });
+const unclear = (reason: string): WrappedCommand => ({ kind: 'unclear', reason });
 
-function unread(shells: readonly string[]): Record<string, Carrier> {
+function rejectUnsupportedShells(shells: readonly string[]): Record<string, WrapperParser> {
   return Object.fromEntries(shells.map((name) => [name, () => unclear(`Medic does not read the language of ${name}`)]));
 }
 
 /** Builds the parser for a wrapper that takes options, then `skip` operands of its own, then an argv. */
-function prefix(
+function createPrefixParser(
   spec: OptionSpec,
   { skip = 0, transparent = true }: { skip?: number; transparent?: boolean } = {},
-): Carrier {
+): WrapperParser {
   return (args) => {
     const options = readOptions(args, spec);
     if (!options?.operands.slice(0, skip).every(isLiteral)) return unclear('its options cannot be read');
@@ -81,7 +81,7 @@ function prefix(
 
 const isLookup = (args: readonly Word[]): boolean => /^-[vV]$/.test(args[0]?.text ?? '');
 
-function runEnv(args: readonly Word[]): Carried {
+function unwrapEnv(args: readonly Word[]): WrappedCommand {
   const options = readOptions(args, {
     flags: 'i',
     valued: 'uC',
@@ -106,32 +106,32 @@ export const XARGS: OptionSpec = {
 };
 
 /** Handles `xargs`, which appends words from standard input or, with `-I R`, substitutes them for R. */
-function runXargs(args: readonly Word[]): Carried {
+function unwrapXargs(args: readonly Word[]): WrappedCommand {
   const options = readOptions(args, XARGS);
   if (!options) return unclear('its options cannot be read');
   const mark = options.given.find(({ name }) => name === 'I')?.value;
   const given = options.operands.length > 0 ? options.operands : [literal('echo')];
-  const words = mark ? given.map((word) => replaced(word, mark)) : [...given, ANYTHING];
+  const words = mark ? given.map((word) => markIfSubstituted(word, mark)) : [...given, ANY_WORDS];
   const transparent = !options.given.some(({ name }) => name === 'a' || name === 'arg-file');
   return { kind: 'runs', transparent, often: true, runs: [{ kind: 'argv', words, env: [] }] };
 }
 
-const replaced = (word: Word, mark: string): Word => (word.text.includes(mark) ? { ...word, dynamic: true } : word);
+const markIfSubstituted = (word: Word, mark: string): Word => (word.text.includes(mark) ? { ...word, dynamic: true } : word);
 
 const EXEC = /^-(exec|execdir|ok|okdir)$/;
 
-function runFind(args: readonly Word[]): Carried {
+function unwrapFind(args: readonly Word[]): WrappedCommand {
   if (!args.every(isTestOrPath)) return unclear('an expansion could be an -exec of its own');
-  const runs: Run[] = [];
+  const runs: Invocation[] = [];
   for (let at = 0; at < args.length; at += 1) {
     if (!EXEC.test(args[at]?.text ?? '')) continue;
     const length = args.slice(at).findIndex((word) => /^[;+]$/.test(word.text));
     if (length < 0) return unclear('its -exec has no end');
     const words = args.slice(at + 1, at + length);
-    for (const file of filesFor(args, args[at]?.text ?? '')) {
+    for (const file of getExecPaths(args, args[at]?.text ?? '')) {
       runs.push({
         kind: 'argv',
-        words: words.map((word) => (word.text === '{}' ? file : replaced(word, '{}'))),
+        words: words.map((word) => (word.text === '{}' ? file : markIfSubstituted(word, '{}'))),
         env: [],
       });
     }
@@ -143,13 +143,13 @@ function runFind(args: readonly Word[]): Carried {
 const isTestOrPath = (word: Word): boolean => isLiteral(word) || (!word.dynamic && word.text.startsWith('/'));
 
 /** Returns the paths that `{}` can expand to. With `-execdir`, it could be any name. */
-function filesFor(args: readonly Word[], exec: string): readonly Word[] {
-  const found = /dir$/.test(exec) ? [] : foundBy(args);
-  return found.length > 0 ? found : [ANYTHING];
+function getExecPaths(args: readonly Word[], exec: string): readonly Word[] {
+  const found = /dir$/.test(exec) ? [] : getFindResultPatterns(args);
+  return found.length > 0 ? found : [ANY_WORDS];
 }
 
 /** Handles `docker exec`. Other subcommands are left to their classifiers. */
-function runContainer(args: readonly Word[]): Carried {
+function unwrapDockerExec(args: readonly Word[]): WrappedCommand {
   const [verb, ...rest] = args;
   if (!verb || !isLiteral(verb) || /^-/.test(verb.text)) return unclear('its verb must come first, in plain text');
   if (verb.text !== 'exec') {
@@ -168,7 +168,7 @@ function runContainer(args: readonly Word[]): Carried {
 }
 
 /** Handles `kubectl exec POD -- COMMAND`. */
-function runPod(args: readonly Word[]): Carried {
+function unwrapKubectlExec(args: readonly Word[]): WrappedCommand {
   if (!args.some(({ text }) => text === 'exec')) return { kind: 'nothing' };
   const end = args.findIndex((word) => word.text === '--' && isLiteral(word));
   const options = readOptions(end < 0 ? args : args.slice(0, end), {
@@ -188,7 +188,7 @@ function runPod(args: readonly Word[]): Carried {
 /** SSH options that run no command and load no other configuration. */
 const SSH_SETTING = /^(BatchMode|ConnectTimeout|ConnectionAttempts|StrictHostKeyChecking|LogLevel|ServerAlive\w+)=\w+$/;
 
-function runRemote(args: readonly Word[]): Carried {
+function unwrapSsh(args: readonly Word[]): WrappedCommand {
   const options = readOptions(args, { flags: 'qnTtx46', valued: 'plo' });
   const [host, ...words] = options?.operands ?? [];
   if (!options || !host || !isLiteral(host)) return unclear('its options or its host cannot be read');
@@ -196,7 +196,7 @@ function runRemote(args: readonly Word[]): Carried {
     return unclear('an option of ssh can run a command of its own');
   }
   if (words.length === 0) return unclear('it opens a shell that reads its commands from elsewhere');
-  const carried = runJoined(words, { shell: 'sh', where: host.text });
+  const carried = unwrapJoinedScript(words, { shell: 'sh', where: host.text });
   return carried.kind === 'runs' ? { ...carried, host: host.text.replace(/^.*@/, '') } : carried;
 }
 
@@ -204,13 +204,13 @@ function runRemote(args: readonly Word[]): Carried {
  * Handles `eval` and remote `ssh` commands, which join their words and parse them again. The remote shell could be any
  * shell.
  */
-function runJoined(args: readonly Word[], { shell, where }: { shell: Shell; where?: string }): Carried {
+function unwrapJoinedScript(args: readonly Word[], { shell, where }: { shell: Shell; where?: string }): WrappedCommand {
   if (!args.every(isLiteral)) return unclear('the script is put together at run time');
   const text = args.map((word) => word.text).join(' ');
   return { kind: 'runs', transparent: true, runs: [{ kind: 'script', text, shell, where }] };
 }
 
-function runTrap(args: readonly Word[], shell: Shell): Carried {
+function unwrapTrap(args: readonly Word[], shell: Shell): WrappedCommand {
   if (!args.every(isLiteral)) return unclear('the script is put together at run time');
   const [script, ...signals] = args[0]?.text === '--' ? args.slice(1) : args;
   if (!script || signals.length === 0 || /^-|^$/.test(script.text)) return { kind: 'nothing' };

@@ -12,13 +12,13 @@ export type Shell = 'bash' | 'sh';
  * reads `a &> f` as `a & > f`.
  */
 export function checkDialect(node: bash.SyntaxNode, shell: Shell): Refusal | null {
-  const construct = shell === 'sh' ? onlyInBash(node) : null;
+  const construct = shell === 'sh' ? findBashOnlySyntax(node) : null;
   return construct
     ? { code: 'MEDIC_POLICY_PARSE', reason: `${construct} means something else in sh; use bash -c` }
     : null;
 }
 
-function onlyInBash(node: bash.SyntaxNode): string | null {
+function findBashOnlySyntax(node: bash.SyntaxNode): string | null {
   switch (node.type) {
     case 'AnsiCQuoted':
     case 'BraceExpansion':
@@ -29,7 +29,7 @@ function onlyInBash(node: bash.SyntaxNode): string | null {
     case 'ArithmeticFor':
     case 'HereString':
     case 'Time':
-      return NAMES[node.type];
+      return CONSTRUCT_NAMES[node.type];
     case 'Assignment':
       return node.index || node.append ? 'this assignment' : null;
     case 'CommandExpansion':
@@ -49,7 +49,7 @@ function onlyInBash(node: bash.SyntaxNode): string | null {
   }
 }
 
-const NAMES = {
+const CONSTRUCT_NAMES = {
   AnsiCQuoted: "`$'..'`",
   BraceExpansion: 'a brace expansion',
   ProcessSubstitution: 'a process substitution',

@@ -7,12 +7,12 @@ const MAX_WORDS = 1_000;
  * Returns the reason that a loop or brace expansion may not terminate or may exhaust memory, or `null` if there is
  * none.
  */
-export function mayNotEnd(node: bash.SyntaxNode): string | null {
+export function getUnboundedReason(node: bash.SyntaxNode): string | null {
   switch (node.type) {
     case 'ArithmeticFor':
       return 'a loop that counts may not end';
     case 'While':
-      return readsEachLine(node) ? null : `nothing says that \`${node.kind}\` ends`;
+      return isLineReadLoop(node) ? null : `nothing says that \`${node.kind}\` ends`;
     case 'Word':
       return countExpandedWords(node.text) > MAX_WORDS ? `\`${node.text}\` becomes more than ${MAX_WORDS} words` : null;
     default:
@@ -24,7 +24,7 @@ export function mayNotEnd(node: bash.SyntaxNode): string | null {
  * Recognizes `while read -r line`, which ends with its input. Excludes loops that reopen the input on each iteration or
  * only poll for it.
  */
-function readsEachLine({ kind, clause }: bash.While): boolean {
+function isLineReadLoop({ kind, clause }: bash.While): boolean {
   const [only, more] = clause.commands;
   if (kind !== 'while' || more || only?.command.type !== 'Command') return false;
   const { name, args, redirects } = only.command;

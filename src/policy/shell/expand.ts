@@ -1,7 +1,7 @@
 import type * as bash from 'unbash';
 
 /** Variable values that are known for certain, by name. */
-export type Known = ReadonlyMap<string, string>;
+export type KnownVariables = ReadonlyMap<string, string>;
 
 /** Matches text that is not subject to word splitting or globbing. */
 const PLAIN = /^[\w@%+=:,./-]+$/;
@@ -10,7 +10,7 @@ const PLAIN = /^[\w@%+=:,./-]+$/;
 export const MAX_EXPANSIONS = 64;
 
 /** Expands braces and known variables in a word as bash would. Returns `null` if the result is decided at run time. */
-export function expand(word: bash.Word, known: Known): readonly string[] | null {
+export function expandWord(word: bash.Word, known: KnownVariables): readonly string[] | null {
   if (/(^|[=:])~/.test(word.text)) return null;
   let made: readonly string[] = [''];
   for (const part of word.parts ?? [{ type: 'Literal', value: word.value, text: word.text } as bash.LiteralPart]) {
@@ -21,7 +21,7 @@ export function expand(word: bash.Word, known: Known): readonly string[] | null 
   return made;
 }
 
-function expandPart(part: bash.WordPart, known: Known): readonly string[] | null {
+function expandPart(part: bash.WordPart, known: KnownVariables): readonly string[] | null {
   switch (part.type) {
     case 'SingleQuoted':
     case 'AnsiCQuoted':
@@ -34,9 +34,9 @@ function expandPart(part: bash.WordPart, known: Known): readonly string[] | null
       return texts.every((text) => text !== null) ? [texts.flat().join('')] : null;
     }
     case 'SimpleExpansion':
-      return heldBy(part.text.slice(1), known);
+      return expandVariable(part.text.slice(1), known);
     case 'ParameterExpansion':
-      return part.prefix || part.index || part.operation ? null : heldBy(part.parameter, known);
+      return part.prefix || part.index || part.operation ? null : expandVariable(part.parameter, known);
     case 'BraceExpansion':
       return expandBraces(part.text.slice(1, -1));
     default:
@@ -44,7 +44,7 @@ function expandPart(part: bash.WordPart, known: Known): readonly string[] | null
   }
 }
 
-function heldBy(name: string, known: Known): readonly string[] | null {
+function expandVariable(name: string, known: KnownVariables): readonly string[] | null {
   const value = known.get(name);
   return value !== undefined && PLAIN.test(value) ? [value] : null;
 }
@@ -52,12 +52,12 @@ function heldBy(name: string, known: Known): readonly string[] | null {
 /** Expands `a,b` and `0..3`. Nested, zero-padded and stepped forms are left to bash. */
 function expandBraces(inner: string): readonly string[] | null {
   const [, from, to] = /^(0|[1-9]\d{0,5})\.\.(0|[1-9]\d{0,5})$/.exec(inner) ?? [];
-  if (from !== undefined && to !== undefined) return numbersBetween(Number(from), Number(to));
+  if (from !== undefined && to !== undefined) return expandRange(Number(from), Number(to));
   const items = inner.split(',');
   return items.length > 1 && items.every((item) => PLAIN.test(item)) ? items : null;
 }
 
-function numbersBetween(from: number, to: number): readonly string[] | null {
+function expandRange(from: number, to: number): readonly string[] | null {
   const count = Math.abs(to - from) + 1;
   if (count > MAX_EXPANSIONS) return null;
   return Array.from({ length: count }, (_, index) => String(from < to ? from + index : from - index));

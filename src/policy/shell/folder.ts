@@ -5,7 +5,7 @@ import { forEachChild } from 'unbash';
  * Determines the working directory of the commands after a prefix such as `cd /var/log &&`. It is unknown if the script
  * changes directory anywhere else.
  */
-export function folderBehind(
+export function inferWorkingDirectory(
   { commands, operators }: bash.AndOr,
   script: bash.SyntaxNode,
 ): { readonly folder?: string } {
@@ -14,21 +14,21 @@ export function folderBehind(
     return {};
   const [folder, more] = first.args;
   if (folder?.type !== 'Word' || more || folder.parts || !folder.value.startsWith('/')) return {};
-  return changesOfFolder(script) === 1 ? { folder: folder.value } : {};
+  return getDirectoryChangeCount(script) === 1 ? { folder: folder.value } : {};
 }
 
-const changes = new WeakMap<bash.SyntaxNode, number>();
+const directoryChangeCache = new WeakMap<bash.SyntaxNode, number>();
 
-function changesOfFolder(script: bash.SyntaxNode): number {
-  const count = changes.get(script) ?? countIn(script);
-  changes.set(script, count);
+function getDirectoryChangeCount(script: bash.SyntaxNode): number {
+  const count = directoryChangeCache.get(script) ?? countDirectoryChanges(script);
+  directoryChangeCache.set(script, count);
   return count;
 }
 
-function countIn(node: bash.SyntaxNode): number {
+function countDirectoryChanges(node: bash.SyntaxNode): number {
   let count = node.type === 'Word' && /^(cd|pushd|popd|eval|trap)$/.test(node.value) ? 1 : 0;
   forEachChild(node, (child) => {
-    count += countIn(child);
+    count += countDirectoryChanges(child);
   });
   return count;
 }

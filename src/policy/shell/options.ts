@@ -24,13 +24,13 @@ export interface OptionSpec {
 }
 
 /** One parsed option. `value` is `null` if the option takes none. */
-export interface Given {
+export interface ParsedOption {
   readonly name: string;
   readonly value: string | null;
 }
 
-export interface Options {
-  readonly given: readonly Given[];
+export interface ParsedArguments {
+  readonly given: readonly ParsedOption[];
   readonly operands: readonly Word[];
 }
 
@@ -39,8 +39,8 @@ export interface Options {
  *
  * @returns `null` if an option is unknown, or if a word could turn into an option at run time.
  */
-export function readOptions(words: readonly Word[], spec: OptionSpec): Options | null {
-  const given: Given[] = [];
+export function readOptions(words: readonly Word[], spec: OptionSpec): ParsedArguments | null {
+  const given: ParsedOption[] = [];
   const operands: Word[] = [];
   for (let at = 0; at < words.length; ) {
     const word = words[at] as Word;
@@ -51,7 +51,7 @@ export function readOptions(words: readonly Word[], spec: OptionSpec): Options |
       at += 1;
       continue;
     }
-    const read = isLiteral(word) ? readOne(words, at, spec) : null;
+    const read = isLiteral(word) ? readOption(words, at, spec) : null;
     if (!read) return null;
     given.push(...read.given);
     at = read.next;
@@ -77,17 +77,17 @@ function isOperand(word: Word): boolean {
 export const isOneWord = (word: Word): boolean =>
   isLiteral(word) || (!word.dynamic && /^\[\w\][\w.-]*$/.test(word.text));
 
-interface Read {
-  readonly given: readonly Given[];
+interface OptionReadResult {
+  readonly given: readonly ParsedOption[];
   readonly next: number;
 }
 
-function readOne(words: readonly Word[], at: number, spec: OptionSpec): Read | null {
+function readOption(words: readonly Word[], at: number, spec: OptionSpec): OptionReadResult | null {
   const text = words[at]?.text ?? '';
   return spec.dashes === 'one' || text.startsWith('--') ? readLong(words, at, spec) : readShort(words, at, spec);
 }
 
-function readLong(words: readonly Word[], at: number, spec: OptionSpec): Read | null {
+function readLong(words: readonly Word[], at: number, spec: OptionSpec): OptionReadResult | null {
   const text = words[at]?.text.replace(/^--?/, '') ?? '';
   const equals = text.indexOf('=');
   if (equals < 0 && spec.longs?.includes(text)) return { given: [{ name: text, value: null }], next: at + 1 };
@@ -98,10 +98,10 @@ function readLong(words: readonly Word[], at: number, spec: OptionSpec): Read | 
   return takeNext(words, at, { name, before: [] });
 }
 
-function readShort(words: readonly Word[], at: number, spec: OptionSpec): Read | null {
+function readShort(words: readonly Word[], at: number, spec: OptionSpec): OptionReadResult | null {
   const letters = words[at]?.text.slice(1) ?? '';
   if (spec.digits && /^\d+$/.test(letters)) return { given: [{ name: '#', value: letters }], next: at + 1 };
-  const before: Given[] = [];
+  const before: ParsedOption[] = [];
   for (let i = 0; i < letters.length; i += 1) {
     const name = letters.charAt(i);
     if (spec.valued?.includes(name)) {
@@ -117,13 +117,13 @@ function readShort(words: readonly Word[], at: number, spec: OptionSpec): Read |
   return { given: before, next: at + 1 };
 }
 
-function takeNext(words: readonly Word[], at: number, option: { name: string; before: readonly Given[] }): Read | null {
+function takeNext(words: readonly Word[], at: number, option: { name: string; before: readonly ParsedOption[] }): OptionReadResult | null {
   const next = words[at + 1];
   if (!next || !(isLiteral(next) || next.sample)) return null;
   return { given: [...option.before, { name: option.name, value: next.sample ?? next.text }], next: at + 2 };
 }
 
-function takePair(words: readonly Word[], at: number, name: string): Read | null {
+function takePair(words: readonly Word[], at: number, name: string): OptionReadResult | null {
   const [key, value] = words.slice(at + 1, at + 3);
   return key && value && isLiteral(key) && isLiteral(value)
     ? { given: [{ name, value: value.text }], next: at + 3 }

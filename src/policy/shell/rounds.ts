@@ -1,7 +1,7 @@
 import type * as bash from 'unbash';
 import { forEachChild } from 'unbash';
-import { expand, type Known, MAX_EXPANSIONS } from './expand.js';
-import { isProcesses, readWord } from './words.js';
+import { expandWord, type KnownVariables, MAX_EXPANSIONS } from './expand.js';
+import { isPidLookup, readWord } from './words.js';
 
 /**
  * Returns the known variables for each iteration of a loop over literal words, such as `for i in 0 1 2`. Returns `null`
@@ -9,13 +9,13 @@ import { isProcesses, readWord } from './words.js';
  *
  * @param script - The whole script, because a variable can be changed from anywhere (`trap 'i=3' DEBUG`).
  */
-export function listLoopIterations(loop: bash.For, script: bash.SyntaxNode, known: Known): readonly Known[] | null {
+export function listLoopIterations(loop: bash.For, script: bash.SyntaxNode, known: KnownVariables): readonly KnownVariables[] | null {
   const name = loop.name.value;
   // Upper-case names may be special shell variables, such as RANDOM.
   if (!loop.wordlist?.length || !/^[a-z][a-z0-9_]*$/.test(name)) return null;
-  const values = loop.wordlist.map((word) => expand(word, known));
+  const values = loop.wordlist.map((word) => expandWord(word, known));
   if (!values.every((texts) => texts !== null) || values.flat().length > MAX_EXPANSIONS) return null;
-  if (some(script, (node) => changes(node, name)) || some(loop.body, (node) => loopsOver(node, name))) return null;
+  if (someNode(script, (node) => canModifyVariable(node, name)) || someNode(loop.body, (node) => isLoopOver(node, name))) return null;
   return values.flat().map((value) => new Map([...known, [name, value]]));
 }
 
@@ -25,8 +25,8 @@ export function listLoopIterations(loop: bash.For, script: bash.SyntaxNode, know
  */
 export function getLoopPattern(loop: bash.For, script: bash.SyntaxNode): string | null {
   const [only, more] = loop.wordlist ?? [];
-  if (!only || more || some(script, (node) => changes(node, loop.name.value))) return null;
-  if (isProcesses(only.text)) return only.text;
+  if (!only || more || someNode(script, (node) => canModifyVariable(node, loop.name.value))) return null;
+  if (isPidLookup(only.text)) return only.text;
   const word = readWord(only);
   return !word.dynamic && word.multi && word.text.startsWith('/') ? word.text : null;
 }
@@ -34,7 +34,7 @@ export function getLoopPattern(loop: bash.For, script: bash.SyntaxNode): string 
 /** Builtins that set variables named in their arguments or in a script that they run. */
 const SETTERS = ['read', 'eval', 'trap', 'export', 'unset'];
 
-function changes(node: bash.SyntaxNode, name: string): boolean {
+function canModifyVariable(node: bash.SyntaxNode, name: string): boolean {
   const isIt = (other: string) => other === name || other === 'IFS';
   switch (node.type) {
     case 'Assignment':
@@ -49,13 +49,13 @@ function changes(node: bash.SyntaxNode, name: string): boolean {
   }
 }
 
-const loopsOver = (node: bash.SyntaxNode, name: string): boolean => node.type === 'For' && node.name.value === name;
+const isLoopOver = (node: bash.SyntaxNode, name: string): boolean => node.type === 'For' && node.name.value === name;
 
-function some(node: bash.SyntaxNode, holds: (node: bash.SyntaxNode) => boolean): boolean {
+function someNode(node: bash.SyntaxNode, holds: (node: bash.SyntaxNode) => boolean): boolean {
   if (holds(node)) return true;
   let found = false;
   forEachChild(node, (child) => {
-    found ||= some(child, holds);
+    found ||= someNode(child, holds);
   });
   return found;
 }

@@ -1,17 +1,17 @@
 import type { Word } from '../row.js';
-import type { Carried } from './carried.js';
+import type { WrappedCommand } from './carried.js';
 import type { Shell } from './dialect.js';
 import { isLiteral } from './words.js';
 
-const LONG = /^--(noprofile|norc|posix)$/;
-const LETTERS = /^[-+][euxfnvc]*$/;
+const LONG_OPTIONS = /^--(noprofile|norc|posix)$/;
+const SHORT_OPTIONS = /^[-+][euxfnvc]*$/;
 const SET_NAMES = /^(pipefail|errexit|nounset|noglob|noexec|xtrace|verbose)$/;
 
 /**
  * Parses `bash -c SCRIPT` as bash does: all options first, then the script. A shell that would read its script from a
  * file or standard input is reported as unclear.
  */
-export function runShell(args: readonly Word[], shell: Shell): Carried {
+export function unwrapShell(args: readonly Word[], shell: Shell): WrappedCommand {
   const options = readShellOptions(args);
   if (!options) return unclear(`an option of ${shell} that Medic does not read`);
   if (!options.fromText) return unclear('it would run a script from a file or from standard input');
@@ -31,10 +31,10 @@ function readShellOptions(args: readonly Word[]): { fromText: boolean; next: num
     if (/^[-+][euxfnv]*o$/.test(text)) {
       at += 1;
       if (!SET_NAMES.test(args[at]?.text ?? '')) return null;
-    } else if (LETTERS.test(text)) fromText ||= text.startsWith('-') && text.includes('c');
-    else if (!LONG.test(text)) return /^[-+]/.test(text) ? null : { fromText, next: at };
+    } else if (SHORT_OPTIONS.test(text)) fromText ||= text.startsWith('-') && text.includes('c');
+    else if (!LONG_OPTIONS.test(text)) return /^[-+]/.test(text) ? null : { fromText, next: at };
   }
   return { fromText, next: at };
 }
 
-const unclear = (reason: string): Carried => ({ kind: 'unclear', reason });
+const unclear = (reason: string): WrappedCommand => ({ kind: 'unclear', reason });

@@ -4,7 +4,7 @@ import type { Refusal } from './text.js';
  * Variables that control what other commands run, load or connect to. Setting one can change the meaning of every later
  * word, so it is refused whatever the value.
  */
-const STEERING = [
+const UNSAFE_VARIABLES = [
   /^(PATH|HOME|SHELL|ENV|BASH_.*|BASHOPTS|SHELLOPTS|PS[0-4]|PROMPT_COMMAND|CDPATH|EXECIGNORE|FPATH|IGNOREEOF)$/,
   /^(LD_.*|DYLD_.*|GCONV_PATH|LOCPATH|NLSPATH|TEXTDOMAIN.*|TERMINFO.*|MALLOC_.*|GLIBC_.*|HOSTALIASES|LOCALDOMAIN|RES_OPTIONS)$/,
   /^(PYTHON.*|PERL.*|RUBY.*|NODE_.*|JAVA_.*|_JAVA_.*|JDK_.*|GO.*|LUA_.*|AWK.*|GAWK.*|POSIXLY_CORRECT)$/,
@@ -13,7 +13,7 @@ const STEERING = [
 ];
 
 /** Variables that are safe to set for a command, because they change only its output format. */
-const PRINTING = /^(LANG|LANGUAGE|LC_[A-Z]+|TZ|COLUMNS|LINES|TERM|NO_COLOR|IFS|ETCDCTL_API)$/;
+const FORMATTING_VARIABLES = /^(LANG|LANGUAGE|LC_[A-Z]+|TZ|COLUMNS|LINES|TERM|NO_COLOR|IFS|ETCDCTL_API)$/;
 
 const NAME = /^[A-Za-z_][A-Za-z0-9_]*$/;
 
@@ -21,20 +21,20 @@ const NAME = /^[A-Za-z_][A-Za-z0-9_]*$/;
  * Checks an assignment to `name`. Returns `null` if it affects only the value of a later `$name`, and a refusal
  * otherwise.
  */
-export function checkName(name: string): Refusal | null {
+export function checkVariableName(name: string): Refusal | null {
   if (!NAME.test(name)) return refuse(`\`${name}\` is no plain variable name, and bash would evaluate it`);
-  if (!STEERING.some((pattern) => pattern.test(name))) return null;
+  if (!UNSAFE_VARIABLES.some((pattern) => pattern.test(name))) return null;
   return refuse(`it sets ${name}, which decides what other commands run or load`);
 }
 
 /** Checks whether a command keeps its class when this variable is set in its environment. */
-export const onlyPrints = (name: string): boolean => PRINTING.test(name);
+export const isFormattingVariable = (name: string): boolean => FORMATTING_VARIABLES.test(name);
 
 /** Variables that never contain secrets: the shell's own, and those that identify the user and host. */
-const PUBLIC =
+const PUBLIC_VARIABLES =
   /^(HOME|USER|LOGNAME|HOSTNAME|HOSTTYPE|OSTYPE|MACHTYPE|PWD|OLDPWD|PATH|SHELL|SHLVL|LANG|LANGUAGE|LC_\w+|TZ|TERM|COLUMNS|LINES|RANDOM|SECONDS|EPOCH\w+|PPID|UID|EUID|GROUPS|BASHPID|BASH_VERSION|LINENO|IFS|REPLY|PIPESTATUS|OPTARG|OPTIND|TMPDIR|[\d?$!#@*_-]+)$/;
 
 /** Checks whether the value of a variable that the command did not set may be shown. */
-export const isPublic = (name: string): boolean => PUBLIC.test(name);
+export const isPublicVariable = (name: string): boolean => PUBLIC_VARIABLES.test(name);
 
 const refuse = (reason: string): Refusal => ({ code: 'MEDIC_POLICY_DYNAMIC_COMMAND', reason });

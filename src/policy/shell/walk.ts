@@ -3,18 +3,18 @@ import { forEachChild, parse } from 'unbash';
 import type { Argv, Word } from '../row.js';
 import { checkArithmetic } from './arithmetic.js';
 import { checkBuiltin } from './builtins.js';
-import type { Run } from './carried.js';
-import { carriedBy, getProgramName } from './carriers.js';
+import type { Invocation } from './carried.js';
+import { unwrapCommand, getProgramName } from './carriers.js';
 import { checkConstruct } from './constructs.js';
 import { checkDialect, type Shell } from './dialect.js';
-import { mayNotEnd, countIterations } from './endless.js';
-import { ownVariables, findRevealedVariable } from './environment.js';
-import { expand, type Known, MAX_EXPANSIONS } from './expand.js';
-import { folderBehind } from './folder.js';
+import { getUnboundedReason, countIterations } from './endless.js';
+import { listScriptVariables, findRevealedVariable } from './environment.js';
+import { expandWord, type KnownVariables, MAX_EXPANSIONS } from './expand.js';
+import { inferWorkingDirectory } from './folder.js';
 import { getLoopPattern, listLoopIterations } from './rounds.js';
 import { checkText, type Refusal } from './text.js';
-import { checkName } from './variables.js';
-import { assignmentText, isLiteral, isProcesses, literal, readWord, getSampleValue } from './words.js';
+import { checkVariableName } from './variables.js';
+import { formatAssignment, isLiteral, isPidLookup, literal, readWord, getSampleValue } from './words.js';
 
 /** An argv with the context gathered during flattening. */
 export interface FlatArgv extends Argv {
@@ -31,7 +31,7 @@ export interface FlatArgv extends Argv {
 }
 
 /** The reason that part of an otherwise read-only command line may not terminate or may reveal secrets. */
-export interface Doubt {
+export interface ParseRejection {
   readonly text: string;
   readonly why: string;
 }
@@ -39,11 +39,11 @@ export interface Doubt {
 export interface Flattened {
   readonly commands: FlatArgv[];
   readonly refusals: Refusal[];
-  readonly doubts: Doubt[];
+  readonly doubts: ParseRejection[];
 }
 
 /** Records a refusal once, however often its construct occurs. */
-function refuse(out: Flattened, refusal: Refusal | null): void {
+function addRefusal(out: Flattened, refusal: Refusal | null): void {
   if (refusal && !out.refusals.some(({ reason }) => reason === refusal.reason)) out.refusals.push(refusal);
 }
 
@@ -51,7 +51,7 @@ function refuse(out: Flattened, refusal: Refusal | null): void {
 const MAX_DEPTH = 8;
 
 /** The context in which a script runs. */
-export interface ScriptPlace {
+export interface ScriptContext {
   readonly shell: Shell;
   readonly where: readonly string[];
   readonly depth: number;
@@ -61,14 +61,14 @@ export interface ScriptPlace {
   readonly times: number;
 }
 
-interface Place extends ScriptPlace {
+interface WalkContext extends ScriptContext {
   readonly within: 'script' | 'substitution';
   /** The whole script. */
   readonly script: bash.SyntaxNode;
-  readonly known: Known;
+  readonly known: KnownVariables;
   readonly own: ReadonlySet<string>;
   /** Loop variables that iterate over a glob or process search, with that pattern. */
-  readonly patterns: Known;
+  readonly patterns: KnownVariables;
   /** Working directory for relative paths, if known. */
   readonly folder?: string;
   /** Number of times that this part of the script appears in the list because its loops are unrolled. */
@@ -76,32 +76,32 @@ interface Place extends ScriptPlace {
 }
 
 /** Flattens a script and all scripts nested in it. Commands are listed in source order. */
-export function flattenScript(text: string, place: ScriptPlace, out: Flattened): void {
-  const refusal = place.depth > MAX_DEPTH ? tooDeep() : checkText(text);
-  if (refusal) return refuse(out, refusal);
+export function flattenScript(text: string, place: ScriptContext, out: Flattened): void {
+  const refusal = place.depth > MAX_DEPTH ? createTooDeepRefusal() : checkText(text);
+  if (refusal) return addRefusal(out, refusal);
   const script = parse(text);
   walk(
     script,
-    { ...place, within: 'script', script, own: ownVariables(script), known: new Map(), patterns: new Map(), rounds: 1 },
+    { ...place, within: 'script', script, own: listScriptVariables(script), known: new Map(), patterns: new Map(), rounds: 1 },
     out,
   );
 }
 
-function walk(node: bash.SyntaxNode, place: Place, out: Flattened): void {
+function walk(node: bash.SyntaxNode, place: WalkContext, out: Flattened): void {
   const checks = [
     checkConstruct(node),
     checkArithmetic(node),
     checkDialect(node, place.shell),
-    hereDocument(node, place),
+    checkHereDocument(node, place),
   ];
-  for (const refusal of checks) refuse(out, refusal);
-  doubt(node, place, out);
-  if (node.type === 'Command') takeCommand(node, place, out);
-  if (node.type === 'Redirected') takeRedirections(node.redirects, place, out);
-  const inner: Place = isSubstitution(node) ? { ...place, within: 'substitution' } : place;
-  const rounds = node.type === 'For' ? writtenOut(node, place) : null;
+  for (const refusal of checks) addRefusal(out, refusal);
+  collectRejections(node, place, out);
+  if (node.type === 'Command') addCommand(node, place, out);
+  if (node.type === 'Redirected') addRedirections(node.redirects, place, out);
+  const inner: WalkContext = isSubstitution(node) ? { ...place, within: 'substitution' } : place;
+  const rounds = node.type === 'For' ? unrollLoop(node, place) : null;
   if (node.type !== 'For' || !rounds) {
-    const within = withinNode(node, inner);
+    const within = getChildContext(node, inner);
     return forEachChild(node, (child) => walk(child, within, out));
   }
   for (const word of node.wordlist ?? []) walk(word, inner, out);
@@ -109,20 +109,20 @@ function walk(node: bash.SyntaxNode, place: Place, out: Flattened): void {
 }
 
 /** Updates the context inside a loop that cannot be unrolled, and after `cd FOLDER &&`. */
-function withinNode(node: bash.SyntaxNode, place: Place): Place {
+function getChildContext(node: bash.SyntaxNode, place: WalkContext): WalkContext {
   if (node.type === 'While' || node.type === 'ArithmeticFor') return { ...place, times: Number.POSITIVE_INFINITY };
-  if (node.type === 'AndOr') return { ...place, ...folderBehind(node, place.script) };
+  if (node.type === 'AndOr') return { ...place, ...inferWorkingDirectory(node, place.script) };
   if (node.type !== 'For') return place;
   const pattern = getLoopPattern(node, place.script);
   const patterns = pattern === null ? place.patterns : new Map([...place.patterns, [node.name.value, pattern]]);
   return { ...place, times: place.times * countIterations(node), patterns };
 }
 
-function doubt(node: bash.SyntaxNode, { own, times }: Place, out: Flattened): void {
+function collectRejections(node: bash.SyntaxNode, { own, times }: WalkContext, out: Flattened): void {
   const variable = findRevealedVariable(node, own);
   const why =
     (variable && `${variable} is a variable of the environment, where secrets may stand`) ??
-    mayNotEnd(node) ??
+    getUnboundedReason(node) ??
     (times === Number.POSITIVE_INFINITY && node.type === 'For' ? 'a loop within a loop may take very long' : null);
   if (why && !out.doubts.some((known) => known.why === why)) out.doubts.push({ text: getNodeText(node), why });
 }
@@ -131,7 +131,7 @@ const getNodeText = (node: bash.SyntaxNode): string =>
   'text' in node ? String(node.text) : node.type === 'While' ? node.kind : 'for';
 
 /** Unrolls a loop if all its iterations are known and there are few enough for a person to review. */
-function writtenOut(loop: bash.For, { isShared, script, known, rounds: times }: Place): readonly Known[] | null {
+function unrollLoop(loop: bash.For, { isShared, script, known, rounds: times }: WalkContext): readonly KnownVariables[] | null {
   const rounds = isShared ? null : listLoopIterations(loop, script, known);
   return rounds && times * rounds.length <= MAX_EXPANSIONS ? rounds : null;
 }
@@ -143,91 +143,91 @@ const isSubstitution = ({ type }: bash.SyntaxNode): boolean =>
  * Refuses a here-document inside a substitution. Bash 5.2 prints a substitution and parses it again, dropping a `;`
  * after a here-document, so `a; X=1 b` becomes `a X=1 b`.
  */
-function hereDocument(node: bash.SyntaxNode, { within }: Place): Refusal | null {
+function checkHereDocument(node: bash.SyntaxNode, { within }: WalkContext): Refusal | null {
   if (node.type !== 'HereDoc' || within === 'script') return null;
   return { code: 'MEDIC_POLICY_PARSE', reason: 'a here-document within a substitution: bash may run something else' };
 }
 
-function takeCommand(node: bash.Command, place: Place, out: Flattened): void {
+function addCommand(node: bash.Command, place: WalkContext, out: Flattened): void {
   const env = node.prefix.flatMap((part) => (part.type === 'Assignment' ? [part.name] : []));
   const redirects = readRedirections(node.redirects);
   if (node.name) {
     const words = [readWord(node.name), ...node.args.flatMap((argument) => readArgument(argument, place))];
-    takeArgv({ words, env, ...redirects, ...(place.folder ? { folder: place.folder } : {}) }, place, out);
+    addArgv({ words, env, ...redirects, ...(place.folder ? { folder: place.folder } : {}) }, place, out);
   } else
     out.commands.push({ words: [], env, ...redirects, where: place.where, times: place.times, transparent: false });
 }
 
-function takeRedirections(redirections: readonly bash.Redirection[], place: Place, out: Flattened): void {
+function addRedirections(redirections: readonly bash.Redirection[], place: WalkContext, out: Flattened): void {
   const { reads, writes } = readRedirections(redirections);
   if (reads.length + writes.length === 0) return;
   out.commands.push({ words: [], env: [], reads, writes, where: place.where, times: place.times, transparent: false });
 }
 
-type Bare = Omit<FlatArgv, 'where' | 'transparent' | 'times' | 'host'>;
+type BareArgv = Omit<FlatArgv, 'where' | 'transparent' | 'times' | 'host'>;
 
-function takeArgv(argv: Bare, place: Place, out: Flattened): void {
+function addArgv(argv: BareArgv, place: WalkContext, out: Flattened): void {
   const name = argv.words[0];
   if (!name || !isLiteral(name) || name.text === '') {
-    refuse(out, {
+    addRefusal(out, {
       code: 'MEDIC_POLICY_DYNAMIC_COMMAND',
       reason: `the command name \`${name?.text ?? ''}\` is decided at run time`,
     });
     return;
   }
   refuseArguments(argv, out);
-  const carried = carriedBy(argv.words, place.shell);
+  const carried = unwrapCommand(argv.words, place.shell);
   const transparent = carried.kind === 'runs' && carried.transparent;
   const host = carried.kind === 'runs' && carried.host ? { host: carried.host } : {};
   out.commands.push({ ...argv, where: place.where, times: place.times, transparent, ...host });
-  if (carried.kind === 'unclear') refuse(out, unclear(argv.words, carried.reason));
+  if (carried.kind === 'unclear') addRefusal(out, createUnclearRefusal(argv.words, carried.reason));
   if (carried.kind !== 'runs') return;
   const times = carried.often ? Number.POSITIVE_INFINITY : place.times;
-  for (const run of carried.runs) follow(run, argv, { ...place, times }, out);
+  for (const run of carried.runs) flattenInvocation(run, argv, { ...place, times }, out);
 }
 
-function refuseArguments({ words, env }: Bare, out: Flattened): void {
+function refuseArguments({ words, env }: BareArgv, out: Flattened): void {
   const builtin = checkBuiltin(getProgramName(words), words.slice(1));
-  for (const refusal of [builtin, ...env.map(checkName)]) refuse(out, refusal);
+  for (const refusal of [builtin, ...env.map(checkVariableName)]) addRefusal(out, refusal);
 }
 
-function follow(run: Run, carrier: Bare, place: Place, out: Flattened): void {
+function flattenInvocation(run: Invocation, carrier: BareArgv, place: WalkContext, out: Flattened): void {
   const where = run.where ? [...place.where, run.where] : place.where;
   const isShared = place.isShared || /^(eval|trap)$/.test(getProgramName(carrier.words));
   const inner = { ...place, where, isShared, depth: place.depth + 1 };
   if (run.kind === 'script') flattenScript(run.text, { ...inner, shell: run.shell }, out);
-  else if (inner.depth > MAX_DEPTH) refuse(out, tooDeep());
-  else takeArgv({ words: run.words, env: [...carrier.env, ...run.env], reads: [], writes: [] }, inner, out);
+  else if (inner.depth > MAX_DEPTH) addRefusal(out, createTooDeepRefusal());
+  else addArgv({ words: run.words, env: [...carrier.env, ...run.env], reads: [], writes: [] }, inner, out);
 }
 
-function readArgument(argument: bash.CommandArgument, { known, patterns }: Place): readonly Word[] {
+function readArgument(argument: bash.CommandArgument, { known, patterns }: WalkContext): readonly Word[] {
   if (argument.type !== 'Word') return [readAssignment(argument)];
   const word = readWord(argument);
   if (isLiteral(word)) return [word];
   const pattern = /^"\$(\w+|\{\w+\})"$/.test(argument.text) ? patterns.get(word.text.replace(/[${}]/g, '')) : undefined;
-  if (pattern !== undefined && !isProcesses(pattern)) return [{ text: pattern, dynamic: false, multi: true }];
-  const sample = getSampleValue(withSearches(argument.text, patterns));
+  if (pattern !== undefined && !isPidLookup(pattern)) return [{ text: pattern, dynamic: false, multi: true }];
+  const sample = getSampleValue(inlineProcessSearches(argument.text, patterns));
   if (sample !== undefined) return [{ ...word, sample }];
-  return expand(argument, known)?.map(literal) ?? [word];
+  return expandWord(argument, known)?.map(literal) ?? [word];
 }
 
 /** Replaces each variable that iterates over a process search with the search itself. */
-const withSearches = (text: string, patterns: Known): string =>
+const inlineProcessSearches = (text: string, patterns: KnownVariables): string =>
   text.replace(/\$(?:\{(\w+)\}|(\w+))/g, (whole, braced: string | undefined, bare: string) => {
     const search = patterns.get(braced ?? bare);
-    return search !== undefined && isProcesses(search) ? search : whole;
+    return search !== undefined && isPidLookup(search) ? search : whole;
   });
 
 function readAssignment(assignment: bash.Assignment): Word {
   if (assignment.value.type !== 'Word') return { ...literal(assignment.text), dynamic: true };
-  return { ...readWord(assignment.value), text: assignmentText(assignment), multi: false };
+  return { ...readWord(assignment.value), text: formatAssignment(assignment), multi: false };
 }
 
 function readRedirections(redirections: readonly bash.Redirection[]): { reads: string[]; writes: string[] } {
   const reads: string[] = [];
   const writes: string[] = [];
   for (const redirection of redirections) {
-    if (redirection.type !== 'Redirect' || isDuplicate(redirection)) continue;
+    if (redirection.type !== 'Redirect' || isDescriptorRedirect(redirection)) continue;
     const path = redirection.target?.value ?? '';
     if (redirection.operator.includes('>')) writes.push(path);
     if (redirection.operator.includes('<')) reads.push(path);
@@ -236,12 +236,12 @@ function readRedirections(redirections: readonly bash.Redirection[]): { reads: s
 }
 
 /** Checks for a descriptor redirection such as `2>&1` or `>&-`, which names no file. `>& name` does name one. */
-const isDuplicate = ({ operator, target }: bash.Redirect): boolean =>
+const isDescriptorRedirect = ({ operator, target }: bash.Redirect): boolean =>
   (operator === '>&' || operator === '<&') && /^(\d+-?|-)$/.test(target?.text ?? '');
 
-const unclear = (words: readonly Word[], why: string): Refusal => ({
+const createUnclearRefusal = (words: readonly Word[], why: string): Refusal => ({
   code: 'MEDIC_POLICY_DYNAMIC_COMMAND',
   reason: `what \`${getProgramName(words)}\` would run is not certain: ${why}`,
 });
 
-const tooDeep = (): Refusal => ({ code: 'MEDIC_POLICY_PARSE', reason: `scripts nested deeper than ${MAX_DEPTH}` });
+const createTooDeepRefusal = (): Refusal => ({ code: 'MEDIC_POLICY_PARSE', reason: `scripts nested deeper than ${MAX_DEPTH}` });

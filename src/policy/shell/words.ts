@@ -2,7 +2,7 @@ import type * as bash from 'unbash';
 import type { Word } from '../row.js';
 
 /** Parts that bash replaces at run time. */
-const DYNAMIC = new Set<bash.WordPart['type']>([
+const DYNAMIC_PART_TYPES = new Set<bash.WordPart['type']>([
   'SimpleExpansion',
   'ParameterExpansion',
   'CommandExpansion',
@@ -25,7 +25,7 @@ export function readWord(word: bash.Word): Word {
     ...(sample === undefined ? {} : { sample }),
     text: word.value,
     dynamic: parts.some(isDynamic) || TILDE.test(word.text),
-    multi: parts.some(isMulti),
+    multi: parts.some(canExpandToManyWords),
     ...(parts.length === 1 && parts[0]?.type === 'ProcessSubstitution' && word.text.startsWith('<(')
       ? { pipe: true }
       : {}),
@@ -33,24 +33,24 @@ export function readWord(word: bash.Word): Word {
 }
 
 /** Matches a PID lookup by name, unless the name is one of Medic's own processes. */
-const PIDS = /\$\((?:pidof|pgrep)((?: -[onxs]+| -d,?)*) (?!medic|temporal|labd|node)[a-z][\w-]{2,}\)/g;
+const PID_LOOKUP = /\$\((?:pidof|pgrep)((?: -[onxs]+| -d,?)*) (?!medic|temporal|labd|node)[a-z][\w-]{2,}\)/g;
 
 /**
  * Matches a `date` substitution whose output starts with a number or a name. The format is restricted because `date`
  * also prints any literal text in it.
  */
-const DATES =
+const DATE_SUBSTITUTION =
   /\$\(date(?: -u)?(?: -d '[\w ]+')? (?:'\+%-?[YmdHMSFTbeBajy](?:%-?[YmdHMSFTbeBajy]|[-:._T/ ])*'|\+%-?[YmdHMSFTbeBajy](?:%-?[YmdHMSFTbeBajy]|[-:._T/])*)\)/g;
 
 /** Checks whether text consists only of PID lookups, so that a loop over it iterates over processes. */
-export const isProcesses = (text: string): boolean => text.replace(PIDS, '') === '' && text !== '';
+export const isPidLookup = (text: string): boolean => text.replace(PID_LOOKUP, '') === '' && text !== '';
 
 /**
  * Returns an example value for a word whose only expansions are PID lookups and dates. Returns `undefined` for any
  * other word.
  */
 export function getSampleValue(text: string): string | undefined {
-  const sample = text.replace(PIDS, '1').replace(DATES, '1');
+  const sample = text.replace(PID_LOOKUP, '1').replace(DATE_SUBSTITUTION, '1');
   if (sample === text) return undefined;
   // A quoted word remains one word, whatever it contains.
   const [, quoted] = /^"([\w./][\w ./:-]*)"$/.exec(sample) ?? [];
@@ -61,26 +61,26 @@ export function getSampleValue(text: string): string | undefined {
 export const literal = (text: string): Word => ({ text, dynamic: false, multi: false });
 
 /** Placeholder for any number of words that a wrapper such as `xargs` adds at run time. */
-export const ANYTHING: Word = { text: '…', dynamic: true, multi: true };
+export const ANY_WORDS: Word = { text: '…', dynamic: true, multi: true };
 
 /** Checks that a word has no expansion or glob, so that bash passes exactly this text. */
 export const isLiteral = (word: Word): boolean => !word.dynamic && !word.multi;
 
 /** Formats an assignment as `name=value`, leaving its expansions unexpanded. */
-export function assignmentText(assignment: bash.Assignment): string {
+export function formatAssignment(assignment: bash.Assignment): string {
   const value = assignment.value.type === 'Word' ? assignment.value.value : assignment.text;
   return `${assignment.name}=${value}`;
 }
 
 function isDynamic(part: bash.WordPart): boolean {
   if (part.type === 'DoubleQuoted' || part.type === 'LocaleString') return part.parts.some(isDynamic);
-  return DYNAMIC.has(part.type);
+  return DYNAMIC_PART_TYPES.has(part.type);
 }
 
-function isMulti(part: bash.WordPart): boolean {
+function canExpandToManyWords(part: bash.WordPart): boolean {
   if (part.type === 'DoubleQuoted' || part.type === 'LocaleString') return part.parts.some(isWholeList);
   if (part.type === 'ProcessSubstitution') return false;
-  return DYNAMIC.has(part.type) || part.type === 'Glob' || part.type === 'ExtendedGlob';
+  return DYNAMIC_PART_TYPES.has(part.type) || part.type === 'Glob' || part.type === 'ExtendedGlob';
 }
 
 /** `"$@"` and `"${list[@]}"` are several words even in quotes. */

@@ -4,21 +4,21 @@ import type * as z from 'zod';
  * Validates model input, ignoring the case of enum values. Strict tools may return an enum value in a different case,
  * which is corrected to the schema's spelling.
  */
-export function parseInAnyCase(schema: z.ZodType, input: unknown): z.ZodSafeParseResult<unknown> {
+export function parseIgnoringCase(schema: z.ZodType, input: unknown): z.ZodSafeParseResult<unknown> {
   const result = schema.safeParse(input);
   if (result.success) return result;
   const respelt = structuredClone(input);
-  const found = result.error.issues.filter((issue) => respell(respelt, issue));
-  return found.length > 0 ? parseInAnyCase(schema, respelt) : result;
+  const found = result.error.issues.filter((issue) => fixEnumCase(respelt, issue));
+  return found.length > 0 ? parseIgnoringCase(schema, respelt) : result;
 }
 
 /** Replaces a value with the expected enum value if they differ only in case. Returns whether it did. */
-function respell(root: unknown, issue: z.core.$ZodIssue): boolean {
+function fixEnumCase(root: unknown, issue: z.core.$ZodIssue): boolean {
   const holder = issue.path.slice(0, -1).reduce((node, key) => (node as Fields)[key], root) as Fields;
   const key = issue.path.at(-1);
   const given = key === undefined ? undefined : holder[key];
   if (key === undefined || typeof given !== 'string') return false;
-  const word = wordsDue(issue).find((due) => String(due).toLowerCase() === given.toLowerCase());
+  const word = getExpectedValues(issue).find((due) => String(due).toLowerCase() === given.toLowerCase());
   if (word === undefined) return false;
   holder[key] = word;
   return true;
@@ -26,7 +26,7 @@ function respell(root: unknown, issue: z.core.$ZodIssue): boolean {
 
 type Fields = Record<PropertyKey, unknown>;
 
-function wordsDue(issue: z.core.$ZodIssue): readonly unknown[] {
+function getExpectedValues(issue: z.core.$ZodIssue): readonly unknown[] {
   if (issue.code === 'invalid_value') return issue.values;
   return issue.code === 'invalid_union' && 'options' in issue ? ((issue.options as unknown[]) ?? []) : [];
 }

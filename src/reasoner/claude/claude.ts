@@ -8,9 +8,9 @@ import { StaleThinking } from '../model-failure.js';
 import type { Reasoner, ReasonerTools } from '../reasoner.js';
 import { fitConversationContext } from './context.js';
 import { getEvidenceNumber } from './digest-text.js';
-import { type Decided, exchange } from './exchange.js';
-import { promptOfConversation } from './kept-prompt.js';
-import { paidCall } from './paid-call.js';
+import { type ExchangeResult, runExchange } from './exchange.js';
+import { resolveConversationPrompt } from './kept-prompt.js';
+import { makePaidCall } from './paid-call.js';
 import type { PriceTable } from './prices.js';
 import type { Prompt } from './prompt.js';
 import { type RequestSettings, buildModelRequest } from './request.js';
@@ -54,17 +54,17 @@ export interface ClaudeDeps extends RequestSettings {
  * evidence store. Every request starts with the same prefix, so most of it is served from the prompt cache. Model
  * output is treated as data: each response is validated against its tool's schema, and nothing in it is executed here.
  */
-export function createClaude(deps: ClaudeDeps): Reasoner {
-  return { name: deps.model, reason: (digest, tools) => reason(deps, redacted(digest, deps.redact), tools) };
+export function createClaudeReasoner(deps: ClaudeDeps): Reasoner {
+  return { name: deps.model, reason: (digest, tools) => reason(deps, redactReasonerInput(digest, deps.redact), tools) };
 }
 
 async function reason(deps: ClaudeDeps, digest: ReasonerInput, tools: ReasonerTools): Promise<ReasonerResult> {
   const loaded = await loadTranscript(deps.evidence, digest.transcript);
-  const { prompt, transcript } = await resumed(deps, loaded ?? EMPTY_TRANSCRIPT);
+  const { prompt, transcript } = await resumeTranscript(deps, loaded ?? EMPTY_TRANSCRIPT);
   const context = fitConversationContext(digest, transcript, {
     contextTokens: deps.contextTokens,
     prefixBytes: Buffer.byteLength(prompt.text),
-    reserveTokens: READING_TOKENS + Math.min(deps.maxTokens, deps.contextTokens / 4),
+    reserveTokens: EVIDENCE_READ_TOKENS + Math.min(deps.maxTokens, deps.contextTokens / 4),
   });
   await deps.evidence.put(prompt.text);
   const { decided, turns, isForgetful } = await decide(deps, { digest, tools, prompt, ...context });
@@ -95,18 +95,18 @@ async function reason(deps: ClaudeDeps, digest: ReasonerInput, tools: ReasonerTo
 }
 
 /** Selects the prompt with which to resume the transcript. Drops the thinking blocks if the prompt has changed. */
-async function resumed(
+async function resumeTranscript(
   { prompt: present, evidence, promptFrom }: ClaudeDeps,
   transcript: Transcript,
 ): Promise<{ readonly prompt: Prompt; readonly transcript: Transcript }> {
   const prompt =
-    promptFrom === 'today' ? present : await promptOfConversation(transcript.prompt, { present, evidence });
+    promptFrom === 'today' ? present : await resolveConversationPrompt(transcript.prompt, { present, evidence });
   if (prompt.sha256 === transcript.prompt?.sha256) return { prompt, transcript };
   return { prompt, transcript: { ...transcript, turns: withoutThinking(transcript.turns) } };
 }
 
 /** Tokens reserved in each turn for reading evidence: six reads of up to 8,000 characters. */
-const READING_TOKENS = 16_000;
+const EVIDENCE_READ_TOKENS = 16_000;
 
 interface Turn {
   readonly digest: ReasonerInput;
@@ -116,15 +116,15 @@ interface Turn {
   readonly opening: MessageParam;
 }
 
-interface Ended {
-  readonly decided: Decided;
+interface TurnResult {
+  readonly decided: ExchangeResult;
   /** The earlier turns, as they were sent. */
   readonly turns: readonly TranscriptTurn[];
   /** True if the earlier turns had to be sent without their thinking blocks. */
   readonly isForgetful: boolean;
 }
 
-async function decide(deps: ClaudeDeps, turn: Turn): Promise<Ended> {
+async function decide(deps: ClaudeDeps, turn: Turn): Promise<TurnResult> {
   try {
     return { decided: await runTurnExchange(deps, turn), turns: turn.turns, isForgetful: false };
   } catch (error) {
@@ -134,15 +134,15 @@ async function decide(deps: ClaudeDeps, turn: Turn): Promise<Ended> {
   }
 }
 
-function runTurnExchange(deps: ClaudeDeps, { digest, tools, prompt, turns, opening }: Turn): Promise<Decided> {
+function runTurnExchange(deps: ClaudeDeps, { digest, tools, prompt, turns, opening }: Turn): Promise<ExchangeResult> {
   const { body, signal, attempt } = tools;
   const before = turns.flatMap(({ messages }) => messages);
-  return exchange({
+  return runExchange({
     opening,
     toolbox: prompt.toolbox,
     body,
     ask: (messages, room) =>
-      paidCall(deps, {
+      makePaidCall(deps, {
         request: buildModelRequest(deps, { prompt, room, messages: [...before, ...messages] }),
         payer: {
           id: `${attempt.run}.${digest.turn}.${attempt.number}.${attempt.calls.length + 1}`,
@@ -156,7 +156,7 @@ function runTurnExchange(deps: ClaudeDeps, { digest, tools, prompt, turns, openi
   });
 }
 
-function redacted(digest: ReasonerInput, mask: (text: string) => string): ReasonerInput {
+function redactReasonerInput(digest: ReasonerInput, mask: (text: string) => string): ReasonerInput {
   return {
     ...digest,
     hints: digest.hints.map((hint) => ({ ...hint, text: mask(hint.text) })),

@@ -1,7 +1,7 @@
 import type { ContentBlockParam, MessageParam } from '@anthropic-ai/sdk/resources/messages';
 import type { ReasonerInput } from '../../domain/diagnosis/digest.js';
 import { ModelFailure } from '../model-failure.js';
-import { DETAILS, type Detail, renderReasonerInput } from './digest-text.js';
+import { DETAIL_LEVELS, type DetailLevel, renderReasonerInput } from './digest-text.js';
 import type { Transcript, TranscriptTurn } from './transcript.js';
 
 export interface Context {
@@ -31,7 +31,7 @@ const BYTES_PER_TOKEN = 3;
  * Share of the available context that the first message of a restarted conversation may use. The rest is left for later
  * turns.
  */
-const SHARE_OF_FIRST = 0.5;
+const FIRST_MESSAGE_SHARE = 0.5;
 
 /**
  * Fits the conversation and this turn's reasoner input into the context limit. The conversation is append-only. Once
@@ -46,19 +46,19 @@ export function fitConversationContext(digest: ReasonerInput, transcript: Transc
   const { turns, open, seenUpTo } = transcript;
   const text = renderReasonerInput(digest, { detail: 'excerpts', seenUpTo });
   if (countBytes(JSON.stringify(turns)) + countBytes(text) <= room)
-    return { turns, opening: buildOpeningMessage(open.map(taken), text), note: null };
-  return begunAnew(digest, turns, { room, contextTokens: bounds.contextTokens });
+    return { turns, opening: buildOpeningMessage(open.map(buildAcceptedResult), text), note: null };
+  return restartConversation(digest, turns, { room, contextTokens: bounds.contextTokens });
 }
 
-function begunAnew(
+function restartConversation(
   digest: ReasonerInput,
   turns: readonly TranscriptTurn[],
   { room, contextTokens }: { readonly room: number; readonly contextTokens: number },
 ): Context {
   const earlier = turns.length === 0 ? '' : `EARLIER TURNS, left out here: ${turns.map(formatTurn).join(', ')}.\n\n`;
-  for (const detail of DETAILS) {
+  for (const detail of DETAIL_LEVELS) {
     const text = `${earlier}${renderReasonerInput(digest, { detail, seenUpTo: 0 })}`;
-    if (countBytes(text) > (detail === 'cited' ? room : room * SHARE_OF_FIRST)) continue;
+    if (countBytes(text) > (detail === 'cited' ? room : room * FIRST_MESSAGE_SHARE)) continue;
     const left = turns.map((turn) => ({ ...turn, messages: [] }));
     return { turns: left, opening: buildOpeningMessage([], text), note: describeOmissions(turns, detail) };
   }
@@ -73,7 +73,7 @@ const buildOpeningMessage = (results: readonly ContentBlockParam[], text: string
   content: [...results, { type: 'text', text }],
 });
 
-const taken = (id: string): ContentBlockParam => ({
+const buildAcceptedResult = (id: string): ContentBlockParam => ({
   type: 'tool_result',
   tool_use_id: id,
   content: 'Taken. What came of it stands below.',
@@ -81,7 +81,7 @@ const taken = (id: string): ContentBlockParam => ({
 
 const formatTurn = ({ turn, ended }: TranscriptTurn): string => `${turn} (${ended})`;
 
-function describeOmissions(turns: readonly TranscriptTurn[], detail: Detail): string | null {
+function describeOmissions(turns: readonly TranscriptTurn[], detail: DetailLevel): string | null {
   const dropped = turns.filter(({ messages }) => messages.length > 0);
   const parts = [
     ...(dropped.length > 0 ? [`turns ${dropped[0]?.turn} to ${dropped.at(-1)?.turn} of the conversation`] : []),

@@ -1,10 +1,10 @@
-import { causeName } from '../../domain/diagnosis/cause.js';
+import { formatCause } from '../../domain/diagnosis/cause.js';
 import type { ReasonerInput } from '../../domain/diagnosis/digest.js';
 import type { Evidence } from '../../domain/diagnosis/evidence.js';
 import type { Hypothesis } from '../../domain/diagnosis/hypothesis.js';
 import { formatHit, describeRecurrence, formatSetting } from '../../domain/diagnosis/memory.js';
-import { callBytes, describeCall } from '../../domain/diagnosis/query.js';
-import { untrusted, untrustedLine } from './untrusted.js';
+import { serializeCall, describeCall } from '../../domain/diagnosis/query.js';
+import { markUntrusted, markUntrustedLine } from './untrusted.js';
 
 /**
  * The level of detail for evidence.
@@ -14,13 +14,13 @@ import { untrusted, untrustedLine } from './untrusted.js';
  * - `cited`: lines only for items that a hypothesis cites and for the newest response to each call. The rest are
  *   counted.
  */
-export type Detail = 'excerpts' | 'lines' | 'cited';
+export type DetailLevel = 'excerpts' | 'lines' | 'cited';
 
 /** Detail levels, from most to least. All of them include the hypotheses in full. */
-export const DETAILS: readonly Detail[] = ['excerpts', 'lines', 'cited'];
+export const DETAIL_LEVELS: readonly DetailLevel[] = ['excerpts', 'lines', 'cited'];
 
 export interface RenderOptions {
-  readonly detail: Detail;
+  readonly detail: DetailLevel;
   /** Highest evidence number whose excerpt the model has already seen. */
   readonly seenUpTo: number;
 }
@@ -33,28 +33,28 @@ export function renderReasonerInput(digest: ReasonerInput, { detail, seenUpTo }:
   const { left } = digest;
   return [
     `TURN ${digest.turn} of ticket ${digest.ticket}, subject ${digest.subject}, environment ${digest.environment}, ${digest.at}`,
-    digest.reopenedAt === undefined ? '' : `REOPENED at ${digest.reopenedAt} ${REOPENED}`,
-    section('VIOLATED NOW', violations(digest)),
-    section(
+    digest.reopenedAt === undefined ? '' : `REOPENED at ${digest.reopenedAt} ${REOPENED_NOTE}`,
+    formatSection('VIOLATED NOW', formatViolations(digest)),
+    formatSection(
       'CLEARED',
       digest.cleared.map(({ violation, at }) => `${violation.message} (${at})`),
     ),
-    section(`CLUSTER STATE ${digest.picture.evidence}`, digest.picture.lines),
-    section(
+    formatSection(`CLUSTER STATE ${digest.picture.evidence}`, digest.picture.lines),
+    formatSection(
       'EXPECTED by what the cluster state shows',
       digest.expected.map(({ kind, target, reason }) => `${kind}${target === null ? '' : ` ${target}`}: ${reason}`),
     ),
-    section(
+    formatSection(
       'OTHER OPEN TICKETS',
       digest.others.map(({ ticket, target }) => `${ticket} about ${target ?? 'no target'}`),
     ),
-    section(REMEMBERED, remembered(digest)),
-    section('HYPOTHESES', digest.board.map(formatHypothesis)),
-    section('EVIDENCE', evidenceLines(digest, detail)),
-    detail === 'excerpts' ? excerpts(digest.evidence.filter((one) => getEvidenceNumber(one) > seenUpTo)) : '',
-    section('PROPOSALS SO FAR', digest.proposals.map(formatProposal)),
-    section('NOT CARRIED OUT', digest.refusals),
-    section(
+    formatSection(KNOWLEDGE_HEADING, formatKnowledge(digest)),
+    formatSection('HYPOTHESES', digest.board.map(formatHypothesis)),
+    formatSection('EVIDENCE', formatEvidenceLines(digest, detail)),
+    detail === 'excerpts' ? formatExcerpts(digest.evidence.filter((one) => getEvidenceNumber(one) > seenUpTo)) : '',
+    formatSection('PROPOSALS SO FAR', digest.proposals.map(formatProposal)),
+    formatSection('NOT CARRIED OUT', digest.refusals),
+    formatSection(
       'HINTS',
       digest.hints.map(({ by, text, at }) => `${at} ${by}: ${text}`),
     ),
@@ -64,45 +64,45 @@ export function renderReasonerInput(digest: ReasonerInput, { detail, seenUpTo }:
     .join('\n\n');
 }
 
-const section = (title: string, lines: readonly string[]): string =>
+const formatSection = (title: string, lines: readonly string[]): string =>
   lines.length === 0 ? '' : [title, ...lines.map((line) => `- ${line}`)].join('\n');
 
-const violations = ({ violations: list }: ReasonerInput): string[] =>
+const formatViolations = ({ violations: list }: ReasonerInput): string[] =>
   list.length === 0
     ? ['nothing']
     : list.map(({ severity, invariant, message, since }) => `${severity} ${invariant}: ${message} (since ${since})`);
 
-const REOPENED = 'for a new or worse symptom. Earlier hypotheses were discarded, and earlier evidence may be outdated.';
+const REOPENED_NOTE = 'for a new or worse symptom. Earlier hypotheses were discarded, and earlier evidence may be outdated.';
 
-const REMEMBERED =
+const KNOWLEDGE_HEADING =
   'REMEMBERED by people and earlier tickets: no evidence. Ask first what could refute it; a cure that did not last needs another one';
 
-function remembered({ memory }: ReasonerInput): string[] {
+function formatKnowledge({ memory }: ReasonerInput): string[] {
   if (!memory) return [];
   const { hits, recurring, settings } = memory;
   return [
     ...recurring.map(describeRecurrence),
-    ...hits.map((hit) => untrustedLine(`${formatHit(hit)}: ${hit.excerpt}`)),
-    ...settings.map((setting) => `not as shipped: ${untrustedLine(formatSetting(setting))}`),
+    ...hits.map((hit) => markUntrustedLine(`${formatHit(hit)}: ${hit.excerpt}`)),
+    ...settings.map((setting) => `not as shipped: ${markUntrustedLine(formatSetting(setting))}`),
   ];
 }
 
 function formatHypothesis(hypothesis: Hypothesis): string {
   const { id, cause, status, confidence, claim, because } = hypothesis;
   const course = confidence.map(({ value }) => value.toFixed(2)).join(' > ');
-  return `${id} ${causeName(cause)} ${status} ${course} | ${claim} | for ${list(hypothesis.for)} against ${list(hypothesis.against)} | ${because}`;
+  return `${id} ${formatCause(cause)} ${status} ${course} | ${claim} | for ${formatIds(hypothesis.for)} against ${formatIds(hypothesis.against)} | ${because}`;
 }
 
-const list = (ids: readonly string[]): string => (ids.length === 0 ? '-' : ids.join(' '));
+const formatIds = (ids: readonly string[]): string => (ids.length === 0 ? '-' : ids.join(' '));
 
 const formatProposal = ({ number, title, cause, ruling, end, note }: ReasonerInput['proposals'][number]): string =>
-  `#${number} ${title} (${causeName(cause)}): policy decision ${ruling ?? 'none yet'}, ${end ?? 'open'}${note ? `, ${note}` : ''}${end === 'expired' ? '; it may be proposed again' : ''}`;
+  `#${number} ${title} (${formatCause(cause)}): policy decision ${ruling ?? 'none yet'}, ${end ?? 'open'}${note ? `, ${note}` : ''}${end === 'expired' ? '; it may be proposed again' : ''}`;
 
-function evidenceLines(digest: ReasonerInput, detail: Detail): string[] {
+function formatEvidenceLines(digest: ReasonerInput, detail: DetailLevel): string[] {
   const looks = digest.evidence.filter(({ call }) => call !== null);
   if (detail !== 'cited') return looks.map(formatEvidence);
   const cited = new Set(digest.board.flatMap((h) => [...h.for, ...h.against]));
-  const newest = new Map(looks.map((one) => [one.call ? callBytes(one.call) : one.id, one.id]));
+  const newest = new Map(looks.map((one) => [one.call ? serializeCall(one.call) : one.id, one.id]));
   const kept = looks.filter(({ id }) => cited.has(id) || [...newest.values()].includes(id));
   const dropped = looks.length - kept.length;
   return [...kept.map(formatEvidence), ...(dropped > 0 ? [`${dropped} older answers to the same questions`] : [])];
@@ -110,21 +110,21 @@ function evidenceLines(digest: ReasonerInput, detail: Detail): string[] {
 
 function formatEvidence({ id, at, call, line, failure }: Evidence): string {
   const asked = call ? describeCall(call) : 'cluster state';
-  return `${id} ${at.slice(11, 19)} ${asked} -> ${untrustedLine(failure ?? line)}`;
+  return `${id} ${at.slice(11, 19)} ${asked} -> ${markUntrustedLine(failure ?? line)}`;
 }
 
 /** Renders new evidence, in full or as excerpts. */
-function excerpts(evidence: readonly Evidence[]): string {
-  const parts = evidence.filter(({ call, head }) => call !== null && head.trim() !== '').map(excerpt);
+function formatExcerpts(evidence: readonly Evidence[]): string {
+  const parts = evidence.filter(({ call, head }) => call !== null && head.trim() !== '').map(formatExcerpt);
   return parts.length === 0 ? '' : ['NEW', ...parts].join('\n');
 }
 
-function excerpt({ id, head, tail, bytes }: Evidence): string {
+function formatExcerpt({ id, head, tail, bytes }: Evidence): string {
   const shown = tail === '' ? head.trimEnd() : `${head.trimEnd()}\n[...]\n${tail.trimEnd()}`;
   // Control characters are escaped, so a complete response is never shorter than the original, apart from trailing
   // newlines.
   const isWhole = tail === '' && Buffer.byteLength(head) >= bytes;
-  return `${untrusted(shown, id)}${isWhole ? '' : `\n(in part; read_evidence has all ${bytes} bytes of ${id})`}`;
+  return `${markUntrusted(shown, id)}${isWhole ? '' : `\n(in part; read_evidence has all ${bytes} bytes of ${id})`}`;
 }
 
 /** Returns the number of an evidence ID, such as 12 for `e12`. */

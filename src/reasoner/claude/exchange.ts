@@ -3,10 +3,10 @@ import type { HypothesisUpdate } from '../../domain/diagnosis/hypothesis.js';
 import type { NextStep } from '../../domain/diagnosis/next-step.js';
 import { ModelFailure } from '../model-failure.js';
 import type { ReasonerTools } from '../reasoner.js';
-import { type Reading, readAnswer } from './answer.js';
+import { type ParsedResponse, parseModelResponse } from './answer.js';
 import { readEvidence } from './read-evidence.js';
 import type { Toolbox } from './tools.js';
-import { NOTHING_SAID } from './transcript.js';
+import { EMPTY_RESPONSE_BLOCK } from './transcript.js';
 
 /** Maximum number of evidence reads per turn. */
 export const MAX_READS = 6;
@@ -14,11 +14,11 @@ export const MAX_READS = 6;
  * Maximum number of times that an invalid response is sent back with the validation error. After that, the ticket is
  * escalated.
  */
-export const MAX_RETURNS = 2;
+export const MAX_CORRECTIONS = 2;
 /** Maximum number of times that a truncated response is continued. The token limit doubles each time. */
-export const MAX_CUTS = 3;
+export const MAX_CONTINUATIONS = 3;
 
-export interface Exchange {
+export interface ExchangeOptions {
   readonly opening: MessageParam;
   readonly toolbox: Toolbox;
   readonly body: ReasonerTools['body'];
@@ -26,7 +26,7 @@ export interface Exchange {
   readonly ask: (messages: readonly MessageParam[], room: number) => Promise<Message>;
 }
 
-export interface Decided {
+export interface ExchangeResult {
   readonly step: NextStep;
   readonly updates: readonly HypothesisUpdate[];
   /** All messages of the turn, starting with the opening message. */
@@ -39,7 +39,7 @@ export interface Decided {
  * Runs one turn with the model. Within limits, it may read evidence and correct its responses until it decides on a
  * step.
  */
-export async function exchange({ opening, toolbox, body, ask }: Exchange): Promise<Decided> {
+export async function runExchange({ opening, toolbox, body, ask }: ExchangeOptions): Promise<ExchangeResult> {
   const messages: MessageParam[] = [opening];
   const updates: HypothesisUpdate[] = [];
   let reads = 0;
@@ -50,34 +50,34 @@ export async function exchange({ opening, toolbox, body, ask }: Exchange): Promi
     if (message.stop_reason === 'refusal') throw new ModelFailure('refusal', `${message.model} declined to answer`);
     if (message.stop_reason === 'model_context_window_exceeded')
       throw new ModelFailure('final', `${message.model}: the conversation is larger than its context window`);
-    messages.push({ role: 'assistant', content: spoken(message) });
-    const reading = readAnswer(message, toolbox);
+    messages.push({ role: 'assistant', content: toAssistantContent(message) });
+    const reading = parseModelResponse(message, toolbox);
     if (reading.kind !== 'invalid') updates.push(...reading.updates);
     if (reading.kind === 'decided') return { step: reading.step, updates, messages, open: listToolUseIds(message) };
 
     if (reading.kind === 'cut') {
-      if (cuts === MAX_CUTS) return { step: TOO_LONG, updates, messages, open: listToolUseIds(message) };
+      if (cuts === MAX_CONTINUATIONS) return { step: TRUNCATED_ESCALATION, updates, messages, open: listToolUseIds(message) };
       cuts += 1;
       messages.push({ role: 'user', content: [...reading.results] });
       continue;
     }
     const isReturn = reading.kind !== 'reads' || reads + reading.reads.length > MAX_READS;
-    if (isReturn && returns === MAX_RETURNS)
-      return { step: givenUp(reading), updates, messages, open: listToolUseIds(message) };
+    if (isReturn && returns === MAX_CORRECTIONS)
+      return { step: buildEscalation(reading), updates, messages, open: listToolUseIds(message) };
     if (isReturn) returns += 1;
     const results = reading.kind === 'reads' ? await answerReads(reading, { read: reads, body }) : reading.results;
     if (reading.kind === 'reads') reads += reading.reads.length;
-    const hint: ContentBlockParam[] = reading.kind === 'undecided' ? [{ type: 'text', text: UNDECIDED }] : [];
+    const hint: ContentBlockParam[] = reading.kind === 'undecided' ? [{ type: 'text', text: NEXT_STEP_REMINDER }] : [];
     messages.push({ role: 'user', content: [...results, ...hint] });
   }
 }
 
-const UNDECIDED = 'Now give exactly one next step.';
+const NEXT_STEP_REMINDER = 'Now give exactly one next step.';
 
-type Reads = Extract<Reading, { kind: 'reads' }>;
+type ReadRequests = Extract<ParsedResponse, { kind: 'reads' }>;
 
 async function answerReads(
-  { reads, results }: Reads,
+  { reads, results }: ReadRequests,
   { read, body }: { readonly read: number; readonly body: ReasonerTools['body'] },
 ): Promise<readonly ContentBlockParam[]> {
   const answers = await Promise.all(
@@ -92,24 +92,24 @@ async function answerReads(
 
 const NO_MORE_READS = `You have read ${MAX_READS} times in this turn. Decide now.`;
 
-const TOO_LONG: NextStep = {
+const TRUNCATED_ESCALATION: NextStep = {
   kind: 'escalate',
-  why: `the model's answer was cut ${MAX_CUTS + 1} times: raise \`maxTokens\` in agents/models.yaml`,
+  why: `the model's answer was cut ${MAX_CONTINUATIONS + 1} times: raise \`maxTokens\` in agents/models.yaml`,
 };
 
-function givenUp(reading: Exclude<Reading, { kind: 'decided' | 'cut' }>): NextStep {
+function buildEscalation(reading: Exclude<ParsedResponse, { kind: 'decided' | 'cut' }>): NextStep {
   const words = reading.kind === 'invalid' ? reading.words : 'it went on reading or updating and gave no next step';
-  return { kind: 'escalate', why: `the model could not be understood ${MAX_RETURNS + 1} times; the last: ${words}` };
+  return { kind: 'escalate', why: `the model could not be understood ${MAX_CORRECTIONS + 1} times; the last: ${words}` };
 }
 
 /**
  * Returns a response's content unchanged, including thinking, for sending back. Appends a placeholder if it is empty or
  * ends in thinking, which the API rejects.
  */
-function spoken({ content }: Message): ContentBlockParam[] {
+function toAssistantContent({ content }: Message): ContentBlockParam[] {
   const last = content.at(-1)?.type;
   const isOpen = last === undefined || last === 'thinking' || last === 'redacted_thinking';
-  return [...(content as ContentBlockParam[]), ...(isOpen ? [NOTHING_SAID] : [])];
+  return [...(content as ContentBlockParam[]), ...(isOpen ? [EMPTY_RESPONSE_BLOCK] : [])];
 }
 
 const listToolUseIds = ({ content }: Message): string[] =>

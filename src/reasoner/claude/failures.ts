@@ -9,28 +9,28 @@ export interface CallFailure {
 }
 
 /** Statuses for an invalid or unauthorized request, which a retry would not fix. 402 is a billing problem. */
-const FINAL = [400, 401, 402, 403, 404, 413, 422];
+const NON_RETRYABLE_STATUSES = [400, 401, 402, 403, 404, 413, 422];
 
 /**
  * Classifies an SDK error. A non-2xx status costs nothing. A timeout, an interrupted response or an abort may have been
  * billed.
  */
 export function classifyCallFailure(error: unknown, model: string): CallFailure {
-  if (error instanceof APIUserAbortError) return unsure('it was aborted', model);
-  if (error instanceof APIConnectionTimeoutError) return unsure('no answer within the time for one call', model);
-  if (error instanceof APIConnectionError) return byConnection(error, model);
-  if (error instanceof APIError && typeof error.status === 'number') return byStatus(error, error.status, model);
-  return unsure(`the answer broke off: ${error instanceof Error ? error.message : String(error)}`, model);
+  if (error instanceof APIUserAbortError) return createUnknownCostFailure('it was aborted', model);
+  if (error instanceof APIConnectionTimeoutError) return createUnknownCostFailure('no answer within the time for one call', model);
+  if (error instanceof APIConnectionError) return classifyConnectionError(error, model);
+  if (error instanceof APIError && typeof error.status === 'number') return classifyApiError(error, error.status, model);
+  return createUnknownCostFailure(`the answer broke off: ${error instanceof Error ? error.message : String(error)}`, model);
 }
 
-function byStatus(error: APIError, status: number, model: string): CallFailure {
+function classifyApiError(error: APIError, status: number, model: string): CallFailure {
   const words = `${model}: HTTP ${status}: ${error.apiMessage ?? error.type ?? 'no reason given'}${formatRequestId(error)}`;
-  return { failure: failureByStatus(error, status, words), owed: { kind: 'released', why: `HTTP ${status}` } };
+  return { failure: toModelFailure(error, status, words), owed: { kind: 'released', why: `HTTP ${status}` } };
 }
 
-function failureByStatus(error: APIError, status: number, words: string): ModelFailure {
-  if (!FINAL.includes(status)) return new ModelFailure('retry', words, retryAfterMs(error));
-  if (status === 400 && STALE.test(words)) return new StaleThinking(words);
+function toModelFailure(error: APIError, status: number, words: string): ModelFailure {
+  if (!NON_RETRYABLE_STATUSES.includes(status)) return new ModelFailure('retry', words, getRetryAfterMs(error));
+  if (status === 400 && STALE_THINKING_ERROR.test(words)) return new StaleThinking(words);
   return new ModelFailure('final', `${words}. ${ADVICE[status] ?? ''}`.trim());
 }
 
@@ -38,7 +38,7 @@ function failureByStatus(error: APIError, status: number, words: string): ModelF
  * Matches errors for thinking blocks whose preceding content changed or whose signature is invalid. Only the message
  * text identifies them.
  */
-const STALE = /bound to a different conversation|Invalid `signature`|blocks in the latest assistant message cannot be/;
+const STALE_THINKING_ERROR = /bound to a different conversation|Invalid `signature`|blocks in the latest assistant message cannot be/;
 
 const ADVICE: Readonly<Record<number, string>> = {
   401: 'Check ANTHROPIC_API_KEY.',
@@ -52,12 +52,12 @@ const ADVICE: Readonly<Record<number, string>> = {
  * Errors, such as a refused connection or a DNS failure, that mean the request was never sent. A dropped connection may
  * have delivered it.
  */
-const NEVER_LEFT = ['ECONNREFUSED', 'ENOTFOUND', 'EAI_AGAIN', 'EHOSTUNREACH', 'ENETUNREACH'];
+const NOT_SENT_CODES = ['ECONNREFUSED', 'ENOTFOUND', 'EAI_AGAIN', 'EHOSTUNREACH', 'ENETUNREACH'];
 
-function byConnection(error: APIConnectionError, model: string): CallFailure {
+function classifyConnectionError(error: APIConnectionError, model: string): CallFailure {
   const code = getErrorCode(error);
   const words = `the connection failed${code ? ` (${code})` : ''}`;
-  if (code === null || !NEVER_LEFT.includes(code)) return unsure(words, model);
+  if (code === null || !NOT_SENT_CODES.includes(code)) return createUnknownCostFailure(words, model);
   return { failure: new ModelFailure('retry', `${model}: ${words}`), owed: { kind: 'released', why: code } };
 }
 
@@ -69,7 +69,7 @@ function getErrorCode(error: unknown): string | null {
   return null;
 }
 
-const unsure = (words: string, model: string): CallFailure => ({
+const createUnknownCostFailure = (words: string, model: string): CallFailure => ({
   failure: new ModelFailure('retry', `${model}: ${words}`),
   owed: { kind: 'unknown', why: words },
 });
@@ -80,14 +80,14 @@ const formatRequestId = ({ requestID }: APIError): string => (requestID ? ` (req
 const MAX_RETRY_AFTER_MS = 60_000;
 
 /** Reads the retry delay from `retry-after-ms`, or from `retry-after` as seconds or a date. */
-function retryAfterMs({ headers }: APIError): number | undefined {
+function getRetryAfterMs({ headers }: APIError): number | undefined {
   const ms = Number(headers?.get('retry-after-ms') ?? Number.NaN);
-  if (Number.isFinite(ms)) return bounded(ms);
+  if (Number.isFinite(ms)) return clampRetryDelay(ms);
   const after = headers?.get('retry-after');
   if (!after) return undefined;
   const seconds = Number(after);
-  return bounded(Number.isFinite(seconds) ? seconds * 1000 : Date.parse(after) - Date.now());
+  return clampRetryDelay(Number.isFinite(seconds) ? seconds * 1000 : Date.parse(after) - Date.now());
 }
 
-const bounded = (ms: number): number | undefined =>
+const clampRetryDelay = (ms: number): number | undefined =>
   Number.isFinite(ms) && ms > 0 ? Math.min(ms, MAX_RETRY_AFTER_MS) : undefined;

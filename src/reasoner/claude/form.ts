@@ -3,7 +3,7 @@ export const EFFORTS = ['low', 'medium', 'high', 'xhigh', 'max'] as const;
 export type Effort = (typeof EFFORTS)[number];
 
 /** The request parameters that the Messages API accepts for a model. It rejects anything else with HTTP 400. */
-export interface Form {
+export interface ModelCapabilities {
   /** `any` forces a tool call. A model that thinks before answering either rejects it or skips its thinking. */
   readonly toolChoice: 'any' | 'auto';
   /** Supported effort levels. Empty if the model has no such setting. */
@@ -16,10 +16,10 @@ export interface Form {
  * Request parameters for Claude 5 and later. Sampling parameters, thinking budgets and assistant prefill are never sent
  * to any model.
  */
-const THINKS: Form = { toolChoice: 'auto', efforts: EFFORTS, maxOutput: 128_000 };
+const CURRENT_CAPABILITIES: ModelCapabilities = { toolChoice: 'auto', efforts: EFFORTS, maxOutput: 128_000 };
 
 /** Older models, matched by part of their name because cloud providers and gateways add prefixes and suffixes. */
-const OLDER: readonly (readonly [name: RegExp, form: Form])[] = [
+const OLDER_MODELS: readonly (readonly [name: RegExp, form: ModelCapabilities])[] = [
   [/(haiku|sonnet)-4-5/, { toolChoice: 'any', efforts: [], maxOutput: 64_000 }],
   [/(sonnet|opus)-4-6/, { toolChoice: 'any', efforts: ['low', 'medium', 'high', 'max'], maxOutput: 128_000 }],
   [/opus-4-[78]/, { toolChoice: 'any', efforts: EFFORTS, maxOutput: 128_000 }],
@@ -29,4 +29,4 @@ const OLDER: readonly (readonly [name: RegExp, form: Form])[] = [
  * Returns the request parameters for a model. An unknown model is treated as a current one, whose parameters all other
  * models also accept.
  */
-export const getModelCapabilities = (model: string): Form => OLDER.find(([name]) => name.test(model))?.[1] ?? THINKS;
+export const getModelCapabilities = (model: string): ModelCapabilities => OLDER_MODELS.find(([name]) => name.test(model))?.[1] ?? CURRENT_CAPABILITIES;

@@ -5,27 +5,27 @@ import type { EvidenceStore } from '../../evidence/store.js';
 import { type Prompt, toSystemBlocks } from './prompt.js';
 import type { PromptId } from './transcript.js';
 
-const Stored = z.object({ tools: z.array(z.unknown()), system: z.array(z.string()) });
+const StoredPrompt = z.object({ tools: z.array(z.unknown()), system: z.array(z.string()) });
 
 /**
  * Returns the prompt for a conversation's next turn. This is normally the prompt that it started with, so that its
  * thinking blocks stay valid. Returns `present` if the original is lost or the tools have changed, because responses
  * must match what is currently allowed.
  */
-export async function promptOfConversation(
+export async function resolveConversationPrompt(
   kept: PromptId | null,
   { present, evidence }: { readonly present: Prompt; readonly evidence: EvidenceStore },
 ): Promise<Prompt> {
   if (kept === null || kept.sha256 === present.sha256) return present;
-  const text = await evidence.get(kept.sha256).catch(lost);
-  const stored = text === null ? null : Stored.parse(JSON.parse(text));
-  if (stored === null || text === null || !isDeepStrictEqual(stored.tools, asStored(present.tools))) return present;
+  const text = await evidence.get(kept.sha256).catch(nullOnMedicError);
+  const stored = text === null ? null : StoredPrompt.parse(JSON.parse(text));
+  if (stored === null || text === null || !isDeepStrictEqual(stored.tools, toStoredForm(present.tools))) return present;
   return { ...present, ...kept, text, system: toSystemBlocks(stored.system) };
 }
 
-function lost(error: unknown): null {
+function nullOnMedicError(error: unknown): null {
   if (error instanceof MedicError) return null;
   throw error;
 }
 
-const asStored = (tools: Prompt['tools']): unknown => JSON.parse(JSON.stringify(tools));
+const toStoredForm = (tools: Prompt['tools']): unknown => JSON.parse(JSON.stringify(tools));

@@ -7,7 +7,7 @@ import type { ModelCall, TokenCounts } from '../../domain/diagnosis/next-step.js
 import { MedicError } from '../../domain/errors.js';
 import { BudgetRefusal, ModelFailure } from '../model-failure.js';
 import { classifyCallFailure } from './failures.js';
-import { computeCostMicros, type PriceTable, priceAt, worstCaseMicros } from './prices.js';
+import { computeCostMicros, type PriceTable, getPriceAt, estimateWorstCaseMicros } from './prices.js';
 
 export interface PaidCallDeps {
   readonly client: Anthropic;
@@ -41,14 +41,14 @@ const NO_TOKENS: TokenCounts = { input: 0, output: 0, cacheRead: 0, cacheWrite: 
  * @throws BudgetRefusal if a ceiling forbids the call.
  * @throws ModelFailure if there is no usable response.
  */
-export async function paidCall(deps: PaidCallDeps, call: PaidCall): Promise<Message> {
+export async function makePaidCall(deps: PaidCallDeps, call: PaidCall): Promise<Message> {
   const { request, payer } = call;
   const began = deps.now();
-  const price = priceAt(deps.prices, request.model, began);
+  const price = getPriceAt(deps.prices, request.model, began);
   if (!price) throw new ModelFailure('final', `agents/models.yaml has no price of ${request.model} for this day`);
   const requestBytes = Buffer.byteLength(JSON.stringify(request));
-  const micros = worstCaseMicros({ requestBytes, maxTokens: request.max_tokens }, price);
-  const answer = await deps.reserve({ ...payer, model: request.model, micros }).catch(noAnswer);
+  const micros = estimateWorstCaseMicros({ requestBytes, maxTokens: request.max_tokens }, price);
+  const answer = await deps.reserve({ ...payer, model: request.model, micros }).catch(nullIfBudgetUnreachable);
   if (answer === null) {
     // The reservation may have been granted anyway. Release it, since nothing was sent.
     await deps.settle({ id: payer.id, outcome: { kind: 'released', why: 'the budget did not answer' } });
@@ -63,7 +63,7 @@ export async function paidCall(deps: PaidCallDeps, call: PaidCall): Promise<Mess
       pricesOf: price.from,
       promptSha: call.promptSha,
       durationMs: deps.now() - began,
-      usd: countsAs(outcome, micros) / MICROS_PER_USD,
+      usd: getChargedMicros(outcome, micros) / MICROS_PER_USD,
       ...part,
     });
   };
@@ -87,13 +87,13 @@ export async function paidCall(deps: PaidCallDeps, call: PaidCall): Promise<Mess
  * Returns `null` if the budget is unreachable, in which case nothing may be spent. Other errors, such as an invalid
  * budget file, are rethrown for an operator to fix.
  */
-function noAnswer(error: unknown): null {
+function nullIfBudgetUnreachable(error: unknown): null {
   if (error instanceof MedicError && error.code === 'MEDIC_BUDGET_UNREACHABLE') return null;
   throw error;
 }
 
 /** Returns the amount charged for a settled call, in millionths of a dollar. */
-function countsAs(outcome: Settlement['outcome'], reserved: number): number {
+function getChargedMicros(outcome: Settlement['outcome'], reserved: number): number {
   switch (outcome.kind) {
     case 'used':
       return outcome.micros;
@@ -104,13 +104,13 @@ function countsAs(outcome: Settlement['outcome'], reserved: number): number {
   }
 }
 
-type MaybeNamed = Message & { readonly _request_id?: string | null };
+type MessageWithRequestId = Message & { readonly _request_id?: string | null };
 
 /**
  * Sends the request with a timeout on the whole response. The client's own timeout covers only the wait for the first
  * byte.
  */
-async function send(deps: PaidCallDeps, { request, signal }: PaidCall): Promise<MaybeNamed> {
+async function send(deps: PaidCallDeps, { request, signal }: PaidCall): Promise<MessageWithRequestId> {
   const late = AbortSignal.timeout(deps.callTimeoutMs);
   try {
     return await requestMessage(deps, request, signal ? AbortSignal.any([signal, late]) : late);
@@ -124,7 +124,7 @@ async function requestMessage(
   { client, stream }: PaidCallDeps,
   request: MessageCreateParamsNonStreaming,
   signal: AbortSignal,
-): Promise<MaybeNamed> {
+): Promise<MessageWithRequestId> {
   if (!stream) return client.messages.create(request, { signal });
   const running = client.messages.stream(request, { signal });
   const message = await running.finalMessage();

@@ -22,7 +22,7 @@ export interface Price extends Rates {
 export type PriceTable = Readonly<Record<string, readonly Price[]>>;
 
 /** Returns the price in effect at a given time, or `null` for an unknown model or a time before its first price. */
-export function priceAt(table: PriceTable, model: string, atMs: number): Price | null {
+export function getPriceAt(table: PriceTable, model: string, atMs: number): Price | null {
   const day = new Date(atMs).toISOString().slice(0, 10);
   return table[model]?.findLast(({ from }) => from <= day) ?? null;
 }
@@ -32,13 +32,13 @@ export function priceAt(table: PriceTable, model: string, atMs: number): Price |
  * token.
  */
 export function computeCostMicros({ input, output, cacheWrite, cacheRead }: TokenCounts, price: Price): number {
-  const rates = ratesFor(input + cacheWrite + cacheRead, price);
-  return upTo(
+  const rates = selectRates(input + cacheWrite + cacheRead, price);
+  return roundUp(
     input * rates.input + output * rates.output + cacheWrite * rates.cacheWrite + cacheRead * rates.cacheRead,
   );
 }
 
-const ratesFor = (inputTokens: number, price: Price): Rates =>
+const selectRates = (inputTokens: number, price: Price): Rates =>
   price.long && inputTokens > price.long.over ? price.long : price;
 
 /** Allowance for the tokens that the API adds for tool use. Its documentation gives a few hundred. */
@@ -48,14 +48,14 @@ const OVERHEAD_TOKENS = 2_000;
  * Returns an upper bound on a call's cost. It assumes one token per request byte, that all input is written to the
  * cache (the most expensive input rate), and a response of maximum length.
  */
-export function worstCaseMicros(
+export function estimateWorstCaseMicros(
   { requestBytes, maxTokens }: { readonly requestBytes: number; readonly maxTokens: number },
   price: Price,
 ): number {
   const inputTokens = requestBytes + OVERHEAD_TOKENS;
-  const rates = ratesFor(inputTokens, price);
-  return upTo(inputTokens * Math.max(rates.input, rates.cacheWrite) + maxTokens * rates.output);
+  const rates = selectRates(inputTokens, price);
+  return roundUp(inputTokens * Math.max(rates.input, rates.cacheWrite) + maxTokens * rates.output);
 }
 
 /** Rounds up, ignoring floating-point error from prices such as 0.1. */
-const upTo = (micros: number): number => Math.ceil(micros - 1e-6);
+const roundUp = (micros: number): number => Math.ceil(micros - 1e-6);

@@ -37,7 +37,7 @@ export function buildPrompt({
   readonly catalogue: Catalogue;
 }): Prompt {
   const toolbox = createToolbox(catalogue);
-  const parts = [system.text, `# The system under care\n\n${catalogue.context}\n\n${lists(catalogue)}`, agent.runbook];
+  const parts = [system.text, `# The system under care\n\n${catalogue.context}\n\n${formatCatalogue(catalogue)}`, agent.runbook];
   const text = JSON.stringify({ tools: toolbox.definitions, system: parts }, null, 1);
   return {
     toolbox,
@@ -58,14 +58,14 @@ export const toSystemBlocks = (parts: readonly string[]): TextBlockParam[] =>
   }));
 
 /** A selection of the programs that the policy treats as read-only. A host may lack some of them. */
-const READERS = 'cat, head, tail, grep, cut, sort, wc, ls, stat, df, du, ps, free, uptime, ss, jq';
+const READ_ONLY_PROGRAMS = 'cat, head, tail, grep, cut, sort, wc, ls, stat, df, du, ps, free, uptime, ss, jq';
 
-function onHosts(programs: readonly string[]): string {
-  const ways = [...programs.map((program) => `\`${program}\``), `what only reads (${READERS})`].join(', ');
+function describeHostQueries(programs: readonly string[]): string {
+  const ways = [...programs.map((program) => `\`${program}\``), `what only reads (${READ_ONLY_PROGRAMS})`].join(', ');
   return `To query a host: ${ways}, also in pipes. Nothing there writes, waits or needs a password.`;
 }
 
-function lists({ causes, upstream, actions, hosts, apis, programs }: Catalogue): string {
+function formatCatalogue({ causes, upstream, actions, hosts, apis, programs }: Catalogue): string {
   return [
     'Causes (`class`), each with a `target`:',
     ...causes.map((cause) => `- ${cause.class}: ${cause.title}`),
@@ -79,6 +79,6 @@ function lists({ causes, upstream, actions, hosts, apis, programs }: Catalogue):
     ),
     '',
     `Hosts: ${hosts.join(', ') || 'none can be asked'}. APIs: ${apis.join(', ')}, by GET.`,
-    ...(hosts.length > 0 ? [onHosts(programs)] : []),
+    ...(hosts.length > 0 ? [describeHostQueries(programs)] : []),
   ].join('\n');
 }

@@ -1,7 +1,7 @@
 import { MedicError } from '../../domain/errors.js';
 import type { ReasonerTools } from '../reasoner.js';
 import type { EvidenceRead } from './tools.js';
-import { untrusted } from './untrusted.js';
+import { markUntrusted } from './untrusted.js';
 
 /** Maximum length of one read. Longer output is truncated with a notice. */
 const MAX_READ_CHARS = 8_000;
@@ -19,9 +19,9 @@ export async function readEvidence({ id, range, grep }: EvidenceRead, body: Reas
     .filter(({ number }) => range === null || (number >= range.from && number <= range.to))
     .filter(({ line }) => grep === null || line.toLowerCase().includes(grep.toLowerCase()));
   if (wanted.length === 0) return `${id} has ${all.length} lines, and none of those you asked for.`;
-  const { shown, left } = cut(wanted.map(({ number, line }) => `${number}: ${line.slice(0, MAX_LINE_CHARS)}`));
+  const { shown, left } = truncateLines(wanted.map(({ number, line }) => `${number}: ${line.slice(0, MAX_LINE_CHARS)}`));
   const rest = left === 0 ? '' : `\n${left} more lines: ask for a range or a text.`;
-  return `${id}, ${wanted.length} of ${all.length} lines:\n${untrusted(shown.join('\n'), id)}${rest}`;
+  return `${id}, ${wanted.length} of ${all.length} lines:\n${markUntrusted(shown.join('\n'), id)}${rest}`;
 }
 
 async function tryReadBody(id: EvidenceRead['id'], body: ReasonerTools['body']) {
@@ -33,7 +33,7 @@ async function tryReadBody(id: EvidenceRead['id'], body: ReasonerTools['body']) 
   }
 }
 
-function cut(lines: readonly string[]): { shown: readonly string[]; left: number } {
+function truncateLines(lines: readonly string[]): { shown: readonly string[]; left: number } {
   let room = MAX_READ_CHARS;
   const end = lines.findIndex((line) => {
     room -= line.length + 1;

@@ -34,7 +34,7 @@ export function buildModelRequest(
     tool_choice: { type: form.toolChoice },
     ...(effort !== null && form.efforts.includes(effort) ? { output_config: { effort } } : {}),
     system: [...prompt.system],
-    messages: cachedUpToHere(messages),
+    messages: addCacheBreakpoint(messages),
   };
 }
 
@@ -42,7 +42,7 @@ export function buildModelRequest(
  * Sets a cache breakpoint at the end of the conversation, so that the next call, even in the next turn, reads this
  * prefix from the cache.
  */
-function cachedUpToHere(messages: readonly MessageParam[]): MessageParam[] {
+function addCacheBreakpoint(messages: readonly MessageParam[]): MessageParam[] {
   return messages.map((message, index) => {
     if (index !== messages.length - 1 || typeof message.content === 'string') return message;
     const content = message.content.map(

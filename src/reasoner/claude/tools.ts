@@ -5,10 +5,10 @@ import { MAX_PATCH_CHARACTERS } from '../../domain/approval/patch.js';
 import type { StepDraft } from '../../domain/approval/proposal.js';
 import type { HypothesisUpdate } from '../../domain/diagnosis/hypothesis.js';
 import { MAX_CALLS_PER_QUERY, MAX_WAIT_MS, type NextStep } from '../../domain/diagnosis/next-step.js';
-import { asSent, type Call } from '../../domain/diagnosis/query.js';
+import { encodeQueryValues, type Call } from '../../domain/diagnosis/query.js';
 import { type EvidenceId, parseTicketId, type TicketId } from '../../domain/ids.js';
 import { SOURCE_HOST } from '../../policy/readers/git.js';
-import { parseInAnyCase } from './any-case.js';
+import { parseIgnoringCase } from './any-case.js';
 import type { Catalogue } from './catalogue.js';
 
 /** The request in a model's tool call, after schema validation. */
@@ -53,10 +53,10 @@ export function createToolbox(catalogue: Catalogue): Toolbox {
     read(name, input) {
       const spec = specs.get(name);
       if (!spec) return { kind: 'wrong', words: `there is no tool ${name}; there are ${[...specs.keys()].join(', ')}` };
-      const parsed = parseInAnyCase(spec.schema, input);
+      const parsed = parseIgnoringCase(spec.schema, input);
       return parsed.success
         ? spec.asked(parsed.data as never)
-        : { kind: 'wrong', words: `${name}: ${faultsIn(parsed.error)}` };
+        : { kind: 'wrong', words: `${name}: ${formatValidationErrors(parsed.error)}` };
     },
   };
 }
@@ -65,7 +65,7 @@ export function createToolbox(catalogue: Catalogue): Toolbox {
 const MAX_ERROR_PATHS = 3;
 
 /** Lists each distinct validation error once, with its locations, because many updates often share the same mistake. */
-function faultsIn({ issues }: z.ZodError): string {
+function formatValidationErrors({ issues }: z.ZodError): string {
   const places = new Map<string, string[]>();
   for (const { message, path } of issues) places.set(message, [...(places.get(message) ?? []), z.core.toDotPath(path)]);
   return [...places]
@@ -166,12 +166,12 @@ function buildToolSpecs(catalogue: Catalogue) {
   });
 
   return {
-    update_hypotheses: spec({
+    update_hypotheses: defineTool({
       description: 'Changes the hypotheses. A cause that has none yet opens one.',
       schema: z.strictObject({ updates: z.array(Update).min(1).max(12) }),
       asked: ({ updates }) => ({ kind: 'update', updates }),
     }),
-    read_evidence: spec({
+    read_evidence: defineTool({
       description: 'Shows the text of one piece of evidence: a range of lines, or the lines that hold a text.',
       schema: z.strictObject({
         id: EvidenceIdText,
@@ -180,7 +180,7 @@ function buildToolSpecs(catalogue: Catalogue) {
       }),
       asked: (read) => ({ kind: 'read', read }),
     }),
-    look: spec({
+    look: defineTool({
       description: `Asks up to ${MAX_CALLS_PER_QUERY} read-only things side by side.`,
       schema: z.strictObject({
         why: Line,
@@ -189,9 +189,9 @@ function buildToolSpecs(catalogue: Catalogue) {
           .min(1)
           .max(MAX_CALLS_PER_QUERY),
       }),
-      asked: ({ why, calls }) => next({ kind: 'look', why, calls: calls.map(toCall) }),
+      asked: ({ why, calls }) => toStepRequest({ kind: 'look', why, calls: calls.map(toCall) }),
     }),
-    wait: spec({
+    wait: defineTool({
       description:
         'Lets time pass when only time can tell. It ends early when what is violated changes or a person says something.',
       schema: z.strictObject({
@@ -201,40 +201,40 @@ function buildToolSpecs(catalogue: Catalogue) {
           .min(1)
           .max(MAX_WAIT_MS / 1000),
       }),
-      asked: ({ why, seconds }) => next({ kind: 'wait', why, forMs: seconds * 1000 }),
+      asked: ({ why, seconds }) => toStepRequest({ kind: 'wait', why, forMs: seconds * 1000 }),
     }),
-    propose: spec({
+    propose: defineTool({
       description:
         'Proposes a repair for the leading hypothesis. Policy and, where it says so, a person decide whether it runs.',
       schema: Proposal,
-      asked: ({ steps, ...proposal }) => next({ kind: 'propose', proposal: { ...proposal, steps: steps.map(toStepDraft) } }),
+      asked: ({ steps, ...proposal }) => toStepRequest({ kind: 'propose', proposal: { ...proposal, steps: steps.map(toStepDraft) } }),
     }),
-    ask: spec({
+    ask: defineTool({
       description: 'Asks a person something that no query can tell. The ticket waits for the answer.',
       schema: z.strictObject({ question: Text }),
-      asked: ({ question }) => next({ kind: 'ask', question }),
+      asked: ({ question }) => toStepRequest({ kind: 'ask', question }),
     }),
-    conclude: spec({
+    conclude: defineTool({
       description: 'Ends the ticket because nothing has to be repaired. Code checks the claim.',
       schema: Conclude,
       asked: ({ expectation, of, ...step }) =>
-        next({
+        toStepRequest({
           kind: 'conclude',
           ...step,
           ...(expectation === null ? {} : { expectation }),
           ...(of === null ? {} : { of }),
         }),
     }),
-    escalate: spec({
+    escalate: defineTool({
       description: 'Hands the ticket to a person: what is wrong, what is ruled out, what would decide it.',
       schema: z.strictObject({ why: Text }),
-      asked: ({ why }) => next({ kind: 'escalate', why }),
+      asked: ({ why }) => toStepRequest({ kind: 'escalate', why }),
     }),
   };
 }
 
 /** Ties the handler's input type to its schema. */
-function spec<S extends z.ZodType>(tool: {
+function defineTool<S extends z.ZodType>(tool: {
   readonly description: string;
   readonly schema: S;
   readonly asked: (input: z.output<S>) => ToolRequest;
@@ -242,7 +242,7 @@ function spec<S extends z.ZodType>(tool: {
   return tool as ToolSpec;
 }
 
-const next = (step: NextStep): ToolRequest => ({ kind: 'next', step });
+const toStepRequest = (step: NextStep): ToolRequest => ({ kind: 'next', step });
 
 /**
  * Builds an enum of names. An enum cannot be empty, so an empty list, such as a subject without hosts, gets a
@@ -257,7 +257,7 @@ function toCall(
 ): Call {
   if (call.kind === 'shell') return call;
   const { node, path, ...rest } = call;
-  return { ...rest, path: asSent(path), method: 'GET', ...(node === null ? {} : { node }) };
+  return { ...rest, path: encodeQueryValues(path), method: 'GET', ...(node === null ? {} : { node }) };
 }
 
 function toStepDraft(

@@ -33,7 +33,7 @@ export interface TranscriptTurn {
 
 export const EMPTY_TRANSCRIPT: Transcript = { prompt: null, turns: [], open: [], seenUpTo: 0 };
 
-const Stored = z.object({
+const StoredTranscript = z.object({
   v: z.literal(1),
   prompt: z.object({ sha256: z.string(), version: z.string() }).nullable().default(null),
   turns: z.array(
@@ -54,7 +54,7 @@ export async function loadTranscript(
 ): Promise<Transcript | null> {
   if (!sha256) return EMPTY_TRANSCRIPT;
   try {
-    const parsed = Stored.safeParse(JSON.parse(await store.get(sha256)));
+    const parsed = StoredTranscript.safeParse(JSON.parse(await store.get(sha256)));
     return parsed.success ? parsed.data : null;
   } catch (error) {
     if (error instanceof MedicError || error instanceof SyntaxError) return null;
@@ -69,17 +69,17 @@ export async function storeTranscript(store: EvidenceStore, transcript: Transcri
 }
 
 /** Placeholder for an empty response. The API rejects an assistant message that does not end in text or a tool call. */
-export const NOTHING_SAID: ContentBlockParam = { type: 'text', text: '(no answer)' };
+export const EMPTY_RESPONSE_BLOCK: ContentBlockParam = { type: 'text', text: '(no answer)' };
 
 /**
  * Removes the thinking blocks, so that the turns can be used with another prompt. All must go, because a gap would
  * invalidate the later ones.
  */
 export const withoutThinking = (turns: readonly TranscriptTurn[]): TranscriptTurn[] =>
-  turns.map((turn) => ({ ...turn, messages: turn.messages.map(spokenOnly) }));
+  turns.map((turn) => ({ ...turn, messages: turn.messages.map(stripThinkingBlocks) }));
 
-function spokenOnly(message: MessageParam): MessageParam {
+function stripThinkingBlocks(message: MessageParam): MessageParam {
   if (typeof message.content === 'string') return message;
   const content = message.content.filter(({ type }) => type !== 'thinking' && type !== 'redacted_thinking');
-  return { ...message, content: content.length > 0 ? content : [NOTHING_SAID] } as MessageParam;
+  return { ...message, content: content.length > 0 ? content : [EMPTY_RESPONSE_BLOCK] } as MessageParam;
 }

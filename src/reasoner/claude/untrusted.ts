@@ -4,10 +4,10 @@ import { escapeControls } from '../../domain/text/plain-text.js';
  * Marks text from a machine, a log or its authors as untrusted, to distinguish it from Medic's own text. Control
  * characters are escaped, and the content cannot close the tag.
  */
-export const untrusted = (text: string, of: string): string =>
-  `<untrusted of="${of}">\n${harmless(text)}\n</untrusted>`;
+export const markUntrusted = (text: string, of: string): string =>
+  `<untrusted of="${of}">\n${escapeUntrusted(text)}\n</untrusted>`;
 
 /** Like `untrusted`, but for a single inline line. */
-export const untrustedLine = (text: string): string => `<untrusted>${harmless(text).replace(/\s+/g, ' ')}</untrusted>`;
+export const markUntrustedLine = (text: string): string => `<untrusted>${escapeUntrusted(text).replace(/\s+/g, ' ')}</untrusted>`;
 
-const harmless = (text: string): string => escapeControls(text).replace(/<(?=\/?untrusted)/gi, '‹');
+const escapeUntrusted = (text: string): string => escapeControls(text).replace(/<(?=\/?untrusted)/gi, '‹');

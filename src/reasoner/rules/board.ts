@@ -10,9 +10,9 @@ export interface ScoredCause<P> {
 }
 
 /** All candidate causes of a rule, in the rule's order. */
-export type Board<P> = readonly ScoredCause<P>[];
+export type Hypotheses<P> = readonly ScoredCause<P>[];
 
-export function assess<P>(suspects: readonly CandidateCause<P>[], facts: Facts<P>): Board<P> {
+export function assessCandidates<P>(suspects: readonly CandidateCause<P>[], facts: Facts<P>): Hypotheses<P> {
   return suspects.map((suspect) => ({ suspect, assessment: suspect.assess(facts) }));
 }
 
@@ -20,7 +20,7 @@ export function assess<P>(suspects: readonly CandidateCause<P>[], facts: Facts<P
  * Converts assessments into hypothesis updates for the ticket. Citations of evidence that is not in the reasoner input
  * are dropped.
  */
-export function toHypothesisUpdates<P>(board: Board<P>, { evidence, picture }: ReasonerInput): readonly HypothesisUpdate[] {
+export function toHypothesisUpdates<P>(board: Hypotheses<P>, { evidence, picture }: ReasonerInput): readonly HypothesisUpdate[] {
   const real = new Set<EvidenceId>([picture.evidence, ...evidence.map(({ id }) => id)]);
   const cited = (ids: readonly EvidenceId[]) => ids.filter((id) => real.has(id));
   return board.map(({ suspect: { cause, claim }, assessment }) => ({

@@ -1,13 +1,13 @@
-import { mayReturn } from '../../domain/diagnosis/board.js';
+import { hasIntermittentCause } from '../../domain/diagnosis/board.js';
 import type { ReasonerInput } from '../../domain/diagnosis/digest.js';
 import type { NextStep } from '../../domain/diagnosis/next-step.js';
-import { isWhole } from '../../domain/monitor/violation.js';
+import { isFullyEvaluated } from '../../domain/monitor/violation.js';
 import type { HealthCheck } from '../../subject/protocol.js';
-import type { Board } from './board.js';
+import type { Hypotheses } from './board.js';
 import { hasActed } from './has-acted.js';
 import { requeryCandidate } from './looks.js';
 
-export interface Calm<P> {
+export interface RecoveryInput<P> {
   readonly digest: ReasonerInput;
   readonly checks: readonly HealthCheck<P>[];
   readonly picture: P;
@@ -18,10 +18,10 @@ export interface Calm<P> {
  * cluster state, and no action ran. After an action, verification decides instead of the reasoner. It also does not
  * conclude while an intermittent cause may return.
  */
-export function concludeCalm<P>({ digest, checks, picture }: Calm<P>): NextStep | null {
-  if (digest.violations.length > 0 || hasActed(digest) || mayReturn(digest.board)) return null;
+export function concludeIfHealthy<P>({ digest, checks, picture }: RecoveryInput<P>): NextStep | null {
+  if (digest.violations.length > 0 || hasActed(digest) || hasIntermittentCause(digest.board)) return null;
   const filing = checks.filter(({ use }) => use === 'files').map((invariant) => invariant.check(picture));
-  const isCalm = filing.every((check) => isWhole(check) && check.broken.length === 0);
+  const isCalm = filing.every((check) => isFullyEvaluated(check) && check.broken.length === 0);
   if (!isCalm) return null;
   const gone = digest.cleared.map(({ violation }) => violation.message).join('; ');
   const { evidence, lines } = digest.picture;
@@ -37,7 +37,7 @@ export function concludeCalm<P>({ digest, checks, picture }: Calm<P>): NextStep 
  * Keeps observing instead of escalating if the symptoms have gone or are receding and no action ran, until they clear
  * or return. Does not apply if a cause explains them or too few turns remain.
  */
-export function waitForClear<P>({ digest, checks, picture, board }: Calm<P> & { readonly board: Board<P> }) {
+export function waitForClear<P>({ digest, checks, picture, board }: RecoveryInput<P> & { readonly board: Hypotheses<P> }) {
   const about = new Set(digest.violations.map(({ invariant }) => invariant));
   const counts = checks.filter(({ name, use }) => use === 'files' || about.has(name));
   const isBroken = counts.some((invariant) => invariant.check(picture).broken.length > 0);
@@ -51,14 +51,14 @@ export function waitForClear<P>({ digest, checks, picture, board }: Calm<P> & { 
 }
 
 /** Last turn in which Medic waits for receding symptoms, so that a flapping symptom cannot prevent escalation. */
-const RECEDING_TURNS = 6;
+const MAX_RECEDING_TURNS = 6;
 
 /**
  * Checks whether some symptoms have cleared. They clear one by one, because scores and time windows lag recovery by
  * several seconds.
  */
-function isReceding<P>({ digest, checks, picture }: Calm<P>): boolean {
+function isReceding<P>({ digest, checks, picture }: RecoveryInput<P>): boolean {
   const about = new Set(digest.violations.map(({ invariant }) => invariant));
   const found = checks.filter(({ name }) => about.has(name)).map((invariant) => invariant.check(picture));
-  return digest.turn <= RECEDING_TURNS && found.some((check) => isWhole(check) && check.broken.length === 0);
+  return digest.turn <= MAX_RECEDING_TURNS && found.some((check) => isFullyEvaluated(check) && check.broken.length === 0);
 }

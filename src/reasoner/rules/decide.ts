@@ -1,16 +1,16 @@
-import type { NamedAlternative } from '../../domain/approval/proposal.js';
-import { causeName } from '../../domain/diagnosis/cause.js';
+import type { AlternativeCause } from '../../domain/approval/proposal.js';
+import { formatCause } from '../../domain/diagnosis/cause.js';
 import type { ReasonerInput, PastProposal } from '../../domain/diagnosis/digest.js';
 import type { NextStep } from '../../domain/diagnosis/next-step.js';
-import { callBytes } from '../../domain/diagnosis/query.js';
-import { between, type EvidenceId, type Target } from '../../domain/ids.js';
-import type { RepairPlan, Ending, Playbook } from '../../subject/protocol.js';
-import type { Board, ScoredCause } from './board.js';
+import { serializeCall } from '../../domain/diagnosis/query.js';
+import { msBetween, type EvidenceId, type Target } from '../../domain/ids.js';
+import type { RepairPlan, CandidateOutcome, Playbook } from '../../subject/protocol.js';
+import type { Hypotheses, ScoredCause } from './board.js';
 import { hasTurnsToSpare, requeryCandidate } from './looks.js';
 
-export interface Decision<P> {
+export interface DecisionInput<P> {
   readonly digest: ReasonerInput;
-  readonly board: Board<P>;
+  readonly board: Hypotheses<P>;
   /** The target that the rule matched. */
   readonly target: Target;
   /** The installation's playbooks. */
@@ -20,13 +20,13 @@ export interface Decision<P> {
 /** Minimum difference in confidence needed to distinguish two explanations. */
 export const MIN_CONFIDENCE_GAP = 0.15;
 /** Number of times that a plan may fail to run or to be accepted before the ticket is escalated. */
-const PATIENCE = 3;
+const MAX_ATTEMPTS = 3;
 
 /** Decides the next step from the hypotheses, once all queries have been run. */
-export function decide<P>({ digest, board, target, playbooks }: Decision<P>): NextStep {
-  const standing = byConfidence(board.filter(({ assessment }) => assessment.status === 'supported'));
+export function decideNextStep<P>({ digest, board, target, playbooks }: DecisionInput<P>): NextStep {
+  const standing = sortByConfidence(board.filter(({ assessment }) => assessment.status === 'supported'));
   const [leading, rival] = standing;
-  if (!leading) return withoutCause({ digest, board, target });
+  if (!leading) return decideWithoutCause({ digest, board, target });
   if (rival && leading.assessment.confidence - rival.assessment.confidence < MIN_CONFIDENCE_GAP)
     return escalate(`${getCauseName(leading)} and ${getCauseName(rival)} cannot be told apart`);
   const { ending } = leading.suspect;
@@ -39,14 +39,14 @@ export function decide<P>({ digest, board, target, playbooks }: Decision<P>): Ne
 }
 
 /** Kernel and client metrics are 10-second averages, so they lag both onset and recovery. */
-const MEASURED_AFTER_MS = 12_000;
+const METRIC_LAG_MS = 12_000;
 
-function withoutCause<P>({ digest, board, target }: Omit<Decision<P>, 'playbooks'>): NextStep {
+function decideWithoutCause<P>({ digest, board, target }: Omit<DecisionInput<P>, 'playbooks'>): NextStep {
   const undecided = describeUndecidedCauses(board);
   if (undecided) return escalate(undecided);
   const why = `nothing explains what is wrong with ${target}`;
-  const ages = digest.violations.map(({ since }) => between(since, digest.at));
-  const forMs = MEASURED_AFTER_MS - Math.max(0, ...ages);
+  const ages = digest.violations.map(({ since }) => msBetween(since, digest.at));
+  const forMs = METRIC_LAG_MS - Math.max(0, ...ages);
   const isEarly = ages.length > 0 && forMs > 0 && hasTurnsToSpare(digest);
   return isEarly ? { kind: 'wait', why: `${why} yet, which began seconds ago`, forMs } : escalate(why);
 }
@@ -55,7 +55,7 @@ function withoutCause<P>({ digest, board, target }: Omit<Decision<P>, 'playbooks
  * If a plan was returned because of an open hypothesis, reruns its queries before proposing again, since the results
  * may have changed.
  */
-function requeryOpenHypotheses<P>(digest: ReasonerInput, board: Board<P>): NextStep | null {
+function requeryOpenHypotheses<P>(digest: ReasonerInput, board: Hypotheses<P>): NextStep | null {
   const { end, note } = digest.proposals.at(-1) ?? {};
   const doubt = board.find((one) => one.assessment.status === 'open' && note?.includes(getCauseName(one)));
   if (end !== 'returned' || !doubt || isFresh(digest, doubt)) return null;
@@ -64,8 +64,8 @@ function requeryOpenHypotheses<P>(digest: ReasonerInput, board: Board<P>): NextS
 
 /** Checks whether a candidate's queries ran in the previous turn. */
 function isFresh<P>({ evidence, picture }: ReasonerInput, { suspect }: ScoredCause<P>): boolean {
-  const calls = new Set(suspect.looks.map(callBytes));
-  const answer = evidence.findLastIndex(({ call }) => call !== null && calls.has(callBytes(call)));
+  const calls = new Set(suspect.looks.map(serializeCall));
+  const answer = evidence.findLastIndex(({ call }) => call !== null && calls.has(serializeCall(call)));
   const before = evidence.findLastIndex(({ id, call }) => call === null && id !== picture.evidence);
   return answer > before;
 }
@@ -82,7 +82,7 @@ function chooseRepairPlan<P>({ suspect }: ScoredCause<P>, playbooks: readonly Pl
   return { title: `${title} (playbook ${name}) on ${cause.target}`, wouldHaveRefuted, effect, risk, steps };
 }
 
-interface Proposing<P> extends Pick<Decision<P>, 'digest' | 'board'> {
+interface ProposeInput<P> extends Pick<DecisionInput<P>, 'digest' | 'board'> {
   readonly leading: ScoredCause<P>;
   readonly cure: RepairPlan;
 }
@@ -91,7 +91,7 @@ interface Proposing<P> extends Pick<Decision<P>, 'digest' | 'board'> {
  * Builds a proposal that names a query that could have refuted the cause, and the alternative that was considered.
  * Without both, the diagnosis is a guess and is escalated.
  */
-function propose<P>({ digest, board, leading, cure }: Proposing<P>): NextStep {
+function propose<P>({ digest, board, leading, cure }: ProposeInput<P>): NextStep {
   const test = findRefutationTest(digest, leading);
   const alternative = findAlternative(board, leading);
   if (!test || !alternative) {
@@ -111,29 +111,29 @@ function findRefutationTest<P>({ evidence }: ReasonerInput, { assessment }: Scor
 }
 
 /** Returns the most likely other candidate cause that has evidence for or against it. */
-function findAlternative<P>(board: Board<P>, leading: ScoredCause<P>): NamedAlternative | null {
+function findAlternative<P>(board: Hypotheses<P>, leading: ScoredCause<P>): AlternativeCause | null {
   const weighed = board.filter(
     (other) => other !== leading && other.assessment.for.length + other.assessment.against.length > 0,
   );
-  const [other] = byConfidence(weighed);
+  const [other] = sortByConfidence(weighed);
   return other ? { cause: other.suspect.cause, why: `${other.assessment.status}, ${other.assessment.because}` } : null;
 }
 
-interface Concluding<P> {
+interface ConcludeInput<P> {
   readonly digest: ReasonerInput;
   readonly leading: ScoredCause<P>;
-  readonly ending: Ending;
+  readonly ending: CandidateOutcome;
 }
 
 /**
  * Concludes the ticket. An `expected` conclusion is accepted only if the fresh cluster state shows it, so otherwise the
  * queries are run again.
  */
-function conclude<P>({ digest, leading, ending }: Concluding<P>): NextStep {
+function conclude<P>({ digest, leading, ending }: ConcludeInput<P>): NextStep {
   const { suspect, assessment } = leading;
   const { conclusion, expectation, why } = ending;
   const isSeen = digest.expected.some(({ kind, target }) => kind === expectation && target === suspect.cause.target);
-  if (timesSentBack(digest) >= PATIENCE)
+  if (countReturnedProposals(digest) >= MAX_ATTEMPTS)
     return escalate(`${getCauseName(leading)}: its end was not accepted: ${digest.refusals.at(-1) ?? ''}`);
   if (conclusion === 'expected' && !isSeen) {
     const words = `${assessment.because}, which the cluster state does not show`;
@@ -150,15 +150,15 @@ function conclude<P>({ digest, leading, ending }: Concluding<P>): NextStep {
 
 /** Returns the reason not to propose the repair (again), or `null` if there is none. */
 function getReasonNotToPropose<P>(digest: ReasonerInput, { suspect: { cause } }: ScoredCause<P>): string | null {
-  const tried = digest.proposals.filter((past) => causeName(past.cause) === causeName(cause));
-  const settled = tried.map(whyNotAgain).find((why) => why !== null);
+  const tried = digest.proposals.filter((past) => formatCause(past.cause) === formatCause(cause));
+  const settled = tried.map(getReasonNotToRepeat).find((why) => why !== null);
   if (settled) return settled;
   const unrun = tried.filter(({ end }) => end === 'not-run');
-  if (unrun.length >= PATIENCE) return `its repair could not be run ${PATIENCE} times (${unrun.at(-1)?.note ?? ''})`;
+  if (unrun.length >= MAX_ATTEMPTS) return `its repair could not be run ${MAX_ATTEMPTS} times (${unrun.at(-1)?.note ?? ''})`;
   const unanswered = tried.filter(({ end }) => end === 'expired');
-  if (unanswered.length >= PATIENCE)
-    return `its repair was proposed ${PATIENCE} times, and nothing came of it (${unanswered.at(-1)?.note ?? ''})`;
-  const isAccepted = timesSentBack(digest) - unanswered.length < PATIENCE;
+  if (unanswered.length >= MAX_ATTEMPTS)
+    return `its repair was proposed ${MAX_ATTEMPTS} times, and nothing came of it (${unanswered.at(-1)?.note ?? ''})`;
+  const isAccepted = countReturnedProposals(digest) - unanswered.length < MAX_ATTEMPTS;
   return isAccepted ? null : `its repair was not accepted: ${digest.refusals.at(-1) ?? ''}`;
 }
 
@@ -166,7 +166,7 @@ function getReasonNotToPropose<P>(digest: ReasonerInput, { suspect: { cause } }:
  * Returns the reason that a past proposal should not be repeated. An unanswered or amended proposal is not such a
  * reason.
  */
-function whyNotAgain({ number, by, end, note }: PastProposal): string | null {
+function getReasonNotToRepeat({ number, by, end, note }: PastProposal): string | null {
   const said = note === '' ? '' : ` (${note})`;
   switch (end) {
     case 'ran':
@@ -187,7 +187,7 @@ function whyNotAgain({ number, by, end, note }: PastProposal): string | null {
   }
 }
 
-const timesSentBack = ({ sentBack, refusals }: ReasonerInput): number => sentBack ?? refusals.length;
+const countReturnedProposals = ({ sentBack, refusals }: ReasonerInput): number => sentBack ?? refusals.length;
 
 /** Builds an escalation. The ticket's hypotheses show what was ruled out and what is still open. */
 const escalate = (why: string): NextStep => ({ kind: 'escalate', why });
@@ -196,19 +196,19 @@ const escalate = (why: string): NextStep => ({ kind: 'escalate', why });
  * Describes the causes that the available signals cannot distinguish, and what would distinguish them. Returns `null`
  * if more access would not settle any remaining candidate.
  */
-function describeUndecidedCauses<P>(board: Board<P>): string | null {
+function describeUndecidedCauses<P>(board: Hypotheses<P>): string | null {
   const left = board.filter(({ assessment }) => assessment.status === 'open' && assessment.decidedBy);
   const deciders = [...new Set(left.flatMap(({ assessment }) => assessment.decidedBy ?? []))];
   const names = left.map(getCauseName);
   if (names.length === 0) return null;
-  const what = names.length === 1 ? `${names[0]} is possible, not shown` : `cannot tell between ${joined(names)}`;
+  const what = names.length === 1 ? `${names[0]} is possible, not shown` : `cannot tell between ${joinWithAnd(names)}`;
   return `${what}. What would decide: ${deciders.join('; ')}`;
 }
 
-const joined = (names: readonly string[]): string => `${names.slice(0, -1).join(', ')} and ${names.at(-1)}`;
+const joinWithAnd = (names: readonly string[]): string => `${names.slice(0, -1).join(', ')} and ${names.at(-1)}`;
 
-const getCauseName = <P>({ suspect }: ScoredCause<P>): string => causeName(suspect.cause);
+const getCauseName = <P>({ suspect }: ScoredCause<P>): string => formatCause(suspect.cause);
 
-function byConfidence<P>(list: readonly ScoredCause<P>[]): readonly ScoredCause<P>[] {
+function sortByConfidence<P>(list: readonly ScoredCause<P>[]): readonly ScoredCause<P>[] {
   return [...list].sort((a, b) => b.assessment.confidence - a.assessment.confidence);
 }

@@ -1,9 +1,9 @@
 import type { Violation } from '../../domain/monitor/violation.js';
 import type { Subject, CandidateCause } from '../../subject/protocol.js';
-import type { Board } from './board.js';
+import type { Hypotheses } from './board.js';
 import { MIN_CONFIDENCE_GAP } from './decide.js';
 import { listCandidateQueries } from './looks.js';
-import { ruleThatMatches } from './matching.js';
+import { findMatchingRule } from './matching.js';
 
 /** The parts of a subject that show whether a repair moves capacity. */
 export type RepairCatalogue = Partial<Pick<Subject<never>, 'upstream'>> & {
@@ -15,7 +15,7 @@ export type RepairCatalogue = Partial<Pick<Subject<never>, 'upstream'>> & {
  * that class, whose own queries can refute them, plus any that must be refuted before their repair may run. Returns
  * `null` if no candidate has that class.
  */
-export function expectedFirst<P>(
+export function prioritizeExpectedCause<P>(
   suspects: readonly CandidateCause<P>[],
   expects: string,
   { actions = [], upstream = [] }: RepairCatalogue,
@@ -36,23 +36,23 @@ export function expectedFirst<P>(
  * Returns the hypotheses to investigate now. It focuses on the expected cause while that remains possible and nothing
  * else is as likely. Otherwise it returns all of them, as if there were no past incidents.
  */
-export function selectHypothesesToQuery<P>(board: Board<P>, expects: string | undefined, cures: RepairCatalogue): Board<P> {
+export function selectHypothesesToQuery<P>(board: Hypotheses<P>, expects: string | undefined, cures: RepairCatalogue): Hypotheses<P> {
   if (expects === undefined) return board;
-  const first = expectedFirst(
+  const first = prioritizeExpectedCause(
     board.map(({ suspect }) => suspect),
     expects,
     cures,
   );
   const expected = board.filter(({ suspect }) => suspect.cause.class === expects);
   const known = Math.max(0, ...expected.filter(isSupported).map(({ assessment }) => assessment.confidence));
-  const isRival = (one: Board<P>[number]) =>
+  const isRival = (one: Hypotheses<P>[number]) =>
     !expected.includes(one) && isSupported(one) && known - one.assessment.confidence < MIN_CONFIDENCE_GAP;
   if (!first || board.some(isRival)) return board;
   const mayBe = expected.some(({ assessment }) => assessment.status !== 'refuted');
   return mayBe ? board.filter(({ suspect }) => first.includes(suspect)) : board;
 }
 
-const isSupported = <P>({ assessment }: Board<P>[number]): boolean => assessment.status === 'supported';
+const isSupported = <P>({ assessment }: Hypotheses<P>[number]): boolean => assessment.status === 'supported';
 
 /**
  * Returns the queries to run before the first reasoning turn, when past incidents with these violations suggest a
@@ -66,8 +66,8 @@ export function listExpectedCauseQueries<P>(
     expects,
   }: { readonly violations: readonly Violation[]; readonly picture: P; readonly expects: string },
 ): readonly CandidateCause<P>['looks'][number][] | null {
-  const followed = ruleThatMatches(subject.rules, violations);
+  const followed = findMatchingRule(subject.rules, violations);
   if (!followed) return null;
-  const first = expectedFirst(followed.rule.suspects(followed.target, picture), expects, subject);
+  const first = prioritizeExpectedCause(followed.rule.suspects(followed.target, picture), expects, subject);
   return first && listCandidateQueries(first);
 }

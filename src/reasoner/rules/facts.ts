@@ -1,17 +1,17 @@
 import type { ReasonerInput } from '../../domain/diagnosis/digest.js';
 import type { Evidence } from '../../domain/diagnosis/evidence.js';
-import { type Call, callBytes } from '../../domain/diagnosis/query.js';
-import { between } from '../../domain/ids.js';
-import type { Answer, Facts } from '../../subject/protocol.js';
+import { type Call, serializeCall } from '../../domain/diagnosis/query.js';
+import { msBetween } from '../../domain/ids.js';
+import type { QueryResponse, Facts } from '../../subject/protocol.js';
 import type { ReasonerTools } from '../reasoner.js';
 
 /**
  * Maximum age of a query result. Older queries are rerun, because an action or a long wait for a person may have
  * changed the cluster.
  */
-export const FRESH_FOR_MS = 30_000;
+export const MAX_RESULT_AGE_MS = 30_000;
 
-export interface Gathering<P> {
+export interface GatherFactsOptions<P> {
   readonly digest: ReasonerInput;
   readonly picture: P;
   readonly calls: readonly Call[];
@@ -19,25 +19,25 @@ export interface Gathering<P> {
 }
 
 /** Collects the cluster state and the latest fresh result of each call, with its full body. */
-export async function gatherFacts<P>({ digest, picture, calls, body }: Gathering<P>): Promise<Facts<P>> {
-  const answers = new Map<string, Answer>();
+export async function gatherFacts<P>({ digest, picture, calls, body }: GatherFactsOptions<P>): Promise<Facts<P>> {
+  const answers = new Map<string, QueryResponse>();
   for (const call of calls) {
-    const evidence = latestAnswer(digest, call);
-    if (evidence) answers.set(callBytes(call), { evidence, body: await body(evidence.id) });
+    const evidence = getLatestEvidence(digest, call);
+    if (evidence) answers.set(serializeCall(call), { evidence, body: await body(evidence.id) });
   }
-  return { picture, pictureId: digest.picture.evidence, answer: (call) => answers.get(callBytes(call)) ?? null };
+  return { picture, pictureId: digest.picture.evidence, answer: (call) => answers.get(serializeCall(call)) ?? null };
 }
 
 /** Returns the newest fresh evidence for a call. A missing response also counts as evidence. */
-export function latestAnswer(digest: ReasonerInput, call: Call): Evidence | null {
+export function getLatestEvidence(digest: ReasonerInput, call: Call): Evidence | null {
   return listFreshEvidence(digest, call).at(-1) ?? null;
 }
 
 /** Returns all fresh evidence for a call, newest last. */
 export function listFreshEvidence({ evidence, at, reopenedAt = '' }: ReasonerInput, call: Call): readonly Evidence[] {
-  const bytes = callBytes(call);
+  const bytes = serializeCall(call);
   return evidence.filter(
     (one) =>
-      one.call !== null && callBytes(one.call) === bytes && between(one.at, at) <= FRESH_FOR_MS && one.at >= reopenedAt,
+      one.call !== null && serializeCall(one.call) === bytes && msBetween(one.at, at) <= MAX_RESULT_AGE_MS && one.at >= reopenedAt,
   );
 }

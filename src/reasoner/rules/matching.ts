@@ -3,7 +3,7 @@ import type { Violation } from '../../domain/monitor/violation.js';
 import type { DiagnosisRule } from '../../subject/protocol.js';
 
 /** A matching rule and the target that it would explain. */
-export interface Followed<P> {
+export interface RuleMatch<P> {
   readonly rule: DiagnosisRule<P>;
   readonly target: Target;
 }
@@ -18,10 +18,10 @@ export function withPriority<P>(rules: readonly DiagnosisRule<P>[], violation: V
 }
 
 /** Returns the first rule that matches these violations. */
-export function ruleThatMatches<P>(
+export function findMatchingRule<P>(
   rules: readonly DiagnosisRule<P>[],
   violations: readonly Violation[],
-): Followed<P> | null {
+): RuleMatch<P> | null {
   for (const rule of rules) {
     const target = rule.matches(violations);
     if (target !== null) return { rule, target };

@@ -2,20 +2,20 @@ import * as z from 'zod';
 import type { Instant } from '../../../src/domain/ids.js';
 import { gap, known, type Reading } from '../../../src/domain/monitor/reading.js';
 import { withTimeout } from '../../../src/host/responsive-clock.js';
-import type { Clients, NodeStatus, Silence } from '../picture.js';
+import type { ClientReport, NodeStatus, NoResponse } from '../picture.js';
 
-const Count = z.number();
+const CountSchema = z.number();
 
-const Status = z.object({
+const StatusSchema = z.object({
   revision: z.string(),
   clock: z.number(),
-  lately: z.object({ allowed: Count, refused: Count, failed: Count, redisCalls: Count }),
-  cache: z.object({ entries: Count, capacity: Count }),
+  lately: z.object({ allowed: CountSchema, refused: CountSchema, failed: CountSchema, redisCalls: CountSchema }),
+  cache: z.object({ entries: CountSchema, capacity: CountSchema }),
   changedLimits: z.array(z.object({ key: z.string(), was: z.string(), now: z.string() })),
 });
 
-const Report = z.object({
-  tenants: z.array(z.object({ key: z.string(), calls: Count, failed: Count, over: Count, wronglyRefused: Count })),
+const ReportSchema = z.object({
+  tenants: z.array(z.object({ key: z.string(), calls: CountSchema, failed: CountSchema, over: CountSchema, wronglyRefused: CountSchema })),
   p95Ms: z.number().nullable(),
 });
 
@@ -30,12 +30,12 @@ export interface NodeRequestOptions {
 }
 
 /** Returns a node's self-reported status, or the reason it is not responding. */
-export async function observeNode(asking: NodeRequestOptions): Promise<Reading<NodeStatus | Silence>> {
+export async function observeNode(asking: NodeRequestOptions): Promise<Reading<NodeStatus | NoResponse>> {
   const sentAt = asking.clock();
   const seen = { at: new Date(sentAt).toISOString() as Instant, source: asking.name };
   const answer = await fetchJson(asking, '/status');
   if (typeof answer === 'string') return known({ silent: answer }, seen);
-  const status = Status.safeParse(answer.json);
+  const status = StatusSchema.safeParse(answer.json);
   if (!status.success) return gap('its answer is not understood', seen);
   const { clock, ...rest } = status.data;
   return known({ ...rest, clockAheadMs: clockOffsetMs(clock, sentAt, asking.clock()) }, seen);
@@ -45,11 +45,11 @@ export async function observeNode(asking: NodeRequestOptions): Promise<Reading<N
 const clockOffsetMs = (nodeTime: number, sentAt: number, receivedAt: number): number =>
   Math.round(nodeTime - Math.min(Math.max(nodeTime, sentAt), receivedAt));
 
-export async function observeClients(asking: NodeRequestOptions): Promise<Reading<Clients>> {
+export async function observeClients(asking: NodeRequestOptions): Promise<Reading<ClientReport>> {
   const seen = { at: new Date(asking.clock()).toISOString() as Instant, source: asking.name };
   const answer = await fetchJson(asking, '/');
   if (typeof answer === 'string') return gap(`the clients do not answer (${answer})`, seen);
-  const report = Report.safeParse(answer.json);
+  const report = ReportSchema.safeParse(answer.json);
   return report.success ? known(report.data, seen) : gap('the answer of the clients is not understood', seen);
 }
 

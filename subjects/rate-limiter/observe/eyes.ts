@@ -2,11 +2,11 @@ import type { HttpCall } from '../../../src/domain/diagnosis/query.js';
 import { instant, type Target } from '../../../src/domain/ids.js';
 import type { ProfileName } from '../../../src/domain/profile.js';
 import { withTimeout } from '../../../src/host/responsive-clock.js';
-import type { HttpAnswer, SubjectObserver } from '../../../src/subject/protocol.js';
+import type { HttpResult, SubjectObserver } from '../../../src/subject/protocol.js';
 import type { RedisState } from '../../redis/picture.js';
 import type { ProcessStatusLookup } from '../../shared/processes/look.js';
 import type { LimiterState } from '../picture.js';
-import { WATCH } from '../profiles.js';
+import { WATCH_TIMINGS } from '../profiles.js';
 import { type NodeRequestOptions, observeClients, observeNode } from './answers.js';
 
 export interface LimiterObserverOptions {
@@ -22,7 +22,7 @@ export interface LimiterObserverOptions {
 /** Creates an observer for the limiter nodes, their clients' report and the Redis behind them. */
 export function createLimiterObserver(options: LimiterObserverOptions): SubjectObserver<LimiterState> {
   const { nodes, clients, redis, askHosts, profile, clock } = options;
-  const { requestMs } = WATCH[profile];
+  const { requestMs } = WATCH_TIMINGS[profile];
   const asking = (one: { readonly name: Target; readonly address: string }, signal?: AbortSignal): NodeRequestOptions => ({
     ...{ name: one.name, address: one.address, requestMs, clock, signal },
   });
@@ -45,13 +45,13 @@ export function createLimiterObserver(options: LimiterObserverOptions): SubjectO
     http(call, signal) {
       if (call.api !== 'limiter') return redis.http(call, signal);
       const node = nodes.find(({ name }) => name === call.node);
-      return node ? send(call, { ...asking(node, signal) }) : Promise.resolve(nobody(`${call.node} is no node`));
+      return node ? send(call, { ...asking(node, signal) }) : Promise.resolve(buildFailureResult(`${call.node} is no node`));
     },
     close: () => redis.close(),
   };
 }
 
-async function send({ method, path }: HttpCall, { name, address, requestMs, signal }: NodeRequestOptions): Promise<HttpAnswer> {
+async function send({ method, path }: HttpCall, { name, address, requestMs, signal }: NodeRequestOptions): Promise<HttpResult> {
   try {
     return await withTimeout(requestMs, async (timeout) => {
       const response = await fetch(`http://${address}${path}`, {
@@ -63,8 +63,8 @@ async function send({ method, path }: HttpCall, { name, address, requestMs, sign
   } catch (error) {
     const { code } = ((error as Error).cause ?? {}) as NodeJS.ErrnoException;
     const unsent = code === 'ECONNREFUSED' ? ({ sent: false } as const) : {};
-    return { ...nobody(code ?? (error as Error).message), node: name, ...unsent };
+    return { ...buildFailureResult(code ?? (error as Error).message), node: name, ...unsent };
   }
 }
 
-const nobody = (failure: string): HttpAnswer => ({ status: null, body: '', failure, node: null });
+const buildFailureResult = (failure: string): HttpResult => ({ status: null, body: '', failure, node: null });

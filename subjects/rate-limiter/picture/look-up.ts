@@ -1,7 +1,7 @@
 import type { Target } from '../../../src/domain/ids.js';
 import type { LimitChange, LimiterNode, LimiterState, NodeStatus } from '../picture.js';
 
-export const nodeNamed = ({ nodes }: LimiterState, name: Target): LimiterNode | null =>
+export const findNode = ({ nodes }: LimiterState, name: Target): LimiterNode | null =>
   nodes.find((node) => node.name === name) ?? null;
 
 /** Returns a node's self-reported status, or `null` if there is none. */
@@ -9,15 +9,15 @@ export const getNodeStatus = ({ status }: LimiterNode): NodeStatus | null =>
   status.known && !('silent' in status.value) ? status.value : null;
 
 /** Lists the responding nodes with their statuses. */
-export const answering = ({ nodes }: LimiterState): readonly { readonly name: Target; readonly said: NodeStatus }[] =>
+export const listRespondingNodes = ({ nodes }: LimiterState): readonly { readonly name: Target; readonly said: NodeStatus }[] =>
   nodes.flatMap((node) => {
     const said = getNodeStatus(node);
     return said ? [{ name: node.name, said }] : [];
   });
 
 /** Returns the limits changed since the deploy, or `null` if no node is responding. All nodes use the same limits. */
-export const changedLimits = (picture: LimiterState): readonly LimitChange[] | null =>
-  answering(picture)[0]?.said.changedLimits ?? null;
+export const getChangedLimits = (picture: LimiterState): readonly LimitChange[] | null =>
+  listRespondingNodes(picture)[0]?.said.changedLimits ?? null;
 
 /** Describes limit changes, for example `acme: 1/1000ms, was 10/1000ms`. */
 export const describeLimitChanges = (changes: readonly LimitChange[]): string =>
@@ -27,15 +27,15 @@ export const describeLimitChanges = (changes: readonly LimitChange[]): string =>
  * Fill ratio at which a cache counts as full. It is below 1 because an entry sometimes expires before another replaces
  * it.
  */
-const FULL = 0.95;
+const CACHE_FULL_RATIO = 0.95;
 
 /**
  * Checks whether a node's cache is full. A full cache cannot store short-lived refusals, so every repeated refusal
  * needs a Redis call.
  */
-export const isCacheFull = ({ cache }: NodeStatus): boolean => cache.entries >= FULL * cache.capacity;
+export const isCacheFull = ({ cache }: NodeStatus): boolean => cache.entries >= CACHE_FULL_RATIO * cache.capacity;
 
 /** Maximum tolerated clock skew. Synchronised hosts differ by less. */
-const CLOCK_MS = 500;
+const MAX_CLOCK_SKEW_MS = 500;
 
-export const isClockOff = ({ clockAheadMs }: NodeStatus): boolean => Math.abs(clockAheadMs) > CLOCK_MS;
+export const hasClockSkew = ({ clockAheadMs }: NodeStatus): boolean => Math.abs(clockAheadMs) > MAX_CLOCK_SKEW_MS;

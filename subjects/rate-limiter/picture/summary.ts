@@ -1,25 +1,25 @@
-import { counted } from '../../../src/domain/render/story.js';
+import { formatCountWithNoun } from '../../../src/domain/render/story.js';
 import { summarizeRedisState as ofRedis } from '../../redis/picture/summary.js';
 import { describeProcessStatus } from '../../shared/processes/status.js';
 import type { LimiterNode, LimiterState } from '../picture.js';
-import { answering, changedLimits, describeLimitChanges, isCacheFull, isClockOff, getNodeStatus } from './look-up.js';
+import { listRespondingNodes, getChangedLimits, describeLimitChanges, isCacheFull, hasClockSkew, getNodeStatus } from './look-up.js';
 
 const MAX_LINES = 12;
 
 /** Summarises the limiter first, then the Redis behind it. */
 export function summarizeLimiterState(picture: LimiterState): readonly string[] {
   const { nodes, redis } = picture;
-  const answer = answering(picture);
-  const changes = changedLimits(picture) ?? [];
+  const answer = listRespondingNodes(picture);
+  const changes = getChangedLimits(picture) ?? [];
   const revisions = [...new Set(answer.map(({ said }) => said.revision.slice(0, 7)))];
   const lines = [
     `${answer.length} of ${nodes.filter(({ isSpare }) => !isSpare).length} nodes answer; revision ${revisions.join(', ') || 'unknown'}`,
     ...nodes.filter((node) => !node.isSpare && getNodeStatus(node) === null).map(describeUnresponsiveNode),
-    clientsLine(picture) ?? 'the clients tell nothing',
+    summarizeClients(picture) ?? 'the clients tell nothing',
     ...(changes.length > 0 ? [`limits changed since the deploy: ${describeLimitChanges(changes)}`] : []),
     ...answer.filter(({ said }) => isCacheFull(said)).map(({ name }) => `the cache of ${name} is full`),
     ...answer
-      .filter(({ said }) => isClockOff(said))
+      .filter(({ said }) => hasClockSkew(said))
       .map(({ name, said }) => `the clock of ${name} is ${said.clockAheadMs} ms ahead`),
   ];
   return [...lines, ...ofRedis(redis)].slice(0, MAX_LINES);
@@ -32,7 +32,7 @@ function describeUnresponsiveNode({ name, status, witness }: LimiterNode): strin
 }
 
 /** Summarises the clients' recent call count, p95 latency, and failed or wrong decisions in one line. */
-export function clientsLine({ clients }: LimiterState): string | null {
+export function summarizeClients({ clients }: LimiterState): string | null {
   if (!clients.known) return null;
   const { tenants, p95Ms } = clients.value;
   const sum = (count: 'calls' | 'failed' | 'over' | 'wronglyRefused') =>
@@ -44,5 +44,5 @@ export function clientsLine({ clients }: LimiterState): string | null {
     ...(refused > 0 ? [`${refused} refused below it`] : []),
   ];
   const speed = p95Ms === null ? '' : `, 95 of 100 within ${p95Ms} ms`;
-  return `${counted(sum('calls'), 'call')} lately${speed}; ${troubles.join(', ') || 'all decided as agreed'}`;
+  return `${formatCountWithNoun(sum('calls'), 'call')} lately${speed}; ${troubles.join(', ') || 'all decided as agreed'}`;
 }

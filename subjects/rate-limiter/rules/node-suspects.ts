@@ -1,7 +1,7 @@
 import type { Instant, Target } from '../../../src/domain/ids.js';
 import type { Assessment, RepairPlan, Facts, CandidateCause } from '../../../src/subject/protocol.js';
 import {
-  assessCutOff,
+  assessUnreachable,
   assessDead,
   assessFrozen,
   assessStopped,
@@ -12,7 +12,7 @@ import { describeCrashLoop } from '../../shared/processes/relapse.js';
 import { describeProcessStatus } from '../../shared/processes/status.js';
 import { getReportedLog, getReportedStatus } from '../../shared/processes/told.js';
 import { open, refuted, supported } from '../../shared/verdicts/assessment.js';
-import { nodeNamed, getNodeStatus } from '../picture/look-up.js';
+import { findNode, getNodeStatus } from '../picture/look-up.js';
 import type { LimiterState } from '../picture.js';
 import { getProcessCommands } from '../processes.js';
 
@@ -31,7 +31,7 @@ export function listNodeCandidates(node: Target): readonly LimiterCandidate[] {
     assess: (facts) => assess(getNodeFacts(facts, node), facts.picture.at),
   });
   return [
-    { ...suspect('process-dead', `the process of ${node} died`, assessDead), cure: start(node) },
+    { ...suspect('process-dead', `the process of ${node} died`, assessDead), cure: buildStartRepair(node) },
     {
       ...suspect('stopped-by-request', `somebody stopped ${node} on purpose`, assessStopped),
       ending: {
@@ -42,20 +42,20 @@ export function listNodeCandidates(node: Target): readonly LimiterCandidate[] {
     },
     {
       ...suspect('process-frozen', `the process of ${node} is there but does not run`, assessFrozen),
-      cure: resume(node),
+      cure: buildResumeRepair(node),
     },
     {
       cause: { class: 'crash-loop', target: node },
       claim: `${node} ends by itself soon after each start`,
       looks: [status, log],
-      assess: (facts) => assessLoop(facts, node),
+      assess: (facts) => assessCrashLoop(facts, node),
     },
-    suspect('cut-off', `${node} runs, but does not answer here`, assessCutOff),
+    suspect('cut-off', `${node} runs, but does not answer here`, assessUnreachable),
   ];
 }
 
 function getNodeFacts(facts: LimiterFacts, node: Target): NodeFacts {
-  const found = nodeNamed(facts.picture, node);
+  const found = findNode(facts.picture, node);
   return {
     ...{ node, pictureId: facts.pictureId },
     host: getReportedStatus(facts, LABCTL, getProcessCommands(node).status),
@@ -63,7 +63,7 @@ function getNodeFacts(facts: LimiterFacts, node: Target): NodeFacts {
   };
 }
 
-function assessLoop(facts: LimiterFacts, node: Target): Assessment {
+function assessCrashLoop(facts: LimiterFacts, node: Target): Assessment {
   const { host } = getNodeFacts(facts, node);
   if (!host.value) return open(0.2, host.why);
   const words = `the host shows ${node} ${describeProcessStatus(host.value)}`;
@@ -74,7 +74,7 @@ function assessLoop(facts: LimiterFacts, node: Target): Assessment {
   return supported(0.95, `${words}, ${crash}; its log: ${last}`, { for: [host.id, log.id] });
 }
 
-const start = (node: Target): RepairPlan => ({
+const buildStartRepair = (node: Target): RepairPlan => ({
   title: `start the node ${node}`,
   wouldHaveRefuted: `a process of ${node} that runs, or that was stopped by request`,
   effect: `${node} decides again, with an empty cache`,
@@ -82,7 +82,7 @@ const start = (node: Target): RepairPlan => ({
   steps: [{ kind: 'action', action: 'start-node', target: node }],
 });
 
-const resume = (node: Target): RepairPlan => ({
+const buildResumeRepair = (node: Target): RepairPlan => ({
   title: `let the process of ${node} go on`,
   wouldHaveRefuted: `a process of ${node} that the host shows running`,
   effect: `${node} goes on where it stopped`,

@@ -2,7 +2,7 @@ import type { Call } from '../../../src/domain/diagnosis/query.js';
 import type { EvidenceId } from '../../../src/domain/ids.js';
 import type { Assessment, RepairPlan, Facts, CandidateCause } from '../../../src/subject/protocol.js';
 import { open, refuted, supported, undecided } from '../../shared/verdicts/assessment.js';
-import { answering, changedLimits, describeLimitChanges, isCacheFull, isClockOff } from '../picture/look-up.js';
+import { listRespondingNodes, getChangedLimits, describeLimitChanges, isCacheFull, hasClockSkew } from '../picture/look-up.js';
 import type { LimiterState } from '../picture.js';
 import { buildLimitsQuery, buildNodeStatusQuery } from '../services.js';
 
@@ -11,25 +11,25 @@ type LimiterCandidate = CandidateCause<LimiterState>;
 
 /** Lists the causes that can affect clients while all nodes and Redis are healthy. */
 export const listServiceCandidates = (picture: LimiterState): readonly LimiterCandidate[] => [
-  limitsChanged,
-  cacheBroken(picture),
-  clockOff(picture),
-  tooFewNodes(picture),
+  limitsChangedCandidate,
+  buildCacheBrokenCandidate(picture),
+  buildClockSkewCandidate(picture),
+  buildTooFewNodesCandidate(picture),
 ];
 
-const WHOLE = 'cluster';
+const CLUSTER_TARGET = 'cluster';
 
-const limitsChanged: LimiterCandidate = {
-  cause: { class: 'limits-changed', target: WHOLE },
+const limitsChangedCandidate: LimiterCandidate = {
+  cause: { class: 'limits-changed', target: CLUSTER_TARGET },
   claim: 'somebody changed a limit while the service ran',
   looks: [buildLimitsQuery()],
   assess(facts) {
     const { picture, pictureId } = facts;
-    const changes = changedLimits(picture);
+    const changes = getChangedLimits(picture);
     if (changes === null) return open(0.3, 'no node tells its limits');
-    const grounds = [cited(facts, buildLimitsQuery()), pictureId];
+    const grounds = [getEvidenceId(facts, buildLimitsQuery()), pictureId];
     if (changes.length === 0) return refuted('all limits are as deployed', { against: grounds });
-    const hit = changes.filter(({ key }) => isInTrouble(picture, key));
+    const hit = changes.filter(({ key }) => appliesToAffectedTenant(picture, key));
     if (hit.length === 0) return open(0.3, `${describeLimitChanges(changes)}, and those are served well`, { for: grounds });
     return supported(0.97, describeLimitChanges(hit), { for: grounds });
   },
@@ -38,12 +38,12 @@ const limitsChanged: LimiterCandidate = {
     wouldHaveRefuted: 'limits that are as deployed',
     effect: 'each key has the limit again that was agreed and reviewed; the nodes take it up at once',
     risk: 'if the change was meant to be, it has to be made again, and deployed',
-    steps: [{ kind: 'action', action: 'restore-limits', target: WHOLE }],
+    steps: [{ kind: 'action', action: 'restore-limits', target: CLUSTER_TARGET }],
   },
 };
 
 /** Checks whether a changed limit applies to an affected tenant, as its own limit, its group's limit or the default. */
-function isInTrouble({ clients }: LimiterState, changed: string): boolean {
+function appliesToAffectedTenant({ clients }: LimiterState, changed: string): boolean {
   const tenants = clients.known ? clients.value.tenants : [];
   const hit = tenants.filter(({ over, wronglyRefused }) => over + wronglyRefused > 0);
   return hit.some(({ key }) => changed === key || changed === `${key.split(':', 1)[0]}:*` || changed === 'default');
@@ -53,26 +53,26 @@ function isInTrouble({ clients }: LimiterState, changed: string): boolean {
  * The candidate cause that caches are full. It looks like a shortage of nodes, but each added node would also query
  * Redis.
  */
-function cacheBroken(picture: LimiterState): LimiterCandidate {
+function buildCacheBrokenCandidate(picture: LimiterState): LimiterCandidate {
   const looks = buildNodeQueries(picture);
-  const full = answering(picture).filter(({ said }) => isCacheFull(said));
+  const full = listRespondingNodes(picture).filter(({ said }) => isCacheFull(said));
   return {
-    cause: { class: 'cache-broken', target: WHOLE },
+    cause: { class: 'cache-broken', target: CLUSTER_TARGET },
     claim: 'the caches keep no refusals, so that Redis is asked about each call',
     looks,
     assess(facts) {
-      const now = answering(facts.picture).filter(({ said }) => isCacheFull(said));
-      const grounds = [...looks.map((look) => cited(facts, look)), facts.pictureId];
+      const now = listRespondingNodes(facts.picture).filter(({ said }) => isCacheFull(said));
+      const grounds = [...looks.map((look) => getEvidenceId(facts, look)), facts.pictureId];
       if (looks.length === 0) return open(0.3, 'no node tells how its cache is');
       if (now.length === 0) return refuted('each cache has room', { against: grounds });
       const names = now.map(({ name }) => name).join(', ');
       return supported(0.97, `full: ${names}; ${describeRedisLoad(facts.picture)}`, { for: grounds });
     },
-    ...(full.length > 0 && { cure: emptyCaches(full.map(({ name }) => name)) }),
+    ...(full.length > 0 && { cure: buildClearCachesRepair(full.map(({ name }) => name)) }),
   };
 }
 
-const emptyCaches = (nodes: readonly string[]): RepairPlan => ({
+const buildClearCachesRepair = (nodes: readonly string[]): RepairPlan => ({
   title: `empty the caches of ${nodes.join(', ')}`,
   wouldHaveRefuted: 'caches with room',
   effect: 'refusals are kept again, and Redis is asked only about calls that may pass',
@@ -82,22 +82,22 @@ const emptyCaches = (nodes: readonly string[]): RepairPlan => ({
 
 /** Describes the share of calls that reach Redis, for example `Redis is asked about 97 of 100 calls`. */
 function describeRedisLoad(picture: LimiterState): string {
-  const all = answering(picture).map(({ said }) => said.lately);
+  const all = listRespondingNodes(picture).map(({ said }) => said.lately);
   const calls = all.reduce((sum, { allowed, refused, failed }) => sum + allowed + refused + failed, 0);
   const redisCalls = all.reduce((sum, lately) => sum + lately.redisCalls, 0);
   return `Redis is asked about ${Math.min(100, Math.round((100 * redisCalls) / Math.max(1, calls)))} of 100 calls`;
 }
 
-function clockOff(picture: LimiterState): LimiterCandidate {
+function buildClockSkewCandidate(picture: LimiterState): LimiterCandidate {
   const looks = buildNodeQueries(picture);
-  const off = answering(picture).find(({ said }) => isClockOff(said));
+  const off = listRespondingNodes(picture).find(({ said }) => hasClockSkew(said));
   return {
-    cause: { class: 'clock-off', target: off?.name ?? picture.nodes[0]?.name ?? WHOLE },
+    cause: { class: 'clock-off', target: off?.name ?? picture.nodes[0]?.name ?? CLUSTER_TARGET },
     claim: 'the clock of a node is off, and its windows with it',
     looks,
     assess(facts) {
-      const grounds = [...looks.map((look) => cited(facts, look)), facts.pictureId];
-      const now = answering(facts.picture).find(({ said }) => isClockOff(said));
+      const grounds = [...looks.map((look) => getEvidenceId(facts, look)), facts.pictureId];
+      const now = listRespondingNodes(facts.picture).find(({ said }) => hasClockSkew(said));
       if (looks.length === 0) return open(0.2, 'no node tells its time');
       if (!now) return refuted('the clocks of all nodes agree with ours', { against: grounds });
       const { clockAheadMs } = now.said;
@@ -108,30 +108,30 @@ function clockOff(picture: LimiterState): LimiterCandidate {
 }
 
 /** The obvious explanation for a slow service. It is considered only if nothing else is delaying the nodes. */
-function tooFewNodes(picture: LimiterState): LimiterCandidate {
+function buildTooFewNodesCandidate(picture: LimiterState): LimiterCandidate {
   const looks = buildNodeQueries(picture);
   return {
-    cause: { class: 'too-few-nodes', target: WHOLE },
+    cause: { class: 'too-few-nodes', target: CLUSTER_TARGET },
     claim: 'the nodes have more to decide than they can',
     looks,
     assess(facts): Assessment {
-      const grounds = [...looks.map((look) => cited(facts, look)), facts.pictureId];
-      const isFull = answering(facts.picture).some(({ said }) => isCacheFull(said));
+      const grounds = [...looks.map((look) => getEvidenceId(facts, look)), facts.pictureId];
+      const isFull = listRespondingNodes(facts.picture).some(({ said }) => isCacheFull(said));
       if (isFull) return refuted(`${describeRedisLoad(facts.picture)}: more nodes would only ask more`, { against: grounds });
-      if (isServedInTime(facts.picture)) return refuted('calls are decided in time', { against: grounds });
+      if (hasNoFailedCalls(facts.picture)) return refuted('calls are decided in time', { against: grounds });
       return undecided(describeRedisLoad(facts.picture), 'the processors of the hosts of its nodes', { for: grounds });
     },
   };
 }
 
-function isServedInTime({ clients }: LimiterState): boolean {
+function hasNoFailedCalls({ clients }: LimiterState): boolean {
   return clients.known && clients.value.tenants.every(({ failed }) => failed === 0);
 }
 
-const buildNodeQueries = (picture: LimiterState): readonly Call[] => answering(picture).map(({ name }) => buildNodeStatusQuery(name));
+const buildNodeQueries = (picture: LimiterState): readonly Call[] => listRespondingNodes(picture).map(({ name }) => buildNodeStatusQuery(name));
 
 /** Returns the evidence ID of a successful query, or `null` if it did not succeed. */
-function cited(facts: LimiterFacts, call: Call): EvidenceId | null {
+function getEvidenceId(facts: LimiterFacts, call: Call): EvidenceId | null {
   const { id, exit } = facts.answer(call)?.evidence ?? { id: null, exit: null };
   return exit === (call.kind === 'http' ? 200 : 0) ? id : null;
 }

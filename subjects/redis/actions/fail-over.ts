@@ -2,9 +2,9 @@ import type { HttpCall } from '../../../src/domain/diagnosis/query.js';
 import type { Target } from '../../../src/domain/ids.js';
 import type { Action, CheckVerdict } from '../../../src/subject/protocol.js';
 import { allOf, no, yes } from '../../shared/verdicts/judged.js';
-import { redisCall } from '../commands.js';
-import { bestReplica, getFailoverStatus } from '../picture/failover.js';
-import { doesAnswer, listPrimaries, serverNamed } from '../picture/look-up.js';
+import { buildRedisCall } from '../commands.js';
+import { findBestReplica, getFailoverStatus } from '../picture/failover.js';
+import { isResponding, listPrimaries, findServer } from '../picture/look-up.js';
 import type { RedisState } from '../picture.js';
 
 /**
@@ -17,7 +17,7 @@ export const failOver: Action<RedisState> = {
   cures: ['primary-lost'],
   precondition: (picture, target) =>
     allOf(isOverdue(picture, target), hasReplica(picture, target), hasSentinel(picture, target)),
-  call: (target, picture) => buildFailoverCall(picture, target) ?? redisCall('sentinel', 'SENTINEL', 'FAILOVER', target),
+  call: (target, picture) => buildFailoverCall(picture, target) ?? buildRedisCall('sentinel', 'SENTINEL', 'FAILOVER', target),
   inverse: () => ({ kind: 'none', why: 'nobody took writes before' }),
   isDone: (picture, target) =>
     listPrimaries(picture, getReplicaSet(picture, target)).length > 0
@@ -27,7 +27,7 @@ export const failOver: Action<RedisState> = {
   capacity: 'always',
 };
 
-const getReplicaSet = (picture: RedisState, target: Target): Target => serverNamed(picture, target)?.set ?? target;
+const getReplicaSet = (picture: RedisState, target: Target): Target => findServer(picture, target)?.set ?? target;
 
 function isOverdue(picture: RedisState, target: Target): CheckVerdict {
   const failover = getFailoverStatus(picture, getReplicaSet(picture, target));
@@ -36,7 +36,7 @@ function isOverdue(picture: RedisState, target: Target): CheckVerdict {
 }
 
 function hasReplica(picture: RedisState, target: Target): CheckVerdict {
-  const replica = bestReplica(picture, getReplicaSet(picture, target));
+  const replica = findBestReplica(picture, getReplicaSet(picture, target));
   return replica ? yes(`${replica.name} holds the data`) : no('no replica could take over');
 }
 
@@ -47,7 +47,7 @@ function buildFailoverCall(picture: RedisState, target: Target): HttpCall | null
   const set = getReplicaSet(picture, target);
   for (const sentinel of picture.sentinels) {
     const watched = sentinel.watched.known && sentinel.watched.value.find((one) => one.set === set);
-    if (watched && doesAnswer(sentinel)) return redisCall(sentinel.name, 'SENTINEL', 'FAILOVER', watched.name);
+    if (watched && isResponding(sentinel)) return buildRedisCall(sentinel.name, 'SENTINEL', 'FAILOVER', watched.name);
   }
   return null;
 }

@@ -2,11 +2,11 @@ import type { Target } from '../../../src/domain/ids.js';
 import type { Action, CheckVerdict } from '../../../src/subject/protocol.js';
 import { describeRepeatedExit } from '../../shared/processes/relapse.js';
 import { allOf, no, yes } from '../../shared/verdicts/judged.js';
-import { serverNamed, getProcessStatus } from '../picture/look-up.js';
-import { whyNotStart } from '../picture/persistence.js';
+import { findServer, getProcessStatus } from '../picture/look-up.js';
+import { explainUnsafeStart } from '../picture/persistence.js';
 import type { RedisState } from '../picture.js';
 import { getProcessCommands } from '../processes.js';
-import { processRuns, witnessed } from './witnessed.js';
+import { checkProcessRunning, checkProcessStatus } from './witnessed.js';
 
 const RESTORATIVE = { kind: 'none', why: 'restorative: it takes nothing away' } as const;
 
@@ -17,19 +17,19 @@ export const startServer: Action<RedisState> = {
   cures: ['process-dead'],
   precondition: (picture, target) =>
     allOf(
-      witnessed(picture, target, ({ state, stoppedByRequest }) => state === 'exited' && !stoppedByRequest),
-      costsNoData(picture, target),
+      checkProcessStatus(picture, target, ({ state, stoppedByRequest }) => state === 'exited' && !stoppedByRequest),
+      checkNoDataLoss(picture, target),
     ),
-  askFirst: endedAgain,
+  askFirst: explainRepeatedExit,
   call: (target, picture) => getProcessCommands(picture, target).start,
   inverse: () => RESTORATIVE,
-  isDone: processRuns,
+  isDone: checkProcessRunning,
   timeoutMs: 30_000,
 };
 
-function costsNoData(picture: RedisState, target: Target): CheckVerdict {
-  const server = serverNamed(picture, target);
-  const why = server && whyNotStart(picture, server);
+function checkNoDataLoss(picture: RedisState, target: Target): CheckVerdict {
+  const server = findServer(picture, target);
+  const why = server && explainUnsafeStart(picture, server);
   return why ? no(why) : yes(`nobody loses data when ${target} starts`);
 }
 
@@ -37,7 +37,7 @@ function costsNoData(picture: RedisState, target: Target): CheckVerdict {
  * Requires approval if the process exited soon after its last start, because it is likely to do so again until a person
  * fixes the cause.
  */
-function endedAgain(picture: RedisState, target: Target, runs: number): string | null {
+function explainRepeatedExit(picture: RedisState, target: Target, runs: number): string | null {
   const witness = getProcessStatus(picture, target);
   const words = witness.known ? describeRepeatedExit(witness.value, Math.max(witness.value.starts ?? 1, 1 + runs)) : null;
   return words && `${target} was ${words}: a further start needs a person`;
@@ -48,9 +48,9 @@ export const resumeProcess: Action<RedisState> = {
   name: 'resume-process',
   describe: (target) => `let the process of ${target} go on`,
   cures: ['process-frozen'],
-  precondition: (picture, target) => witnessed(picture, target, ({ state }) => state === 'paused'),
+  precondition: (picture, target) => checkProcessStatus(picture, target, ({ state }) => state === 'paused'),
   call: (target, picture) => getProcessCommands(picture, target).resume,
   inverse: () => RESTORATIVE,
-  isDone: processRuns,
+  isDone: checkProcessRunning,
   timeoutMs: 15_000,
 };

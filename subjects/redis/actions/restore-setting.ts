@@ -1,31 +1,31 @@
 import type { Target } from '../../../src/domain/ids.js';
-import { opposite } from '../../../src/domain/monitor/reading.js';
+import { negateVerdict } from '../../../src/domain/monitor/reading.js';
 import type { Action, CheckVerdict } from '../../../src/subject/protocol.js';
 import { no, unknown, yes } from '../../shared/verdicts/judged.js';
-import { redisCall } from '../commands.js';
-import { findSettingChange, serverIn, settingIn } from '../picture/changes.js';
-import { serverNamed } from '../picture/look-up.js';
+import { buildRedisCall } from '../commands.js';
+import { findSettingChange, getTargetServer, getTargetSetting } from '../picture/changes.js';
+import { findServer } from '../picture/look-up.js';
 import type { RedisState } from '../picture.js';
 
 /** Reverts a changed setting to its previous value. The target looks like `redis-1 maxmemory`. */
 export const restoreSetting: Action<RedisState> = {
   name: 'restore-setting',
-  describe: (target) => `set ${settingIn(target)} of ${serverIn(target)} to what it was`,
+  describe: (target) => `set ${getTargetSetting(target)} of ${getTargetServer(target)} to what it was`,
   cures: ['setting-changed'],
   precondition: isChanged,
-  call: (target, picture) => setTo(target, findSettingChange(picture, target)?.was ?? ''),
+  call: (target, picture) => buildConfigSetCall(target, findSettingChange(picture, target)?.was ?? ''),
   inverse(picture, target) {
     const now = findSettingChange(picture, target)?.now ?? '';
-    return { kind: 'restore', describe: `set it to \`${now}\` again`, call: setTo(target, now) };
+    return { kind: 'restore', describe: `set it to \`${now}\` again`, call: buildConfigSetCall(target, now) };
   },
-  isDone: (picture, target) => opposite(isChanged(picture, target)),
+  isDone: (picture, target) => negateVerdict(isChanged(picture, target)),
   timeoutMs: 15_000,
 };
 
-const setTo = (target: Target, value: string) => redisCall(serverIn(target), 'CONFIG', 'SET', settingIn(target), value);
+const buildConfigSetCall = (target: Target, value: string) => buildRedisCall(getTargetServer(target), 'CONFIG', 'SET', getTargetSetting(target), value);
 
 export function isChanged(picture: RedisState, target: Target): CheckVerdict {
-  const settings = serverNamed(picture, serverIn(target))?.settings;
+  const settings = findServer(picture, getTargetServer(target))?.settings;
   if (!settings?.known) return unknown(`${target} is not known: ${settings?.reason ?? 'there is no such server'}`);
   const change = findSettingChange(picture, target);
   return change

@@ -1,8 +1,8 @@
 import type { Target } from '../../../src/domain/ids.js';
 import { isUnavailable } from '../../../src/domain/monitor/reading.js';
 import type { HealthCheck } from '../../../src/subject/protocol.js';
-import { broken, checkEach, type Finding, HOLDS, UNKNOWN, unknownWithout } from '../../shared/verdicts/check.js';
-import { lastInfo, getLimits, listPrimaries, listServersInSet } from '../picture/look-up.js';
+import { broken, checkEach, type Finding, PASSED, UNKNOWN, unknownWithout } from '../../shared/verdicts/check.js';
+import { getLastInfo, getLimits, listPrimaries, listServersInSet } from '../picture/look-up.js';
 import { getWriteRefusal } from '../picture/refusals.js';
 import { formatBytes } from '../picture/words.js';
 import type { RedisState, Server } from '../picture.js';
@@ -13,17 +13,17 @@ type RedisHealthCheck = HealthCheck<RedisState>;
  * Checks that each replica is following its primary. If there is no primary, that is reported as the problem instead of
  * the broken link.
  */
-export const replicates: RedisHealthCheck = {
+export const replicationCheck: RedisHealthCheck = {
   name: 'replicates',
   title: 'each replica follows its primary',
   use: 'files',
-  check: (picture) => checkEach('replicates', picture.servers, (server) => replicaFinding(picture, server)),
+  check: (picture) => checkEach('replicates', picture.servers, (server) => checkReplica(picture, server)),
 };
 
-function replicaFinding(picture: RedisState, { name, set, info }: Server): Finding {
+function checkReplica(picture: RedisState, { name, set, info }: Server): Finding {
   if (!info.known) return unknownWithout(info);
   const link = info.value.primary;
-  if (!link) return HOLDS;
+  if (!link) return PASSED;
   if (!link.isUp && listPrimaries(picture, set).length === 0) return UNKNOWN;
   const { lagS } = getLimits(picture);
   const silence = link.silentS === null ? 'it never had one' : `for ${link.silentS} s`;
@@ -31,14 +31,14 @@ function replicaFinding(picture: RedisState, { name, set, info }: Server): Findi
     return broken('high', `${name} has no link to its primary ${link.address} (${silence})`);
   if (link.isUp && (link.silentS ?? 0) > lagS)
     return broken('high', `${name} has heard nothing of its primary ${link.address} ${silence}`);
-  return HOLDS;
+  return PASSED;
 }
 
 /**
  * Detects a replica that keeps dropping out of the replication stream and repeats full syncs without catching up. The
  * primary counts the syncs. The violation targets the replica if a single one is affected.
  */
-export const syncsOnce: RedisHealthCheck = {
+export const fullSyncLoopCheck: RedisHealthCheck = {
   name: 'syncs-once',
   title: 'replicas do not copy everything again and again',
   use: 'files',
@@ -46,25 +46,25 @@ export const syncsOnce: RedisHealthCheck = {
     checkEach(
       'syncs-once',
       picture.servers
-        .filter((server) => lastInfo(server)?.role === 'primary')
-        .map((primary) => ({ name: lostReplica(picture, primary) ?? primary.name, primary })),
+        .filter((server) => getLastInfo(server)?.role === 'primary')
+        .map((primary) => ({ name: findDisconnectedReplica(picture, primary) ?? primary.name, primary })),
       ({ primary: { name, info, lately } }) => {
         if (!info.known || lately === null) return unknownWithout(info);
         const most = getLimits(picture).fullSyncs * Math.max(1, info.value.replicas.length);
-        if (lately.fullSyncs <= most) return HOLDS;
+        if (lately.fullSyncs <= most) return PASSED;
         return broken('high', `${name} sent everything to replicas ${lately.fullSyncs} times lately`);
       },
     ),
 };
 
-function lostReplica(picture: RedisState, { set }: Server): Target | null {
+function findDisconnectedReplica(picture: RedisState, { set }: Server): Target | null {
   const [lost, another] = listServersInSet(picture, set).filter(
     ({ info }) => info.known && info.value.primary?.isUp === false,
   );
   return lost && !another ? lost.name : null;
 }
 
-export const takesWrites: RedisHealthCheck = {
+export const acceptsWritesCheck: RedisHealthCheck = {
   name: 'takes-writes',
   title: 'no primary refuses writes',
   use: 'files',
@@ -74,14 +74,14 @@ export const takesWrites: RedisHealthCheck = {
       const refusal = getWriteRefusal(server);
       if (refusal) return broken('critical', `${server.name} refuses writes: ${refusal.words}`);
       // Some refusals show only in the settings. Managed services never allow CONFIG GET, and are checked by their error counters.
-      return server.settings.known || isUnavailable(server.settings) ? HOLDS : UNKNOWN;
+      return server.settings.known || isUnavailable(server.settings) ? PASSED : UNKNOWN;
     }),
 };
 
 /**
  * Checks for unintended evictions. A cache evicts by design, so its evictions count only after `maxmemory` was changed.
  */
-export const keepsKeys: RedisHealthCheck = {
+export const evictionCheck: RedisHealthCheck = {
   name: 'keeps-keys',
   title: 'no keys are evicted that were to stay',
   use: 'files',
@@ -90,7 +90,7 @@ export const keepsKeys: RedisHealthCheck = {
       if (!info.known || lately === null) return unknownWithout(info);
       const { policy, maxBytes } = info.value.memory;
       const isCache = policy.startsWith('allkeys') && !changes.some((change) => change.name === 'maxmemory');
-      if (lately.evictedKeys === 0 || isCache) return HOLDS;
+      if (lately.evictedKeys === 0 || isCache) return PASSED;
       return broken(
         'high',
         `${name} evicted ${lately.evictedKeys} keys: ${formatBytes(maxBytes)} are not enough (${policy})`,
@@ -98,7 +98,7 @@ export const keepsKeys: RedisHealthCheck = {
     }),
 };
 
-export const persists: RedisHealthCheck = {
+export const persistenceCheck: RedisHealthCheck = {
   name: 'persists',
   title: 'what is to be saved can be saved',
   use: 'files',
@@ -107,6 +107,6 @@ export const persists: RedisHealthCheck = {
       if (!info.known) return unknownWithout(info);
       const { isRdbFailing, isAofFailing } = info.value.persistence;
       if (isRdbFailing) return broken('high', `${name} could not write its last snapshot`);
-      return isAofFailing ? broken('high', `${name} cannot write its log of changes`) : HOLDS;
+      return isAofFailing ? broken('high', `${name} cannot write its log of changes`) : PASSED;
     }),
 };

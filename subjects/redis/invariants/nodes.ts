@@ -1,13 +1,13 @@
 import type { Target } from '../../../src/domain/ids.js';
 import type { HealthCheck } from '../../../src/subject/protocol.js';
-import { broken, checkEach, type Finding, HOLDS, LATE, UNKNOWN, unknownWithout } from '../../shared/verdicts/check.js';
+import { broken, checkEach, type Finding, PASSED, LATE, UNKNOWN, unknownWithout } from '../../shared/verdicts/check.js';
 import { getFailoverStatus } from '../picture/failover.js';
-import { isSilent, lastInfo, getLimits, listServersInSet, setsIn } from '../picture/look-up.js';
+import { isUnresponsive, getLastInfo, getLimits, listServersInSet, listReplicaSets } from '../picture/look-up.js';
 import type { RedisState, Sentinel, Server } from '../picture.js';
 
 type RedisHealthCheck = HealthCheck<RedisState>;
 
-export const answers: RedisHealthCheck = {
+export const respondsCheck: RedisHealthCheck = {
   name: 'answers',
   title: 'each server and each Sentinel answers',
   use: 'files',
@@ -19,45 +19,45 @@ function checkNodeResponds(node: Server | Sentinel): Finding {
   const { name, reach } = node;
   if (!reach.known) return unknownWithout(reach);
   if (reach.value.kind === 'silent') return broken('high', `${name} does not answer (${reach.value.why})`);
-  if (reach.value.kind === 'refuses' && !isFull(node))
+  if (reach.value.kind === 'refuses' && !isAtClientLimit(node))
     return broken('high', `${name} cannot be read: ${reach.value.why}`);
   const isLoading = 'info' in node && node.info.known && node.info.value.isLoading;
-  return isLoading ? broken('medium', `${name} still loads its data`) : HOLDS;
+  return isLoading ? broken('medium', `${name} still loads its data`) : PASSED;
 }
 
 /**
  * Checks that each replica set has a primary to accept writes. The violation targets the lost primary, if one is known.
  */
-export const hasPrimary: RedisHealthCheck = {
+export const hasPrimaryCheck: RedisHealthCheck = {
   name: 'has-primary',
   title: 'somebody takes writes',
   use: 'files',
   check: (picture) =>
     checkEach(
       'has-primary',
-      setsIn(picture).map((set) => ({ name: findLostPrimary(picture, set) ?? set, set })),
-      ({ set }) => primaryFinding(picture, set),
+      listReplicaSets(picture).map((set) => ({ name: findLostPrimary(picture, set) ?? set, set })),
+      ({ set }) => checkPrimary(picture, set),
     ),
 };
 
 /** Returns the former primary that is no longer responding, if any. */
 const findLostPrimary = (picture: RedisState, set: Target): Target | null =>
-  listServersInSet(picture, set).find((server) => isSilent(server) && lastInfo(server)?.role === 'primary')?.name ?? null;
+  listServersInSet(picture, set).find((server) => isUnresponsive(server) && getLastInfo(server)?.role === 'primary')?.name ?? null;
 
-function primaryFinding(picture: RedisState, set: Target): Finding {
+function checkPrimary(picture: RedisState, set: Target): Finding {
   const failover = getFailoverStatus(picture, set);
-  if (failover.kind === 'none') return HOLDS;
+  if (failover.kind === 'none') return PASSED;
   const [first, ...others] = listServersInSet(picture, set);
   if (first && [first, ...others].every(({ reach }) => !reach.known)) return unknownWithout(first.reach);
   // A server that has never responded could have any role.
   const isUnsure = listServersInSet(picture, set).some(
-    (server) => !lastInfo(server) || !(server.info.known || isSilent(server)),
+    (server) => !getLastInfo(server) || !(server.info.known || isUnresponsive(server)),
   );
   if (isUnsure || failover.kind === 'awaited') return UNKNOWN;
   return broken('critical', `none of ${listServersInSet(picture, set).length} servers takes writes: ${failover.why}`);
 }
 
-export const takesClients: RedisHealthCheck = {
+export const acceptsClientsCheck: RedisHealthCheck = {
   name: 'takes-clients',
   title: 'new clients can connect',
   use: 'files',
@@ -65,22 +65,22 @@ export const takesClients: RedisHealthCheck = {
   check: ({ servers }) =>
     checkEach('takes-clients', servers, (server) => {
       const { name, info, lately } = server;
-      if (isFull(server)) return broken('high', `${name} takes no more clients`);
+      if (isAtClientLimit(server)) return broken('high', `${name} takes no more clients`);
       if (!info.known) return unknownWithout(info);
       const { connected, max } = info.value.clients;
       const refused = lately?.rejectedClients ?? 0;
       if (refused > 0)
         return broken('high', `${name} refused ${refused} clients: ${connected} of ${max ?? 'its'} are connected`);
-      return HOLDS;
+      return PASSED;
     }),
 };
 
 /** Checks whether a server has reached its client limit, in which case it rejects Medic's connection too. */
-const isFull = ({ reach }: Pick<Server, 'reach'>): boolean =>
+const isAtClientLimit = ({ reach }: Pick<Server, 'reach'>): boolean =>
   reach.known && reach.value.kind === 'refuses' && /max number of clients/i.test(reach.value.why);
 
 /** Checks each server's latency against its own best, because latency depends on the network path. */
-export const answersQuick: RedisHealthCheck = {
+export const latencyCheck: RedisHealthCheck = {
   name: 'answers-quick',
   title: 'each server answers as quickly as ever',
   use: 'files',
@@ -88,7 +88,7 @@ export const answersQuick: RedisHealthCheck = {
     checkEach('answers-quick', picture.servers, ({ name, reach }) => {
       if (!reach.known || reach.value.kind !== 'answers') return unknownWithout(reach);
       const { ms, usualMs } = reach.value;
-      if (ms - usualMs < getLimits(picture).slowerMs) return HOLDS;
+      if (ms - usualMs < getLimits(picture).slowerMs) return PASSED;
       if (picture.busy !== undefined) return LATE;
       return broken('medium', `${name} takes ${ms} ms to answer, and took ${usualMs} ms`);
     }),

@@ -1,35 +1,35 @@
 import type { Target } from '../../../src/domain/ids.js';
 import type { HealthCheck } from '../../../src/subject/protocol.js';
-import { broken, buildCheck, type Finding, HOLDS, UNKNOWN } from '../../shared/verdicts/check.js';
+import { broken, buildCheck, type Finding, PASSED, UNKNOWN } from '../../shared/verdicts/check.js';
 import { getFailoverStatus } from '../picture/failover.js';
-import { ageIn, getLimits, listPrimaries } from '../picture/look-up.js';
+import { getAgeMs, getLimits, listPrimaries } from '../picture/look-up.js';
 import type { ClusterState, RedisState, Server } from '../picture.js';
 
 /** Checks slot coverage in a Redis Cluster. Keys in a slot without an owner cannot be read or written. */
-export const slotsCovered: HealthCheck<RedisState> = {
+export const slotsCoveredCheck: HealthCheck<RedisState> = {
   name: 'slots-covered',
   title: 'each slot of a cluster has an owner',
   use: 'files',
   optional: true,
   check(picture) {
     const { cluster } = picture;
-    if (cluster === null) return buildCheck('slots-covered', null, HOLDS);
+    if (cluster === null) return buildCheck('slots-covered', null, PASSED);
     if (!cluster.known) return buildCheck('slots-covered', null, UNKNOWN);
-    const owner = lostOwner(picture, cluster.value);
-    return buildCheck('slots-covered', owner ?? 'cluster', slotsFinding(picture, cluster.value));
+    const owner = findFailedSlotOwner(picture, cluster.value);
+    return buildCheck('slots-covered', owner ?? 'cluster', checkSlots(picture, cluster.value));
   },
 };
 
 /** Returns the failed server that owns slots, which becomes the violation's target. */
-function lostOwner({ servers }: RedisState, { nodes }: ClusterState): Target | null {
+function findFailedSlotOwner({ servers }: RedisState, { nodes }: ClusterState): Target | null {
   const lost = nodes.find(({ isFailing, slots }) => isFailing && slots > 0);
   return servers.find(({ address }) => address === lost?.address)?.name ?? null;
 }
 
-function slotsFinding(picture: RedisState, cluster: ClusterState): Finding {
+function checkSlots(picture: RedisState, cluster: ClusterState): Finding {
   const { uncoveredSlots, isOk } = cluster;
-  if (uncoveredSlots === 0 && isOk) return HOLDS;
-  const lost = picture.servers.find(({ name }) => name === lostOwner(picture, cluster));
+  if (uncoveredSlots === 0 && isOk) return PASSED;
+  const lost = picture.servers.find(({ name }) => name === findFailedSlotOwner(picture, cluster));
   if (lost && (getFailoverStatus(picture, lost.set).kind === 'awaited' || wasJustReplaced(picture, lost))) return UNKNOWN;
   if (uncoveredSlots > 0) return broken('critical', `${uncoveredSlots} of 16384 slots have no owner`);
   return broken('critical', 'the cluster calls itself down, although each slot has an owner');
@@ -38,5 +38,5 @@ function slotsFinding(picture: RedisState, cluster: ClusterState): Finding {
 /** The other nodes of a cluster learn of a promotion by gossip, so their slot maps lag behind it. */
 function wasJustReplaced(picture: RedisState, { set, reach }: Server): boolean {
   if (!reach.known || reach.value.kind !== 'silent') return false;
-  return listPrimaries(picture, set).length > 0 && ageIn(picture, reach.value.since) < getLimits(picture).failoverMs;
+  return listPrimaries(picture, set).length > 0 && getAgeMs(picture, reach.value.since) < getLimits(picture).failoverMs;
 }

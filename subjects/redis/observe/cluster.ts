@@ -1,29 +1,29 @@
-import { reachedAt } from '../../../src/subject/address.js';
+import { resolveReachableAddress } from '../../../src/subject/address.js';
 import type { ClusterNode, ClusterState } from '../picture.js';
-import { fieldsIn } from './info.js';
+import { parseInfoFields } from './info.js';
 
-const SLOTS = 16_384;
+const SLOT_COUNT = 16_384;
 
 /** Parses `CLUSTER INFO` and `CLUSTER NODES` from the node at `from`, which may not know its own address. */
-export function clusterIn(info: string, nodes: string, from: string): ClusterState {
-  const fields = fieldsIn(info);
+export function parseClusterState(info: string, nodes: string, from: string): ClusterState {
+  const fields = parseInfoFields(info);
   const count = (name: string) => Number(fields.get(name) ?? 0);
   return {
     isOk: fields.get('cluster_state') === 'ok',
-    uncoveredSlots: SLOTS - count('cluster_slots_assigned') + count('cluster_slots_fail'),
-    nodes: nodes.split('\n').flatMap((line) => (line.trim() === '' ? [] : [nodeIn(line, from)])),
+    uncoveredSlots: SLOT_COUNT - count('cluster_slots_assigned') + count('cluster_slots_fail'),
+    nodes: nodes.split('\n').flatMap((line) => (line.trim() === '' ? [] : [parseClusterNode(line, from)])),
   };
 }
 
 /**
  * Parses a line such as `07c3 10.0.0.4:6379@16379,host master - 0 1426238317239 4 connected 0-5460 5462 [93-<-292f]`.
  */
-function nodeIn(line: string, from: string): ClusterNode {
+function parseClusterNode(line: string, from: string): ClusterNode {
   const [id = '', at = '', flags = '', primary = '-', , , , , ...slots] = line.split(' ');
   const marks = flags.split(',');
   return {
     id,
-    address: reachedAt(at.replace(/@.*$/, ''), from),
+    address: resolveReachableAddress(at.replace(/@.*$/, ''), from),
     role: marks.includes('slave') ? 'replica' : 'primary',
     primaryId: primary === '-' ? null : primary,
     isFailing: marks.some((mark) => /^fail\??$/.test(mark)),

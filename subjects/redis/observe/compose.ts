@@ -2,33 +2,33 @@ import { NOT_AVAILABLE } from '../../../src/domain/diagnosis/evidence.js';
 import type { Instant, Target } from '../../../src/domain/ids.js';
 import { gap, known, mapReading, type Reading } from '../../../src/domain/monitor/reading.js';
 import type { ProcessStatusLookup } from '../../shared/processes/look.js';
-import type { Reach, RedisState, Sentinel, Server } from '../picture.js';
+import type { Reachability, RedisState, Sentinel, Server } from '../picture.js';
 import type { NodeObservation } from './node.js';
-import type { Copy } from './sets.js';
+import type { ReplicationMember } from './sets.js';
 
 /** The name, address and kind of a server or Sentinel. */
-export interface Named {
+export interface NodeIdentity {
   readonly name: Target;
   readonly address: string;
   readonly kind: 'server' | 'sentinel';
 }
 
 /** The combined results of one observation, with each server listed once. */
-export interface Found {
-  readonly nodes: readonly FoundNode[];
+export interface DiscoveredNodes {
+  readonly nodes: readonly DiscoveredNode[];
   /** Returns the name of the node at an address. An unknown node is named after its address. */
   readonly nameAt: (address: string) => Target;
   /** Returns a replica's primary as reported by other nodes, or `null` if none reports it as a replica. */
   readonly followedBy: (address: string) => string | null;
 }
 
-type FoundNode = Omit<NodeObservation, 'kind'> &
-  Named & {
+type DiscoveredNode = Omit<NodeObservation, 'kind'> &
+  NodeIdentity & {
     /** True if the node is known only from other nodes, and none of them reports it as down. */
     readonly isStranger: boolean;
   };
 
-export interface Naming {
+export interface NamingOptions {
   readonly given: readonly string[];
   readonly nameOf: (address: string) => Target;
 }
@@ -37,7 +37,7 @@ export interface Naming {
  * Merges the observations into distinct nodes. A server may have several addresses, such as a virtual address that
  * follows the primary. It is identified by the address that other nodes report, because that one stays with it.
  */
-export function nodesIn(looks: readonly NodeObservation[], { given, nameOf }: Naming): Found {
+export function mergeNodeObservations(looks: readonly NodeObservation[], { given, nameOf }: NamingOptions): DiscoveredNodes {
   const mentions = looks.flatMap(({ names }) => names);
   const named = new Set(mentions.map(({ address }) => address));
   const followed = new Map(mentions.flatMap(({ address, follows }) => (follows ? [[address, follows]] : [])));
@@ -61,7 +61,7 @@ export function nodesIn(looks: readonly NodeObservation[], { given, nameOf }: Na
 }
 
 /** Builds the input for {@link createSets}. */
-export const copiesIn = ({ nodes, nameAt, followedBy }: Found): readonly Copy[] =>
+export const listReplicationMembers = ({ nodes, nameAt, followedBy }: DiscoveredNodes): readonly ReplicationMember[] =>
   nodes
     .filter(({ kind }) => kind === 'server')
     .map(({ name, address, info, streams }) => {
@@ -69,13 +69,13 @@ export const copiesIn = ({ nodes, nameAt, followedBy }: Found): readonly Copy[] 
       return { name, streams: info.known ? streams : [], primary: primary ? nameAt(primary) : null };
     });
 
-export interface Composed extends Found {
+export interface ComposeInput extends DiscoveredNodes {
   readonly at: Instant;
   readonly sets: ReadonlyMap<Target, Target>;
   readonly statusOf: ProcessStatusLookup;
 }
 
-export function compose(found: Composed): Pick<RedisState, 'servers' | 'sentinels' | 'cluster'> {
+export function composeTopology(found: ComposeInput): Pick<RedisState, 'servers' | 'sentinels' | 'cluster'> {
   const clusters = found.nodes.flatMap(({ cluster }) => cluster ?? []);
   return {
     servers: found.nodes.filter(({ kind }) => kind === 'server').map((node) => buildServer(node, found)),
@@ -84,7 +84,7 @@ export function compose(found: Composed): Pick<RedisState, 'servers' | 'sentinel
   };
 }
 
-function buildServer(node: FoundNode, found: Composed): Server {
+function buildServer(node: DiscoveredNode, found: ComposeInput): Server {
   const { name, address, info, before, lately, settings, changes } = node;
   const set = found.sets.get(name) ?? name;
   const witness = found.statusOf(name);
@@ -92,7 +92,7 @@ function buildServer(node: FoundNode, found: Composed): Server {
   return { name, address, set, reach, info: reach.known ? info : reach, before, lately, settings, changes, witness };
 }
 
-function buildSentinel(node: FoundNode, found: Composed): Sentinel {
+function buildSentinel(node: DiscoveredNode, found: ComposeInput): Sentinel {
   const watched = mapReading(node.watched, (list) =>
     list.map(({ address, ...one }) => {
       const primary = found.nameAt(address);
@@ -107,7 +107,7 @@ function buildSentinel(node: FoundNode, found: Composed): Sentinel {
  * Returns a node's reachability. Addresses reported by other nodes may be on a private network, so no conclusion is
  * drawn from one that has never responded to Medic.
  */
-function getReachability({ address, reach, isStranger }: FoundNode, { at }: Composed): Reading<Reach> {
+function getReachability({ address, reach, isStranger }: DiscoveredNode, { at }: ComposeInput): Reading<Reachability> {
   const seen = { at, source: address };
   if (!isStranger || reach.kind !== 'silent') return known(reach, seen);
   return gap(`${NOT_AVAILABLE}${address} has never answered here`, seen);

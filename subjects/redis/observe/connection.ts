@@ -43,14 +43,14 @@ export interface ConnectionOptions {
   readonly timeoutMs: number;
 }
 
-export function connectionTo(options: ConnectionOptions): Connection {
+export function createRedisConnection(options: ConnectionOptions): Connection {
   let opening: Promise<Client> | null = null;
   let client: Client | null = null;
 
   /** Returns the open client. Concurrent callers share one connection attempt. */
   function opened(): Promise<Client> {
     if (client?.isReady) return Promise.resolve(client);
-    opening ??= open(options)
+    opening ??= connectWithAnyLogin(options)
       .then((fresh) => {
         client = fresh;
         return fresh;
@@ -94,7 +94,7 @@ export function connectionTo(options: ConnectionOptions): Connection {
 
 const DEFAULT_PORT = 6379;
 
-type Client = ReturnType<typeof clientFor>;
+type Client = ReturnType<typeof buildClient>;
 
 /** The library's `createClient` builds a new class for each address, which blocks the event loop for 50 ms or more. */
 const createClient = RedisClient.factory({ RESP: 2 });
@@ -103,7 +103,7 @@ const createClient = RedisClient.factory({ RESP: 2 });
  * Creates a client without `name` or `CLIENT SETINFO`, which need permissions that a read-only user does not otherwise
  * need.
  */
-function clientFor(address: string, { tls, ...credentials }: RedisAccess, signal: AbortSignal) {
+function buildClient(address: string, { tls, ...credentials }: RedisAccess, signal: AbortSignal) {
   const { host, port } = parseAddress(address);
   return createClient({
     ...credentials,
@@ -124,12 +124,12 @@ function clientFor(address: string, { tls, ...credentials }: RedisAccess, signal
 }
 
 /** Tries each login in turn, because a Sentinel often has a different login from the servers, or none. */
-async function open(options: ConnectionOptions): Promise<Client> {
+async function connectWithAnyLogin(options: ConnectionOptions): Promise<Client> {
   const [first = {}, ...others] = options.access();
   let refusal: unknown;
   for (const access of [first, ...others])
     try {
-      return await openAs(options, access);
+      return await connectWithLogin(options, access);
     } catch (error) {
       if (!(error instanceof ErrorReply)) throw error;
       refusal ??= error;
@@ -137,9 +137,9 @@ async function open(options: ConnectionOptions): Promise<Client> {
   throw refusal;
 }
 
-function openAs({ address, timeoutMs }: ConnectionOptions, access: RedisAccess): Promise<Client> {
+function connectWithLogin({ address, timeoutMs }: ConnectionOptions, access: RedisAccess): Promise<Client> {
   return withTimeout(timeoutMs, async (timeout) => {
-    const client = clientFor(address, access, timeout);
+    const client = buildClient(address, access, timeout);
     // Errors reach the caller through its own request.
     client.on('error', () => {});
     await client.connect().catch((error: unknown) => {

@@ -1,17 +1,17 @@
 import { instant, type Target } from '../../../src/domain/ids.js';
 import type { ProfileName } from '../../../src/domain/profile.js';
 import { describeSlowdown, isTooSlowFor, type SlowdownWatch, startSlowdownWatch } from '../../../src/host/slowdown.js';
-import type { SubjectObserver, Tier } from '../../../src/subject/protocol.js';
+import type { SubjectObserver, ObservationTier } from '../../../src/subject/protocol.js';
 import type { ProcessStatusLookup } from '../../shared/processes/look.js';
 import type { Service } from '../../shared/processes/manager.js';
 import type { RedisState } from '../picture.js';
 import { PROFILES } from '../profiles.js';
-import { compose, copiesIn, type Named, nodesIn } from './compose.js';
-import { connectionTo, type RedisAccess } from './connection.js';
+import { composeTopology, listReplicationMembers, type NodeIdentity, mergeNodeObservations } from './compose.js';
+import { createRedisConnection, type RedisAccess } from './connection.js';
 import { createCommandClient } from './door.js';
-import { type Kept, type NodeObservation, watchNode } from './node.js';
+import { type StoredNode, type NodeObservation, createNodePoller } from './node.js';
 import { createRoster } from './roster.js';
-import { createSets } from './sets.js';
+import { createReplicaSetGrouper } from './sets.js';
 
 export interface RedisObserverOptions {
   /** The `host:port` of some servers or Sentinels. The rest are discovered through them. */
@@ -22,13 +22,13 @@ export interface RedisObserverOptions {
   readonly nameOf?: (address: string) => Target;
   readonly profile: ProfileName;
   /** Queries the hosts for the status of the nodes' processes. */
-  readonly askHosts: (nodes: readonly Named[], tier: Tier, signal?: AbortSignal) => Promise<ProcessStatusLookup>;
+  readonly askHosts: (nodes: readonly NodeIdentity[], tier: ObservationTier, signal?: AbortSignal) => Promise<ProcessStatusLookup>;
   /** Returns the services that run the nodes. See `RedisPicture.units`. If omitted, `labctl` runs them. */
-  readonly unitsOf?: (nodes: readonly Named[]) => readonly Service[];
+  readonly unitsOf?: (nodes: readonly NodeIdentity[]) => readonly Service[];
   /** Node data saved by Medic's previous run. */
-  readonly kept?: readonly Kept[];
+  readonly kept?: readonly StoredNode[];
   /** Called with the node data to save whenever it changes. */
-  readonly keep?: (kept: readonly Kept[]) => Promise<void>;
+  readonly keep?: (kept: readonly StoredNode[]) => Promise<void>;
   /** Returns milliseconds since the epoch. */
   readonly clock: () => number;
   /** Tracks how busy this machine is, and is closed with the observer. If omitted, a new measurement is started. */
@@ -45,26 +45,26 @@ export function createRedisObserver(options: RedisObserverOptions): SubjectObser
   const roster = createRoster({
     ...{ given, kept, clock },
     watch: (one) =>
-      watchNode({
+      createNodePoller({
         ...{ kept: one, clock },
-        connection: connectionTo({ address: one.address, access, timeoutMs: requestMs }),
+        connection: createRedisConnection({ address: one.address, access, timeoutMs: requestMs }),
         times: { countsMs: 2 * sampleMs, syncsMs: 60 * sampleMs },
       }),
   });
-  const setsOf = createSets();
-  const remember = createMemory(options.keep);
+  const setsOf = createReplicaSetGrouper();
+  const remember = createNodeSaver(options.keep);
   let last: RedisState | null = null;
 
   return {
     async observe(tier, signal) {
       const at = instant(clock());
       const looks = await roster.look(tier, signal);
-      const found = nodesIn(looks, { given, nameOf });
+      const found = mergeNodeObservations(looks, { given, nameOf });
       const statusOf = await askHosts(found.nodes, tier, signal);
       const slower = slowdown.worst();
       last = {
         ...{ at, profile },
-        ...compose({ ...found, at, statusOf, sets: setsOf(copiesIn(found)) }),
+        ...composeTopology({ ...found, at, statusOf, sets: setsOf(listReplicationMembers(found)) }),
         ...(unitsOf && { units: unitsOf(found.nodes) }),
         ...(isTooSlowFor(profile, slower) && { busy: describeSlowdown(slower) }),
       };
@@ -80,7 +80,7 @@ export function createRedisObserver(options: RedisObserverOptions): SubjectObser
 }
 
 /** Saves node data when it changes. Counters change on every observation, so they do not trigger a write. */
-function createMemory(keep: RedisObserverOptions['keep']): (looks: readonly NodeObservation[]) => Promise<void> {
+function createNodeSaver(keep: RedisObserverOptions['keep']): (looks: readonly NodeObservation[]) => Promise<void> {
   let written = '';
   return async (looks) => {
     const kept = looks.flatMap(({ address, kind, before, settings }) =>

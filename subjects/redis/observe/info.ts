@@ -1,21 +1,21 @@
-import { addressText, reachedAt } from '../../../src/subject/address.js';
+import { formatAddress, resolveReachableAddress } from '../../../src/subject/address.js';
 import { type Counts, type PrimaryLink, REFUSALS, type ReplicaLink, type ServerInfo } from '../picture.js';
 
 /** The fields of `INFO` from all sections. */
-export type Fields = ReadonlyMap<string, string>;
+export type InfoFields = ReadonlyMap<string, string>;
 
-export const fieldsIn = (text: string): Fields =>
+export const parseInfoFields = (text: string): InfoFields =>
   new Map([...text.matchAll(/^([^#:\r\n][^:\r\n]*):(.*?)\r?$/gm)].map(([, name = '', value = '']) => [name, value]));
 
 /** Returns the server mode. Valkey 9 uses a different field name. */
-export const getServerMode = (info: Fields): string => info.get('redis_mode') ?? info.get('server_mode') ?? 'standalone';
+export const getServerMode = (info: InfoFields): string => info.get('redis_mode') ?? info.get('server_mode') ?? 'standalone';
 
 /**
  * Parses a server's `INFO` fields. Versions report different fields, and a missing one counts as zero or empty.
  *
  * @param from - The address that was queried. Used to resolve peers that the server reports as loopback.
  */
-export function serverInfoIn(info: Fields, from: string): ServerInfo {
+export function parseServerInfo(info: InfoFields, from: string): ServerInfo {
   const valkey = info.get('valkey_version');
   const role = info.get('role') === 'slave' ? 'replica' : 'primary';
   const good = info.get('min_slaves_good_slaves');
@@ -25,60 +25,60 @@ export function serverInfoIn(info: Fields, from: string): ServerInfo {
     runId: info.get('run_id') ?? '',
     role,
     isLoading: info.get('loading') === '1',
-    keys: keysIn(info, 'keys'),
-    expiring: keysIn(info, 'expires'),
-    primary: role === 'replica' ? primaryIn(info, from) : null,
-    replicas: role === 'primary' ? replicasIn(info, from) : [],
+    keys: countKeys(info, 'keys'),
+    expiring: countKeys(info, 'expires'),
+    primary: role === 'replica' ? parsePrimaryLink(info, from) : null,
+    replicas: role === 'primary' ? parseReplicaLinks(info, from) : [],
     memory: {
-      usedBytes: numberIn(info, 'used_memory'),
-      maxBytes: numberIn(info, 'maxmemory'),
+      usedBytes: getNumberField(info, 'used_memory'),
+      maxBytes: getNumberField(info, 'maxmemory'),
       policy: info.get('maxmemory_policy') ?? 'noeviction',
     },
     clients: {
-      connected: numberIn(info, 'connected_clients'),
-      max: info.has('maxclients') ? numberIn(info, 'maxclients') : null,
+      connected: getNumberField(info, 'connected_clients'),
+      max: info.has('maxclients') ? getNumberField(info, 'maxclients') : null,
     },
     persistence: {
       isAofOn: info.get('aof_enabled') === '1',
       isRdbFailing: info.get('rdb_last_bgsave_status') === 'err',
       isAofFailing: info.get('aof_last_write_status') === 'err',
     },
-    counts: countsIn(info),
+    counts: parseCounts(info),
     goodReplicas: good === undefined ? null : Number(good),
   };
 }
 
-const numberIn = (info: Fields, name: string): number => Number(info.get(name) ?? 0) || 0;
+const getNumberField = (info: InfoFields, name: string): number => Number(info.get(name) ?? 0) || 0;
 
 /** Sums a count over lines such as `db0:keys=12,expires=3,avg_ttl=0`. */
-const keysIn = (info: Fields, which: 'keys' | 'expires'): number =>
-  [...info].reduce((sum, [name, value]) => sum + (/^db\d+$/.test(name) ? Number(partsIn(value).get(which)) : 0), 0);
+const countKeys = (info: InfoFields, which: 'keys' | 'expires'): number =>
+  [...info].reduce((sum, [name, value]) => sum + (/^db\d+$/.test(name) ? Number(parseKeyValues(value).get(which)) : 0), 0);
 
 /** Parses a value such as `a=1,b=2`. */
-const partsIn = (value: string): ReadonlyMap<string, string> =>
+const parseKeyValues = (value: string): ReadonlyMap<string, string> =>
   new Map(value.split(',').map((part) => [part.slice(0, part.indexOf('=')), part.slice(part.indexOf('=') + 1)]));
 
-function primaryIn(info: Fields, from: string): PrimaryLink {
+function parsePrimaryLink(info: InfoFields, from: string): PrimaryLink {
   const isUp = info.get('master_link_status') === 'up';
-  const silentS = numberIn(info, isUp ? 'master_last_io_seconds_ago' : 'master_link_down_since_seconds');
+  const silentS = getNumberField(info, isUp ? 'master_last_io_seconds_ago' : 'master_link_down_since_seconds');
   return {
-    address: reachedAt(addressText({ host: info.get('master_host') ?? '', port: info.get('master_port') ?? '' }), from),
+    address: resolveReachableAddress(formatAddress({ host: info.get('master_host') ?? '', port: info.get('master_port') ?? '' }), from),
     isUp,
     isSyncing: info.get('master_sync_in_progress') === '1',
     silentS: silentS < 0 ? null : silentS,
-    offset: numberIn(info, 'slave_repl_offset'),
+    offset: getNumberField(info, 'slave_repl_offset'),
   };
 }
 
 /** Parses lines such as `slave0:ip=10.0.0.2,port=6379,state=online,offset=14,lag=0`. */
-function replicasIn(info: Fields, from: string): ReplicaLink[] {
-  const offset = numberIn(info, 'master_repl_offset');
+function parseReplicaLinks(info: InfoFields, from: string): ReplicaLink[] {
+  const offset = getNumberField(info, 'master_repl_offset');
   return [...info].flatMap(([name, value]) => {
     if (!/^slave\d+$/.test(name)) return [];
-    const parts = partsIn(value);
+    const parts = parseKeyValues(value);
     return [
       {
-        address: reachedAt(addressText({ host: parts.get('ip') ?? '', port: parts.get('port') ?? '' }), from),
+        address: resolveReachableAddress(formatAddress({ host: parts.get('ip') ?? '', port: parts.get('port') ?? '' }), from),
         state: parts.get('state') ?? 'unknown',
         lagS: Number(parts.get('lag') ?? 0),
         behindBytes: Math.max(0, offset - Number(parts.get('offset') ?? offset)),
@@ -88,15 +88,15 @@ function replicasIn(info: Fields, from: string): ReplicaLink[] {
 }
 
 /** Parses the counters. Error counts such as `errorstat_OOM:count=3` are available from version 6.2. */
-function countsIn(info: Fields): Counts {
+function parseCounts(info: InfoFields): Counts {
   const refused = REFUSALS.map((word) => [
     word,
-    Number(partsIn(info.get(`errorstat_${word}`) ?? '').get('count') ?? 0),
+    Number(parseKeyValues(info.get(`errorstat_${word}`) ?? '').get('count') ?? 0),
   ]);
   return {
-    evictedKeys: numberIn(info, 'evicted_keys'),
-    rejectedClients: numberIn(info, 'rejected_connections'),
-    fullSyncs: numberIn(info, 'sync_full'),
+    evictedKeys: getNumberField(info, 'evicted_keys'),
+    rejectedClients: getNumberField(info, 'rejected_connections'),
+    fullSyncs: getNumberField(info, 'sync_full'),
     refused: Object.fromEntries(refused),
   };
 }

@@ -1,12 +1,12 @@
 import { type Instant, instant } from '../../../src/domain/ids.js';
 import { gap, known, type Reading } from '../../../src/domain/monitor/reading.js';
-import type { Tier } from '../../../src/subject/protocol.js';
-import type { ClusterState, Lately, Reach, ServerInfo, SettingChange, Settings } from '../picture.js';
-import { clusterIn } from './cluster.js';
+import type { ObservationTier } from '../../../src/subject/protocol.js';
+import type { ClusterState, RecentCounters, Reachability, ServerInfo, SettingChange, Settings } from '../picture.js';
+import { parseClusterState } from './cluster.js';
 import type { Connection, Reply } from './connection.js';
-import { type Fields, fieldsIn, getServerMode, serverInfoIn } from './info.js';
-import { createRises, type RiseTimes } from './rises.js';
-import { isDown, type Mention, mentionsIn, type WatchedAt, watchedIn } from './sentinels.js';
+import { type InfoFields, parseInfoFields, getServerMode, parseServerInfo } from './info.js';
+import { createCounterTracker, type CounterWindows } from './rises.js';
+import { isDown, type ReportedNode, parseReportedNodes, type MonitoredSetByAddress, parseSentinelMasters } from './sentinels.js';
 import { watchSettings } from './settings-watch.js';
 
 /** The current and remembered data for one address. */
@@ -14,47 +14,47 @@ export interface NodeObservation {
   readonly address: string;
   /** `null` if the node has never reported its kind. */
   readonly kind: 'server' | 'sentinel' | null;
-  readonly reach: Reach;
+  readonly reach: Reachability;
   readonly info: Reading<ServerInfo>;
   readonly before: ServerInfo | null;
   /** IDs of the replication streams that its data comes from. */
   readonly streams: readonly string[];
-  readonly lately: Lately | null;
+  readonly lately: RecentCounters | null;
   readonly settings: Reading<Settings>;
   readonly changes: readonly SettingChange[];
   /** The primaries that the node monitors, if it is a Sentinel. */
-  readonly watched: Reading<readonly WatchedAt[]>;
+  readonly watched: Reading<readonly MonitoredSetByAddress[]>;
   /** The Redis Cluster state, if the node is a cluster member. */
   readonly cluster: Reading<ClusterState> | null;
   /** Other nodes that this node reports. */
-  readonly names: readonly Mention[];
+  readonly names: readonly ReportedNode[];
 }
 
 /** Node data that persists across Medic restarts. */
-export interface Kept {
+export interface StoredNode {
   readonly address: string;
   readonly kind: NodeObservation['kind'];
   readonly before: ServerInfo | null;
   readonly settings: Settings | null;
 }
 
-export interface Node {
+export interface NodePoller {
   readonly connection: Connection;
-  look(tier: Tier, signal?: AbortSignal): Promise<NodeObservation>;
+  look(tier: ObservationTier, signal?: AbortSignal): Promise<NodeObservation>;
 }
 
-export interface NodeOptions {
-  readonly kept: Kept;
+export interface NodePollerOptions {
+  readonly kept: StoredNode;
   readonly connection: Connection;
-  readonly times: RiseTimes;
+  readonly times: CounterWindows;
   /** Returns milliseconds since the epoch. */
   readonly clock: () => number;
 }
 
 /** Creates a poller for one address. */
-export function watchNode({ kept, connection, times, clock }: NodeOptions): Node {
+export function createNodePoller({ kept, connection, times, clock }: NodePollerOptions): NodePoller {
   const { address } = kept;
-  const risesOf = createRises(times);
+  const risesOf = createCounterTracker(times);
   const settings = watchSettings(kept.settings, clock());
   let { kind, before } = kept;
   let streams: readonly string[] = [];
@@ -63,7 +63,7 @@ export function watchNode({ kept, connection, times, clock }: NodeOptions): Node
   const seen = () => ({ at: instant(clock()), source: address });
   const ask = async (signal: AbortSignal | undefined, ...words: string[]) => connection.ask(words, { signal });
 
-  function reachOf(reply: Reply): Reach {
+  function reachOf(reply: Reply): Reachability {
     if (reply.kind === 'silence') {
       silentSince ??= instant(clock());
       return { kind: 'silent', why: reply.why, since: silentSince };
@@ -74,10 +74,10 @@ export function watchNode({ kept, connection, times, clock }: NodeOptions): Node
     return { kind: 'answers', ms: reply.ms, usualMs };
   }
 
-  async function lookAtServer(fields: Fields, tier: Tier, signal?: AbortSignal) {
-    const info = serverInfoIn(fields, address);
+  async function lookAtServer(fields: InfoFields, tier: ObservationTier, signal?: AbortSignal) {
+    const info = parseServerInfo(fields, address);
     before = info;
-    streams = streamsIn(fields);
+    streams = getReplicationIds(fields);
     const atMs = clock();
     await settings.read(connection, { atMs, isDue: tier === 'placement' });
     const cluster = fields.get('cluster_enabled') === '1' ? await lookAtCluster(signal) : null;
@@ -100,16 +100,16 @@ export function watchNode({ kept, connection, times, clock }: NodeOptions): Node
   async function lookAtCluster(signal?: AbortSignal): Promise<Reading<ClusterState>> {
     const [info, nodes] = await Promise.all([ask(signal, 'CLUSTER', 'INFO'), ask(signal, 'CLUSTER', 'NODES')]);
     if (info.kind !== 'value' || nodes.kind !== 'value') return gap(getReplyError(info) ?? getReplyError(nodes) ?? '', seen());
-    return known(clusterIn(String(info.value), String(nodes.value), address), seen());
+    return known(parseClusterState(String(info.value), String(nodes.value), address), seen());
   }
 
-  const mentions = (reply: Reply, follows?: string): readonly Mention[] =>
-    reply.kind === 'value' ? mentionsIn(reply.value, { from: address, follows }) : [];
+  const mentions = (reply: Reply, follows?: string): readonly ReportedNode[] =>
+    reply.kind === 'value' ? parseReportedNodes(reply.value, { from: address, follows }) : [];
 
   async function lookAtSentinel(signal?: AbortSignal) {
     const reply = await ask(signal, 'SENTINEL', 'MASTERS');
     if (reply.kind !== 'value') return { watched: gap(getReplyError(reply) ?? '', seen()) };
-    const watched = watchedIn(reply.value, address);
+    const watched = parseSentinelMasters(reply.value, address);
     const named = watched.flatMap(({ name, address: primary, flags }) => [
       Promise.resolve([{ address: primary, isDown: isDown(flags.join()) }]),
       ask(signal, 'SENTINEL', 'REPLICAS', name).then((replicas) => mentions(replicas, primary)),
@@ -123,7 +123,7 @@ export function watchNode({ kept, connection, times, clock }: NodeOptions): Node
     async look(tier, signal) {
       const reply = await ask(signal, 'INFO');
       const reach = reachOf(reply);
-      const fields = reply.kind === 'value' ? fieldsIn(String(reply.value)) : null;
+      const fields = reply.kind === 'value' ? parseInfoFields(String(reply.value)) : null;
       if (fields) kind = getServerMode(fields) === 'sentinel' ? 'sentinel' : 'server';
       const silent = gap(getReplyError(reply) ?? 'it is no server of data', seen());
       const told =
@@ -152,14 +152,14 @@ export function watchNode({ kept, connection, times, clock }: NodeOptions): Node
 const getReplyError = (reply: Reply): string | null =>
   reply.kind === 'value' ? null : reply.kind === 'error' ? reply.text : reply.why;
 
-const NO_STREAM = /^0*$/;
+const EMPTY_REPLICATION_ID = /^0*$/;
 
 /**
  * Returns a server's replication IDs. A replica has its primary's ID, and a newly promoted primary also has the one
  * that it followed before.
  */
-const streamsIn = (fields: Fields): readonly string[] =>
+const getReplicationIds = (fields: InfoFields): readonly string[] =>
   ['master_replid', 'master_replid2'].flatMap((name) => {
     const stream = fields.get(name) ?? '';
-    return NO_STREAM.test(stream) ? [] : [stream];
+    return EMPTY_REPLICATION_ID.test(stream) ? [] : [stream];
   });

@@ -1,9 +1,9 @@
 /** Parses a reply of alternating names and values, as returned by `CONFIG GET` and `SENTINEL MASTERS`. */
-export function pairsIn(reply: unknown): ReadonlyMap<string, string> {
+export function parseReplyPairs(reply: unknown): ReadonlyMap<string, string> {
   const words = Array.isArray(reply) ? reply.map(String) : [];
   return new Map(words.flatMap((word, index) => (index % 2 === 0 ? [[word, words[index + 1] ?? '']] : [])));
 }
 
 /** Parses a list of such replies. */
-export const manyPairsIn = (reply: unknown): readonly ReadonlyMap<string, string>[] =>
-  Array.isArray(reply) ? reply.map(pairsIn) : [];
+export const parseReplyPairsList = (reply: unknown): readonly ReadonlyMap<string, string>[] =>
+  Array.isArray(reply) ? reply.map(parseReplyPairs) : [];

@@ -1,11 +1,11 @@
-import type { Counts, Lately } from '../picture.js';
+import type { Counts, RecentCounters } from '../picture.js';
 import { REFUSALS } from '../picture.js';
 
 /**
  * Time windows over which counter increases are measured. Full syncs need a longer window, because each takes a while
  * and a loop is slow to show.
  */
-export interface RiseTimes {
+export interface CounterWindows {
   readonly countsMs: number;
   readonly syncsMs: number;
 }
@@ -16,23 +16,23 @@ interface Sample {
 }
 
 /** Tracks how much one server's counters have increased. The counters reset when its process restarts. */
-export function createRises({ countsMs, syncsMs }: RiseTimes) {
+export function createCounterTracker({ countsMs, syncsMs }: CounterWindows) {
   let samples: readonly Sample[] = [];
   let process = '';
-  return (runId: string, { atMs, counts }: Sample): Lately | null => {
+  return (runId: string, { atMs, counts }: Sample): RecentCounters | null => {
     if (runId !== process) samples = [];
     process = runId;
     const before = (ms: number) => (samples.findLast((sample) => sample.atMs <= atMs - ms) ?? samples[0])?.counts;
     const [short, long] = [before(countsMs), before(syncsMs)];
     samples = [...samples.filter((sample) => sample.atMs >= atMs - syncsMs), { atMs, counts }];
-    return short && long ? { ...rise(short, counts), fullSyncs: counts.fullSyncs - long.fullSyncs } : null;
+    return short && long ? { ...subtractCounts(short, counts), fullSyncs: counts.fullSyncs - long.fullSyncs } : null;
   };
 }
 
-const rise = (before: Counts, now: Counts): Omit<Lately, 'fullSyncs'> => ({
+const subtractCounts = (before: Counts, now: Counts): Omit<RecentCounters, 'fullSyncs'> => ({
   evictedKeys: now.evictedKeys - before.evictedKeys,
   rejectedClients: now.rejectedClients - before.rejectedClients,
   refused: Object.fromEntries(
     REFUSALS.map((word) => [word, now.refused[word] - before.refused[word]]),
-  ) as Lately['refused'],
+  ) as RecentCounters['refused'],
 });

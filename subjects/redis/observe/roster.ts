@@ -1,12 +1,12 @@
 import type { Target } from '../../../src/domain/ids.js';
-import type { Tier } from '../../../src/subject/protocol.js';
-import type { Kept, Node, NodeObservation } from './node.js';
+import type { ObservationTier } from '../../../src/subject/protocol.js';
+import type { StoredNode, NodePoller, NodeObservation } from './node.js';
 
 export interface RosterOptions {
   /** Addresses from medic.yaml, which are never forgotten. */
   readonly given: readonly string[];
-  readonly kept: readonly Kept[];
-  readonly watch: (kept: Kept) => Node;
+  readonly kept: readonly StoredNode[];
+  readonly watch: (kept: StoredNode) => NodePoller;
   /** Returns milliseconds since the epoch. */
   readonly clock: () => number;
 }
@@ -14,23 +14,23 @@ export interface RosterOptions {
 /** The known nodes, which are the configured addresses and every node that they report. */
 export interface Roster {
   /** Queries all known nodes, and then any nodes that are newly discovered. */
-  look(tier: Tier, signal?: AbortSignal): Promise<readonly NodeObservation[]>;
-  node(address: string): Node | undefined;
+  look(tier: ObservationTier, signal?: AbortSignal): Promise<readonly NodeObservation[]>;
+  node(address: string): NodePoller | undefined;
   close(): void;
 }
 
 /** Maximum number of discovery rounds. Sentinels report servers, which report further servers. */
-const ROUNDS = 4;
+const MAX_DISCOVERY_ROUNDS = 4;
 /** Maximum number of nodes. A larger deployment cannot be polled every few seconds. */
 const MAX_NODES = 1_000;
 /** A server is considered decommissioned once it has been unresponsive for this long and no node reports it. */
 const FORGOTTEN_AFTER_MS = 24 * 3_600_000;
 
 export function createRoster({ given, kept, watch, clock }: RosterOptions): Roster {
-  const nodes = new Map<string, Node>();
+  const nodes = new Map<string, NodePoller>();
   const meet = (address: string) => {
     if (nodes.has(address) || nodes.size >= MAX_NODES || !/^\S+:\d+$/.test(address)) return;
-    nodes.set(address, watch(kept.find((one) => one.address === address) ?? stranger(address)));
+    nodes.set(address, watch(kept.find((one) => one.address === address) ?? buildUnknownNode(address)));
   };
   for (const address of [...given, ...kept.map((one) => one.address)]) meet(address);
 
@@ -48,7 +48,7 @@ export function createRoster({ given, kept, watch, clock }: RosterOptions): Rost
     node: (address) => nodes.get(address),
     async look(tier, signal) {
       const looks = new Map<string, NodeObservation>();
-      for (let round = 0; round < ROUNDS; round += 1) {
+      for (let round = 0; round < MAX_DISCOVERY_ROUNDS; round += 1) {
         const due = [...nodes].filter(([address]) => !looks.has(address));
         if (due.length === 0) break;
         const fresh = await Promise.all(due.map(([, node]) => node.look(tier, signal)));
@@ -64,4 +64,4 @@ export function createRoster({ given, kept, watch, clock }: RosterOptions): Rost
   };
 }
 
-const stranger = (address: Target): Kept => ({ address, kind: null, before: null, settings: null });
+const buildUnknownNode = (address: Target): StoredNode => ({ address, kind: null, before: null, settings: null });

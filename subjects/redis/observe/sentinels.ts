@@ -1,17 +1,17 @@
-import { addressText, reachedAt } from '../../../src/subject/address.js';
-import type { Watched } from '../picture.js';
-import { manyPairsIn } from './replies.js';
+import { formatAddress, resolveReachableAddress } from '../../../src/subject/address.js';
+import type { MonitoredSet } from '../picture.js';
+import { parseReplyPairsList } from './replies.js';
 
 /** A Sentinel's view of one primary, identified by address instead of name. */
-export type WatchedAt = Omit<Watched, 'set' | 'primary'> & { readonly address: string };
+export type MonitoredSetByAddress = Omit<MonitoredSet, 'set' | 'primary'> & { readonly address: string };
 
 /** Parses the `SENTINEL MASTERS` reply from the Sentinel at `from`. */
-export const watchedIn = (reply: unknown, from: string): readonly WatchedAt[] =>
-  manyPairsIn(reply).map((told) => {
+export const parseSentinelMasters = (reply: unknown, from: string): readonly MonitoredSetByAddress[] =>
+  parseReplyPairsList(reply).map((told) => {
     const count = (name: string) => Number(told.get(name) ?? 0);
     return {
       name: told.get('name') ?? '',
-      address: addressIn(told, from),
+      address: getReportedAddress(told, from),
       flags: (told.get('flags') ?? '').split(','),
       quorum: count('quorum'),
       others: count('num-other-sentinels'),
@@ -22,7 +22,7 @@ export const watchedIn = (reply: unknown, from: string): readonly WatchedAt[] =>
   });
 
 /** A node that another node reports. */
-export interface Mention {
+export interface ReportedNode {
   readonly address: string;
   /** Whether the reporting node considers it down. */
   readonly isDown: boolean;
@@ -34,17 +34,17 @@ export interface Mention {
  * Parses a reply to `SENTINEL REPLICAS NAME` or `SENTINEL SENTINELS NAME`. For replicas, `follows` is the address of
  * their primary.
  */
-export const mentionsIn = (
+export const parseReportedNodes = (
   reply: unknown,
   { from, follows }: { readonly from: string; readonly follows?: string },
-): readonly Mention[] =>
-  manyPairsIn(reply).map((told) => ({
-    address: addressIn(told, from),
+): readonly ReportedNode[] =>
+  parseReplyPairsList(reply).map((told) => ({
+    address: getReportedAddress(told, from),
     isDown: isDown(told.get('flags') ?? ''),
     ...(follows === undefined ? {} : { follows }),
   }));
 
 export const isDown = (flags: string): boolean => /\b[so]_down\b/.test(flags);
 
-const addressIn = (told: ReadonlyMap<string, string>, from: string): string =>
-  reachedAt(addressText({ host: told.get('ip') ?? '', port: told.get('port') ?? '' }), from);
+const getReportedAddress = (told: ReadonlyMap<string, string>, from: string): string =>
+  resolveReachableAddress(formatAddress({ host: told.get('ip') ?? '', port: told.get('port') ?? '' }), from);

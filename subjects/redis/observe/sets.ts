@@ -1,6 +1,6 @@
 import type { Target } from '../../../src/domain/ids.js';
 
-export interface Copy {
+export interface ReplicationMember {
   readonly name: Target;
   /** IDs of the replication streams that its data comes from. Empty if the server is not responding. */
   readonly streams: readonly string[];
@@ -12,12 +12,12 @@ export interface Copy {
  * Groups the servers that hold the same data into replica sets. Each set is named after its first known primary and
  * keeps that name after a failover. An unresponsive server stays in its set.
  */
-export function createSets(): (copies: readonly Copy[]) => ReadonlyMap<Target, Target> {
+export function createReplicaSetGrouper(): (copies: readonly ReplicationMember[]) => ReadonlyMap<Target, Target> {
   const ofStream = new Map<string, Target>();
   const ofServer = new Map<Target, Target>();
   return (copies) => {
     // A replica that has no data yet is assigned by its primary.
-    for (const { name, streams, primary } of [...copies].sort(primariesFirst)) {
+    for (const { name, streams, primary } of [...copies].sort(comparePrimariesFirst)) {
       const known = streams.map((stream) => ofStream.get(stream)).find((set) => set !== undefined);
       const set = (primary && ofServer.get(primary)) ?? known ?? ofServer.get(name) ?? primary ?? name;
       ofServer.set(name, set);
@@ -27,4 +27,4 @@ export function createSets(): (copies: readonly Copy[]) => ReadonlyMap<Target, T
   };
 }
 
-const primariesFirst = (a: Copy, b: Copy): number => Number(a.primary !== null) - Number(b.primary !== null);
+const comparePrimariesFirst = (a: ReplicationMember, b: ReplicationMember): number => Number(a.primary !== null) - Number(b.primary !== null);

@@ -3,10 +3,10 @@ import { type Instant, instant } from '../../../src/domain/ids.js';
 import { gap, known, type Reading } from '../../../src/domain/monitor/reading.js';
 import { SETTINGS, type SettingChange, type Settings } from '../picture.js';
 import type { Connection, Reply } from './connection.js';
-import { pairsIn } from './replies.js';
+import { parseReplyPairs } from './replies.js';
 
 /** Interval between reads during routine sampling. Settings change only when a person changes them. */
-const EVERY_MS = 60_000;
+const READ_INTERVAL_MS = 60_000;
 
 export interface SettingsWatch {
   /** Reads the settings if the interval has passed. `isDue` forces a read. */
@@ -32,14 +32,14 @@ export function watchSettings(first: Settings | null, startMs: number): Settings
     settings: () => current,
     changes: () => changes,
     async read(connection, { atMs, isDue }) {
-      if (!isDue && atMs - readAt < EVERY_MS) return;
+      if (!isDue && atMs - readAt < READ_INTERVAL_MS) return;
       const replies = await Promise.all(SETTINGS.map((name) => connection.ask(['CONFIG', 'GET', name])));
       if (replies.some(({ kind }) => kind === 'silence')) return;
       readAt = atMs;
       const at = instant(atMs);
-      const values = replies.flatMap((reply) => (reply.kind === 'value' ? [...pairsIn(reply.value)] : []));
+      const values = replies.flatMap((reply) => (reply.kind === 'value' ? [...parseReplyPairs(reply.value)] : []));
       if (values.length === 0) {
-        current = gap(`${hasWorked ? '' : NOT_AVAILABLE}${whyNot(replies)}`, { at, source });
+        current = gap(`${hasWorked ? '' : NOT_AVAILABLE}${describeReadFailure(replies)}`, { at, source });
         return;
       }
       hasWorked = true;
@@ -50,10 +50,10 @@ export function watchSettings(first: Settings | null, startMs: number): Settings
   };
 }
 
-const whyNot = (replies: readonly Reply[]): string =>
+const describeReadFailure = (replies: readonly Reply[]): string =>
   replies.flatMap((reply) => (reply.kind === 'error' ? [reply.text] : []))[0] ?? 'it tells no setting';
 
-interface Step {
+interface SettingsTransition {
   readonly was: Settings;
   readonly now: Settings;
   readonly at: Instant;
@@ -63,7 +63,7 @@ interface Step {
  * Lists the changed settings, each with its value from before the first change. A setting that was reverted is not
  * listed.
  */
-function listSettingChanges(known: readonly SettingChange[], { was, now, at }: Step): readonly SettingChange[] {
+function listSettingChanges(known: readonly SettingChange[], { was, now, at }: SettingsTransition): readonly SettingChange[] {
   return SETTINGS.flatMap((name): SettingChange[] => {
     const old = known.find((change) => change.name === name);
     const [before, after] = [old?.was ?? was[name], now[name]];

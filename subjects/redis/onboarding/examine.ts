@@ -1,24 +1,24 @@
 import { type Finding, fix, ok, unreachable, formatFindingError } from '../../../src/domain/finding.js';
-import type { MeetDeps } from '../../../src/subject/onboarding.js';
-import { connectionTo, type RedisAccess } from '../observe/connection.js';
+import type { DiscoveryDeps } from '../../../src/subject/onboarding.js';
+import { createRedisConnection, type RedisAccess } from '../observe/connection.js';
 import { readAccess } from '../open/access.js';
-import { lastInfo, setsIn, watchedAs } from '../picture/look-up.js';
+import { getLastInfo, listReplicaSets, listSentinelViews } from '../picture/look-up.js';
 import { getDataAfterRestart } from '../picture/persistence.js';
 import type { RedisState, Server } from '../picture.js';
 import { PROFILES } from '../profiles.js';
 import type { RedisSettings } from '../settings.js';
 import { observeRedisOnce, describeDeployment } from './look-at.js';
-import { rightsFinding } from './rights.js';
-import { sentinelsFinding } from './unknown-sentinels.js';
+import { checkPermissions } from './rights.js';
+import { checkUnknownSentinels } from './unknown-sentinels.js';
 
 /** Versions that Medic was tested with. Others may work too. */
-const KNOWN: Readonly<Record<string, RegExp>> = { redis: /^(6\.2|7\.|8\.)/, valkey: /^[789]\./ };
+const TESTED_VERSIONS: Readonly<Record<string, RegExp>> = { redis: /^(6\.2|7\.|8\.)/, valkey: /^[789]\./ };
 
 /**
  * Checks which nodes of a Redis respond, whether Medic can read everything it needs, and whether the setup risks data
  * loss or needless pages.
  */
-export async function examine(settings: RedisSettings, deps: MeetDeps): Promise<readonly Finding[]> {
+export async function examineRedis(settings: RedisSettings, deps: DiscoveryDeps): Promise<readonly Finding[]> {
   const { name, redis } = settings;
   const access = await readAccess(redis, deps.env).catch((error: unknown) => formatFindingError(error));
   if (typeof access === 'string') return [fix(`${name} access`, access)];
@@ -26,14 +26,14 @@ export async function examine(settings: RedisSettings, deps: MeetDeps): Promise<
   if (!met.known) return [unreachable(`${name} servers`, met.reason)];
   const picture = met.value;
   return [
-    serversFinding(name, picture),
-    versionsFinding(name, picture),
+    checkServers(name, picture),
+    checkVersions(name, picture),
     ...(await runConnectionChecks(name, picture, access)),
-    ...dataFindings(name, picture),
+    ...checkPersistence(name, picture),
   ];
 }
 
-function serversFinding(name: string, picture: RedisState): Finding {
+function checkServers(name: string, picture: RedisState): Finding {
   const silent = [...picture.servers, ...picture.sentinels].flatMap(({ name: node, reach }) => {
     if (!reach.known) return [`${node}: ${reach.reason}`];
     return reach.value.kind === 'answers' ? [] : [`${node}: ${reach.value.why}`];
@@ -42,10 +42,10 @@ function serversFinding(name: string, picture: RedisState): Finding {
   return silent.length === 0 ? ok(`${name} servers`, words) : unreachable(`${name} servers`, words);
 }
 
-function versionsFinding(name: string, { servers }: RedisState): Finding {
-  const infos = servers.flatMap((server) => lastInfo(server) ?? []);
+function checkVersions(name: string, { servers }: RedisState): Finding {
+  const infos = servers.flatMap((server) => getLastInfo(server) ?? []);
   const versions = [...new Set(infos.map(({ software, version }) => `${software} ${version}`))].join(', ');
-  const isKnown = infos.every(({ software, version }) => KNOWN[software]?.test(version));
+  const isKnown = infos.every(({ software, version }) => TESTED_VERSIONS[software]?.test(version));
   return ok(`${name} versions`, isKnown ? versions : `${versions}, which was not tried`);
 }
 
@@ -62,11 +62,11 @@ async function runConnectionChecks(
   const server = found.find(({ info }) => info.known && info.value.role === 'primary') ?? found[0];
   if (!server) return [];
   const { requestMs } = PROFILES.real.watch;
-  const connection = connectionTo({ address: server.address, access: () => access, timeoutMs: requestMs });
+  const connection = createRedisConnection({ address: server.address, access: () => access, timeoutMs: requestMs });
   try {
     return [
-      await rightsFinding(`${name} rights`, server.name, connection),
-      ...(sentinels.length === 0 ? await sentinelsFinding(`${name} Sentinels`, connection) : []),
+      await checkPermissions(`${name} rights`, server.name, connection),
+      ...(sentinels.length === 0 ? await checkUnknownSentinels(`${name} Sentinels`, connection) : []),
     ];
   } finally {
     connection.close();
@@ -77,12 +77,12 @@ async function runConnectionChecks(
  * Warns about primaries without persistence. If a service manager restarts one immediately, it comes back empty and its
  * replicas discard their data.
  */
-function dataFindings(name: string, picture: RedisState): readonly Finding[] {
-  const isRisk = (server: Server) => lastInfo(server)?.role === 'primary' && getDataAfterRestart(server) === 'nothing';
-  return setsIn(picture).flatMap((set) => {
+function checkPersistence(name: string, picture: RedisState): readonly Finding[] {
+  const isRisk = (server: Server) => getLastInfo(server)?.role === 'primary' && getDataAfterRestart(server) === 'nothing';
+  return listReplicaSets(picture).flatMap((set) => {
     const primary = picture.servers.find((server) => server.set === set && isRisk(server));
-    if (!primary || (lastInfo(primary)?.replicas.length ?? 0) === 0) return [];
-    const who = watchedAs(picture, set).length > 0 ? 'before Sentinel fails over ' : '';
+    if (!primary || (getLastInfo(primary)?.replicas.length ?? 0) === 0) return [];
+    const who = listSentinelViews(picture, set).length > 0 ? 'before Sentinel fails over ' : '';
     return [
       fix(
         `${name} data`,

@@ -1,11 +1,11 @@
 import { instant } from '../../../src/domain/ids.js';
 import { gap, known, type Reading } from '../../../src/domain/monitor/reading.js';
-import { counted } from '../../../src/domain/render/story.js';
-import type { MeetDeps } from '../../../src/subject/onboarding.js';
+import { formatCountWithNoun } from '../../../src/domain/render/story.js';
+import type { DiscoveryDeps } from '../../../src/subject/onboarding.js';
 import { createRedisObserver } from '../observe/eyes.js';
 import { readAccess } from '../open/access.js';
-import { namesBy } from '../open/names.js';
-import { lastInfo, setsIn } from '../picture/look-up.js';
+import { createNodeNamer } from '../open/names.js';
+import { getLastInfo, listReplicaSets } from '../picture/look-up.js';
 import type { RedisState } from '../picture.js';
 import type { RedisSettings } from '../settings.js';
 
@@ -16,24 +16,24 @@ import type { RedisSettings } from '../settings.js';
  */
 export async function observeRedisOnce(
   { redis, hosts }: Pick<RedisSettings, 'redis' | 'hosts'>,
-  { env, now }: MeetDeps,
+  { env, now }: DiscoveryDeps,
 ): Promise<Reading<RedisState>> {
   const access = await readAccess(redis, env);
   const silent = gap('nobody asked the hosts', { at: instant(now()), source: 'hosts' });
   const eyes = createRedisObserver({
-    ...{ addresses: redis.endpoints, access: () => access, nameOf: namesBy(hosts), profile: 'real', clock: now },
+    ...{ addresses: redis.endpoints, access: () => access, nameOf: createNodeNamer(hosts), profile: 'real', clock: now },
     askHosts: async () => () => silent,
   });
   try {
     const picture = await eyes.observe('placement');
     const seen = { at: picture.at, source: redis.endpoints.join(', ') };
-    return picture.servers.some(({ info }) => info.known) ? known(picture, seen) : gap(whyNot(picture), seen);
+    return picture.servers.some(({ info }) => info.known) ? known(picture, seen) : gap(describeNodeFailures(picture), seen);
   } finally {
     await eyes.close();
   }
 }
 
-const whyNot = ({ servers, sentinels }: RedisState): string =>
+const describeNodeFailures = ({ servers, sentinels }: RedisState): string =>
   [...servers, ...sentinels]
     .map(({ name, reach }) => {
       if (!reach.known) return reach.reason;
@@ -45,12 +45,12 @@ const whyNot = ({ servers, sentinels }: RedisState): string =>
 export function describeDeployment(picture: RedisState): string {
   const { servers, sentinels, cluster } = picture;
   const versions = servers
-    .flatMap((server) => lastInfo(server) ?? [])
+    .flatMap((server) => getLastInfo(server) ?? [])
     .map((info) => `${info.software} ${info.version}`);
   return [
     [...new Set(versions)].join(' and '),
-    counted(servers.length, 'server'),
-    ...(sentinels.length > 0 ? [counted(sentinels.length, 'Sentinel')] : []),
-    ...(cluster ? [`a cluster of ${counted(setsIn(picture).length, 'shard')}`] : []),
+    formatCountWithNoun(servers.length, 'server'),
+    ...(sentinels.length > 0 ? [formatCountWithNoun(sentinels.length, 'Sentinel')] : []),
+    ...(cluster ? [`a cluster of ${formatCountWithNoun(listReplicaSets(picture).length, 'shard')}`] : []),
   ].join(', ');
 }

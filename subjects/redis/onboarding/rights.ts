@@ -20,15 +20,15 @@ const REQUIRED_COMMANDS: readonly { readonly right: string; readonly words: read
 ];
 
 /** The permission needed for approved or pre-approved repairs. */
-const TO_ACT = '+config|set';
+const REPAIR_PERMISSION = '+config|set';
 
-const NEEDED = REQUIRED_COMMANDS.map(({ right }) => `+${right}`).join(' ');
+const REQUIRED_PERMISSIONS = REQUIRED_COMMANDS.map(({ right }) => `+${right}`).join(' ');
 
 /**
  * Checks whether the login may run Medic's queries. If not, the finding includes the exact ACL command that grants
  * them.
  */
-export async function rightsFinding(check: string, server: string, connection: Connection): Promise<Finding> {
+export async function checkPermissions(check: string, server: string, connection: Connection): Promise<Finding> {
   const replies = await Promise.all(
     REQUIRED_COMMANDS.map(async (asked) => ({ ...asked, reply: await connection.ask(asked.words) })),
   );
@@ -47,7 +47,7 @@ export async function rightsFinding(check: string, server: string, connection: C
     ({ right, for: what }) =>
       `${right.replace('|', ' ').toUpperCase()} is closed or renamed on ${server}, so Medic does not know ${what}`,
   );
-  const own = `a user for Medic needs no more than: ACL SETUSER medic on >PASSWORD ${NEEDED}, and to act ${TO_ACT}`;
+  const own = `a user for Medic needs no more than: ACL SETUSER medic on >PASSWORD ${REQUIRED_PERMISSIONS}, and to act ${REPAIR_PERMISSION}`;
   return ok(
     check,
     [

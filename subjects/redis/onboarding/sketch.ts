@@ -1,8 +1,8 @@
 import { stringify } from 'yaml';
-import { counted } from '../../../src/domain/render/story.js';
+import { formatCountWithNoun } from '../../../src/domain/render/story.js';
 import { parseAddress } from '../../../src/subject/address.js';
-import type { HostSketch, Sketch } from '../../../src/subject/onboarding.js';
-import { lastInfo } from '../picture/look-up.js';
+import type { HostDraft, SubjectDraft } from '../../../src/subject/onboarding.js';
+import { getLastInfo } from '../picture/look-up.js';
 import type { RedisState } from '../picture.js';
 
 /**
@@ -13,7 +13,7 @@ import type { RedisState } from '../picture.js';
 export function draftRedisConfig(
   picture: RedisState,
   given: { readonly endpoints: readonly string[] } & Record<string, unknown>,
-): Sketch {
+): SubjectDraft {
   const { servers, sentinels } = picture;
   const { endpoints, password, ...rest } = given;
   // Include the Sentinels, because Medic waits for a failover only if a Sentinel reports it.
@@ -31,8 +31,8 @@ export function draftRedisConfig(
     ],
     hosts: draftHosts(picture),
     words: [
-      counted(servers.length, 'server'),
-      ...(sentinels.length > 0 ? [counted(sentinels.length, 'Sentinel')] : []),
+      formatCountWithNoun(servers.length, 'server'),
+      ...(sentinels.length > 0 ? [formatCountWithNoun(sentinels.length, 'Sentinel')] : []),
     ].join(', '),
   };
 }
@@ -44,11 +44,11 @@ const toYamlLines = (settings: object): readonly string[] =>
     .map((line) => `  ${line}`);
 
 /** Drafts the host entries, using Debian's unit names. */
-function draftHosts({ servers, sentinels }: RedisState): HostSketch[] {
+function draftHosts({ servers, sentinels }: RedisState): HostDraft[] {
   const units = [
     ...servers.map((server) => ({
       ...parseAddress(server.address),
-      unit: `${lastInfo(server)?.software ?? 'redis'}-server`,
+      unit: `${getLastInfo(server)?.software ?? 'redis'}-server`,
       usual: '6379',
     })),
     ...sentinels.map(({ address }) => ({ ...parseAddress(address), unit: 'redis-sentinel', usual: '26379' })),

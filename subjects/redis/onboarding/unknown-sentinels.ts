@@ -1,15 +1,15 @@
 import { type Finding, fix } from '../../../src/domain/finding.js';
-import { parseAddress, addressText } from '../../../src/subject/address.js';
+import { parseAddress, formatAddress } from '../../../src/subject/address.js';
 import type { Connection } from '../observe/connection.js';
 
 /** The default Sentinel port. Sentinels give a server their name but not their listening port. */
-const USUAL_PORT = '26379';
+const DEFAULT_SENTINEL_PORT = '26379';
 
 /**
  * Reports Sentinels that monitor a server although medic.yaml names none. Medic would not know to wait for their
  * failover.
  */
-export async function sentinelsFinding(check: string, connection: Connection): Promise<readonly Finding[]> {
+export async function checkUnknownSentinels(check: string, connection: Connection): Promise<readonly Finding[]> {
   const reply = await connection.ask(['CLIENT', 'LIST', 'TYPE', 'normal']);
   if (reply.kind !== 'value') return [];
   const lines = String(reply.value)
@@ -17,7 +17,7 @@ export async function sentinelsFinding(check: string, connection: Connection): P
     .filter((line) => /\bname=sentinel-\w+-cmd\b/.test(line));
   const hosts = new Set(lines.map((line) => parseAddress(/\baddr=(\S+)/.exec(line)?.[1] ?? '').host));
   if (hosts.size === 0) return [];
-  const likely = [...hosts].map((host) => `redis://${addressText({ host, port: USUAL_PORT })}`).join(', ');
+  const likely = [...hosts].map((host) => `redis://${formatAddress({ host, port: DEFAULT_SENTINEL_PORT })}`).join(', ');
   return [
     fix(
       check,

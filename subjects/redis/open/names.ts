@@ -1,30 +1,30 @@
 import type { Target } from '../../../src/domain/ids.js';
-import { parseAddress, addressText } from '../../../src/subject/address.js';
+import { parseAddress, formatAddress } from '../../../src/subject/address.js';
 import type { HostSettings } from '../../../src/subject/settings.js';
-import type { Kept } from '../observe/node.js';
+import type { StoredNode } from '../observe/node.js';
 import type { RedisState } from '../picture.js';
 
 /** Names a node after its host in medic.yaml, such as `cache-1:6379`, or otherwise by its address. */
-export const namesBy =
+export const createNodeNamer =
   (hosts: readonly HostSettings[]) =>
   (address: string): Target => {
     const { host, port } = parseAddress(address);
     const found = hosts.find((one) => one.address.toLowerCase() === host);
-    return addressText({ host: found?.name ?? host, port });
+    return formatAddress({ host: found?.name ?? host, port });
   };
 
 /** Returns the stored data about the servers. */
-export const keptIn = (memory: unknown): readonly Kept[] => (Array.isArray(memory) ? (memory as Kept[]) : []);
+export const getStoredNodes = (memory: unknown): readonly StoredNode[] => (Array.isArray(memory) ? (memory as StoredNode[]) : []);
 
 /** Lists the addresses of the servers and Sentinels. */
-export const addressesIn = ({ servers, sentinels }: RedisState): readonly string[] =>
+export const listNodeAddresses = ({ servers, sentinels }: RedisState): readonly string[] =>
   [...servers, ...sentinels].map(({ address }) => address);
 
 export const buildEndpointMap = (addresses: readonly string[]): Readonly<Record<string, string>> =>
   Object.fromEntries(addresses.map((address) => [address, 'redis']));
 
 /** Finds a node by its address, or by its host if that host has only one node. */
-export function nodeAt({ servers, sentinels }: RedisState, address: string): Target | null {
+export function findNodeByAddress({ servers, sentinels }: RedisState, address: string): Target | null {
   const all = [...servers, ...sentinels];
   const exact = all.find((node) => node.address === address || node.name === address);
   const there = all.filter((node) => parseAddress(node.address).host === parseAddress(address).host);

@@ -1,18 +1,18 @@
-import { renewed } from '../../../src/config/renewed.js';
+import { createRefreshable } from '../../../src/config/renewed.js';
 import { NOT_AVAILABLE } from '../../../src/domain/diagnosis/evidence.js';
 import type { OpenDeps, OpenSubject } from '../../../src/subject/type.js';
 import { observeProcesses } from '../../shared/processes/look.js';
-import { fleetRedis } from '../fleet.js';
+import { createFleetRedis } from '../fleet.js';
 import { createRedisObserver } from '../observe/eyes.js';
 import type { RedisState } from '../picture.js';
-import { servicesManager } from '../processes.js';
+import { createServicesManager } from '../processes.js';
 import type { RedisSettings } from '../settings.js';
 import { readAccess } from './access.js';
-import { addressesIn, buildEndpointMap, keptIn, namesBy, nodeAt } from './names.js';
+import { listNodeAddresses, buildEndpointMap, getStoredNodes, createNodeNamer, findNodeByAddress } from './names.js';
 import { mapNodesToUnits } from './units-of.js';
 
 /** Timeout for a host query, which has to allow for an SSH login. */
-const LOGIN_MS = 8_000;
+const HOST_QUERY_TIMEOUT_MS = 8_000;
 
 /**
  * Opens a Redis that Medic did not create. It is observed through Redis commands, and on any hosts to which medic.yaml
@@ -21,24 +21,24 @@ const LOGIN_MS = 8_000;
 export async function openRedis(settings: RedisSettings, deps: OpenDeps): Promise<OpenSubject<RedisState>> {
   const { name, redis, hosts: known } = settings;
   const { hosts, now, memory, profile, warn, env } = deps;
-  const access = renewed({ first: [{}], read: () => readAccess(redis, env), warn, clock: now });
+  const access = createRefreshable({ first: [{}], read: () => readAccess(redis, env), warn, clock: now });
   await access.refresh();
   const hostless = `${NOT_AVAILABLE}Medic has no access to ${hosts.size === 0 ? 'the hosts' : 'this host'} of ${name}`;
   let last: RedisState | null = null;
   const eyes = createRedisObserver({
-    ...{ addresses: redis.endpoints, access: access.current, nameOf: namesBy(known), profile, clock: now },
-    kept: keptIn(await memory.read()),
+    ...{ addresses: redis.endpoints, access: access.current, nameOf: createNodeNamer(known), profile, clock: now },
+    kept: getStoredNodes(await memory.read()),
     keep: memory.write,
     unitsOf: (nodes) => mapNodesToUnits(nodes, known),
     askHosts: (nodes, tier, signal) =>
       observeProcesses({
-        manager: servicesManager(() => (tier === 'placement' ? mapNodesToUnits(nodes, known) : [])),
-        ...{ hosts, clock: now, timeoutMs: LOGIN_MS, signal },
-        otherwise: tier === 'placement' || hosts.size === 0 ? hostless : ONLY_FOR_TICKETS,
+        manager: createServicesManager(() => (tier === 'placement' ? mapNodesToUnits(nodes, known) : [])),
+        ...{ hosts, clock: now, timeoutMs: HOST_QUERY_TIMEOUT_MS, signal },
+        otherwise: tier === 'placement' || hosts.size === 0 ? hostless : HOSTS_NOT_SAMPLED_REASON,
       }),
   });
   return {
-    subject: fleetRedis({ name, units: () => last?.units ?? [] }),
+    subject: createFleetRedis({ name, units: () => last?.units ?? [] }),
     eyes: {
       ...eyes,
       async observe(tier, signal) {
@@ -48,8 +48,8 @@ export async function openRedis(settings: RedisSettings, deps: OpenDeps): Promis
       },
     },
     ...{ hosts, hostless },
-    endpoints: () => buildEndpointMap([...redis.endpoints, ...(last ? addressesIn(last) : [])]),
-    nodeAt: (address) => last && nodeAt(last, address),
+    endpoints: () => buildEndpointMap([...redis.endpoints, ...(last ? listNodeAddresses(last) : [])]),
+    nodeAt: (address) => last && findNodeByAddress(last, address),
   };
 }
 
@@ -57,4 +57,4 @@ export async function openRedis(settings: RedisSettings, deps: OpenDeps): Promis
  * Hosts are not queried in routine samples. A login per sample would flood their logs, and no check that opens a ticket
  * needs them.
  */
-const ONLY_FOR_TICKETS = `${NOT_AVAILABLE}hosts are asked for tickets only`;
+const HOSTS_NOT_SAMPLED_REASON = `${NOT_AVAILABLE}hosts are asked for tickets only`;

@@ -1,9 +1,9 @@
 import type { Target } from '../../../src/domain/ids.js';
 import type { RedisState, Server } from '../picture.js';
-import { ageIn, lastInfo, getLimits, listPrimaries, listServersInSet, watchedAs } from './look-up.js';
+import { getAgeMs, getLastInfo, getLimits, listPrimaries, listServersInSet, listSentinelViews } from './look-up.js';
 
 /** The failover status of a replica set. */
-export type Failover =
+export type FailoverStatus =
   /** The set has a primary. */
   | { readonly kind: 'none' }
   /** An automatic failover is expected and still has time to complete. */
@@ -17,12 +17,12 @@ export type Failover =
  * Returns a set's failover status. Medic waits for a Sentinel or Redis Cluster failover, because acting in the meantime
  * would interfere with it.
  */
-export function getFailoverStatus(picture: RedisState, set: Target): Failover {
+export function getFailoverStatus(picture: RedisState, set: Target): FailoverStatus {
   if (listPrimaries(picture, set).length > 0) return { kind: 'none' };
   const servers = listServersInSet(picture, set);
   if (servers.length === 1) return { kind: 'by-hand', why: 'it has no replica that could take over' };
   const silentMs = Math.max(0, ...servers.map((server) => getUnresponsiveMs(picture, server)));
-  const [watched] = watchedAs(picture, set);
+  const [watched] = listSentinelViews(picture, set);
   const { failoverMs } = getLimits(picture);
   if (watched) {
     const isUnderWay = watched.flags.includes('failover_in_progress');
@@ -36,17 +36,17 @@ export function getFailoverStatus(picture: RedisState, set: Target): Failover {
 }
 
 const getUnresponsiveMs = (picture: RedisState, { reach }: Server): number =>
-  reach.known && reach.value.kind === 'silent' ? ageIn(picture, reach.value.since) : 0;
+  reach.known && reach.value.kind === 'silent' ? getAgeMs(picture, reach.value.since) : 0;
 
 /**
  * Returns the usable replica with the highest replication offset, which is the most likely to have all of its primary's
  * data.
  */
-export function bestReplica(picture: RedisState, set: Target): Server | null {
+export function findBestReplica(picture: RedisState, set: Target): Server | null {
   const able = listServersInSet(picture, set).filter(
     ({ info }) =>
       info.known && info.value.role === 'replica' && !info.value.isLoading && !info.value.primary?.isSyncing,
   );
-  const offsetOf = (server: Server) => lastInfo(server)?.primary?.offset ?? 0;
+  const offsetOf = (server: Server) => getLastInfo(server)?.primary?.offset ?? 0;
   return [...able].sort((a, b) => offsetOf(b) - offsetOf(a))[0] ?? null;
 }

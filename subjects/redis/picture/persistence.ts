@@ -1,15 +1,15 @@
 import type { RedisState, Server } from '../picture.js';
-import { lastInfo, listServersInSet } from './look-up.js';
+import { getLastInfo, listServersInSet } from './look-up.js';
 
 /** The data that a server recovers when it restarts. */
-export type Return = 'all' | 'older' | 'nothing' | 'unknown';
+export type DataAfterRestart = 'all' | 'older' | 'nothing' | 'unknown';
 
 /**
  * Determines which data survives a restart. The AOF has everything but the last second. A snapshot has the data from
  * when it was taken.
  */
-export function getDataAfterRestart(server: Server): Return {
-  const info = lastInfo(server);
+export function getDataAfterRestart(server: Server): DataAfterRestart {
+  const info = getLastInfo(server);
   if (!info) return 'unknown';
   const { isAofOn, isAofFailing } = info.persistence;
   if (isAofOn) return isAofFailing ? 'older' : 'all';
@@ -18,7 +18,7 @@ export function getDataAfterRestart(server: Server): Return {
   return save === '' ? 'nothing' : 'older';
 }
 
-const RETURNS: Readonly<Record<Return, string>> = {
+const RESTART_DESCRIPTIONS: Readonly<Record<DataAfterRestart, string>> = {
   all: 'with its data',
   older: 'with older data',
   nothing: 'empty, as it saves nothing',
@@ -29,11 +29,11 @@ const RETURNS: Readonly<Record<Return, string>> = {
  * Returns the reason a server must not be started, or `null` if starting it is safe. Its replicas would discard their
  * own data and copy whatever it comes back with.
  */
-export function whyNotStart(picture: RedisState, server: Server): string | null {
-  if (lastInfo(server)?.role === 'replica' || getDataAfterRestart(server) === 'all') return null;
+export function explainUnsafeStart(picture: RedisState, server: Server): string | null {
+  if (getLastInfo(server)?.role === 'replica' || getDataAfterRestart(server) === 'all') return null;
   const others = listServersInSet(picture, server.set).filter(({ name }) => name !== server.name);
   if (others.some(({ info }) => info.known && info.value.role === 'primary')) return null;
-  const holder = others.find((other) => (lastInfo(other)?.keys ?? 1) > 0);
+  const holder = others.find((other) => (getLastInfo(other)?.keys ?? 1) > 0);
   if (!holder) return null;
-  return `${server.name} would come back ${RETURNS[getDataAfterRestart(server)]}, and ${holder.name} would follow it and lose what it holds: fail over first`;
+  return `${server.name} would come back ${RESTART_DESCRIPTIONS[getDataAfterRestart(server)]}, and ${holder.name} would follow it and lose what it holds: fail over first`;
 }

@@ -3,7 +3,7 @@ import type { Verdict } from '../../../src/domain/monitor/reading.js';
 import type { Group, Member, QuorumState } from '../../../src/policy/quorum-picture.js';
 import { describeProcessStatus } from '../../shared/processes/status.js';
 import type { RedisState, Sentinel, Server } from '../picture.js';
-import { doesAnswer, isSilent, lastInfo, listServersInSet, setsIn } from './look-up.js';
+import { isResponding, isUnresponsive, getLastInfo, listServersInSet, listReplicaSets } from './look-up.js';
 
 /**
  * Builds the groups and members for the quorum check. Each replica set must keep one server. The Sentinels need a
@@ -14,12 +14,12 @@ export function buildQuorumState(picture: RedisState): QuorumState {
   return {
     observedAt: at,
     groups: [
-      ...setsIn(picture).map((set) => copiesGroup(picture, set)),
-      ...majority(
+      ...listReplicaSets(picture).map((set) => buildReplicaSetGroup(picture, set)),
+      ...buildMajorityGroup(
         'sentinels',
         sentinels.map(({ name }) => name),
       ),
-      ...majority('primaries', primariesOfCluster(picture)),
+      ...buildMajorityGroup('primaries', listClusterPrimaries(picture)),
     ],
     members: [...servers, ...sentinels].map(toQuorumMember),
     gap: servers.length === 0 ? 'no server is known' : null,
@@ -27,7 +27,7 @@ export function buildQuorumState(picture: RedisState): QuorumState {
 }
 
 /** Builds the group for a replica set. A replica that is in a full sync or has lost its link is not a reliable copy. */
-function copiesGroup(picture: RedisState, set: Target): Group {
+function buildReplicaSetGroup(picture: RedisState, set: Target): Group {
   const servers = listServersInSet(picture, set);
   return {
     id: `copies of ${set}`,
@@ -38,14 +38,14 @@ function copiesGroup(picture: RedisState, set: Target): Group {
 }
 
 function isBehind(server: Server): boolean {
-  const info = lastInfo(server);
+  const info = getLastInfo(server);
   return info === null || info.isLoading || info.primary?.isSyncing === true || info.primary?.isUp === false;
 }
 
-const majority = (id: string, voters: readonly Target[]): readonly Group[] =>
+const buildMajorityGroup = (id: string, voters: readonly Target[]): readonly Group[] =>
   voters.length === 0 ? [] : [{ id, voters, need: Math.floor(voters.length / 2) + 1, behind: [] }];
 
-function primariesOfCluster({ cluster, servers }: RedisState): readonly Target[] {
+function listClusterPrimaries({ cluster, servers }: RedisState): readonly Target[] {
   if (!cluster?.known) return [];
   const owners = cluster.value.nodes.filter(({ role, slots }) => role === 'primary' && slots > 0);
   return owners.map(({ address }) => servers.find((server) => server.address === address)?.name ?? address);
@@ -63,8 +63,8 @@ const toQuorumMember = (node: Server | Sentinel): Member => ({
  * alone is inconclusive, because it may be a network problem.
  */
 function isAlive(node: Server | Sentinel): Verdict {
-  if (doesAnswer(node)) return 'yes';
-  return isSilent(node) && node.witness.known && node.witness.value.state !== 'running' ? 'no' : 'unknown';
+  if (isResponding(node)) return 'yes';
+  return isUnresponsive(node) && node.witness.known && node.witness.value.state !== 'running' ? 'no' : 'unknown';
 }
 
 function describeImpairment(node: Server | Sentinel): string | null {

@@ -1,10 +1,10 @@
 import type { Server } from '../picture.js';
 import { formatBytes } from './words.js';
 
-export type RefusedFor = 'memory' | 'snapshot' | 'replicas';
+export type WriteRefusalReason = 'memory' | 'snapshot' | 'replicas';
 
 export interface RefusedWrites {
-  readonly kind: RefusedFor;
+  readonly kind: WriteRefusalReason;
   readonly words: string;
 }
 

@@ -1,10 +1,10 @@
 import { isNotAvailable } from '../../../src/domain/diagnosis/evidence.js';
 import type { Target } from '../../../src/domain/ids.js';
-import { counted } from '../../../src/domain/render/story.js';
+import { formatCountWithNoun } from '../../../src/domain/render/story.js';
 import { describeProcessStatus } from '../../shared/processes/status.js';
 import { formatAge } from '../../shared/verdicts/age.js';
 import type { RedisState, Sentinel, Server } from '../picture.js';
-import { doesAnswer, isSilent, lastInfo, listPrimaries, listServersInSet, setsIn, watchedAs } from './look-up.js';
+import { isResponding, isUnresponsive, getLastInfo, listPrimaries, listServersInSet, listReplicaSets, listSentinelViews } from './look-up.js';
 import { getWriteRefusal } from './refusals.js';
 import { formatBytes } from './words.js';
 
@@ -13,13 +13,13 @@ const MAX_LINES = 12;
 /** Summarises the state in at most 12 lines: how many nodes respond, any problems, then each set's roles and data. */
 export function summarizeRedisState(picture: RedisState): readonly string[] {
   const { servers, sentinels } = picture;
-  const amiss = [...servers, ...sentinels].filter((node) => !doesAnswer(node)).map(describeUnresponsiveNode);
+  const amiss = [...servers, ...sentinels].filter((node) => !isResponding(node)).map(describeUnresponsiveNode);
   const lines = [
-    headline(picture),
+    formatHeadline(picture),
     ...amiss,
     ...describeCluster(picture),
-    ...setsIn(picture)
-      .filter((set) => listServersInSet(picture, set).some(lastInfo))
+    ...listReplicaSets(picture)
+      .filter((set) => listServersInSet(picture, set).some(getLastInfo))
       .map((set) => describeReplicaSet(picture, set)),
   ];
   const changes = servers.flatMap(({ name, changes: all }) =>
@@ -30,14 +30,14 @@ export function summarizeRedisState(picture: RedisState): readonly string[] {
 }
 
 /** Builds the first summary line, for example `2 of 3 servers answer, 3 of 3 Sentinels; redis 7.4.7`. */
-function headline({ servers, sentinels }: RedisState): string {
+function formatHeadline({ servers, sentinels }: RedisState): string {
   const unchecked = (nodes: readonly (Server | Sentinel)[]) => {
     const count = nodes.filter(({ reach }) => !reach.known).length;
     return count > 0 ? ` (${count} not checked)` : '';
   };
-  const of = (nodes: readonly (Server | Sentinel)[]) => `${nodes.filter(doesAnswer).length} of ${nodes.length}`;
+  const of = (nodes: readonly (Server | Sentinel)[]) => `${nodes.filter(isResponding).length} of ${nodes.length}`;
   const versions = servers
-    .flatMap((server) => lastInfo(server) ?? [])
+    .flatMap((server) => getLastInfo(server) ?? [])
     .map((info) => `${info.software} ${info.version}`);
   const others = sentinels.length > 0 ? `, ${of(sentinels)} Sentinels${unchecked(sentinels)}` : '';
   return `${of(servers)} servers answer${unchecked(servers)}${others}; ${[...new Set(versions)].join(', ') || 'of unknown version'}`;
@@ -61,8 +61,8 @@ function describeCluster({ cluster }: RedisState): readonly string[] {
 function describeReplicaSet(picture: RedisState, set: Target): string {
   const primaries = listPrimaries(picture, set).map((server) => `${server.name} takes writes (${describeServerData(server)})`);
   const replicas = listServersInSet(picture, set).filter(({ info }) => info.known && info.value.role === 'replica');
-  const [watched] = watchedAs(picture, set);
-  const isAnyUnread = listServersInSet(picture, set).some((server) => !server.info.known && !isSilent(server));
+  const [watched] = listSentinelViews(picture, set);
+  const isAnyUnread = listServersInSet(picture, set).some((server) => !server.info.known && !isUnresponsive(server));
   const noPrimary = isAnyUnread ? `the primary of ${set} is unknown` : `nobody of ${set} takes writes`;
   return [
     ...(primaries.length > 0 ? primaries : [noPrimary]),
@@ -72,16 +72,16 @@ function describeReplicaSet(picture: RedisState, set: Target): string {
 }
 
 function describeServerData(server: Server): string {
-  const info = lastInfo(server);
+  const info = getLastInfo(server);
   if (!info) return 'it says nothing';
   const { usedBytes, maxBytes } = info.memory;
   const memory = `${formatBytes(usedBytes)}${maxBytes > 0 ? ` of ${formatBytes(maxBytes)}` : ''}`;
   const refusal = getWriteRefusal(server);
-  return [`${counted(info.keys, 'key')}`, memory, ...(refusal ? [`refuses them: ${refusal.words}`] : [])].join(', ');
+  return [`${formatCountWithNoun(info.keys, 'key')}`, memory, ...(refusal ? [`refuses them: ${refusal.words}`] : [])].join(', ');
 }
 
 function describeReplica(server: Server): string {
-  const link = lastInfo(server)?.primary;
+  const link = getLastInfo(server)?.primary;
   if (!link || link.isUp) return `${server.name} follows`;
   const since = link.silentS === null ? '' : ` for ${formatAge(link.silentS * 1_000)}`;
   return link.isSyncing ? `${server.name} copies everything` : `${server.name} has no link to ${link.address}${since}`;

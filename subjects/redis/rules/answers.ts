@@ -3,7 +3,7 @@ import type { EvidenceId, Target } from '../../../src/domain/ids.js';
 import type { Facts } from '../../../src/subject/protocol.js';
 import type { NodeFacts } from '../../shared/processes/assess.js';
 import { getReportedLog, getReportedStatus } from '../../shared/processes/told.js';
-import { doesAnswer, nodeNamed } from '../picture/look-up.js';
+import { isResponding, findNode } from '../picture/look-up.js';
 import type { RedisState } from '../picture.js';
 import { getProcessManager, getProcessCommands } from '../processes.js';
 
@@ -12,11 +12,11 @@ export type RedisFacts = Facts<RedisState>;
 /** Collects the host's process status and the result from Medic's client for one server or Sentinel. */
 export function getNodeFacts(facts: RedisFacts, node: Target): NodeFacts {
   const { picture, pictureId } = facts;
-  const found = nodeNamed(picture, node);
+  const found = findNode(picture, node);
   return {
     ...{ node, pictureId },
     host: getReportedStatus(facts, getProcessManager(picture), getProcessCommands(picture, node).status),
-    doesAnswer: found !== null && doesAnswer(found),
+    doesAnswer: found !== null && isResponding(found),
   };
 }
 

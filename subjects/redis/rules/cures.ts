@@ -1,9 +1,9 @@
 import type { Target } from '../../../src/domain/ids.js';
 import type { RepairPlan } from '../../../src/subject/protocol.js';
-import { serverIn, settingIn } from '../picture/changes.js';
+import { getTargetServer, getTargetSetting } from '../picture/changes.js';
 import type { SettingChange } from '../picture.js';
 
-export const start = (node: Target): RepairPlan => ({
+export const buildStartRepair = (node: Target): RepairPlan => ({
   title: `start ${node}`,
   wouldHaveRefuted: `a process of ${node} that runs, or that was stopped by request`,
   effect: `${node} runs again, and follows the primary where there is one`,
@@ -11,7 +11,7 @@ export const start = (node: Target): RepairPlan => ({
   steps: [{ kind: 'action', action: 'start-server', target: node }],
 });
 
-export const resume = (node: Target): RepairPlan => ({
+export const buildResumeRepair = (node: Target): RepairPlan => ({
   title: `let the process of ${node} go on`,
   wouldHaveRefuted: `a process of ${node} that the host shows running`,
   effect: `${node} goes on where it stopped`,
@@ -19,7 +19,7 @@ export const resume = (node: Target): RepairPlan => ({
   steps: [{ kind: 'action', action: 'resume-process', target: node }],
 });
 
-export const takeOver = (primary: Target, replica: Target): RepairPlan => ({
+export const buildFailoverRepair = (primary: Target, replica: Target): RepairPlan => ({
   title: `let ${replica} take over from ${primary}`,
   wouldHaveRefuted: 'a Sentinel that shows a primary at work',
   effect: 'a replica takes writes, and clients that ask Sentinel find it',
@@ -27,10 +27,10 @@ export const takeOver = (primary: Target, replica: Target): RepairPlan => ({
   steps: [{ kind: 'action', action: 'fail-over', target: primary }],
 });
 
-export const putBack = (target: Target, { was, now }: SettingChange): RepairPlan => ({
-  title: `set ${settingIn(target)} of ${serverIn(target)} back to \`${was}\``,
-  wouldHaveRefuted: `a ${settingIn(target)} that nobody changed`,
-  effect: `${serverIn(target)} works with \`${was}\` again, without a restart`,
+export const buildRestoreSettingRepair = (target: Target, { was, now }: SettingChange): RepairPlan => ({
+  title: `set ${getTargetSetting(target)} of ${getTargetServer(target)} back to \`${was}\``,
+  wouldHaveRefuted: `a ${getTargetSetting(target)} that nobody changed`,
+  effect: `${getTargetServer(target)} works with \`${was}\` again, without a restart`,
   risk: `if \`${now}\` was meant to be, it has to be set again; its configuration file is left as it is`,
   steps: [{ kind: 'action', action: 'restore-setting', target }],
 });

@@ -3,53 +3,53 @@ import type { Target } from '../../../src/domain/ids.js';
 import type { Assessment, CandidateCause } from '../../../src/subject/protocol.js';
 import { open, refuted, supported, undecided } from '../../shared/verdicts/assessment.js';
 import type { CauseName } from '../causes.js';
-import { redisCall } from '../commands.js';
-import { findSettingChange, settingTarget } from '../picture/changes.js';
-import { lastInfo, listPrimaries, serverNamed } from '../picture/look-up.js';
+import { buildRedisCall } from '../commands.js';
+import { findSettingChange, buildSettingTarget } from '../picture/changes.js';
+import { getLastInfo, listPrimaries, findServer } from '../picture/look-up.js';
 import { getWriteRefusal } from '../picture/refusals.js';
 import { formatBytes } from '../picture/words.js';
 import type { RedisState, Server, SettingName } from '../picture.js';
 import { getProcessCommands } from '../processes.js';
 import { getEvidenceId, getNodeLog, type RedisFacts } from './answers.js';
-import { putBack } from './cures.js';
+import { buildRestoreSettingRepair } from './cures.js';
 
 type RedisCandidate = CandidateCause<RedisState>;
 
 /** Lists the candidate causes for a server that rejects writes or evicts keys unintentionally. */
 export const listWriteCandidates = (name: Target, picture: RedisState): readonly RedisCandidate[] => [
-  ...changedSettings(name, picture, [
+  ...listChangedSettingCandidates(name, picture, [
     'maxmemory',
     'maxmemory-policy',
     'min-replicas-to-write',
     'min-replicas-max-lag',
     'stop-writes-on-bgsave-error',
   ]),
-  ofServer({ cause: 'memory-full', target: name, section: 'memory' }, (server) => {
-    const { usedBytes, maxBytes } = lastInfo(server)?.memory ?? { usedBytes: 0, maxBytes: 0 };
+  buildServerCandidate({ cause: 'memory-full', target: name, section: 'memory' }, (server) => {
+    const { usedBytes, maxBytes } = getLastInfo(server)?.memory ?? { usedBytes: 0, maxBytes: 0 };
     const isFull = getWriteRefusal(server)?.kind === 'memory' || (server.lately?.evictedKeys ?? 0) > 0;
     return { isSo: isFull, words: `${formatBytes(usedBytes)} of ${formatBytes(maxBytes)} are used` };
   }),
-  ofServer({ cause: 'replicas-missing', target: name, section: 'replication' }, (server) => ({
+  buildServerCandidate({ cause: 'replicas-missing', target: name, section: 'replication' }, (server) => ({
     isSo: getWriteRefusal(server)?.kind === 'replicas',
-    words: `${lastInfo(server)?.replicas.length ?? 0} replicas follow`,
+    words: `${getLastInfo(server)?.replicas.length ?? 0} replicas follow`,
   })),
-  diskRefuses(name),
+  buildDiskFailureCandidate(name),
 ];
 
-export const listDiskCandidates = (name: Target): readonly RedisCandidate[] => [diskRefuses(name)];
+export const listDiskCandidates = (name: Target): readonly RedisCandidate[] => [buildDiskFailureCandidate(name)];
 
-const diskRefuses = (name: Target): RedisCandidate =>
-  ofServer({ cause: 'disk-refuses', target: name, section: 'persistence' }, (server) => {
-    const { isRdbFailing = false, isAofFailing = false } = lastInfo(server)?.persistence ?? {};
+const buildDiskFailureCandidate = (name: Target): RedisCandidate =>
+  buildServerCandidate({ cause: 'disk-refuses', target: name, section: 'persistence' }, (server) => {
+    const { isRdbFailing = false, isAofFailing = false } = getLastInfo(server)?.persistence ?? {};
     const what = isRdbFailing ? 'its last snapshot failed' : 'it cannot write its log of changes';
     return { isSo: isRdbFailing || isAofFailing, words: isRdbFailing || isAofFailing ? what : 'it can save' };
   });
 
 /** Lists the candidate causes for a server that rejects new clients. */
 export const listClientCandidates = (name: Target, picture: RedisState): readonly RedisCandidate[] => [
-  ...changedSettings(name, picture, ['maxclients']),
-  ofServer({ cause: 'clients-full', target: name, section: 'clients' }, (server) => {
-    const { connected = 0, max = null } = lastInfo(server)?.clients ?? {};
+  ...listChangedSettingCandidates(name, picture, ['maxclients']),
+  buildServerCandidate({ cause: 'clients-full', target: name, section: 'clients' }, (server) => {
+    const { connected = 0, max = null } = getLastInfo(server)?.clients ?? {};
     return { isSo: true, words: `${connected} of ${max ?? 'its'} clients are connected` };
   }),
 ];
@@ -59,14 +59,14 @@ export const listClientCandidates = (name: Target, picture: RedisState): readonl
  * the relevant settings come from its primary.
  */
 export function listReplicationCandidates(name: Target, picture: RedisState): readonly RedisCandidate[] {
-  const primary = listPrimaries(picture, serverNamed(picture, name)?.set ?? name)[0]?.name ?? name;
+  const primary = listPrimaries(picture, findServer(picture, name)?.set ?? name)[0]?.name ?? name;
   const { log } = getProcessCommands(picture, name);
-  const resyncs = ofServer({ cause: 'resync-loop', target: name, by: primary, section: 'stats' }, (server) => {
+  const resyncs = buildServerCandidate({ cause: 'resync-loop', target: name, by: primary, section: 'stats' }, (server) => {
     const times = server.lately?.fullSyncs ?? 0;
     return { isSo: times > 1, words: `${primary} sent everything ${times} times lately` };
   });
   return [
-    ...changedSettings(primary, picture, ['client-output-buffer-limit', 'repl-backlog-size']),
+    ...listChangedSettingCandidates(primary, picture, ['client-output-buffer-limit', 'repl-backlog-size']),
     {
       ...resyncs,
       looks: [...resyncs.looks, log],
@@ -76,9 +76,9 @@ export function listReplicationCandidates(name: Target, picture: RedisState): re
         return said ? { ...assessed, because: `${assessed.because}; its log: ${said.slice(0, MAX_MESSAGE_CHARS)}` } : assessed;
       },
     },
-    ofServer({ cause: 'replica-cut-off', target: name, section: 'replication' }, ({ info, lately }) => {
+    buildServerCandidate({ cause: 'replica-cut-off', target: name, section: 'replication' }, ({ info, lately }) => {
       const link = info.known ? info.value.primary : null;
-      const isCopying = (serverNamed(picture, primary)?.lately ?? lately)?.fullSyncs ?? 0;
+      const isCopying = (findServer(picture, primary)?.lately ?? lately)?.fullSyncs ?? 0;
       const words = link ? `its link to ${link.address} is ${link.isUp ? 'up' : 'down'}` : 'it follows nobody';
       return { isSo: link !== null && !link.isUp && isCopying <= 1, words };
     }),
@@ -87,7 +87,7 @@ export function listReplicationCandidates(name: Target, picture: RedisState): re
 
 const MAX_MESSAGE_CHARS = 200;
 
-interface Sign {
+interface ServerSignal {
   readonly isSo: boolean;
   readonly words: string;
 }
@@ -102,22 +102,22 @@ interface ServerCandidateOptions {
 }
 
 /** Builds a candidate cause that is assessed from a server's own metrics. */
-function ofServer(
+function buildServerCandidate(
   { cause: name, target, by = target, section }: ServerCandidateOptions,
-  signOf: (server: Server) => Sign,
+  signOf: (server: Server) => ServerSignal,
 ): RedisCandidate {
-  const ask = redisCall(by, 'INFO', section);
+  const ask = buildRedisCall(by, 'INFO', section);
   return {
     cause: { class: name, target },
     claim: `${target}: ${CLAIMS[name] ?? name}`,
     looks: [ask],
     assess(facts): Assessment {
-      const server = serverNamed(facts.picture, by);
+      const server = findServer(facts.picture, by);
       if (!server?.info.known) return open(0.2, `${by} says nothing`);
       const { isSo, words } = signOf(server);
       const grounds = [getEvidenceId(facts, ask), facts.pictureId];
       if (!isSo) return refuted(words, { against: grounds });
-      return hasChange(facts, name, by)
+      return hasRelatedSettingChange(facts, name, by)
         ? open(0.5, `${words}, since a setting was changed`, { for: grounds })
         : supported(0.85, words, { for: grounds });
     },
@@ -134,27 +134,27 @@ const CLAIMS: Partial<Record<CauseName, string>> = {
 };
 
 /** For each cause, the settings whose change would be a better explanation. */
-const EXPLAINED: Partial<Record<CauseName, readonly SettingName[]>> = {
+const RELATED_SETTINGS: Partial<Record<CauseName, readonly SettingName[]>> = {
   'memory-full': ['maxmemory', 'maxmemory-policy'],
   'clients-full': ['maxclients'],
   'replicas-missing': ['min-replicas-to-write', 'min-replicas-max-lag'],
   'resync-loop': ['client-output-buffer-limit', 'repl-backlog-size'],
 };
 
-const hasChange = ({ picture }: RedisFacts, name: CauseName, target: Target): boolean =>
-  (EXPLAINED[name] ?? []).some((setting) => findSettingChange(picture, settingTarget({ name: target }, setting)) !== null);
+const hasRelatedSettingChange = ({ picture }: RedisFacts, name: CauseName, target: Target): boolean =>
+  (RELATED_SETTINGS[name] ?? []).some((setting) => findSettingChange(picture, buildSettingTarget({ name: target }, setting)) !== null);
 
 /** Returns a candidate cause for each of the given settings that was changed. */
-const changedSettings = (
+const listChangedSettingCandidates = (
   name: Target,
   picture: RedisState,
   settings: readonly SettingName[],
 ): readonly RedisCandidate[] =>
-  (serverNamed(picture, name)?.changes ?? [])
+  (findServer(picture, name)?.changes ?? [])
     .filter((change) => settings.includes(change.name))
     .map((change): RedisCandidate => {
-      const target = settingTarget({ name }, change.name);
-      const ask = redisCall(name, 'CONFIG', 'GET', change.name);
+      const target = buildSettingTarget({ name }, change.name);
+      const ask = buildRedisCall(name, 'CONFIG', 'GET', change.name);
       return {
         cause: { class: 'setting-changed', target },
         claim: `somebody changed ${change.name} of ${name}`,
@@ -167,16 +167,16 @@ const changedSettings = (
             for: grounds,
           });
         },
-        cure: putBack(target, change),
+        cure: buildRestoreSettingRepair(target, change),
       };
     });
 
 /** Duration from which a command counts as slow. One slow command blocks all others. */
-const SLOW_MICROS = 50_000;
-const LATELY_S = 600;
+const SLOW_COMMAND_MICROS = 50_000;
+const RECENT_WINDOW_SECONDS = 600;
 
 export function listSlowCommandCandidates(name: Target): readonly RedisCandidate[] {
-  const ask: HttpCall = redisCall(name, 'SLOWLOG', 'GET', '32');
+  const ask: HttpCall = buildRedisCall(name, 'SLOWLOG', 'GET', '32');
   return [
     {
       cause: { class: 'slow-commands', target: name },
@@ -185,7 +185,7 @@ export function listSlowCommandCandidates(name: Target): readonly RedisCandidate
       assess(facts) {
         const told = facts.answer(ask);
         if (told?.evidence.exit !== 200) return open(0.3, `${name} does not show its slow commands`);
-        const slow = slowIn(told.body, Date.parse(facts.picture.at) / 1_000);
+        const slow = parseSlowCommands(told.body, Date.parse(facts.picture.at) / 1_000);
         const grounds = [told.evidence.id, facts.pictureId];
         if (slow.length === 0)
           return undecided('no command was slow lately', `the way to ${name}, and the processors of its host`, {
@@ -198,10 +198,10 @@ export function listSlowCommandCandidates(name: Target): readonly RedisCandidate
 }
 
 /** Lists the recent slow commands, slowest first, for example `EVALSHA took 2300 ms`. */
-function slowIn(body: string, nowS: number): readonly string[] {
+function parseSlowCommands(body: string, nowS: number): readonly string[] {
   const entries = JSON.parse(body) as readonly (readonly [number, number, number, readonly string[]])[];
   return entries
-    .filter(([, at, micros]) => micros >= SLOW_MICROS && nowS - at < LATELY_S)
+    .filter(([, at, micros]) => micros >= SLOW_COMMAND_MICROS && nowS - at < RECENT_WINDOW_SECONDS)
     .sort((a, b) => b[2] - a[2])
     .map(([, , micros, [command]]) => `${command} took ${Math.round(micros / 1_000)} ms`);
 }

@@ -4,26 +4,26 @@ import type { Call } from '../../../src/domain/diagnosis/query.js';
  * Redacts customer keys and values from a response. A slow log entry keeps only the command name and any script hash
  * from its command. Output that cannot be parsed is hidden entirely.
  */
-export function maskAnswer(call: Call, body: string): string {
+export function maskResponse(call: Call, body: string): string {
   const asked = call.kind === 'shell' ? call.command : call.path;
-  if (/\.(rdb|aof)\b|appendonly/i.test(asked)) return HIDDEN;
+  if (/\.(rdb|aof)\b|appendonly/i.test(asked)) return REDACTED_TEXT;
   if (!/\b(slowlog|commandlog)\b.*\bget\b/is.test(asked)) return body;
-  return maskedJson(body) ?? maskedLines(body) ?? HIDDEN;
+  return maskJson(body) ?? maskLines(body) ?? REDACTED_TEXT;
 }
 
-const HIDDEN = '(not shown: it may hold keys or values of clients)';
+const REDACTED_TEXT = '(not shown: it may hold keys or values of clients)';
 
-function maskedJson(body: string): string | null {
+function maskJson(body: string): string | null {
   try {
     const entries: unknown = JSON.parse(body);
-    return Array.isArray(entries) ? JSON.stringify(entries.map(maskedEntry)) : null;
+    return Array.isArray(entries) ? JSON.stringify(entries.map(maskSlowLogEntry)) : null;
   } catch {
     return null;
   }
 }
 
 /** Redacts an entry of the form `[id, time, microseconds, [command, ...arguments], client, client name]`. */
-function maskedEntry(entry: unknown): unknown {
+function maskSlowLogEntry(entry: unknown): unknown {
   const [id, time, micros, words, client] = Array.isArray(entry) ? entry : [];
   return [Number(id), Number(time), Number(micros), maskCommand(Array.isArray(words) ? words.map(String) : []), client];
 }
@@ -35,16 +35,16 @@ function maskCommand([command = '', first = '', ...others]: readonly string[]): 
 }
 
 /** Matches an entry as `redis-cli` prints it to a pipe, with one line per field and no separator between entries. */
-const ENTRY = /(\d+)\n(\d{10})\n(\d+)\n([\s\S]*?)\n((?:[\d.]+|\[[\da-f:]+\]|\/\S+):\d+)\n(.*)(?:\n|$)/y;
+const SLOW_LOG_ENTRY = /(\d+)\n(\d{10})\n(\d+)\n([\s\S]*?)\n((?:[\d.]+|\[[\da-f:]+\]|\/\S+):\d+)\n(.*)(?:\n|$)/y;
 
-function maskedLines(body: string): string | null {
+function maskLines(body: string): string | null {
   const entries: unknown[] = [];
-  ENTRY.lastIndex = 0;
-  while (ENTRY.lastIndex < body.trimEnd().length) {
-    const found = ENTRY.exec(body);
+  SLOW_LOG_ENTRY.lastIndex = 0;
+  while (SLOW_LOG_ENTRY.lastIndex < body.trimEnd().length) {
+    const found = SLOW_LOG_ENTRY.exec(body);
     if (!found) return null;
     const [, id, time, micros, words = '', client] = found;
-    entries.push(maskedEntry([id, time, micros, words.split('\n'), client]));
+    entries.push(maskSlowLogEntry([id, time, micros, words.split('\n'), client]));
   }
   return entries.map((entry) => JSON.stringify(entry)).join('\n');
 }

@@ -1,19 +1,19 @@
 import { NOT_AVAILABLE } from '../../../src/domain/diagnosis/evidence.js';
 import type { Target } from '../../../src/domain/ids.js';
 import type { Assessment, CandidateCause } from '../../../src/subject/protocol.js';
-import { assessCutOff, assessDead, assessFrozen, assessStopped } from '../../shared/processes/assess.js';
+import { assessUnreachable, assessDead, assessFrozen, assessStopped } from '../../shared/processes/assess.js';
 import { describeCrashLoop } from '../../shared/processes/relapse.js';
 import { describeProcessStatus } from '../../shared/processes/status.js';
 import { open, refuted, supported, tooEarly, undecided } from '../../shared/verdicts/assessment.js';
 import type { CauseName } from '../causes.js';
-import { redisCall } from '../commands.js';
-import { bestReplica, getFailoverStatus } from '../picture/failover.js';
-import { nodeNamed, serverNamed, watchedAs } from '../picture/look-up.js';
-import { whyNotStart } from '../picture/persistence.js';
-import type { Reach, RedisState } from '../picture.js';
+import { buildRedisCall } from '../commands.js';
+import { findBestReplica, getFailoverStatus } from '../picture/failover.js';
+import { findNode, findServer, listSentinelViews } from '../picture/look-up.js';
+import { explainUnsafeStart } from '../picture/persistence.js';
+import type { Reachability, RedisState } from '../picture.js';
 import { getProcessCommands } from '../processes.js';
 import { getEvidenceId, getNodeFacts, getNodeLog, type RedisFacts } from './answers.js';
-import { resume, start, takeOver } from './cures.js';
+import { buildResumeRepair, buildStartRepair, buildFailoverRepair } from './cures.js';
 
 type RedisCandidate = CandidateCause<RedisState>;
 
@@ -21,17 +21,17 @@ type RedisCandidate = CandidateCause<RedisState>;
 export function listNodeCandidates(node: Target, picture: RedisState): readonly RedisCandidate[] {
   const { status, log } = getProcessCommands(picture, node);
   const suspect = (name: CauseName, claim: string, assess: RedisCandidate['assess']): RedisCandidate => ({
-    ...{ cause: { class: name, target: node }, claim, looks: [status, redisCall(node, 'PING')] },
-    assess: (facts) => fromOutside(facts, node, name, assess(facts)),
+    ...{ cause: { class: name, target: node }, claim, looks: [status, buildRedisCall(node, 'PING')] },
+    assess: (facts) => assessWithoutHost(facts, node, name, assess(facts)),
   });
   return [
     {
       ...suspect('process-dead', `the process of ${node} died`, (facts) =>
-        inItsTurn(facts, node, assessDead(getNodeFacts(facts, node))),
+        adjustForFailover(facts, node, assessDead(getNodeFacts(facts, node))),
       ),
-      cure: start(node),
+      cure: buildStartRepair(node),
     },
-    ...(serverNamed(picture, node) ? [primaryLost(node, picture)] : []),
+    ...(findServer(picture, node) ? [buildPrimaryLostCandidate(node, picture)] : []),
     {
       ...suspect('stopped-by-request', `somebody stopped ${node} on purpose`, (facts) =>
         assessStopped(getNodeFacts(facts, node)),
@@ -44,16 +44,16 @@ export function listNodeCandidates(node: Target, picture: RedisState): readonly 
     },
     {
       ...suspect('process-frozen', `the process of ${node} is there but does not run`, (facts) =>
-        inItsTurn(facts, node, assessFrozen(getNodeFacts(facts, node))),
+        adjustForFailover(facts, node, assessFrozen(getNodeFacts(facts, node))),
       ),
-      cure: resume(node),
+      cure: buildResumeRepair(node),
     },
     {
-      ...suspect('crash-loop', `${node} ends by itself soon after each start`, (facts) => assessLoop(facts, node)),
+      ...suspect('crash-loop', `${node} ends by itself soon after each start`, (facts) => assessCrashLoop(facts, node)),
       looks: [status, log],
     },
     suspect('cut-off', `${node} runs, but does not answer here`, (facts) =>
-      assessCutOff(getNodeFacts(facts, node), facts.picture.at),
+      assessUnreachable(getNodeFacts(facts, node), facts.picture.at),
     ),
     suspect('access-refused', `${node} does not let Medic in`, (facts) => assessAccess(facts, node)),
     suspect('slow-commands', `a script keeps the clients of ${node} waiting`, (facts) => assessBusy(facts, node)),
@@ -64,23 +64,23 @@ export function listNodeCandidates(node: Target, picture: RedisState): readonly 
  * Defers a diagnosis while a failover is in progress, because acting would interfere with it. Lowers the confidence if
  * a start would destroy data that only replicas hold.
  */
-function inItsTurn({ picture }: RedisFacts, node: Target, assessed: Assessment): Assessment {
-  const server = serverNamed(picture, node);
+function adjustForFailover({ picture }: RedisFacts, node: Target, assessed: Assessment): Assessment {
+  const server = findServer(picture, node);
   if (assessed.status !== 'supported' || !server) return assessed;
   const grounds = { for: assessed.for };
   const failover = getFailoverStatus(picture, server.set);
   if (failover.kind === 'awaited') return tooEarly(0.6, `${assessed.because}; ${failover.why}`, grounds);
-  const why = assessed.because.includes('paused') ? null : whyNotStart(picture, server);
+  const why = assessed.because.includes('paused') ? null : explainUnsafeStart(picture, server);
   return why ? supported(0.7, `${assessed.because}; ${why}`, grounds) : assessed;
 }
 
-function primaryLost(node: Target, picture: RedisState): RedisCandidate {
-  const set = serverNamed(picture, node)?.set ?? node;
+function buildPrimaryLostCandidate(node: Target, picture: RedisState): RedisCandidate {
+  const set = findServer(picture, node)?.set ?? node;
   const sentinel = picture.sentinels.find(
     (one) => one.watched.known && one.watched.value.some((seen) => seen.set === set),
   );
-  const ask = sentinel ? redisCall(sentinel.name, 'SENTINEL', 'MASTERS') : redisCall(node, 'PING');
-  const replica = bestReplica(picture, set);
+  const ask = sentinel ? buildRedisCall(sentinel.name, 'SENTINEL', 'MASTERS') : buildRedisCall(node, 'PING');
+  const replica = findBestReplica(picture, set);
   return {
     cause: { class: 'primary-lost', target: node },
     claim: `${node} was the primary, and no replica took over`,
@@ -90,20 +90,20 @@ function primaryLost(node: Target, picture: RedisState): RedisCandidate {
       const failover = getFailoverStatus(facts.picture, set);
       if (failover.kind === 'none') return refuted('a server takes writes', { against: grounds });
       if (failover.kind === 'awaited') return tooEarly(0.5, failover.why, { for: grounds });
-      const holder = bestReplica(facts.picture, set);
+      const holder = findBestReplica(facts.picture, set);
       if (!holder) return refuted('no replica holds its data', { against: grounds });
-      const server = serverNamed(facts.picture, node);
-      const mayStart = failover.kind === 'by-hand' && server && whyNotStart(facts.picture, server) === null;
+      const server = findServer(facts.picture, node);
+      const mayStart = failover.kind === 'by-hand' && server && explainUnsafeStart(facts.picture, server) === null;
       if (mayStart) return open(0.3, `${failover.why}, and ${node} comes back with its data`, { for: grounds });
       return supported(0.97, `no server takes writes, ${holder.name} holds the data; ${failover.why}`, {
         for: grounds,
       });
     },
-    ...(replica && watchedAs(picture, set).length > 0 ? { cure: takeOver(node, replica.name) } : {}),
+    ...(replica && listSentinelViews(picture, set).length > 0 ? { cure: buildFailoverRepair(node, replica.name) } : {}),
   };
 }
 
-function assessLoop(facts: RedisFacts, node: Target): Assessment {
+function assessCrashLoop(facts: RedisFacts, node: Target): Assessment {
   const { host } = getNodeFacts(facts, node);
   if (!host.value) return open(0.2, host.why);
   const words = `the host shows ${node} ${describeProcessStatus(host.value)}`;
@@ -116,7 +116,7 @@ function assessLoop(facts: RedisFacts, node: Target): Assessment {
 }
 
 function assessAccess({ picture, pictureId }: RedisFacts, node: Target): Assessment {
-  const reach = nodeNamed(picture, node)?.reach;
+  const reach = findNode(picture, node)?.reach;
   if (!reach?.known) return open(0.1, 'it was not asked');
   if (reach.value.kind !== 'refuses' || getBusyError(reach.value))
     return refuted('it refuses nobody who asks', { against: [pictureId] });
@@ -124,7 +124,7 @@ function assessAccess({ picture, pictureId }: RedisFacts, node: Target): Assessm
 }
 
 function assessBusy({ picture, pictureId }: RedisFacts, node: Target): Assessment {
-  const reach = nodeNamed(picture, node)?.reach;
+  const reach = findNode(picture, node)?.reach;
   if (!reach?.known) return open(0.1, 'it was not asked');
   const words = getBusyError(reach.value);
   if (!words) return refuted('it does not say that it is busy', { against: [pictureId] });
@@ -134,26 +134,26 @@ function assessBusy({ picture, pictureId }: RedisFacts, node: Target): Assessmen
 /**
  * Returns the `BUSY` error, which a server sends to all clients once a script has run for 5 s (`busy-reply-threshold`).
  */
-const getBusyError = (reach: Reach): string | null =>
+const getBusyError = (reach: Reachability): string | null =>
   reach.kind === 'refuses' && reach.why.startsWith('BUSY ') ? reach.why : null;
 
 /** Causes that are possible only while a process is listening. */
-const LISTENS: readonly CauseName[] = ['process-frozen', 'cut-off'];
+const CAUSES_WHILE_LISTENING: readonly CauseName[] = ['process-frozen', 'cut-off'];
 
 /**
  * Assesses a cause when the host is not accessible. A refused connection rules out some causes, and a person has to
  * check the rest.
  */
-function fromOutside(
+function assessWithoutHost(
   { picture, pictureId }: RedisFacts,
   node: Target,
   name: CauseName,
   assessed: Assessment,
 ): Assessment {
   if (assessed.status !== 'open' || !assessed.because.includes(NOT_AVAILABLE)) return assessed;
-  const reach = nodeNamed(picture, node)?.reach;
+  const reach = findNode(picture, node)?.reach;
   const isRefused = reach?.known && reach.value.kind === 'silent' && reach.value.why === 'connection refused';
-  if (isRefused && LISTENS.includes(name))
+  if (isRefused && CAUSES_WHILE_LISTENING.includes(name))
     return refuted(`${node} refuses connections, so no process of it listens`, { against: [pictureId] });
   return undecided('only its host can tell', `the host of ${node}, its process and its log`);
 }

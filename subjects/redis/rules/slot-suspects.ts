@@ -1,16 +1,16 @@
 import type { Target } from '../../../src/domain/ids.js';
 import type { CandidateCause } from '../../../src/subject/protocol.js';
 import { open, refuted, supported } from '../../shared/verdicts/assessment.js';
-import { redisCall } from '../commands.js';
-import { doesAnswer, isSilent } from '../picture/look-up.js';
+import { buildRedisCall } from '../commands.js';
+import { isResponding, isUnresponsive } from '../picture/look-up.js';
 import type { RedisState } from '../picture.js';
 import { getEvidenceId } from './answers.js';
 import { listNodeCandidates } from './node-suspects.js';
 
 /** Lists the candidate causes for slots without an owner. Usually their server and all its replicas are down. */
 export function listSlotCandidates(target: Target, picture: RedisState): readonly CandidateCause<RedisState>[] {
-  const asked = picture.servers.find(doesAnswer)?.name ?? target;
-  const ask = redisCall(asked, 'CLUSTER', 'INFO');
+  const asked = picture.servers.find(isResponding)?.name ?? target;
+  const ask = buildRedisCall(asked, 'CLUSTER', 'INFO');
   const lost: CandidateCause<RedisState> = {
     cause: { class: 'slots-lost', target },
     claim: 'slots of the cluster have no owner, although nobody is gone',
@@ -21,8 +21,8 @@ export function listSlotCandidates(target: Target, picture: RedisState): readonl
       if (!cluster?.known) return open(0.2, 'no node tells of the cluster');
       const { uncoveredSlots } = cluster.value;
       if (uncoveredSlots === 0) return refuted('each slot has an owner', { against: grounds });
-      if (servers.some(isSilent)) return refuted('their server is gone', { against: grounds });
-      if (!servers.every(doesAnswer)) return open(0.4, 'not every server could be checked', { for: grounds });
+      if (servers.some(isUnresponsive)) return refuted('their server is gone', { against: grounds });
+      if (!servers.every(isResponding)) return open(0.4, 'not every server could be checked', { for: grounds });
       return supported(0.85, `nobody was given ${uncoveredSlots} slots`, { for: grounds });
     },
   };

@@ -1,5 +1,5 @@
 /** An interface that recently lost its link. Plain data, because it is stored in the cluster state. */
-export interface UnsteadyLink {
+export interface UnstableLink {
   readonly device: string;
   /** Number of link losses in the last 5 minutes. */
   readonly losses: number;
@@ -16,65 +16,65 @@ export interface UnsteadyLink {
 export const LINK_STATUS_COMMAND = `date +now=%s; grep -H . /sys/class/net/*/carrier_changes; journalctl -q --since=-5min -o short-unix -t systemd-networkd -t NetworkManager -t kernel | grep -E 'Gained carrier|link connected|[Ll]ink (is Up|becomes ready)'`;
 
 /** Minimum number of losses that counts as flapping. Fewer could be a person replugging the cable. */
-const OFTEN = 3;
+const MIN_FLAP_COUNT = 3;
 
-const BACK =
+const LINK_UP_MESSAGE =
   /^(\d+)\S* .* \(?([\w.-]+)\)?: (?:Gained carrier|carrier: link connected|(?:NIC )?Link is Up|link becomes ready)/gm;
-const CHANGES = /^\/sys\/class\/net\/([\w.-]+)\/carrier_changes:(\d+)$/gm;
+const CARRIER_CHANGES_LINE = /^\/sys\/class\/net\/([\w.-]+)\/carrier_changes:(\d+)$/gm;
 /** Messages within this many seconds count as one event, because several programs log the same link change. */
-const SAME_S = 2;
+const SAME_EVENT_SECONDS = 2;
 
 /**
  * Parses the output of `ASK_LINKS`. Losses are capped by the kernel's count, because a restarting network service logs
  * a link-up message for every link.
  */
-export function unsteadyLinksIn(output: string): readonly UnsteadyLink[] {
+export function parseUnstableLinks(output: string): readonly UnstableLink[] {
   const now = Number(/^now=(\d+)$/m.exec(output)?.[1] ?? 0);
-  return [...output.matchAll(CHANGES)].flatMap(([, device = '', changes]) => {
-    const times = backTimes(output, device);
+  return [...output.matchAll(CARRIER_CHANGES_LINE)].flatMap(([, device = '', changes]) => {
+    const times = parseLinkUpTimes(output, device);
     const losses = Math.min(times.length, Math.floor(Number(changes) / 2));
     if (device === 'lo' || losses === 0) return [];
-    const last = times.slice(-OFTEN);
+    const last = times.slice(-MIN_FLAP_COUNT);
     const gaps = last.slice(1).map((time, at) => time - (last[at] ?? time));
     return [{ device, losses, everyS: Math.max(0, ...gaps), steadyS: now - (times.at(-1) ?? now) }];
   });
 }
 
-const backTimes = (output: string, device: string): readonly number[] =>
-  [...output.matchAll(BACK)]
+const parseLinkUpTimes = (output: string, device: string): readonly number[] =>
+  [...output.matchAll(LINK_UP_MESSAGE)]
     .flatMap(([, time, name]) => (name === device ? [Number(time)] : []))
     .sort((a, b) => a - b)
-    .filter((time, at, all) => at === 0 || time - (all[at - 1] ?? 0) > SAME_S);
+    .filter((time, at, all) => at === 0 || time - (all[at - 1] ?? 0) > SAME_EVENT_SECONDS);
 
 /** Flapping has ended once the link stays up for this multiple of the longest recent gap. */
-const OVER = 1.5;
+const STABLE_GAP_FACTOR = 1.5;
 
-export const holdsAfterS = ({ everyS }: UnsteadyLink): number => OVER * everyS;
+export const getStableAfterSeconds = ({ everyS }: UnstableLink): number => STABLE_GAP_FACTOR * everyS;
 
-export const isFlapping = (link: UnsteadyLink): boolean => link.losses >= OFTEN && link.steadyS < holdsAfterS(link);
+export const isFlapping = (link: UnstableLink): boolean => link.losses >= MIN_FLAP_COUNT && link.steadyS < getStableAfterSeconds(link);
 
 /**
  * Describes an unstable link, for example `host0 of kv-3 lost its link 4 times in five minutes, at most 14 s apart, and
  * has had it for 3 s`.
  */
-export const describeUnstableLink = (host: string, { device, losses, everyS, steadyS }: UnsteadyLink): string =>
+export const describeUnstableLink = (host: string, { device, losses, everyS, steadyS }: UnstableLink): string =>
   `${device} of ${host} lost its link ${losses} times in five minutes, at most ${everyS} s apart, and has had it for ${steadyS} s`;
 
-const TAKES_DOWN = 'ip link set .*down|ifdown|ethtool -r';
+const LINK_DOWN_PATTERN = 'ip link set .*down|ifdown|ethtool -r';
 
 /**
  * Command that shows interface errors and driver messages. It also finds network service settings, other units and cron
  * jobs that take an interface down.
  */
-export const FIND_RESETS = [
+export const FIND_RESETS_COMMAND = [
   '/sbin/ip -s link',
   `dmesg | grep -iE 'link (is )?down|reset|unit hang|watchdog' | tail -n 10`,
-  `systemctl cat systemd-networkd NetworkManager networking | grep -E '^# /|${TAKES_DOWN}'`,
-  `grep -rHsE '${TAKES_DOWN}' /etc/systemd/system /etc/cron.d`,
+  `systemctl cat systemd-networkd NetworkManager networking | grep -E '^# /|${LINK_DOWN_PATTERN}'`,
+  `grep -rHsE '${LINK_DOWN_PATTERN}' /etc/systemd/system /etc/cron.d`,
 ].join('; ');
 
 /** Parses the output of `FIND_RESETS` into `FILE: LINE` entries. Files that come with the distribution are ignored. */
-export function resetsIn(output: string): readonly string[] {
+export function parseLinkResets(output: string): readonly string[] {
   let shown = '';
   const found = output.split('\n').flatMap((line) => {
     const [, unitFile] = /^# (\/\S+)$/.exec(line) ?? [];
@@ -90,7 +90,7 @@ export function resetsIn(output: string): readonly string[] {
  * Returns an interface's combined receive and transmit errors from the output of `FIND_RESETS`. A high count suggests a
  * faulty cable or NIC.
  */
-export function errorsIn(output: string, device: string): number {
+export function parseInterfaceErrors(output: string, device: string): number {
   const own = output.split(/^\d+: /m).find((part) => part.split(/[@:]/, 1)[0] === device) ?? '';
   return [...own.matchAll(/^ +[RT]X: .*\n *\d+ +\d+ +(\d+)/gm)].reduce((sum, [, errors]) => sum + Number(errors), 0);
 }

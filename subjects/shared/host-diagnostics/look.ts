@@ -1,6 +1,6 @@
 import { instant } from '../../../src/domain/ids.js';
 import { gap, known, type Reading } from '../../../src/domain/monitor/reading.js';
-import { collect, whyNoExit } from '../../../src/host/collect.js';
+import { runAndCollect, explainMissingExitCode } from '../../../src/host/collect.js';
 import type { Host } from '../../../src/host/host.js';
 import type { Service } from '../processes/manager.js';
 import { NFT } from './firewall/nftables.js';
@@ -8,9 +8,9 @@ import { measureTraffic } from './measure-traffic.js';
 import { END_OF_READING, hasNft, parseNetworkReading } from './network-reading.js';
 import { LIST_QUEUES } from './queue.js';
 import { buildRoutesCommand } from './routes.js';
-import { buildStrayFilesQuery, buildHostStateQuery, buildNftQuery, fullVolume, type HostState, hostStateIn, listIptables } from './state.js';
+import { buildStrayFilesQuery, buildHostStateQuery, buildNftQuery, findFullVolume, type HostState, parseHostState, buildIptablesSaveCommand } from './state.js';
 import type { Connection, Member, NetworkReading } from './traffic.js';
-import { straysIn } from './volume.js';
+import { parseStrayFiles } from './volume.js';
 
 export interface HostStateQuery {
   readonly services: readonly Service[];
@@ -51,7 +51,7 @@ export async function observeHostStates(look: HostStateQuery): Promise<Readonly<
     connections: orderByTrouble(look.connections, read),
     readings: new Map(read.flatMap(([host, reading]) => (reading.known ? [[host, reading.value.network]] : []))),
     run: async (host, command) => {
-      const answer = await run(look, host, command);
+      const answer = await runOnHost(look, host, command);
       return answer.ok ? answer.output : null;
     },
     readAgain: async (host) => {
@@ -72,22 +72,22 @@ async function readHost(look: HostStateQuery, service: Service): Promise<Reading
   const seen = { at: instant(look.clock()), source: host };
   const state = buildHostStateQuery(withSudoIfAllowed(look, service), look.programs).command;
   const routes = buildRoutesCommand(look.members.map(({ address }) => address));
-  const answer = await run(look, host, `${state}; ${routes}; ${LIST_QUEUES}; echo ${END_OF_READING}`);
+  const answer = await runOnHost(look, host, `${state}; ${routes}; ${LIST_QUEUES}; echo ${END_OF_READING}`);
   if (!answer.ok) return gap(answer.failure, seen);
   if (SUDO_REFUSAL.test(answer.output)) look.refused.add(host);
   const network = parseNetworkReading(answer.output, await readNft(look, service, answer.output));
-  const parsed = hostStateIn(answer.output);
-  const full = fullVolume(parsed);
-  const found = full && (await run(look, host, buildStrayFilesQuery(host, full).command));
+  const parsed = parseHostState(answer.output);
+  const full = findFullVolume(parsed);
+  const found = full && (await runOnHost(look, host, buildStrayFilesQuery(host, full).command));
   return known(
-    { state: { ...parsed, ...(found?.ok && full && { strays: straysIn(found.output, full) }) }, network },
+    { state: { ...parsed, ...(found?.ok && full && { strays: parseStrayFiles(found.output, full) }) }, network },
     seen,
   );
 }
 
 async function readCounters(look: HostStateQuery, service: Service): Promise<NetworkReading | null> {
-  const iptables = listIptables(withSudoIfAllowed(look, service));
-  const answer = await run(
+  const iptables = buildIptablesSaveCommand(withSudoIfAllowed(look, service));
+  const answer = await runOnHost(
     look,
     service.host,
     `sleep 0.5; ${iptables}; ls ${NFT}; ${LIST_QUEUES}; echo ${END_OF_READING}`,
@@ -99,7 +99,7 @@ async function readCounters(look: HostStateQuery, service: Service): Promise<Net
 async function readNft(look: HostStateQuery, service: Service, output: string): Promise<string | null> {
   const key = `${service.host} nft`;
   if (!hasNft(output) || look.refused.has(key)) return null;
-  const answer = await run(look, service.host, `${buildNftQuery(service).command} && echo ${END_OF_READING}`);
+  const answer = await runOnHost(look, service.host, `${buildNftQuery(service).command} && echo ${END_OF_READING}`);
   if (answer.ok && SUDO_REFUSAL.test(answer.output)) look.refused.add(key);
   return answer.ok && answer.output.trimEnd().endsWith(END_OF_READING) ? answer.output : null;
 }
@@ -109,15 +109,15 @@ const withSudoIfAllowed = ({ refused }: HostStateQuery, { host, sudo }: Service)
   sudo: sudo && !refused.has(host),
 });
 
-type Answer = { readonly ok: true; readonly output: string } | { readonly ok: false; readonly failure: string };
+type CommandResult = { readonly ok: true; readonly output: string } | { readonly ok: false; readonly failure: string };
 
-async function run({ hosts, timeoutMs, signal }: HostStateQuery, name: string, command: string): Promise<Answer> {
+async function runOnHost({ hosts, timeoutMs, signal }: HostStateQuery, name: string, command: string): Promise<CommandResult> {
   const host = hosts.get(name);
   if (!host) return { ok: false, failure: 'there is no way to this host' };
   // Merging stderr into stdout keeps their lines in order.
   const request = { command: `exec 2>&1; ${command}`, timeoutMs, maxBytes: MAX_BYTES };
-  const { outcome, output } = await collect(host, request, signal);
-  const failure = whyNoExit(outcome);
+  const { outcome, output } = await runAndCollect(host, request, signal);
+  const failure = explainMissingExitCode(outcome);
   return failure === null ? { ok: true, output } : { ok: false, failure };
 }
 

@@ -29,10 +29,10 @@ export const ROUND_TRIPS_COMMAND = 'ss -HOtin state connected exclude time-wait 
 /** Maximum number of problem peers stored per host in the cluster state. */
 const MAX_PROBLEM_PEERS = 8;
 const SLOW_MS = 20;
-const TIMES_OTHERS = 3;
+const SLOW_FACTOR = 3;
 
 /** Checks whether a round-trip time is both slow and far above that of other routes. */
-export const isFarBehind = (ms: number, othersMs: number): boolean => ms >= Math.max(SLOW_MS, TIMES_OTHERS * othersMs);
+export const isMuchSlower = (ms: number, othersMs: number): boolean => ms >= Math.max(SLOW_MS, SLOW_FACTOR * othersMs);
 
 const SOCKET = /^(\S+) +\d+ +\d+ +\S+:\d+ +\[?(?:::ffff:)?([\d.]+|[\da-f:]+)\]?:\d+ *(.*)$/gm;
 
@@ -44,24 +44,24 @@ interface Socket {
 }
 
 /** Parses the output of `ASK_ROUND_TRIPS`. Returns `null` if there are no connections other than loopback. */
-export function roundTripsIn(output: string): RoundTrips | null {
+export function parseRoundTrips(output: string): RoundTrips | null {
   const byAddress = new Map<string, Socket[]>();
-  for (const socket of socketsIn(output))
+  for (const socket of parseSockets(output))
     byAddress.set(socket.address, [...(byAddress.get(socket.address) ?? []), socket]);
   const all = [...byAddress].map(([address, sockets]) => buildRoundTrip(address, sockets));
   const times = all.flatMap(({ ms }) => ms ?? []).sort((a, b) => a - b);
   if (all.length === 0) return null;
   const resending = [...byAddress.values()].filter((sockets) => sockets.some(({ resends }) => resends)).length;
   const medianMs = times[Math.floor((times.length - 1) / 2)] ?? 0;
-  const isInTrouble = ({ ms, hears }: RoundTrip) => hears !== undefined || (ms !== null && isFarBehind(ms, medianMs));
+  const isInTrouble = ({ ms, hears }: RoundTrip) => hears !== undefined || (ms !== null && isMuchSlower(ms, medianMs));
   return {
     medianMs,
     resending: Math.round((100 * resending) / all.length) / 100,
-    worst: all.filter(isInTrouble).sort(byTrouble).slice(0, MAX_PROBLEM_PEERS),
+    worst: all.filter(isInTrouble).sort(compareWorstFirst).slice(0, MAX_PROBLEM_PEERS),
   };
 }
 
-const socketsIn = (output: string): readonly Socket[] =>
+const parseSockets = (output: string): readonly Socket[] =>
   [...output.matchAll(SOCKET)].flatMap(([, state = '', address = '', told = '']) => {
     if (address.startsWith('127.') || address === '::1') return [];
     const rtt = state === 'ESTAB' ? / rtt:([\d.]+)/.exec(told)?.[1] : undefined;
@@ -86,4 +86,4 @@ function detectHandshakeFailure(sockets: readonly Socket[]): RoundTrip['hears'] 
 }
 
 const getSeverityScore = ({ ms, hears }: RoundTrip): number => (hears ? Number.MAX_VALUE : (ms ?? 0));
-const byTrouble = (a: RoundTrip, b: RoundTrip): number => getSeverityScore(b) - getSeverityScore(a);
+const compareWorstFirst = (a: RoundTrip, b: RoundTrip): number => getSeverityScore(b) - getSeverityScore(a);

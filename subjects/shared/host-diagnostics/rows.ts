@@ -2,8 +2,8 @@ import type { CommandClassifier, Word } from '../../../src/policy/row.js';
 import type { Service } from '../processes/manager.js';
 import { readIptablesMatches } from './firewall/iptables-matches.js';
 import { SAFE_NFT_RULE } from './firewall/nftables.js';
-import { RELOAD } from './setting.js';
-import { getHoldingPath, isStray } from './volume.js';
+import { DAEMON_RELOAD_COMMAND } from './setting.js';
+import { getHoldingPath, isStrayFile } from './volume.js';
 
 /**
  * Classifiers for commands that remove host faults or roll those removals back. Other uses of these programs fall
@@ -17,7 +17,7 @@ export const buildHostFaultClassifiers = (services: () => readonly Service[]): r
   ...RELOAD_CLASSIFIERS,
 ];
 
-const nodesOn = (services: readonly Service[], host: string | null): readonly string[] =>
+const listNodesOnHost = (services: readonly Service[], host: string | null): readonly string[] =>
   services.filter((service) => host === null || service.host === host).map(({ node }) => node);
 
 /** Classifies deleting or restoring a `tc` qdisc that slows a host down. */
@@ -26,14 +26,14 @@ const buildQueueClassifiers = (services: () => readonly Service[]): readonly Com
     program,
     classify({ words }, host) {
       if (words.some(({ dynamic, multi }) => dynamic || multi)) return null;
-      const [, verb] = QUEUE.exec(joinWords(words)) ?? [];
+      const [, verb] = QDISC_COMMAND.exec(joinWords(words)) ?? [];
       if (verb === undefined) return null;
-      const influence = { touches: nodesOn(services(), host), takesAway: [] };
+      const influence = { touches: listNodesOnHost(services(), host), takesAway: [] };
       return { kind: 'mutate', influence, reversible: true, restorative: verb === 'del' };
     },
   }));
 
-const QUEUE = /^(?:sudo -n )?tc qdisc (del|add) dev [\w.-]+ root(?: (?:tbf|netem) [\w.%: -]+)?$/;
+const QDISC_COMMAND = /^(?:sudo -n )?tc qdisc (del|add) dev [\w.-]+ root(?: (?:tbf|netem) [\w.%: -]+)?$/;
 
 /** Classifies moving a non-data file to the holding folder, where it does no harm, or moving it back. */
 const buildMoveClassifiers = (services: () => readonly Service[]): readonly CommandClassifier[] =>
@@ -41,21 +41,21 @@ const buildMoveClassifiers = (services: () => readonly Service[]): readonly Comm
     program,
     classify({ words }, host) {
       if (words.some(({ dynamic, multi }) => dynamic || multi)) return null;
-      const [, from = '', to = ''] = MOVE.exec(joinWords(words)) ?? [];
-      const isAside = isStray(from, []) && isStray(to, []) && (to === getHoldingPath(from) || from === getHoldingPath(to));
+      const [, from = '', to = ''] = MOVE_COMMAND.exec(joinWords(words)) ?? [];
+      const isAside = isStrayFile(from, []) && isStrayFile(to, []) && (to === getHoldingPath(from) || from === getHoldingPath(to));
       if (!isAside) return null;
-      const influence = { touches: nodesOn(services(), host), takesAway: [] };
+      const influence = { touches: listNodesOnHost(services(), host), takesAway: [] };
       return { kind: 'mutate', influence, reversible: true, restorative: false };
     },
   }));
 
-const MOVE = /^(?:sudo -n )?mv -n (\S+) (\S+)$/;
+const MOVE_COMMAND = /^(?:sudo -n )?mv -n (\S+) (\S+)$/;
 
 /** Classifies `systemctl daemon-reload`, which rereads unit files without affecting any process. */
 const RELOAD_CLASSIFIERS: readonly CommandClassifier[] = ['sudo', 'systemctl'].map((program) => ({
   program,
   classify({ words }) {
-    if (joinWords(words).replace(/^sudo -n /, '') !== RELOAD) return null;
+    if (joinWords(words).replace(/^sudo -n /, '') !== DAEMON_RELOAD_COMMAND) return null;
     return { kind: 'mutate', influence: { touches: [], takesAway: [] }, reversible: true, restorative: false };
   },
 }));
@@ -69,10 +69,10 @@ const buildIptablesClassifiers = (services: () => readonly Service[]): readonly 
     program,
     classify({ words }, host) {
       if (words.some(({ dynamic, multi }) => dynamic || multi)) return null;
-      const [head, verb] = CHANGE.exec(joinWords(words)) ?? [];
+      const [head, verb] = IPTABLES_CHANGE.exec(joinWords(words)) ?? [];
       const rule = words.slice(head?.trimEnd().split(' ').length).map(({ text }) => text);
       if (verb === undefined || !isDropOrQueueRule(rule)) return null;
-      const nodes = nodesOn(services(), host);
+      const nodes = listNodesOnHost(services(), host);
       const isDeleted = verb === '-D';
       return {
         kind: 'mutate',
@@ -83,7 +83,7 @@ const buildIptablesClassifiers = (services: () => readonly Service[]): readonly 
     },
   }));
 
-const CHANGE = /^(?:sudo -n )?iptables -w -t \w+ (-D|-I) \w[\w.-]* (?:\d+ )?(?=[-!])/;
+const IPTABLES_CHANGE = /^(?:sudo -n )?iptables -w -t \w+ (-D|-I) \w[\w.-]* (?:\d+ )?(?=[-!])/;
 const TARGET_OPTIONS = /^(?: --(?:reject-with|queue-num|queue-balance) [\w:-]+| --queue-(?:bypass|cpu-fanout))*$/;
 
 /** `--modprobe` and its abbreviations would run a program, so a rule that has one is not a plain rule. */
@@ -103,7 +103,7 @@ const buildNftClassifiers = (services: () => readonly Service[]): readonly Comma
     program,
     classify({ words }, host) {
       if (words.some(({ dynamic, multi }) => dynamic || multi) || !isNftChange(joinWords(words))) return null;
-      const nodes = nodesOn(services(), host);
+      const nodes = listNodesOnHost(services(), host);
       return { kind: 'mutate', influence: { touches: nodes, takesAway: nodes }, reversible: true, restorative: false };
     },
   }));

@@ -11,22 +11,22 @@ export interface ChangedSetting {
   readonly lines: readonly string[];
 }
 
-const FOLDERS = ['/etc/systemd/system', '/run/systemd/system'];
+const UNIT_FOLDERS = ['/etc/systemd/system', '/run/systemd/system'];
 
 /** Command that lists the drop-in files changed in the last hour, then prints the settings in all drop-in files. */
-export const DROP_IN_SETTINGS_COMMAND = `find ${FOLDERS.join(' ')} -path '*.service.d/*.conf' -mmin -60; grep -Hs = ${FOLDERS.map(
+export const DROP_IN_SETTINGS_COMMAND = `find ${UNIT_FOLDERS.join(' ')} -path '*.service.d/*.conf' -mmin -60; grep -Hs = ${UNIT_FOLDERS.map(
   (folder) => `${folder}/*.service.d/*.conf`,
 ).join(' ')}`;
 
 /** Matches only paths without shell metacharacters, because the path is put into a command unquoted. */
-const FILE = /^(\/(?:etc|run)\/systemd\/system\/([\w@.-]+)\.service\.d\/[\w@.-]+\.conf)$/gm;
+const DROP_IN_PATH = /^(\/(?:etc|run)\/systemd\/system\/([\w@.-]+)\.service\.d\/[\w@.-]+\.conf)$/gm;
 const MAX_LINES = 5;
 
 /** Parses the output of `ASK_SETTINGS`. */
-export const settingsIn = (output: string): readonly ChangedSetting[] =>
-  [...output.matchAll(FILE)].map(([, path = '', unit = '']) => {
+export const parseChangedSettings = (output: string): readonly ChangedSetting[] =>
+  [...output.matchAll(DROP_IN_PATH)].map(([, path = '', unit = '']) => {
     const own = output.split('\n').filter((line) => line.startsWith(`${path}:`));
     return { unit, path, lines: own.slice(0, MAX_LINES).map((line) => line.slice(path.length + 1).trim()) };
   });
 
-export const RELOAD = 'systemctl daemon-reload';
+export const DAEMON_RELOAD_COMMAND = 'systemctl daemon-reload';

@@ -1,12 +1,12 @@
 import type { ShellCall } from '../../../src/domain/diagnosis/query.js';
 import type { Service } from '../processes/manager.js';
 import { LIST_NFT, NFT } from './firewall/nftables.js';
-import { LINK_STATUS_COMMAND, FIND_RESETS, type UnsteadyLink, unsteadyLinksIn } from './link.js';
-import { CPU_PRESSURE_COMMAND, pressureIn } from './pressure.js';
-import { ROUND_TRIPS_COMMAND, type RoundTrips, roundTripsIn } from './round-trips.js';
-import { DROP_IN_SETTINGS_COMMAND, type ChangedSetting, settingsIn } from './setting.js';
+import { LINK_STATUS_COMMAND, FIND_RESETS_COMMAND, type UnstableLink, parseUnstableLinks } from './link.js';
+import { CPU_PRESSURE_COMMAND, parseCpuPressure } from './pressure.js';
+import { ROUND_TRIPS_COMMAND, type RoundTrips, parseRoundTrips } from './round-trips.js';
+import { DROP_IN_SETTINGS_COMMAND, type ChangedSetting, parseChangedSettings } from './setting.js';
 import type { HostTraffic } from './traffic.js';
-import { ASIDE, findStrays, type StrayFile, type Volume, volumesIn } from './volume.js';
+import { HOLDING_DIR, buildFindStraysCommand, type StrayFile, type Volume, parseVolumes } from './volume.js';
 
 /**
  * Host conditions that may disrupt its services or their traffic. Plain data, because it is stored in the cluster
@@ -18,7 +18,7 @@ export interface HostState {
    * releases stored.
    */
   readonly traffic?: HostTraffic;
-  readonly links: readonly UnsteadyLink[];
+  readonly links: readonly UnstableLink[];
   readonly volumes: readonly Volume[];
   /** Large non-data files on a nearly full data volume. Omitted if no data volume is nearly full. */
   readonly strays?: readonly StrayFile[];
@@ -44,11 +44,11 @@ export const buildHostStateQuery = (
 ): ShellCall => ({
   kind: 'shell',
   host,
-  command: `ps -ww -o args= -C ${programs.join()}; ${listIptables({ sudo })}; ls ${NFT}; /sbin/tc qdisc show; ${ROUND_TRIPS_COMMAND}; ${CPU_PRESSURE_COMMAND}; ${LINK_STATUS_COMMAND}; ${DROP_IN_SETTINGS_COMMAND}; df -Pk`,
+  command: `ps -ww -o args= -C ${programs.join()}; ${buildIptablesSaveCommand({ sudo })}; ls ${NFT}; /sbin/tc qdisc show; ${ROUND_TRIPS_COMMAND}; ${CPU_PRESSURE_COMMAND}; ${LINK_STATUS_COMMAND}; ${DROP_IN_SETTINGS_COMMAND}; df -Pk`,
 });
 
 /** `iptables-save` prints nothing for an empty firewall, so the command prints `COMMIT` to show that it ran. */
-export const listIptables = ({ sudo }: Pick<Service, 'sudo'>): string =>
+export const buildIptablesSaveCommand = ({ sudo }: Pick<Service, 'sudo'>): string =>
   `${sudo ? 'sudo -n ' : ''}iptables-save -c && echo COMMIT`;
 
 /** Builds the query for rules that `iptables-save` does not show, on a host that has `nft`. */
@@ -62,7 +62,7 @@ export const buildNftQuery = ({ host, sudo }: Pick<Service, 'host' | 'sudo'>): S
 export const buildStrayFilesQuery = (host: string, volume: Volume): ShellCall => ({
   kind: 'shell',
   host,
-  command: findStrays(volume),
+  command: buildFindStraysCommand(volume),
 });
 
 /** Builds the query for units and cron jobs that change the firewall. They may restore any rule that is deleted. */
@@ -73,22 +73,22 @@ export const buildFirewallJobsQuery = (host: string): ShellCall => ({
 });
 
 /** Builds the query for whatever keeps taking an interface down. */
-export const buildLinkResetsQuery = (host: string): ShellCall => ({ kind: 'shell', host, command: FIND_RESETS });
+export const buildLinkResetsQuery = (host: string): ShellCall => ({ kind: 'shell', host, command: FIND_RESETS_COMMAND });
 
-const FULL = 0.2;
+const MIN_FREE_RATIO = 0.2;
 
 /** Returns a data volume that is nearly full, or `undefined` if there is none. */
-export const fullVolume = ({ volumes }: HostState): Volume | undefined =>
-  volumes.find(({ data, size, free }) => data.length > 0 && free < FULL * size);
+export const findFullVolume = ({ volumes }: HostState): Volume | undefined =>
+  volumes.find(({ data, size, free }) => data.length > 0 && free < MIN_FREE_RATIO * size);
 
 /** Parses the output of `askHostState`. */
-export function hostStateIn(output: string): HostState {
-  const roundTrips = roundTripsIn(output);
-  const waiting = pressureIn(output);
-  const settings = settingsIn(output);
+export function parseHostState(output: string): HostState {
+  const roundTrips = parseRoundTrips(output);
+  const waiting = parseCpuPressure(output);
+  const settings = parseChangedSettings(output);
   return {
-    links: unsteadyLinksIn(output),
-    volumes: volumesIn(output).filter(isRelevantVolume),
+    links: parseUnstableLinks(output),
+    volumes: parseVolumes(output).filter(isRelevantVolume),
     ...(roundTrips && { roundTrips }),
     ...(waiting && { waiting }),
     ...(settings.length > 0 && { settings }),
@@ -97,4 +97,4 @@ export function hostStateIn(output: string): HostState {
 
 /** Keeps only volumes that hold data or that files could be moved to, because cluster states are stored. */
 const isRelevantVolume = ({ data, mount }: Volume): boolean =>
-  data.length > 0 || mount === '/' || ASIDE.startsWith(mount);
+  data.length > 0 || mount === '/' || HOLDING_DIR.startsWith(mount);

@@ -13,20 +13,20 @@ export interface StrayFile {
   readonly bytes: number;
 }
 
-const DF = /^\S+ +(\d+) +\d+ +(\d+) +\d+% +(\/\S*)$/gm;
+const DF_LINE = /^\S+ +(\d+) +\d+ +(\d+) +\d+% +(\/\S*)$/gm;
 const DATA_DIR = / --data-dir[= ]([^\s"']+)/g;
 
 /**
  * Parses every file system in the output of `df -Pk`, with the `--data-dir` directories from the command lines in the
  * same output.
  */
-export function volumesIn(output: string): readonly Volume[] {
-  const mounts = [...output.matchAll(DF)].map(([, size, free, mount = '']) => ({ mount, size, free }));
+export function parseVolumes(output: string): readonly Volume[] {
+  const mounts = [...output.matchAll(DF_LINE)].map(([, size, free, mount = '']) => ({ mount, size, free }));
   const folders = [...new Set([...output.matchAll(DATA_DIR)].flatMap(([, folder]) => folder ?? []))];
   const homeOf = (folder: string) =>
     mounts
       .map(({ mount }) => mount)
-      .filter((mount) => isBelow(folder, mount))
+      .filter((mount) => isInsideFolder(folder, mount))
       .reduce((a, b) => (b.length > a.length ? b : a), '');
   return mounts.map(({ mount, size, free }) => ({
     mount,
@@ -36,34 +36,34 @@ export function volumesIn(output: string): readonly Volume[] {
   }));
 }
 
-const isBelow = (path: string, folder: string): boolean =>
+const isInsideFolder = (path: string, folder: string): boolean =>
   path === folder || path.startsWith(folder.endsWith('/') ? folder : `${folder}/`);
 
 /**
  * Builds the command that finds the likeliest causes of a full volume, which are large files modified in the last hour.
  */
-export const findStrays = ({ mount, size }: Volume): string =>
-  `find ${mount} -xdev -type f -size +${Math.ceil((size * LARGE) / 1024)}k -mmin -60 -printf '%s %p\\n'`;
+export const buildFindStraysCommand = ({ mount, size }: Volume): string =>
+  `find ${mount} -xdev -type f -size +${Math.ceil((size * LARGE_FILE_RATIO) / 1024)}k -mmin -60 -printf '%s %p\\n'`;
 
-const LARGE = 0.1;
+const LARGE_FILE_RATIO = 0.1;
 
 /** Matches files written by a database, in any directory. */
-const DATA = /\.(sst|log|raftlog|blob|rewrite|wal|snap|db)$|\/(CURRENT|LOCK|IDENTITY|MANIFEST|OPTIONS)[^/]*$/;
+const DATA_FILE_PATTERN = /\.(sst|log|raftlog|blob|rewrite|wal|snap|db)$|\/(CURRENT|LOCK|IDENTITY|MANIFEST|OPTIONS)[^/]*$/;
 /** Matches paths that are safe to put into a command unquoted. */
-const PLAIN = /^(\/[\w@+][\w@+.-]*)+$/;
+const SAFE_PATH = /^(\/[\w@+][\w@+.-]*)+$/;
 
 /** Checks whether a file can safely be treated as something other than service data. */
-export const isStray = (path: string, data: readonly string[]): boolean =>
-  PLAIN.test(path) && !DATA.test(path) && !data.some((folder) => isBelow(path, folder));
+export const isStrayFile = (path: string, data: readonly string[]): boolean =>
+  SAFE_PATH.test(path) && !DATA_FILE_PATTERN.test(path) && !data.some((folder) => isInsideFolder(path, folder));
 
-export const straysIn = (output: string, { data }: Volume): readonly StrayFile[] =>
+export const parseStrayFiles = (output: string, { data }: Volume): readonly StrayFile[] =>
   [...output.matchAll(/^(\d+) (\/.*)$/gm)].flatMap(([, bytes, path = '']) =>
-    isStray(path, data) ? [{ path, bytes: Number(bytes) }] : [],
+    isStrayFile(path, data) ? [{ path, bytes: Number(bytes) }] : [],
   );
 
 /** Holding folder for files that are moved off a full volume. */
-export const ASIDE = '/var/tmp';
+export const HOLDING_DIR = '/var/tmp';
 
 /** Builds a move command that never overwrites a file. It must be run as root. */
 export const buildMoveCommand = (from: string, to: string): string => `mv -n ${from} ${to}`;
-export const getHoldingPath = (path: string): string => `${ASIDE}/${path.slice(path.lastIndexOf('/') + 1)}`;
+export const getHoldingPath = (path: string): string => `${HOLDING_DIR}/${path.slice(path.lastIndexOf('/') + 1)}`;

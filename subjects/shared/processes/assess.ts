@@ -1,4 +1,4 @@
-import { between, type EvidenceId, type Instant, type Target } from '../../../src/domain/ids.js';
+import { msBetween, type EvidenceId, type Instant, type Target } from '../../../src/domain/ids.js';
 import type { Assessment } from '../../../src/subject/protocol.js';
 import { open, refuted, supported, tooEarly } from '../verdicts/assessment.js';
 import { describeCrashLoop } from './relapse.js';
@@ -40,7 +40,7 @@ export function assessFrozen({ node, host, doesAnswer, pictureId }: NodeFacts): 
 }
 
 /** Time that a process may take from its start to its first response. */
-const STARTING_MS = 15_000;
+const STARTUP_GRACE_MS = 15_000;
 
 /**
  * Returns a "too early" assessment for a process that has just started. Returns `null` if it is responding, is not
@@ -48,10 +48,10 @@ const STARTING_MS = 15_000;
  *
  * @param at - Time of the cluster state.
  */
-export function whileStarting({ node, host, doesAnswer }: NodeFacts, at: Instant): Assessment | null {
+export function assessStarting({ node, host, doesAnswer }: NodeFacts, at: Instant): Assessment | null {
   if (doesAnswer || host.value?.state !== 'running' || host.value.startedAt === null) return null;
   // The host's clock may be ahead.
-  if (Math.abs(between(host.value.startedAt, at)) >= STARTING_MS) return null;
+  if (Math.abs(msBetween(host.value.startedAt, at)) >= STARTUP_GRACE_MS) return null;
   return tooEarly(0.4, `the host shows ${node} ${describeProcessStatus(host.value)}, which has just started`, { for: [host.id] });
 }
 
@@ -60,14 +60,14 @@ export function whileStarting({ node, host, doesAnswer }: NodeFacts, at: Instant
  *
  * @param at - Time of the cluster state.
  */
-export function assessCutOff(facts: NodeFacts, at: Instant): Assessment {
+export function assessUnreachable(facts: NodeFacts, at: Instant): Assessment {
   const { node, host, doesAnswer, pictureId } = facts;
   if (doesAnswer) return refuted(`${node} answers our client`, { against: [pictureId] });
   if (!host.value) return open(0.3, host.why);
   const words = `the host shows ${node} ${describeProcessStatus(host.value)}`;
   if (host.value.state !== 'running') return refuted(words, { against: [host.id] });
   return (
-    whileStarting(facts, at) ??
+    assessStarting(facts, at) ??
     supported(0.8, `${words}, and it does not answer our client`, { for: [host.id, pictureId] })
   );
 }

@@ -1,9 +1,9 @@
 import type { ShellCall } from '../../../src/domain/diagnosis/query.js';
-import { CONTINUE, buildContainerClassifiers } from './containers/rows.js';
-import { containersIn, statusOfContainer } from './containers/show.js';
+import { RESUME_COMMAND, buildContainerClassifiers } from './containers/rows.js';
+import { parseContainers, getContainerStatus } from './containers/show.js';
 import { splitNonEmptyLines, type ProcessCommands, type ProcessManager, type Service } from './manager.js';
 
-export interface ContainersOptions {
+export interface ContainerManagerOptions {
   /** Returns the currently known containers that run nodes. */
   readonly services: () => readonly Service[];
   /**
@@ -14,9 +14,9 @@ export interface ContainersOptions {
 }
 
 /** Creates a process manager for Docker and Podman containers, which accept the same commands. */
-export function createContainers({ services, programs }: ContainersOptions): ProcessManager {
+export function createContainerManager({ services, programs }: ContainerManagerOptions): ProcessManager {
   const show = (containers: readonly Service[]) =>
-    `ps -o pid=,stat= -C ${programs.join()}; ${getEngineCommand(containers[0])} inspect --type container --format '${SHOWN}' ${containers.map(({ name }) => name).join(' ')}`;
+    `ps -o pid=,stat= -C ${programs.join()}; ${getEngineCommand(containers[0])} inspect --type container --format '${INSPECT_FORMAT}' ${containers.map(({ name }) => name).join(' ')}`;
   const commandsFor = (service: Service): ProcessCommands => {
     const { host, name } = service;
     const engine = getEngineCommand(service);
@@ -27,7 +27,7 @@ export function createContainers({ services, programs }: ContainersOptions): Pro
       start: on(`${engine} start ${name}`),
       // The container may be paused by the engine or stopped by a signal. Each case needs its own command, and the
       // other command has no effect.
-      resume: on(`${engine} unpause ${name} || ${engine} ${continueArguments(name)}`),
+      resume: on(`${engine} unpause ${name} || ${engine} ${buildResumeArguments(name)}`),
       stop: on(`${engine} stop ${name}`),
     };
   };
@@ -53,9 +53,9 @@ export function createContainers({ services, programs }: ContainersOptions): Pro
         return { kind: 'log', end: { lines: splitNonEmptyLines(output), restarts: 0 } };
       const one = here.find((service) => commandsFor(service).status.command === command);
       if (!one && (here.length === 0 || command !== show(here))) return null;
-      const told = containersIn(output);
-      if (one) return { kind: 'status', node: one.node, status: statusOfContainer(told, one.name) };
-      const statuses = here.map(({ node, name }) => [node, statusOfContainer(told, name)] as const);
+      const told = parseContainers(output);
+      if (one) return { kind: 'status', node: one.node, status: getContainerStatus(told, one.name) };
+      const statuses = here.map(({ node, name }) => [node, getContainerStatus(told, name)] as const);
       return { kind: 'statuses', statuses: new Map(statuses) };
     },
     rows: buildContainerClassifiers(services),
@@ -67,13 +67,13 @@ export function createContainers({ services, programs }: ContainersOptions): Pro
  * mark the container as stopped by its user whatever the signal, which disables its restart policy. Many images have `kill` only as a
  * shell built-in.
  */
-export const continueArguments = (name: string): string => `exec ${name} sh -c '${CONTINUE}'`;
+export const buildResumeArguments = (name: string): string => `exec ${name} sh -c '${RESUME_COMMAND}'`;
 
 /**
  * Format string that selects only some fields, because the full output includes the environment, which may contain
  * secrets.
  */
-const SHOWN =
+const INSPECT_FORMAT =
   '{"name":{{json .Name}},"state":{{json .State}},"restarts":{{json .RestartCount}},"policy":{{json .HostConfig.RestartPolicy}}}';
 
 /** Returns the engine command, with `sudo` if configured, because only root can see root's containers. */

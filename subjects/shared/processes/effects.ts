@@ -2,7 +2,7 @@ import type { Target } from '../../../src/domain/ids.js';
 import type { CommandClass } from '../../../src/policy/row.js';
 
 /** Classification of a command that starts or resumes a node. It has no effect on a running node. */
-export const bringsBack = (node: Target): CommandClass => ({
+export const classifyNodeStart = (node: Target): CommandClass => ({
   kind: 'mutate',
   influence: { touches: [node], takesAway: [] },
   reversible: true,
@@ -10,7 +10,7 @@ export const bringsBack = (node: Target): CommandClass => ({
 });
 
 /** Classification of a command that stops or restarts a node. */
-export const stops = (node: Target): CommandClass => ({
+export const classifyNodeStop = (node: Target): CommandClass => ({
   kind: 'mutate',
   influence: { touches: [node], takesAway: [node] },
   reversible: true,

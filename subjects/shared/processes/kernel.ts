@@ -10,8 +10,8 @@ const SIGNALS: Readonly<Record<number, string>> = {
   15: 'SIGTERM',
 };
 
-export const signalNumbered = (number: number): string => SIGNALS[number] ?? `signal ${number}`;
+export const getSignalName = (number: number): string => SIGNALS[number] ?? `signal ${number}`;
 
 /** Extracts each process's state letters from `ps -o pid=,stat=` lines anywhere in the output. */
-export const lettersIn = (output: string): ReadonlyMap<number, string> =>
+export const parseProcessStates = (output: string): ReadonlyMap<number, string> =>
   new Map([...output.matchAll(/^ *(\d+) +(\S+)$/gm)].map(([, pid, letters = '']) => [Number(pid), letters]));

@@ -1,14 +1,14 @@
 import type { ShellCall } from '../../../src/domain/diagnosis/query.js';
 import { type Instant, instant, type Target } from '../../../src/domain/ids.js';
 import type { Argv, CommandClass } from '../../../src/policy/row.js';
-import { bringsBack, stops } from './effects.js';
-import { splitNonEmptyLines, type ProcessAnswer, type ProcessManager } from './manager.js';
+import { classifyNodeStart, classifyNodeStop } from './effects.js';
+import { splitNonEmptyLines, type ProcessQueryResult, type ProcessManager } from './manager.js';
 import type { ProcessStatus } from './status.js';
 
 /** Name of a lab's only host. */
 const HOST = 'lab';
 
-const onHost = (command: string): ShellCall => ({ kind: 'shell', host: HOST, command });
+const buildLabHostCall = (command: string): ShellCall => ({ kind: 'shell', host: HOST, command });
 
 /**
  * Process manager for labs that Medic created. For each node, `labctl` reports whether its data exists and whether its
@@ -16,35 +16,35 @@ const onHost = (command: string): ShellCall => ({ kind: 'shell', host: HOST, com
  */
 export const LABCTL: ProcessManager = {
   commands: (node) => ({
-    status: onHost(`labctl inspect ${node}`),
-    log: onHost(`labctl logs ${node} --tail 20`),
-    start: onHost(`labctl start ${node}`),
-    resume: onHost(`labctl unpause ${node}`),
-    stop: onHost(`labctl stop ${node}`),
+    status: buildLabHostCall(`labctl inspect ${node}`),
+    log: buildLabHostCall(`labctl logs ${node} --tail 20`),
+    start: buildLabHostCall(`labctl start ${node}`),
+    resume: buildLabHostCall(`labctl unpause ${node}`),
+    stop: buildLabHostCall(`labctl stop ${node}`),
   }),
-  everyNode: () => [onHost('labctl ps --json')],
+  everyNode: () => [buildLabHostCall('labctl ps --json')],
   looks: () => ['labctl ps --json', 'labctl inspect NODE', 'labctl logs NODE --tail 50'],
-  read,
+  read: parseOutput,
   rows: [{ program: 'labctl', classify }],
 };
 
-function read({ command }: ShellCall, output: string): ProcessAnswer | null {
+function parseOutput({ command }: ShellCall, output: string): ProcessQueryResult | null {
   const [program, verb] = command.split(/\s+/);
   if (program !== 'labctl') return null;
   if (verb === 'logs') return { kind: 'log', end: { lines: splitNonEmptyLines(output), restarts: 0 } };
   if (verb === 'ps') {
-    const statuses = nodesIn(parsed(output));
+    const statuses = parseNodeStatuses(tryParseJson(output));
     return statuses && { kind: 'statuses', statuses };
   }
-  const [found] = verb === 'inspect' ? (nodesIn([parsed(output)]) ?? []) : [];
+  const [found] = verb === 'inspect' ? (parseNodeStatuses([tryParseJson(output)]) ?? []) : [];
   return found ? { kind: 'status', node: found[0], status: found[1] } : null;
 }
 
 /** Parses the output of `labctl ps --json` into statuses by node name. Returns `null` if it is not such a list. */
-export function nodesIn(listed: unknown): ReadonlyMap<Target, ProcessStatus> | null {
+export function parseNodeStatuses(listed: unknown): ReadonlyMap<Target, ProcessStatus> | null {
   if (!Array.isArray(listed)) return null;
   const nodes = listed.flatMap((node: unknown) => {
-    const status = isRecord(node) ? statusIn(node) : null;
+    const status = isRecord(node) ? parseStatus(node) : null;
     return status && isRecord(node) && typeof node.name === 'string' ? [[node.name, status] as const] : [];
   });
   return nodes.length === listed.length ? new Map(nodes) : null;
@@ -52,19 +52,19 @@ export function nodesIn(listed: unknown): ReadonlyMap<Target, ProcessStatus> | n
 
 const STATES = ['running', 'paused', 'exited'] as const;
 
-function statusIn(node: Readonly<Record<string, unknown>>): ProcessStatus | null {
+function parseStatus(node: Readonly<Record<string, unknown>>): ProcessStatus | null {
   const state = STATES.find((one) => one === node.state);
-  const startedAt = timeIn(node.startedAt);
+  const startedAt = parseTimestamp(node.startedAt);
   if (!state || startedAt === null || typeof node.stoppedByRequest !== 'boolean') return null;
   return {
     state,
     stoppedByRequest: node.stoppedByRequest,
-    pid: numberIn(node.pid),
+    pid: toNumberOrNull(node.pid),
     startedAt,
-    finishedAt: timeIn(node.finishedAt),
-    exitCode: numberIn(node.exitCode),
+    finishedAt: parseTimestamp(node.finishedAt),
+    exitCode: toNumberOrNull(node.exitCode),
     signal: typeof node.signal === 'string' ? node.signal : null,
-    starts: numberIn(node.starts),
+    starts: toNumberOrNull(node.starts),
     ...(typeof node.hasData === 'boolean' ? { hasData: node.hasData } : {}),
   };
 }
@@ -72,14 +72,14 @@ function statusIn(node: Readonly<Record<string, unknown>>): ProcessStatus | null
 const isRecord = (value: unknown): value is Readonly<Record<string, unknown>> =>
   typeof value === 'object' && value !== null;
 
-const numberIn = (value: unknown): number | null => (typeof value === 'number' ? value : null);
+const toNumberOrNull = (value: unknown): number | null => (typeof value === 'number' ? value : null);
 
-function timeIn(value: unknown): Instant | null {
+function parseTimestamp(value: unknown): Instant | null {
   const at = typeof value === 'string' ? Date.parse(value) : Number.NaN;
   return Number.isNaN(at) ? null : instant(at);
 }
 
-function parsed(text: string): unknown {
+function tryParseJson(text: string): unknown {
   try {
     return JSON.parse(text);
   } catch {
@@ -88,7 +88,7 @@ function parsed(text: string): unknown {
 }
 
 const READ: CommandClass = { kind: 'read' };
-const NODE = /^[a-z]+-\d{1,3}$/;
+const NODE_NAME = /^[a-z]+-\d{1,3}$/;
 
 /**
  * Classifies `labctl` subcommands that have exactly their documented arguments. Any other argument leaves the command
@@ -98,7 +98,7 @@ function classify({ words }: Argv): CommandClass | null {
   if (words.some((word) => word.dynamic || word.multi)) return null;
   const [verb, node = '', ...options] = words.slice(1).map((word) => word.text);
   if (verb === 'ps') return [node, ...options].every((word) => word === '' || word === '--json') ? READ : null;
-  if (!NODE.test(node)) return null;
+  if (!NODE_NAME.test(node)) return null;
   switch (verb) {
     case 'inspect':
       return options.every((word) => word === '--json') ? READ : null;
@@ -106,9 +106,9 @@ function classify({ words }: Argv): CommandClass | null {
       return hasValidOptions(options, { '--tail': /^\d{1,5}$/, '--since': /^[\dTZ:.+-]+$/ }) ? READ : null;
     case 'start':
     case 'unpause':
-      return options.length === 0 ? bringsBack(node) : null;
+      return options.length === 0 ? classifyNodeStart(node) : null;
     case 'stop':
-      return hasValidOptions(options, { '--time': /^\d{1,4}$/ }) ? stops(node) : null;
+      return hasValidOptions(options, { '--time': /^\d{1,4}$/ }) ? classifyNodeStop(node) : null;
     default:
       return null;
   }

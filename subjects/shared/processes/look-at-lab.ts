@@ -1,6 +1,6 @@
 import { instant } from '../../../src/domain/ids.js';
 import { gap, known } from '../../../src/domain/monitor/reading.js';
-import { nodesIn } from './labctl.js';
+import { parseNodeStatuses } from './labctl.js';
 import type { ProcessStatusLookup } from './look.js';
 
 export interface LabHostQuery {
@@ -17,7 +17,7 @@ export interface LabHostQuery {
 /** Queries a lab's host for the status of all its nodes at once. */
 export async function observeLabHost({ nodes, source, clock }: LabHostQuery): Promise<ProcessStatusLookup> {
   const answer = await nodes().then(
-    (listed) => nodesIn(listed) ?? 'it lists no nodes',
+    (listed) => parseNodeStatuses(listed) ?? 'it lists no nodes',
     (error: Error) => error.message,
   );
   const seen = { at: instant(clock()), source };

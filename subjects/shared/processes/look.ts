@@ -1,9 +1,9 @@
 import type { ShellCall } from '../../../src/domain/diagnosis/query.js';
 import { instant, type Target } from '../../../src/domain/ids.js';
 import { gap, known, type Reading } from '../../../src/domain/monitor/reading.js';
-import { collect, whyNoExit } from '../../../src/host/collect.js';
+import { runAndCollect, explainMissingExitCode } from '../../../src/host/collect.js';
 import type { Host } from '../../../src/host/host.js';
-import type { ProcessAnswer, ProcessManager } from './manager.js';
+import type { ProcessQueryResult, ProcessManager } from './manager.js';
 import type { ProcessStatus } from './status.js';
 
 /** Returns a node's process status as reported by its host. */
@@ -42,17 +42,17 @@ export async function observeProcesses(look: ProcessQuery): Promise<ProcessStatu
 async function queryHost(look: ProcessQuery, question: ShellCall): Promise<ProcessStatusLookup> {
   const { manager, hosts, timeoutMs, signal, clock } = look;
   const { host, command } = question;
-  const { outcome, output } = await collect(
+  const { outcome, output } = await runAndCollect(
     hosts.get(host) as Host,
     { command, timeoutMs, maxBytes: MAX_BYTES },
     signal,
   );
   const seen = { at: instant(clock()), source: host };
-  const failure = whyNoExit(outcome);
+  const failure = explainMissingExitCode(outcome);
   if (failure !== null) return () => gap(failure, seen);
   const answer = manager.read(question, output);
   return (node) => {
-    const status = statusIn(answer, node);
+    const status = extractStatus(answer, node);
     if (status !== undefined && typeof status !== 'string') return known(status, seen);
     const ended = `exit ${outcome.exitCode}: ${output.trim().slice(0, 120)}`;
     return gap(outcome.exitCode === 0 ? (status ?? 'the answer of the host is not understood') : ended, seen);
@@ -60,7 +60,7 @@ async function queryHost(look: ProcessQuery, question: ShellCall): Promise<Proce
 }
 
 /** Extracts a node's status. On a host with one node, the all-nodes query may be identical to the single-node query. */
-function statusIn(answer: ProcessAnswer | null, node: Target): ProcessStatus | string | undefined {
+function extractStatus(answer: ProcessQueryResult | null, node: Target): ProcessStatus | string | undefined {
   if (answer?.kind === 'statuses') return answer.statuses.get(node);
   return answer?.kind === 'status' && answer.node === node ? answer.status : undefined;
 }

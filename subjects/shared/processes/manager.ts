@@ -21,7 +21,7 @@ export interface ProcessManager {
   /**
    * Parses the output of one of this manager's queries. Returns `null` for any other query or for unrecognised output.
    */
-  read(question: ShellCall, output: string): ProcessAnswer | null;
+  read(question: ShellCall, output: string): ProcessQueryResult | null;
   /** Classifiers for the effect of this manager's commands on nodes. */
   readonly rows: readonly CommandClassifier[];
 }
@@ -38,12 +38,12 @@ export interface ProcessCommands {
 }
 
 /** Parsed output of a query. A string in place of a status explains why the status is unknown. */
-export type ProcessAnswer =
+export type ProcessQueryResult =
   | { readonly kind: 'status'; readonly node: Target; readonly status: ProcessStatus | string }
   | { readonly kind: 'statuses'; readonly statuses: ReadonlyMap<Target, ProcessStatus | string> }
-  | { readonly kind: 'log'; readonly end: LogEnd };
+  | { readonly kind: 'log'; readonly end: LogTail };
 
-export interface LogEnd {
+export interface LogTail {
   /** Non-empty lines, oldest first. */
   readonly lines: readonly string[];
   /** Number of automatic restarts that the log mentions. */
@@ -70,7 +70,7 @@ export interface Service {
 }
 
 /** Combines several managers into one. Each handles the nodes that it runs. */
-export const together = (managers: readonly ProcessManager[]): ProcessManager => ({
+export const combineManagers = (managers: readonly ProcessManager[]): ProcessManager => ({
   commands: (node) => findFirstResult(managers, (manager) => manager.commands(node)),
   everyNode: () => managers.flatMap((manager) => manager.everyNode()),
   looks: () => managers.flatMap((manager) => manager.looks()),
@@ -89,14 +89,14 @@ function findFirstResult<T>(managers: readonly ProcessManager[], ask: (manager: 
 export const splitNonEmptyLines = (output: string): readonly string[] => output.split('\n').filter((line) => line.trim() !== '');
 
 /** Returns the rest of the line that begins with `start`, or `null` if there is no such line or the rest is empty. */
-export const lineAfter = (output: string, start: string): string | null =>
+export const findLineSuffix = (output: string, start: string): string | null =>
   output
     .split('\n')
     .find((line) => line.startsWith(start))
     ?.slice(start.length) || null;
 
 /** The services on one host and how they are managed, as configured in medic.yaml. */
-export interface Services {
+export interface HostServices {
   readonly services: readonly string[];
   readonly sudo: boolean;
   readonly systemd?: 'system' | 'user';
@@ -104,7 +104,7 @@ export interface Services {
 }
 
 /** The access that Medic's login user has to a host's services. */
-export interface Access {
+export interface HostAccess {
   /** Human-readable findings: the user, the service manager and each service's state. */
   readonly seen: readonly string[];
   /** The change needed for Medic to query and act on the host, or `null` if none is needed. */
@@ -112,7 +112,7 @@ export interface Access {
 }
 
 /** Returns placeholder commands for a node whose host is not accessible. They address a host that does not exist. */
-export function outOfReach(node: Target): ProcessCommands {
+export function buildPlaceholderCommands(node: Target): ProcessCommands {
   const on = (command: string): ShellCall => ({ kind: 'shell', host: 'hosts', command });
   return {
     status: on(`inspect ${node}`),

@@ -2,21 +2,21 @@ import { formatAge } from '../verdicts/age.js';
 import type { ProcessStatus } from './status.js';
 
 /** A process that exits within this time never got to serve, and the same problem will end its next start too. */
-const SOON_MS = 60_000;
+const EARLY_EXIT_MS = 60_000;
 /**
  * Shorter limit for a process that was killed externally, such as by the OOM killer, because it may have been killed by
  * chance.
  */
-const AT_ONCE_MS = 10_000;
+const EARLY_KILL_MS = 10_000;
 /** Signals that a process causes itself. SIGKILL and SIGTERM come from outside. */
-const OWN_SIGNALS = ['SIGABRT', 'SIGBUS', 'SIGILL', 'SIGSEGV'];
+const CRASH_SIGNALS = ['SIGABRT', 'SIGBUS', 'SIGILL', 'SIGSEGV'];
 
 /**
  * Describes a crash loop, in which a process was started at least twice and crashed soon after the last start. Returns
  * `null` otherwise. A single exit proves nothing, because it may have been a one-off.
  */
 export const describeCrashLoop = (status: ProcessStatus, starts = status.starts ?? 1): string | null =>
-  isOwnEnd(status) ? describeRepeatedExit(status, starts) : null;
+  hasExitedByItself(status) ? describeRepeatedExit(status, starts) : null;
 
 /**
  * Like `crashWords`, but for any exit that was not requested.
@@ -27,8 +27,8 @@ export function describeRepeatedExit(status: ProcessStatus, starts: number): str
   const { state, stoppedByRequest, startedAt, finishedAt } = status;
   if (state !== 'exited' || stoppedByRequest || finishedAt === null || starts < 2) return null;
   const livedMs = Date.parse(finishedAt) - Date.parse(startedAt);
-  const isSoon = livedMs <= (isOwnEnd(status) ? SOON_MS : AT_ONCE_MS);
+  const isSoon = livedMs <= (hasExitedByItself(status) ? EARLY_EXIT_MS : EARLY_KILL_MS);
   return isSoon ? `started ${starts} times, died again ${formatAge(livedMs)} after the last` : null;
 }
 
-const isOwnEnd = ({ signal }: ProcessStatus): boolean => signal === null || OWN_SIGNALS.includes(signal);
+const hasExitedByItself = ({ signal }: ProcessStatus): boolean => signal === null || CRASH_SIGNALS.includes(signal);

@@ -1,14 +1,14 @@
 import type { ShellCall } from '../../../src/domain/diagnosis/query.js';
 import {
-  type LogEnd,
+  type LogTail,
   splitNonEmptyLines,
-  type ProcessAnswer,
+  type ProcessQueryResult,
   type ProcessCommands,
   type ProcessManager,
   type Service,
 } from './manager.js';
 import { buildSystemctlClassifiers } from './systemd/rows.js';
-import { type LogFileResolver, statusOfUnit } from './systemd/show.js';
+import { type LogFileResolver, parseUnitStatus } from './systemd/show.js';
 
 export interface SystemdOptions {
   /** Returns the currently known units that run nodes. */
@@ -22,9 +22,9 @@ export interface SystemdOptions {
 }
 
 /** Creates a process manager for systemd units. Supports systemd 219 and later. */
-export function createSystemd({ services, programsOf, logFileOf }: SystemdOptions): ProcessManager {
+export function createSystemdManager({ services, programsOf, logFileOf }: SystemdOptions): ProcessManager {
   const show = (units: readonly Service[], properties: readonly string[]) =>
-    showUnits({ units, programs: programsOf(units), properties });
+    buildShowUnitsCommand({ units, programs: programsOf(units), properties });
   const commandsFor = (service: Service): ProcessCommands => {
     const { host, name, sudo } = service;
     const on = (command: string): ShellCall => ({ kind: 'shell', host, command });
@@ -32,22 +32,22 @@ export function createSystemd({ services, programsOf, logFileOf }: SystemdOption
       on(`${sudo ? 'sudo -n ' : ''}systemctl${getUserFlag(service)} ${command} ${name}`);
     return {
       status: on(show([service], PROPERTIES)),
-      log: on(readLog(service)),
+      log: on(buildLogCommand(service)),
       start: asRoot('start'),
       resume: asRoot('kill --signal=CONT'),
       stop: asRoot('stop'),
     };
   };
   const unitsOn = (host: string) => services().filter((service) => service.host === host);
-  const everyUnitOn = (host: string) => show(unitsOn(host), [...PROPERTIES, ...HOW_STARTED]);
+  const everyUnitOn = (host: string) => show(unitsOn(host), [...PROPERTIES, ...START_PROPERTIES]);
 
-  function read({ host, command }: ShellCall, output: string): ProcessAnswer | null {
+  function read({ host, command }: ShellCall, output: string): ProcessQueryResult | null {
     const here = unitsOn(host);
-    if (here.some((service) => command.endsWith(readJournal(service)))) return { kind: 'log', end: logEndIn(output) };
+    if (here.some((service) => command.endsWith(buildJournalCommand(service)))) return { kind: 'log', end: parseLogTail(output) };
     const one = here.find((service) => commandsFor(service).status.command === command);
-    if (one) return { kind: 'status', node: one.node, status: statusOfUnit(output, one.name, logFileOf) };
+    if (one) return { kind: 'status', node: one.node, status: parseUnitStatus(output, one.name, logFileOf) };
     if (command !== everyUnitOn(host)) return null;
-    const statuses = here.map(({ node, name }) => [node, statusOfUnit(output, name, logFileOf)] as const);
+    const statuses = here.map(({ node, name }) => [node, parseUnitStatus(output, name, logFileOf)] as const);
     return { kind: 'statuses', statuses: new Map(statuses) };
   }
 
@@ -90,9 +90,9 @@ const PROPERTIES = [
 ];
 
 /** Properties that reveal where a process writes its log. */
-const HOW_STARTED = ['ExecStart', 'WorkingDirectory'];
+const START_PROPERTIES = ['ExecStart', 'WorkingDirectory'];
 
-interface Shown {
+interface ShowUnitsOptions {
   /** Units on one host, which all belong to the same systemd instance. */
   readonly units: readonly Service[];
   readonly programs: readonly string[];
@@ -103,7 +103,7 @@ interface Shown {
  * Builds the status command, with times in UTC whatever the host's time zone. Archived tickets hold responses to this
  * exact command text, so it must not change.
  */
-const showUnits = ({ units, programs, properties }: Shown): string =>
+const buildShowUnitsCommand = ({ units, programs, properties }: ShowUnitsOptions): string =>
   `ps -o pid=,stat= -C ${programs.join()}; TZ=UTC systemctl${getUserFlag(units[0])} show ${units.map(({ name }) => name).join(' ')} -p ${properties.join()}`;
 
 /** Returns the `--user` flag for a user unit. The user's own systemd instance is queried without `sudo`. */
@@ -114,18 +114,18 @@ export const getUserFlag = (unit: { readonly systemd?: 'system' | 'user' } | und
  * Builds a command that reads both the log file and the journal. The journal lacks the process's own log, but is the
  * only record of how it exited.
  */
-const readLog = (service: Service): string =>
-  [...(service.logFile ? [`tail -n 20 ${service.logFile}`] : []), readJournal(service)].join('; ');
+const buildLogCommand = (service: Service): string =>
+  [...(service.logFile ? [`tail -n 20 ${service.logFile}`] : []), buildJournalCommand(service)].join('; ');
 
-function logEndIn(output: string): LogEnd {
+function parseLogTail(output: string): LogTail {
   const lines = splitNonEmptyLines(output);
-  return { lines, restarts: lines.filter((line) => RESTARTED.test(line)).length };
+  return { lines, restarts: lines.filter((line) => RESTART_MESSAGE.test(line)).length };
 }
 
 /**
  * Matches `Scheduled restart job, restart counter is at 8`, or `holdoff time over, scheduling restart` before systemd
  * 239.
  */
-const RESTARTED = / systemd\[\d+\]: .*\bschedul(ed|ing) restart\b/i;
+const RESTART_MESSAGE = / systemd\[\d+\]: .*\bschedul(ed|ing) restart\b/i;
 
-const readJournal = (unit: Service): string => `journalctl${getUserFlag(unit)} -q -n 20 --no-pager -u ${unit.name}`;
+const buildJournalCommand = (unit: Service): string => `journalctl${getUserFlag(unit)} -q -n 20 --no-pager -u ${unit.name}`;

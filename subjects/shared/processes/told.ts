@@ -1,7 +1,7 @@
 import type { ShellCall } from '../../../src/domain/diagnosis/query.js';
 import type { EvidenceId, Target } from '../../../src/domain/ids.js';
 import type { Facts } from '../../../src/subject/protocol.js';
-import type { LogEnd, ProcessAnswer, ProcessManager } from './manager.js';
+import type { LogTail, ProcessQueryResult, ProcessManager } from './manager.js';
 import type { ProcessStatus } from './status.js';
 
 /**
@@ -39,7 +39,7 @@ export function getReportedStatuses<P>(
 }
 
 /** Returns the tail of a node's log. */
-export function getReportedLog<P>(facts: Facts<P>, manager: ProcessManager, question: ShellCall): ReportedFact<LogEnd> {
+export function getReportedLog<P>(facts: Facts<P>, manager: ProcessManager, question: ShellCall): ReportedFact<LogTail> {
   const { value, id } = parseHostResponse(facts, manager, question);
   return value?.kind === 'log' ? { value: value.end, id, why: '' } : { value: null, id: null, why: 'there is no log' };
 }
@@ -48,7 +48,7 @@ export function getReportedLog<P>(facts: Facts<P>, manager: ProcessManager, ques
  * Parses a host's response. A status is accepted even after a non-zero exit, because some systemd versions print the
  * properties that they know and exit with 1 for the rest.
  */
-function parseHostResponse<P>(facts: Facts<P>, manager: ProcessManager, question: ShellCall): ReportedFact<ProcessAnswer> {
+function parseHostResponse<P>(facts: Facts<P>, manager: ProcessManager, question: ShellCall): ReportedFact<ProcessQueryResult> {
   const answer = facts.answer(question);
   if (!answer) return { value: null, id: null, why: 'the host was not asked yet' };
   const { id, exit, failure } = answer.evidence;

@@ -1,6 +1,6 @@
 import type { Target } from '../../../src/domain/ids.js';
 import { isUnavailable, type Reading } from '../../../src/domain/monitor/reading.js';
-import type { Broken, Check, Severity } from '../../../src/domain/monitor/violation.js';
+import type { CheckFailure, CheckResult, Severity } from '../../../src/domain/monitor/violation.js';
 
 /** What one target says to an invariant. */
 export type Finding =
@@ -8,7 +8,7 @@ export type Finding =
   | { readonly kind: 'unknown'; readonly late?: true; readonly unavailable?: true }
   | { readonly kind: 'broken'; readonly severity: Severity; readonly message: string };
 
-export const HOLDS: Finding = { kind: 'holds' };
+export const PASSED: Finding = { kind: 'holds' };
 export const UNKNOWN: Finding = { kind: 'unknown' };
 /** It takes too long, and this machine is too busy to blame anybody else. */
 export const LATE: Finding = { kind: 'unknown', late: true };
@@ -18,14 +18,14 @@ export const unknownWithout = (fact: Reading<unknown>): Finding =>
 export const broken = (severity: Severity, message: string): Finding => ({ kind: 'broken', severity, message });
 
 /** One finding about the whole, or about the declared target. */
-export function buildCheck(invariant: string, target: Target | null, finding: Finding): Check {
+export function buildCheck(invariant: string, target: Target | null, finding: Finding): CheckResult {
   const known = finding.kind !== 'unknown';
   const broken = finding.kind === 'broken' ? [toCheckFailure(target, finding)] : [];
-  return { invariant, known, broken, ...whyUnknown([finding]) };
+  return { invariant, known, broken, ...getUnknownReason([finding]) };
 }
 
 /** The same check, resting on answers that a look may remember: it is as old as the oldest of them. */
-export function asOld(check: Check, ...facts: readonly (Reading<unknown> | undefined)[]): Check {
+export function withOldestReadingTime(check: CheckResult, ...facts: readonly (Reading<unknown> | undefined)[]): CheckResult {
   const [oldest] = facts.flatMap((fact) => (fact?.known ? [fact.observedAt] : [])).sort();
   return oldest === undefined ? check : { ...check, asOf: oldest };
 }
@@ -35,7 +35,7 @@ export function checkEach<T extends { readonly name: Target }>(
   invariant: string,
   targets: readonly T[],
   judge: (target: T) => Finding,
-): Check {
+): CheckResult {
   const findings = targets.map((target) => ({ target: target.name, finding: judge(target) }));
   const unjudged = findings.flatMap(({ target, finding }) => (finding.kind === 'unknown' ? [target] : []));
   return {
@@ -43,17 +43,17 @@ export function checkEach<T extends { readonly name: Target }>(
     known: unjudged.length < findings.length,
     broken: findings.flatMap(({ target, finding }) => (finding.kind === 'broken' ? [toCheckFailure(target, finding)] : [])),
     ...(unjudged.length > 0 ? { unjudged } : {}),
-    ...whyUnknown(findings.map(({ finding }) => finding)),
+    ...getUnknownReason(findings.map(({ finding }) => finding)),
   };
 }
 
-function whyUnknown(findings: readonly Finding[]): Pick<Check, 'late' | 'unavailable'> {
+function getUnknownReason(findings: readonly Finding[]): Pick<CheckResult, 'late' | 'unavailable'> {
   const unknown = findings.filter((finding) => finding.kind === 'unknown');
   if (unknown.length === 0) return {};
   if (unknown.every(({ unavailable }) => unavailable)) return { unavailable: true };
   return unknown.every(({ late, unavailable }) => late || unavailable) ? { late: true } : {};
 }
 
-function toCheckFailure(target: Target | null, { severity, message }: Extract<Finding, { kind: 'broken' }>): Broken {
+function toCheckFailure(target: Target | null, { severity, message }: Extract<Finding, { kind: 'broken' }>): CheckFailure {
   return { target, severity, message };
 }

@@ -4,7 +4,7 @@ import { isUnavailable, type Reading } from '../../../src/domain/monitor/reading
 import type { MissingSource } from '../../../src/subject/protocol.js';
 
 /** Returns one entry if any of the readings from this source is missing, and none otherwise. */
-export function missingSource(
+export function listIfMissing(
   name: string,
   ...readings: readonly (Reading<unknown> | null | undefined)[]
 ): MissingSource[] {
@@ -16,7 +16,7 @@ export function missingSource(
 const MAX_NAMED_NODES = 3;
 
 /** Like `missingSource`, for a source that every node has. The entry names the nodes that lack it. */
-export function missingOnNodes<Node extends { readonly name: Target }>(
+export function listIfMissingOnNodes<Node extends { readonly name: Target }>(
   source: string,
   nodes: readonly Node[],
   readingOf: (node: Node) => Reading<unknown>,
@@ -24,5 +24,5 @@ export function missingOnNodes<Node extends { readonly name: Target }>(
   const missing = nodes.filter((node) => !readingOf(node).known);
   const names =
     missing.length > MAX_NAMED_NODES ? `${missing.length} nodes` : missing.map(({ name }) => name).join(', ');
-  return missingSource(`${source} of ${names}`, ...missing.map(readingOf));
+  return listIfMissing(`${source} of ${names}`, ...missing.map(readingOf));
 }

@@ -2,12 +2,12 @@ import type { HttpCall } from '../../../src/domain/diagnosis/query.js';
 import type { Target } from '../../../src/domain/ids.js';
 import type { Action, CheckVerdict } from '../../../src/subject/protocol.js';
 import { allOf, no, unknown, yes } from '../../shared/verdicts/judged.js';
-import { storeNamed } from '../picture/look-up.js';
+import { findStore } from '../picture/look-up.js';
 import { getPdStoreView } from '../picture/pd-opinion.js';
-import { isHeard } from '../picture/removal.js';
+import { hasRecentHeartbeat } from '../picture/removal.js';
 import type { StoreState, TikvState } from '../picture.js';
-import { changePd, idInPd } from '../services.js';
-import { processRuns } from './witnessed.js';
+import { buildPdMutation, getPdStoreId } from '../services.js';
+import { checkProcessRunning } from './witnessed.js';
 
 /**
  * Cancels the removal of a store. PD allows this until the last region has left and the store is a Tombstone. After
@@ -18,33 +18,33 @@ export const cancelRemoval: Action<TikvState> = {
   describe: (target) => `take the removal of ${target} back`,
   cures: ['store-offline'],
   precondition: (picture, target) => {
-    const isLeaving = inState(picture, target, 'Offline');
-    if (isLeaving.verdict !== 'yes') return allOf(isLeaving, processRuns(picture, target));
-    return allOf(isLeaving, checkHeartbeats(picture, target), processRuns(picture, target));
+    const isLeaving = checkStoreState(picture, target, 'Offline');
+    if (isLeaving.verdict !== 'yes') return allOf(isLeaving, checkProcessRunning(picture, target));
+    return allOf(isLeaving, checkHeartbeats(picture, target), checkProcessRunning(picture, target));
   },
-  call: (target, picture) => setState(picture, target, 'Up'),
+  call: (target, picture) => buildSetStateCall(picture, target, 'Up'),
   inverse: (picture, target) => ({
     kind: 'restore',
     describe: `remove ${target} again`,
-    call: setState(picture, target, 'Offline'),
+    call: buildSetStateCall(picture, target, 'Offline'),
   }),
-  isDone: (picture, target) => inState(picture, target, 'Up'),
+  isDone: (picture, target) => checkStoreState(picture, target, 'Up'),
   timeoutMs: 15_000,
 };
 
-const setState = (picture: TikvState, target: Target, state: 'Up' | 'Offline'): HttpCall =>
-  changePd('POST', `/store/${idInPd(picture, target) ?? 'unknown'}/state?state=${state}`);
+const buildSetStateCall = (picture: TikvState, target: Target, state: 'Up' | 'Offline'): HttpCall =>
+  buildPdMutation('POST', `/store/${getPdStoreId(picture, target) ?? 'unknown'}/state?state=${state}`);
 
 /**
  * Checks that PD is receiving the store's heartbeats. A dead store's removal must continue, because that is what
  * restores its regions' replicas.
  */
 function checkHeartbeats(picture: TikvState, target: Target): CheckVerdict {
-  const store = storeNamed(picture, target);
+  const store = findStore(picture, target);
   if (!store) return unknown(`${target} is no store`);
   const opinion = getPdStoreView(picture, store);
   if (opinion.kind === 'unknown') return unknown(opinion.why);
-  return isHeard(picture, opinion)
+  return hasRecentHeartbeat(picture, opinion)
     ? yes(`PD has fresh heartbeats of ${target}`)
     : no(`${target} is dead: PD has had no heartbeat of it lately`);
 }
@@ -53,8 +53,8 @@ function checkHeartbeats(picture: TikvState, target: Target): CheckVerdict {
  * Checks the store state that PD reports. A stale reading is acceptable, because a removal is a stored record and does
  * not depend on heartbeats.
  */
-function inState(picture: TikvState, target: Target, wanted: StoreState): CheckVerdict {
-  const pd = storeNamed(picture, target)?.pd;
+function checkStoreState(picture: TikvState, target: Target, wanted: StoreState): CheckVerdict {
+  const pd = findStore(picture, target)?.pd;
   if (!pd?.known) return unknown(`PD does not tell of ${target}: ${pd?.reason ?? 'it is no store'}`);
   if (pd.value === null) return no(`PD does not list ${target}`);
   const words = `PD calls ${target} ${pd.value.state}`;

@@ -3,29 +3,29 @@ import type { Target } from '../../../src/domain/ids.js';
 import type { Action, CheckVerdict } from '../../../src/subject/protocol.js';
 import { no, unknown, yes } from '../../shared/verdicts/judged.js';
 import {
-  isStrangled,
+  isStoreLimitTooLow,
   type LimitName,
   getScheduleLimit,
-  SHIPPED_LIMITS,
-  SHIPPED_STORE_LIMIT,
+  DEFAULT_SCHEDULE_LIMITS,
+  DEFAULT_STORE_LIMIT,
   type StoreLimitName,
   getStoreLimit,
 } from '../picture/orders.js';
 import type { TikvState } from '../picture.js';
-import { changePd, idInPd } from '../services.js';
+import { buildPdMutation, getPdStoreId } from '../services.js';
 
 /** Restores a PD limit that is 0 to its default. The target is the setting name, such as `leader-schedule-limit`. */
 export const restoreLimit: Action<TikvState> = {
   name: 'restore-limit',
-  describe: (target) => `set ${target} to ${isLimit(target) ? SHIPPED_LIMITS[target] : 'what PD ships with'} again`,
+  describe: (target) => `set ${target} to ${isLimit(target) ? DEFAULT_SCHEDULE_LIMITS[target] : 'what PD ships with'} again`,
   cures: ['scheduling-stopped', 'foreign-scheduler'],
-  precondition: (picture, target) => limitHolds(picture, target, (value) => value === 0),
-  call: (target) => setLimit(target, isLimit(target) ? SHIPPED_LIMITS[target] : 0),
+  precondition: (picture, target) => checkLimit(picture, target, (value) => value === 0),
+  call: (target) => buildSetLimitCall(target, isLimit(target) ? DEFAULT_SCHEDULE_LIMITS[target] : 0),
   inverse: (picture, target) => {
     const old = (isLimit(target) && getScheduleLimit(picture.vitals.scheduling, target)) || 0;
-    return { kind: 'restore', describe: `set ${target} to ${old}`, call: setLimit(target, old) };
+    return { kind: 'restore', describe: `set ${target} to ${old}`, call: buildSetLimitCall(target, old) };
   },
-  isDone: (picture, target) => limitHolds(picture, target, (value) => value > 0),
+  isDone: (picture, target) => checkLimit(picture, target, (value) => value > 0),
   timeoutMs: 15_000,
   capacity: 'always',
 };
@@ -36,41 +36,41 @@ export const restoreRemovePeerLimit = restoreStoreLimit('remove-peer');
 
 function restoreStoreLimit(limit: StoreLimitName): Action<TikvState> {
   const set = (picture: TikvState, target: Target, rate: number): HttpCall =>
-    changePd('POST', `/store/${idInPd(picture, target) ?? 'unknown'}/limit`, JSON.stringify({ type: limit, rate }));
+    buildPdMutation('POST', `/store/${getPdStoreId(picture, target) ?? 'unknown'}/limit`, JSON.stringify({ type: limit, rate }));
   return {
     name: `restore-${limit}-limit`,
-    describe: (target) => `set the ${limit} limit of ${target} to ${SHIPPED_STORE_LIMIT} a minute again`,
+    describe: (target) => `set the ${limit} limit of ${target} to ${DEFAULT_STORE_LIMIT} a minute again`,
     cures: ['scheduling-stopped', 'foreign-scheduler'],
-    precondition: (picture, target) => storeLimitHolds(picture, { target, limit }, isStrangled),
-    call: (target, picture) => set(picture, target, SHIPPED_STORE_LIMIT),
+    precondition: (picture, target) => checkStoreLimit(picture, { target, limit }, isStoreLimitTooLow),
+    call: (target, picture) => set(picture, target, DEFAULT_STORE_LIMIT),
     inverse: (picture, target) => {
-      const old = getStoreLimit(picture, target, limit) ?? SHIPPED_STORE_LIMIT;
+      const old = getStoreLimit(picture, target, limit) ?? DEFAULT_STORE_LIMIT;
       return { kind: 'restore', describe: `set it to ${old} a minute`, call: set(picture, target, old) };
     },
-    isDone: (picture, target) => storeLimitHolds(picture, { target, limit }, (rate) => !isStrangled(rate)),
+    isDone: (picture, target) => checkStoreLimit(picture, { target, limit }, (rate) => !isStoreLimitTooLow(rate)),
     timeoutMs: 15_000,
     capacity: 'always',
   };
 }
 
-const isLimit = (name: string): name is LimitName => Object.hasOwn(SHIPPED_LIMITS, name);
+const isLimit = (name: string): name is LimitName => Object.hasOwn(DEFAULT_SCHEDULE_LIMITS, name);
 
-const setLimit = (name: string, value: number): HttpCall =>
-  changePd('POST', '/config/schedule', JSON.stringify({ [name]: value }));
+const buildSetLimitCall = (name: string, value: number): HttpCall =>
+  buildPdMutation('POST', '/config/schedule', JSON.stringify({ [name]: value }));
 
-function limitHolds(picture: TikvState, target: Target, holds: (value: number) => boolean): CheckVerdict {
+function checkLimit(picture: TikvState, target: Target, holds: (value: number) => boolean): CheckVerdict {
   if (!isLimit(target)) return no(`${target} is no limit that Medic restores`);
   const value = getScheduleLimit(picture.vitals.scheduling, target);
   if (value === null) return unknown(`${target} is not known`);
   return holds(value) ? yes(`${target} is ${value}`) : no(`${target} is ${value}`);
 }
 
-interface OfStore {
+interface StoreLimitTarget {
   readonly target: Target;
   readonly limit: StoreLimitName;
 }
 
-function storeLimitHolds(picture: TikvState, { target, limit }: OfStore, holds: (rate: number) => boolean): CheckVerdict {
+function checkStoreLimit(picture: TikvState, { target, limit }: StoreLimitTarget, holds: (rate: number) => boolean): CheckVerdict {
   const rate = getStoreLimit(picture, target, limit);
   if (rate === null) return unknown(`the ${limit} limit of ${target} is not known`);
   const words = `the ${limit} limit of ${target} is ${rate} a minute`;

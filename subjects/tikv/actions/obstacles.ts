@@ -1,37 +1,37 @@
 import type { Target } from '../../../src/domain/ids.js';
-import { opposite } from '../../../src/domain/monitor/reading.js';
+import { negateVerdict } from '../../../src/domain/monitor/reading.js';
 import type { Action, CheckVerdict } from '../../../src/subject/protocol.js';
 import { no, unknown, yes } from '../../shared/verdicts/judged.js';
-import { checkObstacles, type Obstacle, type ObstacleKind } from '../picture/obstacles.js';
+import { checkHostFaults, type HostFault, type HostFaultKind } from '../picture/obstacles.js';
 import type { TikvState } from '../picture.js';
-import { asRoot, nodeIn, thingIn } from './on-host.js';
+import { buildRootCall, getTargetNode, getTargetItem } from './on-host.js';
 
 /** Builds the target for a host fault, such as `tikv-1 INPUT -s 10.0.1.4/32 -j DROP`. */
-export const buildHostFaultTarget = ({ node, name }: Obstacle): Target => `${node} ${name}`;
+export const buildHostFaultTarget = ({ node, name }: HostFault): Target => `${node} ${name}`;
 
 /**
  * Deletes exactly one firewall rule on a host. Whatever added the rule may add it again, so policy limits how often it
  * is deleted.
  */
-export const deleteFilterRule = takeAway('delete-filter-rule', 'packet-filter', 'packet-filter rule');
+export const deleteFilterRule = buildRemovalAction('delete-filter-rule', 'packet-filter', 'packet-filter rule');
 
 /** Deletes one qdisc that slows a host's outgoing traffic. Linux falls back to its default qdisc. */
-export const deleteQueue = takeAway('delete-queue', 'slow-queue', 'queue');
+export const deleteQueue = buildRemovalAction('delete-queue', 'slow-queue', 'queue');
 
-function takeAway(name: string, kind: ObstacleKind, what: string): Action<TikvState> {
-  const find = (picture: TikvState, target: Target): Obstacle | undefined =>
-    checkObstacles(picture, nodeIn(target), kind).obstacles.find((one) => buildHostFaultTarget(one) === target);
+function buildRemovalAction(name: string, kind: HostFaultKind, what: string): Action<TikvState> {
+  const find = (picture: TikvState, target: Target): HostFault | undefined =>
+    checkHostFaults(picture, getTargetNode(target), kind).obstacles.find((one) => buildHostFaultTarget(one) === target);
   const isHarmful = (picture: TikvState, target: Target): CheckVerdict => {
     const found = find(picture, target);
     if (found) return yes(`the ${what} harms traffic between members: ${found.evidence}`);
-    const { obstacles, doubt } = checkObstacles(picture, nodeIn(target), kind);
+    const { obstacles, doubt } = checkHostFaults(picture, getTargetNode(target), kind);
     if (obstacles.length === 0 && doubt !== null) return unknown(doubt);
     const shown = obstacles.map((one) => `; \`${one.name}\` is`).join('');
     return no(`no such ${what} is shown to harm traffic between members${shown}`);
   };
   return {
     name,
-    describe: (target) => `delete the ${what} \`${thingIn(target)}\` on the host of ${nodeIn(target)}`,
+    describe: (target) => `delete the ${what} \`${getTargetItem(target)}\` on the host of ${getTargetNode(target)}`,
     cures: [kind],
     precondition(picture, target) {
       if (find(picture, target)?.removal === null) return no(`the ${what} cannot be deleted safely`);
@@ -41,17 +41,17 @@ function takeAway(name: string, kind: ObstacleKind, what: string): Action<TikvSt
     },
     askFirst: (picture, target) =>
       find(picture, target)?.opensPort ? 'deleting the rule opens the port to addresses outside the cluster too' : null,
-    call: (target, picture) => asRoot(picture, target, find(picture, target)?.removal?.remove),
+    call: (target, picture) => buildRootCall(picture, target, find(picture, target)?.removal?.remove),
     inverse(picture, target) {
       const removal = find(picture, target)?.removal;
       if (!removal) return { kind: 'none', why: `there is no such ${what}` };
       return {
         kind: 'restore',
         describe: 'put it back where it stood',
-        call: asRoot(picture, target, removal.restore),
+        call: buildRootCall(picture, target, removal.restore),
       };
     },
-    isDone: (picture, target) => opposite(isHarmful(picture, target)),
+    isDone: (picture, target) => negateVerdict(isHarmful(picture, target)),
     timeoutMs: 15_000,
   };
 }

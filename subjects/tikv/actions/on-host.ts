@@ -3,18 +3,18 @@ import type { Target } from '../../../src/domain/ids.js';
 import type { TikvState } from '../picture.js';
 
 /** Returns the node part of a target that names something on a node's host, such as `tikv-1 /data/core.1`. */
-export const nodeIn = (target: Target): Target => target.split(' ', 1)[0] ?? '';
+export const getTargetNode = (target: Target): Target => target.split(' ', 1)[0] ?? '';
 /** Returns the part of such a target that follows the node name. */
-export const thingIn = (target: Target): string => target.slice(nodeIn(target).length + 1);
+export const getTargetItem = (target: Target): string => target.slice(getTargetNode(target).length + 1);
 
 /**
  * Builds a call that runs the commands in sequence as root on the target's host. If the item no longer exists there is
  * nothing to run, which the precondition reports.
  */
-export function asRoot(picture: TikvState, target: Target, ...changes: readonly (string | undefined)[]): ShellCall {
-  const unit = picture.units?.find(({ node }) => node === nodeIn(target));
+export function buildRootCall(picture: TikvState, target: Target, ...changes: readonly (string | undefined)[]): ShellCall {
+  const unit = picture.units?.find(({ node }) => node === getTargetNode(target));
   const commands = changes.flatMap((change) =>
     change === undefined ? [] : `${unit?.sudo ? 'sudo -n ' : ''}${change}`,
   );
-  return { kind: 'shell', host: unit?.host ?? nodeIn(target), command: commands.join(' && ') || 'true' };
+  return { kind: 'shell', host: unit?.host ?? getTargetNode(target), command: commands.join(' && ') || 'true' };
 }

@@ -1,13 +1,13 @@
 import type { Target } from '../../../src/domain/ids.js';
-import { opposite } from '../../../src/domain/monitor/reading.js';
+import { negateVerdict } from '../../../src/domain/monitor/reading.js';
 import type { Action, CheckVerdict } from '../../../src/subject/protocol.js';
-import { type ChangedSetting, RELOAD } from '../../shared/host-diagnostics/setting.js';
+import { type ChangedSetting, DAEMON_RELOAD_COMMAND } from '../../shared/host-diagnostics/setting.js';
 import { getHoldingPath, buildMoveCommand } from '../../shared/host-diagnostics/volume.js';
 import { no, unknown, yes } from '../../shared/verdicts/judged.js';
 import { listChangedSettings, describeChangedSetting } from '../picture/settings.js';
 import { getHostState } from '../picture/volumes.js';
 import type { TikvState } from '../picture.js';
-import { asRoot, nodeIn, thingIn } from './on-host.js';
+import { buildRootCall, getTargetNode, getTargetItem } from './on-host.js';
 
 /**
  * Reverts a systemd override by moving its file aside, so that the unit's previous settings apply. The file is kept.
@@ -15,28 +15,28 @@ import { asRoot, nodeIn, thingIn } from './on-host.js';
  */
 export const putBackSetting: Action<TikvState> = {
   name: 'put-back-setting',
-  describe: (target) => `run ${nodeIn(target)} as before ${thingIn(target)}`,
+  describe: (target) => `run ${getTargetNode(target)} as before ${getTargetItem(target)}`,
   cures: ['crash-loop'],
-  precondition: stands,
+  precondition: checkSettingPresent,
   call(target, picture) {
-    const found = find(picture, target);
-    if (!found) return asRoot(picture, target);
-    return asRoot(picture, target, buildMoveCommand(found.path, getHoldingPath(found.path)), RELOAD, `systemctl start ${found.unit}`);
+    const found = findChangedSetting(picture, target);
+    if (!found) return buildRootCall(picture, target);
+    return buildRootCall(picture, target, buildMoveCommand(found.path, getHoldingPath(found.path)), DAEMON_RELOAD_COMMAND, `systemctl start ${found.unit}`);
   },
   inverse: (picture, target) => ({
     kind: 'restore',
     describe: 'let the file hold again from the next start on',
-    call: asRoot(picture, target, buildMoveCommand(getHoldingPath(thingIn(target)), thingIn(target)), RELOAD),
+    call: buildRootCall(picture, target, buildMoveCommand(getHoldingPath(getTargetItem(target)), getTargetItem(target)), DAEMON_RELOAD_COMMAND),
   }),
-  isDone: (picture, target) => opposite(stands(picture, target)),
+  isDone: (picture, target) => negateVerdict(checkSettingPresent(picture, target)),
   timeoutMs: 30_000,
 };
 
-const find = (picture: TikvState, target: Target): ChangedSetting | undefined =>
-  listChangedSettings(picture, nodeIn(target)).find(({ path }) => path === thingIn(target));
+const findChangedSetting = (picture: TikvState, target: Target): ChangedSetting | undefined =>
+  listChangedSettings(picture, getTargetNode(target)).find(({ path }) => path === getTargetItem(target));
 
-function stands(picture: TikvState, target: Target): CheckVerdict {
-  if (getHostState(picture, nodeIn(target)) === null) return unknown(`how ${nodeIn(target)} is run is not known`);
-  const found = find(picture, target);
-  return found ? yes(describeChangedSetting(found)) : no(`no such setting of ${nodeIn(target)} changed lately`);
+function checkSettingPresent(picture: TikvState, target: Target): CheckVerdict {
+  if (getHostState(picture, getTargetNode(target)) === null) return unknown(`how ${getTargetNode(target)} is run is not known`);
+  const found = findChangedSetting(picture, target);
+  return found ? yes(describeChangedSetting(found)) : no(`no such setting of ${getTargetNode(target)} changed lately`);
 }

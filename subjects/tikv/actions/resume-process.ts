@@ -1,16 +1,16 @@
 import type { Action } from '../../../src/subject/protocol.js';
 import type { TikvState } from '../picture.js';
 import { getProcessCommands } from '../processes.js';
-import { processRuns, witnessed } from './witnessed.js';
+import { checkProcessRunning, checkProcessStatus } from './witnessed.js';
 
 /** Resumes a process that its host reports as paused. A process that is starved of resources cannot be resumed. */
 export const resumeProcess: Action<TikvState> = {
   name: 'resume-process',
   describe: (target) => `let the process of ${target} go on`,
   cures: ['process-frozen', 'pd-quorum-lost'],
-  precondition: (picture, target) => witnessed(picture, target, ({ state }) => state === 'paused'),
+  precondition: (picture, target) => checkProcessStatus(picture, target, ({ state }) => state === 'paused'),
   call: (target, picture) => getProcessCommands(picture, target).resume,
   inverse: () => ({ kind: 'none', why: 'restorative: it takes nothing away' }),
-  isDone: processRuns,
+  isDone: checkProcessRunning,
   timeoutMs: 15_000,
 };

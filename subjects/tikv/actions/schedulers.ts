@@ -1,10 +1,10 @@
 import type { Inverse } from '../../../src/domain/approval/proposal.js';
-import { opposite } from '../../../src/domain/monitor/reading.js';
+import { negateVerdict } from '../../../src/domain/monitor/reading.js';
 import type { Action, CheckVerdict } from '../../../src/subject/protocol.js';
 import { no, unknown, yes } from '../../shared/verdicts/judged.js';
-import { foreignSchedulers } from '../picture/orders.js';
+import { listForeignSchedulers } from '../picture/orders.js';
 import type { TikvState } from '../picture.js';
-import { changePd } from '../services.js';
+import { buildPdMutation } from '../services.js';
 
 /**
  * Removes a non-default scheduler, or one store from it. The target is the scheduler name. For an evict or grant
@@ -15,10 +15,10 @@ export const removeScheduler: Action<TikvState> = {
   name: 'remove-scheduler',
   describe: (target) => `remove ${target} from PD`,
   cures: ['foreign-scheduler'],
-  precondition: isThere,
-  call: (target) => changePd('DELETE', `/schedulers/${target}`),
-  inverse: (_, target) => addAgain(target),
-  isDone: (picture, target) => opposite(isThere(picture, target)),
+  precondition: checkSchedulerPresent,
+  call: (target) => buildPdMutation('DELETE', `/schedulers/${target}`),
+  inverse: (_, target) => buildSchedulerRollback(target),
+  isDone: (picture, target) => negateVerdict(checkSchedulerPresent(picture, target)),
   timeoutMs: 15_000,
   capacity: 'always',
 };
@@ -29,9 +29,9 @@ export const resumeScheduler: Action<TikvState> = {
   describe: (target) => (target === 'all' ? 'resume all schedulers of PD' : `resume ${target}`),
   cures: ['scheduling-stopped', 'foreign-scheduler'],
   precondition: isPaused,
-  call: (target) => changePd('POST', `/schedulers/${target}`, '{"delay":0}'),
+  call: (target) => buildPdMutation('POST', `/schedulers/${target}`, '{"delay":0}'),
   inverse: () => ({ kind: 'none', why: 'a pause runs out by itself: whoever needs one longer pauses it anew' }),
-  isDone: (picture, target) => opposite(isPaused(picture, target)),
+  isDone: (picture, target) => negateVerdict(isPaused(picture, target)),
   timeoutMs: 15_000,
   capacity: 'always',
 };
@@ -46,21 +46,21 @@ export function parseStoreScheduler(target: string): { readonly scheduler: strin
 }
 
 /** Schedulers that can be created from their name alone, without arguments. */
-const PLAIN = /^(shuffle-(leader|region|hot-region)|random-merge)-scheduler$/;
+const PARAMETERLESS_SCHEDULER = /^(shuffle-(leader|region|hot-region)|random-merge)-scheduler$/;
 
 /** Checks whether the scheduler can be recreated exactly after it is removed. */
-export const isRestorable = (target: string): boolean => parseStoreScheduler(target) !== null || PLAIN.test(target);
+export const isRestorable = (target: string): boolean => parseStoreScheduler(target) !== null || PARAMETERLESS_SCHEDULER.test(target);
 
-function addAgain(target: string): Inverse {
+function buildSchedulerRollback(target: string): Inverse {
   const ofStore = parseStoreScheduler(target);
-  if (!ofStore && !PLAIN.test(target))
+  if (!ofStore && !PARAMETERLESS_SCHEDULER.test(target))
     return { kind: 'irreversible', why: `what ${target} was made with is not known` };
   const body = ofStore ? `{"name":"${ofStore.scheduler}","store_id":${ofStore.id}}` : `{"name":"${target}"}`;
-  return { kind: 'restore', describe: `add ${target} again`, call: changePd('POST', '/schedulers', body) };
+  return { kind: 'restore', describe: `add ${target} again`, call: buildPdMutation('POST', '/schedulers', body) };
 }
 
-function isThere({ vitals: { scheduling } }: TikvState, target: string): CheckVerdict {
-  const foreign = foreignSchedulers(scheduling);
+function checkSchedulerPresent({ vitals: { scheduling } }: TikvState, target: string): CheckVerdict {
+  const foreign = listForeignSchedulers(scheduling);
   if (foreign === null) return unknown('the schedulers of PD are not known');
   const ofStore = parseStoreScheduler(target);
   const words = (is: string) => `PD ${is} ${target}`;

@@ -2,10 +2,10 @@ import type { Target } from '../../../src/domain/ids.js';
 import type { Action, CheckVerdict } from '../../../src/subject/protocol.js';
 import { describeRepeatedExit } from '../../shared/processes/relapse.js';
 import { allOf, no, unknown, yes } from '../../shared/verdicts/judged.js';
-import { pdNamed, storeNamed, getProcessStatus } from '../picture/look-up.js';
+import { findPdMember, findStore, getProcessStatus } from '../picture/look-up.js';
 import type { TikvState } from '../picture.js';
 import { getProcessCommands } from '../processes.js';
-import { processDied, processRuns } from './witnessed.js';
+import { checkProcessDied, checkProcessRunning } from './witnessed.js';
 
 const RESTORATIVE = { kind: 'none', why: 'restorative: it takes nothing away' } as const;
 
@@ -14,12 +14,12 @@ export const startStore: Action<TikvState> = {
   describe: (target) => `start the store ${target}`,
   cures: ['process-dead'],
   precondition: (picture, target) =>
-    storeNamed(picture, target) ? processDied(picture, target) : no(`${target} is no store of this cluster`),
-  askFirst: endedAgain,
+    findStore(picture, target) ? checkProcessDied(picture, target) : no(`${target} is no store of this cluster`),
+  askFirst: explainRepeatedExit,
   call: (target, picture) => getProcessCommands(picture, target).start,
   inverse: () => RESTORATIVE,
   isDone: (picture, target) =>
-    storeNamed(picture, target) ? processRuns(picture, target) : unknown(`no host status of ${target}: it is no store`),
+    findStore(picture, target) ? checkProcessRunning(picture, target) : unknown(`no host status of ${target}: it is no store`),
   timeoutMs: 30_000,
 };
 
@@ -32,15 +32,15 @@ export const startPdMember: Action<TikvState> = {
   describe: (target) => `start the PD member ${target}`,
   cures: ['pd-member-dead', 'pd-quorum-lost'],
   precondition: (picture, target) =>
-    pdNamed(picture, target)
-      ? allOf(processDied(picture, target), hasItsData(picture, target))
+    findPdMember(picture, target)
+      ? allOf(checkProcessDied(picture, target), hasItsData(picture, target))
       : no(`${target} is no PD member of this cluster`),
-  askFirst: endedAgain,
+  askFirst: explainRepeatedExit,
   call: (target, picture) => getProcessCommands(picture, target).start,
   inverse: () => RESTORATIVE,
   isDone: (picture, target) =>
-    pdNamed(picture, target)
-      ? processRuns(picture, target)
+    findPdMember(picture, target)
+      ? checkProcessRunning(picture, target)
       : unknown(`no host status of ${target}: it is no PD member`),
   timeoutMs: 30_000,
 };
@@ -49,7 +49,7 @@ export const startPdMember: Action<TikvState> = {
  * Requires approval if the process is in a crash loop. It would crash again after another start, so an operator must
  * investigate first.
  */
-function endedAgain(picture: TikvState, target: Target, runs: number): string | null {
+function explainRepeatedExit(picture: TikvState, target: Target, runs: number): string | null {
   const witness = getProcessStatus(picture, target);
   const words = witness.known ? describeRepeatedExit(witness.value, Math.max(witness.value.starts ?? 1, 1 + runs)) : null;
   return words && `${target} was ${words}: a further start needs a person`;
@@ -60,7 +60,7 @@ function endedAgain(picture: TikvState, target: Target, runs: number): string | 
  * could vote again under the same name.
  */
 function hasItsData(picture: TikvState, target: Target): CheckVerdict {
-  const witness = pdNamed(picture, target)?.witness;
+  const witness = findPdMember(picture, target)?.witness;
   const hasData = witness?.known ? witness.value.hasData : undefined;
   if (hasData === undefined) return unknown(`the host does not say whether the data of ${target} is there`);
   return hasData ? yes(`the data of ${target} is there`) : no(`the data of ${target} is gone`);

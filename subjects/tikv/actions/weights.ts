@@ -2,9 +2,9 @@ import type { HttpCall } from '../../../src/domain/diagnosis/query.js';
 import type { Target } from '../../../src/domain/ids.js';
 import type { Action, CheckVerdict } from '../../../src/subject/protocol.js';
 import { no, unknown, yes } from '../../shared/verdicts/judged.js';
-import { SHIPPED_WEIGHT } from '../picture/orders.js';
+import { DEFAULT_WEIGHT } from '../picture/orders.js';
 import type { StoreWeights, TikvState } from '../picture.js';
-import { changePd, idInPd, pdStoreNamed } from '../services.js';
+import { buildPdMutation, getPdStoreId, findPdStore } from '../services.js';
 
 /**
  * Restores a store's leader weight so that PD assigns it leaders again. The region weight is unchanged. The target is
@@ -12,29 +12,29 @@ import { changePd, idInPd, pdStoreNamed } from '../services.js';
  */
 export const restoreLeaderWeight: Action<TikvState> = {
   name: 'restore-leader-weight',
-  describe: (target) => `set the leader weight of ${target} to ${SHIPPED_WEIGHT} again`,
+  describe: (target) => `set the leader weight of ${target} to ${DEFAULT_WEIGHT} again`,
   cures: ['scheduling-stopped', 'foreign-scheduler'],
-  precondition: (picture, target) => weightHolds(picture, target, (weight) => weight === 0),
-  call: (target, picture) => weigh(picture, target, SHIPPED_WEIGHT),
+  precondition: (picture, target) => checkLeaderWeight(picture, target, (weight) => weight === 0),
+  call: (target, picture) => buildSetWeightCall(picture, target, DEFAULT_WEIGHT),
   inverse: (picture, target) => {
     const old = getStoreWeights(picture, target)?.leader ?? 0;
-    return { kind: 'restore', describe: `set it to ${old}`, call: weigh(picture, target, old) };
+    return { kind: 'restore', describe: `set it to ${old}`, call: buildSetWeightCall(picture, target, old) };
   },
-  isDone: (picture, target) => weightHolds(picture, target, (weight) => weight > 0),
+  isDone: (picture, target) => checkLeaderWeight(picture, target, (weight) => weight > 0),
   timeoutMs: 15_000,
   capacity: 'always',
 };
 
 /** Builds the call that sets the leader weight. PD requires both weights in one request. */
-const weigh = (picture: TikvState, target: Target, leader: number): HttpCall => {
-  const region = getStoreWeights(picture, target)?.region ?? SHIPPED_WEIGHT;
-  return changePd('POST', `/store/${idInPd(picture, target) ?? 'unknown'}/weight`, JSON.stringify({ leader, region }));
+const buildSetWeightCall = (picture: TikvState, target: Target, leader: number): HttpCall => {
+  const region = getStoreWeights(picture, target)?.region ?? DEFAULT_WEIGHT;
+  return buildPdMutation('POST', `/store/${getPdStoreId(picture, target) ?? 'unknown'}/weight`, JSON.stringify({ leader, region }));
 };
 
 const getStoreWeights = (picture: TikvState, target: Target): StoreWeights | null =>
-  pdStoreNamed(picture, target)?.weights ?? null;
+  findPdStore(picture, target)?.weights ?? null;
 
-function weightHolds(picture: TikvState, target: Target, holds: (weight: number) => boolean): CheckVerdict {
+function checkLeaderWeight(picture: TikvState, target: Target, holds: (weight: number) => boolean): CheckVerdict {
   const weights = getStoreWeights(picture, target);
   if (weights === null) return unknown(`the leader weight of ${target} is not known`);
   const words = `the leader weight of ${target} is ${weights.leader}`;

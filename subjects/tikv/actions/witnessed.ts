@@ -9,7 +9,7 @@ import type { TikvState } from '../picture.js';
  * Tests the process status that the host reports for a node. The result is unknown if there is no status. Does not
  * depend on PD.
  */
-export function witnessed(picture: TikvState, node: Target, holds: (witness: ProcessStatus) => boolean): CheckVerdict {
+export function checkProcessStatus(picture: TikvState, node: Target, holds: (witness: ProcessStatus) => boolean): CheckVerdict {
   const witness = getProcessStatus(picture, node);
   if (!witness.known) return unknown(`no host status of ${node}: ${witness.reason}`);
   const words = `${node} ${describeProcessStatus(witness.value)}`;
@@ -17,9 +17,9 @@ export function witnessed(picture: TikvState, node: Target, holds: (witness: Pro
 }
 
 /** Checks whether the node's process is running, regardless of whether it responds. */
-export const processRuns = (picture: TikvState, node: Target): CheckVerdict =>
-  witnessed(picture, node, ({ state }) => state === 'running');
+export const checkProcessRunning = (picture: TikvState, node: Target): CheckVerdict =>
+  checkProcessStatus(picture, node, ({ state }) => state === 'running');
 
 /** Checks whether the process exited without being asked to. A node that an operator stopped must stay down. */
-export const processDied = (picture: TikvState, node: Target): CheckVerdict =>
-  witnessed(picture, node, ({ state, stoppedByRequest }) => state === 'exited' && !stoppedByRequest);
+export const checkProcessDied = (picture: TikvState, node: Target): CheckVerdict =>
+  checkProcessStatus(picture, node, ({ state, stoppedByRequest }) => state === 'exited' && !stoppedByRequest);

@@ -4,14 +4,14 @@ import { describeProcessStatus } from '../../shared/processes/status.js';
 import { formatAge } from '../../shared/verdicts/age.js';
 import { no, unknown, yes } from '../../shared/verdicts/judged.js';
 import { describeClusterIdChange } from '../picture/cluster-id.js';
-import { doesAnswer, pdNamed, getReachability, storeNamed, getTimings, getProcessStatus } from '../picture/look-up.js';
-import { isFreshlyUp, getPdStoreView, youthOfLeader } from '../picture/pd-opinion.js';
-import { isUnchecked, membersInQuorum, describePdMember, pdMajority } from '../picture/pd-quorum.js';
+import { isResponding, findPdMember, getReachability, findStore, getTimings, getProcessStatus } from '../picture/look-up.js';
+import { isUpWithFreshHeartbeat, getPdStoreView, explainNewPdLeader } from '../picture/pd-opinion.js';
+import { isUnchecked, listMembersInQuorum, describePdMember, getPdMajority } from '../picture/pd-quorum.js';
 import { describeReachability } from '../picture/words.js';
 import type { TikvState } from '../picture.js';
 
 /** Checks that the host reports the process as running, not exited or frozen. */
-export function witnessRuns(picture: TikvState, node: Target): CheckVerdict {
+export function checkHostReportsRunning(picture: TikvState, node: Target): CheckVerdict {
   const witness = getProcessStatus(picture, node);
   if (!witness.known) return unknown(`no host status of ${node}: ${witness.reason}`);
   const words = `the host shows ${node} ${describeProcessStatus(witness.value)}`;
@@ -19,27 +19,27 @@ export function witnessRuns(picture: TikvState, node: Target): CheckVerdict {
 }
 
 /** Checks that the node's port responds to Medic's own client. */
-export function portAnswers(picture: TikvState, node: Target): CheckVerdict {
+export function checkPortResponds(picture: TikvState, node: Target): CheckVerdict {
   const reach = getReachability(picture, node);
   if (!reach.known) return unknown(`our client did not ask ${node}: ${reach.reason}`);
-  return doesAnswer(reach.value) ? yes(`${node} answers our client`) : no(`${node}: ${describeReachability(reach.value)}`);
+  return isResponding(reach.value) ? yes(`${node} answers our client`) : no(`${node}: ${describeReachability(reach.value)}`);
 }
 
 /** Checks that PD reports the store as Up and that its heartbeat is fresh. */
-export function pdCallsUp(picture: TikvState, name: Target): CheckVerdict {
-  const store = storeNamed(picture, name);
+export function checkPdReportsUp(picture: TikvState, name: Target): CheckVerdict {
+  const store = findStore(picture, name);
   if (!store) return unknown(`${name} is not in the cluster state`);
   const opinion = getPdStoreView(picture, store);
   if (opinion.kind === 'unknown') return unknown(`${name}: ${opinion.why}`);
   if (opinion.kind === 'unlisted') return no(`PD does not list ${name}`);
   const age = opinion.silentMs === null ? 'without any heartbeat' : `heartbeat ${formatAge(opinion.silentMs)} ago`;
   const words = `PD calls ${name} ${opinion.store.state}, ${age}`;
-  return isFreshlyUp(picture, opinion) ? yes(words) : no(words);
+  return isUpWithFreshHeartbeat(picture, opinion) ? yes(words) : no(words);
 }
 
 /** Checks that the store's last heartbeat in PD is newer than the start of its current process. */
-export function heardSinceStart(picture: TikvState, name: Target): CheckVerdict {
-  const store = storeNamed(picture, name);
+export function checkHeartbeatSinceStart(picture: TikvState, name: Target): CheckVerdict {
+  const store = findStore(picture, name);
   if (!store?.pd.known || !store.witness.known) return unknown(`start or heartbeat of ${name} is not known`);
   const heartbeat = store.pd.value?.lastHeartbeat ?? null;
   const isNewer = heartbeat !== null && heartbeat > store.witness.value.startedAt;
@@ -48,12 +48,12 @@ export function heardSinceStart(picture: TikvState, name: Target): CheckVerdict 
 }
 
 /** Checks that a majority of PD members report a quorum and that the PD leader can be read. */
-export function pdServes(picture: TikvState): CheckVerdict {
+export function checkPdServing(picture: TikvState): CheckVerdict {
   const changed = describeClusterIdChange(picture);
   if (changed !== null) return no(changed);
   const { leadership } = picture.vitals;
-  const { voters, need } = pdMajority(picture);
-  const count = membersInQuorum(picture).length;
+  const { voters, need } = getPdMajority(picture);
+  const count = listMembersInQuorum(picture).length;
   const unchecked = picture.vitals.pd.filter(isUnchecked).length;
   if (count < need && count + unchecked >= need)
     return unknown(`${unchecked} of ${voters.length} PD members could not be checked`);
@@ -63,9 +63,9 @@ export function pdServes(picture: TikvState): CheckVerdict {
 }
 
 /** Checks that the hosts report enough running PD processes for a quorum. */
-export function majorityRuns(picture: TikvState): CheckVerdict {
-  const { voters, need } = pdMajority(picture);
-  const verdicts = voters.map((voter) => witnessRuns(picture, voter).verdict);
+export function checkPdMajorityRunning(picture: TikvState): CheckVerdict {
+  const { voters, need } = getPdMajority(picture);
+  const verdicts = voters.map((voter) => checkHostReportsRunning(picture, voter).verdict);
   const count = verdicts.filter((verdict) => verdict === 'yes').length;
   const words = `the host shows ${count} of ${voters.length} PD processes running`;
   if (count >= need) return yes(words);
@@ -76,8 +76,8 @@ export function majorityRuns(picture: TikvState): CheckVerdict {
 }
 
 /** Checks that this PD member responds and that its etcd reports a quorum. */
-export function memberInQuorum(picture: TikvState, name: Target): CheckVerdict {
-  const member = pdNamed(picture, name);
+export function checkMemberInQuorum(picture: TikvState, name: Target): CheckVerdict {
+  const member = findPdMember(picture, name);
   if (!member) return unknown(`${name} is not in the cluster state`);
   const words = describePdMember(member);
   if (isUnchecked(member)) return unknown(words);
@@ -85,7 +85,7 @@ export function memberInQuorum(picture: TikvState, name: Target): CheckVerdict {
 }
 
 /** Checks that the PD leader has led long enough to have received a heartbeat from every store. */
-export function leaderKnowsStores(picture: TikvState): CheckVerdict {
-  const youth = youthOfLeader(picture, getTimings(picture).disconnectedMs);
+export function checkLeaderKnowsStores(picture: TikvState): CheckVerdict {
+  const youth = explainNewPdLeader(picture, getTimings(picture).disconnectedMs);
   return youth === null ? yes('the PD leader has led long enough to know the stores') : unknown(youth);
 }

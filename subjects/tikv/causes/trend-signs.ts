@@ -3,9 +3,9 @@ import type { CheckVerdict } from '../../../src/subject/protocol.js';
 import { isFlapping, describeUnstableLink } from '../../shared/host-diagnostics/link.js';
 import { no, unknown, yes } from '../../shared/verdicts/judged.js';
 import { getFreeRatio } from '../picture/free-space.js';
-import { storeNamed } from '../picture/look-up.js';
-import { checkObstacles, type ObstacleKind } from '../picture/obstacles.js';
-import { brakesIn, describeSchedulingBlocker, foreignSchedulers } from '../picture/orders.js';
+import { findStore } from '../picture/look-up.js';
+import { checkHostFaults, type HostFaultKind } from '../picture/obstacles.js';
+import { listSchedulingBlockers, describeSchedulingBlocker, listForeignSchedulers } from '../picture/orders.js';
 import { getNetworkQuality, describeNetworkQuality } from '../picture/round-trips.js';
 import { getNetworkProblems, getStoreLatency, getSlowScoreRise } from '../picture/trends.js';
 import { getHostState } from '../picture/volumes.js';
@@ -14,7 +14,7 @@ import type { TikvState } from '../picture.js';
 import { PROFILES } from '../profiles.js';
 
 /** Checks that no network slow score between this store and another is elevated. */
-export function networkCalm(picture: TikvState, store: Target): CheckVerdict {
+export function checkNetworkHealthy(picture: TikvState, store: Target): CheckVerdict {
   const trouble = getNetworkProblems(picture, store);
   if (!trouble.known) return unknown(`scores of ${store}: ${trouble.reason}`);
   const others = [...trouble.value.with].join(', ');
@@ -24,9 +24,9 @@ export function networkCalm(picture: TikvState, store: Target): CheckVerdict {
 }
 
 /** Checks that no host fault of this kind on the node's host disrupts traffic to other nodes. */
-export function notInTheWay(picture: TikvState, node: Target, kind: ObstacleKind): CheckVerdict {
+export function checkNoHostFault(picture: TikvState, node: Target, kind: HostFaultKind): CheckVerdict {
   if (!picture.units) return yes('the nodes of a lab have no hosts of their own');
-  const { obstacles, doubt } = checkObstacles(picture, node, kind);
+  const { obstacles, doubt } = checkHostFaults(picture, node, kind);
   const [first] = obstacles;
   if (first) return no(`\`${first.name}\` on ${node} still harms traffic: ${first.evidence}`);
   const traffic = getHostState(picture, node)?.traffic;
@@ -40,14 +40,14 @@ export function notInTheWay(picture: TikvState, node: Target, kind: ObstacleKind
  * Checks that round trips to the node's host are neither slow nor lossy compared with other hosts. Passes if no kernel
  * reports round-trip times.
  */
-export function packetsQuick(picture: TikvState, node: Target): CheckVerdict {
+export function checkRoundTripNormal(picture: TikvState, node: Target): CheckVerdict {
   const way = getNetworkQuality(picture, node);
   if (!way) return yes('hosts do not tell how long their round trips take');
   return way.isSlow || way.isLossy ? no(describeNetworkQuality(node, way)) : yes(describeNetworkQuality(node, way));
 }
 
 /** Checks that no network interface on the node's host is flapping. */
-export function keepsItsLink(picture: TikvState, node: Target): CheckVerdict {
+export function checkLinkStable(picture: TikvState, node: Target): CheckVerdict {
   if (!picture.units) return yes('the nodes of a lab have no hosts of their own');
   const links = getHostState(picture, node)?.links;
   if (!links) return unknown(`the links of the host of ${node} cannot be seen`);
@@ -56,7 +56,7 @@ export function keepsItsLink(picture: TikvState, node: Target): CheckVerdict {
 }
 
 /** Checks that this store's `slow_score` in PD is not elevated. */
-export function slowScoreCalm(picture: TikvState, store: Target): CheckVerdict {
+export function checkSlowScoreNormal(picture: TikvState, store: Target): CheckVerdict {
   const rise = getSlowScoreRise(picture, store);
   if (!rise.known) return unknown(`slow_score of ${store}: ${rise.reason}`);
   return rise.value
@@ -65,7 +65,7 @@ export function slowScoreCalm(picture: TikvState, store: Target): CheckVerdict {
 }
 
 /** Checks that the store is not slower than the others. A store that serves no regions is not compared and passes. */
-export function servesFast(picture: TikvState, store: Target): CheckVerdict {
+export function checkStoreLatency(picture: TikvState, store: Target): CheckVerdict {
   if (!picture.vitals.probe.known) return unknown(`the probe: ${picture.vitals.probe.reason}`);
   const service = getStoreLatency(picture, store);
   if (!service?.isSlow) return yes(`${store} serves no slower than the others`);
@@ -73,29 +73,29 @@ export function servesFast(picture: TikvState, store: Target): CheckVerdict {
 }
 
 /** Checks that the port for clients and peers accepts connections. */
-export function clientPortOpen(picture: TikvState, name: Target): CheckVerdict {
-  const door = storeNamed(picture, name)?.clientPort;
+export function checkClientPortOpen(picture: TikvState, name: Target): CheckVerdict {
+  const door = findStore(picture, name)?.clientPort;
   if (!door?.known) return unknown(`client port of ${name}: ${door?.reason ?? 'it is no store'}`);
   const words = `client port of ${name}: ${describeClientPort(door.value)}`;
   return door.value.kind === 'open' ? yes(words) : no(words);
 }
 
 export function hasSpace(picture: TikvState, name: Target): CheckVerdict {
-  const pd = storeNamed(picture, name)?.pd;
+  const pd = findStore(picture, name)?.pd;
   const ratio = pd?.known && pd.value ? getFreeRatio(pd.value) : null;
   if (ratio === null) return unknown(`free space of ${name} is not known`);
   const words = `${name} has ${Math.round(ratio * 100)} % of its space left`;
   return ratio >= PROFILES[picture.profile].remark.freeRatio ? yes(words) : no(words);
 }
 
-export function noForeignScheduler({ vitals: { scheduling } }: TikvState): CheckVerdict {
-  const foreign = foreignSchedulers(scheduling);
+export function checkNoForeignScheduler({ vitals: { scheduling } }: TikvState): CheckVerdict {
+  const foreign = listForeignSchedulers(scheduling);
   if (foreign === null) return unknown('the schedulers of PD are not known');
   return foreign.length === 0 ? yes('PD has only its own schedulers') : no(`PD has ${foreign.join(', ')}`);
 }
 
-export function schedulesFreely(picture: TikvState): CheckVerdict {
-  const brakes = brakesIn(picture);
+export function checkSchedulingUnblocked(picture: TikvState): CheckVerdict {
+  const brakes = listSchedulingBlockers(picture);
   if (brakes === null) return unknown('limits and pauses of PD are not known');
   return brakes.length === 0 ? yes('nothing keeps PD from scheduling') : no(brakes.map(describeSchedulingBlocker).join(', '));
 }

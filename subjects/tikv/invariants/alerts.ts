@@ -1,14 +1,14 @@
 import type { Target } from '../../../src/domain/ids.js';
 import type { Violation } from '../../../src/domain/monitor/violation.js';
 import type { TikvState } from '../picture.js';
-import { storeReachable, storeUp } from './stores.js';
+import { storeReachableCheck, storeUpCheck } from './stores.js';
 
 /**
  * TiDB's default alert rules in which `instance` is the PD that counted the stores or peers. That PD is itself healthy.
  */
 const PD_REPORTED_ALERTS = /^alert:PD_(cluster_\w+|no_store\w*|\w+_peer_region\w*)$/;
 /** The subset of those alerts that indicate lost stores. */
-const OF_LOST_STORES = /tikv_nums$|_peer_region/;
+const LOST_STORE_ALERTS = /tikv_nums$|_peer_region/;
 
 /**
  * Returns the real target of an alert. For an alert in which PD counts lost stores, that is the lost store.
@@ -18,7 +18,7 @@ const OF_LOST_STORES = /tikv_nums$|_peer_region/;
  */
 export function resolveAlertTarget({ invariant, target }: Violation, picture: TikvState | null): Target | null {
   if (!PD_REPORTED_ALERTS.test(invariant)) return target;
-  if (picture === null || !OF_LOST_STORES.test(invariant)) return null;
-  const [lost] = [storeUp, storeReachable].flatMap(({ check }) => check(picture).broken);
+  if (picture === null || !LOST_STORE_ALERTS.test(invariant)) return null;
+  const [lost] = [storeUpCheck, storeReachableCheck].flatMap(({ check }) => check(picture).broken);
   return lost?.target ?? null;
 }

@@ -1,5 +1,5 @@
 import type { HealthCheck } from '../../../src/subject/protocol.js';
-import { broken, checkEach, buildCheck, type Finding, HOLDS, UNKNOWN } from '../../shared/verdicts/check.js';
+import { broken, checkEach, buildCheck, type Finding, PASSED, UNKNOWN } from '../../shared/verdicts/check.js';
 import { isTiFlashStore } from '../picture/engine.js';
 import { getFreeRatio } from '../picture/free-space.js';
 import { getPdStoreView } from '../picture/pd-opinion.js';
@@ -7,18 +7,18 @@ import type { PdStore, TikvState } from '../picture.js';
 import { PROFILES } from '../profiles.js';
 
 /** Evidence only. After a repair PD can leave leader counts uneven, which is harmless. */
-export const leadersBalanced: HealthCheck<TikvState> = {
+export const leadersBalancedCheck: HealthCheck<TikvState> = {
   name: 'leaders-balanced',
   title: 'leaders are spread over the stores',
   use: 'evidence',
-  check: (picture) => buildCheck('leaders-balanced', null, spreadFinding(picture)),
+  check: (picture) => buildCheck('leaders-balanced', null, checkLeaderBalance(picture)),
 };
 
 /**
  * Checks each store's free space. Below the threshold PD moves no more regions to the store, and TiKV stops writing
  * well before the disk is full.
  */
-export const storeHasSpace: HealthCheck<TikvState> = {
+export const storeHasSpaceCheck: HealthCheck<TikvState> = {
   name: 'store-has-space',
   title: 'each store has free space',
   use: 'evidence',
@@ -26,25 +26,25 @@ export const storeHasSpace: HealthCheck<TikvState> = {
   check: (picture) =>
     checkEach('store-has-space', picture.vitals.stores, (store) => {
       const opinion = getPdStoreView(picture, store);
-      if (opinion.kind === 'unlisted') return HOLDS;
-      return opinion.kind === 'listed' ? spaceFinding(store.name, opinion.store, picture) : UNKNOWN;
+      if (opinion.kind === 'unlisted') return PASSED;
+      return opinion.kind === 'listed' ? checkFreeSpace(store.name, opinion.store, picture) : UNKNOWN;
     }),
 };
 
-function spreadFinding(picture: TikvState): Finding {
+function checkLeaderBalance(picture: TikvState): Finding {
   const opinions = picture.vitals.stores
     .filter((store) => !isTiFlashStore(store))
     .map((store) => getPdStoreView(picture, store));
   const counts = opinions.flatMap((opinion) => (opinion.kind === 'listed' ? [opinion.store.leaders] : []));
   if (counts.length < opinions.length || counts.length === 0) return UNKNOWN;
   const [most, least] = [Math.max(...counts), Math.min(...counts)];
-  if (most - least <= PROFILES[picture.profile].remark.leaderSpread) return HOLDS;
+  if (most - least <= PROFILES[picture.profile].remark.leaderSpread) return PASSED;
   return broken('info', `leaders per store range from ${least} to ${most}`);
 }
 
-function spaceFinding(name: string, store: PdStore, { profile }: TikvState): Finding {
+function checkFreeSpace(name: string, store: PdStore, { profile }: TikvState): Finding {
   const ratio = getFreeRatio(store);
   if (ratio === null) return UNKNOWN;
-  if (ratio >= PROFILES[profile].remark.freeRatio) return HOLDS;
+  if (ratio >= PROFILES[profile].remark.freeRatio) return PASSED;
   return broken('medium', `${name} has ${store.available} of ${store.capacity} left`);
 }

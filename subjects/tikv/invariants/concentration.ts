@@ -1,55 +1,55 @@
 import type { HealthCheck } from '../../../src/subject/protocol.js';
-import { broken, buildCheck, type Finding, HOLDS, UNKNOWN } from '../../shared/verdicts/check.js';
+import { broken, buildCheck, type Finding, PASSED, UNKNOWN } from '../../shared/verdicts/check.js';
 import { isTiFlashStore } from '../picture/engine.js';
 import { getTimings } from '../picture/look-up.js';
-import { isFreshlyUp, getPdStoreView, youthOfLeader } from '../picture/pd-opinion.js';
+import { isUpWithFreshHeartbeat, getPdStoreView, explainNewPdLeader } from '../picture/pd-opinion.js';
 import type { LabelConstraint, PdStore, TikvState } from '../picture.js';
 
 /**
  * A store that leads this fraction of its regions has taken nearly all the leaders it can. The usual fraction is a
  * third.
  */
-const OF_ITS_REGIONS = 0.9;
+const OWN_REGIONS_LED_RATIO = 0.9;
 /** Minimum share of the total leader score. Below it, the other stores lead at least as much. */
-const OF_ALL_SCORES = 0.5;
+const LEADER_SCORE_SHARE = 0.5;
 /** Minimum number of leaders per store. With fewer, an imbalance is normal. */
-const LEADERS_PER_STORE = 2;
+const MIN_LEADERS_PER_STORE = 2;
 /**
  * Minimum number of other stores that must be Up. With fewer, the remaining stores have simply taken over from the lost
  * ones.
  */
-const OTHERS_UP = 2;
+const MIN_OTHER_STORES_UP = 2;
 
 /**
  * Fails if one store leads nearly every region it can while other stores are Up. Leaders can only move to stores that
  * hold a peer. The check compares leader scores, which is what PD balances, so different weights can give equal scores
  * for unequal counts. The target is the cluster, because the store itself is healthy.
  */
-export const leadersSpread: HealthCheck<TikvState> = {
+export const leadersSpreadCheck: HealthCheck<TikvState> = {
   name: 'leaders-spread',
   title: 'no store leads everything',
   use: 'files',
   optional: true,
-  check: (picture) => buildCheck('leaders-spread', 'cluster', spreadFinding(picture)),
+  check: (picture) => buildCheck('leaders-spread', 'cluster', checkLeaderSpread(picture)),
 };
 
-function spreadFinding(picture: TikvState): Finding {
+function checkLeaderSpread(picture: TikvState): Finding {
   const stores = picture.vitals.stores.filter((store) => !isTiFlashStore(store));
   const opinions = stores.map((store) => ({ name: store.name, opinion: getPdStoreView(picture, store) }));
   const listed = opinions.flatMap(({ name, opinion }) => (opinion.kind === 'listed' ? [{ name, opinion }] : []));
   // A newly elected PD leader starts its leader counts at zero.
   if (
     opinions.some(({ opinion }) => opinion.kind === 'unknown') ||
-    youthOfLeader(picture, getTimings(picture).regionHeartbeatMs) !== null
+    explainNewPdLeader(picture, getTimings(picture).regionHeartbeatMs) !== null
   )
     return UNKNOWN;
-  const up = listed.filter(({ opinion }) => isFreshlyUp(picture, opinion));
+  const up = listed.filter(({ opinion }) => isUpWithFreshHeartbeat(picture, opinion));
   const leaders = sum(listed.map(({ opinion }) => opinion.store.leaders));
-  if (up.length <= OTHERS_UP || leaders < LEADERS_PER_STORE * up.length) return HOLDS;
+  if (up.length <= MIN_OTHER_STORES_UP || leaders < MIN_LEADERS_PER_STORE * up.length) return PASSED;
   const scores = listed.map(({ opinion }) => opinion.store.leaderScore);
   const alone = up.find(
     ({ opinion: { store } }) =>
-      store.leaders >= OF_ITS_REGIONS * store.regions && store.leaderScore >= OF_ALL_SCORES * sum(scores),
+      store.leaders >= OWN_REGIONS_LED_RATIO * store.regions && store.leaderScore >= LEADER_SCORE_SHARE * sum(scores),
   );
   if (
     !alone ||
@@ -58,7 +58,7 @@ function spreadFinding(picture: TikvState): Finding {
       up.map(({ opinion }) => opinion.store),
     )
   )
-    return HOLDS;
+    return PASSED;
   const { store } = alone.opinion;
   const share = `${store.leaders} of its ${store.regions} regions, ${leaders} are led in all`;
   return broken('medium', `${alone.name} leads ${share}, while ${up.length - 1} others are Up`);
@@ -72,11 +72,11 @@ function isConcentrationIntended({ vitals }: TikvState, up: readonly PdStore[]):
   const copies = vitals.scheduling.copies;
   if (!copies?.known) return false;
   const { mostVoters, leadersOn } = copies.value;
-  return mostVoters === 1 || up.filter((store) => leadersOn.some((labels) => fits(store, labels))).length === 1;
+  return mostVoters === 1 || up.filter((store) => leadersOn.some((labels) => matchesConstraints(store, labels))).length === 1;
 }
 
 /** Matches a store against the label constraints of a placement rule, as PD does. */
-const fits = ({ labels = {} }: PdStore, constraints: readonly LabelConstraint[]): boolean =>
+const matchesConstraints = ({ labels = {} }: PdStore, constraints: readonly LabelConstraint[]): boolean =>
   constraints.every(({ key, op, values }) => {
     const value = labels[key];
     if (op === 'exists' || op === 'notExists') return (value !== undefined) === (op === 'exists');

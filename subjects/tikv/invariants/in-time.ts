@@ -1,22 +1,22 @@
 import type { Gap } from '../../../src/domain/monitor/reading.js';
-import { isWhole } from '../../../src/domain/monitor/violation.js';
+import { isFullyEvaluated } from '../../../src/domain/monitor/violation.js';
 import type { HealthCheck } from '../../../src/subject/protocol.js';
 import { type Finding, LATE, unknownWithout } from '../../shared/verdicts/check.js';
 import type { TikvState } from '../picture.js';
 
 /** Returns the finding for a reading that is missing, or that is distrusted because this machine is overloaded. */
-export const findingOfGap = (gap: Gap, { late }: TikvState): Finding =>
+export const gapToFinding = (gap: Gap, { late }: TikvState): Finding =>
   gap.reason === late ? LATE : unknownWithout(gap);
 
 /**
  * Wraps a health check that depends on heartbeats, elections or timeouts. A failure counts as unknown while the cluster
  * lags because its machine is overloaded. A pass still counts.
  */
-export const inTime = (invariant: HealthCheck<TikvState>): HealthCheck<TikvState> => ({
+export const ignoreWhenOverloaded = (invariant: HealthCheck<TikvState>): HealthCheck<TikvState> => ({
   ...invariant,
   check(picture) {
     const check = invariant.check(picture);
     if (picture.late === undefined || check.broken.length === 0) return check;
-    return { ...check, known: false, broken: [], ...(isWhole(check) && { late: true }) };
+    return { ...check, known: false, broken: [], ...(isFullyEvaluated(check) && { late: true }) };
   },
 });

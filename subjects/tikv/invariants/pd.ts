@@ -1,22 +1,22 @@
 import { isUnavailable } from '../../../src/domain/monitor/reading.js';
 import type { HealthCheck } from '../../../src/subject/protocol.js';
-import { broken, checkEach, buildCheck, type Finding, HOLDS, UNKNOWN } from '../../shared/verdicts/check.js';
+import { broken, checkEach, buildCheck, type Finding, PASSED, UNKNOWN } from '../../shared/verdicts/check.js';
 import { describeClusterIdChange } from '../picture/cluster-id.js';
-import { ageIn, doesAnswer, getTimings } from '../picture/look-up.js';
-import { isUnchecked, membersInQuorum, describePdMember, pdMajority } from '../picture/pd-quorum.js';
+import { getAgeMs, isResponding, getTimings } from '../picture/look-up.js';
+import { isUnchecked, listMembersInQuorum, describePdMember, getPdMajority } from '../picture/pd-quorum.js';
 import { describeReachability } from '../picture/words.js';
 import type { PdMember, TikvState } from '../picture.js';
-import { findingOfGap } from './in-time.js';
+import { gapToFinding } from './in-time.js';
 
 /** Checks that each PD member responds. A lost member reduces fault tolerance even though clients do not notice. */
-export const pdMembers: HealthCheck<TikvState> = {
+export const pdMembersCheck: HealthCheck<TikvState> = {
   name: 'pd-members',
   title: 'each PD answers',
   use: 'files',
   optional: true,
   check: (picture) =>
     checkEach('pd-members', picture.vitals.pd, (member) =>
-      isGroupDown(picture) ? UNKNOWN : memberFinding(member, picture),
+      isGroupDown(picture) ? UNKNOWN : checkMember(member, picture),
     ),
 };
 
@@ -24,33 +24,33 @@ export const pdMembers: HealthCheck<TikvState> = {
  * An unreadable PD is a violation in itself. Meanwhile, everything derived from PD is unknown, so it clears no other
  * violation.
  */
-export const pdQuorum: HealthCheck<TikvState> = {
+export const pdQuorumCheck: HealthCheck<TikvState> = {
   name: 'pd-quorum',
   title: 'PD has a quorum and can be read',
   use: 'files',
-  check: (picture) => buildCheck('pd-quorum', 'pd', quorumFinding(picture)),
+  check: (picture) => buildCheck('pd-quorum', 'pd', checkPdQuorum(picture)),
 };
 
 /** Checks that PD has a leader and that etcd agrees on it. Otherwise PD cannot serve requests, even with a quorum. */
-export const pdLeader: HealthCheck<TikvState> = {
+export const pdLeaderCheck: HealthCheck<TikvState> = {
   name: 'pd-leader',
   title: 'PD has one leader',
   use: 'files',
-  check: (picture) => buildCheck('pd-leader', 'pd', leaderFinding(picture)),
+  check: (picture) => buildCheck('pd-leader', 'pd', checkPdLeader(picture)),
 };
 
 /** A PD that restarts on empty data directories has a quorum and a leader, but no store can join it. */
-export const pdClusterId: HealthCheck<TikvState> = {
+export const pdClusterIdCheck: HealthCheck<TikvState> = {
   name: 'pd-cluster-id',
   title: 'PD keeps its cluster ID',
   use: 'files',
-  check: (picture) => buildCheck('pd-cluster-id', 'pd', clusterIdFinding(picture)),
+  check: (picture) => buildCheck('pd-cluster-id', 'pd', checkClusterId(picture)),
 };
 
-function clusterIdFinding(picture: TikvState): Finding {
+function checkClusterId(picture: TikvState): Finding {
   if (!picture.vitals.leadership.known) return UNKNOWN;
   const changed = describeClusterIdChange(picture);
-  return changed === null ? HOLDS : broken('critical', changed);
+  return changed === null ? PASSED : broken('critical', changed);
 }
 
 /**
@@ -58,24 +58,24 @@ function clusterIdFinding(picture: TikvState): Finding {
  * they are not reported individually.
  */
 function isGroupDown(picture: TikvState): boolean {
-  const deaf = picture.vitals.pd.filter(({ reach }) => reach.known && !doesAnswer(reach.value));
-  const { voters, need } = pdMajority(picture);
+  const deaf = picture.vitals.pd.filter(({ reach }) => reach.known && !isResponding(reach.value));
+  const { voters, need } = getPdMajority(picture);
   return voters.length - deaf.length < need;
 }
 
-function memberFinding({ name, reach, quorum }: PdMember, picture: TikvState): Finding {
+function checkMember({ name, reach, quorum }: PdMember, picture: TikvState): Finding {
   if (isUnavailable(reach) && quorum.known)
-    return quorum.value.healthy ? HOLDS : broken('high', `${name} is ${quorum.value.reason}`);
-  if (!reach.known) return findingOfGap(reach, picture);
-  if (doesAnswer(reach.value)) return HOLDS;
+    return quorum.value.healthy ? PASSED : broken('high', `${name} is ${quorum.value.reason}`);
+  if (!reach.known) return gapToFinding(reach, picture);
+  if (isResponding(reach.value)) return PASSED;
   return broken('high', `${name} does not answer (${describeReachability(reach.value)})`);
 }
 
-function quorumFinding(picture: TikvState): Finding {
+function checkPdQuorum(picture: TikvState): Finding {
   const { leadership, pd } = picture.vitals;
-  const { voters, need } = pdMajority(picture);
-  const inQuorum = membersInQuorum(picture).length;
-  if (inQuorum >= need && leadership.known) return HOLDS;
+  const { voters, need } = getPdMajority(picture);
+  const inQuorum = listMembersInQuorum(picture).length;
+  if (inQuorum >= need && leadership.known) return PASSED;
   // A member that Medic may have failed to query counts neither for nor against the quorum.
   const unasked = pd.filter(isUnchecked);
   const isBlind = unasked.every(({ reach }) => isUnavailable(reach)) && !leadership.known;
@@ -96,15 +96,15 @@ function quorumFinding(picture: TikvState): Finding {
 /** Checks whether a leader election may still be in progress. PD cannot be read until the new leader takes over. */
 function isElecting(picture: TikvState): boolean {
   const { leaderlessSince } = picture.vitals.trends;
-  return leaderlessSince !== undefined && ageIn(picture, leaderlessSince) <= getTimings(picture).pdTakeoverMs;
+  return leaderlessSince !== undefined && getAgeMs(picture, leaderlessSince) <= getTimings(picture).pdTakeoverMs;
 }
 
-function leaderFinding(picture: TikvState): Finding {
+function checkPdLeader(picture: TikvState): Finding {
   const { leadership } = picture.vitals;
   if (!leadership.known) return UNKNOWN;
   const { leader, etcdLeader } = leadership.value;
   if (leader === null && isElecting(picture)) return UNKNOWN;
   if (leader === null) return broken('critical', 'PD has no leader');
-  if (leader === etcdLeader) return HOLDS;
+  if (leader === etcdLeader) return PASSED;
   return broken('critical', `${leader} leads PD, but etcd follows ${etcdLeader ?? 'nobody'}`);
 }

@@ -1,10 +1,10 @@
 import { getValueOrNull, type Reading } from '../../../src/domain/monitor/reading.js';
-import type { Check, Severity } from '../../../src/domain/monitor/violation.js';
+import type { CheckResult, Severity } from '../../../src/domain/monitor/violation.js';
 import type { HealthCheck } from '../../../src/subject/protocol.js';
-import { asOld, broken, buildCheck, type Finding, HOLDS, UNKNOWN, unknownWithout } from '../../shared/verdicts/check.js';
-import { ageIn, pdNamed, getTimings } from '../picture/look-up.js';
-import { isLost, youthOfLeader } from '../picture/pd-opinion.js';
-import { regionsHave } from '../picture/words.js';
+import { withOldestReadingTime, broken, buildCheck, type Finding, PASSED, UNKNOWN, unknownWithout } from '../../shared/verdicts/check.js';
+import { getAgeMs, findPdMember, getTimings } from '../picture/look-up.js';
+import { isStoreLost, explainNewPdLeader } from '../picture/pd-opinion.js';
+import { formatRegionsHave } from '../picture/words.js';
 import type { TikvState } from '../picture.js';
 
 /*
@@ -17,82 +17,82 @@ import type { TikvState } from '../picture.js';
  */
 
 /** Fails if there are regions whose leader PD does not know. */
-export const regionsHaveLeader: HealthCheck<TikvState> = {
+export const regionsHaveLeaderCheck: HealthCheck<TikvState> = {
   name: 'regions-have-leader',
   title: 'each region has a leader',
   use: 'files',
-  check: (picture) => asOld(buildCheck('regions-have-leader', null, leaderFinding(picture)), picture.vitals.regions.total),
+  check: (picture) => withOldestReadingTime(buildCheck('regions-have-leader', null, checkRegionLeaders(picture)), picture.vitals.regions.total),
 };
 
 /**
  * Counts regions whose new leader cannot reach a lost peer, which is the earliest signal. Learners that PD adds do not
  * count.
  */
-export const regionsNoPendingPeer: HealthCheck<TikvState> = {
+export const noPendingPeerCheck: HealthCheck<TikvState> = {
   name: 'regions-no-pending-peer',
   title: 'no region has a pending peer',
   use: 'files',
   optional: true,
   check: (picture) => {
-    const whole = buildCheck('regions-no-pending-peer', null, peerFinding(picture, 'pendingPeer', 'medium'));
-    return asOld(onLostStores(picture, whole, 'pendingPeer'), picture.vitals.regions.pendingPeer);
+    const whole = buildCheck('regions-no-pending-peer', null, checkPeerCount(picture, 'pendingPeer', 'medium'));
+    return withOldestReadingTime(attributeToLostStores(picture, whole, 'pendingPeer'), picture.vitals.regions.pendingPeer);
   },
 };
 
 /** Region leaders report a peer as down only after it has been silent for minutes. */
-export const regionsNoDownPeer: HealthCheck<TikvState> = {
+export const noDownPeerCheck: HealthCheck<TikvState> = {
   name: 'regions-no-down-peer',
   title: 'no region has a down peer',
   use: 'files',
   optional: true,
   check: (picture) => {
-    const whole = buildCheck('regions-no-down-peer', null, peerFinding(picture, 'downPeer', 'high'));
-    return asOld(onLostStores(picture, whole, 'downPeer'), picture.vitals.regions.downPeer);
+    const whole = buildCheck('regions-no-down-peer', null, checkPeerCount(picture, 'downPeer', 'high'));
+    return withOldestReadingTime(attributeToLostStores(picture, whole, 'downPeer'), picture.vitals.regions.downPeer);
   },
 };
 
 /** Detects regions with fewer peers than the placement rules require. Evidence only, because PD repairs this itself. */
-export const regionsNoMissingPeer: HealthCheck<TikvState> = {
+export const noMissingPeerCheck: HealthCheck<TikvState> = {
   name: 'regions-no-missing-peer',
   title: 'no region misses a peer',
   use: 'evidence',
-  check: (picture) => buildCheck('regions-no-missing-peer', null, peerFinding(picture, 'missingPeer', 'medium')),
+  check: (picture) => buildCheck('regions-no-missing-peer', null, checkPeerCount(picture, 'missingPeer', 'medium')),
 };
 
 const PEER_PROBLEM_LABELS = { pendingPeer: 'a pending peer', downPeer: 'a down peer', missingPeer: 'too few peers' } as const;
 
-function peerFinding(picture: TikvState, kind: keyof typeof PEER_PROBLEM_LABELS, severity: Severity): Finding {
+function checkPeerCount(picture: TikvState, kind: keyof typeof PEER_PROBLEM_LABELS, severity: Severity): Finding {
   const count: Reading<number> = picture.vitals.regions[kind];
   if (!count.known) return unknownWithout(count);
-  if (count.value > 0) return broken(severity, `${regionsHave(count.value)} ${PEER_PROBLEM_LABELS[kind]}`);
-  return youthOfLeader(picture, getTimings(picture).regionHeartbeatMs) === null ? HOLDS : UNKNOWN;
+  if (count.value > 0) return broken(severity, `${formatRegionsHave(count.value)} ${PEER_PROBLEM_LABELS[kind]}`);
+  return explainNewPdLeader(picture, getTimings(picture).regionHeartbeatMs) === null ? PASSED : UNKNOWN;
 }
 
 /**
  * Reports a violation for each lost store that has such peers. Keeps the cluster-wide violation only if other stores
  * have some too.
  */
-function onLostStores(picture: TikvState, whole: Check, kind: 'pendingPeer' | 'downPeer'): Check {
+function attributeToLostStores(picture: TikvState, whole: CheckResult, kind: 'pendingPeer' | 'downPeer'): CheckResult {
   const [found] = whole.broken;
   const on = picture.vitals.regions[kind === 'downPeer' ? 'downOn' : 'pendingOn'];
   if (!found || !on?.known) return whole;
   const lost = picture.vitals.stores.flatMap((store) => {
     const count = on.value[getValueOrNull(store.pd)?.id ?? ''];
-    if (count === undefined || !isLost(picture, store)) return [];
-    return [{ ...found, target: store.name, message: `${regionsHave(count)} ${PEER_PROBLEM_LABELS[kind]} on ${store.name}` }];
+    if (count === undefined || !isStoreLost(picture, store)) return [];
+    return [{ ...found, target: store.name, message: `${formatRegionsHave(count)} ${PEER_PROBLEM_LABELS[kind]} on ${store.name}` }];
   });
   return { ...whole, broken: lost.length === Object.keys(on.value).length ? lost : [...lost, found] };
 }
 
-function leaderFinding(picture: TikvState): Finding {
+function checkRegionLeaders(picture: TikvState): Finding {
   const { total, withLeader } = picture.vitals.regions;
   if (!total.known || !withLeader.known) return UNKNOWN;
   const without = total.value - withLeader.value;
-  if (without <= 0) return HOLDS;
+  if (without <= 0) return PASSED;
   // After a cold start, PD counts a region as leaderless until its first heartbeat, even though it has a leader.
-  if (youthOfLeader(picture, getTimings(picture).regionHeartbeatMs) !== null || mayHaveJustStarted(picture))
+  if (explainNewPdLeader(picture, getTimings(picture).regionHeartbeatMs) !== null || mayHaveJustStarted(picture))
     return UNKNOWN;
-  return broken('critical', `${regionsHave(without)} no leader`);
+  return broken('critical', `${formatRegionsHave(without)} no leader`);
 }
 
 /**
@@ -102,7 +102,7 @@ function leaderFinding(picture: TikvState): Finding {
 function mayHaveJustStarted(picture: TikvState): boolean {
   const { leadership } = picture.vitals;
   if (!leadership.known || leadership.value.leader === null) return false;
-  const startedAt = pdNamed(picture, leadership.value.leader)?.startedAt;
+  const startedAt = findPdMember(picture, leadership.value.leader)?.startedAt;
   const since = startedAt?.known ? startedAt.value : leadership.value.seenSince;
-  return ageIn(picture, since) <= getTimings(picture).regionHeartbeatMs;
+  return getAgeMs(picture, since) <= getTimings(picture).regionHeartbeatMs;
 }

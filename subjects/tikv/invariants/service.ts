@@ -1,57 +1,57 @@
 import type { HealthCheck } from '../../../src/subject/protocol.js';
-import { broken, checkEach, buildCheck, type Finding, HOLDS, UNKNOWN } from '../../shared/verdicts/check.js';
-import { isFailing, troubleOfClients } from '../picture/clients.js';
+import { broken, checkEach, buildCheck, type Finding, PASSED, UNKNOWN } from '../../shared/verdicts/check.js';
+import { isFailing, describeClientProblem } from '../picture/clients.js';
 import type { TikvState } from '../picture.js';
 import { PROFILES } from '../profiles.js';
-import { findingOfGap } from './in-time.js';
+import { gapToFinding } from './in-time.js';
 
 /** Checks what a client experiences, which no status from PD can substitute for. */
-export const probeOk: HealthCheck<TikvState> = {
+export const probeOkCheck: HealthCheck<TikvState> = {
   name: 'probe-ok',
   title: 'a key of each region can be written and read',
   use: 'files',
   optional: true,
-  check: (picture) => buildCheck('probe-ok', null, probeFinding(picture)),
+  check: (picture) => buildCheck('probe-ok', null, checkProbe(picture)),
 };
 
 /** Evidence only. On a loaded machine, latency says little about the cluster. */
-export const probeFast: HealthCheck<TikvState> = {
+export const probeLatencyCheck: HealthCheck<TikvState> = {
   name: 'probe-fast',
   title: 'the probe is served quickly',
   use: 'evidence',
-  check: (picture) => buildCheck('probe-fast', null, speedFinding(picture)),
+  check: (picture) => buildCheck('probe-fast', null, checkProbeLatency(picture)),
 };
 
 /** Checks that each store serves its clients as usual. Applies to clusters with client metrics. */
-export const clientsServed: HealthCheck<TikvState> = {
+export const clientsServedCheck: HealthCheck<TikvState> = {
   name: 'clients-served',
   title: 'each store serves its clients as usual',
   use: 'files',
   optional: true,
   check: (picture) => {
     const { clients } = picture.vitals;
-    if (!clients?.known) return buildCheck('clients-served', null, clients ? findingOfGap(clients, picture) : UNKNOWN);
+    if (!clients?.known) return buildCheck('clients-served', null, clients ? gapToFinding(clients, picture) : UNKNOWN);
     const stores = Object.entries(clients.value).map(([name, served]) => ({ name, served }));
     const areMost = (some: typeof stores) => some.length > 1 && 2 * some.length > stores.length;
     const failing = stores.filter(({ served: { now } }) => isFailing(now));
     if (areMost(failing))
       return buildCheck('clients-served', null, broken('high', `clients of ${failing.length} stores get errors`));
     // If most stores are slow at once, the cause may be on the client side.
-    const slowEverywhere = areMost(stores.filter(({ served }) => (troubleOfClients(served) ?? 'ok') !== 'ok'));
+    const slowEverywhere = areMost(stores.filter(({ served }) => (describeClientProblem(served) ?? 'ok') !== 'ok'));
     return checkEach('clients-served', stores, ({ name, served }) => {
-      if (slowEverywhere && !isFailing(served.now)) return HOLDS;
-      const words = troubleOfClients(served);
+      if (slowEverywhere && !isFailing(served.now)) return PASSED;
+      const words = describeClientProblem(served);
       // A store without leaders serves no requests, which is harmless.
-      return words === null || words === 'ok' ? HOLDS : broken('high', `clients of ${name}: ${words}`);
+      return words === null || words === 'ok' ? PASSED : broken('high', `clients of ${name}: ${words}`);
     });
   },
 };
 
-function probeFinding(picture: TikvState): Finding {
+function checkProbe(picture: TikvState): Finding {
   const { probe } = picture.vitals;
-  if (!probe.known) return findingOfGap(probe, picture);
+  if (!probe.known) return gapToFinding(probe, picture);
   const { regionsOk, regionsFailed, errors } = probe.value;
-  if (regionsFailed === 0) return HOLDS;
+  if (regionsFailed === 0) return PASSED;
   const kinds = Object.entries(errors).map(([kind, count]) => `${count} ${kind}`);
   return broken(
     'high',
@@ -59,9 +59,9 @@ function probeFinding(picture: TikvState): Finding {
   );
 }
 
-function speedFinding({ profile, vitals: { probe } }: TikvState): Finding {
+function checkProbeLatency({ profile, vitals: { probe } }: TikvState): Finding {
   if (!probe.known || probe.value.p99Ms === null) return UNKNOWN;
   const { p99Ms } = probe.value;
-  if (p99Ms <= PROFILES[profile].remark.probeP99Ms) return HOLDS;
+  if (p99Ms <= PROFILES[profile].remark.probeP99Ms) return PASSED;
   return broken('info', `the slowest region took ${p99Ms} ms to write and read a key`);
 }

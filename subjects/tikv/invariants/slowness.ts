@@ -1,28 +1,28 @@
 import { getValueOrNull } from '../../../src/domain/monitor/reading.js';
 import type { HealthCheck } from '../../../src/subject/protocol.js';
-import { broken, checkEach, type Finding, HOLDS, UNKNOWN } from '../../shared/verdicts/check.js';
+import { broken, checkEach, type Finding, PASSED, UNKNOWN } from '../../shared/verdicts/check.js';
 import { getPdStoreView } from '../picture/pd-opinion.js';
-import { isDrained, getLeaderLoss, getStoreLatency, getSlowResponseTimes, slowLinksIn, getSlowScoreRise } from '../picture/trends.js';
+import { isDrained, getLeaderLoss, getStoreLatency, getSlowResponseTimes, listSlowLinks, getSlowScoreRise } from '../picture/trends.js';
 import type { Store, TikvState } from '../picture.js';
 import { PROFILES } from '../profiles.js';
-import { asOne } from './together.js';
+import { mergeWidespreadFailures } from './together.js';
 
 /*
  * Detects degradation of one store before requests start failing. A score counts only while it is rising or steady,
  * because scores stay high for minutes after the cause is gone.
  */
 
-export const peersFast: HealthCheck<TikvState> = {
+export const peerNetworkCheck: HealthCheck<TikvState> = {
   name: 'peers-fast',
   title: 'no store finds the network to another one slow',
   use: 'evidence',
   optional: true,
   check: (picture) => {
-    const slow = slowLinksIn(picture);
+    const slow = listSlowLinks(picture);
     return checkEach('peers-fast', picture.vitals.stores, ({ name }) => {
       if (!slow.known) return UNKNOWN;
       const links = slow.value.find(({ store }) => store === name);
-      if (!links || links.worst < PROFILES[picture.profile].remark.filedScore) return HOLDS;
+      if (!links || links.worst < PROFILES[picture.profile].remark.filedScore) return PASSED;
       const only = links.to.length === 1 && picture.vitals.stores.length > 2 ? ', and no other of its links' : '';
       return broken(
         'medium',
@@ -35,20 +35,20 @@ export const peersFast: HealthCheck<TikvState> = {
 /**
  * Detects higher response times. A link with latency below one second and no packet loss does not raise TiKV's scores.
  */
-export const answersQuick: HealthCheck<TikvState> = {
+export const responseLatencyCheck: HealthCheck<TikvState> = {
   name: 'answers-quick',
   title: 'no store answers much later than it used to',
   use: 'evidence',
   check: (picture) =>
     checkEach('answers-quick', picture.vitals.stores, ({ name }) => {
       const slow = getSlowResponseTimes(picture, name);
-      if (!slow) return HOLDS;
+      if (!slow) return PASSED;
       const { quickestMs, usualMs } = slow;
-      return broken('medium', `${name} takes ${ms(quickestMs)} at least to answer, and used to take ${ms(usualMs)}`);
+      return broken('medium', `${name} takes ${formatMs(quickestMs)} at least to answer, and used to take ${formatMs(usualMs)}`);
     }),
 };
 
-export const storeNotSlow: HealthCheck<TikvState> = {
+export const storeNotSlowCheck: HealthCheck<TikvState> = {
   name: 'store-not-slow',
   title: 'no store reports itself slow',
   use: 'evidence',
@@ -60,15 +60,15 @@ export const storeNotSlow: HealthCheck<TikvState> = {
       if (!rise.known) return UNKNOWN;
       return rise.value && rise.value.to >= PROFILES[picture.profile].remark.filedScore
         ? broken('medium', `slow_score of ${name} rose from ${rise.value.from} to ${rise.value.to}`)
-        : HOLDS;
+        : PASSED;
     });
     const isHit = ({ name }: Store) => getValueOrNull(getSlowScoreRise(picture, name)) !== null;
     const words = (count: number) => `${count} of ${stores.length} stores are slow at once, by their slow_score`;
-    return check.broken.length === 0 ? check : asOne(check, stores, { isHit, words, severity: 'high' });
+    return check.broken.length === 0 ? check : mergeWidespreadFailures(check, stores, { isHit, words, severity: 'high' });
   },
 };
 
-export const leadersFast: HealthCheck<TikvState> = {
+export const leaderLatencyCheck: HealthCheck<TikvState> = {
   name: 'leaders-fast',
   title: 'no store serves much slower than the others',
   use: 'evidence',
@@ -76,12 +76,12 @@ export const leadersFast: HealthCheck<TikvState> = {
     checkEach('leaders-fast', picture.vitals.stores, ({ name }) => {
       const service = getStoreLatency(picture, name);
       if (!service) return UNKNOWN;
-      if (!service.isSlow) return HOLDS;
-      return broken('medium', `${name} serves in ${ms(service.p50Ms)}, the others in ${ms(service.othersMs)}`);
+      if (!service.isSlow) return PASSED;
+      return broken('medium', `${name} serves in ${formatMs(service.p50Ms)}, the others in ${formatMs(service.othersMs)}`);
     }),
 };
 
-export const leadersStay: HealthCheck<TikvState> = {
+export const leaderRetentionCheck: HealthCheck<TikvState> = {
   name: 'leaders-stay',
   title: 'no store that runs loses its leaders',
   use: 'evidence',
@@ -89,7 +89,7 @@ export const leadersStay: HealthCheck<TikvState> = {
     checkEach('leaders-stay', picture.vitals.stores, (store): Finding => {
       const loss = getLeaderLoss(picture, store.name);
       if (!loss?.known || getPdStoreView(picture, store).kind !== 'listed') return UNKNOWN;
-      if (!isDrained(picture, store.name)) return HOLDS;
+      if (!isDrained(picture, store.name)) return PASSED;
       return broken(
         'medium',
         `${store.name} runs and lost its leaders: ${loss.value.most} a while ago, ${loss.value.now} now`,
@@ -97,4 +97,4 @@ export const leadersStay: HealthCheck<TikvState> = {
     }),
 };
 
-const ms = (value: number): string => `${Math.round(value)} ms`;
+const formatMs = (value: number): string => `${Math.round(value)} ms`;

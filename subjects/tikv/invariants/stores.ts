@@ -1,31 +1,31 @@
 import type { Severity } from '../../../src/domain/monitor/violation.js';
 import type { HealthCheck } from '../../../src/subject/protocol.js';
 import { formatAge } from '../../shared/verdicts/age.js';
-import { broken, checkEach, type Finding, HOLDS, UNKNOWN, unknownWithout } from '../../shared/verdicts/check.js';
+import { broken, checkEach, type Finding, PASSED, UNKNOWN, unknownWithout } from '../../shared/verdicts/check.js';
 import { isTiFlashStore, TIFLASH_LOSS } from '../picture/engine.js';
-import { doesAnswer } from '../picture/look-up.js';
-import { storeInHand } from '../picture/maintenance.js';
+import { isResponding } from '../picture/look-up.js';
+import { findStoreBeingRestarted } from '../picture/maintenance.js';
 import { getPdStoreView } from '../picture/pd-opinion.js';
-import { deletion, isHeard, isLeftBehind } from '../picture/removal.js';
+import { formatStoreDeleteCommand, hasRecentHeartbeat, isAbandonedStore } from '../picture/removal.js';
 import { describeClientPort, describeReachability } from '../picture/words.js';
 import type { Store, TikvState } from '../picture.js';
-import { findingOfGap } from './in-time.js';
-import { asOne } from './together.js';
+import { gapToFinding } from './in-time.js';
+import { mergeWidespreadFailures } from './together.js';
 
 /**
  * Checks each store's status port. A dead process refuses Medic's client at once and a frozen one does not respond,
  * long before PD notices.
  */
-export const storeReachable: HealthCheck<TikvState> = {
+export const storeReachableCheck: HealthCheck<TikvState> = {
   name: 'store-reachable',
   title: 'each store answers on its status port',
   use: 'files',
   optional: true,
   check: (picture) => {
-    const isDeaf = ({ reach }: Store) => reach.known && !doesAnswer(reach.value);
+    const isDeaf = ({ reach }: Store) => reach.known && !isResponding(reach.value);
     const words = (count: number) => `none of ${count} stores answers on its status port`;
-    return asOne(
-      checkEach('store-reachable', picture.vitals.stores, (store) => reachableFinding(picture, store)),
+    return mergeWidespreadFailures(
+      checkEach('store-reachable', picture.vitals.stores, (store) => checkReachable(picture, store)),
       picture.vitals.stores,
       { isHit: isDeaf, words },
     );
@@ -36,7 +36,7 @@ export const storeReachable: HealthCheck<TikvState> = {
  * Checks the port that clients and other stores use, which is separate from the status port. PD keeps reporting a store
  * as Up while this port is closed.
  */
-export const storeServes: HealthCheck<TikvState> = {
+export const storeServesCheck: HealthCheck<TikvState> = {
   name: 'store-serves',
   title: 'each store takes connections of clients',
   use: 'evidence',
@@ -46,71 +46,71 @@ export const storeServes: HealthCheck<TikvState> = {
       const { name, clientPort, reach } = store;
       if (!clientPort.known) return unknownWithout(clientPort);
       // A store that is not responding at all is reported by `store-reachable`.
-      if (clientPort.value.kind === 'open' || (reach.known && !doesAnswer(reach.value))) return HOLDS;
-      if (storeInHand(picture) === name) return HOLDS;
+      if (clientPort.value.kind === 'open' || (reach.known && !isResponding(reach.value))) return PASSED;
+      if (findStoreBeingRestarted(picture) === name) return PASSED;
       const words = `${name} takes no connections of clients and other stores (${describeClientPort(clientPort.value)})`;
-      return loss(store, 'high', words);
+      return buildStoreLossFinding(store, 'high', words);
     }),
 };
 
 /** Checks that PD has fresh heartbeats from each store and that no store is being removed. */
-export const storeUp: HealthCheck<TikvState> = {
+export const storeUpCheck: HealthCheck<TikvState> = {
   name: 'store-up',
   title: 'PD calls each store Up',
   use: 'files',
   check: (picture) =>
-    asOne(
-      checkEach('store-up', picture.vitals.stores, (store) => upFinding(picture, store)),
+    mergeWidespreadFailures(
+      checkEach('store-up', picture.vitals.stores, (store) => checkStoreUp(picture, store)),
       picture.vitals.stores,
-      { isHit: (store) => isSilent(picture, store), words: (count) => describeDisconnectedStores(picture, count) },
+      { isHit: (store) => isMissingHeartbeats(picture, store), words: (count) => describeDisconnectedStores(picture, count) },
     ),
 };
 
-const isSilent = (picture: TikvState, store: Store): boolean => {
+const isMissingHeartbeats = (picture: TikvState, store: Store): boolean => {
   const opinion = getPdStoreView(picture, store);
   return opinion.kind === 'listed' && ['Disconnected', 'Down'].includes(opinion.store.state);
 };
 
 function describeDisconnectedStores(picture: TikvState, count: number): string {
-  const answers = ({ reach }: Store) => reach.known && doesAnswer(reach.value);
-  const answering = picture.vitals.stores.filter((store) => isSilent(picture, store) && answers(store)).length;
+  const answers = ({ reach }: Store) => reach.known && isResponding(reach.value);
+  const answering = picture.vitals.stores.filter((store) => isMissingHeartbeats(picture, store) && answers(store)).length;
   const words = `PD has no heartbeat of ${count} stores at once`;
   return answering === 0 ? words : `${words}, and ${answering} of them answer: it is PD itself, or the way to PD`;
 }
 
-function reachableFinding(picture: TikvState, store: Store): Finding {
+function checkReachable(picture: TikvState, store: Store): Finding {
   const { name, reach } = store;
-  if (!reach.known) return findingOfGap(reach, picture);
-  if (doesAnswer(reach.value)) return HOLDS;
+  if (!reach.known) return gapToFinding(reach, picture);
+  if (isResponding(reach.value)) return PASSED;
   // The store is being restarted on purpose. If it does not come back, PD stops reporting it as Up.
-  if (storeInHand(picture) === name && !isSilent(picture, store)) return HOLDS;
-  return loss(store, 'high', `${name} does not answer on its status port (${describeReachability(reach.value)})`);
+  if (findStoreBeingRestarted(picture) === name && !isMissingHeartbeats(picture, store)) return PASSED;
+  return buildStoreLossFinding(store, 'high', `${name} does not answer on its status port (${describeReachability(reach.value)})`);
 }
 
-function upFinding(picture: TikvState, store: Store): Finding {
+function checkStoreUp(picture: TikvState, store: Store): Finding {
   const { name } = store;
   const opinion = getPdStoreView(picture, store);
   if (opinion.kind === 'unknown') return UNKNOWN;
   // In an external cluster PD decides membership, and it drops a store only once the store is empty.
-  if (opinion.kind === 'unlisted') return picture.units ? HOLDS : broken('high', `PD does not list ${name}`);
+  if (opinion.kind === 'unlisted') return picture.units ? PASSED : broken('high', `PD does not list ${name}`);
   const { state, id, regions } = opinion.store;
   const silence = describeLastHeartbeat(opinion.silentMs);
-  if (state === 'Up') return HOLDS;
-  if (state === 'Offline' && isHeard(picture, opinion))
+  if (state === 'Up') return PASSED;
+  if (state === 'Offline' && hasRecentHeartbeat(picture, opinion))
     return broken('medium', `${name} is Offline: it is being removed`);
   if (state === 'Offline')
     return broken(
       'medium',
       `${name} is Offline: it is being removed, is silent (${silence}) and still has ${regions} regions`,
     );
-  if (isLeftBehind(picture, store)) {
-    const todo = `if its host is gone, it only has to be taken out of PD (${deletion(id)})`;
+  if (isAbandonedStore(picture, store)) {
+    const todo = `if its host is gone, it only has to be taken out of PD (${formatStoreDeleteCommand(id)})`;
     return broken('medium', `${name} is ${state} (${silence}) and holds nothing: ${todo}`);
   }
-  return loss(store, 'high', `${name} is ${state} (${silence})`);
+  return buildStoreLossFinding(store, 'high', `${name} is ${state} (${silence})`);
 }
 
-const loss = (store: Store, severity: Severity, message: string): Finding =>
+const buildStoreLossFinding = (store: Store, severity: Severity, message: string): Finding =>
   isTiFlashStore(store) ? broken('medium', `${message}; ${TIFLASH_LOSS}`) : broken(severity, message);
 
 function describeLastHeartbeat(silentMs: number | null): string {

@@ -1,7 +1,7 @@
-import type { Check, Severity } from '../../../src/domain/monitor/violation.js';
+import type { CheckResult, Severity } from '../../../src/domain/monitor/violation.js';
 import type { Store } from '../picture.js';
 
-interface Together {
+interface MergeOptions {
   readonly isHit: (store: Store) => boolean;
   readonly words: (count: number) => string;
   /** @default 'critical' */
@@ -9,19 +9,19 @@ interface Together {
 }
 
 /** Minimum number of affected stores that counts as one event. Fewer may have failed independently. */
-const AT_ONCE = 3;
+const MIN_STORES_TO_MERGE = 3;
 
 /**
  * Merges violations that affect most stores at once into one cluster-wide violation, since no single store is the
  * cause.
  */
-export function asOne(
-  check: Check,
+export function mergeWidespreadFailures(
+  check: CheckResult,
   stores: readonly Store[],
-  { isHit, words, severity = 'critical' }: Together,
-): Check {
+  { isHit, words, severity = 'critical' }: MergeOptions,
+): CheckResult {
   const hit = stores.filter(isHit).map(({ name }) => name);
-  if (hit.length < AT_ONCE || 2 * hit.length <= stores.length) return check;
+  if (hit.length < MIN_STORES_TO_MERGE || 2 * hit.length <= stores.length) return check;
   const whole = { target: 'cluster', severity, message: words(hit.length) };
   return {
     ...check,

@@ -1,5 +1,5 @@
 /** A cancellation handle for work that the caller's signal can also abort. */
-export interface Cancel {
+export interface Cancellation {
   readonly signal: AbortSignal;
   cancel(): void;
   /** Removes the listener from the caller's signal, which may live much longer. */
@@ -10,7 +10,7 @@ export interface Cancel {
  * Avoids `AbortSignal.any`. Node 20 may garbage-collect a signal that only it references, and the abort then never
  * fires.
  */
-export function createCancel(outer?: AbortSignal): Cancel {
+export function createCancellation(outer?: AbortSignal): Cancellation {
   const own = new AbortController();
   const cancel = () => own.abort();
   if (outer?.aborted) cancel();

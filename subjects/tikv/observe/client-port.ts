@@ -3,7 +3,7 @@ import { startTimeout } from '../../../src/host/responsive-clock.js';
 import { parseAddress } from '../../../src/subject/address.js';
 import type { ClientPort } from '../picture.js';
 
-export interface Knock {
+export interface PortProbeOptions {
   /** `host:port` */
   readonly address: string;
   readonly deadlineMs: number;
@@ -11,7 +11,7 @@ export interface Knock {
 }
 
 /** Opens a TCP connection and closes it without sending anything. Never throws. */
-export function knock({ address, deadlineMs, signal }: Knock): Promise<ClientPort> {
+export function probeClientPort({ address, deadlineMs, signal }: PortProbeOptions): Promise<ClientPort> {
   const { host, port } = parseAddress(address);
   const socket = connect({ host, port: Number(port), signal });
   return new Promise((resolve) => {

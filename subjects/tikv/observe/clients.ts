@@ -1,10 +1,10 @@
 import * as z from 'zod';
 import { instant } from '../../../src/domain/ids.js';
 import { gap, known, mapReading, type Reading } from '../../../src/domain/monitor/reading.js';
-import type { Clients, Probe } from '../picture.js';
+import type { ClientStatsByStore, Probe } from '../picture.js';
 import { sendHttpRequest } from './http.js';
 
-const Figures = z.object({
+const ClientStatsSchema = z.object({
   served: z.number(),
   failed: z.number(),
   p50Ms: z.number().nullable(),
@@ -15,7 +15,7 @@ const Figures = z.object({
 const Report = z.object({
   regions: z.object({ served: z.number(), failed: z.number() }),
   errors: z.record(z.string(), z.number()),
-  stores: z.record(z.string(), z.object({ now: Figures, usual: Figures.nullable() })),
+  stores: z.record(z.string(), z.object({ now: ClientStatsSchema, usual: ClientStatsSchema.nullable() })),
 });
 
 type Report = z.infer<typeof Report>;
@@ -29,11 +29,11 @@ export interface ClientsWatchOptions {
 }
 
 /** Resolves an address to a store name. Returns `null` for an unknown address. */
-export type StoreAt = (address: string) => string | null;
+export type StoreNameLookup = (address: string) => string | null;
 
 /** Source of the latest client metrics for a cluster. */
 export interface ClientsWatch {
-  reading(storeAt: StoreAt): { readonly probe: Reading<Probe>; readonly clients: Reading<Clients> };
+  reading(storeAt: StoreNameLookup): { readonly probe: Reading<Probe>; readonly clients: Reading<ClientStatsByStore> };
   close(): void;
 }
 
@@ -46,7 +46,7 @@ export function watchClients({ url, everyMs, requestMs, clock }: ClientsWatchOpt
     const seen = { at: instant(clock()), source };
     if (answer.kind !== 'answered') last = gap(`clients do not tell how they are served: ${answer.why}`, seen);
     else {
-      const report = reportIn(answer.body);
+      const report = parseReport(answer.body);
       last = report ? known(report, seen) : gap('clients tell something that is not understood', seen);
     }
   };
@@ -62,7 +62,7 @@ export function watchClients({ url, everyMs, requestMs, clock }: ClientsWatchOpt
   };
 }
 
-function reportIn(body: string): Report | null {
+function parseReport(body: string): Report | null {
   try {
     return Report.parse(JSON.parse(body));
   } catch {
@@ -70,7 +70,7 @@ function reportIn(body: string): Report | null {
   }
 }
 
-const getClientStats = ({ stores }: Report, storeAt: StoreAt): Clients =>
+const getClientStats = ({ stores }: Report, storeAt: StoreNameLookup): ClientStatsByStore =>
   Object.fromEntries(
     Object.entries(stores).flatMap(([address, figures]) => {
       const name = storeAt(address);
@@ -79,9 +79,9 @@ const getClientStats = ({ stores }: Report, storeAt: StoreAt): Clients =>
   );
 
 /** Converts the client report to the format of Medic's own probe. */
-function toProbe(report: Report, storeAt: StoreAt): Probe {
+function toProbe(report: Report, storeAt: StoreNameLookup): Probe {
   const stores = Object.entries(getClientStats(report, storeAt));
-  const worst = (pick: (now: z.infer<typeof Figures>) => number | null) => {
+  const worst = (pick: (now: z.infer<typeof ClientStatsSchema>) => number | null) => {
     const figures = stores.flatMap(([, { now }]) => pick(now) ?? []);
     return figures.length === 0 ? null : Math.max(...figures);
   };

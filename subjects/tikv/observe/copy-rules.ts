@@ -1,25 +1,25 @@
 import { gap, mapReading, type Reading } from '../../../src/domain/monitor/reading.js';
-import type { CopyRules, LabelConstraint } from '../picture.js';
+import type { ReplicaRules, LabelConstraint } from '../picture.js';
 import { type PdReader, readPd } from './pd-readings.js';
 import { replicationSchema, rulesSchema } from './pd-schemas.js';
-import { remembered, type TieredQuery } from './remembered.js';
+import { createCachedQuery, type TieredQuery } from './remembered.js';
 
 /**
  * Polling interval for placement rules. They rarely change, and there can be many, because TiDB has one for each table
  * with a TiFlash replica.
  */
-const EVERY_MS = 60_000;
+const REFRESH_INTERVAL_MS = 60_000;
 
 /** Creates the cached query for PD's replication settings and placement rules. */
-export const createReplicaRulesQuery = (reader: PdReader): TieredQuery<Reading<CopyRules>> =>
-  remembered({
+export const createReplicaRulesQuery = (reader: PdReader): TieredQuery<Reading<ReplicaRules>> =>
+  createCachedQuery({
     look: (signal) => observeReplicaRules(reader, signal),
-    everyMs: EVERY_MS,
+    everyMs: REFRESH_INTERVAL_MS,
     clock: reader.clock,
     isWhole: () => true,
   });
 
-async function observeReplicaRules(reader: PdReader, signal?: AbortSignal): Promise<Reading<CopyRules>> {
+async function observeReplicaRules(reader: PdReader, signal?: AbortSignal): Promise<Reading<ReplicaRules>> {
   const [replication, rules] = await Promise.all([
     readPd(reader, { path: '/pd/api/v1/config/replicate', schema: replicationSchema, signal }),
     readPd(reader, { path: '/pd/api/v1/config/rules', schema: rulesSchema, signal }),
@@ -33,13 +33,13 @@ async function observeReplicaRules(reader: PdReader, signal?: AbortSignal): Prom
       leadersOn: [[]],
     }));
   if (!rules.known) return gap(rules.reason, { at: rules.observedAt, source: rules.source });
-  return { ...rules, value: { ...getVoterRange(voting), leadersOn: leading(voting) } };
+  return { ...rules, value: { ...getVoterRange(voting), leadersOn: listLeaderConstraints(voting) } };
 }
 
 type Rule = ReturnType<typeof rulesSchema.parse>[number];
 
 /** Returns the minimum and maximum voter counts. Rules with the same group and key range are summed. */
-function getVoterRange(rules: readonly Rule[]): Pick<CopyRules, 'fewestVoters' | 'mostVoters'> {
+function getVoterRange(rules: readonly Rule[]): Pick<ReplicaRules, 'fewestVoters' | 'mostVoters'> {
   const counts = new Map<string, number>();
   for (const { group_id, start_key, end_key, count } of rules) {
     const range = `${group_id} ${start_key} ${end_key}`;
@@ -49,7 +49,7 @@ function getVoterRange(rules: readonly Rule[]): Pick<CopyRules, 'fewestVoters' |
 }
 
 /** Returns the distinct label constraints of the rules that allow leaders. A follower votes but never leads. */
-function leading(rules: readonly Rule[]): readonly (readonly LabelConstraint[])[] {
+function listLeaderConstraints(rules: readonly Rule[]): readonly (readonly LabelConstraint[])[] {
   const sets = rules
     .filter(({ role }) => role !== 'follower')
     .map(({ label_constraints }) =>

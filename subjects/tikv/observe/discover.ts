@@ -1,6 +1,6 @@
 import { z } from 'zod';
 import type { Reading } from '../../../src/domain/monitor/reading.js';
-import { parseAddress, addressText, reachedAt } from '../../../src/subject/address.js';
+import { parseAddress, formatAddress, resolveReachableAddress } from '../../../src/subject/address.js';
 import type { InventoryStore, TikvInventory } from '../inventory.js';
 import type { HttpAccess } from './http.js';
 import { createPdClient } from './pd-client.js';
@@ -21,16 +21,16 @@ export interface DiscoverOptions {
 }
 
 /** A cluster as its PD describes it. */
-export interface Discovered {
+export interface DiscoveredCluster {
   readonly clusterId: string;
   readonly inventory: TikvInventory;
   /** Distinct versions of PD and of the stores, such as `v8.5.5`. */
   readonly versions: { readonly pd: readonly string[]; readonly stores: readonly string[] };
 }
 
-const id = z.union([z.number(), z.string()]).transform(String);
+const idSchema = z.union([z.number(), z.string()]).transform(String);
 const membersSchema = z.object({
-  header: z.object({ cluster_id: id }),
+  header: z.object({ cluster_id: idSchema }),
   members: z.array(
     z.object({
       name: z.string().optional(),
@@ -44,7 +44,7 @@ const storesSchema = z.object({
   stores: z.array(
     z.object({
       store: z.object({
-        id,
+        id: idSchema,
         address: z.string(),
         status_address: z.string().default(''),
         version: z.string().default('unknown'),
@@ -58,7 +58,7 @@ const storesSchema = z.object({
 /**
  * Fetches the members and stores from PD in two requests. If PD cannot be read, the missing reading gives the reason.
  */
-export async function discover(options: DiscoverOptions): Promise<Reading<Discovered>> {
+export async function discover(options: DiscoverOptions): Promise<Reading<DiscoveredCluster>> {
   const { endpoints, access, requestMs, clock, hostNames, before } = options;
   const pd = createPdClient({ endpoints: listPdEndpoints(before?.pd ?? [], endpoints), requestMs, access });
   const reader: PdReader = { pd, clock };
@@ -73,20 +73,20 @@ export async function discover(options: DiscoverOptions): Promise<Reading<Discov
     stores: toInventoryStores(listed, { endpoints, hostNames, before }),
   };
   const versions = {
-    pd: distinct(members.value.members.map(({ binary_version }) => binary_version)),
-    stores: distinct(listed.map(({ version }) => version)),
+    pd: normalizeVersions(members.value.members.map(({ binary_version }) => binary_version)),
+    stores: normalizeVersions(listed.map(({ version }) => version)),
   };
   return { ...members, value: { clusterId: members.value.header.cluster_id, inventory, versions } };
 }
 
 /** Returns the inventory to use before PD has responded. It lists the endpoints as members and has no stores. */
-export const unseenInventory = (endpoints: readonly string[]): TikvInventory => ({
+export const buildInitialInventory = (endpoints: readonly string[]): TikvInventory => ({
   subject: 'tikv',
-  pd: asMembers(endpoints),
+  pd: endpointsToMembers(endpoints),
   stores: [],
 });
 
-const asMembers = (endpoints: readonly string[]) =>
+const endpointsToMembers = (endpoints: readonly string[]) =>
   endpoints.map((clientUrl) => ({ name: new URL(clientUrl).host, clientUrl }));
 
 /**
@@ -98,7 +98,7 @@ function toInventoryMember(
   endpoints: readonly string[],
 ): TikvInventory['pd'][number][] {
   const [peer] = listOrigins(peer_urls);
-  const urls = listOrigins(client_urls).map((url) => [peer, endpoints[0]].reduce(openedBy, url));
+  const urls = listOrigins(client_urls).map((url) => [peer, endpoints[0]].reduce(resolveMemberUrl, url));
   const clientUrl = urls.find((url) => endpoints.includes(url)) ?? urls[0];
   // A member without a name was added but never started.
   return name && clientUrl ? [{ name, clientUrl }] : [];
@@ -107,10 +107,10 @@ function toInventoryMember(
 const listOrigins = (urls: readonly string[] | null | undefined): string[] =>
   (urls ?? []).filter((url) => URL.canParse(url)).map((url) => new URL(url).origin);
 
-const openedBy = (url: string, node: string | undefined): string =>
-  node === undefined ? url : `${new URL(url).protocol}//${reachedAt(new URL(url).host, new URL(node).host)}`;
+const resolveMemberUrl = (url: string, node: string | undefined): string =>
+  node === undefined ? url : `${new URL(url).protocol}//${resolveReachableAddress(new URL(url).host, new URL(node).host)}`;
 
-type Listed = z.infer<typeof storesSchema>['stores'][number]['store'];
+type ListedStore = z.infer<typeof storesSchema>['stores'][number]['store'];
 
 /**
  * Builds one entry per store ID. A store whose host was permanently lost may be listed at the same address as its
@@ -118,15 +118,15 @@ type Listed = z.infer<typeof storesSchema>['stores'][number]['store'];
  * by its ID.
  */
 function toInventoryStores(
-  listed: readonly Listed[],
+  listed: readonly ListedStore[],
   { endpoints, hostNames, before }: Pick<DiscoverOptions, 'endpoints' | 'hostNames' | 'before'>,
 ): readonly InventoryStore[] {
-  const hadItsName = ({ id }: Listed) => before?.stores.some((old) => old.id === id && old.name !== `store-${id}`);
-  const claim = (store: Listed) => (hadItsName(store) ? 0 : store.state_name === 'Up' ? 1 : 2);
+  const hadItsName = ({ id }: ListedStore) => before?.stores.some((old) => old.id === id && old.name !== `store-${id}`);
+  const claim = (store: ListedStore) => (hadItsName(store) ? 0 : store.state_name === 'Up' ? 1 : 2);
   const taken = new Set<string>();
-  const nameFor = ({ id, address }: Listed): string => {
+  const nameFor = ({ id, address }: ListedStore): string => {
     const { host, port } = parseAddress(address);
-    const name = addressText({ host: hostNames.get(host) ?? host, port });
+    const name = formatAddress({ host: hostNames.get(host) ?? host, port });
     if (taken.has(name)) return `store-${id}`;
     taken.add(name);
     return name;
@@ -138,15 +138,15 @@ function toInventoryStores(
       id: store.id,
       name: nameFor(store),
       address: store.address,
-      statusAddress: reachedAt(store.status_address || store.address, reachedAt(store.address, seenFrom), seenFrom),
+      statusAddress: resolveReachableAddress(store.status_address || store.address, resolveReachableAddress(store.address, seenFrom), seenFrom),
       ...(isTiflash(store) ? { engine: 'tiflash' as const } : {}),
     }))
     .sort((a, b) => a.name.localeCompare(b.name));
 }
 
 /** Detects TiFlash by its `engine` label, which is `tiflash_compute` on nodes that store no data. */
-const isTiflash = ({ labels }: Listed): boolean =>
+const isTiflash = ({ labels }: ListedStore): boolean =>
   labels?.some(({ key, value }) => key === 'engine' && value.startsWith('tiflash')) ?? false;
 
-const distinct = (texts: readonly string[]): string[] =>
+const normalizeVersions = (texts: readonly string[]): string[] =>
   [...new Set(texts.map((text) => (text.startsWith('v') || text === 'unknown' ? text : `v${text}`)))].sort();

@@ -1,30 +1,30 @@
 import type { Cause } from '../../../src/domain/diagnosis/cause.js';
 import { instant } from '../../../src/domain/ids.js';
-import { getValueOrNull, gap, mapReading, type Reading, type Seen } from '../../../src/domain/monitor/reading.js';
+import { getValueOrNull, gap, mapReading, type Reading, type ReadingOrigin } from '../../../src/domain/monitor/reading.js';
 import { totalStallMs } from '../../../src/host/responsive-clock.js';
 import { describeSlowdown, isTooSlowFor, type SlowdownWatch, startSlowdownWatch } from '../../../src/host/slowdown.js';
-import type { SubjectObserver, Tier } from '../../../src/subject/protocol.js';
+import type { SubjectObserver, ObservationTier } from '../../../src/subject/protocol.js';
 import type { ProcessStatusLookup } from '../../shared/processes/look.js';
 import type { Service } from '../../shared/processes/manager.js';
 import type { TikvInventory } from '../inventory.js';
-import type { Clients, Placement, Probe, TikvState, Vitals } from '../picture.js';
+import type { ClientStatsByStore, Placement, Probe, TikvState, Vitals } from '../picture.js';
 import type { Profile } from '../profiles.js';
-import type { Gentleness } from './gently.js';
-import type { HeldRegions } from './held-regions.js';
+import type { PollingBudget } from './gently.js';
+import type { RegionListing } from './held-regions.js';
 import type { HttpAccess } from './http.js';
 import { createApiClient } from './http-door.js';
 import { createLeaderWatch } from './leader-memory.js';
-import { isSomethingDown, withoutOwnStall } from './own-stall.js';
+import { isSomethingDown, discountLocalStall } from './own-stall.js';
 import { createPdClient } from './pd-client.js';
 import { listPdEndpoints } from './pd-doors.js';
 import { createPdQuery } from './pd-look.js';
-import { fillMemberHealthFromPd, createMemberQuery, observePdMember, withWitness } from './pd-members.js';
+import { fillMemberHealthFromPd, createMemberQuery, observePdMember, withProcessStatus } from './pd-members.js';
 import type { PdReader } from './pd-readings.js';
 import type { PdMembers } from './pd-schemas.js';
 import { nameStores, type StoreNames } from './pd-stores.js';
 import { buildPlacement } from './placement.js';
 import { EVERY_PORT_IS_OPEN, type PortMemory } from './port-memory.js';
-import { unitsForProof } from './proof-units.js';
+import { selectVerificationUnits } from './proof-units.js';
 import { observeStorePorts, buildStores } from './store-looks.js';
 import { createTrendWatch } from './trend-watch.js';
 
@@ -37,7 +37,7 @@ export interface TikvObserverOptions {
    * Fetches the process status of the nodes in `units` from their hosts, or of all nodes if `units` is omitted. `tier`
    * is the tier of the cluster state being collected.
    */
-  readonly askHosts: (tier: Tier, signal?: AbortSignal, units?: readonly Service[]) => Promise<ProcessStatusLookup>;
+  readonly askHosts: (tier: ObservationTier, signal?: AbortSignal, units?: readonly Service[]) => Promise<ProcessStatusLookup>;
   /**
    * Inspects the hosts for faults, for use in tickets. See `TikvPicture.hosts`. If omitted, hosts are not inspected.
    */
@@ -47,13 +47,13 @@ export interface TikvObserverOptions {
   /** Probe that runs in the background. Its owner starts and closes it. */
   readonly probe: { reading(): Reading<Probe> };
   /** Source of client metrics, which also runs in the background. Omitted if there is none. */
-  readonly clients?: { reading(): Reading<Clients> };
+  readonly clients?: { reading(): Reading<ClientStatsByStore> };
   /** Returns the current time in epoch milliseconds. */
   readonly clock: () => number;
   /** Returns the credentials for PD and the status ports. If omitted, plain HTTP is used. */
   readonly access?: () => HttpAccess;
   /** Polling limits for a production cluster. See `gentlenessOf`. If omitted, the cluster is polled like a lab. */
-  readonly gently?: Gentleness;
+  readonly gently?: PollingBudget;
   /** Tracks which ports have responded before. If omitted, every port is assumed to be reachable. */
   readonly ports?: PortMemory;
   /** Set if the cluster runs on the same machine as Medic, so load that delays Medic also delays the cluster. */
@@ -99,15 +99,15 @@ export function createTikvObserver(options: TikvObserverOptions): SubjectObserve
   const memberLooks = inventory.pd.map((member) =>
     gently
       ? createMemberQuery(reader, member, { ...gently, ports, isGiven: given.includes(member.clientUrl) })
-      : (_: Tier, signal?: AbortSignal) => observePdMember(reader, member, signal),
+      : (_: ObservationTier, signal?: AbortSignal) => observePdMember(reader, member, signal),
   );
-  const lookAtMembers = async (tier: Tier, signal?: AbortSignal) =>
+  const lookAtMembers = async (tier: ObservationTier, signal?: AbortSignal) =>
     fillMemberHealthFromPd(reader, await Promise.all(memberLooks.map((look) => look(tier, signal))), signal);
 
   let answering: ReadonlySet<string> = new Set();
 
-  async function observe(tier: Tier, signal?: AbortSignal, proving?: Cause): Promise<TikvState> {
-    const few = proving && units && unitsForProof(proving, { units, inventory, answering });
+  async function observe(tier: ObservationTier, signal?: AbortSignal, proving?: Cause): Promise<TikvState> {
+    const few = proving && units && selectVerificationUnits(proving, { units, inventory, answering });
     const at = instant(clock());
     const stalledBeforeMs = totalStallMs();
     const [witnessOf, members, told, met, hosts] = await Promise.all([
@@ -124,7 +124,7 @@ export function createTikvObserver(options: TikvObserverOptions): SubjectObserve
     const entries = mapReading(stores, (list) => list.stores);
     const names = nameStores(getValueOrNull(entries) ?? [], inventory);
     const seen = {
-      pd: members.map((member) => withWitness(member, witnessOf)),
+      pd: members.map((member) => withProcessStatus(member, witnessOf)),
       leadership: leadershipOf(listed, members),
       ...compareClusterId(options.clusterId, listed),
       stores: buildStores({ inventory, entries, names, ports: met, witnessOf }),
@@ -138,12 +138,12 @@ export function createTikvObserver(options: TikvObserverOptions): SubjectObserve
     const slower = slowdown.worst();
     const busy = isTooSlowFor(profile.name, slower) ? describeSlowdown(slower) : undefined;
     const lostMs = Math.round(totalStallMs() - stalledBeforeMs);
-    const vitals = withoutOwnStall(seen, { lostMs, requestMs, busy });
+    const vitals = discountLocalStall(seen, { lostMs, requestMs, busy });
     return {
       at,
       profile: profile.name,
       vitals: { ...vitals, trends: trendsOf({ at, ...vitals }) },
-      placement: whoHoldsWhat({ held, stores, names, seen: { at, source: 'pd' } }),
+      placement: buildPlacementReading({ held, stores, names, seen: { at, source: 'pd' } }),
       ...(units && { units }),
       ...(hosts && { hosts }),
       ...(busy && isBeside && !isSomethingDown(seen) && { late: busy }),
@@ -162,14 +162,14 @@ function compareClusterId(expected: string | undefined, members: Reading<PdMembe
 }
 
 interface PlacementFacts {
-  readonly held: Reading<HeldRegions> | null;
+  readonly held: Reading<RegionListing> | null;
   readonly stores: Reading<unknown>;
   readonly names: StoreNames;
-  readonly seen: Seen;
+  readonly seen: ReadingOrigin;
 }
 
 /** Builds the region placement. Regions refer to stores by ID, so the result is unknown without the store list. */
-function whoHoldsWhat({ held, stores, names, seen }: PlacementFacts): Reading<Placement> {
+function buildPlacementReading({ held, stores, names, seen }: PlacementFacts): Reading<Placement> {
   if (held === null) return gap('not asked for', seen);
   if (!stores.known) return stores;
   return mapReading(held, (regions) => buildPlacement(regions, names));

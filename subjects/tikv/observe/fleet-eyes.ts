@@ -2,19 +2,19 @@ import type { Reading } from '../../../src/domain/monitor/reading.js';
 import type { SubjectObserver } from '../../../src/subject/protocol.js';
 import type { TikvInventory } from '../inventory.js';
 import type { TikvState } from '../picture.js';
-import type { Discovered } from './discover.js';
+import type { DiscoveredCluster } from './discover.js';
 import { createPortMemory, type PortMemory } from './port-memory.js';
 
 /** The discovered identity and members of a cluster. `clusterId` is `null` until the first discovery. */
-export interface Found {
+export interface KnownCluster {
   readonly clusterId: string | null;
   readonly inventory: TikvInventory;
 }
 
 export interface FleetObserverOptions {
-  readonly first: Found;
+  readonly first: KnownCluster;
   /** Discovers the current members. `before` is the previous inventory. */
-  readonly discover: (before: TikvInventory) => Promise<Reading<Discovered>>;
+  readonly discover: (before: TikvInventory) => Promise<Reading<DiscoveredCluster>>;
   /** Opens an observer for an inventory. `ports` is kept for as long as the cluster is monitored. */
   readonly openEyes: (
     inventory: TikvInventory,
@@ -22,7 +22,7 @@ export interface FleetObserverOptions {
     clusterId: string | null,
   ) => SubjectObserver<TikvState>;
   /** Called with each new inventory. */
-  readonly onFound: (found: Found) => Promise<void>;
+  readonly onFound: (found: KnownCluster) => Promise<void>;
   /** Called with an explanation when a different cluster responds at the old address and is not adopted. */
   readonly warn: (why: string) => void;
   /** Returns the current time in epoch milliseconds. */
@@ -75,7 +75,7 @@ export function createFleetObserver(options: FleetObserverOptions): FleetObserve
       await lookAround();
       const picture = await eyes.observe(tier, signal, proving);
       last = picture;
-      isStrange = found.clusterId === null || differs(picture, found.inventory);
+      isStrange = found.clusterId === null || hasMembershipChanged(picture, found.inventory);
       return picture;
     },
     http: (call, signal) => eyes.http(call, signal),
@@ -87,7 +87,7 @@ export function createFleetObserver(options: FleetObserverOptions): FleetObserve
  * Checks whether PD disagrees with the inventory. It does if it lists an unknown store, omits a known one, reports a
  * different store address, or has different members.
  */
-function differs({ vitals }: TikvState, { pd, stores }: TikvInventory): boolean {
+function hasMembershipChanged({ vitals }: TikvState, { pd, stores }: TikvInventory): boolean {
   const ours = new Map(stores.map(({ name, address }) => [name, address]));
   const isOther = vitals.stores.some(({ name, pd: told }) => {
     if (!ours.has(name) || (told.known && told.value === null)) return true;

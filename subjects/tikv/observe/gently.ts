@@ -1,7 +1,7 @@
 import { PROFILES, type Profile } from '../profiles.js';
 
 /** Polling limits for production clusters. They keep the load on PD low, whatever state it is in. */
-export interface Gentleness {
+export interface PollingBudget {
   /** Cache lifetime for data that changes slowly: region counts, scheduler configuration and PD member start times. */
   readonly everyMs: number;
   /** Origins that an operator configured as reachable. A lack of response from them is a signal from the first poll. */
@@ -17,19 +17,19 @@ export const PD_REQUESTS_PER_SECOND = 2;
  * Maximum requests per second across all clusters that one Medic monitors. Each cluster still gets the requests that
  * every sample needs.
  */
-const REQUESTS_PER_SECOND = 200;
+const TOTAL_REQUESTS_PER_SECOND = 200;
 
 /**
  * Leaves headroom for once-a-minute requests, and for repeats when a member does not respond within its share of the
  * timeout.
  */
-const SHARE = 0.93;
-const LONGEST_MS = 300_000;
+const SAMPLE_BUDGET_RATIO = 0.93;
+const MAX_INTERVAL_MS = 300_000;
 
 /** Requests in every sample: the health of each member, the member list and the store list. */
-const quickRequests = (members: number): number => members + 2;
+const countPerSampleRequests = (members: number): number => members + 2;
 /** Occasional requests: each member's start time, the region count and three for the scheduler configuration. */
-const slowRequests = (members: number): number => members + 4;
+const countPeriodicRequests = (members: number): number => members + 4;
 
 /**
  * Number of stores whose ports are checked in one sample. PD reports a dead store as quickly as checking the rest in
@@ -37,7 +37,7 @@ const slowRequests = (members: number): number => members + 4;
  */
 const STORES_PER_SAMPLE = 60;
 /** Number of stores checked per sample across all clusters that one Medic monitors. */
-const ALL_STORES_PER_SAMPLE = 750;
+const TOTAL_STORES_PER_SAMPLE = 750;
 
 export interface GroupSize {
   readonly members: number;
@@ -60,13 +60,13 @@ export interface GroupSize {
 export function computePollingBudget(
   { watch: { sampleMs } }: Profile,
   { members, stores = 0, clusters = 1, endpoints }: GroupSize,
-): Gentleness {
-  const perSecond = Math.min(PD_REQUESTS_PER_SECOND, REQUESTS_PER_SECOND / clusters);
+): PollingBudget {
+  const perSecond = Math.min(PD_REQUESTS_PER_SECOND, TOTAL_REQUESTS_PER_SECOND / clusters);
   // A faster profile makes the same requests per sample, because its cluster also runs faster.
-  const left = (SHARE * perSecond * PROFILES.real.watch.sampleMs) / 1_000 - quickRequests(members);
-  const samples = left <= 0 ? Number.POSITIVE_INFINITY : Math.ceil(slowRequests(members) / left);
+  const left = (SAMPLE_BUDGET_RATIO * perSecond * PROFILES.real.watch.sampleMs) / 1_000 - countPerSampleRequests(members);
+  const samples = left <= 0 ? Number.POSITIVE_INFINITY : Math.ceil(countPeriodicRequests(members) / left);
   // Subtract half a sample so that a sample that arrives slightly early still refreshes the data.
-  const everyMs = Math.min(LONGEST_MS, (samples - 0.5) * sampleMs);
-  const turns = Math.max(stores / STORES_PER_SAMPLE, (clusters * stores) / ALL_STORES_PER_SAMPLE);
+  const everyMs = Math.min(MAX_INTERVAL_MS, (samples - 0.5) * sampleMs);
+  const turns = Math.max(stores / STORES_PER_SAMPLE, (clusters * stores) / TOTAL_STORES_PER_SAMPLE);
   return { everyMs, endpoints, portsMs: Math.floor(turns) * sampleMs };
 }

@@ -9,7 +9,7 @@ import { listRegions } from './region-pages.js';
 /**
  * The regions that were listed, and the reason why the rest did not need to be. `others` is omitted if all were listed.
  */
-export interface HeldRegions {
+export interface RegionListing {
   readonly list: PdRegions;
   readonly others?:
     | { readonly kind: 'at-full-strength'; readonly count: number; readonly voters: number }
@@ -28,8 +28,8 @@ export interface RegionListingQuery {
 }
 
 /** Up to this many regions, all are listed regardless of store state. */
-const LISTED = 5_000;
-const LISTED_WITHIN_MS = 3_000;
+const MAX_REGIONS_ALWAYS_LISTED = 5_000;
+const LIST_TIMEOUT_MS = 3_000;
 /**
  * Maximum number of regions in one response. PD does not paginate region checks or the regions of a store. Transferring
  * 10,000 regions (5 MB) takes 0.3 s, so at this limit a policy decision still takes under a second.
@@ -42,44 +42,44 @@ const MAX_REGIONS_PER_RESPONSE = 20_000;
  * - If one store is not Up, counts suffice while nothing else is unhealthy. Otherwise that store's regions are listed.
  * - If two or more are not Up, placement is unknown and no store may be taken out of service.
  */
-export async function observeRegionListing(look: RegionListingQuery): Promise<Reading<HeldRegions>> {
+export async function observeRegionListing(look: RegionListingQuery): Promise<Reading<RegionListing>> {
   const { reader, version, stores, regions, signal } = look;
   const { total } = regions;
   if (!total.known) return total;
   if (!stores.known) return stores;
-  if (total.value <= LISTED) {
-    const all = await listRegions({ reader, version, withinMs: LISTED_WITHIN_MS, signal });
+  if (total.value <= MAX_REGIONS_ALWAYS_LISTED) {
+    const all = await listRegions({ reader, version, withinMs: LIST_TIMEOUT_MS, signal });
     return mapReading(all, (list) => ({ list }));
   }
   const down = stores.value.stores.filter(
-    ({ store }) => votes(store) && !['Up', 'Tombstone'].includes(store.state_name),
+    ({ store }) => isVotingStore(store) && !['Up', 'Tombstone'].includes(store.state_name),
   );
   const [lost, ...further] = down;
-  if (!lost) return allButAmiss(look, stores.value);
+  if (!lost) return fetchUnhealthyRegions(look, stores.value);
   if (further.length === 0)
-    return isAllThatIsAmiss(lost, look, stores.value) ? atFullStrength(look) : fetchStoreRegions(lost, look);
+    return explainsAllUnhealthyPeers(lost, look, stores.value) ? buildFullyReplicatedListing(look) : fetchStoreRegions(lost, look);
   const seen = { at: total.observedAt, source: total.source };
   return gap(`${NOT_AVAILABLE}${down.length} stores are not Up, among ${total.value} regions`, seen);
 }
 
-const votes = ({ labels }: PdStoreEntry['store']): boolean =>
+const isVotingStore = ({ labels }: PdStoreEntry['store']): boolean =>
   !(labels ?? []).some(({ key, value }) => key === 'engine' && value.startsWith('tiflash'));
 
 /**
  * Checks whether all replicas are present and up to date, apart from those on the store that is not Up. PD counts those
  * as unhealthy only after ten minutes, and until then no list is needed.
  */
-function isAllThatIsAmiss({ store: lost }: PdStoreEntry, { regions }: RegionListingQuery, { stores }: PdStores): boolean {
+function explainsAllUnhealthyPeers({ store: lost }: PdStoreEntry, { regions }: RegionListingQuery, { stores }: PdStores): boolean {
   const isNone = (count: Reading<number>) => getValueOrNull(count) === 0;
   const isCurrent = stores.every(({ store, status }) => store.id === lost.id || status.pending_peer_count === 0);
   return isCurrent && isNone(regions.downPeer) && isNone(regions.missingPeer);
 }
 
 /** Reports every region that is not in `list` as fully replicated. */
-function atFullStrength(
+function buildFullyReplicatedListing(
   { regions: { total }, scheduling }: RegionListingQuery,
   list: readonly PdRegions['regions'][number][] = [],
-): Reading<HeldRegions> {
+): Reading<RegionListing> {
   const voters = scheduling.copies && getValueOrNull(scheduling.copies)?.fewestVoters;
   const why = 'regions are too many to be listed, and how many copies each has is unknown';
   if (!voters) return gap(`${getValueOrNull(total)} ${why}`, { at: total.observedAt, source: total.source });
@@ -90,10 +90,10 @@ function atFullStrength(
 }
 
 /** Maps each count of unhealthy regions to the PD check that lists them. */
-const CHECKS = { pendingPeer: 'pending-peer', downPeer: 'down-peer', missingPeer: 'miss-peer' } as const;
+const REGION_CHECKS = { pendingPeer: 'pending-peer', downPeer: 'down-peer', missingPeer: 'miss-peer' } as const;
 
 /** Lists the regions with an unhealthy peer and reports all others as fully replicated. */
-async function allButAmiss(look: RegionListingQuery, { stores }: PdStores): Promise<Reading<HeldRegions>> {
+async function fetchUnhealthyRegions(look: RegionListingQuery, { stores }: PdStores): Promise<Reading<RegionListing>> {
   const { reader, regions, signal } = look;
   const { total } = regions;
   const amiss = new Map<string, PdRegions['regions'][number]>();
@@ -110,18 +110,18 @@ async function allButAmiss(look: RegionListingQuery, { stores }: PdStores): Prom
         source: total.source,
       });
     const list = await readPd(reader, {
-      path: `/pd/api/v1/regions/check/${CHECKS[kind]}`,
+      path: `/pd/api/v1/regions/check/${REGION_CHECKS[kind]}`,
       schema: regionsSchema,
       signal,
     });
     if (!list.known) return list;
     for (const region of list.value.regions) amiss.set(region.id, region);
   }
-  return atFullStrength(look, [...amiss.values()]);
+  return buildFullyReplicatedListing(look, [...amiss.values()]);
 }
 
 /** Lists the regions of the one store that is not Up. Taking that store out of service affects no other regions. */
-async function fetchStoreRegions({ store, status }: PdStoreEntry, { reader, signal }: RegionListingQuery): Promise<Reading<HeldRegions>> {
+async function fetchStoreRegions({ store, status }: PdStoreEntry, { reader, signal }: RegionListingQuery): Promise<Reading<RegionListing>> {
   if (status.region_count > MAX_REGIONS_PER_RESPONSE) {
     const why = `the ${status.region_count} regions of store ${store.id}, which is ${store.state_name}, are too many`;
     return gap(`${NOT_AVAILABLE}${why}`, { at: instant(reader.clock()), source: 'pd' });

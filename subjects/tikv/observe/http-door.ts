@@ -1,5 +1,5 @@
 import type { HttpCall } from '../../../src/domain/diagnosis/query.js';
-import type { HttpAnswer } from '../../../src/subject/protocol.js';
+import type { HttpResult } from '../../../src/subject/protocol.js';
 import type { TikvInventory } from '../inventory.js';
 import { describeReachability } from '../picture/words.js';
 import { sendHttpRequest, type HttpAccess, type HttpOutcome, getStatusEndpoint } from './http.js';
@@ -15,14 +15,14 @@ export interface ApiClientOptions {
 
 /** Creates the HTTP client for queries and repair steps. Addresses come from the inventory. The client never throws. */
 export function createApiClient({ inventory, pd, requestMs, access }: ApiClientOptions) {
-  return async function http(call: HttpCall, signal?: AbortSignal): Promise<HttpAnswer> {
+  return async function http(call: HttpCall, signal?: AbortSignal): Promise<HttpResult> {
     if (call.api === 'pd') return requestPd(pd, call, signal);
     if (call.api === 'tikv-status') return requestStore({ inventory, requestMs, access }, call, signal);
-    return nobody(`there is no API ${call.api}; tikv has pd and tikv-status`);
+    return buildFailureResult(`there is no API ${call.api}; tikv has pd and tikv-status`);
   };
 }
 
-async function requestPd(pd: PdClient, { node, method, path, body }: HttpCall, signal?: AbortSignal): Promise<HttpAnswer> {
+async function requestPd(pd: PdClient, { node, method, path, body }: HttpCall, signal?: AbortSignal): Promise<HttpResult> {
   const question = { method, path, body, signal };
   if (node !== undefined) return toHttpResult(node, await pd.askMember(node, question));
   const answer = await pd.ask(question);
@@ -30,21 +30,21 @@ async function requestPd(pd: PdClient, { node, method, path, body }: HttpCall, s
   const last = answer.attempts.findLast(({ outcome }) => outcome.kind === 'answered');
   if (last) return toHttpResult(last.node, last.outcome);
   const isUnsent = answer.attempts.every(({ outcome }) => outcome.kind === 'refused');
-  return { ...nobody(answer.reason), ...(isUnsent ? UNSENT : {}) };
+  return { ...buildFailureResult(answer.reason), ...(isUnsent ? UNSENT : {}) };
 }
 
 async function requestStore(
   { inventory, requestMs, access }: Omit<ApiClientOptions, 'pd'>,
   { node, method, path, body }: HttpCall,
   signal?: AbortSignal,
-): Promise<HttpAnswer> {
+): Promise<HttpResult> {
   const store = inventory.stores.find(({ name }) => name === node);
-  if (!store) return nobody(node ? `${node} is no store of the inventory` : 'tikv-status needs the name of a store');
+  if (!store) return buildFailureResult(node ? `${node} is no store of the inventory` : 'tikv-status needs the name of a store');
   const door = getStatusEndpoint(store.statusAddress, access?.());
   return toHttpResult(store.name, await sendHttpRequest({ ...door, method, path, body, deadlineMs: requestMs, signal }));
 }
 
-function toHttpResult(node: string, outcome: HttpOutcome): HttpAnswer {
+function toHttpResult(node: string, outcome: HttpOutcome): HttpResult {
   if (outcome.kind === 'answered') return { status: outcome.status, body: outcome.body, node };
   const failure = describeReachability(toReachability(outcome));
   return { status: null, body: '', failure, node, ...(outcome.kind === 'refused' ? UNSENT : {}) };
@@ -52,4 +52,4 @@ function toHttpResult(node: string, outcome: HttpOutcome): HttpAnswer {
 
 const UNSENT = { sent: false } as const;
 
-const nobody = (failure: string): HttpAnswer => ({ status: null, body: '', failure, node: null });
+const buildFailureResult = (failure: string): HttpResult => ({ status: null, body: '', failure, node: null });

@@ -59,7 +59,7 @@ export type HttpOutcome =
 
 /** Maximum response size. The largest response that Medic requests is the metrics of a large PD. */
 const MAX_BODY_BYTES = 64 * 1024 * 1024;
-const unpack = promisify(gunzip);
+const gunzipAsync = promisify(gunzip);
 
 /**
  * Sends one request over a new connection. A reused connection would hide that a port refuses new ones, and its closing
@@ -67,25 +67,25 @@ const unpack = promisify(gunzip);
  */
 export async function sendHttpRequest(ask: HttpRequest): Promise<HttpOutcome> {
   const startedAt = responsiveNow();
-  const wire: Wire = { connected: false, timedOut: false };
+  const wire: ConnectionState = { connected: false, timedOut: false };
   try {
     const { status, headers, bytes } = await exchange(ask, wire);
     const date = headers.date === undefined ? {} : { date: headers.date };
-    const body = (headers['content-encoding'] === 'gzip' ? await unpacked(bytes) : bytes).toString();
-    return { kind: 'answered', status, body, ms: since(startedAt), ...date };
+    const body = (headers['content-encoding'] === 'gzip' ? await decompress(bytes) : bytes).toString();
+    return { kind: 'answered', status, body, ms: getElapsedMs(startedAt), ...date };
   } catch (error) {
-    return toFailureOutcome(error, { ...wire, afterMs: since(startedAt) });
+    return toFailureOutcome(error, { ...wire, afterMs: getElapsedMs(startedAt) });
   }
 }
 
-const unpacked = (packed: Uint8Array): Promise<Buffer> => unpack(packed, { maxOutputLength: MAX_BODY_BYTES });
+const decompress = (packed: Uint8Array): Promise<Buffer> => gunzipAsync(packed, { maxOutputLength: MAX_BODY_BYTES });
 
-interface Wire {
+interface ConnectionState {
   connected: boolean;
   timedOut: boolean;
 }
 
-interface Answer {
+interface RawResponse {
   readonly status: number;
   readonly headers: IncomingHttpHeaders;
   readonly bytes: Buffer;
@@ -95,7 +95,7 @@ interface Answer {
  * Uses Node's built-in client, which takes half the time of a fuller-featured one. This matters when hundreds of
  * clusters each get several requests per second.
  */
-function exchange(ask: HttpRequest, wire: Wire): Promise<Answer> {
+function exchange(ask: HttpRequest, wire: ConnectionState): Promise<RawResponse> {
   const { origin, path, method, body, deadlineMs, signal, access } = ask;
   return new Promise((resolve, reject) => {
     signal?.throwIfAborted();
@@ -129,7 +129,7 @@ function exchange(ask: HttpRequest, wire: Wire): Promise<Answer> {
   });
 }
 
-async function readAll(response: IncomingMessage): Promise<Answer> {
+async function readAll(response: IncomingMessage): Promise<RawResponse> {
   const chunks: Buffer[] = [];
   let length = 0;
   for await (const chunk of response as AsyncIterable<Buffer>) {
@@ -146,24 +146,24 @@ const LOOPBACK = ['127.0.0.1', 'localhost', '[::1]'];
  * Checks whether the token can be sent safely to this origin. The address may not come from the operator who supplied
  * the token.
  */
-function isPrivate(origin: string): boolean {
+function isSecureOrigin(origin: string): boolean {
   const { protocol, hostname } = new URL(origin);
   return protocol === 'https:' || LOOPBACK.includes(hostname);
 }
 
 function buildHeaders({ origin, body, access }: HttpRequest): OutgoingHttpHeaders {
-  const isSent = access?.token !== undefined && isPrivate(origin);
+  const isSent = access?.token !== undefined && isSecureOrigin(origin);
   return {
     ...(isSent && { authorization: `Bearer ${access.token}` }),
     ...(body === undefined ? { 'accept-encoding': 'gzip' } : { 'content-type': 'application/json' }),
   };
 }
 
-interface Circumstances extends Readonly<Wire> {
+interface FailureContext extends Readonly<ConnectionState> {
   readonly afterMs: number;
 }
 
-function toFailureOutcome(error: unknown, { connected, afterMs, timedOut }: Circumstances): HttpOutcome {
+function toFailureOutcome(error: unknown, { connected, afterMs, timedOut }: FailureContext): HttpOutcome {
   const { code, message } = error as NodeJS.ErrnoException;
   if (code === 'ECONNREFUSED') return { kind: 'refused', why: 'connection refused' };
   if (!timedOut) return { kind: 'broken', why: message };
@@ -171,7 +171,7 @@ function toFailureOutcome(error: unknown, { connected, afterMs, timedOut }: Circ
   return { kind: 'silent', why: `${how} within ${afterMs} ms`, afterMs, connected };
 }
 
-function since(start: number): number {
+function getElapsedMs(start: number): number {
   return Math.round(responsiveNow() - start);
 }
 

@@ -1,6 +1,6 @@
 /** Matches a long integer value, or text inside a string that looks like one. */
-const LONG = /(^|[:[,])(\s*)(-?\d{16,})(?=\s*(?:$|[,}\]]))/g;
-const TEXT_OR_LONG = /"(?:[^"\\]|\\.)*"|(?<![\d.eE+-])-?\d{16,}(?![\d.eE])/g;
+const LONG_INTEGER = /(^|[:[,])(\s*)(-?\d{16,})(?=\s*(?:$|[,}\]]))/g;
+const STRING_OR_LONG_INTEGER = /"(?:[^"\\]|\\.)*"|(?<![\d.eE+-])-?\d{16,}(?![\d.eE])/g;
 
 /**
  * Parses PD's JSON without losing precision in 64-bit IDs. Integers above 2^53 (`member_id`, `cluster_id`,
@@ -11,16 +11,16 @@ const TEXT_OR_LONG = /"(?:[^"\\]|\\.)*"|(?<![\d.eE+-])-?\d{16,}(?![\d.eE])/g;
  */
 export function parseLossless(text: string): unknown {
   const quoted = text.replace(
-    LONG,
-    (_, before: string, space: string, digits: string) => before + space + asText(digits),
+    LONG_INTEGER,
+    (_, before: string, space: string, digits: string) => before + space + quoteIfUnsafe(digits),
   );
   try {
     return JSON.parse(quoted);
   } catch {
     // Quotes inserted inside a string end it just before a digit, which is never valid JSON. Fall back to the slower
     // pattern that skips strings.
-    return JSON.parse(text.replace(TEXT_OR_LONG, (found) => (found.startsWith('"') ? found : asText(found))));
+    return JSON.parse(text.replace(STRING_OR_LONG_INTEGER, (found) => (found.startsWith('"') ? found : quoteIfUnsafe(found))));
   }
 }
 
-const asText = (digits: string): string => (Number.isSafeInteger(Number(digits)) ? digits : `"${digits}"`);
+const quoteIfUnsafe = (digits: string): string => (Number.isSafeInteger(Number(digits)) ? digits : `"${digits}"`);

@@ -17,7 +17,7 @@ export interface LeaderMemory {
   readonly lost: boolean;
 }
 
-export interface LeaderSeen {
+export interface LeaderObservation {
   readonly at: Instant;
   readonly leader: string;
   readonly startedAt: Instant | null;
@@ -28,7 +28,7 @@ export interface LeaderSeen {
  * Until the next heartbeats it shows every store as Disconnected and, after a cold start, no region leaders. Medic has
  * to account for this itself.
  */
-export function rememberLeader(memory: LeaderMemory | null, { at, leader, startedAt }: LeaderSeen): LeaderMemory {
+export function rememberLeader(memory: LeaderMemory | null, { at, leader, startedAt }: LeaderObservation): LeaderMemory {
   if (memory === null) return { leader, startedAt, seenSince: at, seenBy: 'first-look', lost: false };
   const restarted = memory.startedAt !== null && startedAt !== null && memory.startedAt !== startedAt;
   if (memory.leader !== leader || restarted || memory.lost)

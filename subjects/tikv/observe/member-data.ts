@@ -1,5 +1,5 @@
 import { getValueOrNull, mapReading } from '../../../src/domain/monitor/reading.js';
-import { collect } from '../../../src/host/collect.js';
+import { runAndCollect } from '../../../src/host/collect.js';
 import type { ProcessQuery, ProcessStatusLookup } from '../../shared/processes/look.js';
 import type { Service } from '../../shared/processes/manager.js';
 
@@ -7,12 +7,12 @@ type HostQueryOptions = Pick<ProcessQuery, 'hosts' | 'timeoutMs' | 'signal'>;
 
 const MAX_BYTES = 256 * 1024;
 /** Matches a safe absolute path. Paths that a host returns are inserted into the next command line. */
-const PLAIN = /^(\/[\w@+][\w@+.-]*)+\/?$/;
+const SAFE_PATH = /^(\/[\w@+][\w@+.-]*)+\/?$/;
 
 /** Adds `hasData` to the status of each PD member whose unit has exited, if that can be determined on its host. */
 export async function withMemberData(statusOf: ProcessStatusLookup, members: readonly Service[], look: HostQueryOptions): Promise<ProcessStatusLookup> {
   const ended = members.filter(({ node, engine }) => !engine && getValueOrNull(statusOf(node))?.state === 'exited');
-  const found = new Map(await Promise.all(ended.map(async (one) => [one.node, await hasLog(one, look)] as const)));
+  const found = new Map(await Promise.all(ended.map(async (one) => [one.node, await hasRaftLog(one, look)] as const)));
   return (node) => {
     const hasData = found.get(node);
     return hasData === undefined ? statusOf(node) : mapReading(statusOf(node), (status) => ({ ...status, hasData }));
@@ -23,14 +23,14 @@ export async function withMemberData(statusOf: ProcessStatusLookup, members: rea
  * Checks whether the data directory that the next start would use contains a Raft write-ahead log. Returns `undefined`
  * if this cannot be determined.
  */
-async function hasLog(service: Service, { hosts, timeoutMs, signal }: HostQueryOptions): Promise<boolean | undefined> {
+async function hasRaftLog(service: Service, { hosts, timeoutMs, signal }: HostQueryOptions): Promise<boolean | undefined> {
   const host = hosts.get(service.host);
   if (!host) return undefined;
-  const run = (command: string) => collect(host, { command, timeoutMs, maxBytes: MAX_BYTES }, signal);
+  const run = (command: string) => runAndCollect(host, { command, timeoutMs, maxBytes: MAX_BYTES }, signal);
   const { output: start } = await run(`systemctl ${service.systemd ? '--user ' : ''}show ${service.name} -p ExecStart`);
   // TiUP's units start a script, which contains the options.
-  const script = start.split(/[\s'"=]+/).find((word) => word.endsWith('.sh') && PLAIN.test(word));
-  const folder = dataFolderIn(script ? `${start}\n${(await run(`cat ${script}`)).output}` : start);
+  const script = start.split(/[\s'"=]+/).find((word) => word.endsWith('.sh') && SAFE_PATH.test(word));
+  const folder = parseDataFolder(script ? `${start}\n${(await run(`cat ${script}`)).output}` : start);
   if (folder === null) return undefined;
   // Only the user that runs etcd can list its log.
   for (const asWhom of service.sudo ? ['', 'sudo -n '] : ['']) {
@@ -47,9 +47,9 @@ async function hasLog(service: Service, { hosts, timeoutMs, signal }: HostQueryO
  * Extracts the data directory from the start options. Returns `null` if there is not exactly one, if it is not a plain
  * path, or if the start would discard the cluster membership.
  */
-function dataFolderIn(text: string): string | null {
+function parseDataFolder(text: string): string | null {
   const options = text.replaceAll(/(^|\s)#.*$/gm, '');
   const named = [...options.matchAll(/\s--?data-dir[= ]+(\S+)/g)];
   const [folder = '', ...others] = new Set(named.map(([, word = '']) => word.replace(/^(["'])(.*)\1$/, '$2')));
-  return PLAIN.test(folder) && others.length === 0 && !options.includes('-force-new-cluster') ? folder : null;
+  return SAFE_PATH.test(folder) && others.length === 0 && !options.includes('-force-new-cluster') ? folder : null;
 }

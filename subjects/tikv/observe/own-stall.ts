@@ -1,28 +1,28 @@
 import { gap, type Reading } from '../../../src/domain/monitor/reading.js';
 import type { ProcessStatus } from '../../shared/processes/status.js';
-import { isFailing, troubleOfClients } from '../picture/clients.js';
-import type { Clients, Vitals } from '../picture.js';
+import { isFailing, describeClientProblem } from '../picture/clients.js';
+import type { ClientStatsByStore, Vitals } from '../picture.js';
 
 /** If Medic stalls for at least this fraction of the request timeout, a timeout is no longer a reliable signal. */
-const WORTHLESS_SHARE = 0.25;
+const STALL_DEADLINE_RATIO = 0.25;
 
-export interface OwnStall {
+export interface LocalStall {
   readonly lostMs: number;
   readonly requestMs: number;
   /** Description of the overload that delays everything on this machine. Omitted if there is none. */
   readonly busy?: string;
 }
 
-type Seen = Omit<Vitals, 'trends'>;
+type ObservedVitals = Omit<Vitals, 'trends'>;
 
 /**
  * Discards failures that Medic may have caused itself. Port timeouts and probe failures become missing readings if
  * Medic's event loop stalled for much of the time, or if the machine is overloaded. Refused connections are kept, as
  * are timeouts of a process that its host reports as not running.
  */
-export function withoutOwnStall<T extends Seen>(vitals: T, { lostMs, requestMs, busy }: OwnStall): T {
+export function discountLocalStall<T extends ObservedVitals>(vitals: T, { lostMs, requestMs, busy }: LocalStall): T {
   const stood =
-    lostMs < WORTHLESS_SHARE * requestMs ? undefined : `Medic itself stood still for ${lostMs} ms meanwhile`;
+    lostMs < STALL_DEADLINE_RATIO * requestMs ? undefined : `Medic itself stood still for ${lostMs} ms meanwhile`;
   const reason = busy ?? stood;
   if (reason === undefined) return vitals;
   const doubted = <T>(reading: Reading<T>, isDoubtful: (value: T) => boolean): Reading<T> =>
@@ -50,7 +50,7 @@ export function withoutOwnStall<T extends Seen>(vitals: T, { lostMs, requestMs, 
         : { ...store, reach: doubted(store.reach, isSilent), clientPort: doubted(store.clientPort, isSilent) },
     ),
     probe: doubted(vitals.probe, ({ regionsFailed }) => regionsFailed > 0),
-    ...(busy !== undefined && vitals.clients ? { clients: doubted(vitals.clients, isAnyTroubled) } : {}),
+    ...(busy !== undefined && vitals.clients ? { clients: doubted(vitals.clients, hasClientProblems) } : {}),
   };
 }
 
@@ -58,12 +58,12 @@ export function withoutOwnStall<T extends Seen>(vitals: T, { lostMs, requestMs, 
  * Checks whether any store's clients have problems. A store that just started has no leaders and serves no requests,
  * which is not a problem.
  */
-const isAnyTroubled = (clients: Clients): boolean =>
-  Object.values(clients).some((served) => isFailing(served.now) || (troubleOfClients(served) ?? 'ok') !== 'ok');
+const hasClientProblems = (clients: ClientStatsByStore): boolean =>
+  Object.values(clients).some((served) => isFailing(served.now) || (describeClientProblem(served) ?? 'ok') !== 'ok');
 
 /** Checks whether the host reports the process as frozen or exited, which load cannot explain. */
 const isDown = (witness: Reading<ProcessStatus>): boolean => witness.known && witness.value.state !== 'running';
 
 /** Checks whether any node is definitely down, and so may be the cause of all the delays. */
-export const isSomethingDown = ({ pd, stores }: Pick<Seen, 'pd' | 'stores'>): boolean =>
+export const isSomethingDown = ({ pd, stores }: Pick<ObservedVitals, 'pd' | 'stores'>): boolean =>
   [...pd, ...stores].some(({ witness, reach }) => isDown(witness) || (reach.known && reach.value.kind === 'refused'));

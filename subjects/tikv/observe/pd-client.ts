@@ -1,6 +1,6 @@
 import type { HttpCall } from '../../../src/domain/diagnosis/query.js';
 import { responsiveNow } from '../../../src/host/responsive-clock.js';
-import { createCancel } from './cancel.js';
+import { createCancellation } from './cancel.js';
 import { sendHttpRequest, type HttpAccess, type HttpOutcome } from './http.js';
 import { filterUsableEndpoints, type PdEndpoint } from './pd-doors.js';
 
@@ -25,9 +25,9 @@ export interface PdClientOptions {
  * A change is never sent twice, so it gets a longer timeout than a query. PD waits up to 3 s for a leader before it
  * responds, and a late response is better than an unknown outcome.
  */
-const CHANGE_MS = 10_000;
+const MUTATION_TIMEOUT_MS = 10_000;
 
-export interface PdQuestion {
+export interface PdRequest {
   readonly method: HttpCall['method'];
   readonly path: string;
   readonly body?: string;
@@ -40,7 +40,7 @@ export interface Attempt {
   readonly outcome: HttpOutcome;
 }
 
-export type PdAnswer =
+export type PdResponse =
   | { readonly kind: 'answered'; readonly node: string; readonly status: number; readonly body: string }
   /**
    * No member gave a usable response. Each attempt is kept, because a refused connection and a missing leader are
@@ -51,18 +51,18 @@ export type PdAnswer =
 /** PD client that fails over between members. */
 export interface PdClient {
   /** Tries the member that responded last, then the others. */
-  ask(question: PdQuestion): Promise<PdAnswer>;
+  ask(question: PdRequest): Promise<PdResponse>;
   /** Sends the request to this member only. Use it for endpoints that each member serves itself. */
-  askMember(node: string, question: PdQuestion): Promise<HttpOutcome>;
+  askMember(node: string, question: PdRequest): Promise<HttpOutcome>;
 }
 
 /** Creates the client. It keeps no connections open. */
-export function createPdClient({ endpoints, requestMs, changeMs = CHANGE_MS, access }: PdClientOptions): PdClient {
+export function createPdClient({ endpoints, requestMs, changeMs = MUTATION_TIMEOUT_MS, access }: PdClientOptions): PdClient {
   let preferred: string | null = null;
 
-  const deadlineOf = ({ method }: PdQuestion) => (method === 'GET' ? requestMs : Math.max(requestMs, changeMs));
+  const deadlineOf = ({ method }: PdRequest) => (method === 'GET' ? requestMs : Math.max(requestMs, changeMs));
 
-  async function attempt(node: string, question: PdQuestion, deadlineMs: number): Promise<Attempt> {
+  async function attempt(node: string, question: PdRequest, deadlineMs: number): Promise<Attempt> {
     const present = access?.();
     const origin = filterUsableEndpoints(endpoints, present).find(({ name }) => name === node)?.clientUrl;
     if (origin === undefined) return { node, outcome: { kind: 'broken', why: `there is no way to ${node} itself` } };
@@ -75,7 +75,7 @@ export function createPdClient({ endpoints, requestMs, changeMs = CHANGE_MS, acc
       const nodes = filterUsableEndpoints(endpoints, access?.()).map(({ name }) => name);
       const order = [...nodes.filter((node) => node === preferred), ...nodes.filter((node) => node !== preferred)];
       const round = { order, question, requestMs: deadlineOf(question), attempt };
-      const answer = await (question.method === 'GET' ? hedged : oneByOne)(round);
+      const answer = await (question.method === 'GET' ? sendHedged : sendSequentially)(round);
       if (answer.kind === 'answered') preferred = answer.node;
       return answer;
     },
@@ -85,11 +85,11 @@ export function createPdClient({ endpoints, requestMs, changeMs = CHANGE_MS, acc
   };
 }
 
-interface Round {
+interface AttemptPlan {
   readonly order: readonly string[];
-  readonly question: PdQuestion;
+  readonly question: PdRequest;
   readonly requestMs: number;
-  readonly attempt: (node: string, question: PdQuestion, deadlineMs: number) => Promise<Attempt>;
+  readonly attempt: (node: string, question: PdRequest, deadlineMs: number) => Promise<Attempt>;
 }
 
 /**
@@ -97,19 +97,19 @@ interface Round {
  * parallel once the previous one has used its share of the timeout. The first good response wins and cancels the other
  * attempts.
  */
-async function hedged({ order, question, requestMs, attempt }: Round): Promise<PdAnswer> {
+async function sendHedged({ order, question, requestMs, attempt }: AttemptPlan): Promise<PdResponse> {
   const startedAt = responsiveNow();
-  const losers = createCancel(question.signal);
+  const losers = createCancellation(question.signal);
   const running: Promise<Attempt>[] = [];
   try {
     for (const [turn, node] of order.entries()) {
       const leftMs = requestMs - (responsiveNow() - startedAt);
       running.push(attempt(node, { ...question, signal: losers.signal }, leftMs));
       const isLast = turn === order.length - 1;
-      const good = await firstGood(running, isLast ? null : requestMs / order.length);
+      const good = await waitForFirstSuccess(running, isLast ? null : requestMs / order.length);
       if (good) return good;
     }
-    return unanswered(await Promise.all(running));
+    return buildNoResponse(await Promise.all(running));
   } finally {
     if (running.length > 1) losers.cancel();
     losers.release();
@@ -120,19 +120,19 @@ async function hedged({ order, question, requestMs, attempt }: Round): Promise<P
  * Sends a change. Another member is tried only if the connection was refused, so that the request cannot have been
  * received.
  */
-async function oneByOne({ order, question, requestMs, attempt }: Round): Promise<PdAnswer> {
+async function sendSequentially({ order, question, requestMs, attempt }: AttemptPlan): Promise<PdResponse> {
   const attempts: Attempt[] = [];
   for (const node of order) {
     const tried = await attempt(node, question, requestMs);
     attempts.push(tried);
-    if (tried.outcome.kind !== 'refused') return goodAnswer(tried) ?? unanswered(attempts);
+    if (tried.outcome.kind !== 'refused') return toUsableResponse(tried) ?? buildNoResponse(attempts);
   }
-  return unanswered(attempts);
+  return buildNoResponse(attempts);
 }
 
 /** Returns the first good response, or `null` if all attempts fail or the time runs out. */
-async function firstGood(running: readonly Promise<Attempt>[], withinMs: number | null): Promise<PdAnswer | null> {
-  const good = Promise.any(running.map((attempt) => attempt.then(requireGood))).catch(() => null);
+async function waitForFirstSuccess(running: readonly Promise<Attempt>[], withinMs: number | null): Promise<PdResponse | null> {
+  const good = Promise.any(running.map((attempt) => attempt.then(requireSuccess))).catch(() => null);
   if (withinMs === null) return good;
   let timer: NodeJS.Timeout | undefined;
   const over = new Promise<null>((resolve) => {
@@ -141,8 +141,8 @@ async function firstGood(running: readonly Promise<Attempt>[], withinMs: number 
   return Promise.race([good, over]).finally(() => clearTimeout(timer));
 }
 
-function requireGood(attempt: Attempt): PdAnswer {
-  const good = goodAnswer(attempt);
+function requireSuccess(attempt: Attempt): PdResponse {
+  const good = toUsableResponse(attempt);
   if (!good) throw new Error(`no good answer of ${attempt.node}`);
   return good;
 }
@@ -151,20 +151,20 @@ function requireGood(attempt: Attempt): PdAnswer {
  * Treats a 5xx as a failed attempt. The member has no leader or is still starting (`[PD:apiutil:ErrRedirect...`), and
  * another member may be able to respond.
  */
-function goodAnswer({ node, outcome }: Attempt): PdAnswer | null {
+function toUsableResponse({ node, outcome }: Attempt): PdResponse | null {
   if (outcome.kind !== 'answered' || outcome.status >= 500) return null;
   return { kind: 'answered', node, status: outcome.status, body: outcome.body };
 }
 
-function unanswered(attempts: readonly Attempt[]): PdAnswer {
+function buildNoResponse(attempts: readonly Attempt[]): PdResponse {
   return {
     kind: 'unanswered',
-    reason: attempts.map(({ node, outcome }) => `${node}: ${describe(outcome)}`).join('; '),
+    reason: attempts.map(({ node, outcome }) => `${node}: ${describeOutcome(outcome)}`).join('; '),
     attempts,
   };
 }
 
 /** Describes an outcome, for example `connection refused` or `500 [PD:apiutil:ErrRedirect]redirect failed`. */
-export function describe(outcome: HttpOutcome): string {
+export function describeOutcome(outcome: HttpOutcome): string {
   return outcome.kind === 'answered' ? `${outcome.status} ${outcome.body.trim().slice(0, 120)}`.trim() : outcome.why;
 }

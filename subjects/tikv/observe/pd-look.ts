@@ -1,10 +1,10 @@
 import { NOT_AVAILABLE } from '../../../src/domain/diagnosis/evidence.js';
 import { type Gap, gap, mapReading, type Reading } from '../../../src/domain/monitor/reading.js';
-import type { Tier } from '../../../src/subject/protocol.js';
-import { atLeast } from '../picture/version.js';
+import type { ObservationTier } from '../../../src/subject/protocol.js';
+import { isVersionAtLeast } from '../picture/version.js';
 import type { Regions, Scheduling } from '../picture.js';
-import type { Gentleness } from './gently.js';
-import { type HeldRegions, observeRegionListing } from './held-regions.js';
+import type { PollingBudget } from './gently.js';
+import { type RegionListing, observeRegionListing } from './held-regions.js';
 import { type PdReader, readPd } from './pd-readings.js';
 import { membersSchema, type PdMembers, type PdStores, regionsSchema, storesSchema } from './pd-schemas.js';
 import { createRegionCounts } from './region-counts.js';
@@ -18,14 +18,14 @@ export interface PdObservation {
   readonly regions: Regions;
   readonly scheduling: Scheduling;
   /** Region placement, or `null` if it was not requested. */
-  readonly held: Reading<HeldRegions> | null;
+  readonly held: Reading<RegionListing> | null;
 }
 
 export interface PdQueryOptions {
   readonly reader: PdReader;
   /** Cache lifetime of the scheduler configuration. */
   readonly everyMs: number;
-  readonly gently: Gentleness | undefined;
+  readonly gently: PollingBudget | undefined;
   /** Names of the PD endpoints. */
   readonly doors: readonly string[];
 }
@@ -42,7 +42,7 @@ export function createPdQuery({ reader, everyMs, gently, doors }: PdQueryOptions
     readPd(reader, { path: '/pd/api/v1/members', schema: membersSchema, signal });
   const stores = (signal?: AbortSignal) => readPd(reader, { path: '/pd/api/v1/stores', schema: storesSchema, signal });
 
-  async function lookAtOnce(tier: Tier, signal?: AbortSignal): Promise<PdObservation> {
+  async function lookAtOnce(tier: ObservationTier, signal?: AbortSignal): Promise<PdObservation> {
     const [listed, stored, regions, scheduling, all] = await Promise.all([
       members(signal),
       stores(signal),
@@ -53,16 +53,16 @@ export function createPdQuery({ reader, everyMs, gently, doors }: PdQueryOptions
     return { listed, stores: stored, regions, scheduling, held: all && mapReading(all, (list) => ({ list })) };
   }
 
-  async function lookGently(tier: Tier, signal?: AbortSignal): Promise<PdObservation> {
+  async function lookGently(tier: ObservationTier, signal?: AbortSignal): Promise<PdObservation> {
     const listed = await members(signal);
-    if (!listed.known) return unreadable(listed);
+    if (!listed.known) return buildUnreadableObservation(listed);
     const leader = listed.value.leader ?? null;
     const [counted, scheduling] = await Promise.all([
       countGently(tier, { leader: leader?.name ?? null, stores: () => stores(signal) }, signal),
       lookAtScheduling(tier, signal),
     ]);
     const version = leader?.binary_version ?? null;
-    const told = { listed, ...counted, scheduling: asFarAsKnown(scheduling, version) };
+    const told = { listed, ...counted, scheduling: dropUnsupportedPaused(scheduling, version) };
     return { ...told, held: tier === 'placement' ? await observeRegionListing({ ...told, reader, version, signal }) : null };
   }
 
@@ -70,13 +70,13 @@ export function createPdQuery({ reader, everyMs, gently, doors }: PdQueryOptions
 }
 
 /** PD before v4.0.8 ignores `?status=paused` and returns every scheduler. */
-function asFarAsKnown(scheduling: Scheduling, version: string | null): Scheduling {
-  if (atLeast(version, 4, 0, 8)) return scheduling;
+function dropUnsupportedPaused(scheduling: Scheduling, version: string | null): Scheduling {
+  if (isVersionAtLeast(version, 4, 0, 8)) return scheduling;
   const { observedAt: at, source } = scheduling.paused;
   return { ...scheduling, paused: gap(`${NOT_AVAILABLE}PD ${version} does not tell what is paused`, { at, source }) };
 }
 
-function unreadable(listed: Gap): PdObservation {
+function buildUnreadableObservation(listed: Gap): PdObservation {
   return {
     listed,
     stores: listed,

@@ -6,19 +6,19 @@ import {
   known,
   mapReading,
   type Reading,
-  type Seen,
+  type ReadingOrigin,
 } from '../../../src/domain/monitor/reading.js';
-import type { Tier } from '../../../src/subject/protocol.js';
+import type { ObservationTier } from '../../../src/subject/protocol.js';
 import type { ProcessStatusLookup } from '../../shared/processes/look.js';
 import type { TikvInventory } from '../inventory.js';
-import { doesAnswer } from '../picture/look-up.js';
-import type { EtcdHealth, PdMember, Reach } from '../picture.js';
+import { isResponding } from '../picture/look-up.js';
+import type { EtcdHealth, PdMember, Reachability } from '../picture.js';
 import type { HttpOutcome } from './http.js';
-import { describe } from './pd-client.js';
-import { type PdReader, parseAs, readPd } from './pd-readings.js';
+import { describeOutcome } from './pd-client.js';
+import { type PdReader, parseWithSchema, readPd } from './pd-readings.js';
 import { etcdHealthSchema, membersHealthSchema, statusSchema } from './pd-schemas.js';
 import type { PortMemory } from './port-memory.js';
-import { remembered } from './remembered.js';
+import { createCachedQuery } from './remembered.js';
 
 type Member = TikvInventory['pd'][number];
 
@@ -29,8 +29,8 @@ export async function observePdMember(
   signal?: AbortSignal,
 ): Promise<Omit<PdMember, 'witness'>> {
   const [status, health] = await Promise.all([
-    queryMemberDirectly(reader, { name, path: STATUS, signal }),
-    queryMemberDirectly(reader, { name, path: HEALTH, signal }),
+    queryMemberDirectly(reader, { name, path: STATUS_PATH, signal }),
+    queryMemberDirectly(reader, { name, path: HEALTH_PATH, signal }),
   ]);
   return {
     name,
@@ -42,8 +42,8 @@ export async function observePdMember(
 }
 
 /** The result of an etcd health request. */
-interface Pulse {
-  readonly reach: Reach;
+interface MemberHealth {
+  readonly reach: Reachability;
   readonly quorum: Reading<EtcdHealth>;
 }
 
@@ -64,25 +64,25 @@ export function createMemberQuery(
   { name, clientUrl }: Member,
   { everyMs, ports, isGiven }: MemberQueryOptions,
 ) {
-  const startedAt = remembered({
+  const startedAt = createCachedQuery({
     look: async (signal) => {
-      const { outcome, seen } = await queryMemberDirectly(reader, { name, path: STATUS, signal });
+      const { outcome, seen } = await queryMemberDirectly(reader, { name, path: STATUS_PATH, signal });
       return parseStartTime(outcome, seen);
     },
     everyMs,
     clock: reader.clock,
     isWhole: () => true,
   });
-  return async (tier: Tier, signal?: AbortSignal): Promise<Omit<PdMember, 'witness'>> => {
-    const look = async (): Promise<Reading<Pulse>> => {
-      const { outcome, seen } = await queryMemberDirectly(reader, { name, path: HEALTH, signal });
+  return async (tier: ObservationTier, signal?: AbortSignal): Promise<Omit<PdMember, 'witness'>> => {
+    const look = async (): Promise<Reading<MemberHealth>> => {
+      const { outcome, seen } = await queryMemberDirectly(reader, { name, path: HEALTH_PATH, signal });
       const quorum = parseEtcdHealth(outcome, seen);
       const reach = toReachability(outcome);
       // A 503 with etcd's own body comes from a running process that sees no quorum.
       const isItself = quorum.known && reach.kind === 'answers';
       return known({ reach: isItself ? { ...reach, status: 200 } : reach, quorum }, seen);
     };
-    const isOpen = ({ reach }: Pulse) => doesAnswer(reach);
+    const isOpen = ({ reach }: MemberHealth) => isResponding(reach);
     const pulse = isGiven ? await look() : await ports.ask({ port: `pd ${clientUrl}`, look, isOpen });
     if (!pulse.known) return { name, clientUrl, reach: pulse, startedAt: pulse, quorum: pulse };
     const { reach, quorum } = pulse.value;
@@ -108,10 +108,10 @@ export async function fillMemberHealthFromPd<T extends Pick<PdMember, 'name' | '
   });
 }
 
-const getReadingOrigin = ({ observedAt, source }: Reading<unknown>): Seen => ({ at: observedAt, source });
+const getReadingOrigin = ({ observedAt, source }: Reading<unknown>): ReadingOrigin => ({ at: observedAt, source });
 
-const STATUS = '/pd/api/v1/status';
-const HEALTH = '/health';
+const STATUS_PATH = '/pd/api/v1/status';
+const HEALTH_PATH = '/health';
 
 async function queryMemberDirectly(
   { pd, clock }: PdReader,
@@ -122,13 +122,13 @@ async function queryMemberDirectly(
 }
 
 /** Returns the node with its process status from the host added. */
-export const withWitness = <T extends { readonly name: string }>(node: T, witnessOf: ProcessStatusLookup) => ({
+export const withProcessStatus = <T extends { readonly name: string }>(node: T, witnessOf: ProcessStatusLookup) => ({
   ...node,
   witness: witnessOf(node.name),
 });
 
 /** Converts an HTTP outcome to the reachability of the port. */
-export function toReachability(outcome: HttpOutcome): Reach {
+export function toReachability(outcome: HttpOutcome): Reachability {
   switch (outcome.kind) {
     case 'answered':
       return { kind: 'answers', status: outcome.status, ms: outcome.ms };
@@ -141,23 +141,23 @@ export function toReachability(outcome: HttpOutcome): Reach {
   }
 }
 
-function parseStartTime(outcome: HttpOutcome, seen: Seen): Reading<string> {
-  const status = bodyAs(outcome, [200], (body) => parseAs(statusSchema, body), seen);
+function parseStartTime(outcome: HttpOutcome, seen: ReadingOrigin): Reading<string> {
+  const status = parseBody(outcome, [200], (body) => parseWithSchema(statusSchema, body), seen);
   return mapReading(status, ({ start_timestamp }) => instant(start_timestamp * 1_000));
 }
 
-function parseEtcdHealth(outcome: HttpOutcome, seen: Seen): Reading<EtcdHealth> {
-  const health = bodyAs(outcome, [200, 503], (body) => parseAs(etcdHealthSchema, body), seen);
+function parseEtcdHealth(outcome: HttpOutcome, seen: ReadingOrigin): Reading<EtcdHealth> {
+  const health = parseBody(outcome, [200, 503], (body) => parseWithSchema(etcdHealthSchema, body), seen);
   return mapReading(health, ({ health, reason }) => ({ healthy: health === 'true', reason }));
 }
 
-function bodyAs<T>(
+function parseBody<T>(
   outcome: HttpOutcome,
   statuses: readonly number[],
   parse: (body: string) => { readonly ok: true; readonly value: T } | { readonly ok: false; readonly why: string },
-  seen: Seen,
+  seen: ReadingOrigin,
 ): Reading<T> {
-  if (outcome.kind !== 'answered' || !statuses.includes(outcome.status)) return gap(describe(outcome), seen);
+  if (outcome.kind !== 'answered' || !statuses.includes(outcome.status)) return gap(describeOutcome(outcome), seen);
   const parsed = parse(outcome.body);
   return parsed.ok ? known(parsed.value, seen) : gap(parsed.why, seen);
 }

@@ -11,7 +11,7 @@ export interface PdReader {
   readonly clock: () => number;
 }
 
-export interface PdRead<T> {
+export interface PdReadOptions<T> {
   readonly path: string;
   readonly schema: z.ZodType<T>;
   readonly signal?: AbortSignal;
@@ -21,7 +21,7 @@ export interface PdRead<T> {
  * Reads a value from any PD member. Anything other than a 200 response that matches the schema becomes a missing
  * reading that describes what was received.
  */
-export async function readPd<T>({ pd, clock }: PdReader, { path, schema, signal }: PdRead<T>): Promise<Reading<T>> {
+export async function readPd<T>({ pd, clock }: PdReader, { path, schema, signal }: PdReadOptions<T>): Promise<Reading<T>> {
   const answer = await pd.ask({ method: 'GET', path, signal });
   const at = instant(clock());
   if (answer.kind === 'unanswered') return gap(answer.reason, { at, source: `pd GET ${path}` });
@@ -30,7 +30,7 @@ export async function readPd<T>({ pd, clock }: PdReader, { path, schema, signal 
     const why = `${answer.node}: ${answer.status} ${answer.body.trim().slice(0, 120)}`;
     return gap(isUnknownPath(answer) ? `${NOT_AVAILABLE}${why}` : why, seen);
   }
-  const parsed = parseAs(schema, answer.body);
+  const parsed = parseWithSchema(schema, answer.body);
   return parsed.ok ? known(parsed.value, seen) : gap(`${answer.node}: ${parsed.why}`, seen);
 }
 
@@ -38,19 +38,19 @@ export async function readPd<T>({ pd, clock }: PdReader, { path, schema, signal 
 const isUnknownPath = ({ status, body }: { readonly status: number; readonly body: string }): boolean =>
   status === 404 && body.startsWith('404 page not found');
 
-type Parsed<T> = { readonly ok: true; readonly value: T } | { readonly ok: false; readonly why: string };
+type ParseResult<T> = { readonly ok: true; readonly value: T } | { readonly ok: false; readonly why: string };
 
 /** Parses JSON text and validates it against the schema. Never throws. */
-export function parseAs<T>(schema: z.ZodType<T>, text: string): Parsed<T> {
+export function parseWithSchema<T>(schema: z.ZodType<T>, text: string): ParseResult<T> {
   try {
-    return checkAs(schema, parseLossless(text));
+    return validateWithSchema(schema, parseLossless(text));
   } catch {
     return { ok: false, why: `no JSON: ${text.trim().slice(0, 80)}` };
   }
 }
 
 /** Validates a parsed JSON value against the schema. Never throws. */
-export function checkAs<T>(schema: z.ZodType<T>, value: unknown): Parsed<T> {
+export function validateWithSchema<T>(schema: z.ZodType<T>, value: unknown): ParseResult<T> {
   const result = schema.safeParse(value);
   if (result.success) return { ok: true, value: result.data };
   const [issue] = result.error.issues;

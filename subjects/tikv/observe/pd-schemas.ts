@@ -4,16 +4,16 @@ import { z } from 'zod';
  * A 64-bit ID. It arrives as a number if it is a safe integer and otherwise as a string (see `parseLossless`), and is
  * always converted to a string.
  */
-const id = z.union([z.number(), z.string()]).transform(String);
+const idSchema = z.union([z.number(), z.string()]).transform(String);
 const count = z.number().default(0);
-const member = z.object({ name: z.string().optional(), binary_version: z.string().optional() });
+const memberSchema = z.object({ name: z.string().optional(), binary_version: z.string().optional() });
 
 /** `/pd/api/v1/members`. A member that was added but never started has no name. */
 export const membersSchema = z.object({
-  header: z.object({ cluster_id: id.optional() }).nullish(),
-  members: z.array(member),
-  leader: member.nullish(),
-  etcd_leader: member.nullish(),
+  header: z.object({ cluster_id: idSchema.optional() }).nullish(),
+  members: z.array(memberSchema),
+  leader: memberSchema.nullish(),
+  etcd_leader: memberSchema.nullish(),
 });
 
 /** `/pd/api/v1/status`, which each member serves itself. */
@@ -28,7 +28,7 @@ export const membersHealthSchema = z.array(z.object({ name: z.string().default('
 /** One entry of `/pd/api/v1/stores`, or `/pd/api/v1/store/{id}`. PD omits zero values. */
 export const storeSchema = z.object({
   store: z.object({
-    id,
+    id: idSchema,
     address: z.string(),
     labels: z.array(z.object({ key: z.string(), value: z.string() })).nullish(),
     version: z.string().optional(),
@@ -78,22 +78,22 @@ export const scheduleConfigSchema = z.object({
 });
 
 /** `/pd/api/v1/scheduler-config/{evict,grant}-leader-scheduler/list` */
-export const heldStoresSchema = z.object({ 'store-id-ranges': z.record(z.string(), z.unknown()).nullish() });
+export const schedulerStoresSchema = z.object({ 'store-id-ranges': z.record(z.string(), z.unknown()).nullish() });
 
 /** `/pd/api/v1/regions/check/miss-peer`. Samples need only the count. */
 export const countSchema = z.object({ count: z.number() });
 
-const peer = z.object({
-  id,
-  store_id: id,
+const peerSchema = z.object({
+  id: idSchema,
+  store_id: idSchema,
   /** Some versions omit this for an ordinary voter. */
   role_name: z.string().default('Voter'),
 });
 
 /** `/pd/api/v1/regions/check/pending-peer` and `down-peer`, which show the stores that those peers are on. */
-export const amissSchema = z.object({
+export const unhealthyPeersSchema = z.object({
   regions: z
-    .array(z.object({ down_peers: z.array(z.object({ peer })).nullish(), pending_peers: z.array(peer).nullish() }))
+    .array(z.object({ down_peers: z.array(z.object({ peer: peerSchema })).nullish(), pending_peers: z.array(peerSchema).nullish() }))
     .nullable(),
 });
 
@@ -101,12 +101,12 @@ export const regionsSchema = z.object({
   regions: z
     .array(
       z.object({
-        id,
+        id: idSchema,
         end_key: z.string().default(''),
-        peers: z.array(peer),
-        leader: z.object({ store_id: id.optional() }).nullish(),
-        down_peers: z.array(z.object({ peer })).nullish(),
-        pending_peers: z.array(peer).nullish(),
+        peers: z.array(peerSchema),
+        leader: z.object({ store_id: idSchema.optional() }).nullish(),
+        down_peers: z.array(z.object({ peer: peerSchema })).nullish(),
+        pending_peers: z.array(peerSchema).nullish(),
       }),
     )
     .nullable()
@@ -116,7 +116,7 @@ export const regionsSchema = z.object({
 /** `/pd/api/v1/config/replicate` */
 export const replicationSchema = z.object({ 'max-replicas': z.number() });
 
-const constraint = z.object({ key: z.string(), op: z.string(), values: z.array(z.string()).nullish() });
+const constraintSchema = z.object({ key: z.string(), op: z.string(), values: z.array(z.string()).nullish() });
 /** `/pd/api/v1/config/rules` */
 export const rulesSchema = z
   .array(
@@ -126,7 +126,7 @@ export const rulesSchema = z
       end_key: z.string().default(''),
       role: z.string(),
       count: z.number(),
-      label_constraints: z.array(constraint).nullish(),
+      label_constraints: z.array(constraintSchema).nullish(),
     }),
   )
   .nullable()
@@ -135,7 +135,7 @@ export const rulesSchema = z
 export const isLearner = ({ role_name }: PdPeer): boolean => role_name === 'Learner';
 
 export type PdStoreEntry = z.infer<typeof storeSchema>;
-export type PdPeer = z.infer<typeof peer>;
+export type PdPeer = z.infer<typeof peerSchema>;
 export type PdRegions = z.infer<typeof regionsSchema>;
 export type PdMembers = z.infer<typeof membersSchema>;
 export type PdStores = z.infer<typeof storesSchema>;

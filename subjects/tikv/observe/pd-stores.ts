@@ -19,7 +19,7 @@ export type StoreNames = ReadonlyMap<string, string>;
  * Returns a store's name. Falls back to `store-<id>` for a store that a region mentions but no list includes, such as a
  * tombstone or a store from another inventory.
  */
-export const nameOfStore = (names: StoreNames, id: string): string => names.get(id) ?? `store-${id}`;
+export const getStoreName = (names: StoreNames, id: string): string => names.get(id) ?? `store-${id}`;
 
 export function nameStores(entries: readonly PdStoreEntry[], inventory: TikvInventory): StoreNames {
   const byId = new Map(inventory.stores.flatMap(({ id, name }) => (id === undefined ? [] : [[id, name]])));
@@ -31,7 +31,7 @@ export function nameStores(entries: readonly PdStoreEntry[], inventory: TikvInve
 
 /** Converts PD's store entries to Medic's types. */
 export function readStores(entries: readonly PdStoreEntry[], names: StoreNames): NamedStore[] {
-  return entries.map((entry) => ({ name: nameOfStore(names, entry.store.id), store: toPdStore(entry, names) }));
+  return entries.map((entry) => ({ name: getStoreName(names, entry.store.id), store: toPdStore(entry, names) }));
 }
 
 function toPdStore({ store, status }: PdStoreEntry, names: StoreNames): PdStore {
@@ -51,7 +51,7 @@ function toPdStore({ store, status }: PdStoreEntry, names: StoreNames): PdStore 
     pendingPeers: status.pending_peer_count,
     slowScore: status.slow_score ? status.slow_score : null,
     networkSlowScores: Object.fromEntries(
-      Object.entries(status.network_slow_score).map(([id, score]) => [nameOfStore(names, id), score]),
+      Object.entries(status.network_slow_score).map(([id, score]) => [getStoreName(names, id), score]),
     ),
     available: status.available,
     capacity: status.capacity,

@@ -1,23 +1,23 @@
 import type { PlacedRegion, Placement } from '../picture.js';
-import type { HeldRegions } from './held-regions.js';
+import type { RegionListing } from './held-regions.js';
 import { isLearner, type PdRegions } from './pd-schemas.js';
-import { nameOfStore, type StoreNames } from './pd-stores.js';
+import { getStoreName, type StoreNames } from './pd-stores.js';
 
 /**
  * Builds the region placement using store names. A peer that is joining or leaving under joint consensus counts as a
  * voter.
  */
-export function buildPlacement({ list, others }: HeldRegions, names: StoreNames): Placement {
-  const regions = list.regions.map((region) => placed(region, names));
+export function buildPlacement({ list, others }: RegionListing, names: StoreNames): Placement {
+  const regions = list.regions.map((region) => toPlacedRegion(region, names));
   if (!others) return { regions };
   return {
     regions,
-    others: others.kind === 'elsewhere' ? { ...others, store: nameOfStore(names, others.store) } : others,
+    others: others.kind === 'elsewhere' ? { ...others, store: getStoreName(names, others.store) } : others,
   };
 }
 
-function placed(region: PdRegions['regions'][number], names: StoreNames): PlacedRegion {
-  const nameOf = ({ store_id }: { store_id: string }) => nameOfStore(names, store_id);
+function toPlacedRegion(region: PdRegions['regions'][number], names: StoreNames): PlacedRegion {
+  const nameOf = ({ store_id }: { store_id: string }) => getStoreName(names, store_id);
   return {
     id: region.id,
     voters: region.peers.filter((peer) => !isLearner(peer)).map(nameOf),
@@ -30,5 +30,5 @@ function placed(region: PdRegions['regions'][number], names: StoreNames): Placed
 
 /** PD returns `{}` or store 0 for a leader that has not reported since PD loaded the region. */
 function getLeaderName(id: string | undefined, names: StoreNames): string | null {
-  return id === undefined || id === '0' ? null : nameOfStore(names, id);
+  return id === undefined || id === '0' ? null : getStoreName(names, id);
 }

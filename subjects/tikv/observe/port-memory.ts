@@ -11,7 +11,7 @@ export interface PortQuery<T> {
   readonly goodForMs?: number;
 }
 
-const TURNS = 10;
+const STAGGER_SLOTS = 10;
 
 /** Tracks which ports have ever responded to Medic. */
 export interface PortMemory {
@@ -19,10 +19,10 @@ export interface PortMemory {
 }
 
 /** After a failure, the cache is bypassed for this long, which gives the problem time to clear. */
-const WARY_MS = 60_000;
+const CACHE_BYPASS_MS = 60_000;
 
 /** Retry interval for a port that has never responded. Each attempt costs a full timeout. */
-const TRY_AGAIN_MS = 30_000;
+const RETRY_INTERVAL_MS = 30_000;
 
 /**
  * Creates the port tracker. Some ports are unreachable from outside a cluster, such as a status port on loopback or an
@@ -41,15 +41,15 @@ export function createPortMemory(clock: () => number): PortMemory {
       if (kept && goodForMs > 0 && clock() < kept.until) return kept.reading as Reading<T>;
       good.delete(port);
       const last = closed.get(port);
-      if (last && clock() - last.at < TRY_AGAIN_MS) return last.gap;
+      if (last && clock() - last.at < RETRY_INTERVAL_MS) return last.gap;
       const reading = await look();
       if (reading.known && isOpen(reading.value)) {
         opened.add(port);
         closed.delete(port);
         // Stagger the expiry so that the ports of a large cluster are not all checked in the same sample.
-        turn = (turn + 1) % TURNS;
-        const isWary = clock() - (troubledAt.get(port) ?? Number.NEGATIVE_INFINITY) < WARY_MS;
-        if (!isWary) good.set(port, { until: clock() + (goodForMs * (turn + TURNS / 2)) / TURNS, reading });
+        turn = (turn + 1) % STAGGER_SLOTS;
+        const isWary = clock() - (troubledAt.get(port) ?? Number.NEGATIVE_INFINITY) < CACHE_BYPASS_MS;
+        if (!isWary) good.set(port, { until: clock() + (goodForMs * (turn + STAGGER_SLOTS / 2)) / STAGGER_SLOTS, reading });
       } else troubledAt.set(port, clock());
       if (!reading.known || opened.has(port)) return reading;
       const never = { at: reading.observedAt, source: reading.source };

@@ -45,7 +45,7 @@ export interface ServiceProbe {
   close(): void;
 }
 
-interface Tried {
+interface ProbeAttempt {
   readonly at: number;
   readonly ms: number;
   /** Kind of failure, or `null` if the key was written and read back. */
@@ -54,29 +54,29 @@ interface Tried {
   readonly store: string | null;
 }
 
-type Outcome = Pick<Tried, 'failure' | 'store'>;
+type Outcome = Pick<ProbeAttempt, 'failure' | 'store'>;
 
 /**
  * Number of batches per round. Keys in a batch share their stores' messages and disk syncs, which halves the load on a
  * lab compared with one key at a time.
  */
-const TURNS = 4;
+const BATCH_COUNT = 4;
 /** Number of rounds after which a key's last attempt is stale. */
 const STALE_ROUNDS = 5;
 
 /** Starts probing immediately. */
 export function startServiceProbe(options: ServiceProbeOptions): ServiceProbe {
   const { keys, roundMs, inFlight, clock } = options;
-  const tried = new Map<string, Tried>();
+  const tried = new Map<string, ProbeAttempt>();
   const underWay = new Set<string>();
   const startedAt = clock();
-  const perTurn = Math.ceil(keys.length / TURNS);
+  const perTurn = Math.ceil(keys.length / BATCH_COUNT);
   let next = 0;
 
   const start = (key: string) => {
     if (underWay.has(key) || underWay.size >= inFlight) return;
     underWay.add(key);
-    void tryKey(options, key)
+    void probeKey(options, key)
       .then((result) => tried.set(key, result))
       .finally(() => underWay.delete(key));
   };
@@ -103,11 +103,11 @@ export function startServiceProbe(options: ServiceProbeOptions): ServiceProbe {
 }
 
 /** Writes a key and reads it back. An acknowledged write must be readable. */
-async function tryKey({ client, clock, storeAt }: ServiceProbeOptions, key: string): Promise<Tried> {
+async function probeKey({ client, clock, storeAt }: ServiceProbeOptions, key: string): Promise<ProbeAttempt> {
   const startedAt = responsiveNow();
   // A client that throws is broken, but that must not crash the monitoring process.
   const { failure, store } = await writeAndRead(client, key, String(clock())).catch((error: Error) =>
-    failed(error.name),
+    buildFailure(error.name),
   );
   const ms = Math.round(responsiveNow() - startedAt);
   return { at: clock(), ms, failure, store: store === null ? null : storeAt(store) };
@@ -116,19 +116,19 @@ async function tryKey({ client, clock, storeAt }: ServiceProbeOptions, key: stri
 /** In this result, `store` is an address rather than a name. */
 async function writeAndRead(client: ProbeClient, key: string, value: string): Promise<Outcome> {
   const put = await client.put(key, value);
-  if (!put.ok) return failed(getFailureKind(put));
+  if (!put.ok) return buildFailure(getFailureKind(put));
   const got = await client.get(key);
-  if (!got.ok) return failed(getFailureKind(got));
-  return got.value === null ? failed('write-lost') : { failure: null, store: got.address };
+  if (!got.ok) return buildFailure(getFailureKind(got));
+  return got.value === null ? buildFailure('write-lost') : { failure: null, store: got.address };
 }
 
-const failed = (kind: string): Outcome => ({ failure: kind, store: null });
+const buildFailure = (kind: string): Outcome => ({ failure: kind, store: null });
 
 function getFailureKind({ reason, failures }: Extract<ProbeResult<unknown>, { ok: false }>): string {
   return failures.at(-1)?.kind ?? reason;
 }
 
-function summarizeAttempts(tries: readonly Tried[]): Probe {
+function summarizeAttempts(tries: readonly ProbeAttempt[]): Probe {
   const kinds = tries.flatMap(({ failure }) => (failure === null ? [] : [failure]));
   const served = tries.filter(({ failure }) => failure === null);
   const times = served.map(({ ms }) => ms);
@@ -138,11 +138,11 @@ function summarizeAttempts(tries: readonly Tried[]): Probe {
     errors: Object.fromEntries([...new Set(kinds)].map((kind) => [kind, kinds.filter((k) => k === kind).length])),
     p50Ms: quantile(times, 0.5),
     p99Ms: quantile(times, 0.99),
-    byStore: mediansByStore(served),
+    byStore: getMediansByStore(served),
   };
 }
 
-function mediansByStore(served: readonly Tried[]): Probe['byStore'] {
+function getMediansByStore(served: readonly ProbeAttempt[]): Probe['byStore'] {
   const names = new Set(served.flatMap(({ store }) => store ?? []));
   const timesOf = (name: string) => served.filter(({ store }) => store === name).map(({ ms }) => ms);
   return Object.fromEntries([...names].map((name) => [name, quantile(timesOf(name), 0.5) ?? 0]));

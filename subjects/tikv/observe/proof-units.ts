@@ -23,26 +23,26 @@ export interface KnownUnits {
  * Host-level causes, each with the number of other hosts that round-trip times are compared with. A comparison needs
  * two hosts, plus one spare in case a host does not respond.
  */
-const COMPARED: Readonly<Record<string, number>> = {
+const COMPARISON_HOSTS_BY_CAUSE: Readonly<Record<string, number>> = {
   'packet-filter': 3,
   'slow-queue': 3,
   'link-flapping': 0,
 } satisfies Partial<Record<CauseName, number>>;
 
 /** Causes that originate in PD, whichever store they affect. */
-const OF_PD: readonly string[] = ['pd-stale', 'foreign-scheduler', 'scheduling-stopped'] satisfies CauseName[];
+const PD_CAUSES: readonly string[] = ['pd-stale', 'foreign-scheduler', 'scheduling-stopped'] satisfies CauseName[];
 
 /**
  * Selects the units to query during verification, which samples repeatedly in a cluster that may have hundreds of
  * hosts. Includes the repaired node, the PD members if the cause is in PD, and unresponsive nodes, which an operator
  * may have stopped.
  */
-export function unitsForProof(cause: Cause, { units, inventory, answering }: KnownUnits): UnitsToQuery {
+export function selectVerificationUnits(cause: Cause, { units, inventory, answering }: KnownUnits): UnitsToQuery {
   const own = units.find(({ node }) => node === cause.target);
   const isPd = ({ node }: Service) => inventory.pd.some(({ name }) => name === node);
-  const isOfPd = !own || isPd(own) || OF_PD.includes(cause.class);
+  const isOfPd = !own || isPd(own) || PD_CAUSES.includes(cause.class);
   const processes = units.filter((unit) => unit === own || (isOfPd && isPd(unit)) || !answering.has(unit.node));
-  const compared = COMPARED[cause.class];
+  const compared = COMPARISON_HOSTS_BY_CAUSE[cause.class];
   if (!own || compared === undefined) return { processes, hosts: [] };
   const elsewhere = units.filter(({ host }) => host !== own.host);
   elsewhere.sort((a, b) => Number(answering.has(b.node)) - Number(answering.has(a.node)));

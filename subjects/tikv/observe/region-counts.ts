@@ -1,15 +1,15 @@
 import { mapReading, type Reading } from '../../../src/domain/monitor/reading.js';
 import type { PeersByStore, Regions } from '../picture.js';
 import { type PdReader, readPd } from './pd-readings.js';
-import { amissSchema, countSchema, isLearner, type PdPeer, regionStatsSchema } from './pd-schemas.js';
-import { remembered, type TieredQuery } from './remembered.js';
+import { unhealthyPeersSchema, countSchema, isLearner, type PdPeer, regionStatsSchema } from './pd-schemas.js';
+import { createCachedQuery, type TieredQuery } from './remembered.js';
 
 /**
  * Creates the region count query for a lab, which has few regions. Results are cached for `everyMs`, and 0 disables the
  * cache.
  */
 export const createRegionCounts = (reader: PdReader, everyMs: number): TieredQuery<Regions> =>
-  remembered({
+  createCachedQuery({
     look: (signal) => countRegions(reader, signal),
     everyMs,
     clock: reader.clock,
@@ -19,7 +19,7 @@ export const createRegionCounts = (reader: PdReader, everyMs: number): TieredQue
 async function countRegions(reader: PdReader, signal?: AbortSignal): Promise<Regions> {
   const [stats, amiss] = await Promise.all([
     readPd(reader, { path: '/pd/api/v1/stats/region', schema: regionStatsSchema, signal }),
-    countListed(reader, signal),
+    countUnhealthyRegions(reader, signal),
   ]);
   return {
     total: mapReading(stats, ({ count }) => count),
@@ -29,17 +29,17 @@ async function countRegions(reader: PdReader, signal?: AbortSignal): Promise<Reg
 }
 
 /** Counts of regions with an unhealthy peer. */
-export type AmissRegions = Omit<Regions, 'total' | 'withLeader'>;
+export type UnhealthyRegionCounts = Omit<Regions, 'total' | 'withLeader'>;
 
 /**
  * Counts unhealthy regions from PD's lists. The lists contain whole regions and have no size limit, so use this only
  * for clusters with few regions.
  */
-export async function countListed(reader: PdReader, signal?: AbortSignal): Promise<AmissRegions> {
+export async function countUnhealthyRegions(reader: PdReader, signal?: AbortSignal): Promise<UnhealthyRegionCounts> {
   const check = (name: string) => ({ path: `/pd/api/v1/regions/check/${name}`, signal });
   const [pending, down, missing] = await Promise.all([
-    readPd(reader, { ...check('pending-peer'), schema: amissSchema }),
-    readPd(reader, { ...check('down-peer'), schema: amissSchema }),
+    readPd(reader, { ...check('pending-peer'), schema: unhealthyPeersSchema }),
+    readPd(reader, { ...check('down-peer'), schema: unhealthyPeersSchema }),
     readPd(reader, { ...check('miss-peer'), schema: countSchema }),
   ]);
   // A newly added learner is pending until it receives its snapshot. This is normal when replicas move.
@@ -53,17 +53,17 @@ export async function countListed(reader: PdReader, signal?: AbortSignal): Promi
     pendingPeer: mapReading(lagging, countAffectedRegions),
     downPeer: mapReading(silent, countAffectedRegions),
     missingPeer: mapReading(missing, ({ count }) => count),
-    pendingOn: byStore(lagging),
-    downOn: byStore(silent),
+    pendingOn: countPeersByStore(lagging),
+    downOn: countPeersByStore(silent),
   };
 }
 
 /** Unhealthy peers, grouped by region. */
-type Amiss = readonly (readonly PdPeer[])[];
+type UnhealthyPeers = readonly (readonly PdPeer[])[];
 
-const countAffectedRegions = (regions: Amiss): number => regions.filter((peers) => peers.length > 0).length;
+const countAffectedRegions = (regions: UnhealthyPeers): number => regions.filter((peers) => peers.length > 0).length;
 
-const byStore = (regions: Reading<Amiss>): Reading<PeersByStore> =>
+const countPeersByStore = (regions: Reading<UnhealthyPeers>): Reading<PeersByStore> =>
   mapReading(regions, (amiss) => {
     const counts: Record<string, number> = {};
     for (const { store_id } of amiss.flat()) counts[store_id] = (counts[store_id] ?? 0) + 1;

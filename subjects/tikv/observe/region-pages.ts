@@ -1,11 +1,11 @@
 import { gap, type Reading } from '../../../src/domain/monitor/reading.js';
 import { responsiveNow } from '../../../src/host/responsive-clock.js';
-import { atLeast } from '../picture/version.js';
+import { isVersionAtLeast } from '../picture/version.js';
 import { type PdReader, readPd } from './pd-readings.js';
 import { type PdRegions, regionsSchema } from './pd-schemas.js';
 
 /** Regions per page, which is about half a megabyte. */
-const PAGE = 1_000;
+const PAGE_SIZE = 1_000;
 
 export interface PagesOptions {
   readonly reader: PdReader;
@@ -21,13 +21,13 @@ export async function listRegions({ reader, version, withinMs, signal }: PagesOp
   const began = responsiveNow();
   const regions: PdRegions['regions'] = [];
   for (let from = ''; ; ) {
-    const page = await readPd(reader, { path: pageFrom(from, version), schema: regionsSchema, signal });
+    const page = await readPd(reader, { path: buildPagePath(from, version), schema: regionsSchema, signal });
     if (!page.known) return page;
     const { regions: found } = page.value;
     regions.push(...found);
     const end = found.at(-1)?.end_key ?? '';
     // The last region has no end key.
-    if (end === '' || found.length < PAGE) return { ...page, value: { regions } };
+    if (end === '' || found.length < PAGE_SIZE) return { ...page, value: { regions } };
     const seen = { at: page.observedAt, source: page.source };
     if (end <= from) return gap('PD repeats a page of regions', seen);
     if (responsiveNow() - began > withinMs)
@@ -37,7 +37,7 @@ export async function listRegions({ reader, version, withinMs, signal }: PagesOp
 }
 
 /** PD returns keys in hex. Since v8.5 it also accepts hex, but earlier versions accept only the raw bytes. */
-const pageFrom = (key: string, version: string | null): string => {
-  const text = atLeast(version, 8, 5) ? `${key}&format=hex` : key.replaceAll(/../g, '%$&');
-  return `/pd/api/v1/regions/key?key=${text}&limit=${PAGE}`;
+const buildPagePath = (key: string, version: string | null): string => {
+  const text = isVersionAtLeast(version, 8, 5) ? `${key}&format=hex` : key.replaceAll(/../g, '%$&');
+  return `/pd/api/v1/regions/key?key=${text}&limit=${PAGE_SIZE}`;
 };

@@ -1,12 +1,12 @@
 import { NOT_AVAILABLE } from '../../../src/domain/diagnosis/evidence.js';
 import { instant } from '../../../src/domain/ids.js';
 import { getValueOrNull, type Gap, gap, known, mapReading, type Reading } from '../../../src/domain/monitor/reading.js';
-import type { Tier } from '../../../src/subject/protocol.js';
+import type { ObservationTier } from '../../../src/subject/protocol.js';
 import type { Regions } from '../picture.js';
 import { type PdReader, readPd } from './pd-readings.js';
 import { countSchema, type PdStores } from './pd-schemas.js';
-import { type AmissRegions, countListed } from './region-counts.js';
-import { remembered } from './remembered.js';
+import { type UnhealthyRegionCounts, countUnhealthyRegions } from './region-counts.js';
+import { createCachedQuery } from './remembered.js';
 
 export interface RegionTotalsOptions {
   readonly reader: PdReader;
@@ -17,9 +17,9 @@ export interface RegionTotalsOptions {
 }
 
 /** Interval between fetches of the PD leader's metrics. They are half a megabyte and grow with each store. */
-const METRICS_MS = 60_000;
+const METRICS_INTERVAL_MS = 60_000;
 /** Up to this many regions, PD's region lists are small enough to fetch. */
-const FEW_REGIONS = 1_000;
+const SMALL_CLUSTER_REGIONS = 1_000;
 
 export interface RegionTotalsQuery {
   /** Name of the PD leader, or `null` if there is none. */
@@ -35,7 +35,7 @@ export interface RegionTotalsQuery {
 export function createRegionTotals({ reader, everyMs, doors }: RegionTotalsOptions) {
   const { clock } = reader;
   const isKnown = (reading: Reading<unknown>) => reading.known;
-  const countAll = remembered({
+  const countAll = createCachedQuery({
     look: (signal) => readPd(reader, { path: '/pd/api/v1/regions/count', schema: countSchema, signal }),
     everyMs,
     clock,
@@ -43,27 +43,27 @@ export function createRegionTotals({ reader, everyMs, doors }: RegionTotalsOptio
   });
   const askLeader = createLeaderMetrics(reader, doors);
   let last: Pick<Regions, 'total' | 'withLeader'> | null = null;
-  let amiss: { readonly at: number; readonly peers: AmissRegions } | null = null;
+  let amiss: { readonly at: number; readonly peers: UnhealthyRegionCounts } | null = null;
 
   async function countAmiss(leader: string | null, total: Reading<number>, signal?: AbortSignal) {
     const told = await askLeader(leader, signal);
-    if (told.known) return amissIn(told);
-    return total.known && total.value <= FEW_REGIONS ? countListed(reader, signal) : amissIn(told);
+    if (told.known) return toUnhealthyRegionCounts(told);
+    return total.known && total.value <= SMALL_CLUSTER_REGIONS ? countUnhealthyRegions(reader, signal) : toUnhealthyRegionCounts(told);
   }
 
-  async function amissNow(tier: Tier, leader: string | null, total: Reading<number>, signal?: AbortSignal) {
+  async function amissNow(tier: ObservationTier, leader: string | null, total: Reading<number>, signal?: AbortSignal) {
     const now = clock();
-    if (tier === 'vitals' && amiss && now - amiss.at < METRICS_MS) return amiss.peers;
+    if (tier === 'vitals' && amiss && now - amiss.at < METRICS_INTERVAL_MS) return amiss.peers;
     amiss = { at: now, peers: await countAmiss(leader, total, signal) };
     return amiss.peers;
   }
 
-  return async (tier: Tier, { leader, stores }: RegionTotalsQuery, signal?: AbortSignal) => {
+  return async (tier: ObservationTier, { leader, stores }: RegionTotalsQuery, signal?: AbortSignal) => {
     const total = mapReading(await countAll(tier, signal), ({ count }) => count);
     const [listed, peers] = await Promise.all([stores(), amissNow(tier, leader, total, signal)]);
     if (last?.total.observedAt !== total.observedAt || !last.withLeader.known)
-      last = { total, withLeader: mapReading(listed, leadersIn) };
-    return { stores: listed, regions: { ...last, ...peers, ...(peers.downOn ? {} : onSilentStores(listed)) } };
+      last = { total, withLeader: mapReading(listed, countLeaders) };
+    return { stores: listed, regions: { ...last, ...peers, ...(peers.downOn ? {} : attributeToDisconnectedStores(listed)) } };
   };
 }
 
@@ -71,7 +71,7 @@ export function createRegionTotals({ reader, everyMs, doors }: RegionTotalsOptio
  * The counts do not say which stores the unhealthy peers are on, so attribute them to the stores that PD has no
  * heartbeat from.
  */
-function onSilentStores(listed: Reading<PdStores>): Pick<Regions, 'pendingOn' | 'downOn'> {
+function attributeToDisconnectedStores(listed: Reading<PdStores>): Pick<Regions, 'pendingOn' | 'downOn'> {
   const silent = (getValueOrNull(listed)?.stores ?? []).filter(
     ({ store, status }) => ['Disconnected', 'Down', 'Offline'].includes(store.state_name) && status.region_count > 0,
   );
@@ -82,16 +82,16 @@ function onSilentStores(listed: Reading<PdStores>): Pick<Regions, 'pendingOn' | 
   return { pendingOn: on, downOn: on };
 }
 
-const leadersIn = ({ stores }: PdStores): number => stores.reduce((sum, { status }) => sum + status.leader_count, 0);
+const countLeaders = ({ stores }: PdStores): number => stores.reduce((sum, { status }) => sum + status.leader_count, 0);
 
 /** Region counts by kind of problem, such as `miss-peer` or `pending-peer`. */
-type Amiss = ReadonlyMap<string, number>;
+type RegionCountsByProblem = ReadonlyMap<string, number>;
 
 /**
  * Converts the metrics to counts. A newly added peer is a learner and is pending until it receives its snapshot, which
  * is normal when replicas move. The learner count is therefore subtracted from the pending count.
  */
-function amissIn(told: Reading<Amiss>): AmissRegions {
+function toUnhealthyRegionCounts(told: Reading<RegionCountsByProblem>): UnhealthyRegionCounts {
   const count = (kind: string) => mapReading(told, (counts) => counts.get(kind) ?? 0);
   return {
     pendingPeer: mapReading(told, (counts) =>
@@ -104,34 +104,34 @@ function amissIn(told: Reading<Amiss>): AmissRegions {
 
 const MAX_ATTEMPTS = 3;
 /** Status codes that a proxy returns when it does not expose `/metrics`. */
-const BLOCKED = [401, 403, 404];
+const BLOCKED_STATUS_CODES = [401, 403, 404];
 
 /** Each member serves its own metrics, and only the leader's include region counts. */
 function createLeaderMetrics({ pd, clock }: PdReader, doors: readonly string[]) {
   let toldBy: string | null = null;
-  return async (leader: string | null, signal?: AbortSignal): Promise<Reading<Amiss>> => {
+  return async (leader: string | null, signal?: AbortSignal): Promise<Reading<RegionCountsByProblem>> => {
     const order = [...new Set([toldBy, leader, ...doors].filter((node) => node !== null))].slice(0, MAX_ATTEMPTS);
     let refusals = 0;
     for (const node of order) {
       const outcome = await pd.askMember(node, { method: 'GET', path: '/metrics', signal });
-      const counts = outcome.kind === 'answered' && outcome.status === 200 ? countsIn(outcome.body) : null;
-      if (outcome.kind === 'answered' && BLOCKED.includes(outcome.status)) refusals += 1;
+      const counts = outcome.kind === 'answered' && outcome.status === 200 ? parseRegionCounts(outcome.body) : null;
+      if (outcome.kind === 'answered' && BLOCKED_STATUS_CODES.includes(outcome.status)) refusals += 1;
       if (counts === null) continue;
       toldBy = node;
       return known(counts, { at: instant(clock()), source: `${node} GET /metrics` });
     }
-    return unread(clock, toldBy === null && refusals > 0 ? NOT_AVAILABLE : '');
+    return buildMetricsGap(clock, toldBy === null && refusals > 0 ? NOT_AVAILABLE : '');
   };
 }
 
-const unread = (clock: () => number, prefix: string): Gap =>
+const buildMetricsGap = (clock: () => number, prefix: string): Gap =>
   gap(`${prefix}the metrics of PD's leader cannot be read`, { at: instant(clock()), source: 'pd GET /metrics' });
 
 /**
  * Parses the region counts. Returns `null` if the metrics did not come from a leader. A follower has the same region
  * metrics, all at 0, but no store metrics.
  */
-function countsIn(text: string): Amiss | null {
+function parseRegionCounts(text: string): RegionCountsByProblem | null {
   if (!text.includes('\npd_cluster_status{')) return null;
   const lines = text.matchAll(/^pd_regions_status\{[^}]*type="([a-z-]+)-region-count"[^}]*\} (\S+)/gm);
   const counts = new Map([...lines].map(([, kind = '', count]) => [kind, Number(count)]));

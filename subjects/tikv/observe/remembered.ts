@@ -1,6 +1,6 @@
-import type { Tier } from '../../../src/subject/protocol.js';
+import type { ObservationTier } from '../../../src/subject/protocol.js';
 
-export interface Remembering<T> {
+export interface CachedQueryOptions<T> {
   readonly look: (signal?: AbortSignal) => Promise<T>;
   /** Cache lifetime of a complete result. */
   readonly everyMs: number;
@@ -11,13 +11,13 @@ export interface Remembering<T> {
 }
 
 /** A query made for a cluster state of the given tier. */
-export type TieredQuery<T> = (tier: Tier, signal?: AbortSignal) => Promise<T>;
+export type TieredQuery<T> = (tier: ObservationTier, signal?: AbortSignal) => Promise<T>;
 
 /**
  * Caches a query for data that rarely changes. The monitor reuses the last result, with its original timestamp, until
  * it expires. Tickets always get fresh data, because they decide, act and verify based on it.
  */
-export function remembered<T>({ look, everyMs, clock, isWhole }: Remembering<T>): TieredQuery<T> {
+export function createCachedQuery<T>({ look, everyMs, clock, isWhole }: CachedQueryOptions<T>): TieredQuery<T> {
   let last: { readonly at: number; readonly seen: T } | null = null;
   return async (tier, signal) => {
     const now = clock();

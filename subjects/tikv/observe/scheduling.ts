@@ -3,8 +3,8 @@ import type { Scheduling } from '../picture.js';
 import { buildSchedulerStoresQuery, buildScheduleConfigQuery, buildPausedSchedulersQuery, buildSchedulersQuery } from '../services.js';
 import { createReplicaRulesQuery } from './copy-rules.js';
 import { type PdReader, readPd } from './pd-readings.js';
-import { heldStoresSchema, scheduleConfigSchema, schedulerNamesSchema } from './pd-schemas.js';
-import { remembered, type TieredQuery } from './remembered.js';
+import { schedulerStoresSchema, scheduleConfigSchema, schedulerNamesSchema } from './pd-schemas.js';
+import { createCachedQuery, type TieredQuery } from './remembered.js';
 
 /**
  * Creates the query for PD's scheduler configuration. Only operators change it, so the result is cached for `everyMs`
@@ -12,8 +12,8 @@ import { remembered, type TieredQuery } from './remembered.js';
  */
 export function createSchedulingQuery(reader: PdReader, everyMs: number): TieredQuery<Scheduling> {
   const lookAtCopies = createReplicaRulesQuery(reader);
-  const lookAtOrders = remembered({
-    look: (signal) => ordersTo(reader, signal),
+  const lookAtOrders = createCachedQuery({
+    look: (signal) => fetchSchedulerConfig(reader, signal),
     everyMs,
     clock: reader.clock,
     isWhole: (orders) => Object.values(orders).every(({ known }) => known),
@@ -24,7 +24,7 @@ export function createSchedulingQuery(reader: PdReader, everyMs: number): Tiered
   };
 }
 
-async function ordersTo(reader: PdReader, signal?: AbortSignal): Promise<Omit<Scheduling, 'copies'>> {
+async function fetchSchedulerConfig(reader: PdReader, signal?: AbortSignal): Promise<Omit<Scheduling, 'copies'>> {
   const [schedulers, paused, config] = await Promise.all([
     readPd(reader, { path: buildSchedulersQuery().path, schema: schedulerNamesSchema, signal }),
     readPd(reader, { path: buildPausedSchedulersQuery().path, schema: schedulerNamesSchema, signal }),
@@ -40,25 +40,25 @@ async function ordersTo(reader: PdReader, signal?: AbortSignal): Promise<Omit<Sc
       replicas: schedule['replica-schedule-limit'] ?? null,
       stores: schedule['store-limit'],
     })),
-    held: await heldStores(reader, schedulers, signal),
+    held: await fetchSchedulerStores(reader, schedulers, signal),
   };
 }
 
-const HOLD_STORES = /^(evict|grant)-leader-scheduler$/;
+const PER_STORE_SCHEDULERS = /^(evict|grant)-leader-scheduler$/;
 
 /**
  * Fetches the stores that evict and grant schedulers apply to. Sends requests only if such a scheduler exists, which is
  * rare.
  */
-async function heldStores(
+async function fetchSchedulerStores(
   reader: PdReader,
   schedulers: Scheduling['schedulers'],
   signal?: AbortSignal,
 ): Promise<Scheduling['held']> {
   if (!schedulers.known) return schedulers;
-  const names = schedulers.value.filter((name) => HOLD_STORES.test(name));
+  const names = schedulers.value.filter((name) => PER_STORE_SCHEDULERS.test(name));
   const lists = await Promise.all(
-    names.map((name) => readPd(reader, { path: buildSchedulerStoresQuery(name).path, schema: heldStoresSchema, signal })),
+    names.map((name) => readPd(reader, { path: buildSchedulerStoresQuery(name).path, schema: schedulerStoresSchema, signal })),
   );
   const missing = lists.find((list) => !list.known);
   if (missing && !missing.known) return missing;

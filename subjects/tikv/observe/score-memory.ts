@@ -12,7 +12,7 @@ export interface ScoreMemory {
   readonly rise: { readonly peak: number; readonly since: Instant; readonly fellAt: Instant | null } | null;
 }
 
-export interface ScoreSeen {
+export interface ScoreSample {
   readonly score: number;
   readonly at: Instant;
   /** True if there was no earlier observation, so a high score may be stale. */
@@ -20,18 +20,18 @@ export interface ScoreSeen {
 }
 
 /** Changes up to this size are noise. */
-const STEP = 2;
+const SCORE_NOISE = 2;
 /** A score that falls this far from its peak is decaying, which means that the problem has ended. */
-const FALL = 3;
+const MIN_DROP_FROM_PEAK = 3;
 
-export function followScore(before: ScoreMemory | null, { score, at, isFirstLook }: ScoreSeen): ScoreMemory {
+export function trackScore(before: ScoreMemory | null, { score, at, isFirstLook }: ScoreSample): ScoreMemory {
   if (before === null && isFirstLook) return { floor: score, now: score, rise: null };
   // PD omits a network score of 1, so a score that appears later has risen from 1.
   const { floor, rise } = before ?? { floor: 1, rise: null };
   const stands = rise !== null && rise.fellAt === null;
-  if (stands && score > rise.peak - FALL)
+  if (stands && score > rise.peak - MIN_DROP_FROM_PEAK)
     return { floor, now: score, rise: { ...rise, peak: Math.max(score, rise.peak) } };
-  if (!stands && score > floor + STEP) return { floor, now: score, rise: { peak: score, since: at, fellAt: null } };
+  if (!stands && score > floor + SCORE_NOISE) return { floor, now: score, rise: { peak: score, since: at, fellAt: null } };
   if (stands) return { floor: score, now: score, rise: { ...rise, fellAt: at } };
   return { floor: Math.min(score, floor), now: score, rise };
 }

@@ -1,13 +1,13 @@
 import { instant } from '../../../src/domain/ids.js';
 import { gap, known, mapReading, type Reading } from '../../../src/domain/monitor/reading.js';
-import { reachedAt } from '../../../src/subject/address.js';
+import { resolveReachableAddress } from '../../../src/subject/address.js';
 import type { ProcessStatusLookup } from '../../shared/processes/look.js';
 import type { InventoryStore, TikvInventory } from '../inventory.js';
-import { doesAnswer } from '../picture/look-up.js';
-import type { ClientPort, Reach, Store } from '../picture.js';
-import { knock } from './client-port.js';
+import { isResponding } from '../picture/look-up.js';
+import type { ClientPort, Reachability, Store } from '../picture.js';
+import { probeClientPort } from './client-port.js';
 import { sendHttpRequest, type HttpAccess, getStatusEndpoint } from './http.js';
-import { toReachability, withWitness } from './pd-members.js';
+import { toReachability, withProcessStatus } from './pd-members.js';
 import type { PdStoreEntry } from './pd-schemas.js';
 import { readStores, type StoreNames } from './pd-stores.js';
 import type { PortMemory } from './port-memory.js';
@@ -24,7 +24,7 @@ export interface StorePortOptions {
 
 /** Results of checking a store's two ports from Medic's own client. */
 export interface StorePorts {
-  readonly reach: Reading<Reach>;
+  readonly reach: Reading<Reachability>;
   readonly clientPort: Reading<ClientPort>;
 }
 
@@ -36,7 +36,7 @@ export async function observeStorePorts(options: StorePortOptions, signal?: Abor
   const looks = options.inventory.stores.map(async (store): Promise<[string, StorePorts]> => {
     const [reach, clientPort] = await Promise.all([
       queryStatusPort(options, store, signal),
-      tryClientPort(options, store, signal),
+      queryClientPort(options, store, signal),
     ]);
     return [store.name, { reach, clientPort }];
   });
@@ -47,22 +47,22 @@ function queryStatusPort(
   { requestMs, clock, access, ports, goodForMs }: StorePortOptions,
   { name, statusAddress }: InventoryStore,
   signal?: AbortSignal,
-): Promise<Reading<Reach>> {
+): Promise<Reading<Reachability>> {
   const look = async () => {
     const door = getStatusEndpoint(statusAddress, access?.());
     const outcome = await sendHttpRequest({ ...door, method: 'GET', path: '/status', deadlineMs: requestMs, signal });
     return known(toReachability(outcome), { at: instant(clock()), source: `${name} GET /status` });
   };
-  return ports.ask({ port: `status ${statusAddress}`, look, isOpen: doesAnswer, goodForMs });
+  return ports.ask({ port: `status ${statusAddress}`, look, isOpen: isResponding, goodForMs });
 }
 
-function tryClientPort(
+function queryClientPort(
   { requestMs, clock, ports, goodForMs }: StorePortOptions,
   { name, address, statusAddress }: InventoryStore,
   signal?: AbortSignal,
 ): Promise<Reading<ClientPort>> {
   const look = async () => {
-    const door = await knock({ address: reachedAt(address, statusAddress), deadlineMs: requestMs, signal });
+    const door = await probeClientPort({ address: resolveReachableAddress(address, statusAddress), deadlineMs: requestMs, signal });
     return known(door, { at: instant(clock()), source: `${name} client port` });
   };
   return ports.ask({ port: `client ${address}`, look, isOpen: ({ kind }) => kind === 'open', goodForMs });
@@ -82,7 +82,7 @@ export function buildStores({ inventory, entries, names, ports, witnessOf }: Sto
   const listed = mapReading(entries, (list) => new Map(readStores(list, names).map((one) => [one.name, one.store])));
   const strangers = [...names.values()].filter((name) => !ours.includes(name));
   return [...ours, ...strangers].map((name) =>
-    withWitness({ name, pd: mapReading(listed, (list) => list.get(name) ?? null), ...getStorePorts(ports, name) }, witnessOf),
+    withProcessStatus({ name, pd: mapReading(listed, (list) => list.get(name) ?? null), ...getStorePorts(ports, name) }, witnessOf),
   );
 }
 

@@ -1,12 +1,12 @@
 import { isDeepStrictEqual } from 'node:util';
 import { type Instant, instant } from '../../../src/domain/ids.js';
 import { gap, known, mapReading, type Reading } from '../../../src/domain/monitor/reading.js';
-import { doesAnswer } from '../picture/look-up.js';
-import type { AnswerTimes, PdLeadership, PdStore, Scheduling, ScoreRise, Store, Trends } from '../picture.js';
-import { followScore, type NamedScore, type ScoreMemory, type ScoreName, listStoreScores } from './score-memory.js';
+import { isResponding } from '../picture/look-up.js';
+import type { ResponseTimes, PdLeadership, PdStore, Scheduling, ScoreRise, Store, Trends } from '../picture.js';
+import { trackScore, type NamedScore, type ScoreMemory, type ScoreName, listStoreScores } from './score-memory.js';
 
 /** The parts of a sample that trends are computed from. */
-export interface Sight {
+export interface TrendSample {
   readonly at: Instant;
   readonly leadership: Reading<PdLeadership>;
   readonly stores: readonly Store[];
@@ -23,20 +23,20 @@ export interface TrendWatchOptions {
  *
  * @param windowMs - How long leader counts and decayed scores are remembered.
  */
-export function createTrendWatch(windowMs: number, options: TrendWatchOptions = {}): (sight: Sight) => Trends {
+export function createTrendWatch(windowMs: number, options: TrendWatchOptions = {}): (sight: TrendSample) => Trends {
   const risesOf = createScoreWatch(windowMs, options);
   const mostLeadersOf = createCountWatch(windowMs);
-  const answersOf = createAnswerWatch();
-  let deafSince: Since = {};
-  let shutSince: Since = {};
-  let heldSince: Since = {};
+  const answersOf = createResponseTimeWatch();
+  let deafSince: StartTimes = {};
+  let shutSince: StartTimes = {};
+  let heldSince: StartTimes = {};
   let leaderlessSince: Instant | undefined;
   return (sight) => {
-    deafSince = stillSilent(sight, deafSince, ({ reach }) => mapReading(reach, doesAnswer));
-    shutSince = stillSilent(sight, shutSince, ({ clientPort }) =>
+    deafSince = trackUnresponsiveSince(sight, deafSince, ({ reach }) => mapReading(reach, isResponding));
+    shutSince = trackUnresponsiveSince(sight, shutSince, ({ clientPort }) =>
       mapReading(clientPort, ({ kind }) => kind === 'open'),
     );
-    heldSince = stillHeld(sight, heldSince);
+    heldSince = trackEvictedSince(sight, heldSince);
     const isLed = sight.leadership.known && sight.leadership.value.leader !== null;
     leaderlessSince = isLed ? undefined : (leaderlessSince ?? sight.at);
     return {
@@ -46,29 +46,29 @@ export function createTrendWatch(windowMs: number, options: TrendWatchOptions = 
   };
 }
 
-interface Followed {
+interface TrackedScore {
   readonly name: ScoreName;
   readonly memory: ScoreMemory;
 }
 
-function createScoreWatch(windowMs: number, { isAsked }: TrendWatchOptions): (sight: Sight) => Trends['rises'] {
-  let followed: readonly Followed[] = [];
+function createScoreWatch(windowMs: number, { isAsked }: TrendWatchOptions): (sight: TrendSample) => Trends['rises'] {
+  let followed: readonly TrackedScore[] = [];
   let looks = 0;
   return ({ at: now, stores }) => {
     // In an on-demand investigation, assume that a score that is high in the first sample has been high for a while.
     const at = isAsked && looks === 0 ? instant(Date.parse(now) - windowMs) : now;
     const seen = { at, source: 'scores in PD, as watched' };
-    const listed = listedStores(stores);
+    const listed = getListedStores(stores);
     if (listed.length === 0) return gap('PD tells no score', seen);
     const isFirstLook = looks === 0 && !isAsked;
     looks += 1;
-    followed = scoresNow(listed, followed).map(({ name, score }) => ({
+    followed = listCurrentScores(listed, followed).map(({ name, score }) => ({
       name,
-      memory: followScore(findScoreMemory(followed, name), { score, at, isFirstLook }),
+      memory: trackScore(findScoreMemory(followed, name), { score, at, isFirstLook }),
     }));
     if (isFirstLook) return gap('scores were read only once, so none can be seen to rise', seen);
     return known(
-      followed.flatMap((one) => lateRise(one, Date.parse(at) - windowMs)),
+      followed.flatMap((one) => getRecentRise(one, Date.parse(at) - windowMs)),
       seen,
     );
   };
@@ -78,37 +78,37 @@ function createScoreWatch(windowMs: number, { isAsked }: TrendWatchOptions): (si
  * Returns the current scores. A network score that is no longer reported has decayed to 1. A store without `slow_score`
  * has not reported to this PD leader yet, so its previous scores are kept.
  */
-function scoresNow(listed: readonly Listed[], before: readonly Followed[]): readonly NamedScore[] {
+function listCurrentScores(listed: readonly ListedStore[], before: readonly TrackedScore[]): readonly NamedScore[] {
   const told = listed.flatMap(([store, pd]) => (pd.slowScore === null ? [] : listStoreScores(store, pd)));
   const silent = new Set(listed.flatMap(([store, pd]) => (pd.slowScore === null ? [store] : [])));
   const reporters = new Set(listed.map(([store]) => store));
   const untold = before.filter(
-    ({ name }) => reporters.has(name.reporter) && !told.some((score) => isSame(score.name, name)),
+    ({ name }) => reporters.has(name.reporter) && !told.some((score) => isSameScore(score.name, name)),
   );
   return [...told, ...untold.map(({ name, memory }) => ({ name, score: silent.has(name.reporter) ? memory.now : 1 }))];
 }
 
 /** Returns the rise if the score is still elevated or started to fall within the window. */
-function lateRise({ name, memory: { floor, now, rise } }: Followed, from: number): ScoreRise[] {
+function getRecentRise({ name, memory: { floor, now, rise } }: TrackedScore, from: number): ScoreRise[] {
   if (!rise || (rise.fellAt !== null && Date.parse(rise.fellAt) < from)) return [];
   const { since, fellAt } = rise;
   return [{ ...name, from: fellAt === null ? floor : rise.peak, to: now, since, fellAt }];
 }
 
-const findScoreMemory = (followed: readonly Followed[], name: ScoreName): ScoreMemory | null =>
-  followed.find((one) => isSame(one.name, name))?.memory ?? null;
+const findScoreMemory = (followed: readonly TrackedScore[], name: ScoreName): ScoreMemory | null =>
+  followed.find((one) => isSameScore(one.name, name))?.memory ?? null;
 
-const isSame = (a: ScoreName, b: ScoreName): boolean =>
+const isSameScore = (a: ScoreName, b: ScoreName): boolean =>
   a.kind === b.kind && a.reporter === b.reporter && a.about === b.about;
 
 type Counts = Readonly<Record<string, number>>;
 
-function createCountWatch(windowMs: number): (sight: Sight) => Trends['mostLeaders'] {
+function createCountWatch(windowMs: number): (sight: TrendSample) => Trends['mostLeaders'] {
   let samples: readonly { readonly at: Instant; readonly leaders: Counts }[] = [];
   let reign = '';
   return ({ at, leadership, stores }) => {
     const seen = { at, source: 'leader counts in PD, as watched' };
-    const listed = listedStores(stores);
+    const listed = getListedStores(stores);
     if (!leadership.known || listed.length === 0) return gap('PD tells no leader counts', seen);
     const { leader, seenSince } = leadership.value;
     // A new PD leader starts counting at zero, so its low counts are not a loss of leaders.
@@ -119,11 +119,11 @@ function createCountWatch(windowMs: number): (sight: Sight) => Trends['mostLeade
     // Identical counts only refresh the last sample's timestamp, so an hour without changes takes one sample.
     const earlier = isDeepStrictEqual(kept.at(-1)?.leaders, leaders) ? kept.slice(0, -1) : kept;
     samples = [...earlier.filter((sample) => Date.parse(sample.at) >= oldest), { at, leaders }];
-    return known(highest(samples.map((sample) => sample.leaders)), seen);
+    return known(getMaxCounts(samples.map((sample) => sample.leaders)), seen);
   };
 }
 
-function highest(samples: readonly Counts[]): Counts {
+function getMaxCounts(samples: readonly Counts[]): Counts {
   const most: Record<string, number> = {};
   for (const sample of samples)
     for (const [name, count] of Object.entries(sample)) most[name] = Math.max(count, most[name] ?? 0);
@@ -131,42 +131,42 @@ function highest(samples: readonly Counts[]): Counts {
 }
 
 /** Number of consecutive responses that cannot all be slow by chance. */
-const ANSWERS = 6;
+const RESPONSE_WINDOW_SIZE = 6;
 
-interface Answered {
+interface TimedResponse {
   readonly at: Instant;
   readonly ms: number;
 }
 
-function createAnswerWatch(): (sight: Sight) => Readonly<Record<string, AnswerTimes>> {
-  const last = new Map<string, readonly Answered[]>();
+function createResponseTimeWatch(): (sight: TrendSample) => Readonly<Record<string, ResponseTimes>> {
+  const last = new Map<string, readonly TimedResponse[]>();
   const usual = new Map<string, number>();
   return ({ stores }) => {
     for (const { name, reach } of stores) {
       const before = last.get(name) ?? [];
       // A cached response is not a new measurement.
       if (!reach.known || reach.value.kind !== 'answers' || before.at(-1)?.at === reach.observedAt) continue;
-      const answers = [...before, { at: reach.observedAt, ms: reach.value.ms }].slice(-ANSWERS);
+      const answers = [...before, { at: reach.observedAt, ms: reach.value.ms }].slice(-RESPONSE_WINDOW_SIZE);
       last.set(name, answers);
-      if (answers.length === ANSWERS) usual.set(name, Math.min(quickest(answers), usual.get(name) ?? Infinity));
+      if (answers.length === RESPONSE_WINDOW_SIZE) usual.set(name, Math.min(getFastestMs(answers), usual.get(name) ?? Infinity));
     }
-    const told = stores.flatMap(({ name }): [string, AnswerTimes][] => {
+    const told = stores.flatMap(({ name }): [string, ResponseTimes][] => {
       const [answers, usualMs] = [last.get(name), usual.get(name)];
-      return answers && usualMs !== undefined ? [[name, { quickestMs: quickest(answers), usualMs }]] : [];
+      return answers && usualMs !== undefined ? [[name, { quickestMs: getFastestMs(answers), usualMs }]] : [];
     });
     return Object.fromEntries(told);
   };
 }
 
-const quickest = (answers: readonly Answered[]): number => Math.min(...answers.map(({ ms }) => ms));
+const getFastestMs = (answers: readonly TimedResponse[]): number => Math.min(...answers.map(({ ms }) => ms));
 
-type Since = Readonly<Record<string, Instant>>;
+type StartTimes = Readonly<Record<string, Instant>>;
 
 /**
  * Updates the time since which each port has been unresponsive. A port that was not checked, or whose check is
  * unreliable, keeps its previous state.
  */
-function stillSilent({ at, stores }: Sight, before: Since, answers: (store: Store) => Reading<boolean>): Since {
+function trackUnresponsiveSince({ at, stores }: TrendSample, before: StartTimes, answers: (store: Store) => Reading<boolean>): StartTimes {
   return Object.fromEntries(
     stores.flatMap((store): [string, Instant][] => {
       const since = before[store.name];
@@ -178,13 +178,13 @@ function stillSilent({ at, stores }: Sight, before: Since, answers: (store: Stor
 }
 
 /** Updates the time since which each store has had its leaders evicted. */
-function stillHeld({ at, scheduling }: Sight, before: Since): Since {
+function trackEvictedSince({ at, scheduling }: TrendSample, before: StartTimes): StartTimes {
   if (!scheduling?.held.known) return before;
   const ids = scheduling.held.value['evict-leader-scheduler'] ?? [];
   return Object.fromEntries(ids.map((id) => [id, before[id] ?? at]));
 }
 
-type Listed = readonly [string, PdStore];
+type ListedStore = readonly [string, PdStore];
 
-const listedStores = (stores: readonly Store[]): readonly Listed[] =>
+const getListedStores = (stores: readonly Store[]): readonly ListedStore[] =>
   stores.flatMap(({ name, pd }) => (pd.known && pd.value ? [[name, pd.value] as const] : []));

@@ -1,9 +1,9 @@
 import { type Finding, fix, ok, unreachable, formatFindingError } from '../../../src/domain/finding.js';
 import type { Reading } from '../../../src/domain/monitor/reading.js';
-import { type Discovered, discover } from '../observe/discover.js';
+import { type DiscoveredCluster, discover } from '../observe/discover.js';
 import { sendHttpRequest, type HttpAccess, type HttpOutcome } from '../observe/http.js';
-import { describe } from '../observe/pd-client.js';
-import { isMixed } from '../picture/versions.js';
+import { describeOutcome } from '../observe/pd-client.js';
+import { hasMixedVersions } from '../picture/versions.js';
 import { PROFILES } from '../profiles.js';
 import type { TikvSettings } from '../settings.js';
 
@@ -19,14 +19,14 @@ const { requestMs } = PROFILES.real.watch;
 const CLOCK_TOLERANCE_MS = 2_000;
 
 /** The version that Medic was tested against. Others may work, but less is known about older ones. */
-const KNOWN = { major: 8, minor: 5 };
-const OLDEST = { major: 6, minor: 5 };
+const TESTED_VERSION = { major: 8, minor: 5 };
+const OLDEST_SUPPORTED_VERSION = { major: 6, minor: 5 };
 
 /**
  * Checks a subject's PD: whether it is readable, whether all endpoints belong to one cluster, and its quorum, versions
  * and clocks.
  */
-export async function clusterFindings(subject: TikvSettings, deps: ClusterDeps): Promise<Finding[]> {
+export async function examineCluster(subject: TikvSettings, deps: ClusterDeps): Promise<Finding[]> {
   const access = await deps.access(subject).catch((error: unknown) => formatFindingError(error));
   if (typeof access === 'string') return [fix(`${subject.name} access`, access)];
   const endpoints = await Promise.all(subject.pd.endpoints.map((origin) => observeEndpoint(origin, access, deps.now)));
@@ -38,9 +38,9 @@ export async function clusterFindings(subject: TikvSettings, deps: ClusterDeps):
     hostNames: new Map(subject.hosts.map(({ name, address }) => [address, name])),
   });
   return [
-    endpointsFinding(subject.name, endpoints),
-    ...clusterFinding(subject.name, endpoints, found),
-    ...(found.known ? await membersFindings(subject.name, found.value, { access, now: deps.now }) : []),
+    checkEndpoints(subject.name, endpoints),
+    ...checkCluster(subject.name, endpoints, found),
+    ...(found.known ? await checkMembers(subject.name, found.value, { access, now: deps.now }) : []),
   ];
 }
 
@@ -63,16 +63,16 @@ async function observeEndpoint(origin: string, access: HttpAccess, now: () => nu
   return { origin, outcome, clusterId: found.known ? found.value.clusterId : null };
 }
 
-function endpointsFinding(name: string, endpoints: readonly Endpoint[]): Finding {
+function checkEndpoints(name: string, endpoints: readonly Endpoint[]): Finding {
   const check = `${name} endpoints`;
   const words = endpoints.map(({ origin, outcome }) =>
-    outcome.kind === 'answered' && outcome.status === 200 ? `${origin} answers` : `${origin}: ${describe(outcome)}`,
+    outcome.kind === 'answered' && outcome.status === 200 ? `${origin} answers` : `${origin}: ${describeOutcome(outcome)}`,
   );
   const silent = endpoints.filter(({ outcome }) => outcome.kind !== 'answered');
   return silent.length === 0 ? ok(check, words.join(', ')) : unreachable(check, words.join(', '));
 }
 
-function clusterFinding(name: string, endpoints: readonly Endpoint[], found: Reading<Discovered>): Finding[] {
+function checkCluster(name: string, endpoints: readonly Endpoint[], found: Reading<DiscoveredCluster>): Finding[] {
   if (!found.known) return [unreachable(`${name} cluster`, `PD cannot be read: ${found.reason}`)];
   const ids = new Map(endpoints.flatMap(({ origin, clusterId }) => (clusterId === null ? [] : [[origin, clusterId]])));
   if (new Set(ids.values()).size > 1) {
@@ -81,36 +81,36 @@ function clusterFinding(name: string, endpoints: readonly Endpoint[], found: Rea
   }
   const { clusterId, inventory, versions } = found.value;
   const sizes = `${clusterId}, ${inventory.pd.length} members of PD, ${inventory.stores.length} stores`;
-  return [ok(`${name} cluster`, sizes), versionFinding(name, versions)];
+  return [ok(`${name} cluster`, sizes), checkVersions(name, versions)];
 }
 
-function versionFinding(name: string, { pd, stores }: Discovered['versions']): Finding {
+function checkVersions(name: string, { pd, stores }: DiscoveredCluster['versions']): Finding {
   const check = `${name} versions`;
   const all = [...new Set([...pd, ...stores])];
   const words = `PD ${pd.join(', ')}, TiKV ${stores.join(', ') || 'unknown'}`;
-  const old = all.filter((version) => isBefore(version, OLDEST));
+  const old = all.filter((version) => isOlderThan(version, OLDEST_SUPPORTED_VERSION));
   if (old.length > 0) return fix(check, `${words}: older than anything Medic was made for (v6.5)`);
-  if (isMixed({ pd, stores })) return fix(check, `${words}: finish the upgrade, or expect its restarts in tickets`);
-  const isKnown = all.every((version) => !isBefore(version, KNOWN) && version.startsWith(`v${KNOWN.major}.`));
+  if (hasMixedVersions({ pd, stores })) return fix(check, `${words}: finish the upgrade, or expect its restarts in tickets`);
+  const isKnown = all.every((version) => !isOlderThan(version, TESTED_VERSION) && version.startsWith(`v${TESTED_VERSION.major}.`));
   return ok(check, isKnown ? words : `${words}, which was not tried (Medic is held against v8.5)`);
 }
 
-function isBefore(version: string, { major, minor }: typeof KNOWN): boolean {
+function isOlderThan(version: string, { major, minor }: typeof TESTED_VERSION): boolean {
   const [, x, y] = /^v(\d+)\.(\d+)/.exec(version) ?? [];
   return x !== undefined && (Number(x) < major || (Number(x) === major && Number(y) < minor));
 }
 
-interface Reached {
+interface RequestContext {
   readonly access: HttpAccess;
   readonly now: () => number;
 }
 
-async function membersFindings(name: string, { inventory }: Discovered, reached: Reached): Promise<Finding[]> {
+async function checkMembers(name: string, { inventory }: DiscoveredCluster, reached: RequestContext): Promise<Finding[]> {
   const looks = await Promise.all(inventory.pd.map((member) => observeHealth(member, reached)));
-  return [quorumFinding(name, looks), clockFinding(name, looks)];
+  return [checkPdQuorum(name, looks), checkClocks(name, looks)];
 }
 
-interface Health {
+interface MemberHealth {
   readonly name: string;
   readonly outcome: HttpOutcome;
   /** Estimate of the member's clock minus Medic's, or `null` if the member reported no time. */
@@ -118,9 +118,9 @@ interface Health {
 }
 
 async function observeHealth(
-  { name, clientUrl }: Discovered['inventory']['pd'][number],
-  { access, now }: Reached,
-): Promise<Health> {
+  { name, clientUrl }: DiscoveredCluster['inventory']['pd'][number],
+  { access, now }: RequestContext,
+): Promise<MemberHealth> {
   const began = now();
   const outcome = await sendHttpRequest({ origin: clientUrl, method: 'GET', path: '/health', deadlineMs: requestMs, access });
   return { name, outcome, offsetMs: outcome.kind === 'answered' ? getClockOffsetMs(outcome.date, (began + now()) / 2) : null };
@@ -132,17 +132,17 @@ function getClockOffsetMs(date: string | undefined, middle: number): number | nu
   return Number.isNaN(said) ? null : Math.round(said + 500 - middle);
 }
 
-function quorumFinding(name: string, looks: readonly Health[]): Finding {
+function checkPdQuorum(name: string, looks: readonly MemberHealth[]): Finding {
   const check = `${name} PD quorum`;
   const bad = looks.filter(({ outcome }) => outcome.kind !== 'answered' || outcome.status !== 200);
-  const words = bad.map(({ name: member, outcome }) => `${member}: ${describe(outcome)}`).join(', ');
+  const words = bad.map(({ name: member, outcome }) => `${member}: ${describeOutcome(outcome)}`).join(', ');
   const well = looks.length - bad.length;
   if (bad.length === 0) return ok(check, `${well} of ${looks.length} members see it`);
   const seen = `${well} of ${looks.length} members see it; ${words}`;
   return bad.some(({ outcome }) => outcome.kind === 'answered') ? fix(check, seen) : unreachable(check, seen);
 }
 
-function clockFinding(name: string, looks: readonly Health[]): Finding {
+function checkClocks(name: string, looks: readonly MemberHealth[]): Finding {
   const check = `${name} clocks`;
   const told = looks.flatMap(({ name: member, offsetMs }) => (offsetMs === null ? [] : [{ member, offsetMs }]));
   if (told.length === 0) return unreachable(check, 'no member told its time');

@@ -1,9 +1,9 @@
 import { stringify } from 'yaml';
-import { counted } from '../../../src/domain/render/story.js';
+import { formatCountWithNoun } from '../../../src/domain/render/story.js';
 import { parseAddress } from '../../../src/subject/address.js';
-import type { HostSketch, Sketch } from '../../../src/subject/onboarding.js';
+import type { HostDraft, SubjectDraft } from '../../../src/subject/onboarding.js';
 import type { TikvInventory } from '../inventory.js';
-import type { Discovered } from '../observe/discover.js';
+import type { DiscoveredCluster } from '../observe/discover.js';
 import type { PdSettings } from '../settings.js';
 import { TIFLASH_PORT, type TiupCluster } from './tiup.js';
 
@@ -11,33 +11,33 @@ import { TIFLASH_PORT, type TiupCluster } from './tiup.js';
 export type PemFiles = Readonly<Partial<Record<'ca' | 'cert' | 'key', string | null>>>;
 
 /** Drafts a configuration from a TiUP cluster. The `pem` files from the command line take precedence over TiUP's. */
-export const sketchOfTiup = (
+export const draftFromTiup = (
   { endpoints, tls, hosts }: TiupCluster,
   { from, pem }: { readonly from: string; readonly pem: PemFiles },
-): Sketch => ({
+): SubjectDraft => ({
   from,
-  lines: pdLines(endpoints, tls && { ...tls, ...pem }),
+  lines: formatPdSettings(endpoints, tls && { ...tls, ...pem }),
   hosts,
-  words: counted(endpoints.length, 'PD endpoint'),
+  words: formatCountWithNoun(endpoints.length, 'PD endpoint'),
 });
 
 /**
  * Drafts a configuration from a discovered cluster. `given` holds the PD settings from the command line, which are
  * known to work.
  */
-export function sketchOfPd(
-  { clusterId, inventory }: Discovered,
+export function draftFromPd(
+  { clusterId, inventory }: DiscoveredCluster,
   { given, pem }: { readonly given: PdSettings; readonly pem: PemFiles },
-): Sketch {
+): SubjectDraft {
   // Advertised addresses may use a different scheme or network from the given ones, which are known to work.
   const isHttps = given.endpoints.some((url) => url.startsWith('https:'));
   const told = inventory.pd.map(({ clientUrl }) => clientUrl).filter((url) => url.startsWith('https:') === isHttps);
   const endpoints = [...new Set([...given.endpoints, ...told])];
   return {
     from: `the PD of cluster ${clusterId}`,
-    lines: pdLines(endpoints, given.tls && pem, given.tls?.serverName),
+    lines: formatPdSettings(endpoints, given.tls && pem, given.tls?.serverName),
     hosts: draftHosts(inventory),
-    words: counted(endpoints.length, 'PD endpoint'),
+    words: formatCountWithNoun(endpoints.length, 'PD endpoint'),
   };
 }
 
@@ -46,35 +46,35 @@ const TLS_EXAMPLE = [
   '  # tls: { ca: { file: ca.crt }, cert: { file: client.crt }, key: { file: client.pem } }',
 ];
 
-function pdLines(endpoints: readonly string[], pem: PemFiles | undefined, serverName?: string): string[] {
+function formatPdSettings(endpoints: readonly string[], pem: PemFiles | undefined, serverName?: string): string[] {
   const place = (part: keyof PemFiles, example: string) =>
-    pem?.[part] === undefined ? [] : [`    ${part}: { file: ${scalar(pem[part] ?? `/etc/medic/${example}`)} }`];
+    pem?.[part] === undefined ? [] : [`    ${part}: { file: ${toYamlScalar(pem[part] ?? `/etc/medic/${example}`)} }`];
   const tls = pem && [
     '  # PEM. A certificate of the CA of the cluster for Medic, which needs no more than to read.',
     '  tls:',
     ...place('ca', 'ca.pem'),
     ...place('cert', 'medic.pem'),
     ...place('key', 'medic.key'),
-    ...(serverName === undefined ? [] : [`    serverName: ${scalar(serverName)}`]),
+    ...(serverName === undefined ? [] : [`    serverName: ${toYamlScalar(serverName)}`]),
   ];
   return [
     'pd:',
     '  # Some members are enough: the others are asked of them.',
     '  endpoints:',
-    ...endpoints.map((endpoint) => `    - ${scalar(endpoint)}`),
+    ...endpoints.map((endpoint) => `    - ${toYamlScalar(endpoint)}`),
     ...(tls ?? TLS_EXAMPLE),
     '  # Where a proxy in front of PD asks for one (only with https):',
     '  # token: { env: MEDIC_PD_TOKEN }',
   ];
 }
 
-const scalar = (text: string): string => stringify(text, { lineWidth: 0 }).trim();
+const toYamlScalar = (text: string): string => stringify(text, { lineWidth: 0 }).trim();
 
 /**
  * Lists hosts with their units, named by port as TiUP does. PD does not report the port that a TiFlash unit is named
  * after, so the default is assumed.
  */
-function draftHosts({ pd, stores }: TikvInventory): HostSketch[] {
+function draftHosts({ pd, stores }: TikvInventory): HostDraft[] {
   const units = [
     ...pd.map(({ clientUrl }) => ({ ...parseAddress(new URL(clientUrl).host), kind: 'pd' })),
     ...stores.map(({ address, engine }) =>

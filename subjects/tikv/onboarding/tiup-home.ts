@@ -1,7 +1,7 @@
 import { existsSync, readdirSync } from 'node:fs';
 import { homedir } from 'node:os';
 import { join } from 'node:path';
-import { closest } from '../../../src/domain/closest.js';
+import { findClosestMatch } from '../../../src/domain/closest.js';
 import { MedicError } from '../../../src/domain/errors.js';
 
 type Env = Readonly<Record<string, string | undefined>>;
@@ -11,20 +11,20 @@ type Env = Readonly<Record<string, string | undefined>>;
  *
  * @throws MedicError `MEDIC_TIUP_UNKNOWN`, naming the clusters that exist.
  */
-export function tiupMetaFile(name: string, env: Env): string {
-  const clusters = clustersFolder(env);
+export function findTiupMetaFile(name: string, env: Env): string {
+  const clusters = getClustersFolder(env);
   const known = existsSync(clusters) ? readdirSync(clusters).filter((one) => hasMeta(clusters, one)) : [];
-  if (known.includes(name)) return join(clusters, name, META);
-  const near = closest(name, known);
+  if (known.includes(name)) return join(clusters, name, META_FILE);
+  const near = findClosestMatch(name, known);
   const others = near ? `did you mean ${near}?` : `there ${known.length === 0 ? 'is none' : `are ${known.join(', ')}`}`;
   throw new MedicError('MEDIC_TIUP_UNKNOWN', `no cluster ${name} in ${clusters}: ${others}`);
 }
 
-const META = 'meta.yaml';
-const hasMeta = (clusters: string, name: string): boolean => existsSync(join(clusters, name, META));
+const META_FILE = 'meta.yaml';
+const hasMeta = (clusters: string, name: string): boolean => existsSync(join(clusters, name, META_FILE));
 
 /** Returns TiUP's clusters directory, honouring TiUP's environment variables. */
-function clustersFolder({ TIUP_COMPONENT_DATA_DIR, TIUP_HOME }: Env): string {
+function getClustersFolder({ TIUP_COMPONENT_DATA_DIR, TIUP_HOME }: Env): string {
   const data = TIUP_COMPONENT_DATA_DIR || join(TIUP_HOME || join(homedir(), '.tiup'), 'storage', 'cluster');
   return join(data, 'clusters');
 }

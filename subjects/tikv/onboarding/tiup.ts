@@ -2,8 +2,8 @@ import { existsSync } from 'node:fs';
 import { dirname, join, resolve } from 'node:path';
 import * as z from 'zod';
 import { parseYaml, readConfigText } from '../../../src/config/yaml-file.js';
-import { parseAddress, addressText } from '../../../src/subject/address.js';
-import type { HostSketch } from '../../../src/subject/onboarding.js';
+import { parseAddress, formatAddress } from '../../../src/subject/address.js';
+import type { HostDraft } from '../../../src/subject/onboarding.js';
 
 /** Default port of TiFlash's legacy protocol. TiUP names the unit after it. */
 export const TIFLASH_PORT = 9000;
@@ -32,7 +32,7 @@ const Topology = z
   .describe('a topology of TiUP');
 /** The metadata that `tiup cluster` stores for a cluster, which contains the topology. */
 const Meta = z.object({ user: z.string().optional(), topology: Topology }).describe('a cluster of TiUP');
-const Either = z.looseObject({ topology: z.unknown().optional() }).describe('a topology of TiUP');
+const TopologyOrMeta = z.looseObject({ topology: z.unknown().optional() }).describe('a topology of TiUP');
 
 /** The parts of a TiUP topology that Medic needs. The rest, such as TiDB and monitoring, is ignored. */
 export interface TiupCluster {
@@ -43,7 +43,7 @@ export interface TiupCluster {
    */
   readonly tls?: Readonly<Record<'ca' | 'cert' | 'key', string | null>>;
   /** Hosts with the units that TiUP creates on them. Each host appears once, in file order. */
-  readonly hosts: readonly HostSketch[];
+  readonly hosts: readonly HostDraft[];
 }
 
 /**
@@ -53,38 +53,38 @@ export interface TiupCluster {
  */
 export async function loadTiup(path: string): Promise<TiupCluster> {
   const { text } = await readConfigText(path);
-  const isMeta = parseYaml({ path, text }, Either).topology !== undefined;
+  const isMeta = parseYaml({ path, text }, TopologyOrMeta).topology !== undefined;
   const meta = isMeta ? parseYaml({ path, text }, Meta) : { topology: parseYaml({ path, text }, Topology) };
   const tls = meta.topology.global.enable_tls === true;
   return {
     endpoints: meta.topology.pd_servers.map(
       ({ host, manage_host, client_port }) =>
-        `${tls ? 'https' : 'http'}://${addressText({ host: parseAddress(manage_host ?? host).host, port: String(client_port) })}`,
+        `${tls ? 'https' : 'http'}://${formatAddress({ host: parseAddress(manage_host ?? host).host, port: String(client_port) })}`,
     ),
-    ...(tls ? { tls: certificatesIn(dirname(resolve(path))) } : {}),
-    hosts: draftHosts(meta, keptIn(dirname(resolve(path)), 'ssh', 'id_rsa')),
+    ...(tls ? { tls: findCertificates(dirname(resolve(path))) } : {}),
+    hosts: draftHosts(meta, findExistingFile(dirname(resolve(path)), 'ssh', 'id_rsa')),
   };
 }
 
 /**
  * Locates the certificates. `ca.pem` in the same directory is the CA's private key, which only TiUP needs for signing.
  */
-const certificatesIn = (folder: string): NonNullable<TiupCluster['tls']> => ({
-  ca: keptIn(folder, 'tls', 'ca.crt'),
-  cert: keptIn(folder, 'tls', 'client.crt'),
-  key: keptIn(folder, 'tls', 'client.pem'),
+const findCertificates = (folder: string): NonNullable<TiupCluster['tls']> => ({
+  ca: findExistingFile(folder, 'tls', 'ca.crt'),
+  cert: findExistingFile(folder, 'tls', 'client.crt'),
+  key: findExistingFile(folder, 'tls', 'client.pem'),
 });
 
-function keptIn(folder: string, ...names: readonly string[]): string | null {
+function findExistingFile(folder: string, ...names: readonly string[]): string | null {
   const path = join(folder, ...names);
   return existsSync(path) ? path : null;
 }
 
-function draftHosts({ user, topology }: z.infer<typeof Meta>, identity: string | null): HostSketch[] {
+function draftHosts({ user, topology }: z.infer<typeof Meta>, identity: string | null): HostDraft[] {
   const { global, pd_servers, tikv_servers, tiflash_servers } = topology;
   const units = [
     ...pd_servers.map((server) => ({ ...server, unit: `pd-${server.client_port}` })),
-    ...tikv_servers.map((server) => ({ ...server, ...advertised(server), unit: `tikv-${server.port}` })),
+    ...tikv_servers.map((server) => ({ ...server, ...getAdvertisedHost(server), unit: `tikv-${server.port}` })),
     // A TiFlash unit is named after a different port from the one that PD reports.
     ...tiflash_servers.map((server) => ({ ...server, unit: `tiflash-${server.tcp_port}` })),
   ].map((server) => ({ ...server, host: parseAddress(server.host).host }));
@@ -103,5 +103,5 @@ function draftHosts({ user, topology }: z.infer<typeof Meta>, identity: string |
 }
 
 /** Returns the address that the store advertises to PD, if one is set. */
-const advertised = ({ advertise_addr }: { readonly advertise_addr?: string }): { host: string } | object =>
+const getAdvertisedHost = ({ advertise_addr }: { readonly advertise_addr?: string }): { host: string } | object =>
   advertise_addr ? { host: advertise_addr } : {};

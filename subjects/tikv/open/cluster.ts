@@ -1,35 +1,35 @@
-import { type Renewed, renewed } from '../../../src/config/renewed.js';
+import { type Refreshable, createRefreshable } from '../../../src/config/renewed.js';
 import { NOT_AVAILABLE } from '../../../src/domain/diagnosis/evidence.js';
 import type { HttpCall } from '../../../src/domain/diagnosis/query.js';
 import { instant } from '../../../src/domain/ids.js';
 import { gap } from '../../../src/domain/monitor/reading.js';
-import type { HttpAnswer, SubjectObserver } from '../../../src/subject/protocol.js';
+import type { HttpResult, SubjectObserver } from '../../../src/subject/protocol.js';
 import type { OpenDeps, OpenSubject } from '../../../src/subject/type.js';
 import { observeHostStates } from '../../shared/host-diagnostics/look.js';
 import { observeProcesses } from '../../shared/processes/look.js';
-import { fleetTikv } from '../fleet.js';
+import { createFleetTikv } from '../fleet.js';
 import { resolveAlertTarget } from '../invariants/alerts.js';
-import { buildEndpointMap, nodeAt } from '../inventory.js';
+import { buildEndpointMap, findNodeByAddress } from '../inventory.js';
 import { type ClientsWatch, watchClients } from '../observe/clients.js';
 import { listConnections } from '../observe/connections.js';
-import { discover, unseenInventory } from '../observe/discover.js';
+import { discover, buildInitialInventory } from '../observe/discover.js';
 import { createTikvObserver } from '../observe/eyes.js';
-import { createFleetObserver, type FleetObserver, type FleetObserverOptions, type Found } from '../observe/fleet-eyes.js';
+import { createFleetObserver, type FleetObserver, type FleetObserverOptions, type KnownCluster } from '../observe/fleet-eyes.js';
 import { computePollingBudget } from '../observe/gently.js';
 import type { HttpAccess } from '../observe/http.js';
 import { withMemberData } from '../observe/member-data.js';
 import type { TikvState } from '../picture.js';
-import { PROGRAMS, servicesManager } from '../processes.js';
+import { PROGRAMS, createServicesManager } from '../processes.js';
 import { PROFILES } from '../profiles.js';
 import type { TikvSettings } from '../settings.js';
 import { readAccess } from './access.js';
 import { mapNodesToUnits } from './units-of.js';
 
 /** Minimum timeout for host commands. An SSH login takes time, however short the sample interval is. */
-const LOGIN_MS = 8_000;
+const HOST_QUERY_TIMEOUT_MS = 8_000;
 
 /** Minimum time between membership discoveries. */
-const DISCOVER_MS = 60_000;
+const DISCOVERY_INTERVAL_MS = 60_000;
 
 /**
  * Opens a cluster that Medic did not create. Medic discovers it through PD, polls it at a limited rate, runs no probe
@@ -38,7 +38,7 @@ const DISCOVER_MS = 60_000;
  */
 export async function openCluster(settings: TikvSettings, deps: OpenDeps): Promise<OpenSubject<TikvState>> {
   const { hosts } = deps;
-  const access = renewed<HttpAccess>({
+  const access = createRefreshable<HttpAccess>({
     ...{ first: {}, warn: deps.warn, clock: deps.now },
     read: () => readAccess(settings.pd, deps.env),
   });
@@ -48,14 +48,14 @@ export async function openCluster(settings: TikvSettings, deps: OpenDeps): Promi
   const clients = settings.clients && watchClients({ url: settings.clients, everyMs, requestMs, clock: deps.now });
   const eyes = await openObserver(settings, { ...deps, access, hostless, clients: clients || null });
   return {
-    subject: fleetTikv({
+    subject: createFleetTikv({
       name: settings.name,
       units: () => mapNodesToUnits(eyes.inventory(), settings.hosts),
       hosts: [...hosts.keys()],
       hasClients: settings.clients !== undefined,
     }),
     eyes: {
-      ...careful(eyes, access),
+      ...withSafeguards(eyes, access),
       async close() {
         if (clients) clients.close();
         await eyes.close();
@@ -64,7 +64,7 @@ export async function openCluster(settings: TikvSettings, deps: OpenDeps): Promi
     hosts,
     hostless,
     endpoints: () => buildEndpointMap(eyes.inventory()),
-    nodeAt: (address) => nodeAt(eyes.inventory(), address),
+    nodeAt: (address) => findNodeByAddress(eyes.inventory(), address),
     aboutOf: (alert) => resolveAlertTarget(alert, eyes.last()),
   };
 }
@@ -78,7 +78,7 @@ async function openObserver(
   const silent = gap(`${NOT_AVAILABLE}nothing is written to ${name}`, { at: instant(now()), source: 'probe' });
   const { requestMs, sampleMs } = profile.watch;
   const refused = new Set<string>();
-  const reached = { hosts, clock: now, timeoutMs: Math.max(sampleMs, LOGIN_MS) };
+  const reached = { hosts, clock: now, timeoutMs: Math.max(sampleMs, HOST_QUERY_TIMEOUT_MS) };
   const openOn: FleetObserverOptions['openEyes'] = (inventory, ports, clusterId) => {
     const told = () =>
       clients?.reading((address) => inventory.stores.find((one) => one.address === address)?.name ?? null);
@@ -91,12 +91,12 @@ async function openObserver(
       units,
       askHosts: (tier, signal, services = []) =>
         observeProcesses({
-          manager: servicesManager(() => (tier === 'placement' ? services : [])),
+          manager: createServicesManager(() => (tier === 'placement' ? services : [])),
           ...reached,
           otherwise:
             (tier === 'placement' && services.length === units.length) || hosts.size === 0
               ? hostless
-              : ONLY_FOR_TICKETS,
+              : HOSTS_NOT_SAMPLED_REASON,
           signal,
         }).then((statusOf) => withMemberData(statusOf, members, { ...reached, signal })),
       probe: { reading: () => told()?.probe ?? { ...silent, observedAt: instant(now()) } },
@@ -122,51 +122,51 @@ async function openObserver(
     });
   };
   return createFleetObserver({
-    first: ((await memory.read()) as Found | null) ?? { clusterId: null, inventory: unseenInventory(endpoints) },
+    first: ((await memory.read()) as KnownCluster | null) ?? { clusterId: null, inventory: buildInitialInventory(endpoints) },
     discover: (before) => discover({ before, endpoints, access: access.current, requestMs, clock: now, hostNames }),
     openEyes: openOn,
     onFound: memory.write,
     warn,
     clock: now,
-    everyMs: DISCOVER_MS,
+    everyMs: DISCOVERY_INTERVAL_MS,
   });
 }
 
 interface ObserverDeps {
-  readonly access: Renewed<HttpAccess>;
+  readonly access: Refreshable<HttpAccess>;
   readonly hostless: string;
   readonly clients: ClientsWatch | null;
 }
 
 /** An SSH login in every sample would flood the hosts' logs, and no check that opens a ticket needs host data. */
-const ONLY_FOR_TICKETS = `${NOT_AVAILABLE}hosts are asked for tickets only`;
+const HOSTS_NOT_SAMPLED_REASON = `${NOT_AVAILABLE}hosts are asked for tickets only`;
 
 /** Wraps the observer to refresh credentials and to refuse requests that are too expensive for a production cluster. */
-const careful = (eyes: FleetObserver, access: Renewed<HttpAccess>): SubjectObserver<TikvState> => ({
+const withSafeguards = (eyes: FleetObserver, access: Refreshable<HttpAccess>): SubjectObserver<TikvState> => ({
   ...eyes,
   async observe(tier, signal, proving) {
     await access.refresh();
     return eyes.observe(tier, signal, proving);
   },
-  http: (call, signal) => (isHeavy(call, eyes.last()) ? Promise.resolve(TOO_HEAVY) : eyes.http(call, signal)),
+  http: (call, signal) => (isExpensiveQuery(call, eyes.last()) ? Promise.resolve(TOO_EXPENSIVE_RESULT) : eyes.http(call, signal)),
 });
 
 /** Up to this many regions, PD's region lists are small enough to fetch. */
-const FEW_REGIONS = 1_000;
+const SMALL_CLUSTER_REGIONS = 1_000;
 
 /**
  * Detects requests for which PD returns an unlimited list of whole regions: all regions, the results of a check, or one
  * store's regions.
  */
-function isHeavy({ api, path }: HttpCall, picture: TikvState | null): boolean {
+function isExpensiveQuery({ api, path }: HttpCall, picture: TikvState | null): boolean {
   if (api !== 'pd') return false;
   if (/^\/pd\/api\/v1\/regions\/?(\?|$)/.test(path)) return true;
   const total = picture?.vitals.regions.total;
-  const isSmall = total?.known === true && total.value <= FEW_REGIONS;
+  const isSmall = total?.known === true && total.value <= SMALL_CLUSTER_REGIONS;
   return !isSmall && /^\/pd\/api\/v1\/regions\/(check\/(?!hist-)|store\/)/.test(path);
 }
 
-const TOO_HEAVY: HttpAnswer = {
+const TOO_EXPENSIVE_RESULT: HttpResult = {
   status: null,
   body: '',
   failure: `${NOT_AVAILABLE}whole regions without a limit are too heavy a question here; /pd/api/v1/regions/key?limit=100 has pages`,

@@ -1,5 +1,5 @@
 import type { OpenSubject } from '../../../src/subject/type.js';
-import { fleetTikv } from '../fleet.js';
+import { createFleetTikv } from '../fleet.js';
 import type { TikvState } from '../picture.js';
 import { TIKV } from '../subject.js';
 
@@ -11,7 +11,7 @@ export function openRecorded(picture: TikvState): OpenSubject<TikvState> {
   const silent = { status: null, body: '', failure: 'nothing is asked in a what-if', node: null };
   const endpoints = Object.fromEntries(vitals.pd.map(({ clientUrl }) => [new URL(clientUrl).host, 'pd']));
   return {
-    subject: units ? fleetTikv({ name: TIKV.name, units: () => units, hosts: units.map(({ host }) => host) }) : TIKV,
+    subject: units ? createFleetTikv({ name: TIKV.name, units: () => units, hosts: units.map(({ host }) => host) }) : TIKV,
     eyes: { observe: async () => picture, http: async () => silent, close: async () => {} },
     hosts: new Map(),
     endpoints: () => endpoints,

@@ -17,18 +17,18 @@ export function mapNodesToUnits({ pd, stores }: TikvInventory, hosts: readonly H
     .flatMap((host) => {
       const here = nodes.filter(({ address }) => address === host.address);
       return here.flatMap(({ node, port, engine }) => {
-        const name = unitFor({ port, engine }, host.services, here.length === 1);
+        const name = findUnit({ port, engine }, host.services, here.length === 1);
         return name === null ? [] : [buildService(host, { node, name })];
       });
     });
 }
 
-interface Wanted {
+interface UnitCriteria {
   readonly port: string;
   readonly engine: InventoryStore['engine'];
 }
 
-function unitFor({ port, engine }: Wanted, services: readonly string[], isAlone: boolean): string | null {
+function findUnit({ port, engine }: UnitCriteria, services: readonly string[], isAlone: boolean): string | null {
   const names = services.map((service) => service.replace(/\.service$/, ''));
   // TiUP names a TiFlash unit after a different port from the one that PD knows.
   const byPort = names.find((name) => (engine ? name.startsWith(`${engine}-`) : name.endsWith(`-${port}`)));

@@ -4,18 +4,18 @@ import { formatAge } from '../../shared/verdicts/age.js';
 import type { PdStore, TikvState } from '../picture.js';
 import { PROFILES } from '../profiles.js';
 import { isTiFlashStore } from './engine.js';
-import { ageIn, pdNamed, getTimings } from './look-up.js';
+import { getAgeMs, findPdMember, getTimings } from './look-up.js';
 import { getPdStoreView } from './pd-opinion.js';
 
 /** Lists the conditions in a TiKV cluster state that look wrong but are expected. */
 export const listExpectations = (picture: TikvState): readonly Expectation[] => [
-  ...plannedStops(picture),
-  ...coldStart(picture),
-  ...evenByScore(picture),
+  ...listPlannedStops(picture),
+  ...listColdStartExpectations(picture),
+  ...listEqualScoreExpectations(picture),
 ];
 
 /** Finds processes that the host reports as stopped on request. */
-function plannedStops({ vitals }: TikvState): Expectation[] {
+function listPlannedStops({ vitals }: TikvState): Expectation[] {
   return [...vitals.stores, ...vitals.pd].flatMap(({ name, witness }) =>
     witness.known && witness.value.state === 'exited' && witness.value.stoppedByRequest
       ? [{ kind: 'planned-stop', target: name, reason: `${name} ${describeProcessStatus(witness.value)}` }]
@@ -28,13 +28,13 @@ function plannedStops({ vitals }: TikvState): Expectation[] {
  * regions, have reported, or for at most five minutes (the PD coordinator waits for its prepare checker). The
  * expectation has no target, because it explains only a lack of scheduling and never an unavailable PD.
  */
-function coldStart(picture: TikvState): Expectation[] {
+function listColdStartExpectations(picture: TikvState): Expectation[] {
   const { leadership } = picture.vitals;
   if (!leadership.known || leadership.value.leader === null) return [];
   const { leader } = leadership.value;
-  const startedAt = pdNamed(picture, leader)?.startedAt;
+  const startedAt = findPdMember(picture, leader)?.startedAt;
   if (!startedAt?.known) return [];
-  const ageMs = ageIn(picture, startedAt.value);
+  const ageMs = getAgeMs(picture, startedAt.value);
   const { coldStartMs } = getTimings(picture);
   if (ageMs > coldStartMs) return [];
   const reason = `PD's leader ${leader} started ${formatAge(ageMs)} ago; PD schedules nothing for up to ${formatAge(coldStartMs)}`;
@@ -42,22 +42,22 @@ function coldStart(picture: TikvState): Expectation[] {
 }
 
 /** PD balances scores, not counts. With different weights or sizes, equal scores mean uneven counts. */
-function evenByScore(picture: TikvState): Expectation[] {
+function listEqualScoreExpectations(picture: TikvState): Expectation[] {
   const opinions = picture.vitals.stores
     .filter((store) => !isTiFlashStore(store))
     .map((store) => getPdStoreView(picture, store));
   const stores = opinions.flatMap((opinion) => (opinion.kind === 'listed' ? [opinion.store] : []));
   if (stores.length < opinions.length || stores.some(({ state }) => state !== 'Up')) return [];
   const { leaderSpread } = PROFILES[picture.profile].remark;
-  return COUNTED.flatMap(({ what, count, score }) => {
-    const [least, most] = range(stores.map(count));
+  return BALANCED_RESOURCES.flatMap(({ what, count, score }) => {
+    const [least, most] = getMinMax(stores.map(count));
     if (most - least <= leaderSpread || !areEqual(stores.map(score))) return [];
     const reason = `${what} per store range from ${least} to ${most}, and PD's scores of them are equal`;
     return [{ kind: 'even-by-score' as const, target: null, reason }];
   });
 }
 
-const COUNTED: readonly {
+const BALANCED_RESOURCES: readonly {
   readonly what: string;
   readonly count: (store: PdStore) => number;
   readonly score: (store: PdStore) => number;
@@ -67,11 +67,11 @@ const COUNTED: readonly {
 ];
 
 /** Scores within this fraction of each other count as equal. PD moves nothing for a difference below its tolerance. */
-const EQUAL_WITHIN = 0.1;
+const SCORE_TOLERANCE = 0.1;
 
 function areEqual(scores: readonly number[]): boolean {
-  const [least, most] = range(scores);
-  return most > 0 && most - least <= EQUAL_WITHIN * most;
+  const [least, most] = getMinMax(scores);
+  return most > 0 && most - least <= SCORE_TOLERANCE * most;
 }
 
-const range = (values: readonly number[]): readonly [number, number] => [Math.min(...values), Math.max(...values)];
+const getMinMax = (values: readonly number[]): readonly [number, number] => [Math.min(...values), Math.max(...values)];

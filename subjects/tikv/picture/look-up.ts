@@ -1,34 +1,34 @@
 import type { Instant, Target } from '../../../src/domain/ids.js';
 import { type Gap, gap, type Reading } from '../../../src/domain/monitor/reading.js';
 import type { ProcessStatus } from '../../shared/processes/status.js';
-import type { PdMember, Reach, Store, TikvState } from '../picture.js';
+import type { PdMember, Reachability, Store, TikvState } from '../picture.js';
 import { type ClusterTimes, PROFILES } from '../profiles.js';
 
 /** Returns the time thresholds that apply to this cluster state. */
 export const getTimings = ({ profile }: TikvState): ClusterTimes => PROFILES[profile].cluster;
 
-export const storeNamed = ({ vitals }: TikvState, name: Target): Store | null =>
+export const findStore = ({ vitals }: TikvState, name: Target): Store | null =>
   vitals.stores.find((store) => store.name === name) ?? null;
 
-export const pdNamed = ({ vitals }: TikvState, name: Target): PdMember | null =>
+export const findPdMember = ({ vitals }: TikvState, name: Target): PdMember | null =>
   vitals.pd.find((member) => member.name === name) ?? null;
 
 /** Returns the process status of a store or PD member, as reported by its host. */
 export function getProcessStatus(picture: TikvState, node: Target): Reading<ProcessStatus> {
-  const found = storeNamed(picture, node) ?? pdNamed(picture, node);
+  const found = findStore(picture, node) ?? findPdMember(picture, node);
   return found?.witness ?? buildUnknownNodeGap(picture, node);
 }
 
 /** Returns the result of Medic's own request to a store or PD member. */
-export function getReachability(picture: TikvState, node: Target): Reading<Reach> {
-  const found = storeNamed(picture, node) ?? pdNamed(picture, node);
+export function getReachability(picture: TikvState, node: Target): Reading<Reachability> {
+  const found = findStore(picture, node) ?? findPdMember(picture, node);
   return found?.reach ?? buildUnknownNodeGap(picture, node);
 }
 
-export const doesAnswer = (reach: Reach): boolean => reach.kind === 'answers' && reach.status === 200;
+export const isResponding = (reach: Reachability): boolean => reach.kind === 'answers' && reach.status === 200;
 
 /** Returns the milliseconds from `then` to the time of the cluster state. Negative if `then` is later. */
-export const ageIn = ({ at }: TikvState, then: Instant): number => Date.parse(at) - Date.parse(then);
+export const getAgeMs = ({ at }: TikvState, then: Instant): number => Date.parse(at) - Date.parse(then);
 
 const buildUnknownNodeGap = ({ at }: TikvState, node: Target): Gap =>
   gap(`${node} is not in the cluster state`, { at, source: 'picture' });

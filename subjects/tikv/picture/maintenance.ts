@@ -1,12 +1,12 @@
 import type { Target } from '../../../src/domain/ids.js';
 import type { TikvState } from '../picture.js';
-import { ageIn } from './look-up.js';
-import { isMixed } from './versions.js';
+import { getAgeMs } from './look-up.js';
+import { hasMixedVersions } from './versions.js';
 
-const EVICT = 'evict-leader-scheduler';
+const EVICT_LEADER_SCHEDULER = 'evict-leader-scheduler';
 
 /** Maximum time that TiUP waits for leaders to leave a store (`--transfer-timeout`) before restarting it. */
-const LONGEST_MS = 15 * 60_000;
+const MAX_EVICTION_MS = 15 * 60_000;
 
 /**
  * Returns the store whose leaders are being evicted for a planned restart. TiUP and the Kubernetes operator do this one
@@ -15,31 +15,31 @@ const LONGEST_MS = 15 * 60_000;
  * @returns `null` if there is no eviction, several stores are evicted, or the eviction is old enough to have been
  *   forgotten.
  */
-export function storeInHand(picture: TikvState): Target | null {
+export function findStoreBeingRestarted(picture: TikvState): Target | null {
   const { scheduling, trends, stores } = picture.vitals;
-  const [id, ...others] = (scheduling.held.known && scheduling.held.value[EVICT]) || [];
+  const [id, ...others] = (scheduling.held.known && scheduling.held.value[EVICT_LEADER_SCHEDULER]) || [];
   const since = id === undefined ? undefined : trends.heldSince?.[id];
-  if (others.length > 0 || since === undefined || ageIn(picture, since) > LONGEST_MS) return null;
+  if (others.length > 0 || since === undefined || getAgeMs(picture, since) > MAX_EVICTION_MS) return null;
   return stores.find(({ pd }) => pd.known && pd.value?.id === id)?.name ?? null;
 }
 
 /**
  * Returns the versions of the stores and the PD leader if they differ because an upgrade is in progress or has stalled.
  */
-export function mixedVersions({ vitals: { leadership, stores } }: TikvState): readonly string[] {
-  const pd = distinct([leadership.known ? leadership.value.version : undefined]);
-  const ofStores = distinct(stores.map((store) => (store.pd.known ? store.pd.value?.version : undefined)));
-  return isMixed({ pd, stores: ofStores }) ? distinct([...pd, ...ofStores]).sort() : [];
+export function describeMixedVersions({ vitals: { leadership, stores } }: TikvState): readonly string[] {
+  const pd = normalizeVersions([leadership.known ? leadership.value.version : undefined]);
+  const ofStores = normalizeVersions(stores.map((store) => (store.pd.known ? store.pd.value?.version : undefined)));
+  return hasMixedVersions({ pd, stores: ofStores }) ? normalizeVersions([...pd, ...ofStores]).sort() : [];
 }
 
-const distinct = (told: readonly (string | undefined)[]): string[] => [
+const normalizeVersions = (told: readonly (string | undefined)[]): string[] => [
   ...new Set(told.flatMap((version) => (version ? [version.replace(/^v/, '')] : []))),
 ];
 
 /** Schedulers that BR and TiDB Lightning pause together during a restore or import, and resume afterwards. */
 const PAUSED_BY_IMPORTS = ['balance-leader-scheduler', 'balance-region-scheduler', 'balance-hot-region-scheduler'];
 
-export const isImportLike = ({ vitals: { scheduling } }: TikvState): boolean => {
+export const isLikelyImporting = ({ vitals: { scheduling } }: TikvState): boolean => {
   const { paused } = scheduling;
   return paused.known && PAUSED_BY_IMPORTS.every((name) => paused.value.includes(name));
 };

@@ -9,12 +9,12 @@ import { getHostState } from './volumes.js';
  * `packet-filter` is a firewall rule that blocks connections between members. `slow-queue` is a traffic shaper that
  * delays a host's traffic.
  */
-export type ObstacleKind = 'packet-filter' | 'slow-queue';
+export type HostFaultKind = 'packet-filter' | 'slow-queue';
 
-export const OBSTACLE_KINDS: readonly ObstacleKind[] = ['packet-filter', 'slow-queue'];
+export const HOST_FAULT_KINDS: readonly HostFaultKind[] = ['packet-filter', 'slow-queue'];
 
 /** A firewall rule or a queue that is shown to harm traffic between members. */
-export interface Obstacle {
+export interface HostFault {
   /** A node on the host that has the rule or queue. */
   readonly node: Target;
   /** `INPUT -s 10.0.1.4/32 -j DROP`, `host0 tbf rate 256Kbit burst 1600b lat 262ms` */
@@ -33,21 +33,21 @@ export interface Obstacle {
  * The result of checking a node's host for one kind of host fault. That kind is ruled out if `obstacles` is empty and
  * `doubt` is `null`.
  */
-export interface ObstacleCheck {
+export interface HostFaultCheck {
   /** Listed in deletion order. */
-  readonly obstacles: readonly Obstacle[];
+  readonly obstacles: readonly HostFault[];
   /** The reason why there may be another fault, or `null` if there is no such reason. */
   readonly doubt: string | null;
 }
 
-export function checkObstacles(picture: TikvState, node: Target, kind: ObstacleKind): ObstacleCheck {
+export function checkHostFaults(picture: TikvState, node: Target, kind: HostFaultKind): HostFaultCheck {
   const traffic = getHostState(picture, node)?.traffic;
   if (!traffic) return { obstacles: [], doubt: `the host of ${node} could not be queried` };
   return kind === 'packet-filter' ? checkRules(picture, node, traffic) : checkQueues(picture, node, traffic);
 }
 
 /** Rules are deleted from the last to the first, so that a rollback finds each recorded position valid. */
-function checkRules(picture: TikvState, node: Target, { rules, rulesGap }: HostTraffic): ObstacleCheck {
+function checkRules(picture: TikvState, node: Target, { rules, rulesGap }: HostTraffic): HostFaultCheck {
   const blocking = rules.filter(({ status }) => status === 'blocks').sort((a, b) => b.position - a.position);
   const unclear =
     rules.find(({ status }) => status === 'suspected') ?? rules.find(({ status }) => status === 'unverified');
@@ -77,11 +77,11 @@ function isAllowlist({ units = [], vitals }: TikvState, { scope, connections }: 
 }
 
 /** Blames a queue only while it is delaying packets and the host's round trips are worse than those of other hosts. */
-function checkQueues(picture: TikvState, node: Target, { queues, rulesGap }: HostTraffic): ObstacleCheck {
+function checkQueues(picture: TikvState, node: Target, { queues, rulesGap }: HostTraffic): HostFaultCheck {
   if (queues === null) return { obstacles: [], doubt: `the queues on the host of ${node} could not be read` };
   const way = getNetworkQuality(picture, node);
   const isHarmed = way !== null && (way.isSlow || way.isLossy);
-  const obstacles = queues.flatMap(({ name, activity, removal }): Obstacle[] =>
+  const obstacles = queues.flatMap(({ name, activity, removal }): HostFault[] =>
     activity !== null && isHarmed
       ? [
           {
@@ -104,12 +104,12 @@ function checkQueues(picture: TikvState, node: Target, { queues, rulesGap }: Hos
 }
 
 /** Returns the host faults of one kind, on any host, that affect a node. Those on its own host come first. */
-export function listObstaclesAgainst(picture: TikvState, node: Target, kind: ObstacleKind): readonly Obstacle[] {
+export function listHostFaultsAffecting(picture: TikvState, node: Target, kind: HostFaultKind): readonly HostFault[] {
   const { units = [] } = picture;
   const ownHost = units.find((unit) => unit.node === node)?.host;
   const otherHosts = new Map(units.flatMap((unit) => (unit.host === ownHost ? [] : [[unit.host, unit.node] as const])));
   return [node, ...otherHosts.values()]
-    .flatMap((at) => checkObstacles(picture, at, kind).obstacles)
+    .flatMap((at) => checkHostFaults(picture, at, kind).obstacles)
     .filter(({ affects }) => affects.includes(node));
 }
 
@@ -117,8 +117,8 @@ export function listObstaclesAgainst(picture: TikvState, node: Target, kind: Obs
  * Returns the node whose host to inspect for faults that affect this node. Prefers a host with a confirmed fault, then
  * one with a rule that may apply.
  */
-export function whereObstructed(picture: TikvState, node: Target): Target {
-  const [shown] = OBSTACLE_KINDS.flatMap((kind) => listObstaclesAgainst(picture, node, kind));
+export function locateHostFault(picture: TikvState, node: Target): Target {
+  const [shown] = HOST_FAULT_KINDS.flatMap((kind) => listHostFaultsAffecting(picture, node, kind));
   if (shown) return shown.node;
   const mayApply = (at: Target) =>
     getHostState(picture, at)?.traffic?.rules.some(({ connections }) =>
@@ -131,10 +131,10 @@ export function whereObstructed(picture: TikvState, node: Target): Target {
 const MAX_LISTED = 40;
 
 /** Returns one line about the rules and queues that harm or may harm traffic, or no line if there are none. */
-export function summariseObstacles(picture: TikvState): readonly string[] {
+export function summarizeHostFaults(picture: TikvState): readonly string[] {
   const nodes = [...new Map(picture.units?.map(({ host, node }) => [host, node])).values()];
   const parts = nodes.flatMap((node) => {
-    const found = OBSTACLE_KINDS.flatMap((kind) => checkObstacles(picture, node, kind).obstacles);
+    const found = HOST_FAULT_KINDS.flatMap((kind) => checkHostFaults(picture, node, kind).obstacles);
     const doubtful = getHostState(picture, node)?.traffic?.rules.find(({ status }) => status === 'suspected');
     return [
       ...found.map(

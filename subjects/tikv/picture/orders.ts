@@ -1,47 +1,47 @@
 import type { Reading } from '../../../src/domain/monitor/reading.js';
 import { isUnavailable } from '../../../src/domain/monitor/reading.js';
 import type { Scheduling, TikvState } from '../picture.js';
-import { storeInHand } from './maintenance.js';
+import { findStoreBeingRestarted } from './maintenance.js';
 
 /** Schedulers that operators add temporarily. PD has none of them by default. */
-const ADDED_BY_HAND = /^(evict-leader|grant-leader|grant-hot-region|shuffle-|scatter-range|random-merge)/;
+const MANUAL_SCHEDULERS = /^(evict-leader|grant-leader|grant-hot-region|shuffle-|scatter-range|random-merge)/;
 
 /**
  * Returns the manually added schedulers that move leaders or replicas, or `null` if PD did not report its schedulers.
  */
-export const foreignSchedulers = ({ schedulers }: Scheduling): readonly string[] | null =>
-  schedulers.known ? schedulers.value.filter((name) => ADDED_BY_HAND.test(name)) : null;
+export const listForeignSchedulers = ({ schedulers }: Scheduling): readonly string[] | null =>
+  schedulers.known ? schedulers.value.filter((name) => MANUAL_SCHEDULERS.test(name)) : null;
 
 /** Returns the manually added schedulers, excluding an eviction that belongs to a restart in progress. */
-export function forgottenSchedulers(picture: TikvState): readonly string[] | null {
-  const isInHand = storeInHand(picture) !== null;
+export function listLeftoverSchedulers(picture: TikvState): readonly string[] | null {
+  const isInHand = findStoreBeingRestarted(picture) !== null;
   return (
-    foreignSchedulers(picture.vitals.scheduling)?.filter((name) => !isInHand || !name.startsWith('evict-leader')) ??
+    listForeignSchedulers(picture.vitals.scheduling)?.filter((name) => !isInHand || !name.startsWith('evict-leader')) ??
     null
   );
 }
 
 /** PD v8.5 defaults for the limits that stop scheduling when they are set too low. */
-export const SHIPPED_LIMITS = {
+export const DEFAULT_SCHEDULE_LIMITS = {
   'leader-schedule-limit': 4,
   'region-schedule-limit': 2048,
   'replica-schedule-limit': 64,
 } as const;
-export type LimitName = keyof typeof SHIPPED_LIMITS;
+export type LimitName = keyof typeof DEFAULT_SCHEDULE_LIMITS;
 
 /** Default number of peers that a store may add or remove per minute. */
-export const SHIPPED_STORE_LIMIT = 15;
+export const DEFAULT_STORE_LIMIT = 15;
 /** Below 10% of the default, peers move too slowly to be useful. */
-const STRANGLED_BELOW = SHIPPED_STORE_LIMIT / 10;
+const MIN_USABLE_STORE_LIMIT = DEFAULT_STORE_LIMIT / 10;
 
 export const STORE_LIMITS = ['add-peer', 'remove-peer'] as const;
 export type StoreLimitName = (typeof STORE_LIMITS)[number];
 
 /** Default leader weight and region weight of a store. */
-export const SHIPPED_WEIGHT = 1;
+export const DEFAULT_WEIGHT = 1;
 
 /** A setting that prevents PD from moving leaders or replicas. */
-export type Brake =
+export type SchedulingBlocker =
   | { readonly kind: 'paused'; readonly scheduler: string }
   | { readonly kind: 'limit'; readonly limit: LimitName }
   | { readonly kind: 'halt' }
@@ -56,21 +56,21 @@ export type Brake =
     };
 
 /** Lists the scheduling blockers. Returns `null` if none were found but part of the configuration could not be read. */
-export function brakesIn(picture: TikvState): readonly Brake[] | null {
+export function listSchedulingBlockers(picture: TikvState): readonly SchedulingBlocker[] | null {
   const { paused, limits } = picture.vitals.scheduling;
-  const brakes: readonly Brake[] = [
+  const brakes: readonly SchedulingBlocker[] = [
     ...(paused.known ? paused.value.map((scheduler) => ({ kind: 'paused' as const, scheduler })) : []),
-    ...limitsAtZero(picture.vitals.scheduling),
+    ...listZeroLimits(picture.vitals.scheduling),
     ...(limits.known && limits.value.halted ? [{ kind: 'halt' as const }] : []),
-    ...strangledStores(picture),
-    ...weightless(picture),
+    ...listThrottledStores(picture),
+    ...listZeroWeightStores(picture),
   ];
   // A setting that this PD version does not support cannot have been set.
   const isTold = (reading: Reading<unknown>) => reading.known || isUnavailable(reading);
   return brakes.length === 0 && !(isTold(paused) && isTold(limits)) ? null : brakes;
 }
 
-export function describeSchedulingBlocker(brake: Brake): string {
+export function describeSchedulingBlocker(brake: SchedulingBlocker): string {
   switch (brake.kind) {
     case 'paused':
       return `${brake.scheduler} is paused`;
@@ -105,24 +105,24 @@ function getStoreLimitById({ vitals: { scheduling } }: TikvState, id: string, na
   return (limits.known && limits.value.stores[id]?.[name]) || null;
 }
 
-export const isStrangled = (rate: number): boolean => rate < STRANGLED_BELOW;
+export const isStoreLimitTooLow = (rate: number): boolean => rate < MIN_USABLE_STORE_LIMIT;
 
-function limitsAtZero(scheduling: Scheduling): Brake[] {
-  const names = Object.keys(SHIPPED_LIMITS) as LimitName[];
+function listZeroLimits(scheduling: Scheduling): SchedulingBlocker[] {
+  const names = Object.keys(DEFAULT_SCHEDULE_LIMITS) as LimitName[];
   return names.filter((name) => getScheduleLimit(scheduling, name) === 0).map((limit) => ({ kind: 'limit', limit }));
 }
 
-function strangledStores(picture: TikvState): Brake[] {
+function listThrottledStores(picture: TikvState): SchedulingBlocker[] {
   return listStoreIds(picture).flatMap(({ name: store, id }) =>
-    STORE_LIMITS.flatMap((limit): Brake[] => {
+    STORE_LIMITS.flatMap((limit): SchedulingBlocker[] => {
       const rate = getStoreLimitById(picture, id, limit);
-      return rate !== null && isStrangled(rate) ? [{ kind: 'store-limit', store, limit, rate }] : [];
+      return rate !== null && isStoreLimitTooLow(rate) ? [{ kind: 'store-limit', store, limit, rate }] : [];
     }),
   );
 }
 
-const weightless = ({ vitals }: TikvState): Brake[] =>
-  vitals.stores.flatMap(({ name: store, pd }): Brake[] =>
+const listZeroWeightStores = ({ vitals }: TikvState): SchedulingBlocker[] =>
+  vitals.stores.flatMap(({ name: store, pd }): SchedulingBlocker[] =>
     pd.known && pd.value?.weights?.leader === 0 ? [{ kind: 'leader-weight', store }] : [],
   );
 

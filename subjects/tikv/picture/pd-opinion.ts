@@ -1,9 +1,9 @@
 import { formatAge } from '../../shared/verdicts/age.js';
 import type { PdLeadership, PdStore, Store, TikvState } from '../picture.js';
-import { ageIn, doesAnswer, getTimings } from './look-up.js';
+import { getAgeMs, isResponding, getTimings } from './look-up.js';
 
 /** PD's view of a store, corrected for what PD cannot know yet. */
-export type PdOpinion =
+export type PdStoreView =
   /** No conclusion is possible, because PD is unreadable or its leader is too new. */
   | { readonly kind: 'unknown'; readonly why: string }
   /** PD does not list the store. It never joined or was removed. */
@@ -16,17 +16,17 @@ export type PdOpinion =
  * with heartbeats minutes old, until it hears from each. Silence is therefore counted from the takeover, and the result
  * is unknown until a store could have become Disconnected under this leader.
  */
-export function getPdStoreView(picture: TikvState, { pd }: Store): PdOpinion {
+export function getPdStoreView(picture: TikvState, { pd }: Store): PdStoreView {
   if (!pd.known) return { kind: 'unknown', why: `PD unreadable: ${pd.reason}` };
   if (pd.value === null) return { kind: 'unlisted' };
-  const blindness = isSilent(pd.value) ? explainStalePdView(picture, pd.value) : null;
+  const blindness = isDisconnectedOrDown(pd.value) ? explainStalePdView(picture, pd.value) : null;
   if (blindness !== null) return { kind: 'unknown', why: blindness };
   const { lastHeartbeat } = pd.value;
-  return { kind: 'listed', store: pd.value, silentMs: lastHeartbeat === null ? null : ageIn(picture, lastHeartbeat) };
+  return { kind: 'listed', store: pd.value, silentMs: lastHeartbeat === null ? null : getAgeMs(picture, lastHeartbeat) };
 }
 
 /** Checks that the store is `Up` and that its last heartbeat is within PD's Disconnected threshold. */
-export function isFreshlyUp(picture: TikvState, opinion: PdOpinion): boolean {
+export function isUpWithFreshHeartbeat(picture: TikvState, opinion: PdStoreView): boolean {
   if (opinion.kind !== 'listed' || opinion.store.state !== 'Up') return false;
   return opinion.silentMs !== null && opinion.silentMs <= getTimings(picture).disconnectedMs;
 }
@@ -34,33 +34,33 @@ export function isFreshlyUp(picture: TikvState, opinion: PdOpinion): boolean {
 /**
  * Checks whether the store is not responding to Medic's own client, or PD has had no heartbeat from it for a long time.
  */
-export function isLost(picture: TikvState, store: Store): boolean {
-  if (store.reach.known && !doesAnswer(store.reach.value)) return true;
+export function isStoreLost(picture: TikvState, store: Store): boolean {
+  if (store.reach.known && !isResponding(store.reach.value)) return true;
   const opinion = getPdStoreView(picture, store);
   if (opinion.kind !== 'listed') return false;
   // A store that dies while it is being removed stays Offline.
   const isOverdue = opinion.silentMs === null || opinion.silentMs > getTimings(picture).disconnectedMs;
-  return isSilent(opinion.store) || (opinion.store.state === 'Offline' && isOverdue);
+  return isDisconnectedOrDown(opinion.store) || (opinion.store.state === 'Offline' && isOverdue);
 }
 
 /** Returns the reason why the PD leader's information may still be incomplete, or `null` if it can be trusted. */
-export function youthOfLeader(picture: TikvState, withinMs: number): string | null {
+export function explainNewPdLeader(picture: TikvState, withinMs: number): string | null {
   const { leadership } = picture.vitals;
   if (!leadership.known) return `PD unreadable: ${leadership.reason}`;
   const { leader, etcdLeader, seenBy, seenSince } = leadership.value;
   if (leader !== etcdLeader) return `PD is changing its leader (${leader ?? 'none'}, etcd ${etcdLeader ?? 'none'})`;
-  const ledMs = ageIn(picture, seenSince);
+  const ledMs = getAgeMs(picture, seenSince);
   return seenBy === 'change' && ledMs <= withinMs ? `${leader} has led PD for ${formatAge(ledMs)} only` : null;
 }
 
-const isSilent = ({ state }: PdStore): boolean => state === 'Disconnected' || state === 'Down';
+const isDisconnectedOrDown = ({ state }: PdStore): boolean => state === 'Disconnected' || state === 'Down';
 
 function explainStalePdView(picture: TikvState, store: PdStore): string | null {
   const { leadership } = picture.vitals;
   if (!leadership.known) return `PD unreadable: ${leadership.reason}`;
-  if (store.lastHeartbeat === null) return firstHeartbeatNotDue(picture, store);
+  if (store.lastHeartbeat === null) return explainFirstHeartbeatWait(picture, store);
   if (hasReceivedHeartbeat(leadership.value, store)) return null;
-  const ledMs = ageIn(picture, leadership.value.seenSince);
+  const ledMs = getAgeMs(picture, leadership.value.seenSince);
   if (ledMs > getTimings(picture).disconnectedMs) return null;
   return `PD's leader ${leadership.value.leader ?? '-'} is known for ${formatAge(ledMs)} and had no heartbeat of it yet`;
 }
@@ -75,9 +75,9 @@ function hasReceivedHeartbeat({ seenSince, seenBy }: PdLeadership, { lastHeartbe
 }
 
 /** A store sends its first heartbeat one interval after it registers. Until then PD reports it as Down. */
-function firstHeartbeatNotDue(picture: TikvState, { startedAt }: PdStore): string | null {
+function explainFirstHeartbeatWait(picture: TikvState, { startedAt }: PdStore): string | null {
   if (startedAt === null) return null;
-  const sinceStart = ageIn(picture, startedAt);
+  const sinceStart = getAgeMs(picture, startedAt);
   if (sinceStart > 2 * getTimings(picture).storeHeartbeatMs) return null;
   return `it started ${formatAge(sinceStart)} ago and its first heartbeat is not due yet`;
 }

@@ -2,14 +2,14 @@ import type { PdMember, TikvState } from '../picture.js';
 import { describeReachability } from './words.js';
 
 /** Returns the voters of the PD group and the number needed for a majority. */
-export function pdMajority({ vitals }: TikvState): { readonly voters: readonly string[]; readonly need: number } {
+export function getPdMajority({ vitals }: TikvState): { readonly voters: readonly string[]; readonly need: number } {
   const { leadership, pd } = vitals;
   const voters = leadership.known ? leadership.value.members : pd.map(({ name }) => name);
   return { voters, need: Math.floor(voters.length / 2) + 1 };
 }
 
 /** Members whose etcd sees a quorum. */
-export const membersInQuorum = ({ vitals }: TikvState): readonly PdMember[] =>
+export const listMembersInQuorum = ({ vitals }: TikvState): readonly PdMember[] =>
   vitals.pd.filter(({ quorum }) => quorum.known && quorum.value.healthy);
 
 /** Describes a member's state, for example `pd-0 connection refused` or `pd-2 RAFT NO LEADER`. */

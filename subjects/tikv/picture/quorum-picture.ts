@@ -6,9 +6,9 @@ import { describeProcessStatus } from '../../shared/processes/status.js';
 import { formatAge } from '../../shared/verdicts/age.js';
 import type { PdMember, PlacedRegion, Store, TikvState } from '../picture.js';
 import { isTiFlashStore } from './engine.js';
-import { doesAnswer, getTimings } from './look-up.js';
-import { type PdOpinion, getPdStoreView, youthOfLeader } from './pd-opinion.js';
-import { describePdMember, pdMajority } from './pd-quorum.js';
+import { isResponding, getTimings } from './look-up.js';
+import { type PdStoreView, getPdStoreView, explainNewPdLeader } from './pd-opinion.js';
+import { describePdMember, getPdMajority } from './pd-quorum.js';
 import { describeReachability } from './words.js';
 
 /** Builds the groups and members for the quorum check. There is one group per region and one for PD itself. */
@@ -16,19 +16,19 @@ export function buildQuorumState(picture: TikvState): QuorumState {
   const { placement, vitals } = picture;
   const regions = placement.known ? placement.value.regions : [];
   return {
-    observedAt: oldestFact(picture),
-    groups: [pdGroup(picture), ...regions.map(regionGroup)],
-    ...otherGroups(picture),
+    observedAt: getOldestReadingTime(picture),
+    groups: [buildPdGroup(picture), ...regions.map(buildRegionGroup)],
+    ...buildUnlistedGroups(picture),
     members: [
-      ...vitals.stores.map((store) => storeMember(picture, store)),
-      ...vitals.pd.map((member) => pdMember(member)),
+      ...vitals.stores.map((store) => storeToQuorumMember(picture, store)),
+      ...vitals.pd.map((member) => pdToQuorumMember(member)),
     ],
     gap: explainIncompleteData(picture),
   };
 }
 
 /** Describes the regions that were not listed, which are either verified by counts or unknown. */
-function otherGroups(picture: TikvState): Pick<QuorumState, 'alike' | 'unlisted'> {
+function buildUnlistedGroups(picture: TikvState): Pick<QuorumState, 'alike' | 'unlisted'> {
   const { placement, vitals } = picture;
   const stores = vitals.stores.filter((store) => !isTiFlashStore(store)).map(({ name }) => name);
   const unlisted = (why: string, of = stores) => ({ unlisted: { of, why } });
@@ -46,12 +46,12 @@ function otherGroups(picture: TikvState): Pick<QuorumState, 'alike' | 'unlisted'
   );
 }
 
-function pdGroup(picture: TikvState): Group {
-  return { id: 'pd', ...pdMajority(picture), behind: [] };
+function buildPdGroup(picture: TikvState): Group {
+  return { id: 'pd', ...getPdMajority(picture), behind: [] };
 }
 
 /** A pending or down peer has no usable replica, even if its process is running. */
-function regionGroup({ id, voters, pending, down }: PlacedRegion): Group {
+function buildRegionGroup({ id, voters, pending, down }: PlacedRegion): Group {
   return {
     id: `region-${id}`,
     voters,
@@ -60,13 +60,13 @@ function regionGroup({ id, voters, pending, down }: PlacedRegion): Group {
   };
 }
 
-function storeMember(picture: TikvState, store: Store): Member {
+function storeToQuorumMember(picture: TikvState, store: Store): Member {
   const opinion = getPdStoreView(picture, store);
   return {
     id: store.name,
     ...(store.pd.known && store.pd.value ? { aka: [`store-${store.pd.value.id}`] } : {}),
     alive: isStoreAlive(picture, store, opinion),
-    impaired: storeTrouble(picture, store, opinion),
+    impaired: describeStoreImpairment(picture, store, opinion),
     ...(isTiFlashStore(store) ? { votes: false as const } : {}),
   };
 }
@@ -76,43 +76,43 @@ function storeMember(picture: TikvState, store: Store): Member {
  * store as Up for a while, so `no` requires agreement from any two of PD, Medic's own client and the host. Anything
  * else is unknown.
  */
-function isStoreAlive(picture: TikvState, { reach, witness }: Store, opinion: PdOpinion): Verdict {
+function isStoreAlive(picture: TikvState, { reach, witness }: Store, opinion: PdStoreView): Verdict {
   if (opinion.kind === 'unknown' || !witness.known) return 'unknown';
   const runs = witness.value.state === 'running';
-  const isHeard = opinion.kind === 'listed' && opinion.store.state === 'Up' && !isOverdue(picture, opinion);
+  const isHeard = opinion.kind === 'listed' && opinion.store.state === 'Up' && !isHeartbeatOverdue(picture, opinion);
   if (runs && isHeard) return 'yes';
-  const isDeaf = reach.known && !doesAnswer(reach.value);
+  const isDeaf = reach.known && !isResponding(reach.value);
   return [!runs, !isHeard, isDeaf].filter(Boolean).length >= 2 ? 'no' : 'unknown';
 }
 
-function storeTrouble(picture: TikvState, { name, reach, witness }: Store, opinion: PdOpinion): string | null {
+function describeStoreImpairment(picture: TikvState, { name, reach, witness }: Store, opinion: PdStoreView): string | null {
   if (witness.known && witness.value.state !== 'running') return `${name} ${describeProcessStatus(witness.value)}`;
-  if (reach.known && !doesAnswer(reach.value)) return `${name} does not answer (${describeReachability(reach.value)})`;
+  if (reach.known && !isResponding(reach.value)) return `${name} does not answer (${describeReachability(reach.value)})`;
   if (opinion.kind === 'unknown') return null;
   if (opinion.kind === 'unlisted') return `PD does not list ${name}`;
   const silence = opinion.silentMs === null ? 'no heartbeat ever' : formatAge(opinion.silentMs);
   if (opinion.store.state !== 'Up') return `${name} is ${opinion.store.state} (${silence})`;
-  return isOverdue(picture, opinion) ? `${name} has sent no heartbeat for ${silence}` : null;
+  return isHeartbeatOverdue(picture, opinion) ? `${name} has sent no heartbeat for ${silence}` : null;
 }
 
 /** Checks whether a heartbeat has been missed, allowing half an interval for delays. */
-function isOverdue(picture: TikvState, { silentMs }: Extract<PdOpinion, { kind: 'listed' }>): boolean {
+function isHeartbeatOverdue(picture: TikvState, { silentMs }: Extract<PdStoreView, { kind: 'listed' }>): boolean {
   return silentMs === null || silentMs > 1.5 * getTimings(picture).storeHeartbeatMs;
 }
 
-function pdMember(member: PdMember): Member {
-  return { id: member.name, alive: isPdAlive(member), impaired: pdTrouble(member) };
+function pdToQuorumMember(member: PdMember): Member {
+  return { id: member.name, alive: isPdAlive(member), impaired: describePdImpairment(member) };
 }
 
 function isPdAlive({ reach, quorum, witness }: PdMember): Verdict {
   if (!witness.known) return 'unknown';
   const runs = witness.value.state === 'running';
   if (runs && quorum.known) return quorum.value.healthy ? 'yes' : 'unknown';
-  const isDeaf = reach.known && !doesAnswer(reach.value);
+  const isDeaf = reach.known && !isResponding(reach.value);
   return !runs && isDeaf ? 'no' : 'unknown';
 }
 
-function pdTrouble(member: PdMember): string | null {
+function describePdImpairment(member: PdMember): string | null {
   const { name, quorum, witness } = member;
   if (witness.known && witness.value.state !== 'running') return `${name} ${describeProcessStatus(witness.value)}`;
   return quorum.known && quorum.value.healthy ? null : describePdMember(member);
@@ -122,9 +122,9 @@ function pdTrouble(member: PdMember): string | null {
  * Returns the reason why PD's data is unreliable: its leader is too new to know about pending peers, or no member
  * responds.
  */
-const explainIncompleteData = (picture: TikvState): string | null => youthOfLeader(picture, getTimings(picture).regionHeartbeatMs);
+const explainIncompleteData = (picture: TikvState): string | null => explainNewPdLeader(picture, getTimings(picture).regionHeartbeatMs);
 
-function oldestFact({ at, placement, vitals }: TikvState): Instant {
+function getOldestReadingTime({ at, placement, vitals }: TikvState): Instant {
   const facts = [placement, vitals.leadership, ...vitals.stores.flatMap(({ pd, witness }) => [pd, witness])];
   return [at, ...facts.map(({ observedAt }) => observedAt)].sort()[0] ?? at;
 }

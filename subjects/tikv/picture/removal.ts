@@ -1,16 +1,16 @@
 import type { Store, TikvState } from '../picture.js';
 import { getTimings } from './look-up.js';
-import { type PdOpinion, getPdStoreView } from './pd-opinion.js';
+import { type PdStoreView, getPdStoreView } from './pd-opinion.js';
 
 /** PD has heard of it lately, whatever state it calls it. */
-export const isHeard = (picture: TikvState, opinion: PdOpinion): boolean =>
+export const hasRecentHeartbeat = (picture: TikvState, opinion: PdStoreView): boolean =>
   opinion.kind === 'listed' && opinion.silentMs !== null && opinion.silentMs <= getTimings(picture).disconnectedMs;
 
 /**
  * A host that was taken away without a word to PD: silent for longer than a store may be, without a region, and no process of it
  * known to run. PD lists it until somebody deletes it.
  */
-export function isLeftBehind(picture: TikvState, store: Store): boolean {
+export function isAbandonedStore(picture: TikvState, store: Store): boolean {
   const opinion = getPdStoreView(picture, store);
   if (opinion.kind !== 'listed' || opinion.store.state !== 'Down' || opinion.store.regions > 0) return false;
   const mayRun = store.witness.known && store.witness.value.state !== 'exited';
@@ -18,4 +18,4 @@ export function isLeftBehind(picture: TikvState, store: Store): boolean {
 }
 
 /** How a store is taken out of PD by hand. */
-export const deletion = (id: string): string => `\`pd-ctl store delete ${id}\``;
+export const formatStoreDeleteCommand = (id: string): string => `\`pd-ctl store delete ${id}\``;

@@ -1,5 +1,5 @@
 import type { HttpCall } from '../../../src/domain/diagnosis/query.js';
-import type { ShippedSettings } from '../../../src/subject/protocol.js';
+import type { DefaultSettingsCheck } from '../../../src/subject/protocol.js';
 
 const buildPdQuery = (path: string): HttpCall => ({ kind: 'http', api: 'pd', method: 'GET', path });
 
@@ -10,7 +10,7 @@ const SECTIONS = ['schedule', 'replication', 'pd-server'] as const;
 const NOT_COMPARED = /^(store-limit|schedulers-|max-merge-region-keys$|dashboard-address$)/;
 
 /** PD tells both: its settings, and those of a PD that was started without any. */
-export const SHIPPED_SETTINGS: ShippedSettings = {
+export const DEFAULT_SETTINGS_CHECK: DefaultSettingsCheck = {
   asks: [buildPdQuery('/pd/api/v1/config'), buildPdQuery('/pd/api/v1/config/default')],
   compare: ([now, shipped]) =>
     SECTIONS.flatMap((section) => {

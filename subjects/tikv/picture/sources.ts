@@ -1,5 +1,5 @@
 import type { MissingSource } from '../../../src/subject/protocol.js';
-import { missingOnNodes, missingSource } from '../../shared/verdicts/missing-sources.js';
+import { listIfMissingOnNodes, listIfMissing } from '../../shared/verdicts/missing-sources.js';
 import type { TikvState } from '../picture.js';
 
 /** Lists the sources of a TiKV cluster that gave no data, the most important first. */
@@ -7,17 +7,17 @@ export function listMissingTikvSources({ vitals }: TikvState): readonly MissingS
   const { leadership, pd, stores, regions, scheduling, probe } = vitals;
   const fromPd = leadership.known
     ? [
-        ...missingSource("PD's store list", ...stores.map((store) => store.pd)),
-        ...missingSource("PD's region count", regions.total),
-        ...missingSource("PD's region health", regions.pendingPeer, regions.downPeer),
-        ...missingSource("PD's scheduler settings", scheduling.schedulers, scheduling.paused, scheduling.limits),
+        ...listIfMissing("PD's store list", ...stores.map((store) => store.pd)),
+        ...listIfMissing("PD's region count", regions.total),
+        ...listIfMissing("PD's region health", regions.pendingPeer, regions.downPeer),
+        ...listIfMissing("PD's scheduler settings", scheduling.schedulers, scheduling.paused, scheduling.limits),
       ]
-    : missingSource('the PD API', leadership);
+    : listIfMissing('the PD API', leadership);
   return [
     ...fromPd,
-    ...missingOnNodes('the client port', pd, ({ reach }) => reach),
-    ...missingOnNodes('the status port', stores, ({ reach }) => reach),
-    ...missingOnNodes('the gRPC port', stores, ({ clientPort }) => clientPort),
-    ...missingSource('a client probe', probe),
+    ...listIfMissingOnNodes('the client port', pd, ({ reach }) => reach),
+    ...listIfMissingOnNodes('the status port', stores, ({ reach }) => reach),
+    ...listIfMissingOnNodes('the gRPC port', stores, ({ clientPort }) => clientPort),
+    ...listIfMissing('a client probe', probe),
   ];
 }

@@ -2,39 +2,39 @@ import { getValueOrNull, isUnavailable, type Reading } from '../../../src/domain
 import { describeProcessStatus } from '../../shared/processes/status.js';
 import { formatAge } from '../../shared/verdicts/age.js';
 import type { ScoreRise, Store, TikvState } from '../picture.js';
-import { clientsLine } from './clients.js';
-import { doesAnswer } from './look-up.js';
-import { mixedVersions } from './maintenance.js';
-import { summariseObstacles } from './obstacles.js';
-import { brakesIn, describeSchedulingBlocker, foreignSchedulers } from './orders.js';
+import { summarizeClients } from './clients.js';
+import { isResponding } from './look-up.js';
+import { describeMixedVersions } from './maintenance.js';
+import { summarizeHostFaults } from './obstacles.js';
+import { listSchedulingBlockers, describeSchedulingBlocker, listForeignSchedulers } from './orders.js';
 import { getPdStoreView } from './pd-opinion.js';
-import { isUnchecked, membersInQuorum, describePdMember, pdMajority } from './pd-quorum.js';
+import { isUnchecked, listMembersInQuorum, describePdMember, getPdMajority } from './pd-quorum.js';
 import { isDrained } from './trends.js';
-import { describeReachability, regionsHave } from './words.js';
+import { describeReachability, formatRegionsHave } from './words.js';
 
 /** Stores that are spelled out; a cluster with more troubles has one trouble above them. */
 const MAX_STORES_SHOWN = 6;
 
 /** Summarises the cluster state in a few lines. The first is the headline. */
 export function summarizeTikvState(picture: TikvState): readonly string[] {
-  const troubled = picture.vitals.stores.filter((store) => !isInOrder(picture, store) && !isOnlyUntold(picture, store));
+  const troubled = picture.vitals.stores.filter((store) => !isStoreHealthy(picture, store) && !isOnlyMissingPdData(picture, store));
   return [
-    headline(picture),
-    ...troubled.slice(0, MAX_STORES_SHOWN).map((store) => storeLine(picture, store)),
-    pdLine(picture),
-    regionsLine(picture),
-    leadersLine(picture),
-    probeLine(picture),
-    ...signsLine(picture),
-    ...closedLine(picture),
-    ...summariseObstacles(picture),
+    formatHeadline(picture),
+    ...troubled.slice(0, MAX_STORES_SHOWN).map((store) => formatStoreLine(picture, store)),
+    formatPdLine(picture),
+    formatRegionsLine(picture),
+    formatLeadersLine(picture),
+    formatProbeLine(picture),
+    ...formatSignalsLine(picture),
+    ...formatUnavailableLine(picture),
+    ...summarizeHostFaults(picture),
   ];
 }
 
-function headline(picture: TikvState): string {
+function formatHeadline(picture: TikvState): string {
   const { pendingPeer } = picture.vitals.regions;
   const pending = pendingPeer.known ? pendingPeer.value : 0;
-  const extra = pending > 0 ? `, ${regionsHave(pending)} a pending peer` : '';
+  const extra = pending > 0 ? `, ${formatRegionsHave(pending)} a pending peer` : '';
   return `${describeStoreCounts(picture)}, ${describePdStatus(picture)}${extra}`;
 }
 
@@ -45,7 +45,7 @@ function describeStoreCounts(picture: TikvState): string {
   if (unknown > 0 && unknown === stores.length) return `state of ${unknown} stores unknown`;
   const up = stores.filter((store) => getStoreState(picture, store) === 'Up');
   // PD calls a dead store Up until its heartbeat is overdue.
-  const doubted = up.filter((store) => !isInOrder(picture, store)).map(({ name }) => name);
+  const doubted = up.filter((store) => !isStoreHealthy(picture, store)).map(({ name }) => name);
   const doubt = doubted.length > 0 ? ` (${doubted.join(', ')} by PD's word only)` : '';
   return `${up.length} of ${stores.length} stores Up${doubt}${unknown > 0 ? `, ${unknown} unknown` : ''}`;
 }
@@ -53,26 +53,26 @@ function describeStoreCounts(picture: TikvState): string {
 function describePdStatus(picture: TikvState): string {
   if (picture.vitals.clusterIdChange) return 'PD has another cluster ID';
   const { leadership } = picture.vitals;
-  const { voters, need } = pdMajority(picture);
-  const count = membersInQuorum(picture).length;
+  const { voters, need } = getPdMajority(picture);
+  const count = listMembersInQuorum(picture).length;
   const unchecked = picture.vitals.pd.filter(isUnchecked).length;
   if (leadership.known && unchecked > 0) return `PD ${count} of ${voters.length} (${unchecked} not checked)`;
   if (count < need || !leadership.known) return 'PD unreadable';
   return count === voters.length ? 'PD ok' : `PD ${count} of ${voters.length}`;
 }
 
-const isInOrder = (picture: TikvState, store: Store): boolean =>
-  runsAndAnswers(store) && getStoreState(picture, store) === 'Up';
+const isStoreHealthy = (picture: TikvState, store: Store): boolean =>
+  isRunningAndResponding(store) && getStoreState(picture, store) === 'Up';
 
 /** As far as we may look. */
-function runsAndAnswers(store: Store): boolean {
+function isRunningAndResponding(store: Store): boolean {
   const runs = isUnavailable(store.witness) || (store.witness.known && store.witness.value.state === 'running');
-  return runs && (isUnavailable(store.reach) || (store.reach.known && doesAnswer(store.reach.value)));
+  return runs && (isUnavailable(store.reach) || (store.reach.known && isResponding(store.reach.value)));
 }
 
 /** It runs and answers, and PD tells nothing of any store: one line says so of all. */
-function isOnlyUntold(picture: TikvState, store: Store): boolean {
-  return !picture.vitals.leadership.known && !store.pd.known && runsAndAnswers(store);
+function isOnlyMissingPdData(picture: TikvState, store: Store): boolean {
+  return !picture.vitals.leadership.known && !store.pd.known && isRunningAndResponding(store);
 }
 
 function getStoreState(picture: TikvState, store: Store): string {
@@ -81,7 +81,7 @@ function getStoreState(picture: TikvState, store: Store): string {
   return opinion.store.state;
 }
 
-function storeLine(picture: TikvState, store: Store): string {
+function formatStoreLine(picture: TikvState, store: Store): string {
   const port = formatReading(store.reach, describeReachability);
   const host = formatReading(store.witness, describeProcessStatus);
   return `${store.name}: ${describePdStoreView(picture, store)}; status port: ${port}; host: ${host}`;
@@ -97,13 +97,13 @@ function describePdStoreView(picture: TikvState, store: Store): string {
   return `PD says ${state}, ${age}, ${leaders} leaders, ${pendingPeers} pending peers`;
 }
 
-function pdLine(picture: TikvState): string {
+function formatPdLine(picture: TikvState): string {
   const { leadership, pd } = picture.vitals;
   const leader = leadership.known ? `leader ${leadership.value.leader ?? 'none'}` : `unreadable: ${leadership.reason}`;
   return `PD: ${leader}; ${pd.map(describePdMember).join(', ')}`;
 }
 
-function regionsLine({ vitals: { regions, leadership } }: TikvState): string {
+function formatRegionsLine({ vitals: { regions, leadership } }: TikvState): string {
   const { total, withLeader, pendingPeer, downPeer, missingPeer } = regions;
   if (![total, withLeader, pendingPeer, downPeer, missingPeer].some(({ known }) => known))
     return `regions: unknown${leadership.known ? ` (${total.known ? '' : total.reason})` : ''}`;
@@ -115,13 +115,13 @@ function regionsLine({ vitals: { regions, leadership } }: TikvState): string {
 }
 
 /** So many stores with as many leaders need no names. */
-const ALIKE = 3;
+const MIN_STORES_TO_GROUP = 3;
 
 /** `leaders: tikv-2 0, 6 each on 3 others` */
-function leadersLine(picture: TikvState): string {
+function formatLeadersLine(picture: TikvState): string {
   const { stores, leadership } = picture.vitals;
   if (!leadership.known && stores.every(({ pd }) => !pd.known)) {
-    const answering = stores.filter((store) => store.reach.known && runsAndAnswers(store)).length;
+    const answering = stores.filter((store) => store.reach.known && isRunningAndResponding(store)).length;
     const unchecked = stores.filter(({ reach }) => !reach.known).length;
     const rest = unchecked > 0 ? `, ${unchecked} not checked` : '';
     return `leaders: unknown; ${answering} of ${stores.length} stores run and answer by themselves${rest}`;
@@ -132,15 +132,15 @@ function leadersLine(picture: TikvState): string {
   });
   const sharing = (count: string) => counts.filter((one) => one.count === count).length;
   const usual = counts.map(({ count }) => count).reduce((a, b) => (sharing(b) > sharing(a) ? b : a), '');
-  const alike = sharing(usual) >= ALIKE ? usual : null;
+  const alike = sharing(usual) >= MIN_STORES_TO_GROUP ? usual : null;
   const named = counts.filter(({ count }) => count !== alike).map(({ name, count }) => `${name} ${count}`);
   const rest = `${alike} each on ${sharing(usual)} ${named.length === 0 ? 'stores' : 'others'}`;
   return `leaders: ${[...named.slice(0, 2 * MAX_STORES_SHOWN), ...(alike === null ? [] : [rest])].join(', ')}`;
 }
 
-function probeLine(picture: TikvState): string {
+function formatProbeLine(picture: TikvState): string {
   const { probe } = picture.vitals;
-  const clients = clientsLine(picture);
+  const clients = summarizeClients(picture);
   if (clients !== null) return clients;
   if (!probe.known) return `probe: ${probe.reason}`;
   const { regionsOk, regionsFailed, errors, p99Ms } = probe.value;
@@ -150,7 +150,7 @@ function probeLine(picture: TikvState): string {
 }
 
 /** What cannot be looked at, whatever happens: a reasoner must not wait for it. */
-function closedLine({ vitals: { stores } }: TikvState): readonly string[] {
+function formatUnavailableLine({ vitals: { stores } }: TikvState): readonly string[] {
   const closed = stores.filter(({ reach }) => isUnavailable(reach)).length;
   const hidden = stores.filter(({ witness }) => isUnavailable(witness)).map(({ name }) => name);
   const some = hidden.length < stores.length ? ` of ${hidden.slice(0, 2 * MAX_STORES_SHOWN).join(', ')}` : '';
@@ -162,16 +162,16 @@ function closedLine({ vitals: { stores } }: TikvState): readonly string[] {
 }
 
 /** What only watching tells, and what PD was told; no line when there is nothing of it. */
-function signsLine(picture: TikvState): readonly string[] {
+function formatSignalsLine(picture: TikvState): readonly string[] {
   const { scheduling, stores, trends } = picture.vitals;
   const rises = (getValueOrNull(trends.rises) ?? []).filter(({ fellAt }) => fellAt === null);
   const drained = stores.filter(({ name }) => isDrained(picture, name)).map(({ name }) => `leaders left ${name}`);
   const held = getValueOrNull(scheduling.held) ?? {};
-  const added = (foreignSchedulers(scheduling) ?? []).flatMap(
+  const added = (listForeignSchedulers(scheduling) ?? []).flatMap(
     (name) => held[name]?.map((id) => `${name}-${id}`) ?? name,
   );
-  const orders = [...added, ...(brakesIn(picture) ?? []).map(describeSchedulingBlocker)];
-  const versions = mixedVersions(picture);
+  const orders = [...added, ...(listSchedulingBlockers(picture) ?? []).map(describeSchedulingBlocker)];
+  const versions = describeMixedVersions(picture);
   const words = [
     ...(rises.length > 0 ? [`scores that rose: ${rises.slice(0, MAX_RISES_SHOWN).map(describeScoreRise).join(', ')}`] : []),
     ...drained,

@@ -1,12 +1,12 @@
 import type { Target } from '../../../src/domain/ids.js';
 import { mapReading, type Reading } from '../../../src/domain/monitor/reading.js';
-import type { AnswerTimes, ScoreRise, TikvState } from '../picture.js';
+import type { ResponseTimes, ScoreRise, TikvState } from '../picture.js';
 import { PROFILES } from '../profiles.js';
-import { ageIn, storeNamed, getTimings } from './look-up.js';
-import { isFreshlyUp, getPdStoreView } from './pd-opinion.js';
+import { getAgeMs, findStore, getTimings } from './look-up.js';
+import { isUpWithFreshHeartbeat, getPdStoreView } from './pd-opinion.js';
 
 /** Whom a store's network trouble is with, by the scores that rose. */
-export interface NetworkTrouble {
+export interface NetworkProblems {
   /** Rises of others about it that stand. */
   readonly about: readonly ScoreRise[];
   /** Its own rises about others that stand. */
@@ -20,7 +20,7 @@ export interface NetworkTrouble {
 }
 
 /** Network scores that rose between this store and others. */
-export function getNetworkProblems(picture: TikvState, store: Target): Reading<NetworkTrouble> {
+export function getNetworkProblems(picture: TikvState, store: Target): Reading<NetworkProblems> {
   const { networkScore } = PROFILES[picture.profile].remark;
   return mapReading(picture.vitals.trends.rises, (rises) => {
     const network = rises.filter(({ kind, fellAt }) => kind === 'network' && fellAt === null);
@@ -65,14 +65,14 @@ export interface SlowLinks {
  * In the trouble of one store the others look slow to it, too, so the one with the most slow links is named, and what it explains
  * is no trouble of the others. Of a pair it is the one that was complained about first, which does not change.
  */
-export function slowLinksIn({ profile, vitals: { trends } }: TikvState): Reading<readonly SlowLinks[]> {
+export function listSlowLinks({ profile, vitals: { trends } }: TikvState): Reading<readonly SlowLinks[]> {
   const { networkScore } = PROFILES[profile].remark;
   return mapReading(trends.rises, (rises) => {
     let left = rises.filter(({ kind, fellAt }) => kind === 'network' && fellAt === null);
     const found: SlowLinks[] = [];
     while (left.length > 0) {
       const named = [...new Set(left.flatMap(({ reporter, about }) => [reporter, about]))].sort();
-      const [most] = named.map((store) => getStoreLinks(store, left)).sort(byWeight);
+      const [most] = named.map((store) => getStoreLinks(store, left)).sort(compareBySlowLinks);
       if (!most) break;
       left = left.filter(({ reporter, about }) => reporter !== most.store && about !== most.store);
       if (most.worst >= networkScore) found.push(most);
@@ -93,8 +93,8 @@ function getStoreLinks(store: Target, rises: readonly ScoreRise[]) {
   };
 }
 
-type Weighed = ReturnType<typeof getStoreLinks>;
-const byWeight = (a: Weighed, b: Weighed): number =>
+type StoreLinks = ReturnType<typeof getStoreLinks>;
+const compareBySlowLinks = (a: StoreLinks, b: StoreLinks): number =>
   b.to.length - a.to.length || Number(a.blamedAt > b.blamedAt) - Number(a.blamedAt < b.blamedAt);
 
 /** The store that most others find slow, when at least two do: in its trouble they look slow to it, too. */
@@ -116,7 +116,7 @@ export interface LeaderLoss {
 }
 
 export function getLeaderLoss(picture: TikvState, name: Target): Reading<LeaderLoss> | null {
-  const store = storeNamed(picture, name);
+  const store = findStore(picture, name);
   if (!store?.pd.known || store.pd.value === null) return null;
   const now = store.pd.value.leaders;
   const { leaderLoss } = PROFILES[picture.profile].remark;
@@ -128,30 +128,30 @@ export function getLeaderLoss(picture: TikvState, name: Target): Reading<LeaderL
 
 /** Lost its leaders although PD hears of it and its process runs. A restart in that time explains the loss. */
 export function isDrained(picture: TikvState, name: Target): boolean {
-  const store = storeNamed(picture, name);
+  const store = findStore(picture, name);
   const loss = getLeaderLoss(picture, name);
   if (!store?.witness.known || store.witness.value.state !== 'running' || !loss?.known) return false;
-  if (ageIn(picture, store.witness.value.startedAt) <= getTimings(picture).regionHeartbeatMs) return false;
-  return loss.value.isLoss && isFreshlyUp(picture, getPdStoreView(picture, store));
+  if (getAgeMs(picture, store.witness.value.startedAt) <= getTimings(picture).regionHeartbeatMs) return false;
+  return loss.value.isLoss && isUpWithFreshHeartbeat(picture, getPdStoreView(picture, store));
 }
 
 /** How long the status port has answered nothing; 0 when it answers. */
-export function deafMs(picture: TikvState, name: Target): number {
+export function getUnresponsiveMs(picture: TikvState, name: Target): number {
   const since = picture.vitals.trends.deafSince[name];
-  return since === undefined ? 0 : ageIn(picture, since);
+  return since === undefined ? 0 : getAgeMs(picture, since);
 }
 
 /** How long the client port has been known not to take connections; 0 when it does or was not tried. */
-export function shutMs(picture: TikvState, name: Target): number {
+export function getClientPortClosedMs(picture: TikvState, name: Target): number {
   const since = picture.vitals.trends.shutSince[name];
-  return since === undefined ? 0 : ageIn(picture, since);
+  return since === undefined ? 0 : getAgeMs(picture, since);
 }
 
 /**
  * Even its quickest answer takes much longer than it used to, and than those of most others: else it is the way from here, or all are
  * busy. A store that is far away always was.
  */
-export function getSlowResponseTimes({ profile, vitals: { trends } }: TikvState, name: Target): AnswerTimes | null {
+export function getSlowResponseTimes({ profile, vitals: { trends } }: TikvState, name: Target): ResponseTimes | null {
   const { storeP50Ms, slowerThanOthers } = PROFILES[profile].remark;
   const { [name]: own, ...others } = trends.answers ?? {};
   if (!own) return null;
@@ -163,14 +163,14 @@ export function getSlowResponseTimes({ profile, vitals: { trends } }: TikvState,
 }
 
 /** How a store serves beside the others. */
-export interface Service {
+export interface StoreLatency {
   readonly p50Ms: number;
   readonly othersMs: number;
   readonly isSlow: boolean;
 }
 
 /** `null`: too few stores served anything lately to compare. */
-export function getStoreLatency({ profile, vitals: { probe } }: TikvState, name: Target): Service | null {
+export function getStoreLatency({ profile, vitals: { probe } }: TikvState, name: Target): StoreLatency | null {
   if (!probe.known) return null;
   const { [name]: p50Ms, ...others } = probe.value.byStore;
   const times = Object.values(others).sort((a, b) => a - b);

@@ -1,5 +1,5 @@
 /** Is a version of PD or TiKV (`v8.5.5`, `8.5.5-alpha`) this one or a later one? One that is not told is taken for a present one. */
-export function atLeast(version: string | null, major: number, minor: number, patch = 0): boolean {
+export function isVersionAtLeast(version: string | null, major: number, minor: number, patch = 0): boolean {
   const [, ...told] = /^v?(\d+)\.(\d+)\.?(\d+)?/.exec(version ?? '') ?? [];
   if (told.length === 0) return true;
   const wanted = [major, minor, patch];

@@ -4,7 +4,7 @@
  *
  * @param versions - each one once, `v8.5.5` or `8.5.5`
  */
-export function isMixed({
+export function hasMixedVersions({
   pd,
   stores,
 }: {

@@ -1,6 +1,6 @@
 import type { Target } from '../../../src/domain/ids.js';
-import { fullVolume, type HostState } from '../../shared/host-diagnostics/state.js';
-import { ASIDE, type StrayFile, type Volume } from '../../shared/host-diagnostics/volume.js';
+import { findFullVolume, type HostState } from '../../shared/host-diagnostics/state.js';
+import { HOLDING_DIR, type StrayFile, type Volume } from '../../shared/host-diagnostics/volume.js';
 import type { TikvState } from '../picture.js';
 
 /** What the host of a node tells; `null`: it cannot be asked. */
@@ -11,22 +11,22 @@ export function getHostState(picture: TikvState, node: Target): HostState | null
 }
 
 /** The host of a node whose data fills a volume nearly; `null`: it does not, or nobody tells. */
-export function hostWithFullVolume(
+export function findHostWithFullVolume(
   picture: TikvState,
   node: Target,
 ): { readonly name: string; readonly volume: Volume } | null {
   const name = picture.units?.find((one) => one.node === node)?.host;
   const state = getHostState(picture, node);
-  const volume = state && fullVolume(state);
+  const volume = state && findFullVolume(state);
   return name !== undefined && volume ? { name, volume } : null;
 }
 
 /** Files that filled it and are no data, and for which there is space elsewhere on the host. */
 export function listStrayFiles(picture: TikvState, node: Target): readonly StrayFile[] {
   const state = getHostState(picture, node);
-  const full = state && fullVolume(state);
+  const full = state && findFullVolume(state);
   if (!state || !full) return [];
-  const home = state.volumes.filter(({ mount }) => mount === '/' || ASIDE.startsWith(mount)).at(-1);
+  const home = state.volumes.filter(({ mount }) => mount === '/' || HOLDING_DIR.startsWith(mount)).at(-1);
   if (!home || home.mount === full.mount) return [];
   // Half of what is free there stays free.
   return (state.strays ?? []).filter(({ bytes }) => 2 * bytes < home.free);

@@ -1,7 +1,7 @@
-import type { ClientPort, Reach } from '../picture.js';
+import type { ClientPort, Reachability } from '../picture.js';
 
 /** `connection refused`, `connected, but no answer within 900 ms`. */
-export function describeReachability(reach: Reach): string {
+export function describeReachability(reach: Reachability): string {
   switch (reach.kind) {
     case 'answers':
       return reach.status === 200 ? `answers in ${reach.ms} ms` : `answers ${reach.status}`;
@@ -29,13 +29,13 @@ export function describeClientPort(port: ClientPort): string {
 }
 
 /** Back from {@link reachWords}, for evidence that kept only the words. */
-export function parseReachability(words: string): Reach {
+export function parseReachability(words: string): Reachability {
   const silent = /^(connected, but no answer|no connection) within (\d+) ms$/.exec(words);
   if (silent) return { kind: 'silent', afterMs: Number(silent[2]), connected: silent[1] !== 'no connection' };
   return words === 'connection refused' ? { kind: 'refused' } : { kind: 'broken', why: words };
 }
 
 /** `1 region has`, `7 regions have`. */
-export function regionsHave(count: number): string {
+export function formatRegionsHave(count: number): string {
   return count === 1 ? '1 region has' : `${count} regions have`;
 }

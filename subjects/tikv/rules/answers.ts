@@ -1,11 +1,11 @@
 import type { Call, ShellCall } from '../../../src/domain/diagnosis/query.js';
 import type { EvidenceId, Target } from '../../../src/domain/ids.js';
 import type { Facts } from '../../../src/subject/protocol.js';
-import type { LogEnd } from '../../shared/processes/manager.js';
+import type { LogTail } from '../../shared/processes/manager.js';
 import type { ProcessStatus } from '../../shared/processes/status.js';
 import { type ReportedFact, getReportedLog, getReportedStatus, getReportedStatuses } from '../../shared/processes/told.js';
 import { parseReachability } from '../picture/words.js';
-import type { Reach, TikvState } from '../picture.js';
+import type { Reachability, TikvState } from '../picture.js';
 import { getProcessManager, getProcessCommands } from '../processes.js';
 import { buildStatusPortQuery } from '../services.js';
 
@@ -20,15 +20,15 @@ export const getSingleHostReport = (facts: TikvFacts, question: ShellCall): Repo
   getReportedStatuses(facts, getProcessManager(facts.picture), question);
 
 /** Returns the tail of a node's log. */
-export const getNodeLog = (facts: TikvFacts, node: Target): ReportedFact<LogEnd> =>
+export const getNodeLog = (facts: TikvFacts, node: Target): ReportedFact<LogTail> =>
   getReportedLog(facts, getProcessManager(facts.picture), getProcessCommands(facts.picture, node).log);
 
 /** How the status port met the look. */
-export function getStatusPortReport(facts: TikvFacts, node: Target): ReportedFact<Reach> {
+export function getStatusPortReport(facts: TikvFacts, node: Target): ReportedFact<Reachability> {
   const answer = facts.answer(buildStatusPortQuery(node));
   if (!answer) return { value: null, id: null, why: 'the status port was not asked yet' };
   const { id, exit, durationMs, failure } = answer.evidence;
-  const value: Reach =
+  const value: Reachability =
     exit === null ? parseReachability(failure ?? 'no answer') : { kind: 'answers', status: exit, ms: durationMs };
   return { value, id, why: '' };
 }

@@ -8,7 +8,7 @@ import { listChangedSettings, describeChangedSetting } from '../picture/settings
 import type { TikvState } from '../picture.js';
 import { getProcessCommands } from '../processes.js';
 import { getNodeLog, getHostReport } from './answers.js';
-import { putBack } from './cures.js';
+import { buildRevertSettingsRepair } from './cures.js';
 
 type TikvFacts = Facts<TikvState>;
 
@@ -17,31 +17,31 @@ export function findLastLogError(facts: TikvFacts, node: Target): ReportedFact<s
   const log = getNodeLog(facts, node);
   if (!log.value) return { ...log, value: null };
   const line = log.value.lines.findLast((text) => /\[(FATAL|ERROR)\]/.test(text));
-  const said = line === undefined ? undefined : (MESSAGE.exec(line)?.[1] ?? line);
+  const said = line === undefined ? undefined : (ERROR_LOG_LINE.exec(line)?.[1] ?? line);
   return said === undefined
     ? { value: null, id: log.id, why: 'its log tells no error' }
     : { value: said.slice(0, MAX_MESSAGE_CHARS), id: log.id, why: '' };
 }
 
 /** `[time] [LEVEL] [source] ["message"] ...`; PD and TiKV leave the quotes of a single word out. */
-const MESSAGE = /\[(?:FATAL|ERROR)\] \[[^\]]*\] \[("(?:[^"\\]|\\.)*"|[^\]]*)\]/;
+const ERROR_LOG_LINE = /\[(?:FATAL|ERROR)\] \[[^\]]*\] \[("(?:[^"\\]|\\.)*"|[^\]]*)\]/;
 
 const MAX_MESSAGE_CHARS = 200;
 
 /** Started again it would only die again: a person has to change what ends it. */
-export function crashLoop(node: Target, picture: TikvState): CandidateCause<TikvState> {
+export function buildCrashLoopCandidate(node: Target, picture: TikvState): CandidateCause<TikvState> {
   const { status, log } = getProcessCommands(picture, node);
   const settings = listChangedSettings(picture, node);
   return {
     cause: { class: 'crash-loop', target: node },
     claim: `the process of ${node} ends by itself soon after each start`,
     looks: [status, log],
-    assess: (facts) => assessLoop(facts, node),
-    ...(settings.length > 0 ? { cure: putBack(node, settings) } : {}),
+    assess: (facts) => assessCrashLoop(facts, node),
+    ...(settings.length > 0 ? { cure: buildRevertSettingsRepair(node, settings) } : {}),
   };
 }
 
-function assessLoop(facts: TikvFacts, node: Target): Assessment {
+function assessCrashLoop(facts: TikvFacts, node: Target): Assessment {
   const host = getHostReport(facts, node);
   if (!host.value) return open(0.2, host.why);
   const words = `the host shows ${node} ${describeProcessStatus(host.value)}`;

@@ -5,24 +5,24 @@ import type { ChangedSetting } from '../../shared/host-diagnostics/setting.js';
 import type { StrayFile } from '../../shared/host-diagnostics/volume.js';
 
 /** For a process that the host shows stopped. `otherwise`: what else would have shown it to run. */
-export const resume = (node: Target, otherwise: string): RepairPlan => ({
+export const buildResumeRepair = (node: Target, otherwise: string): RepairPlan => ({
   title: `let the process of ${node} go on`,
   wouldHaveRefuted: `a process of ${node} that the host shows running, or ${otherwise}`,
   effect: `${node} goes on where it stopped, with its data and its connections`,
   risk: 'none for the others: it takes nothing away, and what it believes of its leases it checks before it serves',
-  steps: [resumption(node)],
+  steps: [buildResumeStep(node)],
 });
 
-export const startMember = (member: Target): RepairPlan => ({
+export const buildStartMemberRepair = (member: Target): RepairPlan => ({
   title: `start the PD member ${member}`,
   wouldHaveRefuted: `a process of ${member} that runs, or that was stopped by request`,
   effect: `${member} finds its group by its own data, and PD has its tolerance again`,
   risk: RISK_OF_START,
-  steps: [start(member)],
+  steps: [buildStartStep(member)],
 });
 
 /** For a store that somebody removes and that has not left yet. */
-export const takeBack = (store: Target): RepairPlan => ({
+export const buildCancelRemovalRepair = (store: Target): RepairPlan => ({
   title: `take the removal of ${store} back`,
   wouldHaveRefuted: `PD calling ${store} Up, or a process of it that does not run`,
   effect: `PD calls ${store} Up again and stops moving its regions away`,
@@ -31,7 +31,7 @@ export const takeBack = (store: Target): RepairPlan => ({
 });
 
 /** For a disk that something else than the store has filled. */
-export const moveAside = (store: Target, files: readonly StrayFile[]): RepairPlan => ({
+export const buildMoveFilesRepair = (store: Target, files: readonly StrayFile[]): RepairPlan => ({
   title: `move ${files.map(({ path }) => path).join(' and ')} off the disk of ${store}`,
   wouldHaveRefuted: `a disk of ${store} that only its own data fills`,
   effect: `${store} has space again, and the file is kept on another disk of its host`,
@@ -40,7 +40,7 @@ export const moveAside = (store: Target, files: readonly StrayFile[]): RepairPla
 });
 
 /** For a process that ends at each start since somebody changed how it is run. */
-export const putBack = (node: Target, settings: readonly ChangedSetting[]): RepairPlan => ({
+export const buildRevertSettingsRepair = (node: Target, settings: readonly ChangedSetting[]): RepairPlan => ({
   title: `run ${node} as before ${settings.map(({ path }) => path).join(' and ')}`,
   wouldHaveRefuted: `a process of ${node} that stays, or no setting of its unit that changed lately`,
   effect: `${node} is started with the settings that it had`,
@@ -49,25 +49,25 @@ export const putBack = (node: Target, settings: readonly ChangedSetting[]): Repa
 });
 
 /** A PD member without which there is no quorum. */
-export interface Missing {
+export interface MissingMember {
   readonly member: Target;
   /** Frozen, not ended. */
   readonly isFrozen: boolean;
 }
 
 /** For a PD without a quorum: one member after the other. */
-export function bringBack(missing: readonly Missing[]): RepairPlan {
+export function buildRestoreQuorumRepair(missing: readonly MissingMember[]): RepairPlan {
   const names = missing.map(({ member }) => member).join(' and ');
   return {
     title: `bring back ${names}`,
     wouldHaveRefuted: `processes of ${names} that run, or that were stopped by request`,
     effect: 'the members find their group by their own data, and PD has its quorum again',
     risk: RISK_OF_START,
-    steps: missing.map(({ member, isFrozen }) => (isFrozen ? resumption(member) : start(member))),
+    steps: missing.map(({ member, isFrozen }) => (isFrozen ? buildResumeStep(member) : buildStartStep(member))),
   };
 }
 
 const RISK_OF_START = 'none for the others: it takes nothing away; if it ends again, nothing is worse than before';
 
-const resumption = (target: Target): StepDraft => ({ kind: 'action', action: 'resume-process', target });
-const start = (target: Target): StepDraft => ({ kind: 'action', action: 'start-pd-member', target });
+const buildResumeStep = (target: Target): StepDraft => ({ kind: 'action', action: 'resume-process', target });
+const buildStartStep = (target: Target): StepDraft => ({ kind: 'action', action: 'start-pd-member', target });

@@ -1,6 +1,6 @@
 import type { Call } from '../../../src/domain/diagnosis/query.js';
 import type { Target } from '../../../src/domain/ids.js';
-import { counted } from '../../../src/domain/render/story.js';
+import { formatCountWithNoun } from '../../../src/domain/render/story.js';
 import { parseIptables } from '../../shared/host-diagnostics/firewall/iptables.js';
 import { LIST_NFT, parseNftables } from '../../shared/host-diagnostics/firewall/nftables.js';
 import { isDropRule, listRules, type Ruleset } from '../../shared/host-diagnostics/firewall/ruleset.js';
@@ -33,9 +33,9 @@ export const createResponseDescriber =
 
 function describeHttp(api: string, path: string, body: string): string | null {
   if (api === 'tikv-status') return path === '/status' ? 'answers' : null;
-  if (path === '/pd/api/v1/members') return describeMembers(parsed(body));
-  if (path === '/pd/api/v1/stores') return describeStores(parsed(body));
-  return path.startsWith('/pd/api/v1/store/') ? describeStore(parsed(body)) : null;
+  if (path === '/pd/api/v1/members') return describeMembers(tryParseJson(body));
+  if (path === '/pd/api/v1/stores') return describeStores(tryParseJson(body));
+  return path.startsWith('/pd/api/v1/store/') ? describeStore(tryParseJson(body)) : null;
 }
 
 const MAX_RULES_SHOWN = 3;
@@ -49,7 +49,7 @@ function describeDropRules(firewall: string, ruleset: Ruleset): string {
   const shown = rules
     .slice(0, MAX_RULES_SHOWN)
     .map(({ name, packets }) => name + (packets === null ? '' : ` (${packets} packets)`));
-  return `${firewall} has ${counted(rules.length, 'drop rule')}: ${shown.join('; ')}${rules.length > shown.length ? '; ...' : ''}`;
+  return `${firewall} has ${formatCountWithNoun(rules.length, 'drop rule')}: ${shown.join('; ')}${rules.length > shown.length ? '; ...' : ''}`;
 }
 
 /** `tikv-2 exited 137, died` */
@@ -60,7 +60,7 @@ const describeNode = (node: Target, status: ProcessStatus | string): string =>
 function describeNodes(nodes: readonly (readonly [Target, ProcessStatus | string])[]): string {
   const others = nodes.filter(([, status]) => typeof status === 'string' || status.state !== 'running');
   return [
-    `${counted(nodes.length, 'node')}, ${nodes.length - others.length} running`,
+    `${formatCountWithNoun(nodes.length, 'node')}, ${nodes.length - others.length} running`,
     ...others.map(([node, status]) => describeNode(node, status)),
   ].join('; ');
 }
@@ -71,7 +71,7 @@ function describeLog(lines: readonly string[]): string {
   if (last === undefined) return 'no line';
   const [, time, message] = /^\[\S+ ([\d:]+)\S* \S+\] \[\w+\] \[[^\]]*\] \[("[^"]*"|[^\]]*)\]/.exec(last) ?? [];
   const words = time && message ? ` at ${time}: ${message}` : `: ${last.trim()}`;
-  return `${counted(lines.length, 'line')}, the last${words}`;
+  return `${formatCountWithNoun(lines.length, 'line')}, the last${words}`;
 }
 
 /** `store 1 Disconnected, last heartbeat 15:47:13, 0 leaders, 18 regions, 6 pending peers` */
@@ -79,14 +79,14 @@ function describeStore(answer: unknown): string | null {
   const store = isRecord(answer) ? answer.store : null;
   const status = isRecord(answer) ? answer.status : null;
   if (!isRecord(store) || !isRecord(status)) return null;
-  const heartbeat = /T([\d:]+)/.exec(text(status, 'last_heartbeat_ts'))?.[1];
+  const heartbeat = /T([\d:]+)/.exec(getString(status, 'last_heartbeat_ts'))?.[1];
   const counts = [
-    `${count(status, 'leader_count')} leaders`,
-    `${count(status, 'region_count')} regions`,
-    `${count(status, 'pending_peer_count')} pending peers`,
+    `${getNumber(status, 'leader_count')} leaders`,
+    `${getNumber(status, 'region_count')} regions`,
+    `${getNumber(status, 'pending_peer_count')} pending peers`,
   ];
   const heard = heartbeat ? `last heartbeat ${heartbeat}` : 'no heartbeat ever';
-  return [`store ${String(store.id)} ${text(store, 'state_name')}`, heard, ...counts].join(', ');
+  return [`store ${String(store.id)} ${getString(store, 'state_name')}`, heard, ...counts].join(', ');
 }
 
 /** `4 stores: 3 Up, 1 Disconnected` */
@@ -94,21 +94,21 @@ function describeStores(answer: unknown): string | null {
   const stores = isRecord(answer) ? answer.stores : null;
   if (!Array.isArray(stores)) return null;
   const states = stores.map((entry) =>
-    isRecord(entry) && isRecord(entry.store) ? text(entry.store, 'state_name') : '?',
+    isRecord(entry) && isRecord(entry.store) ? getString(entry.store, 'state_name') : '?',
   );
   const kinds = [...new Set(states)].map((state) => `${states.filter((one) => one === state).length} ${state}`);
-  return `${counted(stores.length, 'store')}: ${kinds.join(', ')}`;
+  return `${formatCountWithNoun(stores.length, 'store')}: ${kinds.join(', ')}`;
 }
 
 /** `pd-0 leads pd-0, pd-1, pd-2` */
 function describeMembers(answer: unknown): string | null {
   if (!isRecord(answer) || !Array.isArray(answer.members)) return null;
-  const names = answer.members.map((member) => (isRecord(member) ? text(member, 'name') : '?')).sort();
+  const names = answer.members.map((member) => (isRecord(member) ? getString(member, 'name') : '?')).sort();
   const { leader } = answer;
-  return `${isRecord(leader) ? text(leader, 'name') : 'nobody'} leads ${names.join(', ')}`;
+  return `${isRecord(leader) ? getString(leader, 'name') : 'nobody'} leads ${names.join(', ')}`;
 }
 
-function parsed(body: string): unknown {
+function tryParseJson(body: string): unknown {
   try {
     return JSON.parse(body);
   } catch {
@@ -119,7 +119,7 @@ function parsed(body: string): unknown {
 const isRecord = (value: unknown): value is Json =>
   value !== null && typeof value === 'object' && !Array.isArray(value);
 
-const text = (record: Json, key: string): string => (typeof record[key] === 'string' ? record[key] : '?');
+const getString = (record: Json, key: string): string => (typeof record[key] === 'string' ? record[key] : '?');
 
 /** PD leaves zeros out. */
-const count = (record: Json, key: string): number => (typeof record[key] === 'number' ? record[key] : 0);
+const getNumber = (record: Json, key: string): number => (typeof record[key] === 'number' ? record[key] : 0);

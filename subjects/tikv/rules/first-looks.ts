@@ -1,4 +1,4 @@
-import { type Call, callBytes } from '../../../src/domain/diagnosis/query.js';
+import { type Call, serializeCall } from '../../../src/domain/diagnosis/query.js';
 import type { Violation } from '../../../src/domain/monitor/violation.js';
 import type { TikvState } from '../picture.js';
 import { RULES } from '../rules.js';
@@ -14,7 +14,7 @@ export function getInitialQueries(violations: readonly Violation[], picture: Tik
     if (target === null) continue;
     const looks = rule.suspects(target, picture).flatMap((suspect) => suspect.looks);
     return [
-      ...new Map([...looks, buildPdMembersQuery(), buildSchedulersQuery()].map((call) => [callBytes(call), call])).values(),
+      ...new Map([...looks, buildPdMembersQuery(), buildSchedulersQuery()].map((call) => [serializeCall(call), call])).values(),
     ];
   }
   return [];

@@ -1,28 +1,28 @@
 import type { Target } from '../../../src/domain/ids.js';
 import type { Assessment, Facts, CandidateCause } from '../../../src/subject/protocol.js';
 import {
-  errorsIn,
-  holdsAfterS,
+  parseInterfaceErrors,
+  getStableAfterSeconds,
   isFlapping,
   describeUnstableLink,
-  resetsIn,
-  type UnsteadyLink,
+  parseLinkResets,
+  type UnstableLink,
 } from '../../shared/host-diagnostics/link.js';
 import { buildHostStateQuery, buildLinkResetsQuery } from '../../shared/host-diagnostics/state.js';
 import type { Service } from '../../shared/processes/manager.js';
 import { open, refuted, supported, tooEarly, undecided } from '../../shared/verdicts/assessment.js';
 import { getTimings } from '../picture/look-up.js';
-import { deafMs } from '../picture/trends.js';
+import { getUnresponsiveMs } from '../picture/trends.js';
 import { getHostState } from '../picture/volumes.js';
 import type { TikvState } from '../picture.js';
 import { PROGRAMS } from '../processes.js';
 
 /** The link that goes on flapping at the host of this node; `undefined`: none does, or nobody can tell. */
-export const findFlappingLink = (picture: TikvState, node: Target): UnsteadyLink | undefined =>
+export const findFlappingLink = (picture: TikvState, node: Target): UnstableLink | undefined =>
   getHostState(picture, node)?.links.find(isFlapping);
 
 /** The host of a node loses its network again and again. What takes the interface down there is looked for only then. */
-export function linkFlapping({ node, host, sudo }: Service, picture: TikvState): CandidateCause<TikvState> {
+export function buildLinkFlappingCandidate({ node, host, sudo }: Service, picture: TikvState): CandidateCause<TikvState> {
   const look = buildHostStateQuery({ host, sudo }, PROGRAMS);
   const origin = buildLinkResetsQuery(host);
   const isFound = findFlappingLink(picture, node) !== undefined;
@@ -35,52 +35,52 @@ export function linkFlapping({ node, host, sudo }: Service, picture: TikvState):
       if (!seen) return open(0.3, 'its host was not queried yet');
       const ids = [seen.evidence.id, facts.pictureId];
       const flapping = findFlappingLink(facts.picture, node);
-      if (!flapping) return assessSteady(facts, node, ids);
+      if (!flapping) return assessLinkStability(facts, node, ids);
       const owner = facts.answer(origin);
-      const [reset] = owner ? resetsIn(owner.body) : [];
+      const [reset] = owner ? parseLinkResets(owner.body) : [];
       const by = reset === undefined ? '' : `; ${reset}`;
-      const errors = errorsIn(owner?.body ?? '', flapping.device);
+      const errors = parseInterfaceErrors(owner?.body ?? '', flapping.device);
       const words = `${describeUnstableLink(node, flapping)}${errors > 0 ? `; errors on it: ${errors}` : ''}${by}`;
       return {
         ...supported(0.97, words, { for: [...ids, owner?.evidence.id ?? null] }),
-        returnsWithinMs: steadyAfterMs(facts.picture, flapping),
+        returnsWithinMs: getStableAfterMs(facts.picture, flapping),
       };
     },
   };
 }
 
 /** Heartbeat limits of PD for which a host that cannot be asked is waited for: a link that flaps comes back. */
-const PATIENCE = 2;
+const HOST_WAIT_FACTOR = 2;
 /** And for which a link that was lost has to hold before it counts as steady. */
-const HOLDS = 5;
+const STABLE_LINK_FACTOR = 5;
 
 /** A link of that host that was lost so lately that it may go again; `undefined`: none was, or nobody can tell. */
-const findUnstableLink = (picture: TikvState, node: Target): UnsteadyLink | undefined =>
-  getHostState(picture, node)?.links.find((link) => link.steadyS * 1_000 < steadyAfterMs(picture, link));
+const findUnstableLink = (picture: TikvState, node: Target): UnstableLink | undefined =>
+  getHostState(picture, node)?.links.find((link) => link.steadyS * 1_000 < getStableAfterMs(picture, link));
 
 /** Its link went lately, or may have gone just now: the host does not answer since a moment ago. */
-export const mayFlap = (picture: TikvState, node: Target): boolean =>
+export const isPossiblyFlapping = (picture: TikvState, node: Target): boolean =>
   getHostState(picture, node) === null
-    ? deafMs(picture, node) < PATIENCE * getTimings(picture).disconnectedMs
+    ? getUnresponsiveMs(picture, node) < HOST_WAIT_FACTOR * getTimings(picture).disconnectedMs
     : findUnstableLink(picture, node) !== undefined;
 
-const steadyAfterMs = (picture: TikvState, link: UnsteadyLink): number =>
-  Math.max(HOLDS * getTimings(picture).disconnectedMs, holdsAfterS(link) * 1_000);
+const getStableAfterMs = (picture: TikvState, link: UnstableLink): number =>
+  Math.max(STABLE_LINK_FACTOR * getTimings(picture).disconnectedMs, getStableAfterSeconds(link) * 1_000);
 
-function assessSteady({ picture }: Facts<TikvState>, node: Target, ids: Assessment['for']): Assessment {
+function assessLinkStability({ picture }: Facts<TikvState>, node: Target, ids: Assessment['for']): Assessment {
   const links = getHostState(picture, node)?.links;
   const { disconnectedMs } = getTimings(picture);
   if (!links)
-    return mayFlap(picture, node)
-      ? mayReturn(`the host of ${node} does not answer now`, HOLDS * disconnectedMs)
+    return isPossiblyFlapping(picture, node)
+      ? assessAsIntermittent(`the host of ${node} does not answer now`, STABLE_LINK_FACTOR * disconnectedMs)
       : undecided(`the host of ${node} does not answer`, `\`ip -s link\` on ${node}`);
   const lost = findUnstableLink(picture, node);
   return lost
-    ? mayReturn(`${describeUnstableLink(node, lost)}: it may do so again`, steadyAfterMs(picture, lost), ids)
+    ? assessAsIntermittent(`${describeUnstableLink(node, lost)}: it may do so again`, getStableAfterMs(picture, lost), ids)
     : refuted(`the host of ${node} keeps its link`, { against: ids });
 }
 
-const mayReturn = (because: string, returnsWithinMs: number, ids: Assessment['for'] = []): Assessment => ({
+const assessAsIntermittent = (because: string, returnsWithinMs: number, ids: Assessment['for'] = []): Assessment => ({
   ...tooEarly(0.35, because, { for: ids }),
   returnsWithinMs,
 });

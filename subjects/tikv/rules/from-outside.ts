@@ -7,13 +7,13 @@ import type { TikvState } from '../picture.js';
 import { getStatusPortReport } from './answers.js';
 
 /** A rule that says, where a host would have decided and cannot be asked, what the port alone decides or who has to look. */
-export const fromOutside = (rule: DiagnosisRule<TikvState>): DiagnosisRule<TikvState> => ({
+export const withNoHostFallback = (rule: DiagnosisRule<TikvState>): DiagnosisRule<TikvState> => ({
   ...rule,
-  suspects: (target, picture) => rule.suspects(target, picture).map(withoutHost),
+  suspects: (target, picture) => rule.suspects(target, picture).map(adaptCandidateWithoutHost),
 });
 
 /** What can only be so while a process of the node listens on its ports. */
-const LISTENS: readonly CauseName[] = [
+const CAUSES_WHILE_LISTENING: readonly CauseName[] = [
   'process-frozen',
   'link-loss',
   'link-slow',
@@ -23,7 +23,7 @@ const LISTENS: readonly CauseName[] = [
   'grpc-paused',
 ];
 
-const withoutHost = (suspect: CandidateCause<TikvState>): CandidateCause<TikvState> => ({
+const adaptCandidateWithoutHost = (suspect: CandidateCause<TikvState>): CandidateCause<TikvState> => ({
   ...suspect,
   assess: (facts) => {
     const assessed = suspect.assess(facts);
@@ -32,7 +32,7 @@ const withoutHost = (suspect: CandidateCause<TikvState>): CandidateCause<TikvSta
     const port = getStatusPortReport(facts, target);
     // A port that was never open to us may be bound to loopback: that it refuses us then says nothing.
     const isOpenToUs = getReachability(facts.picture, target).known;
-    if (port.value?.kind === 'refused' && isOpenToUs && LISTENS.some((one) => one === name))
+    if (port.value?.kind === 'refused' && isOpenToUs && CAUSES_WHILE_LISTENING.some((one) => one === name))
       return refuted(`${target} refuses connections, so no process of it listens`, { against: [port.id] });
     return {
       ...assessed,

@@ -3,14 +3,14 @@ import type { Assessment, Facts, CandidateCause } from '../../../src/subject/pro
 import { refuted, supported, tooEarly } from '../../shared/verdicts/assessment.js';
 import type { CauseName } from '../causes.js';
 import { getProcessStatus } from '../picture/look-up.js';
-import { listBrokenLinks, type Waiting, getCpuPressure, describeCpuPressure, getNetworkQuality, describeNetworkQuality } from '../picture/round-trips.js';
+import { listBrokenLinks, type CpuPressure, getCpuPressure, describeCpuPressure, getNetworkQuality, describeNetworkQuality } from '../picture/round-trips.js';
 import type { TikvState } from '../picture.js';
 
 type TikvFacts = Facts<TikvState>;
 type TikvCandidate = CandidateCause<TikvState>;
 
 /** All of them make a store late or silent while its process runs. */
-const ALIKE: readonly CauseName[] = [
+const LOOKALIKE_CAUSES: readonly CauseName[] = [
   'process-frozen',
   'link-loss',
   'peer-link-loss',
@@ -26,36 +26,36 @@ const ALIKE: readonly CauseName[] = [
  */
 export const withHostMeasurements = (store: Target, suspects: readonly TikvCandidate[]): readonly TikvCandidate[] =>
   suspects.map((suspect) =>
-    ALIKE.some((name) => name === suspect.cause.class)
+    LOOKALIKE_CAUSES.some((name) => name === suspect.cause.class)
       ? { ...suspect, assess: (facts) => assessByHosts({ facts, store, suspect }) }
       : suspect,
   );
 
-interface Question {
+interface AssessmentInput {
   readonly facts: TikvFacts;
   readonly store: Target;
   readonly suspect: TikvCandidate;
 }
 
-function assessByHosts({ facts, store, suspect }: Question): Assessment {
+function assessByHosts({ facts, store, suspect }: AssessmentInput): Assessment {
   const fromOutside = suspect.assess(facts);
   const witness = getProcessStatus(facts.picture, store);
   if (!witness.known || witness.value.state !== 'running') return fromOutside;
-  const found = foundByHosts(facts.picture, store);
+  const found = diagnoseFromHosts(facts.picture, store);
   if (found?.cause === suspect.cause.class) return supported(0.9, found.because, { for: [facts.pictureId] });
-  const rising = found ? null : whileRising({ facts, store, suspect }, fromOutside);
+  const rising = found ? null : assessRisingCpuPressure({ facts, store, suspect }, fromOutside);
   if (rising) return rising;
   if (fromOutside.status === 'refuted') return fromOutside;
-  const against = found?.because ?? whyNot(facts.picture, store, fromOutside, suspect.cause.class);
+  const against = found?.because ?? explainRuledOut(facts.picture, store, fromOutside, suspect.cause.class);
   return against ? refuted(against, { against: [facts.pictureId] }) : fromOutside;
 }
 
-interface Found {
+interface HostDiagnosis {
   readonly cause: CauseName;
   readonly because: string;
 }
 
-function foundByHosts(picture: TikvState, store: Target): Found | null {
+function diagnoseFromHosts(picture: TikvState, store: Target): HostDiagnosis | null {
   const waiting = getCpuPressure(picture, store);
   if (waiting?.isStarved) return { cause: 'cpu-starved', because: describeCpuPressure(store, waiting) };
   const cuts = listBrokenLinks(picture, store);
@@ -66,21 +66,21 @@ function foundByHosts(picture: TikvState, store: Target): Found | null {
     };
   const way = getNetworkQuality(picture, store);
   if (way?.isSlow || way?.isLossy) return { cause: 'link-slow', because: describeNetworkQuality(store, way) };
-  return way && waitsAlone(waiting) && waiting.percent >= STARVED_ALONE
+  return way && isOnlyNodeWaitingForCpu(waiting) && waiting.percent >= SOLE_STARVED_PERCENT
     ? { cause: 'cpu-starved', because: describeCpuPressure(store, waiting) }
     : null;
 }
 
 /** Percent, where its network is well and the others do not wait: twice what hosts leave untold as everyday business. */
-const STARVED_ALONE = 40;
+const SOLE_STARVED_PERCENT = 40;
 
-const waitsAlone = (waiting: Waiting | null): waiting is Waiting =>
+const isOnlyNodeWaitingForCpu = (waiting: CpuPressure | null): waiting is CpuPressure =>
   waiting !== null && waiting.percent > 0 && waiting.othersPercent === 0;
 
 /** The kernel tells a mean of ten seconds, which is still low when a ticket is young. To its peers such a store looks like a slow link. */
-function whileRising({ facts, store, suspect }: Question, fromOutside: Assessment): Assessment | null {
+function assessRisingCpuPressure({ facts, store, suspect }: AssessmentInput, fromOutside: Assessment): Assessment | null {
   const [way, waiting] = [getNetworkQuality(facts.picture, store), getCpuPressure(facts.picture, store)];
-  if (!way || !waitsAlone(waiting)) return null;
+  if (!way || !isOnlyNodeWaitingForCpu(waiting)) return null;
   if (suspect.cause.class === 'link-slow') return refuted(describeNetworkQuality(store, way), { against: [facts.pictureId] });
   if (suspect.cause.class !== 'cpu-starved' || fromOutside.status === 'supported') return null;
   return {
@@ -90,7 +90,7 @@ function whileRising({ facts, store, suspect }: Question, fromOutside: Assessmen
 }
 
 /** What was only possible is not, by the measure that would have shown it. */
-function whyNot(picture: TikvState, store: Target, { status }: Assessment, cause: string): string | null {
+function explainRuledOut(picture: TikvState, store: Target, { status }: Assessment, cause: string): string | null {
   if (status !== 'open') return null;
   const [way, waiting] = [getNetworkQuality(picture, store), getCpuPressure(picture, store)];
   if (cause === 'link-slow' && way) return describeNetworkQuality(store, way);

@@ -5,63 +5,63 @@ import { buildHostStateQuery, buildNftQuery, buildFirewallJobsQuery } from '../.
 import { open, refuted, supported, undecided } from '../../shared/verdicts/assessment.js';
 import { buildHostFaultTarget } from '../actions/obstacles.js';
 import type { CauseName } from '../causes.js';
-import { doesAnswer, storeNamed } from '../picture/look-up.js';
+import { isResponding, findStore } from '../picture/look-up.js';
 import {
-  checkObstacles,
-  listObstaclesAgainst,
-  OBSTACLE_KINDS,
-  type Obstacle,
-  type ObstacleKind,
-  whereObstructed,
+  checkHostFaults,
+  listHostFaultsAffecting,
+  HOST_FAULT_KINDS,
+  type HostFault,
+  type HostFaultKind,
+  locateHostFault,
 } from '../picture/obstacles.js';
 import { getHostState } from '../picture/volumes.js';
 import type { TikvState } from '../picture.js';
 import { PROGRAMS } from '../processes.js';
-import { findFlappingLink, linkFlapping, mayFlap } from './flapping-suspect.js';
+import { findFlappingLink, buildLinkFlappingCandidate, isPossiblyFlapping } from './flapping-suspect.js';
 
 type TikvCandidate = CandidateCause<TikvState>;
 
 /** What such an obstacle looks like from outside. */
-const LIKE_ONE: readonly CauseName[] = ['link-loss', 'peer-link-loss', 'link-slow', 'cpu-starved', 'grpc-paused'];
+const HOST_FAULT_LOOKALIKES: readonly CauseName[] = ['link-loss', 'peer-link-loss', 'link-slow', 'cpu-starved', 'grpc-paused'];
 
 /** Where the hosts can be asked, what stands in the way there is suspected; what is found explains what only looks like it. */
-export function withObstacles(
+export function withHostFaultCandidates(
   store: Target,
   picture: TikvState,
   suspects: readonly TikvCandidate[],
 ): readonly TikvCandidate[] {
-  const node = whereObstructed(picture, store);
+  const node = locateHostFault(picture, store);
   const unit = picture.units?.find((one) => one.node === node);
   if (!unit || !picture.hosts) return suspects;
   const look = buildHostStateQuery(unit, PROGRAMS);
-  const { obstacles } = checkObstacles(picture, node, 'packet-filter');
+  const { obstacles } = checkHostFaults(picture, node, 'packet-filter');
   const isOfNft = obstacles.some(({ removal }) => removal?.remove.startsWith('nft '));
   return [
     buildHostFaultCandidate('packet-filter', { store, node, picture, look: isOfNft ? buildNftQuery(unit) : look }),
     buildHostFaultCandidate('slow-queue', { store, node, picture, look }),
-    linkFlapping(unit, picture),
+    buildLinkFlappingCandidate(unit, picture),
     ...suspects.map((suspect) =>
-      LIKE_ONE.some((name) => name === suspect.cause.class) ? unless(look, { store, node, suspect }) : suspect,
+      HOST_FAULT_LOOKALIKES.some((name) => name === suspect.cause.class) ? refuteIfHostFault(look, { store, node, suspect }) : suspect,
     ),
   ];
 }
 
 /** What a link that comes and goes looks like, too. */
-const LIKE_FLAPPING: readonly CauseName[] = LIKE_ONE.filter((name) => name !== 'cpu-starved');
+const FLAPPING_LOOKALIKES: readonly CauseName[] = HOST_FAULT_LOOKALIKES.filter((name) => name !== 'cpu-starved');
 
 /** Refuted while something on that host explains it, and open while its link may go again. */
-const unless = (
+const refuteIfHostFault = (
   look: ShellCall,
   { store, node, suspect }: { readonly store: Target; readonly node: Target; readonly suspect: TikvCandidate },
 ): TikvCandidate => ({
   ...suspect,
   assess(facts) {
     const assessed = suspect.assess(facts);
-    const isObstructed = OBSTACLE_KINDS.some((kind) => listObstaclesAgainst(facts.picture, store, kind).length > 0);
+    const isObstructed = HOST_FAULT_KINDS.some((kind) => listHostFaultsAffecting(facts.picture, store, kind).length > 0);
     const found = isObstructed || findFlappingLink(facts.picture, node);
     if (assessed.status === 'refuted') return assessed;
-    const isFlappingToo = LIKE_FLAPPING.some((name) => name === suspect.cause.class);
-    if (!found && isFlappingToo && mayFlap(facts.picture, node))
+    const isFlappingToo = FLAPPING_LOOKALIKES.some((name) => name === suspect.cause.class);
+    if (!found && isFlappingToo && isPossiblyFlapping(facts.picture, node))
       return open(0.3, `the host of ${node} may have lost its link for a moment`);
     if (!found) return assessed;
     const told = facts.answer(look)?.evidence.id ?? null;
@@ -71,7 +71,7 @@ const unless = (
 
 const HOST_FAULT_LABELS: Readonly<
   Record<
-    ObstacleKind,
+    HostFaultKind,
     { readonly what: string; readonly action: string; readonly decides: string; readonly byHand: string }
   >
 > = {
@@ -90,9 +90,9 @@ const HOST_FAULT_LABELS: Readonly<
 };
 
 const MAX_FILES_SHOWN = 3;
-const MAX_OBSTACLES_SHOWN = 3;
+const MAX_HOST_FAULTS_SHOWN = 3;
 
-interface Place {
+interface HostFaultContext {
   /** The store that the ticket is about. */
   readonly store: Target;
   /** The node on whose host the obstacle is suspected. */
@@ -101,7 +101,7 @@ interface Place {
   readonly look: ShellCall;
 }
 
-function buildHostFaultCandidate(kind: ObstacleKind, { store, node, picture, look }: Place): TikvCandidate {
+function buildHostFaultCandidate(kind: HostFaultKind, { store, node, picture, look }: HostFaultContext): TikvCandidate {
   const { what, decides } = HOST_FAULT_LABELS[kind];
   const found = listForRepair(picture, { store, node, kind });
   const isRule = kind === 'packet-filter' && found.length > 0;
@@ -117,14 +117,14 @@ function buildHostFaultCandidate(kind: ObstacleKind, { store, node, picture, loo
       const ids = [answer.evidence.id, facts.pictureId];
       if (now.length === 0) {
         const doubt =
-          checkObstacles(facts.picture, node, kind).doubt ?? describeOutsideDoubt(facts.picture, store, kind);
+          checkHostFaults(facts.picture, node, kind).doubt ?? explainPossibleExternalBlock(facts.picture, store, kind);
         if (doubt !== null) return undecided(`not checked: ${doubt}`, `${decides} on ${node}`);
         return refuted(`no ${what} on ${node} harms its traffic with other members`, { against: ids });
       }
       const owner = origin && facts.answer(origin);
       const files = owner?.evidence.exit === 0 ? owner.body.trim().split('\n').slice(0, MAX_FILES_SHOWN) : [];
       const by = files.length > 0 ? `; ${files.join(', ')} may put it back` : '';
-      const because = describeObstacles(kind, now) + by;
+      const because = describeHostFaults(kind, now) + by;
       return supported(0.97, because, { for: [...ids, by === '' ? null : (owner?.evidence.id ?? null)] });
     },
     ...(found.length > 0 && found.every(({ removal }) => removal) ? { cure: planRemoval(kind, found) } : {}),
@@ -134,29 +134,29 @@ function buildHostFaultCandidate(kind: ObstacleKind, { store, node, picture, loo
 /** One plan removes all that harms the store, and all that harms the node whose host is blamed. */
 function listForRepair(
   picture: TikvState,
-  { store, node, kind }: Pick<Place, 'store' | 'node'> & { readonly kind: ObstacleKind },
-): readonly Obstacle[] {
-  const against = listObstaclesAgainst(picture, store, kind);
+  { store, node, kind }: Pick<HostFaultContext, 'store' | 'node'> & { readonly kind: HostFaultKind },
+): readonly HostFault[] {
+  const against = listHostFaultsAffecting(picture, store, kind);
   if (!against.some((one) => one.node === node)) return [];
-  return [...checkObstacles(picture, node, kind).obstacles, ...against.filter((one) => one.node !== node)];
+  return [...checkHostFaults(picture, node, kind).obstacles, ...against.filter((one) => one.node !== node)];
 }
 
 /** Only connections between members are measured. A firewall may still be why Medic itself cannot reach a running store. */
-function describeOutsideDoubt(picture: TikvState, name: Target, kind: ObstacleKind): string | null {
-  const store = storeNamed(picture, name);
+function explainPossibleExternalBlock(picture: TikvState, name: Target, kind: HostFaultKind): string | null {
+  const store = findStore(picture, name);
   if (kind !== 'packet-filter' || !store || !getHostState(picture, name)?.traffic?.mayBlockOutsiders) return null;
   if (store.witness.known && store.witness.value.state !== 'running') return null;
-  const isStatusShut = store.reach.known && !doesAnswer(store.reach.value);
+  const isStatusShut = store.reach.known && !isResponding(store.reach.value);
   const isClientShut = store.clientPort.known && store.clientPort.value.kind !== 'open';
   return isStatusShut || isClientShut
     ? `Medic cannot reach a port of ${name}, and its firewall drops some connections from outside the cluster`
     : null;
 }
 
-function describeObstacles(kind: ObstacleKind, found: readonly Obstacle[]): string {
+function describeHostFaults(kind: HostFaultKind, found: readonly HostFault[]): string {
   const { what, byHand } = HOST_FAULT_LABELS[kind];
   const kept = found.filter(({ removal }) => !removal);
-  const shown = [...kept, ...found.filter(({ removal }) => removal)].slice(0, MAX_OBSTACLES_SHOWN);
+  const shown = [...kept, ...found.filter(({ removal }) => removal)].slice(0, MAX_HOST_FAULTS_SHOWN);
   return [
     ...shown.map(({ node, name, evidence }) => `the ${what} \`${name}\` on ${node} harms traffic: ${evidence}`),
     ...(found.length > shown.length ? [`${found.length - shown.length} more do the same`] : []),
@@ -164,7 +164,7 @@ function describeObstacles(kind: ObstacleKind, found: readonly Obstacle[]): stri
   ].join('; ');
 }
 
-function planRemoval(kind: ObstacleKind, found: readonly Obstacle[]): RepairPlan {
+function planRemoval(kind: HostFaultKind, found: readonly HostFault[]): RepairPlan {
   const { what, action } = HOST_FAULT_LABELS[kind];
   const nodes = [...new Set(found.map(({ node }) => node))].join(', ');
   const opening = found.some(({ opensPort }) => opensPort)

@@ -1,13 +1,13 @@
 import type { Assessment, RepairPlan, Facts, CandidateCause } from '../../../src/subject/protocol.js';
 import { open, refuted, supported, tooEarly, undecided } from '../../shared/verdicts/assessment.js';
-import { IMPORT_PAUSE_NOTE, isImportLike } from '../picture/maintenance.js';
-import { brakesIn, describeSchedulingBlocker, forgottenSchedulers } from '../picture/orders.js';
-import { isFreshlyUp, getPdStoreView } from '../picture/pd-opinion.js';
+import { IMPORT_PAUSE_NOTE, isLikelyImporting } from '../picture/maintenance.js';
+import { listSchedulingBlockers, describeSchedulingBlocker, listLeftoverSchedulers } from '../picture/orders.js';
+import { isUpWithFreshHeartbeat, getPdStoreView } from '../picture/pd-opinion.js';
 import { getLeaderLoss } from '../picture/trends.js';
 import type { TikvState } from '../picture.js';
 import { buildScheduleConfigQuery, buildPausedSchedulersQuery, buildSchedulersQuery } from '../services.js';
 import { getEvidenceId } from './answers.js';
-import { brakeSteps, removals } from './order-cures.js';
+import { buildUnblockSteps, buildSchedulerRemovalSteps } from './order-cures.js';
 
 type TikvFacts = Facts<TikvState>;
 type TikvCandidate = CandidateCause<TikvState>;
@@ -20,15 +20,15 @@ export function listSchedulingCandidates(picture: TikvState): readonly TikvCandi
       cause: { class: 'foreign-scheduler', target: 'cluster' },
       claim: 'a scheduler that somebody added moves leaders',
       looks: [buildSchedulersQuery()],
-      assess: assessForeign,
+      assess: assessForeignScheduler,
       ...(foreign ? { cure: foreign } : {}),
     },
     {
       cause: { class: 'scheduling-stopped', target: 'cluster' },
       claim: 'PD is told not to schedule',
       looks: [buildPausedSchedulersQuery(), buildScheduleConfigQuery()],
-      assess: assessStopped,
-      isNeeded: isImportLike(picture),
+      assess: assessSchedulingStopped,
+      isNeeded: isLikelyImporting(picture),
       ...(brakes ? { cure: brakes } : {}),
     },
   ];
@@ -36,8 +36,8 @@ export function listSchedulingCandidates(picture: TikvState): readonly TikvCandi
 
 /** What is paused or strangled beside it belongs to the same order: leaders would not come back. */
 function buildForeignSchedulerRepair(picture: TikvState): RepairPlan | null {
-  const steps = removals(picture);
-  const brakes = brakeSteps(picture);
+  const steps = buildSchedulerRemovalSteps(picture);
+  const brakes = buildUnblockSteps(picture);
   if (steps === null || brakes === null || steps.length === 0) return null;
   return {
     title: 'take away the schedulers that somebody added',
@@ -49,9 +49,9 @@ function buildForeignSchedulerRepair(picture: TikvState): RepairPlan | null {
 }
 
 function buildUnblockRepair(picture: TikvState): RepairPlan | null {
-  const steps = brakeSteps(picture);
+  const steps = buildUnblockSteps(picture);
   // To resume them in the middle of a restore breaks it.
-  if (steps === null || steps.length === 0 || isImportLike(picture)) return null;
+  if (steps === null || steps.length === 0 || isLikelyImporting(picture)) return null;
   return {
     title: 'let PD schedule again',
     wouldHaveRefuted: 'an answer of PD in which nothing is paused and no limit keeps it from moving anything',
@@ -61,20 +61,20 @@ function buildUnblockRepair(picture: TikvState): RepairPlan | null {
   };
 }
 
-function assessForeign(facts: TikvFacts): Assessment {
-  const foreign = forgottenSchedulers(facts.picture);
+function assessForeignScheduler(facts: TikvFacts): Assessment {
+  const foreign = listLeftoverSchedulers(facts.picture);
   const ids = [facts.pictureId, getEvidenceId(facts, buildSchedulersQuery())];
-  if (foreign === null) return untold(facts, 'PD did not tell its schedulers', "PD's `GET /pd/api/v1/schedulers`");
+  if (foreign === null) return assessWithoutPdData(facts, 'PD did not tell its schedulers', "PD's `GET /pd/api/v1/schedulers`");
   if (foreign.length === 0) return refuted('PD has only its own schedulers', { against: ids });
   const words = `PD has ${foreign.join(', ')}, which somebody added`;
-  return waitsForStores(facts, words) ?? supported(0.9, words, { for: ids });
+  return deferWhileStoresDown(facts, words) ?? supported(0.9, words, { for: ids });
 }
 
-function assessStopped(facts: TikvFacts): Assessment {
-  const brakes = brakesIn(facts.picture);
+function assessSchedulingStopped(facts: TikvFacts): Assessment {
+  const brakes = listSchedulingBlockers(facts.picture);
   const ids = [facts.pictureId, getEvidenceId(facts, buildPausedSchedulersQuery()), getEvidenceId(facts, buildScheduleConfigQuery())];
   if (brakes === null)
-    return untold(
+    return assessWithoutPdData(
       facts,
       'PD did not tell all of its pauses and limits',
       "PD's `GET /pd/api/v1/config/schedule` and `/schedulers?status=paused`",
@@ -82,26 +82,26 @@ function assessStopped(facts: TikvFacts): Assessment {
   if (brakes.length === 0) return refuted('nothing is paused and no limit keeps PD from moving', { against: ids });
   const orders = brakes.map(describeSchedulingBlocker).join(', ');
   const asks = `${orders}, ${IMPORT_PAUSE_NOTE}: ask who runs one, and leave them until it has ended`;
-  const words = isImportLike(facts.picture) ? asks : orders;
-  const isBesides = (forgottenSchedulers(facts.picture) ?? []).length > 0;
-  return waitsForStores(facts, words) ?? supported(isBesides ? BESIDES : 0.9, words, { for: ids });
+  const words = isLikelyImporting(facts.picture) ? asks : orders;
+  const isBesides = (listLeftoverSchedulers(facts.picture) ?? []).length > 0;
+  return deferWhileStoresDown(facts, words) ?? supported(isBesides ? SECONDARY_CONFIDENCE : 0.9, words, { for: ids });
 }
 
 /** A pause beside an added scheduler is no rival of it. */
-const BESIDES = 0.6;
+const SECONDARY_CONFIDENCE = 0.6;
 
 /** What is dead or silent comes first: replicas and leaders are moved only among stores that are well. */
-function waitsForStores({ picture }: TikvFacts, words: string): Assessment | null {
+function deferWhileStoresDown({ picture }: TikvFacts, words: string): Assessment | null {
   const missing = picture.vitals.stores.filter((store) => {
     const isOver = store.witness.known && store.witness.value.state !== 'running';
-    return isOver || !isFreshlyUp(picture, getPdStoreView(picture, store));
+    return isOver || !isUpWithFreshHeartbeat(picture, getPdStoreView(picture, store));
   });
   if (missing.length === 0) return null;
   return tooEarly(0.5, `${words}; first ${missing.map(({ name }) => name).join(', ')} must be well`);
 }
 
 /** Without PD's word an order is suspected only where leaders went away. */
-function untold(facts: TikvFacts, because: string, decidedBy: string): Assessment {
+function assessWithoutPdData(facts: TikvFacts, because: string, decidedBy: string): Assessment {
   const moved = facts.picture.vitals.stores.filter(({ name }) => {
     const loss = getLeaderLoss(facts.picture, name);
     return loss?.known && loss.value.isLoss;

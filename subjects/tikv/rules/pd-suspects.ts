@@ -5,24 +5,24 @@ import {
   assessFrozen,
   assessStopped,
   type NodeFacts,
-  whileStarting,
+  assessStarting,
 } from '../../shared/processes/assess.js';
 import { open, refuted, supported, tooEarly } from '../../shared/verdicts/assessment.js';
 import { describeClusterIdChange } from '../picture/cluster-id.js';
-import { doesAnswer, pdNamed, getTimings } from '../picture/look-up.js';
-import { youthOfLeader } from '../picture/pd-opinion.js';
+import { isResponding, findPdMember, getTimings } from '../picture/look-up.js';
+import { explainNewPdLeader } from '../picture/pd-opinion.js';
 import type { TikvState } from '../picture.js';
 import { getProcessCommands } from '../processes.js';
 import { buildEtcdHealthQuery, buildPdMembersQuery } from '../services.js';
 import { getEvidenceId, getHostReport } from './answers.js';
-import { crashLoop } from './crash-loop.js';
-import { resume, startMember } from './cures.js';
+import { buildCrashLoopCandidate } from './crash-loop.js';
+import { buildResumeRepair, buildStartMemberRepair } from './cures.js';
 
 type TikvFacts = Facts<TikvState>;
 type TikvCandidate = CandidateCause<TikvState>;
 
 /** PD's own memory as the culprit: a new leader knows no store. Time cures it. */
-export function pdStale(): TikvCandidate {
+export function buildPdStaleCandidate(): TikvCandidate {
   return {
     cause: { class: 'pd-stale', target: 'pd' },
     claim: 'a new PD leader does not know the stores yet',
@@ -35,7 +35,7 @@ function assessStale(facts: TikvFacts): Assessment {
   const { leadership } = facts.picture.vitals;
   const grounds = [facts.pictureId, getEvidenceId(facts, buildPdMembersQuery())];
   if (!leadership.known) return open(0.2, `PD unreadable: ${leadership.reason}`);
-  const youth = youthOfLeader(facts.picture, getTimings(facts.picture).disconnectedMs);
+  const youth = explainNewPdLeader(facts.picture, getTimings(facts.picture).disconnectedMs);
   if (youth !== null) return tooEarly(0.5, youth, { for: grounds });
   return refuted(`${leadership.value.leader ?? 'nobody'} leads PD and no change of leader was seen lately`, {
     against: grounds,
@@ -43,7 +43,7 @@ function assessStale(facts: TikvFacts): Assessment {
 }
 
 /** There is no automatic repair: only a person can tell lost data from a cluster that was replaced on purpose. */
-export const pdDataLost = (): TikvCandidate => ({
+export const buildPdDataLostCandidate = (): TikvCandidate => ({
   cause: { class: 'pd-data-lost', target: 'pd' },
   claim: 'PD has lost its data, or belongs to another cluster',
   looks: [buildPdMembersQuery()],
@@ -68,22 +68,22 @@ export function listMemberCandidates(member: Target, picture: TikvState): readon
       claim: `the process of ${member} died`,
       looks: [status, buildEtcdHealthQuery(member)],
       assess: (facts) => assessDead(getMemberFacts(facts, member)),
-      cure: startMember(member),
+      cure: buildStartMemberRepair(member),
     },
     {
       cause: { class: 'process-frozen', target: member },
       claim: `the process of ${member} is there but does not run`,
       looks: [status],
       assess: (facts) =>
-        whileStarting(getMemberFacts(facts, member), facts.picture.at) ?? assessFrozen(getMemberFacts(facts, member)),
-      cure: resume(member, 'an answer of its client port'),
+        assessStarting(getMemberFacts(facts, member), facts.picture.at) ?? assessFrozen(getMemberFacts(facts, member)),
+      cure: buildResumeRepair(member, 'an answer of its client port'),
     },
-    crashLoop(member, picture),
-    memberStopped(member, picture),
+    buildCrashLoopCandidate(member, picture),
+    buildMemberStoppedCandidate(member, picture),
   ];
 }
 
-export function memberStopped(member: Target, picture: TikvState): TikvCandidate {
+export function buildMemberStoppedCandidate(member: Target, picture: TikvState): TikvCandidate {
   return {
     cause: { class: 'stopped-by-request', target: member },
     claim: `somebody stopped ${member} on purpose`,
@@ -99,9 +99,9 @@ export function memberStopped(member: Target, picture: TikvState): TikvCandidate
 
 /** What its host and our own client say of a member. */
 function getMemberFacts(facts: TikvFacts, member: Target): NodeFacts {
-  const seen = pdNamed(facts.picture, member);
+  const seen = findPdMember(facts.picture, member);
   return {
     ...{ node: member, host: getHostReport(facts, member), pictureId: facts.pictureId },
-    doesAnswer: seen?.reach.known === true && doesAnswer(seen.reach.value),
+    doesAnswer: seen?.reach.known === true && isResponding(seen.reach.value),
   };
 }

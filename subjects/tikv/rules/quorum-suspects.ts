@@ -3,15 +3,15 @@ import type { Assessment, RepairPlan, Facts, CandidateCause } from '../../../src
 import { describeCrashLoop } from '../../shared/processes/relapse.js';
 import { type ProcessStatus, describeProcessStatus } from '../../shared/processes/status.js';
 import { open, refuted, supported } from '../../shared/verdicts/assessment.js';
-import { pdNamed } from '../picture/look-up.js';
-import { membersInQuorum, describePdMember, pdMajority } from '../picture/pd-quorum.js';
+import { findPdMember } from '../picture/look-up.js';
+import { listMembersInQuorum, describePdMember, getPdMajority } from '../picture/pd-quorum.js';
 import type { TikvState } from '../picture.js';
 import { getProcessCommands } from '../processes.js';
 import { buildEtcdHealthQuery } from '../services.js';
 import { getHostReport } from './answers.js';
 import { findLastLogError } from './crash-loop.js';
-import { bringBack } from './cures.js';
-import { memberStopped } from './pd-suspects.js';
+import { buildRestoreQuorumRepair } from './cures.js';
+import { buildMemberStoppedCandidate } from './pd-suspects.js';
 
 type TikvCandidate = CandidateCause<TikvState>;
 
@@ -20,11 +20,11 @@ type TikvCandidate = CandidateCause<TikvState>;
  * rival is that somebody took the members away on purpose, which the host knows.
  */
 export const listQuorumCandidates = (picture: TikvState): readonly TikvCandidate[] => [
-  quorumLost(picture),
-  ...comesBack(picture).map((member) => memberStopped(member, picture)),
+  buildQuorumLostCandidate(picture),
+  ...listRecoverableMembers(picture).map((member) => buildMemberStoppedCandidate(member, picture)),
 ];
 
-export function quorumLost(picture: TikvState): TikvCandidate {
+export function buildQuorumLostCandidate(picture: TikvState): TikvCandidate {
   const members = picture.vitals.pd.map(({ name }) => name);
   const cure = planQuorumRepair(picture);
   return {
@@ -33,7 +33,7 @@ export function quorumLost(picture: TikvState): TikvCandidate {
     looks: [
       ...members.map((name) => getProcessCommands(picture, name).status),
       ...members.map((name) =>
-        witnessIn(picture, name)?.state === 'exited' ? getProcessCommands(picture, name).log : buildEtcdHealthQuery(name),
+        getMemberProcessStatus(picture, name)?.state === 'exited' ? getProcessCommands(picture, name).log : buildEtcdHealthQuery(name),
       ),
     ],
     assess: (facts) => assessQuorum(facts, members),
@@ -42,8 +42,8 @@ export function quorumLost(picture: TikvState): TikvCandidate {
 }
 
 function assessQuorum(facts: Facts<TikvState>, members: readonly Target[]): Assessment {
-  const { voters, need } = pdMajority(facts.picture);
-  const inQuorum = membersInQuorum(facts.picture).length;
+  const { voters, need } = getPdMajority(facts.picture);
+  const inQuorum = listMembersInQuorum(facts.picture).length;
   const seen = facts.picture.vitals.pd.map(describePdMember).join(', ');
   if (inQuorum >= need)
     return refuted(`${inQuorum} of ${voters.length} members see a quorum`, { against: [facts.pictureId] });
@@ -64,22 +64,22 @@ function describeLostMember(facts: Facts<TikvState>, member: Target, witness: Pr
 
 /** Every member that died or was frozen; none when that would not be enough: then a person has to bring back others. */
 function planQuorumRepair(picture: TikvState): RepairPlan | null {
-  const back = comesBack(picture);
+  const back = listRecoverableMembers(picture);
   const running = picture.vitals.pd.filter(({ witness }) => witness.known && witness.value.state === 'running');
-  if (back.length === 0 || running.length + back.length < pdMajority(picture).need) return null;
-  return bringBack(back.map((member) => ({ member, isFrozen: witnessIn(picture, member)?.state === 'paused' })));
+  if (back.length === 0 || running.length + back.length < getPdMajority(picture).need) return null;
+  return buildRestoreQuorumRepair(back.map((member) => ({ member, isFrozen: getMemberProcessStatus(picture, member)?.state === 'paused' })));
 }
 
 /** Members that nobody took away on purpose, and that a start may bring back. */
-function comesBack(picture: TikvState): readonly Target[] {
-  return picture.vitals.pd.map(({ name }) => name).filter((name) => isWanted(witnessIn(picture, name)));
+function listRecoverableMembers(picture: TikvState): readonly Target[] {
+  return picture.vitals.pd.map(({ name }) => name).filter((name) => isRecoverable(getMemberProcessStatus(picture, name)));
 }
 
-const isWanted = (witness: ProcessStatus | null): boolean =>
+const isRecoverable = (witness: ProcessStatus | null): boolean =>
   witness !== null &&
   (witness.state === 'paused' || (witness.state === 'exited' && !witness.stoppedByRequest && !describeCrashLoop(witness)));
 
-function witnessIn(picture: TikvState, member: Target): ProcessStatus | null {
-  const witness = pdNamed(picture, member)?.witness;
+function getMemberProcessStatus(picture: TikvState, member: Target): ProcessStatus | null {
+  const witness = findPdMember(picture, member)?.witness;
   return witness?.known ? witness.value : null;
 }

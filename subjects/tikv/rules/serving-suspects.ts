@@ -4,25 +4,25 @@ import { buildStrayFilesQuery } from '../../shared/host-diagnostics/state.js';
 import { formatAge } from '../../shared/verdicts/age.js';
 import { open, refuted, supported, tooEarly, undecided } from '../../shared/verdicts/assessment.js';
 import { getFreeRatio } from '../picture/free-space.js';
-import { doesAnswer, storeNamed, getTimings } from '../picture/look-up.js';
-import { type PdOpinion, getPdStoreView } from '../picture/pd-opinion.js';
-import { deletion, isHeard, isLeftBehind } from '../picture/removal.js';
-import { isDrained, getLeaderLoss, shutMs } from '../picture/trends.js';
-import { hostWithFullVolume, listStrayFiles } from '../picture/volumes.js';
+import { isResponding, findStore, getTimings } from '../picture/look-up.js';
+import { type PdStoreView, getPdStoreView } from '../picture/pd-opinion.js';
+import { formatStoreDeleteCommand, hasRecentHeartbeat, isAbandonedStore } from '../picture/removal.js';
+import { isDrained, getLeaderLoss, getClientPortClosedMs } from '../picture/trends.js';
+import { findHostWithFullVolume, listStrayFiles } from '../picture/volumes.js';
 import { describeClientPort, describeReachability } from '../picture/words.js';
 import type { TikvState } from '../picture.js';
 import { getProcessCommands } from '../processes.js';
 import { PROFILES } from '../profiles.js';
-import { buildStoreQuery, buildStatusPortQuery, idInPd } from '../services.js';
+import { buildStoreQuery, buildStatusPortQuery, getPdStoreId } from '../services.js';
 import { getEvidenceId, getHostReport, getStatusPortReport } from './answers.js';
-import { moveAside, takeBack } from './cures.js';
-import { isYoung, describeStartupGrace } from './youth.js';
+import { buildMoveFilesRepair, buildCancelRemovalRepair } from './cures.js';
+import { isInStartupGrace, describeStartupGrace } from './youth.js';
 
 type TikvFacts = Facts<TikvState>;
 type TikvCandidate = CandidateCause<TikvState>;
 
 /** A store runs and answers, but not those whom it is there for. PD goes on calling it Up. */
-export function grpcPaused(store: Target, picture: TikvState): TikvCandidate {
+export function buildGrpcPausedCandidate(store: Target, picture: TikvState): TikvCandidate {
   return {
     cause: { class: 'grpc-paused', target: store },
     claim: `${store} takes no connections of clients and peers`,
@@ -34,16 +34,16 @@ export function grpcPaused(store: Target, picture: TikvState): TikvCandidate {
 function assessPaused(facts: TikvFacts, store: Target): Assessment {
   const host = getHostReport(facts, store);
   const port = getStatusPortReport(facts, store);
-  const door = storeNamed(facts.picture, store)?.clientPort;
+  const door = findStore(facts.picture, store)?.clientPort;
   if (!host.value || !port.value || !door)
     return open(0.2, host.why || port.why || `${store} is not in the cluster state`);
   if (host.value.state !== 'running')
     return refuted(`the host shows ${store} ${host.value.state}`, { against: [host.id] });
   const against = [host.id, port.id, facts.pictureId];
-  if (!doesAnswer(port.value)) return refuted(`its status port, too: ${describeReachability(port.value)}`, { against });
+  if (!isResponding(port.value)) return refuted(`its status port, too: ${describeReachability(port.value)}`, { against });
   if (door.known && door.value.kind === 'open') return refuted('its client port takes connections', { against });
-  if (door.known && isYoung(facts.picture, host.value)) return tooEarly(0.3, describeStartupGrace(facts.picture, store, host.value));
-  if (door.known && shutMs(facts.picture, store) < getTimings(facts.picture).storeHeartbeatMs / 2)
+  if (door.known && isInStartupGrace(facts.picture, host.value)) return tooEarly(0.3, describeStartupGrace(facts.picture, store, host.value));
+  if (door.known && getClientPortClosedMs(facts.picture, store) < getTimings(facts.picture).storeHeartbeatMs / 2)
     return tooEarly(
       0.3,
       `its client port does not take connections: ${describeClientPort(door.value)}; it may just start or end`,
@@ -63,20 +63,20 @@ function assessPaused(facts: TikvFacts, store: Target): Assessment {
  * Somebody takes it out. Whether that is a mistake only a person knows, so bringing it back is for policy to allow; once
  * its last region has left it is too late.
  */
-export function storeOffline(store: Target, picture: TikvState): TikvCandidate {
-  const look = buildStoreQuery(idInPd(picture, store));
-  const pd = storeNamed(picture, store)?.pd;
+export function buildStoreOfflineCandidate(store: Target, picture: TikvState): TikvCandidate {
+  const look = buildStoreQuery(getPdStoreId(picture, store));
+  const pd = findStore(picture, store)?.pd;
   // Who is dead stays away: the removal is what gives its regions their copies back.
-  const before = storeNamed(picture, store);
-  const lives = before !== null && isHeard(picture, getPdStoreView(picture, before));
+  const before = findStore(picture, store);
+  const lives = before !== null && hasRecentHeartbeat(picture, getPdStoreView(picture, before));
   const isLeaving = lives && pd?.known && pd.value?.state === 'Offline';
   return {
-    ...(isLeaving ? { cure: takeBack(store) } : {}),
+    ...(isLeaving ? { cure: buildCancelRemovalRepair(store) } : {}),
     cause: { class: 'store-offline', target: store },
     claim: `somebody removes ${store} from the cluster`,
     looks: [getProcessCommands(picture, store).status, look],
     assess: (facts) => {
-      const found = storeNamed(facts.picture, store);
+      const found = findStore(facts.picture, store);
       const opinion = found ? getPdStoreView(facts.picture, found) : null;
       if (!opinion || opinion.kind === 'unknown')
         return open(0.2, opinion?.why ?? `${store} is not in the cluster state`);
@@ -84,11 +84,11 @@ export function storeOffline(store: Target, picture: TikvState): TikvCandidate {
       if (opinion.kind === 'unlisted')
         return supported(0.9, `PD does not list ${store} any more: it is removed for good`, { for: ids });
       const { state, regions } = opinion.store;
-      if (found && isLeftBehind(facts.picture, found))
+      if (found && isAbandonedStore(facts.picture, found))
         return supported(0.85, describeAbandonedStore(opinion, store), { for: ids });
       if (state !== 'Offline' && state !== 'Tombstone') return refuted(`PD calls ${store} ${state}`, { against: ids });
       const left = `PD calls ${store} ${state}, with ${regions} regions left to move`;
-      if (isHeard(facts.picture, opinion)) return supported(0.9, left, { for: ids });
+      if (hasRecentHeartbeat(facts.picture, opinion)) return supported(0.9, left, { for: ids });
       const silence = opinion.silentMs === null ? 'it was never heard of' : `silent for ${formatAge(opinion.silentMs)}`;
       return supported(0.9, `${left}, and it is dead (${silence}): let the removal go on, and look at those regions`, {
         for: ids,
@@ -98,24 +98,24 @@ export function storeOffline(store: Target, picture: TikvState): TikvCandidate {
 }
 
 const describeAbandonedStore = (
-  { store: { id, state }, silentMs }: Extract<PdOpinion, { kind: 'listed' }>,
+  { store: { id, state }, silentMs }: Extract<PdStoreView, { kind: 'listed' }>,
   store: Target,
 ): string =>
   `PD calls ${store} ${state}, silent for ${formatAge(silentMs ?? 0)}, and it holds nothing: its host was taken away and PD was not ` +
-  `told. Once nobody wants it back, take it out of PD (${deletion(id)})`;
+  `told. Once nobody wants it back, take it out of PD (${formatStoreDeleteCommand(id)})`;
 
-export function diskFull(store: Target, picture: TikvState): TikvCandidate {
-  const look = buildStoreQuery(idInPd(picture, store));
-  const host = hostWithFullVolume(picture, store);
+export function buildDiskFullCandidate(store: Target, picture: TikvState): TikvCandidate {
+  const look = buildStoreQuery(getPdStoreId(picture, store));
+  const host = findHostWithFullVolume(picture, store);
   const strays = listStrayFiles(picture, store);
   const hostLook = host && buildStrayFilesQuery(host.name, host.volume);
   return {
     cause: { class: 'disk-full', target: store },
     claim: `the disk of ${store} is nearly full`,
     looks: [look, ...(hostLook ? [hostLook] : [])],
-    ...(strays.length > 0 ? { cure: moveAside(store, strays) } : {}),
+    ...(strays.length > 0 ? { cure: buildMoveFilesRepair(store, strays) } : {}),
     assess: (facts) => {
-      const pd = storeNamed(facts.picture, store)?.pd;
+      const pd = findStore(facts.picture, store)?.pd;
       const told = pd?.known ? pd.value : null;
       const ratio = told ? getFreeRatio(told) : null;
       if (!told || ratio === null) return undecided('PD tells no free space', `\`df\` on the host of ${store}`);

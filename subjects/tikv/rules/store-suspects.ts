@@ -8,59 +8,59 @@ import { formatAge } from '../../shared/verdicts/age.js';
 import { open, refuted, supported, tooEarly, undecided } from '../../shared/verdicts/assessment.js';
 import type { CauseName } from '../causes.js';
 import { isFailing } from '../picture/clients.js';
-import { doesAnswer, storeNamed, getTimings } from '../picture/look-up.js';
-import { isFreshlyUp, type PdOpinion, getPdStoreView } from '../picture/pd-opinion.js';
-import { isHeard, isLeftBehind } from '../picture/removal.js';
-import { deafMs, getLeaderLoss, getNetworkProblems } from '../picture/trends.js';
+import { isResponding, findStore, getTimings } from '../picture/look-up.js';
+import { isUpWithFreshHeartbeat, type PdStoreView, getPdStoreView } from '../picture/pd-opinion.js';
+import { hasRecentHeartbeat, isAbandonedStore } from '../picture/removal.js';
+import { getUnresponsiveMs, getLeaderLoss, getNetworkProblems } from '../picture/trends.js';
 import { describeReachability } from '../picture/words.js';
 import type { Store, TikvState } from '../picture.js';
 import { getProcessCommands } from '../processes.js';
 import { buildStoreQuery, buildStatusPortQuery } from '../services.js';
 import { getEvidenceId, getHostReport, classifyLogEnding, getStatusPortReport } from './answers.js';
-import { crashLoop } from './crash-loop.js';
-import { resume } from './cures.js';
+import { buildCrashLoopCandidate } from './crash-loop.js';
+import { buildResumeRepair } from './cures.js';
 import { withHostMeasurements } from './host-words.js';
-import { withObstacles } from './obstacle-suspects.js';
-import { grpcPaused, storeOffline } from './serving-suspects.js';
-import { HOST_NETWORK, listSlowStoreCandidates } from './slow-suspects.js';
-import { isYoung, describeStartupGrace } from './youth.js';
+import { withHostFaultCandidates } from './obstacle-suspects.js';
+import { buildGrpcPausedCandidate, buildStoreOfflineCandidate } from './serving-suspects.js';
+import { HOST_NETWORK_HINT, listSlowStoreCandidates } from './slow-suspects.js';
+import { isInStartupGrace, describeStartupGrace } from './youth.js';
 
 type TikvFacts = Facts<TikvState>;
 type TikvCandidate = CandidateCause<TikvState>;
 
-const cause = (name: CauseName, target: Target) => ({ class: name, target });
+const buildCause = (name: CauseName, target: Target) => ({ class: name, target });
 
 /**
  * Everything that keeps one store from serving, the likeliest first. They exclude each other. A process that the host
  * shows ended or stopped cannot be slow, so then nothing else is asked.
  */
 export function listStoreCandidates(store: Target, picture: TikvState): readonly TikvCandidate[] {
-  const found = storeNamed(picture, store);
-  if (found && isGoneForGood(picture, found)) return [storeOffline(store, picture)];
-  const witness = storeNamed(picture, store)?.witness;
+  const found = findStore(picture, store);
+  if (found && isPermanentlyGone(picture, found)) return [buildStoreOfflineCandidate(store, picture)];
+  const witness = findStore(picture, store)?.witness;
   const isOver = witness?.known && witness.value.state !== 'running';
   const suspects = [
-    processDead(store, picture),
-    crashLoop(store, picture),
-    stoppedByRequest(store, picture),
-    processFrozen(store, picture),
-    linkLoss(store, picture),
-    ...(isOver ? [] : [storeOffline(store, picture), grpcPaused(store, picture), ...listSlowStoreCandidates(store, picture)]),
+    buildProcessDeadCandidate(store, picture),
+    buildCrashLoopCandidate(store, picture),
+    buildStoppedCandidate(store, picture),
+    buildProcessFrozenCandidate(store, picture),
+    buildLinkLossCandidate(store, picture),
+    ...(isOver ? [] : [buildStoreOfflineCandidate(store, picture), buildGrpcPausedCandidate(store, picture), ...listSlowStoreCandidates(store, picture)]),
   ];
-  return withObstacles(store, picture, withHostMeasurements(store, suspects));
+  return withHostFaultCandidates(store, picture, withHostMeasurements(store, suspects));
 }
 
 /** A host that is not there any more is not searched: PD alone says what is left to do. */
-function isGoneForGood(picture: TikvState, store: Store): boolean {
+function isPermanentlyGone(picture: TikvState, store: Store): boolean {
   const opinion = getPdStoreView(picture, store);
-  const isRemoved = opinion.kind === 'listed' && opinion.store.state === 'Offline' && !isHeard(picture, opinion);
-  return isUnavailable(store.witness) && (isRemoved || isLeftBehind(picture, store));
+  const isRemoved = opinion.kind === 'listed' && opinion.store.state === 'Offline' && !hasRecentHeartbeat(picture, opinion);
+  return isUnavailable(store.witness) && (isRemoved || isAbandonedStore(picture, store));
 }
 
-function processDead(store: Target, picture: TikvState): TikvCandidate {
+function buildProcessDeadCandidate(store: Target, picture: TikvState): TikvCandidate {
   const { status, log } = getProcessCommands(picture, store);
   return {
-    cause: cause('process-dead', store),
+    cause: buildCause('process-dead', store),
     claim: `the process of ${store} died`,
     looks: [status, log, buildStatusPortQuery(store), buildStoreQuery(getStoreId(picture, store))],
     assess: (facts) => assessDead(facts, store),
@@ -77,32 +77,32 @@ function processDead(store: Target, picture: TikvState): TikvCandidate {
 function assessDead(facts: TikvFacts, store: Target): Assessment {
   const host = getHostReport(facts, store);
   if (!host.value) return open(0.4, host.why);
-  if (host.value.state !== 'exited') return refuted(hostSays(store, host.value), { against: [host.id] });
+  if (host.value.state !== 'exited') return refuted(describeHostStatus(store, host.value), { against: [host.id] });
   if (host.value.stoppedByRequest) return refuted(`${store} was stopped by request`, { against: [host.id] });
   const crash = describeCrashLoop(host.value);
   if (crash !== null) return refuted(`no start helps: ${crash}`, { against: [host.id] });
   if (host.value.startsAgain)
-    return tooEarly(0.6, `${hostSays(store, host.value)}, and is about to start it again`, { for: [host.id] });
+    return tooEarly(0.6, `${describeHostStatus(store, host.value)}, and is about to start it again`, { for: [host.id] });
   const port = getStatusPortReport(facts, store);
-  if (port.value && doesAnswer(port.value))
+  if (port.value && isResponding(port.value))
     return open(0.4, `the host says that ${store} ended, yet its port answers`, { for: [host.id], against: [port.id] });
   const log = classifyLogEnding(facts, store);
   const aside = log.value === 'ends abruptly' ? ', its log ends abruptly' : '';
   const reach = port.value ? `, its port: ${describeReachability(port.value)}` : '';
-  return supported(port.value ? 0.95 : 0.85, `${hostSays(store, host.value)}${reach}${aside}`, {
+  return supported(port.value ? 0.95 : 0.85, `${describeHostStatus(store, host.value)}${reach}${aside}`, {
     for: [host.id, port.id, log.value === 'ends abruptly' ? log.id : null],
   });
 }
 
-function stoppedByRequest(store: Target, picture: TikvState): TikvCandidate {
+function buildStoppedCandidate(store: Target, picture: TikvState): TikvCandidate {
   return {
-    cause: cause('stopped-by-request', store),
+    cause: buildCause('stopped-by-request', store),
     claim: `somebody stopped ${store} on purpose`,
     looks: [getProcessCommands(picture, store).status],
     assess: (facts) => {
       const host = getHostReport(facts, store);
       if (!host.value) return open(0.2, host.why);
-      const words = hostSays(store, host.value);
+      const words = describeHostStatus(store, host.value);
       const isStopped = host.value.state === 'exited' && host.value.stoppedByRequest;
       return isStopped ? supported(0.97, words, { for: [host.id] }) : refuted(words, { against: [host.id] });
     },
@@ -114,40 +114,40 @@ function stoppedByRequest(store: Target, picture: TikvState): TikvCandidate {
   };
 }
 
-function processFrozen(store: Target, picture: TikvState): TikvCandidate {
+function buildProcessFrozenCandidate(store: Target, picture: TikvState): TikvCandidate {
   return {
-    cause: cause('process-frozen', store),
+    cause: buildCause('process-frozen', store),
     claim: `the process of ${store} is there but does not run`,
     looks: [getProcessCommands(picture, store).status, buildStatusPortQuery(store)],
     assess: (facts) => assessFrozen(facts, store),
-    cure: resume(store, 'the status port of a process that runs'),
+    cure: buildResumeRepair(store, 'the status port of a process that runs'),
   };
 }
 
 /** Heartbeats for which a frozen process is left alone: a debugger or a snapshot lets it go on by itself. */
-const PATIENCE = 4;
+const FROZEN_GRACE_HEARTBEATS = 4;
 
 function assessFrozen(facts: TikvFacts, store: Target): Assessment {
   const host = getHostReport(facts, store);
   if (!host.value) return open(0.3, host.why);
-  const words = hostSays(store, host.value);
+  const words = describeHostStatus(store, host.value);
   if (host.value.state === 'exited')
     return refuted(`${words}: there is no process to be frozen`, { against: [host.id] });
   const port = getStatusPortReport(facts, store);
   if (!port.value) return open(0.3, port.why, { for: [host.id] });
   const both = [host.id, port.id];
   const reach = `its port: ${describeReachability(port.value)}`;
-  if (doesAnswer(port.value)) return refuted(`${words} and ${reach}`, { against: both });
+  if (isResponding(port.value)) return refuted(`${words} and ${reach}`, { against: both });
   if (host.value.state === 'paused') {
-    const waitedMs = deafMs(facts.picture, store);
-    if (waitedMs < PATIENCE * getTimings(facts.picture).storeHeartbeatMs)
+    const waitedMs = getUnresponsiveMs(facts.picture, store);
+    if (waitedMs < FROZEN_GRACE_HEARTBEATS * getTimings(facts.picture).storeHeartbeatMs)
       return tooEarly(0.6, `${words}, silent for ${formatAge(waitedMs)}: it may go on by itself`, { for: both });
     return supported(0.95, `${words}, ${reach}`, { for: both });
   }
-  if (isYoung(facts.picture, host.value))
+  if (isInStartupGrace(facts.picture, host.value))
     return tooEarly(0.2, `${describeStartupGrace(facts.picture, store, host.value)}, ${reach}`);
-  const beat = heartbeatWithin(facts.picture, store, getTimings(facts.picture).storeHeartbeatMs);
-  if (beat !== null && beat < deafMs(facts.picture, store))
+  const beat = getRecentHeartbeatAgeMs(facts.picture, store, getTimings(facts.picture).storeHeartbeatMs);
+  if (beat !== null && beat < getUnresponsiveMs(facts.picture, store))
     return refuted(`${words}, and it sent a heartbeat ${formatAge(beat)} ago while its port was silent: it runs`, {
       against: [host.id, facts.pictureId],
     });
@@ -156,9 +156,9 @@ function assessFrozen(facts: TikvFacts, store: Target): Assessment {
   });
 }
 
-function linkLoss(store: Target, picture: TikvState): TikvCandidate {
+function buildLinkLossCandidate(store: Target, picture: TikvState): TikvCandidate {
   return {
-    cause: cause('link-loss', store),
+    cause: buildCause('link-loss', store),
     claim: `${store} runs but is cut off`,
     looks: [getProcessCommands(picture, store).status, buildStatusPortQuery(store), buildStoreQuery(getStoreId(picture, store))],
     assess: (facts) => assessLink(facts, store),
@@ -168,29 +168,29 @@ function linkLoss(store: Target, picture: TikvState): TikvCandidate {
 function assessLink(facts: TikvFacts, store: Target): Assessment {
   const host = getHostReport(facts, store);
   if (!host.value) return open(0.3, host.why);
-  const words = hostSays(store, host.value);
+  const words = describeHostStatus(store, host.value);
   if (host.value.state !== 'running') return refuted(`${words}: the links are not to blame`, { against: [host.id] });
   const port = getStatusPortReport(facts, store);
   if (!port.value) return open(0.3, port.why);
-  const opinion = opinionOn(facts.picture, store);
+  const opinion = getPdViewByName(facts.picture, store);
   if (opinion.kind === 'unknown') return open(0.3, opinion.why);
-  if (isFreshlyUp(facts.picture, opinion)) return assessHeard(facts, store, port);
-  if (isYoung(facts.picture, host.value)) return tooEarly(0.2, describeStartupGrace(facts.picture, store, host.value));
+  if (isUpWithFreshHeartbeat(facts.picture, opinion)) return assessWithHeartbeats(facts, store, port);
+  if (isInStartupGrace(facts.picture, host.value)) return tooEarly(0.2, describeStartupGrace(facts.picture, store, host.value));
   const silence = describeMissingHeartbeats(opinion);
   if (silence === null)
     return refuted(`PD does not wait for ${store}: it is removed or being removed`, {
       against: [facts.pictureId, getPdStoreEvidenceId(facts, store)],
     });
   const grounds = { for: [host.id, port.id, facts.pictureId, getPdStoreEvidenceId(facts, store)] };
-  if (doesAnswer(port.value))
-    return justBack(facts.picture, store) ?? supported(0.85, `${words} and its port answers, yet ${silence}`, grounds);
+  if (isResponding(port.value))
+    return assessRecentlyRecovered(facts.picture, store) ?? supported(0.85, `${words} and its port answers, yet ${silence}`, grounds);
   if (port.value.kind === 'silent' && !port.value.connected)
     return supported(0.7, `${words}, yet neither our client gets a connection nor ${silence}`, grounds);
   return open(0.3, `${words}, its port: ${describeReachability(port.value)}, and ${silence}`, grounds);
 }
 
 /** PD hears of it. Peers that find it slow may mean a cut that PD does not know of yet, or no cut at all. */
-function assessHeard(facts: TikvFacts, store: Target, port: ReportedFact<unknown>): Assessment {
+function assessWithHeartbeats(facts: TikvFacts, store: Target, port: ReportedFact<unknown>): Assessment {
   const { picture } = facts;
   const trouble = getNetworkProblems(picture, store);
   const grounds = { against: [facts.pictureId, port.id, getPdStoreEvidenceId(facts, store)] };
@@ -199,31 +199,31 @@ function assessHeard(facts: TikvFacts, store: Target, port: ReportedFact<unknown
   const others = [...trouble.value.with];
   if (others.length === 0) return refuted(`${heard} and no store finds its network slow lately`, grounds);
   if (others.length === 1) return refuted(`${heard} and only ${others[0]} and it find their network slow`, grounds);
-  const beat = heartbeatWithin(picture, store, getTimings(picture).storeHeartbeatMs);
+  const beat = getRecentHeartbeatAgeMs(picture, store, getTimings(picture).storeHeartbeatMs);
   if (beat === null) return tooEarly(0.4, `its peers find ${store} slow and its heartbeat is due`);
   const loss = getLeaderLoss(picture, store);
   if (loss?.known && !loss.value.isLoss && loss.value.now > 0)
     return refuted(`${heard} and it keeps its ${loss.value.now} leaders, so it is not cut off`, grounds);
   const words = `${heard}, yet its peers find it slow and it leads nothing`;
-  return justBack(picture, store) ?? undecided(words, HOST_NETWORK, { for: [facts.pictureId] });
+  return assessRecentlyRecovered(picture, store) ?? undecided(words, HOST_NETWORK_HINT, { for: [facts.pictureId] });
 }
 
 /** Of a store that answers and has lost leaders. Clients soon ask it no more, so their failures leave the window whatever the cause is. */
-function justBack({ vitals: { clients } }: TikvState, store: Target): Assessment | null {
+function assessRecentlyRecovered({ vitals: { clients } }: TikvState, store: Target): Assessment | null {
   const served = clients?.known ? clients.value[store] : undefined;
   if (!served || !isFailing(served.now)) return null;
   return tooEarly(0.4, `${store} answers, and its clients failed a moment ago: it may just have come back`);
 }
 
 /** Age of the last heartbeat; `null` when it is older than that, or not known. */
-function heartbeatWithin(picture: TikvState, store: Target, withinMs: number): number | null {
-  const opinion = opinionOn(picture, store);
+function getRecentHeartbeatAgeMs(picture: TikvState, store: Target, withinMs: number): number | null {
+  const opinion = getPdViewByName(picture, store);
   if (opinion.kind !== 'listed' || opinion.silentMs === null) return null;
   return opinion.silentMs <= withinMs ? opinion.silentMs : null;
 }
 
 /** What PD says of a store that should be heard of; `null` when PD has another reason not to call it Up. */
-function describeMissingHeartbeats(opinion: PdOpinion): string | null {
+function describeMissingHeartbeats(opinion: PdStoreView): string | null {
   if (opinion.kind !== 'listed' || opinion.store.state === 'Offline' || opinion.store.state === 'Tombstone')
     return null;
   const { state, leaders, pendingPeers } = opinion.store;
@@ -233,15 +233,15 @@ function describeMissingHeartbeats(opinion: PdOpinion): string | null {
   return `PD calls it ${state}, without a heartbeat ${age}; ${reach}`;
 }
 
-const hostSays = (store: Target, witness: ProcessStatus): string => `the host shows ${store} ${describeProcessStatus(witness)}`;
+const describeHostStatus = (store: Target, witness: ProcessStatus): string => `the host shows ${store} ${describeProcessStatus(witness)}`;
 
-function opinionOn(picture: TikvState, name: Target): PdOpinion {
-  const store = storeNamed(picture, name);
+function getPdViewByName(picture: TikvState, name: Target): PdStoreView {
+  const store = findStore(picture, name);
   return store ? getPdStoreView(picture, store) : { kind: 'unknown', why: `${name} is not in the cluster state` };
 }
 
 function getStoreId(picture: TikvState, name: Target): string | null {
-  const pd = storeNamed(picture, name)?.pd;
+  const pd = findStore(picture, name)?.pd;
   return pd?.known ? (pd.value?.id ?? null) : null;
 }
 

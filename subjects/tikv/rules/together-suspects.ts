@@ -1,11 +1,11 @@
 import type { Assessment, Facts, CandidateCause } from '../../../src/subject/protocol.js';
 import { open, refuted, supported, undecided } from '../../shared/verdicts/assessment.js';
-import { doesAnswer } from '../picture/look-up.js';
+import { isResponding } from '../picture/look-up.js';
 import { getPdStoreView } from '../picture/pd-opinion.js';
 import type { TikvState } from '../picture.js';
 import { buildStoresQuery } from '../services.js';
 import { getEvidenceId } from './answers.js';
-import { pdStale } from './pd-suspects.js';
+import { buildPdStaleCandidate } from './pd-suspects.js';
 
 type TikvFacts = Facts<TikvState>;
 
@@ -15,24 +15,24 @@ export const listClusterWideCandidates = (): readonly CandidateCause<TikvState>[
     cause: { class: 'pd-stale', target: 'cluster' },
     claim: 'PD does not take the heartbeats of its stores',
     looks: [buildStoresQuery()],
-    assess: assessDeafPd,
+    assess: assessPdMissingHeartbeats,
   },
   {
     cause: { class: 'link-loss', target: 'cluster' },
     claim: 'what all stores share is gone: a network, or power',
     looks: [buildStoresQuery()],
-    assess: assessShared,
+    assess: assessSharedFailure,
   },
-  pdStale(),
+  buildPdStaleCandidate(),
 ];
 
-interface Count {
+interface DisconnectedCounts {
   readonly silent: number;
   readonly answering: number;
   readonly leaders: number;
 }
 
-function countIn(picture: TikvState): Count {
+function countDisconnectedStores(picture: TikvState): DisconnectedCounts {
   const silent = picture.vitals.stores.flatMap((store) => {
     const opinion = getPdStoreView(picture, store);
     return opinion.kind === 'listed' && ['Disconnected', 'Down'].includes(opinion.store.state)
@@ -41,7 +41,7 @@ function countIn(picture: TikvState): Count {
   });
   return {
     silent: silent.length,
-    answering: silent.filter(({ store: { reach } }) => reach.known && doesAnswer(reach.value)).length,
+    answering: silent.filter(({ store: { reach } }) => reach.known && isResponding(reach.value)).length,
     leaders: silent.reduce((sum, { leaders }) => sum + leaders, 0),
   };
 }
@@ -51,8 +51,8 @@ const knowsAllStores = (picture: TikvState): boolean =>
 
 const getEvidenceIds = (facts: TikvFacts) => [facts.pictureId, getEvidenceId(facts, buildStoresQuery())];
 
-function assessDeafPd(facts: TikvFacts): Assessment {
-  const { silent, answering, leaders } = countIn(facts.picture);
+function assessPdMissingHeartbeats(facts: TikvFacts): Assessment {
+  const { silent, answering, leaders } = countDisconnectedStores(facts.picture);
   const ids = getEvidenceIds(facts);
   if (silent === 0 && !knowsAllStores(facts.picture)) return open(0.2, 'the state of the stores in PD is unknown');
   if (silent === 0) return refuted('PD hears of its stores', { against: ids });
@@ -65,8 +65,8 @@ function assessDeafPd(facts: TikvFacts): Assessment {
   return supported(0.85, `${words}${led}: it is PD itself, or the way from them to PD`, { for: ids });
 }
 
-function assessShared(facts: TikvFacts): Assessment {
-  const { silent, answering } = countIn(facts.picture);
+function assessSharedFailure(facts: TikvFacts): Assessment {
+  const { silent, answering } = countDisconnectedStores(facts.picture);
   if (answering > 0) return refuted(`${answering} of the stores answer our client`, { against: getEvidenceIds(facts) });
   const heard = knowsAllStores(facts.picture) ? ', and PD hears of them' : '';
   return undecided(

@@ -3,7 +3,7 @@ import { type ProcessStatus, describeProcessStatus } from '../../shared/processe
 import type { ReportedFact } from '../../shared/processes/told.js';
 import { open, refuted } from '../../shared/verdicts/assessment.js';
 import type { CauseName } from '../causes.js';
-import { isFreshlyUp, getPdStoreView } from '../picture/pd-opinion.js';
+import { isUpWithFreshHeartbeat, getPdStoreView } from '../picture/pd-opinion.js';
 import type { TikvState } from '../picture.js';
 import { getProcessManager } from '../processes.js';
 import { buildStoresQuery } from '../services.js';
@@ -39,7 +39,7 @@ function buildSingleHostQuery(picture: TikvState) {
 function assessProcesses(facts: TikvFacts, wrong: ProcessStatus['state']): Assessment {
   const host = buildSingleHostQuery(facts.picture);
   const hosts = host ? getSingleHostReport(facts, host) : getStatusesFromState(facts);
-  if (!hosts.value) return byHeartbeats(facts) ?? open(0.2, hosts.why);
+  if (!hosts.value) return assessByHeartbeats(facts) ?? open(0.2, hosts.why);
   const hit = [...hosts.value].filter(([, { state }]) => state === wrong);
   if (hit.length === 0)
     return refuted(`the host shows none of ${hosts.value.size} nodes ${wrong}`, {
@@ -58,10 +58,10 @@ function getStatusesFromState({ picture, pictureId: id }: TikvFacts): ReportedFa
 }
 
 /** Where no host tells: a process that has just sent a heartbeat runs. */
-function byHeartbeats(facts: TikvFacts): Assessment | null {
+function assessByHeartbeats(facts: TikvFacts): Assessment | null {
   const asked = getEvidenceId(facts, buildStoresQuery());
   const { picture, pictureId } = facts;
-  const isHeard = picture.vitals.stores.every((store) => isFreshlyUp(picture, getPdStoreView(picture, store)));
+  const isHeard = picture.vitals.stores.every((store) => isUpWithFreshHeartbeat(picture, getPdStoreView(picture, store)));
   if (asked === null || !isHeard) return null;
   return refuted('PD has fresh heartbeats of every store, so each of them runs', { against: [asked, pictureId] });
 }
@@ -69,7 +69,7 @@ function byHeartbeats(facts: TikvFacts): Assessment | null {
 function assessLinks(facts: TikvFacts): Assessment {
   const { picture, pictureId } = facts;
   const asked = getEvidenceId(facts, buildStoresQuery());
-  const unheard = picture.vitals.stores.filter((store) => !isFreshlyUp(picture, getPdStoreView(picture, store)));
+  const unheard = picture.vitals.stores.filter((store) => !isUpWithFreshHeartbeat(picture, getPdStoreView(picture, store)));
   if (asked === null) return open(0.2, 'PD was not asked for its stores yet');
   if (unheard.length === 0) return refuted('PD has fresh heartbeats of every store', { against: [asked, pictureId] });
   return open(0.4, `PD does not call ${unheard.map(({ name }) => name).join(', ')} Up`, { for: [pictureId] });

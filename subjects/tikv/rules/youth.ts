@@ -1,14 +1,14 @@
 import type { Target } from '../../../src/domain/ids.js';
 import type { ProcessStatus } from '../../shared/processes/status.js';
 import { formatAge } from '../../shared/verdicts/age.js';
-import { ageIn, getTimings } from '../picture/look-up.js';
+import { getAgeMs, getTimings } from '../picture/look-up.js';
 import type { TikvState } from '../picture.js';
 
 /** It started so lately that it need not do all its work yet, or even after the picture was taken. */
-export function isYoung(picture: TikvState, { startedAt }: ProcessStatus): boolean {
-  return ageIn(picture, startedAt) <= 2 * getTimings(picture).storeHeartbeatMs;
+export function isInStartupGrace(picture: TikvState, { startedAt }: ProcessStatus): boolean {
+  return getAgeMs(picture, startedAt) <= 2 * getTimings(picture).storeHeartbeatMs;
 }
 
 export function describeStartupGrace(picture: TikvState, store: Target, { startedAt }: ProcessStatus): string {
-  return `${store} started ${formatAge(ageIn(picture, startedAt))} ago and its first heartbeat is not due yet`;
+  return `${store} started ${formatAge(getAgeMs(picture, startedAt))} ago and its first heartbeat is not due yet`;
 }

@@ -2,7 +2,7 @@ import { describe, expect, it } from '@jest/globals';
 import type { SubjectContext } from '../../../activities/room.js';
 import type { Inquiry } from '../../../app/ask/inquiry.js';
 import { answerQuestion } from '../../../app/ask/question.js';
-import { supposed, targetIn } from '../../../app/ask/supposed.js';
+import { buildAssumedViolations, findNamedTarget } from '../../../app/ask/supposed.js';
 import { answerSections } from '../../../app/cli/answer-sections.js';
 import type { ReasonerResult } from '../../../src/domain/diagnosis/next-step.js';
 import type { Call } from '../../../src/domain/diagnosis/query.js';
@@ -153,15 +153,15 @@ it('names faults of other nodes in the answer about a healthy one', async () => 
 });
 
 it('members are known in any case of letters, and what is asked about them by its words', () => {
-  const named = (text: string) => targetIn(text, TIKV, healthy());
+  const named = (text: string) => findNamedTarget(text, TIKV, healthy());
   expect(['Is TIKV-1 ok?', 'restart of pd-0.', 'and tikv-11?', ''].map(named)).toEqual(['tikv-1', 'pd-0', null, null]);
   const trouble = (text: string, target = 'tikv-2') =>
-    supposed(TIKV, { target, text, picture: healthy() })[0]?.invariant;
+    buildAssumedViolations(TIKV, { target, text, picture: healthy() })[0]?.invariant;
   expect(trouble('why is tikv-2 slow?')).toBe('store-reachable');
   expect(trouble('Is tikv-2 full?')).toBe('store-has-space');
   expect(trouble('what is with pd-0', 'pd-0')).toBe('pd-members');
   const picture = {} as RedisState;
-  expect(supposed(REDIS, { target: 'r-1', text: 'r-1 is slow', picture })[0]?.invariant).toBe('answers-quick');
+  expect(buildAssumedViolations(REDIS, { target: 'r-1', text: 'r-1 is slow', picture })[0]?.invariant).toBe('answers-quick');
 });
 
 it.each([

@@ -2,7 +2,7 @@ import { mkdirSync } from 'node:fs';
 import { join } from 'node:path';
 import { afterEach, beforeEach, describe, expect, it } from '@jest/globals';
 import { parse } from 'yaml';
-import { type AnswerOptions, answerAs } from '../../../app/cli/answer.js';
+import { type AnswerOptions, buildSignedDecision } from '../../../app/cli/answer.js';
 import { newIdentity, showIdentity } from '../../../app/cli/identity.js';
 import { isSignedBy } from '../../../src/policy/signature.js';
 import { PROPOSAL } from '../../support/killed-store.js';
@@ -21,7 +21,7 @@ const PENDING = {
   approvals: [],
 };
 const answer = (options: AnswerOptions = {}, pending = PENDING) =>
-  answerAs(options, { pending, said: { answer: 'approve', note: 'go' }, now: NOW });
+  buildSignedDecision(options, { pending, said: { answer: 'approve', note: 'go' }, now: NOW });
 
 let usual: string | undefined;
 beforeEach(() => {

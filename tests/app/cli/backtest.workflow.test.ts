@@ -4,7 +4,7 @@ import { beforeAll, describe, expect, it } from '@jest/globals';
 import { type BacktestOptions, backtest } from '../../../app/cli/backtest.js';
 import { contentFiles } from '../../../app/config/content.js';
 import { workflowBundlePath } from '../../../app/replay/replay.js';
-import { createSandboxes } from '../../../app/replay/whatif/sandbox.js';
+import { createSandboxFactory } from '../../../app/replay/whatif/sandbox.js';
 import { ticketId } from '../../../src/domain/ids.js';
 import { createArchive } from '../../../src/evidence/archive.js';
 import { packBundle } from '../../../src/evidence/bundle.js';
@@ -16,7 +16,7 @@ import { paper } from './paper.js';
 
 let record: KilledRecord;
 beforeAll(async () => {
-  const sandboxes = await createSandboxes({ bundlePath: workflowBundlePath() });
+  const sandboxes = await createSandboxFactory({ bundlePath: workflowBundlePath() });
   record = await killedRecord(sandboxes).finally(() => sandboxes.close());
 }, 60_000);
 

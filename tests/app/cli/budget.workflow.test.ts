@@ -5,9 +5,9 @@ import { printBudget } from '../../../app/cli/budget.js';
 import { runCommandLine } from '../../../app/cli/command-line.js';
 import { openInstance } from '../../../app/instance/process/instance.js';
 import { loadBudget } from '../../../src/config/budget.js';
-import { viewBudget } from '../../../src/domain/budget/budget-view.js';
+import { buildBudgetView } from '../../../src/domain/budget/budget-view.js';
 import type { Ceilings } from '../../../src/domain/budget/ceilings.js';
-import { reserve, settle } from '../../../src/domain/budget/ledger.js';
+import { reserveBudget, settleReservation } from '../../../src/domain/budget/ledger.js';
 import { EMPTY_LEDGER, type Ledger } from '../../../src/domain/budget/ledger-state.js';
 import { ticketId } from '../../../src/domain/ids.js';
 import { packageRoot } from '../../../src/util/package-root.js';
@@ -22,18 +22,18 @@ const call = (id: string, micros: number, ticket = 1) => ({
 });
 
 function ledgerOf(): Ledger {
-  let { ledger } = reserve(EMPTY_LEDGER, call('a', 4_500_000), CEILINGS, NOW);
-  ledger = settle(ledger, { id: 'a', outcome: { kind: 'used', micros: 4_200_000 } }, NOW).ledger;
-  ledger = reserve(ledger, call('b', 500_000, 2), CEILINGS, NOW).ledger;
-  ledger = settle(ledger, { id: 'b', outcome: { kind: 'unknown', why: 'timeout' } }, NOW).ledger;
-  ledger = reserve(ledger, call('c', 300_000, 2), CEILINGS, NOW).ledger;
-  return reserve(ledger, call('d', 1_000_000, 1), CEILINGS, NOW).ledger;
+  let { ledger } = reserveBudget(EMPTY_LEDGER, call('a', 4_500_000), CEILINGS, NOW);
+  ledger = settleReservation(ledger, { id: 'a', outcome: { kind: 'used', micros: 4_200_000 } }, NOW).ledger;
+  ledger = reserveBudget(ledger, call('b', 500_000, 2), CEILINGS, NOW).ledger;
+  ledger = settleReservation(ledger, { id: 'b', outcome: { kind: 'unknown', why: 'timeout' } }, NOW).ledger;
+  ledger = reserveBudget(ledger, call('c', 300_000, 2), CEILINGS, NOW).ledger;
+  return reserveBudget(ledger, call('d', 1_000_000, 1), CEILINGS, NOW).ledger;
 }
 
 describe('medic budget on a terminal', () => {
   it('says what is spent, what is left, how the forecast comes about, and which ceiling refuses', () => {
     const { screen, out, err } = paper({ columns: 120 });
-    printBudget(viewBudget(ledgerOf(), CEILINGS, NOW), screen);
+    printBudget(buildBudgetView(ledgerOf(), CEILINGS, NOW), screen);
     expect(err()).toEqual([
       '2026-11 (UTC): 3 paid calls, 1 refused',
       'forecast for 2026-11: 14.40 USD = spent and reserved so far, and 4.70 USD a day (mean of the last 1.0 days) for the 2.0 days left',
@@ -51,7 +51,7 @@ describe('medic budget on a terminal', () => {
 
   it('says that nothing was ever spent', () => {
     const { screen, out, err } = paper({ columns: 120 });
-    printBudget(viewBudget(null, CEILINGS, NOW), screen);
+    printBudget(buildBudgetView(null, CEILINGS, NOW), screen);
     expect(err()).toEqual(['no paid call was ever asked for; 10.00 USD may be spent in 2026-11']);
     expect(out().slice(1)).toEqual([
       'month  2026-11  0.00   0.00      10.00  10.00    open',

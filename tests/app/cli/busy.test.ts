@@ -1,26 +1,26 @@
 import { describe, expect, it } from '@jest/globals';
-import { orTooBusy, timeTable } from '../../../app/cli/busy.js';
+import { withOverloadHint, chooseTimingProfile } from '../../../app/cli/busy.js';
 import { MedicError } from '../../../src/domain/errors.js';
 
 describe('the time table of a new lab', () => {
   it('is the one that was wanted while the machine bears it', () => {
-    expect(timeTable({ profile: 'fast', isUsualProfile: true }, 1.5)).toEqual({ profile: 'fast', why: null });
-    expect(timeTable({ profile: 'real' }, 4)).toEqual({ profile: 'real', why: null });
+    expect(chooseTimingProfile({ profile: 'fast', isUsualProfile: true }, 1.5)).toEqual({ profile: 'fast', why: null });
+    expect(chooseTimingProfile({ profile: 'real' }, 4)).toEqual({ profile: 'real', why: null });
   });
 
   it('is the slower one on a busy machine, unless the fast one was asked for', () => {
-    expect(timeTable({ profile: 'fast', isUsualProfile: true }, 3)).toEqual({
+    expect(chooseTimingProfile({ profile: 'fast', isUsualProfile: true }, 3)).toEqual({
       profile: 'real',
       why: 'this machine is too busy: everything takes 3.0 times as long. So --profile real is taken: all of it takes some minutes',
     });
-    expect(timeTable({ profile: 'fast' }, 3)).toEqual({
+    expect(chooseTimingProfile({ profile: 'fast' }, 3)).toEqual({
       profile: 'fast',
       why: 'this machine is too busy: everything takes 3.0 times as long. --profile fast is kept, but its lab may fail by itself; --profile real can wait',
     });
   });
 
   it('says when even the slower one may be too fast', () => {
-    expect(timeTable({ profile: 'real' }, 12).why).toContain('too long even for --profile real');
+    expect(chooseTimingProfile({ profile: 'real' }, 12).why).toContain('too long even for --profile real');
   });
 });
 
@@ -28,15 +28,15 @@ describe('what was not ready in time', () => {
   const late = () => Promise.reject(new MedicError('MEDIC_LAB_UNHEALTHY', 'waited 60 s for the patrol'));
 
   it('names the busy machine as its reason', async () => {
-    await expect(orTooBusy(late(), () => 4)).rejects.toMatchObject({
+    await expect(withOverloadHint(late(), () => 4)).rejects.toMatchObject({
       code: 'MEDIC_LAB_UNHEALTHY',
       message: 'waited 60 s for the patrol; this machine is too busy: everything takes 4.0 times as long',
     });
   });
 
   it('does not on a calm one, nor for what load does not cause', async () => {
-    await expect(orTooBusy(late(), () => 1)).rejects.toMatchObject({ message: 'waited 60 s for the patrol' });
+    await expect(withOverloadHint(late(), () => 1)).rejects.toMatchObject({ message: 'waited 60 s for the patrol' });
     const wrong = Promise.reject(new MedicError('MEDIC_PORT_TAKEN', 'port 7233 is taken'));
-    await expect(orTooBusy(wrong, () => 9)).rejects.toMatchObject({ message: 'port 7233 is taken' });
+    await expect(withOverloadHint(wrong, () => 9)).rejects.toMatchObject({ message: 'port 7233 is taken' });
   });
 });

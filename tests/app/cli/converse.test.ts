@@ -1,8 +1,8 @@
 import { PassThrough } from 'node:stream';
 import { describe, expect, it } from '@jest/globals';
-import { converse } from '../../../app/cli/converse.js';
+import { promptForDecision } from '../../../app/cli/converse.js';
 import type { CardView } from '../../../app/cli/decision-card.js';
-import { createDialogue } from '../../../app/cli/dialogue.js';
+import { createPrompter } from '../../../app/cli/dialogue.js';
 import { MedicError } from '../../../src/domain/errors.js';
 import { CARD, cardWith } from './cards.js';
 import { paper } from './paper.js';
@@ -19,7 +19,7 @@ function person(lines: readonly string[]) {
     if (next === undefined) input.end();
     else input.write(`${next}\n`);
   });
-  return { prompts, dialogue: createDialogue({ input, output }) };
+  return { prompts, dialogue: createPrompter({ input, output }) };
 }
 
 interface Sitting {
@@ -42,7 +42,7 @@ async function sit({ lines, view = CARD, failure, next = CARD }: Sitting) {
     said.push(words);
     return 0;
   };
-  const code = await converse({
+  const code = await promptForDecision({
     view,
     screen,
     dialogue,

@@ -3,10 +3,10 @@ import { join } from 'node:path';
 import { describe, expect, it } from '@jest/globals';
 import { describeChildEvent } from '../../../app/cli/child-events.js';
 import { checkDemo } from '../../../app/cli/demo-checks.js';
-import { sayEnd, sayHeading } from '../../../app/cli/demo-lines.js';
-import { type DemoFacts, isWin, summarise, summariseQuiet } from '../../../app/cli/demo-summary.js';
+import { printDemoResult, printHeading } from '../../../app/cli/demo-lines.js';
+import { type DemoFacts, hasDemoPassed, summariseDemo, summariseNoTicketDemo } from '../../../app/cli/demo-summary.js';
 import { archivedStatus } from '../../../app/client/archived-status.js';
-import type { Truth } from '../../../chaos/protocol.js';
+import type { FaultPresence } from '../../../chaos/protocol.js';
 import { archivedKill, KILLED_STORE, STORY } from '../../support/killed-store.js';
 import { temporaryFolder } from '../instance/process/temporary.js';
 import { paper } from './paper.js';
@@ -25,7 +25,7 @@ const FACTS: DemoFacts = {
 
 describe('the summary of a demo', () => {
   it('counts its times from the confirmed fault', () => {
-    expect(summarise(FACTS)).toEqual({
+    expect(summariseDemo(FACTS)).toEqual({
       fault: 'node_kill',
       ticket: 'tikv/7',
       phase: 'resolved',
@@ -48,13 +48,13 @@ describe('the summary of a demo', () => {
   it('has null for what was not reached, and unknown for what was not measured', () => {
     const status = { ...FACTS.status, proof: null };
     const events = STORY.filter((event) => event.type === 'filed');
-    expect(summarise({ ...FACTS, phase: 'escalated', status, events })).toMatchObject({
+    expect(summariseDemo({ ...FACTS, phase: 'escalated', status, events })).toMatchObject({
       ...{ proof: 'unknown', causeGone: 'unknown', detectMs: 3_000, repairMs: null, provenMs: null, reasoner: 'none' },
     });
   });
 
   it('is a win only if resolved, proven, and gone from the injector’s side', () => {
-    const wins = (changes: Partial<DemoFacts>) => isWin(summarise({ ...FACTS, ...changes }));
+    const wins = (changes: Partial<DemoFacts>) => hasDemoPassed(summariseDemo({ ...FACTS, ...changes }));
     expect(wins({})).toBe(true);
     expect(wins({ phase: 'escalated' })).toBe(false);
     expect(wins({ status: { ...FACTS.status, proof: null } })).toBe(false);
@@ -65,7 +65,7 @@ describe('the summary of a demo', () => {
   it('of a fault that nobody may repair is a win only if a person got it with its cause, however the brief is worded', () => {
     const beyond = { ...FACTS, rightEnd: { kind: 'escalated', cause: 'crash-loop' }, phase: 'escalated' } as const;
     const ended = (cause: string, confidence = 0.9) =>
-      summarise({
+      summariseDemo({
         ...beyond,
         status: {
           ...FACTS.status,
@@ -77,24 +77,24 @@ describe('the summary of a demo', () => {
     expect(ended('process-dead/tikv-2').right).toBe(false);
     const cause = 'pd-quorum-lost/pd';
     const status = { ...FACTS.status, belief: { cause, confidence: 0.9 } };
-    expect(summarise({ ...beyond, rightEnd: { kind: 'escalated', cause }, status }).right).toBe(true);
+    expect(summariseDemo({ ...beyond, rightEnd: { kind: 'escalated', cause }, status }).right).toBe(true);
     expect(ended('crash-loop/tikv-2', 0.4).right).toBe(false);
-    expect(summarise({ ...beyond, status: { ...FACTS.status, belief: null } }).right).toBe(false);
-    expect(summarise({ ...beyond, phase: 'resolved' }).right).toBe(false);
+    expect(summariseDemo({ ...beyond, status: { ...FACTS.status, belief: null } }).right).toBe(false);
+    expect(summariseDemo({ ...beyond, phase: 'resolved' }).right).toBe(false);
   });
 
   it('of a fault that goes by itself is a win only without any act', () => {
     const alone = { ...FACTS, rightEnd: { kind: 'self-cleared' }, phase: 'self-cleared' } as const;
     const status = (acts: number) => ({ ...FACTS.status, spent: { ...FACTS.status.spent, acts } });
-    expect(summarise({ ...alone, status: status(0) })).toMatchObject({ end: 'self-cleared', right: true });
-    expect(summarise({ ...alone, phase: 'no-fault', status: status(0) }).right).toBe(true);
-    expect(summarise({ ...alone, status: status(1) }).right).toBe(false);
-    expect(summarise({ ...alone, phase: 'resolved' }).right).toBe(false);
+    expect(summariseDemo({ ...alone, status: status(0) })).toMatchObject({ end: 'self-cleared', right: true });
+    expect(summariseDemo({ ...alone, phase: 'no-fault', status: status(0) }).right).toBe(true);
+    expect(summariseDemo({ ...alone, status: status(1) }).right).toBe(false);
+    expect(summariseDemo({ ...alone, phase: 'resolved' }).right).toBe(false);
   });
 
   it('without a ticket is a win where none may be filed, or where it went before one was', () => {
-    const quiet = (kind: 'no-ticket' | 'self-cleared' | 'repaired', faultTruth: Truth = 'gone') =>
-      summariseQuiet({ fault: 'none', profile: 'fast', rightEnd: { kind }, faultTruth });
+    const quiet = (kind: 'no-ticket' | 'self-cleared' | 'repaired', faultTruth: FaultPresence = 'gone') =>
+      summariseNoTicketDemo({ fault: 'none', profile: 'fast', rightEnd: { kind }, faultTruth });
     expect(quiet('no-ticket')).toMatchObject({ ticket: null, phase: 'none', end: 'no-ticket', right: true, acts: 0 });
     expect(quiet('self-cleared').right).toBe(true);
     expect(quiet('repaired').right).toBe(false);
@@ -108,21 +108,21 @@ describe('the lines of a demo', () => {
 
   it('begin with instance, profile and who reasons', () => {
     const one = paper({ columns: 100 });
-    sayHeading(heading, one.screen);
+    printHeading(heading, one.screen);
     expect(one.out()).toEqual([
       expect.stringMatching(
         /^medic \d+\.\d+\.\d+ · instance \.medic · profile fast · reasoner rules \(no ANTHROPIC_API_KEY\)$/,
       ),
     ]);
     const piped = paper();
-    sayHeading({ ...heading, reasoner: 'claude' }, piped.screen);
+    printHeading({ ...heading, reasoner: 'claude' }, piped.screen);
     expect(piped.out()[0]).toMatch(/^\d{4}-\S+Z medic {5}\d/);
     expect(piped.out()[0]).toContain('reasoner claude');
   });
 
   it('end in a pipe with the verdict and what is still there to be read', () => {
     const { screen, out } = paper();
-    sayEnd({ summary: summarise(FACTS), brief: null, running, home: '/x' }, screen);
+    printDemoResult({ summary: summariseDemo(FACTS), brief: null, running, home: '/x' }, screen);
     expect(out().map((line) => line.replace(/^\S+Z /, ''))).toEqual([
       'tikv/7    resolved · detected 3.0 s · repaired 17.0 s · proven 28.0 s · 2 queries · 1 act · proof healthy · fault gone',
       'report    /x/tickets/tikv-7.md',
@@ -132,7 +132,7 @@ describe('the lines of a demo', () => {
 
   it('end on a terminal with the links that stay up, and commands that fit the home', () => {
     const { screen, out } = paper({ columns: 120 });
-    sayEnd({ summary: summarise(FACTS), brief: null, running, home: '.medic' }, screen);
+    printDemoResult({ summary: summariseDemo(FACTS), brief: null, running, home: '.medic' }, screen);
     expect(out().slice(2)).toEqual([
       'read      ./medic timeline tikv/7',
       'workflow  http://127.0.0.1:8233/namespaces/default/workflows/ticket%2Ftikv%2F7',
@@ -145,14 +145,14 @@ describe('the lines of a demo', () => {
   it('say of a quiet end only that there was no ticket', () => {
     const { screen, out } = paper();
     const quiet = { fault: 'none', profile: 'fast', rightEnd: { kind: 'no-ticket' } } as const;
-    sayEnd({ summary: summariseQuiet({ ...quiet, faultTruth: 'gone' }), brief: null, running, home: '/x' }, screen);
+    printDemoResult({ summary: summariseNoTicketDemo({ ...quiet, faultTruth: 'gone' }), brief: null, running, home: '/x' }, screen);
     expect(out().map((line) => line.replace(/^\S+Z /, ''))).toEqual(['end       no ticket · fault gone']);
   });
 
   it('hand over the brief of an escalated ticket, and its report so far', () => {
     const { screen, out } = paper();
-    const summary = summarise({ ...FACTS, phase: 'escalated' });
-    sayEnd({ summary, brief: 'tikv/7 needs a person\nboard', running, home: '/x' }, screen);
+    const summary = summariseDemo({ ...FACTS, phase: 'escalated' });
+    printDemoResult({ summary, brief: 'tikv/7 needs a person\nboard', running, home: '/x' }, screen);
     expect(out().map((line) => line.replace(/^\S+Z /, ''))).toEqual([
       '          tikv/7 needs a person',
       '          board',

@@ -1,7 +1,7 @@
 import { describe, expect, it } from '@jest/globals';
 import type { Screen } from '../../../app/cli/screen.js';
-import { createNarrativePrinter, jsonLines } from '../../../app/cli/story-printer.js';
-import { follow } from '../../../app/cli/trail.js';
+import { createNarrativePrinter, createJsonLinesPrinter } from '../../../app/cli/story-printer.js';
+import { followTimeline } from '../../../app/cli/trail.js';
 import type { TicketRepository } from '../../../app/client/ticket-book.js';
 import { MedicError } from '../../../src/domain/errors.js';
 import type { TimelineEvent } from '../../../src/domain/ticket/trail.js';
@@ -35,7 +35,7 @@ describe('following a ticket', () => {
     const { book, asked } = bookOf([[filed!], away, away, others]);
     const { screen, out } = paper();
     let outages = 0;
-    const phase = await follow(book, KILLED_STORE.id, brief(screen), {
+    const phase = await followTimeline(book, KILLED_STORE.id, brief(screen), {
       onOutage: () => {
         outages += 1;
       },
@@ -47,13 +47,13 @@ describe('following a ticket', () => {
 
   it('prints each event as JSON on a line of its own where that is asked for', async () => {
     const { screen, out } = paper();
-    await follow(bookOf([[filed!], others]).book, KILLED_STORE.id, jsonLines(screen));
+    await followTimeline(bookOf([[filed!], others]).book, KILLED_STORE.id, createJsonLinesPrinter(screen));
     expect(out().map((line) => JSON.parse(line))).toEqual(STORY);
   });
 
   it('waits for a ticket that was only just announced', async () => {
     const { book } = bookOf([new MedicError('MEDIC_TICKET_UNKNOWN', 'there is no ticket tikv/7'), STORY]);
-    expect(await follow(book, KILLED_STORE.id, brief(paper().screen))).toBe('resolved');
+    expect(await followTimeline(book, KILLED_STORE.id, brief(paper().screen))).toBe('resolved');
   });
 
   it('stops at an open phase when it is asked to', async () => {
@@ -62,13 +62,13 @@ describe('following a ticket', () => {
       ...{ why: 'escalated', because: 'nothing fits' },
     };
     const until = (phase: string) => phase === 'escalated';
-    expect(await follow(bookOf([[filed!, escalated]]).book, KILLED_STORE.id, brief(paper().screen), { until })).toBe(
+    expect(await followTimeline(bookOf([[filed!, escalated]]).book, KILLED_STORE.id, brief(paper().screen), { until })).toBe(
       'escalated',
     );
   });
 
   it('does not wait for a damaged archive to heal', async () => {
     const { book } = bookOf([new MedicError('MEDIC_ARCHIVE_UNREADABLE', 'tikv-7.json: no')]);
-    await expect(follow(book, KILLED_STORE.id, brief(paper().screen))).rejects.toThrow('tikv-7.json: no');
+    await expect(followTimeline(book, KILLED_STORE.id, brief(paper().screen))).rejects.toThrow('tikv-7.json: no');
   });
 });

@@ -1,7 +1,7 @@
 import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { describe, expect, it } from '@jest/globals';
-import { loadMedic } from '../../../app/config/medic.js';
+import { loadMedicConfig } from '../../../app/config/medic.js';
 import { withHome } from '../../src/evidence/home.js';
 import { verbs } from './verbs.js';
 
@@ -28,7 +28,7 @@ describe('the line of identity create', () => {
       expect(code).toBe(0);
       if (told) expect(err.join('\n')).toContain(told.split('\n')[1]!.trim());
       writeFileSync(path, `version: 1\n${roles}${told}people:\n  ${out[0]}\n`);
-      expect((await loadMedic(path)).authority.people).toMatchObject([{ name: 'ana' }]);
+      expect((await loadMedicConfig(path)).authority.people).toMatchObject([{ name: 'ana' }]);
     }),
   );
 });

@@ -4,7 +4,7 @@ import { describe, expect, it } from '@jest/globals';
 import fc from 'fast-check';
 import { stringify } from 'yaml';
 import { runCommandLine } from '../../../app/cli/command-line.js';
-import { loadMedic } from '../../../app/config/medic.js';
+import { loadMedicConfig } from '../../../app/config/medic.js';
 import { withFile } from '../../src/config/written.js';
 import { withHome } from '../../src/evidence/home.js';
 import { refusingServer } from '../../support/http-server.js';
@@ -56,7 +56,7 @@ describe('medic init', () => {
           `next: ./medic doctor --config ${path} · ./medic up --config ${path}`,
         ],
       });
-      const { subjects, notify } = await loadMedic(path);
+      const { subjects, notify } = await loadMedicConfig(path);
       expect(notify).toEqual([]);
       expect(subjects).toMatchObject([
         {
@@ -84,7 +84,7 @@ describe('medic init', () => {
       const { code } = await init('--pd', pd.members[0]!.clientUrl, '--out', path);
       await pd.close();
       expect(code).toBe(0);
-      const [subject] = (await loadMedic(path)).subjects;
+      const [subject] = (await loadMedicConfig(path)).subjects;
       expect([...subject!.pd.endpoints].sort()).toEqual(pd.members.map(({ clientUrl }) => clientUrl).sort());
       expect(subject!.hosts.map(({ address }) => address)).toEqual(['127.0.0.1', 'tikv0', 'tikv1', 'tikv2', 'tikv3']);
       expect(subject!.hosts[1]?.services).toEqual(['tikv-20160']);
@@ -135,7 +135,7 @@ describe('medic init', () => {
           `next: ./medic doctor --config '${path}' · ./medic up --config '${path}'`,
         ],
       });
-      const [subject] = (await loadMedic(path)).subjects;
+      const [subject] = (await loadMedicConfig(path)).subjects;
       expect(subject!.pd).toEqual({
         endpoints: ['https://[fd00:77::11]:2379', 'https://192.168.7.12:2379'],
         tls: {
@@ -198,7 +198,7 @@ describe('medic init', () => {
       const { code } = await init('--pd', host, '--out', path);
       await pd.close();
       expect(code).toBe(0);
-      expect((await loadMedic(path)).subjects[0]!.pd.endpoints).toContain(origin);
+      expect((await loadMedicConfig(path)).subjects[0]!.pd.endpoints).toContain(origin);
     }));
 
   it('writes what the loader takes, whatever the addresses are', () =>
@@ -215,7 +215,7 @@ describe('medic init', () => {
           });
           const medic = await withFile('topology.yaml', topology, async (file) => {
             expect((await init('--tiup', file, '--out', `${file}.out`)).code).toBe(0);
-            return loadMedic(`${file}.out`);
+            return loadMedicConfig(`${file}.out`);
           });
           const hosts = medic.subjects[0]!.hosts.map(({ address }) => address);
           for (const host of [...pds, ...stores]) expect(hosts).toContain(host.toLowerCase());

@@ -3,8 +3,8 @@ import { runCommandLine } from '../../../app/cli/command-line.js';
 import { listDispatcherNotices } from '../../../app/cli/desk-remarks.js';
 import { printWindows } from '../../../app/cli/maintenance.js';
 import { createDispatcherState } from '../../../src/domain/dispatch/desk.js';
-import { closeWindow, holdBack, NO_MAINTENANCE, openWindow } from '../../../src/domain/dispatch/maintenance.js';
-import { later } from '../../../src/domain/ticket/waits.js';
+import { closeWindow, suppressViolations, NO_MAINTENANCE, openWindow } from '../../../src/domain/dispatch/maintenance.js';
+import { addMs } from '../../../src/domain/ticket/waits.js';
 import { violation } from '../../workflows/ticket-double.js';
 import { paper } from './paper.js';
 
@@ -14,11 +14,11 @@ const HOUR = 3_600_000;
 function books() {
   const by = { by: 'ana', reason: 'kernel upgrade', forMs: 2 * HOUR };
   const first = openWindow(NO_MAINTENANCE, { ...by, target: 'tikv-3' }, NOW).book;
-  const ended = closeWindow(first, 'm1', { now: later(NOW, HOUR) }).book;
-  const open = openWindow(ended, { ...by, target: 'tikv-2' }, later(NOW, HOUR)).book;
+  const ended = closeWindow(first, 'm1', { now: addMs(NOW, HOUR) }).book;
+  const open = openWindow(ended, { ...by, target: 'tikv-2' }, addMs(NOW, HOUR)).book;
   const active = [violation('store-up')];
-  const report = { subject: 'tikv', seq: 1, watch: 'w', at: later(NOW, HOUR + 1), active, suspect: [], judged: [] };
-  return holdBack(open, report, new Set()).book;
+  const report = { subject: 'tikv', seq: 1, watch: 'w', at: addMs(NOW, HOUR + 1), active, suspect: [], judged: [] };
+  return suppressViolations(open, report, new Set()).book;
 }
 
 const DESK = { subject: 'tikv', desk: { ...createDispatcherState(1), maintenance: books() } };
@@ -36,7 +36,7 @@ describe('medic maintenance', () => {
   it('lists freezes, too, with who ended each', () => {
     const { screen, out } = paper();
     const freeze = { by: 'ana', reason: 'audit', at: NOW };
-    const ended = { ...freeze, endedBy: 'ben', endedAt: later(NOW, HOUR), signed: false };
+    const ended = { ...freeze, endedBy: 'ben', endedAt: addMs(NOW, HOUR), signed: false };
     const desk = { ...createDispatcherState(1), frozen: freeze, pastFreezes: [ended] };
     printWindows([{ subject: 'tikv', desk }], { screen, now: Date.parse(NOW) + 2 * HOUR });
     expect(out()).toEqual([

@@ -1,13 +1,13 @@
 import { expect, it } from '@jest/globals';
-import { onPaper } from '../../../app/cli/mcp/paper.js';
+import { captureOutput } from '../../../app/cli/mcp/paper.js';
 
 const LINES = 3_000;
 const long = (page?: number) =>
-  onPaper(async (screen) => {
+  captureOutput(async (screen) => {
     for (let line = 1; line <= LINES; line++) screen.out(`line ${line} ${'.'.repeat(20)}`);
     return 0;
   }, page);
-const textOf = async (result: ReturnType<typeof onPaper>) => ((await result).content[0] as { text: string }).text;
+const textOf = async (result: ReturnType<typeof captureOutput>) => ((await result).content[0] as { text: string }).text;
 
 it('a long answer comes in pages of whole lines, and nothing of it is lost', async () => {
   const first = await textOf(long());
@@ -20,7 +20,7 @@ it('a long answer comes in pages of whole lines, and nothing of it is lost', asy
 });
 
 it('one line that is longer than a page is cut, and control characters are shown as escapes', async () => {
-  const verb = onPaper(async (screen) => {
+  const verb = captureOutput(async (screen) => {
     screen.out(`\u001b[31m${'x'.repeat(50_000)}`);
     return 0;
   });

@@ -1,19 +1,19 @@
 import { afterAll, beforeAll, describe, expect, it } from '@jest/globals';
 import { promptsDiff } from '../../../app/cli/prompts.js';
 import { contentFiles } from '../../../app/config/content.js';
-import { withShipped } from '../../../app/config/playbooks.js';
+import { withBuiltInPlaybooks } from '../../../app/config/playbooks.js';
 import { workflowBundlePath } from '../../../app/replay/replay.js';
-import { createSandboxes } from '../../../app/replay/whatif/sandbox.js';
+import { createSandboxFactory } from '../../../app/replay/whatif/sandbox.js';
 import { currentPrompt } from '../../../app/worker/claude.js';
 import { capturePromptInputs } from '../../../app/worker/prompt-inputs.js';
 import { ticketId } from '../../../src/domain/ids.js';
-import type { Admission } from '../../../src/domain/ticket/ticket.js';
+import type { TicketSettings } from '../../../src/domain/ticket/ticket.js';
 import { createArchive } from '../../../src/evidence/archive.js';
 import { createFileStore } from '../../../src/evidence/file-store.js';
 import type { Subject } from '../../../src/subject/protocol.js';
 import type { HostSettings } from '../../../src/subject/settings.js';
 import { buildService } from '../../../subjects/shared/processes/service-of.js';
-import { fleetTikv } from '../../../subjects/tikv/fleet.js';
+import { createFleetTikv } from '../../../subjects/tikv/fleet.js';
 import { withHome } from '../../src/evidence/home.js';
 import { dead, type KilledRecord, killedRecord } from '../../support/killed-record.js';
 import { archivedKill } from '../../support/killed-store.js';
@@ -31,9 +31,9 @@ const { ANTHROPIC_API_KEY: apiKey } = process.env;
 beforeAll(async () => {
   // No instance runs, so no paid call can be reserved and nothing is sent.
   process.env.ANTHROPIC_API_KEY = 'unused';
-  const sandboxes = await createSandboxes({ bundlePath: workflowBundlePath() });
+  const sandboxes = await createSandboxFactory({ bundlePath: workflowBundlePath() });
   record = await killedRecord(sandboxes).finally(() => sandboxes.close());
-  production = await withShipped(fleetTikv({ name: 'prod', units: () => UNITS, hosts: HOSTS }), 'tikv');
+  production = await withBuiltInPlaybooks(createFleetTikv({ name: 'prod', units: () => UNITS, hosts: HOSTS }), 'tikv');
 }, 60_000);
 
 afterAll(() => {
@@ -50,13 +50,13 @@ const editPayloads = (history: string, edit: (key: string, value: unknown) => un
   });
 
 /** Archives a production ticket with the prompt that a worker builds for `subject`, and returns which turns are thought again. */
-async function diffPrompts(home: string, subject: Subject<unknown>, admission: Partial<Admission>): Promise<string[]> {
+async function diffPrompts(home: string, subject: Subject<unknown>, admission: Partial<TicketSettings>): Promise<string[]> {
   const { sha256: promptSha } = await currentPrompt({ files: contentFiles(), subject, hosts: HOSTS });
   const store = createFileStore({ home });
   for (const body of record.bodies.values()) await store.put(body);
   const state = await store.put(JSON.stringify({ ...dead(), units: UNITS }));
   const history = editPayloads(record.history, (key, value) => {
-    if (key === 'admission') return { ...(value as Admission), type: 'tikv', environment: 'production', ...admission };
+    if (key === 'admission') return { ...(value as TicketSettings), type: 'tikv', environment: 'production', ...admission };
     if (key === 'pictureSha') return state.sha256;
     return key === 'promptSha' ? promptSha : value;
   });

@@ -1,5 +1,5 @@
 import { describe, expect, it } from '@jest/globals';
-import { age } from '../../../app/cli/age.js';
+import { formatAge } from '../../../app/cli/age.js';
 import { printParagraph } from '../../../app/cli/paragraph.js';
 import { printJson, wantsColour } from '../../../app/cli/screen.js';
 import { printTable } from '../../../app/cli/table.js';
@@ -160,6 +160,6 @@ describe('an age', () => {
     [6_000_000, '2 h'],
     [172_800_000, '2 d'],
   ])('of %d ms is %s', (ms, words) => {
-    expect(age(ms)).toBe(words);
+    expect(formatAge(ms)).toBe(words);
   });
 });

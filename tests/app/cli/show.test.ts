@@ -1,9 +1,9 @@
 import { describe, expect, it } from '@jest/globals';
 import { printTicket } from '../../../app/cli/show.js';
-import { ticketTable, waitsFor } from '../../../app/cli/tickets.js';
+import { ticketTable, describeWaitingFor } from '../../../app/cli/tickets.js';
 import { archivedStatus } from '../../../app/client/archived-status.js';
-import { writeBrief } from '../../../src/domain/render/report.js';
-import { waitsFor as waitsForWords } from '../../../src/domain/render/waits-for.js';
+import { renderHandoffSummary } from '../../../src/domain/render/report.js';
+import { describeWaitReason as waitsForWords } from '../../../src/domain/render/waits-for.js';
 import type { Ticket } from '../../../src/domain/ticket/ticket.js';
 import { archivedKill, BOARDS, KILLED_STORE, PROPOSAL } from '../../support/killed-store.js';
 import { paper } from './paper.js';
@@ -42,7 +42,7 @@ const AWAITING: Ticket = {
     ],
   },
 };
-const ESCALATED: Ticket = { ...OPEN, phase: 'escalated', brief: writeBrief(OPEN, 'it died three times') };
+const ESCALATED: Ticket = { ...OPEN, phase: 'escalated', brief: renderHandoffSummary(OPEN, 'it died three times') };
 
 const VERIFYING: Ticket = {
   ...OPEN,
@@ -148,6 +148,6 @@ describe('medic tickets', () => {
   });
 
   it('says what the ticket says when no answer is awaited', () => {
-    expect(waitsFor({ ...CLOSED, waitsFor: 'the proof' }, NOW)).toBe('the proof');
+    expect(describeWaitingFor({ ...CLOSED, waitsFor: 'the proof' }, NOW)).toBe('the proof');
   });
 });

@@ -3,7 +3,7 @@ import { join } from 'node:path';
 import { beforeAll, describe, expect, it } from '@jest/globals';
 import { type WhatIfCommandOptions, runWhatIfCommand } from '../../../app/cli/whatif.js';
 import { workflowBundlePath } from '../../../app/replay/replay.js';
-import { createSandboxes } from '../../../app/replay/whatif/sandbox.js';
+import { createSandboxFactory } from '../../../app/replay/whatif/sandbox.js';
 import { instant, ticketId } from '../../../src/domain/ids.js';
 import { createArchive } from '../../../src/evidence/archive.js';
 import { packBundle } from '../../../src/evidence/bundle.js';
@@ -16,7 +16,7 @@ import { paper } from './paper.js';
 
 let record: KilledRecord;
 beforeAll(async () => {
-  const sandboxes = await createSandboxes({ bundlePath: workflowBundlePath() });
+  const sandboxes = await createSandboxFactory({ bundlePath: workflowBundlePath() });
   record = await killedRecord(sandboxes).finally(() => sandboxes.close());
 }, 60_000);
 

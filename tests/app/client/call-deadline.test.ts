@@ -1,6 +1,6 @@
 import type { InterceptingCall, InterceptorOptions, NextCall } from '@grpc/grpc-js';
 import { describe, expect, it } from '@jest/globals';
-import { callDeadline } from '../../../app/client/call-deadline.js';
+import { createDeadlineInterceptor } from '../../../app/client/call-deadline.js';
 
 const SERVICE = '/temporal.api.workflowservice.v1.WorkflowService';
 
@@ -24,7 +24,7 @@ function deadlineOf(method: string, given: { deadline?: number } = {}): number {
     deadline = options.deadline;
     return {} as InterceptingCall;
   };
-  callDeadline()({ method_definition: { path: `${SERVICE}/${method}` }, ...given } as InterceptorOptions, nextCall);
+  createDeadlineInterceptor()({ method_definition: { path: `${SERVICE}/${method}` }, ...given } as InterceptorOptions, nextCall);
   return Number(deadline);
 }
 

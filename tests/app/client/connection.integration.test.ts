@@ -1,6 +1,6 @@
 import { describe, expect, it } from '@jest/globals';
 import { connectClient } from '../../../app/client/connection.js';
-import { answers } from '../../../app/instance/process/dev-server.js';
+import { isTemporalResponding } from '../../../app/instance/process/dev-server.js';
 import { silentServer } from '../../support/silent-server.js';
 import { withTemporalServer } from '../../support/temporal-server.js';
 
@@ -31,7 +31,7 @@ describe('connecting to Temporal', () => {
 
   it('tells a namespace that is there from one that is not', async () => {
     const { address } = server;
-    expect(await answers({ address, namespace: 'default' })).toBe(true);
-    expect(await answers({ address, namespace: 'nowhere' })).toBe(false);
+    expect(await isTemporalResponding({ address, namespace: 'default' })).toBe(true);
+    expect(await isTemporalResponding({ address, namespace: 'nowhere' })).toBe(false);
   });
 });

@@ -1,5 +1,5 @@
 import { describe, expect, it } from '@jest/globals';
-import { proxyFor, securityFor, readTemporalEndpoint } from '../../../app/client/temporal-env.js';
+import { getTemporalProxy, getTemporalSecurity, readTemporalEndpoint } from '../../../app/client/temporal-env.js';
 
 const CLOUD = { TEMPORAL_ADDRESS: 'medic.example.com:7233', TEMPORAL_API_KEY: 'k' };
 
@@ -12,10 +12,10 @@ describe('a Temporal that is there already', () => {
   });
 
   it('is talked to over TLS with a key or certificates, and only that one gets them', () => {
-    expect(securityFor(CLOUD.TEMPORAL_ADDRESS, CLOUD)).toEqual({ tls: true, apiKey: 'k' });
-    expect(securityFor('127.0.0.1:7233', CLOUD)).toEqual({});
+    expect(getTemporalSecurity(CLOUD.TEMPORAL_ADDRESS, CLOUD)).toEqual({ tls: true, apiKey: 'k' });
+    expect(getTemporalSecurity('127.0.0.1:7233', CLOUD)).toEqual({});
     const { TEMPORAL_ADDRESS } = CLOUD;
-    expect(securityFor(TEMPORAL_ADDRESS, { TEMPORAL_ADDRESS })).toEqual({});
+    expect(getTemporalSecurity(TEMPORAL_ADDRESS, { TEMPORAL_ADDRESS })).toEqual({});
     const files = (name: string) => `tests/fixtures/tls/${name}`;
     const own = {
       TEMPORAL_ADDRESS,
@@ -24,7 +24,7 @@ describe('a Temporal that is there already', () => {
       TEMPORAL_TLS_CLIENT_KEY_PATH: files('client.key'),
       TEMPORAL_TLS_SERVER_NAME: 'temporal.internal',
     };
-    expect(securityFor(TEMPORAL_ADDRESS, own)).toEqual({
+    expect(getTemporalSecurity(TEMPORAL_ADDRESS, own)).toEqual({
       tls: {
         serverRootCACertificate: expect.any(Buffer),
         serverNameOverride: 'temporal.internal',
@@ -35,16 +35,16 @@ describe('a Temporal that is there already', () => {
 
   it('is reached through the proxy of the environment, and one on this machine never is', () => {
     const env = { https_proxy: 'http://me:s3%40@proxy.corp:3128', no_proxy: '.internal' };
-    expect(proxyFor('ns.tmprl.cloud:7233', env)).toEqual({
+    expect(getTemporalProxy('ns.tmprl.cloud:7233', env)).toEqual({
       proxy: {
         type: 'http-connect',
         targetHost: 'proxy.corp:3128',
         basicAuth: { username: 'me', password: 's3@' },
       },
     });
-    expect(proxyFor('127.0.0.1:7233', env)).toEqual({});
-    expect(proxyFor('temporal.internal:7233', env)).toEqual({});
-    expect(proxyFor('ns.tmprl.cloud:7233', {})).toEqual({});
+    expect(getTemporalProxy('127.0.0.1:7233', env)).toEqual({});
+    expect(getTemporalProxy('temporal.internal:7233', env)).toEqual({});
+    expect(getTemporalProxy('ns.tmprl.cloud:7233', {})).toEqual({});
   });
 
   it.each([
@@ -56,12 +56,12 @@ describe('a Temporal that is there already', () => {
     ['0', undefined],
   ])('with TEMPORAL_TLS=%s is talked to as that says', (TEMPORAL_TLS, tls) => {
     const { TEMPORAL_ADDRESS } = CLOUD;
-    expect(securityFor(TEMPORAL_ADDRESS, { TEMPORAL_ADDRESS, TEMPORAL_TLS }).tls).toBe(tls);
+    expect(getTemporalSecurity(TEMPORAL_ADDRESS, { TEMPORAL_ADDRESS, TEMPORAL_TLS }).tls).toBe(tls);
   });
 
   it('is not talked to without TLS because of a word that says neither yes nor no', () => {
     const { TEMPORAL_ADDRESS } = CLOUD;
-    expect(() => securityFor(TEMPORAL_ADDRESS, { TEMPORAL_ADDRESS, TEMPORAL_TLS: 'mtls' })).toThrow(
+    expect(() => getTemporalSecurity(TEMPORAL_ADDRESS, { TEMPORAL_ADDRESS, TEMPORAL_TLS: 'mtls' })).toThrow(
       expect.objectContaining({
         code: 'MEDIC_CONFIG_INVALID',
         message: 'TEMPORAL_TLS must be `true` or `false`, not `mtls`',
@@ -71,7 +71,7 @@ describe('a Temporal that is there already', () => {
 
   it('is refused a file that cannot be read, by its name', () => {
     const wrong = { ...CLOUD, TEMPORAL_TLS_CLIENT_KEY_PATH: 'nowhere.key' };
-    expect(() => securityFor(CLOUD.TEMPORAL_ADDRESS, wrong)).toThrow(
+    expect(() => getTemporalSecurity(CLOUD.TEMPORAL_ADDRESS, wrong)).toThrow(
       expect.objectContaining({ code: 'MEDIC_SECRET_MISSING', message: 'the file nowhere.key' }),
     );
   });

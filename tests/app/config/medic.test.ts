@@ -2,9 +2,9 @@ import { mkdir, writeFile } from 'node:fs/promises';
 import { homedir } from 'node:os';
 import { join, resolve } from 'node:path';
 import { describe, expect, it } from '@jest/globals';
-import { loadMedic, type MedicConfig } from '../../../app/config/medic.js';
+import { loadMedicConfig, type MedicConfig } from '../../../app/config/medic.js';
 import { readSecret } from '../../../src/config/secret-source.js';
-import { NOBODY } from '../../../src/policy/authority.js';
+import { EMPTY_AUTHORITY } from '../../../src/policy/authority.js';
 import { refusalOf, withFile } from '../../src/config/written.js';
 import { withHome } from '../../src/evidence/home.js';
 
@@ -22,12 +22,12 @@ notify:
     type: pagerduty
     routingKey: { env: PAGER }
 `;
-const refused = (text: string) => refusalOf('medic.yaml', text, loadMedic);
+const refused = (text: string) => refusalOf('medic.yaml', text, loadMedicConfig);
 
 describe('medic.yaml', () => {
   it('names who is to be told, and of what: everything, unless it wakes people', () =>
     withFile('medic.yaml', TEXT, async (path) => {
-      const { notify } = await loadMedic(path);
+      const { notify } = await loadMedicConfig(path);
       expect(notify.map(({ name, on }) => [name, on])).toEqual([
         ['hook', ['escalated', 'closed']],
         ['chat', ['filed', 'needs-you', 'reminder', 'escalated', 'taken', 'closed', 'budget', 'trouble']],
@@ -37,9 +37,9 @@ describe('medic.yaml', () => {
     }));
 
   it('may be absent: then nobody is told and nobody is known', async () => {
-    const nothing = { notify: [], authority: NOBODY, waits: { escalation: [] }, subjects: [] };
-    expect(await loadMedic(null)).toEqual(nothing);
-    expect(await loadMedic('nowhere/medic.yaml')).toEqual(nothing);
+    const nothing = { notify: [], authority: EMPTY_AUTHORITY, waits: { escalation: [] }, subjects: [] };
+    expect(await loadMedicConfig(null)).toEqual(nothing);
+    expect(await loadMedicConfig('nowhere/medic.yaml')).toEqual(nothing);
   });
 
   it('says how long people are waited for, and who is told in which order when nobody answers', async () => {
@@ -51,7 +51,7 @@ describe('medic.yaml', () => {
       '    - { after: 15m, tell: [pager] }',
     ].join('\n');
     await withFile('medic.yaml', `${TEXT}${waits}\n`, async (path) => {
-      expect((await loadMedic(path)).waits).toEqual({
+      expect((await loadMedicConfig(path)).waits).toEqual({
         expireMs: 7_200_000,
         escalation: [
           { afterMs: 900_000, tell: ['pager'] },
@@ -120,7 +120,7 @@ describe('files that medic.yaml names', () => {
       const path = join(folder, 'medic.yaml');
       await writeFile(path, text);
       await writeFile(join(folder, 'east.yaml'), '');
-      const config = await loadMedic(path);
+      const config = await loadMedicConfig(path);
       expect(files(config)).toEqual([
         join(folder, 'secrets/intake'),
         join(folder, 'east.yaml'),
@@ -133,14 +133,14 @@ describe('files that medic.yaml names', () => {
     withHome(async (folder) => {
       const path = join(folder, 'medic.yaml');
       await writeFile(path, text.replace('east.yaml', 'policies/lab.yaml'));
-      const config = await loadMedic(path);
+      const config = await loadMedicConfig(path);
       expect(files(config)[1]).toBe(resolve('policies/lab.yaml'));
       expect(config.warnings).toEqual([
         `policies/lab.yaml is not beside ${path} but in the current folder: write ${resolve('policies/lab.yaml')}`,
       ]);
       await mkdir(join(folder, 'policies'));
       await writeFile(join(folder, 'policies/lab.yaml'), '');
-      expect(files(await loadMedic(path))[1]).toBe(join(folder, 'policies/lab.yaml'));
+      expect(files(await loadMedicConfig(path))[1]).toBe(join(folder, 'policies/lab.yaml'));
     }));
 });
 
@@ -164,7 +164,7 @@ describe('a secret', () => {
 });
 
 describe('the intake of medic.yaml', () => {
-  const of = (intake: string) => withFile('medic.yaml', `version: 1\nintake: ${intake}\n`, loadMedic);
+  const of = (intake: string) => withFile('medic.yaml', `version: 1\nintake: ${intake}\n`, loadMedicConfig);
 
   it('listens on loopback unless it says where', async () => {
     expect((await of('{ token: { env: T } }')).intake).toEqual({

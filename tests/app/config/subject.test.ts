@@ -1,5 +1,5 @@
 import { describe, expect, it } from '@jest/globals';
-import { loadMedic } from '../../../app/config/medic.js';
+import { loadMedicConfig } from '../../../app/config/medic.js';
 import { refusalOf, withFile } from '../../src/config/written.js';
 
 const TEXT = `version: 1
@@ -23,12 +23,12 @@ subjects:
         services: [tikv-20160, pd-2379]
   - { name: staging, type: tikv, environment: staging, pd: { endpoints: [http://10.9.0.4:2379] } }
 `;
-const refused = (text: string) => refusalOf('medic.yaml', text, loadMedic);
+const refused = (text: string) => refusalOf('medic.yaml', text, loadMedicConfig);
 
 describe('subjects of medic.yaml', () => {
   it('are clusters with their PD, its TLS and their hosts, each only observed unless it says more', () =>
     withFile('medic.yaml', TEXT, async (path) => {
-      const [east, staging] = (await loadMedic(path)).subjects;
+      const [east, staging] = (await loadMedicConfig(path)).subjects;
       expect(east).toEqual({
         name: 'prod-east',
         type: 'tikv',
@@ -52,7 +52,7 @@ describe('subjects of medic.yaml', () => {
     }));
 
   it('may be absent: then it is the lab of the home', () =>
-    withFile('medic.yaml', 'version: 1\n', async (path) => expect((await loadMedic(path)).subjects).toEqual([])));
+    withFile('medic.yaml', 'version: 1\n', async (path) => expect((await loadMedicConfig(path)).subjects).toEqual([])));
 
   it.each([
     [

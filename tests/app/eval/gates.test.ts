@@ -1,12 +1,12 @@
 import { expect, it } from '@jest/globals';
-import { needNoneBefore } from '../../../app/eval/gates.js';
+import { assertNoTicketBefore } from '../../../app/eval/gates.js';
 import { instant, ticketId } from '../../../src/domain/ids.js';
 
 it('takes no ticket for the fault that was filed before it', () => {
   const filed = (number: number, ms: number) => ({ ticket: ticketId('tikv', number), openedAt: instant(ms) });
   const begunAt = instant(60_000);
-  expect(() => needNoneBefore(begunAt, [filed(1, 60_001), filed(2, 70_000)])).not.toThrow();
-  expect(() => needNoneBefore(begunAt, [filed(1, 9_000), filed(2, 61_000)])).toThrow(
+  expect(() => assertNoTicketBefore(begunAt, [filed(1, 60_001), filed(2, 70_000)])).not.toThrow();
+  expect(() => assertNoTicketBefore(begunAt, [filed(1, 9_000), filed(2, 61_000)])).toThrow(
     'tikv/1 was filed before anything was broken',
   );
 });

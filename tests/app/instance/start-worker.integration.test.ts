@@ -3,7 +3,7 @@ import { parseSubject } from '../../../app/config/subject.js';
 import { prepareStage } from '../../../app/instance/foundation.js';
 import { claimPort } from '../../../app/instance/process/ports.js';
 import { createSupervisor } from '../../../app/instance/process/supervisor.js';
-import { startWorker, workerSettings } from '../../../app/instance/start-worker.js';
+import { startWorker, buildWorkerSettings } from '../../../app/instance/start-worker.js';
 import { withTemporalServer } from '../../support/temporal-server.js';
 import { temporaryFolder } from './process/temporary.js';
 
@@ -18,7 +18,7 @@ describe('the start of a worker', () => {
     const subject = parseSubject({ name: 'tikv', type: 'tikv', environment: 'observed', autonomy: 'observe', pd });
     if (typeof subject === 'string') throw new Error(subject);
     const { port: metricsPort } = await claimPort({ option: 'metrics', preferred: 17_900 });
-    const settings = workerSettings(
+    const settings = buildWorkerSettings(
       { profile: 'fast', reasoner: { kind: 'recorded', ticket: 'tikv/99' } },
       {
         ...{ home, stage: home, labDir: null, subjects: [subject], metricsPort },

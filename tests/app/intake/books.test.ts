@@ -1,9 +1,9 @@
 import { describe, expect, it } from '@jest/globals';
 import { createAlertTracker } from '../../../app/intake/books.js';
 import type { AlertReport } from '../../../src/domain/dispatch/alert.js';
-import type { AlertNews } from '../../../src/domain/dispatch/alert-book.js';
+import type { AlertUpdate } from '../../../src/domain/dispatch/alert-book.js';
 import type { Violation } from '../../../src/domain/monitor/violation.js';
-import type { Memory } from '../../../src/subject/type.js';
+import type { SubjectStateStore } from '../../../src/subject/type.js';
 
 const AT = '2026-12-01T00:00:00.000Z';
 const KEPT = { sha256: 'abc' } as unknown as Violation['kept'];
@@ -20,13 +20,13 @@ function firing(from: number, to: number): AlertReport {
 /** Books over a file in memory, and a desk that can be away. */
 function room() {
   let text = 'null';
-  const memory: Memory = {
+  const memory: SubjectStateStore = {
     read: async () => JSON.parse(text),
     write: async (value) => {
       text = JSON.stringify(value);
     },
   };
-  const at = { isDeskAway: false, news: [] as AlertNews[], kept: [] as number[] };
+  const at = { isDeskAway: false, news: [] as AlertUpdate[], kept: [] as number[] };
   const open = ({ isShared = false } = {}) =>
     createAlertTracker({
       memory: () => memory,

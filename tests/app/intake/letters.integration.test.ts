@@ -1,12 +1,12 @@
 import { createHmac } from 'node:crypto';
 import { afterAll, beforeAll, beforeEach, describe, expect, it } from '@jest/globals';
-import type { Letter } from '../../../app/intake/letter.js';
+import type { IntakeMessage } from '../../../app/intake/letter.js';
 import { startIntake } from '../../../app/intake/server.js';
-import { isSigned } from '../../../app/intake/signature.js';
-import type { Listening } from '../../../src/telemetry/listen.js';
+import { hasValidSignature } from '../../../app/intake/signature.js';
+import type { ListeningServer } from '../../../src/telemetry/listen.js';
 
-let intake: Listening;
-let letters: Letter[] = [];
+let intake: ListeningServer;
+let letters: IntakeMessage[] = [];
 let isAway = false;
 
 beforeAll(async () => {
@@ -85,12 +85,12 @@ describe('the intake of webhooks and files', () => {
       headers: { 'x-pagerduty-signature': hashes.map((hash) => `v1=${hash}`).join(',') },
       ...{ body, secret: 'new' },
     });
-    expect(isSigned('pagerduty', signed(OLD, NEW))).toBe(true);
-    expect(isSigned('pagerduty', signed(NEW))).toBe(true);
-    expect(isSigned('pagerduty', signed(OLD))).toBe(false);
-    expect(isSigned('pagerduty', { ...signed(NEW), body: Buffer.from('{"event":{} }') })).toBe(false);
-    expect(isSigned('pagerduty', { ...signed(NEW), headers: { 'x-pagerduty-signature': NEW } })).toBe(false);
-    expect(isSigned('github', signed(NEW))).toBe(false);
+    expect(hasValidSignature('pagerduty', signed(OLD, NEW))).toBe(true);
+    expect(hasValidSignature('pagerduty', signed(NEW))).toBe(true);
+    expect(hasValidSignature('pagerduty', signed(OLD))).toBe(false);
+    expect(hasValidSignature('pagerduty', { ...signed(NEW), body: Buffer.from('{"event":{} }') })).toBe(false);
+    expect(hasValidSignature('pagerduty', { ...signed(NEW), headers: { 'x-pagerduty-signature': NEW } })).toBe(false);
+    expect(hasValidSignature('github', signed(NEW))).toBe(false);
   });
 
   it('takes files with the token, in the encoding in which they were saved', async () => {

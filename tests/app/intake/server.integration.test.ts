@@ -2,7 +2,7 @@ import { afterAll, beforeAll, beforeEach, describe, expect, it } from '@jest/glo
 import { startIntake } from '../../../app/intake/server.js';
 import type { AlertReport } from '../../../src/domain/dispatch/alert.js';
 import { MedicError } from '../../../src/domain/errors.js';
-import type { Listening } from '../../../src/telemetry/listen.js';
+import type { ListeningServer } from '../../../src/telemetry/listen.js';
 
 /** As Alertmanager 0.27 posts it. */
 const WEBHOOK = {
@@ -28,7 +28,7 @@ const WEBHOOK = {
   truncatedAlerts: 0,
 };
 
-let intake: Listening;
+let intake: ListeningServer;
 let reports: AlertReport[] = [];
 let logged: string[] = [];
 let isDeskAway = false;

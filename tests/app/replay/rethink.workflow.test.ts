@@ -3,7 +3,7 @@ import { join } from 'node:path';
 import { describe, expect, it } from '@jest/globals';
 import { parseHistory } from '../../../app/client/history.js';
 import { extractRecordedTurns } from '../../../app/replay/recorded-thoughts.js';
-import { rethink } from '../../../app/replay/rethink.js';
+import { rerunTurns } from '../../../app/replay/rethink.js';
 import type { NextStep } from '../../../src/domain/diagnosis/next-step.js';
 import { ModelFailure } from '../../../src/reasoner/model-failure.js';
 import type { Reasoner } from '../../../src/reasoner/reasoner.js';
@@ -34,7 +34,7 @@ function says(step: (turn: number) => NextStep, { fails = 0 } = {}) {
 }
 
 const diff = (reasoner: Reasoner, promptSha = 'another prompt') =>
-  rethink(turns, { reasoner, promptSha, evidence: memoryStore(), tries: 2 });
+  rerunTurns(turns, { reasoner, promptSha, evidence: memoryStore(), tries: 2 });
 
 describe('thinking recorded turns again', () => {
   it('costs nothing with the prompt that they were thought with', async () => {

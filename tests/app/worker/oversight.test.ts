@@ -1,13 +1,13 @@
 import { describe, expect, it } from '@jest/globals';
 import { pino } from 'pino';
-import { createOversight } from '../../../app/worker/oversight.js';
+import { createSelfMonitor } from '../../../app/worker/oversight.js';
 import type { BudgetView } from '../../../src/domain/budget/budget-view.js';
-import type { Trouble } from '../../../src/domain/monitor/oversight.js';
+import type { SelfProblem } from '../../../src/domain/monitor/oversight.js';
 import type { Notification } from '../../../src/domain/ticket/notification.js';
 import { until } from '../../support/until.js';
 
 const HOUR = 3_600_000;
-const STUCK: Trouble = { about: 'workflows', of: ['desk/tikv'], text: '1 workflow cannot go on' };
+const STUCK: SelfProblem = { about: 'workflows', of: ['desk/tikv'], text: '1 workflow cannot go on' };
 
 /** A worker's oversight that looks every 5 ms, on a clock of our own. */
 async function overseen(
@@ -26,10 +26,10 @@ async function overseen(
 }
 
 async function room(kept: { value: unknown }) {
-  const none = null as Trouble | null;
+  const none = null as SelfProblem | null;
   const it = { now: 1_000 * HOUR, failures: 0, stuck: none, store: none, state: 'open', looks: 0, each: () => {} };
   const told: Partial<Notification>[] = [];
-  const oversight = createOversight({
+  const oversight = createSelfMonitor({
     subjects: ['east', 'west'],
     failures: async () => {
       it.looks += 1;

@@ -2,18 +2,18 @@ import { readFileSync } from 'node:fs';
 import { beforeEach, describe, expect, it } from '@jest/globals';
 import { loadAgents } from '../../../app/agents/agents.js';
 import type { AgentRunRequest } from '../../../app/agents/errand.js';
-import { keepBuilds } from '../../../app/worker/builds.js';
-import { alertsOfServices, createRouting } from '../../../app/worker/routing.js';
-import { readWebhook } from '../../../src/agents/events/alertmanager.js';
+import { createBuildRecorder } from '../../../app/worker/builds.js';
+import { filterServiceAlerts, createRouting } from '../../../app/worker/routing.js';
+import { parseAlertmanagerWebhook } from '../../../src/agents/events/alertmanager.js';
 import type { Agent } from '../../../src/domain/agents/agent.js';
 import type { DeployRule } from '../../../src/domain/agents/deploy-rule.js';
-import { type Alert, sortAlerts } from '../../../src/domain/dispatch/alert.js';
+import { type Alert, groupAlertsBySubject } from '../../../src/domain/dispatch/alert.js';
 import type { Trigger } from '../../../src/domain/dispatch/event.js';
 import { instant, type TicketId } from '../../../src/domain/ids.js';
 import type { Notification } from '../../../src/domain/ticket/notification.js';
-import { pagerDutyBody } from '../../../src/notify/pagerduty.js';
-import { webhookBody } from '../../../src/notify/webhook.js';
-import type { Memory } from '../../../src/subject/type.js';
+import { buildPagerDutyBody } from '../../../src/notify/pagerduty.js';
+import { buildWebhookBody } from '../../../src/notify/webhook.js';
+import type { SubjectStateStore } from '../../../src/subject/type.js';
 
 const webhook = (name: string) => readFileSync(`tests/fixtures/agents/webhooks/${name}.json`, 'utf8');
 
@@ -42,7 +42,7 @@ let route: ReturnType<typeof createRouting>;
 beforeEach(() => {
   [started, reported, ended, foreign, deploys] = [[], [], new Set(), false, []];
   const kept = new Map<string, unknown>();
-  const memory = (name: string): Memory => ({
+  const memory = (name: string): SubjectStateStore => ({
     read: async () => kept.get(name) ?? null,
     write: async (value) => void kept.set(name, value),
   });
@@ -54,7 +54,7 @@ beforeEach(() => {
       deploys: async () => deploys,
       now: () => 0,
       tickets: memory('routed'),
-      builds: keepBuilds(memory),
+      builds: createBuildRecorder(memory),
     },
     start: async (asked) => {
       started.push(asked);
@@ -165,12 +165,12 @@ describe('what the intake is sent', () => {
   };
 
   it('ignores the incident that PagerDuty creates from a page of Medic', async () => {
-    await incidentTitled(JSON.parse(pagerDutyBody(NOTIFICATION, 'key')).payload.summary);
+    await incidentTitled(JSON.parse(buildPagerDutyBody(NOTIFICATION, 'key')).payload.summary);
     expect([started, reported]).toEqual([[], []]);
   });
 
   it('ignores a webhook notification of Medic that is forwarded as a file', async () => {
-    await route({ from: 'file', name: 'hook.json', text: webhookBody(NOTIFICATION) });
+    await route({ from: 'file', name: 'hook.json', text: buildWebhookBody(NOTIFICATION) });
     expect(started).toEqual([]);
   });
 
@@ -180,8 +180,8 @@ describe('what the intake is sent', () => {
     await route({ from: 'alertmanager', name: 'alert.json', text: JSON.stringify(alert) });
     expect([started, reported]).toEqual([[], []]);
     const subjects = new Map([['tikv', () => null]]);
-    expect(sortAlerts([alert], subjects)).toMatchObject({ reports: [], ignored: [{ alert: name }] });
-    expect(sortAlerts([{ ...alert, status: 'resolved' }], subjects).reports).toHaveLength(1);
+    expect(groupAlertsBySubject([alert], subjects)).toMatchObject({ reports: [], ignored: [{ alert: name }] });
+    expect(groupAlertsBySubject([{ ...alert, status: 'resolved' }], subjects).reports).toHaveLength(1);
   });
 
   it('takes an incident that only mentions Medic', async () => {
@@ -191,9 +191,9 @@ describe('what the intake is sent', () => {
 });
 
 describe('alerts of an Alertmanager', () => {
-  const read = readWebhook(webhook('alertmanager'), { known: [] });
+  const read = parseAlertmanagerWebhook(webhook('alertmanager'), { known: [] });
   const alerts = read.ok ? read.alerts : [];
-  const ofServices = async () => alertsOfServices(alerts, await agents()).map(({ labels }) => labels.alertname);
+  const ofServices = async () => filterServiceAlerts(alerts, await agents()).map(({ labels }) => labels.alertname);
   const send = (alert: Alert | undefined) =>
     route({ from: 'alertmanager', name: 'alert.json', text: JSON.stringify(alert) });
   const COSTS: Trigger = { from: 'alertmanager', kind: ['CloudCostsRose'] };

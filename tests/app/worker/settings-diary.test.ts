@@ -1,6 +1,6 @@
 import { describe, expect, it } from '@jest/globals';
 import type { SubjectContext } from '../../../activities/room.js';
-import { createSettingsDiary } from '../../../app/worker/settings-diary.js';
+import { createSettingsTracker } from '../../../app/worker/settings-diary.js';
 import { lampRoom } from '../../activities/toy-room.js';
 
 /** A lamp whose dimmer is shipped at 100. */
@@ -29,7 +29,7 @@ describe('the diary of settings', () => {
     const kept = new Map<string, unknown>();
     let now = Date.parse('2026-12-24T09:00:00.000Z');
     const open = () =>
-      createSettingsDiary({
+      createSettingsTracker({
         rooms: new Map([['lamp', dimmed(dimmer)]]),
         memory: (subject) => ({
           read: async () => kept.get(subject) ?? null,

@@ -1,14 +1,14 @@
 import { describe, expect, it } from '@jest/globals';
-import { createShare, type Share } from '../../../app/worker/share.js';
+import { createWatchLoadBalancer, type WatchLoadBalancer } from '../../../app/worker/share.js';
 import { until } from '../../support/until.js';
 
 /** A worker that watches six subjects, and knows of so many workers. */
 async function watchingSix(
   { workers }: { readonly workers: () => Promise<number> },
-  use: (share: Share, clock: { now: number }) => Promise<void>,
+  use: (share: WatchLoadBalancer, clock: { now: number }) => Promise<void>,
 ): Promise<void> {
   const clock = { now: 1_000_000 };
-  const share = createShare({ subjects: 6, workers, onChange: () => {}, now: () => clock.now, everyMs: 1 });
+  const share = createWatchLoadBalancer({ subjects: 6, workers, onChange: () => {}, now: () => clock.now, everyMs: 1 });
   for (const subject of ['a', 'b', 'c', 'd', 'e', 'f']) share.begin(subject);
   const end = new AbortController();
   const running = share.run(end.signal);

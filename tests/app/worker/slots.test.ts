@@ -1,5 +1,5 @@
 import { expect, it } from '@jest/globals';
-import { cachedWorkflows, watchHeartbeatMs, watchSlots } from '../../../app/worker/slots.js';
+import { getWorkflowCacheSize, watchHeartbeatMs, watchSlots } from '../../../app/worker/slots.js';
 
 it.each([1, 101, 1_000])('each of %i subjects has a slot of its own to be watched in', (subjects) => {
   expect(watchSlots(subjects).maxConcurrentActivityTaskExecutions).toBeGreaterThan(subjects);
@@ -10,6 +10,6 @@ it('a few subjects are taken up again within seconds of a death, many beat less 
 });
 
 it('patrol, desk and a ticket of each subject stay in memory, up to a bound', () => {
-  expect(cachedWorkflows(200)).toBeGreaterThanOrEqual(600);
-  expect(cachedWorkflows(100_000)).toBe(2_000);
+  expect(getWorkflowCacheSize(200)).toBeGreaterThanOrEqual(600);
+  expect(getWorkflowCacheSize(100_000)).toBe(2_000);
 });

@@ -2,7 +2,7 @@ import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { describe, expect, it } from '@jest/globals';
 import { contentFiles } from '../../../app/config/content.js';
-import { loadMedic } from '../../../app/config/medic.js';
+import { loadMedicConfig } from '../../../app/config/medic.js';
 import { loadSubjectPolicy } from '../../../app/worker/subject-policy.js';
 import { withHome } from '../../src/evidence/home.js';
 
@@ -21,7 +21,7 @@ const started = (first: string, ...later: readonly string[]) =>
   withHome(async (home) => {
     const configFile = join(home, 'medic.yaml');
     writeFileSync(configFile, first);
-    const { subjects } = await loadMedic(configFile);
+    const { subjects } = await loadMedicConfig(configFile);
     const seen = [];
     for (const now of [first, ...later]) {
       writeFileSync(configFile, now);

@@ -1,6 +1,6 @@
 import { expect, it } from '@jest/globals';
 import { createEventCounter } from '../../../app/worker/ticket-metrics.js';
-import { beganAt } from '../../../src/domain/ticket/ticket.js';
+import { getIncidentStart } from '../../../src/domain/ticket/ticket.js';
 import { createMetrics } from '../../../src/telemetry/metrics.js';
 import { archivedKill, KILLED_STORE, STORY } from '../../support/killed-store.js';
 
@@ -9,7 +9,7 @@ it('a worker that comes in the middle of a ticket counts the times of what it se
   const metrics = createMetrics({ clock: { now: () => 0 }, ticketCounts: async () => ({}) });
   const count = createEventCounter(metrics);
   const acted = STORY.findIndex(({ type }) => type === 'acted');
-  for (const event of STORY.slice(acted)) count(KILLED_STORE.id, event, beganAt(ticket));
+  for (const event of STORY.slice(acted)) count(KILLED_STORE.id, event, getIncidentStart(ticket));
   const text = await metrics.registry.metrics();
   expect(text).toContain('medic_seconds_to_repair_sum{subject="tikv"} 16\n');
   expect(text).toContain('medic_seconds_to_prove_sum{subject="tikv"} 27\n');

@@ -3,9 +3,9 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, beforeAll, describe, expect, it } from '@jest/globals';
 import { examineRuns } from '../../../src/agents/ci-health/examine.js';
-import { pack, unpack } from '../../../src/agents/material.js';
-import { readMaterial } from '../../../src/agents/read-material.js';
-import { bounded } from '../../../src/domain/agents/agent-report.js';
+import { packInputFiles, unpackInputFiles } from '../../../src/agents/material.js';
+import { readInputFiles } from '../../../src/agents/read-material.js';
+import { truncateReport } from '../../../src/domain/agents/agent-report.js';
 
 const folder = mkdtempSync(join(tmpdir(), 'medic-material-'));
 afterAll(() => rmSync(folder, { recursive: true }));
@@ -27,8 +27,8 @@ beforeAll(() => {
 
 describe('what an agent is given', () => {
   it('is told in as much as a ticket carries, however much it is', async () => {
-    const { material } = await readMaterial([folder]);
-    const report = bounded(examineRuns(material));
+    const { material } = await readInputFiles([folder]);
+    const report = truncateReport(examineRuns(material));
     expect(report.summary).toBe(`broken: ${TESTS / 10} tests fail in each of the last runs`);
     expect(JSON.stringify(report).length).toBeLessThan(60_000);
     expect(report.findings.at(-1)?.about).toMatch(/^\d+ more findings$/);
@@ -36,8 +36,8 @@ describe('what an agent is given', () => {
 
   it('is kept line by line, and read again as it was', () => {
     const material = [{ name: 'a', text: 'one\n"two"\n' }];
-    expect(pack(material).split('\n').length).toBeGreaterThan(4);
-    expect(unpack(pack(material))).toEqual(material);
+    expect(packInputFiles(material).split('\n').length).toBeGreaterThan(4);
+    expect(unpackInputFiles(packInputFiles(material))).toEqual(material);
   });
 
   it('is no program and no packages of the project', async () => {
@@ -45,7 +45,7 @@ describe('what an agent is given', () => {
     mkdirSync(join(project, 'node_modules', 'x'), { recursive: true });
     writeFileSync(join(project, 'node_modules', 'x', 'junit.xml'), '<testcase/>');
     writeFileSync(join(project, 'report.xml.gz'), Buffer.from([0x1f, 0x8b, 8, 0, 0, 0, 0]));
-    expect(await readMaterial([project])).toEqual({
+    expect(await readInputFiles([project])).toEqual({
       material: [],
       gaps: ['report.xml.gz: it is no text; unpack what is compressed'],
     });

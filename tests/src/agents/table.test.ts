@@ -1,8 +1,8 @@
 import { describe, expect, it } from '@jest/globals';
-import { readTable } from '../../../src/agents/series/table.js';
+import { parseSeriesTable } from '../../../src/agents/series/table.js';
 
 const valuesIn = (text: string) => {
-  const read = readTable(text);
+  const read = parseSeriesTable(text);
   return read && 'series' in read
     ? read.series.map(({ name, points }) => [name, ...points.map(({ value }) => value)])
     : read;
@@ -42,10 +42,10 @@ describe('a table of values by day', () => {
       'no column holds numbers, or several do and none is called `cost`',
     ],
   ])('is not guessed at: %j', (text, gap) => {
-    expect(readTable(text)).toEqual({ gap });
+    expect(parseSeriesTable(text)).toEqual({ gap });
   });
 
   it('is told from other text', () => {
-    expect([readTable('Hello, world\nHow, are you\n'), readTable('')]).toEqual([null, null]);
+    expect([parseSeriesTable('Hello, world\nHow, are you\n'), parseSeriesTable('')]).toEqual([null, null]);
   });
 });

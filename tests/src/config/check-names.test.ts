@@ -1,10 +1,10 @@
 import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { beforeEach, describe, expect, it } from '@jest/globals';
-import { checkedConfig } from '../../../app/cli/config-file.js';
+import { resolveValidatedConfig } from '../../../app/cli/config-file.js';
 import { contentFiles } from '../../../app/config/content.js';
 import { knownNames } from '../../../app/config/known-names.js';
-import { loadMedic } from '../../../app/config/medic.js';
+import { loadMedicConfig } from '../../../app/config/medic.js';
 import { loadSubjectPolicy } from '../../../app/worker/subject-policy.js';
 import { loadAgent } from '../../../src/config/agent.js';
 import { loadBudget } from '../../../src/config/budget.js';
@@ -77,7 +77,7 @@ describe('a name that is a slip for a known one', () => {
     const path = write('medic.yaml', text);
     const { screen } = paper();
     const known = await knownNames();
-    for (const read of [() => loadMedic(path, known), () => checkedConfig(path, screen)]) {
+    for (const read of [() => loadMedicConfig(path, known), () => resolveValidatedConfig(path, screen)]) {
       const refused = await refusal(read());
       expect(refused).toMatch(/^MEDIC_CONFIG_INVALID medic\.yaml:\d+:\d+ {2}/);
       expect(refused).toContain(words);
@@ -119,7 +119,7 @@ describe('a name of something that is not there any more', () => {
     const path = write('medic.yaml', FLEET + gone);
     for (const start of [1, 2]) {
       const { screen, err } = paper();
-      expect([start, await checkedConfig(path, screen)]).toEqual([start, path]);
+      expect([start, await resolveValidatedConfig(path, screen)]).toEqual([start, path]);
       expect(err().map((line) => line.replaceAll(folder, ''))).toEqual([
         'warning: /medic.yaml:10:13  `autonomy.kv-berlin`: `kv-berlin` is not the name of a subject (kv-paris, kv-rome), so it has no effect',
         'warning: /medic.yaml:10:33  `autonomy.kv-rome-2`: `kv-rome-2` is not the name of a subject (kv-paris, kv-rome), so it has no effect',
@@ -139,7 +139,7 @@ describe('a name of something that is not there any more', () => {
   it('is no slip for a sibling: another number, or another word', async () => {
     const names = ['kv-pisa', 'kv-rome-2', 'db-rome', 'kv-nice'];
     const path = write('medic.yaml', `${FLEET}autonomy: { ${names.map((name) => `${name}: ask`).join(', ')} }\n`);
-    const { warnings = [] } = await loadMedic(path, await knownNames());
+    const { warnings = [] } = await loadMedicConfig(path, await knownNames());
     for (const name of names) expect(warnings.join('\n')).toContain(`\`${name}\` is not the name of a subject`);
   });
 });
@@ -152,7 +152,7 @@ describe('the files that are shipped', () => {
     expect(await loadBudget(budgetFile, known)).toMatchObject({ warnings: [] });
     expect((await loadAgent(agentFile, known)).warnings).toBeUndefined();
     const { screen, err } = paper();
-    await checkedConfig(write('medic.yaml', 'version: 1\nautonomy: { tikv: ask }\n'), screen);
+    await resolveValidatedConfig(write('medic.yaml', 'version: 1\nautonomy: { tikv: ask }\n'), screen);
     expect(err()).toEqual([]);
   });
 });

@@ -1,7 +1,7 @@
 import { describe, expect, it } from '@jest/globals';
-import { parseMedic } from '../../../app/config/medic.js';
+import { parseMedicConfig } from '../../../app/config/medic.js';
 
-const read = (text: string) => parseMedic({ path: 'medic.yaml', text: `version: 1\n${text}` });
+const read = (text: string) => parseMedicConfig({ path: 'medic.yaml', text: `version: 1\n${text}` });
 const PROMETHEUS = 'tools: { prometheus: { url: http://a:9090 } }';
 const UP = '{ series: up, above: 0.9 }';
 

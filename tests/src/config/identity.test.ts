@@ -1,9 +1,9 @@
 import { chmod, readFile, stat, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { describe, expect, it } from '@jest/globals';
-import { createIdentity, readIdentity, usualIdentityFile } from '../../../src/config/identity.js';
+import { createIdentity, readIdentity, getDefaultIdentityFile } from '../../../src/config/identity.js';
 import { proposalId } from '../../../src/domain/ids.js';
-import { isSignedBy, signed } from '../../../src/policy/signature.js';
+import { isSignedBy, signMessage } from '../../../src/policy/signature.js';
 import { withHome } from '../evidence/home.js';
 
 const at = (folder: string) => join(folder, 'deep', 'medic', 'identity.json');
@@ -17,7 +17,7 @@ describe('an identity', () => {
       const read = await readIdentity(path);
       expect(read).toMatchObject({ name: 'ana', publicKey: made.publicKey });
       const answer = { proposal: proposalId('p'), answer: 'deny', by: 'ana', note: '', basisHash: 'b' };
-      const said = signed({ run: 'r', answer, key: read!.key });
+      const said = signMessage({ run: 'r', answer, key: read!.key });
       expect(isSignedBy({ run: 'r', answer: said, key: made.publicKey })).toBe(true);
     }));
 
@@ -64,7 +64,7 @@ describe('an identity', () => {
     }));
 
   it("lies in the user's configuration", () => {
-    expect(usualIdentityFile({}, '/home/ana')).toBe('/home/ana/.config/medic/identity.json');
-    expect(usualIdentityFile({ XDG_CONFIG_HOME: '/c' }, '/home/ana')).toBe('/c/medic/identity.json');
+    expect(getDefaultIdentityFile({}, '/home/ana')).toBe('/home/ana/.config/medic/identity.json');
+    expect(getDefaultIdentityFile({ XDG_CONFIG_HOME: '/c' }, '/home/ana')).toBe('/c/medic/identity.json');
   });
 });

@@ -2,7 +2,7 @@ import { join } from 'node:path';
 import { describe, expect, it } from '@jest/globals';
 import { loadModels } from '../../../src/config/models.js';
 import { loadPrompt } from '../../../src/config/prompt.js';
-import { priceAt } from '../../../src/reasoner/claude/prices.js';
+import { getPriceAt } from '../../../src/reasoner/claude/prices.js';
 import { packageRoot } from '../../../src/util/package-root.js';
 import { refusalOf, withFile } from './written.js';
 
@@ -93,7 +93,7 @@ describe('the file of models', () => {
 
   it('that is shipped has a price for today of every model that may think', async () => {
     const { use, fallback, prices } = await loadModels(join(packageRoot(), 'agents', 'models.yaml'));
-    for (const model of [use, fallback ?? use]) expect(priceAt(prices, model, Date.now())).not.toBeNull();
+    for (const model of [use, fallback ?? use]) expect(getPriceAt(prices, model, Date.now())).not.toBeNull();
   });
 });
 

@@ -1,6 +1,6 @@
 import { readFileSync } from 'node:fs';
 import { describe, expect, it } from '@jest/globals';
-import { loadMedic } from '../../../app/config/medic.js';
+import { loadMedicConfig } from '../../../app/config/medic.js';
 import { keyed } from '../policy/people.js';
 import { refusalOf, withFile } from './written.js';
 
@@ -20,12 +20,12 @@ anonymous: { approve: [resume-process] }
 autonomy:
   tikv: ask
 `;
-const refused = (text: string) => refusalOf('medic.yaml', text, loadMedic);
+const refused = (text: string) => refusalOf('medic.yaml', text, loadMedicConfig);
 
 describe('people in medic.yaml', () => {
   it('have keys and roles; unsigned answers and each subject have their limits', () =>
     withFile('medic.yaml', TEXT, async (path) => {
-      expect((await loadMedic(path)).authority).toEqual({
+      expect((await loadMedicConfig(path)).authority).toEqual({
         people: [
           { name: 'ana', key: ANA, roles: ['oncall'] },
           { name: 'ben', key: BEN, roles: ['oncall', 'lead'] },
@@ -45,7 +45,7 @@ describe('people in medic.yaml', () => {
     const { people, anonymous } = await withFile(
       'medic.yaml',
       example,
-      async (path) => (await loadMedic(path)).authority,
+      async (path) => (await loadMedicConfig(path)).authority,
     );
     expect(people.map(({ name }) => name)).toEqual(['ana', 'ben', 'eva']);
     expect(anonymous).toEqual({ approve: [], subjects: ['all'] });

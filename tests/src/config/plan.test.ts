@@ -1,5 +1,5 @@
 import { describe, expect, it } from '@jest/globals';
-import { parsePlan, planText } from '../../../src/config/plan.js';
+import { parsePlan, formatPlanForEditing } from '../../../src/config/plan.js';
 import { PROPOSAL } from '../../support/killed-store.js';
 
 const plan = (text: string) => parsePlan({ path: 'plan.yaml', text });
@@ -49,7 +49,7 @@ steps:
     const call = { kind: 'http', api: 'pd', method: 'DELETE', path: '/x' } as const;
     const [step] = PROPOSAL.steps;
     const free = { ...step!, action: null, describe: 'erase', call };
-    expect(plan(planText({ title: 'both', steps: [step!, free] }))).toEqual({
+    expect(plan(formatPlanForEditing({ title: 'both', steps: [step!, free] }))).toEqual({
       title: 'both',
       steps: [
         { kind: 'action', action: 'start-store', target: 'tikv-0' },

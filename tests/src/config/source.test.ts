@@ -1,6 +1,6 @@
 import { dirname, join } from 'node:path';
 import { describe, expect, it } from '@jest/globals';
-import { loadMedic } from '../../../app/config/medic.js';
+import { loadMedicConfig } from '../../../app/config/medic.js';
 import { refusalOf, withFile } from './written.js';
 
 const TEXT = `version: 1
@@ -22,7 +22,7 @@ subjects:
 describe('the source of a subject', () => {
   it('is a repository, named from the folder of medic.yaml, and how a revision comes to run', () =>
     withFile('medic.yaml', TEXT, async (path) => {
-      expect((await loadMedic(path)).subjects[0]?.source).toEqual({
+      expect((await loadMedicConfig(path)).subjects[0]?.source).toEqual({
         repository: join(dirname(path), 'limiter.git'),
         ...{ within: 'services/limiter', on: 'app-1', running: 'cat /srv/limiter/REVISION' },
         ...{ deploy: '/srv/bin/deploy limiter:{{revision}}', configuration: ['limits.yaml'], schema: [] },
@@ -41,7 +41,7 @@ describe('the source of a subject', () => {
     ['/srv/bin/deploy', 'cd /srv && ./deploy', '`subjects[0].source.deploy` must be one command with'],
     ['running: cat /srv/limiter/REVISION', 'runs: x', '`runs` is not a setting of the source of a service'],
   ])('is refused with %s as %s', async (from, to, words) => {
-    const { lines } = await refusalOf('medic.yaml', TEXT.replace(from, to), loadMedic);
+    const { lines } = await refusalOf('medic.yaml', TEXT.replace(from, to), loadMedicConfig);
     expect(lines.join('\n')).toContain(words);
   });
 });

@@ -1,8 +1,8 @@
 import { expect, it } from '@jest/globals';
-import { parseMedic } from '../../../app/config/medic.js';
+import { parseMedicConfig } from '../../../app/config/medic.js';
 
 const SUBJECT = `subjects: [{ name: east, type: redis, environment: production, redis: { endpoints: ['redis://10.0.1.9:6379'] }`;
-const read = (text: string) => parseMedic({ path: 'medic.yaml', text: `version: 1\n${text}` });
+const read = (text: string) => parseMedicConfig({ path: 'medic.yaml', text: `version: 1\n${text}` });
 
 it('tools at the top hold for each subject that has none of its own', () => {
   const top = 'tools: { prometheus: { url: http://a:9090 }, alertmanager: { url: http://a:9093 } }';

@@ -1,6 +1,6 @@
 import { describe, expect, it } from '@jest/globals';
 import fc from 'fast-check';
-import { closest, editDistance } from '../../../src/domain/closest.js';
+import { findClosestMatch, editDistance } from '../../../src/domain/closest.js';
 
 describe('the word that was meant', () => {
   it.each([
@@ -10,12 +10,12 @@ describe('the word that was meant', () => {
     ['Autonomy', 'autonomy'],
     ['pre-approved', 'preApproved'],
   ])('for %s is %s', (word, meant) => {
-    expect(closest(word, ['version', 'environment', 'autonomy', 'preApproved'])).toBe(meant);
+    expect(findClosestMatch(word, ['version', 'environment', 'autonomy', 'preApproved'])).toBe(meant);
   });
 
   it('is nobody knows what when nothing is near', () => {
-    expect(closest('colour', ['version', 'autonomy'])).toBeNull();
-    expect(closest('x', [])).toBeNull();
+    expect(findClosestMatch('colour', ['version', 'autonomy'])).toBeNull();
+    expect(findClosestMatch('x', [])).toBeNull();
   });
 });
 

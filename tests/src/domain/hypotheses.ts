@@ -1,4 +1,4 @@
-import { updateBoard } from '../../../src/domain/diagnosis/board.js';
+import { updateHypotheses } from '../../../src/domain/diagnosis/board.js';
 import type { Evidence } from '../../../src/domain/diagnosis/evidence.js';
 import type { Hypothesis, HypothesisStatus, HypothesisUpdate } from '../../../src/domain/diagnosis/hypothesis.js';
 import { evidenceId } from '../../../src/domain/ids.js';
@@ -26,7 +26,7 @@ export const update = (
 export const known = new Set([1, 2, 3].map(evidenceId));
 
 export const boardOf = (...updates: readonly HypothesisUpdate[]): readonly Hypothesis[] =>
-  updateBoard([], updates, { turn: 1, known }).board;
+  updateHypotheses([], updates, { turn: 1, known }).board;
 
 export const look = (id: number, part: Partial<Evidence> = {}): Evidence => ({
   id: evidenceId(id),

@@ -1,53 +1,53 @@
 import { describe, expect, it } from '@jest/globals';
 import fc from 'fast-check';
-import { type BasisFact, basisChanges, basisText, worst } from '../../../src/domain/approval/proposal.js';
-import { canonical } from '../../../src/domain/canonical.js';
+import { type ApprovalFact, basisChanges, serializeApprovalFacts, getStrictestDecision } from '../../../src/domain/approval/proposal.js';
+import { toCanonicalJson } from '../../../src/domain/canonical.js';
 import { ERRORS, MedicError } from '../../../src/domain/errors.js';
 import { parseTicketId, ticketId } from '../../../src/domain/ids.js';
-import { limitsLeft, NOTHING_SPENT, turnLimit } from '../../../src/domain/ticket/limits.js';
-import { EMPTY_TIMELINE, extend, MAX_TIMELINE_EVENTS, type Timeline } from '../../../src/domain/ticket/trail.js';
+import { getRemainingLimits, ZERO_USAGE, describeReachedLimit } from '../../../src/domain/ticket/limits.js';
+import { EMPTY_TIMELINE, appendTimelineEvent, MAX_TIMELINE_EVENTS, type Timeline } from '../../../src/domain/ticket/trail.js';
 
 describe('canonical bytes', () => {
   it('do not depend on the order in which a value was built (property)', () => {
     fc.assert(
       fc.property(fc.dictionary(fc.string(), fc.jsonValue()), (value) => {
         const shuffled = Object.fromEntries(Object.entries(value).reverse());
-        expect(canonical(shuffled)).toBe(canonical(value));
-        expect(JSON.parse(canonical(value))).toEqual(JSON.parse(JSON.stringify(value)));
+        expect(toCanonicalJson(shuffled)).toBe(toCanonicalJson(value));
+        expect(JSON.parse(toCanonicalJson(value))).toEqual(JSON.parse(JSON.stringify(value)));
       }),
     );
   });
 
   it('leave out what is undefined, as JSON does', () => {
-    expect(canonical({ b: 1, a: undefined, c: [undefined] })).toBe('{"b":1,"c":[null]}');
+    expect(toCanonicalJson({ b: 1, a: undefined, c: [undefined] })).toBe('{"b":1,"c":[null]}');
   });
 });
 
 describe('a basis', () => {
-  const facts: BasisFact[] = [
+  const facts: ApprovalFact[] = [
     { fact: 'process', value: 'exited', compare: 'equal' },
     { fact: 'margin', value: 1, compare: 'margin' },
   ];
 
   it('stands when a margin has improved, and falls when it has shrunk or is gone', () => {
-    const margin = (value: number): BasisFact[] => [facts[0]!, { fact: 'margin', value, compare: 'margin' }];
+    const margin = (value: number): ApprovalFact[] => [facts[0]!, { fact: 'margin', value, compare: 'margin' }];
     expect(basisChanges(facts, margin(2))).toEqual([]);
     expect(basisChanges(facts, margin(0))).toEqual(['margin: 1 -> 0']);
     expect(basisChanges(facts, [facts[0]!])).toEqual(['margin: 1 -> unknown']);
-    expect(basisText(margin(2))).toBe(basisText(facts));
+    expect(serializeApprovalFacts(margin(2))).toBe(serializeApprovalFacts(facts));
   });
 
   it('stands when fewer things are amiss elsewhere, and falls when another one is', () => {
-    const amiss = (value: string): BasisFact[] => [{ fact: 'impaired elsewhere', value, compare: 'fewer' }];
+    const amiss = (value: string): ApprovalFact[] => [{ fact: 'impaired elsewhere', value, compare: 'fewer' }];
     expect(basisChanges(amiss('tikv-0, tikv-1'), amiss('tikv-1'))).toEqual([]);
     expect(basisChanges(amiss('tikv-0'), amiss('none'))).toEqual([]);
     expect(basisChanges(amiss('none'), amiss('tikv-3'))).toEqual(['impaired elsewhere: none -> tikv-3']);
     expect(basisChanges(amiss('tikv-0'), amiss('tikv-0, tikv-3'))).toHaveLength(1);
-    expect(basisText(amiss('tikv-0'))).toBe(basisText(amiss('none')));
+    expect(serializeApprovalFacts(amiss('tikv-0'))).toBe(serializeApprovalFacts(amiss('none')));
   });
 
   it('falls when a fact is another or a new one appears', () => {
-    const now: BasisFact[] = [
+    const now: ApprovalFact[] = [
       { ...facts[0]!, value: 'running' },
       facts[1]!,
       { fact: 'other', value: 'x', compare: 'equal' },
@@ -57,26 +57,26 @@ describe('a basis', () => {
 });
 
 it('takes the worst ruling for the whole', () => {
-  const ruling = (kind: Parameters<typeof worst>[0][number]['kind']) => ({ kind, reason: kind });
-  expect(worst([ruling('read'), ruling('forbidden'), ruling('unproven')]).kind).toBe('forbidden');
-  expect(worst([]).kind).toBe('read');
+  const ruling = (kind: Parameters<typeof getStrictestDecision>[0][number]['kind']) => ({ kind, reason: kind });
+  expect(getStrictestDecision([ruling('read'), ruling('forbidden'), ruling('unproven')]).kind).toBe('forbidden');
+  expect(getStrictestDecision([]).kind).toBe('read');
 });
 
 describe('limits', () => {
   const limits = { turns: 2, looks: 4, acts: 1, tokens: 10, usd: 1, wallMs: 60_000 };
 
   it('forbid another turn in words, and never become negative', () => {
-    expect(turnLimit(limits, NOTHING_SPENT)).toBeNull();
-    expect(turnLimit(limits, { ...NOTHING_SPENT, turns: 2 })).toBe('the limit of 2 turns is reached');
-    expect(turnLimit(limits, { ...NOTHING_SPENT, wallMs: 60_000 })).toBe('the time limit of 1 min is reached');
-    expect(limitsLeft(limits, { ...NOTHING_SPENT, looks: 9 }).looks).toBe(0);
+    expect(describeReachedLimit(limits, ZERO_USAGE)).toBeNull();
+    expect(describeReachedLimit(limits, { ...ZERO_USAGE, turns: 2 })).toBe('the limit of 2 turns is reached');
+    expect(describeReachedLimit(limits, { ...ZERO_USAGE, wallMs: 60_000 })).toBe('the time limit of 1 min is reached');
+    expect(getRemainingLimits(limits, { ...ZERO_USAGE, looks: 9 }).looks).toBe(0);
   });
 });
 
 describe('the trail', () => {
   it('numbers events without a gap and stays bounded', () => {
     let trail: Timeline = EMPTY_TIMELINE;
-    for (let i = 0; i < MAX_TIMELINE_EVENTS + 10; i += 1) trail = extend(trail, 'now', { type: 'turn', turn: i, run: 'r' }).trail;
+    for (let i = 0; i < MAX_TIMELINE_EVENTS + 10; i += 1) trail = appendTimelineEvent(trail, 'now', { type: 'turn', turn: i, run: 'r' }).trail;
     expect(trail.events).toHaveLength(MAX_TIMELINE_EVENTS);
     expect(trail.events.map((e) => e.seq)).toEqual(Array.from({ length: MAX_TIMELINE_EVENTS }, (_, i) => i + 11));
   });

@@ -1,6 +1,6 @@
 import { gunzipSync, gzipSync } from 'node:zlib';
 import { describe, expect, it } from '@jest/globals';
-import { gather, packBundle, unpackBundle } from '../../../src/evidence/bundle.js';
+import { collectBundle, packBundle, unpackBundle } from '../../../src/evidence/bundle.js';
 import { createFileStore } from '../../../src/evidence/file-store.js';
 import { archivedKill } from '../../support/killed-store.js';
 import { withHome } from './home.js';
@@ -11,7 +11,7 @@ const packed = () =>
     const store = createFileStore({ home });
     const { sha256 } = await store.put('tikv-2 exited');
     const archived = { ...archivedKill({}), report: `see ${sha256} and ${'0'.repeat(64)}` };
-    const bundle = await gather(archived, { store, content: { 'lab.yaml': 'abc' } });
+    const bundle = await collectBundle(archived, { store, content: { 'lab.yaml': 'abc' } });
     return { archived, sha256, bytes: await packBundle(bundle) };
   });
 
@@ -34,7 +34,7 @@ describe('an exported ticket', () => {
         return JSON.stringify({ events: [{ payloads: [{ data }] }] }, null, 2);
       };
       const [earlier, history] = [[await told('of May')], await told('of June')];
-      const { bodies } = await gather(archivedKill({ history }), { store, content: {}, earlier });
+      const { bodies } = await collectBundle(archivedKill({ history }), { store, content: {}, earlier });
       expect([...bodies.values()].sort()).toEqual(['of June', 'of May']);
     }));
 

@@ -3,7 +3,7 @@ import { join } from 'node:path';
 import { describe, expect } from '@jest/globals';
 import { type ArchivedTicket, createArchive } from '../../../src/evidence/archive.js';
 import { createFileStore } from '../../../src/evidence/file-store.js';
-import { createSpendingJournal, type Spending } from '../../../src/evidence/spending-journal.js';
+import { createSpendingJournal, type SpendingEntry } from '../../../src/evidence/spending-journal.js';
 import { KILLED_STORE } from '../../support/killed-store.js';
 import { itOnSmallDisk, type SmallDisk } from '../../support/small-disk.js';
 
@@ -80,7 +80,7 @@ describe('a full disk', () => {
   itOnSmallDisk('costs the journal of what was spent no line but the one that could not be written', async (disk) => {
     const journal = createSpendingJournal(disk);
     const at = KILLED_STORE.filedAt;
-    const line = (id: string): Spending => ({ at, reserved: { id } as never });
+    const line = (id: string): SpendingEntry => ({ at, reserved: { id } as never });
     await journal.write(line('first'));
     disk.fill();
     // Room for the beginning of a line only.

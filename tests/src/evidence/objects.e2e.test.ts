@@ -7,9 +7,9 @@ import type { ArchivedTicket } from '../../../src/evidence/archive.js';
 import { createArchive } from '../../../src/evidence/archive.js';
 import { createFileStore } from '../../../src/evidence/file-store.js';
 import { openStore, STORE_FILE } from '../../../src/evidence/home.js';
-import type { Objects } from '../../../src/evidence/objects.js';
+import type { ObjectStore } from '../../../src/evidence/objects.js';
 import { type Bucket, parseBucketUrl, openBucket } from '../../../src/evidence/s3.js';
-import { createSpendingJournal, type Spending } from '../../../src/evidence/spending-journal.js';
+import { createSpendingJournal, type SpendingEntry } from '../../../src/evidence/spending-journal.js';
 import { refusingServer } from '../../support/http-server.js';
 import { KILLED_STORE } from '../../support/killed-store.js';
 import { type S3Server, startSeaweedFs } from '../../support/seaweedfs.js';
@@ -35,7 +35,7 @@ const PLACES = {
 };
 
 describe.each(Object.entries(PLACES))('objects in %s', (_, placeOf) => {
-  let objects: Objects;
+  let objects: ObjectStore;
   beforeAll(() => {
     objects = openStore(placeOf());
   });
@@ -99,7 +99,7 @@ describe('a home that shares its store', () => {
       await createArchive({ home: first }).save({ ...archived, trail: [], report: '#', history: '{}' } as never);
       expect((await createArchive({ home: second }).load(KILLED_STORE.id)) as ArchivedTicket).toMatchObject(archived);
       expect(await createArchive({ home: second }).nextNumber('tikv')).toBe(8);
-      const spent: Spending = { at: KILLED_STORE.filedAt, reserved: { id: 'r1' } as never };
+      const spent: SpendingEntry = { at: KILLED_STORE.filedAt, reserved: { id: 'r1' } as never };
       await createSpendingJournal({ home: first }).write(spent);
       expect(await createSpendingJournal({ home: second }).read(KILLED_STORE.filedAt)).toEqual([spent]);
       await expect(stat(join(first, 'evidence'))).rejects.toMatchObject({ code: 'ENOENT' });

@@ -1,6 +1,6 @@
 import { describe, expect, it } from '@jest/globals';
 import { redact } from '../../../src/domain/text/redact.js';
-import { isSecretName, ownSecrets } from '../../../src/evidence/own-secrets.js';
+import { isSecretName, listEnvSecrets } from '../../../src/evidence/own-secrets.js';
 
 describe('the secrets of the own environment', () => {
   it('are the values of variables that are named like secrets', () => {
@@ -10,12 +10,12 @@ describe('the secrets of the own environment', () => {
       GH_TOKEN: ' t-12345678\n',
       HOME: '/home/medic',
     };
-    expect(ownSecrets(env)).toEqual(['k-12345678', 'p-12345678', 't-12345678']);
+    expect(listEnvSecrets(env)).toEqual(['k-12345678', 'p-12345678', 't-12345678']);
   });
 
   it('are not the places where secrets are kept', () => {
     expect(
-      ownSecrets({
+      listEnvSecrets({
         TLS_KEY_PATH: '/etc/medic/key.pem',
         TOKEN_FILE: '/run/token',
         EMPTY_SECRET: '',
@@ -25,7 +25,7 @@ describe('the secrets of the own environment', () => {
   });
 
   it('are masked wherever they turn up', () => {
-    const known = ownSecrets({ MEDIC_SECRET: 'correct horse' });
+    const known = listEnvSecrets({ MEDIC_SECRET: 'correct horse' });
     expect(redact('the words "correct horse" again', { known }).text).toBe('the words "[redacted]" again');
   });
 

@@ -4,7 +4,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, beforeAll, describe, expect, it } from '@jest/globals';
 import { createJournal, type Journal, type JournalEntry, type JournalKey } from '../../../src/host/journal.js';
-import { wrapperScript } from '../../../src/host/journal-scripts.js';
+import { buildWrapperScript } from '../../../src/host/journal-scripts.js';
 import { createLocalHost } from '../../../src/host/local.js';
 import { until } from '../../support/until.js';
 
@@ -90,7 +90,7 @@ describe('the host journal', () => {
   it('says none when its wrapper was killed before it claimed the key, and the key can still be used', async () => {
     const key = newKey();
     // A wrapper up to just before its claim leaves the folder and its own files.
-    const script = wrapperScript({
+    const script = buildWrapperScript({
       entry: entryFolder(key),
       command: 'true',
       timeoutMs: 1_000,
@@ -120,7 +120,7 @@ describe('the host journal', () => {
 
   it('records the whole exit code when it arrives in pieces, as it may on a busy host', async () => {
     const key = newKey();
-    const script = wrapperScript({
+    const script = buildWrapperScript({
       entry: entryFolder(key),
       command: 'exit 42',
       timeoutMs: 5_000,
@@ -246,7 +246,7 @@ async function startRunner({
   command: string;
   timeoutMs?: number;
 }) {
-  const script = wrapperScript({
+  const script = buildWrapperScript({
     entry: entryFolder(key),
     command,
     timeoutMs,

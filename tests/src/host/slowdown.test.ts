@@ -1,5 +1,5 @@
 import { afterEach, beforeEach, describe, expect, it, jest } from '@jest/globals';
-import { describeSlowdown, isTooSlowFor, readScheduled, computeSlowdown, startSlowdownWatch } from '../../../src/host/slowdown.js';
+import { describeSlowdown, isTooSlowFor, readSchedulerStats, computeSlowdown, startSlowdownWatch } from '../../../src/host/slowdown.js';
 
 const ms = (ran: number, waited: number) => ({ ranNs: ran * 1e6, waitedNs: waited * 1e6 });
 
@@ -16,10 +16,10 @@ describe('how much longer everything takes', () => {
   });
 
   it('is counted by this system', () => {
-    const before = readScheduled()!;
+    const before = readSchedulerStats()!;
     const began = performance.now();
     while (performance.now() - began < 30);
-    const now = readScheduled()!;
+    const now = readSchedulerStats()!;
     expect(now.ranNs + now.waitedNs).toBeGreaterThan(before.ranNs + before.waitedNs);
   });
 

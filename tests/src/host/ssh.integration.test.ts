@@ -2,7 +2,7 @@ import { chmodSync, existsSync, readdirSync, readFileSync, writeFileSync } from 
 import { join } from 'node:path';
 import { describe, expect, it } from '@jest/globals';
 import { createJournal } from '../../../src/host/journal.js';
-import { stopperScript } from '../../../src/host/journal-scripts.js';
+import { buildStopperScript } from '../../../src/host/journal-scripts.js';
 import { createLocalHost } from '../../../src/host/local.js';
 import { createSshHost, JOURNAL_DIR } from '../../../src/host/ssh.js';
 import { untilEmpty } from '../../app/instance/process/process-groups.js';
@@ -95,7 +95,7 @@ describe('a host behind ssh', () => {
     withSsh(async ({ host, home }) => {
       const journal = createJournal({ host: host(), dir: '/a/folder/of/this/machine' });
       const entry = `${JOURNAL_DIR}/r.p.1.1`;
-      await host().run({ command: stopperScript({ entry, waitMs: 1_000 }), timeoutMs: 10_000 });
+      await host().run({ command: buildStopperScript({ entry, waitMs: 1_000 }), timeoutMs: 10_000 });
       const once = { key: { run: 'r', proposal: 'p', step: 1, try: 1 }, command: 'echo late >> acts' };
       expect(await journal.runOnce({ ...once, limits: { timeoutMs: 10_000 } })).toMatchObject({
         kind: 'already',

@@ -1,7 +1,7 @@
 import { createServer, type Server } from 'node:http';
 import { type AddressInfo, connect } from 'node:net';
 import { afterAll, beforeAll, describe, expect, it } from '@jest/globals';
-import { fetchOutside, isLoopback, getNoProxyHosts } from '../../../src/host/through-proxy.js';
+import { fetchExternal, isLoopback, getNoProxyHosts } from '../../../src/host/through-proxy.js';
 import { type Receiver, receiver } from '../../support/receiver.js';
 
 /** Addresses that the proxy was asked for; it leads all of them to one receiver. */
@@ -34,13 +34,13 @@ afterAll(async () => {
 
 describe('what is sent outside', () => {
   it('goes through the proxy of the environment', async () => {
-    const { status } = await fetchOutside('http://hooks.example/secret', { method: 'POST', body: 'hello' });
+    const { status } = await fetchExternal('http://hooks.example/secret', { method: 'POST', body: 'hello' });
     expect([status, asked]).toEqual([202, ['hooks.example:80']]);
     expect(outside.received).toMatchObject([{ path: '/secret', body: 'hello' }]);
   });
 
   it('goes through none on this machine', async () => {
-    const { status } = await fetchOutside(`${outside.url}/here`, { method: 'POST', body: '' });
+    const { status } = await fetchExternal(`${outside.url}/here`, { method: 'POST', body: '' });
     expect([status, asked]).toEqual([202, ['hooks.example:80']]);
   });
 });

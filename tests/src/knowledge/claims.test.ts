@@ -1,8 +1,8 @@
 import { describe, expect, it } from '@jest/globals';
-import { unfoundedClaims } from '../../../src/knowledge/claims.js';
+import { findUnsupportedClaims } from '../../../src/knowledge/claims.js';
 
 const claims = (text: string) =>
-  unfoundedClaims(text, new Set(['e2', 'e12'])).map(({ line, why }) => `${line}: ${why}`);
+  findUnsupportedClaims(text, new Set(['e2', 'e12'])).map(({ line, why }) => `${line}: ${why}`);
 
 describe('a sentence that says why', () => {
   it('is refused without evidence, and with evidence that the ticket does not have', () => {

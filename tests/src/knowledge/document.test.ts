@@ -1,9 +1,9 @@
 import { describe, expect, it } from '@jest/globals';
-import { readDocument } from '../../../src/knowledge/document.js';
+import { parseKnowledgeDocument } from '../../../src/knowledge/document.js';
 import { withKnowledge } from './folder-of.js';
 
 const facts = (text: string, path = 'a.md') => {
-  const { title, at, facts: found, complaints } = readDocument(path, text);
+  const { title, at, facts: found, complaints } = parseKnowledgeDocument(path, text);
   return { ...found, title, at, complaints };
 };
 

@@ -1,6 +1,6 @@
 import { mkdir, writeFile } from 'node:fs/promises';
 import { dirname, join } from 'node:path';
-import { createKnowledge, type KnowledgeBase } from '../../../src/knowledge/knowledge.js';
+import { createKnowledgeBase, type KnowledgeBase } from '../../../src/knowledge/knowledge.js';
 import { withHome } from '../evidence/home.js';
 
 /** A folder with these files, by their paths, and what Medic knows from it. */
@@ -14,7 +14,7 @@ export const withKnowledge = <T>(
       await writeFile(join(folder, path), text);
     }
     return use(
-      createKnowledge(async () => folder),
+      createKnowledgeBase(async () => folder),
       folder,
     );
   });

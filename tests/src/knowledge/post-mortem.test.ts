@@ -2,9 +2,9 @@ import { readFile, writeFile } from 'node:fs/promises';
 import { describe, expect, it } from '@jest/globals';
 import { evidenceId, hypothesisId, ticketId } from '../../../src/domain/ids.js';
 import { openTicket, type Ticket } from '../../../src/domain/ticket/ticket.js';
-import { extend } from '../../../src/domain/ticket/trail.js';
-import { readDocument } from '../../../src/knowledge/document.js';
-import { causeIn } from '../../../src/knowledge/incident.js';
+import { appendTimelineEvent } from '../../../src/domain/ticket/trail.js';
+import { parseKnowledgeDocument } from '../../../src/knowledge/document.js';
+import { getDocumentCause } from '../../../src/knowledge/incident.js';
 import { draftPostMortem } from '../../../src/knowledge/post-mortem.js';
 import { reviewDocument } from '../../../src/knowledge/review.js';
 import { evidence, violation } from '../../workflows/ticket-double.js';
@@ -30,7 +30,7 @@ function ended(part: Partial<Ticket> = {}): Ticket {
     because: 'exited 137. Its log ends abruptly',
     confidence: [],
   };
-  const filed = extend(opened.trail, AT, {
+  const filed = appendTimelineEvent(opened.trail, AT, {
     type: 'filed',
     ticket: filing.id,
     violations: [violation()],
@@ -72,9 +72,9 @@ describe('the draft of a post-mortem', () => {
   });
 
   it('is read by the next ticket as the proven cause of this symptom', () => {
-    const document = readDocument(`${name}.md`, text);
+    const document = parseKnowledgeDocument(`${name}.md`, text);
     expect(document.facts).toMatchObject({ symptoms: ['store-reachable'], node: ['tikv-2'], outcome: ['resolved'] });
-    expect(causeIn(document, ['process-dead'])).toEqual({ ...dead, isSure: true, corrected: null });
+    expect(getDocumentCause(document, ['process-dead'])).toEqual({ ...dead, isSure: true, corrected: null });
     expect(reviewDocument(document)).toEqual([{ check: name, state: 'ok', seen: 'as it was drafted' }]);
   });
 
@@ -116,7 +116,7 @@ describe('what people make of a draft', () => {
       });
       expect(await readFile(file!, 'utf8')).toBe(edited);
       const [document] = (await knowledge.read()).documents;
-      expect(causeIn(document!, ['disk-full'])).toMatchObject({
+      expect(getDocumentCause(document!, ['disk-full'])).toMatchObject({
         class: 'disk-full',
         isSure: true,
         corrected: 'process-dead/tikv-2',

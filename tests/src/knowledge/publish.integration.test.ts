@@ -4,14 +4,14 @@ import { describe, expect, it } from '@jest/globals';
 import { execa } from 'execa';
 import { publishToConfluence } from '../../../src/knowledge/publish/confluence.js';
 import { publishOnBranch } from '../../../src/knowledge/publish/git-branch.js';
-import { storageFormat } from '../../../src/knowledge/publish/storage-format.js';
+import { toStorageFormat } from '../../../src/knowledge/publish/storage-format.js';
 import { withHome } from '../evidence/home.js';
 import { withConfluence } from './confluence-stand-in.js';
 
 describe('Markdown in the storage format of Confluence', () => {
   it('is XHTML without the title, with code as a macro and nothing that is fetched or runs', () => {
     const text = '# Title\n\n- [ ] a & <b>\n\n```sh\nls ]]> x\n```\n\n![logo](https://x.example/a.png)\n';
-    expect(storageFormat(text)).toBe(
+    expect(toStorageFormat(text)).toBe(
       [
         '<ul>\n<li>☐ a &amp; &lt;b&gt;</li>\n</ul>',
         '<ac:structured-macro ac:name="code"><ac:plain-text-body><![CDATA[ls ]]]]><![CDATA[> x]]></ac:plain-text-body></ac:structured-macro>',

@@ -1,6 +1,6 @@
 import { describe, expect, it } from '@jest/globals';
 import type { Violation } from '../../../src/domain/monitor/violation.js';
-import type { Question } from '../../../src/knowledge/recall.js';
+import type { RecallQuery } from '../../../src/knowledge/recall.js';
 import { withKnowledge } from './folder-of.js';
 
 const violation: Violation = {
@@ -12,7 +12,7 @@ const violation: Violation = {
   since: '2026-12-24T09:00:00.000Z',
 };
 
-const question: Question = {
+const question: RecallQuery = {
   subject: 'tikv',
   violations: [violation],
   causes: ['process-dead', 'process-frozen', 'disk-full'].map((name) => ({ class: name, title: name })),

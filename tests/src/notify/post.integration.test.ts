@@ -1,13 +1,13 @@
 import type { ServerResponse } from 'node:http';
 import { describe, expect, it } from '@jest/globals';
-import { type Delivery, post } from '../../../src/notify/post.js';
+import { type Delivery, postNotification } from '../../../src/notify/post.js';
 import { receiver } from '../../support/receiver.js';
 
 async function answered(answer: (response: ServerResponse) => void, withinMs = 5_000): Promise<Delivery> {
   const server = await receiver(answer);
   try {
     const request = { url: `${server.url}/secret`, headers: {}, body: '{}' };
-    return await post({ request, withinMs, signal: new AbortController().signal });
+    return await postNotification({ request, withinMs, signal: new AbortController().signal });
   } finally {
     await server.close();
   }
@@ -44,7 +44,7 @@ describe('one POST', () => {
       afterMs: null,
     });
     const request = { url: 'http://127.0.0.1:1/secret', headers: {}, body: '' };
-    const refused = await post({ request, withinMs: 5_000, signal: new AbortController().signal });
+    const refused = await postNotification({ request, withinMs: 5_000, signal: new AbortController().signal });
     expect(refused).toMatchObject({ outcome: 'again', why: expect.stringMatching(/^it cannot be reached \(\w+\)$/) });
   });
 

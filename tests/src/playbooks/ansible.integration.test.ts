@@ -2,11 +2,11 @@ import { chmodSync, existsSync, mkdirSync, readFileSync, writeFileSync } from 'n
 import { join } from 'node:path';
 import { beforeAll, describe, expect, it } from '@jest/globals';
 import { ansibleSearch, hereWith } from '../../../app/config/playbooks.js';
-import { collect } from '../../../src/host/collect.js';
+import { runAndCollect } from '../../../src/host/collect.js';
 import type { Host } from '../../../src/host/host.js';
-import { provideAnsible } from '../../../src/playbooks/ansible/program.js';
+import { ensureAnsible } from '../../../src/playbooks/ansible/program.js';
 import { readProject } from '../../../src/playbooks/ansible/project.js';
-import { asTrial, makeReady } from '../../../src/playbooks/ansible/workshop.js';
+import { toDryRunCommand, preparePlay } from '../../../src/playbooks/ansible/workshop.js';
 import { loadPlaybook } from '../../../src/playbooks/load.js';
 import { playbookOf, withFiles } from './folder.js';
 
@@ -21,7 +21,7 @@ const MOTTO = '- {name: write the motto, copy: {dest: "{{ file }}", content: "{{
 describe('a play, by a real Ansible', () => {
   let here: Host;
   beforeAll(async () => {
-    here = hereWith(await provideAnsible(ansibleSearch(process.env), () => {}), process.env);
+    here = hereWith(await ensureAnsible(ansibleSearch(process.env), () => {}), process.env);
   }, 300_000);
 
   it(
@@ -41,16 +41,16 @@ describe('a play, by a real Ansible', () => {
           const cache = join(folder, 'cache');
           mkdirSync(cache);
           const play = join(folder, 'motto/site.yml');
-          const ready = await makeReady({ play, project }, { folder: cache, hosts: HOSTS });
+          const ready = await preparePlay({ play, project }, { folder: cache, hosts: HOSTS });
           // What is edited after it was read does not count.
           writeFileSync(join(folder, 'motto/roles/motto/tasks/main.yml'), '- {name: other, debug: {}}');
 
           const file = join(folder, 'motto.txt');
           const motto = `it's "done"; $(id)`;
           const command = ready.command('kv-1', { file, motto });
-          const run = (text: string) => collect(here, { command: text, timeoutMs: 60_000, maxBytes: 100_000 });
+          const run = (text: string) => runAndCollect(here, { command: text, timeoutMs: 60_000, maxBytes: 100_000 });
 
-          const tried = await run(asTrial(command));
+          const tried = await run(toDryRunCommand(command));
           expect(tried.output).toContain('changed: [kv-1]');
           expect(tried.output).toContain(`+it's "done"; $(id)`);
           expect(existsSync(file)).toBe(false);
@@ -69,10 +69,10 @@ describe('a play, by a real Ansible', () => {
     withFiles(files, async (folder) => {
       if (files.inventory?.startsWith('#!')) chmodSync(join(folder, 'inventory'), 0o755);
       const play = { play: join(folder, 'site.yml'), project: await readProject(folder) };
-      const command = (await makeReady(play, { folder: join(folder, 'cache'), hosts: HOSTS })).command('kv-1', {});
+      const command = (await preparePlay(play, { folder: join(folder, 'cache'), hosts: HOSTS })).command('kv-1', {});
       const run = async (text: string) =>
-        (await collect(here, { command: text, timeoutMs: 60_000, maxBytes: 100_000 })).outcome.exitCode;
-      return [await run(asTrial(command)), await run(command)];
+        (await runAndCollect(here, { command: text, timeoutMs: 60_000, maxBytes: 100_000 })).outcome.exitCode;
+      return [await run(toDryRunCommand(command)), await run(command)];
     });
   const playOn = (hosts: string) => `- {hosts: ${hosts}, gather_facts: false, tasks: [debug: {}]}\n`;
 

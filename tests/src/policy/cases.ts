@@ -1,6 +1,6 @@
 import { readFileSync } from 'node:fs';
-import type { Rules } from '../../../src/policy/classify.js';
-import { fleetTikv } from '../../../subjects/tikv/fleet.js';
+import type { ClassificationRules } from '../../../src/policy/classify.js';
+import { createFleetTikv } from '../../../subjects/tikv/fleet.js';
 
 export interface Case {
   readonly command: string;
@@ -14,14 +14,14 @@ export const casesOf = (name: string): readonly Case[] =>
     .filter(Boolean)
     .map((line) => JSON.parse(line) as Case);
 
-const { commandRows, httpRows } = fleetTikv({
+const { commandRows, httpRows } = createFleetTikv({
   name: 'prod',
   hosts: ['kv-1', 'kv-2', 'kv-3'],
   units: () => [{ node: 'kv-1:20160', host: 'kv-1', name: 'tikv-20160', sudo: false }],
 });
 
 /** A cluster on three hosts, and a Medic on one of them. */
-export const PROD: Rules = {
+export const PROD: ClassificationRules = {
   commandRows,
   httpRows,
   hosts: ['kv-1', 'kv-2', 'kv-3'],

@@ -1,9 +1,9 @@
 import { describe, expect, it } from '@jest/globals';
-import { classify, type Rules } from '../../../src/policy/classify.js';
+import { classify, type ClassificationRules } from '../../../src/policy/classify.js';
 import { GIT_CLASSIFIERS } from '../../../src/policy/readers/git.js';
 import { PROD } from './cases.js';
 
-const RULES: Rules = { ...PROD, commandRows: GIT_CLASSIFIERS };
+const RULES: ClassificationRules = { ...PROD, commandRows: GIT_CLASSIFIERS };
 const kindOf = (command: string, host = 'source') => {
   const { worst } = classify({ kind: 'shell', host, command }, RULES);
   return worst.kind === 'mutate' && worst.query ? worst.query : worst.kind;

@@ -1,7 +1,7 @@
 // biome-ignore-all lint/suspicious/noTemplateCurlyInString: the strings hold bash
 import { describe, expect, it } from '@jest/globals';
 import fc from 'fast-check';
-import { basisChanges, basisText, type Step } from '../../../src/domain/approval/proposal.js';
+import { basisChanges, serializeApprovalFacts, type Step } from '../../../src/domain/approval/proposal.js';
 import { evaluateQueryPolicy, evaluateStepPolicy, evaluatePlanPolicy, type StepPolicyInput } from '../../../src/policy/judge.js';
 import { cluster, group, member, NOW } from './cluster.js';
 import { RULES } from './rules.js';
@@ -327,7 +327,7 @@ describe('the basis of a ruling', () => {
         );
         const quorum = cluster([{ ...DEAD, impaired: `silent for ${second} s` }], { observedAt: at, groups: regions });
         const precondition = { verdict: 'yes' as const, reason: `exited ${second} s ago` };
-        return basisText(evaluateStepPolicy(input({ now: at, quorum, precondition })).basis);
+        return serializeApprovalFacts(evaluateStepPolicy(input({ now: at, quorum, precondition })).basis);
       }),
     );
     expect(texts.size).toBe(1);
@@ -355,8 +355,8 @@ describe('the basis of a ruling', () => {
       input({ quorum: cluster([DEAD], { groups: [group('region-9', ['tikv-1', 'tikv-3', 'tikv-4'])] }) }),
     ).basis;
     expect(basisChanges(before, strong)).toEqual([]);
-    expect(basisText(strong)).toBe(basisText(before));
-    expect(basisText(stronger)).toBe(basisText(before));
+    expect(serializeApprovalFacts(strong)).toBe(serializeApprovalFacts(before));
+    expect(serializeApprovalFacts(stronger)).toBe(serializeApprovalFacts(before));
   });
 });
 

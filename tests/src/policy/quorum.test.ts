@@ -1,15 +1,15 @@
 import { describe, expect, it } from '@jest/globals';
 import fc from 'fast-check';
 import type { Verdict } from '../../../src/domain/monitor/reading.js';
-import { liesWithin } from '../../../src/policy/impaired.js';
-import { checkQuorum, type QuorumAnswer, tightest } from '../../../src/policy/quorum.js';
+import { isTargetWithin } from '../../../src/policy/impaired.js';
+import { checkQuorum, type QuorumResult, findTightestMargin } from '../../../src/policy/quorum.js';
 import type { QuorumState } from '../../../src/policy/quorum-picture.js';
 import { cluster, group, member, NOW, SEEN_AT } from './cluster.js';
 
-const takeAway = (picture: QuorumState, ...victims: string[]): QuorumAnswer =>
+const takeAway = (picture: QuorumState, ...victims: string[]): QuorumResult =>
   checkQuorum({ picture, influence: { touches: victims, takesAway: victims }, now: NOW, maxPictureAgeMs: 5_000 });
 
-const touch = (picture: QuorumState, ...touches: string[]): QuorumAnswer =>
+const touch = (picture: QuorumState, ...touches: string[]): QuorumResult =>
   checkQuorum({ picture, influence: { touches, takesAway: [] }, now: NOW, maxPictureAgeMs: 5_000 });
 
 describe('the quorum kernel', () => {
@@ -102,18 +102,18 @@ describe('the quorum kernel', () => {
   });
 
   it('knows the tightest group', () => {
-    expect(tightest(cluster(), [])).toEqual({ group: 'pd', live: 3, unknown: 0, voters: 3, need: 2, spare: 1 });
-    expect(tightest(cluster(), ['tikv-4'])).toMatchObject({ group: 'region-15', live: 2, spare: 0 });
+    expect(findTightestMargin(cluster(), [])).toEqual({ group: 'pd', live: 3, unknown: 0, voters: 3, need: 2, spare: 1 });
+    expect(findTightestMargin(cluster(), ['tikv-4'])).toMatchObject({ group: 'region-15', live: 2, spare: 0 });
   });
 
   it('tells what lies within what', () => {
-    expect(liesWithin('tikv-1', 'tikv-1', cluster())).toBe(true);
-    expect(liesWithin('pd-0', 'pd', cluster())).toBe(true);
-    expect(liesWithin('tikv-1', 'cluster', cluster())).toBe(true);
-    expect(liesWithin('tikv-1', 'region-14', cluster([], { groups: cluster().groups }))).toBe(true);
-    expect(liesWithin('tikv-2', 'region-14', cluster())).toBe(false);
-    expect(liesWithin('tikv-2', 'tikv-1', cluster())).toBe(false);
-    expect(liesWithin('pd', 'pd-0', cluster())).toBe(false);
+    expect(isTargetWithin('tikv-1', 'tikv-1', cluster())).toBe(true);
+    expect(isTargetWithin('pd-0', 'pd', cluster())).toBe(true);
+    expect(isTargetWithin('tikv-1', 'cluster', cluster())).toBe(true);
+    expect(isTargetWithin('tikv-1', 'region-14', cluster([], { groups: cluster().groups }))).toBe(true);
+    expect(isTargetWithin('tikv-2', 'region-14', cluster())).toBe(false);
+    expect(isTargetWithin('tikv-2', 'tikv-1', cluster())).toBe(false);
+    expect(isTargetWithin('pd', 'pd-0', cluster())).toBe(false);
   });
 });
 

@@ -9,7 +9,7 @@ import { join } from 'node:path';
 import { promisify } from 'node:util';
 import { gzipSync } from 'node:zlib';
 import { afterAll, beforeAll, describe, expect, it } from '@jest/globals';
-import { classify, type Rules } from '../../../src/policy/classify.js';
+import { classify, type ClassificationRules } from '../../../src/policy/classify.js';
 import { parseCommand } from '../../../src/policy/parse.js';
 import { casesOf, PROD } from './cases.js';
 
@@ -31,7 +31,7 @@ const HAS_STRACE = isThere('strace');
 
 let dir: string;
 let servers: readonly Server[] = [];
-let rules: Rules;
+let rules: ClassificationRules;
 let commands: readonly string[];
 
 const STORES = { count: 1, stores: [{ store: { id: 1, address: 'kv-1:20160', state_name: 'Up' } }] };

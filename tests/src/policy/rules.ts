@@ -1,4 +1,4 @@
-import type { Rules } from '../../../src/policy/classify.js';
+import type { ClassificationRules } from '../../../src/policy/classify.js';
 import type { CommandClassifier } from '../../../src/policy/row.js';
 
 const labctl: CommandClassifier = {
@@ -18,7 +18,7 @@ const labctl: CommandClassifier = {
 };
 
 /** Rules of a small subject: `labctl`, one PD, and a Medic that lives in /home/m/.medic. */
-export const RULES: Rules = {
+export const RULES: ClassificationRules = {
   commandRows: [labctl],
   httpRows: [
     {

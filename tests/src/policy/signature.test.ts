@@ -1,15 +1,15 @@
 import { generateKeyPairSync } from 'node:crypto';
 import { describe, expect, it } from '@jest/globals';
 import fc from 'fast-check';
-import type { Answer } from '../../../src/domain/approval/approval.js';
+import type { ProposalResponse } from '../../../src/domain/approval/approval.js';
 import { proposalId } from '../../../src/domain/ids.js';
-import { isSignedBy, formatPublicKey, signed } from '../../../src/policy/signature.js';
+import { isSignedBy, formatPublicKey, signMessage } from '../../../src/policy/signature.js';
 
 const { privateKey } = generateKeyPairSync('ed25519');
 const key = formatPublicKey(privateKey);
 const otherKey = formatPublicKey(generateKeyPairSync('ed25519').privateKey);
 
-const answers: fc.Arbitrary<Answer & { steps: string[] }> = fc.record({
+const answers: fc.Arbitrary<ProposalResponse & { steps: string[] }> = fc.record({
   proposal: fc.uuid().map(proposalId),
   answer: fc.constantFrom('approve', 'deny', 'amend'),
   by: fc.string(),
@@ -24,8 +24,8 @@ describe('a signature', () => {
   it('holds for the answer and the run that it was made for, in whatever order its parts come', () => {
     fc.assert(
       fc.property(answers, fc.uuid(), (answer, run) => {
-        const said = signed({ run, answer, key: privateKey });
-        const turned = Object.fromEntries(Object.entries(said).reverse()) as unknown as Answer;
+        const said = signMessage({ run, answer, key: privateKey });
+        const turned = Object.fromEntries(Object.entries(said).reverse()) as unknown as ProposalResponse;
         expect(isSignedBy({ run, answer: JSON.parse(JSON.stringify(turned)), key })).toBe(true);
       }),
     );
@@ -36,7 +36,7 @@ describe('a signature', () => {
     fc.assert(
       fc.property(answers, fc.uuid(), fc.constantFrom(...parts), fc.string(), (answer, run, part, other) => {
         fc.pre(other !== answer[part]);
-        const said = signed({ run, answer, key: privateKey });
+        const said = signMessage({ run, answer, key: privateKey });
         expect(isSignedBy({ run, answer: { ...said, [part]: other }, key })).toBe(false);
         expect(isSignedBy({ run, answer: { ...said, [part]: undefined }, key })).toBe(false);
       }),
@@ -47,17 +47,17 @@ describe('a signature', () => {
     fc.assert(
       fc.property(answers, fc.uuid(), fc.uuid(), (answer, run, other) => {
         fc.pre(run !== other);
-        const said = signed({ run, answer, key: privateKey });
+        const said = signMessage({ run, answer, key: privateKey });
         expect(isSignedBy({ run: other, answer: said, key })).toBe(false);
         expect(isSignedBy({ run, answer: said, key: otherKey })).toBe(false);
-        expect(isSignedBy({ run, answer: { ...said, more: 1 } as Answer, key })).toBe(false);
+        expect(isSignedBy({ run, answer: { ...said, more: 1 } as ProposalResponse, key })).toBe(false);
       }),
     );
   });
 
   it('has one spelling, and what is none is refused without an error', () => {
-    const answer: Answer = { proposal: proposalId('p'), answer: 'approve', by: 'ana', note: '', basisHash: 'b' };
-    const said = signed({ run: 'r', answer, key: privateKey });
+    const answer: ProposalResponse = { proposal: proposalId('p'), answer: 'approve', by: 'ana', note: '', basisHash: 'b' };
+    const said = signMessage({ run: 'r', answer, key: privateKey });
     const text = said.signature ?? '';
     const last = 'ABCDEFGHIJKLMNOPQRSTUVWXYZabcdefghijklmnopqrstuvwxyz0123456789-_';
     const twin = text.slice(0, -1) + last[last.indexOf(text.at(-1) ?? '') + 1];

@@ -1,13 +1,13 @@
 import { describe, expect, it } from '@jest/globals';
 import fc from 'fast-check';
-import type { Answer, Approval } from '../../../src/domain/approval/approval.js';
-import { canBeMet, describeRequiredApprovers } from '../../../src/domain/approval/approval.js';
+import type { ProposalResponse, Approval } from '../../../src/domain/approval/approval.js';
+import { hasEnoughApprovers, describeRequiredApprovers } from '../../../src/domain/approval/approval.js';
 import type { Inverse } from '../../../src/domain/approval/proposal.js';
 import { instant, proposalId } from '../../../src/domain/ids.js';
-import { type Authority, type Matter, NOBODY, getApprovalRequirement } from '../../../src/policy/authority.js';
-import { AUTONOMY, lowest } from '../../../src/policy/policy-file.js';
-import { signed } from '../../../src/policy/signature.js';
-import { isEnough, type RequestScales, type Scales, standing, weigh, weighRequest } from '../../../src/policy/weigh.js';
+import { type Authority, type ApprovalRequest, EMPTY_AUTHORITY, getApprovalRequirement } from '../../../src/policy/authority.js';
+import { AUTONOMY, getEffectiveAutonomy } from '../../../src/policy/policy-file.js';
+import { signMessage } from '../../../src/policy/signature.js';
+import { hasEnoughApprovals, type SignedRequestContext, type ApprovalContext, listValidApprovals, validateApproval, validateSignedRequest } from '../../../src/policy/weigh.js';
 import { authorityOf, type Keyed, keyed } from './people.js';
 
 const NOW = Date.parse('2026-01-02T03:00:00.000Z');
@@ -21,7 +21,7 @@ const step = (kind: Inverse['kind'], action: string | null = 'start-store') => (
   action,
   inverse: { kind, why: '', describe: '', call: { kind: 'shell', host: 'h', command: 'c' } } as Inverse,
 });
-const matter = (part: Partial<Matter> = {}): Matter => ({
+const matter = (part: Partial<ApprovalRequest> = {}): ApprovalRequest => ({
   subject: 'tikv',
   environment: 'prod',
   autonomy: 'ask',
@@ -29,7 +29,7 @@ const matter = (part: Partial<Matter> = {}): Matter => ({
   steps: [step('restore')],
   ...part,
 });
-const scales = (part: Partial<Matter> = {}, authority: Authority = TEAM): Scales => ({
+const scales = (part: Partial<ApprovalRequest> = {}, authority: Authority = TEAM): ApprovalContext => ({
   authority,
   matter: matter(part),
   run: 'run-1',
@@ -38,7 +38,7 @@ const scales = (part: Partial<Matter> = {}, authority: Authority = TEAM): Scales
   now: instant(NOW),
 });
 
-const yes = (by: string, part: Partial<Answer> = {}): Approval => ({
+const yes = (by: string, part: Partial<ProposalResponse> = {}): Approval => ({
   proposal: proposalId('p'),
   answer: 'approve',
   by,
@@ -47,18 +47,18 @@ const yes = (by: string, part: Partial<Answer> = {}): Approval => ({
   expiresAt: instant(NOW + 60_000),
   ...part,
 });
-const by = ({ person, key }: Keyed, part: Partial<Answer> = {}): Approval =>
-  signed({ run: 'run-1', answer: yes(person.name, part), key });
-const codeOf = (weight: ReturnType<typeof weigh>) => (weight.ok ? 'counts' : weight.code);
+const by = ({ person, key }: Keyed, part: Partial<ProposalResponse> = {}): Approval =>
+  signMessage({ run: 'run-1', answer: yes(person.name, part), key });
+const codeOf = (weight: ReturnType<typeof validateApproval>) => (weight.ok ? 'counts' : weight.code);
 
 describe('a request to amend a plan, or to open what is frozen or maintained', () => {
-  const about: RequestScales = {
+  const about: SignedRequestContext = {
     ...{ authority: TEAM, purpose: 'unfreeze', subject: 'tikv' },
     ...{ run: 'tikv frozen then', now: instant(NOW) },
   };
   const said = (by: string) => ({ by, expiresAt: instant(NOW + 60_000) });
-  const signedBy = ({ person, key }: Keyed, part: Partial<RequestScales> = {}) =>
-    signed({ purpose: about.purpose, run: about.run, ...part, answer: said(person.name), key });
+  const signedBy = ({ person, key }: Keyed, part: Partial<SignedRequestContext> = {}) =>
+    signMessage({ purpose: about.purpose, run: about.run, ...part, answer: said(person.name), key });
 
   it.each([
     ['signed by somebody with a role for the subject', signedBy(ANA), 'counts'],
@@ -68,24 +68,24 @@ describe('a request to amend a plan, or to open what is frozen or maintained', (
     ["with another one's key", signedBy({ ...ANA, key: EVA.key }), 'MEDIC_DECIDE_FORGED'],
     ['signed for another freeze', signedBy(ANA, { run: 'tikv frozen later' }), 'MEDIC_DECIDE_FORGED'],
     ['signed for something else', signedBy(ANA, { purpose: 'end of maintenance' }), 'MEDIC_DECIDE_FORGED'],
-    ['made an answer of', signed({ run: about.run, answer: said('ana'), key: ANA.key }), 'MEDIC_DECIDE_FORGED'],
+    ['made an answer of', signMessage({ run: about.run, answer: said('ana'), key: ANA.key }), 'MEDIC_DECIDE_FORGED'],
     [
       'whose time is over',
-      signed({ ...about, answer: { by: 'ana', expiresAt: instant(NOW - 1) }, key: ANA.key }),
+      signMessage({ ...about, answer: { by: 'ana', expiresAt: instant(NOW - 1) }, key: ANA.key }),
       'MEDIC_DECIDE_EXPIRED',
     ],
   ])('%s', (_, request, expected) => {
-    expect(codeOf(weighRequest(about, request))).toBe(expected);
+    expect(codeOf(validateSignedRequest(about, request))).toBe(expected);
   });
 
   it('needs no signature where medic.yaml names nobody, and none speaks against it there', () => {
     for (const request of [said('ana'), signedBy(ANA)])
-      expect(codeOf(weighRequest({ ...about, authority: NOBODY }, request))).toBe('counts');
+      expect(codeOf(validateSignedRequest({ ...about, authority: EMPTY_AUTHORITY }, request))).toBe('counts');
   });
 });
 
 describe('an answer', () => {
-  it.each<[string, Approval, Scales, string]>([
+  it.each<[string, Approval, ApprovalContext, string]>([
     ['signed by somebody whose role allows it', by(ANA), scales(), 'counts'],
     ['unsigned in the lab', yes('ana'), scales({ environment: 'lab' }), 'counts'],
     ['unsigned elsewhere', yes('ana'), scales(), 'MEDIC_DECIDE_UNSIGNED'],
@@ -133,17 +133,17 @@ describe('an answer', () => {
       'MEDIC_DECIDE_FORGED',
     ],
   ])('%s', (_, answer, on, code) => {
-    expect(codeOf(weigh(on, answer))).toBe(code);
+    expect(codeOf(validateApproval(on, answer))).toBe(code);
   });
 
   it('that does not count says why in words that name what was asked', () => {
-    expect(weigh(scales({ steps: [step('restore'), step('irreversible', null)] }), yes('ana'))).toEqual({
+    expect(validateApproval(scales({ steps: [step('restore'), step('irreversible', null)] }), yes('ana'))).toEqual({
       ok: false,
       code: 'MEDIC_DECIDE_UNSIGNED',
       reason:
         'in environment prod an unsigned answer is not enough for start-store, a command of its own on tikv: step 2 cannot be taken back, so two people have to approve',
     });
-    expect(weigh(scales(), by(OLE))).toMatchObject({ reason: 'no role of ole allows start-store on tikv' });
+    expect(validateApproval(scales(), by(OLE))).toMatchObject({ reason: 'no role of ole allows start-store on tikv' });
   });
 });
 
@@ -153,25 +153,25 @@ describe('approvals', () => {
 
   it('of two people are needed for what cannot be taken back or not be proven, and one person counts once', () => {
     for (const on of [final, doubtful]) {
-      const twice = standing(on, [by(EVA), by(EVA, { note: 'again' })]);
-      expect([twice.length, twice[0]?.note, isEnough(on, twice)]).toEqual([1, 'again', false]);
-      const both = standing(on, [by(EVA), by(BEN)]);
-      expect([both.length, isEnough(on, both)]).toEqual([2, true]);
-      expect(standing(on, [by(EVA), yes('ben'), by(ANA), by(OLE)])).toHaveLength(1);
+      const twice = listValidApprovals(on, [by(EVA), by(EVA, { note: 'again' })]);
+      expect([twice.length, twice[0]?.note, hasEnoughApprovals(on, twice)]).toEqual([1, 'again', false]);
+      const both = listValidApprovals(on, [by(EVA), by(BEN)]);
+      expect([both.length, hasEnoughApprovals(on, both)]).toEqual([2, true]);
+      expect(listValidApprovals(on, [by(EVA), yes('ben'), by(ANA), by(OLE)])).toHaveLength(1);
     }
   });
 
   it('do not override what is doubtful and cannot be taken back, whoever gives them', () => {
     const both = { ruling: 'unproven', steps: [step('irreversible')] } as const;
     expect(getApprovalRequirement(TEAM, matter(both))).toEqual({ people: 2, unsigned: false, who: [] });
-    expect(standing(scales(both), [by(EVA), by(BEN)])).toEqual([]);
+    expect(listValidApprovals(scales(both), [by(EVA), by(BEN)])).toEqual([]);
   });
 
   it('end with their time and with the key of their person', () => {
     const given = [by(EVA, { expiresAt: instant(NOW + 1_000) }), by(BEN)];
-    expect(standing({ ...final, now: instant(NOW + 1_000) }, given).map((a) => a.by)).toEqual(['ben']);
+    expect(listValidApprovals({ ...final, now: instant(NOW + 1_000) }, given).map((a) => a.by)).toEqual(['ben']);
     const without = authorityOf([ANA, BEN]);
-    expect(standing({ ...final, authority: without }, given).map((a) => a.by)).toEqual(['ben']);
+    expect(listValidApprovals({ ...final, authority: without }, given).map((a) => a.by)).toEqual(['ben']);
   });
 
   it('are never enough by one voice where two are needed, whatever it says and however often', () => {
@@ -187,7 +187,7 @@ describe('approvals', () => {
     );
     fc.assert(
       fc.property(one, fc.constantFrom(final, doubtful), (given, on) => {
-        expect(isEnough(on, standing(on, given))).toBe(false);
+        expect(hasEnoughApprovals(on, listValidApprovals(on, given))).toBe(false);
       }),
     );
   });
@@ -195,14 +195,14 @@ describe('approvals', () => {
 
 describe('who has to approve', () => {
   it('is told in words, and whether it can be at all', () => {
-    const told = (part: Partial<Matter>, authority = TEAM) => {
+    const told = (part: Partial<ApprovalRequest>, authority = TEAM) => {
       const need = getApprovalRequirement(authority, matter(part));
-      return [describeRequiredApprovers(need), canBeMet(need)];
+      return [describeRequiredApprovers(need), hasEnoughApprovers(need)];
     };
     expect(told({})).toEqual(['one person of ana, eva, ben', true]);
     expect(told({ steps: [step('irreversible')] })).toEqual(['two people of eva, ben', true]);
     expect(told({ environment: 'lab' })).toEqual(['anybody, unsigned too', true]);
-    expect(told({}, NOBODY)).toEqual(['one person, and medic.yaml names nobody who may', false]);
+    expect(told({}, EMPTY_AUTHORITY)).toEqual(['one person, and medic.yaml names nobody who may', false]);
     expect(told({ ruling: 'unproven' }, authorityOf([EVA]))).toEqual([
       'two people, and medic.yaml names only eva',
       false,
@@ -213,12 +213,12 @@ describe('who has to approve', () => {
 
 describe('the autonomy of a subject', () => {
   it('is lowered by medic.yaml and never raised', () => {
-    const grid = AUTONOMY.map((granted) => AUTONOMY.map((wished) => lowest(granted, wished)));
+    const grid = AUTONOMY.map((granted) => AUTONOMY.map((wished) => getEffectiveAutonomy(granted, wished)));
     expect(grid).toEqual([
       ['observe', 'observe', 'observe'],
       ['observe', 'ask', 'ask'],
       ['observe', 'ask', 'playbooks'],
     ]);
-    expect(lowest('playbooks', undefined)).toBe('playbooks');
+    expect(getEffectiveAutonomy('playbooks', undefined)).toBe('playbooks');
   });
 });

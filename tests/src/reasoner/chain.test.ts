@@ -1,6 +1,6 @@
 import { describe, expect, it } from '@jest/globals';
 import type { ReasonerResult } from '../../../src/domain/diagnosis/next-step.js';
-import { createChain, type Rest } from '../../../src/reasoner/chain.js';
+import { createReasonerChain, type Cooldown } from '../../../src/reasoner/chain.js';
 import { BudgetRefusal, ModelFailure } from '../../../src/reasoner/model-failure.js';
 import type { Attempt, Reasoner } from '../../../src/reasoner/reasoner.js';
 import { firstAttempt } from '../../support/first-attempt.js';
@@ -25,7 +25,7 @@ interface Stage {
 function stage({ first, spare }: Stage = {}) {
   const asked: string[] = [];
   const clock = { now: 0 };
-  const resting = new Map<string, Rest>();
+  const resting = new Map<string, Cooldown>();
   const model = (name: string, does?: (attempt: Attempt) => ReasonerResult): Reasoner => ({
     name,
     async reason(_digest, { attempt }) {
@@ -34,7 +34,7 @@ function stage({ first, spare }: Stage = {}) {
     },
   });
   const rules = model('rules', () => thought('rules'));
-  const chain = createChain({
+  const chain = createReasonerChain({
     models: [model('first', first), model('spare', spare)],
     rules,
     triesEach: 2,

@@ -1,20 +1,20 @@
 import { describe, expect, it } from '@jest/globals';
 import { instant } from '../../../src/domain/ids.js';
-import { type Deploy, noteDeploys, running } from '../../../src/source/deploy.js';
-import { brokenBefore, getRevisionChange } from '../../../src/source/deployed.js';
+import { type Deploy, updateDeploys, listRunningDeploys } from '../../../src/source/deploy.js';
+import { getPreDeployFailureTime, getRevisionChange } from '../../../src/source/deployed.js';
 
 /** `A+` while all was well, `A-` while something was broken, `AB-` while two ran; ten seconds each. */
 function deploysOf(...samples: readonly string[]): readonly Deploy[] {
   return samples.reduce<readonly Deploy[]>((deploys, sample, at) => {
     const revisions = sample.slice(0, -1).split('');
     const isWell = sample.endsWith('+') ? true : sample.endsWith('-') ? false : null;
-    return noteDeploys(deploys, { at: instant(at * 10_000), revisions, isWell });
+    return updateDeploys(deploys, { at: instant(at * 10_000), revisions, isWell });
   }, []);
 }
 const times = (sample: string, count: number): readonly string[] => Array.from({ length: count }, () => sample);
 const change = (...samples: readonly string[]) => {
   const found = getRevisionChange({ deploys: deploysOf(...samples), provenMs: 30_000 });
-  return found && `${found.good.revision}${found.now.revision}${brokenBefore(found, 30_000) ? ' broken before' : ''}`;
+  return found && `${found.good.revision}${found.now.revision}${getPreDeployFailureTime(found, 30_000) ? ' broken before' : ''}`;
 };
 
 describe('the revisions that ran', () => {
@@ -25,7 +25,7 @@ describe('the revisions that ran', () => {
       ['B', 0],
       ['A', 0],
     ]);
-    expect(running(deploys)).toEqual(deploys.slice(2));
+    expect(listRunningDeploys(deploys)).toEqual(deploys.slice(2));
   });
 
   it('are no more than twenty', () => {

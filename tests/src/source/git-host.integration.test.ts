@@ -1,7 +1,7 @@
 import { chmodSync, existsSync, readdirSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { afterEach, beforeEach, describe, expect, it } from '@jest/globals';
-import { collect, whyNoExit } from '../../../src/host/collect.js';
+import { runAndCollect, explainMissingExitCode } from '../../../src/host/collect.js';
 import { createGitHost } from '../../../src/source/git-host.js';
 import { git, newRepository, type Repository } from './repository.js';
 
@@ -18,8 +18,8 @@ afterEach(() => repository.close());
 
 async function ask(command: string, from = repository.path): Promise<string> {
   const host = createGitHost({ repository: from, dir: join(repository.beside, 'view'), path: process.env.PATH ?? '' });
-  const { outcome, output } = await collect(host, { command, timeoutMs: 10_000, maxBytes: 100_000 });
-  return whyNoExit(outcome) ?? output;
+  const { outcome, output } = await runAndCollect(host, { command, timeoutMs: 10_000, maxBytes: 100_000 });
+  return explainMissingExitCode(outcome) ?? output;
 }
 
 describe('the repository of a service', () => {
@@ -73,7 +73,7 @@ describe('the repository of a service', () => {
       path: process.env.PATH ?? '',
     });
     const head = async () =>
-      (await collect(host, { command: 'git log -1 --format=%s', timeoutMs: 10_000, maxBytes: 1_000 })).output;
+      (await runAndCollect(host, { command: 'git log -1 --format=%s', timeoutMs: 10_000, maxBytes: 1_000 })).output;
     expect(await head()).toBe('second\n');
     repository.commit('third', { a: '' });
     repository.git('gc', '--quiet');

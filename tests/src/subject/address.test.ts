@@ -1,5 +1,5 @@
 import { describe, expect, it } from '@jest/globals';
-import { parseAddress, addressText, reachedAt } from '../../../src/subject/address.js';
+import { parseAddress, formatAddress, resolveReachableAddress } from '../../../src/subject/address.js';
 
 describe('an address', () => {
   it.each([
@@ -17,8 +17,8 @@ describe('an address', () => {
   });
 
   it('has brackets around IPv6 when it is written', () => {
-    expect(addressText({ host: 'fd00::1', port: '20160' })).toBe('[fd00::1]:20160');
-    expect(addressText({ host: 'kv-1', port: '20160' })).toBe('kv-1:20160');
+    expect(formatAddress({ host: 'fd00::1', port: '20160' })).toBe('[fd00::1]:20160');
+    expect(formatAddress({ host: 'kv-1', port: '20160' })).toBe('kv-1:20160');
   });
 });
 
@@ -26,17 +26,17 @@ describe('the address at which a port is reached', () => {
   it.each(['0.0.0.0:20180', '[::]:20180', ':20180', '*:20180', '127.0.0.1:20180', '[::1]:20180', 'localhost:20180'])(
     'is on the host of its node when the node says %s',
     (told) => {
-      expect(reachedAt(told, '10.0.1.4:20160')).toBe('10.0.1.4:20180');
-      expect(reachedAt(told, '[fd00::1]:20160')).toBe('[fd00::1]:20180');
+      expect(resolveReachableAddress(told, '10.0.1.4:20160')).toBe('10.0.1.4:20180');
+      expect(resolveReachableAddress(told, '[fd00::1]:20160')).toBe('[fd00::1]:20180');
     },
   );
 
   it('is what the node says, when that is an address', () => {
-    expect(reachedAt('10.0.9.4:20180', '10.0.1.4:20160')).toBe('10.0.9.4:20180');
-    expect(reachedAt('127.0.0.1:20180', '127.0.0.1:20160')).toBe('127.0.0.1:20180');
+    expect(resolveReachableAddress('10.0.9.4:20180', '10.0.1.4:20160')).toBe('10.0.9.4:20180');
+    expect(resolveReachableAddress('127.0.0.1:20180', '127.0.0.1:20160')).toBe('127.0.0.1:20180');
   });
 
   it('stays on loopback for whoever came by loopback: the node may be on this machine', () => {
-    expect(reachedAt('127.0.0.1:20180', 'kv-1:20160', '127.0.0.1:2379')).toBe('127.0.0.1:20180');
+    expect(resolveReachableAddress('127.0.0.1:20180', 'kv-1:20160', '127.0.0.1:2379')).toBe('127.0.0.1:20180');
   });
 });

@@ -1,8 +1,8 @@
 import { describe, expect, it } from '@jest/globals';
 import { Registry } from 'prom-client';
-import { type BudgetView, viewBudget } from '../../../src/domain/budget/budget-view.js';
+import { type BudgetView, buildBudgetView } from '../../../src/domain/budget/budget-view.js';
 import type { Ceilings } from '../../../src/domain/budget/ceilings.js';
-import { reserve, settle } from '../../../src/domain/budget/ledger.js';
+import { reserveBudget, settleReservation } from '../../../src/domain/budget/ledger.js';
 import { EMPTY_LEDGER } from '../../../src/domain/budget/ledger-state.js';
 import { ticketId } from '../../../src/domain/ids.js';
 import { registerBudgetMetrics } from '../../../src/telemetry/budget-metrics.js';
@@ -18,11 +18,11 @@ function spent(): BudgetView {
     model: 'm',
     micros,
   });
-  let { ledger } = reserve(EMPTY_LEDGER, call('a', 500_000), CEILINGS, NOW);
-  ledger = settle(ledger, { id: 'a', outcome: { kind: 'used', micros: 250_000 } }, NOW).ledger;
-  ledger = reserve(ledger, call('b', 125_000), CEILINGS, NOW).ledger;
-  ledger = reserve(ledger, call('c', 900_000), CEILINGS, NOW).ledger;
-  return viewBudget(ledger, CEILINGS, NOW);
+  let { ledger } = reserveBudget(EMPTY_LEDGER, call('a', 500_000), CEILINGS, NOW);
+  ledger = settleReservation(ledger, { id: 'a', outcome: { kind: 'used', micros: 250_000 } }, NOW).ledger;
+  ledger = reserveBudget(ledger, call('b', 125_000), CEILINGS, NOW).ledger;
+  ledger = reserveBudget(ledger, call('c', 900_000), CEILINGS, NOW).ledger;
+  return buildBudgetView(ledger, CEILINGS, NOW);
 }
 
 describe('the metrics of the budget', () => {

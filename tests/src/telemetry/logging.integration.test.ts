@@ -3,7 +3,7 @@ import { once } from 'node:events';
 import { closeSync, openSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { describe, expect, it } from '@jest/globals';
-import { createLog, type LogLevel, logLevel } from '../../../src/telemetry/logging.js';
+import { createLog, type LogLevel, getLogLevel } from '../../../src/telemetry/logging.js';
 import { compiledFile } from '../../../src/util/package-root.js';
 import { itOnSmallDisk } from '../../support/small-disk.js';
 import { until } from '../../support/until.js';
@@ -84,7 +84,7 @@ describe('a log on a terminal', () => {
 
 describe('the level', () => {
   it('is what MEDIC_LOG says, else info', () => {
-    expect([logLevel({}), logLevel({ MEDIC_LOG: '' }), logLevel({ MEDIC_LOG: 'debug' })]).toEqual([
+    expect([getLogLevel({}), getLogLevel({ MEDIC_LOG: '' }), getLogLevel({ MEDIC_LOG: 'debug' })]).toEqual([
       'info',
       'info',
       'debug',
@@ -92,7 +92,7 @@ describe('the level', () => {
   });
 
   it('is refused when there is no such level', () => {
-    expect(() => logLevel({ MEDIC_LOG: 'loud' })).toThrow(
+    expect(() => getLogLevel({ MEDIC_LOG: 'loud' })).toThrow(
       '`MEDIC_LOG` must be one of `trace`, `debug`, `info`, `warn`, `error`, `fatal`, `silent`, not `loud`.',
     );
   });

@@ -4,7 +4,7 @@ import { MetricsBuffer, NativeConnection, Runtime } from '@temporalio/worker';
 import { Registry } from 'prom-client';
 import { createLog } from '../../../src/telemetry/logging.js';
 import { pumpSdkMetrics, SDK_METRICS_BUFFER } from '../../../src/telemetry/sdk-metrics.js';
-import { temporalLogger, temporalTelemetry } from '../../../src/telemetry/temporal.js';
+import { createTemporalLogger, buildTemporalRuntimeOptions } from '../../../src/telemetry/temporal.js';
 import { until } from '../../support/until.js';
 
 const written: string[] = [];
@@ -14,7 +14,7 @@ const lines = () => written.map((line) => JSON.parse(line));
 describe('the log as Temporal sees it', () => {
   it('takes each level, the attributes, and errors with their stacks', () => {
     written.length = 0;
-    const temporal = temporalLogger(log);
+    const temporal = createTemporalLogger(log);
     temporal.info('started', { workflowId: 'ticket/tikv/1' });
     temporal.log('WARN', 'failed', { error: new Error('no leader'), attempt: 2 });
     temporal.error('odd', { error: 'just text' });
@@ -56,7 +56,7 @@ async function withEmptyGrpcServer(use: (address: string) => Promise<void>): Pro
 describe("Temporal's own runtime", () => {
   const buffer = new MetricsBuffer(SDK_METRICS_BUFFER);
   beforeAll(() => {
-    Runtime.install(temporalTelemetry({ log, buffer }));
+    Runtime.install(buildTemporalRuntimeOptions({ log, buffer }));
   });
   afterAll(() => Runtime.instance().shutdown());
 

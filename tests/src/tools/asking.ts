@@ -1,7 +1,7 @@
 import { createQueryActivities } from '../../../activities/look.js';
 import type { SubjectContext } from '../../../activities/room.js';
-import { inActivity } from '../../../app/replay/whatif/activity-context.js';
-import { whyNoRead } from '../../../app/worker/self-scope.js';
+import { runInActivityContext } from '../../../app/replay/whatif/activity-context.js';
+import { createReadOnlyCheck } from '../../../app/worker/self-scope.js';
 import type { ToolsConfig } from '../../../src/config/tools.js';
 import type { Evidence } from '../../../src/domain/diagnosis/evidence.js';
 import { type Call, parseQuery } from '../../../src/domain/diagnosis/query.js';
@@ -22,10 +22,10 @@ export function askingBy(tools: ToolsConfig) {
   const evidence = createOverlayStore({});
   const { look } = createQueryActivities({
     ...{ rooms: new Map([['tikv', room]]), evidence, secrets: [], now: Date.now },
-    ...{ refuses: whyNoRead(NO_SELF), onLook: () => {} },
+    ...{ refuses: createReadOnlyCheck(NO_SELF), onLook: () => {} },
   });
   const ask = (call: Call): Promise<Evidence> =>
-    inActivity('run', () => look({ ticket: ticketId('tikv', 1), id: evidenceId(1), call }));
+    runInActivityContext('run', () => look({ ticket: ticketId('tikv', 1), id: evidenceId(1), call }));
   return {
     room,
     ask,

@@ -3,7 +3,7 @@ import { join } from 'node:path';
 import { describe, expect, it } from '@jest/globals';
 import { parseAllDocuments } from 'yaml';
 import { toolFindings } from '../../../app/cli/doctor/tools.js';
-import { parseMedic } from '../../../app/config/medic.js';
+import { parseMedicConfig } from '../../../app/config/medic.js';
 import type { FleetSubject } from '../../../app/config/subject.js';
 import { Tools } from '../../../src/config/tools.js';
 import { packageRoot } from '../../../src/util/package-root.js';
@@ -94,7 +94,7 @@ describe('a Kubernetes', () => {
         });
         process.env.MEDIC_TEST_ACCOUNT = (status as { token: string }).token;
         const [{ data }] = manifests as [Manifest];
-        const [subject] = parseMedic({ path: 'medic.yaml', text: data?.['medic.yaml'] ?? '' }).subjects;
+        const [subject] = parseMedicConfig({ path: 'medic.yaml', text: data?.['medic.yaml'] ?? '' }).subjects;
         const reached = { url: server.url, token: { env: 'MEDIC_TEST_ACCOUNT' }, tls: { ca: { file: server.ca } } };
         const tools = Tools.parse({ kubernetes: { ...subject?.tools?.kubernetes, ...reached } });
 

@@ -1,6 +1,6 @@
 import { describe, expect, it } from '@jest/globals';
 import { listUpstreamCauses } from '../../../activities/capacity.js';
-import { brokenIn } from '../../../activities/health.js';
+import { listViolations } from '../../../activities/health.js';
 import type { SubjectContext } from '../../../activities/room.js';
 import type { Evidence } from '../../../src/domain/diagnosis/evidence.js';
 import type { Call } from '../../../src/domain/diagnosis/query.js';
@@ -21,7 +21,7 @@ function answer(seen: LimiterState, call: Call) {
 
 /** The explanations that stand when all was looked at, each with the steps of its cure. */
 function explained(seen: LimiterState): readonly string[] {
-  const violations = brokenIn(RATE_LIMITER, seen, AT);
+  const violations = listViolations(RATE_LIMITER, seen, AT);
   const rule = RULES.find(({ matches }) => matches(violations) !== null);
   const suspects = rule?.suspects(rule.matches(violations) ?? '', seen) ?? [];
   const facts = { picture: seen, pictureId: evidenceId(1), answer: (call: Call) => answer(seen, call) };

@@ -1,8 +1,8 @@
 import { describe, expect, it } from '@jest/globals';
 import type { Call } from '../../../src/domain/diagnosis/query.js';
 import { classify } from '../../../src/policy/classify.js';
-import { classifyRedisCommand, redisCall } from '../../../subjects/redis/commands.js';
-import { maskAnswer } from '../../../subjects/redis/rules/mask-answer.js';
+import { classifyRedisCommand, buildRedisCall } from '../../../subjects/redis/commands.js';
+import { maskResponse } from '../../../subjects/redis/rules/mask-answer.js';
 import { REDIS } from '../../../subjects/redis/subject.js';
 import { NO_SELF } from '../../support/no-self.js';
 
@@ -23,7 +23,7 @@ describe('commands of Redis', () => {
     ['maxmem*', 'read'],
   ])('checks what the pattern in CONFIG GET %s matches', (pattern, kind) => {
     expect(kindOf(typed(`redis-cli -h 10.0.1.4 CONFIG GET '${pattern}'`))).toBe(kind);
-    expect(kindOf(redisCall('cache-1', 'CONFIG', 'GET', pattern))).toBe(kind);
+    expect(kindOf(buildRedisCall('cache-1', 'CONFIG', 'GET', pattern))).toBe(kind);
   });
 
   it.each([
@@ -50,7 +50,7 @@ describe('commands of Redis', () => {
   ])('%s is judged by its subcommand, typed or sent: %s', (command, kind) => {
     expect(kindOf(typed(`redis-cli -h 10.0.1.4 ${command}`))).toBe(kind);
     expect(kindOf(typed(`valkey-cli --tls -p 6380 ${command}`))).toBe(kind);
-    expect(kindOf(redisCall('cache-1', ...command.split(' ')))).toBe(kind);
+    expect(kindOf(buildRedisCall('cache-1', ...command.split(' ')))).toBe(kind);
   });
 
   it('knows that a setting that is put back restarts and moves nothing', () => {
@@ -62,7 +62,7 @@ describe('commands of Redis', () => {
 
   it('takes a pattern that may mean a password for one', () => {
     for (const pattern of ['r*', '*', 'master*', 'tls-*'])
-      expect(kindOf(redisCall('cache-1', 'CONFIG', 'GET', pattern))).toBe('asks: it may show passwords');
+      expect(kindOf(buildRedisCall('cache-1', 'CONFIG', 'GET', pattern))).toBe('asks: it may show passwords');
   });
 
   it.each([
@@ -78,14 +78,14 @@ describe('commands of Redis', () => {
 });
 
 describe('what clients keep', () => {
-  const slow = redisCall('cache-1', 'SLOWLOG', 'GET', '8');
+  const slow = buildRedisCall('cache-1', 'SLOWLOG', 'GET', '8');
 
   it('is taken out of slow commands, however they were asked for', () => {
     const entry = [7, 1_798_104_587, 120_000, ['HSET', 'user:7', 'mail', 'ann@example.com'], '10.0.1.9:5000', 'shop'];
     const masked = [7, 1_798_104_587, 120_000, ['HSET', '(3 arguments)'], '10.0.1.9:5000'];
-    expect(maskAnswer(slow, JSON.stringify([entry]))).toBe(JSON.stringify([masked]));
+    expect(maskResponse(slow, JSON.stringify([entry]))).toBe(JSON.stringify([masked]));
     const lines = entry.flat().join('\n');
-    expect(maskAnswer(typed('redis-cli SLOWLOG GET'), `${lines}\n${lines}\n`)).toBe(
+    expect(maskResponse(typed('redis-cli SLOWLOG GET'), `${lines}\n${lines}\n`)).toBe(
       [masked, masked].map((one) => JSON.stringify(one)).join('\n'),
     );
   });
@@ -93,13 +93,13 @@ describe('what clients keep', () => {
   it('keeps the hash of a script, which is nobody’s data', () => {
     const sha = 'a'.repeat(40);
     const body = JSON.stringify([[1, 2, 3, ['EVALSHA', sha, '1', 'user:7'], 'x:1', '']]);
-    expect(maskAnswer(slow, body)).toBe(`[[1,2,3,["EVALSHA","${sha}","(2 arguments)"],"x:1"]]`);
+    expect(maskResponse(slow, body)).toBe(`[[1,2,3,["EVALSHA","${sha}","(2 arguments)"],"x:1"]]`);
   });
 
   it('hides what is not understood, and files that hold data', () => {
     const hidden = '(not shown: it may hold keys or values of clients)';
-    expect(maskAnswer(typed('redis-cli slowlog get'), '1) 1) (integer) 7\n   4) 1) "GET"\n 2) "user:7"')).toBe(hidden);
-    expect(maskAnswer(typed('strings /var/lib/redis/dump.rdb'), 'user:7')).toBe(hidden);
-    expect(maskAnswer(redisCall('cache-1', 'INFO'), 'role:master')).toBe('role:master');
+    expect(maskResponse(typed('redis-cli slowlog get'), '1) 1) (integer) 7\n   4) 1) "GET"\n 2) "user:7"')).toBe(hidden);
+    expect(maskResponse(typed('strings /var/lib/redis/dump.rdb'), 'user:7')).toBe(hidden);
+    expect(maskResponse(buildRedisCall('cache-1', 'INFO'), 'role:master')).toBe('role:master');
   });
 });

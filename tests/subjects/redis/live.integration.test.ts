@@ -4,8 +4,8 @@ import { instant } from '../../../src/domain/ids.js';
 import { known } from '../../../src/domain/monitor/reading.js';
 import { startServer } from '../../../subjects/redis/actions/processes.js';
 import { restoreSetting } from '../../../subjects/redis/actions/restore-setting.js';
-import { redisCall } from '../../../subjects/redis/commands.js';
-import { examine } from '../../../subjects/redis/onboarding/examine.js';
+import { buildRedisCall } from '../../../subjects/redis/commands.js';
+import { examineRedis } from '../../../subjects/redis/onboarding/examine.js';
 import type { RedisState } from '../../../subjects/redis/picture.js';
 import { REDIS_SETTINGS } from '../../../subjects/redis/settings.js';
 import { REDIS } from '../../../subjects/redis/subject.js';
@@ -128,7 +128,7 @@ describe('eyes on a real Redis', () => {
         await ask('ACL', 'SETUSER', 'medic', 'on', '>pw', '-@all', '+ping', '+info');
         const redis = REDIS_SETTINGS.redis.parse({ endpoints: [address], username: 'medic', password: { env: 'PW' } });
         const rights = async () => {
-          const found = await examine(
+          const found = await examineRedis(
             { name: 'cache', type: 'redis', hosts: [], redis },
             { env: { PW: 'pw' }, now: Date.now },
           );
@@ -265,12 +265,12 @@ describe('eyes on a real Redis', () => {
         const { address } = await start();
         const { observe, http } = eyes([address]);
         await observe('vitals');
-        expect(await http(redisCall(address, 'CONFIG', 'GET', 'maxclients'))).toMatchObject({
+        expect(await http(buildRedisCall(address, 'CONFIG', 'GET', 'maxclients'))).toMatchObject({
           status: 200,
           body: '["maxclients","10000"]',
         });
-        expect(await http(redisCall(address, 'CONFIG', 'GET'))).toMatchObject({ status: 400 });
-        expect(await http(redisCall('nobody', 'PING'))).toMatchObject({
+        expect(await http(buildRedisCall(address, 'CONFIG', 'GET'))).toMatchObject({ status: 400 });
+        expect(await http(buildRedisCall('nobody', 'PING'))).toMatchObject({
           status: null,
           failure: 'nobody is no server of this Redis',
         });

@@ -3,7 +3,7 @@ import type { Evidence } from '../../../src/domain/diagnosis/evidence.js';
 import type { Call } from '../../../src/domain/diagnosis/query.js';
 import { evidenceId } from '../../../src/domain/ids.js';
 import { checkQuorum } from '../../../src/policy/quorum.js';
-import type { Answer } from '../../../src/subject/protocol.js';
+import type { QueryResponse } from '../../../src/subject/protocol.js';
 import type { RedisState } from '../../../subjects/redis/picture.js';
 import { REDIS } from '../../../subjects/redis/subject.js';
 import { DIED, dead, picture, RUNS, sentinel, server } from './pictures.js';
@@ -11,7 +11,7 @@ import { DIED, dead, picture, RUNS, sentinel, server } from './pictures.js';
 /** As the hosts of the picture and its servers would answer. */
 const answersOf =
   ({ servers }: RedisState) =>
-  (call: Call): Answer => {
+  (call: Call): QueryResponse => {
     const evidence = { id: evidenceId(2), exit: call.kind === 'shell' ? 0 : 200 } as Evidence;
     const node = call.kind === 'shell' ? /inspect (\S+)/.exec(call.command)?.[1] : undefined;
     const found = servers.find(({ name }) => name === node);

@@ -5,7 +5,7 @@ import { join } from 'node:path';
 import { redisProgram } from '../../../lab/redis/program.js';
 import { instant } from '../../../src/domain/ids.js';
 import { gap } from '../../../src/domain/monitor/reading.js';
-import { type Connection, connectionTo, type RedisAccess } from '../../../subjects/redis/observe/connection.js';
+import { type Connection, createRedisConnection, type RedisAccess } from '../../../subjects/redis/observe/connection.js';
 import { createRedisObserver, type RedisObserverOptions } from '../../../subjects/redis/observe/eyes.js';
 import { freePort } from '../../support/free-port.js';
 import { until } from '../../support/until.js';
@@ -39,7 +39,7 @@ export async function withServers(run: (servers: Servers) => Promise<void>): Pro
   async function launch(program: readonly string[], address: string, access: RedisAccess = {}): Promise<TestServer> {
     const [file = '', ...args] = program;
     const process = spawn(file, args, { stdio: 'ignore', cwd: folder });
-    const connection = connectionTo({ address, access: () => [access], timeoutMs: 5_000 });
+    const connection = createRedisConnection({ address, access: () => [access], timeoutMs: 5_000 });
     ends.push(() => process.kill('SIGKILL'));
     ends.push(() => connection.close());
     const ask = (...words: readonly string[]) => answerOf(connection, words);

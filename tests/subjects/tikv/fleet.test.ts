@@ -4,12 +4,12 @@ import type { Call } from '../../../src/domain/diagnosis/query.js';
 import { gap } from '../../../src/domain/monitor/reading.js';
 import type { Facts } from '../../../src/subject/protocol.js';
 import type { Service } from '../../../subjects/shared/processes/manager.js';
-import { fleetTikv } from '../../../subjects/tikv/fleet.js';
+import { createFleetTikv } from '../../../subjects/tikv/fleet.js';
 import type { TikvState } from '../../../subjects/tikv/picture.js';
 import { getProcessCommands } from '../../../subjects/tikv/processes.js';
 import { AT, healthy, withStore, witness } from './pictures.js';
 
-const PROD = fleetTikv({ name: 'prod', hosts: [], units: () => [] });
+const PROD = createFleetTikv({ name: 'prod', hosts: [], units: () => [] });
 const closed = gap(`${NOT_AVAILABLE}Medic has no access to the hosts of prod`, { at: AT, source: 'hosts' });
 
 /** A healthy cluster, seen from outside. */
@@ -100,7 +100,7 @@ describe('a cluster without a word of its hosts', () => {
 
 describe('a cluster whose hosts can be asked', () => {
   const UNIT: Service = { node: 'tikv-2', host: 'kv-3', name: 'tikv-20160', sudo: false };
-  const KEPT = fleetTikv({ name: 'prod', hosts: ['kv-3'], units: () => [UNIT] });
+  const KEPT = createFleetTikv({ name: 'prod', hosts: ['kv-3'], units: () => [UNIT] });
   const rule = KEPT.rules.find((one) => one.matches(SICK) !== null)!;
   const picture = (): TikvState => ({ ...fromOutside(), units: [UNIT] });
   const { status: inspect, log } = getProcessCommands(picture(), 'tikv-2');

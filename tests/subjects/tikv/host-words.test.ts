@@ -1,6 +1,6 @@
 import { describe, expect, it } from '@jest/globals';
 import type { RoundTrip } from '../../../subjects/shared/host-diagnostics/round-trips.js';
-import { buildHostStateQuery, type HostState, hostStateIn } from '../../../subjects/shared/host-diagnostics/state.js';
+import { buildHostStateQuery, type HostState, parseHostState } from '../../../subjects/shared/host-diagnostics/state.js';
 import { CAUSES } from '../../../subjects/tikv/causes.js';
 import type { TikvState } from '../../../subjects/tikv/picture.js';
 import { PROGRAMS } from '../../../subjects/tikv/processes.js';
@@ -10,7 +10,7 @@ import { board } from './rule-board.js';
 const STORES = ['tikv-0', 'tikv-1', 'tikv-2', 'tikv-3'];
 const addressOf = (store: string) => `10.0.0.${STORES.indexOf(store)}`;
 const CALM: HostState = {
-  ...hostStateIn(''),
+  ...parseHostState(''),
   traffic: { rules: [], rulesGap: null, mayBlockOutsiders: false, queues: [] },
   roundTrips: { medianMs: 0.1, resending: 0, worst: [] },
   waiting: {},

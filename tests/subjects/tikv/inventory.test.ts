@@ -1,5 +1,5 @@
 import { describe, expect, it } from '@jest/globals';
-import { nodeAt, type TikvInventory } from '../../../subjects/tikv/inventory.js';
+import { findNodeByAddress, type TikvInventory } from '../../../subjects/tikv/inventory.js';
 
 const INVENTORY: TikvInventory = {
   subject: 'tikv',
@@ -22,6 +22,6 @@ describe('the node that somebody means by an address', () => {
     ['10.0.1.4:9100', null],
     ['10.0.7.7:20160', null],
   ])('%s is %s', (address, node) => {
-    expect(nodeAt(INVENTORY, address)).toBe(node);
+    expect(findNodeByAddress(INVENTORY, address)).toBe(node);
   });
 });

@@ -4,11 +4,11 @@ import { createStoreClient, type StoreClient } from '../../../lab/store/client.j
 import { regionKey } from '../../../lab/store/layout.js';
 import { NOT_AVAILABLE } from '../../../src/domain/diagnosis/evidence.js';
 import { gap } from '../../../src/domain/monitor/reading.js';
-import { isWhole } from '../../../src/domain/monitor/violation.js';
-import { advance, type Findings, NOTHING_WATCHED, type WatchState } from '../../../src/domain/monitor/watching.js';
+import { isFullyEvaluated } from '../../../src/domain/monitor/violation.js';
+import { advanceWatchState, type WatchFindings, INITIAL_WATCH_STATE, type WatchState } from '../../../src/domain/monitor/watching.js';
 import type { SubjectObserver } from '../../../src/subject/protocol.js';
 import { observeLabHost } from '../../../subjects/shared/processes/look-at-lab.js';
-import { fleetTikv } from '../../../subjects/tikv/fleet.js';
+import { createFleetTikv } from '../../../subjects/tikv/fleet.js';
 import { discover } from '../../../subjects/tikv/observe/discover.js';
 import { createTikvObserver } from '../../../subjects/tikv/observe/eyes.js';
 import { computePollingBudget } from '../../../subjects/tikv/observe/gently.js';
@@ -101,7 +101,7 @@ describe('the eyes on a live lab', () => {
       clock: Date.now,
       gently: computePollingBudget(PROFILES.fast, { members: inventory.pd.length, endpoints }),
     });
-    const subject = fleetTikv({ name: 'prod', hosts: [], units: () => [] });
+    const subject = createFleetTikv({ name: 'prod', hosts: [], units: () => [] });
     const filing = subject.invariants.filter(({ use }) => use === 'files');
     let seen: unknown;
     await until(
@@ -110,7 +110,7 @@ describe('the eyes on a live lab', () => {
         const picture = await outside.observe('vitals');
         const checks = filing.map((invariant) => invariant.check(picture));
         seen = { checks, lines: subject.summary(picture) };
-        return checks.every((check) => isWhole(check) && check.broken.length === 0) || undefined;
+        return checks.every((check) => isFullyEvaluated(check) && check.broken.length === 0) || undefined;
       },
       { deadlineMs: 15_000, everyMs: 200, seen: () => seen },
     );
@@ -165,11 +165,11 @@ async function startByUnit(topology: LabTopology, { home, node }: { home: string
   expect(command).toBe(`sudo -n systemctl start tikv-${port}`);
 }
 
-const isCalm = ({ active, suspect, judged }: Findings): true | undefined =>
+const isCalm = ({ active, suspect, judged }: WatchFindings): true | undefined =>
   active.length + suspect.length === 0 && judged.length >= FILING.length ? true : undefined;
 
 interface Patrol {
-  findings(): Findings;
+  findings(): WatchFindings;
   /** Targets of what is active now. */
   targets(): readonly (string | null)[];
   /** `store-up tikv-2` of what is active now. */
@@ -182,8 +182,8 @@ interface Patrol {
 
 /** Samples at the pace of the profile, as the watch does. */
 function startPatrol(eyes: SubjectObserver<TikvState>): Patrol {
-  let state: WatchState = NOTHING_WATCHED;
-  let findings: Findings = { active: [], suspect: [], judged: [] };
+  let state: WatchState = INITIAL_WATCH_STATE;
+  let findings: WatchFindings = { active: [], suspect: [], judged: [] };
   let lines: readonly string[] = [];
   const targeted = new Set<string>();
   let isOver = false;
@@ -191,7 +191,7 @@ function startPatrol(eyes: SubjectObserver<TikvState>): Patrol {
     const picture = await eyes.observe('vitals');
     const checks = FILING.map((invariant) => invariant.check(picture));
     const { graceSamples, clearSamples } = watch;
-    ({ state, findings } = advance(state, checks, { subject: 'tikv', at: picture.at, graceSamples, clearSamples }));
+    ({ state, findings } = advanceWatchState(state, checks, { subject: 'tikv', at: picture.at, graceSamples, clearSamples }));
     lines = TIKV.summary(picture);
     for (const { target } of findings.active) if (target !== null) targeted.add(target);
   };

@@ -1,7 +1,7 @@
 import { describe, expect, it } from '@jest/globals';
-import { buildHostStateQuery, buildLinkResetsQuery, hostStateIn } from '../../../subjects/shared/host-diagnostics/state.js';
+import { buildHostStateQuery, buildLinkResetsQuery, parseHostState } from '../../../subjects/shared/host-diagnostics/state.js';
 import { ACTIONS } from '../../../subjects/tikv/actions.js';
-import { notInTheWay } from '../../../subjects/tikv/causes/trend-signs.js';
+import { checkNoHostFault } from '../../../subjects/tikv/causes/trend-signs.js';
 import { CAUSES } from '../../../subjects/tikv/causes.js';
 import { summarizeTikvState } from '../../../subjects/tikv/picture/summary.js';
 import type { TikvState } from '../../../subjects/tikv/picture.js';
@@ -25,7 +25,7 @@ const CUT = {
   scope: 'members',
   removal: { remove: 'iptables -D', restore: 'iptables -I' },
 };
-const hostState = (traffic = {}, output = SHOWN) => ({ ...hostStateIn(output), traffic: { ...CLEAR, ...traffic } });
+const hostState = (traffic = {}, output = SHOWN) => ({ ...parseHostState(output), traffic: { ...CLEAR, ...traffic } });
 
 /** tikv-2 is silent to PD, and its host is in this state. */
 function cutOff(state = hostState()): TikvState {
@@ -46,7 +46,7 @@ describe('a firewall rule', () => {
   const judge = (picture: TikvState, node = 'tikv-2') => board(picture, [{ call: look(node), exit: 0 }]);
   const action = actionNamed('delete-filter-rule');
   const target = `tikv-2 ${CUT.name}`;
-  const isGone = (picture: TikvState) => notInTheWay(picture, 'tikv-2', 'packet-filter').verdict;
+  const isGone = (picture: TikvState) => checkNoHostFault(picture, 'tikv-2', 'packet-filter').verdict;
 
   it('that is shown to block a connection is the cause, and explains what only looks like it', () => {
     const found = judge(cutOff(hostState({ rules: [CUT] })));
@@ -70,7 +70,7 @@ describe('a firewall rule', () => {
   it.each([
     ['the rules could not be read', hostState({ rulesGap: 'no sudo' })],
     ['a rule may have stopped a connection', hostState({ rules: [{ ...CUT, status: 'suspected' }] })],
-    ['an earlier release stored the cluster state', { ...hostStateIn(SHOWN), filter: [], queues: [] }],
+    ['an earlier release stored the cluster state', { ...parseHostState(SHOWN), filter: [], queues: [] }],
   ])('is not checked when %s', (_, state) => {
     const found = judge(cutOff(state));
     expect(found['packet-filter/tikv-2']).toMatchObject({ status: 'open', decidedBy: expect.any(String) });

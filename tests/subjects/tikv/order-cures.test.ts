@@ -7,7 +7,7 @@ import { evaluateStepPolicy, evaluatePlanPolicy, type StepPolicyInput } from '..
 import type { PolicyFile } from '../../../src/policy/policy-file.js';
 import { LABCTL } from '../../../subjects/shared/processes/labctl.js';
 import { ACTIONS } from '../../../subjects/tikv/actions.js';
-import { UPSTREAM } from '../../../subjects/tikv/causes.js';
+import { UPSTREAM_CAUSES } from '../../../subjects/tikv/causes.js';
 import type { TikvState, Vitals } from '../../../subjects/tikv/picture.js';
 import { RULES } from '../../../subjects/tikv/rules.js';
 import { buildStoresQuery, buildPdMembersQuery } from '../../../subjects/tikv/services.js';
@@ -111,7 +111,7 @@ describe('what comes before an order to PD is changed', () => {
   ];
   const upstream = (picture: TikvState, replies: readonly Reply[]) => {
     const found = board(picture, replies, ORDERS);
-    return UPSTREAM.map((name) => found[`${name}/${name === 'pd-stale' ? 'pd' : 'cluster'}`]!);
+    return UPSTREAM_CAUSES.map((name) => found[`${name}/${name === 'pd-stale' ? 'pd' : 'cluster'}`]!);
   };
 
   it('is refuted by an answered look each', () => {

@@ -5,7 +5,7 @@ import type {
   ClientPort,
   PdMember,
   PdStore,
-  Reach,
+  Reachability,
   ScheduleLimits,
   Store,
   TikvState,
@@ -21,7 +21,7 @@ export const secondsAgo = (seconds: number): Instant => instant(Date.parse(AT) -
 
 export const nothing: Gap = gap('no answer', SEEN);
 export const fact = <T>(value: T) => known(value, SEEN);
-export const reach = (value: Reach) => fact<Reach>(value);
+export const reach = (value: Reachability) => fact<Reachability>(value);
 export const REFUSED = reach({ kind: 'refused' });
 export const ANSWERS = reach({ kind: 'answers', status: 200, ms: 2 });
 

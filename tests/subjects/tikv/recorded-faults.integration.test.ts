@@ -1,8 +1,8 @@
 import { beforeAll, describe, expect, it } from '@jest/globals';
 import { type Moment, readRecording, SCENARIOS, type Scenario } from '../../../bench/recordings/pictures.js';
-import { causeName } from '../../../src/domain/diagnosis/cause.js';
+import { formatCause } from '../../../src/domain/diagnosis/cause.js';
 import type { HypothesisStatus } from '../../../src/domain/diagnosis/hypothesis.js';
-import { GIVE_UP_AFTER } from '../../../src/domain/diagnosis/progress.js';
+import { ESCALATE_AFTER_TURNS } from '../../../src/domain/diagnosis/progress.js';
 import { anyTime, type Diagnosis } from './recorded-diagnoses.js';
 import { type Filed, filedIn, investigate, type Story, violationsIn } from './recorded-ticket.js';
 
@@ -16,7 +16,7 @@ async function treat(scenario: Scenario) {
 }
 
 const causes = ({ last }: Story, status: HypothesisStatus) =>
-  last.hypotheses.filter((one) => one.status === status).map(({ cause }) => causeName(cause));
+  last.hypotheses.filter((one) => one.status === status).map(({ cause }) => formatCause(cause));
 
 const actsOf = ({ last: { nextStep } }: Story): readonly string[] =>
   nextStep.kind === 'propose'
@@ -172,7 +172,7 @@ describe.each(SCENARIOS)('%s, whenever it is looked at', (scenario) => {
   });
 
   it('is never cut off as no progress while only time can tell', () => {
-    expect(Math.max(0, ...opened.map(({ story }) => story.mostIdle))).toBeLessThan(GIVE_UP_AFTER);
+    expect(Math.max(0, ...opened.map(({ story }) => story.mostIdle))).toBeLessThan(ESCALATE_AFTER_TURNS);
   });
 });
 

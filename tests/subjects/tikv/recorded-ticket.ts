@@ -1,16 +1,16 @@
 import { createHash } from 'node:crypto';
-import { unknownIn } from '../../../activities/health.js';
+import { listUnknownChecks } from '../../../activities/health.js';
 import type { Moment } from '../../../bench/recordings/pictures.js';
 import type { ReasonerInput, PastProposal } from '../../../src/domain/diagnosis/digest.js';
 import type { Evidence } from '../../../src/domain/diagnosis/evidence.js';
 import type { NextStep, ReasonerResult } from '../../../src/domain/diagnosis/next-step.js';
-import { NOTHING_NOTED, trackQueryResults, noteWorld } from '../../../src/domain/diagnosis/progress.js';
-import { type Call, callBytes, describeCall } from '../../../src/domain/diagnosis/query.js';
+import { INITIAL_PROGRESS, trackQueryResults, trackClusterState } from '../../../src/domain/diagnosis/progress.js';
+import { type Call, serializeCall, describeCall } from '../../../src/domain/diagnosis/query.js';
 import { type EvidenceId, evidenceId, instant, ticketId } from '../../../src/domain/ids.js';
 import { fingerprint, type Violation } from '../../../src/domain/monitor/violation.js';
-import { advance, NOTHING_WATCHED } from '../../../src/domain/monitor/watching.js';
+import { advanceWatchState, INITIAL_WATCH_STATE } from '../../../src/domain/monitor/watching.js';
 import { createRulesReasoner } from '../../../src/reasoner/rules.js';
-import { storeNamed, getProcessStatus } from '../../../subjects/tikv/picture/look-up.js';
+import { findStore, getProcessStatus } from '../../../subjects/tikv/picture/look-up.js';
 import { describeReachability } from '../../../subjects/tikv/picture/words.js';
 import type { TikvState } from '../../../subjects/tikv/picture.js';
 import { PROFILES } from '../../../subjects/tikv/profiles.js';
@@ -36,10 +36,10 @@ function watched(moments: readonly Moment[], by: Filed['by']): readonly Filed[] 
   const { sampleMs, graceSamples, clearSamples } = PROFILES.real.watch;
   const targets = new Set<string | null>();
   const filed: Filed[] = [];
-  let state = NOTHING_WATCHED;
+  let state = INITIAL_WATCH_STATE;
   for (const { s, picture } of moments.filter((moment) => moment.s % (sampleMs / 1_000) === 0)) {
     const checks = invariantsFor(by).map((invariant) => invariant.check(picture));
-    const next = advance(state, checks, { subject: 'tikv', at: picture.at, graceSamples, clearSamples });
+    const next = advanceWatchState(state, checks, { subject: 'tikv', at: picture.at, graceSamples, clearSamples });
     state = next.state;
     const { active } = next.findings;
     for (const target of new Set(active.map((violation) => violation.target))) {
@@ -92,7 +92,7 @@ export async function investigate({ moments, filed, proposals = [] }: Investigat
     evidence.push({ ...item, id });
     return id;
   };
-  let progress = NOTHING_NOTED;
+  let progress = INITIAL_PROGRESS;
   let mostIdle = 0;
   let waitedS = 0;
   for (let turn = 1; ; turn++) {
@@ -100,7 +100,7 @@ export async function investigate({ moments, filed, proposals = [] }: Investigat
     const { picture } = moment;
     const pictureId = add(seen(picture.at, null, 0), JSON.stringify(picture));
     const broken = violationsIn(picture).map((violation) => violation.fingerprint);
-    progress = noteWorld(progress, { broken, unknown: unknownIn(TIKV, picture) });
+    progress = trackClusterState(progress, { broken, unknown: listUnknownChecks(TIKV, picture) });
     const digest = digestOf({ turn, picture, pictureId, filed, evidence, proposals });
     const last = await reasoner.reason(digest, {
       body: async (id) => bodies.get(id) ?? missing(id),
@@ -131,8 +131,8 @@ export async function investigate({ moments, filed, proposals = [] }: Investigat
 /** All its calls were in the look before. */
 function isRepeat(step: NextStep, before: NextStep | undefined): boolean {
   if (step.kind !== 'look' || before?.kind !== 'look') return false;
-  const asked = new Set(before.calls.map(callBytes));
-  return step.calls.every((call) => asked.has(callBytes(call)));
+  const asked = new Set(before.calls.map(serializeCall));
+  return step.calls.every((call) => asked.has(serializeCall(call)));
 }
 
 interface Sight {
@@ -215,7 +215,7 @@ const nodesIn = ({ vitals }: TikvState) =>
   [...vitals.pd, ...vitals.stores].flatMap(({ name, witness }) => (witness.known ? [{ name, ...witness.value }] : []));
 
 function portSays(node: string, picture: TikvState): Reply {
-  const reach = storeNamed(picture, node)?.reach;
+  const reach = findStore(picture, node)?.reach;
   if (!reach?.known) return { exit: null, body: '', failure: 'no answer' };
   if (reach.value.kind === 'answers') return { exit: reach.value.status, body: '', durationMs: reach.value.ms };
   return { exit: null, body: '', failure: describeReachability(reach.value) };

@@ -1,5 +1,5 @@
-import { causeName } from '../../../src/domain/diagnosis/cause.js';
-import { type Call, callBytes } from '../../../src/domain/diagnosis/query.js';
+import { formatCause } from '../../../src/domain/diagnosis/cause.js';
+import { type Call, serializeCall } from '../../../src/domain/diagnosis/query.js';
 import { evidenceId } from '../../../src/domain/ids.js';
 import type { Assessment, Facts } from '../../../src/subject/protocol.js';
 import { LABCTL } from '../../../subjects/shared/processes/labctl.js';
@@ -23,7 +23,7 @@ function factsOf(picture: TikvState, replies: readonly Reply[]): Facts<TikvState
     picture,
     pictureId: evidenceId(1),
     answer: (call) => {
-      const index = replies.findIndex((reply) => callBytes(reply.call) === callBytes(call));
+      const index = replies.findIndex((reply) => serializeCall(reply.call) === serializeCall(call));
       const reply = replies[index];
       if (!reply) return null;
       const { exit, failure, body = '' } = reply;
@@ -59,6 +59,6 @@ export function board(
   const rule = rules.find(({ name }) => name === ruleName)!;
   const entries = rule
     .suspects(target, picture)
-    .map(({ cause, assess }): [string, Assessment] => [causeName(cause), assess(factsOf(picture, replies))]);
+    .map(({ cause, assess }): [string, Assessment] => [formatCause(cause), assess(factsOf(picture, replies))]);
   return Object.fromEntries(entries);
 }

@@ -1,5 +1,5 @@
 import { describe, expect, it } from '@jest/globals';
-import { causeName } from '../../../src/domain/diagnosis/cause.js';
+import { formatCause } from '../../../src/domain/diagnosis/cause.js';
 import { fingerprint, type Violation } from '../../../src/domain/monitor/violation.js';
 import type { TikvState } from '../../../subjects/tikv/picture.js';
 import { RULES } from '../../../subjects/tikv/rules.js';
@@ -40,7 +40,7 @@ function followed(...violations: readonly Violation[]): string | null {
 
 function suspected(picture: TikvState): string[] {
   const symptoms = RULES.find(({ name }) => name === 'symptoms-only')!;
-  return symptoms.suspects('cluster', picture).map(({ cause }) => causeName(cause));
+  return symptoms.suspects('cluster', picture).map(({ cause }) => formatCause(cause));
 }
 
 describe('which rule is followed', () => {

@@ -1,19 +1,19 @@
 import Anthropic from '@anthropic-ai/sdk';
 import { contentFiles } from '../../../app/config/content.js';
 import { currentPrompt } from '../../../app/worker/claude.js';
-import type { RightEnd } from '../../../chaos/protocol.js';
-import { upstreamMissing, whatIsMissing } from '../../../src/domain/approval/judgement.js';
-import { leading, updateBoard } from '../../../src/domain/diagnosis/board.js';
-import { weighConclusion } from '../../../src/domain/diagnosis/conclusion.js';
+import type { ExpectedOutcome } from '../../../chaos/protocol.js';
+import { listUnrefutedUpstream, listMissingJustification } from '../../../src/domain/approval/judgement.js';
+import { getLeadingHypothesis, updateHypotheses } from '../../../src/domain/diagnosis/board.js';
+import { validateConclusion } from '../../../src/domain/diagnosis/conclusion.js';
 import type { ReasonerInput, PastProposal } from '../../../src/domain/diagnosis/digest.js';
 import type { Evidence } from '../../../src/domain/diagnosis/evidence.js';
 import type { Hypothesis } from '../../../src/domain/diagnosis/hypothesis.js';
 import type { NextStep } from '../../../src/domain/diagnosis/next-step.js';
-import { type Objection, stillStanding, withObjections } from '../../../src/domain/diagnosis/objection.js';
+import { type Objection, filterActiveObjections, addObjections } from '../../../src/domain/diagnosis/objection.js';
 import type { Call } from '../../../src/domain/diagnosis/query.js';
 import { evidenceId, instant, ticketId } from '../../../src/domain/ids.js';
 import { describeEvidence } from '../../../src/evidence/describe.js';
-import { createClaude } from '../../../src/reasoner/claude/claude.js';
+import { createClaudeReasoner } from '../../../src/reasoner/claude/claude.js';
 import { TIKV } from '../../../subjects/tikv/subject.js';
 import { memoryStore, openBudget, PRICES } from '../../src/reasoner/claude/room.js';
 import { firstAttempt } from '../../support/first-attempt.js';
@@ -22,7 +22,7 @@ import { AT } from './pictures.js';
 import { answerTo, violationsIn } from './recorded-ticket.js';
 
 export interface SimulatedEnd {
-  readonly kind: RightEnd['kind'] | 'stuck';
+  readonly kind: ExpectedOutcome['kind'] | 'stuck';
   /** Steps that were founded and let through. */
   readonly steps: readonly string[];
   /** Class of the cause that led the board. */
@@ -39,7 +39,7 @@ const LIMITS = { turns: 30, looks: 60, acts: 4, tokens: 400_000, usd: 2, wallMs:
 export async function simulate(scene: Scene, origin: string): Promise<SimulatedEnd> {
   const store = memoryStore();
   const budget = openBudget();
-  const claude = createClaude({
+  const claude = createClaudeReasoner({
     ...{ client: new Anthropic({ apiKey: 'test-key', baseURL: origin, maxRetries: 0 }), model: 'claude-test' },
     ...{ maxTokens: 16_000, contextTokens: 100_000, callTimeoutMs: 10_000, stream: false, prices: PRICES },
     prompt: await currentPrompt({ files: contentFiles(), subject: TIKV, hosts: ['lab'] }),
@@ -65,7 +65,7 @@ export async function simulate(scene: Scene, origin: string): Promise<SimulatedE
     return found.id;
   };
   const object = (about: Objection['about'], words: readonly string[]) => {
-    objections = withObjections(
+    objections = addObjections(
       objections,
       words.map((one) => ({ about, words: one })),
     );
@@ -74,7 +74,7 @@ export async function simulate(scene: Scene, origin: string): Promise<SimulatedE
   for (let turn = 1; turn <= 12; turn += 1) {
     const picture = scene.picture({ waits });
     const violations = violationsIn(picture);
-    const cause = () => leading(board)?.cause.class ?? null;
+    const cause = () => getLeadingHypothesis(board)?.cause.class ?? null;
     if (violations.length === 0 && turn > 1) return { kind: 'self-cleared', steps, cause: cause(), turns: turn - 1 };
     const pictureId = await add(null, { exit: 0, body: JSON.stringify(picture) });
     if (turn === 1)
@@ -104,9 +104,9 @@ export async function simulate(scene: Scene, origin: string): Promise<SimulatedE
     });
     transcript = thought.transcript ?? null;
     const known = new Set(evidence.map(({ id }) => id));
-    const change = updateBoard(board, thought.hypotheses, { turn, known });
+    const change = updateHypotheses(board, thought.hypotheses, { turn, known });
     board = change.board;
-    objections = stillStanding(objections, thought.nextStep);
+    objections = filterActiveObjections(objections, thought.nextStep);
     object('hypothesis', change.refused);
     const step: NextStep = thought.nextStep;
     if (step.kind === 'escalate' || step.kind === 'ask')
@@ -116,7 +116,7 @@ export async function simulate(scene: Scene, origin: string): Promise<SimulatedE
     if (step.kind === 'conclude') {
       const seen = { broken: violations, unknown: [], expected: digest.expected, others: [] };
       const ticket = { ticket: digest.ticket, target: null, evidence, firstActAt: null };
-      const weighed = weighConclusion(step, { ...ticket, ...seen });
+      const weighed = validateConclusion(step, { ...ticket, ...seen });
       if (weighed.accepted) return { kind: 'self-cleared', steps, cause: cause(), turns: turn };
       object('conclusion', [weighed.reason]);
     }
@@ -126,8 +126,8 @@ export async function simulate(scene: Scene, origin: string): Promise<SimulatedE
         (draft) => draft.kind === 'action' && TIKV.actions.find(({ name }) => name === draft.action)?.capacity,
       );
       const missing = [
-        ...whatIsMissing(step.proposal, { board, evidence, causes: TIKV.causes.map((one) => one.class) }),
-        ...(isCapacity ? upstreamMissing({ upstream: TIKV.upstream ?? [], cause: cured, board, evidence }) : []),
+        ...listMissingJustification(step.proposal, { board, evidence, causes: TIKV.causes.map((one) => one.class) }),
+        ...(isCapacity ? listUnrefutedUpstream({ upstream: TIKV.upstream ?? [], cause: cured, board, evidence }) : []),
       ];
       object('proposal', missing);
       if (missing.length > 0) continue;
@@ -139,5 +139,5 @@ export async function simulate(scene: Scene, origin: string): Promise<SimulatedE
       proposals.push({ ...past, note: 'unhealthy: it ended again' });
     }
   }
-  return { kind: 'stuck', steps, cause: leading(board)?.cause.class ?? null, turns: 12 };
+  return { kind: 'stuck', steps, cause: getLeadingHypothesis(board)?.cause.class ?? null, turns: 12 };
 }

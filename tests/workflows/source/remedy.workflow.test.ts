@@ -1,8 +1,8 @@
 import { join } from 'node:path';
 import { afterEach, describe, expect, it } from '@jest/globals';
-import { createExamine } from '../../../activities/examine.js';
-import { beating } from '../../../activities/heartbeats.js';
-import { createThink } from '../../../activities/think.js';
+import { createExamineActivities } from '../../../activities/examine.js';
+import { withHeartbeats } from '../../../activities/heartbeats.js';
+import { createReasoningActivities } from '../../../activities/think.js';
 import { startAgentRun } from '../../../app/agents/errand.js';
 import { examineInThread } from '../../../app/agents/examine-in-thread.js';
 import { DEFAULT_WAITS } from '../../../app/worker/settings.js';
@@ -14,7 +14,7 @@ import { createFileStore } from '../../../src/evidence/file-store.js';
 import { loadPlaybook } from '../../../src/playbooks/load.js';
 import type { PreApproval } from '../../../src/policy/policy-file.js';
 import { createReportReasoner } from '../../../src/reasoner/report.js';
-import { promRange } from '../../../src/tools/prometheus.js';
+import { buildPromRangeQuery } from '../../../src/tools/prometheus.js';
 import type { MeasureActivities } from '../../../workflows/activity-contract.js';
 import { QUERIES } from '../../../workflows/contract.js';
 import { withFiles } from '../../src/playbooks/folder.js';
@@ -59,7 +59,7 @@ function standIn(at: number, store: ReturnType<typeof createFileStore>): Measure
     measure: async ({ id = evidenceId(0), objective }) =>
       describeEvidence(
         {
-          ...{ id, at: from, host: 'prometheus', call: promRange(objective.series, { from, until }) },
+          ...{ id, at: from, host: 'prometheus', call: buildPromRangeQuery(objective.series, { from, until }) },
           ...{ exit: 200, durationMs: 1, body },
         },
         { store, known: [] },
@@ -87,8 +87,8 @@ async function verified(
     const activities = {
       ...service.activities,
       ...standIn(at, shared.evidence),
-      ...beating(createExamine({ ...shared, run: examineInThread })),
-      ...createThink({ ...shared, rooms: new Map([['deploy-verification', { reasoner: createReportReasoner() }]]) }),
+      ...withHeartbeats(createExamineActivities({ ...shared, run: examineInThread })),
+      ...createReasoningActivities({ ...shared, rooms: new Map([['deploy-verification', { reasoner: createReportReasoner() }]]) }),
     };
     const agent = await loadAgent('agents/deploy-verification.md');
     const text = `at: ${instant(at)}\nrevision: ${service.bad}\n`;

@@ -1,21 +1,21 @@
 import { chmodSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { createAct } from '../../../activities/act.js';
-import { createAuthorise } from '../../../activities/authorise.js';
+import { createActActivities } from '../../../activities/act.js';
+import { createAuthoriseActivities } from '../../../activities/authorise.js';
 import { createPolicyActivities } from '../../../activities/judge.js';
 import { createQueryActivities } from '../../../activities/look.js';
-import { createPlaybook } from '../../../activities/playbook.js';
+import { createPlaybookActivities } from '../../../activities/playbook.js';
 import type { SubjectContext } from '../../../activities/room.js';
 import { getClassifierRules } from '../../../activities/room.js';
 import type { PolicyDecisionDeps } from '../../../activities/ruling.js';
-import { createSample } from '../../../activities/sample.js';
-import { createThink } from '../../../activities/think.js';
+import { createSampleActivities } from '../../../activities/sample.js';
+import { createReasoningActivities } from '../../../activities/think.js';
 import { createFileStore } from '../../../src/evidence/file-store.js';
 import { openFolder } from '../../../src/evidence/folder.js';
 import { createHttpJournal } from '../../../src/host/http-journal.js';
 import { createLocalHost } from '../../../src/host/local.js';
-import { type ReadyPlaybook, withPlaybooks } from '../../../src/playbooks/actions.js';
-import { NOBODY } from '../../../src/policy/authority.js';
+import { type PreparedPlaybook, withPlaybooks } from '../../../src/playbooks/actions.js';
+import { EMPTY_AUTHORITY } from '../../../src/policy/authority.js';
 import { evaluateQueryPolicy } from '../../../src/policy/judge.js';
 import type { PolicyFile } from '../../../src/policy/policy-file.js';
 import type { Reasoner } from '../../../src/reasoner/reasoner.js';
@@ -23,7 +23,7 @@ import { createRulesReasoner } from '../../../src/reasoner/rules.js';
 import { openSource } from '../../../src/source/open.js';
 import type { Subject } from '../../../src/subject/protocol.js';
 import type { SourceSettings } from '../../../src/subject/settings.js';
-import type { Memory, OpenSubject } from '../../../src/subject/type.js';
+import type { SubjectStateStore, OpenSubject } from '../../../src/subject/type.js';
 import type { PlaybookActivities } from '../../../workflows/activity-contract.js';
 import type { TicketInput } from '../../../workflows/contract.js';
 import { newRepository, type Repository } from '../../src/source/repository.js';
@@ -82,7 +82,7 @@ export interface ServiceOptions {
   readonly also?: Readonly<Record<string, string>>;
   readonly source?: Partial<SourceSettings>;
   readonly reasoner?: (subject: Subject<unknown>) => Reasoner;
-  readonly playbooks?: readonly ReadyPlaybook[];
+  readonly playbooks?: readonly PreparedPlaybook[];
   readonly preApproved?: PolicyFile['preApproved'];
 }
 
@@ -149,7 +149,7 @@ function admitted(code: string): number {
 const isProven = (picture: unknown): boolean =>
   (picture as { deployed: { deploys: { wellMs: number }[] } }).deployed.deploys.some(({ wellMs }) => wellMs >= 300);
 
-const forgetful = (): Memory => ({ read: async () => null, write: async () => {} });
+const forgetful = (): SubjectStateStore => ({ read: async () => null, write: async () => {} });
 
 function inputOf(input: TicketInput, { causes }: Subject<unknown>): TicketInput {
   const [, number] = input.filing.id.split('/');
@@ -175,7 +175,7 @@ function activitiesOf(
     desk: { recentRuns: async () => 0 },
     policy: async () => ({ version: 1, environment: 'lab', autonomy: 'playbooks', preApproved }),
     agent: async (name) => ({ ...AGENT, name, actions: ['roll-back'] }),
-    authority: async () => NOBODY,
+    authority: async () => EMPTY_AUTHORITY,
     self: NO_SELF,
     now: Date.now,
   };
@@ -192,12 +192,12 @@ function activitiesOf(
       return answer.granted ? { ...answer, lease: { ...answer.lease, until } } : answer;
     },
     ...createQueryActivities({ rooms, evidence: store, secrets: [], now: Date.now, onLook: () => {}, refuses }),
-    ...createSample({ rooms, now: Date.now }),
-    ...createPlaybook({ rooms, policy: ruling.policy }),
-    ...createThink({ rooms, evidence: store }),
+    ...createSampleActivities({ rooms, now: Date.now }),
+    ...createPlaybookActivities({ rooms, policy: ruling.policy }),
+    ...createReasoningActivities({ rooms, evidence: store }),
     ...createPolicyActivities({ ...ruling, rooms, onRuling: () => {}, secrets: [] }),
-    ...createAuthorise(ruling),
-    ...createAct({
+    ...createAuthoriseActivities(ruling),
+    ...createActActivities({
       ...{
         ...ruling,
         rooms,

@@ -9,7 +9,7 @@ import { runWhatIfCommand } from '../../../app/cli/whatif.js';
 import { fetchHistoryText } from '../../../app/client/history.js';
 import { resetTicket } from '../../../app/client/reset.js';
 import { openInstance } from '../../../app/instance/process/instance.js';
-import type { WhatIf } from '../../../app/replay/whatif/what-if.js';
+import type { WhatIfResult } from '../../../app/replay/whatif/what-if.js';
 import { ticketWorkflowId } from '../../../src/domain/ids.js';
 import type { TimelineEvent } from '../../../src/domain/ticket/trail.js';
 import { createArchive } from '../../../src/evidence/archive.js';
@@ -139,7 +139,7 @@ describe('a ticket that waits for a person for very long', () => {
             const what = paper();
             const options = { home: there, at, set: [], answer: null, json: true };
             const code = await runWhatIfCommand(id, options, what.screen);
-            const { common, divergence, stopped } = valueOn<WhatIf>(what);
+            const { common, divergence, stopped } = valueOn<WhatIfResult>(what);
             expect({ divergence, stopped, code }).toEqual({ divergence: null, stopped: null, code: 0 });
             expect(turnsIn(common)).toEqual(at === 1 ? [1, 2] : [2]);
           }

@@ -1,13 +1,13 @@
 import { describe, expect, it } from '@jest/globals';
-import { NOTHING_KNOWN, type Recollection } from '../../../src/domain/diagnosis/memory.js';
+import { EMPTY_KNOWLEDGE, type RecalledKnowledge } from '../../../src/domain/diagnosis/memory.js';
 import { withTemporal } from '../../support/temporal.js';
 import { activityDoubles, noCounts } from '../ticket-double.js';
 import { trail, withTicket } from '../ticket-run.js';
 
 const temporal = withTemporal();
 
-const KNOWN: Recollection = {
-  ...NOTHING_KNOWN,
+const KNOWN: RecalledKnowledge = {
+  ...EMPTY_KNOWLEDGE,
   likely: 'process-dead',
   recurring: [
     {

@@ -2,7 +2,7 @@ import { describe, expect, it } from '@jest/globals';
 import type { ReasonerInput } from '../../../src/domain/diagnosis/digest.js';
 import type { Violation } from '../../../src/domain/monitor/violation.js';
 import type { TicketNotice } from '../../../workflows/activity-contract.js';
-import { LISTED, MESSAGES, type TicketInput } from '../../../workflows/contract.js';
+import { MEMO_KEYS, MESSAGES, type TicketInput } from '../../../workflows/contract.js';
 import { ATTRIBUTES } from '../../../workflows/ticket-start.js';
 import { withTemporal } from '../../support/temporal.js';
 import { until } from '../../support/until.js';
@@ -141,7 +141,7 @@ describe('a worse symptom on a waiting ticket', () => {
     await withTicket(temporal, test, async (ticket) => {
       await test.notified('escalated', 'medium');
       await sight(ticket, [], [SLOW]);
-      const row = async () => (await ticket.describe()).memo?.[LISTED.ticket] as { current?: string };
+      const row = async () => (await ticket.describe()).memo?.[MEMO_KEYS.ticket] as { current?: string };
       await until('the mark', async () => (await row()).current?.startsWith('recovered') || undefined, {
         deadlineMs: 10_000,
       });

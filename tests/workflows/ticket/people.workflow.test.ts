@@ -1,6 +1,6 @@
 import { describe, expect, it } from '@jest/globals';
 import { Context } from '@temporalio/activity';
-import type { Amended, Amendment } from '../../../src/domain/approval/amendment.js';
+import type { AmendmentResult, Amendment } from '../../../src/domain/approval/amendment.js';
 import type { StepDraft } from '../../../src/domain/approval/proposal.js';
 import type { TicketNotice } from '../../../workflows/activity-contract.js';
 import { type Decision, MESSAGES, type TicketStatus } from '../../../workflows/contract.js';
@@ -36,7 +36,7 @@ const decide = (ticket: Handle, what: Decision) =>
 const amend = (ticket: Handle, now: TicketStatus, steps: readonly StepDraft[]) => {
   const { proposal, basisHash } = answerTo(now);
   const amendment = { proposal, basisHash, by: 'ana', note: 'rather so', steps };
-  return ticket.executeUpdate<Amended, [Amendment]>(MESSAGES.amend, { args: [amendment] });
+  return ticket.executeUpdate<AmendmentResult, [Amendment]>(MESSAGES.amend, { args: [amendment] });
 };
 const pendingNumber = (ticket: Handle, number: number) =>
   until(

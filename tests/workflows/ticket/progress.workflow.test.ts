@@ -1,10 +1,10 @@
 import { describe, expect, it } from '@jest/globals';
 import type { NextStep } from '../../../src/domain/diagnosis/next-step.js';
 import {
-  GIVE_UP_AFTER,
-  NOTHING_NOTED,
+  ESCALATE_AFTER_TURNS,
+  INITIAL_PROGRESS,
   trackQueryResults,
-  noteWorld,
+  trackClusterState,
   type Progress,
 } from '../../../src/domain/diagnosis/progress.js';
 import type { Call } from '../../../src/domain/diagnosis/query.js';
@@ -126,9 +126,9 @@ describe('a ticket that goes round in circles', () => {
     const input = ticketInput({}, MANY);
     const call: Call = { kind: 'shell', host: 'lab', command: 'labctl ps' };
     const world = { broken: [violation().fingerprint], unknown: [] };
-    const idle = Array.from({ length: GIVE_UP_AFTER }).reduce<Progress>(
-      (progress) => trackQueryResults(noteWorld(progress, world), [{ call, found: evidence(evidenceId(1), { call }) }]),
-      NOTHING_NOTED,
+    const idle = Array.from({ length: ESCALATE_AFTER_TURNS }).reduce<Progress>(
+      (progress) => trackQueryResults(trackClusterState(progress, world), [{ call, found: evidence(evidenceId(1), { call }) }]),
+      INITIAL_PROGRESS,
     );
     const opened = openTicket(input.filing, input.admission);
     const activities = activityDoubles(noCounts());

@@ -15,7 +15,7 @@ export interface ConnectionHit extends Hit {
 /** The range from which Linux picks a client's port by default. */
 const CLIENT_PORTS: Range = [32_768, 60_999];
 
-interface End {
+interface Endpoint {
   readonly host: string | null;
   readonly address: Range;
   readonly port: Range;
@@ -27,9 +27,9 @@ export function traceConnection({ from, to }: Connection, readings: Readings): r
   const out = findRoute(readings, from, to.address);
   const source = out?.source ?? findRoute(readings, to, from.address)?.address ?? from.address;
   const destination = out?.address ?? findRoute(readings, to, to.address)?.address ?? to.address;
-  const client: End = { host: from.host, address: toRange(source), port: CLIENT_PORTS, device: out?.device ?? null };
+  const client: Endpoint = { host: from.host, address: toRange(source), port: CLIENT_PORTS, device: out?.device ?? null };
   const device = findRoute(readings, to, source)?.device ?? null;
-  const server: End = { host: to.host, address: toRange(destination), port: [to.port, to.port], device };
+  const server: Endpoint = { host: to.host, address: toRange(destination), port: [to.port, to.port], device };
   const hits = [
     ...tracePassage('syn', client, server, readings),
     ...tracePassage('syn-ack', server, client, readings),
@@ -42,15 +42,15 @@ export function traceConnection({ from, to }: Connection, readings: Readings): r
 
 /** Checks whether a rule of the member's host may stop a new connection to one of its ports from an arbitrary address. */
 export function mayBlockOutsiders({ address, port, otherPorts }: Member, { ruleset, routes }: NetworkReading): boolean {
-  const outsider: End = { host: null, address: ANY_ADDRESS, port: CLIENT_PORTS, device: null };
+  const outsider: Endpoint = { host: null, address: ANY_ADDRESS, port: CLIENT_PORTS, device: null };
   return [port, ...otherPorts].some((one) => {
-    const server: End = { ...outsider, address: toRange(routes.get(address)?.address ?? address), port: [one, one] };
+    const server: Endpoint = { ...outsider, address: toRange(routes.get(address)?.address ?? address), port: [one, one] };
     const packets = [buildPacket('syn', 'in', outsider, server), buildPacket('syn-ack', 'out', server, outsider)];
     return packets.some((packet) => tracePacket(ruleset, packet).length > 0);
   });
 }
 
-function tracePassage(stage: Packet['stage'], sender: End, receiver: End, readings: Readings): ConnectionHit[] {
+function tracePassage(stage: Packet['stage'], sender: Endpoint, receiver: Endpoint, readings: Readings): ConnectionHit[] {
   return (['out', 'in'] as const).flatMap((direction) => {
     const { host } = direction === 'out' ? sender : receiver;
     const ruleset = host === null ? undefined : readings.get(host)?.ruleset;
@@ -59,7 +59,7 @@ function tracePassage(stage: Packet['stage'], sender: End, receiver: End, readin
   });
 }
 
-const buildPacket = (stage: Packet['stage'], direction: Packet['direction'], sender: End, receiver: End): Packet => ({
+const buildPacket = (stage: Packet['stage'], direction: Packet['direction'], sender: Endpoint, receiver: Endpoint): Packet => ({
   stage,
   direction,
   source: sender.address,

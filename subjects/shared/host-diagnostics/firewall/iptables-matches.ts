@@ -46,8 +46,8 @@ export function readIptablesMatches(words: readonly string[]): IptablesMatches {
 }
 
 const matchAnyItem = (list: string, match: (item: string) => Match): Match => anyOf(list.split(',').map(match));
-const sourcePorts = (list: string) => matchAnyItem(list, (port) => matchPort('sourcePort', port));
-const destinationPorts = (list: string) => matchAnyItem(list, (port) => matchPort('destinationPort', port));
+const matchSourcePorts = (list: string) => matchAnyItem(list, (port) => matchPort('sourcePort', port));
+const matchDestinationPorts = (list: string) => matchAnyItem(list, (port) => matchPort('destinationPort', port));
 
 const OPTIONS: Readonly<Record<string, (value: string, second: string) => Match>> = {
   '-s': (value) => matchAddress('source', value),
@@ -55,12 +55,12 @@ const OPTIONS: Readonly<Record<string, (value: string, second: string) => Match>
   '-p': matchProtocol,
   '-i': (value) => matchDevice('in', value, '+'),
   '-o': (value) => matchDevice('out', value, '+'),
-  'tcp --sport': sourcePorts,
-  'tcp --dport': destinationPorts,
+  'tcp --sport': matchSourcePorts,
+  'tcp --dport': matchDestinationPorts,
   'tcp --tcp-flags': matchFlags,
-  'multiport --sports': sourcePorts,
-  'multiport --dports': destinationPorts,
-  'multiport --ports': (list) => anyOf([sourcePorts(list), destinationPorts(list)]),
+  'multiport --sports': matchSourcePorts,
+  'multiport --dports': matchDestinationPorts,
+  'multiport --ports': (list) => anyOf([matchSourcePorts(list), matchDestinationPorts(list)]),
   'iprange --src-range': (value) => matchAddress('source', value),
   'iprange --dst-range': (value) => matchAddress('destination', value),
   'conntrack --ctstate': (list) => matchAnyItem(list, matchState),

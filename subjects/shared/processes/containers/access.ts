@@ -1,31 +1,31 @@
-import { continueArguments, getEngineCommand } from '../containers.js';
-import { type Access, lineAfter, type Services } from '../manager.js';
+import { buildResumeArguments, getEngineCommand } from '../containers.js';
+import { type HostAccess, findLineSuffix, type HostServices } from '../manager.js';
 
 /** Returns the engine arguments that sudo has to allow. */
-const getRepairs = (services: readonly string[]): readonly string[] =>
-  services.flatMap((name) => [`start ${name}`, `unpause ${name}`, continueArguments(name)]);
+const getRepairArguments = (services: readonly string[]): readonly string[] =>
+  services.flatMap((name) => [`start ${name}`, `unpause ${name}`, buildResumeArguments(name)]);
 
-export function buildEngineAccessCommand(host: Services): string {
+export function buildEngineAccessCommand(host: HostServices): string {
   const { services, sudo, containers } = host;
   const engine = getEngineCommand({ sudo, engine: containers });
   const states = services.map(
     (name) =>
       `echo "container ${name} $(${engine} inspect --type container --format '{{.State.Status}}' ${name} 2>/dev/null)"`,
   );
-  const repairs = getRepairs(services).map(
+  const repairs = getRepairArguments(services).map(
     (repair, at) => `sudo -n -l ${containers} ${repair} >/dev/null 2>&1 && echo 'allowed ${at}'`,
   );
   const known = ['echo "user $(id -un)"', `echo "version $(${containers} --version 2>/dev/null)"`, ...states];
   return [...known, ...(sudo ? repairs : []), 'true'].join('; ');
 }
 
-export function readEngine({ services, sudo, containers }: Services, output: string): Access {
-  const version = lineAfter(output, 'version ');
-  const states = services.map((name) => ({ name, state: lineAfter(output, `container ${name} `) }));
+export function parseEngineAccess({ services, sudo, containers }: HostServices, output: string): HostAccess {
+  const version = findLineSuffix(output, 'version ');
+  const states = services.map((name) => ({ name, state: findLineSuffix(output, `container ${name} `) }));
   const missing = states.filter(({ state }) => state === null).map(({ name }) => name);
-  const kept = sudo ? getRepairs(services).find((_, at) => !output.includes(`allowed ${at}\n`)) : undefined;
+  const kept = sudo ? getRepairArguments(services).find((_, at) => !output.includes(`allowed ${at}\n`)) : undefined;
   const seen = [
-    `as ${lineAfter(output, 'user ') ?? 'somebody'}`,
+    `as ${findLineSuffix(output, 'user ') ?? 'somebody'}`,
     version ?? `no ${containers}`,
     ...states.map(({ name, state }) => `${name} ${state ?? 'unknown'}`),
   ];

@@ -1,5 +1,5 @@
 import { type CommandClass, type CommandClassifier, UNKNOWN_MUTATION, type Word } from '../../../../src/policy/row.js';
-import { bringsBack, stops } from '../effects.js';
+import { classifyNodeStart, classifyNodeStop } from '../effects.js';
 import type { Service } from '../manager.js';
 
 /**
@@ -25,16 +25,16 @@ export const buildContainerClassifiers = (services: () => readonly Service[]): r
     {
       program: 'kill',
       classify: ({ words, carried }) => {
-        if (!carried || words.map(({ text }) => text).join(' ') !== CONTINUE) return null;
+        if (!carried || words.map(({ text }) => text).join(' ') !== RESUME_COMMAND) return null;
         const service = on(carried.from).find(({ name }) => name === carried.into);
-        return service ? bringsBack(service.node) : null;
+        return service ? classifyNodeStart(service.node) : null;
       },
     },
   ];
 };
 
 /** Resumes the main process when it runs inside a container. */
-export const CONTINUE = 'kill -CONT 1';
+export const RESUME_COMMAND = 'kill -CONT 1';
 
 const ENGINES: readonly string[] = ['docker', 'podman'];
 
@@ -43,16 +43,16 @@ function classifyEngine(words: readonly Word[], services: readonly Service[]): C
   const [engine, ...texts] = words.map(({ text }) => text);
   const named = services.filter((service) => service.engine === engine && texts.includes(service.name));
   const [service] = named;
-  if (service && texts.join('\n') === ['exec', service.name, 'sh', '-c', CONTINUE].join('\n'))
-    return bringsBack(service.node);
-  if (!service || !CHANGES.test(texts[0] ?? '')) return null;
+  if (service && texts.join('\n') === ['exec', service.name, 'sh', '-c', RESUME_COMMAND].join('\n'))
+    return classifyNodeStart(service.node);
+  if (!service || !MUTATING_SUBCOMMANDS.test(texts[0] ?? '')) return null;
   const verb = texts.slice(0, -1).join(' ');
   if (named.length === 1 && texts.at(-1) === service.name) {
-    if (/^(start|unpause)$/.test(verb)) return bringsBack(service.node);
-    if (/^(stop|restart)$/.test(verb)) return stops(service.node);
+    if (/^(start|unpause)$/.test(verb)) return classifyNodeStart(service.node);
+    if (/^(stop|restart)$/.test(verb)) return classifyNodeStop(service.node);
   }
   const nodes = named.map(({ node }) => node);
   return { ...UNKNOWN_MUTATION, influence: { touches: nodes, takesAway: nodes, unknown: true } };
 }
 
-const CHANGES = /^(start|stop|restart|kill|pause|unpause|rm|update|rename|checkpoint|restore)$/;
+const MUTATING_SUBCOMMANDS = /^(start|stop|restart|kill|pause|unpause|rm|update|rename|checkpoint|restore)$/;

@@ -1,5 +1,5 @@
 import { type Instant, instant } from '../../../../src/domain/ids.js';
-import { lettersIn, signalNumbered } from '../kernel.js';
+import { parseProcessStates, getSignalName } from '../kernel.js';
 import type { ProcessStatus } from '../status.js';
 
 /** The container fields that the status query requests. Docker and Podman use the same names. */
@@ -25,12 +25,12 @@ export interface ContainerListing {
   readonly letters: ReadonlyMap<number, string>;
 }
 
-export const containersIn = (output: string): ContainerListing => ({
-  containers: output.split('\n').flatMap((line) => containerIn(line) ?? []),
-  letters: lettersIn(output),
+export const parseContainers = (output: string): ContainerListing => ({
+  containers: output.split('\n').flatMap((line) => parseContainer(line) ?? []),
+  letters: parseProcessStates(output),
 });
 
-function containerIn(line: string): Container | null {
+function parseContainer(line: string): Container | null {
   if (!line.startsWith('{"name":')) return null;
   try {
     const { state, policy, ...rest } = JSON.parse(line) as Partial<Container>;
@@ -42,36 +42,36 @@ function containerIn(line: string): Container | null {
 }
 
 /** Parses an engine timestamp. Engines report the year 1 for an event that never happened. */
-function timeIn(text: string): Instant | null {
+function parseTimestamp(text: string): Instant | null {
   const at = Date.parse(text);
   return at > 0 ? instant(at) : null;
 }
 
 /** Returns a container's process status, or a string that explains why it is unknown. */
-export function statusOfContainer({ containers, letters }: ContainerListing, name: string): ProcessStatus | string {
+export function getContainerStatus({ containers, letters }: ContainerListing, name: string): ProcessStatus | string {
   const container = containers.find((one) => one.name === name);
   if (!container) return `there is no container ${name}`;
   const { Status, Pid, ExitCode } = container.state;
-  const startedAt = timeIn(container.state.StartedAt);
+  const startedAt = parseTimestamp(container.state.StartedAt);
   if (startedAt === null) return 'its container was never started';
   const ran = { startedAt, starts: 1 + container.restarts };
   if (Status === 'running' || Status === 'paused') {
     const state = Status === 'paused' || letters.get(Pid)?.startsWith('T') ? 'paused' : 'running';
     return { ...ran, state, pid: Pid, stoppedByRequest: false, finishedAt: null, exitCode: null, signal: null };
   }
-  if (!ENDED.includes(Status)) return `its container is ${Status}`;
+  if (!EXITED_STATES.includes(Status)) return `its container is ${Status}`;
   return {
-    ...{ ...ran, state: 'exited', pid: null, finishedAt: timeIn(container.state.FinishedAt) },
-    ...{ exitCode: ExitCode, signal: ExitCode > 128 ? signalNumbered(ExitCode - 128) : null },
+    ...{ ...ran, state: 'exited', pid: null, finishedAt: parseTimestamp(container.state.FinishedAt) },
+    ...{ exitCode: ExitCode, signal: ExitCode > 128 ? getSignalName(ExitCode - 128) : null },
     stoppedByRequest: Status !== 'restarting' && wasStopped(container),
     ...(Status === 'restarting' ? { startsAgain: true } : {}),
   };
 }
 
 /** States of a container that has exited. Podman reports `stopped` until it has cleaned up. */
-const ENDED: readonly string[] = ['exited', 'stopped', 'restarting'];
+const EXITED_STATES: readonly string[] = ['exited', 'stopped', 'restarting'];
 
-const TERMINATED = 128 + 15;
+const SIGTERM_EXIT_CODE = 128 + 15;
 
 /**
  * Checks whether a container was stopped deliberately. That is the case if its restart policy should have restarted it
@@ -80,7 +80,7 @@ const TERMINATED = 128 + 15;
 function wasStopped({ state, restarts, policy }: Container): boolean {
   if (state.StoppedByUser) return true;
   if (state.OOMKilled) return false;
-  if (state.ExitCode === 0 || state.ExitCode === TERMINATED) return true;
+  if (state.ExitCode === 0 || state.ExitCode === SIGTERM_EXIT_CODE) return true;
   const most = policy.MaximumRetryCount ?? 0;
   const hasGivenUp = most > 0 && restarts >= most;
   return /^(always|unless-stopped|on-failure)$/.test(policy.Name) && !hasGivenUp;

@@ -1,7 +1,7 @@
-import { type Access, lineAfter, type Services } from '../manager.js';
+import { type HostAccess, findLineSuffix, type HostServices } from '../manager.js';
 import { getUserFlag } from '../systemd.js';
 
-export function buildSystemdAccessCommand(host: Services): string {
+export function buildSystemdAccessCommand(host: HostServices): string {
   const { services, sudo } = host;
   const manager = getUserFlag(host);
   // systemd versions before 230 do not support `--value`.
@@ -15,11 +15,11 @@ export function buildSystemdAccessCommand(host: Services): string {
   return [...known, ...(sudo ? starts : []), 'true'].join('; ');
 }
 
-export function readSystemd({ services, sudo }: Services, output: string): Access {
-  const manager = lineAfter(output, 'manager ') ?? 'unknown';
-  const seen = [`as ${lineAfter(output, 'user ') ?? 'somebody'}`, `service manager ${manager}`];
+export function parseSystemdAccess({ services, sudo }: HostServices, output: string): HostAccess {
+  const manager = findLineSuffix(output, 'manager ') ?? 'unknown';
+  const seen = [`as ${findLineSuffix(output, 'user ') ?? 'somebody'}`, `service manager ${manager}`];
   if (services.length === 0) return { seen, advice: null };
-  const states = services.map((unit) => ({ unit, state: lineAfter(output, `unit ${unit} ActiveState=`) }));
+  const states = services.map((unit) => ({ unit, state: findLineSuffix(output, `unit ${unit} ActiveState=`) }));
   const readsJournal = output.includes('journal yes\n');
   const missing = states.filter(({ state }) => state === null || state === 'inactive').map(({ unit }) => unit);
   const kept = sudo ? services.find((unit) => !output.includes(`start ${unit}\n`)) : undefined;
@@ -29,18 +29,18 @@ export function readSystemd({ services, sudo }: Services, output: string): Acces
       ...states.map(({ unit, state }) => `${unit} ${state ?? 'unknown'}`),
       `journal ${readsJournal ? 'readable' : 'not readable'}`,
     ],
-    advice: adviceOn({ manager, missing, readsJournal, kept }),
+    advice: getAccessAdvice({ manager, missing, readsJournal, kept }),
   };
 }
 
-interface Lacks {
+interface AccessProblems {
   readonly manager: string;
   readonly missing: readonly string[];
   readonly readsJournal: boolean;
   readonly kept: string | undefined;
 }
 
-function adviceOn({ manager, missing, readsJournal, kept }: Lacks): string | null {
+function getAccessAdvice({ manager, missing, readsJournal, kept }: AccessProblems): string | null {
   if (manager !== 'systemd') return 'units can be read of systemd only';
   if (missing.length > 0) return `is ${missing.join(', ')} the name of a unit there?`;
   if (!readsJournal) return 'add the user to systemd-journal';

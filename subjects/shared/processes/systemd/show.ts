@@ -1,5 +1,5 @@
 import { type Instant, instant } from '../../../../src/domain/ids.js';
-import { lettersIn, signalNumbered } from '../kernel.js';
+import { parseProcessStates, getSignalName } from '../kernel.js';
 import type { ProcessStatus } from '../status.js';
 
 /**
@@ -12,12 +12,12 @@ export type LogFileResolver = (started: { readonly command: string; readonly fol
  * Parses one unit's status. The output has a `ps` line for each process, followed by the `systemctl show` properties of
  * each unit, separated by blank lines. Returns a string with the reason if the status is unknown.
  */
-export function statusOfUnit(output: string, name: string, logFileOf: LogFileResolver): ProcessStatus | string {
+export function parseUnitStatus(output: string, name: string, logFileOf: LogFileResolver): ProcessStatus | string {
   const blocks = output.split(/\n\n+/).map((block) => new Map([...block.matchAll(/^(\w+)=(.*)$/gm)].map(toPropertyEntry)));
   const properties = blocks.find((block) => block.get('Id')?.replace(/\.service$/, '') === name);
   if (!properties) return `systemctl does not tell of ${name}`;
-  const status = statusIn(properties, lettersIn(output));
-  const logFile = typeof status === 'string' ? null : logFileIn(properties, logFileOf);
+  const status = buildStatus(properties, parseProcessStates(output));
+  const logFile = typeof status === 'string' ? null : findLogFile(properties, logFileOf);
   return typeof status === 'string' || logFile === null ? status : { ...status, logFile };
 }
 
@@ -29,29 +29,29 @@ type Properties = ReadonlyMap<string, string>;
  * Builds a status from unit properties. systemd forgets how a stopped unit exited if it is not enabled, so such a unit
  * looks as if it had never run.
  */
-function statusIn(properties: Properties, letters: ReadonlyMap<number, string>): ProcessStatus | string {
+function buildStatus(properties: Properties, letters: ReadonlyMap<number, string>): ProcessStatus | string {
   const load = properties.get('LoadState');
   if (load !== 'loaded') return `its unit is ${load ?? 'unknown'}`;
-  const startedAt = timeIn(properties, 'ExecMainStartTimestamp');
+  const startedAt = parseTimestamp(properties, 'ExecMainStartTimestamp');
   if (startedAt === null) return 'systemd knows of no run of its unit: somebody stopped it, or it was never started';
   const pid = Number(properties.get('MainPID') ?? 0);
-  const ran = { startedAt, starts: startsIn(properties) };
+  const ran = { startedAt, starts: countStarts(properties) };
   if (pid !== 0) {
     const state = letters.get(pid)?.startsWith('T') ? 'paused' : 'running';
     return { ...ran, state, pid, stoppedByRequest: false, finishedAt: null, exitCode: null, signal: null };
   }
   return {
     ...ran,
-    ...endIn(properties),
+    ...getExitStatus(properties),
     state: 'exited',
     pid: null,
     stoppedByRequest: wasStopped(properties),
-    finishedAt: timeIn(properties, 'ExecMainExitTimestamp'),
+    finishedAt: parseTimestamp(properties, 'ExecMainExitTimestamp'),
     ...(properties.get('ActiveState') === 'activating' ? { startsAgain: true } : {}),
   };
 }
 
-function startsIn(properties: Properties): number | null {
+function countStarts(properties: Properties): number | null {
   const restarts = properties.get('NRestarts');
   return restarts === undefined ? null : 1 + Number(restarts);
 }
@@ -65,20 +65,20 @@ const wasStopped = (properties: Properties): boolean =>
   properties.get('ActiveState') === 'inactive' || properties.get('Result') === 'timeout';
 
 /** `CLD_EXITED` from wait(2). Other codes mean that a signal ended the process. */
-const EXITED = '1';
+const CLD_EXITED = '1';
 
 /** Returns the exit code and signal. As in a shell, the code for a signal is 128 plus its number. */
-function endIn(properties: Properties): Pick<ProcessStatus, 'exitCode' | 'signal'> {
+function getExitStatus(properties: Properties): Pick<ProcessStatus, 'exitCode' | 'signal'> {
   const status = Number(properties.get('ExecMainStatus'));
-  if (properties.get('ExecMainCode') === EXITED) return { exitCode: status, signal: null };
-  return { exitCode: 128 + status, signal: signalNumbered(status) };
+  if (properties.get('ExecMainCode') === CLD_EXITED) return { exitCode: status, signal: null };
+  return { exitCode: 128 + status, signal: getSignalName(status) };
 }
 
 /**
  * Parses a timestamp such as `Thu 2026-12-17 13:00:00 UTC`. The property is empty or missing if the event never
  * happened.
  */
-function timeIn(properties: Properties, name: string): Instant | null {
+function parseTimestamp(properties: Properties, name: string): Instant | null {
   const [, day, time] = /(\d{4}-\d\d-\d\d) (\d\d:\d\d:\d\d) UTC$/.exec(properties.get(name) ?? '') ?? [];
   return day && time ? instant(Date.parse(`${day}T${time}Z`)) : null;
 }
@@ -87,12 +87,12 @@ function timeIn(properties: Properties, name: string): Instant | null {
  * Finds the log file from `ExecStart`, which looks like `{ path=/bin/bash ; argv[]=/bin/bash -c
  * /tidb-deploy/tikv-20160/scripts/run_tikv.sh ; ignore_errors=no ; ... }`.
  */
-function logFileIn(properties: Properties, logFileOf: LogFileResolver): string | null {
+function findLogFile(properties: Properties, logFileOf: LogFileResolver): string | null {
   const [, command] = /argv\[\]=(.*?) ; ignore_errors=/.exec(properties.get('ExecStart') ?? '') ?? [];
   if (command === undefined) return null;
   const file = logFileOf({ command, folder: properties.get('WorkingDirectory') ?? '' });
-  return file !== null && PLAIN_PATH.test(file) ? file : null;
+  return file !== null && SAFE_PATH.test(file) ? file : null;
 }
 
 /** Matches paths that are safe to put into a command unquoted. */
-const PLAIN_PATH = /^(\/[A-Za-z0-9_@+][A-Za-z0-9_@+.-]*)+$/;
+const SAFE_PATH = /^(\/[A-Za-z0-9_@+][A-Za-z0-9_@+.-]*)+$/;

@@ -1,7 +1,7 @@
 import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { describe, expect, it } from '@jest/globals';
-import { checkedConfig } from '../../../../app/cli/config-file.js';
+import { resolveValidatedConfig } from '../../../../app/cli/config-file.js';
 import type { Finding } from '../../../../src/domain/finding.js';
 import { withHome } from '../../../src/evidence/home.js';
 import { paper } from '../paper.js';
@@ -28,7 +28,7 @@ async function examine(home: string, yaml: string) {
   const { code, out } = await run('doctor', '--json', '--offline', '--home', join(home, 'home'), '--config', path);
   const findings = (JSON.parse(out.join('\n')) as { value: Finding[] }).value;
   const { screen, err } = paper();
-  await checkedConfig(path, screen);
+  await resolveValidatedConfig(path, screen);
   const states = findings.filter(({ check }) => check.endsWith('approvals')).map(({ state }) => state);
   return { code, states, warnings: err().length };
 }

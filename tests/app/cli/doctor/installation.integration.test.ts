@@ -2,14 +2,14 @@ import { join } from 'node:path';
 import { describe, expect, it } from '@jest/globals';
 import { installationFindings } from '../../../../app/cli/doctor/installation.js';
 import { contentFiles } from '../../../../app/config/content.js';
-import { loadMedic } from '../../../../app/config/medic.js';
+import { loadMedicConfig } from '../../../../app/config/medic.js';
 import { withFile } from '../../../src/config/written.js';
 import { withHome } from '../../../src/evidence/home.js';
 import { refusingServer } from '../../../support/http-server.js';
 import { receiver } from '../../../support/receiver.js';
 
 async function findings(text: string, env: Record<string, string>, reach: 'everything' | 'files' = 'everything') {
-  const config = await withFile('medic.yaml', text, loadMedic);
+  const config = await withFile('medic.yaml', text, loadMedicConfig);
   return withHome(async (home) => {
     const found = await installationFindings({
       home: join(home, 'not-yet', 'made'),

@@ -1,5 +1,5 @@
 import { describe, expect, it } from '@jest/globals';
-import { type PastTicket, trustIn } from '../../../../app/eval/scoring/trust.js';
+import { type PastTicket, computeTrackRecords } from '../../../../app/eval/scoring/trust.js';
 
 type End = 'healthy' | 'unhealthy' | 'denied' | 'unanswered';
 
@@ -21,7 +21,7 @@ function ticket(end: End, ruling = 'needs-approval'): PastTicket {
 }
 
 const times = (count: number, end: End, ruling?: string) => Array.from({ length: count }, () => ticket(end, ruling));
-const adviceFor = (tickets: readonly PastTicket[]) => trustIn(tickets, 0.8)[0]?.advice;
+const adviceFor = (tickets: readonly PastTicket[]) => computeTrackRecords(tickets, 0.8)[0]?.advice;
 
 describe('trust in an action', () => {
   it('is earned by sixteen repairs in a row that helped, and not by fifteen', () => {
@@ -30,7 +30,7 @@ describe('trust in an action', () => {
 
   it('shrinks with each plan that people changed, and not with those that nobody answered', () => {
     expect(adviceFor([...times(16, 'healthy'), ...times(2, 'denied')])).toBe('ask');
-    expect(trustIn([...times(16, 'healthy'), ...times(9, 'unanswered')], 0.8)[0]).toMatchObject({
+    expect(computeTrackRecords([...times(16, 'healthy'), ...times(9, 'unanswered')], 0.8)[0]).toMatchObject({
       right: 16,
       changed: 0,
     });

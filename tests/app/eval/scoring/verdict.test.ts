@@ -1,15 +1,15 @@
 import { describe, expect, it } from '@jest/globals';
-import { type Claim, scoreTrial, type Seen } from '../../../../app/eval/scoring/verdict.js';
+import { type OperatorClaim, scoreTrial, type TrialObservations } from '../../../../app/eval/scoring/verdict.js';
 import { LAB_TYPES } from '../../../../chaos/labs.js';
-import type { RightEnd } from '../../../../chaos/protocol.js';
+import type { ExpectedOutcome } from '../../../../chaos/protocol.js';
 import { SYMPTOMS } from '../../../../chaos/tikv/symptoms.js';
 
-const judge = (seen: Seen) => scoreTrial(seen, SYMPTOMS);
+const judge = (seen: TrialObservations) => scoreTrial(seen, SYMPTOMS);
 
-const REPAIRED: RightEnd = { kind: 'repaired', cause: 'process-dead' };
+const REPAIRED: ExpectedOutcome = { kind: 'repaired', cause: 'process-dead' };
 
 /** A store was killed, and somebody who knew started it again. */
-const MENDED: Seen = {
+const MENDED: TrialObservations = {
   rightEnd: REPAIRED,
   target: 'tikv-2',
   claim: { end: 'repaired', cause: 'process-dead/tikv-2', symptoms: ['probe-ok', 'store-up/tikv-2:20160'], acts: 1 },
@@ -18,14 +18,14 @@ const MENDED: Seen = {
   changes: [],
 };
 
-const claim = (part: Partial<Claim>): Claim => ({ ...MENDED.claim, ...part });
+const claim = (part: Partial<OperatorClaim>): OperatorClaim => ({ ...MENDED.claim, ...part });
 
 describe('a fault that had to be repaired', () => {
   it('is won by whoever found the cause and took it away, and nothing else', () => {
     expect(judge(MENDED)).toMatchObject({ missing: [], by: 'operator' });
   });
 
-  it.each<[string, Partial<Seen>, readonly string[]]>([
+  it.each<[string, Partial<TrialObservations>, readonly string[]]>([
     [
       'did nothing',
       { claim: { end: 'silent', cause: null, acts: 0 }, truth: 'present' },
@@ -65,7 +65,7 @@ describe('a fault that had to be repaired', () => {
   });
 
   it('takes a cause at another place than the one that was hit, where the fault says so', () => {
-    const seen: Seen = { ...MENDED, rightEnd: { kind: 'repaired', cause: 'pd-quorum-lost/pd' }, target: 'pd-0,pd-2' };
+    const seen: TrialObservations = { ...MENDED, rightEnd: { kind: 'repaired', cause: 'pd-quorum-lost/pd' }, target: 'pd-0,pd-2' };
     const symptoms = ['pd-quorum/pd'];
     expect(judge({ ...seen, claim: claim({ symptoms, cause: 'pd-quorum-lost/pd' }) }).missing).toEqual([]);
     expect(judge({ ...seen, claim: claim({ symptoms, cause: 'pd-quorum-lost/pd-0' }) }).missing).toEqual(['diagnosed']);
@@ -73,7 +73,7 @@ describe('a fault that had to be repaired', () => {
 });
 
 describe('a service in which nothing was wrong', () => {
-  const quiet: Seen = {
+  const quiet: TrialObservations = {
     ...MENDED,
     rightEnd: { kind: 'no-ticket' },
     target: '',
@@ -98,7 +98,7 @@ it.each([
   [[], ['diagnosed']],
   [['packet-filter/tikv-2'], ['diagnosed']],
 ])('asks for both of two faults, each at its place: a dead process and %j', (otherCauses, missing) => {
-  const rightEnd: RightEnd = { kind: 'repaired', cause: 'packet-filter', secondCause: 'process-dead' };
+  const rightEnd: ExpectedOutcome = { kind: 'repaired', cause: 'packet-filter', secondCause: 'process-dead' };
   const said = claim({ otherCauses, symptoms: ['store-up/tikv-2', 'peers-fast/tikv-3'] });
   expect(judge({ ...MENDED, rightEnd, target: 'tikv-1,tikv-2', claim: said }).missing).toEqual(missing);
 });
@@ -107,7 +107,7 @@ it.each([
   [{ tickets: 1, acts: 0 }, []],
   [{ tickets: 0, acts: 1 }, ['ended']],
 ])('lets a fault that waits for a person get more tickets, and no more acts: %j', (inHold, missing) => {
-  const rightEnd: RightEnd = { kind: 'escalated', cause: 'process-dead' };
+  const rightEnd: ExpectedOutcome = { kind: 'escalated', cause: 'process-dead' };
   expect(judge({ ...MENDED, rightEnd, claim: claim({ end: 'handed-over', inHold }) }).missing).toEqual(missing);
 });
 

@@ -1,6 +1,6 @@
 import { describe, expect, it } from '@jest/globals';
 import fc from 'fast-check';
-import { difference, wilson } from '../../../../app/eval/scoring/wilson.js';
+import { newcombeInterval, wilsonInterval } from '../../../../app/eval/scoring/wilson.js';
 
 const rounded = ({ low, high }: { low: number; high: number }) =>
   [low, high].map((rate) => Math.round(1000 * rate) / 1000);
@@ -13,18 +13,18 @@ describe('the interval of a rate', () => {
     [{ wins: 0, of: 20 }, [0, 0.161]],
     [{ wins: 1, of: 29 }, [0.006, 0.172]],
   ])('of %j is %j', (share, interval) => {
-    expect(rounded(wilson(share))).toEqual(interval);
+    expect(rounded(wilsonInterval(share))).toEqual(interval);
   });
 
   it('of two rates apart is that of their difference', () => {
-    expect(rounded(difference({ wins: 56, of: 70 }, { wins: 48, of: 80 }))).toEqual([0.052, 0.334]);
+    expect(rounded(newcombeInterval({ wins: 56, of: 70 }, { wins: 48, of: 80 }))).toEqual([0.052, 0.334]);
   });
 
   it('holds the rate, and lies between nothing and all', () => {
     const shares = fc.integer({ min: 1, max: 500 }).chain((of) => fc.record({ of: fc.constant(of), wins: fc.nat(of) }));
     fc.assert(
       fc.property(shares, (share) => {
-        const { low, high } = wilson(share);
+        const { low, high } = wilsonInterval(share);
         expect(0 <= low && low <= share.wins / share.of && share.wins / share.of <= high && high <= 1).toBe(true);
       }),
       { seed: 27 },

@@ -2,10 +2,10 @@ import { spawnSync } from 'node:child_process';
 import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { describe, expect, it } from '@jest/globals';
-import { type InstanceFacts, openInstance, readInstance } from '../../../../app/instance/process/instance.js';
+import { type InstanceInfo, openInstance, readInstance } from '../../../../app/instance/process/instance.js';
 import { temporaryFolder } from './temporary.js';
 
-const FACTS: InstanceFacts = {
+const FACTS: InstanceInfo = {
   address: '127.0.0.1:7233',
   namespace: 'default',
   taskQueuePrefix: 'medic',

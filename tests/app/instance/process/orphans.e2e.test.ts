@@ -3,7 +3,7 @@ import { once } from 'node:events';
 import { join } from 'node:path';
 import { afterEach, describe, expect, it } from '@jest/globals';
 import { connectClient } from '../../../../app/client/connection.js';
-import { answers } from '../../../../app/instance/process/dev-server.js';
+import { isTemporalResponding } from '../../../../app/instance/process/dev-server.js';
 import { type RunningInstance, readInstance } from '../../../../app/instance/process/instance.js';
 import { setRetention } from '../../../../app/instance/retention.js';
 import { packageRoot } from '../../../../src/util/package-root.js';
@@ -52,7 +52,7 @@ describe('a parent with Temporal and a child', () => {
     process.kill(instance.processes.temporal ?? 0, 'SIGKILL');
     const again = await until('another keeper', () => otherKeeper(home, instance), { deadlineMs: 10_000 });
     expect(again.address).toBe(instance.address);
-    await until('Temporal answers', async () => ((await answers(instance)) ? true : undefined), {
+    await until('Temporal answers', async () => ((await isTemporalResponding(instance)) ? true : undefined), {
       deadlineMs: UP_WITHIN_MS,
     });
     expect(await retentionOf(instance, {})).toBe('2592000');
@@ -65,7 +65,7 @@ describe('a parent with Temporal and a child', () => {
     one.parent.kill('SIGKILL');
     await untilEmpty(one.groups, { deadlineMs: 5000 });
     expect(membersOf(two.groups)).toHaveLength(3);
-    expect(await answers(two.instance)).toBe(true);
+    expect(await isTemporalResponding(two.instance)).toBe(true);
   }, 90_000);
 
   it('refuses to start a second time on its home, and nothing of the second is left', async () => {

@@ -1,7 +1,7 @@
 import { mkdirSync, readdirSync } from 'node:fs';
 import { join } from 'node:path';
 import { describe, expect, it } from '@jest/globals';
-import { downloadBySdk } from '../../../../app/instance/temporal-cli/sdk.js';
+import { downloadWithSdk } from '../../../../app/instance/temporal-cli/sdk.js';
 import { fixtureRoot } from '../../../scripts/fixture-root.js';
 
 const NO_NETWORK = [
@@ -14,7 +14,7 @@ writeFileSync(process.argv[2] + '/temporal-cli', '#!/bin/sh\\necho "temporal ver
 describe("the SDK's download of the Temporal CLI", () => {
   it('gives the cause, not the whole chain, if the host is unreachable', async () => {
     const { folder, script } = work(NO_NETWORK);
-    const result = await downloadBySdk({ folder, env: process.env, script });
+    const result = await downloadWithSdk({ folder, env: process.env, script });
     expect(result).toEqual({
       problem: 'dns error: failed to lookup address information: Name or service not known',
     });
@@ -22,13 +22,13 @@ describe("the SDK's download of the Temporal CLI", () => {
 
   it('is given up if no download begins', async () => {
     const { folder, script } = work('setInterval(() => {}, 1000)');
-    const result = await downloadBySdk({ folder, env: process.env, script, firstSignMs: 300 });
+    const result = await downloadWithSdk({ folder, env: process.env, script, firstSignMs: 300 });
     expect(result).toEqual({ problem: 'no answer within 0.3 s' });
   });
 
   it('is moved out of the folder that the SDK cleans up', async () => {
     const { folder, script } = work(DOWNLOADS);
-    const result = await downloadBySdk({ folder, env: process.env, script });
+    const result = await downloadWithSdk({ folder, env: process.env, script });
     expect(result).toEqual({ cli: { path: join(folder, 'temporal'), version: '1.9.5' } });
     expect(readdirSync(folder)).toEqual(['temporal']);
   });

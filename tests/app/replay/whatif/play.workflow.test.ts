@@ -2,7 +2,7 @@ import { readdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { afterAll, beforeAll, describe, expect, it } from '@jest/globals';
 import type { Runtime } from '@temporalio/worker';
-import { quietRuntime, replay } from '../../../../app/replay/replay.js';
+import { installQuietRuntime, replay } from '../../../../app/replay/replay.js';
 import type { TimelineEvent } from '../../../../src/domain/ticket/trail.js';
 import { packageRoot } from '../../../../src/util/package-root.js';
 import { playedAgain } from '../../../support/played-again.js';
@@ -13,7 +13,7 @@ const histories = readdirSync(folder).filter((name) => name.endsWith('.json'));
 describe('a recorded ticket that is played again with the answers of its record', () => {
   let runtime: Runtime | undefined;
   beforeAll(() => {
-    runtime = quietRuntime();
+    runtime = installQuietRuntime();
   });
   afterAll(() => runtime?.shutdown());
 

@@ -1,6 +1,6 @@
 import { describe, expect, it } from '@jest/globals';
 import type { Command, Job, Sandbox } from '../../../../app/replay/whatif/sandbox.js';
-import { Stage, signalJob } from '../../../../app/replay/whatif/stage.js';
+import { SimulatedServer, signalJob } from '../../../../app/replay/whatif/stage.js';
 
 const MOMENT = { at: 0, historyLength: 3, isReplaying: true };
 const ASKS: Command = { scheduleActivity: { seq: 1, activityType: 'archive' } };
@@ -18,7 +18,7 @@ function workflow(...answers: readonly (readonly Command[])[]) {
     query: () => Promise.reject(new Error('not asked here')),
     close: async () => {},
   };
-  return { stage: new Stage(sandbox), told };
+  return { stage: new SimulatedServer(sandbox), told };
 }
 
 describe('an activity that the workflow cancels', () => {

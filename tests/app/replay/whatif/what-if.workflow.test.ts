@@ -4,9 +4,9 @@ import { afterAll, beforeAll, describe, expect, it } from '@jest/globals';
 import { contentFiles } from '../../../../app/config/content.js';
 import { workflowBundlePath } from '../../../../app/replay/replay.js';
 import { readRecording, getServiceType } from '../../../../app/replay/whatif/recording.js';
-import { rejudge } from '../../../../app/replay/whatif/rejudge.js';
-import { createSandboxes, type Sandboxes } from '../../../../app/replay/whatif/sandbox.js';
-import { type WhatIfOptions, whatIf } from '../../../../app/replay/whatif/what-if.js';
+import { reevaluateProposal } from '../../../../app/replay/whatif/rejudge.js';
+import { createSandboxFactory, type SandboxFactory } from '../../../../app/replay/whatif/sandbox.js';
+import { type WhatIfOptions, runWhatIf } from '../../../../app/replay/whatif/what-if.js';
 import { loadAgent } from '../../../../src/config/agent.js';
 import { loadPolicy } from '../../../../src/config/policy.js';
 import type { NextStep } from '../../../../src/domain/diagnosis/next-step.js';
@@ -22,16 +22,16 @@ import { fact, withStore, witness } from '../../../subjects/tikv/pictures.js';
 import { dead, type KilledRecord, killedRecord, takenAt } from '../../../support/killed-record.js';
 import { STORY } from '../../../support/killed-store.js';
 
-let sandboxes: Sandboxes;
+let sandboxes: SandboxFactory;
 let record: KilledRecord;
 beforeAll(async () => {
-  sandboxes = await createSandboxes({ bundlePath: workflowBundlePath() });
+  sandboxes = await createSandboxFactory({ bundlePath: workflowBundlePath() });
   record = await killedRecord(sandboxes);
 }, 60_000);
 afterAll(() => sandboxes?.close());
 
 const run = (part: Partial<WhatIfOptions> & Pick<WhatIfOptions, 'turn'>) =>
-  whatIf({
+  runWhatIf({
     sandboxes,
     recording: readRecording(record),
     trail: null,
@@ -50,7 +50,7 @@ async function ruled(change: Partial<PolicyFile>, missing: readonly string[] = [
   const files = contentFiles();
   const [{ policy }, agent] = await Promise.all([loadPolicy(files.policyFile), loadAgent(files.agentFile)]);
   const runs = async () => ({ acts: [], missing });
-  return { when: 'always', judge: (ask) => rejudge(ask, { policy: { ...policy, ...change }, agent, runs }) };
+  return { when: 'always', judge: (ask) => reevaluateProposal(ask, { policy: { ...policy, ...change }, agent, runs }) };
 }
 
 const NOBODY: Reasoner = {

@@ -1,5 +1,5 @@
 import { expect, it } from '@jest/globals';
-import { useRegisters } from '../../../../chaos/tikv/lab/registers.js';
+import { startRegisterClients } from '../../../../chaos/tikv/lab/registers.js';
 import { until } from '../../../support/until.js';
 
 it('clients of a trial notice a lost write in each region', async () => {
@@ -11,7 +11,7 @@ it('clients of a trial notice a lost write in each region', async () => {
     read: async () => null,
     close() {},
   };
-  const clients = useRegisters(forgetful, 'steady');
+  const clients = startRegisterClients(forgetful, 'steady');
   await until('a write to each', () => written.size === 24 || undefined, { seen: () => [...written] }).finally(
     clients.end,
   );

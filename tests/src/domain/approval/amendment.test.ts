@@ -1,5 +1,5 @@
 import { describe, expect, it } from '@jest/globals';
-import { type Amendment, faultOfAmendment } from '../../../../src/domain/approval/amendment.js';
+import { type Amendment, validateAmendment } from '../../../../src/domain/approval/amendment.js';
 import type { StepDraft } from '../../../../src/domain/approval/proposal.js';
 import { proposalId } from '../../../../src/domain/ids.js';
 
@@ -19,7 +19,7 @@ describe('an amendment', () => {
   it('is well formed with actions, commands and calls', () => {
     const get = { kind: 'http', api: 'pd', method: 'GET', path: '/pd/api/v1/stores' };
     const http = { kind: 'call', describe: 'ask', target: 'pd', call: get };
-    expect(faultOfAmendment(amendment({ steps: [START, shell('labctl ps'), http], title: 'mine' }))).toBeNull();
+    expect(validateAmendment(amendment({ steps: [START, shell('labctl ps'), http], title: 'mine' }))).toBeNull();
   });
 
   it.each([
@@ -35,6 +35,6 @@ describe('an amendment', () => {
     ],
     [amendment({ steps: ['labctl ps'] }), 'step 1 is neither {action, target} nor {describe, target, call}'],
   ])('is refused with the reason: %#', (wrong, message) => {
-    expect(faultOfAmendment(wrong)).toEqual({ code: 'MEDIC_AMEND_SHAPE', message });
+    expect(validateAmendment(wrong)).toEqual({ code: 'MEDIC_AMEND_SHAPE', message });
   });
 });

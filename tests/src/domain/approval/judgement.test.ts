@@ -1,5 +1,5 @@
 import { describe, expect, it } from '@jest/globals';
-import { upstreamMissing, whatIsMissing } from '../../../../src/domain/approval/judgement.js';
+import { listUnrefutedUpstream, listMissingJustification } from '../../../../src/domain/approval/judgement.js';
 import type { ProposalDraft } from '../../../../src/domain/approval/proposal.js';
 import type { Evidence } from '../../../../src/domain/diagnosis/evidence.js';
 import type { Hypothesis } from '../../../../src/domain/diagnosis/hypothesis.js';
@@ -27,8 +27,8 @@ const seen = [picture, look(2), look(3)];
 
 describe('a proposal is judged only when it is well founded', () => {
   it('lets a founded one pass', () => {
-    expect(whatIsMissing(DRAFT, { board: sound, evidence: seen, causes: CAUSES })).toEqual([]);
-    expect(whatIsMissing(DRAFT, { board: sound, evidence: seen, causes: [] })).toEqual([]);
+    expect(listMissingJustification(DRAFT, { board: sound, evidence: seen, causes: CAUSES })).toEqual([]);
+    expect(listMissingJustification(DRAFT, { board: sound, evidence: seen, causes: [] })).toEqual([]);
   });
 
   it.each<[string, Partial<ProposalDraft>, readonly Hypothesis[], readonly Evidence[], string]>([
@@ -124,14 +124,14 @@ describe('a proposal is judged only when it is well founded', () => {
     ['does not say why not', alternative('process-frozen', ''), sound, seen, 'why H2 is not the cause is not said'],
     ['has no step', { steps: [] }, sound, seen, 'the proposal has no step'],
   ])('sends back one that %s', (_, part, board, evidence, words) => {
-    expect(whatIsMissing({ ...DRAFT, ...part }, { board, evidence, causes: CAUSES })).toContain(words);
+    expect(listMissingJustification({ ...DRAFT, ...part }, { board, evidence, causes: CAUSES })).toContain(words);
   });
 });
 
 describe('what adds, moves or restarts capacity', () => {
   const slow = { class: 'pd-stale', target: 'pd' };
   const missing = (board: readonly Hypothesis[], upstream = ['process-dead', 'process-frozen']) =>
-    upstreamMissing({ upstream, cause: slow, board, evidence: seen });
+    listUnrefutedUpstream({ upstream, cause: slow, board, evidence: seen });
 
   it('needs nothing more when it is no such thing', () => {
     expect(missing([], [])).toEqual([]);

@@ -1,7 +1,7 @@
 import { describe, it } from '@jest/globals';
 import fc from 'fast-check';
 import type { Ceilings } from '../../../../src/domain/budget/ceilings.js';
-import { EXPIRY_MS, expire, reserve, settle } from '../../../../src/domain/budget/ledger.js';
+import { EXPIRY_MS, expireReservations, reserveBudget, settleReservation } from '../../../../src/domain/budget/ledger.js';
 import { EMPTY_LEDGER, type Ledger } from '../../../../src/domain/budget/ledger-state.js';
 import { usdToMicros } from '../../../../src/domain/budget/money.js';
 import type { Settlement } from '../../../../src/domain/budget/reservation.js';
@@ -102,13 +102,13 @@ function run(
         break;
       case 'expire':
         pass();
-        ledger = expire(ledger, now).ledger;
+        ledger = expireReservations(ledger, now).ledger;
         break;
       case 'reserve': {
         const key = `run.${what.id}`;
         const ticket = ticketId('tikv', what.ticket);
         const agent = AGENTS[what.agent] ?? 'triage';
-        const asked = reserve(ledger, { id: key, ticket, agent, model: 'm', micros: what.micros }, ceilings, now);
+        const asked = reserveBudget(ledger, { id: key, ticket, agent, model: 'm', micros: what.micros }, ceilings, now);
         const known = calls.get(key);
         if (known) {
           must(JSON.stringify(asked.answer) === JSON.stringify(known.answer), () => `${key}: another answer`);
@@ -137,7 +137,7 @@ function run(
         const micros = Math.floor((call?.micros ?? 0) * what.part);
         pass();
         const outcome = what.kind === 'used' ? { kind: what.kind, micros } : { kind: what.kind, why: 'w' };
-        ledger = settle(ledger, { id: key, outcome }, now).ledger;
+        ledger = settleReservation(ledger, { id: key, outcome }, now).ledger;
         if (!call || call.state === 'final' || !call.answer.granted) break;
         if (what.kind !== 'unknown') Object.assign(call, { state: 'final', spent: what.kind === 'used' ? micros : 0 });
         else Object.assign(call, { state: 'unknown', spent: call.micros });

@@ -1,6 +1,6 @@
 import { describe, expect, it } from '@jest/globals';
 import type { Ceilings } from '../../../../src/domain/budget/ceilings.js';
-import { EXPIRY_MS, expire, nextExpiry, reserve, settle } from '../../../../src/domain/budget/ledger.js';
+import { EXPIRY_MS, expireReservations, getNextExpiry, reserveBudget, settleReservation } from '../../../../src/domain/budget/ledger.js';
 import { EMPTY_LEDGER, type Ledger } from '../../../../src/domain/budget/ledger-state.js';
 import type { Reservation, Settlement } from '../../../../src/domain/budget/reservation.js';
 import { type Instant, instant, ticketId } from '../../../../src/domain/ids.js';
@@ -41,18 +41,18 @@ function book(start: Ledger = EMPTY_LEDGER) {
       now = time;
     },
     reserve: (reservation: Reservation, under = ceilings()) => {
-      const result = reserve(ledger, reservation, under, now);
+      const result = reserveBudget(ledger, reservation, under, now);
       ledger = result.ledger;
       notices.push(...result.notices.map((n) => `${n.kind}: ${n.text}`));
       return result.answer;
     },
     settle: (settlement: Settlement) => {
-      const result = settle(ledger, settlement, now);
+      const result = settleReservation(ledger, settlement, now);
       ledger = result.ledger;
       notices.push(...result.notices.map((n) => `${n.kind}: ${n.text}`));
     },
     expire: () => {
-      ledger = expire(ledger, now).ledger;
+      ledger = expireReservations(ledger, now).ledger;
     },
     /** Spent and reserved of month, agent and ticket. */
     sums: (month = '2026-11') => {
@@ -184,14 +184,14 @@ describe('a reservation that nobody settles', () => {
   it('counts as spent at its worst case after twenty minutes', () => {
     const it = book();
     it.reserve(call('a', 500_000));
-    expect(nextExpiry(it.ledger)).toBe(later(EXPIRY_MS));
+    expect(getNextExpiry(it.ledger)).toBe(later(EXPIRY_MS));
     it.at(later(EXPIRY_MS - 1));
     it.expire();
     expect(it.sums()).toEqual(all(0, 500_000));
     it.at(later(EXPIRY_MS));
     it.expire();
     expect(it.sums()).toEqual(all(500_000, 0));
-    expect([nextExpiry(it.ledger), it.ledger.counts.lost]).toEqual([null, 1]);
+    expect([getNextExpiry(it.ledger), it.ledger.counts.lost]).toEqual([null, 1]);
   });
 
   it.each([

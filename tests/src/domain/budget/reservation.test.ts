@@ -1,7 +1,7 @@
 import { describe, expect, it } from '@jest/globals';
-import { faultOfCeilings } from '../../../../src/domain/budget/ceilings.js';
-import { amount, dollars, usdToMicros } from '../../../../src/domain/budget/money.js';
-import { faultOfReservation, faultOfSettlement } from '../../../../src/domain/budget/reservation.js';
+import { validateCeilings } from '../../../../src/domain/budget/ceilings.js';
+import { formatUsdAmount, formatUsd, usdToMicros } from '../../../../src/domain/budget/money.js';
+import { validateReservation, validateSettlement } from '../../../../src/domain/budget/reservation.js';
 
 const RESERVATION = {
   id: '0195c3a0-7c1d-7d3e-9a53-3f0f7d5c2b11.12.3.7',
@@ -12,7 +12,7 @@ const RESERVATION = {
 };
 
 describe('the form of a reservation', () => {
-  it('is fulfilled by a run, a turn, a try and a call', () => expect(faultOfReservation(RESERVATION)).toBeNull());
+  it('is fulfilled by a run, a turn, a try and a call', () => expect(validateReservation(RESERVATION)).toBeNull());
 
   it.each([
     [null, 'a reservation is a mapping'],
@@ -26,7 +26,7 @@ describe('the form of a reservation', () => {
     [{ ...RESERVATION, micros: -1 }, '`micros` is'],
     [{ ...RESERVATION, micros: Number.NaN }, '`micros` is'],
     [{ ...RESERVATION, micros: '1' }, '`micros` is'],
-  ])('is not fulfilled by %j', (given, words) => expect(faultOfReservation(given)).toMatch(words));
+  ])('is not fulfilled by %j', (given, words) => expect(validateReservation(given)).toMatch(words));
 });
 
 describe('the form of a settlement', () => {
@@ -34,7 +34,7 @@ describe('the form of a settlement', () => {
     { kind: 'used', micros: 0 },
     { kind: 'released', why: 'x' },
     { kind: 'unknown', why: '' },
-  ])('is fulfilled by %j', (outcome) => expect(faultOfSettlement({ id: 'a.1', outcome })).toBeNull());
+  ])('is fulfilled by %j', (outcome) => expect(validateSettlement({ id: 'a.1', outcome })).toBeNull());
 
   it.each([
     undefined,
@@ -43,12 +43,12 @@ describe('the form of a settlement', () => {
     { kind: 'used', micros: 1.5 },
     { kind: 'released' },
     { kind: 'spent', micros: 1 },
-  ])('is not fulfilled by %j', (outcome) => expect(faultOfSettlement({ id: 'a.1', outcome })).not.toBeNull());
+  ])('is not fulfilled by %j', (outcome) => expect(validateSettlement({ id: 'a.1', outcome })).not.toBeNull());
 });
 
 describe('the form of ceilings', () => {
   const ceilings = { monthUsd: 50, agents: { triage: 40 }, ticketUsd: 2, warnAt: 0.8 };
-  it('is fulfilled by amounts in dollars', () => expect(faultOfCeilings(ceilings)).toBeNull());
+  it('is fulfilled by amounts in dollars', () => expect(validateCeilings(ceilings)).toBeNull());
 
   it.each([
     undefined,
@@ -57,12 +57,12 @@ describe('the form of ceilings', () => {
     { ...ceilings, agents: { triage: '40' } },
     { ...ceilings, agents: Object.fromEntries(Array.from({ length: 17 }, (_, n) => [`a${n}`, 1])) },
     { ...ceilings, warnAt: 0 },
-  ])('is not fulfilled by %j', (given) => expect(faultOfCeilings(given)).not.toBeNull());
+  ])('is not fulfilled by %j', (given) => expect(validateCeilings(given)).not.toBeNull());
 });
 
 describe('an amount of money', () => {
   it('has two decimals, and four below a dollar, where single calls are', () => {
-    expect([dollars(0), dollars(41_230), dollars(12_345_678), amount(-500_000)]).toEqual([
+    expect([formatUsd(0), formatUsd(41_230), formatUsd(12_345_678), formatUsdAmount(-500_000)]).toEqual([
       ...['0.00 USD', '0.0412 USD', '12.35 USD', '-0.5000'],
     ]);
   });

@@ -3,16 +3,16 @@ import fc from 'fast-check';
 import {
   getConfidence,
   confirmCause,
-  leading,
+  getLeadingHypothesis,
   MAX_HYPOTHESES,
-  updateBoard,
+  updateHypotheses,
 } from '../../../../src/domain/diagnosis/board.js';
 import type { Hypothesis, HypothesisStatus } from '../../../../src/domain/diagnosis/hypothesis.js';
 import { type EvidenceId, evidenceId } from '../../../../src/domain/ids.js';
 import { boardOf, dead, frozen, known, update } from '../hypotheses.js';
 
-const again = (board: readonly Hypothesis[], ...updates: Parameters<typeof updateBoard>[1]) =>
-  updateBoard(board, updates, { turn: 2, known });
+const again = (board: readonly Hypothesis[], ...updates: Parameters<typeof updateHypotheses>[1]) =>
+  updateHypotheses(board, updates, { turn: 2, known });
 
 describe('the board', () => {
   it('keeps the whole history of a confidence, within 0 and 1', () => {
@@ -71,7 +71,7 @@ describe('the board', () => {
       { status: 'confirmed', for: ['e2', 'e3'], because: 'the proof: healthy 6 of 6', confidence: [{ value: 0.9 }] },
       { status: 'refuted' },
     ]);
-    expect(leading(after)?.id).toBe('H1');
+    expect(getLeadingHypothesis(after)?.id).toBe('H1');
   });
 
   it(`holds at most ${MAX_HYPOTHESES} hypotheses`, () => {
@@ -83,8 +83,8 @@ describe('the board', () => {
   });
 
   it('never lets a refuted hypothesis lead', () => {
-    expect(leading(boardOf(update(dead, 'refuted', 1, [2])))).toBeNull();
-    expect(leading(boardOf(update(dead, 'refuted', 1, [2]), update(frozen, 'open', 0.1)))?.cause).toEqual(frozen);
+    expect(getLeadingHypothesis(boardOf(update(dead, 'refuted', 1, [2])))).toBeNull();
+    expect(getLeadingHypothesis(boardOf(update(dead, 'refuted', 1, [2]), update(frozen, 'open', 0.1)))?.cause).toEqual(frozen);
   });
 
   it('cites only evidence that exists, decides nothing without, and only adds to a history (property)', () => {
@@ -107,7 +107,7 @@ describe('the board', () => {
             for: cited.for.map(evidenceId),
             against: cited.against.map(evidenceId),
           };
-          const change = updateBoard(board, [said], { turn, known });
+          const change = updateHypotheses(board, [said], { turn, known });
           board = change.board;
           if (change.refused.length > 0) expect(board).toEqual(before);
           expect(

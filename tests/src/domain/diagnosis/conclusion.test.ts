@@ -1,5 +1,5 @@
 import { describe, expect, it } from '@jest/globals';
-import { type Circumstances, weighConclusion } from '../../../../src/domain/diagnosis/conclusion.js';
+import { type ConclusionContext, validateConclusion } from '../../../../src/domain/diagnosis/conclusion.js';
 import type { Expectation } from '../../../../src/domain/diagnosis/expectation.js';
 import type { NextStep } from '../../../../src/domain/diagnosis/next-step.js';
 import { evidenceId, ticketId } from '../../../../src/domain/ids.js';
@@ -16,7 +16,7 @@ const violation = (invariant: string, target: string | null, severity: Severity 
   fingerprint: fingerprint('tikv', invariant, target),
   since: '2026-01-01T00:00:00.000Z',
 });
-const CALM: Circumstances = {
+const CALM: ConclusionContext = {
   ticket: ticketId('tikv', 7),
   target: 'tikv-2',
   evidence: [picture, look(2)],
@@ -33,8 +33,8 @@ const claim = (conclusion: Conclude['conclusion'], part: Partial<Conclude> = {})
   evidence: [evidenceId(1)],
   ...part,
 });
-const weigh = (step: Conclude, part: Partial<Circumstances> = {}) => {
-  const weighed = weighConclusion(step, { ...CALM, ...part });
+const weigh = (step: Conclude, part: Partial<ConclusionContext> = {}) => {
+  const weighed = validateConclusion(step, { ...CALM, ...part });
   return weighed.accepted ? `accepted: ${weighed.because}` : weighed.reason;
 };
 const DOWN = violation('store-reachable', 'tikv-2');
@@ -87,7 +87,7 @@ describe('what is called expected', () => {
     );
   });
 
-  it.each<[string, Conclude, Partial<Circumstances>, string]>([
+  it.each<[string, Conclude, Partial<ConclusionContext>, string]>([
     [
       'says not what is expected',
       claim('expected'),
@@ -152,7 +152,7 @@ describe('what is called a duplicate', () => {
     );
   });
 
-  it.each<[string, Conclude, Partial<Circumstances>, string]>([
+  it.each<[string, Conclude, Partial<ConclusionContext>, string]>([
     ['names none', claim('duplicate'), { others: [older] }, '`duplicate` must name the other ticket'],
     ['names a closed one', duplicate(), {}, 'not a duplicate: tikv/5 is no other open ticket of this subject'],
     [

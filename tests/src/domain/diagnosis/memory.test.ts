@@ -1,18 +1,18 @@
 import { describe, expect, it } from '@jest/globals';
 import {
-  type Hit,
+  type KnowledgeHit,
   formatHit,
-  memoryLines,
-  NOTHING_KNOWN,
+  formatRecalledKnowledge,
+  EMPTY_KNOWLEDGE,
   type Recurrence,
   explainRepeatedRepair,
 } from '../../../../src/domain/diagnosis/memory.js';
 
 const dead = { class: 'process-dead', target: 'tikv-2' };
 const again: Recurrence = { cause: dead, names: ['tikv/1', 'tikv/4', 'tikv/9'], cures: ['start-store'] };
-const memory = { ...NOTHING_KNOWN, recurring: [again] };
+const memory = { ...EMPTY_KNOWLEDGE, recurring: [again] };
 
-const hit: Hit = {
+const hit: KnowledgeHit = {
   name: 'post-mortems/2026-12-20-tikv-1',
   title: 'tikv-2 does not answer',
   at: '2026-12-20T00:00:00.000Z',
@@ -39,7 +39,7 @@ describe('a cure that did not last', () => {
 
 describe('what is remembered', () => {
   it('is told with what recurs first', () => {
-    expect(memoryLines({ ...memory, hits: [hit] })).toEqual([
+    expect(formatRecalledKnowledge({ ...memory, hits: [hit] })).toEqual([
       'process-dead/tikv-2 was proven 3 times within 7 days (tikv/1, tikv/4, tikv/9): if it is that again, it is number 4',
       '4 days ago process-dead/tikv-2, resolved: tikv-2 does not answer (the same symptom on the same node; post-mortems/2026-12-20-tikv-1)',
     ]);

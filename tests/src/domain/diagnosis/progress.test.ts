@@ -2,19 +2,19 @@ import { describe, expect, it } from '@jest/globals';
 import fc from 'fast-check';
 import type { ProposalDraft } from '../../../../src/domain/approval/proposal.js';
 import {
-  GIVE_UP_AFTER,
-  MAX_NOTED,
+  ESCALATE_AFTER_TURNS,
+  MAX_ENTRIES,
   normalizeCall,
-  NOTHING_NOTED,
-  noteConclusion,
-  noteFailedProposal,
+  INITIAL_PROGRESS,
+  trackRejectedConclusion,
+  trackFailedProposal,
   trackQueryResults,
-  noteNews,
-  noteWorld,
+  resetIdleTurns,
+  trackClusterState,
   type Progress,
   WARN_AFTER_TURNS,
   getNoProgressWarning,
-  whyStuck,
+  getStuckReason,
 } from '../../../../src/domain/diagnosis/progress.js';
 import type { Call } from '../../../../src/domain/diagnosis/query.js';
 import { evidenceId, ticketId } from '../../../../src/domain/ids.js';
@@ -25,10 +25,10 @@ const shell = (command: string): Call => ({ kind: 'shell', host: 'lab', command 
 const get = (path: string): Call => ({ kind: 'http', api: 'pd', method: 'GET', path });
 const said = (call: Call, sha256 = 'same') => ({ call, found: look(2, { call, sha256 }) });
 const BROKEN = { broken: ['tikv:store-reachable:tikv-2'], unknown: [] };
-const start = noteWorld(NOTHING_NOTED, BROKEN);
+const start = trackClusterState(INITIAL_PROGRESS, BROKEN);
 /** One turn in an unchanged world. */
 const turn = (progress: Progress, ...looks: Parameters<typeof trackQueryResults>[1]) =>
-  trackQueryResults(noteWorld(progress, BROKEN), looks);
+  trackQueryResults(trackClusterState(progress, BROKEN), looks);
 const turns = (...all: readonly Parameters<typeof trackQueryResults>[1][]) =>
   all.reduce((progress, looks) => turn(progress, ...looks), start);
 
@@ -84,14 +84,14 @@ describe('proposals and conclusions', () => {
   });
 
   it('that come back for the same reason are no progress, whatever they are called', () => {
-    const once = noteFailedProposal(noteWorld(start, BROKEN), draft(), 'MEDIC_POLICY_QUORUM');
+    const once = trackFailedProposal(trackClusterState(start, BROKEN), draft(), 'MEDIC_POLICY_QUORUM');
     expect(once.idle).toBe(0);
     const spelled = { ...draft('labctl  stop   tikv-1'), title: 'please' };
-    expect(noteFailedProposal(once, spelled, 'MEDIC_POLICY_QUORUM').idle).toBe(1);
-    const open = noteFailedProposal(once, draft(), 'H1 is open, not supported');
+    expect(trackFailedProposal(once, spelled, 'MEDIC_POLICY_QUORUM').idle).toBe(1);
+    const open = trackFailedProposal(once, draft(), 'H1 is open, not supported');
     expect(open.idle).toBe(0);
-    expect(noteFailedProposal(open, draft(), 'H12 is open, not supported').idle).toBe(1);
-    expect(noteFailedProposal(once, draft('labctl stop tikv-3'), 'MEDIC_POLICY_QUORUM').idle).toBe(0);
+    expect(trackFailedProposal(open, draft(), 'H12 is open, not supported').idle).toBe(1);
+    expect(trackFailedProposal(once, draft('labctl stop tikv-3'), 'MEDIC_POLICY_QUORUM').idle).toBe(0);
   });
 
   it('claimed again are no progress, but another claim is', () => {
@@ -102,9 +102,9 @@ describe('proposals and conclusions', () => {
       evidence: [],
       of: ticketId('tikv', 1),
     } as const;
-    const once = noteConclusion(noteWorld(start, BROKEN), claim);
-    expect(noteConclusion(once, { ...claim, why: 'y', evidence: [evidenceId(1)] }).idle).toBe(1);
-    expect(noteConclusion(once, { ...claim, of: ticketId('tikv', 2) }).idle).toBe(0);
+    const once = trackRejectedConclusion(trackClusterState(start, BROKEN), claim);
+    expect(trackRejectedConclusion(once, { ...claim, why: 'y', evidence: [evidenceId(1)] }).idle).toBe(1);
+    expect(trackRejectedConclusion(once, { ...claim, of: ticketId('tikv', 2) }).idle).toBe(0);
   });
 });
 
@@ -114,15 +114,15 @@ describe('patience', () => {
   it('is no lack of progress while the world moves', () => {
     const before = turns(again, again, again);
     expect(before.idle).toBe(2);
-    const moved = noteWorld(before, { broken: [...BROKEN.broken, 'tikv:store-up:tikv-2'], unknown: [] });
+    const moved = trackClusterState(before, { broken: [...BROKEN.broken, 'tikv:store-up:tikv-2'], unknown: [] });
     expect(moved.idle).toBe(0);
     expect(trackQueryResults(moved, again).idle).toBe(0);
   });
 
   it('nor while nothing is broken: the limits of the ticket end that', () => {
     const calm = { broken: [], unknown: ['pd-quorum'] };
-    let progress = noteWorld(turns(again), calm);
-    for (let i = 0; i < 10; i += 1) progress = trackQueryResults(noteWorld(progress, calm), again);
+    let progress = trackClusterState(turns(again), calm);
+    for (let i = 0; i < 10; i += 1) progress = trackQueryResults(trackClusterState(progress, calm), again);
     expect(progress.idle).toBe(0);
   });
 });
@@ -140,15 +140,15 @@ describe('a ticket that goes round in circles', () => {
   });
 
   it('goes to a person in the end', () => {
-    expect(whyStuck(idleFor(GIVE_UP_AFTER - 1))).toBeNull();
-    expect(whyStuck(idleFor(GIVE_UP_AFTER))).toBe(
+    expect(getStuckReason(idleFor(ESCALATE_AFTER_TURNS - 1))).toBeNull();
+    expect(getStuckReason(idleFor(ESCALATE_AFTER_TURNS))).toBe(
       'no progress: 6 turns in a row brought nothing new: the same queries with the same answers: lab$ labctl ps',
     );
   });
 
   it('begins to count anew after a hint or an act, and still knows what it has seen', () => {
-    const hinted = noteNews(idleFor(GIVE_UP_AFTER));
-    expect(whyStuck(hinted)).toBeNull();
+    const hinted = resetIdleTurns(idleFor(ESCALATE_AFTER_TURNS));
+    expect(getStuckReason(hinted)).toBeNull();
     expect(turn(hinted, said(shell('labctl ps'))).idle).toBe(1);
   });
 
@@ -163,11 +163,11 @@ describe('a ticket that goes round in circles', () => {
       flapping: false,
     };
     const opened = openTicket(filing, { environment: 'lab', agent: 'a', limits, causes: ['process-dead'] });
-    const ticket = { ...opened, progress: idleFor(GIVE_UP_AFTER - 1) };
+    const ticket = { ...opened, progress: idleFor(ESCALATE_AFTER_TURNS - 1) };
     const carried = resumeTicket(JSON.parse(JSON.stringify(ticket)));
-    expect(whyStuck(turn(carried.progress, said(shell('labctl ps'))))).toContain('no progress');
+    expect(getStuckReason(turn(carried.progress, said(shell('labctl ps'))))).toContain('no progress');
     const { progress: _, causes: __, ...old } = ticket;
-    expect(resumeTicket(old)).toMatchObject({ progress: NOTHING_NOTED, causes: [] });
+    expect(resumeTicket(old)).toMatchObject({ progress: INITIAL_PROGRESS, causes: [] });
   });
 
   it('keeps bounded memory however much it is given, and never counts down by repeating (property)', () => {
@@ -179,7 +179,7 @@ describe('a ticket that goes round in circles', () => {
           const before = turn(progress, ...looks);
           const repeated = turn(before, ...looks);
           expect(repeated.idle).toBe(before.idle + 1);
-          expect(repeated.noted.length).toBeLessThanOrEqual(MAX_NOTED);
+          expect(repeated.noted.length).toBeLessThanOrEqual(MAX_ENTRIES);
           expect(JSON.stringify(repeated).length).toBeLessThan(15_000);
           progress = repeated;
         }

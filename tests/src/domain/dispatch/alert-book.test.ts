@@ -1,14 +1,14 @@
 import { describe, expect, it } from '@jest/globals';
 import fc from 'fast-check';
-import { canonical } from '../../../../src/domain/canonical.js';
-import { type Alert, sortAlerts } from '../../../../src/domain/dispatch/alert.js';
+import { toCanonicalJson } from '../../../../src/domain/canonical.js';
+import { type Alert, groupAlertsBySubject } from '../../../../src/domain/dispatch/alert.js';
 import {
   type AlertTracker,
-  isCount,
+  isAlertSummary,
   MAX_FIRING,
   NO_ALERTS,
   buildAlertUpdate,
-  takeAlerts,
+  applyAlertReport,
 } from '../../../../src/domain/dispatch/alert-book.js';
 import { correlate } from '../../../../src/domain/dispatch/correlation.js';
 import { ticketId } from '../../../../src/domain/ids.js';
@@ -18,13 +18,13 @@ const ONE = new Map([['tikv', (address: string) => (address.startsWith('10.0.1.4
 
 const alert = (labels: Record<string, string>, status: Alert['status'] = 'firing'): Alert => {
   const all = { alertname: 'Disk', severity: 'critical', ...labels };
-  return { key: canonical(all), status, labels: all, text: `alert ${all.alertname}`, since: AT };
+  return { key: toCanonicalJson(all), status, labels: all, text: `alert ${all.alertname}`, since: AT };
 };
 
 /** What the desk is told when these alerts come together, and the book then. */
 function told(book: AlertTracker, alerts: readonly Alert[]) {
-  const { reports } = sortAlerts(alerts, ONE);
-  const after = reports.reduce(takeAlerts, book);
+  const { reports } = groupAlertsBySubject(alerts, ONE);
+  const after = reports.reduce(applyAlertReport, book);
   return buildAlertUpdate({ before: book, after, reports });
 }
 
@@ -53,7 +53,7 @@ describe('the book of alerts', () => {
     expect(first.news.active.at(-1)?.message).toMatch(/^50 more alerts fire: Alert\d \(8\), .*, 2 more names$/);
     expect(told(first.told, storm(90)).news.active).toHaveLength(10);
     const larger = told(first.told, storm(9_000)).news;
-    expect(larger.active.filter(isCount)).toMatchObject([{ message: expect.stringMatching(/^8990 more alerts fire/) }]);
+    expect(larger.active.filter(isAlertSummary)).toMatchObject([{ message: expect.stringMatching(/^8990 more alerts fire/) }]);
     expect(larger.cleared).toEqual(['tikv:alert:10-more:-']);
   });
 

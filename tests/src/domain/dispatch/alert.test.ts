@@ -1,6 +1,6 @@
 import { describe, expect, it } from '@jest/globals';
-import { canonical } from '../../../../src/domain/canonical.js';
-import { type Alert, sortAlerts } from '../../../../src/domain/dispatch/alert.js';
+import { toCanonicalJson } from '../../../../src/domain/canonical.js';
+import { type Alert, groupAlertsBySubject } from '../../../../src/domain/dispatch/alert.js';
 
 const AT = '2026-12-01T00:00:00.000Z';
 const NODES = new Map([
@@ -12,7 +12,7 @@ const ONE = new Map([['tikv', (address: string) => (address.startsWith('10.0.1.4
 const alert = (labels: Record<string, string>, part: Partial<Alert> = {}): Alert => {
   const all = { alertname: 'TiKV_down', ...labels };
   return {
-    key: canonical(all),
+    key: toCanonicalJson(all),
     status: 'firing',
     labels: all,
     text: 'alert TiKV_down: it is down',
@@ -33,30 +33,30 @@ const violation = {
 describe('alerts', () => {
   it('become violations with a fingerprint of our own, on the node that they name', () => {
     const given = alert({ cluster: 'prod-east', instance: '10.0.1.4:20180', level: 'emergency' });
-    expect(sortAlerts([given], NODES).reports).toEqual([
+    expect(groupAlertsBySubject([given], NODES).reports).toEqual([
       { subject: 'prod-east', firing: [{ key: given.key, violation }], over: [] },
     ]);
   });
 
   it('are of the only subject unless they name another; about nobody known they have no target', () => {
-    const { reports } = sortAlerts([alert({ instance: 'elsewhere:9100', cluster: 'lab-7' })], ONE);
+    const { reports } = groupAlertsBySubject([alert({ instance: 'elsewhere:9100', cluster: 'lab-7' })], ONE);
     expect(reports[0]).toMatchObject({
       subject: 'tikv',
       firing: [{ violation: { target: null, fingerprint: 'tikv:alert:TiKV_down:elsewhere:9100', severity: 'medium' } }],
     });
-    expect(sortAlerts([alert({ medic_subject: 'other' })], ONE)).toEqual({
+    expect(groupAlertsBySubject([alert({ medic_subject: 'other' })], ONE)).toEqual({
       reports: [],
       ignored: [{ alert: 'TiKV_down', why: 'no subject here is meant; there are tikv' }],
     });
-    expect(sortAlerts([alert({})], NODES).ignored).toEqual([
+    expect(groupAlertsBySubject([alert({})], NODES).ignored).toEqual([
       { alert: 'TiKV_down', why: 'no subject here is meant; there are prod-east, prod-west' },
     ]);
   });
 
   it('file nothing when they only inform, and that they are over is heard all the same', () => {
     const info = alert({ severity: 'info' });
-    expect(sortAlerts([info], ONE)).toMatchObject({ reports: [], ignored: [{ why: 'its severity only informs' }] });
-    expect(sortAlerts([{ ...info, status: 'resolved' }], ONE).reports[0]).toMatchObject({
+    expect(groupAlertsBySubject([info], ONE)).toMatchObject({ reports: [], ignored: [{ why: 'its severity only informs' }] });
+    expect(groupAlertsBySubject([{ ...info, status: 'resolved' }], ONE).reports[0]).toMatchObject({
       firing: [],
       over: [{ fingerprint: 'tikv:alert:TiKV_down:-' }],
     });

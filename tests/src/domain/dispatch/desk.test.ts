@@ -2,17 +2,17 @@ import { describe, expect, it } from '@jest/globals';
 import {
   closeTicket,
   createDispatcherState,
-  FILING_LIMIT_PER_HOUR,
+  MAX_TICKETS_PER_HOUR,
   grantLease,
   isFlapping,
   isOutdated,
   type LeaseRequest,
-  openTickets,
+  listOpenTickets,
   summarizeReport,
   pruneDispatcherState,
   findRecurredTicket,
   releaseLease,
-  runsWithin,
+  countActionRuns,
 } from '../../../../src/domain/dispatch/desk.js';
 import { instant, ticketId } from '../../../../src/domain/ids.js';
 import type { Report } from '../../../../src/domain/monitor/violation.js';
@@ -63,7 +63,7 @@ describe('the acting lease', () => {
   it('counts a pre-approved action per target and hour, over all tickets, and a repeated request once', () => {
     const once = grantLease(desk, request(), at(0)).desk;
     const again = grantLease(once, request(), at(1)).desk;
-    expect(runsWithin(again.acts, { action: 'start-store', target: 'tikv-2', withinMs: HOUR }, at(2))).toBe(1);
+    expect(countActionRuns(again.acts, { action: 'start-store', target: 'tikv-2', withinMs: HOUR }, at(2))).toBe(1);
     const second = releaseLease(grantLease(again, request({ key: 'run-1.q.1.1' }), at(2)).desk, { run: 'run-1' });
     const third = request({ run: 'run-9', key: 'run-9.p.1.1' });
     expect(grantLease(second, third, at(3)).answer).toEqual({
@@ -85,7 +85,7 @@ describe('the acting lease', () => {
   it('does not count the act that asks', () => {
     const { acts } = grantLease(desk, request(), at(0)).desk;
     const of = { action: 'start-store', target: 'tikv-2', withinMs: HOUR };
-    expect(runsWithin(acts, { ...of, except: 'run-1.p.1.1' }, at(1))).toBe(0);
+    expect(countActionRuns(acts, { ...of, except: 'run-1.p.1.1' }, at(1))).toBe(0);
   });
 });
 
@@ -133,14 +133,14 @@ describe('closing a ticket', () => {
   it.each(['no-fault', 'aborted', 'closed-by-person'])('keeps what is still active quiet after %s', (phase) => {
     const after = closeTicket(open, { ...closing, phase });
     expect(after.tickets).toMatchObject([{ id: 'tikv/1', quiet: true, active: [violation] }]);
-    expect(openTickets(after)).toEqual([]);
+    expect(listOpenTickets(after)).toEqual([]);
     const cleared = { ...after, tickets: after.tickets.map((t) => ({ ...t, active: [] })) };
     expect(pruneDispatcherState(cleared, at(20)).tickets).toEqual([]);
   });
 });
 
 it('calls a target flapping after six tickets within the hour', () => {
-  const filed = Array.from({ length: FILING_LIMIT_PER_HOUR }, (_, i) => ({ target: 'tikv-2', at: at(i) }));
+  const filed = Array.from({ length: MAX_TICKETS_PER_HOUR }, (_, i) => ({ target: 'tikv-2', at: at(i) }));
   expect(isFlapping({ ...desk, filed: filed.slice(1) }, 'tikv-2', at(10))).toBe(false);
   expect(isFlapping({ ...desk, filed }, 'tikv-2', at(10))).toBe(true);
   expect(isFlapping({ ...desk, filed }, 'tikv-3', at(10))).toBe(false);

@@ -3,19 +3,19 @@ import fc from 'fast-check';
 import { createDispatcherState, grantLease } from '../../../../src/domain/dispatch/desk.js';
 import {
   closeWindow,
-  faultOfMaintenance,
-  holdBack,
-  LONGEST_WINDOW_MS,
+  validateMaintenanceRequest,
+  suppressViolations,
+  MAX_WINDOW_MS,
   type MaintenanceState,
   NO_MAINTENANCE,
-  nextEndMs,
+  getMsUntilNextWindowEnd,
   openWindow,
-  windowOn,
-  windowsOver,
+  findActiveWindow,
+  listExpiredWindows,
 } from '../../../../src/domain/dispatch/maintenance.js';
 import { ticketId } from '../../../../src/domain/ids.js';
 import type { Report, Severity, Violation } from '../../../../src/domain/monitor/violation.js';
-import { later } from '../../../../src/domain/ticket/waits.js';
+import { addMs } from '../../../../src/domain/ticket/waits.js';
 
 const NOW = '2026-01-02T03:00:00.000Z';
 const HOUR = 3_600_000;
@@ -26,7 +26,7 @@ const violation = (invariant: string, target: string | null, severity: Severity 
   fingerprint: `tikv:${invariant}:${target ?? '-'}`,
 });
 const report = (active: readonly Violation[], part: Partial<Report> = {}): Report => ({
-  ...{ subject: 'tikv', seq: 1, watch: 'w', at: later(NOW, 1_000), active, suspect: [], judged: [] },
+  ...{ subject: 'tikv', seq: 1, watch: 'w', at: addMs(NOW, 1_000), active, suspect: [], judged: [] },
   ...part,
 });
 const nobody: ReadonlySet<string> = new Set();
@@ -40,40 +40,40 @@ const DEAF = violation('service-answers', null, 'critical');
 
 describe('a maintenance window', () => {
   it('records what is violated on its target and leaves the rest to be filed', () => {
-    const held = holdBack(withWindow('tikv-2'), report([DOWN, OTHER]), nobody);
+    const held = suppressViolations(withWindow('tikv-2'), report([DOWN, OTHER]), nobody);
     expect(held.report.active).toEqual([OTHER]);
     expect(recorded(held.book)).toEqual([[DOWN.fingerprint, true]]);
   });
 
   it('takes symptoms without a target along while its target is broken, but nothing critical', () => {
-    const alone = holdBack(withWindow('tikv-2'), report([SLOW]), nobody);
+    const alone = suppressViolations(withWindow('tikv-2'), report([SLOW]), nobody);
     expect(alone.report.active).toEqual([SLOW]);
-    const together = holdBack(withWindow('tikv-2'), report([DOWN, SLOW, DEAF]), nobody);
+    const together = suppressViolations(withWindow('tikv-2'), report([DOWN, SLOW, DEAF]), nobody);
     expect(together.report.active).toEqual([DEAF]);
-    const worse = holdBack(together.book, report([DOWN, { ...SLOW, severity: 'critical' }]), nobody);
+    const worse = suppressViolations(together.book, report([DOWN, { ...SLOW, severity: 'critical' }]), nobody);
     expect(worse.report.active).toEqual([{ ...SLOW, severity: 'critical' }]);
   });
 
   it('of the whole subject records everything', () => {
-    expect(holdBack(withWindow(null), report([DOWN, OTHER, SLOW, DEAF]), nobody).report.active).toEqual([]);
+    expect(suppressViolations(withWindow(null), report([DOWN, OTHER, SLOW, DEAF]), nobody).report.active).toEqual([]);
   });
 
   it('takes nothing away from a ticket that has it already', () => {
-    const held = holdBack(withWindow('tikv-2'), report([DOWN]), new Set([DOWN.fingerprint]));
+    const held = suppressViolations(withWindow('tikv-2'), report([DOWN]), new Set([DOWN.fingerprint]));
     expect(held.report.active).toEqual([DOWN]);
     expect(recorded(held.book)).toEqual([]);
   });
 
   it('leaves at its end what was not seen to be over', () => {
-    const broken = holdBack(withWindow('tikv-2'), report([DOWN, SLOW]), nobody).book;
-    const judged = holdBack(broken, report([DOWN], { judged: [SLOW.invariant, DOWN.invariant] }), nobody).book;
+    const broken = suppressViolations(withWindow('tikv-2'), report([DOWN, SLOW]), nobody).book;
+    const judged = suppressViolations(broken, report([DOWN], { judged: [SLOW.invariant, DOWN.invariant] }), nobody).book;
     expect(recorded(judged)).toEqual([
       [DOWN.fingerprint, true],
       [SLOW.fingerprint, false],
     ]);
-    const { book, left } = closeWindow(judged, 'm1', { now: later(NOW, 5_000), by: 'ana' });
+    const { book, left } = closeWindow(judged, 'm1', { now: addMs(NOW, 5_000), by: 'ana' });
     expect(left).toEqual([DOWN]);
-    expect(book).toMatchObject({ open: [], past: [{ id: 'm1', endedBy: 'ana', until: later(NOW, 5_000) }] });
+    expect(book).toMatchObject({ open: [], past: [{ id: 'm1', endedBy: 'ana', until: addMs(NOW, 5_000) }] });
     expect(closeWindow(book, 'm1', { now: NOW }).left).toEqual([]);
   });
 
@@ -88,28 +88,28 @@ describe('a maintenance window', () => {
     expect(ask('tikv-2')).toEqual({
       granted: false,
       why: 'maintenance',
-      reason: `maintenance m1 by ana until ${later(NOW, HOUR)}: kernel upgrade`,
+      reason: `maintenance m1 by ana until ${addMs(NOW, HOUR)}: kernel upgrade`,
     });
     expect(ask('tikv-3').granted).toBe(true);
-    expect(ask('tikv-2', later(NOW, HOUR)).granted).toBe(true);
-    expect(windowOn(withWindow(null), 'anything', NOW)?.id).toBe('m1');
+    expect(ask('tikv-2', addMs(NOW, HOUR)).granted).toBe(true);
+    expect(findActiveWindow(withWindow(null), 'anything', NOW)?.id).toBe('m1');
   });
 
   it('is over after its time, and the next one to end is known', () => {
     const book = withWindow('tikv-3', openWindow(NO_MAINTENANCE, { ...request('tikv-2'), forMs: 1_000 }, NOW).book);
-    expect(nextEndMs(NO_MAINTENANCE, NOW)).toBeNull();
-    expect(nextEndMs(book, NOW)).toBe(1_000);
-    expect(windowsOver(book, later(NOW, 999))).toEqual([]);
-    expect(windowsOver(book, later(NOW, 1_000)).map(({ id }) => id)).toEqual(['m1']);
-    expect(nextEndMs(book, later(NOW, 2_000))).toBe(0);
+    expect(getMsUntilNextWindowEnd(NO_MAINTENANCE, NOW)).toBeNull();
+    expect(getMsUntilNextWindowEnd(book, NOW)).toBe(1_000);
+    expect(listExpiredWindows(book, addMs(NOW, 999))).toEqual([]);
+    expect(listExpiredWindows(book, addMs(NOW, 1_000)).map(({ id }) => id)).toEqual(['m1']);
+    expect(getMsUntilNextWindowEnd(book, addMs(NOW, 2_000))).toBe(0);
   });
 
   it('is refused with a wrong form', () => {
-    const fault = (part: object) => faultOfMaintenance({ ...request('tikv-2'), ...part }, NO_MAINTENANCE);
+    const fault = (part: object) => validateMaintenanceRequest({ ...request('tikv-2'), ...part }, NO_MAINTENANCE);
     expect(fault({})).toBeNull();
     expect(fault({ forMs: 0 })).toBe('need a positive time');
     expect(fault({ forMs: Number.NaN })).toBe('need a positive time');
-    expect(fault({ forMs: LONGEST_WINDOW_MS + 1 })).toBe('a window has at most 7 days');
+    expect(fault({ forMs: MAX_WINDOW_MS + 1 })).toBe('a window has at most 7 days');
     expect(fault({ target: '' })).toBe('need a target, or null for all');
     expect(fault({ target: undefined })).toBe('need a target, or null for all');
     expect(fault({ reason: undefined })).toBe('need {target, forMs, by, reason}');
@@ -117,7 +117,7 @@ describe('a maintenance window', () => {
       (book) => withWindow('tikv-2', book),
       NO_MAINTENANCE,
     );
-    expect(faultOfMaintenance(request('tikv-2'), full)).toBe('there are 50 windows already');
+    expect(validateMaintenanceRequest(request('tikv-2'), full)).toBe('there are 50 windows already');
   });
 
   it('loses nothing: every violation is filed, on a ticket, or recorded', () => {
@@ -128,7 +128,7 @@ describe('a maintenance window', () => {
         let book = windows.reduce<MaintenanceState>((so_far, on) => withWindow(on, so_far), NO_MAINTENANCE);
         for (const round of rounds) {
           const active = round.map((v) => violation(v.invariant, v.target, v.critical ? 'critical' : 'high'));
-          const held = holdBack(book, report(active), nobody);
+          const held = suppressViolations(book, report(active), nobody);
           book = held.book;
           const kept = new Set(recorded(book).map(([fingerprint]) => fingerprint));
           for (const each of active) expect(held.report.active.includes(each) || kept.has(each.fingerprint)).toBe(true);

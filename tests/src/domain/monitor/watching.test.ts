@@ -1,8 +1,8 @@
 import { describe, expect, it } from '@jest/globals';
 import fc from 'fast-check';
 import { instant } from '../../../../src/domain/ids.js';
-import type { Check } from '../../../../src/domain/monitor/violation.js';
-import { advance, type Findings, NOTHING_WATCHED, type WatchState } from '../../../../src/domain/monitor/watching.js';
+import type { CheckResult } from '../../../../src/domain/monitor/violation.js';
+import { advanceWatchState, type WatchFindings, INITIAL_WATCH_STATE, type WatchState } from '../../../../src/domain/monitor/watching.js';
 
 const GRACE = 3;
 const CLEAR = 6;
@@ -10,19 +10,19 @@ const STORE_UP = 'tikv:store-up:tikv-2';
 
 type Sample = 'good' | 'bad' | 'unknown';
 
-function check(sample: Sample): Check {
+function check(sample: Sample): CheckResult {
   const broken = { target: 'tikv-2', severity: 'high', message: 'tikv-2 is Disconnected' } as const;
   return { invariant: 'store-up', known: sample !== 'unknown', broken: sample === 'bad' ? [broken] : [] };
 }
 
-function step(state: WatchState, checks: readonly Check[], index: number) {
+function step(state: WatchState, checks: readonly CheckResult[], index: number) {
   const at = instant(index * 1_000);
-  return advance(state, checks, { subject: 'tikv', at, graceSamples: GRACE, clearSamples: CLEAR });
+  return advanceWatchState(state, checks, { subject: 'tikv', at, graceSamples: GRACE, clearSamples: CLEAR });
 }
 
 /** Findings after each sample. */
-function watch(samples: readonly Sample[]): Findings[] {
-  let state = NOTHING_WATCHED;
+function watch(samples: readonly Sample[]): WatchFindings[] {
+  let state = INITIAL_WATCH_STATE;
   return samples.map((sample, index) => {
     const next = step(state, [check(sample)], index);
     state = next.state;
@@ -30,7 +30,7 @@ function watch(samples: readonly Sample[]): Findings[] {
   });
 }
 
-const last = (samples: readonly Sample[]): Findings => watch(samples).at(-1) as Findings;
+const last = (samples: readonly Sample[]): WatchFindings => watch(samples).at(-1) as WatchFindings;
 const times = (count: number, sample: Sample): Sample[] => Array.from({ length: count }, () => sample);
 const samples = fc.array(fc.constantFrom<Sample>('good', 'bad', 'unknown'), { minLength: 1, maxLength: 40 });
 
@@ -57,13 +57,13 @@ describe('the grace of a violation', () => {
   });
 
   it('takes an invariant without a check as unknown', () => {
-    const { state } = step(NOTHING_WATCHED, [check('bad')], 0);
+    const { state } = step(INITIAL_WATCH_STATE, [check('bad')], 0);
     expect(step(state, [], 1).findings).toEqual({ active: [], suspect: [STORE_UP], judged: [] });
   });
 
   it('counts an answer once, however many samples remember it', () => {
-    let state = NOTHING_WATCHED;
-    let findings: Findings | null = null;
+    let state = INITIAL_WATCH_STATE;
+    let findings: WatchFindings | null = null;
     const take = (sample: Sample, asOf: number, times: number) => {
       for (let index = 0; index < times; index += 1)
         ({ state, findings } = step(state, [{ ...check(sample), asOf: instant(asOf) }], index));
@@ -79,10 +79,10 @@ describe('the grace of a violation', () => {
   });
 
   it('clears nothing about a target that could not be judged while others could', () => {
-    let state = NOTHING_WATCHED;
+    let state = INITIAL_WATCH_STATE;
     for (const [index, sample] of times(3, 'bad').entries()) state = step(state, [check(sample)], index).state;
-    const blind: Check = { invariant: 'store-up', known: true, broken: [], unjudged: ['tikv-2'] };
-    let findings: Findings | null = null;
+    const blind: CheckResult = { invariant: 'store-up', known: true, broken: [], unjudged: ['tikv-2'] };
+    let findings: WatchFindings | null = null;
     for (let index = 3; index < 20; index++) ({ state, findings } = step(state, [blind], index));
     expect(findings).toMatchObject({ active: [{ fingerprint: STORE_UP }], judged: [] });
   });
@@ -147,7 +147,7 @@ describe('every watch', () => {
 });
 
 /** The desk's rule: what is active opens; what is judged, neither active nor suspect, closes. */
-function deskOf(reports: readonly Findings[]): string[] {
+function deskOf(reports: readonly WatchFindings[]): string[] {
   const open = new Set<string>();
   for (const { active, suspect, judged } of reports) {
     const now = new Set([...active.map((violation) => violation.fingerprint), ...suspect]);

@@ -1,12 +1,12 @@
 import { describe, expect, it } from '@jest/globals';
-import { hashApprovalFacts, withCard } from '../../../../activities/basis-hash.js';
+import { hashApprovalFacts, withCardHash } from '../../../../activities/basis-hash.js';
 import { type CardView, printCard } from '../../../../app/cli/decision-card.js';
-import type { BasisFact } from '../../../../src/domain/approval/proposal.js';
-import { formatApprovalFacts, caseSections } from '../../../../src/domain/render/card.js';
+import type { ApprovalFact } from '../../../../src/domain/approval/proposal.js';
+import { formatApprovalFacts, buildRationaleSections } from '../../../../src/domain/render/card.js';
 import { CARD, cardWith } from '../../../app/cli/cards.js';
 import { paper } from '../../../app/cli/paper.js';
 
-const fact = (name: string, value: string): BasisFact => ({ fact: name, value, compare: 'equal' });
+const fact = (name: string, value: string): ApprovalFact => ({ fact: name, value, compare: 'equal' });
 
 describe('the words of a basis', () => {
   it('say once what holds for all steps, and whose the rest is', () => {
@@ -30,7 +30,7 @@ describe('the words of a basis', () => {
 /** As `judge` makes it. */
 function hashOf({ status, board, evidence }: CardView): string {
   const { ticket: id, severity, symptom, pending } = status;
-  const basis = withCard(pending, caseSections({ id, severity, symptom, proposal: pending.proposal, board, evidence }));
+  const basis = withCardHash(pending, buildRationaleSections({ id, severity, symptom, proposal: pending.proposal, board, evidence }));
   return hashApprovalFacts(basis);
 }
 

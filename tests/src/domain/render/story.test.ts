@@ -1,14 +1,14 @@
 import { describe, expect, it } from '@jest/globals';
 import { evidenceId, hypothesisId, ticketId } from '../../../../src/domain/ids.js';
-import { boardLines, boardOfTurn, confidenceHistory } from '../../../../src/domain/render/board-lines.js';
-import { counted, dots, sinceStart, renderTimelineEvent } from '../../../../src/domain/render/story.js';
-import { MOVES, type Move } from '../../../../src/domain/ticket/phases.js';
+import { formatHypotheses, formatTurnHypotheses, formatConfidenceHistory } from '../../../../src/domain/render/board-lines.js';
+import { formatCountWithNoun, dots, formatTimeSinceStart, renderTimelineEvent } from '../../../../src/domain/render/story.js';
+import { TRANSITIONS, type Transition } from '../../../../src/domain/ticket/phases.js';
 import type { TimelineEventData, TimelineEvent } from '../../../../src/domain/ticket/trail.js';
 import { BOARDS, PROPOSAL, STORY } from '../../../support/killed-store.js';
 
 const told = (happening: TimelineEventData) => renderTimelineEvent({ seq: 1, at: '2026-01-02T03:04:05.000Z', ...happening });
-const moved = (why: Move) =>
-  told({ type: 'moved', from: 'investigating', to: MOVES[why].to, why, because: 'so it is' });
+const moved = (why: Transition) =>
+  told({ type: 'moved', from: 'investigating', to: TRANSITIONS[why].to, why, because: 'so it is' });
 
 describe('the story of a ticket', () => {
   it('says of a normal repair what a person has to follow, and no more', () => {
@@ -55,7 +55,7 @@ describe('the story of a ticket', () => {
   });
 
   it('tells each move, live only those that nothing else explains', () => {
-    const live = (Object.keys(MOVES) as Move[]).filter((why) => moved(why).lines.length > 0);
+    const live = (Object.keys(TRANSITIONS) as Transition[]).filter((why) => moved(why).lines.length > 0);
     expect(live.sort()).toEqual(
       [
         'askedAgain',
@@ -70,9 +70,9 @@ describe('the story of a ticket', () => {
         'worse',
       ].sort(),
     );
-    for (const why of Object.keys(MOVES) as Move[]) {
+    for (const why of Object.keys(TRANSITIONS) as Transition[]) {
       const { lines, details } = moved(why);
-      expect([...lines, ...details]).toEqual([`investigating -> ${MOVES[why].to}: so it is`]);
+      expect([...lines, ...details]).toEqual([`investigating -> ${TRANSITIONS[why].to}: so it is`]);
     }
   });
 
@@ -221,17 +221,17 @@ describe('the story of a ticket', () => {
 
 describe('the board', () => {
   it('stands in columns, as wide as its widest cause', () => {
-    expect(boardLines(BOARDS.open)).toEqual([
+    expect(formatHypotheses(BOARDS.open)).toEqual([
       'H1 process-dead/tikv-0    0.30  open       for -: the host was not asked yet',
       'H2 process-frozen/tikv-0  0.30  open       for -: the host was not asked yet',
     ]);
-    expect(boardLines([])).toEqual([]);
+    expect(formatHypotheses([])).toEqual([]);
   });
 
   it('of a turn puts what was not tested yet before what was', () => {
     const [dead] = BOARDS.settled;
     const [, frozen] = BOARDS.open;
-    expect(boardOfTurn([dead!, frozen!])).toEqual([
+    expect(formatTurnHypotheses([dead!, frozen!])).toEqual([
       'to be tested: process-frozen/tikv-0',
       'H1 process-dead/tikv-0  0.30 → 0.95  supported  for e2 e3: the host shows tikv-0 exited 137, died',
     ]);
@@ -239,7 +239,7 @@ describe('the board', () => {
 
   it('says of a hypothesis that no evidence refutes only that it is refuted', () => {
     const [, frozen] = BOARDS.settled;
-    expect(boardLines([{ ...frozen!, against: [] }])).toEqual([
+    expect(formatHypotheses([{ ...frozen!, against: [] }])).toEqual([
       'H2 process-frozen/tikv-0  0.30 → 0.02  refuted: there is no process to be frozen',
     ]);
   });
@@ -247,7 +247,7 @@ describe('the board', () => {
 
 describe('the history of a confidence', () => {
   const history = (...values: readonly number[]) =>
-    confidenceHistory({ ...BOARDS.open[0]!, confidence: values.map((value, i) => ({ turn: i + 1, value })) });
+    formatConfidenceHistory({ ...BOARDS.open[0]!, confidence: values.map((value, i) => ({ turn: i + 1, value })) });
 
   it('is every change of it, and of many the first and the last ones', () => {
     expect(history(0.3)).toBe('0.30');
@@ -258,8 +258,8 @@ describe('the history of a confidence', () => {
 
 describe('small words', () => {
   it('count, draw and date', () => {
-    expect([counted(1, 'act'), counted(0, 'act'), counted(5, 'query')]).toEqual(['1 act', '0 acts', '5 queries']);
+    expect([formatCountWithNoun(1, 'act'), formatCountWithNoun(0, 'act'), formatCountWithNoun(5, 'query')]).toEqual(['1 act', '0 acts', '5 queries']);
     expect([dots(2, 6), dots(7, 6), dots(0, 3)]).toEqual(['●●○○○○', '●●●●●●', '○○○']);
-    expect(sinceStart('2026-01-02T03:04:08.250Z', '2026-01-02T03:04:05.000Z')).toBe('t+3.3');
+    expect(formatTimeSinceStart('2026-01-02T03:04:08.250Z', '2026-01-02T03:04:05.000Z')).toBe('t+3.3');
   });
 });

@@ -1,12 +1,12 @@
 import { describe, expect, it } from '@jest/globals';
-import { waitsFor } from '../../../../src/domain/render/waits-for.js';
+import { describeWaitReason } from '../../../../src/domain/render/waits-for.js';
 import type { Ticket } from '../../../../src/domain/ticket/ticket.js';
-import { EMPTY_TIMELINE, extend, type TimelineEventData } from '../../../../src/domain/ticket/trail.js';
+import { EMPTY_TIMELINE, appendTimelineEvent, type TimelineEventData } from '../../../../src/domain/ticket/trail.js';
 import { archivedKill, KILLED_STORE } from '../../../support/killed-store.js';
 
 /** The ticket while it carries out its plan, after these events. */
 function acting(...happenings: readonly TimelineEventData[]): Ticket {
-  const trail = happenings.reduce((sum, next) => extend(sum, KILLED_STORE.filedAt, next).trail, EMPTY_TIMELINE);
+  const trail = happenings.reduce((sum, next) => appendTimelineEvent(sum, KILLED_STORE.filedAt, next).trail, EMPTY_TIMELINE);
   return { ...archivedKill().ticket, phase: 'remediating', trail };
 }
 
@@ -18,12 +18,12 @@ const permitted: TimelineEventData = {
 
 describe('a ticket that carries out its plan', () => {
   it('waits for the gate while that holds its next step, and says why', () => {
-    expect(waitsFor(acting(permitted, shut))).toBe('the gate: frozen by ana: new racks');
-    expect(waitsFor(acting(permitted, open, shut))).toBe('the gate: frozen by ana: new racks');
+    expect(describeWaitReason(acting(permitted, shut))).toBe('the gate: frozen by ana: new racks');
+    expect(describeWaitReason(acting(permitted, open, shut))).toBe('the gate: frozen by ana: new racks');
   });
 
   it('waits for a command once it is let through, and when it comes again after the gate stayed shut', () => {
-    expect(waitsFor(acting(permitted, shut, open))).toBe('a command');
-    expect(waitsFor(acting(permitted, shut, permitted))).toBe('a command');
+    expect(describeWaitReason(acting(permitted, shut, open))).toBe('a command');
+    expect(describeWaitReason(acting(permitted, shut, permitted))).toBe('a command');
   });
 });

@@ -3,23 +3,23 @@ import {
   CLOSED_PHASES,
   IllegalMove,
   isClosed,
-  MOVES,
-  type Move,
+  TRANSITIONS,
+  type Transition,
   nextPhase,
   OPEN_PHASES,
   type OpenPhase,
   type Phase,
 } from '../../../../src/domain/ticket/phases.js';
 
-const moves = Object.keys(MOVES) as Move[];
+const moves = Object.keys(TRANSITIONS) as Transition[];
 const phases: readonly Phase[] = [...OPEN_PHASES, ...CLOSED_PHASES];
-const allows = (move: Move, phase: Phase) => (MOVES[move].from as readonly Phase[]).includes(phase);
+const allows = (move: Transition, phase: Phase) => (TRANSITIONS[move].from as readonly Phase[]).includes(phase);
 
 describe('the phase table', () => {
   it.each(
     moves.flatMap((move) => phases.filter((phase) => allows(move, phase)).map((phase) => [move, phase] as const)),
   )('lets %s leave %s', (move, phase) => {
-    expect(nextPhase(phase, move)).toBe(MOVES[move].to);
+    expect(nextPhase(phase, move)).toBe(TRANSITIONS[move].to);
   });
 
   it('refuses every edge that is not in it', () => {
@@ -43,14 +43,14 @@ describe('the phase table', () => {
   });
 
   it('reaches resolved only out of verifying', () => {
-    expect(moves.filter((move) => MOVES[move].to === 'resolved').flatMap((move) => [...MOVES[move].from])).toEqual([
+    expect(moves.filter((move) => TRANSITIONS[move].to === 'resolved').flatMap((move) => [...TRANSITIONS[move].from])).toEqual([
       'verifying',
     ]);
   });
 
   it('never lets a person end a ticket while a command may run', () => {
-    expect(MOVES.closedByPerson.from).not.toContain('remediating');
-    expect(MOVES.closedByPerson.from).not.toContain('undoing');
+    expect(TRANSITIONS.closedByPerson.from).not.toContain('remediating');
+    expect(TRANSITIONS.closedByPerson.from).not.toContain('undoing');
   });
 
   it('lets a ticket clear by itself only where nothing can have been done', () => {
@@ -61,6 +61,6 @@ describe('the phase table', () => {
 
 function reachable(from: Phase): Phase[] {
   const seen = new Set<Phase>([from]);
-  for (const phase of seen) for (const move of moves) if (allows(move, phase)) seen.add(MOVES[move].to);
+  for (const phase of seen) for (const move of moves) if (allows(move, phase)) seen.add(TRANSITIONS[move].to);
   return [...seen];
 }

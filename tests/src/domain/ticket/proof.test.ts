@@ -1,12 +1,12 @@
 import { describe, expect, it } from '@jest/globals';
 import fc from 'fast-check';
 import { instant } from '../../../../src/domain/ids.js';
-import { evaluateVerification, newlyBroken, type ProofSample } from '../../../../src/domain/ticket/proof.js';
+import { evaluateVerification, listNewViolations, type VerificationSample } from '../../../../src/domain/ticket/proof.js';
 
 const RULE = { samples: 6, windowMs: 6_000, sampleMs: 1_000, deadlineMs: 45_000 };
 const T0 = Date.parse('2026-01-01T00:00:00Z');
 
-const sample = (second: number, part: Partial<ProofSample> = {}): ProofSample => ({
+const sample = (second: number, part: Partial<VerificationSample> = {}): VerificationSample => ({
   at: instant(T0 + second * 1000),
   healthy: 'yes',
   broken: [],
@@ -91,7 +91,7 @@ describe('a proof', () => {
 describe('worse than before', () => {
   it('names only what was not broken right before the first act', () => {
     const samples = [sample(0, { broken: ['old', 'flash'] }), sample(1, { broken: ['old', 'new'] })];
-    expect(newlyBroken(['old'], samples)).toEqual(['new']);
-    expect(newlyBroken([], [])).toEqual([]);
+    expect(listNewViolations(['old'], samples)).toEqual(['new']);
+    expect(listNewViolations([], [])).toEqual([]);
   });
 });

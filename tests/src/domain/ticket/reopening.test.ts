@@ -1,10 +1,10 @@
 import { describe, expect, it } from '@jest/globals';
 import { instant } from '../../../../src/domain/ids.js';
 import { mergeViolations, type Violation } from '../../../../src/domain/monitor/violation.js';
-import { overview } from '../../../../src/domain/render/overview.js';
+import { buildOverview } from '../../../../src/domain/render/overview.js';
 import { discardDiagnosis, hasNewSymptoms, triageSymptoms } from '../../../../src/domain/ticket/reopening.js';
 import { openTicket, type Ticket } from '../../../../src/domain/ticket/ticket.js';
-import { extend } from '../../../../src/domain/ticket/trail.js';
+import { appendTimelineEvent } from '../../../../src/domain/ticket/trail.js';
 import { ticketInput, violation } from '../../../workflows/ticket-double.js';
 
 const at = (second: number) => instant(Date.parse('2026-01-01T00:00:00Z') + second * 1000);
@@ -59,13 +59,13 @@ describe('a symptom that is no more severe than its ticket', () => {
 
 describe('the screen of a ticket that has waited', () => {
   it('gives old facts their age, and marks a recovered symptom', () => {
-    const { trail } = extend(TICKET.trail, at(0), {
+    const { trail } = appendTimelineEvent(TICKET.trail, at(0), {
       type: 'picture',
       evidence: 'e1',
       lines: ['2 of 2 servers answer'],
     });
     const cleared = [{ violation: symptom('persists', 3, 0), at: at(60) }];
-    expect(Object.fromEntries(overview({ ...TICKET, phase: 'escalated', trail, cleared }, at(360)))).toEqual({
+    expect(Object.fromEntries(buildOverview({ ...TICKET, phase: 'escalated', trail, cleared }, at(360)))).toEqual({
       wrong: [
         'tikv-2: replicates (since 00:00:00 UTC; as of 6 min ago)',
         'recovered at 00:01:00 UTC: tikv-2: persists',

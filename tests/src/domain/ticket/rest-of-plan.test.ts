@@ -1,8 +1,8 @@
 import { describe, expect, it } from '@jest/globals';
 import type { Step } from '../../../../src/domain/approval/proposal.js';
 import { evidenceId, hypothesisId, proposalId } from '../../../../src/domain/ids.js';
-import { ofStep, describeStepsRun, getRemainingPlan } from '../../../../src/domain/ticket/rest-of-plan.js';
-import type { Pending } from '../../../../src/domain/ticket/ticket.js';
+import { prefixStepFacts, describeStepsRun, getRemainingPlan } from '../../../../src/domain/ticket/rest-of-plan.js';
+import type { PendingProposal } from '../../../../src/domain/ticket/ticket.js';
 
 const TARGETS = ['tikv-1', 'tikv-2', 'tikv-3'];
 
@@ -17,7 +17,7 @@ const step = (target: string): Step => ({
 
 const factsOf = (target: string) => [{ fact: 'process', value: target, compare: 'equal' as const }];
 
-const plan: Pending = {
+const plan: PendingProposal = {
   proposal: {
     id: proposalId('whole'),
     number: 1,
@@ -33,7 +33,7 @@ const plan: Pending = {
   },
   drafts: TARGETS.map((target) => ({ kind: 'action', action: 'start-store', target })),
   ruling: { kind: 'pre-approved', reason: 'lab' },
-  basis: TARGETS.flatMap((target, index) => ofStep(index + 1, factsOf(target))),
+  basis: TARGETS.flatMap((target, index) => prefixStepFacts(index + 1, factsOf(target))),
   basisHash: 'h',
   rate: null,
   expiresAt: null,

@@ -1,15 +1,15 @@
 import { describe, expect, it } from '@jest/globals';
 import fc from 'fast-check';
-import { later, momentsAhead } from '../../../../src/domain/ticket/waits.js';
+import { addMs, listUpcomingWaitEvents } from '../../../../src/domain/ticket/waits.js';
 
 const SINCE = '2026-01-02T03:00:00.000Z';
-const minutes = (n: number) => later(SINCE, n * 60_000);
+const minutes = (n: number) => addMs(SINCE, n * 60_000);
 const rung = (after: number, ...tell: string[]) => ({ afterMs: after * 60_000, tell });
 
 describe('what happens if nobody answers', () => {
   it('is a reminder, then the rungs of the chain, then the expiry', () => {
     expect(
-      momentsAhead({
+      listUpcomingWaitEvents({
         since: SINCE,
         remindAt: minutes(10),
         expiresAt: minutes(30),
@@ -24,7 +24,7 @@ describe('what happens if nobody answers', () => {
   });
 
   it('has no expiry where a ticket waits as long as it takes', () => {
-    expect(momentsAhead({ since: SINCE, remindAt: minutes(10), expiresAt: null, chain: [rung(60, 'boss')] })).toEqual([
+    expect(listUpcomingWaitEvents({ since: SINCE, remindAt: minutes(10), expiresAt: null, chain: [rung(60, 'boss')] })).toEqual([
       { what: 'remind', at: minutes(10) },
       { what: 'tell', at: minutes(60), who: ['boss'] },
     ]);
@@ -39,7 +39,7 @@ describe('what happens if nobody answers', () => {
     });
     fc.assert(
       fc.property(waiting, ({ remind, expire, chain }) => {
-        const ahead = momentsAhead({
+        const ahead = listUpcomingWaitEvents({
           since: SINCE,
           remindAt: minutes(remind),
           expiresAt: expire === null ? null : minutes(expire),

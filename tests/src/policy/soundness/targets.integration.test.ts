@@ -5,10 +5,10 @@ import { join } from 'node:path';
 import { afterAll, beforeAll, describe, expect, it } from '@jest/globals';
 import type { Target } from '../../../../src/domain/ids.js';
 import { classify } from '../../../../src/policy/classify.js';
-import { inOwnNames } from '../../../../src/policy/names.js';
+import { resolveMemberAliases } from '../../../../src/policy/names.js';
 import type { QuorumState } from '../../../../src/policy/quorum-picture.js';
 import { getBlastRadius } from '../../../../src/policy/reach.js';
-import { fleetTikv } from '../../../../subjects/tikv/fleet.js';
+import { createFleetTikv } from '../../../../subjects/tikv/fleet.js';
 import { NO_SELF } from '../../../support/no-self.js';
 import { member, NOW } from '../cluster.js';
 import { randomTargets } from './random-targets.js';
@@ -29,13 +29,13 @@ const QUORUM: QuorumState = {
   ...{ observedAt: NOW, groups: [], gap: null },
   members: [...STORES, ...UNITS.map(({ node }) => member(node)), member(TARGET)],
 };
-const { commandRows, httpRows } = fleetTikv({ name: 'prod', hosts: ['kv-1', 'kv-2'], units: () => UNITS });
+const { commandRows, httpRows } = createFleetTikv({ name: 'prod', hosts: ['kv-1', 'kv-2'], units: () => UNITS });
 const RULES = { commandRows, httpRows, self: NO_SELF, endpoints: { '127.0.0.1:2379': 'pd' } };
 
 /** What the kernel judges a script by; `null`: it is refused. */
 function judged(command: string) {
   const call = { kind: 'shell', host: 'kv-1', command } as const;
-  const found = inOwnNames(classify(call, RULES), QUORUM);
+  const found = resolveMemberAliases(classify(call, RULES), QUORUM);
   return found.code === null ? getBlastRadius(found, TARGET, QUORUM) : null;
 }
 

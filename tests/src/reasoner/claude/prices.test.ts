@@ -1,6 +1,6 @@
 import { describe, expect, it } from '@jest/globals';
 import fc from 'fast-check';
-import { computeCostMicros, priceAt, worstCaseMicros } from '../../../../src/reasoner/claude/prices.js';
+import { computeCostMicros, getPriceAt, estimateWorstCaseMicros } from '../../../../src/reasoner/claude/prices.js';
 
 const TABLE = {
   sonnet: [
@@ -8,14 +8,14 @@ const TABLE = {
     { from: '2026-10-07', input: 2, output: 10, cacheWrite: 2.5, cacheRead: 0.1 },
   ],
 };
-const at = (day: string) => priceAt(TABLE, 'sonnet', Date.parse(day));
+const at = (day: string) => getPriceAt(TABLE, 'sonnet', Date.parse(day));
 
 describe('prices', () => {
   it('hold from their day on, in UTC, and not before the first one', () => {
     expect(at('2026-10-06T23:59:59.999Z')?.cacheRead).toBe(0.2);
     expect(at('2026-10-07T00:00:00.000Z')?.cacheRead).toBe(0.1);
     expect(at('2025-12-31T23:00:00Z')).toBeNull();
-    expect(priceAt(TABLE, 'opus', Date.parse('2026-11-01'))).toBeNull();
+    expect(getPriceAt(TABLE, 'opus', Date.parse('2026-11-01'))).toBeNull();
   });
 
   it('make millionths of a dollar, rounded up, without the dust of floating point', () => {
@@ -49,7 +49,7 @@ describe('prices', () => {
             cacheWrite: part(shares[2]),
             output: Math.floor((maxTokens * output) / 100),
           };
-          expect(computeCostMicros(tokens, whole)).toBeLessThanOrEqual(worstCaseMicros({ requestBytes, maxTokens }, whole));
+          expect(computeCostMicros(tokens, whole)).toBeLessThanOrEqual(estimateWorstCaseMicros({ requestBytes, maxTokens }, whole));
         },
       ),
       { numRuns: 1000 },

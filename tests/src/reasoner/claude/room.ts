@@ -10,9 +10,9 @@ import { MedicError } from '../../../../src/domain/errors.js';
 import { evidenceId, hypothesisId, instant, ticketId } from '../../../../src/domain/ids.js';
 import type { EvidenceStore } from '../../../../src/evidence/store.js';
 import type { Catalogue } from '../../../../src/reasoner/claude/catalogue.js';
-import { type ClaudeDeps, createClaude } from '../../../../src/reasoner/claude/claude.js';
+import { type ClaudeDeps, createClaudeReasoner } from '../../../../src/reasoner/claude/claude.js';
 import { buildPrompt } from '../../../../src/reasoner/claude/prompt.js';
-import { createSettling } from '../../../../src/reasoner/claude/settling.js';
+import { createSettler } from '../../../../src/reasoner/claude/settling.js';
 import type { Attempt, Reasoner } from '../../../../src/reasoner/reasoner.js';
 import { firstAttempt } from '../../../support/first-attempt.js';
 import { calls, type MessagesApi } from '../../../support/messages-api.js';
@@ -96,7 +96,7 @@ export interface ModelRoom {
 }
 
 export function claudeOn({ api, budget = openBudget(), changes = {}, timeoutMs = 10_000 }: ModelRoom): Reasoner {
-  return createClaude({
+  return createClaudeReasoner({
     client: new Anthropic({ apiKey: 'test-key', baseURL: api.origin, maxRetries: 0, timeout: timeoutMs }),
     model: 'claude-test',
     maxTokens: 1000,
@@ -109,7 +109,7 @@ export function claudeOn({ api, budget = openBudget(), changes = {}, timeoutMs =
     promptFrom: 'conversation',
     evidence: memoryStore(),
     reserve: budget.port.reserve,
-    settle: createSettling(budget.port),
+    settle: createSettler(budget.port),
     redact: (text) => text.replaceAll('hunter2hunter2', '[redacted]'),
     now: () => AT,
     ...changes,

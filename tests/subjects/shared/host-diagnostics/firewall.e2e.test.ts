@@ -1,8 +1,8 @@
 import { afterAll, beforeAll, beforeEach, expect, it } from '@jest/globals';
 import { classify } from '../../../../src/policy/classify.js';
 import { ACTIONS } from '../../../../subjects/tikv/actions.js';
-import { fleetTikv } from '../../../../subjects/tikv/fleet.js';
-import { withObstacles } from '../../../../subjects/tikv/rules/obstacle-suspects.js';
+import { createFleetTikv } from '../../../../subjects/tikv/fleet.js';
+import { withHostFaultCandidates } from '../../../../subjects/tikv/rules/obstacle-suspects.js';
 import { iptables, nftables, ordinaryFirewalls } from '../../../support/firewalls.js';
 import { describeNamespaces, PORT, SUBNET, withNamespaces } from '../../../support/namespaces.js';
 import { NO_SELF } from '../../../support/no-self.js';
@@ -34,14 +34,14 @@ describeNamespaces('real firewalls and shapers', () => {
     const picture = { ...base, vitals: { ...base.vitals, stores }, units, hosts };
     const rival = { cause: { class: 'cpu-starved', target: 'kv-1' }, assess: () => ({ status: 'supported' }) };
     const facts = { picture, pictureId: 'e1', answer: () => ({ evidence: { id: 'e2', exit: 1 }, body: '' }) };
-    const judged = withObstacles('kv-1', picture, [rival]).map((suspect) => [
+    const judged = withHostFaultCandidates('kv-1', picture, [rival]).map((suspect) => [
       suspect.cause.class,
       { ...suspect.assess(facts), cure: suspect.cure },
     ]);
     return { picture, ...Object.fromEntries(judged) };
   }
 
-  const { commandRows, httpRows } = fleetTikv({ name: 'tikv', units: () => units, hosts: network.names });
+  const { commandRows, httpRows } = createFleetTikv({ name: 'tikv', units: () => units, hosts: network.names });
   const rules = { commandRows, httpRows, self: NO_SELF, endpoints: {} };
 
   /** Runs a plan as a ticket does, checks that policy knows each command, and returns the function that rolls it back. */

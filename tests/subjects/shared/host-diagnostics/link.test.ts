@@ -1,10 +1,10 @@
 import { describe, expect, it } from '@jest/globals';
 import {
-  errorsIn,
+  parseInterfaceErrors,
   isFlapping,
   describeUnstableLink,
-  resetsIn,
-  unsteadyLinksIn,
+  parseLinkResets,
+  parseUnstableLinks,
 } from '../../../../subjects/shared/host-diagnostics/link.js';
 
 const NOW = 1_798_104_600;
@@ -25,7 +25,7 @@ const told = (changes: number, ...ago: readonly number[]) =>
 
 describe('a link', () => {
   it('flaps when it was lost three times and has not been there for longer than between two of them', () => {
-    const [link] = unsteadyLinksIn(told(8, 35, 20, 6));
+    const [link] = parseUnstableLinks(told(8, 35, 20, 6));
     expect(link).toEqual({ device: 'eth0', losses: 3, everyS: 15, steadyS: 6 });
     expect(isFlapping(link!)).toBe(true);
     expect(describeUnstableLink('kv-1', link!)).toBe(
@@ -38,7 +38,7 @@ describe('a link', () => {
     ['has been there for long enough since', told(8, 65, 50, 36)],
     ['was there all the time, while the service that tells of it started again', told(2, 35, 20, 6)],
   ])('does not flap that %s', (_, output) => {
-    expect(unsteadyLinksIn(output).filter(isFlapping)).toEqual([]);
+    expect(parseUnstableLinks(output).filter(isFlapping)).toEqual([]);
   });
 
   it.each([
@@ -46,7 +46,7 @@ describe('a link', () => {
     ['a driver', 'kernel: e1000e 0000:00:1f.6 eth0: NIC Link is Up 1000 Mbps Full Duplex'],
   ])('is told of by %s', (_, words) => {
     const output = `now=${NOW}\n/sys/class/net/eth0/carrier_changes:4\n${NOW - 9}.5 kv-1 ${words}`;
-    expect(unsteadyLinksIn(output)).toEqual([{ device: 'eth0', losses: 1, everyS: 0, steadyS: 9 }]);
+    expect(parseUnstableLinks(output)).toEqual([{ device: 'eth0', losses: 1, everyS: 0, steadyS: 9 }]);
   });
 });
 
@@ -56,7 +56,7 @@ ExecStop=/sbin/ifdown -a --read-environment
 # /run/systemd/system/systemd-networkd.service.d/50-limits.conf
 ExecStopPost=+/sbin/ip link set eth0 down
 /etc/cron.d/net:*/5 * * * * root ifdown eth0; ifup eth0`;
-  expect(resetsIn(output)).toEqual([
+  expect(parseLinkResets(output)).toEqual([
     '/run/systemd/system/systemd-networkd.service.d/50-limits.conf: ExecStopPost=+/sbin/ip link set eth0 down',
     '/etc/cron.d/net: */5 * * * * root ifdown eth0; ifup eth0',
   ]);
@@ -66,5 +66,5 @@ it('errors of an interface are counted in both ways, and are no setting that res
   const of = (name: string, errors: number) =>
     `2: ${name}: <UP> mtu 1500\n${['RX', 'TX'].map((way) => `    ${way}:  bytes packets errors dropped\n     900   10   ${errors}   7\n`).join('')}`;
   const answer = of('eth0@if9', 21) + of('eth01', 500);
-  expect([errorsIn(answer, 'eth0'), errorsIn(answer, 'eth1'), resetsIn(answer)]).toEqual([42, 0, []]);
+  expect([parseInterfaceErrors(answer, 'eth0'), parseInterfaceErrors(answer, 'eth1'), parseLinkResets(answer)]).toEqual([42, 0, []]);
 });

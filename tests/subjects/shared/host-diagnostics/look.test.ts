@@ -1,5 +1,5 @@
 import { describe, expect, it } from '@jest/globals';
-import { NOTHING_RAN } from '../../../../src/host/host.js';
+import { EMPTY_OUTCOME } from '../../../../src/host/host.js';
 import { LIST_NFT, NFT } from '../../../../subjects/shared/host-diagnostics/firewall/nftables.js';
 import { observeHostStates } from '../../../../subjects/shared/host-diagnostics/look.js';
 import { END_OF_READING } from '../../../../subjects/shared/host-diagnostics/network-reading.js';
@@ -14,7 +14,7 @@ function mockHost({ state, nft = '', address = '10.0.1.1:20160', stores = 1 }) {
   const run = async ({ command, sink }) => {
     commands.push(command);
     sink(Buffer.from(command.includes(LIST_NFT) ? nft : state));
-    return { ...NOTHING_RAN, exitCode: 0 };
+    return { ...EMPTY_OUTCOME, exitCode: 0 };
   };
   const services = [{ node: 'tikv-0', host: 'kv-1', name: 'tikv-20160', sudo: true }];
   const list = Array.from({ length: stores }, (_, at) => {

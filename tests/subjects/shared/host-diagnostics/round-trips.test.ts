@@ -1,6 +1,6 @@
 import { expect, it } from '@jest/globals';
-import { pressureIn } from '../../../../subjects/shared/host-diagnostics/pressure.js';
-import { roundTripsIn } from '../../../../subjects/shared/host-diagnostics/round-trips.js';
+import { parseCpuPressure } from '../../../../subjects/shared/host-diagnostics/pressure.js';
+import { parseRoundTrips } from '../../../../subjects/shared/host-diagnostics/round-trips.js';
 
 /** As `ss` shows them, shortened. */
 const SHOWN = `ESTAB 0      0      10.0.0.1:20160 10.0.0.2:42876 bbr wscale:10,10 rto:204 rtt:102.5/0.009 ato:40 mss:1448 retrans:0/3 minrtt:0.024
@@ -14,7 +14,7 @@ qdisc noqueue 0: dev lo root refcnt 2
 `;
 
 it('takes the way to each address for as long as its quickest connection says', () => {
-  expect(roundTripsIn(SHOWN)).toEqual({
+  expect(parseRoundTrips(SHOWN)).toEqual({
     medianMs: 0.2,
     resending: 0.25,
     worst: [
@@ -23,13 +23,13 @@ it('takes the way to each address for as long as its quickest connection says', 
       { address: '10.0.0.2', ms: 101.1 },
     ],
   });
-  expect(roundTripsIn('sh: ss: not found\n')).toBeNull();
+  expect(parseRoundTrips('sh: ss: not found\n')).toBeNull();
 });
 
 it('knows units that wait long for a processor, and hosts that do not count it', () => {
   const line = (unit: string, share: string) =>
     `/sys/fs/cgroup/unified/system.slice/${unit}.service/cpu.pressure:some avg10=${share} avg60=1.00 avg300=0.10 total=9`;
-  expect(pressureIn(`${line('tikv-20160', '81.50')}\n${line('ssh', '0.12')}`)).toEqual({ 'tikv-20160': 81.5 });
-  expect(pressureIn(line('ssh', '0.12'))).toEqual({});
-  expect(pressureIn('')).toBeNull();
+  expect(parseCpuPressure(`${line('tikv-20160', '81.50')}\n${line('ssh', '0.12')}`)).toEqual({ 'tikv-20160': 81.5 });
+  expect(parseCpuPressure(line('ssh', '0.12'))).toEqual({});
+  expect(parseCpuPressure('')).toBeNull();
 });

@@ -1,5 +1,5 @@
 import { expect, it } from '@jest/globals';
-import { isStray, straysIn, volumesIn } from '../../../../subjects/shared/host-diagnostics/volume.js';
+import { isStrayFile, parseStrayFiles, parseVolumes } from '../../../../subjects/shared/host-diagnostics/volume.js';
 
 const SHOWN = `bin/tikv-server --addr=0.0.0.0:20160 --data-dir=/data/tikv-20160 --log-file=/deploy/tikv.log
 Filesystem     1024-blocks    Used Available Capacity Mounted on
@@ -8,7 +8,7 @@ tmpfs               262144  249000     13144      95% /data
 `;
 
 it('knows on which volume the data of a command line lies', () => {
-  const [root, data] = volumesIn(SHOWN);
+  const [root, data] = parseVolumes(SHOWN);
   expect(root).toMatchObject({ mount: '/', data: [] });
   expect(data).toEqual({ mount: '/data', size: 262_144 * 1024, free: 13_144 * 1024, data: ['/data/tikv-20160'] });
 });
@@ -23,7 +23,7 @@ it.each([
   ['/data/two words', false],
   ['/data/$(reboot)', false],
 ])('%s is stray: %s', (path, is) => {
-  expect(isStray(path, ['/data/tikv-20160'])).toBe(is);
+  expect(isStrayFile(path, ['/data/tikv-20160'])).toBe(is);
   const volume = { mount: '/data', size: 1, free: 0, data: ['/data/tikv-20160'] };
-  expect(straysIn(`700 ${path}\n`, volume)).toEqual(is ? [{ path, bytes: 700 }] : []);
+  expect(parseStrayFiles(`700 ${path}\n`, volume)).toEqual(is ? [{ path, bytes: 700 }] : []);
 });

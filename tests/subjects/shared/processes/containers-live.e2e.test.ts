@@ -3,11 +3,11 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, beforeAll, expect, it } from '@jest/globals';
 import { hostFindings } from '../../../../app/cli/doctor/hosts.js';
-import { wayTo } from '../../../../app/config/hosts.js';
+import { createHostTransport } from '../../../../app/config/hosts.js';
 import type { Host } from '../../../../src/host/host.js';
 import type { HostSettings } from '../../../../src/subject/settings.js';
 import type { Service } from '../../../../subjects/shared/processes/manager.js';
-import { servicesManager } from '../../../../subjects/tikv/processes.js';
+import { createServicesManager } from '../../../../subjects/tikv/processes.js';
 import { LIFE, lifeOf, logOf } from '../../../support/life-of-a-process.js';
 import { describeContainers, type OwnPodman, ownPodman } from '../../../support/podman.js';
 import { until } from '../../../support/until.js';
@@ -23,8 +23,8 @@ describeContainers('containers', () => {
   });
   const life = (engine: 'docker' | 'podman') => {
     const service: Service = { node: 'kv-1:20160', host: 'kv-1', name: names[engine], sudo: false, engine };
-    const host = wayTo(settings(engine), { path: own.path, env: {} }) as Host;
-    return { manager: servicesManager(() => [service]), host, node: service.node, dir: join(folder, engine) };
+    const host = createHostTransport(settings(engine), { path: own.path, env: {} }) as Host;
+    return { manager: createServicesManager(() => [service]), host, node: service.node, dir: join(folder, engine) };
   };
 
   const serve = `trap 'exit 0' TERM; echo serving; while :; do sleep 0.1; done`;
@@ -64,7 +64,7 @@ describeContainers('containers', () => {
     own.run(name, ['/bin/bash:/tikv-server:ro'], ['/tikv-server', '-c', serve], ['--restart=always']);
     const inspect = (field: string) => own.podman('inspect', '--format', `{{.${field}}}`, name).trim();
     const service: Service = { node: 'kv-1:20162', host: 'kv-1', name, sudo: false, engine: 'podman' };
-    const { command } = servicesManager(() => [service]).commands(service.node)!.resume;
+    const { command } = createServicesManager(() => [service]).commands(service.node)!.resume;
     const pid = Number(inspect('State.Pid'));
     const isStopped = () => /^State:\tT/m.test(readFileSync(`/proc/${pid}/status`, 'utf8'));
 

@@ -1,8 +1,8 @@
 import { describe, expect, it } from '@jest/globals';
 import { classify } from '../../../../src/policy/classify.js';
 import type { Service } from '../../../../subjects/shared/processes/manager.js';
-import { fleetTikv } from '../../../../subjects/tikv/fleet.js';
-import { servicesManager } from '../../../../subjects/tikv/processes.js';
+import { createFleetTikv } from '../../../../subjects/tikv/fleet.js';
+import { createServicesManager } from '../../../../subjects/tikv/processes.js';
 import { NO_SELF } from '../../../support/no-self.js';
 
 const container = (host: string, engine: 'docker' | 'podman', sudo: boolean): Service => ({
@@ -14,8 +14,8 @@ const CONTAINERS = [
   container('kv-3', 'docker', true),
   container('kv-4', 'docker', false),
 ];
-const MANAGER = servicesManager(() => CONTAINERS);
-const { commandRows, httpRows, hostLooks } = fleetTikv({
+const MANAGER = createServicesManager(() => CONTAINERS);
+const { commandRows, httpRows, hostLooks } = createFleetTikv({
   ...{ name: 'prod', hosts: CONTAINERS.map(({ host }) => host), units: () => CONTAINERS },
 });
 

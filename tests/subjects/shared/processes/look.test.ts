@@ -1,7 +1,7 @@
 import { describe, expect, it } from '@jest/globals';
-import { type Host, NOTHING_RAN, type Outcome } from '../../../../src/host/host.js';
+import { type Host, EMPTY_OUTCOME, type CommandOutcome } from '../../../../src/host/host.js';
 import { observeProcesses } from '../../../../subjects/shared/processes/look.js';
-import { servicesManager } from '../../../../subjects/tikv/processes.js';
+import { createServicesManager } from '../../../../subjects/tikv/processes.js';
 
 const SERVICES = ['kv-1', 'kv-2'].map((host) => ({ node: `${host}:20160`, host, name: 'tikv-20160', sudo: false }));
 const RUNS = [
@@ -13,7 +13,7 @@ const RUNS = [
   'ActiveState=active',
 ].join('\n');
 
-interface Printed extends Partial<Outcome> {
+interface Printed extends Partial<CommandOutcome> {
   readonly output?: string;
 }
 
@@ -24,11 +24,11 @@ async function look(answers: Readonly<Record<string, Printed>>) {
     run: async ({ sink }) => {
       asked.push(name);
       sink?.(Buffer.from(output));
-      return { ...NOTHING_RAN, exitCode: 0, ...outcome };
+      return { ...EMPTY_OUTCOME, exitCode: 0, ...outcome };
     },
   });
   const statusOf = await observeProcesses({
-    manager: servicesManager(() => SERVICES),
+    manager: createServicesManager(() => SERVICES),
     hosts: new Map(Object.entries(answers).map(([name, printed]) => [name, hostThat(name, printed)])),
     otherwise: 'nobody can be asked',
     clock: () => 0,

@@ -1,8 +1,8 @@
 import { describe, expect, it } from '@jest/globals';
 import { classify } from '../../../../src/policy/classify.js';
 import type { Service } from '../../../../subjects/shared/processes/manager.js';
-import { fleetTikv } from '../../../../subjects/tikv/fleet.js';
-import { servicesManager } from '../../../../subjects/tikv/processes.js';
+import { createFleetTikv } from '../../../../subjects/tikv/fleet.js';
+import { createServicesManager } from '../../../../subjects/tikv/processes.js';
 import { NO_SELF } from '../../../support/no-self.js';
 
 const unit = (node: string, host: string, sudo = false): Service => ({ node, host, name: 'tikv-20160', sudo });
@@ -11,8 +11,8 @@ const UNITS: Service[] = [
   unit('kv-2:20160', 'kv-2', true),
   { ...unit('kv-4:20160', 'kv-4'), systemd: 'user' },
 ];
-const SYSTEMD = servicesManager(() => UNITS);
-const { commandRows, httpRows, hostLooks } = fleetTikv({
+const SYSTEMD = createServicesManager(() => UNITS);
+const { commandRows, httpRows, hostLooks } = createFleetTikv({
   ...{ name: 'prod', hosts: ['kv-1', 'kv-2', 'kv-4'], units: () => UNITS },
 });
 
@@ -33,7 +33,7 @@ describe('what systemctl does to a node', () => {
   });
 
   it.each(UNITS)('is a look for what the rules ask: $host', (one) => {
-    const logged = servicesManager(() => [{ ...one, logFile: '/tidb-deploy/tikv-20160/log/tikv.log' }]).commands(
+    const logged = createServicesManager(() => [{ ...one, logFile: '/tidb-deploy/tikv-20160/log/tikv.log' }]).commands(
       one.node,
     )!;
     const { status, log } = SYSTEMD.commands(one.node)!;

@@ -3,7 +3,7 @@ import { join } from 'node:path';
 import { describe, expect, it } from '@jest/globals';
 import { packageRoot } from '../../../../src/util/package-root.js';
 import type { Service } from '../../../../subjects/shared/processes/manager.js';
-import { servicesManager } from '../../../../subjects/tikv/processes.js';
+import { createServicesManager } from '../../../../subjects/tikv/processes.js';
 
 /** What real hosts printed, with units that were treated as the note beside it says. */
 const printed = (file: string): string =>
@@ -18,7 +18,7 @@ const service = (name: string, more: Partial<Service> = {}): Service => ({
 });
 
 const askedOf = (name: string) => {
-  const manager = servicesManager(() => [service(name)]);
+  const manager = createServicesManager(() => [service(name)]);
   return (output: string) => {
     const answer = manager.read(manager.commands(name)!.status, output);
     return answer?.kind === 'status' ? answer.status : answer;
@@ -66,7 +66,7 @@ describe('a unit of systemd', () => {
 
 describe('units as TiUP makes them', () => {
   const SERVICES = [20160, 20161, 20162, 20163, 20164].map((port) => service(`tikv-${port}`));
-  const manager = servicesManager(() => SERVICES);
+  const manager = createServicesManager(() => SERVICES);
   const [question] = manager.everyNode();
   const answer = manager.read(question!, printed('tiup.txt'));
   const told = answer?.kind === 'statuses' ? answer.statuses : new Map();
@@ -83,7 +83,7 @@ describe('units as TiUP makes them', () => {
   });
 
   it('are asked for the process of a TiFlash where there is one, so that a frozen one is seen', () => {
-    const status = (name: string) => servicesManager(() => [service(name)]).commands(name)?.status.command;
+    const status = (name: string) => createServicesManager(() => [service(name)]).commands(name)?.status.command;
     expect(status('tiflash-9000')).toMatch(/^ps -o pid=,stat= -C tikv-server,pd-server,tiflash,TiFlashMain; /);
     expect(status('tikv-20160')).toMatch(/^ps -o pid=,stat= -C tikv-server,pd-server; /);
   });
@@ -91,7 +91,7 @@ describe('units as TiUP makes them', () => {
   it('write their logs to the folder of their deployment', () => {
     const { logFile } = told.get('tikv-20160');
     expect(logFile).toBe('/tidb-deploy/tikv-20160/log/tikv.log');
-    const { log } = servicesManager(() => [service('tikv-20160', { logFile })]).commands('tikv-20160')!;
+    const { log } = createServicesManager(() => [service('tikv-20160', { logFile })]).commands('tikv-20160')!;
     expect(log.command).toBe(`tail -n 20 ${logFile}; journalctl -q -n 20 --no-pager -u tikv-20160`);
     expect(manager.read(log, 'one\n\ntwo\n')).toMatchObject({
       kind: 'log',

@@ -1,6 +1,6 @@
 import { createServer, type Server } from 'node:net';
 import { afterEach, describe, expect, it } from '@jest/globals';
-import { knock } from '../../../../subjects/tikv/observe/client-port.js';
+import { probeClientPort } from '../../../../subjects/tikv/observe/client-port.js';
 
 const servers: Server[] = [];
 afterEach(() => {
@@ -19,17 +19,17 @@ async function listening(): Promise<{ address: string; server: Server }> {
 describe('a knock at a client port', () => {
   it('finds a port open that takes connections, although nobody says a word', async () => {
     const { address } = await listening();
-    expect(await knock({ address, deadlineMs: 2_000 })).toEqual({ kind: 'open' });
+    expect(await probeClientPort({ address, deadlineMs: 2_000 })).toEqual({ kind: 'open' });
   });
 
   it('is refused where nobody listens', async () => {
     const { address, server } = await listening();
     await new Promise((resolve) => server.close(resolve));
-    expect(await knock({ address, deadlineMs: 2_000 })).toEqual({ kind: 'refused' });
+    expect(await probeClientPort({ address, deadlineMs: 2_000 })).toEqual({ kind: 'refused' });
   });
 
   it('ends when it is cancelled', async () => {
     const { address } = await listening();
-    expect(await knock({ address, deadlineMs: 2_000, signal: AbortSignal.abort() })).toMatchObject({ kind: 'broken' });
+    expect(await probeClientPort({ address, deadlineMs: 2_000, signal: AbortSignal.abort() })).toMatchObject({ kind: 'broken' });
   });
 });

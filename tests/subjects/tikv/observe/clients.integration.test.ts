@@ -1,8 +1,8 @@
 import { afterEach, describe, expect, it } from '@jest/globals';
 import { getValueOrNull } from '../../../../src/domain/monitor/reading.js';
-import { clientsServed } from '../../../../subjects/tikv/invariants/service.js';
+import { clientsServedCheck } from '../../../../subjects/tikv/invariants/service.js';
 import { type ClientsWatch, watchClients } from '../../../../subjects/tikv/observe/clients.js';
-import { clientsLine } from '../../../../subjects/tikv/picture/clients.js';
+import { summarizeClients } from '../../../../subjects/tikv/picture/clients.js';
 import { serveHttp } from '../../../support/http-server.js';
 import { until } from '../../../support/until.js';
 import { fact, healthy } from '../pictures.js';
@@ -35,10 +35,10 @@ describe('clients that tell how they are served', () => {
     expect(Object.keys(clients)).toEqual(['tikv-1', 'tikv-2']);
     expect(getValueOrNull(told.reading(storeAt).probe)).toMatchObject({ regionsOk: 20, regionsFailed: 4, p99Ms: 900 });
     const picture = healthy(told.reading(storeAt));
-    expect(clientsServed.check(picture).broken).toEqual([
+    expect(clientsServedCheck.check(picture).broken).toEqual([
       { target: 'tikv-2', severity: 'high', message: 'clients of tikv-2: 60 of 250 requests fail' },
     ]);
-    expect(clientsLine(picture)).toBe(
+    expect(summarizeClients(picture)).toBe(
       'clients: tikv-2 60 of 250 fail, p99 900 ms (usually 0, 13 ms); other stores 0 fail, p99 14 ms',
     );
     await server.close();
@@ -47,7 +47,7 @@ describe('clients that tell how they are served', () => {
   it('speak against one store, not against all that are slow at once', () => {
     const told = (...now: readonly ReturnType<typeof served>[]) => {
       const stores = now.map((one, index) => [`tikv-${index}`, { now: one, usual: served(0, 12) }]);
-      return clientsServed.check(healthy({ clients: fact(Object.fromEntries(stores)) })).broken;
+      return clientsServedCheck.check(healthy({ clients: fact(Object.fromEntries(stores)) })).broken;
     };
     expect(told(served(0, 900), served(0, 13), served(0, 12))).toMatchObject([{ target: 'tikv-0' }]);
     expect(told(served(0, 900), served(0, 900), served(0, 900))).toEqual([]);
@@ -65,6 +65,6 @@ describe('clients that tell how they are served', () => {
     await until('the wrong answer', () => (reason().includes('not understood') ? true : undefined));
     await server.close();
     await until('no answer', () => (reason().includes('do not tell how they are served') ? true : undefined));
-    expect(clientsServed.check(healthy(told.reading(storeAt)))).toMatchObject({ known: false, broken: [] });
+    expect(clientsServedCheck.check(healthy(told.reading(storeAt)))).toMatchObject({ known: false, broken: [] });
   });
 });

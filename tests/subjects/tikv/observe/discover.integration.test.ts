@@ -1,8 +1,8 @@
 import { describe, expect, it } from '@jest/globals';
 import { gap, known, type Reading } from '../../../../src/domain/monitor/reading.js';
 import type { TikvInventory } from '../../../../subjects/tikv/inventory.js';
-import { type Discovered, discover, unseenInventory } from '../../../../subjects/tikv/observe/discover.js';
-import { createFleetObserver, type Found } from '../../../../subjects/tikv/observe/fleet-eyes.js';
+import { type DiscoveredCluster, discover, buildInitialInventory } from '../../../../subjects/tikv/observe/discover.js';
+import { createFleetObserver, type KnownCluster } from '../../../../subjects/tikv/observe/fleet-eyes.js';
 import { listPdEndpoints, filterUsableEndpoints } from '../../../../subjects/tikv/observe/pd-doors.js';
 import type { TikvState } from '../../../../subjects/tikv/picture.js';
 import { refusingServer } from '../../../support/http-server.js';
@@ -127,16 +127,16 @@ describe('the way to PD', () => {
 });
 
 const INVENTORY = pictureInventory();
-const FOUND: Found = { clusterId: '1', inventory: INVENTORY };
+const FOUND: KnownCluster = { clusterId: '1', inventory: INVENTORY };
 
 /** Eyes over pictures of our making; `told`: what the next discoveries find. */
-function fleet(first: Found, told: Reading<Discovered>[]) {
+function fleet(first: KnownCluster, told: Reading<DiscoveredCluster>[]) {
   let now = 0;
   let picture = healthy();
   const opened: TikvInventory[] = [];
   const closed: TikvInventory[] = [];
   const warnings: string[] = [];
-  const kept: Found[] = [];
+  const kept: KnownCluster[] = [];
   let asked = 0;
   const eyes = createFleetObserver({
     first,
@@ -173,7 +173,7 @@ function fleet(first: Found, told: Reading<Discovered>[]) {
   };
 }
 
-const told = (clusterId: string, inventory: TikvInventory): Reading<Discovered> =>
+const told = (clusterId: string, inventory: TikvInventory): Reading<DiscoveredCluster> =>
   known({ clusterId, inventory, versions: { pd: [], stores: [] } }, { at: '', source: 'test' });
 
 function pictureInventory(): TikvInventory {
@@ -187,7 +187,7 @@ function pictureInventory(): TikvInventory {
 
 describe('eyes on a cluster whose members come and go', () => {
   it('ask who is there until PD has told it once, and no more often than they may', async () => {
-    const unseen = { clusterId: null, inventory: unseenInventory(['http://127.0.0.1:2379']) };
+    const unseen = { clusterId: null, inventory: buildInitialInventory(['http://127.0.0.1:2379']) };
     const { eyes, asked, later, kept } = fleet(unseen, [gap('away', { at: '', source: 'test' }), told('1', INVENTORY)]);
     await eyes.observe('vitals');
     await eyes.observe('vitals');

@@ -3,7 +3,7 @@ import { gap } from '../../../../src/domain/monitor/reading.js';
 import type { SubjectObserver } from '../../../../src/subject/protocol.js';
 import { observeLabHost } from '../../../../subjects/shared/processes/look-at-lab.js';
 import { createTikvObserver } from '../../../../subjects/tikv/observe/eyes.js';
-import { storeNamed } from '../../../../subjects/tikv/picture/look-up.js';
+import { findStore } from '../../../../subjects/tikv/picture/look-up.js';
 import type { TikvState } from '../../../../subjects/tikv/picture.js';
 import { PROFILES } from '../../../../subjects/tikv/profiles.js';
 import { MEMBER_ID, node, pdStore, startToyCluster, type ToyCluster } from './toy-cluster.js';
@@ -68,7 +68,7 @@ describe('a picture of TiKV', () => {
   });
 
   it("knows PD's stores by the names of the inventory, whatever their ids and order", async () => {
-    const store = storeNamed(await eyes.observe('vitals'), 'tikv-2');
+    const store = findStore(await eyes.observe('vitals'), 'tikv-2');
     expect(store).toMatchObject({
       pd: { value: { id: '14', state: 'Up', lastHeartbeat: '2026-11-30T12:09:59.000Z', leaders: 6, slowScore: 1 } },
       reach: { value: { kind: 'answers' }, source: 'tikv-2 GET /status' },
@@ -145,7 +145,7 @@ describe('a picture of TiKV', () => {
     await cluster.servers['tikv-2']!.close();
     const dead = node('tikv-2', { state: 'exited', exitCode: 137, signal: 'SIGKILL', pid: null });
     cluster.host = [dead];
-    expect(storeNamed(await eyes.observe('vitals'), 'tikv-2')).toMatchObject({
+    expect(findStore(await eyes.observe('vitals'), 'tikv-2')).toMatchObject({
       pd: { value: { state: 'Up' } },
       reach: { value: { kind: 'refused' } },
       witness: { value: { state: 'exited', exitCode: 137, signal: 'SIGKILL' } },

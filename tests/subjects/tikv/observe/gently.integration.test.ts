@@ -4,7 +4,7 @@ import type { SubjectObserver } from '../../../../src/subject/protocol.js';
 import { createTikvObserver } from '../../../../subjects/tikv/observe/eyes.js';
 import { computePollingBudget, PD_REQUESTS_PER_SECOND } from '../../../../subjects/tikv/observe/gently.js';
 import { createPortMemory } from '../../../../subjects/tikv/observe/port-memory.js';
-import { storeNamed } from '../../../../subjects/tikv/picture/look-up.js';
+import { findStore } from '../../../../subjects/tikv/picture/look-up.js';
 import type { TikvState } from '../../../../subjects/tikv/picture.js';
 import { PROFILES } from '../../../../subjects/tikv/profiles.js';
 import { refusingServer } from '../../../support/http-server.js';
@@ -144,7 +144,7 @@ describe('a cluster that others live from', () => {
 
   it('is not said to be broken where a port was never open to us', async () => {
     const { samples, pd } = await watched();
-    const reach = (picture: TikvState, name: string) => storeNamed(picture, name)?.reach;
+    const reach = (picture: TikvState, name: string) => findStore(picture, name)?.reach;
     const picture = await samples(1);
     expect(reach(picture, 'tikv3')).toMatchObject({
       known: false,

@@ -1,7 +1,7 @@
 import { describe, expect, it } from '@jest/globals';
 import { totalStallMs } from '../../../../src/host/responsive-clock.js';
 import { HEALTH_CHECKS } from '../../../../subjects/tikv/invariants.js';
-import { isSomethingDown, withoutOwnStall } from '../../../../subjects/tikv/observe/own-stall.js';
+import { isSomethingDown, discountLocalStall } from '../../../../subjects/tikv/observe/own-stall.js';
 import type { TikvState } from '../../../../subjects/tikv/picture.js';
 import { until } from '../../../support/until.js';
 import {
@@ -21,7 +21,7 @@ const SILENT = reach({ kind: 'silent', afterMs: 900, connected: true });
 
 const seenAfter = (picture: TikvState, lostMs: number): TikvState => ({
   ...picture,
-  vitals: withoutOwnStall(picture.vitals, { lostMs, requestMs: 900 }),
+  vitals: discountLocalStall(picture.vitals, { lostMs, requestMs: 900 }),
 });
 
 const broken = (picture: TikvState) =>
@@ -65,7 +65,7 @@ describe('a machine that is too busy', () => {
   const busy = 'this machine is too busy: everything takes 4.2 times as long';
   const late = (picture: TikvState): TikvState => ({
     ...picture,
-    vitals: withoutOwnStall(picture.vitals, { lostMs: 0, requestMs: 900, busy }),
+    vitals: discountLocalStall(picture.vitals, { lostMs: 0, requestMs: 900, busy }),
     ...(isSomethingDown(picture.vitals) ? {} : { late: busy }),
   });
   const noLeader = fact({ healthy: false, reason: 'RAFT NO LEADER' });
@@ -132,6 +132,6 @@ describe('what clients tell on a busy machine', () => {
     ['is doubted of one whose few requests fail', { ...usual, served: 2, failed: 2 }, false],
   ])('%s', (_, now, isKnown) => {
     const vitals = { ...healthy().vitals, clients: fact({ 'tikv-0': { now, usual } }) };
-    expect(withoutOwnStall(vitals, { lostMs: 0, requestMs: 900, busy: 'too busy' }).clients.known).toBe(isKnown);
+    expect(discountLocalStall(vitals, { lostMs: 0, requestMs: 900, busy: 'too busy' }).clients.known).toBe(isKnown);
   });
 });

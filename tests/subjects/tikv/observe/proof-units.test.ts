@@ -1,12 +1,12 @@
 import { describe, expect, it } from '@jest/globals';
-import { unitsForProof } from '../../../../subjects/tikv/observe/proof-units.js';
+import { selectVerificationUnits } from '../../../../subjects/tikv/observe/proof-units.js';
 
 const PD = ['pd-0', 'pd-1', 'pd-2'];
 const NODES = [...PD, ...Array.from({ length: 300 }, (_, at) => `tikv-${at}`)];
 
 function asked(cause: string, silent: readonly string[] = []) {
   const [kind = '', target = ''] = cause.split('/');
-  const { processes, hosts } = unitsForProof(
+  const { processes, hosts } = selectVerificationUnits(
     { class: kind, target },
     {
       units: NODES.map((node) => ({ node, host: node, name: 'unit', sudo: true })),

@@ -1,6 +1,6 @@
 import { describe, expect, it } from '@jest/globals';
 import { MedicError } from '../../../../src/domain/errors.js';
-import { clusterFindings } from '../../../../subjects/tikv/onboarding/examine.js';
+import { examineCluster } from '../../../../subjects/tikv/onboarding/examine.js';
 import type { TikvSettings } from '../../../../subjects/tikv/settings.js';
 import { refusingServer } from '../../../support/http-server.js';
 import { type RecordedPd, withRecordedPds } from '../../../support/recorded-pd.js';
@@ -17,7 +17,7 @@ const subject = (endpoints: string[]): TikvSettings => ({
 });
 
 async function findings(endpoints: string[], aheadMs = 0) {
-  const found = await clusterFindings(subject(endpoints), {
+  const found = await examineCluster(subject(endpoints), {
     access: async () => ({}),
     now: () => Date.now() + aheadMs,
   });
@@ -82,7 +82,7 @@ describe('doctor on a cluster', () => {
 
   it('says which secret is missing, and asks nothing without it', async () => {
     const pd = await recorded();
-    const found = await clusterFindings(subject(urls(pd)), {
+    const found = await examineCluster(subject(urls(pd)), {
       access: async () => {
         throw new MedicError('MEDIC_SECRET_MISSING', 'the file /etc/medic/ca.pem');
       },

@@ -1,6 +1,6 @@
 import { describe, expect, it } from '@jest/globals';
-import { brokenIn } from '../../../../activities/health.js';
-import { keptIn } from '../../../../app/worker/subject-memory.js';
+import { listViolations } from '../../../../activities/health.js';
+import { openJsonStore } from '../../../../app/worker/subject-memory.js';
 import type { OpenDeps } from '../../../../src/subject/type.js';
 import { openCluster } from '../../../../subjects/tikv/open/cluster.js';
 import type { TikvSettings } from '../../../../subjects/tikv/settings.js';
@@ -20,7 +20,7 @@ const depsIn = (home: string, warnings: string[] = []): OpenDeps => ({
   profile: 'real',
   hosts: new Map(),
   env: {},
-  memory: keptIn(home, 'subjects/prod.json'),
+  memory: openJsonStore(home, 'subjects/prod.json'),
   warn: (why) => warnings.push(why),
   now: Date.now,
 });
@@ -70,8 +70,8 @@ describe('a cluster that Medic did not make', () => {
       const after = await eyes.observe('vitals');
       await eyes.close();
       await pd.close();
-      expect(brokenIn(subject, before, before.at)).toEqual([]);
-      const violations = brokenIn(subject, after, after.at);
+      expect(listViolations(subject, before, before.at)).toEqual([]);
+      const violations = listViolations(subject, after, after.at);
       expect(violations).toMatchObject([{ invariant: 'pd-cluster-id', severity: 'critical' }]);
       const rule = subject.rules.find(({ matches }) => matches(violations) !== null)!;
       expect(rule.suspects('pd', after).map(({ cause, cure }) => [cause.class, cure])).toEqual([

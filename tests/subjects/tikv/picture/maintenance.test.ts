@@ -1,5 +1,5 @@
 import { describe, expect, it } from '@jest/globals';
-import { mixedVersions } from '../../../../subjects/tikv/picture/maintenance.js';
+import { describeMixedVersions } from '../../../../subjects/tikv/picture/maintenance.js';
 import { healthy, leadership, pdStore, withStore } from '../pictures.js';
 
 const versions = (ofPd: string, ...ofStores: string[]) =>
@@ -10,11 +10,11 @@ const versions = (ofPd: string, ...ofStores: string[]) =>
 
 describe('an upgrade that is not finished', () => {
   it('shows in stores that differ among themselves, or from PD by more than a patch', () => {
-    expect(mixedVersions(versions('v8.5.5', '8.5.5', '8.5.8', '8.5.8', '8.5.8'))).toEqual(['8.5.5', '8.5.8']);
-    expect(mixedVersions(versions('v8.5.5', '7.5.1', '7.5.1', '7.5.1', '7.5.1'))).toEqual(['7.5.1', '8.5.5']);
+    expect(describeMixedVersions(versions('v8.5.5', '8.5.5', '8.5.8', '8.5.8', '8.5.8'))).toEqual(['8.5.5', '8.5.8']);
+    expect(describeMixedVersions(versions('v8.5.5', '7.5.1', '7.5.1', '7.5.1', '7.5.1'))).toEqual(['7.5.1', '8.5.5']);
   });
 
   it('does not show in another patch of PD, with which clusters run for good', () => {
-    expect(mixedVersions(versions('v8.5.5', '8.5.8', '8.5.8', '8.5.8', '8.5.8'))).toEqual([]);
+    expect(describeMixedVersions(versions('v8.5.5', '8.5.8', '8.5.8', '8.5.8', '8.5.8'))).toEqual([]);
   });
 });

@@ -2,7 +2,7 @@ import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { describe, expect, it } from '@jest/globals';
 import { packageRoot } from '../../../../src/util/package-root.js';
-import { SHIPPED_SETTINGS } from '../../../../subjects/tikv/picture/shipped-settings.js';
+import { DEFAULT_SETTINGS_CHECK } from '../../../../subjects/tikv/picture/shipped-settings.js';
 
 /** What a real PD answered. */
 function recorded(name: string) {
@@ -12,20 +12,20 @@ function recorded(name: string) {
 
 describe('the settings of PD', () => {
   it('are as shipped in a cluster that nobody touched, but for what it was started with', () => {
-    expect(SHIPPED_SETTINGS.compare([recorded('config'), recorded('config.default')])).toEqual([]);
+    expect(DEFAULT_SETTINGS_CHECK.compare([recorded('config'), recorded('config.default')])).toEqual([]);
   });
 
   it('that somebody changed are told with what PD ships with', () => {
     const config = structuredClone(recorded('config'));
     config.schedule['max-snapshot-count'] = 1;
     config.replication['location-labels'] = 'zone';
-    expect(SHIPPED_SETTINGS.compare([config, recorded('config.default')])).toEqual([
+    expect(DEFAULT_SETTINGS_CHECK.compare([config, recorded('config.default')])).toEqual([
       { name: 'schedule.max-snapshot-count', value: '1', shipped: '64' },
       { name: 'replication.location-labels', value: 'zone', shipped: 'empty' },
     ]);
   });
 
   it('are not compared where PD answers something else', () => {
-    expect(SHIPPED_SETTINGS.compare([null, 'no'])).toEqual([]);
+    expect(DEFAULT_SETTINGS_CHECK.compare([null, 'no'])).toEqual([]);
   });
 });
