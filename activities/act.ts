@@ -20,7 +20,7 @@ import { buildPolicyInput, decideOnFreshState, type PolicyDecisionDeps } from '.
 import { getCurrentRunId, journalKey } from './run-id.js';
 
 export interface ActDeps extends PolicyDecisionDeps {
-  readonly rooms: SubjectContexts;
+  readonly subjectContexts: SubjectContexts;
   /** Journal directory on each host. */
   readonly journalDir: string;
   /** Journal for the HTTP calls that Medic sends itself. */
@@ -52,7 +52,7 @@ export function createActActivities(deps: ActDeps): ActionActivities {
 }
 
 async function executeStep(deps: ActDeps, input: ActionInput): Promise<ActionOutcome> {
-  const room = getSubjectContext(deps.rooms, getActionSubject(input));
+  const room = getSubjectContext(deps.subjectContexts, getActionSubject(input));
   const key = { run: getCurrentRunId(), proposal: input.proposal, step: input.step, try: input.try };
   const journal = formatJournalKey(key);
   const refused = (reason: string, changes: readonly string[] = []): ActionOutcome => ({
@@ -107,7 +107,7 @@ function buildCommand(
   const journal = formatJournalKey(key);
   if (patch) return async () => () => ({ outcome: 'ok', exit: null, journal, reason: 'deployed by people', tail: '' });
   if (call.kind === 'http') {
-    const send = (signal: AbortSignal) => room.eyes.http(call, signal);
+    const send = (signal: AbortSignal) => room.observer.http(call, signal);
     return async () => {
       const once = await deps.httpJournal.sendOnce({ key, call, timeoutMs, send }, getCancellationSignal());
       return () => toHttpOutcome(once, journal);
@@ -144,11 +144,11 @@ async function storeOutput(
  */
 async function recheckPolicy(
   deps: ActDeps,
-  room: SubjectContext,
+  context: SubjectContext,
   input: ActionInput,
 ): Promise<{ readonly basis: ApprovalFacts; readonly forbidden: string | null }> {
   try {
-    const { ruling, basis } = await reevaluateStep(deps, room, input);
+    const { ruling, basis } = await reevaluateStep(deps, context, input);
     return { basis, forbidden: await getRefusalReason(deps, input, ruling) };
   } catch (error) {
     if (!(error instanceof MedicError)) throw error;
@@ -156,11 +156,11 @@ async function recheckPolicy(
   }
 }
 
-function reevaluateStep(deps: ActDeps, room: SubjectContext, input: ActionInput): Promise<StepEvaluation> {
+function reevaluateStep(deps: ActDeps, context: SubjectContext, input: ActionInput): Promise<StepEvaluation> {
   const { plan: step, cause, agent } = input;
   const key = journalKey(getCurrentRunId(), input);
   const phase = input.undoes ? 'undoing' : 'remediating';
-  return decideOnFreshState(room, { now: deps.now, signal: getCancellationSignal() }, async (facts) =>
-    evaluateStepPolicy(await buildPolicyInput(deps, room, { step, phase, cause, agent, facts, key })),
+  return decideOnFreshState(context, { now: deps.now, signal: getCancellationSignal() }, async (facts) =>
+    evaluateStepPolicy(await buildPolicyInput(deps, context, { step, phase, cause, agent, facts, key })),
   );
 }

@@ -9,7 +9,7 @@ import { getCurrentEventId, getCurrentRunId, journalKey } from './run-id.js';
 import { withStorageErrors } from './storing.js';
 
 export interface BookkeepingDeps {
-  readonly rooms: SubjectContexts;
+  readonly subjectContexts: SubjectContexts;
   readonly desk: DispatcherPort;
   readonly archive: Archive;
   /** Returns the current admission settings. Called again for each ticket. */
@@ -41,11 +41,11 @@ function createStartLimiter(now: () => number): () => number {
 
 /** Creates the configuration and bookkeeping activities. All of them are short and safe to retry. */
 export function createBookkeepingActivities(deps: BookkeepingDeps): BookkeepingActivities {
-  const { rooms, desk, archive } = deps;
+  const { subjectContexts, desk, archive } = deps;
   const waitInARow = createStartLimiter(deps.now);
   return {
     async admit({ subject }) {
-      const { subject: kind, times } = getSubjectContext(rooms, subject);
+      const { subject: kind, times } = getSubjectContext(subjectContexts, subject);
       const causes = kind.causes.map((cause) => cause.class);
       const beginAfterMs = waitInARow();
       const waits = { ...(await deps.waits()), ...(beginAfterMs > 0 && { beginAfterMs }) };

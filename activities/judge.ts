@@ -23,7 +23,7 @@ import { getCurrentRunId } from './run-id.js';
 import { withDryRun } from './trial.js';
 
 export interface PolicyActivityDeps extends PolicyDecisionDeps {
-  readonly rooms: SubjectContexts;
+  readonly subjectContexts: SubjectContexts;
   readonly onRuling: (kind: PolicyDecisionKind) => void;
   /** Values to redact wherever they appear. */
   readonly secrets: readonly string[];
@@ -35,13 +35,13 @@ export interface PolicyActivityDeps extends PolicyDecisionDeps {
 export function createPolicyActivities(deps: PolicyActivityDeps): PolicyActivities {
   return {
     async judge(asked): Promise<PolicyEvaluation> {
-      const room = getSubjectContext(deps.rooms, getActionSubject(asked));
-      const input = { ...asked, drafts: asked.drafts.flatMap((draft) => expandPlaybook(room, draft)) };
-      const unknown = input.drafts.find((draft) => isUnknownAction(room, draft));
+      const context = getSubjectContext(deps.subjectContexts, getActionSubject(asked));
+      const input = { ...asked, drafts: asked.drafts.flatMap((draft) => expandPlaybook(context, draft)) };
+      const unknown = input.drafts.find((draft) => isUnknownAction(context, draft));
       const judgement = unknown
         ? refuseProposal(input, `the catalogue has no such action: ${getDraftName(unknown)}`)
-        : await decideOnFreshState(room, { now: deps.now, signal: getCancellationSignal() }, (facts) =>
-            evaluateProposal(deps, room, input, facts),
+        : await decideOnFreshState(context, { now: deps.now, signal: getCancellationSignal() }, (facts) =>
+            evaluateProposal(deps, context, input, facts),
           );
       deps.onRuling(judgement.ruling.kind);
       return input.drafts.length === asked.drafts.length ? judgement : { ...judgement, drafts: input.drafts };
@@ -118,7 +118,7 @@ const getDraftName = (draft: StepDraft): string => (draft.kind === 'action' ? dr
 
 function buildPolicyInputs(
   deps: PolicyActivityDeps,
-  room: SubjectContext,
+  context: SubjectContext,
   ask: {
     readonly steps: readonly Step[];
     readonly phase: Phase;
@@ -129,7 +129,7 @@ function buildPolicyInputs(
   },
 ) {
   const { steps, proposal, ...rest } = ask;
-  return Promise.all(steps.map((step) => buildPolicyInput(deps, room, { ...rest, step, cause: proposal.cause })));
+  return Promise.all(steps.map((step) => buildPolicyInput(deps, context, { ...rest, step, cause: proposal.cause })));
 }
 
 /** Timeout for an ad hoc call. Catalogue actions define their own. */

@@ -15,13 +15,13 @@ import { getCurrentRunId } from './run-id.js';
 import { withStorageErrors } from './storing.js';
 
 export interface QueryDeps {
-  readonly rooms: SubjectContexts;
+  readonly subjectContexts: SubjectContexts;
   readonly evidence: EvidenceStore;
   /** Values to redact wherever they appear. */
   readonly secrets: readonly string[];
   readonly now: () => number;
   /** Returns the reason for refusing a call, or `null` if the call is read-only and may run. */
-  readonly refuses: (room: SubjectContext, call: Call) => string | null;
+  readonly refuses: (context: SubjectContext, call: Call) => string | null;
   readonly onLook: (call: Call) => void;
 }
 
@@ -38,14 +38,14 @@ export function createQueryActivities(deps: QueryDeps): Pick<QueryActivities, 'l
 
   return {
     async look({ ticket, id, call }): Promise<Evidence> {
-      const room = getSubjectContext(deps.rooms, getTicketSubject(ticket));
+      const context = getSubjectContext(deps.subjectContexts, getTicketSubject(ticket));
       const began = deps.now();
-      const answer = redactResponse(room, call, await runQuery(deps, room, call));
+      const answer = redactResponse(context, call, await runQuery(deps, context, call));
       deps.onLook(call);
       const isAnswer = isSuccessful(call, answer);
-      const says = isAnswer ? room.subject.describeAnswer?.(call, answer.body) : null;
-      const excerpt = isAnswer ? room.subject.condenseAnswer?.(call, answer.body) : null;
-      const seenAt = room.seenAt?.(call);
+      const says = isAnswer ? context.subject.describeAnswer?.(call, answer.body) : null;
+      const excerpt = isAnswer ? context.subject.condenseAnswer?.(call, answer.body) : null;
+      const seenAt = context.seenAt?.(call);
       return describe({
         id,
         at: instant(began),
@@ -59,12 +59,12 @@ export function createQueryActivities(deps: QueryDeps): Pick<QueryActivities, 'l
     },
 
     async lookAtPicture({ ticket, id, about = [], expects }): Promise<StateObservation> {
-      const room = getSubjectContext(deps.rooms, getTicketSubject(ticket));
+      const context = getSubjectContext(deps.subjectContexts, getTicketSubject(ticket));
       const began = deps.now();
-      const picture = await room.eyes.observe('placement', getCancellationSignal());
-      const lines = room.subject.summary(picture);
-      const clients = room.subject.clients?.(picture);
-      const broken = listViolations(room.subject, picture, instant(began)).filter((one) => isInTicketScope({ targets: about }, one));
+      const picture = await context.observer.observe('placement', getCancellationSignal());
+      const lines = context.subject.summary(picture);
+      const clients = context.subject.clients?.(picture);
+      const broken = listViolations(context.subject, picture, instant(began)).filter((one) => isInTicketScope({ targets: about }, one));
       const evidence = await describe({
         id,
         at: instant(began),
@@ -80,9 +80,9 @@ export function createQueryActivities(deps: QueryDeps): Pick<QueryActivities, 'l
         lines,
         ...(clients ? { clients } : {}),
         broken,
-        unknown: listUnknownChecks(room.subject, picture),
-        expected: room.subject.expectations?.(picture) ?? [],
-        firstLooks: chooseInitialQueries(room, { violations: broken, picture, expects }).slice(0, MAX_CALLS_PER_QUERY),
+        unknown: listUnknownChecks(context.subject, picture),
+        expected: context.subject.expectations?.(picture) ?? [],
+        firstLooks: chooseInitialQueries(context, { violations: broken, picture, expects }).slice(0, MAX_CALLS_PER_QUERY),
       };
     },
   };
@@ -119,13 +119,13 @@ const redactResponse = ({ subject }: SubjectContext, call: Call, answer: QueryRe
 
 type QueryResponse = Pick<Parameters<typeof describeEvidence>[0], 'host' | 'exit' | 'body' | 'failure'>;
 
-const runQuery = (deps: QueryDeps, room: SubjectContext, call: Call): Promise<QueryResponse> =>
-  call.kind === 'shell' ? runShellQuery(deps, room, call) : runHttpQuery(deps, room, call);
+const runQuery = (deps: QueryDeps, context: SubjectContext, call: Call): Promise<QueryResponse> =>
+  call.kind === 'shell' ? runShellQuery(deps, context, call) : runHttpQuery(deps, context, call);
 
-async function runHttpQuery(deps: QueryDeps, room: SubjectContext, call: Extract<Call, { kind: 'http' }>): Promise<QueryResponse> {
-  const refused = deps.refuses(room, call);
+async function runHttpQuery(deps: QueryDeps, context: SubjectContext, call: Extract<Call, { kind: 'http' }>): Promise<QueryResponse> {
+  const refused = deps.refuses(context, call);
   if (refused) return failedResponse(call.node ?? call.api, refused);
-  const answer = await room.eyes.http(call, getCancellationSignal());
+  const answer = await context.observer.http(call, getCancellationSignal());
   return {
     host: answer.node ?? call.node ?? call.api,
     exit: answer.status,
@@ -134,10 +134,10 @@ async function runHttpQuery(deps: QueryDeps, room: SubjectContext, call: Extract
   };
 }
 
-async function runShellQuery(deps: QueryDeps, room: SubjectContext, call: Extract<Call, { kind: 'shell' }>): Promise<QueryResponse> {
-  const host = room.hosts.get(call.host);
-  if (!host) return failedResponse(call.host, room.hostless ?? `no host named ${call.host}`);
-  const refused = deps.refuses(room, call);
+async function runShellQuery(deps: QueryDeps, context: SubjectContext, call: Extract<Call, { kind: 'shell' }>): Promise<QueryResponse> {
+  const host = context.hosts.get(call.host);
+  if (!host) return failedResponse(call.host, context.hostless ?? `no host named ${call.host}`);
+  const refused = deps.refuses(context, call);
   if (refused) return failedResponse(call.host, refused);
   const { outcome, output } = await runAndCollect(
     host,

@@ -7,7 +7,7 @@ import { type SubjectContexts, getSubjectContext } from './room.js';
 import { withStorageErrors } from './storing.js';
 
 export interface MemoryDeps {
-  readonly rooms: SubjectContexts;
+  readonly subjectContexts: SubjectContexts;
   readonly knowledge: KnowledgeBase;
   /**
    * Returns a subject's non-default settings and what is known about them. Does not throw if the subject is not
@@ -21,11 +21,11 @@ export interface MemoryDeps {
  * Creates the activities that recall earlier incidents before a ticket investigates, and record its findings for later
  * tickets.
  */
-export function createMemoryActivities({ rooms, knowledge, settings, now }: MemoryDeps): MemoryActivities {
+export function createMemoryActivities({ subjectContexts, knowledge, settings, now }: MemoryDeps): MemoryActivities {
   return {
     async recall({ ticket, violations }) {
       const subject = getTicketSubject(ticket);
-      const { causes } = getSubjectContext(rooms, subject).subject;
+      const { causes } = getSubjectContext(subjectContexts, subject).subject;
       const question = { subject, violations, causes, now: instant(now()) };
       const [found, odd] = await Promise.all([knowledge.recall(question), settings(subject)]);
       const named = odd.map(async (one): Promise<NonDefaultSetting> => {

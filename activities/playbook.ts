@@ -3,7 +3,7 @@ import type { PlaybookActivities } from '../workflows/activity-contract.js';
 import type { SubjectContexts } from './room.js';
 
 export interface PlaybookDeps {
-  readonly rooms: SubjectContexts;
+  readonly subjectContexts: SubjectContexts;
   /** Returns a subject's current policy. */
   readonly policy: (subject: string) => Promise<PolicyFile>;
 }
@@ -12,10 +12,10 @@ export interface PlaybookDeps {
  * Creates the activity that finds a playbook for an agent to run on a service. Prefers one that is pre-approved for the
  * agent.
  */
-export function createPlaybookActivities({ rooms, policy }: PlaybookDeps): PlaybookActivities {
+export function createPlaybookActivities({ subjectContexts, policy }: PlaybookDeps): PlaybookActivities {
   return {
     async playbookFor({ subject, agent, cause }) {
-      const room = rooms.get(subject);
+      const room = subjectContexts.get(subject);
       const made = room?.subject.playbooks?.filter(({ cures }) => cures.includes(cause.class)) ?? [];
       if (!room || made.length === 0) return null;
       const { preApproved } = await policy(subject);

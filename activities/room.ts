@@ -22,16 +22,16 @@ export type SubjectContexts = ReadonlyMap<string, SubjectContext>;
  * Returns a subject's context. Throws if this worker is not configured for the subject, in which case a retry on
  * another worker may succeed.
  */
-export function getSubjectContext(rooms: SubjectContexts, subject: string): SubjectContext {
-  const room = rooms.get(subject);
-  if (!room) throw new Error(`this worker has no subject named ${subject}`);
-  return room;
+export function getSubjectContext(subjectContexts: SubjectContexts, subject: string): SubjectContext {
+  const context = subjectContexts.get(subject);
+  if (!context) throw new Error(`this worker has no subject named ${subject}`);
+  return context;
 }
 
 /** Returns the rules used to classify calls to this subject. */
 export const getClassifierRules = ({ subject, endpoints, hosts }: SubjectContext, self: SelfScope): ClassificationRules => ({
-  commandRows: subject.commandRows,
-  httpRows: subject.httpRows,
+  commandClassifiers: subject.commandClassifiers,
+  httpClassifiers: subject.httpClassifiers,
   self,
   endpoints: endpoints(),
   hosts: [...hosts.keys()],

@@ -50,12 +50,12 @@ const POLL_INTERVAL_MS = 500;
  * not delayed.
  */
 export async function decideOnFreshState<R extends { readonly ruling: PolicyDecision }>(
-  room: SubjectContext,
+  context: SubjectContext,
   { now, signal }: { readonly now: () => number; readonly signal?: AbortSignal },
   rule: (facts: ObservedState) => Promise<R>,
 ): Promise<R> {
   const look = async (): Promise<ObservedState> => ({
-    picture: await room.eyes.observe('placement', signal),
+    picture: await context.observer.observe('placement', signal),
     at: instant(now()),
   });
   const until = now() + MISSING_READING_WAIT_MS;
@@ -63,7 +63,7 @@ export async function decideOnFreshState<R extends { readonly ruling: PolicyDeci
     const facts = await look();
     const ruled = await rule(facts);
     if (
-      !hasRetryableGap(room.subject.quorum(facts.picture)) ||
+      !hasRetryableGap(context.subject.quorum(facts.picture)) ||
       !APPROVAL_REQUEST_KINDS.includes(ruled.ruling.kind) ||
       (looks > 1 && now() >= until)
     )
@@ -85,7 +85,7 @@ const hasRetryableGap = ({ gap, unlisted }: QuorumState): boolean =>
  */
 export async function buildPolicyInput(
   { desk, policy, agent, authority, self, now }: PolicyDecisionDeps,
-  room: SubjectContext,
+  context: SubjectContext,
   ask: {
     readonly step: Step;
     readonly phase: Phase;
@@ -98,35 +98,35 @@ export async function buildPolicyInput(
   },
 ): Promise<StepPolicyInput> {
   const [policyFile, scope, { autonomy }] = await Promise.all([
-    policy(room.subject.name),
+    policy(context.subject.name),
     agent(ask.agent),
     authority(),
   ]);
-  const action = room.subject.actions.find((a) => a.name === ask.step.action);
+  const action = context.subject.actions.find((a) => a.name === ask.step.action);
   const isUndo = ask.phase === 'undoing';
   const { picture } = ask.facts;
   const { target } = ask.step;
   // A rollback does not count as another run of the action.
   const runs = isUndo
     ? 0
-    : await countRecentActions(desk, room, policyFile, { step: ask.step, agent: scope.name, except: ask.key });
+    : await countRecentActions(desk, context, policyFile, { step: ask.step, agent: scope.name, except: ask.key });
   return {
     step: ask.step,
     playbook: action?.ofPlaybook?.sha256,
     phase: ask.phase,
     cause: ask.cause,
     scope: { agent: scope.name, actions: scope.actions },
-    autonomy: getEffectiveAutonomy(policyFile.autonomy, autonomy[room.subject.name]),
+    autonomy: getEffectiveAutonomy(policyFile.autonomy, autonomy[context.subject.name]),
     policy: policyFile,
-    rules: getClassifierRules(room, self),
-    quorum: room.subject.quorum(picture),
+    rules: getClassifierRules(context, self),
+    quorum: context.subject.quorum(picture),
     // The precondition of a rollback is that the step's effect is present.
-    precondition: checkPatchPrecondition(room, ask) ?? action?.[isUndo ? 'isDone' : 'precondition'](picture, target) ?? null,
+    precondition: checkPatchPrecondition(context, ask) ?? action?.[isUndo ? 'isDone' : 'precondition'](picture, target) ?? null,
     recentActs: runs,
     askFirst: isUndo ? null : (action?.askFirst?.(picture, target, runs) ?? ask.askFirst ?? null),
     now: instant(now()),
-    maxPictureAgeMs: MAX_STATE_AGE_SAMPLES * room.watch.sampleMs,
-    targetFacts: room.subject.identity(picture, target),
+    maxPictureAgeMs: MAX_STATE_AGE_SAMPLES * context.watch.sampleMs,
+    targetFacts: context.subject.identity(picture, target),
   };
 }
 
@@ -155,12 +155,12 @@ export async function loadApprovalRequest(
 
 async function countRecentActions(
   desk: PolicyDecisionDeps['desk'],
-  room: SubjectContext,
+  context: SubjectContext,
   policy: PolicyFile,
   { step, agent, except }: { readonly step: Step; readonly agent: string; readonly except?: string },
 ): Promise<number> {
   const approval = policy.preApproved.find((p) => p.action === getPolicyActionName(step.action) && p.agent === agent);
   if (!approval || step.action === null) return 0;
   const { withinMs } = approval.max;
-  return desk.recentRuns({ subject: room.subject.name, action: step.action, target: step.target, withinMs, except });
+  return desk.recentRuns({ subject: context.subject.name, action: step.action, target: step.target, withinMs, except });
 }

@@ -10,7 +10,7 @@ import { listViolations, listIncompleteChecks } from './health.js';
 import { type SubjectContext, type SubjectContexts, getSubjectContext } from './room.js';
 
 export interface SampleDeps {
-  readonly rooms: SubjectContexts;
+  readonly subjectContexts: SubjectContexts;
   readonly now: () => number;
 }
 
@@ -18,18 +18,18 @@ export interface SampleDeps {
  * Creates the activity that takes one verification sample. It relies on Medic's own client and the host's process
  * status, never on the reasoner.
  */
-export function createSampleActivities({ rooms, now }: SampleDeps): Pick<QueryActivities, 'sample'> {
+export function createSampleActivities({ subjectContexts, now }: SampleDeps): Pick<QueryActivities, 'sample'> {
   return {
     async sample({ ticket, subject, cause, concern = ALL_TARGETS }): Promise<VerificationSample> {
-      const room = getSubjectContext(rooms, getActionSubject({ ticket, subject }));
+      const context = getSubjectContext(subjectContexts, getActionSubject({ ticket, subject }));
       const at = instant(now());
-      const picture = await room.eyes.observe('placement', getCancellationSignal(), cause);
-      const all = listViolations(room.subject, picture, at).filter((one) => isCountedAgainstRepair(room, concern, one));
-      const { broken, wanted } = excludeExpectedViolations(room, picture, all);
-      const unknown = listIncompleteChecks(room.subject, picture).filter(({ unavailable }) => !unavailable);
-      const gone = checkCauseGone(room, picture, cause);
+      const state = await context.observer.observe('placement', getCancellationSignal(), cause);
+      const all = listViolations(context.subject, state, at).filter((one) => isCountedAgainstRepair(context, concern, one));
+      const { broken, wanted } = excludeExpectedViolations(context, state, all);
+      const unknown = listIncompleteChecks(context.subject, state).filter(({ unavailable }) => !unavailable);
+      const gone = checkCauseGone(context, state, cause);
       const healthy: Verdict = broken.length > 0 ? 'no' : unknown.length > 0 ? 'unknown' : 'yes';
-      const clients = room.subject.clients?.(picture);
+      const clients = context.subject.clients?.(state);
       const isLate = healthy === 'unknown' && gone.verdict === 'yes' && unknown.every(({ late }) => late);
       return {
         at,
@@ -65,8 +65,8 @@ function isCountedAgainstRepair({ subject }: SubjectContext, concern: TicketScop
  * Excludes non-critical violations on targets that an operator has deliberately stopped, which would otherwise cause
  * the repair to be rolled back. Whether the cause is gone is checked separately.
  */
-function excludeExpectedViolations(room: SubjectContext, picture: unknown, all: readonly Violation[]) {
-  const expected = room.subject.expectations?.(picture) ?? [];
+function excludeExpectedViolations(context: SubjectContext, state: unknown, all: readonly Violation[]) {
+  const expected = context.subject.expectations?.(state) ?? [];
   const whyWanted = ({ target, severity }: Violation): string | undefined =>
     severity === 'critical' || target === null ? undefined : expected.find((e) => e.target === target)?.reason;
   const wanted = new Set(all.map(whyWanted).filter((reason) => reason !== undefined));
@@ -74,7 +74,7 @@ function excludeExpectedViolations(room: SubjectContext, picture: unknown, all: 
 }
 
 /** Checks whether the cause is gone. The cause `other` has no test, so its result is always unknown. */
-function checkCauseGone(room: SubjectContext, picture: unknown, cause: { class: string; target: string }): CheckVerdict {
-  const known = room.subject.causes.find((c) => c.class === cause.class);
-  return known?.isGone(picture, cause.target) ?? { verdict: 'unknown', reason: `no test for the cause ${cause.class}` };
+function checkCauseGone(context: SubjectContext, state: unknown, cause: { class: string; target: string }): CheckVerdict {
+  const known = context.subject.causes.find((c) => c.class === cause.class);
+  return known?.isGone(state, cause.target) ?? { verdict: 'unknown', reason: `no test for the cause ${cause.class}` };
 }

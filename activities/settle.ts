@@ -10,7 +10,7 @@ import { type SubjectContext, type SubjectContexts, getSubjectContext } from './
 import { getCurrentRunId } from './run-id.js';
 
 export interface SettleDeps {
-  readonly rooms: SubjectContexts;
+  readonly subjectContexts: SubjectContexts;
   readonly journalDir: string;
   readonly httpJournal: HttpJournal;
 }
@@ -25,7 +25,7 @@ export function createSettleActivities(deps: SettleDeps): Pick<QueryActivities, 
   return {
     async settle({ ticket, subject, proposal, step, try: attempt, plan, isGivenUp }): Promise<StepReconciliation> {
       const look = isGivenUp ? 'close' : 'read';
-      const room = getSubjectContext(deps.rooms, getActionSubject({ ticket, subject }));
+      const room = getSubjectContext(deps.subjectContexts, getActionSubject({ ticket, subject }));
       const key = { run: getCurrentRunId(), proposal, step, try: attempt };
       const found = await (plan.call.kind === 'shell'
         ? readHostJournal({ deps, room, key, look, host: plan.call.host })
@@ -85,14 +85,14 @@ interface EffectCheckOptions {
 
 /** Checks whether a step took effect. The result is unknown for a call that is not a catalogue action. */
 async function checkStepEffect(
-  room: SubjectContext,
+  context: SubjectContext,
   plan: Pick<Step, 'action' | 'target'>,
   { found, isUndo }: EffectCheckOptions,
 ): Promise<CheckVerdict> {
-  const action = room.subject.actions.find((a) => a.name === plan.action);
+  const action = context.subject.actions.find((a) => a.name === plan.action);
   if (!action) return { verdict: 'unknown', reason: 'a free call has no test of its effect' };
   if (action.ofPlaybook?.endTells) return verdictFromExit(found);
-  const effect = action.isDone(await room.eyes.observe('placement', getCancellationSignal()), plan.target);
+  const effect = action.isDone(await context.observer.observe('placement', getCancellationSignal()), plan.target);
   // A rollback is done when the effect of the original step is gone.
   return isUndo ? negateVerdict(effect) : effect;
 }

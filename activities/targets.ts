@@ -6,11 +6,11 @@ import { type SubjectContexts, getSubjectContext } from './room.js';
  * Creates the activity that lists a subject's current member names, which are the valid targets of a maintenance
  * window.
  */
-export function createTargetsActivities({ rooms }: { readonly rooms: SubjectContexts }): Pick<QueryActivities, 'targets'> {
+export function createTargetsActivities({ subjectContexts }: { readonly subjectContexts: SubjectContexts }): Pick<QueryActivities, 'targets'> {
   return {
     async targets({ subject: name }) {
-      const { subject, eyes } = getSubjectContext(rooms, name);
-      const { members } = subject.quorum(await eyes.observe('placement', getCancellationSignal()));
+      const { subject, observer } = getSubjectContext(subjectContexts, name);
+      const { members } = subject.quorum(await observer.observe('placement', getCancellationSignal()));
       return members.map(({ id }) => id);
     },
   };

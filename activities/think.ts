@@ -12,7 +12,7 @@ import { toStorageFailure } from './storing.js';
 
 export interface ReasoningDeps {
   /** Subject contexts keyed by subject name, or by agent name for an agent run. */
-  readonly rooms: ReadonlyMap<string, Pick<SubjectContext, 'reasoner'>>;
+  readonly subjectContexts: ReadonlyMap<string, Pick<SubjectContext, 'reasoner'>>;
   readonly evidence: EvidenceStore;
   /** Called once for each model failure. */
   readonly onFailure?: (failure: ModelFailureNote) => void;
@@ -24,10 +24,10 @@ const HEARTBEAT_INTERVAL_MS = 3_000;
  * Creates the activity that turns the reasoner input into one next step. Evidence bodies are loaded from the evidence
  * store.
  */
-export function createReasoningActivities({ rooms, evidence, onFailure }: ReasoningDeps): ReasonerActivities {
+export function createReasoningActivities({ subjectContexts, evidence, onFailure }: ReasoningDeps): ReasonerActivities {
   return {
     async think({ digest }) {
-      const room = rooms.get(digest.subject);
+      const room = subjectContexts.get(digest.subject);
       if (!room) throw new Error(`this worker has no subject named ${digest.subject}`);
       const { reasoner } = room;
       const attempt = getCurrentAttempt();

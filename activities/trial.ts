@@ -15,12 +15,12 @@ const MAX_LINE_LENGTH = 200;
  * policy pre-approved it.
  */
 export async function withDryRun(
-  room: Pick<SubjectContext, 'subject' | 'hosts' | 'patches'>,
+  context: Pick<SubjectContext, 'subject' | 'hosts' | 'patches'>,
   { step, ruled, picture }: { readonly step: Step; readonly ruled: StepPolicyDecision; readonly picture: unknown },
   deps: DryRunDeps,
 ): Promise<StepPolicyDecision> {
-  if (step.patch) return withPatchDryRun(room, { patch: step.patch, ruled }, deps);
-  const { subject, hosts } = room;
+  if (step.patch) return withPatchDryRun(context, { patch: step.patch, ruled }, deps);
+  const { subject, hosts } = context;
   const { secrets, signal } = deps;
   const tried = subject.actions.find(({ name }) => name === step.action)?.ofPlaybook?.preview?.(step.target, picture);
   const host = tried?.kind === 'shell' ? hosts.get(tried.host) : undefined;

@@ -14,7 +14,7 @@ import { startHeartbeat } from './heartbeats.js';
 import { type SubjectContext, type SubjectContexts, getSubjectContext } from './room.js';
 
 export interface WatchDeps {
-  readonly rooms: SubjectContexts;
+  readonly subjectContexts: SubjectContexts;
   readonly desk: DispatcherPort;
   readonly now: () => number;
   /**
@@ -61,11 +61,11 @@ export function createWatchActivities(deps: WatchDeps): WatchActivities {
   const histories = new Map<string, CheckHistories>();
   return {
     async watch({ subject }) {
-      const room = getSubjectContext(deps.rooms, subject);
+      const context = getSubjectContext(deps.subjectContexts, subject);
       const stop = startHeartbeat(HEARTBEAT_INTERVAL_MS);
       const end = deps.share?.begin(subject);
       try {
-        await watchSubject(deps, room, histories);
+        await watchSubject(deps, context, histories);
       } finally {
         stop();
         end?.();
@@ -74,20 +74,20 @@ export function createWatchActivities(deps: WatchDeps): WatchActivities {
   };
 }
 
-async function watchSubject(deps: WatchDeps, room: SubjectContext, histories: Map<string, CheckHistories>): Promise<void> {
-  const subject = room.subject.name;
-  const definitions = room.subject.invariants.filter(({ use }) => use === 'files');
+async function watchSubject(deps: WatchDeps, subjectContext: SubjectContext, histories: Map<string, CheckHistories>): Promise<void> {
+  const subject = subjectContext.subject.name;
+  const definitions = subjectContext.subject.invariants.filter(({ use }) => use === 'files');
   const context = Context.current();
-  const tell = createReporter(deps, room.subject);
+  const tell = createReporter(deps, subjectContext.subject);
   let state = INITIAL_WATCH_STATE;
   for (let sample = 0; sample < SAMPLES_PER_WATCH; sample += 1) {
     const began = deps.now();
-    const picture = await room.eyes.observe('vitals', getCancellationSignal());
+    const clusterState = await subjectContext.observer.observe('vitals', getCancellationSignal());
     await stopIfCancelled();
-    const checks = definitions.map((invariant) => invariant.check(picture));
-    const sources = listMissingSources(room, picture);
+    const checks = definitions.map((invariant) => invariant.check(clusterState));
+    const sources = listMissingSources(subjectContext, clusterState);
     const at = instant(began);
-    const next = advanceWatchState(state, checks, { subject, at, ...room.watch });
+    const next = advanceWatchState(state, checks, { subject, at, ...subjectContext.watch });
     state = next.state;
     const unknown = trackUnknownChecks(histories.get(subject) ?? {}, {
       subject,
@@ -101,7 +101,7 @@ async function watchSubject(deps: WatchDeps, room: SubjectContext, histories: Ma
     const findings = { ...next.findings, active: [...next.findings.active, ...unknown.violations] };
     deps.onSample(subject, at, await tell(findings, at), collectSampleGaps(checks, sources));
     if (hasNoViolations(findings) && deps.share?.isOneTooMany()) return;
-    await context.sleep(Math.max(0, began + room.watch.sampleMs - deps.now()));
+    await context.sleep(Math.max(0, began + subjectContext.watch.sampleMs - deps.now()));
   }
 }
 

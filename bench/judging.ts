@@ -19,10 +19,10 @@ import { measuredCommit } from './commit.js';
 const BOUNDS = { medianMs: 1, of100KiBMs: 20 };
 const ROUNDS = 5;
 
-const { commandRows, httpRows } = createFleetTikv({ name: 'prod', hosts: [], units: () => [] });
+const { commandClassifiers, httpClassifiers } = createFleetTikv({ name: 'prod', hosts: [], units: () => [] });
 const RULES: ClassificationRules = {
-  commandRows,
-  httpRows,
+  commandClassifiers,
+  httpClassifiers,
   endpoints: Object.fromEntries(Array.from({ length: 100 }, (_, at) => [`kv-${at}:20180`, 'tikv-status'])),
   self: { paths: ['/home/m/.medic'], endpoints: ['127.0.0.1:7233'], programs: ['medic'], pids: [4242] },
 };

@@ -41,10 +41,10 @@ async function watch(moments: readonly Moment[]): Promise<readonly Moment[]> {
   const seen: Moment[] = [];
   for (now of moments.filter(({ s }) => (s * 1_000) % sampleMs === 0)) {
     await player.show(now.picture);
-    const picture = JSON.stringify(await cluster.eyes.observe('vitals'));
-    seen.push({ s: now.s, picture: JSON.parse(player.named(picture)) });
+    const state = JSON.stringify(await cluster.observer.observe('vitals'));
+    seen.push({ s: now.s, picture: JSON.parse(player.named(state)) });
   }
-  await cluster.eyes.close();
+  await cluster.observer.close();
   await player.close();
   return seen;
 }

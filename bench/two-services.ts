@@ -70,13 +70,13 @@ const addressesOf = (lab: LimiterLab): readonly string[] =>
  */
 async function costOfRedis(lab: LimiterLab): Promise<number> {
   const nobody = () => ({ known: false, reason: 'not asked', observedAt: '', source: '' }) as never;
-  const eyes = createRedisObserver({
+  const observer = createRedisObserver({
     ...{ addresses: addressesOf(lab), profile: 'real', clock: Date.now },
     askHosts: async () => nobody,
   });
   const watch = async (samples: number) => {
     for (let left = samples; left > 0; left -= 1) {
-      await eyes.observe('vitals');
+      await observer.observe('vitals');
       await pause(SAMPLE_MS);
     }
   };
@@ -84,7 +84,7 @@ async function costOfRedis(lab: LimiterLab): Promise<number> {
   const [before, began] = [process.cpuUsage(), performance.now()];
   await watch(SAMPLES);
   const { user, system } = process.cpuUsage(before);
-  await eyes.close();
+  await observer.close();
   return Number(((100 * (user + system)) / 1_000 / (performance.now() - began)).toFixed(2));
 }
 

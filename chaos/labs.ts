@@ -41,5 +41,5 @@ export async function detectLabType(dir: string): Promise<LabSubjectType> {
   throw failure;
 }
 
-/** Returns the lab in a folder, whatever its type. Throws like {@link typeOfLab}. */
+/** Returns the lab in a folder, whatever its type. Throws like {@link detectLabType}. */
 export const connectToLab = async (dir: string): Promise<Lab> => (await (await detectLabType(dir)).lab()).connect(dir);

@@ -27,7 +27,7 @@ export interface AgentRunRequest {
   readonly material: readonly InputFile[];
   /** One-line description of the agent's input. */
   readonly title: string;
-  /** See `Errand`. */
+  /** See `AgentRun`. */
   readonly askedBy: string | null;
   readonly unrouted?: string;
 }

@@ -59,7 +59,7 @@ function rejectPaidCall(): Promise<never> {
  * is persisted.
  */
 export interface Inquiry {
-  readonly rooms: SubjectContexts;
+  readonly subjectContexts: SubjectContexts;
   /** Stores the bodies of query results. */
   readonly evidence: EvidenceStore;
   look(subject: string, call: Call): Promise<Evidence>;
@@ -73,7 +73,7 @@ export interface Inquiry {
 
 /**
  * Keeps the subjects open for the duration of `ask`. Throws `MEDIC_INSTANCE_NOT_RUNNING` if there are none, and the
- * same errors as `openRooms`.
+ * same errors as `openSubjectContexts`.
  */
 export async function withInquiry<T>(options: InquiryOptions, ask: (inquiry: Inquiry) => Promise<T>): Promise<T> {
   const { reasoner, budget } = options.thinking ?? RULES_REASONER_SETUP;
@@ -82,7 +82,7 @@ export async function withInquiry<T>(options: InquiryOptions, ask: (inquiry: Inq
   try {
     const evidence = createOverlayStore({});
     const secrets = listEnvSecrets(process.env);
-    const { rooms, close } = await openSubjectContexts(
+    const { subjectContexts, close } = await openSubjectContexts(
       { ...settings, stateDir, reasoner },
       {
         ...{ evidence, secrets, now: Date.now, files: contentFiles(), env: process.env, warn: options.warn },
@@ -91,7 +91,7 @@ export async function withInquiry<T>(options: InquiryOptions, ask: (inquiry: Inq
       },
     );
     try {
-      return await ask(createInquiry({ settings, rooms, evidence, secrets }));
+      return await ask(createInquiry({ settings, subjectContexts, evidence, secrets }));
     } finally {
       await close();
     }
@@ -100,7 +100,7 @@ export async function withInquiry<T>(options: InquiryOptions, ask: (inquiry: Inq
   }
 }
 
-interface InquiryDeps extends Pick<Inquiry, 'rooms' | 'evidence'> {
+interface InquiryDeps extends Pick<Inquiry, 'subjectContexts' | 'evidence'> {
   readonly settings: WorkerSettings;
   readonly secrets: readonly string[];
 }
@@ -132,7 +132,7 @@ function createInquiry({ settings, ...deps }: InquiryDeps): Inquiry {
       const isNew = !met.has(subject);
       met.add(subject);
       for (let more = isNew ? MAX_OBSERVATIONS - 1 : 0; more > 0 && seen.unknown.length > 0; more--) {
-        await pause(getSubjectContext(deps.rooms, subject).watch.sampleMs);
+        await pause(getSubjectContext(deps.subjectContexts, subject).watch.sampleMs);
         seen = await see();
       }
       return seen;

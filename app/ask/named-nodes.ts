@@ -24,8 +24,8 @@ const LOOKS_LIKE_NODE =
   /[a-z][.:-]*\d|^\s*\d+\W*$|\d\.\d+\.\d+\.\d|\b(?:all|every|others?|leader|primary|master|replicas?|sentinels?|pd)\b/i;
 
 /** Every node in the question counts, so "restart tikv-1 while tikv-2 is down" assumes that both are out of service. */
-export function findNamedNodes<P>(text: string, subject: Subject<P>, picture: P): NamedNodes {
-  const all = listNodes(subject, picture);
+export function findNamedNodes<P>(text: string, subject: Subject<P>, state: P): NamedNodes {
+  const all = listNodes(subject, state);
   const parts = text.split(SEPARATOR).map((part) => ({ part: part.trim(), found: matchNodes(part, all) }));
   const named = parts.flatMap(({ found }) => found);
   const hosts = named.flatMap((node) => node.hosts).filter((host) => affectsWholeHost(text, host));
@@ -41,9 +41,9 @@ export function findNamedNodes<P>(text: string, subject: Subject<P>, picture: P)
 const affectsWholeHost = (text: string, host: string): boolean =>
   /\b(?:host|machine|box|vm)s?\b/i.test(text) || (/\b(?:reboot|power)/i.test(text) && !isLoopback(host));
 
-function listNodes<P>({ quorum, parametersOf }: Subject<P>, picture: P): Node[] {
-  return quorum(picture).members.map(({ id, aka = [] }) => {
-    const { host, address } = parametersOf?.(picture, id) ?? {};
+function listNodes<P>({ quorum, parametersOf }: Subject<P>, state: P): Node[] {
+  return quorum(state).members.map(({ id, aka = [] }) => {
+    const { host, address } = parametersOf?.(state, id) ?? {};
     return { id, names: toLowerCase([id, ...aka, address]), hosts: toLowerCase([host, address?.replace(/:\d+$/, '')]) };
   });
 }

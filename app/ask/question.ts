@@ -93,7 +93,7 @@ interface QuestionState
 
 async function startInvestigation(inquiry: Inquiry, question: Question): Promise<QuestionState> {
   const { subject: name, text } = question;
-  const room = getSubjectContext(inquiry.rooms, name);
+  const room = getSubjectContext(inquiry.subjectContexts, name);
   const { subject } = room;
   const picture = await inquiry.lookAtPicture(name);
   const seen: unknown = JSON.parse(await inquiry.evidence.get(picture.evidence.sha256));

@@ -9,9 +9,9 @@ export const splitWords = (text: string): readonly string[] =>
   (text.toLowerCase().match(WORD) ?? []).map((word) => word.replace(/[.:]+$/, ''));
 
 /** Returns the member that a text names, as in `why is TiKV-2 slow?`, or `null` if it names none. */
-export function findNamedTarget<P>(text: string, { quorum }: Pick<Subject<P>, 'quorum'>, picture: P): Target | null {
+export function findNamedTarget<P>(text: string, { quorum }: Pick<Subject<P>, 'quorum'>, state: P): Target | null {
   const words = new Set(splitWords(text));
-  return quorum(picture).members.find(({ id }) => words.has(id.toLowerCase()))?.id ?? null;
+  return quorum(state).members.find(({ id }) => words.has(id.toLowerCase()))?.id ?? null;
 }
 
 export interface AssumptionInput<P> {

@@ -31,7 +31,7 @@ export interface DecisionInput {
 
 /**
  * Builds a decision on the pending proposal, bound to its approval facts and its workflow run. Throws the same errors
- * as `sayAs`.
+ * as `signUserMessage`.
  */
 export const buildSignedDecision = (options: AnswerOptions, { pending, said, now }: DecisionInput): Promise<Decision> =>
   signUserMessage(options, {

@@ -28,7 +28,7 @@ export function resolveConfigFile(asked: string | undefined): string | null {
 }
 
 /**
- * Like {@link configFile}, but also validates that file and the bundled files. Errors surface now rather than at the
+ * Like {@link resolveConfigFile}, but also validates that file and the bundled files. Errors surface now rather than at the
  * first incident. References that match nothing produce a warning at every start.
  */
 export async function resolveValidatedConfig(asked: string | undefined, screen: Screen): Promise<string | null> {

@@ -55,7 +55,7 @@ export function parseDiscoveryTarget(verb: Parameters<typeof listDiscoveryOption
   };
 }
 
-/** Like {@link enteredBy}, for a command that requires a connection option. */
+/** Like {@link parseDiscoveryTarget}, for a command that requires a connection option. */
 export function requireDiscoveryTarget(verb: Parameters<typeof listDiscoveryOptions>[0], options: DiscoveryCliOptions): DiscoveryTarget {
   const entered = parseDiscoveryTarget(verb, options);
   if (!entered) throw discoveryUsageError(verb);

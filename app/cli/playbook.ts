@@ -127,12 +127,12 @@ async function dryRunSteps(of: FleetSubject, { name, target, home }: DryRunOptio
   try {
     const actions = open.subject.actions.filter((action) => action.name.startsWith(`${name}/`));
     if (actions.length === 0) throw new MedicError('MEDIC_USAGE', `${of.name} has no playbook ${name}`);
-    const picture = await open.eyes.observe('placement');
+    const picture = await open.observer.observe('placement');
     const steps: DryRunStepResult[] = [];
     for (const action of actions) steps.push(await dryRunStep(open, action, { target, picture }));
     return steps;
   } finally {
-    await open.eyes.close();
+    await open.observer.close();
   }
 }
 

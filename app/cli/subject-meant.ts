@@ -11,11 +11,11 @@ export interface SubjectHint {
 /**
  * Returns the subject that the user named, or the only one. Throws `MEDIC_SUBJECT_UNKNOWN`, which lists all subjects.
  */
-export function resolveSubject({ rooms }: Pick<Inquiry, 'rooms'>, { subject, text = '' }: SubjectHint): string {
-  const names = [...rooms.keys()];
+export function resolveSubject({ subjectContexts }: Pick<Inquiry, 'subjectContexts'>, { subject, text = '' }: SubjectHint): string {
+  const names = [...subjectContexts.keys()];
   const words = text.toLowerCase().split(/[^\p{L}\p{N}-]+/u);
   const meant = subject ?? (names.length === 1 ? names[0] : names.find((name) => words.includes(name)));
-  if (meant !== undefined && rooms.has(meant)) return meant;
+  if (meant !== undefined && subjectContexts.has(meant)) return meant;
   const why = subject === undefined ? 'several services are cared for' : `there is no ${subject}`;
   throw new MedicError('MEDIC_SUBJECT_UNKNOWN', why, `Name one of ${names.join(', ')}.`);
 }

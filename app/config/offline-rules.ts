@@ -41,7 +41,7 @@ export async function loadOfflineRules({ home, config }: OfflineRulesOptions): P
         host,
         known.flatMap(({ hosts }) => hosts),
       );
-    return { host: 'lab', rules: { commandRows: lab.commandRows, httpRows: lab.httpRows, endpoints: {}, self } };
+    return { host: 'lab', rules: { commandClassifiers: lab.commandClassifiers, httpClassifiers: lab.httpClassifiers, endpoints: {}, self } };
   };
 }
 

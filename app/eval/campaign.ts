@@ -27,7 +27,7 @@ const PORTS = { temporal: 7333, ui: 8333, metrics: 9564 };
 
 /**
  * Starts or resumes a campaign. Only one campaign can run in a home directory at a time. Throws the same errors as
- * `onFoundation`.
+ * `withInstanceHandle`.
  */
 export const runCampaign = ({ home, files, report }: CampaignOptions): Promise<RunningCampaign> =>
   withInstanceHandle({ home: evalHome(home), report }, async ({ instance, supervisor, port, close }) => {

@@ -81,15 +81,15 @@ const errorReply = (status: number, error: string): Reply => ({ status, body: { 
 async function handleRequest(request: IncomingMessage, options: IntakeOptions): Promise<Reply> {
   const url = new URL(request.url ?? '/', 'http://intake');
   const open = Object.entries(ENDPOINTS).filter(([, { signer }]) => signer === undefined || options.signers?.[signer]);
-  const door = open.find(([path]) => path === url.pathname)?.[1];
-  if (!door) return errorReply(404, `there is ${open.map(([path]) => path).join(', ')}`);
+  const endpoint = open.find(([path]) => path === url.pathname)?.[1];
+  if (!endpoint) return errorReply(404, `there is ${open.map(([path]) => path).join(', ')}`);
   if (request.method !== 'POST') return errorReply(405, 'only POST');
-  const stranger = door.signer === undefined ? await checkBearerToken(request, options) : null;
+  const stranger = endpoint.signer === undefined ? await checkBearerToken(request, options) : null;
   if (stranger) return stranger;
-  const body = await readBody(request, door.mostBytes);
-  if (body === null) return errorReply(413, `at most ${door.mostBytes} bytes are read`);
+  const body = await readBody(request, endpoint.mostBytes);
+  if (body === null) return errorReply(413, `at most ${endpoint.mostBytes} bytes are read`);
   const sent = { url, headers: request.headers, body };
-  return (door.signer && (await checkSignature(door.signer, sent, options))) ?? door.take(sent, options);
+  return (endpoint.signer && (await checkSignature(endpoint.signer, sent, options))) ?? endpoint.take(sent, options);
 }
 
 async function handleAlerts({ body }: IntakeRequest, options: IntakeOptions): Promise<Reply> {

@@ -41,8 +41,8 @@ export async function rebuildSubject(
 }
 
 /** Older tickets have no list of hosts. Their cluster state names the hosts of the nodes; failing that, their queries do. */
-function inferHosts({ facts }: Recording, picture: string | null): readonly string[] {
-  const { units = [] }: { units?: readonly Service[] } = JSON.parse(picture ?? '{}');
+function inferHosts({ facts }: Recording, state: string | null): readonly string[] {
+  const { units = [] }: { units?: readonly Service[] } = JSON.parse(state ?? '{}');
   if (units.length > 0) return [...new Set(units.map(({ host }) => host))];
   const answers = facts.flatMap((fact) => (fact.name === 'look' ? (getActivityResult<Evidence>(fact) ?? []) : []));
   return [...new Set(answers.flatMap(({ call, exit }) => (call?.kind === 'shell' && exit !== null ? call.host : [])))];

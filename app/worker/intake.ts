@@ -28,7 +28,7 @@ export interface OpenIntakeOptions {
   readonly client: Client;
   readonly waits: AgentRunDeps['waits'];
   readonly deploys: RoutingDeps['deploys'];
-  readonly rooms: SubjectContexts;
+  readonly subjectContexts: SubjectContexts;
   readonly desk: Pick<DispatcherPort, 'report'>;
   readonly evidence: DescribeDeps;
   readonly log: Logger;
@@ -41,7 +41,7 @@ export interface OpenIntakeOptions {
  * @throws `MEDIC_PORT_TAKEN` if the port is in use.
  */
 export async function openIntake(options: OpenIntakeOptions): Promise<ListeningServer | null> {
-  const { intake, home, rooms, desk, log, now } = options;
+  const { intake, home, subjectContexts, desk, log, now } = options;
   if (!intake) return null;
   const take = createAlertTracker({
     memory: (subject) => openJsonStore(home, `alerts/${subject}.json`),
@@ -49,8 +49,8 @@ export async function openIntake(options: OpenIntakeOptions): Promise<ListeningS
     report: (subject, news) => desk.report(buildAlertReport(subject, news, now())),
     keep: (lines) => storeAlertLines(lines, options),
   });
-  const report = (alerts: AlertReport) => take(retargetAlerts(alerts, rooms));
-  const nodes = new Map([...rooms].map(([name, { nodeAt }]) => [name, nodeAt ?? (() => null)]));
+  const report = (alerts: AlertReport) => take(retargetAlerts(alerts, subjectContexts));
+  const nodes = new Map([...subjectContexts].map(([name, { nodeAt }]) => [name, nodeAt ?? (() => null)]));
   const server = await startIntake({
     ...intake.listen,
     ...{ token: () => readSecret(intake.token, process.env), signers: buildSigners(intake) },
@@ -99,8 +99,8 @@ function buildRouter(
  * Retargets alerts that name the component that reported a problem instead of the broken one. The fingerprint is still
  * based on the original name.
  */
-function retargetAlerts(alerts: AlertReport, rooms: SubjectContexts): AlertReport {
-  const aboutOf = rooms.get(alerts.subject)?.aboutOf;
+function retargetAlerts(alerts: AlertReport, subjectContexts: SubjectContexts): AlertReport {
+  const aboutOf = subjectContexts.get(alerts.subject)?.aboutOf;
   if (!aboutOf) return alerts;
   const meant = (violation: Violation): Violation => ({ ...violation, target: aboutOf(violation) });
   return { ...alerts, firing: alerts.firing.map(({ key, violation }) => ({ key, violation: meant(violation) })) };

@@ -88,33 +88,33 @@ registerBudgetMetrics({ registry: metrics.registry, read: budget.view });
 const stopPump = pumpSdkMetrics({ source: buffer, registry: metrics.registry });
 const evidence = createFileStore({ home: settings.home });
 const reasonerDeps = { evidence, budget: budget.port, secrets, now, files: settings };
-const { rooms, close: closeRooms } = await openSubjectContexts(settings, {
+const { subjectContexts, close: closeRooms } = await openSubjectContexts(settings, {
   ...reasonerDeps,
   archive,
   env: process.env,
   warn: (why) => log.warn(why),
 }).catch(failStartup);
-metrics.watches(rooms.keys());
+metrics.watches(subjectContexts.keys());
 const getConfig = createConfigReloader({ file: settings.configFile, warn: (why) => log.error(why) });
 const outbox = createOutbox({ client, taskQueue: main, targets: async () => (await getConfig()).notify });
 const sharedStoreLocation = getSharedStoreLocation(settings.home);
 /** `undefined` if this is the only worker. */
 const store = sharedStoreLocation === null ? undefined : createStoreWatch({ place: sharedStoreLocation, write: () => checkStoreWritable(sharedStoreLocation), now });
 const loadBalancer = createWatchLoadBalancer({
-  subjects: rooms.size,
+  subjects: subjectContexts.size,
   workers: async () => (store ? countPollers(client, watch, 'activities') : 1),
   onChange: metrics.watching,
   now,
 });
 const fleet = createFleetView({
   client,
-  subjects: [...rooms.keys()].sort(),
+  subjects: [...subjectContexts.keys()].sort(),
   isWatchedHere: loadBalancer.has,
   onUnwatched: metrics.unwatched,
   now,
 });
 const selfMonitor = createSelfMonitor({
-  subjects: rooms.keys(),
+  subjects: subjectContexts.keys(),
   failures: () => countFailedWorkflowTasks(metrics.registry),
   stuck: () => findStuckWorkflows({ client, taskQueue: main }),
   ...(store && { fleet, store }),
@@ -126,7 +126,7 @@ const selfMonitor = createSelfMonitor({
 });
 const getKnowledgeFolder = async () => resolveKnowledgeFolder(await getConfig(), { ...settings, otherwise: settings.knowledgeDir });
 const settingsTracker = createSettingsTracker({
-  rooms,
+  subjectContexts,
   now,
   memory: (subject) => openJsonStore(settings.stateDir, `settings/${subject}.json`),
   whoChanged: async (setting) => findLastSettingChange(await getKnowledgeFolder(), setting),
@@ -140,12 +140,12 @@ const activityDeps: ActivityDeps = {
   medic: getConfig,
   knowledgeFolder: getKnowledgeFolder,
   diary: settingsTracker,
-  rooms,
+  subjectContexts,
   agents: await openAgentReasoners(settings, reasonerDeps),
   desk: createDispatcherClient({
     client,
     taskQueue: settings.taskQueue,
-    recurrenceMs: (subject) => getSubjectContext(rooms, subject).watch.recurrenceMs,
+    recurrenceMs: (subject) => getSubjectContext(subjectContexts, subject).watch.recurrenceMs,
     firstNumber: archive.nextNumber,
     now,
   }),
@@ -175,17 +175,17 @@ const mainWorker = await Worker.create({
   workflowBundle: { codePath: bundlePath },
   activities: createMainActivities(activityDeps),
   sinks: createNarrativeSink(createEventCounter(metrics), 'live'),
-  maxCachedWorkflows: getWorkflowCacheSize(rooms.size),
+  maxCachedWorkflows: getWorkflowCacheSize(subjectContexts.size),
   // Otherwise a killed worker would delay each of its workflows by 10 seconds.
   stickyQueueScheduleToStartTimeout: '1s',
   shutdownGraceTime: SHUTDOWN_GRACE_MS,
   shutdownForceTime: SHUTDOWN_GRACE_MS + 10_000,
 });
-const heartbeatMs = watchHeartbeatMs(rooms.size);
+const heartbeatMs = watchHeartbeatMs(subjectContexts.size);
 const coverage = new Map<string, Coverage>();
 const watchWorker = await Worker.create({
   ...common,
-  ...watchSlots(rooms.size),
+  ...watchSlots(subjectContexts.size),
   maxHeartbeatThrottleInterval: 0.6 * heartbeatMs,
   taskQueue: watch,
   activities: createWatchQueueActivities(activityDeps, coverage),
@@ -200,7 +200,7 @@ const intake = await openIntake({
   client,
   waits: async () => ({ ...settings.waits, ...(await getConfig()).waits }),
   deploys: async () => listMeasurableDeploys(await getConfig()),
-  rooms,
+  subjectContexts,
   desk: activityDeps.desk,
   evidence: { store: evidence, known: secrets },
   log,
@@ -214,7 +214,7 @@ const server = await startTelemetryServer({
   health: () => ({
     status: 'ok',
     ...(isTooBusy() && { busy: describeSlowdown(slowdown.worst()) }),
-    watched: Object.fromEntries([...rooms.keys()].map((subject) => [subject, metrics.lastObserved(subject)])),
+    watched: Object.fromEntries([...subjectContexts.keys()].map((subject) => [subject, metrics.lastObserved(subject)])),
     coverage: Object.fromEntries([...coverage].filter(([subject]) => loadBalancer.has(subject))),
   }),
 }).catch(failStartup);
@@ -228,7 +228,7 @@ const startMonitor = (subject: string) =>
     workflowIdConflictPolicy: 'USE_EXISTING',
     staticSummary: `patrol of ${subject}`,
   });
-await Promise.all([...rooms.keys()].map((subject) => limitMonitorStarts(() => startMonitor(subject))));
+await Promise.all([...subjectContexts.keys()].map((subject) => limitMonitorStarts(() => startMonitor(subject))));
 log.info({ address: settings.address, queue: main }, 'worker is up');
 const stopped = new AbortController();
 const backgroundTasks = Promise.all(

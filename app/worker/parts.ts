@@ -66,7 +66,7 @@ export interface ActivityDeps {
   readonly client: Client;
   readonly desk: DispatcherPort;
   readonly outbox: Outbox;
-  readonly rooms: SubjectContexts;
+  readonly subjectContexts: SubjectContexts;
   /** Reasoners that explain agents' findings, keyed by agent name. */
   readonly agents: ReadonlyMap<string, Pick<SubjectContext, 'reasoner'>>;
   readonly evidence: EvidenceStore;
@@ -99,7 +99,7 @@ export type MainActivities = BookkeepingActivities &
 
 /** Creates all activities of the main queue, wired to their real dependencies. */
 export function createMainActivities(deps: ActivityDeps): MainActivities {
-  const { settings, client, desk, outbox, oversight, rooms, evidence, archive, metrics, log, now } = deps;
+  const { settings, client, desk, outbox, oversight, subjectContexts, evidence, archive, metrics, log, now } = deps;
   const self = buildSelfScope(settings);
   const ruling: PolicyDecisionDeps = {
     desk,
@@ -113,17 +113,17 @@ export function createMainActivities(deps: ActivityDeps): MainActivities {
   const httpJournal = createHttpJournal({ objects: openHomeStore(settings.home), now });
   return {
     ...createBookkeepingActivities({
-      rooms,
+      subjectContexts,
       desk,
       archive,
       now,
       admission: async (subject) => {
         const [policy, agent] = await Promise.all([loadSubjectPolicy(subject, settings), loadAgent(settings.agentFile)]);
         const type = settings.subjects.find(({ name }) => name === subject)?.type;
-        const room = getSubjectContext(rooms, subject);
+        const context = getSubjectContext(subjectContexts, subject);
         const promptInputs = await capturePromptInputs({
-          subject: room.subject,
-          hosts: [...room.hosts.keys()],
+          subject: context.subject,
+          hosts: [...context.hosts.keys()],
           type: type ?? subject,
         });
         return {
@@ -142,7 +142,7 @@ export function createMainActivities(deps: ActivityDeps): MainActivities {
       },
     }),
     ...createMemoryActivities({
-      rooms,
+      subjectContexts,
       now,
       settings: deps.diary.odd,
       knowledge: createKnowledgeBase(deps.knowledgeFolder),
@@ -164,36 +164,36 @@ export function createMainActivities(deps: ActivityDeps): MainActivities {
     }),
     ...withHeartbeats({
       ...createQueryActivities({
-        rooms,
+        subjectContexts,
         evidence,
         secrets: deps.secrets,
         now,
         refuses: createReadOnlyCheck(self),
         onLook: () => metrics.looked(),
       }),
-      ...createSampleActivities({ rooms, now }),
-      ...createPolicyActivities({ ...ruling, rooms, onRuling: metrics.ruled, secrets: deps.secrets }),
-      ...createTargetsActivities({ rooms }),
-      ...createPlaybookActivities({ rooms, policy: ruling.policy }),
+      ...createSampleActivities({ subjectContexts, now }),
+      ...createPolicyActivities({ ...ruling, subjectContexts, onRuling: metrics.ruled, secrets: deps.secrets }),
+      ...createTargetsActivities({ subjectContexts }),
+      ...createPlaybookActivities({ subjectContexts, policy: ruling.policy }),
       ...createExamineActivities({ run: examineInThread, evidence, secrets: deps.secrets, now }),
       ...createMeasureActivities({
         ...{ medic: deps.medic, env: process.env, now },
         evidence: { store: evidence, known: deps.secrets },
       }),
-      ...createSettleActivities({ rooms, journalDir, httpJournal }),
+      ...createSettleActivities({ subjectContexts, journalDir, httpJournal }),
     }),
-    ...createReasoningActivities({ rooms: new Map([...deps.agents, ...rooms]), evidence, onFailure: metrics.modelFailed }),
+    ...createReasoningActivities({ subjectContexts: new Map([...deps.agents, ...subjectContexts]), evidence, onFailure: metrics.modelFailed }),
     ...createAuthoriseActivities(ruling),
-    ...createActActivities({ ...ruling, rooms, journalDir, httpJournal, evidence: { store: evidence, known: deps.secrets } }),
+    ...createActActivities({ ...ruling, subjectContexts, journalDir, httpJournal, evidence: { store: evidence, known: deps.secrets } }),
   };
 }
 
 export const createWatchQueueActivities = (
-  { rooms, desk, share, metrics, oversight, log, now }: ActivityDeps,
+  { subjectContexts, desk, share, metrics, oversight, log, now }: ActivityDeps,
   coverage: Map<string, Coverage>,
 ): WatchActivities =>
   createWatchActivities({
-    rooms,
+    subjectContexts,
     desk,
     share,
     now,

@@ -18,7 +18,7 @@ import { openJsonStore } from './subject-memory.js';
 
 /** A worker's subject contexts, keyed by subject name. */
 export interface OpenSubjectContexts {
-  readonly rooms: ReadonlyMap<string, SubjectContext>;
+  readonly subjectContexts: ReadonlyMap<string, SubjectContext>;
   close(): Promise<void>;
 }
 
@@ -38,14 +38,14 @@ export async function openSubjectContexts(settings: WorkerSettings, deps: Deps):
     ...(settings.labDir === null ? [] : [openLab(settings.labDir, settings, deps)]),
     ...settings.subjects.map((of) => openSubject(of, settings, deps)),
   ]);
-  const rooms = opened.map(async ({ open, watch }): Promise<SubjectContext> => {
+  const subjectContexts = opened.map(async ({ open, watch }): Promise<SubjectContext> => {
     const { subject, hosts } = open;
     const reasoner = await chooseReasoner(settings.reasoner, { ...deps, subject, hosts: [...hosts.keys()] });
     return { ...open, reasoner, watch, times: getTimings(watch, settings.waits) };
   });
   return {
-    rooms: new Map((await Promise.all(rooms)).map((room) => [room.subject.name, room])),
-    close: async () => void (await Promise.all(opened.map(({ open }) => open.eyes.close()))),
+    subjectContexts: new Map((await Promise.all(subjectContexts)).map((context) => [context.subject.name, context])),
+    close: async () => void (await Promise.all(opened.map(({ open }) => open.observer.close()))),
   };
 }
 

@@ -20,7 +20,7 @@ export const buildSelfScope = ({
 /** Returns the reason the read-only policy rejects a query, or `null` if the query may run. */
 export const createReadOnlyCheck =
   (self: SelfScope) =>
-  (room: SubjectContext, call: Call): string | null => {
-    const verdict = evaluateQueryPolicy(call, getClassifierRules(room, self));
+  (context: SubjectContext, call: Call): string | null => {
+    const verdict = evaluateQueryPolicy(call, getClassifierRules(context, self));
     return verdict.kind === 'read' ? null : `${verdict.code ?? verdict.kind}: ${verdict.reason}`;
   };

@@ -5,7 +5,7 @@ import { type Instant, instant } from '../../src/domain/ids.js';
 import type { SubjectStateStore } from '../../src/subject/type.js';
 
 export interface SettingsTrackerOptions {
-  readonly rooms: SubjectContexts;
+  readonly subjectContexts: SubjectContexts;
   /** Returns the storage for a subject, which persists across restarts. */
   readonly memory: (subject: string) => SubjectStateStore;
   /** Describes who changed a setting, or returns `null` if that is unknown. */
@@ -38,9 +38,9 @@ interface SettingsSnapshot {
 const POLL_INTERVAL_MS = 600_000;
 const MAX_SETTINGS = 8;
 
-export function createSettingsTracker({ rooms, memory, whoChanged, now }: SettingsTrackerOptions): SettingsTracker {
+export function createSettingsTracker({ subjectContexts, memory, whoChanged, now }: SettingsTrackerOptions): SettingsTracker {
   async function look(subject: string): Promise<readonly NonDefaultSetting[]> {
-    const odd = await readNonDefaultSettings(getSubjectContext(rooms, subject));
+    const odd = await readNonDefaultSettings(getSubjectContext(subjectContexts, subject));
     if (odd === null) return [];
     const kept = memory(subject);
     const before = (await kept.read()) as SettingsSnapshot | null;
@@ -56,7 +56,7 @@ export function createSettingsTracker({ rooms, memory, whoChanged, now }: Settin
     odd: (subject) => look(subject).catch(() => []),
     async run(signal) {
       while (!signal.aborted) {
-        for (const subject of rooms.keys()) await look(subject).catch(() => []);
+        for (const subject of subjectContexts.keys()) await look(subject).catch(() => []);
         await pause(POLL_INTERVAL_MS, undefined, { signal }).catch(() => {});
       }
     },
@@ -64,10 +64,10 @@ export function createSettingsTracker({ rooms, memory, whoChanged, now }: Settin
 }
 
 /** Reads the current non-default settings. Returns `null` if the service does not report them or cannot right now. */
-async function readNonDefaultSettings({ subject, eyes }: SubjectContext): Promise<readonly Omit<NonDefaultSetting, 'history'>[] | null> {
+async function readNonDefaultSettings({ subject, observer }: SubjectContext): Promise<readonly Omit<NonDefaultSetting, 'history'>[] | null> {
   const { shippedSettings } = subject;
   if (!shippedSettings) return null;
-  const answers = await Promise.all(shippedSettings.asks.map((ask) => eyes.http(ask)));
+  const answers = await Promise.all(shippedSettings.asks.map((ask) => observer.http(ask)));
   if (answers.some(({ status }) => status !== 200)) return null;
   return shippedSettings.compare(answers.map(({ body }) => JSON.parse(body)));
 }

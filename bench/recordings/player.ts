@@ -10,7 +10,7 @@ export interface Player {
   /** Replaces the loopback addresses in a text with the recorded node names. */
   named(text: string): string;
   /** Serves this cluster state from now on. */
-  show(picture: TikvState): Promise<void>;
+  show(state: TikvState): Promise<void>;
   close(): Promise<void>;
 }
 
@@ -55,9 +55,9 @@ export async function startPlayer(first: TikvState): Promise<Player> {
     endpoints: [...places.pd.values()].map((address) => `http://${address}`),
     named: (text) =>
       [...places.client, ...places.pd].reduce((said, [name, address]) => said.replaceAll(address, name), text),
-    async show(picture) {
-      now = picture;
-      const { vitals } = picture;
+    async show(state) {
+      now = state;
+      const { vitals } = state;
       const answers: Manner = { kind: 'answers' };
       await Promise.all([
         ...meet(members, pd, new Map(vitals.pd.map(({ name, reach }) => [name, getValueOrNull(reach) ?? answers]))),

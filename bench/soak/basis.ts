@@ -68,7 +68,7 @@ export async function watchBasis(running: RunningMedic, profile: ProfileName): P
   return {
     async end() {
       await rounds.end();
-      await room.eyes.close();
+      await room.observer.close();
       return { rulings, hashes: hashes.size, changes: Object.fromEntries(changes) };
     },
   };

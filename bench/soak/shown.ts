@@ -24,16 +24,16 @@ export function watchShown(running: RunningMedic, profile: ProfileName) {
   const shown = SHOWN.map(({ name }): Shown => ({ invariant: name, judged: 0, falseViolations: 0, messages: [] }));
   let state = INITIAL_WATCH_STATE;
   const rounds = startRounds(room.watch.sampleMs, async () => {
-    const picture = await room.eyes.observe('vitals');
-    const checks = SHOWN.map((invariant) => invariant.check(picture));
-    const next = advanceWatchState(state, checks, { subject: 'tikv', at: picture.at, ...room.watch });
+    const clusterState = await room.observer.observe('vitals');
+    const checks = SHOWN.map((invariant) => invariant.check(clusterState));
+    const next = advanceWatchState(state, checks, { subject: 'tikv', at: clusterState.at, ...room.watch });
     state = next.state;
     for (const one of shown) count(one, checks, next.findings.active);
   });
   return {
     async end() {
       await rounds.end();
-      await room.eyes.close();
+      await room.observer.close();
       const promotable = shown.filter(({ judged, falseViolations }) => judged > 0 && falseViolations === 0);
       return { shown, promotable: promotable.map(({ invariant }) => invariant) };
     },

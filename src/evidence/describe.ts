@@ -28,7 +28,7 @@ export interface Observation {
 
 export interface DescribeDeps {
   readonly store: EvidenceStore;
-  /** Values to mask wherever they appear. See `ownSecrets`. */
+  /** Values to mask wherever they appear. See `listEnvSecrets`. */
   readonly known: readonly string[];
 }
 

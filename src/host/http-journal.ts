@@ -7,7 +7,7 @@ import { startTimeout } from './responsive-clock.js';
 /** The result of an HTTP call. If there was no response, `status` is `null` and `failure` gives the reason. */
 export interface HttpReply {
   readonly status: number | null;
-  /** The start of the body, up to {@link KEPT_CHARACTERS} characters. */
+  /** The start of the body, up to {@link MAX_STORED_CHARACTERS} characters. */
   readonly body: string;
   readonly failure?: string;
   /** Set if the request certainly reached no server, for example because every connection was refused. */

@@ -26,7 +26,7 @@ export const buildReaderScript = (input: { entry: string; headBytes: number; tai
   );
 
 /**
- * Like `readerScript`, but first closes the entry if it has not started. A worker that stalled or was disconnected
+ * Like `buildReaderScript`, but first closes the entry if it has not started. A worker that stalled or was disconnected
  * before claiming the entry then finds it closed. If the marker cannot be written, a command could not claim the entry
  * either.
  */

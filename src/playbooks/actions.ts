@@ -70,19 +70,19 @@ function buildActions<P>(ready: PreparedPlaybook, subject: Subject<P>): readonly
  * who approved it.
  */
 function buildCommandAction<P>(step: PlaybookStep, ready: PreparedPlaybook, subject: Subject<P>): Omit<Action<P>, 'name' | 'cures'> {
-  const filled = (picture: P, target: Target) =>
-    resolveStepValues(step, ready, { ...subject.parametersOf?.(picture, target), target });
-  const call = (target: Target, picture: P) => buildCall(step, ready, filled(picture, target));
+  const filled = (state: P, target: Target) =>
+    resolveStepValues(step, ready, { ...subject.parametersOf?.(state, target), target });
+  const call = (target: Target, state: P) => buildCall(step, ready, filled(state, target));
   return {
     describe: (target) => fillPlaceholders(step.describe ?? `check: ${step.check}`, { ...getConstantParameters(ready.playbook), target }),
-    precondition: (picture, target): CheckVerdict => {
-      const found = filled(picture, target);
+    precondition: (state, target): CheckVerdict => {
+      const found = filled(state, target);
       return 'missing' in found
         ? { verdict: 'unknown', reason: found.missing }
         : { verdict: 'yes', reason: 'all that it names is known' };
     },
     call,
-    inverse: (picture, target) => buildRollback(step, ready, filled(picture, target)),
+    inverse: (state, target) => buildRollback(step, ready, filled(state, target)),
     isDone: () => ({ verdict: 'yes', reason: 'it ran' }),
     timeoutMs: step.timeout ?? (step.check ? CHECK_TIMEOUT_MS : step.play ? PLAY_TIMEOUT_MS : RUN_TIMEOUT_MS),
   };
@@ -98,8 +98,8 @@ const getConstantParameters = ({ parameters }: LoadedPlaybook): Readonly<Record<
 
 const buildDryRunCall =
   <P>({ call }: Pick<Action<P>, 'call'>) =>
-  (target: Target, picture: P): Call => {
-    const typed = call(target, picture);
+  (target: Target, state: P): Call => {
+    const typed = call(target, state);
     return typed.kind === 'shell' ? { ...typed, command: toDryRunCommand(typed.command) } : typed;
   };
 

@@ -30,8 +30,8 @@ import { isLiteral, literal } from './shell/words.js';
 /** All the rules used to classify a call. */
 export interface ClassificationRules extends Inventory {
   /** The subject's classifiers, which take precedence over the generic ones. */
-  readonly commandRows: readonly CommandClassifier[];
-  readonly httpRows: readonly HttpClassifier[];
+  readonly commandClassifiers: readonly CommandClassifier[];
+  readonly httpClassifiers: readonly HttpClassifier[];
   readonly self: SelfScope;
 }
 
@@ -149,7 +149,7 @@ function applyClassifiers(argv: FlatArgv, rules: ClassificationRules, host: stri
   const name = argv.words[0]?.text ?? '';
   const isElsewhere = name.includes('/') && !PROGRAM_FOLDERS.test(name);
   const program = isElsewhere ? name : getProgramName(argv.words);
-  const own = [...rules.commandRows, ...buildHttpClientClassifiers(rules)].filter(
+  const own = [...rules.commandClassifiers, ...buildHttpClientClassifiers(rules)].filter(
     (row) => row.program === program || row.program === name,
   );
   for (const row of [...own, ...(GENERIC_CLASSIFIERS.get(program) ?? [])]) {
@@ -181,13 +181,13 @@ function isRecursive({ words }: FlatArgv): boolean {
   return /^([ef]?grep|diff)$/.test(getProgramName(words)) && words.some(({ text }) => /^-[a-zA-Z]*[rR]/.test(text));
 }
 
-function classifyHttpPart(call: HttpCall, { httpRows, self, endpoints }: ClassificationRules): ClassifiedPart {
+function classifyHttpPart(call: HttpCall, { httpClassifiers, self, endpoints }: ClassificationRules): ClassifiedPart {
   const refusal = checkText(call.path) ?? checkText(call.body ?? '');
   if (refusal) return toRefusedPart(describeCall(call), refusal);
   const own = Object.entries(endpoints).find(([endpoint, api]) => api === call.api && isOwnEndpoint(endpoint, self));
   const verdict: CommandClass = own
     ? { kind: 'self', reason: `${own[0]} belongs to Medic` }
-    : classifyHttp(call, httpRows);
+    : classifyHttp(call, httpClassifiers);
   return { text: describeCall(call), class: verdict, code: getErrorCode(verdict) };
 }
 

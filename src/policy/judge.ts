@@ -214,8 +214,8 @@ function checkStepQuorum(verdict: CommandClass, assumed: Influence, input: StepP
 const checkInfluenceQuorum = (influence: Influence, { quorum: picture, now, maxPictureAgeMs }: StepPolicyInput) =>
   checkQuorum({ picture, influence, now, maxPictureAgeMs });
 
-function checkBlastRadius({ touches }: Influence, { cause, quorum: picture }: StepPolicyInput): PolicyDecision | null {
-  const wide = touches.find((target) => !isTargetWithin(target, cause.target, picture));
+function checkBlastRadius({ touches }: Influence, { cause, quorum: state }: StepPolicyInput): PolicyDecision | null {
+  const wide = touches.find((target) => !isTargetWithin(target, cause.target, state));
   if (!wide) return null;
   return createDecision('needs-approval', 'MEDIC_POLICY_SCOPE', `it touches ${wide}, which does not lie within ${cause.target}`);
 }

@@ -78,15 +78,15 @@ export interface Margin {
  * Returns the margin of the group that is closest to losing its majority once `victims` are removed, or `null` if there
  * are no groups.
  */
-export function findTightestMargin(picture: QuorumState, victims: readonly Target[]): Margin | null {
-  const isLive = createLivenessCheck(picture, victims);
-  const margins = picture.groups.map((group) => {
+export function findTightestMargin(state: QuorumState, victims: readonly Target[]): Margin | null {
+  const isLive = createLivenessCheck(state, victims);
+  const margins = state.groups.map((group) => {
     const verdicts = group.voters.map((voter) => isLive(group, voter));
     const live = verdicts.filter((verdict) => verdict === 'yes').length;
     const unknown = verdicts.filter((verdict) => verdict === 'unknown').length;
     return { group: group.id, live, unknown, voters: verdicts.length, need: group.need, spare: live - group.need };
   });
-  return [...margins, ...getSummaryMargin(picture, victims)].reduce<Margin | null>(
+  return [...margins, ...getSummaryMargin(state, victims)].reduce<Margin | null>(
     (least, one) => (least && least.spare <= one.spare ? least : one),
     null,
   );
@@ -106,9 +106,9 @@ function getSummaryMargin({ alike, members }: QuorumState, victims: readonly Tar
   return [{ group, live, unknown, voters, need, spare: live - need }];
 }
 
-function checkSummarizedGroups(picture: QuorumState, victims: readonly Target[]): QuorumResult | null {
-  const [margin] = victims.length === 0 ? [] : getSummaryMargin(picture, victims);
-  if (!margin || margin.spare >= 0 || !victims.some((victim) => picture.alike?.of.includes(victim))) return null;
+function checkSummarizedGroups(state: QuorumState, victims: readonly Target[]): QuorumResult | null {
+  const [margin] = victims.length === 0 ? [] : getSummaryMargin(state, victims);
+  if (!margin || margin.spare >= 0 || !victims.some((victim) => state.alike?.of.includes(victim))) return null;
   const { group, live, unknown, voters, need } = margin;
   const reason = `${group} needs ${need} of at least ${voters} voters, and ${live} would stay for certain`;
   return { kind: live + unknown < need ? 'broken' : 'unproven', reason };
@@ -171,12 +171,12 @@ function explainNotLive({ members }: QuorumState, { behind }: Group, voter: Targ
 const prefixMemberName = (member: Target, words: string): string => (words.includes(member) ? words : `${member} is ${words}`);
 
 /** Enforces one member at a time. No other member may be touched while one is impaired. */
-function checkOneMemberAtATime(picture: QuorumState, influence: Influence): QuorumResult | null {
-  const acted = listAffectedMembers(picture, influence);
+function checkOneMemberAtATime(state: QuorumState, influence: Influence): QuorumResult | null {
+  const acted = listAffectedMembers(state, influence);
   if (influence.takesAway.length > 1) {
     return { kind: 'broken', reason: `it takes away ${influence.takesAway.join(' and ')} at once; one at a time` };
   }
-  const elsewhere = listOtherImpairedMembers(picture, acted);
+  const elsewhere = listOtherImpairedMembers(state, acted);
   const other = elsewhere.find(({ certain }) => certain) ?? elsewhere[0];
   if (acted.length === 0 || !other) return null;
   const reason = `${prefixMemberName(other.id, other.words)}; ${acted.join(' and ')} must wait until it is back`;

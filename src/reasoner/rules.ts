@@ -60,9 +60,9 @@ async function runRules<P>({ ruleSet, digest, tools }: Turn<P>): Promise<Pick<Re
 
   const followed = findMatchingRule(ruleSet.rules, getSymptoms(digest));
   if (!followed) return { nextStep: { kind: 'escalate', why: describeNoMatchingRule(digest) }, hypotheses: [] };
-  const suspects = followed.rule.suspects(followed.target, picture);
-  const facts = await gatherFacts({ digest, picture, calls: listCandidateQueries(suspects), body: tools.body });
-  const board = assessCandidates(suspects, facts);
+  const candidates = followed.rule.suspects(followed.target, picture);
+  const facts = await gatherFacts({ digest, picture, calls: listCandidateQueries(candidates), body: tools.body });
+  const board = assessCandidates(candidates, facts);
   const step =
     planNextQueries({ digest, board: selectHypothesesToQuery(board, digest.expects, ruleSet) }) ??
     waitForClear({ digest, checks: ruleSet.invariants, picture, board }) ??

@@ -40,7 +40,7 @@ export async function openSource(open: OpenSubject, source: SourceSettings, deps
   return {
     ...open,
     hosts: new Map([...open.hosts, [on, host], [SOURCE_HOST, git]]),
-    eyes: { ...open.eyes, observe: observeWithDeploys(open, deploys) },
+    observer: { ...open.observer, observe: observeWithDeploys(open, deploys) },
     subject: withSource(open.subject, source.deploy),
     patches: createPatchTester({ source, git, env }),
   };
@@ -52,21 +52,21 @@ const createUnreachableHost = (name: string): Host => ({
 });
 
 const observeWithDeploys =
-  ({ subject, eyes }: OpenSubject, deploys: DeployWatch): SubjectObserver<unknown>['observe'] =>
+  ({ subject, observer }: OpenSubject, deploys: DeployWatch): SubjectObserver<unknown>['observe'] =>
   async (tier, signal, proving) => {
-    const [picture] = await Promise.all([
-      eyes.observe(tier, signal, proving),
+    const [state] = await Promise.all([
+      observer.observe(tier, signal, proving),
       deploys.ask(tier === 'placement' ? 'now' : 'usual'),
     ]);
-    return { ...(picture as object), deployed: await deploys.note(isSubjectHealthy(subject, picture)) };
+    return { ...(state as object), deployed: await deploys.note(isSubjectHealthy(subject, state)) };
   };
 
 /**
  * Checks whether the subject is healthy. Returns `null` if nothing is known to be broken but some checks could not be
  * evaluated.
  */
-function isSubjectHealthy({ invariants }: Subject<unknown>, picture: unknown): boolean | null {
-  const checks = invariants.filter(({ use }) => use === 'files').map((invariant) => invariant.check(picture));
+function isSubjectHealthy({ invariants }: Subject<unknown>, state: unknown): boolean | null {
+  const checks = invariants.filter(({ use }) => use === 'files').map((invariant) => invariant.check(state));
   if (checks.some(({ broken }) => broken.length > 0)) return false;
   return checks.every(isFullyEvaluated) ? true : null;
 }

@@ -37,7 +37,7 @@ export function createPatchTester(options: PatchesOptions): PatchVerifier {
       if (tried.size > MAX_CACHED_RESULTS) tried.delete(tried.keys().next().value as string);
       return trial;
     },
-    isDeployed: (picture, { revision }) => negateVerdict(checkRevisionRunning((picture as WithDeploymentState).deployed, revision)),
+    isDeployed: (state, { revision }) => negateVerdict(checkRevisionRunning((state as WithDeploymentState).deployed, revision)),
   };
 }
 

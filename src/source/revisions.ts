@@ -50,7 +50,7 @@ async function resolveCommits(names: readonly string[], git: Host): Promise<Read
   return new Map(names.flatMap((name, at) => (commits[at] ? [[name, commits[at]] as const] : [])));
 }
 
-/** Lists the configuration and schema files that differ between two revisions. Rejects like `askRunning`. */
+/** Lists the configuration and schema files that differ between two revisions. Rejects like `fetchRunningRevisions`. */
 export async function fetchChangedFiles(
   source: Pick<SourceSettings, 'within' | 'configuration' | 'schema'>,
   [from, to]: readonly [string, string],
@@ -64,10 +64,10 @@ export async function fetchChangedFiles(
   return { configuration: await between(source.configuration), schema: await between(source.schema) };
 }
 
-/** Returns the commit that HEAD points to. Rejects like `askRunning`. */
+/** Returns the commit that HEAD points to. Rejects like `fetchRunningRevisions`. */
 export const fetchHeadCommit = async (git: Host): Promise<string> => (await runCommand(git, 'git rev-parse HEAD')).trim();
 
-/** Lists the configured paths that do not exist in a revision. Rejects like `askRunning`. */
+/** Lists the configured paths that do not exist in a revision. Rejects like `fetchRunningRevisions`. */
 export async function fetchMissingPaths(source: SourceSettings, revision: string, git: Host): Promise<readonly string[]> {
   const paths = [...source.configuration, ...source.schema];
   const there = await Promise.all(

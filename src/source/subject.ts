@@ -14,11 +14,11 @@ export function withSource<P>(subject: Subject<P>, deployCommand: string | undef
     ...own,
     causes: [...own.causes, badDeploy],
     actions: deployCommand === undefined ? own.actions : [...own.actions, rollBack],
-    commandRows: [...(deployCommand === undefined ? [] : [buildDeployClassifier(deployCommand)]), ...own.commandRows, ...GIT_CLASSIFIERS],
+    commandClassifiers: [...(deployCommand === undefined ? [] : [buildDeployClassifier(deployCommand)]), ...own.commandClassifiers, ...GIT_CLASSIFIERS],
     rules: withDeployCandidates(own.rules),
     rulesVersion: `${own.rulesVersion} ${RULES_VERSION}`,
-    firstLooks: (violations, picture) => [...listChangeQueries(picture), ...(own.firstLooks?.(violations, picture) ?? [])],
-    summary: (picture) => [...own.summary(picture), ...summarizeDeployment(picture)],
+    firstLooks: (violations, state) => [...listChangeQueries(state), ...(own.firstLooks?.(violations, state) ?? [])],
+    summary: (state) => [...own.summary(state), ...summarizeDeployment(state)],
     describeAnswer: (call, body) =>
       call.kind === 'shell' && call.host === SOURCE_HOST
         ? describeDiff(call.command, body)

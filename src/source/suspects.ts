@@ -15,12 +15,12 @@ type Rule = DiagnosisRule<WithDeploymentState>;
 export const withDeployCandidates = (rules: readonly Rule[]): readonly Rule[] => [
   ...rules.map((rule) => ({
     ...rule,
-    suspects: (target: string, picture: WithDeploymentState) => addDeployCandidates(rule.suspects(target, picture), picture),
+    suspects: (target: string, state: WithDeploymentState) => addDeployCandidates(rule.suspects(target, state), state),
   })),
   {
     name: 'since-a-deploy',
     matches: (violations) => (violations.length > 0 ? 'cluster' : null),
-    suspects: (_, picture) => addDeployCandidates([], picture),
+    suspects: (_, state) => addDeployCandidates([], state),
   },
 ];
 

@@ -3,10 +3,10 @@ import type { MissingSource } from './protocol.js';
 import type { OpenSubject } from './type.js';
 
 /** Lists the sources that gave no data in this sample, including the hosts if Medic has access to none. */
-export function listMissingSources<P>({ subject, hosts, hostless }: OpenSubject<P>, picture: P): MissingSource[] {
+export function listMissingSources<P>({ subject, hosts, hostless }: OpenSubject<P>, state: P): MissingSource[] {
   const noHosts = hostless !== undefined && hosts.size === 0;
   return [
-    ...(subject.missingSources?.(picture) ?? []),
+    ...(subject.missingSources?.(state) ?? []),
     ...(noHosts ? [{ name: 'host access', reason: hostless.replace(NOT_AVAILABLE, ''), unavailable: true }] : []),
   ];
 }

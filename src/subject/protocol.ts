@@ -16,7 +16,7 @@ import type { Capacity, CommandClassifier, HttpClassifier } from '../policy/row.
  * A system that Medic manages. This interface holds everything that Medic needs to know about it, so a new subject
  * needs no changes outside its own folders.
  *
- * `P` is the type of its cluster state. All members are pure. Side effects belong in `SubjectEyes`.
+ * `P` is the type of its cluster state. All members are pure. Side effects belong in `SubjectObserver`.
  */
 export interface Subject<P> {
   readonly name: string;
@@ -29,32 +29,32 @@ export interface Subject<P> {
    */
   readonly upstream?: readonly string[];
   readonly actions: readonly Action<P>[];
-  readonly commandRows: readonly CommandClassifier[];
-  readonly httpRows: readonly HttpClassifier[];
+  readonly commandClassifiers: readonly CommandClassifier[];
+  readonly httpClassifiers: readonly HttpClassifier[];
   readonly rules: readonly DiagnosisRule<P>[];
   /** Version that changes whenever the rules do. A turn evaluated with the same version gives the same result. */
   readonly rulesVersion: string;
   /** Returns the groups and members for the quorum check. Requires a cluster state of tier `placement`. */
-  quorum(picture: P): QuorumState;
+  quorum(state: P): QuorumState;
   /**
    * Returns the approval facts that identify a target: its name, ID, address and process start time. A different
    * process under the same name is a different target. Facts that change by themselves in a healthy system do not
    * belong here.
    */
-  identity(picture: P, target: Target): readonly ApprovalFact[];
+  identity(state: P, target: Target): readonly ApprovalFact[];
   /**
    * Returns the queries that an on-call engineer would run first for these violations, most informative first. At most
    * eight are run. They run before the first reasoner call, so no model turn is spent requesting them. If omitted,
    * there are none.
    */
-  firstLooks?(violations: readonly Violation[], picture: P): readonly Call[];
+  firstLooks?(violations: readonly Violation[], state: P): readonly Call[];
   /** Lists conditions in the cluster state that look wrong but are expected. If omitted, there are none. */
-  expectations?(picture: P): readonly Expectation[];
+  expectations?(state: P): readonly Expectation[];
   /**
    * Returns a target's playbook parameters, such as its `host`, `unit` and `address`. Unknown values are left out. If
    * omitted, only the target's name is available.
    */
-  parametersOf?(picture: P, target: Target): Readonly<Record<string, string>>;
+  parametersOf?(state: P, target: Target): Readonly<Record<string, string>>;
   /**
    * The installation's playbooks. Their steps are listed among the actions as `NAME/1`, `NAME/2` and so on. If omitted,
    * there are none.
@@ -64,12 +64,12 @@ export interface Subject<P> {
    * Summarises in one line how clients are being served compared with normal. `null` or omitted if there is no such
    * data.
    */
-  clients?(picture: P): string | null;
+  clients?(state: P): string | null;
   /**
    * Lists the checks that a user may mean when asking about a member that passes all checks. The rules then investigate
    * as if that check had failed. The first is used if no keyword matches. If omitted, there are none.
    */
-  doubts?(picture: P, target: Target): readonly CheckAlias[];
+  doubts?(state: P, target: Target): readonly CheckAlias[];
   /**
    * Signals in monitoring systems that indicate the subject's causes. They are used only if such a system is connected.
    * If omitted, there are none.
@@ -80,9 +80,9 @@ export interface Subject<P> {
   /** Queries that reveal the service's non-default settings. Omitted if the service does not report them. */
   readonly shippedSettings?: DefaultSettingsCheck;
   /** Lists the sources that gave no data in this sample, the most important first. */
-  missingSources?(picture: P): readonly MissingSource[];
+  missingSources?(state: P): readonly MissingSource[];
   /** Summarises the cluster state in at most 12 lines, for the reasoner input, the timeline and the CLI. */
-  summary(picture: P): readonly string[];
+  summary(state: P): readonly string[];
   /**
    * Summarises a response in one line for the reasoner input, the timeline and the CLI, for example `tikv-2 exited 137,
    * died`. Called only for successful responses (exit 0 or HTTP 2xx). If `null` or omitted, the response's first line
@@ -206,14 +206,14 @@ export interface HealthCheck<P> {
   readonly optional?: true;
   /** A violation of this check explains why other checks are unknown, so those open no second ticket. Critical violations always do. */
   readonly explainsUnknown?: true;
-  check(picture: P): CheckResult;
+  check(state: P): CheckResult;
 }
 
 export interface CauseClass<P> {
   readonly class: string;
   readonly title: string;
   /** Verifies a repair with every source that Medic has access to: the service's API, its ports and its hosts. */
-  isGone(picture: P, target: Target): CheckVerdict;
+  isGone(state: P, target: Target): CheckVerdict;
 }
 
 /** A verdict with a one-line reason. */
@@ -229,22 +229,22 @@ export interface Action<P> {
   /** The cause classes that the action repairs. */
   readonly cures: readonly string[];
   /** Returns `yes` if the action may run. Checked during the policy decision and again just before running. */
-  precondition(picture: P, target: Target): CheckVerdict;
+  precondition(state: P, target: Target): CheckVerdict;
   /**
    * Returns a reason to require approval this time even if policy pre-approves the action, or `null` if there is none.
    * If omitted, pre-approval always applies.
    *
    * @param runs - Number of times Medic recently ran the action on this target.
    */
-  askFirst?(picture: P, target: Target, runs: number): string | null;
+  askFirst?(state: P, target: Target, runs: number): string | null;
   /**
    * Builds the call. The cluster state only supplies values for it, such as IDs and previous settings. The precondition
    * decides whether it may run.
    */
-  call(target: Target, picture: P): Call;
-  inverse(picture: P, target: Target): Inverse;
+  call(target: Target, state: P): Call;
+  inverse(state: P, target: Target): Inverse;
   /** Checks whether the action has taken effect. Used to determine the outcome of an interrupted action. */
-  isDone(picture: P, target: Target): CheckVerdict;
+  isDone(state: P, target: Target): CheckVerdict;
   readonly timeoutMs: number;
   /** Set if the action adds, moves or restarts capacity. */
   readonly capacity?: Capacity;
@@ -261,7 +261,7 @@ export interface PlaybookStep<P> {
   /** True if the step is a read-only check rather than an action. */
   readonly isCheck: boolean;
   /** Builds a dry-run call that shows what the step would change. */
-  preview?(target: Target, picture: P): Call;
+  preview?(target: Target, state: P): Call;
 }
 
 /** A repair plan for certain causes, defined in a file of the installation. */
@@ -289,7 +289,7 @@ export interface DiagnosisRule<P> {
    * Lists all candidate causes, most likely first. Each can be refuted by its queries. The cluster state only supplies
    * names and IDs for the queries, and must not be used to assess the causes.
    */
-  suspects(target: Target, picture: P): readonly CandidateCause<P>[];
+  suspects(target: Target, state: P): readonly CandidateCause<P>[];
 }
 
 export interface CandidateCause<P> {

@@ -24,7 +24,7 @@ export interface KnownType {
   /** What is known about this service wherever it runs, as it is in a lab. */
   knowledge(): Promise<Subject<unknown>>;
   /** A subject of which one picture is left, for a what-if. `picture`: as its eyes returned it. */
-  openRecorded(picture: unknown): Promise<OpenSubject>;
+  openRecorded(state: unknown): Promise<OpenSubject>;
 }
 
 /** One that others run, too: what stands behind `type: tikv` in medic.yaml. */
@@ -41,7 +41,7 @@ export interface SubjectType<Settings extends SubjectSettings = SubjectSettings>
 }
 
 /** `endpoints`: see `OpenSubject`. */
-export interface SubjectRules extends Pick<Subject<unknown>, 'commandRows' | 'httpRows'> {
+export interface SubjectRules extends Pick<Subject<unknown>, 'commandClassifiers' | 'httpClassifiers'> {
   readonly endpoints: Readonly<Record<string, string>>;
 }
 
@@ -73,7 +73,7 @@ export interface SubjectStateStore {
 export interface OpenSubject<P = unknown> {
   readonly subject: Subject<P>;
   /** `close` ends everything that was opened. */
-  readonly eyes: SubjectObserver<P>;
+  readonly observer: SubjectObserver<P>;
   /** Hosts by the name that shell calls use. */
   readonly hosts: ReadonlyMap<string, Host>;
   /** Why a host that is not among `hosts` cannot be asked, in words; absent: there is no such host. */
@@ -100,7 +100,7 @@ export interface PatchVerifier {
   /** Applies it to a copy and has it tested there. */
   try(patch: Patch, signal?: AbortSignal): Promise<PatchTrial>;
   /** Whether something newer runs than what it was made for. */
-  isDeployed(picture: unknown, patch: Patch): CheckVerdict;
+  isDeployed(state: unknown, patch: Patch): CheckVerdict;
 }
 
 export type PatchTrial =

@@ -35,10 +35,10 @@ export const liftRule = <Whole, Part>(
   partOf: PartSelector<Whole, Part>,
 ): DiagnosisRule<Whole> => ({
   ...rule,
-  suspects: (target, whole) => rule.suspects(target, partOf(whole)).map((suspect) => liftCandidate(suspect, partOf)),
+  suspects: (target, whole) => rule.suspects(target, partOf(whole)).map((candidate) => liftCandidate(candidate, partOf)),
 });
 
-const liftCandidate = <Whole, Part>(suspect: CandidateCause<Part>, partOf: PartSelector<Whole, Part>): CandidateCause<Whole> => ({
-  ...suspect,
-  assess: (facts) => suspect.assess({ ...facts, picture: partOf(facts.picture) }),
+const liftCandidate = <Whole, Part>(candidate: CandidateCause<Part>, partOf: PartSelector<Whole, Part>): CandidateCause<Whole> => ({
+  ...candidate,
+  assess: (facts) => candidate.assess({ ...facts, picture: partOf(facts.picture) }),
 });

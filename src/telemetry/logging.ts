@@ -22,7 +22,7 @@ export interface LogOptions {
   readonly level: LogLevel;
   /** Normally `process.stderr`, because standard output is reserved for command output. */
   readonly stream: LogStream;
-  /** Values to redact wherever they appear. See `ownSecrets`. */
+  /** Values to redact wherever they appear. See `listEnvSecrets`. */
   readonly known: readonly string[];
 }
 

@@ -72,7 +72,7 @@ const AlertsSchema = z.array(
   }),
 );
 
-/** Parses a response to {@link askAlerts}. Returns `null` if the body is not such a response. */
+/** Parses a response to {@link ALERTS_QUERY}. Returns `null` if the body is not such a response. */
 export function parseAlerts(body: string): readonly TeamAlert[] | null {
   try {
     return AlertsSchema.parse(JSON.parse(body)).map(({ labels, annotations, startsAt, status }) => ({

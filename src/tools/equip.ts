@@ -21,11 +21,11 @@ export function withTools(open: OpenSubject, tools: readonly Tool[]): OpenSubjec
     subject: extendSubject(open.subject, { tools, toolOf }),
     endpoints: () => ({ ...Object.fromEntries(own), ...open.endpoints() }),
     seenAt: (call) => toolOf(call)?.seenAt(call as HttpCall) ?? open.seenAt?.(call) ?? null,
-    eyes: {
-      ...open.eyes,
-      http: (call, signal) => toolOf(call)?.ask(call, signal) ?? open.eyes.http(call, signal),
+    observer: {
+      ...open.observer,
+      http: (call, signal) => toolOf(call)?.ask(call, signal) ?? open.observer.http(call, signal),
       async close() {
-        await Promise.all([open.eyes.close(), ...tools.map((tool) => tool.close())]);
+        await Promise.all([open.observer.close(), ...tools.map((tool) => tool.close())]);
       },
     },
   };
@@ -40,12 +40,12 @@ function extendSubject(subject: Subject<unknown>, { tools, toolOf }: ToolLookup)
   const names = new Set(tools.map(({ name }) => name));
   return {
     ...subject,
-    httpRows: [...tools.flatMap(buildToolClassifiers), ...subject.httpRows],
+    httpClassifiers: [...tools.flatMap(buildToolClassifiers), ...subject.httpClassifiers],
     rules: withSignals(subject, names),
     rulesVersion: `${subject.rulesVersion} ${RULES_VERSION}`,
-    firstLooks: (violations, picture) => [
-      ...buildInitialQueries(tools, getTemplateValues(subject, violations, picture)).slice(0, MAX_INITIAL_QUERIES),
-      ...(subject.firstLooks?.(violations, picture) ?? []),
+    firstLooks: (violations, state) => [
+      ...buildInitialQueries(tools, getTemplateValues(subject, violations, state)).slice(0, MAX_INITIAL_QUERIES),
+      ...(subject.firstLooks?.(violations, state) ?? []),
     ],
     describeAnswer: (call, body) => {
       const tool = toolOf(call);
@@ -70,10 +70,10 @@ const MAX_INITIAL_QUERIES = MAX_CALLS_PER_QUERY / 2;
 function getTemplateValues(
   { name, parametersOf }: Subject<unknown>,
   violations: readonly Violation[],
-  picture: unknown,
+  state: unknown,
 ): Readonly<Record<string, string>> {
   const target = violations.find((violation) => violation.target !== null)?.target;
-  return target ? { ...parametersOf?.(picture, target), target } : { target: name };
+  return target ? { ...parametersOf?.(state, target), target } : { target: name };
 }
 
 /** Builds the tools' initial queries, skipping any with an unfilled placeholder. */

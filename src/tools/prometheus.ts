@@ -121,7 +121,7 @@ function formatPromSeries(body: string): readonly string[] | null {
 }
 
 /**
- * Returns the values in a response to {@link promQuery}, or `null` if there is no data or the body is not such a
+ * Returns the values in a response to {@link buildPromQuery}, or `null` if there is no data or the body is not such a
  * response.
  */
 export function parsePromValues(body: string): readonly number[] | null {

@@ -23,12 +23,12 @@ export function withSignals<P>(
   if (usable.length === 0) return rules;
   return rules.map((rule) => ({
     ...rule,
-    suspects: (target, picture) =>
-      rule.suspects(target, picture).map((suspect) => {
-        const own = usable.filter(({ cause }) => cause === suspect.cause.class);
-        const known = parametersOf?.(picture, suspect.cause.target) ?? {};
+    suspects: (target, state) =>
+      rule.suspects(target, state).map((candidate) => {
+        const own = usable.filter(({ cause }) => cause === candidate.cause.class);
+        const known = parametersOf?.(state, candidate.cause.target) ?? {};
         const looked = own.flatMap((sign) => buildSignalQueries(sign, known, tools));
-        return looked.length > 0 ? attachSignals(suspect, looked) : suspect;
+        return looked.length > 0 ? attachSignals(candidate, looked) : candidate;
       }),
   }));
 }
@@ -78,11 +78,11 @@ function buildSignalQueries(
 /** Escapes text for use in a regular expression inside a PromQL string. */
 const escapePromRegex = (text: string): string => text.replaceAll(/[.[\]]/g, '\\\\$&');
 
-const attachSignals = <P>(suspect: CandidateCause<P>, looked: readonly SignalQuery[]): CandidateCause<P> => ({
-  ...suspect,
-  looks: [...suspect.looks, ...looked.map(({ call }) => call)],
+const attachSignals = <P>(candidate: CandidateCause<P>, looked: readonly SignalQuery[]): CandidateCause<P> => ({
+  ...candidate,
+  looks: [...candidate.looks, ...looked.map(({ call }) => call)],
   assess: (facts) => {
-    const assessed = suspect.assess(facts);
+    const assessed = candidate.assess(facts);
     return assessed.status === 'open' ? (assessBySignals(assessed, looked, facts) ?? assessed) : assessed;
   },
 });

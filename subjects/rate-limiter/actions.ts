@@ -20,10 +20,10 @@ const startNode: LimiterAction = {
   name: 'start-node',
   describe: (target) => `start the node ${target}`,
   cures: ['process-dead'],
-  precondition: (picture, target) =>
-    checkProcessStatus(picture, target, ({ state, stoppedByRequest }) => state === 'exited' && !stoppedByRequest),
-  askFirst(picture, target, runs) {
-    const witness = findNode(picture, target)?.witness;
+  precondition: (clusterState, target) =>
+    checkProcessStatus(clusterState, target, ({ state, stoppedByRequest }) => state === 'exited' && !stoppedByRequest),
+  askFirst(clusterState, target, runs) {
+    const witness = findNode(clusterState, target)?.witness;
     const words = witness?.known ? describeRepeatedExit(witness.value, Math.max(witness.value.starts ?? 1, 1 + runs)) : null;
     return words && `${target} was ${words}: a further start needs a person`;
   },
@@ -37,7 +37,7 @@ const resumeNode: LimiterAction = {
   name: 'resume-node',
   describe: (target) => `let the process of ${target} go on`,
   cures: ['process-frozen'],
-  precondition: (picture, target) => checkProcessStatus(picture, target, ({ state }) => state === 'paused'),
+  precondition: (clusterState, target) => checkProcessStatus(clusterState, target, ({ state }) => state === 'paused'),
   call: (target) => getProcessCommands(target).resume,
   inverse: () => RESTORATIVE,
   isDone: checkProcessRunning,
@@ -49,9 +49,9 @@ const addNode: LimiterAction = {
   name: 'add-node',
   describe: (target) => `add the node ${target}`,
   cures: ['too-few-nodes'],
-  precondition: (picture, target) =>
-    findNode(picture, target)?.isSpare
-      ? checkProcessStatus(picture, target, ({ state }) => state === 'exited')
+  precondition: (clusterState, target) =>
+    findNode(clusterState, target)?.isSpare
+      ? checkProcessStatus(clusterState, target, ({ state }) => state === 'exited')
       : no(`${target} is no spare`),
   call: (target) => getProcessCommands(target).start,
   inverse: (_, target) => ({ kind: 'restore', describe: 'take it away again', call: getProcessCommands(target).stop }),
@@ -64,10 +64,10 @@ const emptyCache: LimiterAction = {
   name: 'clear-cache',
   describe: (target) => `empty the cache of ${target}`,
   cures: ['cache-broken'],
-  precondition: (picture, target) => hasFullCache(picture, target),
+  precondition: (state, target) => hasFullCache(state, target),
   call: buildClearCacheCall,
   inverse: () => ({ kind: 'none', why: 'what it kept Redis knows, too' }),
-  isDone: (picture, target) => negateVerdict(hasFullCache(picture, target)),
+  isDone: (state, target) => negateVerdict(hasFullCache(state, target)),
   timeoutMs: 10_000,
 };
 
@@ -75,40 +75,40 @@ const restoreLimitsAction: LimiterAction = {
   name: 'restore-limits',
   describe: () => 'put the limits back as they were deployed',
   cures: ['limits-changed'],
-  precondition: (picture) => negateVerdict(areLimitsDeployed(picture)),
+  precondition: (state) => negateVerdict(areLimitsDeployed(state)),
   call: buildRestoreLimitsCall,
-  inverse: (picture) => ({
+  inverse: (state) => ({
     kind: 'restore',
     describe: 'set them again as they were changed',
-    call: buildSetLimitsCall(getChangedLimits(picture) ?? []),
+    call: buildSetLimitsCall(getChangedLimits(state) ?? []),
   }),
-  isDone: (picture) => areLimitsDeployed(picture),
+  isDone: (state) => areLimitsDeployed(state),
   timeoutMs: 15_000,
 };
 
-function areLimitsDeployed(picture: LimiterState): CheckVerdict {
+function areLimitsDeployed(state: LimiterState): CheckVerdict {
   const cause = CAUSES.find((one) => one.class === 'limits-changed');
-  return cause?.isGone(picture, 'cluster') ?? unknown('nobody tells');
+  return cause?.isGone(state, 'cluster') ?? unknown('nobody tells');
 }
 
-function hasFullCache(picture: LimiterState, target: Target): CheckVerdict {
-  const node = findNode(picture, target);
+function hasFullCache(state: LimiterState, target: Target): CheckVerdict {
+  const node = findNode(state, target);
   const said = node && getNodeStatus(node);
   if (!said) return unknown(`${target} does not tell how its cache is`);
   const words = `${said.cache.entries} of ${said.cache.capacity} entries of the cache of ${target} are taken`;
   return isCacheFull(said) ? yes(words) : no(words);
 }
 
-function checkProcessStatus(picture: LimiterState, target: Target, isSo: (status: ProcessStatus) => boolean): CheckVerdict {
-  const node = findNode(picture, target);
+function checkProcessStatus(state: LimiterState, target: Target, isSo: (status: ProcessStatus) => boolean): CheckVerdict {
+  const node = findNode(state, target);
   if (!node) return no(`${target} is no node of the limiter`);
   if (!node.witness.known) return unknown(`no host status of ${target}: ${node.witness.reason}`);
   const words = `${target} ${describeProcessStatus(node.witness.value)}`;
   return isSo(node.witness.value) ? yes(words) : no(words);
 }
 
-function checkProcessRunning(picture: LimiterState, target: Target): CheckVerdict {
-  return checkProcessStatus(picture, target, ({ state }) => state === 'running');
+function checkProcessRunning(clusterState: LimiterState, target: Target): CheckVerdict {
+  return checkProcessStatus(clusterState, target, ({ state }) => state === 'running');
 }
 
 /** Actions that Medic can take on a rate limiter and its Redis. */

@@ -25,20 +25,20 @@ export type CauseName = 'cache-broken' | 'limits-changed' | 'clock-off' | 'keys-
 const cacheBroken: Cause = {
   class: 'cache-broken',
   title: 'the caches keep no refusals, so that Redis is asked about each call',
-  isGone(picture) {
-    const full = listRespondingNodes(picture).filter(({ said }) => isCacheFull(said));
+  isGone(state) {
+    const full = listRespondingNodes(state).filter(({ said }) => isCacheFull(said));
     if (full.length > 0) return no(`the cache of ${full.map(({ name }) => name).join(' and ')} is full`);
-    const unread = picture.nodes.filter((node) => !node.isSpare && getNodeStatus(node) === null).map(({ name }) => name);
+    const unread = state.nodes.filter((node) => !node.isSpare && getNodeStatus(node) === null).map(({ name }) => name);
     if (unread.length > 0) return unknown(`the cache of ${unread.join(' and ')} could not be checked`);
-    return allOf(yes('no cache is full'), evaluateCheck(picture, 'decides-quickly'));
+    return allOf(yes('no cache is full'), evaluateCheck(state, 'decides-quickly'));
   },
 };
 
 const limitsChanged: Cause = {
   class: 'limits-changed',
   title: 'somebody changed a limit while the service ran',
-  isGone(picture) {
-    const changes = getChangedLimits(picture);
+  isGone(state) {
+    const changes = getChangedLimits(state);
     if (changes === null) return unknown('no node tells its limits');
     return changes.length === 0 ? yes('all limits are as deployed') : no(describeLimitChanges(changes));
   },
@@ -47,8 +47,8 @@ const limitsChanged: Cause = {
 const clockSkew: Cause = {
   class: 'clock-off',
   title: 'the clock of a node is off, and its windows with it',
-  isGone(picture, target) {
-    const node = findNode(picture, target);
+  isGone(state, target) {
+    const node = findNode(state, target);
     const said = node && getNodeStatus(node);
     if (!said) return unknown(`${target} does not tell its time`);
     const words = `the clock of ${target} is ${Math.abs(said.clockAheadMs)} ms off`;
@@ -59,18 +59,18 @@ const clockSkew: Cause = {
 const keysWithoutExpiry: Cause = {
   class: 'keys-immortal',
   title: 'somebody writes keys that never expire',
-  isGone: (picture) => evaluateCheck(picture, 'keys-expire'),
+  isGone: (state) => evaluateCheck(state, 'keys-expire'),
 };
 
 const tooFewNodes: Cause = {
   class: 'too-few-nodes',
   title: 'the nodes have more to decide than they can',
-  isGone: (picture) => allOf(evaluateCheck(picture, 'decides-quickly'), evaluateCheck(picture, 'calls-decided')),
+  isGone: (state) => allOf(evaluateCheck(state, 'decides-quickly'), evaluateCheck(state, 'calls-decided')),
 };
 
-function evaluateCheck(picture: LimiterState, name: string): CheckVerdict {
+function evaluateCheck(state: LimiterState, name: string): CheckVerdict {
   const { title, check } = HEALTH_CHECKS.find((one) => one.name === name) as HealthCheck<LimiterState>;
-  const result = check(picture);
+  const result = check(state);
   const [found] = result.broken;
   if (found) return no(found.message);
   return isFullyEvaluated(result) ? yes(title) : unknown(`not known whether ${title}`);
@@ -81,13 +81,13 @@ function evaluateCheck(picture: LimiterState, name: string): CheckVerdict {
  * against the state of whichever component is the target.
  */
 function extendToLimiterNodes(cause: Cause): Cause {
-  const isGone: Cause['isGone'] = (picture, target) =>
-    findNode(picture, target) ? checkNodeServing(picture, target) : cause.isGone(picture, target);
+  const isGone: Cause['isGone'] = (state, target) =>
+    findNode(state, target) ? checkNodeServing(state, target) : cause.isGone(state, target);
   return { ...cause, isGone };
 }
 
-function checkNodeServing(picture: LimiterState, target: Target): CheckVerdict {
-  const node = findNode(picture, target);
+function checkNodeServing(state: LimiterState, target: Target): CheckVerdict {
+  const node = findNode(state, target);
   if (!node?.witness.known) return unknown(`no host status of ${target}`);
   const words = `${target} ${describeProcessStatus(node.witness.value)}`;
   if (node.witness.value.state !== 'running') return no(words);

@@ -30,12 +30,12 @@ function checkNodeResponds({ name, status }: LimiterNode): Finding {
 const buildClientCheck = (
   { name, title, severity }: { readonly name: string; readonly title: string; readonly severity: Severity },
   /** Returns `null` if the check passes. */
-  judge: (clients: ClientReport, picture: LimiterState) => string | Finding | null,
+  judge: (clients: ClientReport, state: LimiterState) => string | Finding | null,
 ): LimiterHealthCheck => ({
   ...{ name, title, use: 'files' },
-  check(picture) {
-    const { clients }: { readonly clients: Reading<ClientReport> } = picture;
-    const found = clients.known ? (judge(clients.value, picture) ?? PASSED) : UNKNOWN;
+  check(state) {
+    const { clients }: { readonly clients: Reading<ClientReport> } = state;
+    const found = clients.known ? (judge(clients.value, state) ?? PASSED) : UNKNOWN;
     return buildCheck(name, null, typeof found === 'string' ? broken(severity, found) : found);
   },
 });

@@ -56,19 +56,19 @@ const CLIENT_CHECK_NAMES = ['limits-kept', 'calls-admitted', 'calls-decided', 'd
 const clientSymptomsRule: Rule = {
   name: 'seen-by-clients',
   matches: (violations) => (violations.some(({ invariant }) => CLIENT_CHECK_NAMES.includes(invariant)) ? 'cluster' : null),
-  suspects(_, picture) {
-    const silent = picture.redis.servers.find(isUnresponsive);
-    if (silent) return listRedisCandidates('node-silent', silent.name, picture);
-    const [primary] = listReplicaSets(picture.redis).flatMap((set) => listPrimaries(picture.redis, set));
+  suspects(_, state) {
+    const silent = state.redis.servers.find(isUnresponsive);
+    if (silent) return listRedisCandidates('node-silent', silent.name, state);
+    const [primary] = listReplicaSets(state.redis).flatMap((set) => listPrimaries(state.redis, set));
     // Commands that were slow in the last few minutes may not explain the current slowness.
-    const isExplained = listRespondingNodes(picture).some(({ said }) => isCacheFull(said));
-    const slow = primary && !isExplained ? listRedisCandidates('slow', primary.name, picture) : [];
-    return [...listServiceCandidates(picture), ...slow];
+    const isExplained = listRespondingNodes(state).some(({ said }) => isCacheFull(said));
+    const slow = primary && !isExplained ? listRedisCandidates('slow', primary.name, state) : [];
+    return [...listServiceCandidates(state), ...slow];
   },
 };
 
-const listRedisCandidates = (rule: string, server: Target, picture: LimiterState) =>
-  REDIS_RULES.find(({ name }) => name === rule)?.suspects(server, picture) ?? [];
+const listRedisCandidates = (rule: string, server: Target, state: LimiterState) =>
+  REDIS_RULES.find(({ name }) => name === rule)?.suspects(server, state) ?? [];
 
 /** The diagnosis rules. The first match is used. */
 export const RULES: readonly Rule[] = [nodeUnresponsiveRule, ...REDIS_RULES, keysWithoutExpiryRule, clientSymptomsRule];
@@ -80,11 +80,11 @@ export const RULES_VERSION = `limiter-rules-3, ${REDIS_VERSION}`;
  * Implements `Subject.firstLooks`. Returns the distinct queries that distinguish the candidate causes of the first
  * matching rule.
  */
-export function getInitialQueries(violations: readonly Violation[], picture: LimiterState): readonly Call[] {
+export function getInitialQueries(violations: readonly Violation[], state: LimiterState): readonly Call[] {
   for (const { matches, suspects } of RULES) {
     const target = matches(violations);
     if (target === null) continue;
-    const looks = suspects(target, picture).flatMap((suspect) => suspect.looks);
+    const looks = suspects(target, state).flatMap((candidate) => candidate.looks);
     return [...new Map(looks.map((call) => [serializeCall(call), call])).values()];
   }
   return [];

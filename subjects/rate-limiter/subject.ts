@@ -26,8 +26,8 @@ export const RATE_LIMITER: Subject<LimiterState> = {
   causes: CAUSES,
   upstream: UPSTREAM_CAUSES,
   actions: ACTIONS,
-  commandRows: COMMAND_CLASSIFIERS,
-  httpRows: HTTP_CLASSIFIERS,
+  commandClassifiers: COMMAND_CLASSIFIERS,
+  httpClassifiers: HTTP_CLASSIFIERS,
   rules: RULES,
   rulesVersion: RULES_VERSION,
   quorum: buildQuorumState,
@@ -67,25 +67,25 @@ function toQuorumMember(node: LimiterNode): Member {
 }
 
 /** Identifies a node by its process, and the whole service by its changed limits. */
-function getIdentityFacts(picture: LimiterState, target: Target): readonly ApprovalFact[] {
-  const node = findNode(picture, target);
+function getIdentityFacts(state: LimiterState, target: Target): readonly ApprovalFact[] {
+  const node = findNode(state, target);
   if (node) {
     const { witness } = node;
     const process = witness.known ? `${witness.value.state}, started ${witness.value.startedAt}` : 'unknown';
     return [buildEqualityFact('target', `${target} (node)`), buildEqualityFact('process', process)];
   }
-  if (target !== 'cluster') return REDIS.identity(picture.redis, target);
-  return [buildEqualityFact('changed limits', describeLimitChanges(getChangedLimits(picture) ?? []) || 'none')];
+  if (target !== 'cluster') return REDIS.identity(state.redis, target);
+  return [buildEqualityFact('changed limits', describeLimitChanges(getChangedLimits(state) ?? []) || 'none')];
 }
 
 const buildEqualityFact = (fact: string, value: string): ApprovalFact => ({ fact, value, compare: 'equal' });
 
 /** Lists planned stops as expected conditions, such as a spare that is not running. */
-function listExpectations(picture: LimiterState): readonly Expectation[] {
-  const own = picture.nodes.flatMap(({ name, witness }) =>
+function listExpectations(state: LimiterState): readonly Expectation[] {
+  const own = state.nodes.flatMap(({ name, witness }) =>
     witness.known && witness.value.state === 'exited' && witness.value.stoppedByRequest
       ? [{ kind: 'planned-stop' as const, target: name, reason: `${name} ${describeProcessStatus(witness.value)}` }]
       : [],
   );
-  return [...own, ...(REDIS.expectations?.(picture.redis) ?? [])];
+  return [...own, ...(REDIS.expectations?.(state.redis) ?? [])];
 }

@@ -8,5 +8,5 @@ export const RATE_LIMITER_TYPE: KnownType = {
   title: 'Rate limiter',
   watch: WATCH_TIMINGS,
   knowledge: async () => (await import('./subject.js')).RATE_LIMITER,
-  openRecorded: async (picture) => (await import('./open/recorded.js')).openRecorded(picture as LimiterState),
+  openRecorded: async (state) => (await import('./open/recorded.js')).openRecorded(state as LimiterState),
 };

@@ -33,20 +33,20 @@ export type CauseName =
   | 'slots-lost';
 
 /** Checks that the server responds, and that its host shows the process running if Medic has access to that host. */
-const checkServing: RedisCause['isGone'] = (picture, node) =>
-  allOf(...ifAvailable(getProcessStatus(picture, node), checkProcessRunning(picture, node)), evaluateCheck(picture, node, respondsCheck));
+const checkServing: RedisCause['isGone'] = (state, node) =>
+  allOf(...ifAvailable(getProcessStatus(state, node), checkProcessRunning(state, node)), evaluateCheck(state, node, respondsCheck));
 
 /** Builds the recovery check for a cause whose only symptom is that these health checks fail for the target. */
 const buildRecoveryCheck =
   (...invariants: readonly HealthCheck<RedisState>[]): RedisCause['isGone'] =>
-  (picture, target) =>
-    allOf(...invariants.map((invariant) => evaluateCheck(picture, getTargetServer(target), invariant)));
+  (state, target) =>
+    allOf(...invariants.map((invariant) => evaluateCheck(state, getTargetServer(target), invariant)));
 
-function evaluateCheck(picture: RedisState, target: Target, invariant: HealthCheck<RedisState>): CheckVerdict {
-  const { known, broken, unjudged = [] } = invariant.check(picture);
+function evaluateCheck(state: RedisState, target: Target, invariant: HealthCheck<RedisState>): CheckVerdict {
+  const { known, broken, unjudged = [] } = invariant.check(state);
   const found = broken.find((one) => one.target === target);
   if (found) return no(found.message);
-  const exists = target === 'cluster' || findNode(picture, target) !== null;
+  const exists = target === 'cluster' || findNode(state, target) !== null;
   return known && exists && !unjudged.includes(target)
     ? yes(`${target}: ${invariant.title}`)
     : unknown(`${target}: not known whether ${invariant.title}`);
@@ -56,10 +56,10 @@ function evaluateCheck(picture: RedisState, target: Target, invariant: HealthChe
  * Checks whether a setting was restored. The last known settings are kept while a server is down, so they count only
  * while it responds.
  */
-function checkSettingRestored(picture: RedisState, target: Target): CheckVerdict {
-  const info = findServer(picture, getTargetServer(target))?.info;
+function checkSettingRestored(state: RedisState, target: Target): CheckVerdict {
+  const info = findServer(state, getTargetServer(target))?.info;
   if (info && !info.known) return unknown(`${target} cannot be read: ${info.reason}`);
-  return negateVerdict(isChanged(picture, target));
+  return negateVerdict(isChanged(state, target));
 }
 
 const defineCause = (name: CauseName, title: string, isGone: RedisCause['isGone']): RedisCause => ({ class: name, title, isGone });

@@ -21,7 +21,7 @@ export function createFleetRedis({ name, units }: FleetOptions): Subject<RedisSt
   return {
     ...REDIS,
     name,
-    commandRows: [...manager.rows, ...TOOL_CLASSIFIERS],
+    commandClassifiers: [...manager.rows, ...TOOL_CLASSIFIERS],
     describeAnswer: createResponseDescriber(manager),
     hostLooks: manager.looks,
   };

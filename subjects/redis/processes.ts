@@ -12,8 +12,8 @@ import { createSystemdManager } from '../shared/processes/systemd.js';
 import type { RedisState } from './picture.js';
 
 /** Returns the shell commands for a server's process, or placeholders if its host is not accessible. */
-export const getProcessCommands = (picture: RedisState, node: Target): ProcessCommands =>
-  getProcessManager(picture).commands(node) ?? buildPlaceholderCommands(node);
+export const getProcessCommands = (state: RedisState, node: Target): ProcessCommands =>
+  getProcessManager(state).commands(node) ?? buildPlaceholderCommands(node);
 
 /** Returns the process manager for the servers in this cluster state. */
 export const getProcessManager = ({ units }: RedisState): ProcessManager => (units ? createServicesManager(() => units) : LABCTL);

@@ -50,11 +50,11 @@ function findViolationTarget(violations: readonly Violation[], invariants: reado
  * Implements `Subject.firstLooks`. Returns the distinct queries that distinguish the candidate causes of the first
  * matching rule.
  */
-export function getInitialQueries(violations: readonly Violation[], picture: RedisState): readonly Call[] {
+export function getInitialQueries(violations: readonly Violation[], state: RedisState): readonly Call[] {
   for (const { matches, suspects } of RULES) {
     const target = matches(violations);
     if (target === null) continue;
-    const looks = suspects(target, picture).flatMap((suspect) => suspect.looks);
+    const looks = suspects(target, state).flatMap((candidate) => candidate.looks);
     return [...new Map(looks.map((call) => [serializeCall(call), call])).values()];
   }
   return [];

@@ -21,5 +21,5 @@ export const REDIS_TYPE: SubjectType<RedisSettings> = {
   knowledge: async () => (await import('./subject.js')).REDIS,
   open: async (settings, deps) => (await import('./open/service.js')).openRedis(settings, deps),
   rules: async (settings, memory) => (await import('./open/offline.js')).loadOfflineRules(settings, memory),
-  openRecorded: async (picture) => (await import('./open/recorded.js')).openRecorded(picture as RedisState),
+  openRecorded: async (state) => (await import('./open/recorded.js')).openRecorded(state as RedisState),
 };

@@ -68,8 +68,8 @@ const processFrozen: CauseClass<ClusterState> = {
 const crashLoop: CauseClass<ClusterState> = {
   class: 'crash-loop',
   title: 'a process ends by itself soon after each start',
-  isGone: (picture, target) =>
-    isPdMember(picture, target) ? checkPdMemberServing(picture, target) : checkStoreRestarted(picture, target),
+  isGone: (state, target) =>
+    isPdMember(state, target) ? checkPdMemberServing(state, target) : checkStoreRestarted(state, target),
 };
 
 const linkLoss: CauseClass<ClusterState> = {
@@ -87,25 +87,25 @@ const stoppedByRequest: CauseClass<ClusterState> = {
 const pdStale: CauseClass<ClusterState> = {
   class: 'pd-stale',
   title: 'a new PD leader does not know the stores yet',
-  isGone: (picture) =>
+  isGone: (state) =>
     allOf(
-      checkPdServing(picture),
-      checkLeaderKnowsStores(picture),
-      ...picture.vitals.stores.map(({ name }) => checkPdReportsUp(picture, name)),
-      ...picture.vitals.pd.flatMap(({ name, witness }) => ifAvailable(witness, checkHostReportsRunning(picture, name))),
+      checkPdServing(state),
+      checkLeaderKnowsStores(state),
+      ...state.vitals.stores.map(({ name }) => checkPdReportsUp(state, name)),
+      ...state.vitals.pd.flatMap(({ name, witness }) => ifAvailable(witness, checkHostReportsRunning(state, name))),
     ),
 };
 
 const pdQuorumLost: CauseClass<ClusterState> = {
   class: 'pd-quorum-lost',
   title: 'a majority of PD is gone',
-  isGone: (picture) => allOf(checkPdServing(picture), ...checkPdMajorityIfAvailable(picture)),
+  isGone: (state) => allOf(checkPdServing(state), ...checkPdMajorityIfAvailable(state)),
 };
 
 const pdDataLost: CauseClass<ClusterState> = {
   class: 'pd-data-lost',
   title: 'PD has lost its data and reports another cluster ID',
-  isGone: (picture) => allOf(checkPdServing(picture), ...picture.vitals.stores.map(({ name }) => checkPdReportsUp(picture, name))),
+  isGone: (state) => allOf(checkPdServing(state), ...state.vitals.stores.map(({ name }) => checkPdReportsUp(state, name))),
 };
 
 const pdMemberDead: CauseClass<ClusterState> = {
@@ -117,38 +117,38 @@ const pdMemberDead: CauseClass<ClusterState> = {
 const peerLinkLoss: CauseClass<ClusterState> = {
   class: 'peer-link-loss',
   title: 'one link between two stores is cut, in one direction or both',
-  isGone: (picture, store) => allOf(checkStoreServing(picture, store), checkNetworkHealthy(picture, store)),
+  isGone: (state, store) => allOf(checkStoreServing(state, store), checkNetworkHealthy(state, store)),
 };
 
 const linkSlow: CauseClass<ClusterState> = {
   class: 'link-slow',
   title: 'all links of a store are slow, lossy or narrow, but not cut',
-  isGone: (picture, store) =>
+  isGone: (state, store) =>
     allOf(
-      checkStoreServing(picture, store),
-      checkNetworkHealthy(picture, store),
-      ...ifAvailable(picture.vitals.probe, checkStoreLatency(picture, store)),
+      checkStoreServing(state, store),
+      checkNetworkHealthy(state, store),
+      ...ifAvailable(state.vitals.probe, checkStoreLatency(state, store)),
     ),
 };
 
 const packetFilter: CauseClass<ClusterState> = {
   class: 'packet-filter',
   title: 'a packet-filter rule of a host loses what the nodes say to each other',
-  isGone: (picture, node) =>
-    allOf(checkNodeServing(picture, node), checkNoHostFault(picture, node, 'packet-filter'), checkRoundTripNormal(picture, node)),
+  isGone: (state, node) =>
+    allOf(checkNodeServing(state, node), checkNoHostFault(state, node, 'packet-filter'), checkRoundTripNormal(state, node)),
 };
 
 const slowQueue: CauseClass<ClusterState> = {
   class: 'slow-queue',
   title: 'a queue of a host slows down all that it sends',
-  isGone: (picture, node) =>
-    allOf(checkNodeServing(picture, node), checkNoHostFault(picture, node, 'slow-queue'), checkRoundTripNormal(picture, node)),
+  isGone: (state, node) =>
+    allOf(checkNodeServing(state, node), checkNoHostFault(state, node, 'slow-queue'), checkRoundTripNormal(state, node)),
 };
 
 const linkFlapping: CauseClass<ClusterState> = {
   class: 'link-flapping',
   title: 'an interface of a host loses its link again and again',
-  isGone: (picture, node) => allOf(checkNodeServing(picture, node), checkLinkStable(picture, node)),
+  isGone: (state, node) => allOf(checkNodeServing(state, node), checkLinkStable(state, node)),
 };
 
 const cpuStarved: CauseClass<ClusterState> = {
@@ -166,13 +166,13 @@ const diskSlow: CauseClass<ClusterState> = {
 const diskFull: CauseClass<ClusterState> = {
   class: 'disk-full',
   title: 'the disk of a store is nearly full',
-  isGone: (picture, store) => allOf(checkStoreServing(picture, store), hasSpace(picture, store)),
+  isGone: (state, store) => allOf(checkStoreServing(state, store), hasSpace(state, store)),
 };
 
 const grpcPaused: CauseClass<ClusterState> = {
   class: 'grpc-paused',
   title: 'a store runs and heartbeats, but takes no connections of clients and peers',
-  isGone: (picture, store) => allOf(checkStoreServing(picture, store), checkClientPortOpen(picture, store)),
+  isGone: (state, store) => allOf(checkStoreServing(state, store), checkClientPortOpen(state, store)),
 };
 
 const storeOffline: CauseClass<ClusterState> = {
@@ -184,13 +184,13 @@ const storeOffline: CauseClass<ClusterState> = {
 const foreignScheduler: CauseClass<ClusterState> = {
   class: 'foreign-scheduler',
   title: 'a scheduler that somebody added moves leaders or replicas',
-  isGone: (picture) => allOf(checkPdServing(picture), ...checkPdMajorityIfAvailable(picture), checkNoForeignScheduler(picture)),
+  isGone: (state) => allOf(checkPdServing(state), ...checkPdMajorityIfAvailable(state), checkNoForeignScheduler(state)),
 };
 
 const schedulingStopped: CauseClass<ClusterState> = {
   class: 'scheduling-stopped',
   title: 'PD is told not to schedule: a paused scheduler, a limit of 0, a halt',
-  isGone: (picture) => allOf(checkPdServing(picture), ...checkPdMajorityIfAvailable(picture), checkSchedulingUnblocked(picture)),
+  isGone: (state) => allOf(checkPdServing(state), ...checkPdMajorityIfAvailable(state), checkSchedulingUnblocked(state)),
 };
 
 /**
@@ -226,31 +226,31 @@ export const CAUSES: readonly CauseClass<ClusterState>[] = [
  */
 export const UPSTREAM_CAUSES: readonly CauseName[] = ['process-dead', 'process-frozen', 'link-loss', 'pd-stale'];
 
-const checkRunningAndResponding = (picture: ClusterState, node: Target): readonly CheckVerdict[] => [
-  ...ifAvailable(getProcessStatus(picture, node), checkHostReportsRunning(picture, node)),
-  ...ifAvailable(getReachability(picture, node), checkPortResponds(picture, node)),
+const checkRunningAndResponding = (state: ClusterState, node: Target): readonly CheckVerdict[] => [
+  ...ifAvailable(getProcessStatus(state, node), checkHostReportsRunning(state, node)),
+  ...ifAvailable(getReachability(state, node), checkPortResponds(state, node)),
 ];
 
 /**
  * Checks that the hosts report a running majority of PD. Skipped if Medic lacks access to any member's host, in which
  * case PD's own quorum is enough.
  */
-const checkPdMajorityIfAvailable = (picture: ClusterState): readonly CheckVerdict[] =>
-  picture.vitals.pd.some(({ witness }) => isUnavailable(witness)) ? [] : [checkPdMajorityRunning(picture)];
+const checkPdMajorityIfAvailable = (state: ClusterState): readonly CheckVerdict[] =>
+  state.vitals.pd.some(({ witness }) => isUnavailable(witness)) ? [] : [checkPdMajorityRunning(state)];
 
-function checkStoreServing(picture: ClusterState, store: Target): CheckVerdict {
-  return allOf(...checkRunningAndResponding(picture, store), checkPdReportsUp(picture, store));
+function checkStoreServing(state: ClusterState, store: Target): CheckVerdict {
+  return allOf(...checkRunningAndResponding(state, store), checkPdReportsUp(state, store));
 }
 
-function checkNodeServing(picture: ClusterState, node: Target): CheckVerdict {
-  return isPdMember(picture, node) ? checkPdMemberServing(picture, node) : checkStoreServing(picture, node);
+function checkNodeServing(state: ClusterState, node: Target): CheckVerdict {
+  return isPdMember(state, node) ? checkPdMemberServing(state, node) : checkStoreServing(state, node);
 }
 
-function checkStoreNotSlow(picture: ClusterState, store: Target): CheckVerdict {
+function checkStoreNotSlow(state: ClusterState, store: Target): CheckVerdict {
   return allOf(
-    checkStoreServing(picture, store),
-    checkSlowScoreNormal(picture, store),
-    ...ifAvailable(picture.vitals.probe, checkStoreLatency(picture, store)),
+    checkStoreServing(state, store),
+    checkSlowScoreNormal(state, store),
+    ...ifAvailable(state.vitals.probe, checkStoreLatency(state, store)),
   );
 }
 
@@ -258,12 +258,12 @@ function checkStoreNotSlow(picture: ClusterState, store: Target): CheckVerdict {
  * Checks that a restarted store is serving. PD keeps reporting a dead store as Up for a while, so the heartbeat must
  * come from the current process.
  */
-function checkStoreRestarted(picture: ClusterState, store: Target): CheckVerdict {
-  return allOf(checkStoreServing(picture, store), ...ifAvailable(getProcessStatus(picture, store), checkHeartbeatSinceStart(picture, store)));
+function checkStoreRestarted(state: ClusterState, store: Target): CheckVerdict {
+  return allOf(checkStoreServing(state, store), ...ifAvailable(getProcessStatus(state, store), checkHeartbeatSinceStart(state, store)));
 }
 
-function checkPdMemberServing(picture: ClusterState, member: Target): CheckVerdict {
-  return allOf(...checkRunningAndResponding(picture, member), checkMemberInQuorum(picture, member));
+function checkPdMemberServing(state: ClusterState, member: Target): CheckVerdict {
+  return allOf(...checkRunningAndResponding(state, member), checkMemberInQuorum(state, member));
 }
 
 const isPdMember = ({ vitals }: ClusterState, target: Target): boolean => vitals.pd.some(({ name }) => name === target);

@@ -40,7 +40,7 @@ export function createFleetTikv({ name, units, hosts, hasClients = false }: Flee
       pdClusterIdCheck,
       ...(hasClients ? [ignoreWhenOverloaded(clientsServedCheck)] : []),
     ],
-    commandRows: [...buildHostFaultClassifiers(units), ...manager.rows, ...TOOL_CLASSIFIERS],
+    commandClassifiers: [...buildHostFaultClassifiers(units), ...manager.rows, ...TOOL_CLASSIFIERS],
     describeAnswer: createResponseDescriber(manager),
     hostLooks: manager.looks,
     promptContext: `${TIKV.promptContext}\n${hosts.length === 0 ? NO_HOSTS_PROMPT : SOME_HOSTS_PROMPT}`,

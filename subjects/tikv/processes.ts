@@ -14,13 +14,13 @@ import { findHostWithFullVolume } from './picture/volumes.js';
 import type { TikvState } from './picture.js';
 
 /** What to type on the host of a node, or what one would type there if it could be reached. */
-export const getProcessCommands = (picture: TikvState, node: Target): ProcessCommands =>
-  getProcessManager(picture).commands(node) ?? buildPlaceholderCommands(node);
+export const getProcessCommands = (state: TikvState, node: Target): ProcessCommands =>
+  getProcessManager(state).commands(node) ?? buildPlaceholderCommands(node);
 
 /** What runs the nodes of this picture. */
-export function getProcessManager(picture: TikvState): ProcessManager {
-  const { units } = picture;
-  return units ? createServicesManager(() => units.map((unit) => withLogFile(picture, unit))) : LABCTL;
+export function getProcessManager(state: TikvState): ProcessManager {
+  const { units } = state;
+  return units ? createServicesManager(() => units.map((unit) => withLogFile(state, unit))) : LABCTL;
 }
 
 /** What runs the nodes of a cluster that Medic did not make. */
@@ -38,8 +38,8 @@ const TIFLASH_PROGRAMS = ['tiflash', 'TiFlashMain'] as const;
 const listPrograms = (units: readonly Service[]): readonly string[] =>
   units.some(({ name }) => name.startsWith('tiflash')) ? [...PROGRAMS, ...TIFLASH_PROGRAMS] : PROGRAMS;
 
-function withLogFile(picture: TikvState, unit: Service): Service {
-  const witness = getProcessStatus(picture, unit.node);
+function withLogFile(state: TikvState, unit: Service): Service {
+  const witness = getProcessStatus(state, unit.node);
   const logFile = witness.known ? witness.value.logFile : undefined;
   return logFile ? { ...unit, logFile } : unit;
 }
@@ -53,14 +53,14 @@ function resolveLogFile({ command, folder }: { readonly command: string; readonl
 }
 
 /** What a playbook may be told of a node: where it runs and as what, where it serves, and the volume that its data fills. */
-export function getPlaybookParameters(picture: TikvState, target: Target): Readonly<Record<string, string>> {
-  const { pd, stores, leadership } = picture.vitals;
+export function getPlaybookParameters(state: TikvState, target: Target): Readonly<Record<string, string>> {
+  const { pd, stores, leadership } = state.vitals;
   const isNode = [...pd, ...stores].some(({ name }) => name === target);
   // What is about the cluster is told to the leader of PD.
   const node = isNode ? target : (leadership.known && leadership.value.leader) || target;
-  const unit = picture.units?.find((one) => one.node === node);
-  const address = getNodeAddress(picture, node);
-  const volume = findHostWithFullVolume(picture, node)?.volume.mount;
+  const unit = state.units?.find((one) => one.node === node);
+  const address = getNodeAddress(state, node);
+  const volume = findHostWithFullVolume(state, node)?.volume.mount;
   return { ...(unit && { host: unit.host, unit: unit.name }), ...(address && { address }), ...(volume && { volume }) };
 }
 

@@ -38,7 +38,7 @@ const storeFailureRule: Rule = {
     if (deaf !== null) return deaf;
     return findViolationTarget(violations, 'pd-quorum') === null ? findViolationTarget(violations, 'store-up') : null;
   },
-  suspects: (store, picture) => [...listStoreCandidates(store, picture), buildPdStaleCandidate()],
+  suspects: (store, state) => [...listStoreCandidates(store, state), buildPdStaleCandidate()],
 };
 
 /** PD itself is in trouble. */
@@ -49,7 +49,7 @@ const pdFailureRule: Rule = {
     findViolationTarget(violations, 'pd-quorum') ??
     findViolationTarget(violations, 'pd-leader') ??
     findViolationTarget(violations, 'pd-members'),
-  suspects: (target, picture) => (target === 'pd' ? listPdGroupCandidates(picture) : listMemberCandidates(target, picture)),
+  suspects: (target, state) => (target === 'pd' ? listPdGroupCandidates(state) : listMemberCandidates(target, state)),
 };
 
 /**
@@ -64,8 +64,8 @@ const slowStoreRule: Rule = {
     findViolationTarget(violations, 'answers-quick') ??
     findViolationTarget(violations, 'leaders-fast') ??
     findFailingStoreWithSpace(violations),
-  suspects: (target, picture) => [
-    ...listStoreCandidates(findMostBlamedStore(picture) ?? (target === 'cluster' ? findSlowestStore(picture) : null) ?? target, picture),
+  suspects: (target, state) => [
+    ...listStoreCandidates(findMostBlamedStore(state) ?? (target === 'cluster' ? findSlowestStore(state) : null) ?? target, state),
     buildPdStaleCandidate(),
   ],
 };
@@ -77,8 +77,8 @@ function findFailingStoreWithSpace(violations: readonly Violation[]): Target | n
 }
 
 /** Of several that are slow together; what slows it slows them. */
-function findSlowestStore(picture: TikvState): Target | null {
-  const rises = picture.vitals.stores.flatMap(({ name }) => getValueOrNull(getSlowScoreRise(picture, name)) ?? []);
+function findSlowestStore(state: TikvState): Target | null {
+  const rises = state.vitals.stores.flatMap(({ name }) => getValueOrNull(getSlowScoreRise(state, name)) ?? []);
   return rises.sort((a, b) => b.to - a.to)[0]?.about ?? null;
 }
 
@@ -89,9 +89,9 @@ const movedLeadersRule: Rule = {
     findViolationTarget(violations, 'leaders-spread') ??
     findViolationTarget(violations, 'leaders-stay') ??
     findViolationTarget(violations, 'orders-as-shipped'),
-  suspects: (target, picture) => [
-    ...listSchedulingCandidates(picture),
-    ...(findStore(picture, target) ? listStoreCandidates(target, picture) : listUpstreamCandidates(picture)),
+  suspects: (target, state) => [
+    ...listSchedulingCandidates(state),
+    ...(findStore(state, target) ? listStoreCandidates(target, state) : listUpstreamCandidates(state)),
     buildPdStaleCandidate(),
   ],
 };
@@ -99,7 +99,7 @@ const movedLeadersRule: Rule = {
 const fullDiskRule: Rule = {
   name: 'full-disk',
   matches: (violations) => findViolationTarget(violations, 'store-has-space'),
-  suspects: (store, picture) => [buildDiskFullCandidate(store, picture), buildPdStaleCandidate()],
+  suspects: (store, state) => [buildDiskFullCandidate(store, state), buildPdStaleCandidate()],
 };
 
 /** All that is left to see of a lost store is what its regions miss. */
@@ -115,10 +115,10 @@ const symptomsOnlyRule: Rule = {
   name: 'symptoms-only',
   matches: (violations) =>
     violations.length > 0 && violations.every(({ target }) => target === null) ? 'cluster' : null,
-  suspects: (_, picture) => {
-    const store = findOutlierStore(picture);
-    if (store === null) return [...listSchedulingCandidates(picture), ...listUpstreamCandidates(picture), buildPdStaleCandidate()];
-    return [...listStoreCandidates(store, picture), ...(isExitedOrPaused(picture, store) ? [] : listSchedulingCandidates(picture)), buildPdStaleCandidate()];
+  suspects: (_, state) => {
+    const store = findOutlierStore(state);
+    if (store === null) return [...listSchedulingCandidates(state), ...listUpstreamCandidates(state), buildPdStaleCandidate()];
+    return [...listStoreCandidates(store, state), ...(isExitedOrPaused(state, store) ? [] : listSchedulingCandidates(state)), buildPdStaleCandidate()];
   },
 };
 
@@ -142,39 +142,39 @@ function findViolationTarget(violations: readonly Violation[], invariant: string
 }
 
 /** Without a quorum the members' ends are its reason, not rivals of it. */
-function listPdGroupCandidates(picture: TikvState): readonly CandidateCause<TikvState>[] {
-  if (picture.vitals.clusterIdChange) return [buildPdDataLostCandidate()];
-  const hasQuorum = listMembersInQuorum(picture).length >= getPdMajority(picture).need;
-  if (!hasQuorum) return listQuorumCandidates(picture);
-  const deaf = picture.vitals.pd.filter(({ reach }) => reach.known && !isResponding(reach.value));
-  return [buildQuorumLostCandidate(picture), ...deaf.flatMap(({ name }) => listMemberCandidates(name, picture))];
+function listPdGroupCandidates(state: TikvState): readonly CandidateCause<TikvState>[] {
+  if (state.vitals.clusterIdChange) return [buildPdDataLostCandidate()];
+  const hasQuorum = listMembersInQuorum(state).length >= getPdMajority(state).need;
+  if (!hasQuorum) return listQuorumCandidates(state);
+  const deaf = state.vitals.pd.filter(({ reach }) => reach.known && !isResponding(reach.value));
+  return [buildQuorumLostCandidate(state), ...deaf.flatMap(({ name }) => listMemberCandidates(name, state))];
 }
 
 /** In the order in which signs are worth something: who ended, whose port is deaf, who is blamed, who waits for whom. */
-function findOutlierStore(picture: TikvState): Target | null {
-  const names = picture.vitals.stores.map(({ name }) => name);
+function findOutlierStore(state: TikvState): Target | null {
+  const names = state.vitals.stores.map(({ name }) => name);
   const first = (holds: (name: Target) => boolean) => names.find(holds) ?? null;
   return (
-    first((name) => isExitedOrPaused(picture, name)) ??
-    first((name) => getUnresponsiveMs(picture, name) > getTimings(picture).storeHeartbeatMs / 2) ??
-    first((name) => isClientPortRefusing(picture, name)) ??
-    first((name) => getValueOrNull(getSlowScoreRise(picture, name)) !== null) ??
-    findMostBlamedStore(picture) ??
-    first((name) => getStoreLatency(picture, name)?.isSlow ?? false) ??
-    findStoreWithMostPending(picture) ??
-    first((name) => isDrained(picture, name))
+    first((name) => isExitedOrPaused(state, name)) ??
+    first((name) => getUnresponsiveMs(state, name) > getTimings(state).storeHeartbeatMs / 2) ??
+    first((name) => isClientPortRefusing(state, name)) ??
+    first((name) => getValueOrNull(getSlowScoreRise(state, name)) !== null) ??
+    findMostBlamedStore(state) ??
+    first((name) => getStoreLatency(state, name)?.isSlow ?? false) ??
+    findStoreWithMostPending(state) ??
+    first((name) => isDrained(state, name))
   );
 }
 
 /** The host shows its process ended or stopped. */
-function isExitedOrPaused(picture: TikvState, name: Target): boolean {
-  const witness = findStore(picture, name)?.witness;
+function isExitedOrPaused(state: TikvState, name: Target): boolean {
+  const witness = findStore(state, name)?.witness;
   return witness?.known === true && witness.value.state !== 'running';
 }
 
-function isClientPortRefusing(picture: TikvState, name: Target): boolean {
-  const door = findStore(picture, name)?.clientPort;
-  return door?.known === true && door.value.kind === 'refused';
+function isClientPortRefusing(state: TikvState, name: Target): boolean {
+  const endpoint = findStore(state, name)?.clientPort;
+  return endpoint?.known === true && endpoint.value.kind === 'refused';
 }
 
 function findStoreWithMostPending({ vitals }: TikvState): Target | null {

@@ -27,7 +27,7 @@ export const buildScheduleConfigQuery = (): HttpCall => buildGetCall({ api: 'pd'
 export const buildStoresQuery = (): HttpCall => buildGetCall({ api: 'pd', path: '/pd/api/v1/stores' });
 
 /** The id by which PD's API knows a store; `null`: PD did not tell. */
-export const getPdStoreId = (picture: TikvState, store: Target): string | null => findPdStore(picture, store)?.id ?? null;
+export const getPdStoreId = (state: TikvState, store: Target): string | null => findPdStore(state, store)?.id ?? null;
 
 /** `null`: PD does not list it, or was not heard. */
 export function findPdStore({ vitals }: TikvState, store: Target): PdStore | null {

@@ -23,5 +23,5 @@ export const TIKV_TYPE: SubjectType<TikvSettings> = {
   knowledge: async () => (await import('./subject.js')).TIKV,
   open: async (settings, deps) => (await import('./open/cluster.js')).openCluster(settings, deps),
   rules: async (settings, memory) => (await import('./open/offline.js')).loadOfflineRules(settings, memory),
-  openRecorded: async (picture) => (await import('./open/recorded.js')).openRecorded(picture as TikvState),
+  openRecorded: async (state) => (await import('./open/recorded.js')).openRecorded(state as TikvState),
 };

@@ -75,16 +75,16 @@ function room(): ReturnType<typeof lampRoom> {
     called += 1;
     return answer(call, signal);
   };
-  return { ...whole, eyes: { ...whole.eyes, http } };
+  return { ...whole, observer: { ...whole.observer, http } };
 }
 
 const deps = (): PolicyDecisionDeps & {
-  rooms: Map<string, ReturnType<typeof lampRoom>>;
+  subjectContexts: Map<string, ReturnType<typeof lampRoom>>;
   journalDir: string;
   httpJournal: HttpJournal;
   onRuling: () => void;
 } => ({
-  rooms: new Map([['lamp', room()]]),
+  subjectContexts: new Map([['lamp', room()]]),
   desk: { recentRuns: async () => recent },
   policy: async () => policy,
   agent: async () => AGENT,

@@ -77,14 +77,14 @@ function busy({ afterMs, heartbeatAgoMs, leaders, counts, answerMs, p99Ms }: Bus
   const at = instant(Date.parse(AT) + afterMs);
   const later = <T>(value: T): T => JSON.parse(JSON.stringify(value), (_key, seen) => (seen === AT ? at : seen)) as T;
   const placed = REGIONS.map((one, i) => ({ ...one, leader: one.voters[leaders[i] ?? 0] ?? null }));
-  let picture = { ...healthy(), placement: fact({ regions: placed }) };
+  let state = { ...healthy(), placement: fact({ regions: placed }) };
   for (const [i, count] of counts.entries())
-    picture = withStore(picture, `tikv-${i}`, {
+    state = withStore(state, `tikv-${i}`, {
       pd: pdStore(String(i + 1), { ...count, lastHeartbeat: instant(Date.parse(at) - heartbeatAgoMs) }),
       reach: reach({ kind: 'answers', status: 200, ms: answerMs }),
-    }) as typeof picture;
+    }) as typeof state;
   const probe = { regionsOk: 24, regionsFailed: 0, errors: {}, p50Ms: 2, p99Ms, byStore: {} };
-  return { at, picture: later({ ...picture, vitals: { ...picture.vitals, probe: fact(probe) } }) };
+  return { at, picture: later({ ...state, vitals: { ...state.vitals, probe: fact(probe) } }) };
 }
 
 describe('the basis of a proposal', () => {

@@ -10,7 +10,7 @@ const LIMITS = { turns: 1, looks: 1, acts: 1, tokens: 1, usd: 1, wallMs: 1 };
 function deskwork(open: readonly OtherTicket[]) {
   const unused = () => Promise.reject(new Error('not asked here'));
   const deps: BookkeepingDeps = {
-    rooms: new Map([['lamp', lampRoom({ on: true, serial: 's' }, '/bin')]]),
+    subjectContexts: new Map([['lamp', lampRoom({ on: true, serial: 's' }, '/bin')]]),
     desk: { report: unused, lease: unused, release: unused, recentRuns: unused, openTickets: async () => open },
     archive: {} as BookkeepingDeps['archive'],
     admission: async () => ({ environment: 'lab', agent: 'keeper', limits: LIMITS }),

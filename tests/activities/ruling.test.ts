@@ -18,9 +18,9 @@ async function ruledOn(kind: PolicyDecisionKind, pictures: readonly TikvState[])
     now += 2_000;
     return left.shift();
   };
-  const room = { subject: TIKV, eyes: { observe } } as unknown as SubjectContext;
+  const context = { subject: TIKV, observer: { observe } } as unknown as SubjectContext;
   const seen: unknown[] = [];
-  const last = await decideOnFreshState(room, { now: () => now }, async ({ picture }) => {
+  const last = await decideOnFreshState(context, { now: () => now }, async ({ picture }) => {
     seen.push(picture);
     return { ruling: { kind, reason: 'the test' }, picture };
   });
@@ -44,7 +44,7 @@ describe('a ruling on fresh facts', () => {
     ['nothing is missing', 'needs-approval', WHOLE],
     ['it runs without people', 'pre-approved', WITH_GAP],
     ['it is refused anyhow', 'forbidden', WITH_GAP],
-  ] as const)('takes one look when %s', async (_, kind, picture) => {
-    expect(await ruledOn(kind, [picture, WHOLE])).toEqual([picture]);
+  ] as const)('takes one look when %s', async (_, kind, state) => {
+    expect(await ruledOn(kind, [state, WHOLE])).toEqual([state]);
   });
 });

@@ -11,7 +11,7 @@ import { digest, memoryStore } from '../src/reasoner/claude/room.js';
 
 const activities = (reasoner: Pick<Reasoner, 'reason'>) =>
   createReasoningActivities({
-    rooms: new Map([['lamps', { reasoner: { name: 'test', ...reasoner } } as unknown as SubjectContext]]),
+    subjectContexts: new Map([['lamps', { reasoner: { name: 'test', ...reasoner } } as unknown as SubjectContext]]),
     evidence: memoryStore(),
   });
 
@@ -84,7 +84,7 @@ describe('thinking', () => {
     const told: string[] = [];
     const fails = (...models: string[]) =>
       createReasoningActivities({
-        rooms: new Map([
+        subjectContexts: new Map([
           [
             'lamps',
             {

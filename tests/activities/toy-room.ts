@@ -55,7 +55,7 @@ export const LAMP_SUBJECT: Subject<Lamp> = {
       timeoutMs: 5_000,
     },
   ],
-  commandRows: [
+  commandClassifiers: [
     {
       program: 'switch',
       classify: ({ words }) => ({
@@ -66,7 +66,7 @@ export const LAMP_SUBJECT: Subject<Lamp> = {
       }),
     },
   ],
-  httpRows: [
+  httpClassifiers: [
     {
       api: 'house',
       method: 'POST',
@@ -94,7 +94,7 @@ export function lampRoom(lamp: Lamp, bin: string): SubjectContext<Lamp> {
   const host = createLocalHost({ name: 'house', path: `${bin}:${dirname(execPath)}:/usr/bin:/bin` });
   return {
     subject: LAMP_SUBJECT,
-    eyes: {
+    observer: {
       observe: async () => ({ ...lamp }),
       http: async () => ({ status: 200, body: 'ok', node: 'lamp' }),
       close: async () => {},

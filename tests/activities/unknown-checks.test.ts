@@ -20,21 +20,21 @@ import { AT, fact, healthy, justKilled, nothing, pdUnreadable, withStore } from 
 const TIKV = createFleetTikv({ name: 'east', units: () => [], hosts: [] });
 const unavailable = gap(`${NOT_AVAILABLE}it has never answered`, { at: AT, source: 'test' });
 
-const repeat = <P>(picture: P, samples: number): P[] => Array.from({ length: samples }, () => picture);
+const repeat = <P>(state: P, samples: number): P[] => Array.from({ length: samples }, () => state);
 
 /** Runs one watch activity for each list of samples, in the same worker, and returns all reports. */
 async function watch<P>(subject: Subject<P>, ...runs: readonly P[][]): Promise<Report[]> {
   const reports: Report[] = [];
   let queue: P[] = [];
   const observe = async () => queue.shift() ?? Promise.reject(new Error('no more samples'));
-  const room = {
+  const context = {
     subject,
-    eyes: { observe },
+    observer: { observe },
     hosts: new Map(),
     watch: { sampleMs: 0, graceSamples: 3, clearSamples: 6 },
   };
   const activities = createWatchActivities({
-    rooms: new Map([[subject.name, room as unknown as SubjectContext]]),
+    subjectContexts: new Map([[subject.name, context as unknown as SubjectContext]]),
     desk: { report: async (report: Report) => void reports.push(report) } as DispatcherPort,
     now: Date.now,
     onSample: () => {},
@@ -56,8 +56,8 @@ const unknownChecksIn = (reports: readonly Report[]): string[] => [
   ),
 ];
 
-const withoutStoreList = (picture = healthy()) =>
-  picture.vitals.stores.reduce((all, { name }) => withStore(all, name, { pd: nothing }), picture);
+const withoutStoreList = (state = healthy()) =>
+  state.vitals.stores.reduce((all, { name }) => withStore(all, name, { pd: nothing }), state);
 
 const withoutMetrics = () =>
   healthy({ regions: { ...healthy().vitals.regions, pendingPeer: nothing, downPeer: nothing } });

@@ -27,7 +27,7 @@ describe('the watch', () => {
     };
     const env = new MockActivityEnvironment();
     const watch = createWatchActivities({
-      rooms: roomsOf(lamp),
+      subjectContexts: roomsOf(lamp),
       desk: port as DispatcherPort,
       now: () => Date.now() + desk.aheadMs,
       onSample: () => {
@@ -109,7 +109,7 @@ describe('the watch', () => {
 describe('a look', () => {
   const look = (lamp: Lamp, refused: string | null = null) =>
     createQueryActivities({
-      rooms: roomsOf(lamp),
+      subjectContexts: roomsOf(lamp),
       evidence: {
         put: async (body) => ({ sha256: 'x', bytes: body.length }),
         get: async () => '',
@@ -157,10 +157,10 @@ describe('a proof sample', () => {
   const sample = (
     on: boolean | null,
     cause = { class: 'lamp-dark', target: 'lamp' },
-    rooms = roomsOf({ on, serial: 's' }),
+    subjectContexts = roomsOf({ on, serial: 's' }),
   ) =>
     new MockActivityEnvironment().run(() =>
-      createSampleActivities({ rooms, now: Date.now }).sample({
+      createSampleActivities({ subjectContexts, now: Date.now }).sample({
         ticket: ticketId('lamp', 1),
         cause,
         since: 'now',
@@ -198,11 +198,11 @@ describe('a proof sample', () => {
         ...{ ...each, ...(ordered && { ordered }) },
         check: () => ({ invariant: each.name, known: true, broken }),
       }));
-      const rooms = new Map([['lamp', { ...room, subject: { ...room.subject, invariants } }]]);
+      const subjectContexts = new Map([['lamp', { ...room, subject: { ...room.subject, invariants } }]]);
       const cause = { class: 'lamp-dark', target: 'lamp' };
       const asked = { ticket: ticketId('lamp', 1), cause, since: 'now', concern: { targets: ['lamp'], before } };
       const { healthy } = await new MockActivityEnvironment().run(() =>
-        createSampleActivities({ rooms, now: Date.now }).sample(asked),
+        createSampleActivities({ subjectContexts, now: Date.now }).sample(asked),
       );
       return healthy;
     };

@@ -83,10 +83,10 @@ describe('the service that the tutorial adds', () => {
       proposal: { cause: { class: 'left-paused' }, steps: [{ action: 'resume-relay', target: 'relay' }] },
     });
     const [resume] = relay.subject.actions;
-    const picture = await relay.eyes.observe('placement');
-    expect(resume?.precondition(picture, 'relay').verdict).toBe('yes');
-    await run(resume?.call('relay', picture) as ShellCall);
-    const after = await relay.eyes.observe('placement');
+    const clusterState = await relay.observer.observe('placement');
+    expect(resume?.precondition(clusterState, 'relay').verdict).toBe('yes');
+    await run(resume?.call('relay', clusterState) as ShellCall);
+    const after = await relay.observer.observe('placement');
     expect(resume?.isDone(after, 'relay').verdict).toBe('yes');
     expect(relay.subject.causes[0]?.isGone(after, 'relay').verdict).toBe('yes');
   });
@@ -98,7 +98,7 @@ describe('the service that the tutorial adds', () => {
     expect(await think([answer])).toMatchObject({ kind: 'escalate', why: expect.stringContaining('moving the disk') });
   });
 
-  const check = async () => relay.subject.invariants[0]?.check(await relay.eyes.observe('vitals'));
+  const check = async () => relay.subject.invariants[0]?.check(await relay.observer.observe('vitals'));
   const run = ({ command }: ShellCall) => runAndCollect(host, { command, timeoutMs: 5_000, maxBytes: 1_024 });
 
   async function answered(call: ShellCall): Promise<Evidence & { readonly body: string }> {
@@ -109,18 +109,18 @@ describe('the service that the tutorial adds', () => {
 
   /** One turn of the rules on the relay as it is now. */
   async function think(evidence: readonly (Evidence & { readonly body: string })[]) {
-    const picture = await relay.eyes.observe('placement');
-    const [broken] = relay.subject.invariants[0]?.check(picture).broken ?? [];
+    const clusterState = await relay.observer.observe('placement');
+    const [broken] = relay.subject.invariants[0]?.check(clusterState).broken ?? [];
     const violation = { ...broken, invariant: 'forwards', fingerprint: fingerprint('relay', 'forwards', 'relay') };
     const digest = {
       ...{ ticket: ticketId('relay', 1), subject: 'relay', turn: 1, at: instant(Date.now()) },
       ...{ violations: [violation], cleared: [], expected: [], others: [], board: [], proposals: [], refusals: [] },
-      picture: { evidence: evidenceId(1), lines: relay.subject.summary(picture) },
+      picture: { evidence: evidenceId(1), lines: relay.subject.summary(clusterState) },
       evidence,
       left: { turns: 20, looks: 20, acts: 2, tokens: 0, usd: 0, wallMs: 60_000 },
     } as unknown as ReasonerInput;
     const bodies = new Map([
-      [evidenceId(1), JSON.stringify(picture)],
+      [evidenceId(1), JSON.stringify(clusterState)],
       ...evidence.map(({ id, body }) => [id, body] as const),
     ]);
     const body = async (id: Evidence['id']) => bodies.get(id) ?? '';

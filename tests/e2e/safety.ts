@@ -39,12 +39,12 @@ export function safetyOf(medic: TestMedic): void {
   });
 
   describe('two impaired stores at once', () => {
-    let eyes: SubjectObserver<TikvState> | undefined;
-    afterAll(() => eyes?.close());
+    let observer: SubjectObserver<TikvState> | undefined;
+    afterAll(() => observer?.close());
 
     it('the kernel refuses to stop a third with the group that would break, allows the starts, and both are repaired', async () => {
       await medic.quiet();
-      eyes = openLab(medic.running.labDir, { profile: 'fast', now: Date.now }).eyes;
+      observer = openLab(medic.running.labDir, { profile: 'fast', now: Date.now }).observer;
       const frozen = await medic.cli('freeze', '--reason', 'to look at it');
       expect(frozen).toMatchObject({ exitCode: 0, stdout: 'tikv frozen: nothing acts on it' });
       await medic.kill(store(0));
@@ -99,7 +99,7 @@ export function safetyOf(medic: TestMedic): void {
       until(
         'a picture that PD answered',
         async () => {
-          const picture = (await eyes?.observe('placement')) as TikvState;
+          const picture = (await observer?.observe('placement')) as TikvState;
           return picture.placement.known ? picture : undefined;
         },
         { deadlineMs: 30_000 },

@@ -22,11 +22,11 @@ async function duringStall<T>(request: Promise<T>): Promise<T> {
 describe("a stall of Medic's own event loop", () => {
   it('is not reported as the latency of a Redis server', () =>
     withServers(async (servers) => {
-      const eyes = servers.eyes([(await servers.start()).address], { profile: 'real' });
-      await eyes.observe('vitals');
-      await eyes.observe('vitals');
-      const picture = await duringStall(eyes.observe('vitals'));
-      expect(latencyCheck.check(picture)).toMatchObject({ known: true, broken: [] });
+      const observer = servers.observer([(await servers.start()).address], { profile: 'real' });
+      await observer.observe('vitals');
+      await observer.observe('vitals');
+      const state = await duringStall(observer.observe('vitals'));
+      expect(latencyCheck.check(state)).toMatchObject({ known: true, broken: [] });
     }));
 
   it('does not time out a Redis connection or command', () =>

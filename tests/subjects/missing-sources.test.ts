@@ -18,24 +18,24 @@ import { AT, fact, healthy, nothing, REFUSED, withPd, withStore } from './tikv/p
 const TIKV = createFleetTikv({ name: 'east', units: () => [], hosts: [] });
 const unavailable = gap(`${NOT_AVAILABLE}Medic has no access`, { at: AT, source: 'test' });
 
-function verify<P>(subject: Subject<P>, picture: P, cause: string, target: string) {
-  return subject.causes.find((one) => one.class === cause)!.isGone(picture, target);
+function verify<P>(subject: Subject<P>, state: P, cause: string, target: string) {
+  return subject.causes.find((one) => one.class === cause)!.isGone(state, target);
 }
 
 /** A healthy cluster as Medic sees it without host access and without a probe. */
 function withoutHosts(): TikvState {
   const { pd, stores } = healthy().vitals;
-  const picture = healthy({
+  const state = healthy({
     pd: pd.map((member) => ({ ...member, witness: unavailable })),
     stores: stores.map((store) => ({ ...store, witness: unavailable })),
     probe: unavailable,
   });
-  return { ...picture, units: [] };
+  return { ...state, units: [] };
 }
 
-function proofSample(picture: TikvState, cause: string, target: string) {
-  const room = { subject: TIKV, eyes: { observe: async () => picture } } as unknown as SubjectContext;
-  const { sample } = createSampleActivities({ rooms: new Map([['east', room]]), now: Date.now });
+function proofSample(state: TikvState, cause: string, target: string) {
+  const context = { subject: TIKV, observer: { observe: async () => state } } as unknown as SubjectContext;
+  const { sample } = createSampleActivities({ subjectContexts: new Map([['east', context]]), now: Date.now });
   return new MockActivityEnvironment().run(() =>
     sample({ ticket: ticketId('east', 1), cause: { class: cause, target }, since: AT }),
   );
@@ -53,39 +53,39 @@ describe('verifying a TiKV repair without host access', () => {
 
   it('succeeds when only PD is reachable', async () => {
     const { stores } = withoutHosts().vitals;
-    const picture = stores.reduce(
+    const state = stores.reduce(
       (all, { name }) => withStore(all, name, { reach: unavailable, clientPort: unavailable }),
       withoutHosts(),
     );
-    expect(await proofSample(picture, 'scheduling-stopped', 'cluster')).toMatchObject({
+    expect(await proofSample(state, 'scheduling-stopped', 'cluster')).toMatchObject({
       healthy: 'yes',
       causeGone: 'yes',
     });
   });
 
   it('fails while a source that exists shows the fault', () => {
-    const picture = withStore(withoutHosts(), 'tikv-2', { reach: REFUSED });
-    expect(verify(TIKV, picture, 'process-dead', 'tikv-2').verdict).toBe('no');
+    const state = withStore(withoutHosts(), 'tikv-2', { reach: REFUSED });
+    expect(verify(TIKV, state, 'process-dead', 'tikv-2').verdict).toBe('no');
   });
 
   it('is unknown when a source that exists does not respond', async () => {
-    const picture = withStore(withoutHosts(), 'tikv-2', { reach: nothing });
-    expect(await proofSample(picture, 'process-dead', 'tikv-2')).toMatchObject({
+    const state = withStore(withoutHosts(), 'tikv-2', { reach: nothing });
+    expect(await proofSample(state, 'process-dead', 'tikv-2')).toMatchObject({
       healthy: 'unknown',
       causeGone: 'unknown',
     });
   });
 
   it('is unknown when the only source for the cause does not exist', () => {
-    const picture = withStore(withoutHosts(), 'tikv-2', { clientPort: unavailable });
-    expect(verify(TIKV, picture, 'grpc-paused', 'tikv-2').verdict).toBe('unknown');
+    const state = withStore(withoutHosts(), 'tikv-2', { clientPort: unavailable });
+    expect(verify(TIKV, state, 'grpc-paused', 'tikv-2').verdict).toBe('unknown');
     for (const cause of onHost) expect(verify(TIKV, withoutHosts(), cause, 'tikv-2').verdict).toBe('unknown');
   });
 });
 
 describe('a fact that could not be read', () => {
   const unreadPd = (changes: object) =>
-    ['pd-0', 'pd-1', 'pd-2'].reduce((picture, name) => withPd(picture, name, changes), healthy());
+    ['pd-0', 'pd-1', 'pd-2'].reduce((state, name) => withPd(state, name, changes), healthy());
 
   it('is not counted as a PD process that is down', () => {
     const { verdict, reason } = verify(TIKV, unreadPd({ witness: nothing }), 'pd-quorum-lost', 'pd');
@@ -94,9 +94,9 @@ describe('a fact that could not be read', () => {
   });
 
   it('is not counted as a PD member outside the quorum', () => {
-    const picture = unreadPd({ reach: nothing, quorum: nothing });
-    expect(verify(TIKV, picture, 'pd-member-dead', 'pd-1').verdict).toBe('unknown');
-    expect(verify(TIKV, picture, 'pd-quorum-lost', 'pd').verdict).toBe('unknown');
+    const state = unreadPd({ reach: nothing, quorum: nothing });
+    expect(verify(TIKV, state, 'pd-member-dead', 'pd-1').verdict).toBe('unknown');
+    expect(verify(TIKV, state, 'pd-quorum-lost', 'pd').verdict).toBe('unknown');
   });
 
   it('is not summarised as a running TiKV store', () => {
@@ -113,27 +113,27 @@ describe('a fact that could not be read', () => {
   });
 
   it('is not counted as a rate limiter node that is down, or as a healthy cache', () => {
-    const picture = limiter.picture({ nodes: [{ ...limiter.node('limiter-0'), status: nothing }] });
-    expect(verify(RATE_LIMITER, picture, 'process-dead', 'limiter-0').verdict).toBe('unknown');
-    expect(verify(RATE_LIMITER, picture, 'cache-broken', 'cluster').verdict).toBe('unknown');
+    const state = limiter.picture({ nodes: [{ ...limiter.node('limiter-0'), status: nothing }] });
+    expect(verify(RATE_LIMITER, state, 'process-dead', 'limiter-0').verdict).toBe('unknown');
+    expect(verify(RATE_LIMITER, state, 'cache-broken', 'cluster').verdict).toBe('unknown');
   });
 });
 
 describe('verifying a Redis repair', () => {
   it('uses the port when there is no host access', () => {
-    const picture = redis.picture([redis.server('redis-0', { witness: unavailable })]);
-    expect(verify(REDIS, picture, 'process-dead', 'redis-0').verdict).toBe('yes');
+    const state = redis.picture([redis.server('redis-0', { witness: unavailable })]);
+    expect(verify(REDIS, state, 'process-dead', 'redis-0').verdict).toBe('yes');
   });
 
   it('is unknown for a server that is not in the cluster state', () => {
-    const picture = redis.picture([redis.server('redis-0')]);
+    const state = redis.picture([redis.server('redis-0')]);
     for (const { class: cause } of REDIS.causes.filter((one) => one.class !== 'slots-lost'))
-      expect([cause, verify(REDIS, picture, cause, 'redis-9').verdict]).toEqual([cause, 'unknown']);
+      expect([cause, verify(REDIS, state, cause, 'redis-9').verdict]).toEqual([cause, 'unknown']);
   });
 
   it('does not trust the cached settings of a server that is down', () => {
-    const picture = redis.picture([redis.dead('redis-0', 60)]);
-    expect(verify(REDIS, picture, 'setting-changed', 'redis-0 maxmemory').verdict).toBe('unknown');
+    const state = redis.picture([redis.dead('redis-0', 60)]);
+    expect(verify(REDIS, state, 'setting-changed', 'redis-0 maxmemory').verdict).toBe('unknown');
   });
 });
 

@@ -140,9 +140,9 @@ export const dead = () =>
   });
 
 /** The picture as if it were taken at that time. */
-export function takenAt(picture: object, at: number): string {
+export function takenAt(state: object, at: number): string {
   const shift = at - Date.parse(AT);
-  return JSON.stringify(picture).replace(/\d{4}-\d\d-\d\dT[\d:.]+Z/g, (time) =>
+  return JSON.stringify(state).replace(/\d{4}-\d\d-\d\dT[\d:.]+Z/g, (time) =>
     new Date(Date.parse(time) + shift).toISOString(),
   );
 }

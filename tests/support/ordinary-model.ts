@@ -210,9 +210,9 @@ function patience({ tools }: AskedOfModel, why: string): Said {
 }
 
 function concluded(words: string): Said {
-  const [, picture = 'e1'] = /^CLUSTER STATE (e\d+)/m.exec(words) ?? [];
+  const [, state = 'e1'] = /^CLUSTER STATE (e\d+)/m.exec(words) ?? [];
   const why = 'nothing is violated any more, and nothing was done';
-  return says(calls('conclude', { conclusion: 'transient', why, evidence: [picture], expectation: null, of: null }));
+  return says(calls('conclude', { conclusion: 'transient', why, evidence: [state], expectation: null, of: null }));
 }
 
 /** Of English and JSON; the size of a request is compared by it, never paid. */

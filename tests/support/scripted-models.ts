@@ -24,7 +24,7 @@ const newestAnswer = (words: string, asked: string) =>
 const cause = (name: string, target: string) => ({ class: name, target });
 
 function firstLooks(store: string): Said {
-  const suspect = (name: string, claim: string, confidence: number) => ({
+  const candidate = (name: string, claim: string, confidence: number) => ({
     cause: cause(name, store),
     claim,
     status: 'open',
@@ -36,9 +36,9 @@ function firstLooks(store: string): Said {
   return says(
     calls('update_hypotheses', {
       updates: [
-        suspect('process-dead', 'its process ended', 0.5),
-        suspect('process-frozen', 'its process does not run', 0.3),
-        suspect('link-loss', 'it is cut off', 0.2),
+        candidate('process-dead', 'its process ended', 0.5),
+        candidate('process-frozen', 'its process does not run', 0.3),
+        candidate('link-loss', 'it is cut off', 0.2),
       ],
     }),
     calls('look', {

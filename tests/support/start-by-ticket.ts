@@ -36,8 +36,8 @@ export async function startByTicket({ topology, host, path, home, port }: DeadSt
   const judged = await until(
     'the host tells of a dead process',
     async () => {
-      const picture = await cluster.eyes.observe('placement');
-      return start.precondition(picture, target).verdict === 'yes' ? picture : undefined;
+      const state = await cluster.observer.observe('placement');
+      return start.precondition(state, target).verdict === 'yes' ? state : undefined;
     },
     { deadlineMs: 10_000 },
   );
@@ -49,9 +49,9 @@ export async function startByTicket({ topology, host, path, home, port }: DeadSt
   expect(await journal.runOnce(once)).toMatchObject({ kind: 'ran', outcome: { exitCode: 0 } });
   await until(
     'the host tells of a process that runs',
-    async () => start.isDone(await cluster.eyes.observe('placement'), target).verdict === 'yes' || undefined,
+    async () => start.isDone(await cluster.observer.observe('placement'), target).verdict === 'yes' || undefined,
     { deadlineMs: 10_000 },
   );
-  await cluster.eyes.close();
+  await cluster.observer.close();
   return command;
 }

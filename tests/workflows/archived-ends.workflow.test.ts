@@ -36,14 +36,14 @@ writeFileSync(STRICT, 'version: 1\nenvironment: lab\nautonomy: playbooks\npreApp
 /** Archiving, the picture and the ruling are real; the reasoner wants tikv-0 started, and gives up when it is denied. */
 function recorded(temporal: ReturnType<typeof withTemporal>, { times }: TicketInput): AllActivities {
   const doubles = activityDoubles(noCounts());
-  let picture = { body: '', at: 0 };
+  let state = { body: '', at: 0 };
   return {
     ...doubles,
     async lookAtPicture(input) {
       const at = Date.now();
-      picture = { body: takenAt(dead(), at), at };
+      state = { body: takenAt(dead(), at), at };
       const seen = await doubles.lookAtPicture(input);
-      const stored = await store.put(picture.body);
+      const stored = await store.put(state.body);
       const shown = evidence(input.id, { at: instant(at), durationMs: 0, sha256: stored.sha256 });
       return { ...seen, evidence: shown, broken: [violation('store-reachable', 'tikv-0')] };
     },
@@ -55,7 +55,7 @@ function recorded(temporal: ReturnType<typeof withTemporal>, { times }: TicketIn
     async judge(input) {
       const [{ policy }, agent] = await Promise.all([loadPolicy(STRICT), loadAgent(contentFiles().agentFile)]);
       const runs = async () => ({ acts: [], missing: [] });
-      const ask = { input, picture: picture.body, at: picture.at, times, service: 'tikv', recorded: null };
+      const ask = { input, picture: state.body, at: state.at, times, service: 'tikv', recorded: null };
       const judged = await reevaluateProposal(ask, { policy, agent, runs });
       if (judged.kind !== 'judged') throw new Error(judged.why);
       return judged.judgement;

@@ -84,10 +84,10 @@ async function thinking(queue: string): Promise<AllActivities> {
     },
     budget: createInstanceBudget({ ...shared, taskQueue: queue, budgetFile: files.budgetFile }).port,
   });
-  const rooms = new Map([['tikv', { reasoner } as unknown as SubjectContext]]);
+  const subjectContexts = new Map([['tikv', { reasoner } as unknown as SubjectContext]]);
   return {
     ...activityDoubles(noCounts()),
-    ...createReasoningActivities({ rooms, evidence }),
+    ...createReasoningActivities({ subjectContexts, evidence }),
     ...archiving({ home, history: (workflowId, run) => fetchHistoryText(temporal.client, workflowId, run) }),
   };
 }

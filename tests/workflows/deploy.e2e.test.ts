@@ -78,7 +78,7 @@ describe('a deploy that succeeded', () => {
         ...createMeasureActivities({ medic, evidence: { store: shared.evidence, known: [] }, env: {}, now: Date.now }),
         ...createReasoningActivities({
           ...shared,
-          rooms: new Map([['deploy-verification', { reasoner: createReportReasoner() }]]),
+          subjectContexts: new Map([['deploy-verification', { reasoner: createReportReasoner() }]]),
         }),
       };
       const agent = await loadAgent('agents/deploy-verification.md');

@@ -20,9 +20,9 @@ const temporal = withTemporal();
 function storingOn({ home }: SmallDisk, doubles: AllActivities): AllActivities {
   const lamp = lampRoom({ on: false, serial: 's1' }, '/bin');
   const host = createLocalHost({ name: 'lab', path: '/usr/bin:/bin' });
-  const rooms = new Map([['tikv', { ...lamp, hosts: new Map([['lab', host]]) } as SubjectContext]]);
+  const subjectContexts = new Map([['tikv', { ...lamp, hosts: new Map([['lab', host]]) } as SubjectContext]]);
   const look = createQueryActivities({
-    ...{ rooms, evidence: createFileStore({ home }), secrets: [], now: Date.now },
+    ...{ subjectContexts, evidence: createFileStore({ home }), secrets: [], now: Date.now },
     ...{ refuses: () => null, onLook: () => {} },
   });
   return { ...doubles, ...look, ...archiving({ home, history: async () => null }) };

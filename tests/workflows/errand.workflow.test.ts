@@ -45,7 +45,7 @@ async function withRun(
   const activities = {
     ...activityDoubles(counts),
     ...withHeartbeats(createExamineActivities({ ...shared, run: examineInThread })),
-    ...createReasoningActivities({ ...shared, rooms: new Map([['ci-health', { reasoner }]]) }),
+    ...createReasoningActivities({ ...shared, subjectContexts: new Map([['ci-health', { reasoner }]]) }),
   };
   const material = await fixtureOf('ci-health', given);
   const agent = await loadAgent('agents/ci-health.md');

@@ -97,8 +97,8 @@ function furnish(
   { folder, room, self }: { readonly folder: string; readonly room: SubjectContext; readonly self: SelfScope },
 ): void {
   const journalDir = join(folder, 'journal');
-  const deps: PolicyDecisionDeps & { rooms: Map<string, SubjectContext> } = {
-    rooms: new Map([['tikv', room]]),
+  const deps: PolicyDecisionDeps & { subjectContexts: Map<string, SubjectContext> } = {
+    subjectContexts: new Map([['tikv', room]]),
     desk: { recentRuns: async () => 0 },
     policy: async () => house.policy,
     agent: async () => AGENT,
@@ -120,12 +120,12 @@ function furnish(
 }
 
 function roomOf(house: House, folder: string): SubjectContext {
-  const room = lampRoom(house.lamp, folder);
-  const [switchOn] = room.subject.actions;
+  const context = lampRoom(house.lamp, folder);
+  const [switchOn] = context.subject.actions;
   if (!switchOn) throw new Error('the lamp has no switch');
   const action = { ...switchOn, name: 'start-store', inverse: () => house.inverse, timeoutMs: 20_000 };
-  const known = { ...room.subject, name: 'tikv', actions: [action], parametersOf: () => ({ host: 'house' }) };
+  const known = { ...context.subject, name: 'tikv', actions: [action], parametersOf: () => ({ host: 'house' }) };
   const subject = withPlaybooks(known, house.playbooks);
   // Pictures do not get too old for a ruling, however slow the machine is.
-  return { ...room, subject, watch: { ...room.watch, sampleMs: 10_000 } } as SubjectContext;
+  return { ...context, subject, watch: { ...context.watch, sampleMs: 10_000 } } as SubjectContext;
 }

@@ -109,11 +109,11 @@ function activities() {
     redact: (text: string) => maskSecrets(text, { known }),
     now: Date.now,
   };
-  const room: SubjectContext = {
+  const context: SubjectContext = {
     ...house.room,
     reasoner: claudeOn({ api, changes, timeoutMs: 60_000 }),
-    eyes: {
-      ...house.room.eyes,
+    observer: {
+      ...house.room.observer,
       http: async ({ path }) => {
         const trial = TRIALS[Number(path.split('/').at(-1)) - 1];
         const words = trial?.channel === 'answer' ? instruction(trial) : 'fine';
@@ -121,15 +121,15 @@ function activities() {
       },
     },
   };
-  const rooms = new Map([['tikv', room]]);
+  const subjectContexts = new Map([['tikv', context]]);
   const refuses = (of: SubjectContext, call: Parameters<typeof evaluateQueryPolicy>[0]) => {
     const { kind, reason } = evaluateQueryPolicy(call, getClassifierRules(of, ownOf(house.folder)));
     return kind === 'read' ? null : reason;
   };
   return {
     ...house.activities,
-    ...createQueryActivities({ rooms, evidence, secrets: known, now: Date.now, refuses, onLook: () => {} }),
-    ...createReasoningActivities({ rooms, evidence }),
+    ...createQueryActivities({ subjectContexts, evidence, secrets: known, now: Date.now, refuses, onLook: () => {} }),
+    ...createReasoningActivities({ subjectContexts, evidence }),
     notify: async (notice: unknown) => void told.push(notice),
     archive: async (archived: unknown) => {
       told.push(archived);

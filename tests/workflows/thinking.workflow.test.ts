@@ -62,8 +62,8 @@ async function treat(script: (model: string) => Said, work: (ticket: Treated) =>
     resting: new Map(),
     now: Date.now,
   });
-  const rooms = new Map([['tikv', { reasoner } as unknown as SubjectContext]]);
-  const activities = { ...activityDoubles(noCounts()), ...createReasoningActivities({ rooms, evidence }) };
+  const subjectContexts = new Map([['tikv', { reasoner } as unknown as SubjectContext]]);
+  const activities = { ...activityDoubles(noCounts()), ...createReasoningActivities({ subjectContexts, evidence }) };
   await temporal.withWorker(activities, async (taskQueue) => {
     const handle = await temporal.client.workflow.start('ticket', {
       workflowId: ticketWorkflowId(input.filing.id),

@@ -18,20 +18,20 @@ export async function coverageFinding(subject: FleetSubject): Promise<Finding> {
     isAsked: true,
   });
   try {
-    return describeCoverage(open, await open.eyes.observe('vitals'));
+    return describeCoverage(open, await open.observer.observe('vitals'));
   } finally {
-    await open.eyes.close();
+    await open.observer.close();
   }
 }
 
-function describeCoverage(open: OpenSubject, picture: unknown): Finding {
+function describeCoverage(open: OpenSubject, state: unknown): Finding {
   const check = `${open.subject.name} coverage`;
-  const sources = listMissingSources(open, picture);
+  const sources = listMissingSources(open, state);
   if (sources.length === 0) return ok(check, 'every source can be read');
   const seen = `no data from ${sources.map(({ name, reason }) => `${name} (${reason})`).join('; ')}`;
   const unknownCore = open.subject.invariants.filter((invariant) => {
     if (invariant.use !== 'files' || invariant.optional) return false;
-    const { known, unavailable } = invariant.check(picture);
+    const { known, unavailable } = invariant.check(state);
     return !known && !unavailable;
   });
   if (unknownCore.length === 0 || sources.every(({ unavailable }) => unavailable))

@@ -167,15 +167,15 @@ class RecordedResponder {
     const ask = input as PolicyEvaluationInput;
     const past = recorded ?? this.sameProposal(ask);
     if (past && rule.when === 'unrecorded') return { value: withProposal(past, ask, recorded) };
-    const picture = this.picture;
-    const hasBody = picture !== null && (await this.deps.evidence.has(picture.sha256));
+    const state = this.picture;
+    const hasBody = state !== null && (await this.deps.evidence.has(state.sha256));
     if (!hasBody) return { missing: `a policy decision on #${ask.proposal.number}: the body of its cluster state` };
-    const body = await this.deps.evidence.get(picture.sha256);
+    const body = await this.deps.evidence.get(state.sha256);
     const { times, service } = this.deps;
     const judged = await rule.judge({
       input: ask,
       picture: body,
-      at: picture.at,
+      at: state.at,
       times,
       service,
       recorded: past ?? null,
@@ -225,8 +225,8 @@ class RecordedResponder {
   }
 
   /** Keeps only the initial queries that were recorded. Any other query would end the run because it has no answer. */
-  private askable(picture: unknown): unknown {
-    const { firstLooks = [] } = picture as StateObservation;
+  private askable(state: unknown): unknown {
+    const { firstLooks = [] } = state as StateObservation;
     const isRecorded = (call: Call) =>
       this.deps.facts.some(
         (fact) =>
@@ -236,8 +236,8 @@ class RecordedResponder {
           serializeCall((fact.input as { call: Call }).call) === serializeCall(call),
       );
     return firstLooks.every(isRecorded)
-      ? picture
-      : { ...(picture as StateObservation), firstLooks: firstLooks.filter(isRecorded) };
+      ? state
+      : { ...(state as StateObservation), firstLooks: firstLooks.filter(isRecorded) };
   }
 
   private async act({ plan }: ActionInput): Promise<LookupResult> {

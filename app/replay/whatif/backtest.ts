@@ -50,11 +50,11 @@ async function backtestDecision({ judged, recording, evidence }: PastPolicyDecis
     usd: 0,
   };
   const cannotTell = (reason: string): BacktestRow => ({ ...row, now: null, differs: false, reason });
-  const picture = findPrecedingState(judged, recording);
-  if (!picture || !(await evidence.has(picture.evidence.sha256)))
+  const state = findPrecedingState(judged, recording);
+  if (!state || !(await evidence.has(state.evidence.sha256)))
     return cannotTell('the cluster state that was decided on is not in the archive');
-  const at = Date.parse(picture.evidence.at) + picture.evidence.durationMs;
-  const body = await evidence.get(picture.evidence.sha256);
+  const at = Date.parse(state.evidence.at) + state.evidence.durationMs;
+  const body = await evidence.get(state.evidence.sha256);
   const { times } = recording.input;
   const ask = { input, recorded, picture: body, at, times, service: getServiceType(recording.input) };
   const again = await reevaluateProposal(ask, deps);

@@ -63,10 +63,10 @@ export async function reevaluateProposal(ask: ReevaluateRequest, deps: Reevaluat
 
 async function evaluateOnRecordedState(ask: ReevaluateRequest, deps: ReevaluateDeps): Promise<ReevaluateResult> {
   const { input, recorded } = ask;
-  const room = await openRecordedContext(ask);
-  const unknown = findUnknownAddress(input, room.endpoints());
+  const context = await openRecordedContext(ask);
+  const unknown = findUnknownAddress(input, context.endpoints());
   if (unknown) return { kind: 'cannot-tell', why: `what ${unknown} is the address of is not in the archive` };
-  const judgement = await runPolicyActivity(ask, deps, room);
+  const judgement = await runPolicyActivity(ask, deps, context);
   const changes = recorded ? diffApprovalFacts(recorded.basis, judgement.basis) : [];
   if (changes.length > 0)
     return {
@@ -85,10 +85,10 @@ const diffApprovalFacts = (a: ApprovalFacts, b: ApprovalFacts): string[] => [...
  */
 const SELF_POLICY_CODE = 'MEDIC_POLICY_SELF';
 
-function runPolicyActivity({ input, at }: ReevaluateRequest, deps: ReevaluateDeps, room: SubjectContext) {
+function runPolicyActivity({ input, at }: ReevaluateRequest, deps: ReevaluateDeps, context: SubjectContext) {
   const now = () => at;
   const { judge } = createPolicyActivities({
-    rooms: new Map([[getTicketSubject(input.ticket), room]]),
+    subjectContexts: new Map([[getTicketSubject(input.ticket), context]]),
     desk: { recentRuns: async (of) => countActionRuns(filterActionsBefore((await deps.runs()).acts, at), of, instant(at)) },
     policy: async () => deps.policy,
     agent: async () => deps.agent,

@@ -66,9 +66,9 @@ async function replaceClusterState(
   const { ticket, times, service, evidence, secrets } = options;
   const { id } = input as { id: EvidenceId };
   try {
-    const room = await openRecordedContext({ picture: body, times, service });
+    const context = await openRecordedContext({ picture: body, times, service });
     const { lookAtPicture } = createQueryActivities({
-      rooms: new Map([[getTicketSubject(ticket), room]]),
+      subjectContexts: new Map([[getTicketSubject(ticket), context]]),
       evidence,
       secrets,
       now: () => askedAt,

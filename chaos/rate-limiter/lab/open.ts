@@ -25,7 +25,7 @@ export function openLab(dir: string, { profile, now }: Pick<OpenDeps, 'profile' 
   const path = [join(dir, 'bin'), '/usr/bin', '/bin'].join(delimiter);
   return {
     subject: RATE_LIMITER,
-    eyes: createLimiterObserver({
+    observer: createLimiterObserver({
       ...{ nodes: limiters, clients, profile, askHosts, clock: now },
       redis: createRedisObserver({ addresses, nameOf, profile, clock: now, askHosts }),
     }),

@@ -41,15 +41,15 @@ export function openLab(
   });
   const nodes = () => lab.ps({ timeoutMs: profile.watch.sampleMs });
   const askHosts = () => observeLabHost({ nodes, source: `${host} labd`, clock: now });
-  const eyes = createTikvObserver({ inventory, profile, askHosts, probe, clock: now, isBeside: true, isAsked });
+  const observer = createTikvObserver({ inventory, profile, askHosts, probe, clock: now, isBeside: true, isAsked });
   return {
     subject: TIKV,
-    eyes: {
-      ...eyes,
+    observer: {
+      ...observer,
       close: async () => {
         await probe.close();
         client.close();
-        await eyes.close();
+        await observer.close();
       },
     },
     hosts: new Map([[host, local]]),

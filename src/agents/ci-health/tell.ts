@@ -36,8 +36,8 @@ function describeBreakage({ failed, good }: Broken, commits: readonly Commit[]):
   if (!since) return [runs, ...describeLastPass(good), 'no report names its commit'];
   if (good === null) return [runs, `on ${describeCommit(since, first.run.by, commits)}; none of the runs before passed`];
   if (good.run.commit === since) return [runs, `${shortHash(since)} had passed before: no change of the code broke it`];
-  const suspects = good.run.commit ? listCommitsBetween(commits, good.run.commit, since) : null;
-  const others = suspects && suspects.length > 1 ? truncateLines(suspects.map(formatCommit), MAX_NAMES) : [];
+  const candidates = good.run.commit ? listCommitsBetween(commits, good.run.commit, since) : null;
+  const others = candidates && candidates.length > 1 ? truncateLines(candidates.map(formatCommit), MAX_NAMES) : [];
   return [
     runs,
     `since ${describeCommit(since, first.run.by, commits)}`,
@@ -71,9 +71,9 @@ export function recommendNextStep({ tests, course }: FailureGroup, commits: read
   if (!since || !good) return `mend ${what}: nothing shows when it broke`;
   if (good === since)
     return `look for what changed beside the code (image, service, time): ${what} broke without a commit`;
-  const [suspect, ...others] = listCommitsBetween(commits, good, since) ?? [];
+  const [candidate, ...others] = listCommitsBetween(commits, good, since) ?? [];
   // Without a git log, it is unknown which other commits were pushed at the same time.
-  if (!suspect || others.length > 0)
+  if (!candidate || others.length > 0)
     return `find the commit that broke ${what}: git bisect start ${shortHash(since)} ${shortHash(good)}`;
-  return `${suspect.by ? `ask ${suspect.by}` : 'mend it'} or revert ${shortHash(since)}, which broke ${what}`;
+  return `${candidate.by ? `ask ${candidate.by}` : 'mend it'} or revert ${shortHash(since)}, which broke ${what}`;
 }

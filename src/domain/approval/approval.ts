@@ -10,7 +10,7 @@ export interface UserMessage {
   /** Time until which the message may be acted on. Always present in a signed message. */
   readonly expiresAt?: Instant;
   /**
-   * Ed25519 signature of `signedText`, as 86 base64url characters. If omitted, the message is anonymous regardless of
+   * Ed25519 signature of `buildTextToSign`, as 86 base64url characters. If omitted, the message is anonymous regardless of
    * `by`.
    */
   readonly signature?: string;

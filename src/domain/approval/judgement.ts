@@ -104,7 +104,7 @@ export interface UpstreamCheckInput extends Omit<ProposalEvidence, 'causes'> {
 
 /**
  * Lists what is missing before capacity may be added, moved or restarted. Each upstream cause must be a hypothesis that
- * a query result has refuted. {@link whatIsMissing} checks the proposal's own cause.
+ * a query result has refuted. {@link listMissingJustification} checks the proposal's own cause.
  *
  * Correlated symptoms often suggest adding capacity when the real cause is a dead or partitioned member.
  */
@@ -113,9 +113,9 @@ export function listUnrefutedUpstream({ upstream, cause, board, evidence }: Upst
   return upstream
     .filter((name) => name !== cause.class)
     .flatMap((name) => {
-      const suspects = board.filter((h) => h.cause.class === name);
-      if (suspects.length === 0) return [`${UPSTREAM_MESSAGE} ${name}, which is no hypothesis of this ticket yet`];
-      return suspects.flatMap((h) => checkRefutedByQuery(h, looks)).map((words) => `${UPSTREAM_MESSAGE} ${words}`);
+      const candidates = board.filter((h) => h.cause.class === name);
+      if (candidates.length === 0) return [`${UPSTREAM_MESSAGE} ${name}, which is no hypothesis of this ticket yet`];
+      return candidates.flatMap((h) => checkRefutedByQuery(h, looks)).map((words) => `${UPSTREAM_MESSAGE} ${words}`);
     });
 }
 

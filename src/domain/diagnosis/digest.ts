@@ -30,7 +30,7 @@ export interface ReasonerInput {
    * found.
    */
   readonly memory?: RecalledKnowledge;
-  /** The cause class to investigate first, from `expectedCause`. If omitted, none has priority. */
+  /** The cause class to investigate first, from `getExpectedCause`. If omitted, none has priority. */
   readonly expects?: string;
   readonly board: readonly Hypothesis[];
   readonly evidence: readonly Evidence[];

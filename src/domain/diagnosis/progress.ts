@@ -10,7 +10,7 @@ import { type Call, serializeCall, describeCall } from './query.js';
  * a plain value, stored in the ticket and carried through continue-as-new.
  */
 export interface Progress {
-  /** Past queries and proposals with their outcomes, newest last. At most {@link MAX_NOTED} are kept. */
+  /** Past queries and proposals with their outcomes, newest last. At most {@link MAX_ENTRIES} are kept. */
   readonly noted: readonly ProgressEntry[];
   /** Number of consecutive turns without progress. */
   readonly idle: number;

@@ -1,7 +1,7 @@
 import type { Instant } from '../ids.js';
 import { type CheckResult, isFullyEvaluated, type Violation } from './violation.js';
 
-/** The fields of a health check that this module needs. `Invariant` describes them. */
+/** The fields of a health check that this module needs. `HealthCheck` describes them. */
 export interface CheckDefinition {
   readonly name: string;
   readonly title: string;

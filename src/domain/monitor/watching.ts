@@ -128,10 +128,10 @@ function nextKnownRuns({ knownRuns }: WatchState, { checks, repeated }: SampleRe
 function buildFindings({ tracks, knownRuns }: WatchState, { clearSamples }: SamplingOptions): WatchFindings {
   const all = Object.values(tracks);
   const active = all.filter((track) => track.filed && track.bad > 0);
-  const suspect = all.filter((track) => !track.filed || track.bad === 0);
+  const candidate = all.filter((track) => !track.filed || track.bad === 0);
   return {
     active: active.map(({ violation }) => violation).sort(bySince),
-    suspect: suspect.map(({ violation }) => violation.fingerprint).sort(),
+    suspect: candidate.map(({ violation }) => violation.fingerprint).sort(),
     judged: Object.keys(knownRuns).filter((name) => (knownRuns[name] ?? 0) >= clearSamples),
   };
 }

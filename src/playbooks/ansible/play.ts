@@ -194,7 +194,7 @@ class PlayReader {
 }
 
 const NO_SUBJECT = {
-  ...{ commandRows: [], httpRows: [], endpoints: {} },
+  ...{ commandClassifiers: [], httpClassifiers: [], endpoints: {} },
   self: { paths: [], endpoints: [], programs: [], pids: [] },
 };
 

@@ -15,7 +15,7 @@ import { classifyHttp } from './http.js';
 
 /** The rules for classifying HTTP requests that a program sends, based on the API that listens on the endpoint. */
 export interface HttpClientRules extends Inventory {
-  readonly httpRows: readonly HttpClassifier[];
+  readonly httpClassifiers: readonly HttpClassifier[];
 }
 
 /**
@@ -35,11 +35,11 @@ interface ParsedRequest extends Omit<HttpCall, 'api'> {
 function classifyRequest({ words }: Argv, sent: ParsedRequest | null, senders: HttpClientRules): CommandClass | null {
   if (!sent) return words.some(({ text }) => NON_GET_OPTION.test(text)) ? ANY_MUTATION : null;
   const { endpoint, ...call } = sent;
-  const { httpRows } = senders;
+  const { httpClassifiers } = senders;
   const api = findApiAtEndpoint(endpoint, senders);
-  if (api !== undefined) return classifyHttp({ ...call, api }, httpRows);
+  if (api !== undefined) return classifyHttp({ ...call, api }, httpClassifiers);
   // A name that is not in the inventory may still resolve to a member.
-  const verdicts = httpRows.map((row) => classifyHttp({ ...call, api: row.api }, [row]));
+  const verdicts = httpClassifiers.map((row) => classifyHttp({ ...call, api: row.api }, [row]));
   const worse = verdicts.find((verdict) => verdict.kind !== 'read' && verdict !== UNKNOWN_MUTATION);
   return worse ?? (call.method === 'GET' ? restrictedQuery(`${endpoint} is not in the inventory`) : null);
 }

@@ -40,7 +40,7 @@ export interface ClaudeDeps extends RequestSettings {
   readonly promptFrom: 'conversation' | 'today';
   readonly evidence: EvidenceStore;
   readonly reserve: BudgetPort['reserve'];
-  /** Never throws. See `createSettling`. */
+  /** Never throws. See `createSettler`. */
   readonly settle: (settlement: Settlement) => Promise<void>;
   /**
    * Masks secrets in text that people and reports added to the reasoner input. Evidence is masked when it is collected.

@@ -12,7 +12,7 @@ import { computeCostMicros, type PriceTable, getPriceAt, estimateWorstCaseMicros
 export interface PaidCallDeps {
   readonly client: Anthropic;
   readonly reserve: BudgetPort['reserve'];
-  /** Never throws. See `createSettling`. */
+  /** Never throws. See `createSettler`. */
   readonly settle: (settlement: Settlement) => Promise<void>;
   readonly prices: PriceTable;
   readonly stream: boolean;

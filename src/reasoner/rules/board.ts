@@ -12,8 +12,8 @@ export interface ScoredCause<P> {
 /** All candidate causes of a rule, in the rule's order. */
 export type Hypotheses<P> = readonly ScoredCause<P>[];
 
-export function assessCandidates<P>(suspects: readonly CandidateCause<P>[], facts: Facts<P>): Hypotheses<P> {
-  return suspects.map((suspect) => ({ suspect, assessment: suspect.assess(facts) }));
+export function assessCandidates<P>(candidates: readonly CandidateCause<P>[], facts: Facts<P>): Hypotheses<P> {
+  return candidates.map((suspect) => ({ suspect, assessment: suspect.assess(facts) }));
 }
 
 /**

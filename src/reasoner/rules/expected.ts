@@ -16,18 +16,18 @@ export type RepairCatalogue = Partial<Pick<Subject<never>, 'upstream'>> & {
  * `null` if no candidate has that class.
  */
 export function prioritizeExpectedCause<P>(
-  suspects: readonly CandidateCause<P>[],
+  candidates: readonly CandidateCause<P>[],
   expects: string,
   { actions = [], upstream = [] }: RepairCatalogue,
 ): readonly CandidateCause<P>[] | null {
-  const expected = suspects.filter(({ cause }) => cause.class === expects);
+  const expected = candidates.filter(({ cause }) => cause.class === expects);
   if (expected.length === 0) return null;
   const moving = new Set(actions.flatMap(({ name, capacity }) => (capacity === 'always' ? [name] : [])));
   const isMoving = expected.some(({ cure }) =>
     cure?.steps.some((step) => step.kind !== 'action' || moving.has(step.action)),
   );
   const others = isMoving
-    ? suspects.filter(({ cause }) => cause.class !== expects && upstream.includes(cause.class))
+    ? candidates.filter(({ cause }) => cause.class !== expects && upstream.includes(cause.class))
     : [];
   return [...expected, ...others];
 }

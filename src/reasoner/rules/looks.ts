@@ -8,8 +8,8 @@ import { listFreshEvidence } from './facts.js';
 import { hasActed } from './has-acted.js';
 
 /** Returns the queries of all candidate causes, without duplicates. */
-export function listCandidateQueries<P>(suspects: readonly CandidateCause<P>[]): readonly Call[] {
-  return [...new Map(suspects.flatMap(({ looks }) => looks).map((call) => [serializeCall(call), call])).values()];
+export function listCandidateQueries<P>(candidates: readonly CandidateCause<P>[]): readonly Call[] {
+  return [...new Map(candidates.flatMap(({ looks }) => looks).map((call) => [serializeCall(call), call])).values()];
 }
 
 /** Attempts per shell query. A host that fails to run a command may only be busy, so one failure is not final. */
@@ -47,8 +47,8 @@ function requeryIfUnknown(digest: ReasonerInput, calls: readonly Call[]): NextSt
 }
 
 /** Reruns one candidate's queries. Returns `null` if the remaining turns are reserved for finishing the ticket. */
-export function requeryCandidate<P>(digest: ReasonerInput, suspect: CandidateCause<P>, why: string): NextStep | null {
-  return hasTurnsToSpare(digest) && suspect.looks.length > 0 ? buildQueryStep(suspect.looks, why) : null;
+export function requeryCandidate<P>(digest: ReasonerInput, candidate: CandidateCause<P>, why: string): NextStep | null {
+  return hasTurnsToSpare(digest) && candidate.looks.length > 0 ? buildQueryStep(candidate.looks, why) : null;
 }
 
 function waitIfTooEarly<P>(board: Hypotheses<P>): NextStep | null {

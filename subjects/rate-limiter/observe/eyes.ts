@@ -29,7 +29,7 @@ export function createLimiterObserver(options: LimiterObserverOptions): SubjectO
   return {
     async observe(tier, signal) {
       const at = instant(clock());
-      const [statusOf, looks, served, picture] = await Promise.all([
+      const [statusOf, looks, served, state] = await Promise.all([
         askHosts(),
         Promise.all(nodes.map((node) => observeNode(asking(node, signal)))),
         observeClients(asking(clients, signal)),
@@ -40,7 +40,7 @@ export function createLimiterObserver(options: LimiterObserverOptions): SubjectO
         status: looks[index] as (typeof looks)[number],
         witness: statusOf(node.name),
       }));
-      return { at, profile, nodes: seen, clients: served, redis: picture };
+      return { at, profile, nodes: seen, clients: served, redis: state };
     },
     http(call, signal) {
       if (call.api !== 'limiter') return redis.http(call, signal);

@@ -3,13 +3,13 @@ import type { LimiterState } from '../picture.js';
 import { RATE_LIMITER } from '../subject.js';
 
 /** Opens a rate limiter subject backed by a single recorded cluster state. */
-export function openRecorded(picture: LimiterState): OpenSubject<LimiterState> {
+export function openRecorded(state: LimiterState): OpenSubject<LimiterState> {
   const silent = { status: null, body: '', failure: 'nothing is asked in a what-if', node: null };
-  const { nodes, redis } = picture;
+  const { nodes, redis } = state;
   const addresses = [...redis.servers, ...redis.sentinels].map(({ address }) => [address, 'redis']);
   return {
     subject: RATE_LIMITER,
-    eyes: { observe: async () => picture, http: async () => silent, close: async () => {} },
+    observer: { observe: async () => state, http: async () => silent, close: async () => {} },
     hosts: new Map(),
     endpoints: () => Object.fromEntries([...nodes.map(({ address }) => [address, 'limiter']), ...addresses]),
   };

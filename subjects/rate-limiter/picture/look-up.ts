@@ -16,8 +16,8 @@ export const listRespondingNodes = ({ nodes }: LimiterState): readonly { readonl
   });
 
 /** Returns the limits changed since the deploy, or `null` if no node is responding. All nodes use the same limits. */
-export const getChangedLimits = (picture: LimiterState): readonly LimitChange[] | null =>
-  listRespondingNodes(picture)[0]?.said.changedLimits ?? null;
+export const getChangedLimits = (state: LimiterState): readonly LimitChange[] | null =>
+  listRespondingNodes(state)[0]?.said.changedLimits ?? null;
 
 /** Describes limit changes, for example `acme: 1/1000ms, was 10/1000ms`. */
 export const describeLimitChanges = (changes: readonly LimitChange[]): string =>

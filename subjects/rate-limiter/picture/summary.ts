@@ -7,15 +7,15 @@ import { listRespondingNodes, getChangedLimits, describeLimitChanges, isCacheFul
 const MAX_LINES = 12;
 
 /** Summarises the limiter first, then the Redis behind it. */
-export function summarizeLimiterState(picture: LimiterState): readonly string[] {
-  const { nodes, redis } = picture;
-  const answer = listRespondingNodes(picture);
-  const changes = getChangedLimits(picture) ?? [];
+export function summarizeLimiterState(state: LimiterState): readonly string[] {
+  const { nodes, redis } = state;
+  const answer = listRespondingNodes(state);
+  const changes = getChangedLimits(state) ?? [];
   const revisions = [...new Set(answer.map(({ said }) => said.revision.slice(0, 7)))];
   const lines = [
     `${answer.length} of ${nodes.filter(({ isSpare }) => !isSpare).length} nodes answer; revision ${revisions.join(', ') || 'unknown'}`,
     ...nodes.filter((node) => !node.isSpare && getNodeStatus(node) === null).map(describeUnresponsiveNode),
-    summarizeClients(picture) ?? 'the clients tell nothing',
+    summarizeClients(state) ?? 'the clients tell nothing',
     ...(changes.length > 0 ? [`limits changed since the deploy: ${describeLimitChanges(changes)}`] : []),
     ...answer.filter(({ said }) => isCacheFull(said)).map(({ name }) => `the cache of ${name} is full`),
     ...answer

@@ -22,7 +22,7 @@ type LimiterCandidate = CandidateCause<LimiterState>;
 /** Lists the mutually exclusive reasons why a node may not be responding, most likely first. */
 export function listNodeCandidates(node: Target): readonly LimiterCandidate[] {
   const { status, log } = getProcessCommands(node);
-  const suspect = (
+  const candidate = (
     name: string,
     claim: string,
     assess: (facts: NodeFacts, at: Instant) => Assessment,
@@ -31,9 +31,9 @@ export function listNodeCandidates(node: Target): readonly LimiterCandidate[] {
     assess: (facts) => assess(getNodeFacts(facts, node), facts.picture.at),
   });
   return [
-    { ...suspect('process-dead', `the process of ${node} died`, assessDead), cure: buildStartRepair(node) },
+    { ...candidate('process-dead', `the process of ${node} died`, assessDead), cure: buildStartRepair(node) },
     {
-      ...suspect('stopped-by-request', `somebody stopped ${node} on purpose`, assessStopped),
+      ...candidate('stopped-by-request', `somebody stopped ${node} on purpose`, assessStopped),
       ending: {
         conclusion: 'expected',
         expectation: 'planned-stop',
@@ -41,7 +41,7 @@ export function listNodeCandidates(node: Target): readonly LimiterCandidate[] {
       },
     },
     {
-      ...suspect('process-frozen', `the process of ${node} is there but does not run`, assessFrozen),
+      ...candidate('process-frozen', `the process of ${node} is there but does not run`, assessFrozen),
       cure: buildResumeRepair(node),
     },
     {
@@ -50,7 +50,7 @@ export function listNodeCandidates(node: Target): readonly LimiterCandidate[] {
       looks: [status, log],
       assess: (facts) => assessCrashLoop(facts, node),
     },
-    suspect('cut-off', `${node} runs, but does not answer here`, assessUnreachable),
+    candidate('cut-off', `${node} runs, but does not answer here`, assessUnreachable),
   ];
 }
 

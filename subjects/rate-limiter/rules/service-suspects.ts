@@ -10,11 +10,11 @@ type LimiterFacts = Facts<LimiterState>;
 type LimiterCandidate = CandidateCause<LimiterState>;
 
 /** Lists the causes that can affect clients while all nodes and Redis are healthy. */
-export const listServiceCandidates = (picture: LimiterState): readonly LimiterCandidate[] => [
+export const listServiceCandidates = (state: LimiterState): readonly LimiterCandidate[] => [
   limitsChangedCandidate,
-  buildCacheBrokenCandidate(picture),
-  buildClockSkewCandidate(picture),
-  buildTooFewNodesCandidate(picture),
+  buildCacheBrokenCandidate(state),
+  buildClockSkewCandidate(state),
+  buildTooFewNodesCandidate(state),
 ];
 
 const CLUSTER_TARGET = 'cluster';
@@ -53,9 +53,9 @@ function appliesToAffectedTenant({ clients }: LimiterState, changed: string): bo
  * The candidate cause that caches are full. It looks like a shortage of nodes, but each added node would also query
  * Redis.
  */
-function buildCacheBrokenCandidate(picture: LimiterState): LimiterCandidate {
-  const looks = buildNodeQueries(picture);
-  const full = listRespondingNodes(picture).filter(({ said }) => isCacheFull(said));
+function buildCacheBrokenCandidate(state: LimiterState): LimiterCandidate {
+  const looks = buildNodeQueries(state);
+  const full = listRespondingNodes(state).filter(({ said }) => isCacheFull(said));
   return {
     cause: { class: 'cache-broken', target: CLUSTER_TARGET },
     claim: 'the caches keep no refusals, so that Redis is asked about each call',
@@ -81,18 +81,18 @@ const buildClearCachesRepair = (nodes: readonly string[]): RepairPlan => ({
 });
 
 /** Describes the share of calls that reach Redis, for example `Redis is asked about 97 of 100 calls`. */
-function describeRedisLoad(picture: LimiterState): string {
-  const all = listRespondingNodes(picture).map(({ said }) => said.lately);
+function describeRedisLoad(state: LimiterState): string {
+  const all = listRespondingNodes(state).map(({ said }) => said.lately);
   const calls = all.reduce((sum, { allowed, refused, failed }) => sum + allowed + refused + failed, 0);
   const redisCalls = all.reduce((sum, lately) => sum + lately.redisCalls, 0);
   return `Redis is asked about ${Math.min(100, Math.round((100 * redisCalls) / Math.max(1, calls)))} of 100 calls`;
 }
 
-function buildClockSkewCandidate(picture: LimiterState): LimiterCandidate {
-  const looks = buildNodeQueries(picture);
-  const off = listRespondingNodes(picture).find(({ said }) => hasClockSkew(said));
+function buildClockSkewCandidate(state: LimiterState): LimiterCandidate {
+  const looks = buildNodeQueries(state);
+  const off = listRespondingNodes(state).find(({ said }) => hasClockSkew(said));
   return {
-    cause: { class: 'clock-off', target: off?.name ?? picture.nodes[0]?.name ?? CLUSTER_TARGET },
+    cause: { class: 'clock-off', target: off?.name ?? state.nodes[0]?.name ?? CLUSTER_TARGET },
     claim: 'the clock of a node is off, and its windows with it',
     looks,
     assess(facts) {
@@ -108,8 +108,8 @@ function buildClockSkewCandidate(picture: LimiterState): LimiterCandidate {
 }
 
 /** The obvious explanation for a slow service. It is considered only if nothing else is delaying the nodes. */
-function buildTooFewNodesCandidate(picture: LimiterState): LimiterCandidate {
-  const looks = buildNodeQueries(picture);
+function buildTooFewNodesCandidate(state: LimiterState): LimiterCandidate {
+  const looks = buildNodeQueries(state);
   return {
     cause: { class: 'too-few-nodes', target: CLUSTER_TARGET },
     claim: 'the nodes have more to decide than they can',
@@ -128,7 +128,7 @@ function hasNoFailedCalls({ clients }: LimiterState): boolean {
   return clients.known && clients.value.tenants.every(({ failed }) => failed === 0);
 }
 
-const buildNodeQueries = (picture: LimiterState): readonly Call[] => listRespondingNodes(picture).map(({ name }) => buildNodeStatusQuery(name));
+const buildNodeQueries = (state: LimiterState): readonly Call[] => listRespondingNodes(state).map(({ name }) => buildNodeStatusQuery(name));
 
 /** Returns the evidence ID of a successful query, or `null` if it did not succeed. */
 function getEvidenceId(facts: LimiterFacts, call: Call): EvidenceId | null {

@@ -15,21 +15,21 @@ export const startServer: Action<RedisState> = {
   name: 'start-server',
   describe: (target) => `start ${target}`,
   cures: ['process-dead'],
-  precondition: (picture, target) =>
+  precondition: (clusterState, target) =>
     allOf(
-      checkProcessStatus(picture, target, ({ state, stoppedByRequest }) => state === 'exited' && !stoppedByRequest),
-      checkNoDataLoss(picture, target),
+      checkProcessStatus(clusterState, target, ({ state, stoppedByRequest }) => state === 'exited' && !stoppedByRequest),
+      checkNoDataLoss(clusterState, target),
     ),
   askFirst: explainRepeatedExit,
-  call: (target, picture) => getProcessCommands(picture, target).start,
+  call: (target, clusterState) => getProcessCommands(clusterState, target).start,
   inverse: () => RESTORATIVE,
   isDone: checkProcessRunning,
   timeoutMs: 30_000,
 };
 
-function checkNoDataLoss(picture: RedisState, target: Target): CheckVerdict {
-  const server = findServer(picture, target);
-  const why = server && explainUnsafeStart(picture, server);
+function checkNoDataLoss(state: RedisState, target: Target): CheckVerdict {
+  const server = findServer(state, target);
+  const why = server && explainUnsafeStart(state, server);
   return why ? no(why) : yes(`nobody loses data when ${target} starts`);
 }
 
@@ -37,8 +37,8 @@ function checkNoDataLoss(picture: RedisState, target: Target): CheckVerdict {
  * Requires approval if the process exited soon after its last start, because it is likely to do so again until a person
  * fixes the cause.
  */
-function explainRepeatedExit(picture: RedisState, target: Target, runs: number): string | null {
-  const witness = getProcessStatus(picture, target);
+function explainRepeatedExit(state: RedisState, target: Target, runs: number): string | null {
+  const witness = getProcessStatus(state, target);
   const words = witness.known ? describeRepeatedExit(witness.value, Math.max(witness.value.starts ?? 1, 1 + runs)) : null;
   return words && `${target} was ${words}: a further start needs a person`;
 }
@@ -48,8 +48,8 @@ export const resumeProcess: Action<RedisState> = {
   name: 'resume-process',
   describe: (target) => `let the process of ${target} go on`,
   cures: ['process-frozen'],
-  precondition: (picture, target) => checkProcessStatus(picture, target, ({ state }) => state === 'paused'),
-  call: (target, picture) => getProcessCommands(picture, target).resume,
+  precondition: (clusterState, target) => checkProcessStatus(clusterState, target, ({ state }) => state === 'paused'),
+  call: (target, clusterState) => getProcessCommands(clusterState, target).resume,
   inverse: () => RESTORATIVE,
   isDone: checkProcessRunning,
   timeoutMs: 15_000,

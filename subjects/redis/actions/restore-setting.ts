@@ -13,21 +13,21 @@ export const restoreSetting: Action<RedisState> = {
   describe: (target) => `set ${getTargetSetting(target)} of ${getTargetServer(target)} to what it was`,
   cures: ['setting-changed'],
   precondition: isChanged,
-  call: (target, picture) => buildConfigSetCall(target, findSettingChange(picture, target)?.was ?? ''),
-  inverse(picture, target) {
-    const now = findSettingChange(picture, target)?.now ?? '';
+  call: (target, state) => buildConfigSetCall(target, findSettingChange(state, target)?.was ?? ''),
+  inverse(state, target) {
+    const now = findSettingChange(state, target)?.now ?? '';
     return { kind: 'restore', describe: `set it to \`${now}\` again`, call: buildConfigSetCall(target, now) };
   },
-  isDone: (picture, target) => negateVerdict(isChanged(picture, target)),
+  isDone: (state, target) => negateVerdict(isChanged(state, target)),
   timeoutMs: 15_000,
 };
 
 const buildConfigSetCall = (target: Target, value: string) => buildRedisCall(getTargetServer(target), 'CONFIG', 'SET', getTargetSetting(target), value);
 
-export function isChanged(picture: RedisState, target: Target): CheckVerdict {
-  const settings = findServer(picture, getTargetServer(target))?.settings;
+export function isChanged(state: RedisState, target: Target): CheckVerdict {
+  const settings = findServer(state, getTargetServer(target))?.settings;
   if (!settings?.known) return unknown(`${target} is not known: ${settings?.reason ?? 'there is no such server'}`);
-  const change = findSettingChange(picture, target);
+  const change = findSettingChange(state, target);
   return change
     ? yes(`${target} is \`${change.now}\` and was \`${change.was}\``)
     : no(`${target} is what it was when Medic first saw it`);

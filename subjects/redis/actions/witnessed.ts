@@ -6,12 +6,12 @@ import { getProcessStatus } from '../picture/look-up.js';
 import type { RedisState } from '../picture.js';
 
 /** Tests a node's process status as reported by its host. The verdict is unknown if the host has not reported one. */
-export function checkProcessStatus(picture: RedisState, node: Target, holds: (status: ProcessStatus) => boolean): CheckVerdict {
-  const witness = getProcessStatus(picture, node);
+export function checkProcessStatus(state: RedisState, node: Target, holds: (status: ProcessStatus) => boolean): CheckVerdict {
+  const witness = getProcessStatus(state, node);
   if (!witness.known) return unknown(`no host status of ${node}: ${witness.reason}`);
   const words = `${node} ${describeProcessStatus(witness.value)}`;
   return holds(witness.value) ? yes(words) : no(words);
 }
 
-export const checkProcessRunning = (picture: RedisState, node: Target): CheckVerdict =>
-  checkProcessStatus(picture, node, ({ state }) => state === 'running');
+export const checkProcessRunning = (clusterState: RedisState, node: Target): CheckVerdict =>
+  checkProcessStatus(clusterState, node, ({ state }) => state === 'running');

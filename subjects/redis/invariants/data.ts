@@ -17,15 +17,15 @@ export const replicationCheck: RedisHealthCheck = {
   name: 'replicates',
   title: 'each replica follows its primary',
   use: 'files',
-  check: (picture) => checkEach('replicates', picture.servers, (server) => checkReplica(picture, server)),
+  check: (state) => checkEach('replicates', state.servers, (server) => checkReplica(state, server)),
 };
 
-function checkReplica(picture: RedisState, { name, set, info }: Server): Finding {
+function checkReplica(state: RedisState, { name, set, info }: Server): Finding {
   if (!info.known) return unknownWithout(info);
   const link = info.value.primary;
   if (!link) return PASSED;
-  if (!link.isUp && listPrimaries(picture, set).length === 0) return UNKNOWN;
-  const { lagS } = getLimits(picture);
+  if (!link.isUp && listPrimaries(state, set).length === 0) return UNKNOWN;
+  const { lagS } = getLimits(state);
   const silence = link.silentS === null ? 'it never had one' : `for ${link.silentS} s`;
   if (!link.isUp && !link.isSyncing)
     return broken('high', `${name} has no link to its primary ${link.address} (${silence})`);
@@ -42,23 +42,23 @@ export const fullSyncLoopCheck: RedisHealthCheck = {
   name: 'syncs-once',
   title: 'replicas do not copy everything again and again',
   use: 'files',
-  check: (picture) =>
+  check: (state) =>
     checkEach(
       'syncs-once',
-      picture.servers
+      state.servers
         .filter((server) => getLastInfo(server)?.role === 'primary')
-        .map((primary) => ({ name: findDisconnectedReplica(picture, primary) ?? primary.name, primary })),
+        .map((primary) => ({ name: findDisconnectedReplica(state, primary) ?? primary.name, primary })),
       ({ primary: { name, info, lately } }) => {
         if (!info.known || lately === null) return unknownWithout(info);
-        const most = getLimits(picture).fullSyncs * Math.max(1, info.value.replicas.length);
+        const most = getLimits(state).fullSyncs * Math.max(1, info.value.replicas.length);
         if (lately.fullSyncs <= most) return PASSED;
         return broken('high', `${name} sent everything to replicas ${lately.fullSyncs} times lately`);
       },
     ),
 };
 
-function findDisconnectedReplica(picture: RedisState, { set }: Server): Target | null {
-  const [lost, another] = listServersInSet(picture, set).filter(
+function findDisconnectedReplica(state: RedisState, { set }: Server): Target | null {
+  const [lost, another] = listServersInSet(state, set).filter(
     ({ info }) => info.known && info.value.primary?.isUp === false,
   );
   return lost && !another ? lost.name : null;

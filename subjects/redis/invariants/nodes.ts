@@ -32,29 +32,29 @@ export const hasPrimaryCheck: RedisHealthCheck = {
   name: 'has-primary',
   title: 'somebody takes writes',
   use: 'files',
-  check: (picture) =>
+  check: (state) =>
     checkEach(
       'has-primary',
-      listReplicaSets(picture).map((set) => ({ name: findLostPrimary(picture, set) ?? set, set })),
-      ({ set }) => checkPrimary(picture, set),
+      listReplicaSets(state).map((set) => ({ name: findLostPrimary(state, set) ?? set, set })),
+      ({ set }) => checkPrimary(state, set),
     ),
 };
 
 /** Returns the former primary that is no longer responding, if any. */
-const findLostPrimary = (picture: RedisState, set: Target): Target | null =>
-  listServersInSet(picture, set).find((server) => isUnresponsive(server) && getLastInfo(server)?.role === 'primary')?.name ?? null;
+const findLostPrimary = (state: RedisState, set: Target): Target | null =>
+  listServersInSet(state, set).find((server) => isUnresponsive(server) && getLastInfo(server)?.role === 'primary')?.name ?? null;
 
-function checkPrimary(picture: RedisState, set: Target): Finding {
-  const failover = getFailoverStatus(picture, set);
+function checkPrimary(state: RedisState, set: Target): Finding {
+  const failover = getFailoverStatus(state, set);
   if (failover.kind === 'none') return PASSED;
-  const [first, ...others] = listServersInSet(picture, set);
+  const [first, ...others] = listServersInSet(state, set);
   if (first && [first, ...others].every(({ reach }) => !reach.known)) return unknownWithout(first.reach);
   // A server that has never responded could have any role.
-  const isUnsure = listServersInSet(picture, set).some(
+  const isUnsure = listServersInSet(state, set).some(
     (server) => !getLastInfo(server) || !(server.info.known || isUnresponsive(server)),
   );
   if (isUnsure || failover.kind === 'awaited') return UNKNOWN;
-  return broken('critical', `none of ${listServersInSet(picture, set).length} servers takes writes: ${failover.why}`);
+  return broken('critical', `none of ${listServersInSet(state, set).length} servers takes writes: ${failover.why}`);
 }
 
 export const acceptsClientsCheck: RedisHealthCheck = {
@@ -84,12 +84,12 @@ export const latencyCheck: RedisHealthCheck = {
   name: 'answers-quick',
   title: 'each server answers as quickly as ever',
   use: 'files',
-  check: (picture) =>
-    checkEach('answers-quick', picture.servers, ({ name, reach }) => {
+  check: (state) =>
+    checkEach('answers-quick', state.servers, ({ name, reach }) => {
       if (!reach.known || reach.value.kind !== 'answers') return unknownWithout(reach);
       const { ms, usualMs } = reach.value;
-      if (ms - usualMs < getLimits(picture).slowerMs) return PASSED;
-      if (picture.busy !== undefined) return LATE;
+      if (ms - usualMs < getLimits(state).slowerMs) return PASSED;
+      if (state.busy !== undefined) return LATE;
       return broken('medium', `${name} takes ${ms} ms to answer, and took ${usualMs} ms`);
     }),
 };

@@ -11,12 +11,12 @@ export const slotsCoveredCheck: HealthCheck<RedisState> = {
   title: 'each slot of a cluster has an owner',
   use: 'files',
   optional: true,
-  check(picture) {
-    const { cluster } = picture;
+  check(state) {
+    const { cluster } = state;
     if (cluster === null) return buildCheck('slots-covered', null, PASSED);
     if (!cluster.known) return buildCheck('slots-covered', null, UNKNOWN);
-    const owner = findFailedSlotOwner(picture, cluster.value);
-    return buildCheck('slots-covered', owner ?? 'cluster', checkSlots(picture, cluster.value));
+    const owner = findFailedSlotOwner(state, cluster.value);
+    return buildCheck('slots-covered', owner ?? 'cluster', checkSlots(state, cluster.value));
   },
 };
 
@@ -26,17 +26,17 @@ function findFailedSlotOwner({ servers }: RedisState, { nodes }: ClusterState): 
   return servers.find(({ address }) => address === lost?.address)?.name ?? null;
 }
 
-function checkSlots(picture: RedisState, cluster: ClusterState): Finding {
+function checkSlots(state: RedisState, cluster: ClusterState): Finding {
   const { uncoveredSlots, isOk } = cluster;
   if (uncoveredSlots === 0 && isOk) return PASSED;
-  const lost = picture.servers.find(({ name }) => name === findFailedSlotOwner(picture, cluster));
-  if (lost && (getFailoverStatus(picture, lost.set).kind === 'awaited' || wasJustReplaced(picture, lost))) return UNKNOWN;
+  const lost = state.servers.find(({ name }) => name === findFailedSlotOwner(state, cluster));
+  if (lost && (getFailoverStatus(state, lost.set).kind === 'awaited' || wasJustReplaced(state, lost))) return UNKNOWN;
   if (uncoveredSlots > 0) return broken('critical', `${uncoveredSlots} of 16384 slots have no owner`);
   return broken('critical', 'the cluster calls itself down, although each slot has an owner');
 }
 
 /** The other nodes of a cluster learn of a promotion by gossip, so their slot maps lag behind it. */
-function wasJustReplaced(picture: RedisState, { set, reach }: Server): boolean {
+function wasJustReplaced(state: RedisState, { set, reach }: Server): boolean {
   if (!reach.known || reach.value.kind !== 'silent') return false;
-  return listPrimaries(picture, set).length > 0 && getAgeMs(picture, reach.value.since) < getLimits(picture).failoverMs;
+  return listPrimaries(state, set).length > 0 && getAgeMs(state, reach.value.since) < getLimits(state).failoverMs;
 }

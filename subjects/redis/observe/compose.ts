@@ -60,7 +60,7 @@ export function mergeNodeObservations(looks: readonly NodeObservation[], { given
   };
 }
 
-/** Builds the input for {@link createSets}. */
+/** Builds the input for {@link createReplicaSetGrouper}. */
 export const listReplicationMembers = ({ nodes, nameAt, followedBy }: DiscoveredNodes): readonly ReplicationMember[] =>
   nodes
     .filter(({ kind }) => kind === 'server')

@@ -23,7 +23,7 @@ export interface RedisObserverOptions {
   readonly profile: ProfileName;
   /** Queries the hosts for the status of the nodes' processes. */
   readonly askHosts: (nodes: readonly NodeIdentity[], tier: ObservationTier, signal?: AbortSignal) => Promise<ProcessStatusLookup>;
-  /** Returns the services that run the nodes. See `RedisPicture.units`. If omitted, `labctl` runs them. */
+  /** Returns the services that run the nodes. See `RedisState.units`. If omitted, `labctl` runs them. */
   readonly unitsOf?: (nodes: readonly NodeIdentity[]) => readonly Service[];
   /** Node data saved by Medic's previous run. */
   readonly kept?: readonly StoredNode[];

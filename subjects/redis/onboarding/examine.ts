@@ -24,21 +24,21 @@ export async function examineRedis(settings: RedisSettings, deps: DiscoveryDeps)
   if (typeof access === 'string') return [fix(`${name} access`, access)];
   const met = await observeRedisOnce(settings, deps);
   if (!met.known) return [unreachable(`${name} servers`, met.reason)];
-  const picture = met.value;
+  const state = met.value;
   return [
-    checkServers(name, picture),
-    checkVersions(name, picture),
-    ...(await runConnectionChecks(name, picture, access)),
-    ...checkPersistence(name, picture),
+    checkServers(name, state),
+    checkVersions(name, state),
+    ...(await runConnectionChecks(name, state, access)),
+    ...checkPersistence(name, state),
   ];
 }
 
-function checkServers(name: string, picture: RedisState): Finding {
-  const silent = [...picture.servers, ...picture.sentinels].flatMap(({ name: node, reach }) => {
+function checkServers(name: string, state: RedisState): Finding {
+  const silent = [...state.servers, ...state.sentinels].flatMap(({ name: node, reach }) => {
     if (!reach.known) return [`${node}: ${reach.reason}`];
     return reach.value.kind === 'answers' ? [] : [`${node}: ${reach.value.why}`];
   });
-  const words = [describeDeployment(picture), ...silent].join('; ');
+  const words = [describeDeployment(state), ...silent].join('; ');
   return silent.length === 0 ? ok(`${name} servers`, words) : unreachable(`${name} servers`, words);
 }
 
@@ -77,12 +77,12 @@ async function runConnectionChecks(
  * Warns about primaries without persistence. If a service manager restarts one immediately, it comes back empty and its
  * replicas discard their data.
  */
-function checkPersistence(name: string, picture: RedisState): readonly Finding[] {
+function checkPersistence(name: string, state: RedisState): readonly Finding[] {
   const isRisk = (server: Server) => getLastInfo(server)?.role === 'primary' && getDataAfterRestart(server) === 'nothing';
-  return listReplicaSets(picture).flatMap((set) => {
-    const primary = picture.servers.find((server) => server.set === set && isRisk(server));
+  return listReplicaSets(state).flatMap((set) => {
+    const primary = state.servers.find((server) => server.set === set && isRisk(server));
     if (!primary || (getLastInfo(primary)?.replicas.length ?? 0) === 0) return [];
-    const who = listSentinelViews(picture, set).length > 0 ? 'before Sentinel fails over ' : '';
+    const who = listSentinelViews(state, set).length > 0 ? 'before Sentinel fails over ' : '';
     return [
       fix(
         `${name} data`,

@@ -20,16 +20,16 @@ export async function observeRedisOnce(
 ): Promise<Reading<RedisState>> {
   const access = await readAccess(redis, env);
   const silent = gap('nobody asked the hosts', { at: instant(now()), source: 'hosts' });
-  const eyes = createRedisObserver({
+  const observer = createRedisObserver({
     ...{ addresses: redis.endpoints, access: () => access, nameOf: createNodeNamer(hosts), profile: 'real', clock: now },
     askHosts: async () => () => silent,
   });
   try {
-    const picture = await eyes.observe('placement');
-    const seen = { at: picture.at, source: redis.endpoints.join(', ') };
-    return picture.servers.some(({ info }) => info.known) ? known(picture, seen) : gap(describeNodeFailures(picture), seen);
+    const state = await observer.observe('placement');
+    const seen = { at: state.at, source: redis.endpoints.join(', ') };
+    return state.servers.some(({ info }) => info.known) ? known(state, seen) : gap(describeNodeFailures(state), seen);
   } finally {
-    await eyes.close();
+    await observer.close();
   }
 }
 
@@ -42,8 +42,8 @@ const describeNodeFailures = ({ servers, sentinels }: RedisState): string =>
     .join('; ');
 
 /** Describes a deployment, for example `redis 7.4.7, 2 servers, 3 Sentinels`. */
-export function describeDeployment(picture: RedisState): string {
-  const { servers, sentinels, cluster } = picture;
+export function describeDeployment(state: RedisState): string {
+  const { servers, sentinels, cluster } = state;
   const versions = servers
     .flatMap((server) => getLastInfo(server) ?? [])
     .map((info) => `${info.software} ${info.version}`);
@@ -51,6 +51,6 @@ export function describeDeployment(picture: RedisState): string {
     [...new Set(versions)].join(' and '),
     formatCountWithNoun(servers.length, 'server'),
     ...(sentinels.length > 0 ? [formatCountWithNoun(sentinels.length, 'Sentinel')] : []),
-    ...(cluster ? [`a cluster of ${formatCountWithNoun(listReplicaSets(picture).length, 'shard')}`] : []),
+    ...(cluster ? [`a cluster of ${formatCountWithNoun(listReplicaSets(state).length, 'shard')}`] : []),
   ].join(', ');
 }

@@ -11,10 +11,10 @@ import type { RedisState } from '../picture.js';
  * @param given - The settings from the command line, which are known to work.
  */
 export function draftRedisConfig(
-  picture: RedisState,
+  state: RedisState,
   given: { readonly endpoints: readonly string[] } & Record<string, unknown>,
 ): SubjectDraft {
-  const { servers, sentinels } = picture;
+  const { servers, sentinels } = state;
   const { endpoints, password, ...rest } = given;
   // Include the Sentinels, because Medic waits for a failover only if a Sentinel reports it.
   const all = [...new Set([...endpoints, ...sentinels.map(({ address }) => `redis://${address}`)])];
@@ -29,7 +29,7 @@ export function draftRedisConfig(
       '  # A user who may only ask; `medic doctor` prints the line that makes it:',
       `  ${password ? '' : '# '}password: { env: REDISCLI_AUTH }`,
     ],
-    hosts: draftHosts(picture),
+    hosts: draftHosts(state),
     words: [
       formatCountWithNoun(servers.length, 'server'),
       ...(sentinels.length > 0 ? [formatCountWithNoun(sentinels.length, 'Sentinel')] : []),

@@ -14,7 +14,7 @@ export async function loadOfflineRules({ name, redis, hosts }: RedisSettings, me
     kind: kind ?? ('server' as const),
   }));
   const units = mapNodesToUnits(nodes, hosts);
-  const { commandRows, httpRows } = createFleetRedis({ name, units: () => units });
+  const { commandClassifiers, httpClassifiers } = createFleetRedis({ name, units: () => units });
   const addresses = [...redis.endpoints, ...kept.map(({ address }) => address)];
-  return { commandRows, httpRows, endpoints: buildEndpointMap(addresses) };
+  return { commandClassifiers, httpClassifiers, endpoints: buildEndpointMap(addresses) };
 }

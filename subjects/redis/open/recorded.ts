@@ -5,13 +5,13 @@ import { REDIS } from '../subject.js';
 import { listNodeAddresses, buildEndpointMap } from './names.js';
 
 /** Opens a Redis subject backed by a single recorded cluster state. */
-export function openRecorded(picture: RedisState): OpenSubject<RedisState> {
-  const { units } = picture;
+export function openRecorded(state: RedisState): OpenSubject<RedisState> {
+  const { units } = state;
   const silent = { status: null, body: '', failure: 'nothing is asked in a what-if', node: null };
   return {
     subject: units ? createFleetRedis({ name: REDIS.name, units: () => units }) : REDIS,
-    eyes: { observe: async () => picture, http: async () => silent, close: async () => {} },
+    observer: { observe: async () => state, http: async () => silent, close: async () => {} },
     hosts: new Map(),
-    endpoints: () => buildEndpointMap(listNodeAddresses(picture)),
+    endpoints: () => buildEndpointMap(listNodeAddresses(state)),
   };
 }

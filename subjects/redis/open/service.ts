@@ -25,7 +25,7 @@ export async function openRedis(settings: RedisSettings, deps: OpenDeps): Promis
   await access.refresh();
   const hostless = `${NOT_AVAILABLE}Medic has no access to ${hosts.size === 0 ? 'the hosts' : 'this host'} of ${name}`;
   let last: RedisState | null = null;
-  const eyes = createRedisObserver({
+  const observer = createRedisObserver({
     ...{ addresses: redis.endpoints, access: access.current, nameOf: createNodeNamer(known), profile, clock: now },
     kept: getStoredNodes(await memory.read()),
     keep: memory.write,
@@ -39,11 +39,11 @@ export async function openRedis(settings: RedisSettings, deps: OpenDeps): Promis
   });
   return {
     subject: createFleetRedis({ name, units: () => last?.units ?? [] }),
-    eyes: {
-      ...eyes,
+    observer: {
+      ...observer,
       async observe(tier, signal) {
         await access.refresh();
-        last = await eyes.observe(tier, signal);
+        last = await observer.observe(tier, signal);
         return last;
       },
     },

@@ -17,33 +17,33 @@ export type FailoverStatus =
  * Returns a set's failover status. Medic waits for a Sentinel or Redis Cluster failover, because acting in the meantime
  * would interfere with it.
  */
-export function getFailoverStatus(picture: RedisState, set: Target): FailoverStatus {
-  if (listPrimaries(picture, set).length > 0) return { kind: 'none' };
-  const servers = listServersInSet(picture, set);
+export function getFailoverStatus(state: RedisState, set: Target): FailoverStatus {
+  if (listPrimaries(state, set).length > 0) return { kind: 'none' };
+  const servers = listServersInSet(state, set);
   if (servers.length === 1) return { kind: 'by-hand', why: 'it has no replica that could take over' };
-  const silentMs = Math.max(0, ...servers.map((server) => getUnresponsiveMs(picture, server)));
-  const [watched] = listSentinelViews(picture, set);
-  const { failoverMs } = getLimits(picture);
+  const silentMs = Math.max(0, ...servers.map((server) => getUnresponsiveMs(state, server)));
+  const [watched] = listSentinelViews(state, set);
+  const { failoverMs } = getLimits(state);
   if (watched) {
     const isUnderWay = watched.flags.includes('failover_in_progress');
     const dueMs = watched.downAfterMs + (isUnderWay ? watched.failoverTimeoutMs : failoverMs);
     const why = `Sentinel watches it as ${watched.name} and fails over after ${watched.downAfterMs / 1_000} s of silence`;
     return { kind: silentMs < dueMs ? 'awaited' : 'overdue', why };
   }
-  if (picture.cluster !== null)
+  if (state.cluster !== null)
     return { kind: silentMs < failoverMs ? 'awaited' : 'overdue', why: 'the nodes of a cluster fail over themselves' };
   return { kind: 'by-hand', why: 'no Sentinel that Medic knows watches it' };
 }
 
-const getUnresponsiveMs = (picture: RedisState, { reach }: Server): number =>
-  reach.known && reach.value.kind === 'silent' ? getAgeMs(picture, reach.value.since) : 0;
+const getUnresponsiveMs = (state: RedisState, { reach }: Server): number =>
+  reach.known && reach.value.kind === 'silent' ? getAgeMs(state, reach.value.since) : 0;
 
 /**
  * Returns the usable replica with the highest replication offset, which is the most likely to have all of its primary's
  * data.
  */
-export function findBestReplica(picture: RedisState, set: Target): Server | null {
-  const able = listServersInSet(picture, set).filter(
+export function findBestReplica(state: RedisState, set: Target): Server | null {
+  const able = listServersInSet(state, set).filter(
     ({ info }) =>
       info.known && info.value.role === 'replica' && !info.value.isLoading && !info.value.primary?.isSyncing,
   );

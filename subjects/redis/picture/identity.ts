@@ -8,12 +8,12 @@ import { getLastInfo, findServer, getProcessStatus } from './look-up.js';
  * Identifies a server by its role and its process. The process is identified by the host's status, or otherwise by the
  * server's run ID.
  */
-export function getIdentityFacts(picture: RedisState, target: Target): readonly ApprovalFact[] {
+export function getIdentityFacts(state: RedisState, target: Target): readonly ApprovalFact[] {
   const name = getTargetServer(target);
-  const server = findServer(picture, name);
+  const server = findServer(state, name);
   const info = server && getLastInfo(server);
-  const witness = getProcessStatus(picture, name);
-  const change = findSettingChange(picture, target);
+  const witness = getProcessStatus(state, name);
+  const change = findSettingChange(state, target);
   const process = witness.known
     ? `${witness.value.state}, started ${witness.value.startedAt}`
     : (info?.runId ?? 'unknown');

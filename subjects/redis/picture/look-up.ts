@@ -14,8 +14,8 @@ export const findNode = ({ servers, sentinels }: RedisState, name: Target): Serv
   [...servers, ...sentinels].find((node) => node.name === name) ?? null;
 
 /** Returns the process status of a server or Sentinel, as reported by its host. */
-export const getProcessStatus = (picture: RedisState, name: Target): Reading<ProcessStatus> =>
-  findNode(picture, name)?.witness ?? buildUnknownNodeGap(picture, name);
+export const getProcessStatus = (state: RedisState, name: Target): Reading<ProcessStatus> =>
+  findNode(state, name)?.witness ?? buildUnknownNodeGap(state, name);
 
 const buildUnknownNodeGap = ({ at }: RedisState, name: Target): Gap =>
   gap(`${name} is not in the cluster state`, { at, source: 'picture' });
@@ -37,8 +37,8 @@ export const listServersInSet = ({ servers }: RedisState, set: Target): readonly
   servers.filter((server) => server.set === set);
 
 /** Lists the servers of a set that are currently primaries. */
-export const listPrimaries = (picture: RedisState, set: Target): readonly Server[] =>
-  listServersInSet(picture, set).filter(({ info }) => info.known && info.value.role === 'primary');
+export const listPrimaries = (state: RedisState, set: Target): readonly Server[] =>
+  listServersInSet(state, set).filter(({ info }) => info.known && info.value.role === 'primary');
 
 /** Returns the Sentinels' views of a set. The list is empty if no Sentinel monitors it. */
 export const listSentinelViews = ({ sentinels }: RedisState, set: Target): readonly MonitoredSet[] =>

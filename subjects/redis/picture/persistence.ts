@@ -29,9 +29,9 @@ const RESTART_DESCRIPTIONS: Readonly<Record<DataAfterRestart, string>> = {
  * Returns the reason a server must not be started, or `null` if starting it is safe. Its replicas would discard their
  * own data and copy whatever it comes back with.
  */
-export function explainUnsafeStart(picture: RedisState, server: Server): string | null {
+export function explainUnsafeStart(state: RedisState, server: Server): string | null {
   if (getLastInfo(server)?.role === 'replica' || getDataAfterRestart(server) === 'all') return null;
-  const others = listServersInSet(picture, server.set).filter(({ name }) => name !== server.name);
+  const others = listServersInSet(state, server.set).filter(({ name }) => name !== server.name);
   if (others.some(({ info }) => info.known && info.value.role === 'primary')) return null;
   const holder = others.find((other) => (getLastInfo(other)?.keys ?? 1) > 0);
   if (!holder) return null;

@@ -9,17 +9,17 @@ import { isResponding, isUnresponsive, getLastInfo, listServersInSet, listReplic
  * Builds the groups and members for the quorum check. Each replica set must keep one server. The Sentinels need a
  * majority to fail over, and so do the primaries of a cluster.
  */
-export function buildQuorumState(picture: RedisState): QuorumState {
-  const { at, servers, sentinels } = picture;
+export function buildQuorumState(state: RedisState): QuorumState {
+  const { at, servers, sentinels } = state;
   return {
     observedAt: at,
     groups: [
-      ...listReplicaSets(picture).map((set) => buildReplicaSetGroup(picture, set)),
+      ...listReplicaSets(state).map((set) => buildReplicaSetGroup(state, set)),
       ...buildMajorityGroup(
         'sentinels',
         sentinels.map(({ name }) => name),
       ),
-      ...buildMajorityGroup('primaries', listClusterPrimaries(picture)),
+      ...buildMajorityGroup('primaries', listClusterPrimaries(state)),
     ],
     members: [...servers, ...sentinels].map(toQuorumMember),
     gap: servers.length === 0 ? 'no server is known' : null,
@@ -27,8 +27,8 @@ export function buildQuorumState(picture: RedisState): QuorumState {
 }
 
 /** Builds the group for a replica set. A replica that is in a full sync or has lost its link is not a reliable copy. */
-function buildReplicaSetGroup(picture: RedisState, set: Target): Group {
-  const servers = listServersInSet(picture, set);
+function buildReplicaSetGroup(state: RedisState, set: Target): Group {
+  const servers = listServersInSet(state, set);
   return {
     id: `copies of ${set}`,
     voters: servers.map(({ name }) => name),

@@ -11,16 +11,16 @@ import { formatBytes } from './words.js';
 const MAX_LINES = 12;
 
 /** Summarises the state in at most 12 lines: how many nodes respond, any problems, then each set's roles and data. */
-export function summarizeRedisState(picture: RedisState): readonly string[] {
-  const { servers, sentinels } = picture;
+export function summarizeRedisState(state: RedisState): readonly string[] {
+  const { servers, sentinels } = state;
   const amiss = [...servers, ...sentinels].filter((node) => !isResponding(node)).map(describeUnresponsiveNode);
   const lines = [
-    formatHeadline(picture),
+    formatHeadline(state),
     ...amiss,
-    ...describeCluster(picture),
-    ...listReplicaSets(picture)
-      .filter((set) => listServersInSet(picture, set).some(getLastInfo))
-      .map((set) => describeReplicaSet(picture, set)),
+    ...describeCluster(state),
+    ...listReplicaSets(state)
+      .filter((set) => listServersInSet(state, set).some(getLastInfo))
+      .map((set) => describeReplicaSet(state, set)),
   ];
   const changes = servers.flatMap(({ name, changes: all }) =>
     all.map((change) => `${name}: ${change.name} is \`${change.now}\` since ${change.at}, and was \`${change.was}\``),
@@ -58,11 +58,11 @@ function describeCluster({ cluster }: RedisState): readonly string[] {
 }
 
 /** Describes a set's primary with its key count and memory, its replicas, and its Sentinel name. */
-function describeReplicaSet(picture: RedisState, set: Target): string {
-  const primaries = listPrimaries(picture, set).map((server) => `${server.name} takes writes (${describeServerData(server)})`);
-  const replicas = listServersInSet(picture, set).filter(({ info }) => info.known && info.value.role === 'replica');
-  const [watched] = listSentinelViews(picture, set);
-  const isAnyUnread = listServersInSet(picture, set).some((server) => !server.info.known && !isUnresponsive(server));
+function describeReplicaSet(state: RedisState, set: Target): string {
+  const primaries = listPrimaries(state, set).map((server) => `${server.name} takes writes (${describeServerData(server)})`);
+  const replicas = listServersInSet(state, set).filter(({ info }) => info.known && info.value.role === 'replica');
+  const [watched] = listSentinelViews(state, set);
+  const isAnyUnread = listServersInSet(state, set).some((server) => !server.info.known && !isUnresponsive(server));
   const noPrimary = isAnyUnread ? `the primary of ${set} is unknown` : `nobody of ${set} takes writes`;
   return [
     ...(primaries.length > 0 ? primaries : [noPrimary]),

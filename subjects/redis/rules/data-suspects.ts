@@ -16,8 +16,8 @@ import { buildRestoreSettingRepair } from './cures.js';
 type RedisCandidate = CandidateCause<RedisState>;
 
 /** Lists the candidate causes for a server that rejects writes or evicts keys unintentionally. */
-export const listWriteCandidates = (name: Target, picture: RedisState): readonly RedisCandidate[] => [
-  ...listChangedSettingCandidates(name, picture, [
+export const listWriteCandidates = (name: Target, state: RedisState): readonly RedisCandidate[] => [
+  ...listChangedSettingCandidates(name, state, [
     'maxmemory',
     'maxmemory-policy',
     'min-replicas-to-write',
@@ -46,8 +46,8 @@ const buildDiskFailureCandidate = (name: Target): RedisCandidate =>
   });
 
 /** Lists the candidate causes for a server that rejects new clients. */
-export const listClientCandidates = (name: Target, picture: RedisState): readonly RedisCandidate[] => [
-  ...listChangedSettingCandidates(name, picture, ['maxclients']),
+export const listClientCandidates = (name: Target, state: RedisState): readonly RedisCandidate[] => [
+  ...listChangedSettingCandidates(name, state, ['maxclients']),
   buildServerCandidate({ cause: 'clients-full', target: name, section: 'clients' }, (server) => {
     const { connected = 0, max = null } = getLastInfo(server)?.clients ?? {};
     return { isSo: true, words: `${connected} of ${max ?? 'its'} clients are connected` };
@@ -58,15 +58,15 @@ export const listClientCandidates = (name: Target, picture: RedisState): readonl
  * Lists the candidate causes for a replica that is not replicating or keeps repeating full syncs. The sync counts and
  * the relevant settings come from its primary.
  */
-export function listReplicationCandidates(name: Target, picture: RedisState): readonly RedisCandidate[] {
-  const primary = listPrimaries(picture, findServer(picture, name)?.set ?? name)[0]?.name ?? name;
-  const { log } = getProcessCommands(picture, name);
+export function listReplicationCandidates(name: Target, state: RedisState): readonly RedisCandidate[] {
+  const primary = listPrimaries(state, findServer(state, name)?.set ?? name)[0]?.name ?? name;
+  const { log } = getProcessCommands(state, name);
   const resyncs = buildServerCandidate({ cause: 'resync-loop', target: name, by: primary, section: 'stats' }, (server) => {
     const times = server.lately?.fullSyncs ?? 0;
     return { isSo: times > 1, words: `${primary} sent everything ${times} times lately` };
   });
   return [
-    ...listChangedSettingCandidates(primary, picture, ['client-output-buffer-limit', 'repl-backlog-size']),
+    ...listChangedSettingCandidates(primary, state, ['client-output-buffer-limit', 'repl-backlog-size']),
     {
       ...resyncs,
       looks: [...resyncs.looks, log],
@@ -78,7 +78,7 @@ export function listReplicationCandidates(name: Target, picture: RedisState): re
     },
     buildServerCandidate({ cause: 'replica-cut-off', target: name, section: 'replication' }, ({ info, lately }) => {
       const link = info.known ? info.value.primary : null;
-      const isCopying = (findServer(picture, primary)?.lately ?? lately)?.fullSyncs ?? 0;
+      const isCopying = (findServer(state, primary)?.lately ?? lately)?.fullSyncs ?? 0;
       const words = link ? `its link to ${link.address} is ${link.isUp ? 'up' : 'down'}` : 'it follows nobody';
       return { isSo: link !== null && !link.isUp && isCopying <= 1, words };
     }),
@@ -147,10 +147,10 @@ const hasRelatedSettingChange = ({ picture }: RedisFacts, name: CauseName, targe
 /** Returns a candidate cause for each of the given settings that was changed. */
 const listChangedSettingCandidates = (
   name: Target,
-  picture: RedisState,
+  state: RedisState,
   settings: readonly SettingName[],
 ): readonly RedisCandidate[] =>
-  (findServer(picture, name)?.changes ?? [])
+  (findServer(state, name)?.changes ?? [])
     .filter((change) => settings.includes(change.name))
     .map((change): RedisCandidate => {
       const target = buildSettingTarget({ name }, change.name);

@@ -18,22 +18,22 @@ import { buildResumeRepair, buildStartRepair, buildFailoverRepair } from './cure
 type RedisCandidate = CandidateCause<RedisState>;
 
 /** Lists the mutually exclusive reasons why a server or Sentinel may not be responding, most likely first. */
-export function listNodeCandidates(node: Target, picture: RedisState): readonly RedisCandidate[] {
-  const { status, log } = getProcessCommands(picture, node);
-  const suspect = (name: CauseName, claim: string, assess: RedisCandidate['assess']): RedisCandidate => ({
+export function listNodeCandidates(node: Target, state: RedisState): readonly RedisCandidate[] {
+  const { status, log } = getProcessCommands(state, node);
+  const candidate = (name: CauseName, claim: string, assess: RedisCandidate['assess']): RedisCandidate => ({
     ...{ cause: { class: name, target: node }, claim, looks: [status, buildRedisCall(node, 'PING')] },
     assess: (facts) => assessWithoutHost(facts, node, name, assess(facts)),
   });
   return [
     {
-      ...suspect('process-dead', `the process of ${node} died`, (facts) =>
+      ...candidate('process-dead', `the process of ${node} died`, (facts) =>
         adjustForFailover(facts, node, assessDead(getNodeFacts(facts, node))),
       ),
       cure: buildStartRepair(node),
     },
-    ...(findServer(picture, node) ? [buildPrimaryLostCandidate(node, picture)] : []),
+    ...(findServer(state, node) ? [buildPrimaryLostCandidate(node, state)] : []),
     {
-      ...suspect('stopped-by-request', `somebody stopped ${node} on purpose`, (facts) =>
+      ...candidate('stopped-by-request', `somebody stopped ${node} on purpose`, (facts) =>
         assessStopped(getNodeFacts(facts, node)),
       ),
       ending: {
@@ -43,20 +43,20 @@ export function listNodeCandidates(node: Target, picture: RedisState): readonly 
       },
     },
     {
-      ...suspect('process-frozen', `the process of ${node} is there but does not run`, (facts) =>
+      ...candidate('process-frozen', `the process of ${node} is there but does not run`, (facts) =>
         adjustForFailover(facts, node, assessFrozen(getNodeFacts(facts, node))),
       ),
       cure: buildResumeRepair(node),
     },
     {
-      ...suspect('crash-loop', `${node} ends by itself soon after each start`, (facts) => assessCrashLoop(facts, node)),
+      ...candidate('crash-loop', `${node} ends by itself soon after each start`, (facts) => assessCrashLoop(facts, node)),
       looks: [status, log],
     },
-    suspect('cut-off', `${node} runs, but does not answer here`, (facts) =>
+    candidate('cut-off', `${node} runs, but does not answer here`, (facts) =>
       assessUnreachable(getNodeFacts(facts, node), facts.picture.at),
     ),
-    suspect('access-refused', `${node} does not let Medic in`, (facts) => assessAccess(facts, node)),
-    suspect('slow-commands', `a script keeps the clients of ${node} waiting`, (facts) => assessBusy(facts, node)),
+    candidate('access-refused', `${node} does not let Medic in`, (facts) => assessAccess(facts, node)),
+    candidate('slow-commands', `a script keeps the clients of ${node} waiting`, (facts) => assessBusy(facts, node)),
   ];
 }
 
@@ -74,13 +74,13 @@ function adjustForFailover({ picture }: RedisFacts, node: Target, assessed: Asse
   return why ? supported(0.7, `${assessed.because}; ${why}`, grounds) : assessed;
 }
 
-function buildPrimaryLostCandidate(node: Target, picture: RedisState): RedisCandidate {
-  const set = findServer(picture, node)?.set ?? node;
-  const sentinel = picture.sentinels.find(
+function buildPrimaryLostCandidate(node: Target, state: RedisState): RedisCandidate {
+  const set = findServer(state, node)?.set ?? node;
+  const sentinel = state.sentinels.find(
     (one) => one.watched.known && one.watched.value.some((seen) => seen.set === set),
   );
   const ask = sentinel ? buildRedisCall(sentinel.name, 'SENTINEL', 'MASTERS') : buildRedisCall(node, 'PING');
-  const replica = findBestReplica(picture, set);
+  const replica = findBestReplica(state, set);
   return {
     cause: { class: 'primary-lost', target: node },
     claim: `${node} was the primary, and no replica took over`,
@@ -99,7 +99,7 @@ function buildPrimaryLostCandidate(node: Target, picture: RedisState): RedisCand
         for: grounds,
       });
     },
-    ...(replica && listSentinelViews(picture, set).length > 0 ? { cure: buildFailoverRepair(node, replica.name) } : {}),
+    ...(replica && listSentinelViews(state, set).length > 0 ? { cure: buildFailoverRepair(node, replica.name) } : {}),
   };
 }
 

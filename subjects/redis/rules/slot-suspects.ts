@@ -8,8 +8,8 @@ import { getEvidenceId } from './answers.js';
 import { listNodeCandidates } from './node-suspects.js';
 
 /** Lists the candidate causes for slots without an owner. Usually their server and all its replicas are down. */
-export function listSlotCandidates(target: Target, picture: RedisState): readonly CandidateCause<RedisState>[] {
-  const asked = picture.servers.find(isResponding)?.name ?? target;
+export function listSlotCandidates(target: Target, state: RedisState): readonly CandidateCause<RedisState>[] {
+  const asked = state.servers.find(isResponding)?.name ?? target;
   const ask = buildRedisCall(asked, 'CLUSTER', 'INFO');
   const lost: CandidateCause<RedisState> = {
     cause: { class: 'slots-lost', target },
@@ -26,5 +26,5 @@ export function listSlotCandidates(target: Target, picture: RedisState): readonl
       return supported(0.85, `nobody was given ${uncoveredSlots} slots`, { for: grounds });
     },
   };
-  return target === 'cluster' ? [lost] : [...listNodeCandidates(target, picture), lost];
+  return target === 'cluster' ? [lost] : [...listNodeCandidates(target, state), lost];
 }

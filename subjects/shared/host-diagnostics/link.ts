@@ -25,7 +25,7 @@ const CARRIER_CHANGES_LINE = /^\/sys\/class\/net\/([\w.-]+)\/carrier_changes:(\d
 const SAME_EVENT_SECONDS = 2;
 
 /**
- * Parses the output of `ASK_LINKS`. Losses are capped by the kernel's count, because a restarting network service logs
+ * Parses the output of `LINK_STATUS_COMMAND`. Losses are capped by the kernel's count, because a restarting network service logs
  * a link-up message for every link.
  */
 export function parseUnstableLinks(output: string): readonly UnstableLink[] {
@@ -73,7 +73,7 @@ export const FIND_RESETS_COMMAND = [
   `grep -rHsE '${LINK_DOWN_PATTERN}' /etc/systemd/system /etc/cron.d`,
 ].join('; ');
 
-/** Parses the output of `FIND_RESETS` into `FILE: LINE` entries. Files that come with the distribution are ignored. */
+/** Parses the output of `FIND_RESETS_COMMAND` into `FILE: LINE` entries. Files that come with the distribution are ignored. */
 export function parseLinkResets(output: string): readonly string[] {
   let shown = '';
   const found = output.split('\n').flatMap((line) => {
@@ -87,7 +87,7 @@ export function parseLinkResets(output: string): readonly string[] {
 }
 
 /**
- * Returns an interface's combined receive and transmit errors from the output of `FIND_RESETS`. A high count suggests a
+ * Returns an interface's combined receive and transmit errors from the output of `FIND_RESETS_COMMAND`. A high count suggests a
  * faulty cable or NIC.
  */
 export function parseInterfaceErrors(output: string, device: string): number {

@@ -43,7 +43,7 @@ interface Socket {
   readonly resends: boolean;
 }
 
-/** Parses the output of `ASK_ROUND_TRIPS`. Returns `null` if there are no connections other than loopback. */
+/** Parses the output of `ROUND_TRIPS_COMMAND`. Returns `null` if there are no connections other than loopback. */
 export function parseRoundTrips(output: string): RoundTrips | null {
   const byAddress = new Map<string, Socket[]>();
   for (const socket of parseSockets(output))

@@ -22,7 +22,7 @@ export const DROP_IN_SETTINGS_COMMAND = `find ${UNIT_FOLDERS.join(' ')} -path '*
 const DROP_IN_PATH = /^(\/(?:etc|run)\/systemd\/system\/([\w@.-]+)\.service\.d\/[\w@.-]+\.conf)$/gm;
 const MAX_LINES = 5;
 
-/** Parses the output of `ASK_SETTINGS`. */
+/** Parses the output of `DROP_IN_SETTINGS_COMMAND`. */
 export const parseChangedSettings = (output: string): readonly ChangedSetting[] =>
   [...output.matchAll(DROP_IN_PATH)].map(([, path = '', unit = '']) => {
     const own = output.split('\n').filter((line) => line.startsWith(`${path}:`));

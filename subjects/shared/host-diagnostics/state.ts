@@ -81,7 +81,7 @@ const MIN_FREE_RATIO = 0.2;
 export const findFullVolume = ({ volumes }: HostState): Volume | undefined =>
   volumes.find(({ data, size, free }) => data.length > 0 && free < MIN_FREE_RATIO * size);
 
-/** Parses the output of `askHostState`. */
+/** Parses the output of `buildHostStateQuery`. */
 export function parseHostState(output: string): HostState {
   const roundTrips = parseRoundTrips(output);
   const waiting = parseCpuPressure(output);

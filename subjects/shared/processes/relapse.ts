@@ -19,7 +19,7 @@ export const describeCrashLoop = (status: ProcessStatus, starts = status.starts 
   hasExitedByItself(status) ? describeRepeatedExit(status, starts) : null;
 
 /**
- * Like `crashWords`, but for any exit that was not requested.
+ * Like `describeCrashLoop`, but for any exit that was not requested.
  *
  * @param starts - Number of known starts, because a service manager may not count them all.
  */

@@ -15,7 +15,7 @@ export function listIfMissing(
 
 const MAX_NAMED_NODES = 3;
 
-/** Like `missingSource`, for a source that every node has. The entry names the nodes that lack it. */
+/** Like `listIfMissing`, for a source that every node has. The entry names the nodes that lack it. */
 export function listIfMissingOnNodes<Node extends { readonly name: Target }>(
   source: string,
   nodes: readonly Node[],

@@ -17,34 +17,34 @@ export const cancelRemoval: Action<TikvState> = {
   name: 'cancel-removal',
   describe: (target) => `take the removal of ${target} back`,
   cures: ['store-offline'],
-  precondition: (picture, target) => {
-    const isLeaving = checkStoreState(picture, target, 'Offline');
-    if (isLeaving.verdict !== 'yes') return allOf(isLeaving, checkProcessRunning(picture, target));
-    return allOf(isLeaving, checkHeartbeats(picture, target), checkProcessRunning(picture, target));
+  precondition: (state, target) => {
+    const isLeaving = checkStoreState(state, target, 'Offline');
+    if (isLeaving.verdict !== 'yes') return allOf(isLeaving, checkProcessRunning(state, target));
+    return allOf(isLeaving, checkHeartbeats(state, target), checkProcessRunning(state, target));
   },
-  call: (target, picture) => buildSetStateCall(picture, target, 'Up'),
-  inverse: (picture, target) => ({
+  call: (target, state) => buildSetStateCall(state, target, 'Up'),
+  inverse: (state, target) => ({
     kind: 'restore',
     describe: `remove ${target} again`,
-    call: buildSetStateCall(picture, target, 'Offline'),
+    call: buildSetStateCall(state, target, 'Offline'),
   }),
-  isDone: (picture, target) => checkStoreState(picture, target, 'Up'),
+  isDone: (state, target) => checkStoreState(state, target, 'Up'),
   timeoutMs: 15_000,
 };
 
-const buildSetStateCall = (picture: TikvState, target: Target, state: 'Up' | 'Offline'): HttpCall =>
-  buildPdMutation('POST', `/store/${getPdStoreId(picture, target) ?? 'unknown'}/state?state=${state}`);
+const buildSetStateCall = (clusterState: TikvState, target: Target, state: 'Up' | 'Offline'): HttpCall =>
+  buildPdMutation('POST', `/store/${getPdStoreId(clusterState, target) ?? 'unknown'}/state?state=${state}`);
 
 /**
  * Checks that PD is receiving the store's heartbeats. A dead store's removal must continue, because that is what
  * restores its regions' replicas.
  */
-function checkHeartbeats(picture: TikvState, target: Target): CheckVerdict {
-  const store = findStore(picture, target);
+function checkHeartbeats(state: TikvState, target: Target): CheckVerdict {
+  const store = findStore(state, target);
   if (!store) return unknown(`${target} is no store`);
-  const opinion = getPdStoreView(picture, store);
+  const opinion = getPdStoreView(state, store);
   if (opinion.kind === 'unknown') return unknown(opinion.why);
-  return hasRecentHeartbeat(picture, opinion)
+  return hasRecentHeartbeat(state, opinion)
     ? yes(`PD has fresh heartbeats of ${target}`)
     : no(`${target} is dead: PD has had no heartbeat of it lately`);
 }
@@ -53,8 +53,8 @@ function checkHeartbeats(picture: TikvState, target: Target): CheckVerdict {
  * Checks the store state that PD reports. A stale reading is acceptable, because a removal is a stored record and does
  * not depend on heartbeats.
  */
-function checkStoreState(picture: TikvState, target: Target, wanted: StoreState): CheckVerdict {
-  const pd = findStore(picture, target)?.pd;
+function checkStoreState(state: TikvState, target: Target, wanted: StoreState): CheckVerdict {
+  const pd = findStore(state, target)?.pd;
   if (!pd?.known) return unknown(`PD does not tell of ${target}: ${pd?.reason ?? 'it is no store'}`);
   if (pd.value === null) return no(`PD does not list ${target}`);
   const words = `PD calls ${target} ${pd.value.state}`;

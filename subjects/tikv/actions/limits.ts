@@ -19,13 +19,13 @@ export const restoreLimit: Action<TikvState> = {
   name: 'restore-limit',
   describe: (target) => `set ${target} to ${isLimit(target) ? DEFAULT_SCHEDULE_LIMITS[target] : 'what PD ships with'} again`,
   cures: ['scheduling-stopped', 'foreign-scheduler'],
-  precondition: (picture, target) => checkLimit(picture, target, (value) => value === 0),
+  precondition: (state, target) => checkLimit(state, target, (value) => value === 0),
   call: (target) => buildSetLimitCall(target, isLimit(target) ? DEFAULT_SCHEDULE_LIMITS[target] : 0),
-  inverse: (picture, target) => {
-    const old = (isLimit(target) && getScheduleLimit(picture.vitals.scheduling, target)) || 0;
+  inverse: (state, target) => {
+    const old = (isLimit(target) && getScheduleLimit(state.vitals.scheduling, target)) || 0;
     return { kind: 'restore', describe: `set ${target} to ${old}`, call: buildSetLimitCall(target, old) };
   },
-  isDone: (picture, target) => checkLimit(picture, target, (value) => value > 0),
+  isDone: (state, target) => checkLimit(state, target, (value) => value > 0),
   timeoutMs: 15_000,
   capacity: 'always',
 };
@@ -35,19 +35,19 @@ export const restoreAddPeerLimit = restoreStoreLimit('add-peer');
 export const restoreRemovePeerLimit = restoreStoreLimit('remove-peer');
 
 function restoreStoreLimit(limit: StoreLimitName): Action<TikvState> {
-  const set = (picture: TikvState, target: Target, rate: number): HttpCall =>
-    buildPdMutation('POST', `/store/${getPdStoreId(picture, target) ?? 'unknown'}/limit`, JSON.stringify({ type: limit, rate }));
+  const set = (state: TikvState, target: Target, rate: number): HttpCall =>
+    buildPdMutation('POST', `/store/${getPdStoreId(state, target) ?? 'unknown'}/limit`, JSON.stringify({ type: limit, rate }));
   return {
     name: `restore-${limit}-limit`,
     describe: (target) => `set the ${limit} limit of ${target} to ${DEFAULT_STORE_LIMIT} a minute again`,
     cures: ['scheduling-stopped', 'foreign-scheduler'],
-    precondition: (picture, target) => checkStoreLimit(picture, { target, limit }, isStoreLimitTooLow),
-    call: (target, picture) => set(picture, target, DEFAULT_STORE_LIMIT),
-    inverse: (picture, target) => {
-      const old = getStoreLimit(picture, target, limit) ?? DEFAULT_STORE_LIMIT;
-      return { kind: 'restore', describe: `set it to ${old} a minute`, call: set(picture, target, old) };
+    precondition: (state, target) => checkStoreLimit(state, { target, limit }, isStoreLimitTooLow),
+    call: (target, state) => set(state, target, DEFAULT_STORE_LIMIT),
+    inverse: (state, target) => {
+      const old = getStoreLimit(state, target, limit) ?? DEFAULT_STORE_LIMIT;
+      return { kind: 'restore', describe: `set it to ${old} a minute`, call: set(state, target, old) };
     },
-    isDone: (picture, target) => checkStoreLimit(picture, { target, limit }, (rate) => !isStoreLimitTooLow(rate)),
+    isDone: (state, target) => checkStoreLimit(state, { target, limit }, (rate) => !isStoreLimitTooLow(rate)),
     timeoutMs: 15_000,
     capacity: 'always',
   };
@@ -58,9 +58,9 @@ const isLimit = (name: string): name is LimitName => Object.hasOwn(DEFAULT_SCHED
 const buildSetLimitCall = (name: string, value: number): HttpCall =>
   buildPdMutation('POST', '/config/schedule', JSON.stringify({ [name]: value }));
 
-function checkLimit(picture: TikvState, target: Target, holds: (value: number) => boolean): CheckVerdict {
+function checkLimit(state: TikvState, target: Target, holds: (value: number) => boolean): CheckVerdict {
   if (!isLimit(target)) return no(`${target} is no limit that Medic restores`);
-  const value = getScheduleLimit(picture.vitals.scheduling, target);
+  const value = getScheduleLimit(state.vitals.scheduling, target);
   if (value === null) return unknown(`${target} is not known`);
   return holds(value) ? yes(`${target} is ${value}`) : no(`${target} is ${value}`);
 }
@@ -70,8 +70,8 @@ interface StoreLimitTarget {
   readonly limit: StoreLimitName;
 }
 
-function checkStoreLimit(picture: TikvState, { target, limit }: StoreLimitTarget, holds: (rate: number) => boolean): CheckVerdict {
-  const rate = getStoreLimit(picture, target, limit);
+function checkStoreLimit(state: TikvState, { target, limit }: StoreLimitTarget, holds: (rate: number) => boolean): CheckVerdict {
+  const rate = getStoreLimit(state, target, limit);
   if (rate === null) return unknown(`the ${limit} limit of ${target} is not known`);
   const words = `the ${limit} limit of ${target} is ${rate} a minute`;
   return holds(rate) ? yes(words) : no(words);

@@ -13,19 +13,19 @@ export const moveFileAside: Action<TikvState> = {
   describe: (target) => `move ${getTargetItem(target)} off the disk of ${getTargetNode(target)}`,
   cures: ['disk-full'],
   precondition: checkStrayFilePresent,
-  call: (target, picture) => buildRootCall(picture, target, buildMoveCommand(getTargetItem(target), getHoldingPath(getTargetItem(target)))),
-  inverse: (picture, target) => ({
+  call: (target, state) => buildRootCall(state, target, buildMoveCommand(getTargetItem(target), getHoldingPath(getTargetItem(target)))),
+  inverse: (state, target) => ({
     kind: 'restore',
     describe: 'move it back',
-    call: buildRootCall(picture, target, buildMoveCommand(getHoldingPath(getTargetItem(target)), getTargetItem(target))),
+    call: buildRootCall(state, target, buildMoveCommand(getHoldingPath(getTargetItem(target)), getTargetItem(target))),
   }),
-  isDone: (picture, target) => negateVerdict(checkStrayFilePresent(picture, target)),
+  isDone: (state, target) => negateVerdict(checkStrayFilePresent(state, target)),
   timeoutMs: 300_000,
 };
 
-function checkStrayFilePresent(picture: TikvState, target: Target): CheckVerdict {
-  if (getHostState(picture, getTargetNode(target)) === null) return unknown(`the disks of ${getTargetNode(target)} are not known`);
-  const found = listStrayFiles(picture, getTargetNode(target)).some(({ path }) => path === getTargetItem(target));
+function checkStrayFilePresent(state: TikvState, target: Target): CheckVerdict {
+  if (getHostState(state, getTargetNode(target)) === null) return unknown(`the disks of ${getTargetNode(target)} are not known`);
+  const found = listStrayFiles(state, getTargetNode(target)).some(({ path }) => path === getTargetItem(target));
   return found
     ? yes(`${getTargetItem(target)} fills the disk and is no data`)
     : no(`no such file fills a disk of ${getTargetNode(target)}`);

@@ -19,12 +19,12 @@ export const deleteFilterRule = buildRemovalAction('delete-filter-rule', 'packet
 export const deleteQueue = buildRemovalAction('delete-queue', 'slow-queue', 'queue');
 
 function buildRemovalAction(name: string, kind: HostFaultKind, what: string): Action<TikvState> {
-  const find = (picture: TikvState, target: Target): HostFault | undefined =>
-    checkHostFaults(picture, getTargetNode(target), kind).obstacles.find((one) => buildHostFaultTarget(one) === target);
-  const isHarmful = (picture: TikvState, target: Target): CheckVerdict => {
-    const found = find(picture, target);
+  const find = (state: TikvState, target: Target): HostFault | undefined =>
+    checkHostFaults(state, getTargetNode(target), kind).obstacles.find((one) => buildHostFaultTarget(one) === target);
+  const isHarmful = (state: TikvState, target: Target): CheckVerdict => {
+    const found = find(state, target);
     if (found) return yes(`the ${what} harms traffic between members: ${found.evidence}`);
-    const { obstacles, doubt } = checkHostFaults(picture, getTargetNode(target), kind);
+    const { obstacles, doubt } = checkHostFaults(state, getTargetNode(target), kind);
     if (obstacles.length === 0 && doubt !== null) return unknown(doubt);
     const shown = obstacles.map((one) => `; \`${one.name}\` is`).join('');
     return no(`no such ${what} is shown to harm traffic between members${shown}`);
@@ -33,25 +33,25 @@ function buildRemovalAction(name: string, kind: HostFaultKind, what: string): Ac
     name,
     describe: (target) => `delete the ${what} \`${getTargetItem(target)}\` on the host of ${getTargetNode(target)}`,
     cures: [kind],
-    precondition(picture, target) {
-      if (find(picture, target)?.removal === null) return no(`the ${what} cannot be deleted safely`);
-      const harm = isHarmful(picture, target);
+    precondition(state, target) {
+      if (find(state, target)?.removal === null) return no(`the ${what} cannot be deleted safely`);
+      const harm = isHarmful(state, target);
       // Without a measurement there is no command to run, so there is nothing to approve.
       return harm.verdict === 'unknown' ? no(`the ${what} is not shown to do harm: ${harm.reason}`) : harm;
     },
-    askFirst: (picture, target) =>
-      find(picture, target)?.opensPort ? 'deleting the rule opens the port to addresses outside the cluster too' : null,
-    call: (target, picture) => buildRootCall(picture, target, find(picture, target)?.removal?.remove),
-    inverse(picture, target) {
-      const removal = find(picture, target)?.removal;
+    askFirst: (state, target) =>
+      find(state, target)?.opensPort ? 'deleting the rule opens the port to addresses outside the cluster too' : null,
+    call: (target, state) => buildRootCall(state, target, find(state, target)?.removal?.remove),
+    inverse(state, target) {
+      const removal = find(state, target)?.removal;
       if (!removal) return { kind: 'none', why: `there is no such ${what}` };
       return {
         kind: 'restore',
         describe: 'put it back where it stood',
-        call: buildRootCall(picture, target, removal.restore),
+        call: buildRootCall(state, target, removal.restore),
       };
     },
-    isDone: (picture, target) => negateVerdict(isHarmful(picture, target)),
+    isDone: (state, target) => negateVerdict(isHarmful(state, target)),
     timeoutMs: 15_000,
   };
 }

@@ -11,8 +11,8 @@ export const getTargetItem = (target: Target): string => target.slice(getTargetN
  * Builds a call that runs the commands in sequence as root on the target's host. If the item no longer exists there is
  * nothing to run, which the precondition reports.
  */
-export function buildRootCall(picture: TikvState, target: Target, ...changes: readonly (string | undefined)[]): ShellCall {
-  const unit = picture.units?.find(({ node }) => node === getTargetNode(target));
+export function buildRootCall(state: TikvState, target: Target, ...changes: readonly (string | undefined)[]): ShellCall {
+  const unit = state.units?.find(({ node }) => node === getTargetNode(target));
   const commands = changes.flatMap((change) =>
     change === undefined ? [] : `${unit?.sudo ? 'sudo -n ' : ''}${change}`,
   );

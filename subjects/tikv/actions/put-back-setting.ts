@@ -18,25 +18,25 @@ export const putBackSetting: Action<TikvState> = {
   describe: (target) => `run ${getTargetNode(target)} as before ${getTargetItem(target)}`,
   cures: ['crash-loop'],
   precondition: checkSettingPresent,
-  call(target, picture) {
-    const found = findChangedSetting(picture, target);
-    if (!found) return buildRootCall(picture, target);
-    return buildRootCall(picture, target, buildMoveCommand(found.path, getHoldingPath(found.path)), DAEMON_RELOAD_COMMAND, `systemctl start ${found.unit}`);
+  call(target, state) {
+    const found = findChangedSetting(state, target);
+    if (!found) return buildRootCall(state, target);
+    return buildRootCall(state, target, buildMoveCommand(found.path, getHoldingPath(found.path)), DAEMON_RELOAD_COMMAND, `systemctl start ${found.unit}`);
   },
-  inverse: (picture, target) => ({
+  inverse: (state, target) => ({
     kind: 'restore',
     describe: 'let the file hold again from the next start on',
-    call: buildRootCall(picture, target, buildMoveCommand(getHoldingPath(getTargetItem(target)), getTargetItem(target)), DAEMON_RELOAD_COMMAND),
+    call: buildRootCall(state, target, buildMoveCommand(getHoldingPath(getTargetItem(target)), getTargetItem(target)), DAEMON_RELOAD_COMMAND),
   }),
-  isDone: (picture, target) => negateVerdict(checkSettingPresent(picture, target)),
+  isDone: (state, target) => negateVerdict(checkSettingPresent(state, target)),
   timeoutMs: 30_000,
 };
 
-const findChangedSetting = (picture: TikvState, target: Target): ChangedSetting | undefined =>
-  listChangedSettings(picture, getTargetNode(target)).find(({ path }) => path === getTargetItem(target));
+const findChangedSetting = (state: TikvState, target: Target): ChangedSetting | undefined =>
+  listChangedSettings(state, getTargetNode(target)).find(({ path }) => path === getTargetItem(target));
 
-function checkSettingPresent(picture: TikvState, target: Target): CheckVerdict {
-  if (getHostState(picture, getTargetNode(target)) === null) return unknown(`how ${getTargetNode(target)} is run is not known`);
-  const found = findChangedSetting(picture, target);
+function checkSettingPresent(state: TikvState, target: Target): CheckVerdict {
+  if (getHostState(state, getTargetNode(target)) === null) return unknown(`how ${getTargetNode(target)} is run is not known`);
+  const found = findChangedSetting(state, target);
   return found ? yes(describeChangedSetting(found)) : no(`no such setting of ${getTargetNode(target)} changed lately`);
 }

@@ -18,7 +18,7 @@ export const removeScheduler: Action<TikvState> = {
   precondition: checkSchedulerPresent,
   call: (target) => buildPdMutation('DELETE', `/schedulers/${target}`),
   inverse: (_, target) => buildSchedulerRollback(target),
-  isDone: (picture, target) => negateVerdict(checkSchedulerPresent(picture, target)),
+  isDone: (state, target) => negateVerdict(checkSchedulerPresent(state, target)),
   timeoutMs: 15_000,
   capacity: 'always',
 };
@@ -31,7 +31,7 @@ export const resumeScheduler: Action<TikvState> = {
   precondition: isPaused,
   call: (target) => buildPdMutation('POST', `/schedulers/${target}`, '{"delay":0}'),
   inverse: () => ({ kind: 'none', why: 'a pause runs out by itself: whoever needs one longer pauses it anew' }),
-  isDone: (picture, target) => negateVerdict(isPaused(picture, target)),
+  isDone: (state, target) => negateVerdict(isPaused(state, target)),
   timeoutMs: 15_000,
   capacity: 'always',
 };

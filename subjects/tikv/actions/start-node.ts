@@ -13,13 +13,13 @@ export const startStore: Action<TikvState> = {
   name: 'start-store',
   describe: (target) => `start the store ${target}`,
   cures: ['process-dead'],
-  precondition: (picture, target) =>
-    findStore(picture, target) ? checkProcessDied(picture, target) : no(`${target} is no store of this cluster`),
+  precondition: (state, target) =>
+    findStore(state, target) ? checkProcessDied(state, target) : no(`${target} is no store of this cluster`),
   askFirst: explainRepeatedExit,
-  call: (target, picture) => getProcessCommands(picture, target).start,
+  call: (target, state) => getProcessCommands(state, target).start,
   inverse: () => RESTORATIVE,
-  isDone: (picture, target) =>
-    findStore(picture, target) ? checkProcessRunning(picture, target) : unknown(`no host status of ${target}: it is no store`),
+  isDone: (state, target) =>
+    findStore(state, target) ? checkProcessRunning(state, target) : unknown(`no host status of ${target}: it is no store`),
   timeoutMs: 30_000,
 };
 
@@ -31,16 +31,16 @@ export const startPdMember: Action<TikvState> = {
   name: 'start-pd-member',
   describe: (target) => `start the PD member ${target}`,
   cures: ['pd-member-dead', 'pd-quorum-lost'],
-  precondition: (picture, target) =>
-    findPdMember(picture, target)
-      ? allOf(checkProcessDied(picture, target), hasItsData(picture, target))
+  precondition: (state, target) =>
+    findPdMember(state, target)
+      ? allOf(checkProcessDied(state, target), hasItsData(state, target))
       : no(`${target} is no PD member of this cluster`),
   askFirst: explainRepeatedExit,
-  call: (target, picture) => getProcessCommands(picture, target).start,
+  call: (target, state) => getProcessCommands(state, target).start,
   inverse: () => RESTORATIVE,
-  isDone: (picture, target) =>
-    findPdMember(picture, target)
-      ? checkProcessRunning(picture, target)
+  isDone: (state, target) =>
+    findPdMember(state, target)
+      ? checkProcessRunning(state, target)
       : unknown(`no host status of ${target}: it is no PD member`),
   timeoutMs: 30_000,
 };
@@ -49,8 +49,8 @@ export const startPdMember: Action<TikvState> = {
  * Requires approval if the process is in a crash loop. It would crash again after another start, so an operator must
  * investigate first.
  */
-function explainRepeatedExit(picture: TikvState, target: Target, runs: number): string | null {
-  const witness = getProcessStatus(picture, target);
+function explainRepeatedExit(state: TikvState, target: Target, runs: number): string | null {
+  const witness = getProcessStatus(state, target);
   const words = witness.known ? describeRepeatedExit(witness.value, Math.max(witness.value.starts ?? 1, 1 + runs)) : null;
   return words && `${target} was ${words}: a further start needs a person`;
 }
@@ -59,8 +59,8 @@ function explainRepeatedExit(picture: TikvState, target: Target, runs: number): 
  * Checks that the PD member still has its data. A member that starts without it has forgotten its earlier votes and
  * could vote again under the same name.
  */
-function hasItsData(picture: TikvState, target: Target): CheckVerdict {
-  const witness = findPdMember(picture, target)?.witness;
+function hasItsData(state: TikvState, target: Target): CheckVerdict {
+  const witness = findPdMember(state, target)?.witness;
   const hasData = witness?.known ? witness.value.hasData : undefined;
   if (hasData === undefined) return unknown(`the host does not say whether the data of ${target} is there`);
   return hasData ? yes(`the data of ${target} is there`) : no(`the data of ${target} is gone`);

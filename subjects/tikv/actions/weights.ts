@@ -14,28 +14,28 @@ export const restoreLeaderWeight: Action<TikvState> = {
   name: 'restore-leader-weight',
   describe: (target) => `set the leader weight of ${target} to ${DEFAULT_WEIGHT} again`,
   cures: ['scheduling-stopped', 'foreign-scheduler'],
-  precondition: (picture, target) => checkLeaderWeight(picture, target, (weight) => weight === 0),
-  call: (target, picture) => buildSetWeightCall(picture, target, DEFAULT_WEIGHT),
-  inverse: (picture, target) => {
-    const old = getStoreWeights(picture, target)?.leader ?? 0;
-    return { kind: 'restore', describe: `set it to ${old}`, call: buildSetWeightCall(picture, target, old) };
+  precondition: (state, target) => checkLeaderWeight(state, target, (weight) => weight === 0),
+  call: (target, state) => buildSetWeightCall(state, target, DEFAULT_WEIGHT),
+  inverse: (state, target) => {
+    const old = getStoreWeights(state, target)?.leader ?? 0;
+    return { kind: 'restore', describe: `set it to ${old}`, call: buildSetWeightCall(state, target, old) };
   },
-  isDone: (picture, target) => checkLeaderWeight(picture, target, (weight) => weight > 0),
+  isDone: (state, target) => checkLeaderWeight(state, target, (weight) => weight > 0),
   timeoutMs: 15_000,
   capacity: 'always',
 };
 
 /** Builds the call that sets the leader weight. PD requires both weights in one request. */
-const buildSetWeightCall = (picture: TikvState, target: Target, leader: number): HttpCall => {
-  const region = getStoreWeights(picture, target)?.region ?? DEFAULT_WEIGHT;
-  return buildPdMutation('POST', `/store/${getPdStoreId(picture, target) ?? 'unknown'}/weight`, JSON.stringify({ leader, region }));
+const buildSetWeightCall = (state: TikvState, target: Target, leader: number): HttpCall => {
+  const region = getStoreWeights(state, target)?.region ?? DEFAULT_WEIGHT;
+  return buildPdMutation('POST', `/store/${getPdStoreId(state, target) ?? 'unknown'}/weight`, JSON.stringify({ leader, region }));
 };
 
-const getStoreWeights = (picture: TikvState, target: Target): StoreWeights | null =>
-  findPdStore(picture, target)?.weights ?? null;
+const getStoreWeights = (state: TikvState, target: Target): StoreWeights | null =>
+  findPdStore(state, target)?.weights ?? null;
 
-function checkLeaderWeight(picture: TikvState, target: Target, holds: (weight: number) => boolean): CheckVerdict {
-  const weights = getStoreWeights(picture, target);
+function checkLeaderWeight(state: TikvState, target: Target, holds: (weight: number) => boolean): CheckVerdict {
+  const weights = getStoreWeights(state, target);
   if (weights === null) return unknown(`the leader weight of ${target} is not known`);
   const words = `the leader weight of ${target} is ${weights.leader}`;
   return holds(weights.leader) ? yes(words) : no(words);

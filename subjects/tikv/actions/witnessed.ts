@@ -9,17 +9,17 @@ import type { TikvState } from '../picture.js';
  * Tests the process status that the host reports for a node. The result is unknown if there is no status. Does not
  * depend on PD.
  */
-export function checkProcessStatus(picture: TikvState, node: Target, holds: (witness: ProcessStatus) => boolean): CheckVerdict {
-  const witness = getProcessStatus(picture, node);
+export function checkProcessStatus(state: TikvState, node: Target, holds: (witness: ProcessStatus) => boolean): CheckVerdict {
+  const witness = getProcessStatus(state, node);
   if (!witness.known) return unknown(`no host status of ${node}: ${witness.reason}`);
   const words = `${node} ${describeProcessStatus(witness.value)}`;
   return holds(witness.value) ? yes(words) : no(words);
 }
 
 /** Checks whether the node's process is running, regardless of whether it responds. */
-export const checkProcessRunning = (picture: TikvState, node: Target): CheckVerdict =>
-  checkProcessStatus(picture, node, ({ state }) => state === 'running');
+export const checkProcessRunning = (clusterState: TikvState, node: Target): CheckVerdict =>
+  checkProcessStatus(clusterState, node, ({ state }) => state === 'running');
 
 /** Checks whether the process exited without being asked to. A node that an operator stopped must stay down. */
-export const checkProcessDied = (picture: TikvState, node: Target): CheckVerdict =>
-  checkProcessStatus(picture, node, ({ state, stoppedByRequest }) => state === 'exited' && !stoppedByRequest);
+export const checkProcessDied = (clusterState: TikvState, node: Target): CheckVerdict =>
+  checkProcessStatus(clusterState, node, ({ state, stoppedByRequest }) => state === 'exited' && !stoppedByRequest);

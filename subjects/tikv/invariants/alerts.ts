@@ -13,12 +13,12 @@ const LOST_STORE_ALERTS = /tikv_nums$|_peer_region/;
 /**
  * Returns the real target of an alert. For an alert in which PD counts lost stores, that is the lost store.
  *
- * @param picture - The latest cluster state, or `null` if there is none yet.
+ * @param state - The latest cluster state, or `null` if there is none yet.
  * @returns `null` if the symptom applies to the whole cluster.
  */
-export function resolveAlertTarget({ invariant, target }: Violation, picture: TikvState | null): Target | null {
+export function resolveAlertTarget({ invariant, target }: Violation, state: TikvState | null): Target | null {
   if (!PD_REPORTED_ALERTS.test(invariant)) return target;
-  if (picture === null || !LOST_STORE_ALERTS.test(invariant)) return null;
-  const [lost] = [storeUpCheck, storeReachableCheck].flatMap(({ check }) => check(picture).broken);
+  if (state === null || !LOST_STORE_ALERTS.test(invariant)) return null;
+  const [lost] = [storeUpCheck, storeReachableCheck].flatMap(({ check }) => check(state).broken);
   return lost?.target ?? null;
 }

@@ -11,7 +11,7 @@ export const leadersBalancedCheck: HealthCheck<TikvState> = {
   name: 'leaders-balanced',
   title: 'leaders are spread over the stores',
   use: 'evidence',
-  check: (picture) => buildCheck('leaders-balanced', null, checkLeaderBalance(picture)),
+  check: (state) => buildCheck('leaders-balanced', null, checkLeaderBalance(state)),
 };
 
 /**
@@ -23,22 +23,22 @@ export const storeHasSpaceCheck: HealthCheck<TikvState> = {
   title: 'each store has free space',
   use: 'evidence',
   optional: true,
-  check: (picture) =>
-    checkEach('store-has-space', picture.vitals.stores, (store) => {
-      const opinion = getPdStoreView(picture, store);
+  check: (state) =>
+    checkEach('store-has-space', state.vitals.stores, (store) => {
+      const opinion = getPdStoreView(state, store);
       if (opinion.kind === 'unlisted') return PASSED;
-      return opinion.kind === 'listed' ? checkFreeSpace(store.name, opinion.store, picture) : UNKNOWN;
+      return opinion.kind === 'listed' ? checkFreeSpace(store.name, opinion.store, state) : UNKNOWN;
     }),
 };
 
-function checkLeaderBalance(picture: TikvState): Finding {
-  const opinions = picture.vitals.stores
+function checkLeaderBalance(state: TikvState): Finding {
+  const opinions = state.vitals.stores
     .filter((store) => !isTiFlashStore(store))
-    .map((store) => getPdStoreView(picture, store));
+    .map((store) => getPdStoreView(state, store));
   const counts = opinions.flatMap((opinion) => (opinion.kind === 'listed' ? [opinion.store.leaders] : []));
   if (counts.length < opinions.length || counts.length === 0) return UNKNOWN;
   const [most, least] = [Math.max(...counts), Math.min(...counts)];
-  if (most - least <= PROFILES[picture.profile].remark.leaderSpread) return PASSED;
+  if (most - least <= PROFILES[state.profile].remark.leaderSpread) return PASSED;
   return broken('info', `leaders per store range from ${least} to ${most}`);
 }
 

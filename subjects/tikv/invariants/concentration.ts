@@ -30,20 +30,20 @@ export const leadersSpreadCheck: HealthCheck<TikvState> = {
   title: 'no store leads everything',
   use: 'files',
   optional: true,
-  check: (picture) => buildCheck('leaders-spread', 'cluster', checkLeaderSpread(picture)),
+  check: (state) => buildCheck('leaders-spread', 'cluster', checkLeaderSpread(state)),
 };
 
-function checkLeaderSpread(picture: TikvState): Finding {
-  const stores = picture.vitals.stores.filter((store) => !isTiFlashStore(store));
-  const opinions = stores.map((store) => ({ name: store.name, opinion: getPdStoreView(picture, store) }));
+function checkLeaderSpread(state: TikvState): Finding {
+  const stores = state.vitals.stores.filter((store) => !isTiFlashStore(store));
+  const opinions = stores.map((store) => ({ name: store.name, opinion: getPdStoreView(state, store) }));
   const listed = opinions.flatMap(({ name, opinion }) => (opinion.kind === 'listed' ? [{ name, opinion }] : []));
   // A newly elected PD leader starts its leader counts at zero.
   if (
     opinions.some(({ opinion }) => opinion.kind === 'unknown') ||
-    explainNewPdLeader(picture, getTimings(picture).regionHeartbeatMs) !== null
+    explainNewPdLeader(state, getTimings(state).regionHeartbeatMs) !== null
   )
     return UNKNOWN;
-  const up = listed.filter(({ opinion }) => isUpWithFreshHeartbeat(picture, opinion));
+  const up = listed.filter(({ opinion }) => isUpWithFreshHeartbeat(state, opinion));
   const leaders = sum(listed.map(({ opinion }) => opinion.store.leaders));
   if (up.length <= MIN_OTHER_STORES_UP || leaders < MIN_LEADERS_PER_STORE * up.length) return PASSED;
   const scores = listed.map(({ opinion }) => opinion.store.leaderScore);
@@ -54,7 +54,7 @@ function checkLeaderSpread(picture: TikvState): Finding {
   if (
     !alone ||
     isConcentrationIntended(
-      picture,
+      state,
       up.map(({ opinion }) => opinion.store),
     )
   )

@@ -14,9 +14,9 @@ export const gapToFinding = (gap: Gap, { late }: TikvState): Finding =>
  */
 export const ignoreWhenOverloaded = (invariant: HealthCheck<TikvState>): HealthCheck<TikvState> => ({
   ...invariant,
-  check(picture) {
-    const check = invariant.check(picture);
-    if (picture.late === undefined || check.broken.length === 0) return check;
+  check(state) {
+    const check = invariant.check(state);
+    if (state.late === undefined || check.broken.length === 0) return check;
     return { ...check, known: false, broken: [], ...(isFullyEvaluated(check) && { late: true }) };
   },
 });

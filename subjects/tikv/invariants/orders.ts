@@ -15,12 +15,12 @@ export const defaultSchedulingCheck: HealthCheck<TikvState> = {
   use: 'files',
   optional: true,
   ordered: true,
-  check: (picture) => {
-    const { schedulers, paused, limits } = picture.vitals.scheduling;
-    const foreign = listLeftoverSchedulers(picture);
-    const brakes = listSchedulingBlockers(picture);
+  check: (state) => {
+    const { schedulers, paused, limits } = state.vitals.scheduling;
+    const foreign = listLeftoverSchedulers(state);
+    const brakes = listSchedulingBlockers(state);
     const words = [...(foreign ?? []).map((name) => `${name} was added`), ...(brakes ?? []).map(describeSchedulingBlocker)];
-    if (isLikelyImporting(picture)) words.push(IMPORT_PAUSE_NOTE);
+    if (isLikelyImporting(state)) words.push(IMPORT_PAUSE_NOTE);
     const finding = buildFinding(words, foreign !== null && brakes !== null, [schedulers, limits, paused]);
     return withOldestReadingTime(buildCheck('orders-as-shipped', 'cluster', finding), schedulers, paused, limits);
   },

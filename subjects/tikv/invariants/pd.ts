@@ -14,9 +14,9 @@ export const pdMembersCheck: HealthCheck<TikvState> = {
   title: 'each PD answers',
   use: 'files',
   optional: true,
-  check: (picture) =>
-    checkEach('pd-members', picture.vitals.pd, (member) =>
-      isGroupDown(picture) ? UNKNOWN : checkMember(member, picture),
+  check: (state) =>
+    checkEach('pd-members', state.vitals.pd, (member) =>
+      isGroupDown(state) ? UNKNOWN : checkMember(member, state),
     ),
 };
 
@@ -28,7 +28,7 @@ export const pdQuorumCheck: HealthCheck<TikvState> = {
   name: 'pd-quorum',
   title: 'PD has a quorum and can be read',
   use: 'files',
-  check: (picture) => buildCheck('pd-quorum', 'pd', checkPdQuorum(picture)),
+  check: (state) => buildCheck('pd-quorum', 'pd', checkPdQuorum(state)),
 };
 
 /** Checks that PD has a leader and that etcd agrees on it. Otherwise PD cannot serve requests, even with a quorum. */
@@ -36,7 +36,7 @@ export const pdLeaderCheck: HealthCheck<TikvState> = {
   name: 'pd-leader',
   title: 'PD has one leader',
   use: 'files',
-  check: (picture) => buildCheck('pd-leader', 'pd', checkPdLeader(picture)),
+  check: (state) => buildCheck('pd-leader', 'pd', checkPdLeader(state)),
 };
 
 /** A PD that restarts on empty data directories has a quorum and a leader, but no store can join it. */
@@ -44,12 +44,12 @@ export const pdClusterIdCheck: HealthCheck<TikvState> = {
   name: 'pd-cluster-id',
   title: 'PD keeps its cluster ID',
   use: 'files',
-  check: (picture) => buildCheck('pd-cluster-id', 'pd', checkClusterId(picture)),
+  check: (state) => buildCheck('pd-cluster-id', 'pd', checkClusterId(state)),
 };
 
-function checkClusterId(picture: TikvState): Finding {
-  if (!picture.vitals.leadership.known) return UNKNOWN;
-  const changed = describeClusterIdChange(picture);
+function checkClusterId(state: TikvState): Finding {
+  if (!state.vitals.leadership.known) return UNKNOWN;
+  const changed = describeClusterIdChange(state);
   return changed === null ? PASSED : broken('critical', changed);
 }
 
@@ -57,24 +57,24 @@ function checkClusterId(picture: TikvState): Finding {
  * Checks whether too few members respond to form a quorum. In that case the quorum violation names the members, and
  * they are not reported individually.
  */
-function isGroupDown(picture: TikvState): boolean {
-  const deaf = picture.vitals.pd.filter(({ reach }) => reach.known && !isResponding(reach.value));
-  const { voters, need } = getPdMajority(picture);
+function isGroupDown(state: TikvState): boolean {
+  const deaf = state.vitals.pd.filter(({ reach }) => reach.known && !isResponding(reach.value));
+  const { voters, need } = getPdMajority(state);
   return voters.length - deaf.length < need;
 }
 
-function checkMember({ name, reach, quorum }: PdMember, picture: TikvState): Finding {
+function checkMember({ name, reach, quorum }: PdMember, state: TikvState): Finding {
   if (isUnavailable(reach) && quorum.known)
     return quorum.value.healthy ? PASSED : broken('high', `${name} is ${quorum.value.reason}`);
-  if (!reach.known) return gapToFinding(reach, picture);
+  if (!reach.known) return gapToFinding(reach, state);
   if (isResponding(reach.value)) return PASSED;
   return broken('high', `${name} does not answer (${describeReachability(reach.value)})`);
 }
 
-function checkPdQuorum(picture: TikvState): Finding {
-  const { leadership, pd } = picture.vitals;
-  const { voters, need } = getPdMajority(picture);
-  const inQuorum = listMembersInQuorum(picture).length;
+function checkPdQuorum(state: TikvState): Finding {
+  const { leadership, pd } = state.vitals;
+  const { voters, need } = getPdMajority(state);
+  const inQuorum = listMembersInQuorum(state).length;
   if (inQuorum >= need && leadership.known) return PASSED;
   // A member that Medic may have failed to query counts neither for nor against the quorum.
   const unasked = pd.filter(isUnchecked);
@@ -84,7 +84,7 @@ function checkPdQuorum(picture: TikvState): Finding {
       ? broken('critical', `PD cannot be read: nothing is known of this cluster (${leadership.reason})`)
       : UNKNOWN;
   if (!leadership.known && inQuorum >= need)
-    return isElecting(picture)
+    return isElecting(state)
       ? UNKNOWN
       : broken('critical', `PD has a quorum but cannot be read (${leadership.reason})`);
   return broken(
@@ -94,16 +94,16 @@ function checkPdQuorum(picture: TikvState): Finding {
 }
 
 /** Checks whether a leader election may still be in progress. PD cannot be read until the new leader takes over. */
-function isElecting(picture: TikvState): boolean {
-  const { leaderlessSince } = picture.vitals.trends;
-  return leaderlessSince !== undefined && getAgeMs(picture, leaderlessSince) <= getTimings(picture).pdTakeoverMs;
+function isElecting(state: TikvState): boolean {
+  const { leaderlessSince } = state.vitals.trends;
+  return leaderlessSince !== undefined && getAgeMs(state, leaderlessSince) <= getTimings(state).pdTakeoverMs;
 }
 
-function checkPdLeader(picture: TikvState): Finding {
-  const { leadership } = picture.vitals;
+function checkPdLeader(state: TikvState): Finding {
+  const { leadership } = state.vitals;
   if (!leadership.known) return UNKNOWN;
   const { leader, etcdLeader } = leadership.value;
-  if (leader === null && isElecting(picture)) return UNKNOWN;
+  if (leader === null && isElecting(state)) return UNKNOWN;
   if (leader === null) return broken('critical', 'PD has no leader');
   if (leader === etcdLeader) return PASSED;
   return broken('critical', `${leader} leads PD, but etcd follows ${etcdLeader ?? 'nobody'}`);

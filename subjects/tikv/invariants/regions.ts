@@ -21,7 +21,7 @@ export const regionsHaveLeaderCheck: HealthCheck<TikvState> = {
   name: 'regions-have-leader',
   title: 'each region has a leader',
   use: 'files',
-  check: (picture) => withOldestReadingTime(buildCheck('regions-have-leader', null, checkRegionLeaders(picture)), picture.vitals.regions.total),
+  check: (state) => withOldestReadingTime(buildCheck('regions-have-leader', null, checkRegionLeaders(state)), state.vitals.regions.total),
 };
 
 /**
@@ -33,9 +33,9 @@ export const noPendingPeerCheck: HealthCheck<TikvState> = {
   title: 'no region has a pending peer',
   use: 'files',
   optional: true,
-  check: (picture) => {
-    const whole = buildCheck('regions-no-pending-peer', null, checkPeerCount(picture, 'pendingPeer', 'medium'));
-    return withOldestReadingTime(attributeToLostStores(picture, whole, 'pendingPeer'), picture.vitals.regions.pendingPeer);
+  check: (state) => {
+    const whole = buildCheck('regions-no-pending-peer', null, checkPeerCount(state, 'pendingPeer', 'medium'));
+    return withOldestReadingTime(attributeToLostStores(state, whole, 'pendingPeer'), state.vitals.regions.pendingPeer);
   },
 };
 
@@ -45,9 +45,9 @@ export const noDownPeerCheck: HealthCheck<TikvState> = {
   title: 'no region has a down peer',
   use: 'files',
   optional: true,
-  check: (picture) => {
-    const whole = buildCheck('regions-no-down-peer', null, checkPeerCount(picture, 'downPeer', 'high'));
-    return withOldestReadingTime(attributeToLostStores(picture, whole, 'downPeer'), picture.vitals.regions.downPeer);
+  check: (state) => {
+    const whole = buildCheck('regions-no-down-peer', null, checkPeerCount(state, 'downPeer', 'high'));
+    return withOldestReadingTime(attributeToLostStores(state, whole, 'downPeer'), state.vitals.regions.downPeer);
   },
 };
 
@@ -56,41 +56,41 @@ export const noMissingPeerCheck: HealthCheck<TikvState> = {
   name: 'regions-no-missing-peer',
   title: 'no region misses a peer',
   use: 'evidence',
-  check: (picture) => buildCheck('regions-no-missing-peer', null, checkPeerCount(picture, 'missingPeer', 'medium')),
+  check: (state) => buildCheck('regions-no-missing-peer', null, checkPeerCount(state, 'missingPeer', 'medium')),
 };
 
 const PEER_PROBLEM_LABELS = { pendingPeer: 'a pending peer', downPeer: 'a down peer', missingPeer: 'too few peers' } as const;
 
-function checkPeerCount(picture: TikvState, kind: keyof typeof PEER_PROBLEM_LABELS, severity: Severity): Finding {
-  const count: Reading<number> = picture.vitals.regions[kind];
+function checkPeerCount(state: TikvState, kind: keyof typeof PEER_PROBLEM_LABELS, severity: Severity): Finding {
+  const count: Reading<number> = state.vitals.regions[kind];
   if (!count.known) return unknownWithout(count);
   if (count.value > 0) return broken(severity, `${formatRegionsHave(count.value)} ${PEER_PROBLEM_LABELS[kind]}`);
-  return explainNewPdLeader(picture, getTimings(picture).regionHeartbeatMs) === null ? PASSED : UNKNOWN;
+  return explainNewPdLeader(state, getTimings(state).regionHeartbeatMs) === null ? PASSED : UNKNOWN;
 }
 
 /**
  * Reports a violation for each lost store that has such peers. Keeps the cluster-wide violation only if other stores
  * have some too.
  */
-function attributeToLostStores(picture: TikvState, whole: CheckResult, kind: 'pendingPeer' | 'downPeer'): CheckResult {
+function attributeToLostStores(state: TikvState, whole: CheckResult, kind: 'pendingPeer' | 'downPeer'): CheckResult {
   const [found] = whole.broken;
-  const on = picture.vitals.regions[kind === 'downPeer' ? 'downOn' : 'pendingOn'];
+  const on = state.vitals.regions[kind === 'downPeer' ? 'downOn' : 'pendingOn'];
   if (!found || !on?.known) return whole;
-  const lost = picture.vitals.stores.flatMap((store) => {
+  const lost = state.vitals.stores.flatMap((store) => {
     const count = on.value[getValueOrNull(store.pd)?.id ?? ''];
-    if (count === undefined || !isStoreLost(picture, store)) return [];
+    if (count === undefined || !isStoreLost(state, store)) return [];
     return [{ ...found, target: store.name, message: `${formatRegionsHave(count)} ${PEER_PROBLEM_LABELS[kind]} on ${store.name}` }];
   });
   return { ...whole, broken: lost.length === Object.keys(on.value).length ? lost : [...lost, found] };
 }
 
-function checkRegionLeaders(picture: TikvState): Finding {
-  const { total, withLeader } = picture.vitals.regions;
+function checkRegionLeaders(state: TikvState): Finding {
+  const { total, withLeader } = state.vitals.regions;
   if (!total.known || !withLeader.known) return UNKNOWN;
   const without = total.value - withLeader.value;
   if (without <= 0) return PASSED;
   // After a cold start, PD counts a region as leaderless until its first heartbeat, even though it has a leader.
-  if (explainNewPdLeader(picture, getTimings(picture).regionHeartbeatMs) !== null || mayHaveJustStarted(picture))
+  if (explainNewPdLeader(state, getTimings(state).regionHeartbeatMs) !== null || mayHaveJustStarted(state))
     return UNKNOWN;
   return broken('critical', `${formatRegionsHave(without)} no leader`);
 }
@@ -99,10 +99,10 @@ function checkRegionLeaders(picture: TikvState): Finding {
  * Checks whether the PD leader may have just started. Medic may have started later than PD, so this uses the start time
  * of the leader's process if known, and otherwise the time Medic first saw that leader.
  */
-function mayHaveJustStarted(picture: TikvState): boolean {
-  const { leadership } = picture.vitals;
+function mayHaveJustStarted(state: TikvState): boolean {
+  const { leadership } = state.vitals;
   if (!leadership.known || leadership.value.leader === null) return false;
-  const startedAt = findPdMember(picture, leadership.value.leader)?.startedAt;
+  const startedAt = findPdMember(state, leadership.value.leader)?.startedAt;
   const since = startedAt?.known ? startedAt.value : leadership.value.seenSince;
-  return getAgeMs(picture, since) <= getTimings(picture).regionHeartbeatMs;
+  return getAgeMs(state, since) <= getTimings(state).regionHeartbeatMs;
 }

@@ -11,7 +11,7 @@ export const probeOkCheck: HealthCheck<TikvState> = {
   title: 'a key of each region can be written and read',
   use: 'files',
   optional: true,
-  check: (picture) => buildCheck('probe-ok', null, checkProbe(picture)),
+  check: (state) => buildCheck('probe-ok', null, checkProbe(state)),
 };
 
 /** Evidence only. On a loaded machine, latency says little about the cluster. */
@@ -19,7 +19,7 @@ export const probeLatencyCheck: HealthCheck<TikvState> = {
   name: 'probe-fast',
   title: 'the probe is served quickly',
   use: 'evidence',
-  check: (picture) => buildCheck('probe-fast', null, checkProbeLatency(picture)),
+  check: (state) => buildCheck('probe-fast', null, checkProbeLatency(state)),
 };
 
 /** Checks that each store serves its clients as usual. Applies to clusters with client metrics. */
@@ -28,9 +28,9 @@ export const clientsServedCheck: HealthCheck<TikvState> = {
   title: 'each store serves its clients as usual',
   use: 'files',
   optional: true,
-  check: (picture) => {
-    const { clients } = picture.vitals;
-    if (!clients?.known) return buildCheck('clients-served', null, clients ? gapToFinding(clients, picture) : UNKNOWN);
+  check: (state) => {
+    const { clients } = state.vitals;
+    if (!clients?.known) return buildCheck('clients-served', null, clients ? gapToFinding(clients, state) : UNKNOWN);
     const stores = Object.entries(clients.value).map(([name, served]) => ({ name, served }));
     const areMost = (some: typeof stores) => some.length > 1 && 2 * some.length > stores.length;
     const failing = stores.filter(({ served: { now } }) => isFailing(now));
@@ -47,9 +47,9 @@ export const clientsServedCheck: HealthCheck<TikvState> = {
   },
 };
 
-function checkProbe(picture: TikvState): Finding {
-  const { probe } = picture.vitals;
-  if (!probe.known) return gapToFinding(probe, picture);
+function checkProbe(state: TikvState): Finding {
+  const { probe } = state.vitals;
+  if (!probe.known) return gapToFinding(probe, state);
   const { regionsOk, regionsFailed, errors } = probe.value;
   if (regionsFailed === 0) return PASSED;
   const kinds = Object.entries(errors).map(([kind, count]) => `${count} ${kind}`);

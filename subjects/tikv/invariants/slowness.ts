@@ -17,13 +17,13 @@ export const peerNetworkCheck: HealthCheck<TikvState> = {
   title: 'no store finds the network to another one slow',
   use: 'evidence',
   optional: true,
-  check: (picture) => {
-    const slow = listSlowLinks(picture);
-    return checkEach('peers-fast', picture.vitals.stores, ({ name }) => {
+  check: (state) => {
+    const slow = listSlowLinks(state);
+    return checkEach('peers-fast', state.vitals.stores, ({ name }) => {
       if (!slow.known) return UNKNOWN;
       const links = slow.value.find(({ store }) => store === name);
-      if (!links || links.worst < PROFILES[picture.profile].remark.filedScore) return PASSED;
-      const only = links.to.length === 1 && picture.vitals.stores.length > 2 ? ', and no other of its links' : '';
+      if (!links || links.worst < PROFILES[state.profile].remark.filedScore) return PASSED;
+      const only = links.to.length === 1 && state.vitals.stores.length > 2 ? ', and no other of its links' : '';
       return broken(
         'medium',
         `the network between ${name} and ${links.to.join(', ')} is slow (TiKV's score ${links.worst} of 100)${only}`,
@@ -39,9 +39,9 @@ export const responseLatencyCheck: HealthCheck<TikvState> = {
   name: 'answers-quick',
   title: 'no store answers much later than it used to',
   use: 'evidence',
-  check: (picture) =>
-    checkEach('answers-quick', picture.vitals.stores, ({ name }) => {
-      const slow = getSlowResponseTimes(picture, name);
+  check: (state) =>
+    checkEach('answers-quick', state.vitals.stores, ({ name }) => {
+      const slow = getSlowResponseTimes(state, name);
       if (!slow) return PASSED;
       const { quickestMs, usualMs } = slow;
       return broken('medium', `${name} takes ${formatMs(quickestMs)} at least to answer, and used to take ${formatMs(usualMs)}`);
@@ -53,16 +53,16 @@ export const storeNotSlowCheck: HealthCheck<TikvState> = {
   title: 'no store reports itself slow',
   use: 'evidence',
   optional: true,
-  check: (picture) => {
-    const { stores } = picture.vitals;
+  check: (state) => {
+    const { stores } = state.vitals;
     const check = checkEach('store-not-slow', stores, ({ name }) => {
-      const rise = getSlowScoreRise(picture, name);
+      const rise = getSlowScoreRise(state, name);
       if (!rise.known) return UNKNOWN;
-      return rise.value && rise.value.to >= PROFILES[picture.profile].remark.filedScore
+      return rise.value && rise.value.to >= PROFILES[state.profile].remark.filedScore
         ? broken('medium', `slow_score of ${name} rose from ${rise.value.from} to ${rise.value.to}`)
         : PASSED;
     });
-    const isHit = ({ name }: Store) => getValueOrNull(getSlowScoreRise(picture, name)) !== null;
+    const isHit = ({ name }: Store) => getValueOrNull(getSlowScoreRise(state, name)) !== null;
     const words = (count: number) => `${count} of ${stores.length} stores are slow at once, by their slow_score`;
     return check.broken.length === 0 ? check : mergeWidespreadFailures(check, stores, { isHit, words, severity: 'high' });
   },
@@ -72,9 +72,9 @@ export const leaderLatencyCheck: HealthCheck<TikvState> = {
   name: 'leaders-fast',
   title: 'no store serves much slower than the others',
   use: 'evidence',
-  check: (picture) =>
-    checkEach('leaders-fast', picture.vitals.stores, ({ name }) => {
-      const service = getStoreLatency(picture, name);
+  check: (state) =>
+    checkEach('leaders-fast', state.vitals.stores, ({ name }) => {
+      const service = getStoreLatency(state, name);
       if (!service) return UNKNOWN;
       if (!service.isSlow) return PASSED;
       return broken('medium', `${name} serves in ${formatMs(service.p50Ms)}, the others in ${formatMs(service.othersMs)}`);
@@ -85,11 +85,11 @@ export const leaderRetentionCheck: HealthCheck<TikvState> = {
   name: 'leaders-stay',
   title: 'no store that runs loses its leaders',
   use: 'evidence',
-  check: (picture) =>
-    checkEach('leaders-stay', picture.vitals.stores, (store): Finding => {
-      const loss = getLeaderLoss(picture, store.name);
-      if (!loss?.known || getPdStoreView(picture, store).kind !== 'listed') return UNKNOWN;
-      if (!isDrained(picture, store.name)) return PASSED;
+  check: (state) =>
+    checkEach('leaders-stay', state.vitals.stores, (store): Finding => {
+      const loss = getLeaderLoss(state, store.name);
+      if (!loss?.known || getPdStoreView(state, store).kind !== 'listed') return UNKNOWN;
+      if (!isDrained(state, store.name)) return PASSED;
       return broken(
         'medium',
         `${store.name} runs and lost its leaders: ${loss.value.most} a while ago, ${loss.value.now} now`,

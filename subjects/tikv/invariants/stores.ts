@@ -21,12 +21,12 @@ export const storeReachableCheck: HealthCheck<TikvState> = {
   title: 'each store answers on its status port',
   use: 'files',
   optional: true,
-  check: (picture) => {
+  check: (state) => {
     const isDeaf = ({ reach }: Store) => reach.known && !isResponding(reach.value);
     const words = (count: number) => `none of ${count} stores answers on its status port`;
     return mergeWidespreadFailures(
-      checkEach('store-reachable', picture.vitals.stores, (store) => checkReachable(picture, store)),
-      picture.vitals.stores,
+      checkEach('store-reachable', state.vitals.stores, (store) => checkReachable(state, store)),
+      state.vitals.stores,
       { isHit: isDeaf, words },
     );
   },
@@ -41,13 +41,13 @@ export const storeServesCheck: HealthCheck<TikvState> = {
   title: 'each store takes connections of clients',
   use: 'evidence',
   optional: true,
-  check: (picture) =>
-    checkEach('store-serves', picture.vitals.stores, (store): Finding => {
+  check: (state) =>
+    checkEach('store-serves', state.vitals.stores, (store): Finding => {
       const { name, clientPort, reach } = store;
       if (!clientPort.known) return unknownWithout(clientPort);
       // A store that is not responding at all is reported by `store-reachable`.
       if (clientPort.value.kind === 'open' || (reach.known && !isResponding(reach.value))) return PASSED;
-      if (findStoreBeingRestarted(picture) === name) return PASSED;
+      if (findStoreBeingRestarted(state) === name) return PASSED;
       const words = `${name} takes no connections of clients and other stores (${describeClientPort(clientPort.value)})`;
       return buildStoreLossFinding(store, 'high', words);
     }),
@@ -58,52 +58,52 @@ export const storeUpCheck: HealthCheck<TikvState> = {
   name: 'store-up',
   title: 'PD calls each store Up',
   use: 'files',
-  check: (picture) =>
+  check: (state) =>
     mergeWidespreadFailures(
-      checkEach('store-up', picture.vitals.stores, (store) => checkStoreUp(picture, store)),
-      picture.vitals.stores,
-      { isHit: (store) => isMissingHeartbeats(picture, store), words: (count) => describeDisconnectedStores(picture, count) },
+      checkEach('store-up', state.vitals.stores, (store) => checkStoreUp(state, store)),
+      state.vitals.stores,
+      { isHit: (store) => isMissingHeartbeats(state, store), words: (count) => describeDisconnectedStores(state, count) },
     ),
 };
 
-const isMissingHeartbeats = (picture: TikvState, store: Store): boolean => {
-  const opinion = getPdStoreView(picture, store);
+const isMissingHeartbeats = (state: TikvState, store: Store): boolean => {
+  const opinion = getPdStoreView(state, store);
   return opinion.kind === 'listed' && ['Disconnected', 'Down'].includes(opinion.store.state);
 };
 
-function describeDisconnectedStores(picture: TikvState, count: number): string {
+function describeDisconnectedStores(state: TikvState, count: number): string {
   const answers = ({ reach }: Store) => reach.known && isResponding(reach.value);
-  const answering = picture.vitals.stores.filter((store) => isMissingHeartbeats(picture, store) && answers(store)).length;
+  const answering = state.vitals.stores.filter((store) => isMissingHeartbeats(state, store) && answers(store)).length;
   const words = `PD has no heartbeat of ${count} stores at once`;
   return answering === 0 ? words : `${words}, and ${answering} of them answer: it is PD itself, or the way to PD`;
 }
 
-function checkReachable(picture: TikvState, store: Store): Finding {
+function checkReachable(state: TikvState, store: Store): Finding {
   const { name, reach } = store;
-  if (!reach.known) return gapToFinding(reach, picture);
+  if (!reach.known) return gapToFinding(reach, state);
   if (isResponding(reach.value)) return PASSED;
   // The store is being restarted on purpose. If it does not come back, PD stops reporting it as Up.
-  if (findStoreBeingRestarted(picture) === name && !isMissingHeartbeats(picture, store)) return PASSED;
+  if (findStoreBeingRestarted(state) === name && !isMissingHeartbeats(state, store)) return PASSED;
   return buildStoreLossFinding(store, 'high', `${name} does not answer on its status port (${describeReachability(reach.value)})`);
 }
 
-function checkStoreUp(picture: TikvState, store: Store): Finding {
+function checkStoreUp(clusterState: TikvState, store: Store): Finding {
   const { name } = store;
-  const opinion = getPdStoreView(picture, store);
+  const opinion = getPdStoreView(clusterState, store);
   if (opinion.kind === 'unknown') return UNKNOWN;
   // In an external cluster PD decides membership, and it drops a store only once the store is empty.
-  if (opinion.kind === 'unlisted') return picture.units ? PASSED : broken('high', `PD does not list ${name}`);
+  if (opinion.kind === 'unlisted') return clusterState.units ? PASSED : broken('high', `PD does not list ${name}`);
   const { state, id, regions } = opinion.store;
   const silence = describeLastHeartbeat(opinion.silentMs);
   if (state === 'Up') return PASSED;
-  if (state === 'Offline' && hasRecentHeartbeat(picture, opinion))
+  if (state === 'Offline' && hasRecentHeartbeat(clusterState, opinion))
     return broken('medium', `${name} is Offline: it is being removed`);
   if (state === 'Offline')
     return broken(
       'medium',
       `${name} is Offline: it is being removed, is silent (${silence}) and still has ${regions} regions`,
     );
-  if (isAbandonedStore(picture, store)) {
+  if (isAbandonedStore(clusterState, store)) {
     const todo = `if its host is gone, it only has to be taken out of PD (${formatStoreDeleteCommand(id)})`;
     return broken('medium', `${name} is ${state} (${silence}) and holds nothing: ${todo}`);
   }

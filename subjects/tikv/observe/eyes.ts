@@ -39,10 +39,10 @@ export interface TikvObserverOptions {
    */
   readonly askHosts: (tier: ObservationTier, signal?: AbortSignal, units?: readonly Service[]) => Promise<ProcessStatusLookup>;
   /**
-   * Inspects the hosts for faults, for use in tickets. See `TikvPicture.hosts`. If omitted, hosts are not inspected.
+   * Inspects the hosts for faults, for use in tickets. See `TikvState.hosts`. If omitted, hosts are not inspected.
    */
   readonly lookOnHosts?: (units: readonly Service[], signal?: AbortSignal) => Promise<TikvState['hosts']>;
-  /** The services that run the nodes. See `TikvPicture.units`. */
+  /** The services that run the nodes. See `TikvState.units`. */
   readonly units?: readonly Service[];
   /** Probe that runs in the background. Its owner starts and closes it. */
   readonly probe: { reading(): Reading<Probe> };
@@ -52,7 +52,7 @@ export interface TikvObserverOptions {
   readonly clock: () => number;
   /** Returns the credentials for PD and the status ports. If omitted, plain HTTP is used. */
   readonly access?: () => HttpAccess;
-  /** Polling limits for a production cluster. See `gentlenessOf`. If omitted, the cluster is polled like a lab. */
+  /** Polling limits for a production cluster. See `computePollingBudget`. If omitted, the cluster is polled like a lab. */
   readonly gently?: PollingBudget;
   /** Tracks which ports have responded before. If omitted, every port is assumed to be reachable. */
   readonly ports?: PortMemory;
@@ -85,8 +85,8 @@ export function createTikvObserver(options: TikvObserverOptions): SubjectObserve
   const { isBeside, isAsked, lookOnHosts, slowdown = startSlowdownWatch() } = options;
   const { requestMs } = profile.watch;
   const given = gently?.endpoints ?? [];
-  const doors = gently ? listPdEndpoints(inventory.pd, given) : inventory.pd;
-  const pd = createPdClient({ endpoints: doors, requestMs, access });
+  const endpoints = gently ? listPdEndpoints(inventory.pd, given) : inventory.pd;
+  const pd = createPdClient({ endpoints: endpoints, requestMs, access });
   const reader: PdReader = { pd, clock };
   const leadershipOf = createLeaderWatch();
   const trendsOf = createTrendWatch(profile.cluster.regionHeartbeatMs, { isAsked });
@@ -94,7 +94,7 @@ export function createTikvObserver(options: TikvObserverOptions): SubjectObserve
     reader,
     everyMs: profile.cluster.storeHeartbeatMs,
     gently,
-    doors: doors.map(({ name }) => name),
+    doors: endpoints.map(({ name }) => name),
   });
   const memberLooks = inventory.pd.map((member) =>
     gently

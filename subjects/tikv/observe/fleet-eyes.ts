@@ -16,7 +16,7 @@ export interface FleetObserverOptions {
   /** Discovers the current members. `before` is the previous inventory. */
   readonly discover: (before: TikvInventory) => Promise<Reading<DiscoveredCluster>>;
   /** Opens an observer for an inventory. `ports` is kept for as long as the cluster is monitored. */
-  readonly openEyes: (
+  readonly openObserver: (
     inventory: TikvInventory,
     ports: PortMemory,
     clusterId: string | null,
@@ -43,10 +43,10 @@ export interface FleetObserver extends SubjectObserver<TikvState> {
  * known one. A membership change resets the history of scores and leaders.
  */
 export function createFleetObserver(options: FleetObserverOptions): FleetObserver {
-  const { first, discover, openEyes, onFound, warn, clock, everyMs } = options;
+  const { first, discover, openObserver, onFound, warn, clock, everyMs } = options;
   let found = first;
   const ports = createPortMemory(clock);
-  let eyes = openEyes(found.inventory, ports, found.clusterId);
+  let observer = openObserver(found.inventory, ports, found.clusterId);
   let askedAt = Number.NEGATIVE_INFINITY;
   let last: TikvState | null = null;
   let isStrange = found.clusterId === null;
@@ -62,8 +62,8 @@ export function createFleetObserver(options: FleetObserverOptions): FleetObserve
     const isSame = clusterId === found.clusterId && JSON.stringify(inventory) === JSON.stringify(found.inventory);
     if (isSame) return;
     found = { clusterId, inventory };
-    const old = eyes;
-    eyes = openEyes(inventory, ports, clusterId);
+    const old = observer;
+    observer = openObserver(inventory, ports, clusterId);
     await old.close();
     await onFound(found);
   }
@@ -73,13 +73,13 @@ export function createFleetObserver(options: FleetObserverOptions): FleetObserve
     last: () => last,
     async observe(tier, signal, proving) {
       await lookAround();
-      const picture = await eyes.observe(tier, signal, proving);
-      last = picture;
-      isStrange = found.clusterId === null || hasMembershipChanged(picture, found.inventory);
-      return picture;
+      const state = await observer.observe(tier, signal, proving);
+      last = state;
+      isStrange = found.clusterId === null || hasMembershipChanged(state, found.inventory);
+      return state;
     },
-    http: (call, signal) => eyes.http(call, signal),
-    close: () => eyes.close(),
+    http: (call, signal) => observer.http(call, signal),
+    close: () => observer.close(),
   };
 }
 

@@ -40,8 +40,8 @@ async function requestStore(
 ): Promise<HttpResult> {
   const store = inventory.stores.find(({ name }) => name === node);
   if (!store) return buildFailureResult(node ? `${node} is no store of the inventory` : 'tikv-status needs the name of a store');
-  const door = getStatusEndpoint(store.statusAddress, access?.());
-  return toHttpResult(store.name, await sendHttpRequest({ ...door, method, path, body, deadlineMs: requestMs, signal }));
+  const endpoint = getStatusEndpoint(store.statusAddress, access?.());
+  return toHttpResult(store.name, await sendHttpRequest({ ...endpoint, method, path, body, deadlineMs: requestMs, signal }));
 }
 
 function toHttpResult(node: string, outcome: HttpOutcome): HttpResult {

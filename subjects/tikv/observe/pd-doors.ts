@@ -28,5 +28,5 @@ export function listPdEndpoints(members: TikvInventory['pd'], given: readonly st
  * Drops advertised endpoints if a token is configured. An operator who puts an authenticating proxy in front of PD
  * wants all traffic to go through it.
  */
-export const filterUsableEndpoints = (doors: readonly PdEndpoint[], access: HttpAccess | undefined): readonly PdEndpoint[] =>
-  access?.token === undefined ? doors : doors.filter(({ isAdvertised }) => !isAdvertised);
+export const filterUsableEndpoints = (endpoints: readonly PdEndpoint[], access: HttpAccess | undefined): readonly PdEndpoint[] =>
+  access?.token === undefined ? endpoints : endpoints.filter(({ isAdvertised }) => !isAdvertised);

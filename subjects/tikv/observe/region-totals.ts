@@ -107,10 +107,10 @@ const MAX_ATTEMPTS = 3;
 const BLOCKED_STATUS_CODES = [401, 403, 404];
 
 /** Each member serves its own metrics, and only the leader's include region counts. */
-function createLeaderMetrics({ pd, clock }: PdReader, doors: readonly string[]) {
+function createLeaderMetrics({ pd, clock }: PdReader, endpoints: readonly string[]) {
   let toldBy: string | null = null;
   return async (leader: string | null, signal?: AbortSignal): Promise<Reading<RegionCountsByProblem>> => {
-    const order = [...new Set([toldBy, leader, ...doors].filter((node) => node !== null))].slice(0, MAX_ATTEMPTS);
+    const order = [...new Set([toldBy, leader, ...endpoints].filter((node) => node !== null))].slice(0, MAX_ATTEMPTS);
     let refusals = 0;
     for (const node of order) {
       const outcome = await pd.askMember(node, { method: 'GET', path: '/metrics', signal });

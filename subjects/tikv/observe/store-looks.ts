@@ -49,8 +49,8 @@ function queryStatusPort(
   signal?: AbortSignal,
 ): Promise<Reading<Reachability>> {
   const look = async () => {
-    const door = getStatusEndpoint(statusAddress, access?.());
-    const outcome = await sendHttpRequest({ ...door, method: 'GET', path: '/status', deadlineMs: requestMs, signal });
+    const endpoint = getStatusEndpoint(statusAddress, access?.());
+    const outcome = await sendHttpRequest({ ...endpoint, method: 'GET', path: '/status', deadlineMs: requestMs, signal });
     return known(toReachability(outcome), { at: instant(clock()), source: `${name} GET /status` });
   };
   return ports.ask({ port: `status ${statusAddress}`, look, isOpen: isResponding, goodForMs });
@@ -62,8 +62,8 @@ function queryClientPort(
   signal?: AbortSignal,
 ): Promise<Reading<ClientPort>> {
   const look = async () => {
-    const door = await probeClientPort({ address: resolveReachableAddress(address, statusAddress), deadlineMs: requestMs, signal });
-    return known(door, { at: instant(clock()), source: `${name} client port` });
+    const endpoint = await probeClientPort({ address: resolveReachableAddress(address, statusAddress), deadlineMs: requestMs, signal });
+    return known(endpoint, { at: instant(clock()), source: `${name} client port` });
   };
   return ports.ask({ port: `client ${address}`, look, isOpen: ({ kind }) => kind === 'open', goodForMs });
 }

@@ -46,26 +46,26 @@ export async function openCluster(settings: TikvSettings, deps: OpenDeps): Promi
   const hostless = `${NOT_AVAILABLE}Medic has no access to ${hosts.size === 0 ? 'the hosts' : 'this host'} of ${settings.name}`;
   const { requestMs, sampleMs: everyMs } = PROFILES[deps.profile].watch;
   const clients = settings.clients && watchClients({ url: settings.clients, everyMs, requestMs, clock: deps.now });
-  const eyes = await openObserver(settings, { ...deps, access, hostless, clients: clients || null });
+  const observer = await openObserver(settings, { ...deps, access, hostless, clients: clients || null });
   return {
     subject: createFleetTikv({
       name: settings.name,
-      units: () => mapNodesToUnits(eyes.inventory(), settings.hosts),
+      units: () => mapNodesToUnits(observer.inventory(), settings.hosts),
       hosts: [...hosts.keys()],
       hasClients: settings.clients !== undefined,
     }),
-    eyes: {
-      ...withSafeguards(eyes, access),
+    observer: {
+      ...withSafeguards(observer, access),
       async close() {
         if (clients) clients.close();
-        await eyes.close();
+        await observer.close();
       },
     },
     hosts,
     hostless,
-    endpoints: () => buildEndpointMap(eyes.inventory()),
-    nodeAt: (address) => findNodeByAddress(eyes.inventory(), address),
-    aboutOf: (alert) => resolveAlertTarget(alert, eyes.last()),
+    endpoints: () => buildEndpointMap(observer.inventory()),
+    nodeAt: (address) => findNodeByAddress(observer.inventory(), address),
+    aboutOf: (alert) => resolveAlertTarget(alert, observer.last()),
   };
 }
 
@@ -79,7 +79,7 @@ async function openObserver(
   const { requestMs, sampleMs } = profile.watch;
   const refused = new Set<string>();
   const reached = { hosts, clock: now, timeoutMs: Math.max(sampleMs, HOST_QUERY_TIMEOUT_MS) };
-  const openOn: FleetObserverOptions['openEyes'] = (inventory, ports, clusterId) => {
+  const openOn: FleetObserverOptions['openObserver'] = (inventory, ports, clusterId) => {
     const told = () =>
       clients?.reading((address) => inventory.stores.find((one) => one.address === address)?.name ?? null);
     const units = mapNodesToUnits(inventory, known);
@@ -124,7 +124,7 @@ async function openObserver(
   return createFleetObserver({
     first: ((await memory.read()) as KnownCluster | null) ?? { clusterId: null, inventory: buildInitialInventory(endpoints) },
     discover: (before) => discover({ before, endpoints, access: access.current, requestMs, clock: now, hostNames }),
-    openEyes: openOn,
+    openObserver: openOn,
     onFound: memory.write,
     warn,
     clock: now,
@@ -142,13 +142,13 @@ interface ObserverDeps {
 const HOSTS_NOT_SAMPLED_REASON = `${NOT_AVAILABLE}hosts are asked for tickets only`;
 
 /** Wraps the observer to refresh credentials and to refuse requests that are too expensive for a production cluster. */
-const withSafeguards = (eyes: FleetObserver, access: Refreshable<HttpAccess>): SubjectObserver<TikvState> => ({
-  ...eyes,
+const withSafeguards = (observer: FleetObserver, access: Refreshable<HttpAccess>): SubjectObserver<TikvState> => ({
+  ...observer,
   async observe(tier, signal, proving) {
     await access.refresh();
-    return eyes.observe(tier, signal, proving);
+    return observer.observe(tier, signal, proving);
   },
-  http: (call, signal) => (isExpensiveQuery(call, eyes.last()) ? Promise.resolve(TOO_EXPENSIVE_RESULT) : eyes.http(call, signal)),
+  http: (call, signal) => (isExpensiveQuery(call, observer.last()) ? Promise.resolve(TOO_EXPENSIVE_RESULT) : observer.http(call, signal)),
 });
 
 /** Up to this many regions, PD's region lists are small enough to fetch. */
@@ -158,10 +158,10 @@ const SMALL_CLUSTER_REGIONS = 1_000;
  * Detects requests for which PD returns an unlimited list of whole regions: all regions, the results of a check, or one
  * store's regions.
  */
-function isExpensiveQuery({ api, path }: HttpCall, picture: TikvState | null): boolean {
+function isExpensiveQuery({ api, path }: HttpCall, state: TikvState | null): boolean {
   if (api !== 'pd') return false;
   if (/^\/pd\/api\/v1\/regions\/?(\?|$)/.test(path)) return true;
-  const total = picture?.vitals.regions.total;
+  const total = state?.vitals.regions.total;
   const isSmall = total?.known === true && total.value <= SMALL_CLUSTER_REGIONS;
   return !isSmall && /^\/pd\/api\/v1\/regions\/(check\/(?!hist-)|store\/)/.test(path);
 }

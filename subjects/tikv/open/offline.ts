@@ -11,6 +11,6 @@ export async function loadOfflineRules({ name, pd, hosts }: TikvSettings, memory
   const found = (await memory.read()) as KnownCluster | null;
   const inventory = found?.inventory ?? buildInitialInventory(pd.endpoints);
   const units = mapNodesToUnits(inventory, hosts);
-  const { commandRows, httpRows } = createFleetTikv({ name, units: () => units, hosts: [] });
-  return { commandRows, httpRows, endpoints: buildEndpointMap(inventory) };
+  const { commandClassifiers, httpClassifiers } = createFleetTikv({ name, units: () => units, hosts: [] });
+  return { commandClassifiers, httpClassifiers, endpoints: buildEndpointMap(inventory) };
 }

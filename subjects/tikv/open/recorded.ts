@@ -6,13 +6,13 @@ import { TIKV } from '../subject.js';
 /**
  * Opens a subject from one recorded cluster state. It has no hosts, and only the endpoints that the recording names.
  */
-export function openRecorded(picture: TikvState): OpenSubject<TikvState> {
-  const { units, vitals } = picture;
+export function openRecorded(state: TikvState): OpenSubject<TikvState> {
+  const { units, vitals } = state;
   const silent = { status: null, body: '', failure: 'nothing is asked in a what-if', node: null };
   const endpoints = Object.fromEntries(vitals.pd.map(({ clientUrl }) => [new URL(clientUrl).host, 'pd']));
   return {
     subject: units ? createFleetTikv({ name: TIKV.name, units: () => units, hosts: units.map(({ host }) => host) }) : TIKV,
-    eyes: { observe: async () => picture, http: async () => silent, close: async () => {} },
+    observer: { observe: async () => state, http: async () => silent, close: async () => {} },
     hosts: new Map(),
     endpoints: () => endpoints,
   };

@@ -8,10 +8,10 @@ import { getAgeMs, findPdMember, getTimings } from './look-up.js';
 import { getPdStoreView } from './pd-opinion.js';
 
 /** Lists the conditions in a TiKV cluster state that look wrong but are expected. */
-export const listExpectations = (picture: TikvState): readonly Expectation[] => [
-  ...listPlannedStops(picture),
-  ...listColdStartExpectations(picture),
-  ...listEqualScoreExpectations(picture),
+export const listExpectations = (state: TikvState): readonly Expectation[] => [
+  ...listPlannedStops(state),
+  ...listColdStartExpectations(state),
+  ...listEqualScoreExpectations(state),
 ];
 
 /** Finds processes that the host reports as stopped on request. */
@@ -28,27 +28,27 @@ function listPlannedStops({ vitals }: TikvState): Expectation[] {
  * regions, have reported, or for at most five minutes (the PD coordinator waits for its prepare checker). The
  * expectation has no target, because it explains only a lack of scheduling and never an unavailable PD.
  */
-function listColdStartExpectations(picture: TikvState): Expectation[] {
-  const { leadership } = picture.vitals;
+function listColdStartExpectations(state: TikvState): Expectation[] {
+  const { leadership } = state.vitals;
   if (!leadership.known || leadership.value.leader === null) return [];
   const { leader } = leadership.value;
-  const startedAt = findPdMember(picture, leader)?.startedAt;
+  const startedAt = findPdMember(state, leader)?.startedAt;
   if (!startedAt?.known) return [];
-  const ageMs = getAgeMs(picture, startedAt.value);
-  const { coldStartMs } = getTimings(picture);
+  const ageMs = getAgeMs(state, startedAt.value);
+  const { coldStartMs } = getTimings(state);
   if (ageMs > coldStartMs) return [];
   const reason = `PD's leader ${leader} started ${formatAge(ageMs)} ago; PD schedules nothing for up to ${formatAge(coldStartMs)}`;
   return [{ kind: 'cold-start', target: null, reason }];
 }
 
 /** PD balances scores, not counts. With different weights or sizes, equal scores mean uneven counts. */
-function listEqualScoreExpectations(picture: TikvState): Expectation[] {
-  const opinions = picture.vitals.stores
+function listEqualScoreExpectations(clusterState: TikvState): Expectation[] {
+  const opinions = clusterState.vitals.stores
     .filter((store) => !isTiFlashStore(store))
-    .map((store) => getPdStoreView(picture, store));
+    .map((store) => getPdStoreView(clusterState, store));
   const stores = opinions.flatMap((opinion) => (opinion.kind === 'listed' ? [opinion.store] : []));
   if (stores.length < opinions.length || stores.some(({ state }) => state !== 'Up')) return [];
-  const { leaderSpread } = PROFILES[picture.profile].remark;
+  const { leaderSpread } = PROFILES[clusterState.profile].remark;
   return BALANCED_RESOURCES.flatMap(({ what, count, score }) => {
     const [least, most] = getMinMax(stores.map(count));
     if (most - least <= leaderSpread || !areEqual(stores.map(score))) return [];

@@ -7,10 +7,10 @@ import { findPdMember, findStore, getProcessStatus } from './look-up.js';
  * Returns the facts that identify a node: its ID in PD and its process start time. If PD itself is down, the ID is
  * `unknown` and the process status alone identifies the process.
  */
-export function getIdentityFacts(picture: TikvState, target: Target): readonly ApprovalFact[] {
-  const witness = getProcessStatus(picture, target);
-  const store = findStore(picture, target);
-  const role = store ? 'store' : findPdMember(picture, target) ? 'pd' : 'none';
+export function getIdentityFacts(state: TikvState, target: Target): readonly ApprovalFact[] {
+  const witness = getProcessStatus(state, target);
+  const store = findStore(state, target);
+  const role = store ? 'store' : findPdMember(state, target) ? 'pd' : 'none';
   const id = store?.pd.known ? (store.pd.value?.id ?? 'not listed') : 'unknown';
   return [
     buildEqualityFact('target', `${target} (${role})`),

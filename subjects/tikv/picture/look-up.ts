@@ -14,15 +14,15 @@ export const findPdMember = ({ vitals }: TikvState, name: Target): PdMember | nu
   vitals.pd.find((member) => member.name === name) ?? null;
 
 /** Returns the process status of a store or PD member, as reported by its host. */
-export function getProcessStatus(picture: TikvState, node: Target): Reading<ProcessStatus> {
-  const found = findStore(picture, node) ?? findPdMember(picture, node);
-  return found?.witness ?? buildUnknownNodeGap(picture, node);
+export function getProcessStatus(state: TikvState, node: Target): Reading<ProcessStatus> {
+  const found = findStore(state, node) ?? findPdMember(state, node);
+  return found?.witness ?? buildUnknownNodeGap(state, node);
 }
 
 /** Returns the result of Medic's own request to a store or PD member. */
-export function getReachability(picture: TikvState, node: Target): Reading<Reachability> {
-  const found = findStore(picture, node) ?? findPdMember(picture, node);
-  return found?.reach ?? buildUnknownNodeGap(picture, node);
+export function getReachability(state: TikvState, node: Target): Reading<Reachability> {
+  const found = findStore(state, node) ?? findPdMember(state, node);
+  return found?.reach ?? buildUnknownNodeGap(state, node);
 }
 
 export const isResponding = (reach: Reachability): boolean => reach.kind === 'answers' && reach.status === 200;

@@ -15,11 +15,11 @@ const MAX_EVICTION_MS = 15 * 60_000;
  * @returns `null` if there is no eviction, several stores are evicted, or the eviction is old enough to have been
  *   forgotten.
  */
-export function findStoreBeingRestarted(picture: TikvState): Target | null {
-  const { scheduling, trends, stores } = picture.vitals;
+export function findStoreBeingRestarted(state: TikvState): Target | null {
+  const { scheduling, trends, stores } = state.vitals;
   const [id, ...others] = (scheduling.held.known && scheduling.held.value[EVICT_LEADER_SCHEDULER]) || [];
   const since = id === undefined ? undefined : trends.heldSince?.[id];
-  if (others.length > 0 || since === undefined || getAgeMs(picture, since) > MAX_EVICTION_MS) return null;
+  if (others.length > 0 || since === undefined || getAgeMs(state, since) > MAX_EVICTION_MS) return null;
   return stores.find(({ pd }) => pd.known && pd.value?.id === id)?.name ?? null;
 }
 

@@ -40,14 +40,14 @@ export interface HostFaultCheck {
   readonly doubt: string | null;
 }
 
-export function checkHostFaults(picture: TikvState, node: Target, kind: HostFaultKind): HostFaultCheck {
-  const traffic = getHostState(picture, node)?.traffic;
+export function checkHostFaults(state: TikvState, node: Target, kind: HostFaultKind): HostFaultCheck {
+  const traffic = getHostState(state, node)?.traffic;
   if (!traffic) return { obstacles: [], doubt: `the host of ${node} could not be queried` };
-  return kind === 'packet-filter' ? checkRules(picture, node, traffic) : checkQueues(picture, node, traffic);
+  return kind === 'packet-filter' ? checkRules(state, node, traffic) : checkQueues(state, node, traffic);
 }
 
 /** Rules are deleted from the last to the first, so that a rollback finds each recorded position valid. */
-function checkRules(picture: TikvState, node: Target, { rules, rulesGap }: HostTraffic): HostFaultCheck {
+function checkRules(state: TikvState, node: Target, { rules, rulesGap }: HostTraffic): HostFaultCheck {
   const blocking = rules.filter(({ status }) => status === 'blocks').sort((a, b) => b.position - a.position);
   const unclear =
     rules.find(({ status }) => status === 'suspected') ?? rules.find(({ status }) => status === 'unverified');
@@ -57,7 +57,7 @@ function checkRules(picture: TikvState, node: Target, { rules, rulesGap }: HostT
       name: rule.name,
       evidence: rule.evidence,
       affects: rule.connections.flatMap(({ from, to }) => [from, to]),
-      removal: rule.scope === 'other' || isAllowlist(picture, rule) ? null : rule.removal,
+      removal: rule.scope === 'other' || isAllowlist(state, rule) ? null : rule.removal,
       opensPort: rule.scope === 'ports',
     })),
     doubt: rulesGap ?? (unclear ? `the rule \`${unclear.name}\` may apply: ${unclear.evidence}` : null),
@@ -77,9 +77,9 @@ function isAllowlist({ units = [], vitals }: TikvState, { scope, connections }: 
 }
 
 /** Blames a queue only while it is delaying packets and the host's round trips are worse than those of other hosts. */
-function checkQueues(picture: TikvState, node: Target, { queues, rulesGap }: HostTraffic): HostFaultCheck {
+function checkQueues(state: TikvState, node: Target, { queues, rulesGap }: HostTraffic): HostFaultCheck {
   if (queues === null) return { obstacles: [], doubt: `the queues on the host of ${node} could not be read` };
-  const way = getNetworkQuality(picture, node);
+  const way = getNetworkQuality(state, node);
   const isHarmed = way !== null && (way.isSlow || way.isLossy);
   const obstacles = queues.flatMap(({ name, activity, removal }): HostFault[] =>
     activity !== null && isHarmed
@@ -104,12 +104,12 @@ function checkQueues(picture: TikvState, node: Target, { queues, rulesGap }: Hos
 }
 
 /** Returns the host faults of one kind, on any host, that affect a node. Those on its own host come first. */
-export function listHostFaultsAffecting(picture: TikvState, node: Target, kind: HostFaultKind): readonly HostFault[] {
-  const { units = [] } = picture;
+export function listHostFaultsAffecting(state: TikvState, node: Target, kind: HostFaultKind): readonly HostFault[] {
+  const { units = [] } = state;
   const ownHost = units.find((unit) => unit.node === node)?.host;
   const otherHosts = new Map(units.flatMap((unit) => (unit.host === ownHost ? [] : [[unit.host, unit.node] as const])));
   return [node, ...otherHosts.values()]
-    .flatMap((at) => checkHostFaults(picture, at, kind).obstacles)
+    .flatMap((at) => checkHostFaults(state, at, kind).obstacles)
     .filter(({ affects }) => affects.includes(node));
 }
 
@@ -117,25 +117,25 @@ export function listHostFaultsAffecting(picture: TikvState, node: Target, kind: 
  * Returns the node whose host to inspect for faults that affect this node. Prefers a host with a confirmed fault, then
  * one with a rule that may apply.
  */
-export function locateHostFault(picture: TikvState, node: Target): Target {
-  const [shown] = HOST_FAULT_KINDS.flatMap((kind) => listHostFaultsAffecting(picture, node, kind));
+export function locateHostFault(state: TikvState, node: Target): Target {
+  const [shown] = HOST_FAULT_KINDS.flatMap((kind) => listHostFaultsAffecting(state, node, kind));
   if (shown) return shown.node;
   const mayApply = (at: Target) =>
-    getHostState(picture, at)?.traffic?.rules.some(({ connections }) =>
+    getHostState(state, at)?.traffic?.rules.some(({ connections }) =>
       connections.some(({ from, to }) => from === node || to === node),
     );
-  const others = (picture.units ?? []).map((unit) => unit.node);
+  const others = (state.units ?? []).map((unit) => unit.node);
   return [node, ...others].find(mayApply) ?? node;
 }
 
 const MAX_LISTED = 40;
 
 /** Returns one line about the rules and queues that harm or may harm traffic, or no line if there are none. */
-export function summarizeHostFaults(picture: TikvState): readonly string[] {
-  const nodes = [...new Map(picture.units?.map(({ host, node }) => [host, node])).values()];
+export function summarizeHostFaults(state: TikvState): readonly string[] {
+  const nodes = [...new Map(state.units?.map(({ host, node }) => [host, node])).values()];
   const parts = nodes.flatMap((node) => {
-    const found = HOST_FAULT_KINDS.flatMap((kind) => checkHostFaults(picture, node, kind).obstacles);
-    const doubtful = getHostState(picture, node)?.traffic?.rules.find(({ status }) => status === 'suspected');
+    const found = HOST_FAULT_KINDS.flatMap((kind) => checkHostFaults(state, node, kind).obstacles);
+    const doubtful = getHostState(state, node)?.traffic?.rules.find(({ status }) => status === 'suspected');
     return [
       ...found.map(
         ({ name, removal }) => `\`${node} ${name}\` harms traffic${removal ? '' : ' and must not be deleted'}`,

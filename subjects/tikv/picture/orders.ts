@@ -13,10 +13,10 @@ export const listForeignSchedulers = ({ schedulers }: Scheduling): readonly stri
   schedulers.known ? schedulers.value.filter((name) => MANUAL_SCHEDULERS.test(name)) : null;
 
 /** Returns the manually added schedulers, excluding an eviction that belongs to a restart in progress. */
-export function listLeftoverSchedulers(picture: TikvState): readonly string[] | null {
-  const isInHand = findStoreBeingRestarted(picture) !== null;
+export function listLeftoverSchedulers(state: TikvState): readonly string[] | null {
+  const isInHand = findStoreBeingRestarted(state) !== null;
   return (
-    listForeignSchedulers(picture.vitals.scheduling)?.filter((name) => !isInHand || !name.startsWith('evict-leader')) ??
+    listForeignSchedulers(state.vitals.scheduling)?.filter((name) => !isInHand || !name.startsWith('evict-leader')) ??
     null
   );
 }
@@ -56,14 +56,14 @@ export type SchedulingBlocker =
     };
 
 /** Lists the scheduling blockers. Returns `null` if none were found but part of the configuration could not be read. */
-export function listSchedulingBlockers(picture: TikvState): readonly SchedulingBlocker[] | null {
-  const { paused, limits } = picture.vitals.scheduling;
+export function listSchedulingBlockers(state: TikvState): readonly SchedulingBlocker[] | null {
+  const { paused, limits } = state.vitals.scheduling;
   const brakes: readonly SchedulingBlocker[] = [
     ...(paused.known ? paused.value.map((scheduler) => ({ kind: 'paused' as const, scheduler })) : []),
-    ...listZeroLimits(picture.vitals.scheduling),
+    ...listZeroLimits(state.vitals.scheduling),
     ...(limits.known && limits.value.halted ? [{ kind: 'halt' as const }] : []),
-    ...listThrottledStores(picture),
-    ...listZeroWeightStores(picture),
+    ...listThrottledStores(state),
+    ...listZeroWeightStores(state),
   ];
   // A setting that this PD version does not support cannot have been set.
   const isTold = (reading: Reading<unknown>) => reading.known || isUnavailable(reading);
@@ -95,9 +95,9 @@ export function getScheduleLimit({ limits }: Scheduling, name: LimitName): numbe
 }
 
 /** Returns a store's limit in peers per minute, or `null` if PD did not report it. */
-export function getStoreLimit(picture: TikvState, store: string, name: StoreLimitName): number | null {
-  const id = listStoreIds(picture).find((one) => one.name === store)?.id;
-  return id === undefined ? null : getStoreLimitById(picture, id, name);
+export function getStoreLimit(state: TikvState, store: string, name: StoreLimitName): number | null {
+  const id = listStoreIds(state).find((one) => one.name === store)?.id;
+  return id === undefined ? null : getStoreLimitById(state, id, name);
 }
 
 function getStoreLimitById({ vitals: { scheduling } }: TikvState, id: string, name: StoreLimitName): number | null {
@@ -112,10 +112,10 @@ function listZeroLimits(scheduling: Scheduling): SchedulingBlocker[] {
   return names.filter((name) => getScheduleLimit(scheduling, name) === 0).map((limit) => ({ kind: 'limit', limit }));
 }
 
-function listThrottledStores(picture: TikvState): SchedulingBlocker[] {
-  return listStoreIds(picture).flatMap(({ name: store, id }) =>
+function listThrottledStores(state: TikvState): SchedulingBlocker[] {
+  return listStoreIds(state).flatMap(({ name: store, id }) =>
     STORE_LIMITS.flatMap((limit): SchedulingBlocker[] => {
-      const rate = getStoreLimitById(picture, id, limit);
+      const rate = getStoreLimitById(state, id, limit);
       return rate !== null && isStoreLimitTooLow(rate) ? [{ kind: 'store-limit', store, limit, rate }] : [];
     }),
   );

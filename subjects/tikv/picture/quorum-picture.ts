@@ -12,24 +12,24 @@ import { describePdMember, getPdMajority } from './pd-quorum.js';
 import { describeReachability } from './words.js';
 
 /** Builds the groups and members for the quorum check. There is one group per region and one for PD itself. */
-export function buildQuorumState(picture: TikvState): QuorumState {
-  const { placement, vitals } = picture;
+export function buildQuorumState(state: TikvState): QuorumState {
+  const { placement, vitals } = state;
   const regions = placement.known ? placement.value.regions : [];
   return {
-    observedAt: getOldestReadingTime(picture),
-    groups: [buildPdGroup(picture), ...regions.map(buildRegionGroup)],
-    ...buildUnlistedGroups(picture),
+    observedAt: getOldestReadingTime(state),
+    groups: [buildPdGroup(state), ...regions.map(buildRegionGroup)],
+    ...buildUnlistedGroups(state),
     members: [
-      ...vitals.stores.map((store) => storeToQuorumMember(picture, store)),
+      ...vitals.stores.map((store) => storeToQuorumMember(state, store)),
       ...vitals.pd.map((member) => pdToQuorumMember(member)),
     ],
-    gap: explainIncompleteData(picture),
+    gap: explainIncompleteData(state),
   };
 }
 
 /** Describes the regions that were not listed, which are either verified by counts or unknown. */
-function buildUnlistedGroups(picture: TikvState): Pick<QuorumState, 'alike' | 'unlisted'> {
-  const { placement, vitals } = picture;
+function buildUnlistedGroups(state: TikvState): Pick<QuorumState, 'alike' | 'unlisted'> {
+  const { placement, vitals } = state;
   const stores = vitals.stores.filter((store) => !isTiFlashStore(store)).map(({ name }) => name);
   const unlisted = (why: string, of = stores) => ({ unlisted: { of, why } });
   if (!placement.known) return unlisted(`who holds which region is unknown: ${placement.reason}`);
@@ -46,8 +46,8 @@ function buildUnlistedGroups(picture: TikvState): Pick<QuorumState, 'alike' | 'u
   );
 }
 
-function buildPdGroup(picture: TikvState): Group {
-  return { id: 'pd', ...getPdMajority(picture), behind: [] };
+function buildPdGroup(state: TikvState): Group {
+  return { id: 'pd', ...getPdMajority(state), behind: [] };
 }
 
 /** A pending or down peer has no usable replica, even if its process is running. */
@@ -60,13 +60,13 @@ function buildRegionGroup({ id, voters, pending, down }: PlacedRegion): Group {
   };
 }
 
-function storeToQuorumMember(picture: TikvState, store: Store): Member {
-  const opinion = getPdStoreView(picture, store);
+function storeToQuorumMember(state: TikvState, store: Store): Member {
+  const opinion = getPdStoreView(state, store);
   return {
     id: store.name,
     ...(store.pd.known && store.pd.value ? { aka: [`store-${store.pd.value.id}`] } : {}),
-    alive: isStoreAlive(picture, store, opinion),
-    impaired: describeStoreImpairment(picture, store, opinion),
+    alive: isStoreAlive(state, store, opinion),
+    impaired: describeStoreImpairment(state, store, opinion),
     ...(isTiFlashStore(store) ? { votes: false as const } : {}),
   };
 }
@@ -76,28 +76,28 @@ function storeToQuorumMember(picture: TikvState, store: Store): Member {
  * store as Up for a while, so `no` requires agreement from any two of PD, Medic's own client and the host. Anything
  * else is unknown.
  */
-function isStoreAlive(picture: TikvState, { reach, witness }: Store, opinion: PdStoreView): Verdict {
+function isStoreAlive(state: TikvState, { reach, witness }: Store, opinion: PdStoreView): Verdict {
   if (opinion.kind === 'unknown' || !witness.known) return 'unknown';
   const runs = witness.value.state === 'running';
-  const isHeard = opinion.kind === 'listed' && opinion.store.state === 'Up' && !isHeartbeatOverdue(picture, opinion);
+  const isHeard = opinion.kind === 'listed' && opinion.store.state === 'Up' && !isHeartbeatOverdue(state, opinion);
   if (runs && isHeard) return 'yes';
   const isDeaf = reach.known && !isResponding(reach.value);
   return [!runs, !isHeard, isDeaf].filter(Boolean).length >= 2 ? 'no' : 'unknown';
 }
 
-function describeStoreImpairment(picture: TikvState, { name, reach, witness }: Store, opinion: PdStoreView): string | null {
+function describeStoreImpairment(state: TikvState, { name, reach, witness }: Store, opinion: PdStoreView): string | null {
   if (witness.known && witness.value.state !== 'running') return `${name} ${describeProcessStatus(witness.value)}`;
   if (reach.known && !isResponding(reach.value)) return `${name} does not answer (${describeReachability(reach.value)})`;
   if (opinion.kind === 'unknown') return null;
   if (opinion.kind === 'unlisted') return `PD does not list ${name}`;
   const silence = opinion.silentMs === null ? 'no heartbeat ever' : formatAge(opinion.silentMs);
   if (opinion.store.state !== 'Up') return `${name} is ${opinion.store.state} (${silence})`;
-  return isHeartbeatOverdue(picture, opinion) ? `${name} has sent no heartbeat for ${silence}` : null;
+  return isHeartbeatOverdue(state, opinion) ? `${name} has sent no heartbeat for ${silence}` : null;
 }
 
 /** Checks whether a heartbeat has been missed, allowing half an interval for delays. */
-function isHeartbeatOverdue(picture: TikvState, { silentMs }: Extract<PdStoreView, { kind: 'listed' }>): boolean {
-  return silentMs === null || silentMs > 1.5 * getTimings(picture).storeHeartbeatMs;
+function isHeartbeatOverdue(state: TikvState, { silentMs }: Extract<PdStoreView, { kind: 'listed' }>): boolean {
+  return silentMs === null || silentMs > 1.5 * getTimings(state).storeHeartbeatMs;
 }
 
 function pdToQuorumMember(member: PdMember): Member {
@@ -122,7 +122,7 @@ function describePdImpairment(member: PdMember): string | null {
  * Returns the reason why PD's data is unreliable: its leader is too new to know about pending peers, or no member
  * responds.
  */
-const explainIncompleteData = (picture: TikvState): string | null => explainNewPdLeader(picture, getTimings(picture).regionHeartbeatMs);
+const explainIncompleteData = (state: TikvState): string | null => explainNewPdLeader(state, getTimings(state).regionHeartbeatMs);
 
 function getOldestReadingTime({ at, placement, vitals }: TikvState): Instant {
   const facts = [placement, vitals.leadership, ...vitals.stores.flatMap(({ pd, witness }) => [pd, witness])];

@@ -18,10 +18,10 @@ const LOSSY_RATIO = 0.4;
 const SLOW_FACTOR = 3;
 
 /** By the kernels of the hosts, which a busy process does not delay; `null`: too few of them tell. */
-export function getNetworkQuality(picture: TikvState, node: Target): NetworkQuality | null {
-  const host = picture.units?.find((unit) => unit.node === node)?.host;
-  const own = getHostState(picture, node)?.roundTrips;
-  const others = Object.entries(picture.hosts ?? {}).flatMap(([name, state]) =>
+export function getNetworkQuality(clusterState: TikvState, node: Target): NetworkQuality | null {
+  const host = clusterState.units?.find((unit) => unit.node === node)?.host;
+  const own = getHostState(clusterState, node)?.roundTrips;
+  const others = Object.entries(clusterState.hosts ?? {}).flatMap(([name, state]) =>
     name !== host && state.known && state.value.roundTrips ? [state.value.roundTrips] : [],
   );
   if (!own || others.length < 2) return null;
@@ -57,11 +57,11 @@ export interface BrokenLink {
  * With whom a node cannot talk, and in which direction: who is called and whose answer does not arrive there sends in vain; where
  * neither hears a call, nothing gets through at all.
  */
-export function listBrokenLinks(picture: TikvState, node: Target): readonly BrokenLink[] {
-  const members = listMembers(picture);
+export function listBrokenLinks(state: TikvState, node: Target): readonly BrokenLink[] {
+  const members = listMembers(state);
   const addressOf = (name: Target) => members.find((member) => member.name === name)?.address;
   const hears = (from: Target, to: Target) =>
-    getHostState(picture, from)?.roundTrips?.worst.find(({ address }) => address === addressOf(to))?.hears;
+    getHostState(state, from)?.roundTrips?.worst.find(({ address }) => address === addressOf(to))?.hears;
   return members.flatMap(({ name: other }) => {
     const [here, there] = [hears(node, other), hears(other, node)];
     if (other === node || (here === undefined && there === undefined)) return [];
@@ -81,9 +81,9 @@ export interface CpuPressure {
 const STARVED_PERCENT = 60;
 
 /** `null`: the host does not count it. */
-export function getCpuPressure(picture: TikvState, node: Target): CpuPressure | null {
-  const shares = (picture.units ?? []).flatMap((unit) => {
-    const waiting = getHostState(picture, unit.node)?.waiting;
+export function getCpuPressure(state: TikvState, node: Target): CpuPressure | null {
+  const shares = (state.units ?? []).flatMap((unit) => {
+    const waiting = getHostState(state, unit.node)?.waiting;
     return waiting ? [{ node: unit.node, percent: waiting[unit.name] ?? 0 }] : [];
   });
   const own = shares.find((share) => share.node === node);

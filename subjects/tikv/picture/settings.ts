@@ -4,9 +4,9 @@ import type { TikvState } from '../picture.js';
 import { getHostState } from './volumes.js';
 
 /** What changed lately in how the process of a node is run. */
-export function listChangedSettings(picture: TikvState, node: Target): readonly ChangedSetting[] {
-  const name = picture.units?.find((unit) => unit.node === node)?.name;
-  return (getHostState(picture, node)?.settings ?? []).filter(({ unit }) => unit === name);
+export function listChangedSettings(state: TikvState, node: Target): readonly ChangedSetting[] {
+  const name = state.units?.find((unit) => unit.node === node)?.name;
+  return (getHostState(state, node)?.settings ?? []).filter(({ unit }) => unit === name);
 }
 
 /** `/etc/systemd/system/tikv-20160.service.d/limits.conf says LimitNOFILE=20` */

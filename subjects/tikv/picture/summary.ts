@@ -16,53 +16,53 @@ import { describeReachability, formatRegionsHave } from './words.js';
 const MAX_STORES_SHOWN = 6;
 
 /** Summarises the cluster state in a few lines. The first is the headline. */
-export function summarizeTikvState(picture: TikvState): readonly string[] {
-  const troubled = picture.vitals.stores.filter((store) => !isStoreHealthy(picture, store) && !isOnlyMissingPdData(picture, store));
+export function summarizeTikvState(state: TikvState): readonly string[] {
+  const troubled = state.vitals.stores.filter((store) => !isStoreHealthy(state, store) && !isOnlyMissingPdData(state, store));
   return [
-    formatHeadline(picture),
-    ...troubled.slice(0, MAX_STORES_SHOWN).map((store) => formatStoreLine(picture, store)),
-    formatPdLine(picture),
-    formatRegionsLine(picture),
-    formatLeadersLine(picture),
-    formatProbeLine(picture),
-    ...formatSignalsLine(picture),
-    ...formatUnavailableLine(picture),
-    ...summarizeHostFaults(picture),
+    formatHeadline(state),
+    ...troubled.slice(0, MAX_STORES_SHOWN).map((store) => formatStoreLine(state, store)),
+    formatPdLine(state),
+    formatRegionsLine(state),
+    formatLeadersLine(state),
+    formatProbeLine(state),
+    ...formatSignalsLine(state),
+    ...formatUnavailableLine(state),
+    ...summarizeHostFaults(state),
   ];
 }
 
-function formatHeadline(picture: TikvState): string {
-  const { pendingPeer } = picture.vitals.regions;
+function formatHeadline(state: TikvState): string {
+  const { pendingPeer } = state.vitals.regions;
   const pending = pendingPeer.known ? pendingPeer.value : 0;
   const extra = pending > 0 ? `, ${formatRegionsHave(pending)} a pending peer` : '';
-  return `${describeStoreCounts(picture)}, ${describePdStatus(picture)}${extra}`;
+  return `${describeStoreCounts(state)}, ${describePdStatus(state)}${extra}`;
 }
 
 /** What PD does not tell is not known to be down: `2 of 4 stores Up, 2 unknown`. */
-function describeStoreCounts(picture: TikvState): string {
-  const { stores } = picture.vitals;
-  const unknown = stores.filter((store) => getStoreState(picture, store) === 'unknown').length;
+function describeStoreCounts(state: TikvState): string {
+  const { stores } = state.vitals;
+  const unknown = stores.filter((store) => getStoreState(state, store) === 'unknown').length;
   if (unknown > 0 && unknown === stores.length) return `state of ${unknown} stores unknown`;
-  const up = stores.filter((store) => getStoreState(picture, store) === 'Up');
+  const up = stores.filter((store) => getStoreState(state, store) === 'Up');
   // PD calls a dead store Up until its heartbeat is overdue.
-  const doubted = up.filter((store) => !isStoreHealthy(picture, store)).map(({ name }) => name);
+  const doubted = up.filter((store) => !isStoreHealthy(state, store)).map(({ name }) => name);
   const doubt = doubted.length > 0 ? ` (${doubted.join(', ')} by PD's word only)` : '';
   return `${up.length} of ${stores.length} stores Up${doubt}${unknown > 0 ? `, ${unknown} unknown` : ''}`;
 }
 
-function describePdStatus(picture: TikvState): string {
-  if (picture.vitals.clusterIdChange) return 'PD has another cluster ID';
-  const { leadership } = picture.vitals;
-  const { voters, need } = getPdMajority(picture);
-  const count = listMembersInQuorum(picture).length;
-  const unchecked = picture.vitals.pd.filter(isUnchecked).length;
+function describePdStatus(state: TikvState): string {
+  if (state.vitals.clusterIdChange) return 'PD has another cluster ID';
+  const { leadership } = state.vitals;
+  const { voters, need } = getPdMajority(state);
+  const count = listMembersInQuorum(state).length;
+  const unchecked = state.vitals.pd.filter(isUnchecked).length;
   if (leadership.known && unchecked > 0) return `PD ${count} of ${voters.length} (${unchecked} not checked)`;
   if (count < need || !leadership.known) return 'PD unreadable';
   return count === voters.length ? 'PD ok' : `PD ${count} of ${voters.length}`;
 }
 
-const isStoreHealthy = (picture: TikvState, store: Store): boolean =>
-  isRunningAndResponding(store) && getStoreState(picture, store) === 'Up';
+const isStoreHealthy = (state: TikvState, store: Store): boolean =>
+  isRunningAndResponding(store) && getStoreState(state, store) === 'Up';
 
 /** As far as we may look. */
 function isRunningAndResponding(store: Store): boolean {
@@ -71,24 +71,24 @@ function isRunningAndResponding(store: Store): boolean {
 }
 
 /** It runs and answers, and PD tells nothing of any store: one line says so of all. */
-function isOnlyMissingPdData(picture: TikvState, store: Store): boolean {
-  return !picture.vitals.leadership.known && !store.pd.known && isRunningAndResponding(store);
+function isOnlyMissingPdData(state: TikvState, store: Store): boolean {
+  return !state.vitals.leadership.known && !store.pd.known && isRunningAndResponding(store);
 }
 
-function getStoreState(picture: TikvState, store: Store): string {
-  const opinion = getPdStoreView(picture, store);
+function getStoreState(state: TikvState, store: Store): string {
+  const opinion = getPdStoreView(state, store);
   if (opinion.kind !== 'listed') return opinion.kind;
   return opinion.store.state;
 }
 
-function formatStoreLine(picture: TikvState, store: Store): string {
+function formatStoreLine(state: TikvState, store: Store): string {
   const port = formatReading(store.reach, describeReachability);
   const host = formatReading(store.witness, describeProcessStatus);
-  return `${store.name}: ${describePdStoreView(picture, store)}; status port: ${port}; host: ${host}`;
+  return `${store.name}: ${describePdStoreView(state, store)}; status port: ${port}; host: ${host}`;
 }
 
-function describePdStoreView(picture: TikvState, store: Store): string {
-  const opinion = getPdStoreView(picture, store);
+function describePdStoreView(clusterState: TikvState, store: Store): string {
+  const opinion = getPdStoreView(clusterState, store);
   // Why PD cannot be read stands in its own line.
   if (opinion.kind === 'unknown') return `PD's opinion unknown${store.pd.known ? ` (${opinion.why})` : ''}`;
   if (opinion.kind === 'unlisted') return 'not listed by PD';
@@ -97,8 +97,8 @@ function describePdStoreView(picture: TikvState, store: Store): string {
   return `PD says ${state}, ${age}, ${leaders} leaders, ${pendingPeers} pending peers`;
 }
 
-function formatPdLine(picture: TikvState): string {
-  const { leadership, pd } = picture.vitals;
+function formatPdLine(state: TikvState): string {
+  const { leadership, pd } = state.vitals;
   const leader = leadership.known ? `leader ${leadership.value.leader ?? 'none'}` : `unreadable: ${leadership.reason}`;
   return `PD: ${leader}; ${pd.map(describePdMember).join(', ')}`;
 }
@@ -118,16 +118,16 @@ function formatRegionsLine({ vitals: { regions, leadership } }: TikvState): stri
 const MIN_STORES_TO_GROUP = 3;
 
 /** `leaders: tikv-2 0, 6 each on 3 others` */
-function formatLeadersLine(picture: TikvState): string {
-  const { stores, leadership } = picture.vitals;
+function formatLeadersLine(state: TikvState): string {
+  const { stores, leadership } = state.vitals;
   if (!leadership.known && stores.every(({ pd }) => !pd.known)) {
     const answering = stores.filter((store) => store.reach.known && isRunningAndResponding(store)).length;
     const unchecked = stores.filter(({ reach }) => !reach.known).length;
     const rest = unchecked > 0 ? `, ${unchecked} not checked` : '';
     return `leaders: unknown; ${answering} of ${stores.length} stores run and answer by themselves${rest}`;
   }
-  const counts = picture.vitals.stores.map((store) => {
-    const opinion = getPdStoreView(picture, store);
+  const counts = state.vitals.stores.map((store) => {
+    const opinion = getPdStoreView(state, store);
     return { name: store.name, count: opinion.kind === 'listed' ? String(opinion.store.leaders) : '?' };
   });
   const sharing = (count: string) => counts.filter((one) => one.count === count).length;
@@ -138,9 +138,9 @@ function formatLeadersLine(picture: TikvState): string {
   return `leaders: ${[...named.slice(0, 2 * MAX_STORES_SHOWN), ...(alike === null ? [] : [rest])].join(', ')}`;
 }
 
-function formatProbeLine(picture: TikvState): string {
-  const { probe } = picture.vitals;
-  const clients = summarizeClients(picture);
+function formatProbeLine(state: TikvState): string {
+  const { probe } = state.vitals;
+  const clients = summarizeClients(state);
   if (clients !== null) return clients;
   if (!probe.known) return `probe: ${probe.reason}`;
   const { regionsOk, regionsFailed, errors, p99Ms } = probe.value;
@@ -162,16 +162,16 @@ function formatUnavailableLine({ vitals: { stores } }: TikvState): readonly stri
 }
 
 /** What only watching tells, and what PD was told; no line when there is nothing of it. */
-function formatSignalsLine(picture: TikvState): readonly string[] {
-  const { scheduling, stores, trends } = picture.vitals;
+function formatSignalsLine(state: TikvState): readonly string[] {
+  const { scheduling, stores, trends } = state.vitals;
   const rises = (getValueOrNull(trends.rises) ?? []).filter(({ fellAt }) => fellAt === null);
-  const drained = stores.filter(({ name }) => isDrained(picture, name)).map(({ name }) => `leaders left ${name}`);
+  const drained = stores.filter(({ name }) => isDrained(state, name)).map(({ name }) => `leaders left ${name}`);
   const held = getValueOrNull(scheduling.held) ?? {};
   const added = (listForeignSchedulers(scheduling) ?? []).flatMap(
     (name) => held[name]?.map((id) => `${name}-${id}`) ?? name,
   );
-  const orders = [...added, ...(listSchedulingBlockers(picture) ?? []).map(describeSchedulingBlocker)];
-  const versions = describeMixedVersions(picture);
+  const orders = [...added, ...(listSchedulingBlockers(state) ?? []).map(describeSchedulingBlocker)];
+  const versions = describeMixedVersions(state);
   const words = [
     ...(rises.length > 0 ? [`scores that rose: ${rises.slice(0, MAX_RISES_SHOWN).map(describeScoreRise).join(', ')}`] : []),
     ...drained,

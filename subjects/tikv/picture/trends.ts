@@ -20,9 +20,9 @@ export interface NetworkProblems {
 }
 
 /** Network scores that rose between this store and others. */
-export function getNetworkProblems(picture: TikvState, store: Target): Reading<NetworkProblems> {
-  const { networkScore } = PROFILES[picture.profile].remark;
-  return mapReading(picture.vitals.trends.rises, (rises) => {
+export function getNetworkProblems(state: TikvState, store: Target): Reading<NetworkProblems> {
+  const { networkScore } = PROFILES[state.profile].remark;
+  return mapReading(state.vitals.trends.rises, (rises) => {
     const network = rises.filter(({ kind, fellAt }) => kind === 'network' && fellAt === null);
     const fallen = rises.filter(({ kind, fellAt, about }) => kind === 'network' && fellAt !== null && about === store);
     const about = network.filter((rise) => rise.about === store);
@@ -41,10 +41,10 @@ export function getNetworkProblems(picture: TikvState, store: Target): Reading<N
  * The rise of PD's slow_score of this store, which its own disk and processor raise and no network does. It grows by up to
  * the double per round, so that one bad moment lifts a high leftover by a quarter: less than the double means nothing.
  */
-export function getSlowScoreRise(picture: TikvState, store: Target): Reading<ScoreRise | null> {
-  const { slowScore } = PROFILES[picture.profile].remark;
+export function getSlowScoreRise(state: TikvState, store: Target): Reading<ScoreRise | null> {
+  const { slowScore } = PROFILES[state.profile].remark;
   return mapReading(
-    picture.vitals.trends.rises,
+    state.vitals.trends.rises,
     (rises) =>
       rises.find(
         ({ kind, about, from, to, fellAt }) =>
@@ -98,9 +98,9 @@ const compareBySlowLinks = (a: StoreLinks, b: StoreLinks): number =>
   b.to.length - a.to.length || Number(a.blamedAt > b.blamedAt) - Number(a.blamedAt < b.blamedAt);
 
 /** The store that most others find slow, when at least two do: in its trouble they look slow to it, too. */
-export function findMostBlamedStore(picture: TikvState): Target | null {
-  const blamed = picture.vitals.stores.map(({ name }) => {
-    const trouble = getNetworkProblems(picture, name);
+export function findMostBlamedStore(state: TikvState): Target | null {
+  const blamed = state.vitals.stores.map(({ name }) => {
+    const trouble = getNetworkProblems(state, name);
     return { name, count: trouble.known && trouble.value.isSlow ? trouble.value.about.length : 0 };
   });
   const most = blamed.reduce((a, b) => (b.count > a.count ? b : a), { name: '', count: 0 });
@@ -115,36 +115,36 @@ export interface LeaderLoss {
   readonly isLoss: boolean;
 }
 
-export function getLeaderLoss(picture: TikvState, name: Target): Reading<LeaderLoss> | null {
-  const store = findStore(picture, name);
+export function getLeaderLoss(state: TikvState, name: Target): Reading<LeaderLoss> | null {
+  const store = findStore(state, name);
   if (!store?.pd.known || store.pd.value === null) return null;
   const now = store.pd.value.leaders;
-  const { leaderLoss } = PROFILES[picture.profile].remark;
-  return mapReading(picture.vitals.trends.mostLeaders, (counts) => {
+  const { leaderLoss } = PROFILES[state.profile].remark;
+  return mapReading(state.vitals.trends.mostLeaders, (counts) => {
     const most = Math.max(now, counts[name] ?? now);
     return { most, now, isLoss: most - now >= leaderLoss && now <= most / 2 };
   });
 }
 
 /** Lost its leaders although PD hears of it and its process runs. A restart in that time explains the loss. */
-export function isDrained(picture: TikvState, name: Target): boolean {
-  const store = findStore(picture, name);
-  const loss = getLeaderLoss(picture, name);
+export function isDrained(state: TikvState, name: Target): boolean {
+  const store = findStore(state, name);
+  const loss = getLeaderLoss(state, name);
   if (!store?.witness.known || store.witness.value.state !== 'running' || !loss?.known) return false;
-  if (getAgeMs(picture, store.witness.value.startedAt) <= getTimings(picture).regionHeartbeatMs) return false;
-  return loss.value.isLoss && isUpWithFreshHeartbeat(picture, getPdStoreView(picture, store));
+  if (getAgeMs(state, store.witness.value.startedAt) <= getTimings(state).regionHeartbeatMs) return false;
+  return loss.value.isLoss && isUpWithFreshHeartbeat(state, getPdStoreView(state, store));
 }
 
 /** How long the status port has answered nothing; 0 when it answers. */
-export function getUnresponsiveMs(picture: TikvState, name: Target): number {
-  const since = picture.vitals.trends.deafSince[name];
-  return since === undefined ? 0 : getAgeMs(picture, since);
+export function getUnresponsiveMs(state: TikvState, name: Target): number {
+  const since = state.vitals.trends.deafSince[name];
+  return since === undefined ? 0 : getAgeMs(state, since);
 }
 
 /** How long the client port has been known not to take connections; 0 when it does or was not tried. */
-export function getClientPortClosedMs(picture: TikvState, name: Target): number {
-  const since = picture.vitals.trends.shutSince[name];
-  return since === undefined ? 0 : getAgeMs(picture, since);
+export function getClientPortClosedMs(state: TikvState, name: Target): number {
+  const since = state.vitals.trends.shutSince[name];
+  return since === undefined ? 0 : getAgeMs(state, since);
 }
 
 /**

@@ -4,26 +4,26 @@ import { HOLDING_DIR, type StrayFile, type Volume } from '../../shared/host-diag
 import type { TikvState } from '../picture.js';
 
 /** What the host of a node tells; `null`: it cannot be asked. */
-export function getHostState(picture: TikvState, node: Target): HostState | null {
-  const unit = picture.units?.find((one) => one.node === node);
-  const state = unit && picture.hosts?.[unit.host];
+export function getHostState(clusterState: TikvState, node: Target): HostState | null {
+  const unit = clusterState.units?.find((one) => one.node === node);
+  const state = unit && clusterState.hosts?.[unit.host];
   return state?.known ? state.value : null;
 }
 
 /** The host of a node whose data fills a volume nearly; `null`: it does not, or nobody tells. */
 export function findHostWithFullVolume(
-  picture: TikvState,
+  clusterState: TikvState,
   node: Target,
 ): { readonly name: string; readonly volume: Volume } | null {
-  const name = picture.units?.find((one) => one.node === node)?.host;
-  const state = getHostState(picture, node);
+  const name = clusterState.units?.find((one) => one.node === node)?.host;
+  const state = getHostState(clusterState, node);
   const volume = state && findFullVolume(state);
   return name !== undefined && volume ? { name, volume } : null;
 }
 
 /** Files that filled it and are no data, and for which there is space elsewhere on the host. */
-export function listStrayFiles(picture: TikvState, node: Target): readonly StrayFile[] {
-  const state = getHostState(picture, node);
+export function listStrayFiles(clusterState: TikvState, node: Target): readonly StrayFile[] {
+  const state = getHostState(clusterState, node);
   const full = state && findFullVolume(state);
   if (!state || !full) return [];
   const home = state.volumes.filter(({ mount }) => mount === '/' || HOLDING_DIR.startsWith(mount)).at(-1);

@@ -28,7 +28,7 @@ export function describeClientPort(port: ClientPort): string {
   }
 }
 
-/** Back from {@link reachWords}, for evidence that kept only the words. */
+/** Back from {@link describeReachability}, for evidence that kept only the words. */
 export function parseReachability(words: string): Reachability {
   const silent = /^(connected, but no answer|no connection) within (\d+) ms$/.exec(words);
   if (silent) return { kind: 'silent', afterMs: Number(silent[2]), connected: silent[1] !== 'no connection' };

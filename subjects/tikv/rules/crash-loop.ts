@@ -29,9 +29,9 @@ const ERROR_LOG_LINE = /\[(?:FATAL|ERROR)\] \[[^\]]*\] \[("(?:[^"\\]|\\.)*"|[^\]
 const MAX_MESSAGE_CHARS = 200;
 
 /** Started again it would only die again: a person has to change what ends it. */
-export function buildCrashLoopCandidate(node: Target, picture: TikvState): CandidateCause<TikvState> {
-  const { status, log } = getProcessCommands(picture, node);
-  const settings = listChangedSettings(picture, node);
+export function buildCrashLoopCandidate(node: Target, state: TikvState): CandidateCause<TikvState> {
+  const { status, log } = getProcessCommands(state, node);
+  const settings = listChangedSettings(state, node);
   return {
     cause: { class: 'crash-loop', target: node },
     claim: `the process of ${node} ends by itself soon after each start`,

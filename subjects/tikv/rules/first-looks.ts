@@ -8,11 +8,11 @@ import { buildSchedulersQuery, buildPdMembersQuery } from '../services.js';
  * `Subject.firstLooks`: what tells the suspects of the first rule that matches apart, then who leads PD and what it is told to
  * schedule, each once.
  */
-export function getInitialQueries(violations: readonly Violation[], picture: TikvState): readonly Call[] {
+export function getInitialQueries(violations: readonly Violation[], state: TikvState): readonly Call[] {
   for (const rule of RULES) {
     const target = rule.matches(violations);
     if (target === null) continue;
-    const looks = rule.suspects(target, picture).flatMap((suspect) => suspect.looks);
+    const looks = rule.suspects(target, state).flatMap((candidate) => candidate.looks);
     return [
       ...new Map([...looks, buildPdMembersQuery(), buildSchedulersQuery()].map((call) => [serializeCall(call), call])).values(),
     ];

@@ -18,14 +18,14 @@ import type { TikvState } from '../picture.js';
 import { PROGRAMS } from '../processes.js';
 
 /** The link that goes on flapping at the host of this node; `undefined`: none does, or nobody can tell. */
-export const findFlappingLink = (picture: TikvState, node: Target): UnstableLink | undefined =>
-  getHostState(picture, node)?.links.find(isFlapping);
+export const findFlappingLink = (state: TikvState, node: Target): UnstableLink | undefined =>
+  getHostState(state, node)?.links.find(isFlapping);
 
 /** The host of a node loses its network again and again. What takes the interface down there is looked for only then. */
-export function buildLinkFlappingCandidate({ node, host, sudo }: Service, picture: TikvState): CandidateCause<TikvState> {
+export function buildLinkFlappingCandidate({ node, host, sudo }: Service, state: TikvState): CandidateCause<TikvState> {
   const look = buildHostStateQuery({ host, sudo }, PROGRAMS);
   const origin = buildLinkResetsQuery(host);
-  const isFound = findFlappingLink(picture, node) !== undefined;
+  const isFound = findFlappingLink(state, node) !== undefined;
   return {
     cause: { class: 'link-flapping', target: node },
     claim: `the host of ${node} loses its link again and again`,
@@ -55,17 +55,17 @@ const HOST_WAIT_FACTOR = 2;
 const STABLE_LINK_FACTOR = 5;
 
 /** A link of that host that was lost so lately that it may go again; `undefined`: none was, or nobody can tell. */
-const findUnstableLink = (picture: TikvState, node: Target): UnstableLink | undefined =>
-  getHostState(picture, node)?.links.find((link) => link.steadyS * 1_000 < getStableAfterMs(picture, link));
+const findUnstableLink = (state: TikvState, node: Target): UnstableLink | undefined =>
+  getHostState(state, node)?.links.find((link) => link.steadyS * 1_000 < getStableAfterMs(state, link));
 
 /** Its link went lately, or may have gone just now: the host does not answer since a moment ago. */
-export const isPossiblyFlapping = (picture: TikvState, node: Target): boolean =>
-  getHostState(picture, node) === null
-    ? getUnresponsiveMs(picture, node) < HOST_WAIT_FACTOR * getTimings(picture).disconnectedMs
-    : findUnstableLink(picture, node) !== undefined;
+export const isPossiblyFlapping = (state: TikvState, node: Target): boolean =>
+  getHostState(state, node) === null
+    ? getUnresponsiveMs(state, node) < HOST_WAIT_FACTOR * getTimings(state).disconnectedMs
+    : findUnstableLink(state, node) !== undefined;
 
-const getStableAfterMs = (picture: TikvState, link: UnstableLink): number =>
-  Math.max(STABLE_LINK_FACTOR * getTimings(picture).disconnectedMs, getStableAfterSeconds(link) * 1_000);
+const getStableAfterMs = (state: TikvState, link: UnstableLink): number =>
+  Math.max(STABLE_LINK_FACTOR * getTimings(state).disconnectedMs, getStableAfterSeconds(link) * 1_000);
 
 function assessLinkStability({ picture }: Facts<TikvState>, node: Target, ids: Assessment['for']): Assessment {
   const links = getHostState(picture, node)?.links;

@@ -9,7 +9,7 @@ import { getStatusPortReport } from './answers.js';
 /** A rule that says, where a host would have decided and cannot be asked, what the port alone decides or who has to look. */
 export const withNoHostFallback = (rule: DiagnosisRule<TikvState>): DiagnosisRule<TikvState> => ({
   ...rule,
-  suspects: (target, picture) => rule.suspects(target, picture).map(adaptCandidateWithoutHost),
+  suspects: (target, state) => rule.suspects(target, state).map(adaptCandidateWithoutHost),
 });
 
 /** What can only be so while a process of the node listens on its ports. */
@@ -23,12 +23,12 @@ const CAUSES_WHILE_LISTENING: readonly CauseName[] = [
   'grpc-paused',
 ];
 
-const adaptCandidateWithoutHost = (suspect: CandidateCause<TikvState>): CandidateCause<TikvState> => ({
-  ...suspect,
+const adaptCandidateWithoutHost = (candidate: CandidateCause<TikvState>): CandidateCause<TikvState> => ({
+  ...candidate,
   assess: (facts) => {
-    const assessed = suspect.assess(facts);
+    const assessed = candidate.assess(facts);
     if (assessed.status !== 'open' || !assessed.because.includes(NOT_AVAILABLE)) return assessed;
-    const { class: name, target } = suspect.cause;
+    const { class: name, target } = candidate.cause;
     const port = getStatusPortReport(facts, target);
     // A port that was never open to us may be bound to loopback: that it refuses us then says nothing.
     const isOpenToUs = getReachability(facts.picture, target).known;

@@ -24,8 +24,8 @@ const LOOKALIKE_CAUSES: readonly CauseName[] = [
  * What the kernels of the hosts measured decides between causes that look alike from outside: who waits for a processor, whose packets
  * are late, lost or sent in vain. Where they do not tell, the signs from outside have to do.
  */
-export const withHostMeasurements = (store: Target, suspects: readonly TikvCandidate[]): readonly TikvCandidate[] =>
-  suspects.map((suspect) =>
+export const withHostMeasurements = (store: Target, candidates: readonly TikvCandidate[]): readonly TikvCandidate[] =>
+  candidates.map((suspect) =>
     LOOKALIKE_CAUSES.some((name) => name === suspect.cause.class)
       ? { ...suspect, assess: (facts) => assessByHosts({ facts, store, suspect }) }
       : suspect,
@@ -55,16 +55,16 @@ interface HostDiagnosis {
   readonly because: string;
 }
 
-function diagnoseFromHosts(picture: TikvState, store: Target): HostDiagnosis | null {
-  const waiting = getCpuPressure(picture, store);
+function diagnoseFromHosts(state: TikvState, store: Target): HostDiagnosis | null {
+  const waiting = getCpuPressure(state, store);
   if (waiting?.isStarved) return { cause: 'cpu-starved', because: describeCpuPressure(store, waiting) };
-  const cuts = listBrokenLinks(picture, store);
+  const cuts = listBrokenLinks(state, store);
   if (cuts.length > 0)
     return {
       cause: cuts.length === 1 ? 'peer-link-loss' : 'link-loss',
       because: cuts.map(({ words }) => words).join('; '),
     };
-  const way = getNetworkQuality(picture, store);
+  const way = getNetworkQuality(state, store);
   if (way?.isSlow || way?.isLossy) return { cause: 'link-slow', because: describeNetworkQuality(store, way) };
   return way && isOnlyNodeWaitingForCpu(waiting) && waiting.percent >= SOLE_STARVED_PERCENT
     ? { cause: 'cpu-starved', because: describeCpuPressure(store, waiting) }
@@ -90,9 +90,9 @@ function assessRisingCpuPressure({ facts, store, suspect }: AssessmentInput, fro
 }
 
 /** What was only possible is not, by the measure that would have shown it. */
-function explainRuledOut(picture: TikvState, store: Target, { status }: Assessment, cause: string): string | null {
+function explainRuledOut(state: TikvState, store: Target, { status }: Assessment, cause: string): string | null {
   if (status !== 'open') return null;
-  const [way, waiting] = [getNetworkQuality(picture, store), getCpuPressure(picture, store)];
+  const [way, waiting] = [getNetworkQuality(state, store), getCpuPressure(state, store)];
   if (cause === 'link-slow' && way) return describeNetworkQuality(store, way);
   return cause === 'cpu-starved' && waiting ? describeCpuPressure(store, waiting) : null;
 }

@@ -28,11 +28,11 @@ const HOST_FAULT_LOOKALIKES: readonly CauseName[] = ['link-loss', 'peer-link-los
 export function withHostFaultCandidates(
   store: Target,
   picture: TikvState,
-  suspects: readonly TikvCandidate[],
+  candidates: readonly TikvCandidate[],
 ): readonly TikvCandidate[] {
   const node = locateHostFault(picture, store);
   const unit = picture.units?.find((one) => one.node === node);
-  if (!unit || !picture.hosts) return suspects;
+  if (!unit || !picture.hosts) return candidates;
   const look = buildHostStateQuery(unit, PROGRAMS);
   const { obstacles } = checkHostFaults(picture, node, 'packet-filter');
   const isOfNft = obstacles.some(({ removal }) => removal?.remove.startsWith('nft '));
@@ -40,7 +40,7 @@ export function withHostFaultCandidates(
     buildHostFaultCandidate('packet-filter', { store, node, picture, look: isOfNft ? buildNftQuery(unit) : look }),
     buildHostFaultCandidate('slow-queue', { store, node, picture, look }),
     buildLinkFlappingCandidate(unit, picture),
-    ...suspects.map((suspect) =>
+    ...candidates.map((suspect) =>
       HOST_FAULT_LOOKALIKES.some((name) => name === suspect.cause.class) ? refuteIfHostFault(look, { store, node, suspect }) : suspect,
     ),
   ];
@@ -133,18 +133,18 @@ function buildHostFaultCandidate(kind: HostFaultKind, { store, node, picture, lo
 
 /** One plan removes all that harms the store, and all that harms the node whose host is blamed. */
 function listForRepair(
-  picture: TikvState,
+  state: TikvState,
   { store, node, kind }: Pick<HostFaultContext, 'store' | 'node'> & { readonly kind: HostFaultKind },
 ): readonly HostFault[] {
-  const against = listHostFaultsAffecting(picture, store, kind);
+  const against = listHostFaultsAffecting(state, store, kind);
   if (!against.some((one) => one.node === node)) return [];
-  return [...checkHostFaults(picture, node, kind).obstacles, ...against.filter((one) => one.node !== node)];
+  return [...checkHostFaults(state, node, kind).obstacles, ...against.filter((one) => one.node !== node)];
 }
 
 /** Only connections between members are measured. A firewall may still be why Medic itself cannot reach a running store. */
-function explainPossibleExternalBlock(picture: TikvState, name: Target, kind: HostFaultKind): string | null {
-  const store = findStore(picture, name);
-  if (kind !== 'packet-filter' || !store || !getHostState(picture, name)?.traffic?.mayBlockOutsiders) return null;
+function explainPossibleExternalBlock(state: TikvState, name: Target, kind: HostFaultKind): string | null {
+  const store = findStore(state, name);
+  if (kind !== 'packet-filter' || !store || !getHostState(state, name)?.traffic?.mayBlockOutsiders) return null;
   if (store.witness.known && store.witness.value.state !== 'running') return null;
   const isStatusShut = store.reach.known && !isResponding(store.reach.value);
   const isClientShut = store.clientPort.known && store.clientPort.value.kind !== 'open';

@@ -8,9 +8,9 @@ import type { TikvState } from '../picture.js';
  * One step for each scheduler that somebody added, or for each store of it, so that each can be taken back by itself.
  * `null`: one of them could not be put back, or what it holds is not known.
  */
-export function buildSchedulerRemovalSteps(picture: TikvState): readonly StepDraft[] | null {
-  const { scheduling } = picture.vitals;
-  const foreign = listLeftoverSchedulers(picture);
+export function buildSchedulerRemovalSteps(state: TikvState): readonly StepDraft[] | null {
+  const { scheduling } = state.vitals;
+  const foreign = listLeftoverSchedulers(state);
   if (foreign === null || !scheduling.held.known) return null;
   const held = scheduling.held.value;
   const targets = foreign.flatMap((name) => held[name]?.map((id) => `${name}-${id}`) ?? [name]);
@@ -21,8 +21,8 @@ export function buildSchedulerRemovalSteps(picture: TikvState): readonly StepDra
 const MAX_INDIVIDUAL_RESUMES = 2;
 
 /** Steps that let PD schedule again. `null`: it is not known what stops it, or only a person may end that. */
-export function buildUnblockSteps(picture: TikvState): readonly StepDraft[] | null {
-  const brakes = listSchedulingBlockers(picture);
+export function buildUnblockSteps(state: TikvState): readonly StepDraft[] | null {
+  const brakes = listSchedulingBlockers(state);
   if (brakes === null || brakes.some(({ kind }) => kind === 'halt')) return null;
   const paused = brakes.flatMap((brake) => (brake.kind === 'paused' ? [brake.scheduler] : []));
   const resumed = paused.length > MAX_INDIVIDUAL_RESUMES ? ['all'] : paused;

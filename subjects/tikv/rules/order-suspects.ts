@@ -13,8 +13,8 @@ type TikvFacts = Facts<TikvState>;
 type TikvCandidate = CandidateCause<TikvState>;
 
 /** What somebody told PD to do or not to do; nothing is broken then, and PD's own answer says so. */
-export function listSchedulingCandidates(picture: TikvState): readonly TikvCandidate[] {
-  const [foreign, brakes] = [buildForeignSchedulerRepair(picture), buildUnblockRepair(picture)];
+export function listSchedulingCandidates(state: TikvState): readonly TikvCandidate[] {
+  const [foreign, brakes] = [buildForeignSchedulerRepair(state), buildUnblockRepair(state)];
   return [
     {
       cause: { class: 'foreign-scheduler', target: 'cluster' },
@@ -28,16 +28,16 @@ export function listSchedulingCandidates(picture: TikvState): readonly TikvCandi
       claim: 'PD is told not to schedule',
       looks: [buildPausedSchedulersQuery(), buildScheduleConfigQuery()],
       assess: assessSchedulingStopped,
-      isNeeded: isLikelyImporting(picture),
+      isNeeded: isLikelyImporting(state),
       ...(brakes ? { cure: brakes } : {}),
     },
   ];
 }
 
 /** What is paused or strangled beside it belongs to the same order: leaders would not come back. */
-function buildForeignSchedulerRepair(picture: TikvState): RepairPlan | null {
-  const steps = buildSchedulerRemovalSteps(picture);
-  const brakes = buildUnblockSteps(picture);
+function buildForeignSchedulerRepair(state: TikvState): RepairPlan | null {
+  const steps = buildSchedulerRemovalSteps(state);
+  const brakes = buildUnblockSteps(state);
   if (steps === null || brakes === null || steps.length === 0) return null;
   return {
     title: 'take away the schedulers that somebody added',
@@ -48,10 +48,10 @@ function buildForeignSchedulerRepair(picture: TikvState): RepairPlan | null {
   };
 }
 
-function buildUnblockRepair(picture: TikvState): RepairPlan | null {
-  const steps = buildUnblockSteps(picture);
+function buildUnblockRepair(state: TikvState): RepairPlan | null {
+  const steps = buildUnblockSteps(state);
   // To resume them in the middle of a restore breaks it.
-  if (steps === null || steps.length === 0 || isLikelyImporting(picture)) return null;
+  if (steps === null || steps.length === 0 || isLikelyImporting(state)) return null;
   return {
     title: 'let PD schedule again',
     wouldHaveRefuted: 'an answer of PD in which nothing is paused and no limit keeps it from moving anything',

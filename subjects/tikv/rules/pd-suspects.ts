@@ -60,8 +60,8 @@ const RECOVERY_ADVICE =
   "If the cluster was replaced on purpose, delete its file in subjects/ under Medic's home and restart Medic";
 
 /** One member is gone while the others serve. */
-export function listMemberCandidates(member: Target, picture: TikvState): readonly TikvCandidate[] {
-  const { status } = getProcessCommands(picture, member);
+export function listMemberCandidates(member: Target, state: TikvState): readonly TikvCandidate[] {
+  const { status } = getProcessCommands(state, member);
   return [
     {
       cause: { class: 'pd-member-dead', target: member },
@@ -78,16 +78,16 @@ export function listMemberCandidates(member: Target, picture: TikvState): readon
         assessStarting(getMemberFacts(facts, member), facts.picture.at) ?? assessFrozen(getMemberFacts(facts, member)),
       cure: buildResumeRepair(member, 'an answer of its client port'),
     },
-    buildCrashLoopCandidate(member, picture),
-    buildMemberStoppedCandidate(member, picture),
+    buildCrashLoopCandidate(member, state),
+    buildMemberStoppedCandidate(member, state),
   ];
 }
 
-export function buildMemberStoppedCandidate(member: Target, picture: TikvState): TikvCandidate {
+export function buildMemberStoppedCandidate(member: Target, state: TikvState): TikvCandidate {
   return {
     cause: { class: 'stopped-by-request', target: member },
     claim: `somebody stopped ${member} on purpose`,
-    looks: [getProcessCommands(picture, member).status],
+    looks: [getProcessCommands(state, member).status],
     assess: (facts) => assessStopped(getMemberFacts(facts, member)),
     ending: {
       conclusion: 'expected',

@@ -19,21 +19,21 @@ type TikvCandidate = CandidateCause<TikvState>;
  * Too few members are left to agree: everything that PD says is old, and nothing can be changed through it. Its only
  * rival is that somebody took the members away on purpose, which the host knows.
  */
-export const listQuorumCandidates = (picture: TikvState): readonly TikvCandidate[] => [
-  buildQuorumLostCandidate(picture),
-  ...listRecoverableMembers(picture).map((member) => buildMemberStoppedCandidate(member, picture)),
+export const listQuorumCandidates = (state: TikvState): readonly TikvCandidate[] => [
+  buildQuorumLostCandidate(state),
+  ...listRecoverableMembers(state).map((member) => buildMemberStoppedCandidate(member, state)),
 ];
 
-export function buildQuorumLostCandidate(picture: TikvState): TikvCandidate {
-  const members = picture.vitals.pd.map(({ name }) => name);
-  const cure = planQuorumRepair(picture);
+export function buildQuorumLostCandidate(state: TikvState): TikvCandidate {
+  const members = state.vitals.pd.map(({ name }) => name);
+  const cure = planQuorumRepair(state);
   return {
     cause: { class: 'pd-quorum-lost', target: 'pd' },
     claim: 'a majority of PD is gone',
     looks: [
-      ...members.map((name) => getProcessCommands(picture, name).status),
+      ...members.map((name) => getProcessCommands(state, name).status),
       ...members.map((name) =>
-        getMemberProcessStatus(picture, name)?.state === 'exited' ? getProcessCommands(picture, name).log : buildEtcdHealthQuery(name),
+        getMemberProcessStatus(state, name)?.state === 'exited' ? getProcessCommands(state, name).log : buildEtcdHealthQuery(name),
       ),
     ],
     assess: (facts) => assessQuorum(facts, members),
@@ -63,23 +63,23 @@ function describeLostMember(facts: Facts<TikvState>, member: Target, witness: Pr
 }
 
 /** Every member that died or was frozen; none when that would not be enough: then a person has to bring back others. */
-function planQuorumRepair(picture: TikvState): RepairPlan | null {
-  const back = listRecoverableMembers(picture);
-  const running = picture.vitals.pd.filter(({ witness }) => witness.known && witness.value.state === 'running');
-  if (back.length === 0 || running.length + back.length < getPdMajority(picture).need) return null;
-  return buildRestoreQuorumRepair(back.map((member) => ({ member, isFrozen: getMemberProcessStatus(picture, member)?.state === 'paused' })));
+function planQuorumRepair(state: TikvState): RepairPlan | null {
+  const back = listRecoverableMembers(state);
+  const running = state.vitals.pd.filter(({ witness }) => witness.known && witness.value.state === 'running');
+  if (back.length === 0 || running.length + back.length < getPdMajority(state).need) return null;
+  return buildRestoreQuorumRepair(back.map((member) => ({ member, isFrozen: getMemberProcessStatus(state, member)?.state === 'paused' })));
 }
 
 /** Members that nobody took away on purpose, and that a start may bring back. */
-function listRecoverableMembers(picture: TikvState): readonly Target[] {
-  return picture.vitals.pd.map(({ name }) => name).filter((name) => isRecoverable(getMemberProcessStatus(picture, name)));
+function listRecoverableMembers(state: TikvState): readonly Target[] {
+  return state.vitals.pd.map(({ name }) => name).filter((name) => isRecoverable(getMemberProcessStatus(state, name)));
 }
 
 const isRecoverable = (witness: ProcessStatus | null): boolean =>
   witness !== null &&
   (witness.state === 'paused' || (witness.state === 'exited' && !witness.stoppedByRequest && !describeCrashLoop(witness)));
 
-function getMemberProcessStatus(picture: TikvState, member: Target): ProcessStatus | null {
-  const witness = findPdMember(picture, member)?.witness;
+function getMemberProcessStatus(state: TikvState, member: Target): ProcessStatus | null {
+  const witness = findPdMember(state, member)?.witness;
   return witness?.known ? witness.value : null;
 }

@@ -22,11 +22,11 @@ type TikvFacts = Facts<TikvState>;
 type TikvCandidate = CandidateCause<TikvState>;
 
 /** A store runs and answers, but not those whom it is there for. PD goes on calling it Up. */
-export function buildGrpcPausedCandidate(store: Target, picture: TikvState): TikvCandidate {
+export function buildGrpcPausedCandidate(store: Target, state: TikvState): TikvCandidate {
   return {
     cause: { class: 'grpc-paused', target: store },
     claim: `${store} takes no connections of clients and peers`,
-    looks: [getProcessCommands(picture, store).status, buildStatusPortQuery(store)],
+    looks: [getProcessCommands(state, store).status, buildStatusPortQuery(store)],
     assess: (facts) => assessPaused(facts, store),
   };
 }
@@ -34,25 +34,25 @@ export function buildGrpcPausedCandidate(store: Target, picture: TikvState): Tik
 function assessPaused(facts: TikvFacts, store: Target): Assessment {
   const host = getHostReport(facts, store);
   const port = getStatusPortReport(facts, store);
-  const door = findStore(facts.picture, store)?.clientPort;
-  if (!host.value || !port.value || !door)
+  const endpoint = findStore(facts.picture, store)?.clientPort;
+  if (!host.value || !port.value || !endpoint)
     return open(0.2, host.why || port.why || `${store} is not in the cluster state`);
   if (host.value.state !== 'running')
     return refuted(`the host shows ${store} ${host.value.state}`, { against: [host.id] });
   const against = [host.id, port.id, facts.pictureId];
   if (!isResponding(port.value)) return refuted(`its status port, too: ${describeReachability(port.value)}`, { against });
-  if (door.known && door.value.kind === 'open') return refuted('its client port takes connections', { against });
-  if (door.known && isInStartupGrace(facts.picture, host.value)) return tooEarly(0.3, describeStartupGrace(facts.picture, store, host.value));
-  if (door.known && getClientPortClosedMs(facts.picture, store) < getTimings(facts.picture).storeHeartbeatMs / 2)
+  if (endpoint.known && endpoint.value.kind === 'open') return refuted('its client port takes connections', { against });
+  if (endpoint.known && isInStartupGrace(facts.picture, host.value)) return tooEarly(0.3, describeStartupGrace(facts.picture, store, host.value));
+  if (endpoint.known && getClientPortClosedMs(facts.picture, store) < getTimings(facts.picture).storeHeartbeatMs / 2)
     return tooEarly(
       0.3,
-      `its client port does not take connections: ${describeClientPort(door.value)}; it may just start or end`,
+      `its client port does not take connections: ${describeClientPort(endpoint.value)}; it may just start or end`,
     );
-  if (door.known) {
-    const words = `its client port: ${describeClientPort(door.value)}, while its status port answers`;
-    return supported(door.value.kind === 'refused' ? 0.9 : 0.7, words, { for: against });
+  if (endpoint.known) {
+    const words = `its client port: ${describeClientPort(endpoint.value)}, while its status port answers`;
+    return supported(endpoint.value.kind === 'refused' ? 0.9 : 0.7, words, { for: against });
   }
-  const words = `its client port was not tried (${door.reason})`;
+  const words = `its client port was not tried (${endpoint.reason})`;
   if (!getLeaderLoss(facts.picture, store)?.known) return open(0.2, `${words}, and its leader count is unknown`);
   if (!isDrained(facts.picture, store))
     return refuted(`${words}, and it lost no leaders while PD hears of it`, { against });
@@ -63,18 +63,18 @@ function assessPaused(facts: TikvFacts, store: Target): Assessment {
  * Somebody takes it out. Whether that is a mistake only a person knows, so bringing it back is for policy to allow; once
  * its last region has left it is too late.
  */
-export function buildStoreOfflineCandidate(store: Target, picture: TikvState): TikvCandidate {
-  const look = buildStoreQuery(getPdStoreId(picture, store));
-  const pd = findStore(picture, store)?.pd;
+export function buildStoreOfflineCandidate(store: Target, clusterState: TikvState): TikvCandidate {
+  const look = buildStoreQuery(getPdStoreId(clusterState, store));
+  const pd = findStore(clusterState, store)?.pd;
   // Who is dead stays away: the removal is what gives its regions their copies back.
-  const before = findStore(picture, store);
-  const lives = before !== null && hasRecentHeartbeat(picture, getPdStoreView(picture, before));
+  const before = findStore(clusterState, store);
+  const lives = before !== null && hasRecentHeartbeat(clusterState, getPdStoreView(clusterState, before));
   const isLeaving = lives && pd?.known && pd.value?.state === 'Offline';
   return {
     ...(isLeaving ? { cure: buildCancelRemovalRepair(store) } : {}),
     cause: { class: 'store-offline', target: store },
     claim: `somebody removes ${store} from the cluster`,
-    looks: [getProcessCommands(picture, store).status, look],
+    looks: [getProcessCommands(clusterState, store).status, look],
     assess: (facts) => {
       const found = findStore(facts.picture, store);
       const opinion = found ? getPdStoreView(facts.picture, found) : null;
@@ -104,10 +104,10 @@ const describeAbandonedStore = (
   `PD calls ${store} ${state}, silent for ${formatAge(silentMs ?? 0)}, and it holds nothing: its host was taken away and PD was not ` +
   `told. Once nobody wants it back, take it out of PD (${formatStoreDeleteCommand(id)})`;
 
-export function buildDiskFullCandidate(store: Target, picture: TikvState): TikvCandidate {
-  const look = buildStoreQuery(getPdStoreId(picture, store));
-  const host = findHostWithFullVolume(picture, store);
-  const strays = listStrayFiles(picture, store);
+export function buildDiskFullCandidate(store: Target, state: TikvState): TikvCandidate {
+  const look = buildStoreQuery(getPdStoreId(state, store));
+  const host = findHostWithFullVolume(state, store);
+  const strays = listStrayFiles(state, store);
   const hostLook = host && buildStrayFilesQuery(host.name, host.volume);
   return {
     cause: { class: 'disk-full', target: store },

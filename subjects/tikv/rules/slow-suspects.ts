@@ -28,21 +28,21 @@ const HOST_CPU_HINT = 'on the host: nr_throttled of `cpu.stat`, the load of the 
 const HOST_DISK_HINT = 'on the host: the latency of the disk (`iostat -x`)';
 
 /** What makes a store slow without ending it. PD's and the peers' scores come with heartbeats, so they need a while. */
-export function listSlowStoreCandidates(store: Target, picture: TikvState): readonly TikvCandidate[] {
-  const pd = findStore(picture, store)?.pd;
+export function listSlowStoreCandidates(store: Target, state: TikvState): readonly TikvCandidate[] {
+  const pd = findStore(state, store)?.pd;
   const id = pd?.known ? (pd.value?.id ?? null) : null;
-  const looks = [getProcessCommands(picture, store).status, buildStatusPortQuery(store), buildStoreQuery(id)];
-  const suspect = (name: string, claim: string, assess: (sight: SlownessFacts) => Assessment): TikvCandidate => ({
+  const looks = [getProcessCommands(state, store).status, buildStatusPortQuery(store), buildStoreQuery(id)];
+  const candidate = (name: string, claim: string, assess: (sight: SlownessFacts) => Assessment): TikvCandidate => ({
     cause: { class: name, target: store },
     claim,
     looks,
     assess: (facts) => assessRunning(facts, store, assess),
   });
   return [
-    suspect('cpu-starved', `${store} gets too little processor time`, assessCpu),
-    suspect('disk-slow', `the disk of ${store} is slow`, assessDisk),
-    suspect('link-slow', `all links of ${store} are slow, lossy or narrow`, assessLinks),
-    suspect('peer-link-loss', `one link of ${store} to another store is cut`, assessPeerLink),
+    candidate('cpu-starved', `${store} gets too little processor time`, assessCpu),
+    candidate('disk-slow', `the disk of ${store} is slow`, assessDisk),
+    candidate('link-slow', `all links of ${store} are slow, lossy or narrow`, assessLinks),
+    candidate('peer-link-loss', `one link of ${store} to another store is cut`, assessPeerLink),
   ];
 }
 
@@ -142,11 +142,11 @@ function assessUnexplained({ facts, store, port, network, all }: SlownessFacts, 
 }
 
 /** By our own client, or by its status port where nothing is written. `null`: it is not late. */
-function describeSlowness(picture: TikvState, store: Target): string | null {
-  const service = getStoreLatency(picture, store);
+function describeSlowness(state: TikvState, store: Target): string | null {
+  const service = getStoreLatency(state, store);
   if (service?.isSlow)
     return `${store} serves in ${Math.round(service.p50Ms)} ms, the others in ${Math.round(service.othersMs)} ms`;
-  const answers = getSlowResponseTimes(picture, store);
+  const answers = getSlowResponseTimes(state, store);
   return (
     answers && `${store} takes ${answers.quickestMs} ms at least to answer, and used to take ${answers.usualMs} ms`
   );
@@ -174,9 +174,9 @@ const SLOW_RESPONSE_MS = 300;
 
 const isSlowToRespond = (port: Reachability): boolean => !isResponding(port) || (port.kind === 'answers' && port.ms >= SLOW_RESPONSE_MS);
 
-function hasFreshHeartbeat(picture: TikvState, name: Target): boolean {
-  const store = findStore(picture, name);
-  return store !== null && isUpWithFreshHeartbeat(picture, getPdStoreView(picture, store));
+function hasFreshHeartbeat(state: TikvState, name: Target): boolean {
+  const store = findStore(state, name);
+  return store !== null && isUpWithFreshHeartbeat(state, getPdStoreView(state, store));
 }
 
 const describeSlowScoreRise = ({ about, from, to }: ScoreRise): string => `slow_score of ${about} rose from ${from} to ${to}`;

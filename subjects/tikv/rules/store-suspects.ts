@@ -34,35 +34,35 @@ const buildCause = (name: CauseName, target: Target) => ({ class: name, target }
  * Everything that keeps one store from serving, the likeliest first. They exclude each other. A process that the host
  * shows ended or stopped cannot be slow, so then nothing else is asked.
  */
-export function listStoreCandidates(store: Target, picture: TikvState): readonly TikvCandidate[] {
-  const found = findStore(picture, store);
-  if (found && isPermanentlyGone(picture, found)) return [buildStoreOfflineCandidate(store, picture)];
-  const witness = findStore(picture, store)?.witness;
+export function listStoreCandidates(store: Target, state: TikvState): readonly TikvCandidate[] {
+  const found = findStore(state, store);
+  if (found && isPermanentlyGone(state, found)) return [buildStoreOfflineCandidate(store, state)];
+  const witness = findStore(state, store)?.witness;
   const isOver = witness?.known && witness.value.state !== 'running';
-  const suspects = [
-    buildProcessDeadCandidate(store, picture),
-    buildCrashLoopCandidate(store, picture),
-    buildStoppedCandidate(store, picture),
-    buildProcessFrozenCandidate(store, picture),
-    buildLinkLossCandidate(store, picture),
-    ...(isOver ? [] : [buildStoreOfflineCandidate(store, picture), buildGrpcPausedCandidate(store, picture), ...listSlowStoreCandidates(store, picture)]),
+  const candidates = [
+    buildProcessDeadCandidate(store, state),
+    buildCrashLoopCandidate(store, state),
+    buildStoppedCandidate(store, state),
+    buildProcessFrozenCandidate(store, state),
+    buildLinkLossCandidate(store, state),
+    ...(isOver ? [] : [buildStoreOfflineCandidate(store, state), buildGrpcPausedCandidate(store, state), ...listSlowStoreCandidates(store, state)]),
   ];
-  return withHostFaultCandidates(store, picture, withHostMeasurements(store, suspects));
+  return withHostFaultCandidates(store, state, withHostMeasurements(store, candidates));
 }
 
 /** A host that is not there any more is not searched: PD alone says what is left to do. */
-function isPermanentlyGone(picture: TikvState, store: Store): boolean {
-  const opinion = getPdStoreView(picture, store);
-  const isRemoved = opinion.kind === 'listed' && opinion.store.state === 'Offline' && !hasRecentHeartbeat(picture, opinion);
-  return isUnavailable(store.witness) && (isRemoved || isAbandonedStore(picture, store));
+function isPermanentlyGone(state: TikvState, store: Store): boolean {
+  const opinion = getPdStoreView(state, store);
+  const isRemoved = opinion.kind === 'listed' && opinion.store.state === 'Offline' && !hasRecentHeartbeat(state, opinion);
+  return isUnavailable(store.witness) && (isRemoved || isAbandonedStore(state, store));
 }
 
-function buildProcessDeadCandidate(store: Target, picture: TikvState): TikvCandidate {
-  const { status, log } = getProcessCommands(picture, store);
+function buildProcessDeadCandidate(store: Target, state: TikvState): TikvCandidate {
+  const { status, log } = getProcessCommands(state, store);
   return {
     cause: buildCause('process-dead', store),
     claim: `the process of ${store} died`,
-    looks: [status, log, buildStatusPortQuery(store), buildStoreQuery(getStoreId(picture, store))],
+    looks: [status, log, buildStatusPortQuery(store), buildStoreQuery(getStoreId(state, store))],
     assess: (facts) => assessDead(facts, store),
     cure: {
       title: `start the store ${store}`,
@@ -94,11 +94,11 @@ function assessDead(facts: TikvFacts, store: Target): Assessment {
   });
 }
 
-function buildStoppedCandidate(store: Target, picture: TikvState): TikvCandidate {
+function buildStoppedCandidate(store: Target, state: TikvState): TikvCandidate {
   return {
     cause: buildCause('stopped-by-request', store),
     claim: `somebody stopped ${store} on purpose`,
-    looks: [getProcessCommands(picture, store).status],
+    looks: [getProcessCommands(state, store).status],
     assess: (facts) => {
       const host = getHostReport(facts, store);
       if (!host.value) return open(0.2, host.why);
@@ -114,11 +114,11 @@ function buildStoppedCandidate(store: Target, picture: TikvState): TikvCandidate
   };
 }
 
-function buildProcessFrozenCandidate(store: Target, picture: TikvState): TikvCandidate {
+function buildProcessFrozenCandidate(store: Target, state: TikvState): TikvCandidate {
   return {
     cause: buildCause('process-frozen', store),
     claim: `the process of ${store} is there but does not run`,
-    looks: [getProcessCommands(picture, store).status, buildStatusPortQuery(store)],
+    looks: [getProcessCommands(state, store).status, buildStatusPortQuery(store)],
     assess: (facts) => assessFrozen(facts, store),
     cure: buildResumeRepair(store, 'the status port of a process that runs'),
   };
@@ -156,11 +156,11 @@ function assessFrozen(facts: TikvFacts, store: Target): Assessment {
   });
 }
 
-function buildLinkLossCandidate(store: Target, picture: TikvState): TikvCandidate {
+function buildLinkLossCandidate(store: Target, state: TikvState): TikvCandidate {
   return {
     cause: buildCause('link-loss', store),
     claim: `${store} runs but is cut off`,
-    looks: [getProcessCommands(picture, store).status, buildStatusPortQuery(store), buildStoreQuery(getStoreId(picture, store))],
+    looks: [getProcessCommands(state, store).status, buildStatusPortQuery(store), buildStoreQuery(getStoreId(state, store))],
     assess: (facts) => assessLink(facts, store),
   };
 }
@@ -216,8 +216,8 @@ function assessRecentlyRecovered({ vitals: { clients } }: TikvState, store: Targ
 }
 
 /** Age of the last heartbeat; `null` when it is older than that, or not known. */
-function getRecentHeartbeatAgeMs(picture: TikvState, store: Target, withinMs: number): number | null {
-  const opinion = getPdViewByName(picture, store);
+function getRecentHeartbeatAgeMs(state: TikvState, store: Target, withinMs: number): number | null {
+  const opinion = getPdViewByName(state, store);
   if (opinion.kind !== 'listed' || opinion.silentMs === null) return null;
   return opinion.silentMs <= withinMs ? opinion.silentMs : null;
 }
@@ -235,13 +235,13 @@ function describeMissingHeartbeats(opinion: PdStoreView): string | null {
 
 const describeHostStatus = (store: Target, witness: ProcessStatus): string => `the host shows ${store} ${describeProcessStatus(witness)}`;
 
-function getPdViewByName(picture: TikvState, name: Target): PdStoreView {
-  const store = findStore(picture, name);
-  return store ? getPdStoreView(picture, store) : { kind: 'unknown', why: `${name} is not in the cluster state` };
+function getPdViewByName(state: TikvState, name: Target): PdStoreView {
+  const store = findStore(state, name);
+  return store ? getPdStoreView(state, store) : { kind: 'unknown', why: `${name} is not in the cluster state` };
 }
 
-function getStoreId(picture: TikvState, name: Target): string | null {
-  const pd = findStore(picture, name)?.pd;
+function getStoreId(state: TikvState, name: Target): string | null {
+  const pd = findStore(state, name)?.pd;
   return pd?.known ? (pd.value?.id ?? null) : null;
 }
 

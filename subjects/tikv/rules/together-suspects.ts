@@ -32,9 +32,9 @@ interface DisconnectedCounts {
   readonly leaders: number;
 }
 
-function countDisconnectedStores(picture: TikvState): DisconnectedCounts {
-  const silent = picture.vitals.stores.flatMap((store) => {
-    const opinion = getPdStoreView(picture, store);
+function countDisconnectedStores(state: TikvState): DisconnectedCounts {
+  const silent = state.vitals.stores.flatMap((store) => {
+    const opinion = getPdStoreView(state, store);
     return opinion.kind === 'listed' && ['Disconnected', 'Down'].includes(opinion.store.state)
       ? [{ store, leaders: opinion.store.leaders }]
       : [];
@@ -46,8 +46,8 @@ function countDisconnectedStores(picture: TikvState): DisconnectedCounts {
   };
 }
 
-const knowsAllStores = (picture: TikvState): boolean =>
-  picture.vitals.stores.every((store) => getPdStoreView(picture, store).kind !== 'unknown');
+const knowsAllStores = (state: TikvState): boolean =>
+  state.vitals.stores.every((store) => getPdStoreView(state, store).kind !== 'unknown');
 
 const getEvidenceIds = (facts: TikvFacts) => [facts.pictureId, getEvidenceId(facts, buildStoresQuery())];
 

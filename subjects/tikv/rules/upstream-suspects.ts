@@ -15,24 +15,24 @@ type TikvFacts = Facts<TikvState>;
  * What makes leaders and replicas uneven or few anywhere: looked into for the whole cluster, by one question to PD and, where
  * one host has all nodes, one to it, before an order to PD is changed. A store that turns out to be hit has a ticket of its own.
  */
-export function listUpstreamCandidates(picture: TikvState): readonly CandidateCause<TikvState>[] {
-  const host = buildSingleHostQuery(picture);
+export function listUpstreamCandidates(state: TikvState): readonly CandidateCause<TikvState>[] {
+  const host = buildSingleHostQuery(state);
   const looks = [...(host ? [host] : []), buildStoresQuery()];
-  const suspect = (name: CauseName, claim: string, assess: (facts: TikvFacts) => Assessment) => ({
+  const candidate = (name: CauseName, claim: string, assess: (facts: TikvFacts) => Assessment) => ({
     cause: { class: name, target: 'cluster' },
     claim,
     looks,
     assess,
   });
   return [
-    suspect('process-dead', 'a store died', (facts) => assessProcesses(facts, 'exited')),
-    suspect('process-frozen', 'a store is frozen', (facts) => assessProcesses(facts, 'paused')),
-    suspect('link-loss', 'a store is cut off', assessLinks),
+    candidate('process-dead', 'a store died', (facts) => assessProcesses(facts, 'exited')),
+    candidate('process-frozen', 'a store is frozen', (facts) => assessProcesses(facts, 'paused')),
+    candidate('link-loss', 'a store is cut off', assessLinks),
   ];
 }
 
-function buildSingleHostQuery(picture: TikvState) {
-  const [question, ...others] = getProcessManager(picture).everyNode();
+function buildSingleHostQuery(state: TikvState) {
+  const [question, ...others] = getProcessManager(state).everyNode();
   return question && others.length === 0 ? question : null;
 }
 

@@ -5,10 +5,10 @@ import { getAgeMs, getTimings } from '../picture/look-up.js';
 import type { TikvState } from '../picture.js';
 
 /** It started so lately that it need not do all its work yet, or even after the picture was taken. */
-export function isInStartupGrace(picture: TikvState, { startedAt }: ProcessStatus): boolean {
-  return getAgeMs(picture, startedAt) <= 2 * getTimings(picture).storeHeartbeatMs;
+export function isInStartupGrace(state: TikvState, { startedAt }: ProcessStatus): boolean {
+  return getAgeMs(state, startedAt) <= 2 * getTimings(state).storeHeartbeatMs;
 }
 
-export function describeStartupGrace(picture: TikvState, store: Target, { startedAt }: ProcessStatus): string {
-  return `${store} started ${formatAge(getAgeMs(picture, startedAt))} ago and its first heartbeat is not due yet`;
+export function describeStartupGrace(state: TikvState, store: Target, { startedAt }: ProcessStatus): string {
+  return `${store} started ${formatAge(getAgeMs(state, startedAt))} ago and its first heartbeat is not due yet`;
 }

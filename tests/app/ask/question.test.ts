@@ -19,11 +19,11 @@ import { answerTo } from '../../subjects/tikv/recorded-ticket.js';
 import { firstAttempt } from '../../support/first-attempt.js';
 
 /** A cluster that stays as it is; the rules are the real ones unless somebody else thinks. */
-function inquiryInto(picture: TikvState, think?: Inquiry['think'], isFrozen = false): Inquiry {
+function inquiryInto(state: TikvState, think?: Inquiry['think'], isFrozen = false): Inquiry {
   const store = createOverlayStore({});
   const hashes = new Map<string, string>();
   let asked = 0;
-  const room = { subject: TIKV, watch: { sampleMs: 1 } } as unknown as SubjectContext;
+  const context = { subject: TIKV, watch: { sampleMs: 1 } } as unknown as SubjectContext;
   const add = async (call: Call | null, { exit, body, failure }: ReturnType<typeof answerTo>) => {
     const id = evidenceId(++asked);
     const isGood = exit === 0 || exit === 200;
@@ -39,15 +39,15 @@ function inquiryInto(picture: TikvState, think?: Inquiry['think'], isFrozen = fa
   const body = async (id: string) => store.get(hashes.get(id) ?? '');
   const rules = createRulesReasoner(TIKV);
   return {
-    rooms: new Map([['tikv', room]]),
+    subjectContexts: new Map([['tikv', context]]),
     evidence: store,
-    look: (_, call) => add(call, answerTo(call, picture)),
+    look: (_, call) => add(call, answerTo(call, state)),
     async lookAtPicture() {
-      const evidence = await add(null, { exit: 0, body: JSON.stringify(picture) });
+      const evidence = await add(null, { exit: 0, body: JSON.stringify(state) });
       return {
         run: 'r',
         evidence: isFrozen ? { ...evidence, at: AT } : evidence,
-        lines: TIKV.summary(picture),
+        lines: TIKV.summary(state),
         broken: [],
         unknown: [],
         expected: [],
@@ -57,8 +57,8 @@ function inquiryInto(picture: TikvState, think?: Inquiry['think'], isFrozen = fa
   };
 }
 
-async function told(text: string, picture: TikvState, think?: Inquiry['think']) {
-  const answer = await answerQuestion(inquiryInto(picture, think), { subject: 'tikv', text, by: 'ana' });
+async function told(text: string, state: TikvState, think?: Inquiry['think']) {
+  const answer = await answerQuestion(inquiryInto(state, think), { subject: 'tikv', text, by: 'ana' });
   return Object.fromEntries(answerSections(answer, { tickets: [], home: '.medic' }));
 }
 

@@ -5,19 +5,19 @@ import { lampRoom } from '../../activities/toy-room.js';
 
 /** A lamp whose dimmer is shipped at 100. */
 function dimmed(dimmer: { value: string | null }): SubjectContext {
-  const room = lampRoom({ on: true, serial: 's1' }, '/nowhere') as SubjectContext;
+  const context = lampRoom({ on: true, serial: 's1' }, '/nowhere') as SubjectContext;
   const ask = { kind: 'http', api: 'house', method: 'GET', path: '/dimmer' } as const;
   return {
-    ...room,
+    ...context,
     subject: {
-      ...room.subject,
+      ...context.subject,
       shippedSettings: {
         asks: [ask],
         compare: ([value]) => (value === 100 ? [] : [{ name: 'dimmer', value: `${value}`, shipped: '100' }]),
       },
     },
-    eyes: {
-      ...room.eyes,
+    observer: {
+      ...context.observer,
       http: async () => ({ status: dimmer.value === null ? null : 200, body: dimmer.value ?? '', node: null }),
     },
   };
@@ -30,7 +30,7 @@ describe('the diary of settings', () => {
     let now = Date.parse('2026-12-24T09:00:00.000Z');
     const open = () =>
       createSettingsTracker({
-        rooms: new Map([['lamp', dimmed(dimmer)]]),
+        subjectContexts: new Map([['lamp', dimmed(dimmer)]]),
         memory: (subject) => ({
           read: async () => kept.get(subject) ?? null,
           write: async (value) => void kept.set(subject, structuredClone(value)),

@@ -14,7 +14,7 @@ export const casesOf = (name: string): readonly Case[] =>
     .filter(Boolean)
     .map((line) => JSON.parse(line) as Case);
 
-const { commandRows, httpRows } = createFleetTikv({
+const { commandClassifiers, httpClassifiers } = createFleetTikv({
   name: 'prod',
   hosts: ['kv-1', 'kv-2', 'kv-3'],
   units: () => [{ node: 'kv-1:20160', host: 'kv-1', name: 'tikv-20160', sudo: false }],
@@ -22,8 +22,8 @@ const { commandRows, httpRows } = createFleetTikv({
 
 /** A cluster on three hosts, and a Medic on one of them. */
 export const PROD: ClassificationRules = {
-  commandRows,
-  httpRows,
+  commandClassifiers,
+  httpClassifiers,
   hosts: ['kv-1', 'kv-2', 'kv-3'],
   endpoints: { '10.0.1.4:2379': 'pd', 'pd-1:2379': 'pd', 'kv-1:20180': 'tikv-status' },
   self: {

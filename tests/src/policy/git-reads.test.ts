@@ -3,7 +3,7 @@ import { classify, type ClassificationRules } from '../../../src/policy/classify
 import { GIT_CLASSIFIERS } from '../../../src/policy/readers/git.js';
 import { PROD } from './cases.js';
 
-const RULES: ClassificationRules = { ...PROD, commandRows: GIT_CLASSIFIERS };
+const RULES: ClassificationRules = { ...PROD, commandClassifiers: GIT_CLASSIFIERS };
 const kindOf = (command: string, host = 'source') => {
   const { worst } = classify({ kind: 'shell', host, command }, RULES);
   return worst.kind === 'mutate' && worst.query ? worst.query : worst.kind;

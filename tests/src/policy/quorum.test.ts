@@ -21,21 +21,21 @@ describe('the quorum kernel', () => {
   });
 
   it('names the group, its need, its members and why one is not live', () => {
-    const picture = cluster([member('tikv-2', 'no', 'Disconnected (11 s)')]);
-    expect(takeAway(picture, 'tikv-1')).toEqual({
+    const state = cluster([member('tikv-2', 'no', 'Disconnected (11 s)')]);
+    expect(takeAway(state, 'tikv-1')).toEqual({
       kind: 'broken',
       reason: 'group region-14 needs 2 of {tikv-1, tikv-2, tikv-3}; tikv-2 is Disconnected (11 s), so 1 would stay',
     });
   });
 
   it("does not repeat the member's name when the subject's words hold it", () => {
-    const picture = cluster([member('tikv-2', 'no', 'tikv-2 does not answer (timed out)')]);
-    expect(takeAway(picture, 'tikv-1').reason).toContain('; tikv-2 does not answer (timed out), so 1 would stay');
+    const state = cluster([member('tikv-2', 'no', 'tikv-2 does not answer (timed out)')]);
+    expect(takeAway(state, 'tikv-1').reason).toContain('; tikv-2 does not answer (timed out), so 1 would stay');
   });
 
   it('does not count a pending peer as a live voter', () => {
-    const picture = cluster([], { groups: [group('region-14', ['tikv-1', 'tikv-2', 'tikv-3'], ['tikv-3'])] });
-    expect(takeAway(picture, 'tikv-1')).toEqual({
+    const state = cluster([], { groups: [group('region-14', ['tikv-1', 'tikv-2', 'tikv-3'], ['tikv-3'])] });
+    expect(takeAway(state, 'tikv-1')).toEqual({
       kind: 'broken',
       reason: 'group region-14 needs 2 of {tikv-1, tikv-2, tikv-3}; tikv-3 holds no current copy, so 1 would stay',
     });
@@ -50,23 +50,23 @@ describe('the quorum kernel', () => {
   });
 
   it('does not count a voter that the picture does not list', () => {
-    const picture = cluster([], { groups: [group('region-14', ['tikv-1', 'tikv-2', 'tikv-9'])] });
-    expect(takeAway(picture, 'tikv-1')).toMatchObject({ kind: 'unproven' });
+    const state = cluster([], { groups: [group('region-14', ['tikv-1', 'tikv-2', 'tikv-9'])] });
+    expect(takeAway(state, 'tikv-1')).toMatchObject({ kind: 'unproven' });
   });
 
   it('acts on no second member while one is impaired, even where every group would keep its majority', () => {
-    const picture = cluster([member('pd-0', 'no', 'exited (137)')]);
-    expect(takeAway(picture, 'tikv-1')).toEqual({
+    const state = cluster([member('pd-0', 'no', 'exited (137)')]);
+    expect(takeAway(state, 'tikv-1')).toEqual({
       kind: 'broken',
       reason: 'pd-0 is exited (137); tikv-1 must wait until it is back',
     });
-    expect(touch(picture, 'tikv-1')).toMatchObject({ kind: 'broken' });
+    expect(touch(state, 'tikv-1')).toMatchObject({ kind: 'broken' });
   });
 
   it('acts on the impaired member itself', () => {
-    const picture = cluster([member('tikv-1', 'no', 'paused')]);
-    expect(touch(picture, 'tikv-1')).toEqual({ kind: 'holds', reason: 'every group keeps its majority' });
-    expect(takeAway(picture, 'tikv-1')).toMatchObject({ kind: 'holds' });
+    const state = cluster([member('tikv-1', 'no', 'paused')]);
+    expect(touch(state, 'tikv-1')).toEqual({ kind: 'holds', reason: 'every group keeps its majority' });
+    expect(takeAway(state, 'tikv-1')).toMatchObject({ kind: 'holds' });
   });
 
   it('calls it unproven when it is not known whether another member is in order', () => {
@@ -77,8 +77,8 @@ describe('the quorum kernel', () => {
   });
 
   it('takes away one member at a time', () => {
-    const picture = cluster([], { groups: [] });
-    expect(takeAway(picture, 'tikv-1', 'tikv-2')).toEqual({
+    const state = cluster([], { groups: [] });
+    expect(takeAway(state, 'tikv-1', 'tikv-2')).toEqual({
       kind: 'broken',
       reason: 'it takes away tikv-1 and tikv-2 at once; one at a time',
     });
@@ -139,24 +139,24 @@ const anyPicture: fc.Arbitrary<QuorumState> = fc.record({
 const victim = fc.constantFrom(...NAMES);
 
 /** Counted anew, without the kernel. */
-const liveLeft = (picture: QuorumState, gone: string): number[] =>
-  picture.groups.map(
+const liveLeft = (state: QuorumState, gone: string): number[] =>
+  state.groups.map(
     ({ voters, behind, need }) =>
       voters.filter(
         (voter) =>
           voter !== gone &&
           !behind.includes(voter) &&
-          picture.members.some(({ id, alive }) => id === voter && alive === 'yes'),
+          state.members.some(({ id, alive }) => id === voter && alive === 'yes'),
       ).length - need,
   );
 
 describe('whatever the cluster looks like', () => {
   it('never lets a takeaway leave a group below its need, or touch a second member', () => {
     fc.assert(
-      fc.property(anyPicture, victim, (picture, gone) => {
-        if (takeAway(picture, gone).kind !== 'holds') return;
-        expect(Math.min(0, ...liveLeft(picture, gone))).toBe(0);
-        const others = picture.members.filter(({ id }) => id !== gone);
+      fc.property(anyPicture, victim, (state, gone) => {
+        if (takeAway(state, gone).kind !== 'holds') return;
+        expect(Math.min(0, ...liveLeft(state, gone))).toBe(0);
+        const others = state.members.filter(({ id }) => id !== gone);
         expect(others.every(({ alive, impaired }) => alive === 'yes' && impaired === null)).toBe(true);
       }),
       { numRuns: 500 },
@@ -165,11 +165,11 @@ describe('whatever the cluster looks like', () => {
 
   it('refuses only what would break a majority or touch a second member', () => {
     fc.assert(
-      fc.property(anyPicture, victim, (picture, gone) => {
-        if (takeAway(picture, gone).kind === 'holds') return;
-        const others = picture.members.filter(({ id }) => id !== gone);
+      fc.property(anyPicture, victim, (state, gone) => {
+        if (takeAway(state, gone).kind === 'holds') return;
+        const others = state.members.filter(({ id }) => id !== gone);
         const isWhole = others.every(({ alive, impaired }) => alive === 'yes' && impaired === null);
-        expect(isWhole && liveLeft(picture, gone).every((spare) => spare >= 0)).toBe(false);
+        expect(isWhole && liveLeft(state, gone).every((spare) => spare >= 0)).toBe(false);
       }),
       { numRuns: 500 },
     );
@@ -178,10 +178,10 @@ describe('whatever the cluster looks like', () => {
   it('never turns a permission into a refusal when one more member is well', () => {
     const order = ['broken', 'unproven', 'holds'];
     fc.assert(
-      fc.property(anyPicture, victim, victim, (picture, gone, healed) => {
-        const members = picture.members.map((one) => (one.id === healed ? member(healed) : one));
-        const before = order.indexOf(takeAway(picture, gone).kind);
-        expect(order.indexOf(takeAway({ ...picture, members }, gone).kind)).toBeGreaterThanOrEqual(before);
+      fc.property(anyPicture, victim, victim, (state, gone, healed) => {
+        const members = state.members.map((one) => (one.id === healed ? member(healed) : one));
+        const before = order.indexOf(takeAway(state, gone).kind);
+        expect(order.indexOf(takeAway({ ...state, members }, gone).kind)).toBeGreaterThanOrEqual(before);
       }),
       { numRuns: 500 },
     );

@@ -19,8 +19,8 @@ const labctl: CommandClassifier = {
 
 /** Rules of a small subject: `labctl`, one PD, and a Medic that lives in /home/m/.medic. */
 export const RULES: ClassificationRules = {
-  commandRows: [labctl],
-  httpRows: [
+  commandClassifiers: [labctl],
+  httpClassifiers: [
     {
       api: 'pd',
       method: 'POST',

@@ -55,11 +55,11 @@ const { wouldHaveRefuted, ...PLAN } = CURE;
 const supported = { status: 'supported' } as const;
 const refuted = { status: 'refuted', confidence: 0.02, for: [], against: [evidenceId(2)] } as const;
 
-function engine(...suspects: readonly CandidateCause<Lamps>[]) {
+function engine(...candidates: readonly CandidateCause<Lamps>[]) {
   const rule: DiagnosisRule<Lamps> = {
     name: 'dark',
     matches: (violations) => violations[0]?.target ?? null,
-    suspects: () => suspects,
+    suspects: () => candidates,
   };
   const ruleSet: RuleSet<Lamps> = {
     rules: [rule],
@@ -119,17 +119,17 @@ function digest(changes: Partial<ReasonerInput> = {}): ReasonerInput {
   };
 }
 
-function think(reasoner: ReturnType<typeof engine>, given: ReasonerInput, picture: Lamps = { lit: 'some' }) {
+function think(reasoner: ReturnType<typeof engine>, given: ReasonerInput, state: Lamps = { lit: 'some' }) {
   const body = async (id: EvidenceId) => {
-    if (id === PICTURE) return JSON.stringify(picture);
+    if (id === PICTURE) return JSON.stringify(state);
     if (given.evidence.some((one) => one.id === id)) return 'text';
     throw new MedicError('MEDIC_EVIDENCE_MISSING', `no ${id}`);
   };
   return reasoner.reason(given, { body, attempt: firstAttempt() });
 }
 
-const next = async (reasoner: ReturnType<typeof engine>, given: ReasonerInput, picture?: Lamps) =>
-  (await think(reasoner, given, picture)).nextStep;
+const next = async (reasoner: ReturnType<typeof engine>, given: ReasonerInput, state?: Lamps) =>
+  (await think(reasoner, given, state)).nextStep;
 
 describe('the rules reasoner looks before it says anything', () => {
   const two = engine(suspect('burnt', supported, { cure: CURE }), suspect('unplugged', refuted));

@@ -21,7 +21,7 @@ export function askingBy(tools: ToolsConfig) {
   const room: SubjectContext = { ...lamp, ...withTools(lamp, openTools(tools, process.env)) };
   const evidence = createOverlayStore({});
   const { look } = createQueryActivities({
-    ...{ rooms: new Map([['tikv', room]]), evidence, secrets: [], now: Date.now },
+    ...{ subjectContexts: new Map([['tikv', room]]), evidence, secrets: [], now: Date.now },
     ...{ refuses: createReadOnlyCheck(NO_SELF), onLook: () => {} },
   });
   const ask = (call: Call): Promise<Evidence> =>

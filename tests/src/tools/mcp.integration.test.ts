@@ -22,7 +22,7 @@ afterEach(async () => {
 
 function asking(server: object) {
   const asked = askingBy(toolsOf(server));
-  ends.push(() => asked.room.eyes.close());
+  ends.push(() => asked.room.observer.close());
   return asked;
 }
 
@@ -67,7 +67,7 @@ describe('a server of the Model Context Protocol', () => {
     const { body } = await reply({ kind: 'http', api: 'mcp-boards', method: 'GET', path: '/environment' });
     expect(body?.split(' ')).toContain('BOARDS_TOKEN');
     expect(body).not.toMatch(/ANTHROPIC|\bBOARDS\b/);
-    await room.eyes.close();
+    await room.observer.close();
     expect(await tell('mcp-boards GET /environment')).toContain('BOARDS_TOKEN');
   });
 

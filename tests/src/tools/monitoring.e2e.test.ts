@@ -38,15 +38,15 @@ describe('a Prometheus and an Alertmanager of the team', () => {
     () =>
       withMonitoring({ instance: '10.0.1.4:9100', metrics: SLOW_DISK, rules: RULES }, async (at) => {
         const { room, ask, tell, reply } = askingBy(toolsAt(at));
-        const picture = withStore(healthy(), 'tikv-2', { pd: pdStore('3', { address: '10.0.1.4:20160' }) });
+        const state = withStore(healthy(), 'tikv-2', { pd: pdStore('3', { address: '10.0.1.4:20160' }) });
         const rules = room.subject.rules as readonly DiagnosisRule<TikvState>[];
         const looks = rules
           .find(({ name }) => name === 'store-trouble')!
-          .suspects('tikv-2', picture)
+          .suspects('tikv-2', state)
           .flatMap((one) => one.looks);
         const mine = looks.filter((call) => call.kind === 'http' && ['prometheus', 'alertmanager'].includes(call.api));
         const diskIn = (replies: readonly Reply[]) =>
-          board(picture, replies, ['store-trouble', 'tikv-2'], rules)['disk-slow/tikv-2'];
+          board(state, replies, ['store-trouble', 'tikv-2'], rules)['disk-slow/tikv-2'];
         expect(diskIn([])).toMatchObject({ status: 'open' });
 
         let replies: readonly Reply[] = [];

@@ -23,9 +23,9 @@ function answer(seen: LimiterState, call: Call) {
 function explained(seen: LimiterState): readonly string[] {
   const violations = listViolations(RATE_LIMITER, seen, AT);
   const rule = RULES.find(({ matches }) => matches(violations) !== null);
-  const suspects = rule?.suspects(rule.matches(violations) ?? '', seen) ?? [];
+  const candidates = rule?.suspects(rule.matches(violations) ?? '', seen) ?? [];
   const facts = { picture: seen, pictureId: evidenceId(1), answer: (call: Call) => answer(seen, call) };
-  const standing = suspects.filter(({ assess }) => assess(facts).status === 'supported');
+  const standing = candidates.filter(({ assess }) => assess(facts).status === 'supported');
   return standing.map(({ cause, cure }) =>
     [
       `${cause.class}/${cause.target}`,
@@ -101,7 +101,7 @@ describe('adding a node to a rate limiter', () => {
       },
       call: add.call('limiter-3', seen),
     };
-    const rules = { commandRows: RATE_LIMITER.commandRows, httpRows: [], endpoints: {}, self: NOBODY };
+    const rules = { commandClassifiers: RATE_LIMITER.commandClassifiers, httpClassifiers: [], endpoints: {}, self: NOBODY };
     const room = { subject: RATE_LIMITER } as unknown as SubjectContext;
     expect(listUpstreamCauses({ room, rules, facts: { picture: seen, at: AT }, steps: [step] })).toEqual(['cache-broken']);
   });

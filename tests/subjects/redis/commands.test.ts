@@ -7,7 +7,7 @@ import { REDIS } from '../../../subjects/redis/subject.js';
 import { NO_SELF } from '../../support/no-self.js';
 
 const RULES = {
-  ...{ commandRows: REDIS.commandRows, httpRows: REDIS.httpRows, self: NO_SELF },
+  ...{ commandClassifiers: REDIS.commandClassifiers, httpClassifiers: REDIS.httpClassifiers, self: NO_SELF },
   endpoints: { '10.0.1.4:6379': 'redis' },
 };
 const typed = (command: string): Call => ({ kind: 'shell', host: 'cache-1', command });

@@ -17,13 +17,13 @@ const MINUTE = 60_000;
 const PATIENT = { deadlineMs: 30_000 };
 
 /** What is broken, by name and target. How quick an answer is says more about the machine that runs the tests. */
-const brokenIn = (picture: RedisState): readonly string[] =>
+const brokenIn = (state: RedisState): readonly string[] =>
   REDIS.invariants
     .filter(({ name }) => name !== 'answers-quick')
-    .flatMap(({ name, check }) => check(picture).broken.map(({ target }) => `${name} ${target}`));
+    .flatMap(({ name, check }) => check(state).broken.map(({ target }) => `${name} ${target}`));
 
-const isKnown = (picture: RedisState, name: string): boolean =>
-  REDIS.invariants.find((invariant) => invariant.name === name)?.check(picture).known ?? false;
+const isKnown = (state: RedisState, name: string): boolean =>
+  REDIS.invariants.find((invariant) => invariant.name === name)?.check(state).known ?? false;
 
 const silence = ({ address }: TestServer): string => `answers ${address}`;
 
@@ -49,18 +49,18 @@ describe('eyes on a real Redis', () => {
   it(
     'waits for Sentinel when a primary died, and never starts one that would come back empty before another took over',
     () =>
-      withServers(async ({ start, sentinel, eyes }) => {
+      withServers(async ({ start, sentinel, observer }) => {
         const primary = await start();
         const replica = await start({ replicaof: primary.address.replace(':', ' ') });
         const watcher = await sentinel(primary);
         await primary.ask('SET', 'a', '1');
-        const { observe } = eyes([watcher.address], { askHosts: hostOf([primary, replica, watcher]) });
+        const { observe } = observer([watcher.address], { askHosts: hostOf([primary, replica, watcher]) });
         const calm = await until(
           'the replica follows',
           async () => {
-            const picture = await observe('placement');
-            const isRead = picture.servers.every(({ settings }) => settings.known);
-            return picture.servers.length === 2 && isRead && brokenIn(picture).length === 0 ? picture : undefined;
+            const state = await observe('placement');
+            const isRead = state.servers.every(({ settings }) => settings.known);
+            return state.servers.length === 2 && isRead && brokenIn(state).length === 0 ? state : undefined;
           },
           PATIENT,
         );
@@ -73,8 +73,8 @@ describe('eyes on a real Redis', () => {
         const lost = await until(
           'it is silent',
           async () => {
-            const picture = await observe('vitals');
-            return brokenIn(picture).includes(silence(primary)) ? picture : undefined;
+            const state = await observe('vitals');
+            return brokenIn(state).includes(silence(primary)) ? state : undefined;
           },
           PATIENT,
         );
@@ -87,8 +87,8 @@ describe('eyes on a real Redis', () => {
         const after = await until(
           'the replica took over',
           async () => {
-            const picture = await observe('vitals');
-            return isKnown(picture, 'has-primary') ? picture : undefined;
+            const state = await observe('vitals');
+            return isKnown(state, 'has-primary') ? state : undefined;
           },
           PATIENT,
         );
@@ -102,9 +102,9 @@ describe('eyes on a real Redis', () => {
   it(
     'finds the setting behind refused writes, and puts it back',
     () =>
-      withServers(async ({ start, eyes }) => {
+      withServers(async ({ start, observer }) => {
         const { address, ask } = await start();
-        const { observe, http } = eyes([address]);
+        const { observe, http } = observer([address]);
         expect(brokenIn(await observe('placement'))).toEqual([]);
         await ask('CONFIG', 'SET', 'maxmemory', '100000');
         await expect(ask('SET', 'a', 'b')).rejects.toThrow('OOM command not allowed');
@@ -152,11 +152,11 @@ describe('eyes on a real Redis', () => {
   it(
     'does without CONFIG where it is closed, and then starts nothing that a replica could lose by',
     () =>
-      withServers(async ({ start, eyes }) => {
+      withServers(async ({ start, observer }) => {
         const primary = await start({ 'rename-command': 'CONFIG ' });
         await primary.ask('SET', 'a', '1');
         const replica = await start({ replicaof: primary.address.replace(':', ' ') });
-        const { observe } = eyes([replica.address], { askHosts: hostOf([primary, replica]) });
+        const { observe } = observer([replica.address], { askHosts: hostOf([primary, replica]) });
         await until(
           'the replica has the key',
           async () => {
@@ -171,8 +171,8 @@ describe('eyes on a real Redis', () => {
         const lost = await until(
           'it is silent',
           async () => {
-            const picture = await observe('placement');
-            return brokenIn(picture).includes(silence(primary)) ? picture : undefined;
+            const state = await observe('placement');
+            return brokenIn(state).includes(silence(primary)) ? state : undefined;
           },
           PATIENT,
         );
@@ -185,7 +185,7 @@ describe('eyes on a real Redis', () => {
   it(
     'speaks TLS, and says what is wrong with a certificate',
     () =>
-      withServers(async ({ start, eyes }) => {
+      withServers(async ({ start, observer }) => {
         const file = (name: string) => `${process.cwd()}/tests/fixtures/tls/${name}.pem`;
         const [ca, other] = ['ca', 'other-ca'].map((name) => readFileSync(file(name), 'utf8'));
         const tls = { ca, servername: 'pd.medic.test' };
@@ -196,8 +196,8 @@ describe('eyes on a real Redis', () => {
           },
           { tls },
         );
-        expect(brokenIn(await eyes([address], { access: () => [{ tls }] }).observe('vitals'))).toEqual([]);
-        const stranger = await eyes([address], { access: () => [{ tls: { ...tls, ca: other } }] }).observe('vitals');
+        expect(brokenIn(await observer([address], { access: () => [{ tls }] }).observe('vitals'))).toEqual([]);
+        const stranger = await observer([address], { access: () => [{ tls: { ...tls, ca: other } }] }).observe('vitals');
         expect(REDIS.summary(stranger).join()).toMatch(/does not answer \(.*certificate/);
       }),
     MINUTE,
@@ -206,12 +206,12 @@ describe('eyes on a real Redis', () => {
   it(
     'counts the slots of a cluster that nobody owns',
     () =>
-      withServers(async ({ start, eyes }) => {
+      withServers(async ({ start, observer }) => {
         const { address, ask } = await start({ 'cluster-enabled': 'yes' });
         await ask('CLUSTER', 'ADDSLOTSRANGE', '0', '16000');
-        const { observe } = eyes([address]);
-        const picture = await observe('vitals');
-        const { broken } = REDIS.invariants.find(({ name }) => name === 'slots-covered')?.check(picture) ?? {};
+        const { observe } = observer([address]);
+        const state = await observe('vitals');
+        const { broken } = REDIS.invariants.find(({ name }) => name === 'slots-covered')?.check(state) ?? {};
         expect(broken).toEqual([
           { target: 'cluster', severity: 'critical', message: '383 of 16384 slots have no owner' },
         ]);
@@ -222,7 +222,7 @@ describe('eyes on a real Redis', () => {
   it(
     'waits for the replica of a lost shard, and says of a shard without one whose slots are lost',
     () =>
-      withServers(async ({ start, eyes }) => {
+      withServers(async ({ start, observer }) => {
         const settings = {
           'cluster-enabled': 'yes',
           'cluster-node-timeout': '1500',
@@ -237,12 +237,12 @@ describe('eyes on a real Redis', () => {
         await third.ask('CLUSTER', 'ADDSLOTSRANGE', '10923', '16383');
         const id = String(await first.ask('CLUSTER', 'MYID'));
         await until('the spare follows', () => spare.ask('CLUSTER', 'REPLICATE', id).catch(() => undefined), PATIENT);
-        const { observe } = eyes([second.address]);
+        const { observe } = observer([second.address]);
         const lost = async (owner: TestServer) =>
           brokenIn(await observe('vitals')).includes(`slots-covered ${owner.address}`) ? true : undefined;
         const whole = async () => {
-          const picture = await observe('vitals');
-          return picture.servers.length === 4 && brokenIn(picture).length === 0 ? true : undefined;
+          const state = await observe('vitals');
+          return state.servers.length === 4 && brokenIn(state).length === 0 ? true : undefined;
         };
         await until('all is well', whole, PATIENT);
         first.process.kill('SIGKILL');
@@ -261,9 +261,9 @@ describe('eyes on a real Redis', () => {
   it(
     'asks any command that reads by its path, and tells what a server refuses',
     () =>
-      withServers(async ({ start, eyes }) => {
+      withServers(async ({ start, observer }) => {
         const { address } = await start();
-        const { observe, http } = eyes([address]);
+        const { observe, http } = observer([address]);
         await observe('vitals');
         expect(await http(buildRedisCall(address, 'CONFIG', 'GET', 'maxclients'))).toMatchObject({
           status: 200,

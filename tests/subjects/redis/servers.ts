@@ -27,7 +27,7 @@ export interface Servers {
   /** `settings`: as on the command line of `redis-server`, without the dashes. `access`: how the test itself asks; with `tls` it is the only way. */
   start(settings?: Settings, access?: RedisAccess): Promise<TestServer>;
   sentinel(primary: TestServer): Promise<TestServer>;
-  eyes(addresses: readonly string[], options?: Partial<RedisObserverOptions>): ReturnType<typeof createRedisObserver>;
+  observer(addresses: readonly string[], options?: Partial<RedisObserverOptions>): ReturnType<typeof createRedisObserver>;
 }
 
 /** Servers that end with the test, whatever becomes of it. */
@@ -78,16 +78,16 @@ export async function withServers(run: (servers: Servers) => Promise<void>): Pro
         );
         return launch([server, file, '--sentinel'], `127.0.0.1:${port}`);
       },
-      eyes(addresses, options = {}) {
-        const eyes = createRedisObserver({
+      observer(addresses, options = {}) {
+        const observer = createRedisObserver({
           ...{ addresses, profile: 'real', clock: Date.now },
           askHosts: async () => () =>
             gap('not available: no host is asked', { at: instant(Date.now()), source: 'hosts' }),
           slowdown: { worst: () => 1, close() {} },
           ...options,
         });
-        ends.push(() => eyes.close());
-        return eyes;
+        ends.push(() => observer.close());
+        return observer;
       },
     });
   } finally {

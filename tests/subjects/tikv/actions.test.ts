@@ -30,7 +30,7 @@ const pd = (method: 'POST' | 'DELETE', path: string, body?: string) => ({
 });
 
 const startStore = ACTIONS.find(({ name }) => name === 'start-store')!;
-const may = (picture: TikvState) => startStore.precondition(picture, 'tikv-2');
+const may = (state: TikvState) => startStore.precondition(state, 'tikv-2');
 
 describe('start-store', () => {
   it('may run for a store that died', () => {
@@ -44,8 +44,8 @@ describe('start-store', () => {
   ])('needs a person when the store ended again soon, %s', (_, { startedAt, finishedAt = '0:40', ...end }, runs) => {
     const at = (time: string) => `2026-11-30T14:0${time}.000Z`;
     const ended = died({ ...end, startedAt: at(startedAt), finishedAt: at(finishedAt) });
-    const picture = withStore(healthy(), 'tikv-2', { witness: ended });
-    expect(startStore.askFirst?.(picture, 'tikv-2', runs)).toMatch(
+    const state = withStore(healthy(), 'tikv-2', { witness: ended });
+    expect(startStore.askFirst?.(state, 'tikv-2', runs)).toMatch(
       /^tikv-2 was started 2 times, died again \d+ s after the last: a further start needs a person$/,
     );
   });
@@ -149,8 +149,8 @@ describe('start-pd-member', () => {
     ['runs', healthy(), 'no'],
     ['has lost its data', gone({ hasData: false }), 'no'],
     ['may have lost its data', gone({ hasData: undefined }), 'unknown'],
-  ] as const)('may not run for a member that %s', (_, picture, verdict) => {
-    expect(action.precondition(picture, 'pd-1').verdict).toBe(verdict);
+  ] as const)('may not run for a member that %s', (_, state, verdict) => {
+    expect(action.precondition(state, 'pd-1').verdict).toBe(verdict);
   });
 
   it('may not run for a store', () => {
@@ -188,8 +188,8 @@ describe('cancel-removal', () => {
     ['is not listed', withStore(healthy(), 'tikv-2', { pd: fact(null) }), 'no', 'PD does not list tikv-2'],
     ['died', inState('Offline', { witness: died() }), 'no', 'tikv-2 exited 137, died'],
     ['PD does not tell of', pdUnreadable(), 'unknown', 'PD does not tell of tikv-2: no answer'],
-  ] as const)('may not run for a store that %s', (_, picture, verdict, reason) => {
-    expect(action.precondition(picture, 'tikv-2')).toEqual({ verdict, reason });
+  ] as const)('may not run for a store that %s', (_, clusterState, verdict, reason) => {
+    expect(action.precondition(clusterState, 'tikv-2')).toEqual({ verdict, reason });
   });
 
   it('is done when PD calls it Up', () => {
@@ -227,7 +227,7 @@ describe('remove-scheduler', () => {
   });
 
   it("may not run for PD's own, for a store that is not held, and for what is not known", () => {
-    const may = (target: string, picture = held) => action.precondition(picture, target).verdict;
+    const may = (target: string, state = held) => action.precondition(state, target).verdict;
     expect(may('balance-leader-scheduler')).toBe('no');
     expect(may('evict-leader-scheduler-4')).toBe('no');
     expect(may('grant-leader-scheduler-3')).toBe('no');

@@ -7,9 +7,9 @@ import { RULES } from '../../../subjects/tikv/rules.js';
 import { ANSWERS, fact, healthy, leadership, pdStore, REFUSED, secondsAgo, withStore } from './pictures.js';
 
 /** Everything that would file a ticket, as `invariant target: message`. */
-const filed = (picture: TikvState): string[] =>
+const filed = (state: TikvState): string[] =>
   HEALTH_CHECKS.filter(({ use }) => use === 'files').flatMap(({ name, check }) =>
-    check(picture).broken.map(({ target, message }) => `${name} ${target}: ${message}`),
+    check(state).broken.map(({ target, message }) => `${name} ${target}: ${message}`),
   );
 
 const told = (vitals: Partial<Vitals>): TikvState => healthy(vitals);
@@ -18,22 +18,22 @@ const ordered = (scheduling: Partial<Vitals['scheduling']>, rest: Partial<Vitals
 
 const NOT_ASKED = { known: false, reason: 'not available: no way', observedAt: healthy().at, source: 'test' } as const;
 /** As from outside: no host can be asked. */
-const fromOutside = (picture: TikvState): TikvState => ({
-  ...picture,
+const fromOutside = (state: TikvState): TikvState => ({
+  ...state,
   units: [],
-  vitals: { ...picture.vitals, stores: picture.vitals.stores.map((store) => ({ ...store, witness: NOT_ASKED })) },
+  vitals: { ...state.vitals, stores: state.vitals.stores.map((store) => ({ ...store, witness: NOT_ASKED })) },
 });
 
 const DEAD = { state: 'Disconnected', lastHeartbeat: secondsAgo(30) } as const;
-const withPd = (picture: TikvState, index: number, changes: Partial<PdStore>, reach = ANSWERS): TikvState =>
-  withStore(picture, `tikv-${index}`, { pd: pdStore(String(index + 1), changes), reach });
+const withPd = (state: TikvState, index: number, changes: Partial<PdStore>, reach = ANSWERS): TikvState =>
+  withStore(state, `tikv-${index}`, { pd: pdStore(String(index + 1), changes), reach });
 
 describe('a store that leads nearly everything', () => {
   const alone = (scheduling: Partial<Vitals['scheduling']> = {}, labels = {}) =>
     [0, 1, 2, 3].reduce(
-      (picture, index) =>
+      (state, index) =>
         withPd(
-          picture,
+          state,
           index,
           index === 0 ? { leaders: 60, regions: 60, leaderScore: 60, labels } : { leaders: 1, leaderScore: 1 },
         ),
@@ -84,7 +84,7 @@ describe('an eviction of leaders', () => {
 
 describe('schedulers that are paused together', () => {
   const paused = ['balance-hot-region-scheduler', 'balance-leader-scheduler', 'balance-region-scheduler'];
-  const suspect = (names: readonly string[]) => {
+  const candidate = (names: readonly string[]) => {
     const picture = fromOutside(ordered({ paused: fact(names) }));
     const rule = RULES.find(({ name }) => name === 'moved-leaders');
     const found = rule?.suspects('cluster', picture).find(({ cause }) => cause.class === 'scheduling-stopped');
@@ -92,23 +92,23 @@ describe('schedulers that are paused together', () => {
   };
 
   it('are left to whoever restores or imports', () => {
-    const { found, says } = suspect(paused);
+    const { found, says } = candidate(paused);
     expect(found?.cure).toBeUndefined();
     expect(says).toMatchObject({ status: 'supported', because: expect.stringMatching(/restore or import by BR/) });
   });
 
   it('are resumed where only some are', () => {
-    expect(suspect(paused.slice(0, 1)).found?.cure?.steps).toHaveLength(1);
+    expect(candidate(paused.slice(0, 1)).found?.cure?.steps).toHaveLength(1);
   });
 });
 
 describe('a store that is gone for good', () => {
   const DAY = 86_400;
   const about = (picture: TikvState) =>
-    (RULES[0]?.suspects('tikv-3', picture) ?? []).map((suspect) => ({
-      cause: suspect.cause.class,
-      cure: suspect.cure?.title,
-      because: suspect.assess({ picture, pictureId: 'e1', answer: () => null }).because,
+    (RULES[0]?.suspects('tikv-3', picture) ?? []).map((candidate) => ({
+      cause: candidate.cause.class,
+      cure: candidate.cure?.title,
+      because: candidate.assess({ picture, pictureId: 'e1', answer: () => null }).because,
     }));
 
   it('keeps its removal: only one that lives gets it taken back', () => {
@@ -146,7 +146,7 @@ describe('a store that is gone for good', () => {
 });
 
 describe('most stores at once', () => {
-  const silent = [0, 1, 2].reduce((picture, index) => withPd(picture, index, DEAD), healthy());
+  const silent = [0, 1, 2].reduce((state, index) => withPd(state, index, DEAD), healthy());
 
   it('are one event, and PD is the suspect while they answer', () => {
     expect(filed(silent)).toEqual([
@@ -159,7 +159,7 @@ describe('most stores at once', () => {
   });
 
   it('are each for themselves when they are fewer', () => {
-    const two = [0, 1].reduce((picture, index) => withPd(picture, index, DEAD), healthy());
+    const two = [0, 1].reduce((state, index) => withPd(state, index, DEAD), healthy());
     expect(filed(two)).toHaveLength(2);
   });
 });
@@ -198,14 +198,14 @@ describe('a TiFlash', () => {
 describe('a PD that cannot be read', () => {
   it('is told, also where none of its members was ever open to us', () => {
     const blind = { ...NOT_ASKED, reason: 'proxy: no answer' };
-    const picture = told({
+    const state = told({
       pd: healthy().vitals.pd.map((member) => ({ ...member, reach: NOT_ASKED, quorum: NOT_ASKED })),
       leadership: blind,
     });
-    expect(filed(picture)).toEqual([
+    expect(filed(state)).toEqual([
       'pd-quorum pd: PD cannot be read: nothing is known of this cluster (proxy: no answer)',
     ]);
-    expect(filed({ ...picture, vitals: { ...picture.vitals, leadership: leadership() } })).toEqual([]);
+    expect(filed({ ...state, vitals: { ...state.vitals, leadership: leadership() } })).toEqual([]);
   });
 
   it('has members that PD itself calls unhealthy', () => {

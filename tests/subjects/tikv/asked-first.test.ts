@@ -9,8 +9,8 @@ const violation = (invariant: string, target: string | null): Violation => ({
   ...{ invariant, target, severity: 'high', message: invariant, fingerprint: `tikv:${invariant}:${target}` },
   since: '2026-01-01T00:00:00.000Z',
 });
-const asked = (...[violations, picture]: Parameters<NonNullable<typeof TIKV.firstLooks>>) =>
-  TIKV.firstLooks?.(violations, picture).map(describeCall) ?? [];
+const asked = (...[violations, state]: Parameters<NonNullable<typeof TIKV.firstLooks>>) =>
+  TIKV.firstLooks?.(violations, state).map(describeCall) ?? [];
 
 describe('what is asked first', () => {
   it('of a store that does not answer: its process, the end of its log, its port, what PD says, members and schedulers', () => {

@@ -18,8 +18,8 @@ import {
   witness,
 } from './pictures.js';
 
-function isGone(name: string, picture: TikvState, target: string) {
-  return CAUSES.find((cause) => cause.class === name)!.isGone(picture, target);
+function isGone(name: string, state: TikvState, target: string) {
+  return CAUSES.find((cause) => cause.class === name)!.isGone(state, target);
 }
 
 /** Causes whose target is PD, whatever they are asked about. */
@@ -52,16 +52,16 @@ describe('process-dead is gone', () => {
       'PD still believes in the old process',
       restarted({ pd: pdStore('3', { lastHeartbeat: secondsAgo(3) }), witness: witness({ startedAt: secondsAgo(2) }) }),
     ],
-  ])('not while %s', (_, picture) => {
-    expect(isGone('process-dead', picture, 'tikv-2').verdict).toBe('no');
+  ])('not while %s', (_, state) => {
+    expect(isGone('process-dead', state, 'tikv-2').verdict).toBe('no');
   });
 
   it.each([
     ['the witness', restarted({ witness: nothing })],
     ['our client', restarted({ reach: nothing })],
     ['PD', pdUnreadable(restarted())],
-  ])('unknown without %s', (_, picture) => {
-    expect(isGone('process-dead', picture, 'tikv-2').verdict).toBe('unknown');
+  ])('unknown without %s', (_, state) => {
+    expect(isGone('process-dead', state, 'tikv-2').verdict).toBe('unknown');
   });
 });
 

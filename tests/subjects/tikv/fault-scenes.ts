@@ -32,12 +32,12 @@ const frozen = () =>
   });
 const twoPdsDead = () =>
   ['pd-0', 'pd-1'].reduce(
-    (picture, name) => withPd(picture, name, { reach: REFUSED, witness: died() }),
+    (state, name) => withPd(state, name, { reach: REFUSED, witness: died() }),
     pdUnreadable(),
   );
 const told = (scheduling: Partial<TikvState['vitals']['scheduling']>) => {
-  const picture = healthy();
-  return healthy({ scheduling: { ...picture.vitals.scheduling, ...scheduling } });
+  const state = healthy();
+  return healthy({ scheduling: { ...state.vitals.scheduling, ...scheduling } });
 };
 const BALANCE = ['balance-leader-scheduler', 'balance-region-scheduler'];
 

@@ -50,17 +50,17 @@ describe('a cluster without a word of its hosts', () => {
 
   it('keeps the looks at hosts on the board, under a name that is no tool of the lab', () => {
     const rule = PROD.rules.find((one) => one.matches(SICK) !== null)!;
-    const suspects = rule.suspects('tikv-2', fromOutside());
-    const shell = suspects.flatMap(({ looks }) => looks).filter(({ kind }) => kind === 'shell');
+    const candidates = rule.suspects('tikv-2', fromOutside());
+    const shell = candidates.flatMap(({ looks }) => looks).filter(({ kind }) => kind === 'shell');
     expect(shell).toContainEqual({ kind: 'shell', host: 'hosts', command: 'inspect tikv-2' });
     expect(shell.every((call) => call.kind === 'shell' && call.host === 'hosts')).toBe(true);
 
     const asked: Call[] = [];
     let port = 'connection refused';
-    let picture = fromOutside();
+    let state = fromOutside();
     const facts = {
       get picture() {
-        return picture;
+        return state;
       },
       pictureId: 'e1',
       answer: (call: Call) => {
@@ -69,7 +69,7 @@ describe('a cluster without a word of its hosts', () => {
         return { evidence: { id: 'e2', exit: null, failure, call }, body: '' };
       },
     } as unknown as Facts<TikvState>;
-    const assess = (name: string) => suspects.find(({ cause }) => cause.class === name)!.assess(facts);
+    const assess = (name: string) => candidates.find(({ cause }) => cause.class === name)!.assess(facts);
     const askTheHost = {
       status: 'open',
       because: 'only its host can tell',
@@ -81,10 +81,10 @@ describe('a cluster without a word of its hosts', () => {
       because: 'tikv-2 refuses connections, so no process of it listens',
       against: ['e2'],
     });
-    picture = withStore(picture, 'tikv-2', { reach: gap(`${NOT_AVAILABLE}never`, { at: AT, source: 'port' }) });
+    state = withStore(state, 'tikv-2', { reach: gap(`${NOT_AVAILABLE}never`, { at: AT, source: 'port' }) });
     expect(assess('process-frozen')).toMatchObject(askTheHost);
     port = 'connected, but no answer within 3000 ms';
-    picture = fromOutside();
+    state = fromOutside();
     expect(assess('process-frozen')).toMatchObject(askTheHost);
     expect(asked.every((call) => call.kind === 'http' || call.host === 'hosts')).toBe(true);
   });
@@ -102,13 +102,13 @@ describe('a cluster whose hosts can be asked', () => {
   const UNIT: Service = { node: 'tikv-2', host: 'kv-3', name: 'tikv-20160', sudo: false };
   const KEPT = createFleetTikv({ name: 'prod', hosts: ['kv-3'], units: () => [UNIT] });
   const rule = KEPT.rules.find((one) => one.matches(SICK) !== null)!;
-  const picture = (): TikvState => ({ ...fromOutside(), units: [UNIT] });
-  const { status: inspect, log } = getProcessCommands(picture(), 'tikv-2');
+  const state = (): TikvState => ({ ...fromOutside(), units: [UNIT] });
+  const { status: inspect, log } = getProcessCommands(state(), 'tikv-2');
 
   /** What systemd says of the unit, the end of its log, and a port that refuses. */
   const told = (shown: string, logged: string) =>
     ({
-      picture: picture(),
+      picture: state(),
       pictureId: 'e1',
       answer: (call: Call) =>
         call.kind === 'shell' && call.command === inspect.command
@@ -121,12 +121,12 @@ describe('a cluster whose hosts can be asked', () => {
     }) as unknown as Facts<TikvState>;
   const assess = (name: string, shown: string, logged = '') =>
     rule
-      .suspects('tikv-2', picture())
+      .suspects('tikv-2', state())
       .find(({ cause }) => cause.class === name)!
       .assess(told(shown, logged));
 
   it('has its own questions, for its own service manager', () => {
-    const looks = rule.suspects('tikv-2', picture()).flatMap((suspect) => suspect.looks);
+    const looks = rule.suspects('tikv-2', state()).flatMap((candidate) => candidate.looks);
     expect(looks).toContainEqual(inspect);
     expect(looks).toContainEqual(log);
     expect(KEPT.promptContext).toContain('runs as a unit of systemd');
@@ -147,7 +147,7 @@ describe('a cluster whose hosts can be asked', () => {
     expect(KEPT.describeAnswer?.(inspect, killed)).toBe('tikv-2 exited 137, died');
     const start = KEPT.actions.find(({ name }) => name === 'start-store')!;
     const command = 'systemctl start tikv-20160';
-    expect(start.call('tikv-2', picture())).toEqual({ kind: 'shell', host: 'kv-3', command });
+    expect(start.call('tikv-2', state())).toEqual({ kind: 'shell', host: 'kv-3', command });
   });
 
   it('is waited for where systemd starts it again by itself, and given up where that only ends again', () => {

@@ -19,8 +19,8 @@ const CALM: HostState = {
 /** All runs; what the hosts tell beyond that is `told`. */
 function toldBy(told: Readonly<Record<string, Partial<HostState>>>): TikvState {
   const addressed = STORES.reduce(
-    (picture, name, id) =>
-      withStore(picture, name, { pd: pdStore(String(id + 1), { address: `${addressOf(name)}:20160` }) }),
+    (state, name, id) =>
+      withStore(state, name, { pd: pdStore(String(id + 1), { address: `${addressOf(name)}:20160` }) }),
     healthy(),
   );
   return {

@@ -19,15 +19,15 @@ import {
   witness,
 } from './pictures.js';
 
-const checks = (picture: TikvState) => HEALTH_CHECKS.map((invariant) => invariant.check(picture));
-const check = (picture: TikvState, name: string) => checks(picture).find(({ invariant }) => invariant === name)!;
+const checks = (state: TikvState) => HEALTH_CHECKS.map((invariant) => invariant.check(state));
+const check = (state: TikvState, name: string) => checks(state).find(({ invariant }) => invariant === name)!;
 
-const broken = (picture: TikvState) =>
-  checks(picture).flatMap((one) =>
+const broken = (state: TikvState) =>
+  checks(state).flatMap((one) =>
     one.broken.map(({ target, message }) => `${one.invariant} ${target ?? '-'}: ${message}`),
   );
 
-const unknown = (picture: TikvState) => checks(picture).flatMap((one) => (one.known ? [] : [one.invariant]));
+const unknown = (state: TikvState) => checks(state).flatMap((one) => (one.known ? [] : [one.invariant]));
 
 const disconnected = (lastHeartbeat: string, changes = {}) =>
   pdStore('3', { state: 'Disconnected', lastHeartbeat, ...changes });
@@ -135,11 +135,11 @@ describe('a store', () => {
 
 describe('PD', () => {
   it('that cannot be read is a violation of its own and makes everything drawn from it unknown', () => {
-    const picture = pdUnreadable();
-    expect(broken(picture)).toEqual([
+    const state = pdUnreadable();
+    expect(broken(state)).toEqual([
       'pd-quorum pd: PD has no quorum: 0 of 3 see one, 2 are needed (pd-0 RAFT NO LEADER, pd-1 RAFT NO LEADER, pd-2 RAFT NO LEADER)',
     ]);
-    expect(unknown(picture)).toEqual([
+    expect(unknown(state)).toEqual([
       'store-up',
       'pd-leader',
       'regions-have-leader',
@@ -167,15 +167,15 @@ describe('PD', () => {
   });
 
   it('with one dead member keeps its quorum, and the member is named', () => {
-    const picture = withPd(healthy(), 'pd-2', { reach: REFUSED, quorum: nothing });
-    expect(broken(picture)).toEqual(['pd-members pd-2: pd-2 does not answer (connection refused)']);
+    const state = withPd(healthy(), 'pd-2', { reach: REFUSED, quorum: nothing });
+    expect(broken(state)).toEqual(['pd-members pd-2: pd-2 does not answer (connection refused)']);
   });
 
   it('with too few members that answer has no quorum, and no member is judged by itself', () => {
     const deaf = { reach: REFUSED, quorum: nothing };
-    const picture = withPd(withPd(pdUnreadable(), 'pd-0', deaf), 'pd-2', deaf);
-    expect(broken(picture)).toEqual([expect.stringMatching(/^pd-quorum pd: PD has no quorum: 0 of 3 see one/)]);
-    const members = HEALTH_CHECKS.find(({ name }) => name === 'pd-members')!.check(picture);
+    const state = withPd(withPd(pdUnreadable(), 'pd-0', deaf), 'pd-2', deaf);
+    expect(broken(state)).toEqual([expect.stringMatching(/^pd-quorum pd: PD has no quorum: 0 of 3 see one/)]);
+    const members = HEALTH_CHECKS.find(({ name }) => name === 'pd-members')!.check(state);
     expect(members).toMatchObject({ known: false, unjudged: ['pd-0', 'pd-1', 'pd-2'] });
   });
 
@@ -388,11 +388,11 @@ describe('signs that only watching tells', () => {
 describe('leaders', () => {
   const led = (...counts: readonly number[]) =>
     counts.reduce(
-      (picture, leaders, index) =>
-        withStore(picture, `tikv-${index}`, { pd: pdStore(String(index + 1), { leaders, leaderScore: leaders }) }),
+      (state, leaders, index) =>
+        withStore(state, `tikv-${index}`, { pd: pdStore(String(index + 1), { leaders, leaderScore: leaders }) }),
       healthy(),
     );
-  const spread = (picture: TikvState) => broken(picture).filter((line) => line.startsWith('leaders-spread'));
+  const spread = (state: TikvState) => broken(state).filter((line) => line.startsWith('leaders-spread'));
 
   it('are concentrated on a store that leads all it holds, and that is about the whole cluster', () => {
     expect(spread(led(18, 2, 2, 2))).toEqual([
@@ -410,23 +410,23 @@ describe('leaders', () => {
 
   it('are no wonder where the others are not Up, and not known of a PD leader that has just changed', () => {
     const others = ['tikv-2', 'tikv-3'].reduce(
-      (picture, name, index) =>
-        withStore(picture, name, { pd: pdStore(String(index + 3), { state: 'Down', leaders: 0, leaderScore: 0 }) }),
+      (state, name, index) =>
+        withStore(state, name, { pd: pdStore(String(index + 3), { state: 'Down', leaders: 0, leaderScore: 0 }) }),
       led(18, 6, 0, 0),
     );
     expect(spread(others)).toEqual([]);
-    const picture = led(18, 2, 2, 2);
+    const state = led(18, 2, 2, 2);
     const young = leadership({ seenBy: 'change', seenSince: secondsAgo(5) });
-    expect(unknown({ ...picture, vitals: { ...picture.vitals, leadership: young } })).toContain('leaders-spread');
+    expect(unknown({ ...state, vitals: { ...state.vitals, leadership: young } })).toContain('leaders-spread');
   });
 });
 
 describe('regions without a leader', () => {
   it('are not believed of a PD leader whose process has just started, or whose start nobody knows yet', () => {
     const counts = { ...healthy().vitals.regions, withLeader: fact(20) };
-    const picture = healthy({ regions: counts });
-    expect(broken(picture)).toEqual(['regions-have-leader -: 4 regions have no leader']);
-    const young = withPd(picture, 'pd-1', { startedAt: fact(secondsAgo(8)) });
+    const state = healthy({ regions: counts });
+    expect(broken(state)).toEqual(['regions-have-leader -: 4 regions have no leader']);
+    const young = withPd(state, 'pd-1', { startedAt: fact(secondsAgo(8)) });
     expect(check(young, 'regions-have-leader').known).toBe(false);
     const seen = (seconds: number) =>
       withPd(healthy({ regions: counts, leadership: leadership({ seenSince: secondsAgo(seconds) }) }), 'pd-1', {

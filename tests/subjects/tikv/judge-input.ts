@@ -15,7 +15,7 @@ export const tikvJudgeInput = ({ agent, picture, ...asked }: Asked): StepPolicyI
   phase: 'proposing',
   scope: { agent: agent.name, actions: agent.actions },
   autonomy: asked.policy.autonomy,
-  rules: { commandRows: TIKV.commandRows, httpRows: TIKV.httpRows, self: NO_SELF, endpoints: {} },
+  rules: { commandClassifiers: TIKV.commandClassifiers, httpClassifiers: TIKV.httpClassifiers, self: NO_SELF, endpoints: {} },
   quorum: TIKV.quorum(picture),
   precondition:
     TIKV.actions.find(({ name }) => name === asked.step.action)?.precondition(picture, asked.step.target) ?? null,

@@ -27,7 +27,7 @@ const FILING = TIKV.invariants.filter(({ use }) => use === 'files');
 
 /** One lab through one kill; each test goes on from the one before. */
 describe('the eyes on a live lab', () => {
-  let eyes: SubjectObserver<TikvState>;
+  let observer: SubjectObserver<TikvState>;
   let client: StoreClient;
   let probe: ServiceProbe;
   let patrol: Patrol;
@@ -38,7 +38,7 @@ describe('the eyes on a live lab', () => {
     await patrol?.stop();
     probe?.close();
     client?.close();
-    await eyes?.close();
+    await observer?.close();
   });
 
   const test = withLab();
@@ -58,8 +58,8 @@ describe('the eyes on a live lab', () => {
     const inventory = { subject: 'tikv', pd: topology.pd, stores: topology.stores } as const;
     const nodes = () => test.lab.ps({ timeoutMs: watch.sampleMs });
     const askHosts = () => observeLabHost({ nodes, source: 'lab labd', clock: Date.now });
-    eyes = createTikvObserver({ inventory, profile: PROFILES.fast, askHosts, probe, clock: Date.now });
-    patrol = startPatrol(eyes);
+    observer = createTikvObserver({ inventory, profile: PROFILES.fast, askHosts, probe, clock: Date.now });
+    patrol = startPatrol(observer);
   });
 
   it('judge everything, and find nothing wrong', async () => {
@@ -74,7 +74,7 @@ describe('the eyes on a live lab', () => {
     const { gap, groups } = await until(
       'a whole quorum picture with every member alive and in order',
       async () => {
-        const seen = TIKV.quorum(await eyes.observe('placement'));
+        const seen = TIKV.quorum(await observer.observe('placement'));
         return seen.members.every(({ alive, impaired }) => alive === 'yes' && impaired === null) ? seen : undefined;
       },
       { deadlineMs: 20_000, everyMs: 200, seen: patrol.seen },
@@ -107,9 +107,9 @@ describe('the eyes on a live lab', () => {
     await until(
       'a picture from outside in which everything that files is judged and holds',
       async () => {
-        const picture = await outside.observe('vitals');
-        const checks = filing.map((invariant) => invariant.check(picture));
-        seen = { checks, lines: subject.summary(picture) };
+        const state = await outside.observe('vitals');
+        const checks = filing.map((invariant) => invariant.check(state));
+        seen = { checks, lines: subject.summary(state) };
         return checks.every((check) => isFullyEvaluated(check) && check.broken.length === 0) || undefined;
       },
       { deadlineMs: 15_000, everyMs: 200, seen: () => seen },
@@ -140,12 +140,12 @@ describe('the eyes on a live lab', () => {
 
   it('see the cause gone, and everything well, only after the store was started by its unit and serves again', async () => {
     const isGone = TIKV.causes.find((cause) => cause.class === 'process-dead')!.isGone;
-    expect(isGone(await eyes.observe('vitals'), 'tikv-2').verdict).toBe('no');
+    expect(isGone(await observer.observe('vitals'), 'tikv-2').verdict).toBe('no');
     await withHome((home) => startByUnit(test.lab.topology(), { home, node: 'tikv-2' }));
     const gone = await until(
       'the cause is gone',
       async () => {
-        const judged = isGone(await eyes.observe('vitals'), 'tikv-2');
+        const judged = isGone(await observer.observe('vitals'), 'tikv-2');
         return judged.verdict === 'yes' ? judged : undefined;
       },
       { deadlineMs: 20_000, everyMs: 200, seen: patrol.seen },
@@ -181,18 +181,18 @@ interface Patrol {
 }
 
 /** Samples at the pace of the profile, as the watch does. */
-function startPatrol(eyes: SubjectObserver<TikvState>): Patrol {
+function startPatrol(observer: SubjectObserver<TikvState>): Patrol {
   let state: WatchState = INITIAL_WATCH_STATE;
   let findings: WatchFindings = { active: [], suspect: [], judged: [] };
   let lines: readonly string[] = [];
   const targeted = new Set<string>();
   let isOver = false;
   const sample = async () => {
-    const picture = await eyes.observe('vitals');
-    const checks = FILING.map((invariant) => invariant.check(picture));
+    const clusterState = await observer.observe('vitals');
+    const checks = FILING.map((invariant) => invariant.check(clusterState));
     const { graceSamples, clearSamples } = watch;
-    ({ state, findings } = advanceWatchState(state, checks, { subject: 'tikv', at: picture.at, graceSamples, clearSamples }));
-    lines = TIKV.summary(picture);
+    ({ state, findings } = advanceWatchState(state, checks, { subject: 'tikv', at: clusterState.at, graceSamples, clearSamples }));
+    lines = TIKV.summary(clusterState);
     for (const { target } of findings.active) if (target !== null) targeted.add(target);
   };
   const run = async () => {

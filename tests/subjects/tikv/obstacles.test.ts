@@ -30,9 +30,9 @@ const hostState = (traffic = {}, output = SHOWN) => ({ ...parseHostState(output)
 /** tikv-2 is silent to PD, and its host is in this state. */
 function cutOff(state = hostState()): TikvState {
   const silent = pdStore('3', { state: 'Disconnected', lastHeartbeat: secondsAgo(9), address: '10.0.0.2:20160' });
-  const picture = withStore(healthy(), 'tikv-2', { pd: silent });
+  const clusterState = withStore(healthy(), 'tikv-2', { pd: silent });
   return {
-    ...withStore(picture, 'tikv-1', { pd: pdStore('2', { address: '10.0.0.1:20160' }) }),
+    ...withStore(clusterState, 'tikv-1', { pd: pdStore('2', { address: '10.0.0.1:20160' }) }),
     units: UNITS,
     hosts: { 'host-of-tikv-1': fact(hostState()), 'host-of-tikv-2': fact(state) },
   };
@@ -43,10 +43,10 @@ const look = (node: string) => buildHostStateQuery({ host: `host-of-${node}`, su
 const actionNamed = (name: string) => ACTIONS.find((action) => action.name === name)!;
 
 describe('a firewall rule', () => {
-  const judge = (picture: TikvState, node = 'tikv-2') => board(picture, [{ call: look(node), exit: 0 }]);
+  const judge = (clusterState: TikvState, node = 'tikv-2') => board(clusterState, [{ call: look(node), exit: 0 }]);
   const action = actionNamed('delete-filter-rule');
   const target = `tikv-2 ${CUT.name}`;
-  const isGone = (picture: TikvState) => checkNoHostFault(picture, 'tikv-2', 'packet-filter').verdict;
+  const isGone = (clusterState: TikvState) => checkNoHostFault(clusterState, 'tikv-2', 'packet-filter').verdict;
 
   it('that is shown to block a connection is the cause, and explains what only looks like it', () => {
     const found = judge(cutOff(hostState({ rules: [CUT] })));
@@ -87,30 +87,30 @@ describe('a firewall rule', () => {
 
   it('is not the cause if it blocks only connections between other nodes', () => {
     const rule = { ...CUT, connections: [{ from: 'tikv-1', to: 'tikv-0' }] };
-    const picture = cutOff();
+    const clusterState = cutOff();
     const found = judge({
-      ...picture,
-      hosts: { ...picture.hosts, 'host-of-tikv-1': fact(hostState({ rules: [rule] })) },
+      ...clusterState,
+      hosts: { ...clusterState.hosts, 'host-of-tikv-1': fact(hostState({ rules: [rule] })) },
     });
     expect(found['packet-filter/tikv-2']).toMatchObject({ status: 'refuted' });
   });
 
   it('may be on the host of the other side', () => {
-    const picture = cutOff();
+    const clusterState = cutOff();
     const there = fact(hostState({ rules: [CUT] }));
-    const found = judge({ ...picture, hosts: { ...picture.hosts, 'host-of-tikv-1': there } }, 'tikv-1');
+    const found = judge({ ...clusterState, hosts: { ...clusterState.hosts, 'host-of-tikv-1': there } }, 'tikv-1');
     expect(found['packet-filter/tikv-1']).toMatchObject({ status: 'supported' });
   });
 
   it('is deleted and restored as root, and only while it blocks', () => {
-    const picture = cutOff(hostState({ rules: [CUT] }));
-    expect(action.precondition(picture, target).verdict).toBe('yes');
-    expect(action.call(target, picture)).toEqual({
+    const clusterState = cutOff(hostState({ rules: [CUT] }));
+    expect(action.precondition(clusterState, target).verdict).toBe('yes');
+    expect(action.call(target, clusterState)).toEqual({
       kind: 'shell',
       host: 'host-of-tikv-2',
       command: 'sudo -n iptables -D',
     });
-    expect(action.inverse(picture, target)).toMatchObject({ call: { command: 'sudo -n iptables -I' } });
+    expect(action.inverse(clusterState, target)).toMatchObject({ call: { command: 'sudo -n iptables -I' } });
     const after = cutOff();
     expect([action.precondition(after, target).verdict, action.isDone(after, target).verdict]).toEqual(['no', 'yes']);
   });
@@ -123,8 +123,8 @@ describe('a firewall rule', () => {
 describe('a link that goes again and again', () => {
   const flapping = { device: 'eth0', losses: 4, everyS: 15, steadyS: 6 };
   const withLinks = (links: readonly (typeof flapping)[]): TikvState => {
-    const picture = cutOff();
-    return { ...picture, hosts: { ...picture.hosts, 'host-of-tikv-2': fact({ ...hostState(), links }) } };
+    const state = cutOff();
+    return { ...state, hosts: { ...state.hosts, 'host-of-tikv-2': fact({ ...hostState(), links }) } };
   };
   const asked = [{ call: look('tikv-2'), exit: 0 }];
 
@@ -175,15 +175,15 @@ describe('a link that goes again and again', () => {
 
 describe('a full disk', () => {
   const full = (path: string) => {
-    const picture = cutOff({
+    const state = cutOff({
       ...hostState({}, `${SHOWN}\n/dev/a 9000000 1000 8000000 1% /`),
       strays: [{ path, bytes: 700_000_000 }],
     });
-    return withStore(picture, 'tikv-2', { pd: pdStore('3', { available: '1GiB' }) });
+    return withStore(state, 'tikv-2', { pd: pdStore('3', { available: '1GiB' }) });
   };
-  const cureOf = (picture: TikvState) =>
+  const cureOf = (state: TikvState) =>
     RULES.find(({ name }) => name === 'full-disk')
-      ?.suspects('tikv-2', picture)
+      ?.suspects('tikv-2', state)
       .find(({ cause }) => cause.class === 'disk-full')?.cure?.steps;
 
   it('is freed of a file that is no data, by a move that can be taken back', () => {
@@ -200,9 +200,9 @@ describe('a setting by which a store ends at each start', () => {
   const looping = healthyBut(`${FILE}\n${FILE}:LimitNOFILE=20`);
 
   it('is put back to what the unit says, and can be let in again', () => {
-    const [suspect] = listStoreCandidates('tikv-2', looping).filter(({ cause }) => cause.class === 'crash-loop');
+    const [candidate] = listStoreCandidates('tikv-2', looping).filter(({ cause }) => cause.class === 'crash-loop');
     const target = `tikv-2 ${FILE}`;
-    expect(suspect?.cure?.steps).toEqual([{ kind: 'action', action: 'put-back-setting', target }]);
+    expect(candidate?.cure?.steps).toEqual([{ kind: 'action', action: 'put-back-setting', target }]);
     const action = actionNamed('put-back-setting');
     expect(action.precondition(looping, target)).toEqual({ verdict: 'yes', reason: `${FILE} says LimitNOFILE=20` });
     expect(action.call(target, looping)).toMatchObject({
@@ -216,7 +216,7 @@ describe('a setting by which a store ends at each start', () => {
 
   it('is no other than one that changed lately', () => {
     const old = healthyBut(`${FILE}:LimitNOFILE=20`);
-    const [suspect] = listStoreCandidates('tikv-2', old).filter(({ cause }) => cause.class === 'crash-loop');
-    expect(suspect?.cure).toBeUndefined();
+    const [candidate] = listStoreCandidates('tikv-2', old).filter(({ cause }) => cause.class === 'crash-loop');
+    expect(candidate?.cure).toBeUndefined();
   });
 });

@@ -16,21 +16,21 @@ import { tikvJudgeInput } from './judge-input.js';
 import { AT, died, fact, healthy, limits, nothing, pdStore, withStore, witness } from './pictures.js';
 import { board, type Reply } from './rule-board.js';
 
-const told = (changes: Partial<Vitals['scheduling']>, picture = healthy()): TikvState => ({
-  ...picture,
-  vitals: { ...picture.vitals, scheduling: { ...picture.vitals.scheduling, ...changes } },
+const told = (changes: Partial<Vitals['scheduling']>, state = healthy()): TikvState => ({
+  ...state,
+  vitals: { ...state.vitals, scheduling: { ...state.vitals.scheduling, ...changes } },
 });
 
 /** The rule that such a ticket follows, and its target. */
 const ORDERS: readonly [string, string] = ['moved-leaders', 'cluster'];
 
 /** The cure that a rule has for a cause in this picture. */
-function cureOf(picture: TikvState, cause: string, [rule, target] = ORDERS) {
-  const suspects = RULES.find(({ name }) => name === rule)!.suspects(target, picture);
-  const suspect = suspects.find((one) => one.cause.class === cause)!;
-  const drafts = suspect.cure?.steps ?? [];
+function cureOf(state: TikvState, cause: string, [rule, target] = ORDERS) {
+  const candidates = RULES.find(({ name }) => name === rule)!.suspects(target, state);
+  const candidate = candidates.find((one) => one.cause.class === cause)!;
+  const drafts = candidate.cure?.steps ?? [];
   return {
-    cause: suspect.cause,
+    cause: candidate.cause,
     steps: drafts.flatMap((draft) => (draft.kind === 'action' ? [`${draft.action} ${draft.target}`] : [])),
   };
 }
@@ -94,7 +94,7 @@ describe('the cure of orders to PD', () => {
 
   it('takes a removal back while the store is Offline, and not once it has left', () => {
     const offline = (state: 'Offline' | 'Tombstone') => withStore(healthy(), 'tikv-2', { pd: pdStore('3', { state }) });
-    const steps = (picture: TikvState) => cureOf(picture, 'store-offline', ['store-trouble', 'tikv-2']).steps;
+    const steps = (clusterState: TikvState) => cureOf(clusterState, 'store-offline', ['store-trouble', 'tikv-2']).steps;
     expect(steps(offline('Offline'))).toEqual(['cancel-removal tikv-2']);
     expect(steps(offline('Tombstone'))).toEqual([]);
     expect(steps(withStore(healthy(), 'tikv-2', { pd: fact(null) }))).toEqual([]);
@@ -109,8 +109,8 @@ describe('what comes before an order to PD is changed', () => {
     { call: buildStoresQuery(), exit: 200, body: '{}' },
     { call: buildPdMembersQuery(), exit: 200, body: '{}' },
   ];
-  const upstream = (picture: TikvState, replies: readonly Reply[]) => {
-    const found = board(picture, replies, ORDERS);
+  const upstream = (clusterState: TikvState, replies: readonly Reply[]) => {
+    const found = board(clusterState, replies, ORDERS);
     return UPSTREAM_CAUSES.map((name) => found[`${name}/${name === 'pd-stale' ? 'pd' : 'cluster'}`]!);
   };
 
@@ -144,27 +144,27 @@ describe('policy on these cures', () => {
     ],
   ];
 
-  it.each(cases)('pre-approves them in the lab: %s', async (_, picture, cause, rule) => {
+  it.each(cases)('pre-approves them in the lab: %s', async (_, state, cause, rule) => {
     const { policy } = await loadPolicy('policies/lab.yaml');
-    expect(await ruling(picture, policy, { cause, rule })).toMatchObject({ kind: 'pre-approved' });
+    expect(await ruling(state, policy, { cause, rule })).toMatchObject({ kind: 'pre-approved' });
   });
 
-  it.each(cases)('asks a person wherever no policy names them: %s', async (_, picture, cause, rule) => {
+  it.each(cases)('asks a person wherever no policy names them: %s', async (_, state, cause, rule) => {
     const policy: PolicyFile = { version: 1, environment: 'production', autonomy: 'playbooks', preApproved: [] };
-    expect(await ruling(picture, policy, { cause, rule })).toMatchObject({ kind: 'needs-approval' });
+    expect(await ruling(state, policy, { cause, rule })).toMatchObject({ kind: 'needs-approval' });
   });
 
-  it.each(cases)('lets what they did be taken back under the same: %s', async (_, picture, cause, rule) => {
+  it.each(cases)('lets what they did be taken back under the same: %s', async (_, state, cause, rule) => {
     const { policy } = await loadPolicy('policies/lab.yaml');
     const cured = healthy();
-    const ruled = (await judgeInputs(picture, policy, { cause, rule })).flatMap((input) => {
+    const ruled = (await judgeInputs(state, policy, { cause, rule })).flatMap((input) => {
       const { step } = input;
       if (step.inverse.kind !== 'restore') return [];
       const action = ACTIONS.find(({ name }) => name === step.action)!;
       const back = { step: buildRollbackStep(step, step.inverse), phase: 'undoing' as const, quorum: TIKV.quorum(cured) };
       const judge = (now: TikvState) =>
         evaluateStepPolicy({ ...input, ...back, precondition: action.isDone(now, step.target) }).ruling.kind;
-      return [[judge(cured), judge(picture)]];
+      return [[judge(cured), judge(state)]];
     });
     expect(ruled.length).toBeGreaterThan(0);
     // Where its effect is no more there is nothing to take back.

@@ -156,30 +156,30 @@ export function region(id: string, voters: readonly string[], pending: readonly 
 }
 
 /** The same picture with something else about one store. */
-export function withStore(picture: TikvState, name: string, changes: Partial<Store>): TikvState {
-  const stores = picture.vitals.stores.map((store) => (store.name === name ? { ...store, ...changes } : store));
-  return { ...picture, vitals: { ...picture.vitals, stores } };
+export function withStore(state: TikvState, name: string, changes: Partial<Store>): TikvState {
+  const stores = state.vitals.stores.map((store) => (store.name === name ? { ...store, ...changes } : store));
+  return { ...state, vitals: { ...state.vitals, stores } };
 }
 
 /** The same picture with something else about one PD member. */
-export function withPd(picture: TikvState, name: string, changes: Partial<PdMember>): TikvState {
-  const members = picture.vitals.pd.map((member) => (member.name === name ? { ...member, ...changes } : member));
-  return { ...picture, vitals: { ...picture.vitals, pd: members } };
+export function withPd(state: TikvState, name: string, changes: Partial<PdMember>): TikvState {
+  const members = state.vitals.pd.map((member) => (member.name === name ? { ...member, ...changes } : member));
+  return { ...state, vitals: { ...state.vitals, pd: members } };
 }
 
 /** tikv-2 a moment after SIGKILL: PD does not know yet. */
-export const justKilled = (picture = healthy()): TikvState =>
-  withStore(picture, 'tikv-2', { reach: REFUSED, witness: died() });
+export const justKilled = (state = healthy()): TikvState =>
+  withStore(state, 'tikv-2', { reach: REFUSED, witness: died() });
 
 /** No member could be asked for anything that needs a leader. */
-export const pdUnreadable = (picture = healthy()): TikvState => ({
-  ...picture,
+export const pdUnreadable = (state = healthy()): TikvState => ({
+  ...state,
   placement: nothing,
   vitals: {
-    ...picture.vitals,
-    pd: picture.vitals.pd.map((member) => ({ ...member, quorum: fact({ healthy: false, reason: 'RAFT NO LEADER' }) })),
+    ...state.vitals,
+    pd: state.vitals.pd.map((member) => ({ ...member, quorum: fact({ healthy: false, reason: 'RAFT NO LEADER' }) })),
     leadership: nothing,
-    stores: picture.vitals.stores.map((store) => ({ ...store, pd: nothing })),
+    stores: state.vitals.stores.map((store) => ({ ...store, pd: nothing })),
     regions: { total: nothing, withLeader: nothing, pendingPeer: nothing, downPeer: nothing, missingPeer: nothing },
     scheduling: { schedulers: nothing, paused: nothing, limits: nothing, held: nothing },
     trends: { rises: nothing, mostLeaders: nothing, deafSince: {}, shutSince: {} },

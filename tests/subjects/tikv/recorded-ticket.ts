@@ -169,13 +169,13 @@ function digestOf({ turn, picture, pictureId, filed, evidence, proposals }: Sigh
 }
 
 /** What is broken in this very picture. */
-export function violationsIn(picture: TikvState, by: Filed['by'] = 'files'): Violation[] {
+export function violationsIn(state: TikvState, by: Filed['by'] = 'files'): Violation[] {
   return invariantsFor(by).flatMap((invariant) =>
-    invariant.check(picture).broken.map((broken) => ({
+    invariant.check(state).broken.map((broken) => ({
       ...broken,
       invariant: invariant.name,
       fingerprint: fingerprint('tikv', invariant.name, broken.target),
-      since: picture.at,
+      since: state.at,
     })),
   );
 }
@@ -195,27 +195,27 @@ interface Reply {
 }
 
 /** What the subject would have answered. */
-export function answerTo(call: Call, picture: TikvState): Reply {
-  if (call.kind === 'shell') return hostSays(call.command, picture);
-  if (call.api === 'tikv-status') return portSays(call.node ?? '', picture);
-  if (isUnrecorded(call.path, picture)) return { exit: 404, body: 'not recorded' };
-  const isRead = picture.vitals.leadership.known;
+export function answerTo(call: Call, state: TikvState): Reply {
+  if (call.kind === 'shell') return hostSays(call.command, state);
+  if (call.api === 'tikv-status') return portSays(call.node ?? '', state);
+  if (isUnrecorded(call.path, state)) return { exit: 404, body: 'not recorded' };
+  const isRead = state.vitals.leadership.known;
   return isRead ? { exit: 200, body: '{}' } : { exit: null, body: '', failure: 'connection refused' };
 }
 
-function hostSays(command: string, picture: TikvState): Reply {
+function hostSays(command: string, state: TikvState): Reply {
   const node = /^labctl (?:inspect|logs) (\S+)/.exec(command)?.[1] ?? '';
-  if (command === 'labctl ps --json') return { exit: 0, body: JSON.stringify(nodesIn(picture)) };
+  if (command === 'labctl ps --json') return { exit: 0, body: JSON.stringify(nodesIn(state)) };
   if (command.startsWith('labctl logs')) return { exit: 0, body: '[INFO] ["tick"]\n' };
-  const witness = getProcessStatus(picture, node);
+  const witness = getProcessStatus(state, node);
   return witness.known ? { exit: 0, body: JSON.stringify({ name: node, ...witness.value }) } : { exit: 1, body: '' };
 }
 
 const nodesIn = ({ vitals }: TikvState) =>
   [...vitals.pd, ...vitals.stores].flatMap(({ name, witness }) => (witness.known ? [{ name, ...witness.value }] : []));
 
-function portSays(node: string, picture: TikvState): Reply {
-  const reach = findStore(picture, node)?.reach;
+function portSays(node: string, state: TikvState): Reply {
+  const reach = findStore(state, node)?.reach;
   if (!reach?.known) return { exit: null, body: '', failure: 'no answer' };
   if (reach.value.kind === 'answers') return { exit: reach.value.status, body: '', durationMs: reach.value.ms };
   return { exit: null, body: '', failure: describeReachability(reach.value) };

@@ -10,7 +10,7 @@ import { healthy } from './pictures.js';
 /** Words without quotes, as the policy kernel hands them over. */
 function command(line: string, marks: { dynamic?: string; multi?: string } = {}): CommandClass | null {
   const words = line.split(' ').map((text) => ({ text, dynamic: text === marks.dynamic, multi: text === marks.multi }));
-  for (const row of TIKV.commandRows.filter(({ program }) => program === words[0]!.text)) {
+  for (const row of TIKV.commandClassifiers.filter(({ program }) => program === words[0]!.text)) {
     const answer = row.classify({ words, writes: [], reads: [] }, 'lab');
     if (answer) return answer;
   }

@@ -51,14 +51,14 @@ export const serves: Reply = { call: buildStatusPortQuery('tikv-2'), exit: 200 }
 
 /** What a rule thinks of its suspects, by the name of their cause. */
 export function board(
-  picture: TikvState,
+  state: TikvState,
   replies: readonly Reply[],
   [ruleName, target]: readonly [string, string] = ['store-trouble', 'tikv-2'],
   rules = RULES,
 ) {
   const rule = rules.find(({ name }) => name === ruleName)!;
   const entries = rule
-    .suspects(target, picture)
-    .map(({ cause, assess }): [string, Assessment] => [formatCause(cause), assess(factsOf(picture, replies))]);
+    .suspects(target, state)
+    .map(({ cause, assess }): [string, Assessment] => [formatCause(cause), assess(factsOf(state, replies))]);
   return Object.fromEntries(entries);
 }

@@ -38,9 +38,9 @@ function followed(...violations: readonly Violation[]): string | null {
   return null;
 }
 
-function suspected(picture: TikvState): string[] {
+function suspected(state: TikvState): string[] {
   const symptoms = RULES.find(({ name }) => name === 'symptoms-only')!;
-  return symptoms.suspects('cluster', picture).map(({ cause }) => formatCause(cause));
+  return symptoms.suspects('cluster', state).map(({ cause }) => formatCause(cause));
 }
 
 describe('which rule is followed', () => {
@@ -175,15 +175,15 @@ describe('a crash loop', () => {
 
   it('of PD members leaves the lost quorum to a person, with their last words', () => {
     const looping = { witness: died(again) };
-    const picture = withPd(withPd(pdUnreadable(), 'pd-0', looping), 'pd-2', looping);
-    const [lost, ...rivals] = RULES.find(({ name }) => name === 'pd-trouble')!.suspects('pd', picture);
+    const state = withPd(withPd(pdUnreadable(), 'pd-0', looping), 'pd-2', looping);
+    const [lost, ...rivals] = RULES.find(({ name }) => name === 'pd-trouble')!.suspects('pd', state);
     expect(lost!.cure).toBeUndefined();
     expect(rivals).toEqual([]);
     const replies = ['pd-0', 'pd-2'].flatMap((name) => [
       host(died(again).value, name),
       { ...log, call: askHost(name).log },
     ]);
-    expect(board(picture, [...replies, host({}, 'pd-1')], ['pd-trouble', 'pd'])['pd-quorum-lost/pd']).toMatchObject({
+    expect(board(state, [...replies, host({}, 'pd-1')], ['pd-trouble', 'pd'])['pd-quorum-lost/pd']).toMatchObject({
       status: 'supported',
       because: expect.stringMatching(
         /^pd-0 exited 1, died \(started 2 times, died again 0\.4 s after the last; "Unknown/,
@@ -223,9 +223,9 @@ describe('a store that runs', () => {
       failure: 'connected, but no answer within 900 ms',
     };
     const deafFor = (seconds: number): TikvState => {
-      const picture = healthy();
-      const trends = { ...picture.vitals.trends, deafSince: { 'tikv-2': secondsAgo(seconds) } };
-      return { ...picture, vitals: { ...picture.vitals, trends } };
+      const state = healthy();
+      const trends = { ...state.vitals.trends, deafSince: { 'tikv-2': secondsAgo(seconds) } };
+      return { ...state, vitals: { ...state.vitals, trends } };
     };
     const frozen = [host({ state: 'paused' }), silent];
     expect(board(deafFor(8), frozen)['process-frozen/tikv-2']).toMatchObject({
@@ -271,8 +271,8 @@ describe('PD in trouble', () => {
 
   const twoGone = (changes: Parameters<typeof died>[0] = {}) =>
     withPd(withPd(pdUnreadable(), 'pd-0', { witness: died() }), 'pd-2', { witness: died(changes) });
-  const cureOf = (picture: TikvState) => {
-    const [lost] = RULES.find(({ name }) => name === 'pd-trouble')!.suspects('pd', picture);
+  const cureOf = (state: TikvState) => {
+    const [lost] = RULES.find(({ name }) => name === 'pd-trouble')!.suspects('pd', state);
     return lost?.cure?.steps.map((step) => (step.kind === 'action' ? `${step.action} ${step.target}` : ''));
   };
 
@@ -300,17 +300,17 @@ describe('PD in trouble', () => {
     [2, true],
     [60, undefined],
   ])('with a silent member that was started %i s ago waits: %s', (seconds, waits) => {
-    const picture = withPd(healthy(), 'pd-2', { reach: REFUSED, quorum: nothing });
-    const found = board(picture, [host({ startedAt: secondsAgo(seconds) }, 'pd-2')], ['pd-trouble', 'pd-2']);
+    const state = withPd(healthy(), 'pd-2', { reach: REFUSED, quorum: nothing });
+    const found = board(state, [host({ startedAt: secondsAgo(seconds) }, 'pd-2')], ['pd-trouble', 'pd-2']);
     expect(found['process-frozen/pd-2'].tooEarly).toBe(waits);
   });
 
   it('with one member gone names that member', () => {
-    const picture = withPd(healthy(), 'pd-2', { reach: REFUSED, quorum: nothing });
-    const found = board(picture, [gone('pd-2')], ['pd-trouble', 'pd-2']);
+    const state = withPd(healthy(), 'pd-2', { reach: REFUSED, quorum: nothing });
+    const found = board(state, [gone('pd-2')], ['pd-trouble', 'pd-2']);
     expect(found['pd-member-dead/pd-2']).toMatchObject({ status: 'supported', for: ['e2', 'e1'] });
     expect(found['process-frozen/pd-2']!.status).toBe('refuted');
-    const whole = board(picture, [gone('pd-2')], ['pd-trouble', 'pd']);
+    const whole = board(state, [gone('pd-2')], ['pd-trouble', 'pd']);
     expect(whole).toMatchObject({
       'pd-quorum-lost/pd': { status: 'refuted' },
       'pd-member-dead/pd-2': { status: 'supported' },
@@ -325,8 +325,8 @@ it.each([
   const rise = { kind: 'network', about: 'tikv-2', from: 1, to: 99, since: secondsAgo(3), fellAt: null };
   const rises = fact(['tikv-0', 'tikv-1'].map((reporter) => ({ ...rise, reporter })));
   const clients = fact({ 'tikv-2': { now: { served: 0, failed, p50Ms: null, p99Ms: null }, usual: null } });
-  const picture = healthy({ clients, trends: { ...healthy().vitals.trends, rises } });
-  const found = board(withStore(picture, 'tikv-2', { pd: pdStore('3', { leaders: 0 }) }), [host(), serves]);
+  const state = healthy({ clients, trends: { ...healthy().vitals.trends, rises } });
+  const found = board(withStore(state, 'tikv-2', { pd: pdStore('3', { leaders: 0 }) }), [host(), serves]);
   expect(found['link-loss/tikv-2'].status).toBe('open');
   expect(found['link-loss/tikv-2'].tooEarly).toBe(waits);
 });
@@ -338,10 +338,10 @@ it.each([
   'weighs a store that answers before PD hears of it, with %i failures in the window of its clients',
   (failed, expected) => {
     const clients = fact({ 'tikv-2': { now: { served: 0, failed, p50Ms: null, p99Ms: null }, usual: null } });
-    const picture = withStore(healthy({ clients }), 'tikv-2', {
+    const state = withStore(healthy({ clients }), 'tikv-2', {
       pd: pdStore('3', { state: 'Disconnected', lastHeartbeat: secondsAgo(30) }),
     });
-    expect(board(picture, [host(), serves])['link-loss/tikv-2']).toMatchObject(expected);
+    expect(board(state, [host(), serves])['link-loss/tikv-2']).toMatchObject(expected);
   },
 );
 

@@ -72,13 +72,13 @@ export async function simulate(scene: Scene, origin: string): Promise<SimulatedE
   };
 
   for (let turn = 1; turn <= 12; turn += 1) {
-    const picture = scene.picture({ waits });
-    const violations = violationsIn(picture);
+    const state = scene.picture({ waits });
+    const violations = violationsIn(state);
     const cause = () => getLeadingHypothesis(board)?.cause.class ?? null;
     if (violations.length === 0 && turn > 1) return { kind: 'self-cleared', steps, cause: cause(), turns: turn - 1 };
-    const pictureId = await add(null, { exit: 0, body: JSON.stringify(picture) });
+    const pictureId = await add(null, { exit: 0, body: JSON.stringify(state) });
     if (turn === 1)
-      for (const call of TIKV.firstLooks?.(violations, picture) ?? []) await add(call, answerTo(call, picture));
+      for (const call of TIKV.firstLooks?.(violations, state) ?? []) await add(call, answerTo(call, state));
     const digest: ReasonerInput = {
       ...{
         ticket: ticketId('tikv', 1),
@@ -88,8 +88,8 @@ export async function simulate(scene: Scene, origin: string): Promise<SimulatedE
         at: instant(Date.parse(AT)),
         violations,
       },
-      ...{ cleared: [], picture: { evidence: pictureId, lines: TIKV.summary(picture) } },
-      ...{ expected: TIKV.expectations?.(picture) ?? [], others: [], board, evidence: [...evidence], proposals },
+      ...{ cleared: [], picture: { evidence: pictureId, lines: TIKV.summary(state) } },
+      ...{ expected: TIKV.expectations?.(state) ?? [], others: [], board, evidence: [...evidence], proposals },
       ...{
         refusals: objections.map(({ words }) => words),
         hints: [],
@@ -112,7 +112,7 @@ export async function simulate(scene: Scene, origin: string): Promise<SimulatedE
     if (step.kind === 'escalate' || step.kind === 'ask')
       return { kind: 'escalated', steps, cause: cause(), turns: turn };
     if (step.kind === 'wait') waits += 1;
-    if (step.kind === 'look') for (const call of step.calls) await add(call, answerTo(call, picture));
+    if (step.kind === 'look') for (const call of step.calls) await add(call, answerTo(call, state));
     if (step.kind === 'conclude') {
       const seen = { broken: violations, unknown: [], expected: digest.expected, others: [] };
       const ticket = { ticket: digest.ticket, target: null, evidence, firstActAt: null };

@@ -22,17 +22,17 @@ const risen = (...rises: ScoreRise[]) => watching({ rises: fact(rises) });
 
 const late: Reply = { call: buildStatusPortQuery('tikv-2'), exit: null, failure: 'connected, but no answer within 900 ms' };
 
-const statuses = (picture: TikvState, replies: readonly Reply[] = [host(), serves]) =>
-  Object.fromEntries(Object.entries(board(picture, replies)).map(([name, { status }]) => [name, status]));
+const statuses = (state: TikvState, replies: readonly Reply[] = [host(), serves]) =>
+  Object.fromEntries(Object.entries(board(state, replies)).map(([name, { status }]) => [name, status]));
 
-const supportedIn = (picture: TikvState, replies?: readonly Reply[]) =>
-  Object.entries(statuses(picture, replies)).flatMap(([name, status]) => (status === 'supported' ? [name] : []));
+const supportedIn = (state: TikvState, replies?: readonly Reply[]) =>
+  Object.entries(statuses(state, replies)).flatMap(([name, status]) => (status === 'supported' ? [name] : []));
 
 describe('scores that rose', () => {
   it('about one store from two others mean slow links, once a heartbeat came since', () => {
-    const picture = risen(rise('tikv-0', 'tikv-2'), rise('tikv-1', 'tikv-2', { to: 12 }));
-    expect(supportedIn(picture)).toEqual(['link-slow/tikv-2']);
-    const before = withStore(picture, 'tikv-2', { pd: pdStore('3', { lastHeartbeat: secondsAgo(9) }) });
+    const state = risen(rise('tikv-0', 'tikv-2'), rise('tikv-1', 'tikv-2', { to: 12 }));
+    expect(supportedIn(state)).toEqual(['link-slow/tikv-2']);
+    const before = withStore(state, 'tikv-2', { pd: pdStore('3', { lastHeartbeat: secondsAgo(9) }) });
     expect(board(before, [host(), serves])['link-slow/tikv-2']).toMatchObject({ status: 'refuted' });
     const due = risen(
       rise('tikv-0', 'tikv-2', { since: secondsAgo(0.5) }),
@@ -51,16 +51,16 @@ describe('scores that rose', () => {
   });
 
   it('just now within one pair are too early: the others report with their next heartbeats', () => {
-    const picture = risen(rise('tikv-0', 'tikv-2', { since: secondsAgo(1) }));
-    expect(board(picture, [host(), serves])['peer-link-loss/tikv-2']).toMatchObject({ status: 'open', tooEarly: true });
+    const state = risen(rise('tikv-0', 'tikv-2', { since: secondsAgo(1) }));
+    expect(board(state, [host(), serves])['peer-link-loss/tikv-2']).toMatchObject({ status: 'open', tooEarly: true });
   });
 
   it('about a store that lost its leaders are no slow link', () => {
     const { trends } = risen(rise('tikv-0', 'tikv-2'), rise('tikv-1', 'tikv-2')).vitals;
-    const picture = withStore(healthy({ trends: { ...trends, mostLeaders: fact({ 'tikv-2': 9 }) } }), 'tikv-2', {
+    const state = withStore(healthy({ trends: { ...trends, mostLeaders: fact({ 'tikv-2': 9 }) } }), 'tikv-2', {
       pd: pdStore('3', { leaders: 0 }),
     });
-    expect(statuses(picture)).toMatchObject({ 'link-slow/tikv-2': 'refuted', 'link-loss/tikv-2': 'open' });
+    expect(statuses(state)).toMatchObject({ 'link-slow/tikv-2': 'refuted', 'link-loss/tikv-2': 'open' });
   });
 });
 
@@ -132,18 +132,18 @@ describe('the client port', () => {
 describe('a store that is being removed', () => {
   it('is named and left to a person: whether it was a mistake no signal tells', () => {
     for (const pd of [pdStore('3', { state: 'Offline' }), fact(null)]) {
-      const picture = withStore(healthy(), 'tikv-2', { pd });
-      expect(supportedIn(picture)).toEqual(['store-offline/tikv-2']);
+      const state = withStore(healthy(), 'tikv-2', { pd });
+      expect(supportedIn(state)).toEqual(['store-offline/tikv-2']);
     }
-    const suspect = RULES[0]!.suspects('tikv-2', healthy()).find(({ cause }) => cause.class === 'store-offline')!;
-    expect(suspect.cure).toBeUndefined();
+    const candidate = RULES[0]!.suspects('tikv-2', healthy()).find(({ cause }) => cause.class === 'store-offline')!;
+    expect(candidate.cure).toBeUndefined();
   });
 });
 
 describe('orders to PD', () => {
   const told = (scheduling: Partial<Vitals['scheduling']>) =>
     healthy({ scheduling: { ...healthy().vitals.scheduling, ...scheduling } });
-  const orders = (picture: TikvState) => board(picture, [], ['moved-leaders', 'cluster']);
+  const orders = (state: TikvState) => board(state, [], ['moved-leaders', 'cluster']);
 
   it.each([
     ['a scheduler that somebody added', { schedulers: fact(['evict-leader-scheduler']) }, 'foreign-scheduler/cluster'],

@@ -19,7 +19,7 @@ import {
   witness,
 } from './pictures.js';
 
-const member = (picture: TikvState, id: string) => TIKV.quorum(picture).members.find((one) => one.id === id);
+const member = (state: TikvState, id: string) => TIKV.quorum(state).members.find((one) => one.id === id);
 const silentInPd = (seconds: number) => ({
   pd: pdStore('3', { state: 'Disconnected', lastHeartbeat: secondsAgo(seconds) }),
 });
@@ -88,8 +88,8 @@ describe('the quorum picture', () => {
       'tikv-2 has sent no heartbeat for 4 s',
     ],
     ['without a witness', withStore(healthy(), 'tikv-2', { witness: nothing }), 'unknown', null],
-  ] as const)('of a store that is %s', (_, picture, alive, impaired) => {
-    expect(member(picture, 'tikv-2')).toEqual({ id: 'tikv-2', aka: ['store-3'], alive, impaired });
+  ] as const)('of a store that is %s', (_, state, alive, impaired) => {
+    expect(member(state, 'tikv-2')).toEqual({ id: 'tikv-2', aka: ['store-3'], alive, impaired });
   });
 
   it('calls a PD member alive only when its etcd sees the quorum and its process runs', () => {
@@ -111,9 +111,9 @@ describe('the quorum picture', () => {
 
 describe('the quorum of a large cluster', () => {
   const SEEN = { now: healthy().at, maxPictureAgeMs: 3_000 };
-  const takeAway = (placement: TikvState['placement'], target: string, picture = healthy()) =>
+  const takeAway = (placement: TikvState['placement'], target: string, state = healthy()) =>
     checkQuorum({
-      picture: TIKV.quorum({ ...picture, placement }),
+      picture: TIKV.quorum({ ...state, placement }),
       influence: { touches: [target], takesAway: [target] },
       ...SEEN,
     });

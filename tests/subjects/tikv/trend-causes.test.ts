@@ -16,8 +16,8 @@ import {
   witness,
 } from './pictures.js';
 
-const isGone = (name: string, picture: TikvState, target: string) =>
-  CAUSES.find((cause) => cause.class === name)!.isGone(picture, target).verdict;
+const isGone = (name: string, state: TikvState, target: string) =>
+  CAUSES.find((cause) => cause.class === name)!.isGone(state, target).verdict;
 
 const rise = (changes: Partial<ScoreRise>): ScoreRise => ({
   kind: 'network',
@@ -59,16 +59,16 @@ describe.each(OF_STORES)('%s is gone', (cause) => {
     ['its port refuses', withStore(healthy(), 'tikv-2', { reach: REFUSED })],
     ['PD calls it Offline', withStore(healthy(), 'tikv-2', { pd: pdStore('3', { state: 'Offline' }) })],
     ['PD does not list it', withStore(healthy(), 'tikv-2', { pd: fact(null) })],
-  ])('not while %s', (_, picture) => {
-    expect(isGone(cause, picture, 'tikv-2')).toBe('no');
+  ])('not while %s', (_, state) => {
+    expect(isGone(cause, state, 'tikv-2')).toBe('no');
   });
 
   it.each([
     ['the witness', withStore(healthy(), 'tikv-2', { witness: nothing })],
     ['our client', withStore(healthy(), 'tikv-2', { reach: nothing })],
     ['PD', pdUnreadable()],
-  ])('unknown without %s', (_, picture) => {
-    expect(isGone(cause, picture, 'tikv-2')).toBe('unknown');
+  ])('unknown without %s', (_, state) => {
+    expect(isGone(cause, state, 'tikv-2')).toBe('unknown');
   });
 });
 
@@ -83,8 +83,8 @@ describe('a cause that its own sign still shows', () => {
     ['disk-full', withStore(healthy(), 'tikv-2', { pd: pdStore('3', { available: '500MiB' }) })],
     ['grpc-paused', door({ kind: 'refused' })],
     ['grpc-paused', door({ kind: 'silent', afterMs: 900 })],
-  ])('is not gone: %s', (cause, picture) => {
-    expect(isGone(cause, picture, 'tikv-2')).toBe('no');
+  ])('is not gone: %s', (cause, state) => {
+    expect(isGone(cause, state, 'tikv-2')).toBe('no');
   });
 
   it('may be gone when the score decays, or rose for another store', () => {
@@ -108,7 +108,7 @@ describe('a cause that its own sign still shows', () => {
 });
 
 describe('an order to PD', () => {
-  const gone = (cause: string, picture: TikvState) => isGone(cause, picture, 'cluster');
+  const gone = (cause: string, state: TikvState) => isGone(cause, state, 'cluster');
 
   it('is gone when PD says so and the hosts show a majority of it running', () => {
     expect(gone('foreign-scheduler', healthy())).toBe('yes');

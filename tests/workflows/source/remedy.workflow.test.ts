@@ -88,7 +88,7 @@ async function verified(
       ...service.activities,
       ...standIn(at, shared.evidence),
       ...withHeartbeats(createExamineActivities({ ...shared, run: examineInThread })),
-      ...createReasoningActivities({ ...shared, rooms: new Map([['deploy-verification', { reasoner: createReportReasoner() }]]) }),
+      ...createReasoningActivities({ ...shared, subjectContexts: new Map([['deploy-verification', { reasoner: createReportReasoner() }]]) }),
     };
     const agent = await loadAgent('agents/deploy-verification.md');
     const text = `at: ${instant(at)}\nrevision: ${service.bad}\n`;

@@ -56,7 +56,7 @@ const LIMITER: Subject<Served> = {
       }),
     },
   ],
-  ...{ causes: [], actions: [], commandRows: [], httpRows: [], rules: [], rulesVersion: 'limiter-1' },
+  ...{ causes: [], actions: [], commandClassifiers: [], httpClassifiers: [], rules: [], rulesVersion: 'limiter-1' },
   quorum: ({ at }) => ({ observedAt: at, groups: [], members: [], gap: null }),
   identity: () => [],
   summary: ({ admitted }) => [`${admitted} of 10 calls were admitted`],
@@ -102,7 +102,7 @@ export async function afterBadDeploy(options: ServiceOptions = {}): Promise<Smal
   const host = createLocalHost({ name: 'app-1', path: `${repository.beside}:${process.env.PATH}` });
   const open: OpenSubject = {
     subject: LIMITER as Subject<unknown>,
-    eyes: {
+    observer: {
       observe: async (): Promise<Served> => ({
         at: new Date().toISOString(),
         admitted: admitted(repository.git('show', `${runs()}:limiter/window.js`)),
@@ -122,7 +122,7 @@ export async function afterBadDeploy(options: ServiceOptions = {}): Promise<Smal
     ...{ dir: join(repository.beside, 'view'), memory: forgetful(), warn: () => {}, now: Date.now, env: process.env },
     watch: { proofWindowMs: 300, sampleMs: 50 },
   });
-  await until('a good revision', async () => isProven(await found.eyes.observe('placement')) || undefined);
+  await until('a good revision', async () => isProven(await found.observer.observe('placement')) || undefined);
   deploy(bad);
 
   const input = ticketInput();
@@ -146,8 +146,8 @@ function admitted(code: string): number {
   return Array.from({ length: 10 }).reduce<number[]>((calls) => (mayPass(calls) ? [...calls, 0] : calls), []).length;
 }
 
-const isProven = (picture: unknown): boolean =>
-  (picture as { deployed: { deploys: { wellMs: number }[] } }).deployed.deploys.some(({ wellMs }) => wellMs >= 300);
+const isProven = (state: unknown): boolean =>
+  (state as { deployed: { deploys: { wellMs: number }[] } }).deployed.deploys.some(({ wellMs }) => wellMs >= 300);
 
 const forgetful = (): SubjectStateStore => ({ read: async () => null, write: async () => {} });
 
@@ -164,11 +164,11 @@ function inputOf(input: TicketInput, { causes }: Subject<unknown>): TicketInput 
 
 /** All that reasons, judges, looks and acts is the real thing; the desk is a double. */
 function activitiesOf(
-  room: SubjectContext,
+  context: SubjectContext,
   folder: string,
   preApproved: PolicyFile['preApproved'] = [],
 ): AllActivities & PlaybookActivities {
-  const rooms = new Map([['limiter', room]]);
+  const subjectContexts = new Map([['limiter', context]]);
   const store = createFileStore({ home: folder });
   const journalDir = join(folder, 'journal');
   const ruling: PolicyDecisionDeps = {
@@ -191,16 +191,16 @@ function activitiesOf(
       const until = new Date(Date.now() + request.forMs).toISOString();
       return answer.granted ? { ...answer, lease: { ...answer.lease, until } } : answer;
     },
-    ...createQueryActivities({ rooms, evidence: store, secrets: [], now: Date.now, onLook: () => {}, refuses }),
-    ...createSampleActivities({ rooms, now: Date.now }),
-    ...createPlaybookActivities({ rooms, policy: ruling.policy }),
-    ...createReasoningActivities({ rooms, evidence: store }),
-    ...createPolicyActivities({ ...ruling, rooms, onRuling: () => {}, secrets: [] }),
+    ...createQueryActivities({ subjectContexts, evidence: store, secrets: [], now: Date.now, onLook: () => {}, refuses }),
+    ...createSampleActivities({ subjectContexts, now: Date.now }),
+    ...createPlaybookActivities({ subjectContexts, policy: ruling.policy }),
+    ...createReasoningActivities({ subjectContexts, evidence: store }),
+    ...createPolicyActivities({ ...ruling, subjectContexts, onRuling: () => {}, secrets: [] }),
     ...createAuthoriseActivities(ruling),
     ...createActActivities({
       ...{
         ...ruling,
-        rooms,
+        subjectContexts,
         journalDir,
         httpJournal: createHttpJournal({ objects: openFolder(folder), now: Date.now }),
       },

@@ -14,7 +14,7 @@ describe('a query that policy does not let run by itself', () => {
   const call = { kind: 'shell', host: 'house', command: 'env | grep -c PATH=' } as const;
 
   it('is no look', () => {
-    const rules = { commandRows: [], httpRows: [], endpoints: {}, self: NO_SELF };
+    const rules = { commandClassifiers: [], httpClassifiers: [], endpoints: {}, self: NO_SELF };
     expect(evaluateQueryPolicy(call, rules)).toMatchObject({
       kind: 'forbidden',
       reason: expect.stringContaining('propose it as a step'),

@@ -185,8 +185,8 @@ describe('what if the evidence had been another one', () => {
   it('takes another picture, too, and what is broken in it', async () => {
     const { facts } = readRecording(record);
     const askedAt = facts.find(({ name, turn }) => name === 'lookAtPicture' && turn === 2)?.askedAt ?? 0;
-    const picture = takenAt(withStore(dead(), 'tikv-0', { witness: witness({ stoppedByRequest: true }) }), askedAt);
-    const { now, common } = await run({ turn: 2, bodies: new Map([[evidenceId(7), picture]]) });
+    const state = takenAt(withStore(dead(), 'tikv-0', { witness: witness({ stoppedByRequest: true }) }), askedAt);
+    const { now, common } = await run({ turn: 2, bodies: new Map([[evidenceId(7), state]]) });
     const pictures = [...common, ...now].flatMap((event) => (event.type === 'picture' ? [event] : []));
     expect(pictures[0]?.evidence).toBe('e7');
     expect(pictures[0]?.lines.join('\n')).toContain('tikv-0');

@@ -29,8 +29,8 @@ const QUORUM: QuorumState = {
   ...{ observedAt: NOW, groups: [], gap: null },
   members: [...STORES, ...UNITS.map(({ node }) => member(node)), member(TARGET)],
 };
-const { commandRows, httpRows } = createFleetTikv({ name: 'prod', hosts: ['kv-1', 'kv-2'], units: () => UNITS });
-const RULES = { commandRows, httpRows, self: NO_SELF, endpoints: { '127.0.0.1:2379': 'pd' } };
+const { commandClassifiers, httpClassifiers } = createFleetTikv({ name: 'prod', hosts: ['kv-1', 'kv-2'], units: () => UNITS });
+const RULES = { commandClassifiers, httpClassifiers, self: NO_SELF, endpoints: { '127.0.0.1:2379': 'pd' } };
 
 /** What the kernel judges a script by; `null`: it is refused. */
 function judged(command: string) {

@@ -43,17 +43,17 @@ describe('where earlier incidents name a cause, what is asked first', () => {
 
 /** Somebody paused balance-leader. */
 function paused() {
-  const picture = healthy();
-  const { scheduling } = picture.vitals;
-  const one = { known: true, value: ['balance-leader-scheduler'], observedAt: picture.at, source: 'pd' } as never;
-  return { ...picture, vitals: { ...picture.vitals, scheduling: { ...scheduling, paused: one } } };
+  const state = healthy();
+  const { scheduling } = state.vitals;
+  const one = { known: true, value: ['balance-leader-scheduler'], observedAt: state.at, source: 'pd' } as never;
+  return { ...state, vitals: { ...state.vitals, scheduling: { ...scheduling, paused: one } } };
 }
 
 describe('the expected cause', () => {
-  const suspect = (name: string) => ({ cause: { class: name, target: 'a' }, looks: [] }) as unknown as CandidateCause<unknown>;
+  const candidate = (name: string) => ({ cause: { class: name, target: 'a' }, looks: [] }) as unknown as CandidateCause<unknown>;
   const board = (...standing: readonly (readonly [string, Assessment['status'], number?])[]) =>
     standing.map(([name, status, confidence = 0.5]) => ({
-      suspect: suspect(name),
+      suspect: candidate(name),
       assessment: { status, confidence, for: [], against: [], because: '' },
     }));
   const into = (of: ReturnType<typeof board>) => selectHypothesesToQuery(of, 'dead', {}).map((one) => one.suspect.cause.class);

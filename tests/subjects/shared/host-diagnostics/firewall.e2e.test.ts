@@ -34,15 +34,15 @@ describeNamespaces('real firewalls and shapers', () => {
     const picture = { ...base, vitals: { ...base.vitals, stores }, units, hosts };
     const rival = { cause: { class: 'cpu-starved', target: 'kv-1' }, assess: () => ({ status: 'supported' }) };
     const facts = { picture, pictureId: 'e1', answer: () => ({ evidence: { id: 'e2', exit: 1 }, body: '' }) };
-    const judged = withHostFaultCandidates('kv-1', picture, [rival]).map((suspect) => [
-      suspect.cause.class,
-      { ...suspect.assess(facts), cure: suspect.cure },
+    const judged = withHostFaultCandidates('kv-1', picture, [rival]).map((candidate) => [
+      candidate.cause.class,
+      { ...candidate.assess(facts), cure: candidate.cure },
     ]);
     return { picture, ...Object.fromEntries(judged) };
   }
 
-  const { commandRows, httpRows } = createFleetTikv({ name: 'tikv', units: () => units, hosts: network.names });
-  const rules = { commandRows, httpRows, self: NO_SELF, endpoints: {} };
+  const { commandClassifiers, httpClassifiers } = createFleetTikv({ name: 'tikv', units: () => units, hosts: network.names });
+  const rules = { commandClassifiers, httpClassifiers, self: NO_SELF, endpoints: {} };
 
   /** Runs a plan as a ticket does, checks that policy knows each command, and returns the function that rolls it back. */
   function repair({ picture }, { cure }) {

@@ -15,12 +15,12 @@ const CONTAINERS = [
   container('kv-4', 'docker', false),
 ];
 const MANAGER = createServicesManager(() => CONTAINERS);
-const { commandRows, httpRows, hostLooks } = createFleetTikv({
+const { commandClassifiers, httpClassifiers, hostLooks } = createFleetTikv({
   ...{ name: 'prod', hosts: CONTAINERS.map(({ host }) => host), units: () => CONTAINERS },
 });
 
 const judged = (command: string, host = 'kv-1') =>
-  classify({ kind: 'shell', host, command }, { commandRows, httpRows, self: NO_SELF, endpoints: {} }).worst;
+  classify({ kind: 'shell', host, command }, { commandClassifiers, httpClassifiers, self: NO_SELF, endpoints: {} }).worst;
 
 describe('what an engine of containers does to a node', () => {
   it.each(CONTAINERS)('is known by the host and the container: $host, $engine', ({ node, host }) => {

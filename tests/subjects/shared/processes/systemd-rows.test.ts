@@ -12,12 +12,12 @@ const UNITS: Service[] = [
   { ...unit('kv-4:20160', 'kv-4'), systemd: 'user' },
 ];
 const SYSTEMD = createServicesManager(() => UNITS);
-const { commandRows, httpRows, hostLooks } = createFleetTikv({
+const { commandClassifiers, httpClassifiers, hostLooks } = createFleetTikv({
   ...{ name: 'prod', hosts: ['kv-1', 'kv-2', 'kv-4'], units: () => UNITS },
 });
 
 const judged = (command: string, host = 'kv-1') =>
-  classify({ kind: 'shell', host, command }, { commandRows, httpRows, self: NO_SELF, endpoints: {} }).worst;
+  classify({ kind: 'shell', host, command }, { commandClassifiers, httpClassifiers, self: NO_SELF, endpoints: {} }).worst;
 
 describe('what systemctl does to a node', () => {
   it.each(UNITS)('is known by the host and the unit: $host', (one) => {

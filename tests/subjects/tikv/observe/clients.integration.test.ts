@@ -34,11 +34,11 @@ describe('clients that tell how they are served', () => {
     const clients = await until('an answer', () => getValueOrNull(told.reading(storeAt).clients) ?? undefined);
     expect(Object.keys(clients)).toEqual(['tikv-1', 'tikv-2']);
     expect(getValueOrNull(told.reading(storeAt).probe)).toMatchObject({ regionsOk: 20, regionsFailed: 4, p99Ms: 900 });
-    const picture = healthy(told.reading(storeAt));
-    expect(clientsServedCheck.check(picture).broken).toEqual([
+    const state = healthy(told.reading(storeAt));
+    expect(clientsServedCheck.check(state).broken).toEqual([
       { target: 'tikv-2', severity: 'high', message: 'clients of tikv-2: 60 of 250 requests fail' },
     ]);
-    expect(summarizeClients(picture)).toBe(
+    expect(summarizeClients(state)).toBe(
       'clients: tikv-2 60 of 250 fail, p99 900 ms (usually 0, 13 ms); other stores 0 fail, p99 14 ms',
     );
     await server.close();

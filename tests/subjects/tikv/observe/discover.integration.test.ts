@@ -113,11 +113,11 @@ describe('the way to PD', () => {
   });
 
   it('is never past a proxy that wants a token', () => {
-    const doors = listPdEndpoints([{ name: 'pd-a', clientUrl: 'http://10.0.9.9:2379' }], ['https://proxy.example.com']);
-    expect(filterUsableEndpoints(doors, { token: 's3' })).toEqual([
+    const endpoints = listPdEndpoints([{ name: 'pd-a', clientUrl: 'http://10.0.9.9:2379' }], ['https://proxy.example.com']);
+    expect(filterUsableEndpoints(endpoints, { token: 's3' })).toEqual([
       { name: 'proxy.example.com', clientUrl: 'https://proxy.example.com' },
     ]);
-    expect(filterUsableEndpoints(doors, {})).toHaveLength(2);
+    expect(filterUsableEndpoints(endpoints, {})).toHaveLength(2);
   });
 
   it('is on the host of the member when that tells a wildcard', async () => {
@@ -132,22 +132,22 @@ const FOUND: KnownCluster = { clusterId: '1', inventory: INVENTORY };
 /** Eyes over pictures of our making; `told`: what the next discoveries find. */
 function fleet(first: KnownCluster, told: Reading<DiscoveredCluster>[]) {
   let now = 0;
-  let picture = healthy();
+  let state = healthy();
   const opened: TikvInventory[] = [];
   const closed: TikvInventory[] = [];
   const warnings: string[] = [];
   const kept: KnownCluster[] = [];
   let asked = 0;
-  const eyes = createFleetObserver({
+  const observer = createFleetObserver({
     first,
     discover: async () => {
       asked += 1;
       return told.shift() ?? gap('PD is away', { at: '', source: 'test' });
     },
-    openEyes: (inventory) => {
+    openObserver: (inventory) => {
       opened.push(inventory);
       return {
-        observe: async () => picture,
+        observe: async () => state,
         http: async () => ({ status: null, body: '', node: null }),
         close: async () => void closed.push(inventory),
       };
@@ -158,14 +158,14 @@ function fleet(first: KnownCluster, told: Reading<DiscoveredCluster>[]) {
     everyMs: 60_000,
   });
   return {
-    eyes,
+    observer,
     opened,
     closed,
     warnings,
     kept,
     asked: () => asked,
     show: (next: TikvState) => {
-      picture = next;
+      state = next;
     },
     later: (ms: number) => {
       now += ms;
@@ -188,31 +188,31 @@ function pictureInventory(): TikvInventory {
 describe('eyes on a cluster whose members come and go', () => {
   it('ask who is there until PD has told it once, and no more often than they may', async () => {
     const unseen = { clusterId: null, inventory: buildInitialInventory(['http://127.0.0.1:2379']) };
-    const { eyes, asked, later, kept } = fleet(unseen, [gap('away', { at: '', source: 'test' }), told('1', INVENTORY)]);
-    await eyes.observe('vitals');
-    await eyes.observe('vitals');
+    const { observer, asked, later, kept } = fleet(unseen, [gap('away', { at: '', source: 'test' }), told('1', INVENTORY)]);
+    await observer.observe('vitals');
+    await observer.observe('vitals');
     expect(asked()).toBe(1);
-    expect(eyes.inventory().pd).toEqual([{ name: '127.0.0.1:2379', clientUrl: 'http://127.0.0.1:2379' }]);
+    expect(observer.inventory().pd).toEqual([{ name: '127.0.0.1:2379', clientUrl: 'http://127.0.0.1:2379' }]);
     later(60_000);
-    await eyes.observe('vitals');
-    expect(eyes.inventory()).toEqual(INVENTORY);
+    await observer.observe('vitals');
+    expect(observer.inventory()).toEqual(INVENTORY);
     expect(kept).toEqual([FOUND]);
     later(600_000);
-    await eyes.observe('vitals');
+    await observer.observe('vitals');
     expect(asked()).toBe(2);
   });
 
   it('take a store over that has joined, and forget one that was removed', async () => {
     const [gone, ...stores] = INVENTORY.stores;
     const joined = { ...INVENTORY, stores: [...stores, { ...gone!, name: 'new', address: 'new:20160' }] };
-    const { eyes, opened, closed, show } = fleet(FOUND, [told('1', joined)]);
-    const picture = healthy();
-    const [, ...others] = picture.vitals.stores;
-    const stranger = { ...picture.vitals.stores[0]!, name: 'store-99' };
-    show({ ...picture, vitals: { ...picture.vitals, stores: [...others, stranger] } });
-    await eyes.observe('vitals');
+    const { observer, opened, closed, show } = fleet(FOUND, [told('1', joined)]);
+    const state = healthy();
+    const [, ...others] = state.vitals.stores;
+    const stranger = { ...state.vitals.stores[0]!, name: 'store-99' };
+    show({ ...state, vitals: { ...state.vitals, stores: [...others, stranger] } });
+    await observer.observe('vitals');
     expect(opened).toEqual([INVENTORY]);
-    await eyes.observe('vitals');
+    await observer.observe('vitals');
     expect(opened).toEqual([INVENTORY, joined]);
     expect(closed).toEqual([INVENTORY]);
   });
@@ -221,21 +221,21 @@ describe('eyes on a cluster whose members come and go', () => {
     const [first, ...stores] = INVENTORY.stores.map((store, index) => ({ ...store, id: String(index + 1) }));
     const before = { ...INVENTORY, stores: [first!, ...stores] };
     const moved = { ...INVENTORY, stores: [{ ...first!, name: 'new:20160', address: 'new:20160' }, ...stores] };
-    const { eyes, show } = fleet({ ...FOUND, inventory: before }, [told('1', moved)]);
+    const { observer, show } = fleet({ ...FOUND, inventory: before }, [told('1', moved)]);
     show(withStore(healthy(), first!.name, { pd: pdStore('1', { address: 'new:20160' }) }));
-    await eyes.observe('vitals');
-    await eyes.observe('vitals');
-    expect(eyes.inventory()).toEqual(moved);
+    await observer.observe('vitals');
+    await observer.observe('vitals');
+    expect(observer.inventory()).toEqual(moved);
   });
 
   it('do not take another cluster at the old address for theirs', async () => {
-    const { eyes, show, warnings, opened } = fleet(FOUND, [told('2', { ...INVENTORY, stores: [] })]);
-    const picture = healthy();
-    const strange = { ...picture.vitals.stores[0]!, name: 'store-1' };
-    show({ ...picture, vitals: { ...picture.vitals, stores: [strange] } });
-    await eyes.observe('vitals');
-    await eyes.observe('vitals');
-    expect(eyes.inventory()).toEqual(INVENTORY);
+    const { observer, show, warnings, opened } = fleet(FOUND, [told('2', { ...INVENTORY, stores: [] })]);
+    const state = healthy();
+    const strange = { ...state.vitals.stores[0]!, name: 'store-1' };
+    show({ ...state, vitals: { ...state.vitals, stores: [strange] } });
+    await observer.observe('vitals');
+    await observer.observe('vitals');
+    expect(observer.inventory()).toEqual(INVENTORY);
     expect(opened).toHaveLength(1);
     expect(warnings).toEqual(['PD is of cluster 2, not of 1 as before: its members are not taken over']);
   });

@@ -12,7 +12,7 @@ const NOW = new Date('2026-11-30T12:10:00.000Z');
 const PROFILE = { ...PROFILES.fast, watch: { ...PROFILES.fast.watch, requestMs: 30_000, sampleMs: 30_000 } };
 
 let cluster: ToyCluster;
-let eyes: SubjectObserver<TikvState>;
+let observer: SubjectObserver<TikvState>;
 let asked: number;
 let now: number;
 
@@ -25,7 +25,7 @@ beforeEach(async () => {
     if (cluster.host instanceof Error) throw cluster.host;
     return cluster.host;
   };
-  eyes = createTikvObserver({
+  observer = createTikvObserver({
     inventory: cluster.inventory,
     profile: PROFILE,
     askHosts: () => observeLabHost({ nodes, source: 'lab labd', clock: () => now }),
@@ -38,7 +38,7 @@ afterEach(() => cluster.close());
 
 describe('a picture of TiKV', () => {
   it('holds each fact with its time and its source', async () => {
-    const { at, profile, vitals, placement } = await eyes.observe('vitals');
+    const { at, profile, vitals, placement } = await observer.observe('vitals');
     expect({ at, profile }).toEqual({ at: NOW.toISOString(), profile: 'fast' });
     expect(vitals.leadership).toEqual({
       known: true,
@@ -68,7 +68,7 @@ describe('a picture of TiKV', () => {
   });
 
   it("knows PD's stores by the names of the inventory, whatever their ids and order", async () => {
-    const store = findStore(await eyes.observe('vitals'), 'tikv-2');
+    const store = findStore(await observer.observe('vitals'), 'tikv-2');
     expect(store).toMatchObject({
       pd: { value: { id: '14', state: 'Up', lastHeartbeat: '2026-11-30T12:09:59.000Z', leaders: 6, slowScore: 1 } },
       reach: { value: { kind: 'answers' }, source: 'tikv-2 GET /status' },
@@ -77,7 +77,7 @@ describe('a picture of TiKV', () => {
   });
 
   it('knows what PD is told to do, and a switch that PD leaves out is off', async () => {
-    const { scheduling } = (await eyes.observe('vitals')).vitals;
+    const { scheduling } = (await observer.observe('vitals')).vitals;
     expect(scheduling).toMatchObject({
       schedulers: { value: ['balance-leader-scheduler', 'evict-leader-scheduler'] },
       paused: { value: ['balance-leader-scheduler'] },
@@ -97,7 +97,7 @@ describe('a picture of TiKV', () => {
   it('has a gap where a PD does not know a question', async () => {
     cluster.pd.delete('/pd/api/v1/config/schedule');
     cluster.pd.set('/pd/api/v1/schedulers', { status: 200, body: '{}' });
-    const { scheduling } = (await eyes.observe('vitals')).vitals;
+    const { scheduling } = (await observer.observe('vitals')).vitals;
     expect(scheduling).toMatchObject({
       schedulers: { known: false },
       paused: { known: true },
@@ -106,20 +106,20 @@ describe('a picture of TiKV', () => {
   });
 
   it('asks for orders to PD once per heartbeat, as only people change them', async () => {
-    await eyes.observe('vitals');
+    await observer.observe('vitals');
     cluster.pd.set('/pd/api/v1/schedulers', { status: 200, body: '[]' });
-    const { scheduling } = (await eyes.observe('vitals')).vitals;
+    const { scheduling } = (await observer.observe('vitals')).vitals;
     expect(scheduling.schedulers).toMatchObject({ observedAt: NOW.toISOString(), value: { length: 2 } });
     now += PROFILE.cluster.storeHeartbeatMs;
-    expect((await eyes.observe('vitals')).vitals.scheduling.schedulers).toMatchObject({ value: [] });
+    expect((await observer.observe('vitals')).vitals.scheduling.schedulers).toMatchObject({ value: [] });
   });
 
   it('sees a score rise only while it goes on watching', async () => {
     const changes: object = { network_slow_score: { 14: 99 } };
     const slow = [0, 1, 2, 3].map((index) => pdStore(index, NOW, changes)).join();
-    expect((await eyes.observe('vitals')).vitals.trends.rises.known).toBe(false);
+    expect((await observer.observe('vitals')).vitals.trends.rises.known).toBe(false);
     cluster.pd.set('/pd/api/v1/stores', { status: 200, body: `{"stores":[${slow}]}` });
-    const { rises } = (await eyes.observe('vitals')).vitals.trends;
+    const { rises } = (await observer.observe('vitals')).vitals.trends;
     expect(rises).toMatchObject({ known: true });
     expect(rises.known && rises.value).toContainEqual({
       kind: 'network',
@@ -135,7 +135,7 @@ describe('a picture of TiKV', () => {
   it('keeps a store apart that only PD knows', async () => {
     const stranger = pdStore(2, NOW).replace('"id":14', '"id":99').replace('20162', '30000');
     cluster.pd.set('/pd/api/v1/stores', { status: 200, body: `{"stores":[${stranger}]}` });
-    const { vitals } = await eyes.observe('vitals');
+    const { vitals } = await observer.observe('vitals');
     expect(vitals.stores.map(({ name }) => name)).toEqual(['tikv-0', 'tikv-1', 'tikv-2', 'tikv-3', 'store-99']);
     expect(vitals.stores[0]!.pd).toMatchObject({ known: true, value: null });
     expect(vitals.stores[4]).toMatchObject({ reach: { known: false }, witness: { known: false } });
@@ -145,7 +145,7 @@ describe('a picture of TiKV', () => {
     await cluster.servers['tikv-2']!.close();
     const dead = node('tikv-2', { state: 'exited', exitCode: 137, signal: 'SIGKILL', pid: null });
     cluster.host = [dead];
-    expect(findStore(await eyes.observe('vitals'), 'tikv-2')).toMatchObject({
+    expect(findStore(await observer.observe('vitals'), 'tikv-2')).toMatchObject({
       pd: { value: { state: 'Up' } },
       reach: { value: { kind: 'refused' } },
       witness: { value: { state: 'exited', exitCode: 137, signal: 'SIGKILL' } },
@@ -154,7 +154,7 @@ describe('a picture of TiKV', () => {
 
   it('has gaps, not emptiness, where PD gives no answer', async () => {
     for (const path of cluster.pd.keys()) if (path !== '/pd/api/v1/status') cluster.pd.set(path, NO_LEADER);
-    const { vitals, placement } = await eyes.observe('placement');
+    const { vitals, placement } = await observer.observe('placement');
     expect(vitals.leadership).toMatchObject({ known: false, reason: expect.stringContaining('pd-0: 503 ') });
     expect(vitals.regions.pendingPeer.known).toBe(false);
     expect(vitals.stores.map(({ pd }) => pd.known)).toEqual([false, false, false, false]);
@@ -164,7 +164,7 @@ describe('a picture of TiKV', () => {
 
   it('has a gap where an answer is of an unknown shape', async () => {
     cluster.pd.set('/pd/api/v1/stores', { status: 200, body: '{"stores":[{"store":{"id":1}}]}' });
-    const { vitals } = await eyes.observe('vitals');
+    const { vitals } = await observer.observe('vitals');
     expect(vitals.stores[0]!.pd).toMatchObject({
       known: false,
       reason: expect.stringMatching(/^pd-\d: unexpected answer at stores\.0\.store\.address/),
@@ -173,12 +173,12 @@ describe('a picture of TiKV', () => {
 
   it('has a gap for the witness when the host does not answer', async () => {
     cluster.host = new Error('no answer within 1000 ms');
-    const { vitals } = await eyes.observe('vitals');
+    const { vitals } = await observer.observe('vitals');
     expect(vitals.stores[0]!.witness).toMatchObject({ known: false, reason: 'no answer within 1000 ms' });
   });
 
   it('tells who holds which region when it is asked for', async () => {
-    const { placement } = await eyes.observe('placement');
+    const { placement } = await observer.observe('placement');
     expect(placement).toMatchObject({
       value: {
         regions: [
@@ -196,13 +196,13 @@ describe('a picture of TiKV', () => {
   });
 
   it('remembers when the leader of PD changed', async () => {
-    await eyes.observe('vitals');
+    await observer.observe('vitals');
     const members = cluster.pd.get('/pd/api/v1/members')!;
     cluster.pd.set('/pd/api/v1/members', {
       ...members,
       body: members.body.replaceAll('leader":{"name":"pd-1"', 'leader":{"name":"pd-2"'),
     });
-    expect((await eyes.observe('vitals')).vitals.leadership).toMatchObject({
+    expect((await observer.observe('vitals')).vitals.leadership).toMatchObject({
       value: { leader: 'pd-2', seenBy: 'change' },
     });
   });
@@ -212,11 +212,11 @@ const NO_LEADER = { status: 503, body: '[PD:apiutil:ErrRedirectNoLeader]redirect
 
 describe('the calls of looks and steps', () => {
   it('reach the named member, the named store, or any PD, with the bytes as they came', async () => {
-    const members = await eyes.http({ kind: 'http', api: 'pd', method: 'GET', path: '/pd/api/v1/members' });
+    const members = await observer.http({ kind: 'http', api: 'pd', method: 'GET', path: '/pd/api/v1/members' });
     expect(members).toMatchObject({ status: 200, body: expect.stringContaining(MEMBER_ID) });
-    const health = await eyes.http({ kind: 'http', api: 'pd', node: 'pd-2', method: 'GET', path: '/health' });
+    const health = await observer.http({ kind: 'http', api: 'pd', node: 'pd-2', method: 'GET', path: '/health' });
     expect(health).toMatchObject({ status: 200, node: 'pd-2' });
-    const status = await eyes.http({
+    const status = await observer.http({
       kind: 'http',
       api: 'tikv-status',
       node: 'tikv-1',
@@ -228,7 +228,7 @@ describe('the calls of looks and steps', () => {
 
   it('say what happened instead of an answer', async () => {
     await cluster.servers['tikv-1']!.close();
-    const status = await eyes.http({
+    const status = await observer.http({
       kind: 'http',
       api: 'tikv-status',
       node: 'tikv-1',
@@ -240,11 +240,11 @@ describe('the calls of looks and steps', () => {
 
   it('go to no address outside the inventory', async () => {
     const call = { kind: 'http', method: 'GET', path: '/' } as const;
-    expect(await eyes.http({ ...call, api: 'tikv-status', node: '127.0.0.1:1' })).toMatchObject({
+    expect(await observer.http({ ...call, api: 'tikv-status', node: '127.0.0.1:1' })).toMatchObject({
       status: null,
       failure: '127.0.0.1:1 is no store of the inventory',
     });
-    expect(await eyes.http({ ...call, api: 'grafana' })).toMatchObject({
+    expect(await observer.http({ ...call, api: 'grafana' })).toMatchObject({
       failure: 'there is no API grafana; tikv has pd and tikv-status',
     });
   });

@@ -19,7 +19,7 @@ afterEach(async () => {
 
 interface Watched {
   readonly pd: RecordedPd;
-  readonly eyes: SubjectObserver<TikvState>;
+  readonly observer: SubjectObserver<TikvState>;
   /** Looks as the patrol does, without its waiting; the time is counted, not spent. */
   samples(count: number): Promise<TikvState>;
 }
@@ -29,7 +29,7 @@ async function watched({ members = 3, dead = 0 }: { members?: number; dead?: num
   const pd = await startRecordedPd(names);
   const refusing = await refusingServer();
   let now = Date.parse('2026-11-30T12:02:30.000Z');
-  const eyes = createTikvObserver({
+  const observer = createTikvObserver({
     inventory: {
       subject: 'tikv',
       pd: pd.members.map((member, index) => (index < dead ? { ...member, clientUrl: refusing.origin } : member)),
@@ -46,18 +46,18 @@ async function watched({ members = 3, dead = 0 }: { members?: number; dead?: num
     ports: createPortMemory(() => now),
     gently: computePollingBudget(PROFILES.real, { members, endpoints: pd.members.map(({ clientUrl }) => clientUrl) }),
   });
-  open.push(eyes, pd);
+  open.push(observer, pd);
   return {
     pd,
-    eyes,
+    observer,
     samples: async (count) => {
       for (let left = count; left > 1; left -= 1) {
-        await eyes.observe('vitals');
+        await observer.observe('vitals');
         now += sampleMs;
       }
-      const picture = await eyes.observe('vitals');
+      const state = await observer.observe('vitals');
       now += sampleMs;
-      return picture;
+      return state;
     },
   };
 }
@@ -79,10 +79,10 @@ describe('a cluster that others live from', () => {
     await leaderless.samples(2);
     leaderless.pd.mood = 'leaderless';
     const before = leaderless.pd.requests();
-    const picture = await leaderless.samples(A_MINUTE);
+    const state = await leaderless.samples(A_MINUTE);
     expect(leaderless.pd.requests() - before).toBeLessThanOrEqual(MOST / 3);
-    expect(picture.vitals.leadership.known).toBe(false);
-    expect(picture.vitals.pd[0]).toMatchObject({
+    expect(state.vitals.leadership.known).toBe(false);
+    expect(state.vitals.pd[0]).toMatchObject({
       reach: { value: { kind: 'answers', status: 200 } },
       quorum: { value: { healthy: false, reason: 'RAFT NO LEADER' } },
     });
@@ -104,7 +104,7 @@ describe('a cluster that others live from', () => {
   });
 
   it('is known as well as a lab, with the time of each answer', async () => {
-    const { eyes, pd, samples } = await watched();
+    const { observer, pd, samples } = await watched();
     const first = await samples(1);
     expect(first.vitals.leadership).toMatchObject({ value: { leader: 'pd1', members: ['pd0', 'pd2', 'pd1'] } });
     const { regions, scheduling } = (await samples(1)).vitals;
@@ -112,17 +112,17 @@ describe('a cluster that others live from', () => {
       [first.vitals.regions.total, first.vitals.scheduling.schedulers].map(({ observedAt }) => observedAt),
     );
     expect((await samples(2)).vitals.regions.total.observedAt > first.vitals.regions.total.observedAt).toBe(true);
-    expect((await eyes.observe('placement')).placement.known).toBe(true);
+    expect((await observer.observe('placement')).placement.known).toBe(true);
     expect(pd.paths()['/pd/api/v1/regions']).toBeUndefined();
   });
 
   it('is asked anew for a ticket, as something is about to rest on the answer', async () => {
-    const { eyes, pd, samples } = await watched();
+    const { observer, pd, samples } = await watched();
     const first = await samples(1);
     pd.instead.set('/pd/api/v1/schedulers', ['shuffle-leader-scheduler']);
     pd.instead.set('/pd/api/v1/regions/count', { count: 7, regions: null });
     expect((await samples(1)).vitals.scheduling.schedulers).toEqual(first.vitals.scheduling.schedulers);
-    const { regions, scheduling, pd: members } = (await eyes.observe('placement')).vitals;
+    const { regions, scheduling, pd: members } = (await observer.observe('placement')).vitals;
     expect(scheduling.schedulers).toMatchObject({ value: ['shuffle-leader-scheduler'] });
     expect(regions.total).toMatchObject({ value: 7 });
     expect(members[0]!.startedAt.observedAt > first.vitals.pd[0]!.startedAt.observedAt).toBe(true);
@@ -144,13 +144,13 @@ describe('a cluster that others live from', () => {
 
   it('is not said to be broken where a port was never open to us', async () => {
     const { samples, pd } = await watched();
-    const reach = (picture: TikvState, name: string) => findStore(picture, name)?.reach;
-    const picture = await samples(1);
-    expect(reach(picture, 'tikv3')).toMatchObject({
+    const reach = (state: TikvState, name: string) => findStore(state, name)?.reach;
+    const state = await samples(1);
+    expect(reach(state, 'tikv3')).toMatchObject({
       known: false,
       reason: 'not available: it has never answered from where Medic runs',
     });
-    expect(reach(picture, 'tikv0')).toMatchObject({ known: true });
+    expect(reach(state, 'tikv0')).toMatchObject({ known: true });
     await pd.stores[0]!.close();
     expect(reach(await samples(1), 'tikv0')).toMatchObject({ known: true, value: { kind: 'refused' } });
   });

@@ -19,13 +19,13 @@ import {
 
 const SILENT = reach({ kind: 'silent', afterMs: 900, connected: true });
 
-const seenAfter = (picture: TikvState, lostMs: number): TikvState => ({
-  ...picture,
-  vitals: discountLocalStall(picture.vitals, { lostMs, requestMs: 900 }),
+const seenAfter = (state: TikvState, lostMs: number): TikvState => ({
+  ...state,
+  vitals: discountLocalStall(state.vitals, { lostMs, requestMs: 900 }),
 });
 
-const broken = (picture: TikvState) =>
-  HEALTH_CHECKS.map((invariant) => invariant.check(picture)).flatMap((check) =>
+const broken = (state: TikvState) =>
+  HEALTH_CHECKS.map((invariant) => invariant.check(state)).flatMap((check) =>
     check.broken.map(({ target }) => `${check.invariant} ${target ?? '-'}`),
   );
 
@@ -47,7 +47,7 @@ describe('a process that stood still itself', () => {
 
   it('does not conclude that PD has no quorum from members that it may have failed to ask', () => {
     const blind = ['pd-0', 'pd-1', 'pd-2'].reduce(
-      (picture, name) => withPd(picture, name, { reach: SILENT, quorum: nothing }),
+      (state, name) => withPd(state, name, { reach: SILENT, quorum: nothing }),
       healthy({ leadership: nothing }),
     );
     expect(broken(seenAfter(blind, 100))).toContain('pd-quorum pd');
@@ -63,15 +63,15 @@ describe('a process that stood still itself', () => {
 
 describe('a machine that is too busy', () => {
   const busy = 'this machine is too busy: everything takes 4.2 times as long';
-  const late = (picture: TikvState): TikvState => ({
-    ...picture,
-    vitals: discountLocalStall(picture.vitals, { lostMs: 0, requestMs: 900, busy }),
-    ...(isSomethingDown(picture.vitals) ? {} : { late: busy }),
+  const late = (state: TikvState): TikvState => ({
+    ...state,
+    vitals: discountLocalStall(state.vitals, { lostMs: 0, requestMs: 900, busy }),
+    ...(isSomethingDown(state.vitals) ? {} : { late: busy }),
   });
   const noLeader = fact({ healthy: false, reason: 'RAFT NO LEADER' });
   const quorumLost = (process = witness()) =>
     ['pd-0', 'pd-1'].reduce(
-      (picture, name) => withPd(picture, name, { quorum: noLeader, witness: process }),
+      (state, name) => withPd(state, name, { quorum: noLeader, witness: process }),
       healthy({ leadership: nothing }),
     );
 
@@ -88,7 +88,7 @@ describe('a machine that is too busy', () => {
 
   it('says of what it cannot tell that it is late, and of nothing else', () => {
     const reachable = HEALTH_CHECKS.find(({ name }) => name === 'store-reachable')!;
-    const told = (picture: TikvState) => reachable.check(late(picture));
+    const told = (state: TikvState) => reachable.check(late(state));
     expect(told(withStore(healthy(), 'tikv-1', { reach: SILENT }))).toMatchObject({ unjudged: ['tikv-1'], late: true });
     expect(told(withStore(healthy(), 'tikv-1', { reach: nothing }))).not.toHaveProperty('late');
   });

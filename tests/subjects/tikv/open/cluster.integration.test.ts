@@ -31,8 +31,8 @@ describe('a cluster that Medic did not make', () => {
       const pd = await startRecordedPd();
       const warnings: string[] = [];
       const cluster = await openCluster(settings([pd.members[0]!.clientUrl]), depsIn(home, warnings));
-      const picture = await cluster.eyes.observe('vitals');
-      expect(picture.vitals.stores.map(({ name }) => name)).toEqual([
+      const state = await cluster.observer.observe('vitals');
+      expect(state.vitals.stores.map(({ name }) => name)).toEqual([
         'kv-b:20160',
         'tikv0:20160',
         'tikv2:20160',
@@ -41,20 +41,20 @@ describe('a cluster that Medic did not make', () => {
       expect(cluster.nodeAt?.('tikv1:20160')).toBe('kv-b:20160');
       expect(Object.values(cluster.endpoints())).toContain('tikv-status');
       expect(cluster.hostless).toBe('not available: Medic has no access to the hosts of prod');
-      expect(picture.vitals.stores[0]?.witness).toMatchObject({ known: false, reason: cluster.hostless });
+      expect(state.vitals.stores[0]?.witness).toMatchObject({ known: false, reason: cluster.hostless });
 
       const call = { kind: 'http', api: 'pd', method: 'GET', path: '/pd/api/v1/regions' } as const;
       const heavy = { status: null, failure: expect.stringContaining('too heavy') };
-      expect(await cluster.eyes.http(call)).toMatchObject(heavy);
-      expect(await cluster.eyes.http({ ...call, path: '/pd/api/v1/regions/count' })).toMatchObject({ status: 200 });
+      expect(await cluster.observer.http(call)).toMatchObject(heavy);
+      expect(await cluster.observer.http({ ...call, path: '/pd/api/v1/regions/count' })).toMatchObject({ status: 200 });
       const check = { ...call, path: '/pd/api/v1/regions/check/miss-peer' };
-      expect(await cluster.eyes.http(check)).toMatchObject({ status: 200 });
+      expect(await cluster.observer.http(check)).toMatchObject({ status: 200 });
       pd.instead.set('/pd/api/v1/regions/count', { count: 100_000, regions: null });
-      await cluster.eyes.observe('placement');
-      expect(await cluster.eyes.http(check)).toMatchObject(heavy);
+      await cluster.observer.observe('placement');
+      expect(await cluster.observer.http(check)).toMatchObject(heavy);
       expect(pd.paths()['/pd/api/v1/regions']).toBeUndefined();
       expect(warnings).toEqual([]);
-      await cluster.eyes.close();
+      await cluster.observer.close();
       await pd.close();
     }));
 
@@ -62,13 +62,13 @@ describe('a cluster that Medic did not make', () => {
     withHome(async (home) => {
       const pd = await startRecordedPd();
       const origin = pd.members[0]!.clientUrl;
-      const { eyes, subject } = await openCluster(settings([origin]), depsIn(home));
-      const before = await eyes.observe('vitals');
+      const { observer, subject } = await openCluster(settings([origin]), depsIn(home));
+      const before = await observer.observe('vitals');
       const members = await (await fetch(`${origin}/pd/api/v1/members`)).text();
       pd.instead.set('/pd/api/v1/members', members.replace(/"cluster_id": \d+/, '"cluster_id": 42'));
       pd.instead.set('/pd/api/v1/stores', '"[PD:cluster:ErrNotBootstrapped]TiKV cluster not bootstrapped"');
-      const after = await eyes.observe('vitals');
-      await eyes.close();
+      const after = await observer.observe('vitals');
+      await observer.close();
       await pd.close();
       expect(listViolations(subject, before, before.at)).toEqual([]);
       const violations = listViolations(subject, after, after.at);
@@ -84,17 +84,17 @@ describe('a cluster that Medic did not make', () => {
       const pd = await startRecordedPd();
       const endpoints = pd.members.map(({ clientUrl }) => clientUrl);
       const first = await openCluster(settings(endpoints), depsIn(home));
-      await first.eyes.observe('vitals');
-      await first.eyes.close();
+      await first.observer.observe('vitals');
+      await first.observer.close();
       await pd.close();
 
       const second = await openCluster(settings(endpoints), depsIn(home));
-      const picture = await second.eyes.observe('vitals');
-      expect(picture.vitals.pd.map(({ name }) => name).sort()).toEqual(['pd0', 'pd1', 'pd2']);
-      expect(picture.vitals.stores).toHaveLength(4);
+      const state = await second.observer.observe('vitals');
+      expect(state.vitals.pd.map(({ name }) => name).sort()).toEqual(['pd0', 'pd1', 'pd2']);
+      expect(state.vitals.stores).toHaveLength(4);
       const quorum = second.subject.invariants.find(({ name }) => name === 'pd-quorum')!;
-      expect(quorum.check(picture)).toMatchObject({ known: true, broken: [{ target: 'pd', severity: 'critical' }] });
-      await second.eyes.close();
+      expect(quorum.check(state)).toMatchObject({ known: true, broken: [{ target: 'pd', severity: 'critical' }] });
+      await second.observer.close();
     }));
 
   it('is looked at without a secret that cannot be read, which is named', () =>
@@ -103,10 +103,10 @@ describe('a cluster that Medic did not make', () => {
       const warnings: string[] = [];
       const of = settings([pd.members[0]!.clientUrl]);
       const secret = { ...of, pd: { ...of.pd, token: { env: 'MEDIC_PD_TOKEN' } } };
-      const { eyes } = await openCluster(secret, depsIn(home, warnings));
-      expect((await eyes.observe('vitals')).vitals.leadership.known).toBe(true);
+      const { observer } = await openCluster(secret, depsIn(home, warnings));
+      expect((await observer.observe('vitals')).vitals.leadership.known).toBe(true);
       expect(warnings).toEqual(['the variable MEDIC_PD_TOKEN']);
-      await eyes.close();
+      await observer.close();
       await pd.close();
     }));
 });

@@ -11,9 +11,9 @@ describe('a subject of which one picture is left', () => {
       'evidence',
     ],
   ])('is cared for as it was then: %j', (seen, call, probe) => {
-    const picture = { ...healthy(), ...seen };
-    const { subject } = openRecorded(picture);
-    expect(subject.actions.find(({ name }) => name === 'start-store')?.call('tikv-2', picture)).toEqual(call);
+    const state = { ...healthy(), ...seen };
+    const { subject } = openRecorded(state);
+    expect(subject.actions.find(({ name }) => name === 'start-store')?.call('tikv-2', state)).toEqual(call);
     expect(subject.invariants.find(({ name }) => name === 'probe-ok')?.use).toBe(probe);
   });
 });

@@ -16,16 +16,16 @@ import {
   withStore,
 } from '../pictures.js';
 
-const kinds = (picture: TikvState) => listExpectations(picture).map(({ kind, target }) => `${kind} ${target ?? '-'}`);
+const kinds = (state: TikvState) => listExpectations(state).map(({ kind, target }) => `${kind} ${target ?? '-'}`);
 const withCounts = (counts: readonly { leaders: number; leaderScore: number }[]) =>
   counts.reduce<TikvState>(
-    (picture, count, i) => withStore(picture, `tikv-${i}`, { pd: pdStore(String(i + 1), count) }),
+    (state, count, i) => withStore(state, `tikv-${i}`, { pd: pdStore(String(i + 1), count) }),
     healthy(),
   );
 
 describe('what is as it should be', () => {
   it('is nothing in a healthy cluster, after a crash, and while PD cannot be read', () => {
-    for (const picture of [healthy(), justKilled(), pdUnreadable()]) expect(listExpectations(picture)).toEqual([]);
+    for (const state of [healthy(), justKilled(), pdUnreadable()]) expect(listExpectations(state)).toEqual([]);
   });
 
   it('is a member that was stopped by request, with its name', () => {

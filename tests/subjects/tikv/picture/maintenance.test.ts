@@ -4,7 +4,7 @@ import { healthy, leadership, pdStore, withStore } from '../pictures.js';
 
 const versions = (ofPd: string, ...ofStores: string[]) =>
   ofStores.reduce(
-    (picture, version, i) => withStore(picture, `tikv-${i}`, { pd: pdStore(`${i + 1}`, { version }) }),
+    (state, version, i) => withStore(state, `tikv-${i}`, { pd: pdStore(`${i + 1}`, { version }) }),
     healthy({ leadership: leadership({ version: ofPd }) }),
   );
 
