@@ -22,11 +22,11 @@ const ONE_SERVICE = '^subjects/(?!shared/)[^/]+/|^chaos/[^/]+/|^lab/';
 
 /** The files of a subject that hold its knowledge: checks, causes, repairs and rules. */
 const PURE_SUBJECT = [
-  '^src/subject/(protocol|settings|address|within)\\.ts$',
-  '^subjects/shared/(verdicts/|(processes|host-diagnostics)/(?!look))',
-  '^subjects/[^/]+/(picture|invariants|causes|actions|rules|profiles|services|processes|prompt-context)\\.ts$',
-  '^subjects/[^/]+/(commands|command-rows|http-rows|subject|fleet|tools|signs)\\.ts$',
-  '^subjects/[^/]+/(picture|invariants|causes|actions|rules)/',
+  '^src/subject/(protocol|settings|address|lift)\\.ts$',
+  '^subjects/shared/(verdicts/|(processes|host-diagnostics)/(?!observe))',
+  '^subjects/[^/]+/(state|checks|causes|actions|rules|profiles|services|processes|prompt-context)\\.ts$',
+  '^subjects/[^/]+/(commands|command-classifiers|http-classifiers|subject|fleet|tools|signals)\\.ts$',
+  '^subjects/[^/]+/(state|checks|causes|actions|rules)/',
 ];
 
 const LAB_CLIENTS = [

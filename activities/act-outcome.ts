@@ -1,6 +1,6 @@
 import { explainMissingExitCode } from '../src/host/collect.js';
-import type { Host, CommandOutcome } from '../src/host/host.js';
-import type { SendOnceResult, HttpReply } from '../src/host/http-journal.js';
+import type { CommandOutcome, Host } from '../src/host/host.js';
+import type { HttpReply, SendOnceResult } from '../src/host/http-journal.js';
 import type { RunOnceResult } from '../src/host/journal.js';
 import type { ActionOutcome } from '../workflows/activity-contract.js';
 
@@ -37,7 +37,8 @@ const abandonedOutcome = (journal: string): ActionOutcome => ({
 function completedShellOutcome(outcome: CommandOutcome, journal: string): ActionOutcome {
   const { exitCode, tail, head } = outcome;
   const shown = (tail || head).trim().slice(-MAX_OUTPUT_CHARS);
-  const words = explainMissingExitCode(outcome) ?? `exit ${exitCode}${SUDO_DENIED_PATTERN.test(shown) ? `: ${SUDO_HINT}` : ''}`;
+  const words =
+    explainMissingExitCode(outcome) ?? `exit ${exitCode}${SUDO_DENIED_PATTERN.test(shown) ? `: ${SUDO_HINT}` : ''}`;
   return {
     outcome: exitCode === 0 && explainMissingExitCode(outcome) === null ? 'ok' : 'failed',
     exit: exitCode,

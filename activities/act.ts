@@ -2,22 +2,22 @@ import { type ApprovalFacts, basisChanges, type Step } from '../src/domain/appro
 import type { Evidence } from '../src/domain/diagnosis/evidence.js';
 import type { ShellCall } from '../src/domain/diagnosis/query.js';
 import { MedicError } from '../src/domain/errors.js';
-import { getActionSubject, evidenceId, instant } from '../src/domain/ids.js';
+import { evidenceId, getActionSubject, instant } from '../src/domain/ids.js';
 import { getStepApprovalFacts } from '../src/domain/ticket/rest-of-plan.js';
 import { type DescribeDeps, describeEvidence } from '../src/evidence/describe.js';
 import type { CommandOutcome } from '../src/host/host.js';
 import type { HttpJournal } from '../src/host/http-journal.js';
-import { createJournal, type JournalKey, formatJournalKey } from '../src/host/journal.js';
-import { serializeRollback } from '../src/policy/basis.js';
-import { evaluateStepPolicy, type StepEvaluation } from '../src/policy/judge.js';
+import { createJournal, formatJournalKey, type JournalKey } from '../src/host/journal.js';
+import { serializeRollback } from '../src/policy/approval-facts.js';
+import { evaluateStepPolicy, type StepEvaluation } from '../src/policy/evaluate.js';
 import type { ActionActivities, ActionInput, ActionOutcome } from '../workflows/activity-contract.js';
 import { MAX_OUTPUT_CHARS, toHttpOutcome, toShellOutcome } from './act-outcome.js';
 import { getCancellationSignal, stopIfCancelled } from './cancellation.js';
 import { startHeartbeat } from './heartbeats.js';
 import { getRefusalReason } from './permission.js';
-import { type SubjectContext, type SubjectContexts, getSubjectContext } from './room.js';
-import { buildPolicyInput, decideOnFreshState, type PolicyDecisionDeps } from './ruling.js';
+import { buildPolicyInput, decideOnFreshState, type PolicyDecisionDeps } from './policy-decision.js';
 import { getCurrentRunId, journalKey } from './run-id.js';
+import { getSubjectContext, type SubjectContext, type SubjectContexts } from './subject-context.js';
 
 export interface ActDeps extends PolicyDecisionDeps {
   readonly subjectContexts: SubjectContexts;

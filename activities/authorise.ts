@@ -1,10 +1,17 @@
 import { hasCardFact } from '../src/domain/approval/proposal.js';
 import { MedicError } from '../src/domain/errors.js';
-import { type Instant, instant, getTicketSubject } from '../src/domain/ids.js';
+import { getTicketSubject, type Instant, instant } from '../src/domain/ids.js';
 import { getApprovalRequirement } from '../src/policy/authority.js';
-import { hasEnoughApprovals, type ApprovalContext, listValidApprovals, type ApprovalValidation, validateApproval, validateSignedRequest } from '../src/policy/weigh.js';
+import {
+  type ApprovalContext,
+  type ApprovalValidation,
+  hasEnoughApprovals,
+  listValidApprovals,
+  validateApproval,
+  validateSignedRequest,
+} from '../src/policy/validate-approval.js';
 import type { Authorisation, AuthoriseActivities, AuthoriseInput } from '../workflows/activity-contract.js';
-import { loadApprovalRequest, type PolicyDecisionDeps } from './ruling.js';
+import { loadApprovalRequest, type PolicyDecisionDeps } from './policy-decision.js';
 import { getCurrentRunId } from './run-id.js';
 
 export type AuthoriseDeps = Pick<PolicyDecisionDeps, 'policy' | 'authority' | 'now'>;
@@ -52,7 +59,8 @@ async function refuseOnError<T>(weighing: () => Promise<T>): Promise<T | Extract
   }
 }
 
-const toRefusal = ({ code, reason }: Extract<ApprovalValidation, { ok: false }>) => ({ kind: 'refused', code, reason }) as const;
+const toRefusal = ({ code, reason }: Extract<ApprovalValidation, { ok: false }>) =>
+  ({ kind: 'refused', code, reason }) as const;
 
 async function loadApprovalContext(deps: AuthoriseDeps, input: AuthoriseInput): Promise<ApprovalContext> {
   const { proposal, ruling, basisHash } = input;
@@ -68,7 +76,10 @@ function authoriseDecision({ decision, approvals }: AuthoriseInput, scales: Appr
   const weight = validateApproval(scales, decision);
   if (!weight.ok) return toRefusal(weight);
   if (decision.answer === 'deny') return { kind: 'counts', approvals: [] };
-  const stand = listValidApprovals(scales, [...approvals, { ...decision, expiresAt: decision.expiresAt ?? getDefaultExpiry(scales) }]);
+  const stand = listValidApprovals(scales, [
+    ...approvals,
+    { ...decision, expiresAt: decision.expiresAt ?? getDefaultExpiry(scales) },
+  ]);
   if (hasEnoughApprovals(scales, stand)) return { kind: 'counts', approvals: stand };
   return { kind: 'more', approvals: stand, need: getApprovalRequirement(scales.authority, scales.matter) };
 }

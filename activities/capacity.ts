@@ -1,10 +1,10 @@
 import type { Step } from '../src/domain/approval/proposal.js';
 import type { Target } from '../src/domain/ids.js';
-import { classify, type ClassificationRules } from '../src/policy/classify.js';
-import type { Capacity, CommandClass } from '../src/policy/row.js';
+import type { Capacity, CommandClass } from '../src/policy/classifier.js';
+import { type ClassificationRules, classify } from '../src/policy/classify.js';
 import { listViolations } from './health.js';
-import type { SubjectContext } from './room.js';
-import type { ObservedState } from './ruling.js';
+import type { ObservedState } from './policy-decision.js';
+import type { SubjectContext } from './subject-context.js';
 
 export interface CapacityCheckInput {
   readonly room: SubjectContext;

@@ -3,7 +3,7 @@ import type { NotifyTarget } from '../src/config/notify.js';
 import type { Notification } from '../src/domain/ticket/notification.js';
 import { shouldOpenAlert, shouldPageAgain } from '../src/notify/pagerduty.js';
 import { postNotification } from '../src/notify/post.js';
-import { type RequestOptions, buildNotifyRequest } from '../src/notify/request.js';
+import { buildNotifyRequest, type RequestOptions } from '../src/notify/request.js';
 import type { DeliverActivities } from '../workflows/activity-contract.js';
 import { getCancellationSignal } from './cancellation.js';
 

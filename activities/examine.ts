@@ -1,5 +1,5 @@
 import { measurementToMaterial } from '../src/agents/deploy-verification/measured.js';
-import { type InputFile, packInputFiles, unpackInputFiles } from '../src/agents/material.js';
+import { type InputFile, packInputFiles, unpackInputFiles } from '../src/agents/input-file.js';
 import type { AgentReport } from '../src/domain/agents/agent-report.js';
 import { instant } from '../src/domain/ids.js';
 import { describeEvidence } from '../src/evidence/describe.js';
@@ -7,7 +7,7 @@ import type { EvidenceStore } from '../src/evidence/store.js';
 import type { ExamineActivities, MeasuredEvidence } from '../workflows/activity-contract.js';
 import { getCancellationSignal } from './cancellation.js';
 import { getCurrentRunId } from './run-id.js';
-import { withStorageErrors } from './storing.js';
+import { withStorageErrors } from './storage-errors.js';
 
 export interface ExamineDeps {
   /** Runs an agent's tools on its packed input without blocking other work. */
@@ -46,5 +46,7 @@ export function createExamineActivities({ run, evidence, secrets, now }: Examine
   };
 }
 
-const loadMeasurement = async ({ sha256, ...measured }: MeasuredEvidence, evidence: EvidenceStore): Promise<InputFile> =>
-  measurementToMaterial({ ...measured, ...(sha256 && { answer: await evidence.get(sha256) }) });
+const loadMeasurement = async (
+  { sha256, ...measured }: MeasuredEvidence,
+  evidence: EvidenceStore,
+): Promise<InputFile> => measurementToMaterial({ ...measured, ...(sha256 && { answer: await evidence.get(sha256) }) });

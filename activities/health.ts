@@ -24,4 +24,5 @@ export const listIncompleteChecks = <P>(subject: Subject<P>, state: P): CheckRes
     .map((invariant) => invariant.check(state))
     .filter((check) => !isFullyEvaluated(check));
 
-const listTicketingChecks = <P>(subject: Subject<P>) => subject.invariants.filter((invariant) => invariant.use === 'files');
+const listTicketingChecks = <P>(subject: Subject<P>) =>
+  subject.invariants.filter((invariant) => invariant.use === 'files');

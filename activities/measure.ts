@@ -1,13 +1,13 @@
-import { getDeployCriteria } from '../src/agents/deploy-verification/yardstick.js';
-import { unpackInputFiles } from '../src/agents/material.js';
-import { listMeasurableDeploys, getSubjectPrometheus } from '../src/config/measured-deploys.js';
+import { getDeployCriteria } from '../src/agents/deploy-verification/deploy-criteria.js';
+import { unpackInputFiles } from '../src/agents/input-file.js';
+import { getSubjectPrometheus, listMeasurableDeploys } from '../src/config/measured-deploys.js';
 import type { DeployCriteria } from '../src/domain/agents/objective.js';
 import { instant } from '../src/domain/ids.js';
 import { type DescribeDeps, describeEvidence } from '../src/evidence/describe.js';
-import { createPrometheus, PROMETHEUS, buildPromRangeQuery } from '../src/tools/prometheus.js';
+import { buildPromRangeQuery, createPrometheus, PROMETHEUS } from '../src/tools/prometheus.js';
 import type { MeasureActivities } from '../workflows/activity-contract.js';
 import { getCancellationSignal } from './cancellation.js';
-import { withStorageErrors } from './storing.js';
+import { withStorageErrors } from './storage-errors.js';
 
 export interface MeasureDeps {
   /** Returns the active medic.yaml configuration. */
@@ -22,7 +22,10 @@ export function createMeasureActivities({ medic, evidence, env, now }: MeasureDe
   return {
     async yardstick({ material }): Promise<DeployCriteria | null> {
       const [packed, config] = await Promise.all([evidence.store.get(material), medic()]);
-      const yardstick = getDeployCriteria(unpackInputFiles(packed), { rules: listMeasurableDeploys(config), now: now() });
+      const yardstick = getDeployCriteria(unpackInputFiles(packed), {
+        rules: listMeasurableDeploys(config),
+        now: now(),
+      });
       return yardstick && getSubjectPrometheus(config, yardstick.subject) ? yardstick : null;
     },
     async measure({ id, objective, from, until, subject }) {

@@ -1,10 +1,10 @@
 import { ApplicationFailure } from '@temporalio/activity';
 import type { NonDefaultSetting } from '../src/domain/diagnosis/memory.js';
-import { instant, getTicketSubject } from '../src/domain/ids.js';
+import { getTicketSubject, instant } from '../src/domain/ids.js';
 import type { KnowledgeBase } from '../src/knowledge/knowledge.js';
 import type { MemoryActivities } from '../workflows/activity-contract.js';
-import { type SubjectContexts, getSubjectContext } from './room.js';
-import { withStorageErrors } from './storing.js';
+import { withStorageErrors } from './storage-errors.js';
+import { getSubjectContext, type SubjectContexts } from './subject-context.js';
 
 export interface MemoryDeps {
   readonly subjectContexts: SubjectContexts;

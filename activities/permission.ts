@@ -2,10 +2,15 @@ import type { Approval } from '../src/domain/approval/approval.js';
 import type { PolicyDecision } from '../src/domain/approval/proposal.js';
 import { getActionSubject, type Instant, instant } from '../src/domain/ids.js';
 import { getApprovalRequirement } from '../src/policy/authority.js';
-import { hasEnoughApprovals, type ApprovalContext, listValidApprovals, validateApproval } from '../src/policy/weigh.js';
+import {
+  type ApprovalContext,
+  hasEnoughApprovals,
+  listValidApprovals,
+  validateApproval,
+} from '../src/policy/validate-approval.js';
 import type { ActionInput } from '../workflows/activity-contract.js';
-import { hashApprovalFacts } from './basis-hash.js';
-import { loadApprovalRequest, type PolicyDecisionDeps } from './ruling.js';
+import { hashApprovalFacts } from './approval-facts-hash.js';
+import { loadApprovalRequest, type PolicyDecisionDeps } from './policy-decision.js';
 import { getCurrentRunId } from './run-id.js';
 
 type PermissionDeps = Pick<PolicyDecisionDeps, 'policy' | 'authority' | 'now'>;
@@ -14,7 +19,11 @@ type PermissionDeps = Pick<PolicyDecisionDeps, 'policy' | 'authority' | 'now'>;
  * Returns the reason why a step is forbidden or lacks sufficient approvals, or `null` if it may run. Approvals are
  * validated against the current configuration and the approval facts, which include the exact bytes of the command.
  */
-export async function getRefusalReason(deps: PermissionDeps, input: ActionInput, ruling: PolicyDecision): Promise<string | null> {
+export async function getRefusalReason(
+  deps: PermissionDeps,
+  input: ActionInput,
+  ruling: PolicyDecision,
+): Promise<string | null> {
   if (ruling.kind === 'read' || ruling.kind === 'pre-approved') return null;
   if (ruling.kind === 'forbidden' || input.approvedBy === null)
     return `policy now says ${ruling.kind}: ${ruling.reason}`;
@@ -24,7 +33,14 @@ export async function getRefusalReason(deps: PermissionDeps, input: ActionInput,
   const basisHash = hashApprovalFacts(input.basis);
   // An approval also covers the rollback, even if the approval has since expired.
   const now = input.undoes ?? instant(deps.now());
-  const scales: ApprovalContext = { authority, matter, run: getCurrentRunId(), proposal: input.proposal, basisHash, now };
+  const scales: ApprovalContext = {
+    authority,
+    matter,
+    run: getCurrentRunId(),
+    proposal: input.proposal,
+    basisHash,
+    now,
+  };
   return describeMissingApprovals(scales, input.approvals ?? [buildLegacyApproval(input, { basisHash, now })]);
 }
 

@@ -1,6 +1,6 @@
 import type { PolicyFile } from '../src/policy/policy-file.js';
 import type { PlaybookActivities } from '../workflows/activity-contract.js';
-import type { SubjectContexts } from './room.js';
+import type { SubjectContexts } from './subject-context.js';
 
 export interface PlaybookDeps {
   readonly subjectContexts: SubjectContexts;

@@ -1,13 +1,13 @@
 import { getActionSubject, instant } from '../src/domain/ids.js';
 import type { Verdict } from '../src/domain/monitor/reading.js';
 import type { Violation } from '../src/domain/monitor/violation.js';
-import { type TicketScope, isInTicketScope, isPossibleSideEffect } from '../src/domain/ticket/concern.js';
-import type { VerificationSample } from '../src/domain/ticket/proof.js';
+import { isInTicketScope, isPossibleSideEffect, type TicketScope } from '../src/domain/ticket/ticket-scope.js';
+import type { VerificationSample } from '../src/domain/ticket/verification.js';
 import type { CheckVerdict } from '../src/subject/protocol.js';
 import type { QueryActivities } from '../workflows/activity-contract.js';
 import { getCancellationSignal } from './cancellation.js';
-import { listViolations, listIncompleteChecks } from './health.js';
-import { type SubjectContext, type SubjectContexts, getSubjectContext } from './room.js';
+import { listIncompleteChecks, listViolations } from './health.js';
+import { getSubjectContext, type SubjectContext, type SubjectContexts } from './subject-context.js';
 
 export interface SampleDeps {
   readonly subjectContexts: SubjectContexts;
@@ -24,7 +24,9 @@ export function createSampleActivities({ subjectContexts, now }: SampleDeps): Pi
       const context = getSubjectContext(subjectContexts, getActionSubject({ ticket, subject }));
       const at = instant(now());
       const state = await context.observer.observe('placement', getCancellationSignal(), cause);
-      const all = listViolations(context.subject, state, at).filter((one) => isCountedAgainstRepair(context, concern, one));
+      const all = listViolations(context.subject, state, at).filter((one) =>
+        isCountedAgainstRepair(context, concern, one),
+      );
       const { broken, wanted } = excludeExpectedViolations(context, state, all);
       const unknown = listIncompleteChecks(context.subject, state).filter(({ unavailable }) => !unavailable);
       const gone = checkCauseGone(context, state, cause);
@@ -74,7 +76,11 @@ function excludeExpectedViolations(context: SubjectContext, state: unknown, all:
 }
 
 /** Checks whether the cause is gone. The cause `other` has no test, so its result is always unknown. */
-function checkCauseGone(context: SubjectContext, state: unknown, cause: { class: string; target: string }): CheckVerdict {
+function checkCauseGone(
+  context: SubjectContext,
+  state: unknown,
+  cause: { class: string; target: string },
+): CheckVerdict {
   const known = context.subject.causes.find((c) => c.class === cause.class);
   return known?.isGone(state, cause.target) ?? { verdict: 'unknown', reason: `no test for the cause ${cause.class}` };
 }

@@ -2,12 +2,12 @@ import type { Step } from '../src/domain/approval/proposal.js';
 import { getActionSubject } from '../src/domain/ids.js';
 import { negateVerdict } from '../src/domain/monitor/reading.js';
 import type { HttpEntry, HttpJournal } from '../src/host/http-journal.js';
-import { createJournal, type JournalEntry, type JournalKey, formatJournalKey } from '../src/host/journal.js';
+import { createJournal, formatJournalKey, type JournalEntry, type JournalKey } from '../src/host/journal.js';
 import type { CheckVerdict } from '../src/subject/protocol.js';
 import type { QueryActivities, StepReconciliation } from '../workflows/activity-contract.js';
 import { getCancellationSignal } from './cancellation.js';
-import { type SubjectContext, type SubjectContexts, getSubjectContext } from './room.js';
 import { getCurrentRunId } from './run-id.js';
+import { getSubjectContext, type SubjectContext, type SubjectContexts } from './subject-context.js';
 
 export interface SettleDeps {
   readonly subjectContexts: SubjectContexts;

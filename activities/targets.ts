@@ -1,12 +1,16 @@
 import type { QueryActivities } from '../workflows/activity-contract.js';
 import { getCancellationSignal } from './cancellation.js';
-import { type SubjectContexts, getSubjectContext } from './room.js';
+import { getSubjectContext, type SubjectContexts } from './subject-context.js';
 
 /**
  * Creates the activity that lists a subject's current member names, which are the valid targets of a maintenance
  * window.
  */
-export function createTargetsActivities({ subjectContexts }: { readonly subjectContexts: SubjectContexts }): Pick<QueryActivities, 'targets'> {
+export function createTargetsActivities({
+  subjectContexts,
+}: {
+  readonly subjectContexts: SubjectContexts;
+}): Pick<QueryActivities, 'targets'> {
   return {
     async targets({ subject: name }) {
       const { subject, observer } = getSubjectContext(subjectContexts, name);

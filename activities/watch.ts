@@ -3,7 +3,12 @@ import { Context } from '@temporalio/activity';
 import { type Instant, instant } from '../src/domain/ids.js';
 import { type CheckHistories, type Coverage, trackUnknownChecks } from '../src/domain/monitor/unknown-checks.js';
 import { type CheckResult, isFullyEvaluated } from '../src/domain/monitor/violation.js';
-import { advanceWatchState, listCurrentViolations, type WatchFindings, INITIAL_WATCH_STATE } from '../src/domain/monitor/watching.js';
+import {
+  advanceWatchState,
+  INITIAL_WATCH_STATE,
+  listCurrentViolations,
+  type WatchFindings,
+} from '../src/domain/monitor/watch-state.js';
 import { withPriority } from '../src/reasoner/rules/matching.js';
 import { listMissingSources } from '../src/subject/coverage.js';
 import type { MissingSource } from '../src/subject/protocol.js';
@@ -11,7 +16,7 @@ import type { WatchActivities } from '../workflows/activity-contract.js';
 import type { DispatcherPort } from '../workflows/contract.js';
 import { getCancellationSignal, stopIfCancelled } from './cancellation.js';
 import { startHeartbeat } from './heartbeats.js';
-import { type SubjectContext, type SubjectContexts, getSubjectContext } from './room.js';
+import { getSubjectContext, type SubjectContext, type SubjectContexts } from './subject-context.js';
 
 export interface WatchDeps {
   readonly subjectContexts: SubjectContexts;
@@ -74,7 +79,11 @@ export function createWatchActivities(deps: WatchDeps): WatchActivities {
   };
 }
 
-async function watchSubject(deps: WatchDeps, subjectContext: SubjectContext, histories: Map<string, CheckHistories>): Promise<void> {
+async function watchSubject(
+  deps: WatchDeps,
+  subjectContext: SubjectContext,
+  histories: Map<string, CheckHistories>,
+): Promise<void> {
   const subject = subjectContext.subject.name;
   const definitions = subjectContext.subject.invariants.filter(({ use }) => use === 'files');
   const context = Context.current();

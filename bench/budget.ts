@@ -11,7 +11,7 @@ import { claimPort } from '../app/instance/process/ports.js';
 import { createSupervisor } from '../app/instance/process/supervisor.js';
 import { temporalCli } from '../app/instance/temporal-cli/provide.js';
 import { workflowBundlePath } from '../app/replay/replay.js';
-import { createNarrativeSink } from '../app/worker/story-sink.js';
+import { createNarrativeSink } from '../app/worker/narrative-sink.js';
 import type { Ceilings } from '../src/domain/budget/ceilings.js';
 import type { BudgetPort } from '../src/domain/budget/reservation.js';
 import { ticketId } from '../src/domain/ids.js';

@@ -1,6 +1,6 @@
 import type { ExportedCampaign } from '../app/eval/exported.js';
 import { NO_FAULT } from '../app/eval/scoring/campaign.js';
-import { type ArmScore, type FaultScore, type Score, computeScores } from '../app/eval/scoring/scores.js';
+import { type ArmScore, computeScores, type FaultScore, type Score } from '../app/eval/scoring/scores.js';
 import { type Interval, type Proportion, wilsonInterval } from '../app/eval/scoring/wilson.js';
 
 const ARMS = [

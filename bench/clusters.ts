@@ -5,7 +5,7 @@ import { setTimeout as pause } from 'node:timers/promises';
 import { parseArgs } from 'node:util';
 import { parseSubject } from '../app/config/subject.js';
 import type { ChildEvent } from '../app/instance/process/supervisor.js';
-import { pollUntil } from '../chaos/last-look.js';
+import { pollUntil } from '../chaos/poll-until.js';
 import { measuredCommit } from './commit.js';
 import { type CountedCluster, startCountedCluster, type Traffic } from './counted-cluster.js';
 import { costOfAll, groupOf } from './process-cost.js';

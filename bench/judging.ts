@@ -2,7 +2,7 @@ import { readFileSync, writeFileSync } from 'node:fs';
 import { availableParallelism, loadavg } from 'node:os';
 import { join } from 'node:path';
 import { parseArgs } from 'node:util';
-import { classify, type ClassificationRules } from '../src/policy/classify.js';
+import { type ClassificationRules, classify } from '../src/policy/classify.js';
 import { packageRoot } from '../src/util/package-root.js';
 import { createFleetTikv } from '../subjects/tikv/fleet.js';
 import { measuredCommit } from './commit.js';

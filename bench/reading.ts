@@ -4,7 +4,7 @@ import { availableParallelism, loadavg, tmpdir } from 'node:os';
 import { dirname, join } from 'node:path';
 import { setTimeout as pause } from 'node:timers/promises';
 import { parseArgs, promisify } from 'node:util';
-import { startAgentRun } from '../app/agents/errand.js';
+import { startAgentRun } from '../app/agents/agent-run.js';
 import { parseSubject } from '../app/config/subject.js';
 import { bringUpFleet, type RunningFleet } from '../app/instance/bring-up-fleet.js';
 import { DEFAULT_WAITS } from '../app/worker/settings.js';

@@ -7,7 +7,7 @@ import type { ChildEvent } from '../app/instance/process/supervisor.js';
 import { connectLab } from '../lab/labd/client.js';
 import { createStoreClient } from '../lab/store/client.js';
 import { startLoad } from '../lab/store/load.js';
-import type { DispatcherState } from '../src/domain/dispatch/desk.js';
+import type { DispatcherState } from '../src/domain/dispatch/dispatcher.js';
 import type { ProfileName } from '../src/domain/profile.js';
 import { TIKV } from '../subjects/tikv/subject.js';
 import { getDispatcherId, QUERIES } from '../workflows/contract.js';

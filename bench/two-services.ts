@@ -10,7 +10,7 @@ import type { LimiterLab } from '../lab/limiter/client.js';
 import { launchLimiter } from '../lab/limiter/launch.js';
 import { ofRole } from '../lab/limiter/topology.js';
 import { redisProgram } from '../lab/redis/program.js';
-import { createRedisObserver } from '../subjects/redis/observe/eyes.js';
+import { createRedisObserver } from '../subjects/redis/observe/observer.js';
 import { measuredCommit } from './commit.js';
 import { startCountedCluster } from './counted-cluster.js';
 

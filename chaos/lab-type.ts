@@ -1,8 +1,8 @@
 import type { ProfileName } from '../src/domain/profile.js';
-import type { LabShape, ClusterSpec } from '../src/subject/onboarding.js';
+import type { ClusterSpec, LabShape } from '../src/subject/onboarding.js';
 import type { Subject } from '../src/subject/protocol.js';
 import type { KnownType, OpenDeps, OpenSubject } from '../src/subject/type.js';
-import type { Decoys, LoadPattern, Lab, LabClients, LabOptions, LaunchedLab } from './lab.js';
+import type { Decoys, Lab, LabClients, LabOptions, LaunchedLab, LoadPattern } from './lab.js';
 import type { Fault, Symptoms } from './protocol.js';
 
 /** One of which Medic makes services itself, to practise on. */

@@ -1,8 +1,8 @@
 import type { ChaosJournal } from './journal.js';
 import type { Lab } from './lab.js';
 import type { LabType } from './lab-type.js';
-import { pollUntil } from './last-look.js';
 import { openOwnLab } from './own-lab.js';
+import { pollUntil } from './poll-until.js';
 import type { Fault, Injection } from './protocol.js';
 import { healInjection, injectFault } from './run.js';
 
@@ -126,7 +126,8 @@ async function waitUntilSettled({ kind, lab }: TypedLab): Promise<void> {
 const isRestored = (on: TypedLab, before: string): Promise<boolean> =>
   waitUntilTrue(async () => (await takeSnapshot(on)) === before, RESTORE_TIMEOUT_MS);
 
-const takeSnapshot = ({ kind, lab }: TypedLab): Promise<string> => kind.snapshot(lab.dir).catch(() => 'it does not answer');
+const takeSnapshot = ({ kind, lab }: TypedLab): Promise<string> =>
+  kind.snapshot(lab.dir).catch(() => 'it does not answer');
 
 const waitUntilTrue = (holds: () => Promise<boolean>, withinMs: number): Promise<boolean> =>
   pollUntil(holds, (isTrue) => isTrue, { withinMs, everyMs: POLL_INTERVAL_MS });

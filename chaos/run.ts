@@ -1,5 +1,5 @@
 import { MedicError } from '../src/domain/errors.js';
-import { getInjectedFault, findFault } from './faults.js';
+import { findFault, getInjectedFault } from './faults.js';
 import type { ChaosJournal } from './journal.js';
 import { detectLabType } from './labs.js';
 import { openOwnLab } from './own-lab.js';

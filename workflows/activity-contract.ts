@@ -1,24 +1,31 @@
 import type { AgentReport } from '../src/domain/agents/agent-report.js';
-import type { ObjectiveMeasurement, Objective, DeployCriteria } from '../src/domain/agents/objective.js';
+import type { DeployCriteria, Objective, ObjectiveMeasurement } from '../src/domain/agents/objective.js';
 import type { Approval, ApprovalRequirement, SignaturePurpose, UserMessage } from '../src/domain/approval/approval.js';
-import type { ApprovalFacts, Proposal, ProposalDraft, PolicyDecision, Step, StepPolicyDecision } from '../src/domain/approval/proposal.js';
+import type {
+  ApprovalFacts,
+  PolicyDecision,
+  Proposal,
+  ProposalDraft,
+  Step,
+  StepPolicyDecision,
+} from '../src/domain/approval/proposal.js';
 import type { BudgetNotice } from '../src/domain/budget/budget-notice.js';
 import type { Cause } from '../src/domain/diagnosis/cause.js';
-import type { ReasonerInput, OtherTicket } from '../src/domain/diagnosis/digest.js';
 import type { Evidence } from '../src/domain/diagnosis/evidence.js';
 import type { Expectation } from '../src/domain/diagnosis/expectation.js';
 import type { PostMortemDraftResult, RecalledKnowledge } from '../src/domain/diagnosis/memory.js';
 import type { ReasonerResult } from '../src/domain/diagnosis/next-step.js';
 import type { Call } from '../src/domain/diagnosis/query.js';
-import type { Lease, LeaseResponse, LeaseRequest } from '../src/domain/dispatch/desk.js';
+import type { OtherTicket, ReasonerInput } from '../src/domain/diagnosis/reasoner-input.js';
+import type { Lease, LeaseRequest, LeaseResponse } from '../src/domain/dispatch/dispatcher.js';
 import type { EvidenceId, Instant, ProposalId, Target, TicketId } from '../src/domain/ids.js';
 import type { Verdict } from '../src/domain/monitor/reading.js';
 import type { Severity, Violation } from '../src/domain/monitor/violation.js';
 import type { Section } from '../src/domain/render/card.js';
-import type { TicketScope } from '../src/domain/ticket/concern.js';
 import type { NoticeKind, Notification } from '../src/domain/ticket/notification.js';
-import type { VerificationRule, VerificationSample } from '../src/domain/ticket/proof.js';
-import type { TicketSettings, Ticket } from '../src/domain/ticket/ticket.js';
+import type { Ticket, TicketSettings } from '../src/domain/ticket/ticket.js';
+import type { TicketScope } from '../src/domain/ticket/ticket-scope.js';
+import type { VerificationRule, VerificationSample } from '../src/domain/ticket/verification.js';
 import type { CampaignTally, Decision, TicketTimes } from './contract.js';
 
 /** What workflows ask of activities. Types only, for workflows, activities and their assembly. */

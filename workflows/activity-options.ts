@@ -3,15 +3,15 @@ import type { StepDraft } from '../src/domain/approval/proposal.js';
 import type {
   ActionActivities,
   AuthoriseActivities,
+  BookkeepingActivities,
   BudgetActivities,
   DeliverActivities,
-  BookkeepingActivities,
   ExamineActivities,
-  PolicyActivities,
-  QueryActivities,
   MeasureActivities,
   MemoryActivities,
   PlaybookActivities,
+  PolicyActivities,
+  QueryActivities,
   ReasonerActivities,
   TrialActivities,
   WatchActivities,
@@ -75,13 +75,22 @@ export const measureActivities = proxyActivities<MeasureActivities>(READ_ACTIVIT
 export const playbookActivities = proxyActivities<PlaybookActivities>(READ_ACTIVITY_OPTIONS);
 
 /** Thousands of files take a while. */
-export const examineActivities = proxyActivities<ExamineActivities>({ ...READ_ACTIVITY_OPTIONS, startToCloseTimeout: '5m' });
+export const examineActivities = proxyActivities<ExamineActivities>({
+  ...READ_ACTIVITY_OPTIONS,
+  startToCloseTimeout: '5m',
+});
 
 /** Harmless to repeat, too. What can be tried without a change is tried on its host, which takes longer than a look. */
-export const policyActivities = proxyActivities<PolicyActivities>({ ...READ_ACTIVITY_OPTIONS, startToCloseTimeout: '1m' });
+export const policyActivities = proxyActivities<PolicyActivities>({
+  ...READ_ACTIVITY_OPTIONS,
+  startToCloseTimeout: '1m',
+});
 
 /** The same with a patch in it, whose test runs meanwhile. */
-const patchPolicyActivities = proxyActivities<PolicyActivities>({ ...READ_ACTIVITY_OPTIONS, startToCloseTimeout: '10m' });
+const patchPolicyActivities = proxyActivities<PolicyActivities>({
+  ...READ_ACTIVITY_OPTIONS,
+  startToCloseTimeout: '10m',
+});
 
 export const selectPolicyActivities = (drafts: readonly StepDraft[]): typeof policyActivities =>
   drafts.some(({ kind }) => kind === 'patch') ? patchPolicyActivities : policyActivities;

@@ -1,7 +1,7 @@
 /** The workflows of the bundle. */
 export { budget } from './budget.js';
 export { campaign } from './campaign.js';
-export { desk } from './desk.js';
+export { desk } from './dispatcher.js';
+export { patrol } from './monitor.js';
 export { notice } from './notice.js';
-export { patrol } from './patrol.js';
 export { ticket } from './ticket/ticket.js';

@@ -1,7 +1,7 @@
 import { type AccountView, buildBudgetView } from '../src/domain/budget/budget-view.js';
 import type { BudgetState } from '../src/domain/budget/ceilings.js';
 import type { Ledger } from '../src/domain/budget/ledger-state.js';
-import { formatUsdAmount, formatUsd } from '../src/domain/budget/money.js';
+import { formatUsd, formatUsdAmount } from '../src/domain/budget/money.js';
 import type { Instant } from '../src/domain/ids.js';
 
 const STATE_LABELS: Readonly<Record<BudgetState, string>> = {
@@ -27,11 +27,14 @@ export function describeBudget(ledger: Ledger, now: Instant): string {
       ...agents.map((agent) => formatAccountRow(agent.agent, agent)),
       ...tickets.slice(0, MAX_ITEMS_SHOWN).map((ticket) => formatAccountRow(ticket.ticket, ticket)),
     ].join('\n'),
-    ...(ledger.open.length > 0 ? [`Calls in flight: ${ledger.open.slice(-MAX_ITEMS_SHOWN).map(formatInFlightCall).join(', ')}`] : []),
+    ...(ledger.open.length > 0
+      ? [`Calls in flight: ${ledger.open.slice(-MAX_ITEMS_SHOWN).map(formatInFlightCall).join(', ')}`]
+      : []),
   ].join('\n\n');
 }
 
 const formatAccountRow = (name: string, { spentMicros, reservedMicros, ceilingMicros, state }: AccountView): string =>
   `| ${name} | ${formatUsdAmount(spentMicros)} | ${formatUsdAmount(reservedMicros)} | ${ceilingMicros === null ? '-' : formatUsdAmount(ceilingMicros)} | ${STATE_LABELS[state]} |`;
 
-const formatInFlightCall = ({ ticket, micros }: Ledger['open'][number]): string => `${ticket} (at most ${formatUsd(micros)})`;
+const formatInFlightCall = ({ ticket, micros }: Ledger['open'][number]): string =>
+  `${ticket} (at most ${formatUsd(micros)})`;

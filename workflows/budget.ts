@@ -12,10 +12,15 @@ import {
 } from '@temporalio/workflow';
 import type { BudgetNotice } from '../src/domain/budget/budget-notice.js';
 import { validateCeilings } from '../src/domain/budget/ceilings.js';
-import { expireReservations, getNextExpiry, reserveBudget as reserveIn, settleReservation as settleIn } from '../src/domain/budget/ledger.js';
-import { type LedgerUpdate, EMPTY_LEDGER, type Ledger } from '../src/domain/budget/ledger-state.js';
+import {
+  expireReservations,
+  getNextExpiry,
+  reserveBudget as reserveIn,
+  settleReservation as settleIn,
+} from '../src/domain/budget/ledger.js';
+import { EMPTY_LEDGER, type Ledger, type LedgerUpdate } from '../src/domain/budget/ledger-state.js';
 import type { ReserveResult, Settlement } from '../src/domain/budget/reservation.js';
-import { validateReservation, validateSettlement, isRecord } from '../src/domain/budget/reservation.js';
+import { isRecord, validateReservation, validateSettlement } from '../src/domain/budget/reservation.js';
 import { type Instant, instant } from '../src/domain/ids.js';
 import { budgetActivities } from './activity-options.js';
 import { describeBudget } from './budget-details.js';

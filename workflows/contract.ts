@@ -1,26 +1,33 @@
 import type { Approval, ApprovalRequirement } from '../src/domain/approval/approval.js';
-import type { ApprovalFacts, Proposal, PolicyDecision, StepPolicyDecision } from '../src/domain/approval/proposal.js';
+import type { ApprovalFacts, PolicyDecision, Proposal, StepPolicyDecision } from '../src/domain/approval/proposal.js';
 import type { BudgetNotice } from '../src/domain/budget/budget-notice.js';
 import type { Ceilings } from '../src/domain/budget/ceilings.js';
 import type { Ledger } from '../src/domain/budget/ledger-state.js';
 import type { Reservation } from '../src/domain/budget/reservation.js';
-import type { OtherTicket } from '../src/domain/diagnosis/digest.js';
+import type { OtherTicket } from '../src/domain/diagnosis/reasoner-input.js';
 import type {
-  TicketClosure,
-  DispatcherState,
-  LeaseResponse,
-  LeaseRequest,
-  LeaseRelease,
-  TicketReopening,
   ActionRunFilter,
-} from '../src/domain/dispatch/desk.js';
+  DispatcherState,
+  LeaseRelease,
+  LeaseRequest,
+  LeaseResponse,
+  TicketClosure,
+  TicketReopening,
+} from '../src/domain/dispatch/dispatcher.js';
 import type { Instant, ProposalId, TicketId } from '../src/domain/ids.js';
 import type { Report, Violation } from '../src/domain/monitor/violation.js';
 import type { Notification } from '../src/domain/ticket/notification.js';
-import type { VerificationRule } from '../src/domain/ticket/proof.js';
-import type { TicketSettings, CarriedTicket, AgentRun, NewTicketInput, Takeover, Ticket } from '../src/domain/ticket/ticket.js';
-import type { TimelineEvent } from '../src/domain/ticket/trail.js';
-import type { ScheduledWaitEvent, EscalationLevel } from '../src/domain/ticket/waits.js';
+import type {
+  AgentRun,
+  CarriedTicket,
+  NewTicketInput,
+  Takeover,
+  Ticket,
+  TicketSettings,
+} from '../src/domain/ticket/ticket.js';
+import type { TimelineEvent } from '../src/domain/ticket/timeline.js';
+import type { VerificationRule } from '../src/domain/ticket/verification.js';
+import type { EscalationLevel, ScheduledWaitEvent } from '../src/domain/ticket/waits.js';
 
 /**
  * What workflows and clients say to each other, and the names of all; what workflows ask of activities is in

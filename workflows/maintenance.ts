@@ -1,23 +1,23 @@
 import { ApplicationFailure, condition, patched } from '@temporalio/workflow';
 import { type CorrelationRules, correlate, type Dispatch } from '../src/domain/dispatch/correlation.js';
-import { type DispatcherState, getMaintenanceState } from '../src/domain/dispatch/desk.js';
+import { type DispatcherState, getMaintenanceState } from '../src/domain/dispatch/dispatcher.js';
 import {
   closeWindow,
-  validateMaintenanceRequest,
-  suppressViolations,
-  type MaintenanceRequest,
-  type MaintenanceWindow,
-  getMsUntilNextWindowEnd,
-  openWindow,
   type EndMaintenanceRequest,
+  getMsUntilNextWindowEnd,
   getWindowSigningId,
   listExpiredWindows,
+  type MaintenanceRequest,
+  type MaintenanceWindow,
+  openWindow,
+  suppressViolations,
+  validateMaintenanceRequest,
 } from '../src/domain/dispatch/maintenance.js';
 import type { Instant } from '../src/domain/ids.js';
 import type { Report, Violation } from '../src/domain/monitor/violation.js';
-import { queryActivities, catchActivityFailure } from './activity-options.js';
-import type { DispatcherContext } from './books.js';
-import { isAuthorisationRequired, authoriseReopening } from './freeze.js';
+import { catchActivityFailure, queryActivities } from './activity-options.js';
+import type { DispatcherContext } from './dispatcher-context.js';
+import { authoriseReopening, isAuthorisationRequired } from './freeze.js';
 
 /** Validator of update `maintain`. */
 export function refuseMisshapen({ get }: DispatcherContext, request: MaintenanceRequest): void {
@@ -26,7 +26,10 @@ export function refuseMisshapen({ get }: DispatcherContext, request: Maintenance
 }
 
 /** Opens a window. A target that the subject does not have is refused; while it cannot tell them, it is believed. */
-export async function openMaintenanceWindow(books: DispatcherContext, request: MaintenanceRequest): Promise<MaintenanceWindow> {
+export async function openMaintenanceWindow(
+  books: DispatcherContext,
+  request: MaintenanceRequest,
+): Promise<MaintenanceWindow> {
   const { target } = request;
   if (target !== null) await validateTarget(books, target);
   const opened = openWindow(getMaintenanceState(books.get()), request, books.now());
@@ -45,12 +48,18 @@ async function validateTarget({ subject, get }: DispatcherContext, target: strin
 }
 
 /** Validator of update `endMaintenance`. */
-export const validateWindowEnd = (books: DispatcherContext, end: EndMaintenanceRequest): void => void requireOpenWindow(books, end);
+export const validateWindowEnd = (books: DispatcherContext, end: EndMaintenanceRequest): void =>
+  void requireOpenWindow(books, end);
 
 /** Ends a window now, if whoever asks may; what is left of it is filed by the main loop. @returns its time as it was */
-export async function endMaintenanceWindow(books: DispatcherContext, end: EndMaintenanceRequest): Promise<MaintenanceWindow> {
+export async function endMaintenanceWindow(
+  books: DispatcherContext,
+  end: EndMaintenanceRequest,
+): Promise<MaintenanceWindow> {
   const run = getWindowSigningId(books.subject, requireOpenWindow(books, end));
-  const signed = isAuthorisationRequired() ? await authoriseReopening(books, { purpose: 'end of maintenance', run, request: end }) : undefined;
+  const signed = isAuthorisationRequired()
+    ? await authoriseReopening(books, { purpose: 'end of maintenance', run, request: end })
+    : undefined;
   const ended = { ...requireOpenWindow(books, end), until: books.now(), endedBy: end.by, signed };
   const book = getMaintenanceState(books.get());
   const open = book.open.map((window) => (window.id === end.id ? ended : window));
@@ -110,6 +119,8 @@ export async function waitUntilWokenOrWindowEnds({ get, now }: DispatcherContext
   else if (leftMs > 0) await condition(isWoken, leftMs, { summary: 'until a maintenance window ends' });
 }
 
-const hasExpiredWindow = (desk: DispatcherState, now: Instant): boolean => listExpiredWindows(getMaintenanceState(desk), now).length > 0;
+const hasExpiredWindow = (desk: DispatcherState, now: Instant): boolean =>
+  listExpiredWindows(getMaintenanceState(desk), now).length > 0;
 
-const createRefusal = (type: string, message: string) => ApplicationFailure.create({ type, message, nonRetryable: true });
+const createRefusal = (type: string, message: string) =>
+  ApplicationFailure.create({ type, message, nonRetryable: true });

@@ -1,7 +1,7 @@
-import { getConfidence, getLeadingHypothesis } from '../src/domain/diagnosis/board.js';
 import { formatCause } from '../src/domain/diagnosis/cause.js';
+import { getConfidence, getLeadingHypothesis } from '../src/domain/diagnosis/hypotheses.js';
 import { describeCurrentSymptom } from '../src/domain/render/symptom-lines.js';
-import { describeWaitReason } from '../src/domain/render/waits-for.js';
+import { describeWaitReason } from '../src/domain/render/wait-reason.js';
 import type { Ticket } from '../src/domain/ticket/ticket.js';
 import type { TicketRow } from './contract.js';
 

@@ -1,5 +1,5 @@
 import type { Target } from '../../src/domain/ids.js';
-import { checkQuorum, type QuorumResult, type QuorumInput, findTightestMargin } from '../../src/policy/quorum.js';
+import { checkQuorum, findTightestMargin, type QuorumInput, type QuorumResult } from '../../src/policy/quorum.js';
 import type { Subject } from '../../src/subject/protocol.js';
 import { findNamedNodes } from './named-nodes.js';
 

@@ -1,7 +1,7 @@
 import type { Target } from '../../src/domain/ids.js';
 import { isLoopback } from '../../src/policy/inventory.js';
 import type { Subject } from '../../src/subject/protocol.js';
-import { splitWords } from './supposed.js';
+import { splitWords } from './assumed-violations.js';
 
 /** The nodes that a question proposes to take out of service. */
 export interface NamedNodes {

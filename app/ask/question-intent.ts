@@ -1,4 +1,4 @@
-import { splitWords } from './supposed.js';
+import { splitWords } from './assumed-violations.js';
 
 /**
  * The intent of a question, inferred from its keywords.

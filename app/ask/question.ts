@@ -1,21 +1,21 @@
 import { setTimeout as pause } from 'node:timers/promises';
 import { listViolations } from '../../activities/health.js';
-import { type SubjectContext, getSubjectContext } from '../../activities/room.js';
-import { MAX_STATE_AGE_SAMPLES } from '../../activities/ruling.js';
-import { updateHypotheses } from '../../src/domain/diagnosis/board.js';
-import type { ReasonerInput } from '../../src/domain/diagnosis/digest.js';
+import { MAX_STATE_AGE_SAMPLES } from '../../activities/policy-decision.js';
+import { getSubjectContext, type SubjectContext } from '../../activities/subject-context.js';
 import type { Evidence } from '../../src/domain/diagnosis/evidence.js';
+import { updateHypotheses } from '../../src/domain/diagnosis/hypotheses.js';
 import type { Hypothesis } from '../../src/domain/diagnosis/hypothesis.js';
 import { MAX_CALLS_PER_QUERY, type NextStep, type ReasonerResult } from '../../src/domain/diagnosis/next-step.js';
 import { type Call, serializeCall } from '../../src/domain/diagnosis/query.js';
+import type { ReasonerInput } from '../../src/domain/diagnosis/reasoner-input.js';
 import { instant, type Target, ticketId } from '../../src/domain/ids.js';
 import type { Violation } from '../../src/domain/monitor/violation.js';
 import { addMs } from '../../src/domain/ticket/waits.js';
 import type { StateObservation } from '../../workflows/activity-contract.js';
+import { buildAssumedViolations, findNamedTarget } from './assumed-violations.js';
 import { checkDisruption, type DisruptionCheck, describeDisruption } from './disruption-check.js';
 import type { Inquiry } from './inquiry.js';
 import { classifyQuestion, type Intent } from './question-intent.js';
-import { buildAssumedViolations, findNamedTarget } from './supposed.js';
 
 export interface Question {
   readonly subject: string;
@@ -109,7 +109,9 @@ async function startInvestigation(inquiry: Inquiry, question: Question): Promise
   const broken = violations.filter(isRelevant);
   const brokenElsewhere = violations.filter((one) => !isRelevant(one));
   const about =
-    broken.length > 0 || target === null || quorum ? broken : buildAssumedViolations(subject, { text, target, picture: seen });
+    broken.length > 0 || target === null || quorum
+      ? broken
+      : buildAssumedViolations(subject, { text, target, picture: seen });
   return {
     ...{ inquiry, question, room, target, broken, about, picture, state: picture.lines },
     ...{ intent, quorum, brokenElsewhere, notChecked: picture.unknown },
@@ -163,4 +165,5 @@ function buildReasonerInput(
   };
 }
 
-const QUESTION_ONLY_NOTE = '(This is a question. Nothing will be repaired: end with `escalate`, whose words are the answer.)';
+const QUESTION_ONLY_NOTE =
+  '(This is a question. Nothing will be repaired: end with `escalate`, whose words are the answer.)';

@@ -11,7 +11,7 @@ import type { Ceilings } from '../../src/domain/budget/ceilings.js';
 import type { Ledger } from '../../src/domain/budget/ledger-state.js';
 import type { BudgetPort, ReserveResult, Settlement } from '../../src/domain/budget/reservation.js';
 import { MedicError } from '../../src/domain/errors.js';
-import { limitConcurrency } from '../../src/util/in-turns.js';
+import { limitConcurrency } from '../../src/util/limit-concurrency.js';
 import {
   BUDGET_ID,
   type BudgetInput,

@@ -9,7 +9,7 @@ import { instant } from '../../src/domain/ids.js';
 import { createSpendingJournal } from '../../src/evidence/spending-journal.js';
 import { knownNames } from '../config/known-names.js';
 import { createBudgetClient, readLedger } from './budget-client.js';
-import { restoreBudgetFromJournal, createJournaledBudget } from './kept-budget.js';
+import { createJournaledBudget, restoreBudgetFromJournal } from './journaled-budget.js';
 
 export interface InstanceBudgetOptions {
   readonly client: Client;
@@ -47,7 +47,10 @@ export function createOfflineBudget({
   const decided: BudgetPort = {
     async reserve(asked) {
       const at = instant(now());
-      const [{ carried }, { ceilings }] = await Promise.all([restoreBudgetFromJournal(journal, at), loadBudget(budgetFile)]);
+      const [{ carried }, { ceilings }] = await Promise.all([
+        restoreBudgetFromJournal(journal, at),
+        loadBudget(budgetFile),
+      ]);
       return reserveBudget(carried?.ledger ?? EMPTY_LEDGER, asked, ceilings, at).answer;
     },
     settle: async () => {},
@@ -72,7 +75,11 @@ export function createInstanceBudget(options: InstanceBudgetOptions): InstanceBu
   const ceilings = async () => (await loadBudget(budgetFile, await knownNames())).ceilings;
   const begin = () => restoreBudgetFromJournal(journal, instant(now()));
   return {
-    port: createJournaledBudget({ budget: createBudgetClient({ client, taskQueue, ceilings, begin, now }), journal, now }),
+    port: createJournaledBudget({
+      budget: createBudgetClient({ client, taskQueue, ceilings, begin, now }),
+      journal,
+      now,
+    }),
     ceilings,
     async view() {
       const ledger = (await readLedger(client)) ?? (await begin()).carried?.ledger ?? null;

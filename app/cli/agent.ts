@@ -1,29 +1,34 @@
 import { join, resolve } from 'node:path';
-import type { InputFile } from '../../src/agents/material.js';
-import { readInputFiles } from '../../src/agents/read-material.js';
+import type { InputFile } from '../../src/agents/input-file.js';
+import { readInputFiles } from '../../src/agents/read-input-files.js';
 import { getAgentAnalyzer } from '../../src/agents/tools.js';
 import { listAgentNames, loadAgent } from '../../src/config/agent.js';
-import { type AgentReport, truncateReport, truncateLines, formatReportSections } from '../../src/domain/agents/agent-report.js';
+import {
+  type AgentReport,
+  formatReportSections,
+  truncateLines,
+  truncateReport,
+} from '../../src/domain/agents/agent-report.js';
 import { describeTrigger } from '../../src/domain/dispatch/route.js';
 import { MedicError } from '../../src/domain/errors.js';
 import type { TicketId } from '../../src/domain/ids.js';
-import { formatCountWithNoun } from '../../src/domain/render/story.js';
-import { formatUtcTime } from '../../src/domain/render/tell-time.js';
-import type { TimelineEvent } from '../../src/domain/ticket/trail.js';
+import { formatUtcTime } from '../../src/domain/render/format-time.js';
+import { formatCountWithNoun } from '../../src/domain/render/narrative.js';
+import type { TimelineEvent } from '../../src/domain/ticket/timeline.js';
 import { createArchive } from '../../src/evidence/archive.js';
 import { createFileStore } from '../../src/evidence/file-store.js';
 import { listEnvSecrets } from '../../src/evidence/own-secrets.js';
+import { startAgentRun } from '../agents/agent-run.js';
 import { loadAgents } from '../agents/agents.js';
-import { startAgentRun } from '../agents/errand.js';
 import { agentsFolder } from '../config/content.js';
 import { DEFAULT_WAITS } from '../worker/settings.js';
 import { EXIT } from './exit-codes.js';
-import { fitToScreen } from './fitted.js';
+import { fitToScreen } from './fit-to-screen.js';
+import { formatCliCommand } from './format-command.js';
 import { printJson, type Screen } from './screen.js';
 import { type LiveSession, withSession } from './session.js';
 import { printTable } from './table.js';
-import { followTimeline } from './trail.js';
-import { formatCliCommand } from './typed-command.js';
+import { followTimeline } from './timeline.js';
 
 /** `medic agent list` */
 export async function listAgents({ json }: { readonly json?: boolean }, screen: Screen): Promise<number> {

@@ -1,20 +1,20 @@
-import { parsePlan, formatPlanForEditing, type PlanInput } from '../../src/config/plan.js';
+import { formatPlanForEditing, type PlanInput, parsePlan } from '../../src/config/plan.js';
 import { readConfigText } from '../../src/config/yaml-file.js';
-import { type AmendmentResult, type Amendment, validateAmendment } from '../../src/domain/approval/amendment.js';
+import { type Amendment, type AmendmentResult, validateAmendment } from '../../src/domain/approval/amendment.js';
 import type { PolicyDecision } from '../../src/domain/approval/proposal.js';
 import { ERRORS, type ErrorCode, MedicError } from '../../src/domain/errors.js';
 import { type TicketId, ticketWorkflowId } from '../../src/domain/ids.js';
-import { formatPolicyDecision } from '../../src/domain/render/story.js';
+import { formatPolicyDecision } from '../../src/domain/render/narrative.js';
 import { MESSAGES, type TicketStatus } from '../../workflows/contract.js';
 import { getShortExpiry, type SpeakerOptions, signUserMessage } from './answer.js';
-import { createTerminalPrompter } from './dialogue.js';
 import { editText } from './editor.js';
 import { EXIT } from './exit-codes.js';
+import { formatCliCommand } from './format-command.js';
 import { decide, getPendingProposal, type ReviewedProposal } from './messages.js';
+import { createTerminalPrompter } from './prompter.js';
 import { throwRefusal } from './refusal.js';
 import type { Screen } from './screen.js';
 import { type LiveSession, withLiveSession } from './session.js';
-import { formatCliCommand } from './typed-command.js';
 
 export interface AmendOptions extends SpeakerOptions {
   readonly home: string;
@@ -46,7 +46,10 @@ export const amend = (text: string, options: AmendOptions, screen: Screen): Prom
     if (amended.kind === 'overtaken') throw new MedicError('MEDIC_AMEND_OVERTAKEN', `${id} is ${amended.phase}`);
     const { number, ruling } = amended;
     if (amended.kind === 'refused')
-      throw policyRefusalError(ruling, `#${number} ${formatPolicyDecision(ruling)}; #${pending.proposal.number} waits again`);
+      throw policyRefusalError(
+        ruling,
+        `#${number} ${formatPolicyDecision(ruling)}; #${pending.proposal.number} waits again`,
+      );
     screen.out(`${id} #${number} ${formatPolicyDecision(ruling)}`);
     if (ruling.kind !== 'needs-approval') return EXIT.ok;
     if (options.approve)
@@ -61,9 +64,14 @@ export const amend = (text: string, options: AmendOptions, screen: Screen): Prom
   });
 
 /** Reads the plan from a file or an editor. Returns `null` if it was left unchanged in the editor. */
-async function readAmendedPlan({ proposal }: Pending, { file }: AmendOptions, screen: Screen): Promise<PlanInput | null> {
+async function readAmendedPlan(
+  { proposal }: Pending,
+  { file }: AmendOptions,
+  screen: Screen,
+): Promise<PlanInput | null> {
   if (file !== undefined) return parsePlan({ path: file, text: (await readConfigText(file)).text });
-  if (!createTerminalPrompter(screen)) throw new MedicError('MEDIC_USAGE', 'amend needs --file where no editor can be shown');
+  if (!createTerminalPrompter(screen))
+    throw new MedicError('MEDIC_USAGE', 'amend needs --file where no editor can be shown');
   return editPlan(proposal, (text) => editText({ name: `plan-${proposal.number}.yaml`, text, env: process.env }));
 }
 
@@ -99,7 +107,13 @@ async function toAmendment(
   plan: PlanInput,
   options: AmendOptions,
 ): Promise<Amendment> {
-  const said = { proposal: proposal.id, basisHash, note: options.reason, ...plan, expiresAt: getShortExpiry(Date.now()) };
+  const said = {
+    proposal: proposal.id,
+    basisHash,
+    note: options.reason,
+    ...plan,
+    expiresAt: getShortExpiry(Date.now()),
+  };
   const amendment = await signUserMessage(options, { purpose: 'amendment', run, said });
   const fault = validateAmendment(amendment);
   if (fault) throw new MedicError(fault.code, fault.message);

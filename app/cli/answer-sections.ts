@@ -1,14 +1,14 @@
-import { getConfidence, getLeadingHypothesis } from '../../src/domain/diagnosis/board.js';
 import { formatCause } from '../../src/domain/diagnosis/cause.js';
 import type { Evidence } from '../../src/domain/diagnosis/evidence.js';
+import { getConfidence, getLeadingHypothesis } from '../../src/domain/diagnosis/hypotheses.js';
 import type { Hypothesis } from '../../src/domain/diagnosis/hypothesis.js';
 import { serializeCall } from '../../src/domain/diagnosis/query.js';
 import type { Section } from '../../src/domain/render/card.js';
-import { formatEvidenceLine } from '../../src/domain/render/story.js';
+import { formatEvidenceLine } from '../../src/domain/render/narrative.js';
 import type { TicketRow } from '../../workflows/contract.js';
 import { type DisruptionCheck, describeDisruption } from '../ask/disruption-check.js';
 import type { Answer } from '../ask/question.js';
-import { formatCliCommand } from './typed-command.js';
+import { formatCliCommand } from './format-command.js';
 
 export interface AnswerContext {
   /** Open tickets of the same service; `null` if they could not be listed. */
@@ -56,7 +56,9 @@ function leadSections(answer: Answer): readonly Section[] {
   if (!quorum && isUnderstood(answer)) return [['answer', describeFinding(answer)]];
   return [
     ['answer', quorum ? [describeDisruption(quorum), ...listCaveats(quorum)] : NOT_UNDERSTOOD],
-    reasoner === 'rules' ? ['diagnosis', broken.length > 0 ? describeFinding(answer) : []] : ['model', describeFinding(answer)],
+    reasoner === 'rules'
+      ? ['diagnosis', broken.length > 0 ? describeFinding(answer) : []]
+      : ['model', describeFinding(answer)],
   ];
 }
 

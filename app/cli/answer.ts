@@ -3,8 +3,8 @@ import { MedicError } from '../../src/domain/errors.js';
 import { instant } from '../../src/domain/ids.js';
 import { signMessage } from '../../src/policy/signature.js';
 import type { Decision, TicketStatus } from '../../workflows/contract.js';
+import { getAuthorName } from './author.js';
 import { loadSigningIdentity } from './identity.js';
-import { getAuthorName } from './speaker.js';
 
 /** Options that identify the user and control signing. */
 export interface SpeakerOptions {
@@ -84,7 +84,10 @@ const MAX_VALIDITY_MS = 23 * 3_600_000;
  * Returns the expiry time of a decision. By default it is valid for as long as the proposal is pending, because a
  * second approver may be needed, and for at least 15 minutes.
  */
-function getDecisionExpiry({ for: forMs }: AnswerOptions, { pending, now }: Pick<DecisionInput, 'pending' | 'now'>): string {
+function getDecisionExpiry(
+  { for: forMs }: AnswerOptions,
+  { pending, now }: Pick<DecisionInput, 'pending' | 'now'>,
+): string {
   if (forMs !== undefined) return instant(now + forMs);
   const waitsMs = Date.parse(pending.expiresAt ?? '') - now;
   return instant(now + Math.min(MAX_VALIDITY_MS, Math.max(DEFAULT_VALIDITY_MS, waitsMs || 0)));

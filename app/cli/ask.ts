@@ -4,15 +4,15 @@ import { withInquiry } from '../ask/inquiry.js';
 import { answerQuestion } from '../ask/question.js';
 import type { WorkerSettings } from '../worker/settings.js';
 import { answerJson, answerSections } from './answer-sections.js';
+import { getAuthorName } from './author.js';
 import { resolveConfigFile } from './config-file.js';
 import { EXIT } from './exit-codes.js';
 import { getSessionBudget } from './instance-budget.js';
 import { printSection } from './paragraph.js';
 import { checkReasoner } from './reasoner.js';
+import { resolveSubject } from './resolve-subject.js';
 import { printJson, type Screen } from './screen.js';
 import { type Session, withSession } from './session.js';
-import { getAuthorName } from './speaker.js';
-import { resolveSubject } from './subject-meant.js';
 
 export interface AskOptions {
   readonly home: string;

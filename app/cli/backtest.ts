@@ -6,7 +6,7 @@ import { usdToMicros } from '../../src/domain/budget/money.js';
 import type { BudgetPort } from '../../src/domain/budget/reservation.js';
 import { MedicError } from '../../src/domain/errors.js';
 import { type TicketId, ticketWorkflowId } from '../../src/domain/ids.js';
-import { formatCountWithNoun } from '../../src/domain/render/story.js';
+import { formatCountWithNoun } from '../../src/domain/render/narrative.js';
 import { createArchive } from '../../src/evidence/archive.js';
 import { unpackBundle } from '../../src/evidence/bundle.js';
 import { createFileStore } from '../../src/evidence/file-store.js';
@@ -18,13 +18,13 @@ import { contentFiles, resolvePromptOverride } from '../config/content.js';
 import { type BacktestRow, backtestPolicy, backtestPrompt, type PastTicket } from '../replay/whatif/backtest.js';
 import { loadKnownRuns } from '../replay/whatif/known-runs.js';
 import { loadArchivedRecording, type Recording, readRecording } from '../replay/whatif/recording.js';
-import type { KnownRuns } from '../replay/whatif/rejudge.js';
+import type { KnownRuns } from '../replay/whatif/reevaluate.js';
 import { EXIT } from './exit-codes.js';
 import { once } from './once.js';
+import { createRerunReasoner } from './rerun-reasoner.js';
 import { printJson, type Screen } from './screen.js';
 import { type Session, withSession } from './session.js';
 import { printTable } from './table.js';
-import { createRerunReasoner } from './thinking.js';
 
 export interface BacktestOptions {
   readonly home: string;
@@ -46,9 +46,11 @@ export async function backtest(files: readonly string[], options: BacktestOption
     throw new MedicError('MEDIC_USAGE', 'a backtest needs either --policy FILE or --prompt FILE');
   const rows = await withSession({ home: options.home }, async (session) => {
     const past = await loadPastTickets(files, options);
-    const test = options.policy === undefined ? createPromptBacktest(options, session) : createPolicyBacktest(options.policy);
+    const test =
+      options.policy === undefined ? createPromptBacktest(options, session) : createPolicyBacktest(options.policy);
     const all: BacktestRow[] = [];
-    for (const one of past) all.push(...withTicketName(one, 'missing' in one ? [missingTicketRow(one)] : await test(one)));
+    for (const one of past)
+      all.push(...withTicketName(one, 'missing' in one ? [missingTicketRow(one)] : await test(one)));
     return all;
   });
   const changed = rows.filter(({ differs }) => differs).length;
@@ -132,7 +134,11 @@ interface TicketSources extends Pick<BacktestTicket, 'evidence'> {
   runs(): Promise<(of: TicketId) => KnownRuns>;
 }
 
-function toBacktestTicket(name: string, recording: Recording | null, { evidence, runs }: TicketSources): TicketOrMissing {
+function toBacktestTicket(
+  name: string,
+  recording: Recording | null,
+  { evidence, runs }: TicketSources,
+): TicketOrMissing {
   if (recording === null) return { name, missing: 'its history is not in the archive' };
   return { name, recording, evidence, runs: async () => (await runs())(recording.input.filing.id) };
 }
@@ -159,8 +165,17 @@ function createPromptBacktest({ home, prompt = '', ceiling }: BacktestOptions, s
     const evidence = createOverlayStore({ below: one.evidence });
     const reasoner = { kind: 'claude' } as const;
     const paid = { guard, otherwise, files: await files() };
-    const thinking = await createRerunReasoner({ reasoner, home, recording: one.recording, session, evidence, ...paid });
-    const asked = process.env.ANTHROPIC_API_KEY ? thinking.reasoner : createFailingReasoner(() => 'ANTHROPIC_API_KEY is not set');
+    const thinking = await createRerunReasoner({
+      reasoner,
+      home,
+      recording: one.recording,
+      session,
+      evidence,
+      ...paid,
+    });
+    const asked = process.env.ANTHROPIC_API_KEY
+      ? thinking.reasoner
+      : createFailingReasoner(() => 'ANTHROPIC_API_KEY is not set');
     return backtestPrompt(one, { ...thinking, reasoner: asked, evidence });
   };
 }

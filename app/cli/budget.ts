@@ -1,12 +1,12 @@
 import type { Forecast } from '../../src/domain/budget/budget-forecast.js';
 import type { AccountView, BudgetView } from '../../src/domain/budget/budget-view.js';
 import type { BudgetState } from '../../src/domain/budget/ceilings.js';
-import { formatUsdAmount, formatUsd } from '../../src/domain/budget/money.js';
+import { formatUsd, formatUsdAmount } from '../../src/domain/budget/money.js';
+import { toConnectionError } from './connection-errors.js';
 import { EXIT } from './exit-codes.js';
 import { openInstanceBudget, readJournalBudget } from './instance-budget.js';
 import { printJson, type Screen } from './screen.js';
 import { withLiveSession } from './session.js';
-import { toConnectionError } from './silence.js';
 import { printTable } from './table.js';
 
 export interface BudgetOptions {

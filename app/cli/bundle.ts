@@ -11,10 +11,10 @@ import { type Bundle, collectBundle, packBundle, unpackBundle } from '../../src/
 import { createFileStore } from '../../src/evidence/file-store.js';
 import { QUERIES, type TicketInput } from '../../workflows/contract.js';
 import { allSettled } from '../client/all-settled.js';
-import { getPreviousRunId, loadEarlierHistories, fetchHistoryText, parseHistory } from '../client/history.js';
+import { fetchHistoryText, getPreviousRunId, loadEarlierHistories, parseHistory } from '../client/history.js';
 import { findOpenRunId } from '../client/open-run.js';
 import { contentFiles } from '../config/content.js';
-import { decodePayload, parseRecordedRun } from '../replay/whatif/script.js';
+import { decodePayload, parseRecordedRun } from '../replay/whatif/recorded-run.js';
 import { EXIT } from './exit-codes.js';
 import { describeRunningSource } from './record.js';
 import type { Screen } from './screen.js';

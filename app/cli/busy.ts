@@ -1,7 +1,7 @@
 import { MedicError } from '../../src/domain/errors.js';
 import type { ProfileName } from '../../src/domain/profile.js';
-import { describeSlowdown, isTooSlowFor, readSchedulerStats, computeSlowdown } from '../../src/host/slowdown.js';
-import { fetchWorkerHealth } from '../worker/ask-worker.js';
+import { computeSlowdown, describeSlowdown, isTooSlowFor, readSchedulerStats } from '../../src/host/slowdown.js';
+import { fetchWorkerHealth } from '../worker/worker-client.js';
 import type { LinePrinter } from './demo-lines.js';
 
 export interface RequestedProfile {
@@ -33,12 +33,16 @@ export function chooseTimingProfile(
 const STARTUP_TIMEOUT_CODES = new Set(['MEDIC_LAB_UNHEALTHY', 'MEDIC_PROCESS_NOT_READY']);
 
 /** Awaits `work`. If it fails with a readiness timeout and the machine is overloaded, adds that to the error. */
-export async function withOverloadHint<T>(work: Promise<T>, slowdown = () => computeSlowdown(readSchedulerStats())): Promise<T> {
+export async function withOverloadHint<T>(
+  work: Promise<T>,
+  slowdown = () => computeSlowdown(readSchedulerStats()),
+): Promise<T> {
   try {
     return await work;
   } catch (error) {
     const slower = slowdown();
-    if (!(error instanceof MedicError) || !STARTUP_TIMEOUT_CODES.has(error.code) || !isTooSlowFor('fast', slower)) throw error;
+    if (!(error instanceof MedicError) || !STARTUP_TIMEOUT_CODES.has(error.code) || !isTooSlowFor('fast', slower))
+      throw error;
     throw new MedicError(
       error.code,
       `${error.message}; ${describeSlowdown(slower)}`,
@@ -61,7 +65,8 @@ export function warnWhenBusy({ metricsUrl }: { readonly metricsUrl: string }, sa
     if (!health) return;
     if (!health.busy && times >= BUSY_POLLS_BEFORE_WARNING) say('busy', 'no longer: everything is judged again');
     times = health.busy ? times + 1 : 0;
-    if (times === BUSY_POLLS_BEFORE_WARNING) say('busy', `${health.busy}. What may only be late is not judged meanwhile`);
+    if (times === BUSY_POLLS_BEFORE_WARNING)
+      say('busy', `${health.busy}. What may only be late is not judged meanwhile`);
   };
   setInterval(() => void ask(), POLL_INTERVAL_MS).unref();
 }

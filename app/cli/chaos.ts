@@ -5,11 +5,11 @@ import { openChaosJournal } from '../../chaos/journal.js';
 import type { LaunchedLab } from '../../chaos/lab.js';
 import type { LabSubjectType } from '../../chaos/lab-type.js';
 import { getLabType } from '../../chaos/labs.js';
-import { type MatrixRow, listFailedChecks, hasRowPassed, runMatrix } from '../../chaos/matrix.js';
+import { hasRowPassed, listFailedChecks, type MatrixRow, runMatrix } from '../../chaos/matrix.js';
 import type { TargetSelector } from '../../chaos/protocol.js';
 import { healInjection, injectFault } from '../../chaos/run.js';
 import { EXIT } from './exit-codes.js';
-import { resolveLabDir, machinesDir } from './lab-dir.js';
+import { machinesDir, resolveLabDir } from './lab-dir.js';
 import { loadMachinesType, startMachines } from './lab-machines.js';
 import { printJson, type Screen } from './screen.js';
 import { printTable } from './table.js';
@@ -60,7 +60,13 @@ export async function inject(
   return EXIT.ok;
 }
 
-export function toTargetSelector({ target, seed }: { readonly target?: string; readonly seed?: number }): TargetSelector {
+export function toTargetSelector({
+  target,
+  seed,
+}: {
+  readonly target?: string;
+  readonly seed?: number;
+}): TargetSelector {
   if (target !== undefined) return { pick: 'named', name: target };
   return seed === undefined ? { pick: 'most-leaders' } : { pick: 'seeded', seed };
 }
@@ -99,7 +105,13 @@ export async function matrix(
     else
       printTable(screen, {
         heads: ['FAULT', 'TARGET', 'HOLDS', 'SECONDS', 'NOTE'],
-        rows: rows.map((row) => [row.fault, row.target, formatMatrixResult(row), row.seconds.toFixed(1), formatNote(row)]),
+        rows: rows.map((row) => [
+          row.fault,
+          row.target,
+          formatMatrixResult(row),
+          row.seconds.toFixed(1),
+          formatNote(row),
+        ]),
       });
     return rows.every(hasRowPassed) ? EXIT.ok : EXIT.findings;
   } finally {

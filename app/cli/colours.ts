@@ -1,6 +1,6 @@
 import { randomInt } from 'node:crypto';
 import pc from 'picocolors';
-import { sanitizeForDisplay, type KnownSecrets } from '../../src/domain/text/clean.js';
+import { type KnownSecrets, sanitizeForDisplay } from '../../src/domain/text/clean.js';
 
 const COLOUR_NAMES = ['bold', 'dim', 'green', 'red'] as const;
 

@@ -1,11 +1,11 @@
 import { type Command, CommanderError } from '@commander-js/extra-typings';
 import { formatErrorLine, MedicError } from '../../src/domain/errors.js';
+import { toConnectionError } from './connection-errors.js';
 import { EXIT, getExitCode } from './exit-codes.js';
+import { findSubcommand } from './find-command.js';
 import { formatNextStep } from './next-step.js';
 import { createProgram, getCommandPath } from './program.js';
 import type { Screen } from './screen.js';
-import { toConnectionError } from './silence.js';
-import { findSubcommand } from './verb-named.js';
 import { wrap } from './wrap.js';
 
 /** Runs one command line and returns its exit code. Every failure becomes a message and an exit code. */

@@ -2,11 +2,11 @@ import { homedir } from 'node:os';
 import type { Command } from '@commander-js/extra-typings';
 import { allFaults } from '../../chaos/faults.js';
 import { createArchive } from '../../src/evidence/archive.js';
-import { nullOnTimeout } from '../../src/telemetry/in-time.js';
+import { nullOnTimeout } from '../../src/telemetry/null-on-timeout.js';
 import { readInstance } from '../instance/process/instance.js';
 import { EXIT } from './exit-codes.js';
+import { findSubcommand } from './find-command.js';
 import type { Screen } from './screen.js';
-import { findSubcommand } from './verb-named.js';
 
 interface Completion {
   readonly value: string;
@@ -23,7 +23,9 @@ export async function complete(words: readonly string[], program: Command, scree
   const { verb, rest } = findSubcommand(program, before);
   const wanted = getExpectedOptionValue(verb, rest);
   const offers =
-    wanted === null && typed.startsWith('-') ? listOptions(verb) : await listCompletions(verb, { wanted, rest, before });
+    wanted === null && typed.startsWith('-')
+      ? listOptions(verb)
+      : await listCompletions(verb, { wanted, rest, before });
   const fitting = offers.filter(({ value }) => value.startsWith(typed));
   for (const { value, what = '' } of fitting) screen.out(`${option ? `${option}=` : ''}${value}\t${what}`);
   const asked = wanted ?? getNextArgument(verb, rest);
@@ -47,7 +49,9 @@ function getExpectedOptionValue(verb: Command, rest: readonly string[]): Expecte
 
 /** Returns the next positional argument after those already given. */
 function getNextArgument(verb: Command, rest: readonly string[]): ExpectedValue | null {
-  const given = rest.filter((word, at) => !word.startsWith('-') && getExpectedOptionValue(verb, rest.slice(0, at)) === null).length;
+  const given = rest.filter(
+    (word, at) => !word.startsWith('-') && getExpectedOptionValue(verb, rest.slice(0, at)) === null,
+  ).length;
   const last = verb.registeredArguments.at(-1);
   const argument = verb.registeredArguments[given] ?? (last?.variadic ? last : undefined);
   return argument ? { name: argument.name(), choices: argument.argChoices } : null;

@@ -1,8 +1,8 @@
 import { join } from 'node:path';
 import { packageRoot } from '../../src/util/package-root.js';
 import { EXIT } from './exit-codes.js';
+import { MEDIC, quoteIfNeeded } from './format-command.js';
 import type { Screen } from './screen.js';
-import { MEDIC, quoteIfNeeded } from './typed-command.js';
 
 export type Shell = 'bash' | 'zsh' | 'fish';
 

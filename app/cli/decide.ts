@@ -4,14 +4,14 @@ import { isClosed, type Phase } from '../../src/domain/ticket/phases.js';
 import type { Ticket } from '../../src/domain/ticket/ticket.js';
 import { QUERIES } from '../../workflows/contract.js';
 import { amend } from './amend.js';
-import { type CardActions, promptForDecision } from './converse.js';
+import { type CardActions, promptForDecision } from './card-prompt.js';
 import { type CardView, printCard } from './decision-card.js';
-import { type Prompter, createTerminalPrompter } from './dialogue.js';
 import { EXIT } from './exit-codes.js';
+import { formatCliCommand } from './format-command.js';
 import { decide, endTicket, hint } from './messages.js';
+import { createTerminalPrompter, type Prompter } from './prompter.js';
 import type { Screen } from './screen.js';
 import { type LiveSession, withLiveSession } from './session.js';
-import { formatCliCommand } from './typed-command.js';
 
 export interface DecideOptions {
   readonly home: string;

@@ -1,6 +1,11 @@
 import type { Evidence } from '../../src/domain/diagnosis/evidence.js';
 import type { Hypothesis } from '../../src/domain/diagnosis/hypothesis.js';
-import { formatCardTitle, buildRationaleSections, buildPlanSections, type Section } from '../../src/domain/render/card.js';
+import {
+  buildPlanSections,
+  buildRationaleSections,
+  formatCardTitle,
+  type Section,
+} from '../../src/domain/render/card.js';
 import type { ScheduledWaitEvent } from '../../src/domain/ticket/waits.js';
 import type { TicketStatus } from '../../workflows/contract.js';
 import { formatAge } from './age.js';
@@ -50,12 +55,17 @@ const buildChangeSections = (changes: readonly string[] = []): readonly Section[
   changes.length > 0 ? [['changed', ['since it was last seen:', ...changes.map((line) => `- ${line}`)]]] : [];
 
 /** Returns the scheduled events. While the approval request is still being sent, only its expiry is known. */
-function listScheduledEvents({ ahead = [], pending: { expiresAt } }: CardView['status']): readonly ScheduledWaitEvent[] {
+function listScheduledEvents({
+  ahead = [],
+  pending: { expiresAt },
+}: CardView['status']): readonly ScheduledWaitEvent[] {
   return ahead.length > 0 || !expiresAt ? ahead : [{ what: 'expire', at: expiresAt }];
 }
 
 function describeEscalation(ahead: readonly ScheduledWaitEvent[], now: number): string {
-  const moments = ahead.map((moment) => `${describeScheduledEvent(moment)} in ${formatAge(Date.parse(moment.at) - now)}`);
+  const moments = ahead.map(
+    (moment) => `${describeScheduledEvent(moment)} in ${formatAge(Date.parse(moment.at) - now)}`,
+  );
   return [...moments, 'nothing runs'].join(', ');
 }
 

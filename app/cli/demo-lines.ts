@@ -1,11 +1,11 @@
 import { join } from 'node:path';
 import { ticketWorkflowId } from '../../src/domain/ids.js';
-import { formatCountWithNoun, formatMsAsSeconds } from '../../src/domain/render/story.js';
+import { formatCountWithNoun, formatMsAsSeconds } from '../../src/domain/render/narrative.js';
 import type { RunningMedic } from '../instance/bring-up.js';
 import { type DemoSummary, hasDemoPassed } from './demo-summary.js';
+import { formatCliCommand } from './format-command.js';
 import { printParagraph } from './paragraph.js';
 import type { Screen } from './screen.js';
-import { formatCliCommand } from './typed-command.js';
 import { VERSION } from './version.js';
 import { wrap } from './wrap.js';
 
@@ -66,7 +66,8 @@ export function printDemoResult({ summary, brief, running, home }: DemoResult, s
 function formatVerdict(summary: DemoSummary, { paint }: Screen): string {
   const { ticket, phase, detectMs, repairMs, provenMs, looks, acts, proof, faultTruth } = summary;
   const took = (ms: number | null) => (ms === null ? 'never' : formatMsAsSeconds(ms));
-  if (!ticket) return `${hasDemoPassed(summary) ? paint.green('no ticket') : paint.red('no ticket')} · fault ${faultTruth}`;
+  if (!ticket)
+    return `${hasDemoPassed(summary) ? paint.green('no ticket') : paint.red('no ticket')} · fault ${faultTruth}`;
   return [
     (hasDemoPassed(summary) ? paint.green : paint.red)(phase),
     `detected ${took(detectMs)} · repaired ${took(repairMs)} · proven ${took(provenMs)}`,

@@ -1,7 +1,7 @@
 import { resolve } from 'node:path';
 import type { LabSubjectType } from '../../chaos/lab-type.js';
 import { MedicError } from '../../src/domain/errors.js';
-import { formatMsAsSeconds } from '../../src/domain/render/story.js';
+import { formatMsAsSeconds } from '../../src/domain/render/narrative.js';
 import { loadMedicConfig } from '../config/medic.js';
 import type { RunningMedic } from '../instance/bring-up.js';
 import { bringUpFleet } from '../instance/bring-up-fleet.js';
@@ -9,7 +9,7 @@ import type { WorkerSettings } from '../worker/settings.js';
 import { describeChildEvent } from './child-events.js';
 import type { LinePrinter } from './demo-lines.js';
 import { machinesDir } from './lab-dir.js';
-import { type MachinesCliOptions, loadMachinesType, startMachines } from './lab-machines.js';
+import { loadMachinesType, type MachinesCliOptions, startMachines } from './lab-machines.js';
 
 /** The parts of a running Medic that a demo needs, for any kind of lab. */
 export type RunningDemo = Pick<RunningMedic, 'home' | 'client' | 'labDir' | 'uiUrl' | 'metricsUrl' | 'stop'>;
@@ -24,7 +24,11 @@ export interface MachineDemoOptions extends MachinesCliOptions {
 }
 
 /** Starts a new cluster on lab machines, and a Medic instance that knows the cluster only through its medic.yaml. */
-export async function startMachineDemo(type: LabSubjectType, options: MachineDemoOptions, say: LinePrinter): Promise<RunningDemo> {
+export async function startMachineDemo(
+  type: LabSubjectType,
+  options: MachineDemoOptions,
+  say: LinePrinter,
+): Promise<RunningDemo> {
   const began = performance.now();
   const labDir = machinesDir(options.home);
   const { end } = await loadMachinesType(type);
@@ -35,7 +39,11 @@ export async function startMachineDemo(type: LabSubjectType, options: MachineDem
     });
     if (missing.length > 0) throw new MedicError('MEDIC_LAB_UNHEALTHY', `still missing: ${missing.join('; ')}`);
     const { parts } = (await type.lab()).describe(labDir);
-    say('lab', `${parts.join(' ')} (${programs}), each on a machine of its own`, formatMsAsSeconds(performance.now() - began));
+    say(
+      'lab',
+      `${parts.join(' ')} (${programs}), each on a machine of its own`,
+      formatMsAsSeconds(performance.now() - began),
+    );
     const own = options.playbooks === undefined ? {} : { playbooks: resolve(options.playbooks) };
     const running = await bringUpFleet({
       ...{ home: options.home, stage: 'demo', labDir, configFile, temporal: null },
@@ -44,7 +52,11 @@ export async function startMachineDemo(type: LabSubjectType, options: MachineDem
       ports: { temporal: options.temporalPort, ui: options.uiPort, metrics: options.metricsPort },
       report: (event) => say('process', describeChildEvent(event)),
     });
-    say('up', `temporal ${running.address} · ui ${running.uiUrl} · worker`, formatMsAsSeconds(performance.now() - began));
+    say(
+      'up',
+      `temporal ${running.address} · ui ${running.uiUrl} · worker`,
+      formatMsAsSeconds(performance.now() - began),
+    );
     const stop = () => running.stop().finally(() => end(labDir));
     return { ...running, labDir, uiUrl: running.uiUrl ?? '', stop };
   } catch (error) {

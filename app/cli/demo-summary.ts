@@ -1,8 +1,8 @@
 import type { ExpectedOutcome, FaultPresence } from '../../chaos/protocol.js';
-import { msBetween, type Instant, type TicketId } from '../../src/domain/ids.js';
+import { type Instant, msBetween, type TicketId } from '../../src/domain/ids.js';
 import type { ProfileName } from '../../src/domain/profile.js';
-import type { VerificationResult } from '../../src/domain/ticket/proof.js';
-import type { TimelineEvent } from '../../src/domain/ticket/trail.js';
+import type { TimelineEvent } from '../../src/domain/ticket/timeline.js';
+import type { VerificationResult } from '../../src/domain/ticket/verification.js';
 import type { TicketStatus } from '../../workflows/contract.js';
 
 /** The outcome of the demo, taking the injector's view into account. `other` means that no expected kind applies. */

@@ -1,12 +1,12 @@
 import type { Client } from '@temporalio/client';
-import type { DispatcherState } from '../../src/domain/dispatch/desk.js';
-import { parseTicketId, getTicketSubject, type TicketId, ticketId } from '../../src/domain/ids.js';
+import type { DispatcherState } from '../../src/domain/dispatch/dispatcher.js';
+import { getTicketSubject, parseTicketId, type TicketId, ticketId } from '../../src/domain/ids.js';
 import { isClosed, type Phase } from '../../src/domain/ticket/phases.js';
 import { getDispatcherId, QUERIES } from '../../workflows/contract.js';
-import type { TicketRepository } from '../client/ticket-book.js';
+import type { TicketRepository } from '../client/ticket-repository.js';
+import { createNarrativePrinter } from './narrative-printer.js';
 import type { Screen } from './screen.js';
-import { createNarrativePrinter } from './story-printer.js';
-import { followTimeline } from './trail.js';
+import { followTimeline } from './timeline.js';
 
 export interface FollowResult {
   readonly ticket: TicketId;
@@ -52,7 +52,9 @@ const isWaitingForOperator = (phase: Phase, { isTty }: Screen): boolean =>
   phase === 'escalated' || (phase === 'awaiting-approval' && !isTty);
 
 async function nextTicket(client: Client, after: TicketId): Promise<TicketId | null> {
-  const { nextNumber } = await client.workflow.getHandle(getDispatcherId(getTicketSubject(after))).query<DispatcherState>(QUERIES.desk);
+  const { nextNumber } = await client.workflow
+    .getHandle(getDispatcherId(getTicketSubject(after)))
+    .query<DispatcherState>(QUERIES.desk);
   const number = (parseTicketId(after)?.number ?? nextNumber) + 1;
   return number < nextNumber ? ticketId(getTicketSubject(after), number) : null;
 }

@@ -6,7 +6,7 @@ import { loadBudget } from '../../src/config/budget.js';
 import type { KnownNames } from '../../src/config/check-names.js';
 import { loadPolicy } from '../../src/config/policy.js';
 import { MedicError } from '../../src/domain/errors.js';
-import { runDoctorCheck, type Finding, fix, ok, unreachable, formatFindingError } from '../../src/domain/finding.js';
+import { type Finding, fix, formatFindingError, ok, runDoctorCheck, unreachable } from '../../src/domain/finding.js';
 import { connectClient } from '../client/connection.js';
 import { contentFiles } from '../config/content.js';
 import { knownNames } from '../config/known-names.js';
@@ -14,17 +14,17 @@ import { loadMedicConfig, type MedicConfig } from '../config/medic.js';
 import { type RunningInstance, readInstance } from '../instance/process/instance.js';
 import { temporalCli } from '../instance/temporal-cli/provide.js';
 import { workflowBundlePath } from '../replay/replay.js';
-import { fetchWorkerHealth } from '../worker/ask-worker.js';
+import { fetchWorkerHealth } from '../worker/worker-client.js';
 import { resolveConfigFile } from './config-file.js';
+import { buildSubjectFromFlags, type DiscoveryCliOptions, parseDiscoveryTarget } from './discovery-options.js';
 import { approvalFindings } from './doctor/approvals.js';
 import { installationFindings } from './doctor/installation.js';
 import { noSubjectFinding, subjectFindings } from './doctor/subjects.js';
 import { workflowFindings } from './doctor/workflows.js';
-import { type DiscoveryCliOptions, parseDiscoveryTarget, buildSubjectFromFlags } from './entrance.js';
 import { EXIT } from './exit-codes.js';
+import { formatCliCommand } from './format-command.js';
 import { printJson, type Screen } from './screen.js';
 import { printTable } from './table.js';
-import { formatCliCommand } from './typed-command.js';
 
 export interface DoctorOptions {
   readonly home: string;
@@ -130,7 +130,8 @@ interface LoadedFile {
 }
 
 /** Converts warnings to findings. They concern settings that load but have no effect, or will soon have none. */
-const warningsToFindings = (name: string, { warnings = [] }: LoadedFile): Finding[] => warnings.map((warning) => fix(name, warning));
+const warningsToFindings = (name: string, { warnings = [] }: LoadedFile): Finding[] =>
+  warnings.map((warning) => fix(name, warning));
 
 async function checkFile<T extends LoadedFile>(
   name: string,

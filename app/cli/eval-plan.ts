@@ -1,7 +1,7 @@
 import { availableParallelism } from 'node:os';
 import { dirname, resolve } from 'node:path';
-import { LAB_TYPES, getLabType } from '../../chaos/labs.js';
-import { resolveAgentFile, loadAgent } from '../../src/config/agent.js';
+import { getLabType, LAB_TYPES } from '../../chaos/labs.js';
+import { loadAgent, resolveAgentFile } from '../../src/config/agent.js';
 import { loadPrompt } from '../../src/config/prompt.js';
 import { readConfigText } from '../../src/config/yaml-file.js';
 import { MedicError } from '../../src/domain/errors.js';
@@ -11,7 +11,7 @@ import { type KnownFaults, parseCampaign } from '../eval/campaign-file.js';
 import { type CampaignFiles, createCampaign, openCampaign } from '../eval/files.js';
 import { type Campaign, describeClusterSpec } from '../eval/scoring/campaign.js';
 import { resolveConfigFile } from './config-file.js';
-import { getConnectionDeps, loadOnboarding } from './entrance.js';
+import { getConnectionDeps, loadOnboarding } from './discovery-options.js';
 import { checkReasoner } from './reasoner.js';
 import type { Screen } from './screen.js';
 import { VERSION } from './version.js';

@@ -2,7 +2,7 @@ import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { readExportedCampaign } from '../eval/exported.js';
 import { type CampaignFiles, campaignNames, createCampaign, evalHome, openCampaign } from '../eval/files.js';
-import { renderTrialsCsv, renderCampaignReport, scoreCampaign } from '../eval/report.js';
+import { renderCampaignReport, renderTrialsCsv, scoreCampaign } from '../eval/report.js';
 import { compareScores } from '../eval/scoring/compare.js';
 import type { Score } from '../eval/scoring/scores.js';
 import type { Interval } from '../eval/scoring/wilson.js';

@@ -5,12 +5,12 @@ import { type CampaignFiles, openCampaign } from '../eval/files.js';
 import type { TrialRecord } from '../eval/scoring/record.js';
 import { hasTrialPassed } from '../eval/scoring/verdict.js';
 import { describeChildEvent } from './child-events.js';
-import { stopOnSignals } from './end-on-signals.js';
 import { beginCampaign, checkArms, type PlanOptions } from './eval-plan.js';
-import { printScores, describeRemaining, writeReport } from './eval-results.js';
+import { describeRemaining, printScores, writeReport } from './eval-results.js';
 import { EXIT } from './exit-codes.js';
+import { formatCliCommand } from './format-command.js';
 import type { Screen } from './screen.js';
-import { formatCliCommand } from './typed-command.js';
+import { stopOnSignals } from './stop-on-signals.js';
 
 /** Implements `medic eval run FILE [--like medic.yaml]`. Plans a campaign and runs it to completion. */
 export const runEval = async (file: string, options: PlanOptions, screen: Screen): Promise<number> =>
@@ -63,7 +63,9 @@ async function continueCampaign(files: CampaignFiles, home: string, screen: Scre
   }
   const open = files.trials.length - records.size;
   if (open > 0)
-    screen.err(`${open} trials did not come to an end; try them again: ${formatCliCommand(`eval resume ${name}`, home)}`);
+    screen.err(
+      `${open} trials did not come to an end; try them again: ${formatCliCommand(`eval resume ${name}`, home)}`,
+    );
   printScores(files, screen);
   screen.out(`report: ${await writeReport(files, home)}`);
   return EXIT.ok;

@@ -1,6 +1,6 @@
 import type { ProfileName } from '../../src/domain/profile.js';
-import { formatMsAsSeconds } from '../../src/domain/render/story.js';
-import { limitConcurrency } from '../../src/util/in-turns.js';
+import { formatMsAsSeconds } from '../../src/domain/render/narrative.js';
+import { limitConcurrency } from '../../src/util/limit-concurrency.js';
 import { allSettled } from '../client/all-settled.js';
 import { readTemporalEndpoint } from '../client/temporal-env.js';
 import type { FleetSubject } from '../config/subject.js';
@@ -8,12 +8,12 @@ import { bringUpFleet, type FleetOptions, type RunningFleet } from '../instance/
 import type { WorkerSettings } from '../worker/settings.js';
 import { warnWhenBusy } from './busy.js';
 import { describeChildEvent } from './child-events.js';
-import { printHeading, createLinePrinter } from './demo-lines.js';
-import { stopOnSignals } from './end-on-signals.js';
-import { getConnectionDeps, loadOnboarding } from './entrance.js';
+import { createLinePrinter, printHeading } from './demo-lines.js';
+import { getConnectionDeps, loadOnboarding } from './discovery-options.js';
+import { formatCliCommand } from './format-command.js';
 import { describeReasoner } from './reasoner.js';
 import type { Screen } from './screen.js';
-import { formatCliCommand } from './typed-command.js';
+import { stopOnSignals } from './stop-on-signals.js';
 
 export interface FleetUpOptions {
   readonly home: string;
@@ -52,7 +52,11 @@ export async function runFleet(
   });
   warnWhenBusy(running, say);
   const ui = running.uiUrl === null ? '' : ` · ui ${running.uiUrl}`;
-  say('up', `temporal ${running.address}${ui} · metrics ${running.metricsUrl}`, formatMsAsSeconds(performance.now() - began));
+  say(
+    'up',
+    `temporal ${running.address}${ui} · metrics ${running.metricsUrl}`,
+    formatMsAsSeconds(performance.now() - began),
+  );
   say('next', `${formatCliCommand('tickets', options.home)} · Ctrl-C ends what was started here; tickets are kept`);
   return new Promise<never>(() => {});
 }

@@ -1,13 +1,19 @@
 import { existsSync } from 'node:fs';
 import { dirname, join, resolve } from 'node:path';
-import { createIdentity, type Identity, readIdentity, getUserHome, getDefaultIdentityFile } from '../../src/config/identity.js';
+import {
+  createIdentity,
+  getDefaultIdentityFile,
+  getUserHome,
+  type Identity,
+  readIdentity,
+} from '../../src/config/identity.js';
 import { PERSON_NAME } from '../../src/config/people.js';
 import { MedicError } from '../../src/domain/errors.js';
 import { loadMedicConfig } from '../config/medic.js';
+import { getAuthorName } from './author.js';
 import { resolveConfigFile } from './config-file.js';
 import { EXIT } from './exit-codes.js';
 import { printJson, type Screen } from './screen.js';
-import { getAuthorName } from './speaker.js';
 
 export interface IdentityOptions {
   readonly file?: string;

@@ -1,24 +1,24 @@
 import { writeFile } from 'node:fs/promises';
 import { resolve } from 'node:path';
 import { NAME } from '../../src/config/name.js';
-import { toShortName, renderMedicConfig } from '../../src/config/write-medic.js';
+import { renderMedicConfig, toShortName } from '../../src/config/render-config.js';
 import { MedicError } from '../../src/domain/errors.js';
-import { formatCountWithNoun } from '../../src/domain/render/story.js';
+import { formatCountWithNoun } from '../../src/domain/render/narrative.js';
 import type { SubjectDraft } from '../../src/subject/onboarding.js';
 import { parseMedicConfig } from '../config/medic.js';
 import { getDefaultConfigFile } from './config-file.js';
 import {
-  type DiscoveryTarget,
-  type DiscoveryCliOptions,
   buildSubjectFromFlags,
-  listDiscoveryOptions,
+  type DiscoveryCliOptions,
+  type DiscoveryTarget,
   getConnectionDeps,
-  requireDiscoveryTarget,
+  listDiscoveryOptions,
   loadOnboarding,
-} from './entrance.js';
+  requireDiscoveryTarget,
+} from './discovery-options.js';
 import { EXIT } from './exit-codes.js';
+import { formatCliCommand } from './format-command.js';
 import type { Screen } from './screen.js';
-import { formatCliCommand } from './typed-command.js';
 
 export interface InitOptions {
   /** Defaults to the name of the deployment, or else to the subject type. */

@@ -4,8 +4,8 @@ import type { BudgetView } from '../../src/domain/budget/budget-view.js';
 import type { BudgetPort } from '../../src/domain/budget/reservation.js';
 import { MedicError } from '../../src/domain/errors.js';
 import {
-  createOfflineBudget,
   createInstanceBudget,
+  createOfflineBudget,
   type InstanceBudget,
   readBudgetViewFromJournal,
 } from '../budget/instance-budget.js';

@@ -6,7 +6,7 @@ import { publishToConfluence } from '../../src/knowledge/publish/confluence.js';
 import { publishOnBranch } from '../../src/knowledge/publish/git-branch.js';
 import type { PublishResult } from '../../src/knowledge/publish/publication.js';
 import { listUncitedClaims } from '../../src/knowledge/review.js';
-import { writeUserFile } from '../../src/knowledge/write-for-people.js';
+import { writeUserFile } from '../../src/knowledge/write-user-file.js';
 import { loadMedicConfig } from '../config/medic.js';
 import { resolveConfigFile } from './config-file.js';
 import { EXIT } from './exit-codes.js';

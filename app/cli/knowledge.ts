@@ -11,7 +11,7 @@ import { forgetDocument } from '../../src/knowledge/forgotten.js';
 import { createKnowledgeBase, type KnowledgeBase } from '../../src/knowledge/knowledge.js';
 import { formatAge } from '../../src/knowledge/recall.js';
 import { reviewDocument } from '../../src/knowledge/review.js';
-import { writeUserFile } from '../../src/knowledge/write-for-people.js';
+import { writeUserFile } from '../../src/knowledge/write-user-file.js';
 import { loadMedicConfig } from '../config/medic.js';
 import { resolveConfigFile } from './config-file.js';
 import { EXIT } from './exit-codes.js';
@@ -68,7 +68,9 @@ export async function searchKnowledge(words: string, options: KnowledgeOptions, 
 /** `medic knowledge add FILE` or `add TICKET` */
 export async function addKnowledge(what: string, options: KnowledgeOptions, screen: Screen): Promise<number> {
   const open = await openKnowledge(options);
-  const added = parseTicketId(what) ? await draftFromTicket(what as TicketId, options, open) : await importDocument(open, what);
+  const added = parseTicketId(what)
+    ? await draftFromTicket(what as TicketId, options, open)
+    : await importDocument(open, what);
   if (options.json) printJson(screen, 'knowledge-added', added);
   else {
     screen.out(`${added.file}: ${added.note}`);
@@ -96,7 +98,11 @@ async function importDocument({ folder }: OpenKnowledge, path: string) {
     throw new MedicError('MEDIC_CONFIG_UNREADABLE', `${path}  ${failure.message}`);
   });
   await writeUserFile(file, text);
-  return { file, note: 'it is found from now on', findings: reviewDocument(parseKnowledgeDocument(basename(path), text)) };
+  return {
+    file,
+    note: 'it is found from now on',
+    findings: reviewDocument(parseKnowledgeDocument(basename(path), text)),
+  };
 }
 
 /** Implements `medic knowledge check [NAME]`. Exits with 3 if anything needs fixing. */

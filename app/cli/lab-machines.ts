@@ -1,6 +1,6 @@
 import type { Lab } from '../../chaos/lab.js';
 import type { LabSubjectType, LaunchedMachines, MachinesOptions, MachinesType } from '../../chaos/lab-type.js';
-import { LAB_TYPES, getLabType } from '../../chaos/labs.js';
+import { getLabType, LAB_TYPES } from '../../chaos/labs.js';
 import { MedicError } from '../../src/domain/errors.js';
 import { EXIT } from './exit-codes.js';
 import { machinesDir } from './lab-dir.js';
@@ -43,7 +43,10 @@ async function listUnmetConditions(lab: Lab): Promise<readonly string[]> {
 }
 
 /** `medic lab up --machines` */
-export async function machinesUp(options: MachinesCliOptions & { readonly type: string }, screen: Screen): Promise<number> {
+export async function machinesUp(
+  options: MachinesCliOptions & { readonly type: string },
+  screen: Screen,
+): Promise<number> {
   const began = performance.now();
   const type = getLabType(options.type);
   const { missing, programs, login, configFile } = await startMachines(type, options, {

@@ -1,10 +1,10 @@
 import type { LabNode } from '../../chaos/lab.js';
-import { LAB_TYPES, connectToLab, getLabType } from '../../chaos/labs.js';
+import { connectToLab, getLabType, LAB_TYPES } from '../../chaos/labs.js';
 import { MedicError } from '../../src/domain/errors.js';
 import type { ProfileName } from '../../src/domain/profile.js';
 import { getHomeLockHolder } from '../instance/process/instance.js';
 import { EXIT } from './exit-codes.js';
-import { resolveLabDir, machinesDir, standaloneLabDir } from './lab-dir.js';
+import { machinesDir, resolveLabDir, standaloneLabDir } from './lab-dir.js';
 import { printJson, type Screen } from './screen.js';
 import { printTable } from './table.js';
 

@@ -1,25 +1,30 @@
 import { parseDuration } from '../../src/config/parse-duration.js';
-import { type DispatcherState, type Freeze, getMaintenanceState, type PastFreeze } from '../../src/domain/dispatch/desk.js';
 import {
-  type MaintenanceRequest,
-  type MaintenanceWindow,
+  type DispatcherState,
+  type Freeze,
+  getMaintenanceState,
+  type PastFreeze,
+} from '../../src/domain/dispatch/dispatcher.js';
+import {
   type EndMaintenanceRequest,
   getWindowSigningId,
+  type MaintenanceRequest,
+  type MaintenanceWindow,
 } from '../../src/domain/dispatch/maintenance.js';
 import { MedicError } from '../../src/domain/errors.js';
 import { formatViolationName } from '../../src/domain/monitor/violation.js';
-import { formatAuthor } from '../../src/domain/render/story.js';
+import { formatAuthor } from '../../src/domain/render/narrative.js';
 import { getDispatcherId, MESSAGES, QUERIES } from '../../workflows/contract.js';
-import { type NamedDispatcher, readDispatchers } from '../client/desk-states.js';
+import { type NamedDispatcher, readDispatchers } from '../client/dispatcher-states.js';
 import { formatAge } from './age.js';
 import { getShortExpiry, type SpeakerOptions, signUserMessage } from './answer.js';
+import { getAuthorName } from './author.js';
 import { EXIT } from './exit-codes.js';
+import { formatCliCommand } from './format-command.js';
 import { throwRefusal, throwUnknownSubject } from './refusal.js';
 import { printJson, type Screen } from './screen.js';
 import { type LiveSession, withLiveSession } from './session.js';
-import { getAuthorName } from './speaker.js';
 import { printTable } from './table.js';
-import { formatCliCommand } from './typed-command.js';
 
 interface CommonOptions extends SpeakerOptions {
   readonly home: string;
@@ -37,7 +42,10 @@ export interface MaintenanceOptions extends CommonOptions {
 export async function beginMaintenance(options: MaintenanceOptions, screen: Screen): Promise<number> {
   const request = toRequest(options);
   return withLiveSession(options.home, async (session) => {
-    const window = await updateDispatcher<MaintenanceRequest>(session, options, { name: MESSAGES.maintain, message: request });
+    const window = await updateDispatcher<MaintenanceRequest>(session, options, {
+      name: MESSAGES.maintain,
+      message: request,
+    });
     screen.out(`${options.subject} ${window.id} of ${formatTarget(window)} until ${window.until}`);
     screen.err('What is violated there until then is recorded, not filed, and nothing acts on it. Earlier:');
     screen.err(`  ${formatCliCommand(`maintenance end ${window.id}`, options.home)}`);
@@ -72,7 +80,11 @@ export const endMaintenance = (id: string, options: CommonOptions, screen: Scree
  * Builds a request to end a maintenance window, signed for that specific window. The dispatcher rejects it if the
  * window is not open.
  */
-async function buildWindowEnd({ client }: LiveSession, id: string, options: CommonOptions): Promise<EndMaintenanceRequest> {
+async function buildWindowEnd(
+  { client }: LiveSession,
+  id: string,
+  options: CommonOptions,
+): Promise<EndMaintenanceRequest> {
   const { subject } = options;
   const desk = await client.workflow
     .getHandle(getDispatcherId(subject))
@@ -80,7 +92,11 @@ async function buildWindowEnd({ client }: LiveSession, id: string, options: Comm
     .catch(throwUnknownSubject(subject));
   const window = getMaintenanceState(desk).open.find((each) => each.id === id);
   const run = window ? getWindowSigningId(subject, window) : '';
-  return signUserMessage(options, { purpose: 'end of maintenance', run, said: { id, expiresAt: getShortExpiry(Date.now()) } });
+  return signUserMessage(options, {
+    purpose: 'end of maintenance',
+    run,
+    said: { id, expiresAt: getShortExpiry(Date.now()) },
+  });
 }
 
 const updateDispatcher = <T>(
@@ -149,7 +165,8 @@ const formatAuthors = ({ by, endedBy, signed }: { by: string; endedBy?: string; 
   endedBy === undefined ? by : `${by}, ended by ${formatAuthor({ by: endedBy, signed })}`;
 
 const formatRecordedViolations = ({ recorded }: MaintenanceWindow): string =>
-  recorded.map(({ violation, isActive }) => `${formatViolationName(violation)}${isActive ? '' : ' (over)'}`).join(', ') ||
-  '-';
+  recorded
+    .map(({ violation, isActive }) => `${formatViolationName(violation)}${isActive ? '' : ' (over)'}`)
+    .join(', ') || '-';
 
 const formatTarget = ({ target }: MaintenanceWindow): string => target ?? 'all';

@@ -1,15 +1,21 @@
-import { type DispatcherState, getFreezeId, type Unfreeze } from '../../src/domain/dispatch/desk.js';
+import { type DispatcherState, getFreezeId, type Unfreeze } from '../../src/domain/dispatch/dispatcher.js';
 import { MedicError } from '../../src/domain/errors.js';
 import { type TicketId, ticketWorkflowId } from '../../src/domain/ids.js';
 import { isClosed, type Phase } from '../../src/domain/ticket/phases.js';
 import { type Decision, getDispatcherId, MESSAGES, QUERIES, type TicketStatus } from '../../workflows/contract.js';
-import { type AnswerOptions, buildSignedDecision, getShortExpiry, type SpeakerOptions, signUserMessage } from './answer.js';
+import {
+  type AnswerOptions,
+  buildSignedDecision,
+  getShortExpiry,
+  type SpeakerOptions,
+  signUserMessage,
+} from './answer.js';
+import { getAuthorName } from './author.js';
 import { EXIT } from './exit-codes.js';
+import { formatCliCommand } from './format-command.js';
 import { throwRefusal, throwUnknownSubject } from './refusal.js';
 import type { Screen } from './screen.js';
 import { type LiveSession, type Session, withLiveSession } from './session.js';
-import { getAuthorName } from './speaker.js';
-import { formatCliCommand } from './typed-command.js';
 
 interface CommonOptions {
   readonly home: string;
@@ -18,13 +24,23 @@ interface CommonOptions {
 
 /** `medic hint T TEXT` */
 export const hint = (ticket: string, text: string, options: CommonOptions, screen: Screen): Promise<number> =>
-  send(ticket, options, screen, { name: MESSAGES.hint, message: { by: getAuthorName(options.by), text }, said: 'hint' });
+  send(ticket, options, screen, {
+    name: MESSAGES.hint,
+    message: { by: getAuthorName(options.by), text },
+    said: 'hint',
+  });
 
 /** `medic abort T --reason [--kill] [--undo]`, `medic close T --reason` and `medic take T --reason` */
 export async function endTicket(
   kind: 'abort' | 'close' | 'take',
   ticket: string,
-  { home, by, reason, kill, undo }: CommonOptions & { readonly reason: string; readonly kill?: true; readonly undo?: true },
+  {
+    home,
+    by,
+    reason,
+    kill,
+    undo,
+  }: CommonOptions & { readonly reason: string; readonly kill?: true; readonly undo?: true },
   screen: Screen,
 ): Promise<number> {
   const message = { by: getAuthorName(by), reason, ...(kill ? { kill } : {}), ...(undo ? { undo } : {}) };
@@ -86,13 +102,18 @@ export async function getPendingProposal(
 export const decide = (
   answer: 'approve' | 'deny',
   text: string,
-  options: CommonOptions & AnswerOptions & { readonly reason: string; readonly seen?: ReviewedProposal; readonly print?: boolean },
+  options: CommonOptions &
+    AnswerOptions & { readonly reason: string; readonly seen?: ReviewedProposal; readonly print?: boolean },
   screen: Screen,
 ): Promise<number> =>
   withLiveSession(options.home, async (session) => {
     const id = await session.book.resolve(text);
     const pending = await getPendingProposal(session, id, options.seen);
-    const decision = await buildSignedDecision(options, { pending, said: { answer, note: options.reason }, now: Date.now() });
+    const decision = await buildSignedDecision(options, {
+      pending,
+      said: { answer, note: options.reason },
+      now: Date.now(),
+    });
     if (options.print) return printSigned(decision, screen);
     screen.out(`${id} ${await sendDecision(session, id, decision)}`);
     return EXIT.ok;

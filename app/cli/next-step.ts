@@ -1,6 +1,6 @@
 import type { Command } from '@commander-js/extra-typings';
-import { formatCliCommand } from './typed-command.js';
-import { findSubcommand } from './verb-named.js';
+import { findSubcommand } from './find-command.js';
+import { formatCliCommand } from './format-command.js';
 
 const COMMAND_PATTERN = /`\.\/medic ([^`]+)`/g;
 

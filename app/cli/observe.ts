@@ -5,8 +5,14 @@ import { loadMedicConfig } from '../config/medic.js';
 import type { FleetSubject } from '../config/subject.js';
 import { readWorkerSettings } from '../worker/settings.js';
 import { resolveValidatedConfig } from './config-file.js';
-import { type DiscoveryCliOptions, buildSubjectFromFlags, getConnectionDeps, requireDiscoveryTarget, loadOnboarding } from './entrance.js';
-import { runFleet, type FleetUpOptions } from './fleet.js';
+import {
+  buildSubjectFromFlags,
+  type DiscoveryCliOptions,
+  getConnectionDeps,
+  loadOnboarding,
+  requireDiscoveryTarget,
+} from './discovery-options.js';
+import { type FleetUpOptions, runFleet } from './fleet.js';
 import { checkReasoner } from './reasoner.js';
 import type { Screen } from './screen.js';
 

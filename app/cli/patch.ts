@@ -1,9 +1,9 @@
 import { writeFile } from 'node:fs/promises';
 import { MedicError } from '../../src/domain/errors.js';
 import { EXIT } from './exit-codes.js';
+import { formatCliCommand, quoteIfNeeded } from './format-command.js';
 import type { Screen } from './screen.js';
 import { withSession } from './session.js';
-import { formatCliCommand, quoteIfNeeded } from './typed-command.js';
 
 /** Implements `medic patch T [FILE]`. Saves the pending patch to a file and prints how to apply it. */
 export const savePatch = (

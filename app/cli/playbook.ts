@@ -1,23 +1,23 @@
 import { dirname, join, resolve } from 'node:path';
 import { execa } from 'execa';
-import { withDryRun } from '../../activities/trial.js';
+import { withDryRun } from '../../activities/dry-run.js';
 import { describeCall } from '../../src/domain/diagnosis/query.js';
 import { MedicError } from '../../src/domain/errors.js';
 import { type Finding, fix, ok } from '../../src/domain/finding.js';
-import { describeRollback } from '../../src/domain/render/story.js';
+import { describeRollback } from '../../src/domain/render/narrative.js';
 import { listEnvSecrets } from '../../src/evidence/own-secrets.js';
 import { readPlay } from '../../src/playbooks/ansible/play.js';
 import { ensureAnsible } from '../../src/playbooks/ansible/program.js';
 import type { LoadedPlaybook } from '../../src/playbooks/load.js';
 import type { Action } from '../../src/subject/protocol.js';
 import type { OpenSubject } from '../../src/subject/type.js';
-import { SUBJECT_TYPES, getSubjectType } from '../../subjects/registry.js';
+import { getSubjectType, SUBJECT_TYPES } from '../../subjects/registry.js';
 import { openHosts } from '../config/hosts.js';
 import { knownNames } from '../config/known-names.js';
 import { loadMedicConfig } from '../config/medic.js';
 import { ansibleSearch, attachPlaybooks, installedPlaybooks } from '../config/playbooks.js';
 import type { FleetSubject } from '../config/subject.js';
-import { openJsonStore } from '../worker/subject-memory.js';
+import { openJsonStore } from '../worker/json-store.js';
 import { resolveConfigFile } from './config-file.js';
 import { EXIT } from './exit-codes.js';
 import { printJson, type Screen } from './screen.js';
@@ -39,7 +39,14 @@ export async function listPlaybooks({ config, json }: PlaybookOptions, screen: S
   else
     printTable(screen, {
       heads: ['PLAYBOOK', 'HASH', 'CURES', 'STEPS', 'FROM', 'WHAT IT DOES'],
-      rows: told.map((one) => [one.name, shortHash(one.sha256), one.cures.join(', '), `${one.steps}`, one.from, one.title]),
+      rows: told.map((one) => [
+        one.name,
+        shortHash(one.sha256),
+        one.cures.join(', '),
+        `${one.steps}`,
+        one.from,
+        one.title,
+      ]),
       cut: ['FROM', 'CURES'],
     });
   return EXIT.ok;

@@ -1,9 +1,9 @@
 import { loadPolicyCases, type PolicyCase } from '../../src/config/policy-cases.js';
 import { toOneLine } from '../../src/domain/text/plain-text.js';
+import type { CommandClass } from '../../src/policy/classifier.js';
 import { type Classification, classify } from '../../src/policy/classify.js';
 import { explainCommandClass } from '../../src/policy/display.js';
-import type { CommandClass } from '../../src/policy/row.js';
-import { type OfflineRules, loadOfflineRules } from '../config/offline-rules.js';
+import { loadOfflineRules, type OfflineRules } from '../config/offline-rules.js';
 import { resolveConfigFile } from './config-file.js';
 import { EXIT } from './exit-codes.js';
 import { printJson, type Screen } from './screen.js';
@@ -68,7 +68,8 @@ function getClassificationReason({ parts, worst }: Classification): string {
 }
 
 /** Returns the displayed name of a class. Commands that touch Medic itself are shown as forbidden. */
-const getClassName = ({ kind }: CommandClass): 'read' | 'mutate' | 'forbidden' => (kind === 'self' ? 'forbidden' : kind);
+const getClassName = ({ kind }: CommandClass): 'read' | 'mutate' | 'forbidden' =>
+  kind === 'self' ? 'forbidden' : kind;
 
 const CLASS_DESCRIPTIONS = {
   read: 'a read, which runs without a person',

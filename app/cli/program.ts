@@ -2,21 +2,21 @@ import { Command } from '@commander-js/extra-typings';
 import { addAgentCommands } from './commands/agent.js';
 import { addChaosCommands } from './commands/chaos.js';
 import { addCompletionCommands } from './commands/completion.js';
-import { addDecisionCommands } from './commands/deciding.js';
+import { addControlCommands } from './commands/control.js';
+import { addDecisionCommands } from './commands/decision.js';
 import { addEvalCommands } from './commands/eval.js';
 import { addIdentityCommands } from './commands/identity.js';
 import { addKnowledgeCommands } from './commands/knowledge.js';
 import { addLabCommands } from './commands/lab.js';
+import { addLifecycleCommands } from './commands/lifecycle.js';
 import { addMaintenanceCommands } from './commands/maintenance.js';
 import type { CommandDeps } from './commands/options.js';
 import { addPlaybookCommands } from './commands/playbook.js';
 import { addPolicyCommands } from './commands/policy.js';
 import { addPromptCommands } from './commands/prompts.js';
-import { addReadOnlyCommands } from './commands/reading.js';
-import { addLifecycleCommands } from './commands/running.js';
-import { addControlCommands } from './commands/saying.js';
+import { addReadOnlyCommands } from './commands/read-only.js';
 import { addWhatIfCommands } from './commands/whatif.js';
-import { MEDIC } from './typed-command.js';
+import { MEDIC } from './format-command.js';
 import { VERSION } from './version.js';
 
 /** Help footer with information that applies to all commands. */

@@ -1,18 +1,18 @@
 import { resolve } from 'node:path';
 import { MedicError } from '../../src/domain/errors.js';
 import type { TicketId } from '../../src/domain/ids.js';
-import { formatCountWithNoun } from '../../src/domain/render/story.js';
+import { formatCountWithNoun } from '../../src/domain/render/narrative.js';
 import { createFileStore } from '../../src/evidence/file-store.js';
-import { loadArchivedTurns } from '../replay/recorded-thoughts.js';
-import { type RerunTurnsDeps, type TurnComparison, rerunTurns } from '../replay/rethink.js';
+import { loadArchivedTurns } from '../replay/recorded-turns.js';
+import { type RerunTurnsDeps, rerunTurns, type TurnComparison } from '../replay/rerun-turns.js';
 import { loadArchivedRecording } from '../replay/whatif/recording.js';
 import type { WorkerSettings } from '../worker/settings.js';
 import { EXIT } from './exit-codes.js';
 import { checkReasoner } from './reasoner.js';
+import { createRerunReasoner } from './rerun-reasoner.js';
 import { printJson, type Screen } from './screen.js';
 import { type Session, withSession } from './session.js';
 import { printTable } from './table.js';
-import { createRerunReasoner } from './thinking.js';
 
 export interface PromptsDiffOptions {
   readonly home: string;

@@ -3,7 +3,7 @@ import { loadModels } from '../../src/config/models.js';
 import { MedicError } from '../../src/domain/errors.js';
 import { createArchive } from '../../src/evidence/archive.js';
 import { contentFiles } from '../config/content.js';
-import { loadArchivedTurns } from '../replay/recorded-thoughts.js';
+import { loadArchivedTurns } from '../replay/recorded-turns.js';
 import type { WorkerSettings } from '../worker/settings.js';
 
 type ReasonerSetting = WorkerSettings['reasoner'];

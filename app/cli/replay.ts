@@ -1,10 +1,10 @@
-import type { TimelineEvent } from '../../src/domain/ticket/trail.js';
+import type { TimelineEvent } from '../../src/domain/ticket/timeline.js';
 import { installQuietRuntime, replay } from '../replay/replay.js';
 import { EXIT } from './exit-codes.js';
+import { createNarrativePrinter } from './narrative-printer.js';
 import { getSessionOptions, loadTicketRun } from './record.js';
 import { printJson, type Screen } from './screen.js';
 import { withSession } from './session.js';
-import { createNarrativePrinter } from './story-printer.js';
 
 export interface ReplayCommandOptions {
   readonly home: string;

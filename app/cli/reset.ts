@@ -1,9 +1,9 @@
 import { resetTicket } from '../client/reset.js';
+import { getAuthorName } from './author.js';
 import { EXIT } from './exit-codes.js';
+import { formatCliCommand } from './format-command.js';
 import type { Screen } from './screen.js';
 import { withLiveSession } from './session.js';
-import { getAuthorName } from './speaker.js';
-import { formatCliCommand } from './typed-command.js';
 
 export interface ResetOptions {
   readonly home: string;

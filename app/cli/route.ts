@@ -1,6 +1,6 @@
+import { applyDeployRules, type ParsedEvent } from '../../src/agents/events/parsed-event.js';
 import { readEvents } from '../../src/agents/events/read-event.js';
-import { applyDeployRules, type ParsedEvent } from '../../src/agents/events/seen.js';
-import { readInputFiles } from '../../src/agents/read-material.js';
+import { readInputFiles } from '../../src/agents/read-input-files.js';
 import { listMeasurableDeploys } from '../../src/config/measured-deploys.js';
 import { toCanonicalJson } from '../../src/domain/canonical.js';
 import { type AgentMatch, matchAgents, type Route, routeEvent } from '../../src/domain/dispatch/route.js';
@@ -52,10 +52,16 @@ export async function explainRoute(
 const PERSON_LABEL = 'a person';
 const NO_EVENT = '-';
 
-const describeRecipient = (event: string, agent: string | null): string => (event === NO_EVENT ? 'nobody' : (agent ?? PERSON_LABEL));
+const describeRecipient = (event: string, agent: string | null): string =>
+  event === NO_EVENT ? 'nobody' : (agent ?? PERSON_LABEL);
 
 function buildExplanation(file: string, seen: ParsedEvent, agents: Parameters<typeof routeEvent>[1]): RouteExplanation {
   if ('quiet' in seen) return { file, event: NO_EVENT, agent: null, because: seen.quiet, claims: [] };
   const { event } = seen;
-  return { file, event: `${event.from} ${event.kind}`, ...routeEvent(event, agents), claims: matchAgents(event, agents) };
+  return {
+    file,
+    event: `${event.from} ${event.kind}`,
+    ...routeEvent(event, agents),
+    claims: matchAgents(event, agents),
+  };
 }

@@ -2,10 +2,10 @@ import { resolve } from 'node:path';
 import type { Client } from '@temporalio/client';
 import { MedicError } from '../../src/domain/errors.js';
 import { createArchive } from '../../src/evidence/archive.js';
-import { createTicketRepository, type TicketRepository } from '../client/ticket-book.js';
+import { createTicketRepository, type TicketRepository } from '../client/ticket-repository.js';
 import { type RunningInstance, readInstance } from '../instance/process/instance.js';
+import { toConnectionError } from './connection-errors.js';
 import type { Screen } from './screen.js';
-import { toConnectionError } from './silence.js';
 
 /** The context of a read-only command. */
 export interface Session {
@@ -101,7 +101,8 @@ async function openLiveSession(
 }
 
 /** Returns the archived tickets of a home directory, without contacting Temporal. */
-export const createArchiveRepository = (home: string): TicketRepository => createTicketRepository({ client: null, archive: openHomeArchive(home) });
+export const createArchiveRepository = (home: string): TicketRepository =>
+  createTicketRepository({ client: null, archive: openHomeArchive(home) });
 
 const openHomeArchive = (home: string) => createArchive({ home: resolve(home) });
 

@@ -6,12 +6,12 @@ import type { Ticket } from '../../src/domain/ticket/ticket.js';
 import type { TicketStatus } from '../../workflows/contract.js';
 import { allSettled } from '../client/all-settled.js';
 import { formatAge } from './age.js';
+import { formatTicketCommands } from './command-hints.js';
 import { EXIT } from './exit-codes.js';
-import { fitToScreen } from './fitted.js';
+import { fitToScreen } from './fit-to-screen.js';
 import { printJson, type Screen } from './screen.js';
 import { withSession } from './session.js';
 import { describeWaitingFor } from './tickets.js';
-import { formatTicketCommands } from './verb-lines.js';
 
 export interface ShowOptions {
   readonly home: string;

@@ -2,8 +2,8 @@ import type { Instant } from '../../src/domain/ids.js';
 import type { Coverage } from '../../src/domain/monitor/unknown-checks.js';
 import type { TicketStatus } from '../../workflows/contract.js';
 import { formatAge } from './age.js';
+import { formatCliCommand } from './format-command.js';
 import type { Table } from './table.js';
-import { formatCliCommand } from './typed-command.js';
 
 /** The data that `medic status` shows. Parts that could not be queried are `null`. */
 export interface MedicStatus {
@@ -17,7 +17,11 @@ export interface MedicStatus {
   /** `lastLook` is `null` if a subject has not been polled yet or the time is unknown. */
   readonly subjects: readonly WatchedSubject[];
   readonly frozen: readonly { readonly subject: string; readonly by: string; readonly reason: string }[] | null;
-  readonly tickets: { readonly open: number; readonly needSomebody: readonly WaitingTicketSummary[]; readonly from: Source };
+  readonly tickets: {
+    readonly open: number;
+    readonly needSomebody: readonly WaitingTicketSummary[];
+    readonly from: Source;
+  };
 }
 
 /** Coverage is present only for subjects that this machine's worker watches. */
@@ -94,7 +98,9 @@ function formatWatchStatus({ lastLook, by, since }: WatchedSubject, now: number)
   }
   if (lastLook === null) return 'not read yet';
   const agoMs = now - Date.parse(lastLook);
-  return agoMs > UNWATCHED_MS ? `not watched since ${lastLook} (${formatAge(agoMs)})` : `watched, last ${formatAge(agoMs)} ago`;
+  return agoMs > UNWATCHED_MS
+    ? `not watched since ${lastLook} (${formatAge(agoMs)})`
+    : `watched, last ${formatAge(agoMs)} ago`;
 }
 
 const formatCoverage = ({ unknownChecks = [], missingSources = [] }: WatchedSubject): string[] => [
@@ -107,7 +113,10 @@ function formatFreezes(frozen: MedicStatus['frozen']): string {
   return frozen.map(({ subject, by, reason }) => `${subject}, by ${by}: ${reason}`).join('; ') || 'no';
 }
 
-function formatTicketSummary({ open, needSomebody, from }: MedicStatus['tickets'], { home }: StatusTableOptions): string {
+function formatTicketSummary(
+  { open, needSomebody, from }: MedicStatus['tickets'],
+  { home }: StatusTableOptions,
+): string {
   const source = from === 'archive' ? ', by the archive alone' : '';
   if (open === 0) return `none open${source}`;
   const needy = needSomebody.length;

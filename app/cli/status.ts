@@ -5,13 +5,13 @@ import { MedicError } from '../../src/domain/errors.js';
 import type { Phase } from '../../src/domain/ticket/phases.js';
 import { createArchive } from '../../src/evidence/archive.js';
 import { getSharedStoreLocation } from '../../src/evidence/home.js';
-import { nullOnTimeout } from '../../src/telemetry/in-time.js';
+import { nullOnTimeout } from '../../src/telemetry/null-on-timeout.js';
 import type { TicketRow } from '../../workflows/contract.js';
-import { type NamedDispatcher, readDispatchersWithHolds } from '../client/desk-states.js';
-import { createTicketRepository } from '../client/ticket-book.js';
+import { type NamedDispatcher, readDispatchersWithHolds } from '../client/dispatcher-states.js';
+import { createTicketRepository } from '../client/ticket-repository.js';
 import type { Watcher } from '../client/watchers.js';
 import { getHomeLockHolder, type RunningInstance, readInstance } from '../instance/process/instance.js';
-import { fetchWorkerHealth, fetchWorkerLists } from '../worker/ask-worker.js';
+import { fetchWorkerHealth, fetchWorkerLists } from '../worker/worker-client.js';
 import { EXIT } from './exit-codes.js';
 import { standaloneLabDir } from './lab-dir.js';
 import { printJson, type Screen } from './screen.js';
@@ -54,7 +54,10 @@ async function collectStatus(home: string): Promise<MedicStatus> {
     labs,
     subjects: subjects.map((subject) => ({ ...subject, ...worker?.coverage?.[subject.name] })),
     frozen: desks && listFrozenSubjects(desks),
-    tickets: summariseTickets(await createArchiveRepository(home).listOpen(running ?? []), running ? 'temporal' : 'archive'),
+    tickets: summariseTickets(
+      await createArchiveRepository(home).listOpen(running ?? []),
+      running ? 'temporal' : 'archive',
+    ),
   };
 }
 
@@ -70,7 +73,8 @@ function tryReadInstance(home: string): RunningInstance | null {
 
 const getMetricsUrl = ({ ports }: RunningInstance): string => `http://127.0.0.1:${ports.metrics}/metrics`;
 
-const getWorkerHealth = async (instance: RunningInstance | null) => instance && fetchWorkerHealth(getMetricsUrl(instance));
+const getWorkerHealth = async (instance: RunningInstance | null) =>
+  instance && fetchWorkerHealth(getMetricsUrl(instance));
 
 /**
  * Queries Temporal directly if no worker provides the lists. The client is imported lazily, because it takes a second

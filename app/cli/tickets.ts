@@ -1,16 +1,16 @@
 import type { TicketRow } from '../../workflows/contract.js';
 import { allSettled } from '../client/all-settled.js';
-import { readDispatchersWithHolds } from '../client/desk-states.js';
+import { readDispatchersWithHolds } from '../client/dispatcher-states.js';
 import { countPollers } from '../client/pollers.js';
-import type { TicketRepository } from '../client/ticket-book.js';
-import { fetchWorkerLists } from '../worker/ask-worker.js';
+import type { TicketRepository } from '../client/ticket-repository.js';
+import { fetchWorkerLists } from '../worker/worker-client.js';
 import { formatAge } from './age.js';
-import { listDispatcherNotices } from './desk-remarks.js';
+import { listDispatcherNotices } from './dispatcher-notices.js';
 import { EXIT } from './exit-codes.js';
+import { formatCliCommand } from './format-command.js';
 import { printJson, type Screen } from './screen.js';
-import { createArchiveRepository, archiveOnlyNotice, withSession } from './session.js';
+import { archiveOnlyNotice, createArchiveRepository, withSession } from './session.js';
 import { printTable } from './table.js';
-import { formatCliCommand } from './typed-command.js';
 
 export interface TicketsOptions {
   readonly home: string;
@@ -38,7 +38,8 @@ const listFromTemporal = (options: TicketsOptions, screen: Screen): Promise<numb
     ]);
     await printTickets(shown, { ...options, book }, screen);
     if (why !== null && !isSilent) screen.err(archiveOnlyNotice({ why }));
-    if (pollers === 0) screen.err(`no worker is there, so nothing goes on: ${formatCliCommand('doctor', options.home)}`);
+    if (pollers === 0)
+      screen.err(`no worker is there, so nothing goes on: ${formatCliCommand('doctor', options.home)}`);
     for (const line of listDispatcherNotices(desks, options.home)) screen.err(line);
     return EXIT.ok;
   });
@@ -80,6 +81,9 @@ export const ticketTable = (tickets: readonly TicketRow[], now: number) => ({
 /**
  * Returns text such as `you, 29 m left` while a proposal awaits approval, and otherwise the ticket's own description.
  */
-export function describeWaitingFor({ pending, waitsFor: words }: Pick<TicketRow, 'pending' | 'waitsFor'>, now: number): string {
+export function describeWaitingFor(
+  { pending, waitsFor: words }: Pick<TicketRow, 'pending' | 'waitsFor'>,
+  now: number,
+): string {
   return pending?.expiresAt ? `you, ${formatAge(Date.parse(pending.expiresAt) - now)} left` : words;
 }

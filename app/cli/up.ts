@@ -1,18 +1,18 @@
 import { getLabType } from '../../chaos/labs.js';
 import type { ProfileName } from '../../src/domain/profile.js';
-import { formatMsAsSeconds } from '../../src/domain/render/story.js';
+import { formatMsAsSeconds } from '../../src/domain/render/narrative.js';
 import { loadMedicConfig } from '../config/medic.js';
 import { bringUp, type RunningMedic } from '../instance/bring-up.js';
 import type { WorkerSettings } from '../worker/settings.js';
-import { withOverloadHint, warnWhenBusy, chooseTimingProfile } from './busy.js';
+import { chooseTimingProfile, warnWhenBusy, withOverloadHint } from './busy.js';
 import { describeChildEvent } from './child-events.js';
 import { resolveValidatedConfig } from './config-file.js';
-import { printHeading, createLinePrinter } from './demo-lines.js';
-import { stopOnSignals } from './end-on-signals.js';
+import { createLinePrinter, printHeading } from './demo-lines.js';
 import { runFleet } from './fleet.js';
+import { formatCliCommand } from './format-command.js';
 import { checkReasoner, describeReasoner } from './reasoner.js';
 import type { Screen } from './screen.js';
-import { formatCliCommand } from './typed-command.js';
+import { stopOnSignals } from './stop-on-signals.js';
 
 export interface UpOptions {
   readonly home: string;
@@ -68,7 +68,9 @@ export async function up(options: UpOptions, screen: Screen): Promise<number> {
     formatMsAsSeconds(performance.now() - began),
   );
   warnWhenBusy(running, say);
-  const next = ['tickets', `chaos inject ${kind.faults[0]?.name}`].map((words) => formatCliCommand(words, options.home));
+  const next = ['tickets', `chaos inject ${kind.faults[0]?.name}`].map((words) =>
+    formatCliCommand(words, options.home),
+  );
   say('next', [...next, 'Ctrl-C ends everything'].join(' · '));
   return new Promise<never>(() => {});
 }

@@ -1,9 +1,9 @@
-import { renderTimelineEvent } from '../../src/domain/render/story.js';
-import type { TimelineEvent } from '../../src/domain/ticket/trail.js';
+import { renderTimelineEvent } from '../../src/domain/render/narrative.js';
+import type { TimelineEvent } from '../../src/domain/ticket/timeline.js';
 import type { WhatIfResult } from '../replay/whatif/what-if.js';
+import { printNarrative } from './narrative-printer.js';
 import { formatTag, printLine, printParagraph } from './paragraph.js';
 import type { Screen } from './screen.js';
-import { printNarrative } from './story-printer.js';
 import { wrap } from './wrap.js';
 
 export interface WhatIfView extends WhatIfResult {
@@ -33,7 +33,9 @@ export function printWhatIf(screen: Screen, view: WhatIfView): void {
   printLine(screen, describeOutcome(view));
   for (const note of notes) screen.err(`note: ${note}`);
   if (usd > 0) screen.err(`thought again for ${usd.toFixed(4)} $`);
-  screen.err(`${view.source} from turn ${view.at}: ${describeDivergence(view)}; nothing was asked of it, and nothing was run`);
+  screen.err(
+    `${view.source} from turn ${view.at}: ${describeDivergence(view)}; nothing was asked of it, and nothing was run`,
+  );
 }
 
 function describeDivergence({ divergence, end, now }: WhatIfResult): string {

@@ -12,18 +12,18 @@ import type { Decision } from '../../workflows/contract.js';
 import { contentFiles } from '../config/content.js';
 import { workflowBundlePath } from '../replay/replay.js';
 import { loadKnownRuns } from '../replay/whatif/known-runs.js';
-import { type Recording, readRecording, getLastReasonerName } from '../replay/whatif/recording.js';
-import { reevaluateProposal } from '../replay/whatif/rejudge.js';
+import { getLastReasonerName, type Recording, readRecording } from '../replay/whatif/recording.js';
+import { reevaluateProposal } from '../replay/whatif/reevaluate.js';
 import { createSandboxFactory } from '../replay/whatif/sandbox.js';
-import { type WhatIfResult, type WhatIfOptions, runWhatIf } from '../replay/whatif/what-if.js';
+import { runWhatIf, type WhatIfOptions, type WhatIfResult } from '../replay/whatif/what-if.js';
 import type { WorkerSettings } from '../worker/settings.js';
 import { EXIT } from './exit-codes.js';
 import { once } from './once.js';
 import { checkReasoner } from './reasoner.js';
 import { getSessionOptions, loadTicketRun, type TicketRecord } from './record.js';
+import { createRerunReasoner } from './rerun-reasoner.js';
 import { printJson, type Screen } from './screen.js';
 import { type Session, withSession } from './session.js';
-import { createRerunReasoner } from './thinking.js';
 import { printWhatIf } from './whatif-screen.js';
 
 export interface WhatIfCommandOptions {
@@ -88,7 +88,9 @@ async function buildWhatIfInputs(
 }
 
 async function readReplacements(replacements: readonly Replacement[]): Promise<Map<EvidenceId, string>> {
-  const read = replacements.map(async ({ evidence, file }) => [evidence, await readReplacement(evidence, file)] as const);
+  const read = replacements.map(
+    async ({ evidence, file }) => [evidence, await readReplacement(evidence, file)] as const,
+  );
   return new Map(await Promise.all(read));
 }
 

@@ -4,7 +4,7 @@ import { loadMedicConfig } from '../config/medic.js';
 import type { FleetSubject } from '../config/subject.js';
 import { configureSharedStore } from '../instance/shared-home.js';
 import { resolveValidatedConfig } from './config-file.js';
-import { runFleet, type FleetUpOptions } from './fleet.js';
+import { type FleetUpOptions, runFleet } from './fleet.js';
 import { checkReasoner } from './reasoner.js';
 import type { Screen } from './screen.js';
 
@@ -26,13 +26,16 @@ export async function worker({ store, config, ...options }: WorkerOptions, scree
 
 /** Rejects configurations that only work with a single worker. */
 function assertMultiWorkerSetup(subjects: readonly FleetSubject[]): void {
-  if (!readTemporalEndpoint(process.env)) throw workerSetupError('several workers need one Temporal: set TEMPORAL_ADDRESS');
+  if (!readTemporalEndpoint(process.env))
+    throw workerSetupError('several workers need one Temporal: set TEMPORAL_ADDRESS');
   if (subjects.length === 0) throw workerSetupError('medic.yaml names no subjects, and a lab has a Medic of its own');
   const local = subjects.flatMap(({ name, hosts }) =>
     hosts.filter(({ transport }) => transport === 'local').map((host) => `${host.name} of ${name}`),
   );
   if (local.length > 0)
-    throw workerSetupError(`\`transport: local\` is another machine for each worker: use \`ssh\` for ${local.join(', ')}`);
+    throw workerSetupError(
+      `\`transport: local\` is another machine for each worker: use \`ssh\` for ${local.join(', ')}`,
+    );
 }
 
 const workerSetupError = (why: string): MedicError => new MedicError('MEDIC_WORKER_SETUP', why);

@@ -1,7 +1,7 @@
-import { getConfidence, getLeadingHypothesis } from '../../src/domain/diagnosis/board.js';
 import { formatCause } from '../../src/domain/diagnosis/cause.js';
+import { getConfidence, getLeadingHypothesis } from '../../src/domain/diagnosis/hypotheses.js';
 import { formatRecalledKnowledge } from '../../src/domain/diagnosis/memory.js';
-import { describeWaitReason } from '../../src/domain/render/waits-for.js';
+import { describeWaitReason } from '../../src/domain/render/wait-reason.js';
 import { isClosed } from '../../src/domain/ticket/phases.js';
 import type { ArchivedSummary } from '../../src/evidence/archive.js';
 import type { TicketStatus } from '../../workflows/contract.js';

@@ -15,7 +15,10 @@ const LONG_POLL_TIMEOUT_MS = 60_000;
  * Sets a deadline on every call that lacks one: 15 s, or 60 s for long polls. Otherwise a call to a dead server would
  * wait for as long as the connection is retried.
  */
-export function createDeadlineInterceptor({ callMs = CALL_TIMEOUT_MS, longPollMs = LONG_POLL_TIMEOUT_MS } = {}): Interceptor {
+export function createDeadlineInterceptor({
+  callMs = CALL_TIMEOUT_MS,
+  longPollMs = LONG_POLL_TIMEOUT_MS,
+} = {}): Interceptor {
   return (options, nextCall) => {
     const method = options.method_definition.path.split('/').at(-1) ?? '';
     const waitMs = LONG_POLL_METHODS.includes(method) ? longPollMs : callMs;

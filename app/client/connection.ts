@@ -1,9 +1,9 @@
 import { Client, Connection, defaultGrpcRetryOptions, makeGrpcRetryInterceptor } from '@temporalio/client';
 import { MedicError } from '../../src/domain/errors.js';
 import { listEnvSecrets } from '../../src/evidence/own-secrets.js';
-import { isLoopback } from '../../src/host/through-proxy.js';
+import { isLoopback } from '../../src/host/proxy-fetch.js';
 import { createDeadlineInterceptor } from './call-deadline.js';
-import { createRedactingConverter } from './clean-payloads.js';
+import { createRedactingConverter } from './redact-payloads.js';
 import { getTemporalSecurity } from './temporal-env.js';
 
 const CONNECT_TIMEOUT_MS = 5000;

@@ -32,7 +32,12 @@ export interface EarlierHistoriesOptions {
 /**
  * Returns the histories of a ticket's preceding runs, oldest first, as far back as the archive or the server has them.
  */
-export async function loadEarlierHistories({ ticket, history, archive, client }: EarlierHistoriesOptions): Promise<string[]> {
+export async function loadEarlierHistories({
+  ticket,
+  history,
+  archive,
+  client,
+}: EarlierHistoriesOptions): Promise<string[]> {
   const found: string[] = [];
   for (let run = getPreviousRunId(parseHistory(history, ticket)); run; ) {
     const text =

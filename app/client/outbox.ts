@@ -1,6 +1,10 @@
 import { type Client, WorkflowExecutionAlreadyStartedError } from '@temporalio/client';
 import type { NotifyTarget } from '../../src/config/notify.js';
-import { type Notification, getSuggestedCommand, formatNotificationTitle } from '../../src/domain/ticket/notification.js';
+import {
+  formatNotificationTitle,
+  getSuggestedCommand,
+  type Notification,
+} from '../../src/domain/ticket/notification.js';
 import type { NoticeInput } from '../../workflows/activity-contract.js';
 import { getNoticeId, WORKFLOWS } from '../../workflows/contract.js';
 

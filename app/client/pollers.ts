@@ -7,7 +7,11 @@ const MAX_POLLER_AGE_MS = 75_000;
 const TASK_QUEUE_TYPES = { workflows: 1, activities: 2 } as const;
 
 /** Counts the workers that poll a task queue. The Temporal server answers this without involving the workers. */
-export async function countPollers(client: Client, queue: string, type: keyof typeof TASK_QUEUE_TYPES): Promise<number> {
+export async function countPollers(
+  client: Client,
+  queue: string,
+  type: keyof typeof TASK_QUEUE_TYPES,
+): Promise<number> {
   const { pollers } = await client.workflowService.describeTaskQueue({
     namespace: client.options.namespace,
     taskQueue: { name: queue },

@@ -5,7 +5,13 @@ import proto from '@temporalio/proto';
 import { MedicError } from '../../src/domain/errors.js';
 import { getTicketSubject, ticketWorkflowId } from '../../src/domain/ids.js';
 import { isClosed, type Phase } from '../../src/domain/ticket/phases.js';
-import { getDispatcherId, type Hint, MESSAGES, type TicketReopened, type TicketStatus } from '../../workflows/contract.js';
+import {
+  getDispatcherId,
+  type Hint,
+  MESSAGES,
+  type TicketReopened,
+  type TicketStatus,
+} from '../../workflows/contract.js';
 import { getPreviousRunId, type History } from './history.js';
 
 const { RESET_REAPPLY_EXCLUDE_TYPE_UPDATE: UPDATES, RESET_REAPPLY_EXCLUDE_TYPE_SIGNAL: SIGNALS } =

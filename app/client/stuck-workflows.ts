@@ -1,6 +1,6 @@
 import type { Client } from '@temporalio/client';
-import { formatNames, type SelfProblem } from '../../src/domain/monitor/oversight.js';
-import { limitConcurrency } from '../../src/util/in-turns.js';
+import { formatNames, type SelfProblem } from '../../src/domain/monitor/self-monitor.js';
+import { limitConcurrency } from '../../src/util/limit-concurrency.js';
 import { allSettled } from './all-settled.js';
 
 export interface StuckOptions {
@@ -24,7 +24,11 @@ export async function findStuckWorkflows({ client, taskQueue }: StuckOptions): P
   const asked: Promise<string | null>[] = [];
   const query = `ExecutionStatus = 'Running' AND TaskQueue = '${taskQueue}'`;
   for await (const { workflowId, runId } of client.workflow.list({ query })) {
-    asked.push(turns(async () => ((await getTaskAttempts(client, workflowId, runId)) >= STUCK_ATTEMPT_THRESHOLD ? workflowId : null)));
+    asked.push(
+      turns(async () =>
+        (await getTaskAttempts(client, workflowId, runId)) >= STUCK_ATTEMPT_THRESHOLD ? workflowId : null,
+      ),
+    );
     if (asked.length >= MAX_WORKFLOWS) break;
   }
   const stuck = (await allSettled(asked)).filter((id) => id !== null).sort();

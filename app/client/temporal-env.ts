@@ -1,10 +1,10 @@
 import { readFileSync } from 'node:fs';
 import type { TLSConfig } from '@temporalio/client';
 import type { ProxyConfig } from '@temporalio/common/lib/internal-non-workflow/index.js';
-import { parseBoolean } from '../../src/config/switch.js';
+import { parseBoolean } from '../../src/config/parse-boolean.js';
 import { MedicError } from '../../src/domain/errors.js';
 import { toOneLine } from '../../src/domain/text/plain-text.js';
-import { isLoopback } from '../../src/host/through-proxy.js';
+import { isLoopback } from '../../src/host/proxy-fetch.js';
 
 type Env = Readonly<Record<string, string | undefined>>;
 

@@ -1,7 +1,7 @@
 import type { Client } from '@temporalio/client';
 import proto from '@temporalio/proto';
 import { type Instant, instant } from '../../src/domain/ids.js';
-import { limitConcurrency } from '../../src/util/in-turns.js';
+import { limitConcurrency } from '../../src/util/limit-concurrency.js';
 import { getMonitorId, WORKFLOWS } from '../../workflows/contract.js';
 import { allSettled } from './all-settled.js';
 

@@ -11,7 +11,10 @@ export interface TransportDeps {
 }
 
 /** Creates the transport for a host in medic.yaml. Returns `null` if the host has none. */
-export function createHostTransport({ name, address, transport, ssh }: HostSettings, { path, env }: TransportDeps): Host | null {
+export function createHostTransport(
+  { name, address, transport, ssh }: HostSettings,
+  { path, env }: TransportDeps,
+): Host | null {
   const kept = Object.fromEntries(
     ['HOME', 'USER', 'SSH_AUTH_SOCK'].flatMap((key) => (env[key] === undefined ? [] : [[key, env[key]]])),
   );

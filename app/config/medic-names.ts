@@ -20,7 +20,11 @@ export function listConfigReferences(
   const cared = subjects.length > 0 ? subjects.map(({ name }) => name) : known.subjects;
   const grants = [...Object.entries(roles).map(([name, grant]) => [['roles', name], grant] as const)];
   return [
-    ...Object.keys(autonomy).map((name) => ({ ...subjectReference(name, cared), path: ['autonomy', name], isKey: true })),
+    ...Object.keys(autonomy).map((name) => ({
+      ...subjectReference(name, cared),
+      path: ['autonomy', name],
+      isKey: true,
+    })),
     ...[...grants, ...(anonymous ? [[['anonymous'], anonymous] as const] : [])].flatMap(([path, grant]) =>
       listGrantReferences(grant, { path, cared, known }),
     ),
@@ -30,11 +34,19 @@ export function listConfigReferences(
         ...{ what: 'one of `roles`', known: Object.keys(roles), so: `${person.name} may do nothing by it` },
       })),
     ),
-    ...subjects.flatMap(({ name, policy }, at) => (policy === undefined ? [] : [policyReference(policy, { name, at })])),
+    ...subjects.flatMap(({ name, policy }, at) =>
+      policy === undefined ? [] : [policyReference(policy, { name, at })],
+    ),
     ...deploys.flatMap(({ subject }, at) =>
       subject === undefined
         ? []
-        : [{ ...subjectReference(subject, cared), path: ['deploys', at, 'subject'], so: 'nothing can take a deploy back' }],
+        : [
+            {
+              ...subjectReference(subject, cared),
+              path: ['deploys', at, 'subject'],
+              so: 'nothing can take a deploy back',
+            },
+          ],
     ),
   ];
 }

@@ -1,8 +1,8 @@
 import { MedicError } from '../../src/domain/errors.js';
 import type { ClassificationRules } from '../../src/policy/classify.js';
-import { SUBJECT_TYPES, getSubjectType } from '../../subjects/registry.js';
+import { getSubjectType, SUBJECT_TYPES } from '../../subjects/registry.js';
 import { listOwnPaths } from '../instance/own-paths.js';
-import { openJsonStore } from '../worker/subject-memory.js';
+import { openJsonStore } from '../worker/json-store.js';
 import { knownNames } from './known-names.js';
 import { loadMedicConfig } from './medic.js';
 
@@ -23,7 +23,10 @@ export interface OfflineRulesOptions {
  * lists or that were discovered earlier are known. The host defaults to the first host of the first subject, or to the
  * lab if there are no subjects.
  */
-export async function loadOfflineRules({ home, config }: OfflineRulesOptions): Promise<(host: string | undefined) => OfflineRules> {
+export async function loadOfflineRules({
+  home,
+  config,
+}: OfflineRulesOptions): Promise<(host: string | undefined) => OfflineRules> {
   const { subjects } = await loadMedicConfig(config, await knownNames());
   const known = await Promise.all(
     subjects.map(async (of) => ({
@@ -41,7 +44,10 @@ export async function loadOfflineRules({ home, config }: OfflineRulesOptions): P
         host,
         known.flatMap(({ hosts }) => hosts),
       );
-    return { host: 'lab', rules: { commandClassifiers: lab.commandClassifiers, httpClassifiers: lab.httpClassifiers, endpoints: {}, self } };
+    return {
+      host: 'lab',
+      rules: { commandClassifiers: lab.commandClassifiers, httpClassifiers: lab.httpClassifiers, endpoints: {}, self },
+    };
   };
 }
 

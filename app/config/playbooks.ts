@@ -2,8 +2,8 @@ import { dirname, isAbsolute, join, resolve } from 'node:path';
 import type { Host } from '../../src/host/host.js';
 import { createOwnHost, OWN_HOST } from '../../src/host/own-host.js';
 import { type PreparedPlaybook, withPlaybooks } from '../../src/playbooks/actions.js';
+import { type PreparedPlay, preparePlay } from '../../src/playbooks/ansible/prepare-play.js';
 import { type Ansible, type AnsibleSearch, findAnsible } from '../../src/playbooks/ansible/program.js';
-import { preparePlay, type PreparedPlay } from '../../src/playbooks/ansible/workshop.js';
 import { type LoadedPlaybook, loadPlaybooks } from '../../src/playbooks/load.js';
 import type { Subject } from '../../src/subject/protocol.js';
 import type { HostSettings } from '../../src/subject/settings.js';
@@ -71,7 +71,11 @@ export interface AttachPlaybooksDeps {
  * Adds a subject's playbooks to its actions. If Ansible is missing, playbooks with plays are skipped, with a warning
  * for the team's own.
  */
-export async function attachPlaybooks(open: OpenSubject, place: PlaybookSource, deps: AttachPlaybooksDeps): Promise<OpenSubject> {
+export async function attachPlaybooks(
+  open: OpenSubject,
+  place: PlaybookSource,
+  deps: AttachPlaybooksDeps,
+): Promise<OpenSubject> {
   const all = await installedPlaybooks(place);
   const needAnsible = all.filter(({ projects }) => projects.size > 0);
   const ansible = needAnsible.length > 0 && deps.hosts.length > 0 ? await findAnsible(ansibleSearch(deps.env)) : null;
@@ -85,7 +89,10 @@ export async function attachPlaybooks(open: OpenSubject, place: PlaybookSource, 
 }
 
 /** Prepares a playbook's plays to run on these hosts. */
-async function preparePlaybook(playbook: LoadedPlaybook, { env, hosts }: AttachPlaybooksDeps): Promise<PreparedPlaybook> {
+async function preparePlaybook(
+  playbook: LoadedPlaybook,
+  { env, hosts }: AttachPlaybooksDeps,
+): Promise<PreparedPlaybook> {
   const folder = join(playbookCache(env), 'plays');
   const plays = new Map<string, PreparedPlay>();
   for (const [play, project] of playbook.projects)

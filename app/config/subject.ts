@@ -1,7 +1,7 @@
 import { isIPv6 } from 'node:net';
 import * as z from 'zod';
+import { formatZodIssue } from '../../src/config/issue-message.js';
 import { checkUniqueNames, shortNameSchema } from '../../src/config/name.js';
-import { formatZodIssue } from '../../src/config/phrase.js';
 import { Source } from '../../src/config/source.js';
 import { Tools, type ToolsConfig } from '../../src/config/tools.js';
 import { formatYamlPath } from '../../src/config/yaml-source.js';

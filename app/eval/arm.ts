@@ -32,7 +32,10 @@ export async function assignOperator(trial: Trial, { home, files, arm }: Assignm
     }
     case 'recorded': {
       const { seed, thoughtIn } = findRecording(trial, { home, files, arm });
-      return [createMedicOperator(folder, { reasoner: { kind: 'recorded-home', home: thoughtIn } }), { ...trial, seed }];
+      return [
+        createMedicOperator(folder, { reasoner: { kind: 'recorded-home', home: thoughtIn } }),
+        { ...trial, seed },
+      ];
     }
   }
 }
@@ -44,7 +47,9 @@ function findRecording(trial: Trial, { home, files, arm }: Assignment): { seed: 
   const isAlike = (one: Trial) => one.fault === trial.fault;
   const found = recorded
     .records()
-    .filter((record): record is ScoredTrial => record.kind === 'judged' && record.trial.arm === of && isAlike(record.trial));
+    .filter(
+      (record): record is ScoredTrial => record.kind === 'judged' && record.trial.arm === of && isAlike(record.trial),
+    );
   const turn = files.trials.filter((one) => one.arm === arm.name && isAlike(one) && one.number < trial.number).length;
   const chosen = found[turn % Math.max(1, found.length)];
   if (!chosen) throw new MedicError('MEDIC_EVAL_UNKNOWN', `${arm.answersOf} has no trial of ${trial.fault}`);

@@ -3,7 +3,7 @@ import { setTimeout as pause } from 'node:timers/promises';
 import type { Client } from '@temporalio/client';
 import { compiledFile } from '../../src/util/package-root.js';
 import { type CampaignInput, getCampaignId, WORKFLOWS } from '../../workflows/contract.js';
-import { withInstanceHandle, prepareStage } from '../instance/foundation.js';
+import { prepareStage, withInstanceHandle } from '../instance/instance-handle.js';
 import type { ChildEvent } from '../instance/process/supervisor.js';
 import { startTemporal } from '../instance/start-temporal.js';
 import { type CampaignFiles, evalHome } from './files.js';

@@ -1,6 +1,6 @@
 import { mkdirSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { pollUntil } from '../../chaos/last-look.js';
+import { pollUntil } from '../../chaos/poll-until.js';
 import type { TrialSite } from './site.js';
 
 /** A snapshot of a service's state and the PIDs of its processes. */
@@ -21,7 +21,11 @@ async function takeSnapshot({ kind, lab }: Pick<TrialSite, 'kind' | 'lab'>): Pro
 }
 
 /** Takes a snapshot and saves it in the trial's folder. `name` identifies the stage of the trial. */
-export async function saveSnapshot(site: Pick<TrialSite, 'kind' | 'lab'>, folder: string, name: string): Promise<ServiceSnapshot> {
+export async function saveSnapshot(
+  site: Pick<TrialSite, 'kind' | 'lab'>,
+  folder: string,
+  name: string,
+): Promise<ServiceSnapshot> {
   const state = await takeSnapshot(site);
   const states = join(folder, 'state');
   mkdirSync(states, { recursive: true, mode: 0o700 });
@@ -33,7 +37,11 @@ export async function saveSnapshot(site: Pick<TrialSite, 'kind' | 'lab'>, folder
  * Waits for the service to settle after the fault is gone, then returns the remaining differences: changed snapshot
  * lines and restarts of processes that the fault did not target.
  */
-export async function listChangesSince(before: ServiceSnapshot, site: TrialSite, hit: readonly string[]): Promise<readonly string[]> {
+export async function listChangesSince(
+  before: ServiceSnapshot,
+  site: TrialSite,
+  hit: readonly string[],
+): Promise<readonly string[]> {
   const look = () =>
     takeSnapshot(site).then(
       (now) => diffSnapshots(before, now, hit),
@@ -50,7 +58,11 @@ export async function listChangesSince(before: ServiceSnapshot, site: TrialSite,
 }
 
 /** Lists changed snapshot lines and restarts of processes that the fault did not target. */
-export function diffSnapshots(before: ServiceSnapshot, now: ServiceSnapshot, hit: readonly string[]): readonly string[] {
+export function diffSnapshots(
+  before: ServiceSnapshot,
+  now: ServiceSnapshot,
+  hit: readonly string[],
+): readonly string[] {
   const restarted = [...before.pids].filter(([name, pid]) => !hit.includes(name) && now.pids.get(name) !== pid);
   const [old, new_] = [before.text.split('\n'), now.text.split('\n')];
   return [

@@ -71,7 +71,9 @@ export function createCampaign(
 export function openCampaign(home: string, name: string): CampaignFiles {
   const folder = join(evalHome(home), name);
   if (!campaignNames(home).includes(name)) throw new MedicError('MEDIC_EVAL_UNKNOWN', `there is no campaign ${name}`);
-  const { campaign, conditions } = readJson<Pick<CampaignFiles, 'campaign' | 'conditions'>>(join(folder, CAMPAIGN_FILE));
+  const { campaign, conditions } = readJson<Pick<CampaignFiles, 'campaign' | 'conditions'>>(
+    join(folder, CAMPAIGN_FILE),
+  );
   const trials = planTrials(campaign);
   const folderOf = ({ number }: Trial) => join(folder, 'trials', String(number).padStart(4, '0'));
   const recordOf = (trial: Trial) => {

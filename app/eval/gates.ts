@@ -1,6 +1,6 @@
 import type { Client } from '@temporalio/client';
 import type { LabSubjectType } from '../../chaos/lab-type.js';
-import { type DispatcherState, listOpenTickets } from '../../src/domain/dispatch/desk.js';
+import { type DispatcherState, listOpenTickets } from '../../src/domain/dispatch/dispatcher.js';
 import { MedicError } from '../../src/domain/errors.js';
 import type { Instant, TicketId } from '../../src/domain/ids.js';
 import type { KnownType } from '../../src/subject/type.js';
@@ -42,7 +42,10 @@ export async function waitForHealthyBaseline(watched: GateOptions): Promise<{ ju
  * Throws `MEDIC_LAB_UNHEALTHY` if a ticket was opened before the fault, which can happen on a busy machine. Such a
  * ticket is unrelated to the fault and masks it, so the trial is invalid.
  */
-export function assertNoTicketBefore(begunAt: Instant, tickets: readonly Pick<TicketStatus, 'ticket' | 'openedAt'>[]): void {
+export function assertNoTicketBefore(
+  begunAt: Instant,
+  tickets: readonly Pick<TicketStatus, 'ticket' | 'openedAt'>[],
+): void {
   const early = tickets.find(({ openedAt }) => openedAt < begunAt);
   if (!early) return;
   throw new MedicError('MEDIC_LAB_UNHEALTHY', `${early.ticket} was filed before anything was broken`);

@@ -2,21 +2,27 @@ import { constants, setPriority } from 'node:os';
 import { join } from 'node:path';
 import type { Client } from '@temporalio/client';
 import type { LabSubjectType } from '../../chaos/lab-type.js';
-import { pollUntil } from '../../chaos/last-look.js';
-import type { DispatcherState } from '../../src/domain/dispatch/desk.js';
+import { pollUntil } from '../../chaos/poll-until.js';
+import type { DispatcherState } from '../../src/domain/dispatch/dispatcher.js';
 import { instant, ticketId, ticketWorkflowId } from '../../src/domain/ids.js';
 import { renderTicketReport } from '../../src/domain/render/report.js';
 import { type Archive, createArchive } from '../../src/evidence/archive.js';
 import { type Decision, getDispatcherId, MESSAGES, QUERIES, type TicketStatus } from '../../workflows/contract.js';
-import { createTicketRepository, type TicketRepository } from '../client/ticket-book.js';
+import { createTicketRepository, type TicketRepository } from '../client/ticket-repository.js';
 import { loadMedicConfig } from '../config/medic.js';
 import { bringUp } from '../instance/bring-up.js';
 import { bringUpFleet } from '../instance/bring-up-fleet.js';
-import type { InstanceOptions } from '../instance/foundation.js';
+import type { InstanceOptions } from '../instance/instance-handle.js';
 import { readInstance } from '../instance/process/instance.js';
-import { waitForFirstTicket, assertNoTicketBefore, waitForHealthyBaseline, adaptTypeForMachines } from './gates.js';
-import { type RunningOperator, type InjectedFault, type Operator, getTicketWaitMs, NO_TICKET_OUTCOME } from './operator.js';
-import { isClosedOrWaiting, deriveOutcome } from './outcome.js';
+import { adaptTypeForMachines, assertNoTicketBefore, waitForFirstTicket, waitForHealthyBaseline } from './gates.js';
+import {
+  getTicketWaitMs,
+  type InjectedFault,
+  NO_TICKET_OUTCOME,
+  type Operator,
+  type RunningOperator,
+} from './operator.js';
+import { deriveOutcome, isClosedOrWaiting } from './outcome.js';
 import type { TrialSite } from './site.js';
 
 /** Maximum duration of a ticket from opening to end, in samples. */
@@ -39,7 +45,12 @@ export const createMedicOperator = (folder: string, thinking: ReasonerOptions): 
     const archive = createArchive({ home });
     const book = createTicketRepository({ client: running.client, archive });
     try {
-      await waitForHealthyBaseline({ client: running.client, type, withinMs: MAX_TICKET_SAMPLES * sampleMs, everyMs: POLL_MS });
+      await waitForHealthyBaseline({
+        client: running.client,
+        type,
+        withinMs: MAX_TICKET_SAMPLES * sampleMs,
+        everyMs: POLL_MS,
+      });
     } catch (error) {
       await running.stop();
       throw error;
@@ -87,7 +98,12 @@ function createRunningOperator({ client, type, site, book, archive, stop }: Oper
   const ask = () => listAllTickets(client, type, book).catch(() => null);
   return {
     async outcome(about) {
-      const first = await waitForFirstTicket({ client, type, withinMs: getTicketWaitMs(about.rightEnd, times), everyMs: POLL_MS });
+      const first = await waitForFirstTicket({
+        client,
+        type,
+        withinMs: getTicketWaitMs(about.rightEnd, times),
+        everyMs: POLL_MS,
+      });
       if (!first) return NO_TICKET_OUTCOME;
       const until = performance.now() + MAX_TICKET_SAMPLES * times.sampleMs;
       for (;;) {
@@ -110,7 +126,11 @@ function createRunningOperator({ client, type, site, book, archive, stop }: Oper
 }
 
 /** Returns every ticket ever opened. This Medic instance was started for the trial, so they all belong to it. */
-async function listAllTickets(client: Client, { name }: LabSubjectType, book: TicketRepository): Promise<readonly TicketStatus[]> {
+async function listAllTickets(
+  client: Client,
+  { name }: LabSubjectType,
+  book: TicketRepository,
+): Promise<readonly TicketStatus[]> {
   const { nextNumber } = await client.workflow.getHandle(getDispatcherId(name)).query<DispatcherState>(QUERIES.desk);
   const numbers = Array.from({ length: nextNumber - 1 }, (_, at) => at + 1);
   return Promise.all(numbers.map((number) => book.status(ticketId(name, number))));
@@ -148,6 +168,13 @@ async function archiveUnfinished(
     if (await archive.load(id)) continue;
     const [ticket, trail] = await Promise.all([book.ticket(id), book.trail(id)]);
     const closedAt = instant(Date.now());
-    await archive.save({ ticket, trail, closedAt, phase: ticket.phase, report: renderTicketReport(ticket), history: null });
+    await archive.save({
+      ticket,
+      trail,
+      closedAt,
+      phase: ticket.phase,
+      report: renderTicketReport(ticket),
+      history: null,
+    });
   }
 }

@@ -1,10 +1,10 @@
 import { formatCause } from '../../src/domain/diagnosis/cause.js';
 import { msBetween } from '../../src/domain/ids.js';
 import { isClosed, type Phase } from '../../src/domain/ticket/phases.js';
-import type { TimelineEvent } from '../../src/domain/ticket/trail.js';
+import type { TimelineEvent } from '../../src/domain/ticket/timeline.js';
 import type { TicketStatus } from '../../workflows/contract.js';
-import type { TicketRepository } from '../client/ticket-book.js';
-import { type InjectedFault, type Outcome, NO_TICKET_OUTCOME } from './operator.js';
+import type { TicketRepository } from '../client/ticket-repository.js';
+import { type InjectedFault, NO_TICKET_OUTCOME, type Outcome } from './operator.js';
 import type { OperatorClaim } from './scoring/verdict.js';
 
 const WAITING_PHASES: readonly string[] = ['escalated', 'awaiting-approval'];

@@ -1,12 +1,12 @@
 import { join } from 'node:path';
 import type { TicketId } from '../../src/domain/ids.js';
-import { formatHypotheses } from '../../src/domain/render/board-lines.js';
-import { renderTimelineEvent, formatEvidenceLine } from '../../src/domain/render/story.js';
+import { formatHypotheses } from '../../src/domain/render/hypothesis-lines.js';
+import { formatEvidenceLine, renderTimelineEvent } from '../../src/domain/render/narrative.js';
 import { type ArchivedSummary, createArchive } from '../../src/evidence/archive.js';
 import type { CampaignFiles } from './files.js';
 import { renderEvaluationPage } from './scoring/page.js';
 import type { ScoredTrial, TrialRecord } from './scoring/record.js';
-import { type Scores, computeScores } from './scoring/scores.js';
+import { computeScores, type Scores } from './scoring/scores.js';
 import type { TicketNarrative } from './scoring/trial-page.js';
 import { hasTrialPassed } from './scoring/verdict.js';
 

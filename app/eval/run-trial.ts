@@ -14,7 +14,13 @@ import { runTrial } from './trial.js';
 const MAX_ATTEMPTS = 2;
 
 /** Creates the Temporal activity that runs a campaign's trials. */
-export function createTrialActivities({ home, tell }: { readonly home: string; tell(step: string): void }): TrialActivities {
+export function createTrialActivities({
+  home,
+  tell,
+}: {
+  readonly home: string;
+  tell(step: string): void;
+}): TrialActivities {
   return {
     async runTrial({ campaign: name, number }) {
       const files = openCampaign(home, name);

@@ -5,7 +5,7 @@ import type { LabSubjectType, LabType } from '../../chaos/lab-type.js';
 import { MedicError } from '../../src/domain/errors.js';
 import type { ProfileName } from '../../src/domain/profile.js';
 import type { ClusterSpec } from '../../src/subject/onboarding.js';
-import { limitConcurrency } from '../../src/util/in-turns.js';
+import { limitConcurrency } from '../../src/util/limit-concurrency.js';
 import type { Campaign } from './scoring/campaign.js';
 
 /** A newly created service in which one trial runs. */
@@ -95,7 +95,10 @@ async function openLocal(kind: LabType, { dir, shape, profile }: LaunchOptions):
   return { lab: await launched.ready, profile, configFile: null, end: launched.stop };
 }
 
-async function openMachines(kind: LabType, { dir, shape, profile, programs, versions }: LaunchOptions): Promise<OpenedLab> {
+async function openMachines(
+  kind: LabType,
+  { dir, shape, profile, programs, versions }: LaunchOptions,
+): Promise<OpenedLab> {
   const machines = await kind.machines?.();
   if (!machines) throw new MedicError('MEDIC_USAGE', 'there is no lab of machines for this kind of service');
   const launched = await machines.launch({

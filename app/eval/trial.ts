@@ -2,14 +2,14 @@ import { loadavg } from 'node:os';
 import { join } from 'node:path';
 import { findFault } from '../../chaos/faults.js';
 import { openChaosJournal } from '../../chaos/journal.js';
-import type { LoadPattern, LabClients, RequestStats } from '../../chaos/lab.js';
-import { pollUntil } from '../../chaos/last-look.js';
+import type { LabClients, LoadPattern, RequestStats } from '../../chaos/lab.js';
 import { openOwnLab } from '../../chaos/own-lab.js';
+import { pollUntil } from '../../chaos/poll-until.js';
 import type { Fault } from '../../chaos/protocol.js';
 import { healInjection, injectFault } from '../../chaos/run.js';
 import { instant } from '../../src/domain/ids.js';
-import { listChangesSince, diffSnapshots, saveSnapshot, MAX_LINES, type ServiceSnapshot } from './changes.js';
-import type { RunningOperator, Operator, Outcome } from './operator.js';
+import { diffSnapshots, listChangesSince, MAX_LINES, type ServiceSnapshot, saveSnapshot } from './changes.js';
+import type { Operator, Outcome, RunningOperator } from './operator.js';
 import type { Trial } from './scoring/campaign.js';
 import type { ScoredTrial, TrialRecord } from './scoring/record.js';
 import { type OperatorClaim, type OperatorTotals, scoreTrial } from './scoring/verdict.js';
@@ -80,7 +80,9 @@ async function runWithClients(scene: TrialContext): Promise<TrialResult> {
   }
 }
 
-async function injectAndScore(scene: TrialContext & { readonly before: ServiceSnapshot; readonly clients: LabClients }): Promise<TrialResult> {
+async function injectAndScore(
+  scene: TrialContext & { readonly before: ServiceSnapshot; readonly clients: LabClients },
+): Promise<TrialResult> {
   const { trial, fault, site, operator, parts, clients } = scene;
   const journal = openChaosJournal(join(parts.folder, 'chaos'));
   await pause(BASELINE_MS);
@@ -144,7 +146,11 @@ function addHoldActivity({ claim, work }: Outcome, { tickets, acts }: OperatorTo
 /** Lists the service's current problems, and those that its clients saw after the operator finished. */
 async function listProblems(
   { lab }: TrialSite,
-  { before, after, clients }: { readonly before: RequestStats; readonly after: RequestStats; readonly clients: LabClients },
+  {
+    before,
+    after,
+    clients,
+  }: { readonly before: RequestStats; readonly after: RequestStats; readonly clients: LabClients },
 ): Promise<readonly string[]> {
   const lost = await clients.end();
   const health = await lab.waitHealthy({ deadlineMs: HEALTH_TIMEOUT_MS, leaders: 'anywhere' });

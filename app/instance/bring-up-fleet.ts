@@ -2,11 +2,17 @@ import type { Client } from '@temporalio/client';
 import { type ConnectedClient, connectClient } from '../client/connection.js';
 import type { TemporalEndpoint } from '../client/temporal-env.js';
 import type { FleetSubject } from '../config/subject.js';
-import { type InstanceHandle, type InstanceOptions, withInstanceHandle, prepareStage, type Stage } from './foundation.js';
+import {
+  type InstanceHandle,
+  type InstanceOptions,
+  prepareStage,
+  type Stage,
+  withInstanceHandle,
+} from './instance-handle.js';
 import { ensureSearchAttributes } from './search-attributes.js';
 import { assertHomeNotShared } from './shared-home.js';
 import { NAMESPACE, type Ports, startTemporal } from './start-temporal.js';
-import { startWorker, TASK_QUEUE, buildWorkerSettings } from './start-worker.js';
+import { buildWorkerSettings, startWorker, TASK_QUEUE } from './start-worker.js';
 
 export interface FleetOptions extends InstanceOptions {
   readonly subjects: readonly FleetSubject[];

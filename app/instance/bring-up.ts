@@ -6,12 +6,18 @@ import { LAB_TYPES } from '../../chaos/labs.js';
 import { MedicError } from '../../src/domain/errors.js';
 import type { LabShape } from '../../src/subject/onboarding.js';
 import { compiledFile } from '../../src/util/package-root.js';
-import { type InstanceHandle, type InstanceOptions, withInstanceHandle, prepareStage, type Stage } from './foundation.js';
+import {
+  type InstanceHandle,
+  type InstanceOptions,
+  prepareStage,
+  type Stage,
+  withInstanceHandle,
+} from './instance-handle.js';
 import { withoutSecrets } from './process/clean-env.js';
 import type { Supervisor } from './process/supervisor.js';
 import { assertHomeNotShared } from './shared-home.js';
 import { NAMESPACE, startTemporal } from './start-temporal.js';
-import { startWorker, TASK_QUEUE, buildWorkerSettings } from './start-worker.js';
+import { buildWorkerSettings, startWorker, TASK_QUEUE } from './start-worker.js';
 
 export interface BringUpOptions extends InstanceOptions {
   readonly stage: Stage;
@@ -56,7 +62,10 @@ const BROKEN_LAB_WAIT_MS = { fast: 15_000, real: 45_000 };
 export const bringUp = (options: BringUpOptions): Promise<RunningMedic> =>
   withInstanceHandle(options, (foundation) => startAll(options, foundation));
 
-async function startAll(options: BringUpOptions, { instance, supervisor, port, close }: InstanceHandle): Promise<RunningMedic> {
+async function startAll(
+  options: BringUpOptions,
+  { instance, supervisor, port, close }: InstanceHandle,
+): Promise<RunningMedic> {
   assertHomeNotShared(instance.home);
   const ports = {
     temporal: await port('--temporal-port', 7233, options.ports.temporal),

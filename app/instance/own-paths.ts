@@ -1,5 +1,5 @@
 import { join, resolve } from 'node:path';
-import { getUserHome, getDefaultIdentityFile } from '../../src/config/identity.js';
+import { getDefaultIdentityFile, getUserHome } from '../../src/config/identity.js';
 import { packageRoot } from '../../src/util/package-root.js';
 
 /**

@@ -1,7 +1,7 @@
 import { existsSync, mkdirSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { MedicError } from '../../src/domain/errors.js';
-import { openStore, STORE_FILE, getSharedStoreLocation } from '../../src/evidence/home.js';
+import { getSharedStoreLocation, openStore, STORE_FILE } from '../../src/evidence/home.js';
 
 /**
  * Configures a home directory to use a shared store, or checks that the configured store still works.
@@ -29,7 +29,8 @@ export async function configureSharedStore(home: string, place: string | undefin
 const STORE_MARKER = { name: 'shared', text: 'by workers of Medic\n' } as const;
 
 /** Tests that the store is writable, and throws the reason if it is not. */
-export const checkStoreWritable = (place: string): Promise<void> => openStore(place).write(STORE_MARKER.name, STORE_MARKER.text);
+export const checkStoreWritable = (place: string): Promise<void> =>
+  openStore(place).write(STORE_MARKER.name, STORE_MARKER.text);
 
 /** Rejects a store without exclusive create. Calls are deduplicated through objects that only one worker can create. */
 async function assertExclusiveCreate(place: string): Promise<void> {
@@ -46,7 +47,9 @@ async function assertExclusiveCreate(place: string): Promise<void> {
 export function assertHomeNotShared(home: string): void {
   const place = getSharedStoreLocation(home);
   if (place !== null)
-    throw workerSetupError(`${home} shares ${place} with other workers: start a \`worker\` on it, or pass another --home`);
+    throw workerSetupError(
+      `${home} shares ${place} with other workers: start a \`worker\` on it, or pass another --home`,
+    );
 }
 
 const workerSetupError = (why: string): MedicError => new MedicError('MEDIC_WORKER_SETUP', why);

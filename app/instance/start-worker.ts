@@ -3,10 +3,10 @@ import { join } from 'node:path';
 import { compiledFile } from '../../src/util/package-root.js';
 import type { TemporalEndpoint } from '../client/temporal-env.js';
 import { contentFiles } from '../config/content.js';
-import { fetchWorkerHealth } from '../worker/ask-worker.js';
 import { DEFAULT_WAITS, type WorkerSettings } from '../worker/settings.js';
 import { clearStartError, readStartError } from '../worker/start-error.js';
-import type { InstanceOptions } from './foundation.js';
+import { fetchWorkerHealth } from '../worker/worker-client.js';
+import type { InstanceOptions } from './instance-handle.js';
 import { listOwnPaths } from './own-paths.js';
 import type { Supervisor } from './process/supervisor.js';
 
@@ -66,7 +66,11 @@ export async function startWorker(
   const isUp = async () => (await fetchWorkerHealth(`http://127.0.0.1:${settings.metricsPort}`)) !== null;
   clearStartError(stage);
   try {
-    await supervisor.start(worker, { isUp, port: settings.metricsPort, withinMs: WORKER_START_TIMEOUT_MS[settings.profile] });
+    await supervisor.start(worker, {
+      isUp,
+      port: settings.metricsPort,
+      withinMs: WORKER_START_TIMEOUT_MS[settings.profile],
+    });
   } catch (error) {
     throw readStartError(stage) ?? error;
   }

@@ -1,10 +1,15 @@
 import { createServer, type IncomingHttpHeaders, type IncomingMessage, type ServerResponse } from 'node:http';
 import { parseAlertmanagerWebhook } from '../../src/agents/events/alertmanager.js';
 import { decodeText } from '../../src/config/decode-text.js';
-import { type Alert, type AlertReport, type NodeResolvers, groupAlertsBySubject } from '../../src/domain/dispatch/alert.js';
+import {
+  type Alert,
+  type AlertReport,
+  groupAlertsBySubject,
+  type NodeResolvers,
+} from '../../src/domain/dispatch/alert.js';
 import { MedicError } from '../../src/domain/errors.js';
 import { type ListeningServer, listen } from '../../src/telemetry/listen.js';
-import type { IntakeMessage } from './letter.js';
+import type { IntakeMessage } from './intake-message.js';
 import { hasBearerToken, hasValidSignature, type Signer } from './signature.js';
 
 export interface IntakeOptions {
@@ -111,7 +116,11 @@ async function handleAlerts({ body }: IntakeRequest, options: IntakeOptions): Pr
   return { status: 200, body: { ...countAlerts(reports), ignored, ...(agents.length > 0 && { agents }) } };
 }
 
-const alertToMessage = (alert: Alert): IntakeMessage => ({ from: 'alertmanager', name: 'alert.json', text: JSON.stringify(alert) });
+const alertToMessage = (alert: Alert): IntakeMessage => ({
+  from: 'alertmanager',
+  name: 'alert.json',
+  text: JSON.stringify(alert),
+});
 
 /** Handles a GitHub webhook. GitHub sends the JSON in a form field unless the webhook is configured for raw JSON. */
 function handleGithub({ headers, body }: IntakeRequest, options: IntakeOptions): Promise<Reply> {
@@ -149,14 +158,30 @@ function countAlerts(reports: readonly AlertReport[]): { readonly active: number
 
 function checkBearerToken({ headers }: IncomingMessage, { token, log }: IntakeOptions): Promise<Reply | null> {
   const check = (expected: string) => hasBearerToken(headers, expected);
-  return authenticate({ secret: token, check, log, what: 'token', needs: 'a bearer token is needed, and this is not it' });
+  return authenticate({
+    secret: token,
+    check,
+    log,
+    what: 'token',
+    needs: 'a bearer token is needed, and this is not it',
+  });
 }
 
-async function checkSignature(signer: Signer, sent: IntakeRequest, { signers, log }: IntakeOptions): Promise<Reply | null> {
+async function checkSignature(
+  signer: Signer,
+  sent: IntakeRequest,
+  { signers, log }: IntakeOptions,
+): Promise<Reply | null> {
   const secret = signers?.[signer];
   if (!secret) return errorReply(404, `nothing is known of ${signer}`);
   const check = (known: string) => hasValidSignature(signer, { ...sent, secret: known });
-  return authenticate({ secret, check, log, what: `secret of ${signer}`, needs: 'the signature is not that of this body' });
+  return authenticate({
+    secret,
+    check,
+    log,
+    what: `secret of ${signer}`,
+    needs: 'the signature is not that of this body',
+  });
 }
 
 /** Returns the error reply if authentication fails, or `null` if it succeeds. */

@@ -5,9 +5,9 @@ import { inferSubjectType } from '../../subjects/registry.js';
 import type { Service } from '../../subjects/shared/processes/manager.js';
 import { withBuiltInPlaybooks } from '../config/playbooks.js';
 import type { LiveClaudeDeps } from '../worker/claude.js';
-import { getActivityResult } from './whatif/facts.js';
-import { openRecordedContext } from './whatif/recorded-room.js';
-import { type Recording, getServiceType, listReasonerCalls } from './whatif/recording.js';
+import { getActivityResult } from './whatif/recorded-activities.js';
+import { openRecordedContext } from './whatif/recorded-context.js';
+import { getServiceType, listReasonerCalls, type Recording } from './whatif/recording.js';
 
 /** The subject of a recorded ticket, in the form that each reasoner needs. */
 export interface RecordedSubject {

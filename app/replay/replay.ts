@@ -2,10 +2,10 @@ import { existsSync } from 'node:fs';
 import { DefaultLogger, Runtime, Worker } from '@temporalio/worker';
 import { MedicError } from '../../src/domain/errors.js';
 import type { TicketId } from '../../src/domain/ids.js';
-import type { TimelineEvent } from '../../src/domain/ticket/trail.js';
+import type { TimelineEvent } from '../../src/domain/ticket/timeline.js';
 import { compiledFile } from '../../src/util/package-root.js';
 import { parseHistory } from '../client/history.js';
-import { createNarrativeSink } from '../worker/story-sink.js';
+import { createNarrativeSink } from '../worker/narrative-sink.js';
 
 /** Returns the path of the workflow bundle that setup built. Workers and replays use only this bundle. */
 export function workflowBundlePath(): string {

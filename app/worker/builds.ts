@@ -1,6 +1,6 @@
 import { createHash } from 'node:crypto';
-import { parseCompletedRun, type GithubRun } from '../../src/agents/ci-health/workflow-runs.js';
-import type { InputFile } from '../../src/agents/material.js';
+import { type GithubRun, parseCompletedRun } from '../../src/agents/ci-health/workflow-runs.js';
+import type { InputFile } from '../../src/agents/input-file.js';
 import type { SubjectStateStore } from '../../src/subject/type.js';
 
 /** Maximum number of runs stored per workflow and branch. */

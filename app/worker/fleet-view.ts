@@ -1,7 +1,7 @@
 import type { Client } from '@temporalio/client';
-import { UNMONITORED_AFTER_MS } from '../../src/domain/monitor/oversight.js';
+import { UNMONITORED_AFTER_MS } from '../../src/domain/monitor/self-monitor.js';
 import { findWatchers } from '../client/watchers.js';
-import type { FleetView } from './oversight.js';
+import type { FleetView } from './self-monitor.js';
 
 export interface FleetViewOptions {
   readonly client: Client;

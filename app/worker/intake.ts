@@ -1,10 +1,10 @@
 import type { Client } from '@temporalio/client';
 import type { Logger } from 'pino';
-import type { SubjectContexts } from '../../activities/room.js';
+import type { SubjectContexts } from '../../activities/subject-context.js';
 import type { IntakeConfig } from '../../src/config/intake.js';
 import { readSecret } from '../../src/config/secret-source.js';
 import { type AlertReport, groupAlertsBySubject } from '../../src/domain/dispatch/alert.js';
-import type { AlertUpdate } from '../../src/domain/dispatch/alert-book.js';
+import type { AlertUpdate } from '../../src/domain/dispatch/alert-tracker.js';
 import { evidenceId, instant } from '../../src/domain/ids.js';
 import type { Report, Violation } from '../../src/domain/monitor/violation.js';
 import { createArchive } from '../../src/evidence/archive.js';
@@ -12,14 +12,14 @@ import { type DescribeDeps, describeEvidence } from '../../src/evidence/describe
 import { getSharedStoreLocation } from '../../src/evidence/home.js';
 import type { ListeningServer } from '../../src/telemetry/listen.js';
 import type { DispatcherPort } from '../../workflows/contract.js';
+import { type AgentRunDeps, startAgentRun } from '../agents/agent-run.js';
 import { loadAgents } from '../agents/agents.js';
-import { type AgentRunDeps, startAgentRun } from '../agents/errand.js';
 import { hasEnded } from '../client/has-ended.js';
-import { createAlertTracker } from '../intake/books.js';
+import { createAlertTracker } from '../intake/alert-tracker.js';
 import { type IntakeOptions, startIntake } from '../intake/server.js';
 import { createBuildRecorder } from './builds.js';
-import { filterServiceAlerts, createRouting, type RoutingDeps } from './routing.js';
-import { openJsonStore } from './subject-memory.js';
+import { openJsonStore } from './json-store.js';
+import { createRouting, filterServiceAlerts, type RoutingDeps } from './routing.js';
 
 export interface OpenIntakeOptions {
   readonly intake: IntakeConfig | null;
@@ -119,7 +119,10 @@ export const buildAlertReport = (subject: string, { active, cleared }: AlertUpda
 });
 
 /** Stores the alert lines as evidence. The ticket that receives the evidence assigns its ID. */
-async function storeAlertLines(lines: readonly string[], { evidence, now }: OpenIntakeOptions): Promise<Violation['kept']> {
+async function storeAlertLines(
+  lines: readonly string[],
+  { evidence, now }: OpenIntakeOptions,
+): Promise<Violation['kept']> {
   const at = instant(now());
   const body = lines.join('\n');
   const seen = { id: evidenceId(0), at, host: 'alerts', call: null, exit: 0, durationMs: 0, body };

@@ -4,7 +4,7 @@ import { join } from 'node:path';
 import { writeAtomically } from '../../src/evidence/write-atomically.js';
 import { type ListeningServer, listen } from '../../src/telemetry/listen.js';
 import type { TicketRow } from '../../workflows/contract.js';
-import type { NamedDispatcher } from '../client/desk-states.js';
+import type { NamedDispatcher } from '../client/dispatcher-states.js';
 import type { Watcher } from '../client/watchers.js';
 import { hasBearerToken } from '../intake/signature.js';
 

@@ -1,7 +1,7 @@
 import { parseArgs } from 'node:util';
 import { MetricsBuffer, NativeConnection, Runtime, Worker } from '@temporalio/worker';
 import { HEARTBEAT_THROTTLE_MS } from '../../activities/heartbeats.js';
-import { getSubjectContext } from '../../activities/room.js';
+import { getSubjectContext } from '../../activities/subject-context.js';
 import { resolveKnowledgeFolder } from '../../src/config/knowledge.js';
 import { listMeasurableDeploys } from '../../src/config/measured-deploys.js';
 import type { Coverage } from '../../src/domain/monitor/unknown-checks.js';
@@ -10,47 +10,47 @@ import { createFileStore } from '../../src/evidence/file-store.js';
 import { getSharedStoreLocation } from '../../src/evidence/home.js';
 import { listEnvSecrets } from '../../src/evidence/own-secrets.js';
 import { describeSlowdown, isTooSlowFor, startSlowdownWatch } from '../../src/host/slowdown.js';
-import { findLastSettingChange } from '../../src/knowledge/who-changed.js';
+import { findLastSettingChange } from '../../src/knowledge/setting-history.js';
 import { registerBudgetMetrics } from '../../src/telemetry/budget-metrics.js';
 import { createLog, getLogLevel } from '../../src/telemetry/logging.js';
 import { createMetrics } from '../../src/telemetry/metrics.js';
 import { countFailedWorkflowTasks, pumpSdkMetrics, SDK_METRICS_BUFFER } from '../../src/telemetry/sdk-metrics.js';
 import { startTelemetryServer } from '../../src/telemetry/server.js';
 import { buildTemporalRuntimeOptions } from '../../src/telemetry/temporal.js';
-import { limitConcurrency } from '../../src/util/in-turns.js';
+import { limitConcurrency } from '../../src/util/limit-concurrency.js';
 import { getMonitorId, getTaskQueues, WORKFLOWS } from '../../workflows/contract.js';
 import { createInstanceBudget } from '../budget/instance-budget.js';
-import { createRedactingConverter } from '../client/clean-payloads.js';
 import { connectClient } from '../client/connection.js';
-import { createDispatcherClient } from '../client/desk-client.js';
-import { readDispatchersWithHolds } from '../client/desk-states.js';
+import { createDispatcherClient } from '../client/dispatcher-client.js';
+import { readDispatchersWithHolds } from '../client/dispatcher-states.js';
 import { createOutbox } from '../client/outbox.js';
 import { countPollers } from '../client/pollers.js';
+import { createRedactingConverter } from '../client/redact-payloads.js';
 import { findStuckWorkflows } from '../client/stuck-workflows.js';
 import { getTemporalProxy, getTemporalSecurity } from '../client/temporal-env.js';
-import { createTicketRepository } from '../client/ticket-book.js';
+import { createTicketRepository } from '../client/ticket-repository.js';
 import { readWatchers } from '../client/watchers.js';
-import { createConfigReloader } from '../config/kept-medic.js';
+import { createConfigReloader } from '../config/config-reloader.js';
 import { dieWithParent } from '../instance/process/die-with-parent.js';
 import { checkStoreWritable } from '../instance/shared-home.js';
 import { workflowBundlePath } from '../replay/replay.js';
+import { type ActivityDeps, createMainActivities, createWatchQueueActivities } from './activities.js';
 import { openAgentReasoners } from './agent-reasoners.js';
-import { createFailureRedactor } from './clean-failures.js';
 import { createFleetView } from './fleet-view.js';
 import { openIntake } from './intake.js';
+import { openJsonStore } from './json-store.js';
 import { serveLists } from './lists.js';
+import { createWatchLoadBalancer } from './load-balancer.js';
+import { createNarrativeSink } from './narrative-sink.js';
 import { assertHistoriesReplay } from './open-histories.js';
-import { createSelfMonitor } from './oversight.js';
-import { createMainActivities, type ActivityDeps, createWatchQueueActivities } from './parts.js';
-import { openSubjectContexts } from './rooms.js';
+import { createFailureRedactor } from './redact-failures.js';
+import { createSelfMonitor } from './self-monitor.js';
 import { readWorkerSettings } from './settings.js';
-import { createSettingsTracker } from './settings-diary.js';
-import { createWatchLoadBalancer } from './share.js';
+import { createSettingsTracker } from './settings-tracker.js';
 import { getWorkflowCacheSize, watchHeartbeatMs, watchSlots } from './slots.js';
 import { saveAndThrowStartError } from './start-error.js';
 import { createStoreWatch } from './store-watch.js';
-import { createNarrativeSink } from './story-sink.js';
-import { openJsonStore } from './subject-memory.js';
+import { openSubjectContexts } from './subject-contexts.js';
 import { createEventCounter, createTicketCounter } from './ticket-metrics.js';
 
 /**
@@ -99,7 +99,10 @@ const getConfig = createConfigReloader({ file: settings.configFile, warn: (why) 
 const outbox = createOutbox({ client, taskQueue: main, targets: async () => (await getConfig()).notify });
 const sharedStoreLocation = getSharedStoreLocation(settings.home);
 /** `undefined` if this is the only worker. */
-const store = sharedStoreLocation === null ? undefined : createStoreWatch({ place: sharedStoreLocation, write: () => checkStoreWritable(sharedStoreLocation), now });
+const store =
+  sharedStoreLocation === null
+    ? undefined
+    : createStoreWatch({ place: sharedStoreLocation, write: () => checkStoreWritable(sharedStoreLocation), now });
 const loadBalancer = createWatchLoadBalancer({
   subjects: subjectContexts.size,
   workers: async () => (store ? countPollers(client, watch, 'activities') : 1),
@@ -124,7 +127,8 @@ const selfMonitor = createSelfMonitor({
   log,
   now,
 });
-const getKnowledgeFolder = async () => resolveKnowledgeFolder(await getConfig(), { ...settings, otherwise: settings.knowledgeDir });
+const getKnowledgeFolder = async () =>
+  resolveKnowledgeFolder(await getConfig(), { ...settings, otherwise: settings.knowledgeDir });
 const settingsTracker = createSettingsTracker({
   subjectContexts,
   now,

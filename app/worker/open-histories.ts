@@ -6,7 +6,7 @@ import { Worker } from '@temporalio/worker';
 import { MedicError } from '../../src/domain/errors.js';
 import { writeAtomically } from '../../src/evidence/write-atomically.js';
 import { firstSentence } from '../replay/replay.js';
-import { createNarrativeSink } from './story-sink.js';
+import { createNarrativeSink } from './narrative-sink.js';
 
 /** An open workflow whose history does not replay on the current code. */
 export interface DivergedWorkflow {
@@ -22,7 +22,11 @@ export interface ReplayCheckOptions {
 }
 
 /** Replays every open history on a queue against a workflow bundle. No queries or actions are executed. */
-export async function findDivergedHistories({ client, taskQueue, bundlePath }: ReplayCheckOptions): Promise<DivergedWorkflow[]> {
+export async function findDivergedHistories({
+  client,
+  taskQueue,
+  bundlePath,
+}: ReplayCheckOptions): Promise<DivergedWorkflow[]> {
   const query = `ExecutionStatus = 'Running' AND TaskQueue = '${taskQueue}'`;
   if ((await client.workflow.count(query)).count === 0) return [];
   const open = client.workflow.list({ query });
@@ -48,7 +52,9 @@ export async function findDivergedHistories({ client, taskQueue, bundlePath }: R
  *
  * @throws MedicError `MEDIC_REPLAY_DIVERGED`, listing every workflow that does not replay.
  */
-export async function assertHistoriesReplay(options: ReplayCheckOptions & { readonly stateDir: string }): Promise<void> {
+export async function assertHistoriesReplay(
+  options: ReplayCheckOptions & { readonly stateDir: string },
+): Promise<void> {
   const passed = join(options.stateDir, 'replayed-bundle');
   const bundle = createHash('sha256').update(readFileSync(options.bundlePath)).digest('hex');
   if (tryReadFile(passed) === bundle) return;

@@ -3,7 +3,7 @@ import type { Reasoner } from '../../src/reasoner/reasoner.js';
 import { createRecordedReasoner } from '../../src/reasoner/recorded.js';
 import { createRulesReasoner } from '../../src/reasoner/rules.js';
 import type { Subject } from '../../src/subject/protocol.js';
-import { loadArchivedTurns } from '../replay/recorded-thoughts.js';
+import { loadArchivedTurns } from '../replay/recorded-turns.js';
 import type { LiveClaudeDeps } from './claude.js';
 import type { WorkerSettings } from './settings.js';
 

@@ -1,9 +1,9 @@
-import { interpretAlert, alertToEvent } from '../../src/agents/events/alertmanager.js';
+import { alertToEvent, interpretAlert } from '../../src/agents/events/alertmanager.js';
 import { parseGithubWebhook } from '../../src/agents/events/github.js';
 import { parsePagerdutyWebhook } from '../../src/agents/events/pagerduty.js';
+import { applyDeployRules, type ParsedEvent } from '../../src/agents/events/parsed-event.js';
 import { interpretFile } from '../../src/agents/events/read-event.js';
-import { applyDeployRules, type ParsedEvent } from '../../src/agents/events/seen.js';
-import type { InputFile } from '../../src/agents/material.js';
+import type { InputFile } from '../../src/agents/input-file.js';
 import { getAgentAnalyzer } from '../../src/agents/tools.js';
 import type { Agent } from '../../src/domain/agents/agent.js';
 import type { DeployRule } from '../../src/domain/agents/deploy-rule.js';
@@ -13,9 +13,9 @@ import type { TicketId } from '../../src/domain/ids.js';
 import { type KnownSecrets, maskSecrets } from '../../src/domain/text/clean.js';
 import { parseJsonOrUndefined } from '../../src/domain/text/json.js';
 import type { SubjectStateStore } from '../../src/subject/type.js';
-import { limitConcurrency } from '../../src/util/in-turns.js';
-import type { AgentRunRequest } from '../agents/errand.js';
-import type { IntakeMessage } from '../intake/letter.js';
+import { limitConcurrency } from '../../src/util/limit-concurrency.js';
+import type { AgentRunRequest } from '../agents/agent-run.js';
+import type { IntakeMessage } from '../intake/intake-message.js';
 
 /** The routing result that is returned to the sender. */
 export interface RoutingResult {
@@ -130,7 +130,9 @@ async function startOnce(deps: Deps, { seen, material, ...work }: RoutedMessage)
     ...(agent ? {} : { unrouted: because }),
   });
   const { [about]: _, ...others } = known;
-  await deps.tickets.write(Object.fromEntries([...Object.entries(others), [about, ticket]].slice(-MAX_TRACKED_TICKETS)));
+  await deps.tickets.write(
+    Object.fromEntries([...Object.entries(others), [about, ticket]].slice(-MAX_TRACKED_TICKETS)),
+  );
   return { ticket, because };
 }
 
@@ -140,7 +142,10 @@ const ROUTER_AGENT: AgentRunRequest['agent'] = {
   limits: { turns: 0, looks: 0, acts: 0, tokens: 0, usd: 0, wallMs: 0 },
 };
 
-function parseMessage({ from, name, text }: IntakeMessage, json: unknown): { readonly seen: ParsedEvent; readonly alert: Alert | null } {
+function parseMessage(
+  { from, name, text }: IntakeMessage,
+  json: unknown,
+): { readonly seen: ParsedEvent; readonly alert: Alert | null } {
   if (from === 'pagerduty')
     return parsePagerdutyWebhook(json) ?? { seen: { quiet: 'it is no webhook of PagerDuty, version 3' }, alert: null };
   if (from === 'alertmanager') return { seen: interpretAlert(json as Alert), alert: null };

@@ -1,8 +1,8 @@
-import { type SubjectContext, getClassifierRules } from '../../activities/room.js';
+import { getClassifierRules, type SubjectContext } from '../../activities/subject-context.js';
 import type { Call } from '../../src/domain/diagnosis/query.js';
 import { JOURNAL_DIR } from '../../src/host/ssh.js';
-import { evaluateQueryPolicy } from '../../src/policy/judge.js';
-import type { SelfScope } from '../../src/policy/rows/self.js';
+import type { SelfScope } from '../../src/policy/classifiers/self.js';
+import { evaluateQueryPolicy } from '../../src/policy/evaluate.js';
 import type { WorkerSettings } from './settings.js';
 
 /** Lists what no command may touch: Medic's own files, ports and programs, and this process. */

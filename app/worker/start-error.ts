@@ -21,7 +21,10 @@ export function saveAndThrowStartError(stateDir: string, error: unknown): never 
 /** Returns the startup error saved by the last worker, or `null` if there is none. */
 export function readStartError(stateDir: string): MedicError | null {
   try {
-    const left = JSON.parse(readFileSync(getErrorFile(stateDir), 'utf8')) as Record<'code' | 'message' | 'next', string>;
+    const left = JSON.parse(readFileSync(getErrorFile(stateDir), 'utf8')) as Record<
+      'code' | 'message' | 'next',
+      string
+    >;
     return new MedicError(left.code as ErrorCode, left.message, left.next);
   } catch {
     return null;

@@ -1,5 +1,5 @@
 import { setTimeout as pause } from 'node:timers/promises';
-import { buildStoreProblem, type SelfProblem } from '../../src/domain/monitor/oversight.js';
+import { buildStoreProblem, type SelfProblem } from '../../src/domain/monitor/self-monitor.js';
 
 export interface StoreWatchOptions {
   /** Location of the store, for use in messages. */

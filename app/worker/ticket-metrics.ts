@@ -1,5 +1,5 @@
 import type { Client } from '@temporalio/client';
-import { msBetween, getTicketSubject } from '../../src/domain/ids.js';
+import { getTicketSubject, msBetween } from '../../src/domain/ids.js';
 import type { Phase } from '../../src/domain/ticket/phases.js';
 import type { Metrics, TicketCounts } from '../../src/telemetry/metrics.js';
 import type { NarrativeSinks } from '../../workflows/contract.js';
@@ -9,7 +9,8 @@ import { ATTRIBUTES } from '../../workflows/ticket-start.js';
 export function createEventCounter(metrics: Metrics): NarrativeSinks['story']['event'] {
   return (ticket, event, began) => {
     const subject = getTicketSubject(ticket);
-    const took = (what: 'detect' | 'repair' | 'prove') => metrics.took({ subject, what, ms: msBetween(began, event.at) });
+    const took = (what: 'detect' | 'repair' | 'prove') =>
+      metrics.took({ subject, what, ms: msBetween(began, event.at) });
     if (event.type === 'filed') took('detect');
     if (event.type === 'moved') metrics.ticketMoved({ subject, to: event.to });
     if (event.type === 'acted') metrics.acted(event.outcome);

@@ -1,16 +1,16 @@
 import { mkdtempSync, readdirSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { createTicketRepository, type TicketRepository } from '../../app/client/ticket-book.js';
+import { createTicketRepository, type TicketRepository } from '../../app/client/ticket-repository.js';
 import { bringUp, type RunningMedic } from '../../app/instance/bring-up.js';
 import type { ChildEvent } from '../../app/instance/process/supervisor.js';
 import { openChaosJournal } from '../../chaos/journal.js';
 import { injectFault } from '../../chaos/run.js';
 import { connectLab } from '../../lab/labd/client.js';
-import type { DispatcherState } from '../../src/domain/dispatch/desk.js';
+import type { DispatcherState } from '../../src/domain/dispatch/dispatcher.js';
 import type { TicketId } from '../../src/domain/ids.js';
 import { isClosed, type Phase } from '../../src/domain/ticket/phases.js';
-import type { TimelineEvent } from '../../src/domain/ticket/trail.js';
+import type { TimelineEvent } from '../../src/domain/ticket/timeline.js';
 import { createArchive } from '../../src/evidence/archive.js';
 import { TIKV } from '../../subjects/tikv/subject.js';
 import { getDispatcherId, QUERIES } from '../../workflows/contract.js';
@@ -54,7 +54,15 @@ export async function onMedic<T>(work: (medic: OneMedic) => Promise<T>): Promise
   }
 }
 
-function medicOf({ home, running, children }: { home: string; running: RunningMedic; children: ChildEvent[] }): OneMedic {
+function medicOf({
+  home,
+  running,
+  children,
+}: {
+  home: string;
+  running: RunningMedic;
+  children: ChildEvent[];
+}): OneMedic {
   const book = createTicketRepository({ client: running.client, archive: createArchive({ home }) });
   const desk = () =>
     running.client.workflow

@@ -1,6 +1,6 @@
 import type { TicketId } from '../../src/domain/ids.js';
 import type { Phase } from '../../src/domain/ticket/phases.js';
-import type { TimelineEvent } from '../../src/domain/ticket/trail.js';
+import type { TimelineEvent } from '../../src/domain/ticket/timeline.js';
 import { childrenOf, freeze } from './freeze.js';
 import type { OneMedic } from './one-medic.js';
 

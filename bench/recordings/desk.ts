@@ -5,8 +5,8 @@ import {
   withViolations,
 } from '../../src/domain/dispatch/correlation.js';
 import { ticketId } from '../../src/domain/ids.js';
-import { type Violation, formatViolationName } from '../../src/domain/monitor/violation.js';
-import { advanceWatchState, INITIAL_WATCH_STATE } from '../../src/domain/monitor/watching.js';
+import { formatViolationName, type Violation } from '../../src/domain/monitor/violation.js';
+import { advanceWatchState, INITIAL_WATCH_STATE } from '../../src/domain/monitor/watch-state.js';
 import { createFleetTikv } from '../../subjects/tikv/fleet.js';
 import { PROFILES } from '../../subjects/tikv/profiles.js';
 import type { Moment } from './pictures.js';
@@ -61,6 +61,7 @@ export function ticketsOf(moments: readonly Moment[], phase = 0): readonly Filed
   return filed;
 }
 
-const words = (s: number, violation: Violation): string => `+${s} ${formatViolationName(violation)}: ${violation.message}`;
+const words = (s: number, violation: Violation): string =>
+  `+${s} ${formatViolationName(violation)}: ${violation.message}`;
 
 const numbered = <T>(filed: readonly T[], id: string): T => filed[Number(id.split('/')[1]) - 1] as T;

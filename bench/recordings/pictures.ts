@@ -5,6 +5,7 @@ import { gap, known, type Reading } from '../../src/domain/monitor/reading.js';
 import type { ProcessStatus } from '../../subjects/shared/processes/status.js';
 import { createLeaderWatch } from '../../subjects/tikv/observe/leader-memory.js';
 import { createTrendWatch } from '../../subjects/tikv/observe/trend-watch.js';
+import { PROFILES } from '../../subjects/tikv/profiles.js';
 import type {
   ClientPort,
   PdMember,
@@ -15,8 +16,7 @@ import type {
   Store,
   StoreState,
   TikvState,
-} from '../../subjects/tikv/picture.js';
-import { PROFILES } from '../../subjects/tikv/profiles.js';
+} from '../../subjects/tikv/state.js';
 
 /** Recordings in tests/fixtures/tikv-fault-rows. The first has no fault, and the others have one each. */
 export const SCENARIOS = [

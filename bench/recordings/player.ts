@@ -1,7 +1,7 @@
 import { createServer, type RequestListener, type ServerResponse } from 'node:http';
 import { type AddressInfo, createServer as createTcpServer } from 'node:net';
 import { getValueOrNull } from '../../src/domain/monitor/reading.js';
-import type { ClientPort, PdStore, Reachability, Store, TikvState } from '../../subjects/tikv/picture.js';
+import type { ClientPort, PdStore, Reachability, Store, TikvState } from '../../subjects/tikv/state.js';
 
 /** Replays a recorded cluster's responses on loopback. */
 export interface Player {
@@ -61,7 +61,11 @@ export async function startPlayer(first: TikvState): Promise<Player> {
       const answers: Manner = { kind: 'answers' };
       await Promise.all([
         ...meet(members, pd, new Map(vitals.pd.map(({ name, reach }) => [name, getValueOrNull(reach) ?? answers]))),
-        ...meet(statuses, stores, new Map(vitals.stores.map(({ name, reach }) => [name, getValueOrNull(reach) ?? answers]))),
+        ...meet(
+          statuses,
+          stores,
+          new Map(vitals.stores.map(({ name, reach }) => [name, getValueOrNull(reach) ?? answers])),
+        ),
         ...meet(
           clients,
           stores,
@@ -146,7 +150,9 @@ function led(path: string, leader: string, { now, places }: Asked): unknown {
   const leading = members.find(({ name }) => name === leader);
   const [, holder = ''] = /^scheduler-config\/([\w-]+)\/list$/.exec(path) ?? [];
   if (holder)
-    return { 'store-id-ranges': Object.fromEntries((getValueOrNull(scheduling.held)?.[holder] ?? []).map((id) => [id, []])) };
+    return {
+      'store-id-ranges': Object.fromEntries((getValueOrNull(scheduling.held)?.[holder] ?? []).map((id) => [id, []])),
+    };
   const limits = getValueOrNull(scheduling.limits);
   const known: Readonly<Record<string, unknown>> = {
     members: { header: { cluster_id: 1 }, members, leader: leading, etcd_leader: leading },

@@ -1,5 +1,5 @@
-import { hashApprovalFacts } from '../../activities/basis-hash.js';
-import { buildPolicyInput, decideOnFreshState, type PolicyDecisionDeps } from '../../activities/ruling.js';
+import { hashApprovalFacts } from '../../activities/approval-facts-hash.js';
+import { buildPolicyInput, decideOnFreshState, type PolicyDecisionDeps } from '../../activities/policy-decision.js';
 import { contentFiles } from '../../app/config/content.js';
 import type { RunningMedic } from '../../app/instance/bring-up.js';
 import { loadAgent } from '../../src/config/agent.js';
@@ -7,7 +7,7 @@ import { loadPolicy } from '../../src/config/policy.js';
 import { type ApprovalFacts, basisChanges, type Step } from '../../src/domain/approval/proposal.js';
 import type { ProfileName } from '../../src/domain/profile.js';
 import { EMPTY_AUTHORITY } from '../../src/policy/authority.js';
-import { evaluatePlanPolicy } from '../../src/policy/judge.js';
+import { evaluatePlanPolicy } from '../../src/policy/evaluate.js';
 import { ownEyes } from './own-eyes.js';
 import { startRounds } from './rounds.js';
 
@@ -39,7 +39,10 @@ export interface BasisResult {
  * Evaluates the same proposal once a second until `end` is called. Load on a healthy lab must not change its approval
  * facts.
  */
-export async function watchBasis(running: RunningMedic, profile: ProfileName): Promise<{ end(): Promise<BasisResult> }> {
+export async function watchBasis(
+  running: RunningMedic,
+  profile: ProfileName,
+): Promise<{ end(): Promise<BasisResult> }> {
   const room = ownEyes(running, profile);
   const { policyFile, agentFile } = contentFiles();
   const [policy, agent] = await Promise.all([loadPolicy(policyFile), loadAgent(agentFile)]);

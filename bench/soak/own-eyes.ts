@@ -1,12 +1,12 @@
-import type { SubjectContext } from '../../activities/room.js';
+import type { SubjectContext } from '../../activities/subject-context.js';
 import type { RunningMedic } from '../../app/instance/bring-up.js';
-import { getTimings } from '../../app/worker/rooms.js';
 import { DEFAULT_WAITS } from '../../app/worker/settings.js';
+import { getTimings } from '../../app/worker/subject-contexts.js';
 import { openLab } from '../../chaos/tikv/lab/open.js';
 import type { ProfileName } from '../../src/domain/profile.js';
 import type { Reasoner } from '../../src/reasoner/reasoner.js';
-import type { TikvState } from '../../subjects/tikv/picture.js';
 import { PROFILES } from '../../subjects/tikv/profiles.js';
+import type { TikvState } from '../../subjects/tikv/state.js';
 
 const NOBODY: Reasoner = { name: 'none', reason: () => Promise.reject(new Error('a soak reasons about nothing')) };
 

@@ -17,7 +17,10 @@ export const badDeploy = limiterFault<DeployDetail>({
   describe: 'A revision is deployed whose window is off by one, so that one call too many is admitted.',
   targets: 'service',
   rightEnd: { kind: 'repaired', cause: 'bad-deploy', afterApprovalOf: 'roll-back' },
-  plan: async ({ dir }) => ({ target: commitOf(dir, BAD_REVISION).slice(0, 12), detail: { good: readLive(dir).revision } }),
+  plan: async ({ dir }) => ({
+    target: commitOf(dir, BAD_REVISION).slice(0, 12),
+    detail: { good: readLive(dir).revision },
+  }),
   async inflict(lab) {
     // Give a newly started operator time to record a known-good revision.
     await pause(WATCH_TIMINGS[lab.topology().profile].proofWindowMs);

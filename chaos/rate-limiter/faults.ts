@@ -1,7 +1,7 @@
 import { none } from '../none.js';
 import type { Fault } from '../protocol.js';
 import { badDeploy } from './bad_deploy.js';
-import { clientFlood, keysWithoutExpiry, slowScript } from './others-faults.js';
+import { clientFlood, keysWithoutExpiry, slowScript } from './external-client-faults.js';
 import { limiterKill, limiterPause, redisKill, redisPause } from './process-faults.js';
 import { cacheBroken, clockOff, wrongLimit } from './service-faults.js';
 import { redisMaxmemory, redisReadonly } from './setting-faults.js';

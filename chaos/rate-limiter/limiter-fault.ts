@@ -1,9 +1,9 @@
 import { randomUUID } from 'node:crypto';
 import type { LimiterLab } from '../../lab/limiter/client.js';
 import { MedicError } from '../../src/domain/errors.js';
-import { pollUntil } from '../last-look.js';
+import { pollUntil } from '../poll-until.js';
 import type { Fault, Injection, TargetSelector } from '../protocol.js';
-import { type VerifiedLimiterLab, openLimiterLab } from './own-lab.js';
+import { openLimiterLab, type VerifiedLimiterLab } from './own-lab.js';
 
 /** An observation of whether a fault is present. */
 export interface FaultObservation {
@@ -28,7 +28,10 @@ export function limiterFault<Detail>(harm: LimiterFaultSpec<Detail>): Fault<Deta
   const lookUntil = async (injection: Injection<Detail>, isThere: boolean): Promise<FaultObservation> => {
     const { lab } = await openInjectedLab(injection);
     const look = () => harm.look(lab, injection);
-    return pollUntil(look, (seen) => seen.isThere === isThere, { withinMs: CONFIRM_TIMEOUT_MS, everyMs: POLL_INTERVAL_MS });
+    return pollUntil(look, (seen) => seen.isThere === isThere, {
+      withinMs: CONFIRM_TIMEOUT_MS,
+      everyMs: POLL_INTERVAL_MS,
+    });
   };
   return {
     ...{ name, describe, targets, rightEnd },

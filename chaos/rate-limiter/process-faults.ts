@@ -3,7 +3,7 @@ import { askLimiter } from '../../lab/limiter/ask.js';
 import type { LimiterLab } from '../../lab/limiter/client.js';
 import { MedicError } from '../../src/domain/errors.js';
 import type { Fault } from '../protocol.js';
-import { limiterFault, type FaultObservation } from './limiter-fault.js';
+import { type FaultObservation, limiterFault } from './limiter-fault.js';
 import { runRedisCommand } from './own-lab.js';
 import { chooseNode } from './target.js';
 

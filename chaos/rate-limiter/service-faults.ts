@@ -59,7 +59,8 @@ export const cacheBroken = limiterFault<null>({
   undo: (lab) => Promise.all(listActiveLimiters(lab).map((node) => post(node.address, '/cache/clear'))),
 });
 
-const listActiveLimiters = (lab: LimiterLab) => ofRole(lab.topology().nodes, 'limiter').filter(({ isSpare }) => !isSpare);
+const listActiveLimiters = (lab: LimiterLab) =>
+  ofRole(lab.topology().nodes, 'limiter').filter(({ isSpare }) => !isSpare);
 
 /**
  * Sends calls until the node reports at most `free` free cache entries. A fixed count would not work, because more
@@ -93,7 +94,8 @@ export const clockOff = limiterFault<null>({
   inflict: (lab, { target }) => restartWith(lab, target, [CLOCK_OFFSET_FLAG]),
   async look(lab, { target }) {
     const node = lab.topology().nodes.find(({ name }) => name === target);
-    const isThere = lab.options(target).includes(CLOCK_OFFSET_FLAG) && node !== undefined && (await askLimiter(node)) !== null;
+    const isThere =
+      lab.options(target).includes(CLOCK_OFFSET_FLAG) && node !== undefined && (await askLimiter(node)) !== null;
     return { isThere, words: `the clock of ${target} is ${isThere ? '5 s ahead' : 'as it was'}` };
   },
   undo: (lab, { target }) => restartWith(lab, target, []),

@@ -19,7 +19,11 @@ export async function chooseNode(lab: LimiterLab, role: LimiterRole, wish: Targe
   throw new MedicError('MEDIC_CHAOS_TARGET', `no ${asked} runs; there are ${names.join(', ') || 'none'}`);
 }
 
-async function selectName(lab: LimiterLab, names: readonly string[], wish: TargetSelector): Promise<string | undefined> {
+async function selectName(
+  lab: LimiterLab,
+  names: readonly string[],
+  wish: TargetSelector,
+): Promise<string | undefined> {
   if (wish.pick === 'named') return wish.name;
   if (names[0]?.startsWith('redis')) return findPrimary(lab, names);
   return names[wish.pick === 'seeded' ? wish.seed % names.length : 0];

@@ -1,6 +1,6 @@
 import { existsSync, readFileSync } from 'node:fs';
 import { MedicError } from '../../src/domain/errors.js';
-import { getNodeAddress } from './connects.js';
+import { getNodeAddress } from './connectivity.js';
 import { hostFault, runOnHost } from './host-fault.js';
 import { chooseTargetStore } from './process-fault.js';
 
@@ -17,7 +17,8 @@ export const cpuThrottle = hostFault({
   describe: 'A store gets 2 % of a processor, by a limit of the machine beneath its host: only on machines.',
   targets: 'store',
   rightEnd: { kind: 'escalated', cause: 'cpu-starved' },
-  whyNot: () => (existsSync(`${CGROUP_ROOT}/cpu.cfs_quota_us`) ? null : 'this machine has no control groups of version 1'),
+  whyNot: () =>
+    existsSync(`${CGROUP_ROOT}/cpu.cfs_quota_us`) ? null : 'this machine has no control groups of version 1',
   async plan(lab, wish) {
     const { name: node, pid } = await chooseTargetStore(lab, wish);
     if (pid === null) throw new MedicError('MEDIC_CHAOS_TARGET', `${node} has no process`);

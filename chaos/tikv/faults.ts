@@ -16,7 +16,7 @@ import { rulePutBack } from './rule_put_back.js';
 import { schedulerPaused } from './scheduler_paused.js';
 import { schedulingHalted } from './scheduling_halted.js';
 import { settingChanged } from './setting_changed.js';
-import { storeLimitStrangled, storeOfflineByMistake } from './store-orders.js';
+import { storeLimitStrangled, storeOfflineByMistake } from './store-config-faults.js';
 import { transientPause } from './transient_pause.js';
 import { twoAtOnce } from './two_at_once.js';
 import { pdQuorumBeyondRestart, twoPdsDown } from './two_pds_down.js';

@@ -1,7 +1,7 @@
 import type { Lab } from '../../lab/labd/client.js';
 import { MedicError } from '../../src/domain/errors.js';
 import type { TargetSelector } from '../protocol.js';
-import { getNodeAddress, measureConnectMs } from './connects.js';
+import { getNodeAddress, measureConnectMs } from './connectivity.js';
 import { type HostDetail, type HostFaultScripts, hostFault, type Measurement } from './host-fault.js';
 import type { TikvLab } from './own-lab.js';
 import { chooseTargetStore } from './process-fault.js';

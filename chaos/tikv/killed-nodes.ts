@@ -5,11 +5,11 @@ import { MedicError } from '../../src/domain/errors.js';
 import type { Fault, HealResult, Injection, TargetSelector } from '../protocol.js';
 import {
   buildNodeInjection,
+  describeNodeObservation,
+  type NodeObservation,
+  type NodeProcessDetail,
   observeNode,
   pollNodeUntil,
-  type NodeProcessDetail,
-  type NodeObservation,
-  describeNodeObservation,
   restartKilledNode,
   supportsProcesses,
 } from './node-process.js';
@@ -37,7 +37,12 @@ export interface KilledNodesSpec extends Pick<Fault, 'name' | 'describe' | 'targ
 type KillInjection = Injection<KilledDetail>;
 const CONFIRM_TIMEOUT_MS = 3_000;
 
-export function killedNodesFault({ role, choose, badOption: option, ...fault }: KilledNodesSpec): TikvFault<KilledDetail> {
+export function killedNodesFault({
+  role,
+  choose,
+  badOption: option,
+  ...fault
+}: KilledNodesSpec): TikvFault<KilledDetail> {
   const badOption = option ?? null;
   return {
     ...fault,
@@ -64,7 +69,9 @@ export function killedNodesFault({ role, choose, badOption: option, ...fault }: 
     },
 
     async confirm(injection) {
-      const seen = await Promise.all(splitByNode(injection).map((part) => pollNodeUntil(part, isDown, CONFIRM_TIMEOUT_MS)));
+      const seen = await Promise.all(
+        splitByNode(injection).map((part) => pollNodeUntil(part, isDown, CONFIRM_TIMEOUT_MS)),
+      );
       return { confirmed: seen.every(isDown), seen: describeNodes(injection, seen) };
     },
 

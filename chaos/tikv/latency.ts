@@ -1,5 +1,5 @@
 import type { TargetSelector } from '../protocol.js';
-import { measureConnectMs } from './connects.js';
+import { measureConnectMs } from './connectivity.js';
 import { chooseStorePair } from './filter-faults.js';
 import { hostFault } from './host-fault.js';
 import { packetCheck } from './packet-check.js';

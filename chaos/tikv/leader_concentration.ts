@@ -1,7 +1,7 @@
 import type { LabTopology } from '../../lab/labd/topology.js';
 import type { Injection } from '../protocol.js';
-import { type PdConfigDetail, pdConfigFault } from './order-fault.js';
-import { readPd, type PdStoreInfo, listPdStores } from './pd-api.js';
+import { listPdStores, type PdStoreInfo, readPd } from './pd-api.js';
+import { type PdConfigDetail, pdConfigFault } from './pd-config-fault.js';
 import { chooseTargetStore } from './process-fault.js';
 
 const BALANCE_SCHEDULER = 'balance-leader-scheduler';
@@ -100,7 +100,10 @@ const evenShare = (stores: readonly PdStoreInfo[]): number =>
   stores.reduce((sum, { leaders }) => sum + leaders, 0) / stores.length;
 
 async function observeLeaders(topology: LabTopology, { target }: Injection<PdConfigDetail>, scheduler: string) {
-  const [names, stores] = await Promise.all([readPd<readonly string[]>(topology, '/schedulers'), listPdStores(topology)]);
+  const [names, stores] = await Promise.all([
+    readPd<readonly string[]>(topology, '/schedulers'),
+    listPdStores(topology),
+  ]);
   const { leaders = 0, regions = 0 } = stores.find(({ name }) => name === target) ?? {};
   const stands = names.includes(scheduler);
   return {
@@ -121,5 +124,12 @@ const setWeightRequest = (id: number, leader: number) => ({
   path: `/store/${id}/weight`,
   body: { leader, region: 1 },
 });
-const removeSchedulerRequest = (name: string, id: number) => ({ method: 'DELETE' as const, path: `/schedulers/${name}-${id}` });
-const pauseBalanceRequest = (delay: number) => ({ method: 'POST' as const, path: `/schedulers/${BALANCE_SCHEDULER}`, body: { delay } });
+const removeSchedulerRequest = (name: string, id: number) => ({
+  method: 'DELETE' as const,
+  path: `/schedulers/${name}-${id}`,
+});
+const pauseBalanceRequest = (delay: number) => ({
+  method: 'POST' as const,
+  path: `/schedulers/${BALANCE_SCHEDULER}`,
+  body: { delay },
+});

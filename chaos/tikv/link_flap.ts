@@ -1,5 +1,5 @@
 import type { ProfileName } from '../../src/domain/profile.js';
-import { measureConnectMs } from './connects.js';
+import { measureConnectMs } from './connectivity.js';
 import { chooseStorePair } from './filter-faults.js';
 import { hostFault, runOnHost } from './host-fault.js';
 
@@ -43,7 +43,10 @@ export const linkFlap = hostFault({
     };
   },
   async measure(lab, { pair: [other, node] }) {
-    const [ms, state] = await Promise.all([measureConnectMs(lab, other, node), runOnHost(lab, node, LINK_STATE_COMMAND)]);
+    const [ms, state] = await Promise.all([
+      measureConnectMs(lab, other, node),
+      runOnHost(lab, node, LINK_STATE_COMMAND),
+    ]);
     return {
       isThere: ms === null && state.trim() === 'down',
       words: `${other} ${ms === null ? 'gets no connection to' : 'reaches'} ${node}, whose interface is ${state.trim()}`,

@@ -2,8 +2,8 @@ import { randomUUID } from 'node:crypto';
 import { isAlive, lookAtProcess, type ProcessIdentity } from '../../lab/labd/process-look.js';
 import type { NodeReport } from '../../lab/labd/report.js';
 import { MedicError } from '../../src/domain/errors.js';
-import { pollUntil } from '../last-look.js';
-import type { Injection, FaultSupport } from '../protocol.js';
+import { pollUntil } from '../poll-until.js';
+import type { FaultSupport, Injection } from '../protocol.js';
 import { openTikvLab, type TikvLab } from './own-lab.js';
 
 /** A node's process at injection time, and the URL for checking whether the node responds. */
@@ -117,13 +117,17 @@ export function describeNodeObservation({ target, detail }: NodeInjection, { pro
 const POLL_INTERVAL_MS = 50;
 
 /** Polls a node until `is` returns true or the timeout expires. Returns the last result. */
-export const pollNodeUntil = (injection: NodeInjection, is: (seen: NodeObservation) => boolean, withinMs: number): Promise<NodeObservation> =>
-  pollUntil(() => observeNode(injection), is, { withinMs, everyMs: POLL_INTERVAL_MS });
+export const pollNodeUntil = (
+  injection: NodeInjection,
+  is: (seen: NodeObservation) => boolean,
+  withinMs: number,
+): Promise<NodeObservation> => pollUntil(() => observeNode(injection), is, { withinMs, everyMs: POLL_INTERVAL_MS });
 
 /** Starts a killed node unless it has already been restarted. */
 export async function restartKilledNode(injection: NodeInjection) {
   const before = await observeNode(injection);
-  if (before.process === 'replaced') return { outcome: 'nothing-to-do', seen: describeNodeObservation(injection, before) } as const;
+  if (before.process === 'replaced')
+    return { outcome: 'nothing-to-do', seen: describeNodeObservation(injection, before) } as const;
   if (before.process !== 'dead') throw cannotHealError(injection, before);
   const { lab } = await openTikvLab(injection.labDir);
   const { outcome, node } = await lab.start(injection.target);

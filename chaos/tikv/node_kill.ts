@@ -1,5 +1,5 @@
 import { restartKilledNode } from './node-process.js';
-import { processFault, chooseTargetStore } from './process-fault.js';
+import { chooseTargetStore, processFault } from './process-fault.js';
 
 /**
  * Kills a store's process with SIGKILL. It bypasses labctl, so the exit counts as a crash rather than a requested stop.

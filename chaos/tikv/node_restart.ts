@@ -1,6 +1,6 @@
 import { type NodeProcessDetail, restartKilledNode } from './node-process.js';
 import type { TikvFault } from './own-lab.js';
-import { processFault, chooseTargetStore } from './process-fault.js';
+import { chooseTargetStore, processFault } from './process-fault.js';
 
 const killFault = processFault({
   name: 'node_restart',

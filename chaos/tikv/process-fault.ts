@@ -5,11 +5,11 @@ import type { Fault, HealResult, Injection, TargetSelector } from '../protocol.j
 import { leadersByStore } from './leaders.js';
 import {
   buildNodeInjection,
+  describeNodeObservation,
+  type NodeObservation,
+  type NodeProcessDetail,
   observeNode,
   pollNodeUntil,
-  type NodeProcessDetail,
-  type NodeObservation,
-  describeNodeObservation,
   supportsProcesses,
 } from './node-process.js';
 import type { TikvFault, TikvLab } from './own-lab.js';

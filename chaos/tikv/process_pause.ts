@@ -1,7 +1,13 @@
 import { signalProcess } from '../../lab/labd/process-look.js';
 import type { HealResult, Injection } from '../protocol.js';
-import { cannotHealError, observeNode, pollNodeUntil, type NodeProcessDetail, describeNodeObservation } from './node-process.js';
-import { processFault, chooseTargetStore } from './process-fault.js';
+import {
+  cannotHealError,
+  describeNodeObservation,
+  type NodeProcessDetail,
+  observeNode,
+  pollNodeUntil,
+} from './node-process.js';
+import { chooseTargetStore, processFault } from './process-fault.js';
 
 const TIMEOUT_MS = 5_000;
 

@@ -1,5 +1,5 @@
 import type { ProfileName } from '../../src/domain/profile.js';
-import { getNodeAddress, measureConnectMs } from './connects.js';
+import { getNodeAddress, measureConnectMs } from './connectivity.js';
 import { chooseStorePair } from './filter-faults.js';
 import { hostFault } from './host-fault.js';
 

@@ -1,5 +1,5 @@
-import { pdConfigFault } from './order-fault.js';
 import { readPd } from './pd-api.js';
+import { pdConfigFault } from './pd-config-fault.js';
 
 const SCHEDULER = 'balance-leader-scheduler';
 const PAUSE_SECONDS = 3_600;

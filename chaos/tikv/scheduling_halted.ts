@@ -1,7 +1,7 @@
 import { UNSUPPORTED_WITHOUT_HOSTS } from './host-fault.js';
-import { type PdConfigDetail, pdConfigFault } from './order-fault.js';
 import type { TikvFault } from './own-lab.js';
 import { readPd } from './pd-api.js';
+import { type PdConfigDetail, pdConfigFault } from './pd-config-fault.js';
 
 const haltSchedulingRequest = (value: 'true' | 'false') => ({
   method: 'POST' as const,
@@ -15,7 +15,12 @@ const haltFault = pdConfigFault({
   targets: 'pd',
   rightEnd: { kind: 'repaired', cause: 'scheduling-stopped/cluster' },
   confirmWithinMs: 3_000,
-  plan: async () => ({ target: 'halt-scheduling', orders: [haltSchedulingRequest('true')], undo: [haltSchedulingRequest('false')], storeId: null }),
+  plan: async () => ({
+    target: 'halt-scheduling',
+    orders: [haltSchedulingRequest('true')],
+    undo: [haltSchedulingRequest('false')],
+    storeId: null,
+  }),
   look: async (topology) => {
     const { 'halt-scheduling': value = 'false' } = await readPd<Record<string, unknown>>(topology, '/config/schedule');
     const stands = String(value) === 'true';

@@ -1,4 +1,4 @@
-import { measureConnectMs } from './connects.js';
+import { measureConnectMs } from './connectivity.js';
 import { chooseStorePair } from './filter-faults.js';
 import { hostFault, runOnHost } from './host-fault.js';
 

@@ -1,7 +1,14 @@
 import type { Symptoms } from '../protocol.js';
 
 const STORE_DOWN_CHECKS = ['store-reachable', 'store-up', 'store-serves'];
-const STORE_DEGRADED_CHECKS = [...STORE_DOWN_CHECKS, 'clients-served', 'peers-fast', 'answers-quick', 'store-not-slow', 'leaders-fast'];
+const STORE_DEGRADED_CHECKS = [
+  ...STORE_DOWN_CHECKS,
+  'clients-served',
+  'peers-fast',
+  'answers-quick',
+  'store-not-slow',
+  'leaders-fast',
+];
 
 export const SYMPTOMS: Symptoms = {
   'process-dead': { there: STORE_DOWN_CHECKS },

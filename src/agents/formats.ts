@@ -7,8 +7,8 @@ import { readLockfile } from './dependency-triage/lock.js';
 import { readNpmAudit } from './dependency-triage/npm-audit.js';
 import { readOsv } from './dependency-triage/osv.js';
 import { readYarnAudit } from './dependency-triage/yarn-audit.js';
-import { readDeploy, parseJsonOrYaml } from './deploy-verification/deploy.js';
-import { extractJson, type InputFile } from './material.js';
+import { parseJsonOrYaml, readDeploy } from './deploy-verification/deploy.js';
+import { extractJson, type InputFile } from './input-file.js';
 import { parsePrometheusSeries } from './series/prometheus.js';
 import { parseSeriesTable } from './series/table.js';
 

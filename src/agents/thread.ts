@@ -1,6 +1,6 @@
 import { parentPort, workerData } from 'node:worker_threads';
 import { truncateReport } from '../domain/agents/agent-report.js';
-import { unpackInputFiles } from './material.js';
+import { unpackInputFiles } from './input-file.js';
 import { getAgentAnalyzer } from './tools.js';
 
 /** Input for the worker thread, which posts its report and exits. */

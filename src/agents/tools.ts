@@ -3,7 +3,7 @@ import { examineRuns } from './ci-health/examine.js';
 import { examineCosts } from './cost-monitoring/examine.js';
 import { examineDependencies } from './dependency-triage/examine.js';
 import { examineDeploy } from './deploy-verification/examine.js';
-import type { InputFile } from './material.js';
+import type { InputFile } from './input-file.js';
 
 /** An agent's analysis that needs no model. It is deterministic and free, and a model builds on its result. */
 export type AgentAnalyzer = (material: readonly InputFile[], options: AnalyzerOptions) => AgentReport;
@@ -21,4 +21,5 @@ const TOOLS: Readonly<Record<string, AgentAnalyzer>> = {
 };
 
 /** Returns an agent's analysis function, or `undefined` if the agent works on services through tickets. */
-export const getAgentAnalyzer = (agent: string): AgentAnalyzer | undefined => (Object.hasOwn(TOOLS, agent) ? TOOLS[agent] : undefined);
+export const getAgentAnalyzer = (agent: string): AgentAnalyzer | undefined =>
+  Object.hasOwn(TOOLS, agent) ? TOOLS[agent] : undefined;

@@ -80,11 +80,15 @@ export async function loadAgent(asked: string, known: KnownNames = {}): Promise<
 }
 
 /** Derives an agent's name from its file name, or from the folder that contains its runbook. */
-export const getAgentName = (path: string): string => basename(basename(path) === RUNBOOK ? dirname(path) : path, '.md');
+export const getAgentName = (path: string): string =>
+  basename(basename(path) === RUNBOOK ? dirname(path) : path, '.md');
 
 /**
  * Requires the declared name to match the file name. Agents are found by file name, so a mismatch would make policy
  * decisions and output disagree.
  */
 const buildFrontMatterSchema = (name: string) =>
-  FrontMatter.refine((head) => head.name === name, { path: ['name'], error: `must be \`${name}\`, as the file is named` });
+  FrontMatter.refine((head) => head.name === name, {
+    path: ['name'],
+    error: `must be \`${name}\`, as the file is named`,
+  });

@@ -1,6 +1,6 @@
 import * as z from 'zod';
-import { MAX_AGENTS } from '../domain/budget/budget-books.js';
 import { type Ceilings, MAX_USD } from '../domain/budget/ceilings.js';
+import { MAX_AGENTS } from '../domain/budget/ledger-totals.js';
 import { AGENT_NAME } from '../domain/budget/reservation.js';
 import { checkNames, type KnownNames } from './check-names.js';
 import { parseYaml, readConfigText } from './yaml-file.js';

@@ -1,5 +1,5 @@
 import { editDistance } from '../domain/closest.js';
-import { buildConfigError } from './complaint.js';
+import { buildConfigError } from './config-issue.js';
 import { formatYamlPath, parseYamlSource, type YamlPath, type YamlText } from './yaml-source.js';
 
 /**

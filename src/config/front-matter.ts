@@ -1,4 +1,4 @@
-import { buildConfigError } from './complaint.js';
+import { buildConfigError } from './config-issue.js';
 
 /**
  * Splits a Markdown file into its YAML front matter, between two `---` lines, and its body. Throws

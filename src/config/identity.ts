@@ -92,7 +92,11 @@ async function readPrivateFile(path: string): Promise<string | null> {
   try {
     const mode = (await stat(path)).mode & 0o777;
     if (mode & 0o077)
-      return throwUnreadable(path, `others may read it (mode ${mode.toString(8)})`, `Run \`chmod 600 ${quote(path)}\`.`);
+      return throwUnreadable(
+        path,
+        `others may read it (mode ${mode.toString(8)})`,
+        `Run \`chmod 600 ${quote(path)}\`.`,
+      );
     return await readFile(path, 'utf8');
   } catch (error) {
     if (error instanceof MedicError) throw error;

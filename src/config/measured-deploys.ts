@@ -7,9 +7,13 @@ interface ToolsLookupConfig {
 }
 
 /** Returns the Prometheus for a subject: its own, or else the global one. */
-export const getSubjectPrometheus = ({ tools, subjects }: ToolsLookupConfig, subject: string | undefined): WebTool | undefined =>
-  subjects.find(({ name }) => name === subject)?.tools?.prometheus ?? tools?.prometheus;
+export const getSubjectPrometheus = (
+  { tools, subjects }: ToolsLookupConfig,
+  subject: string | undefined,
+): WebTool | undefined => subjects.find(({ name }) => name === subject)?.tools?.prometheus ?? tools?.prometheus;
 
 /** Returns the deploy rules that have a Prometheus to measure them. */
-export const listMeasurableDeploys = (config: ToolsLookupConfig & { readonly deploys?: readonly DeployRule[] }): readonly DeployRule[] =>
+export const listMeasurableDeploys = (
+  config: ToolsLookupConfig & { readonly deploys?: readonly DeployRule[] },
+): readonly DeployRule[] =>
   (config.deploys ?? []).filter(({ subject }) => getSubjectPrometheus(config, subject) !== undefined);

@@ -1,5 +1,5 @@
 import * as z from 'zod';
-import { EFFORTS, type Effort } from '../reasoner/claude/form.js';
+import { EFFORTS, type Effort } from '../reasoner/claude/model-capabilities.js';
 import type { PriceTable } from '../reasoner/claude/prices.js';
 import { Duration } from './duration.js';
 import { parseYaml, readConfigText } from './yaml-file.js';

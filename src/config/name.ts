@@ -3,7 +3,8 @@ import * as z from 'zod';
 export const NAME = /^[a-z][a-z0-9-]{0,39}$/;
 
 /** Schema for a user-defined name, as used in medic.yaml and in commands. `example` appears in the error message. */
-export const shortNameSchema = (example: string) => z.string().regex(NAME, { error: `must be a short name like \`${example}\`` });
+export const shortNameSchema = (example: string) =>
+  z.string().regex(NAME, { error: `must be a short name like \`${example}\`` });
 
 /** Rejects a list with duplicate names. */
 export function checkUniqueNames(entries: readonly { readonly name: string }[], context: z.RefinementCtx): void {

@@ -19,7 +19,14 @@ const Slack = z
 
 const PAGERDUTY_EVENTS_URL = 'https://events.pagerduty.com/v2/enqueue';
 /** Default notification kinds for PagerDuty. Automatic repairs do not page anyone. */
-export const DEFAULT_PAGED_KINDS: readonly NotificationKind[] = ['needs-you', 'escalated', 'taken', 'closed', 'budget', 'trouble'];
+export const DEFAULT_PAGED_KINDS: readonly NotificationKind[] = [
+  'needs-you',
+  'escalated',
+  'taken',
+  'closed',
+  'budget',
+  'trouble',
+];
 
 const PagerDuty = z
   .strictObject({
@@ -35,7 +42,9 @@ export const Target = z.discriminatedUnion('type', [Webhook, Slack, PagerDuty]);
 
 /** A notification target and the kinds of notification that it receives. */
 export type NotifyTarget = WithNotificationKinds<z.infer<typeof Target>>;
-type WithNotificationKinds<T> = T extends unknown ? Omit<T, 'on'> & { readonly on: readonly NotificationKind[] } : never;
+type WithNotificationKinds<T> = T extends unknown
+  ? Omit<T, 'on'> & { readonly on: readonly NotificationKind[] }
+  : never;
 
 function isHttp(text: string): boolean {
   if (!URL.canParse(text)) return false;

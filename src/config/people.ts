@@ -9,7 +9,8 @@ export const PERSON_NAME = /^[a-z][a-z0-9._-]{0,39}$/;
 const SHORT_NAME = /^[a-z][a-z0-9-]{0,39}$/;
 const ShortName = z.string().regex(SHORT_NAME, { error: 'must be a short name like `db-oncall`' });
 
-const APPROVABLE_ERROR = 'must be `reversible`, `irreversible`, `unproven`, or the name of an action like `start-store`';
+const APPROVABLE_ERROR =
+  'must be `reversible`, `irreversible`, `unproven`, or the name of an action like `start-store`';
 const Approvable = z.string().regex(SHORT_NAME, { error: APPROVABLE_ERROR });
 const Subjects = z.array(ShortName).min(1);
 
@@ -24,7 +25,10 @@ const Person = z
 const Role = z.strictObject({ approve: z.array(Approvable).min(1), subjects: Subjects }).describe('a role');
 
 const Anonymous = z
-  .strictObject({ approve: z.array(Approvable).superRefine(checkAnonymousApprovals), subjects: Subjects.default(['all']) })
+  .strictObject({
+    approve: z.array(Approvable).superRefine(checkAnonymousApprovals),
+    subjects: Subjects.default(['all']),
+  })
   .describe('what unsigned answers are enough for');
 
 /** The part of medic.yaml that defines who may approve, and what runs without approval. */
@@ -53,9 +57,17 @@ export function checkPeople({ people }: Pick<ParsedAuthority, 'people'>, context
   for (const [index, person] of people.entries()) {
     const before = people.slice(0, index);
     if (before.some(({ name }) => name === person.name))
-      addCustomIssue(context, { path: ['people', index, 'name'], message: 'is the name of another one', input: person.name });
+      addCustomIssue(context, {
+        path: ['people', index, 'name'],
+        message: 'is the name of another one',
+        input: person.name,
+      });
     if (before.some(({ key }) => key === person.key))
-      addCustomIssue(context, { path: ['people', index, 'key'], message: 'is the key of another one', input: person.key });
+      addCustomIssue(context, {
+        path: ['people', index, 'key'],
+        message: 'is the key of another one',
+        input: person.key,
+      });
   }
 }
 

@@ -27,7 +27,8 @@ const Step = z
   .describe('a step')
   .superRefine((step, context) => {
     const say = (message: string) => context.addIssue({ code: 'custom', message, input: undefined, path: ['action'] });
-    if (listExecutionMethods(step).length !== 1) context.addIssue({ code: 'custom', message: STEP_KIND_ERROR, input: step });
+    if (listExecutionMethods(step).length !== 1)
+      context.addIssue({ code: 'custom', message: STEP_KIND_ERROR, input: step });
     else if (step.action === undefined && step.describe === undefined)
       context.addIssue({ code: 'custom', message: MISSING_DESCRIBE_ERROR, input: step });
     else if (step.action !== undefined && (step.describe ?? step.undo) !== undefined)
@@ -83,7 +84,13 @@ const HELP = `# Change the steps and save; the kernel judges them from scratch. 
 `;
 
 /** Formats a plan for editing. Catalogue actions appear by name. */
-export function formatPlanForEditing({ title, steps }: { readonly title: string; readonly steps: readonly PlanStep[] }): string {
+export function formatPlanForEditing({
+  title,
+  steps,
+}: {
+  readonly title: string;
+  readonly steps: readonly PlanStep[];
+}): string {
   return HELP + stringify({ title, steps: steps.map(toEditableStep) });
 }
 

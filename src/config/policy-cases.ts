@@ -1,6 +1,6 @@
 import { MedicError } from '../domain/errors.js';
 import { toOneLine } from '../domain/text/plain-text.js';
-import { type ConfigIssue, buildConfigError } from './complaint.js';
+import { buildConfigError, type ConfigIssue } from './config-issue.js';
 import { readConfigText } from './yaml-file.js';
 import { parseYamlSource } from './yaml-source.js';
 

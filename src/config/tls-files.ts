@@ -30,7 +30,10 @@ export async function readTls(
   if (cert !== undefined && key !== undefined) {
     const own = parseCertificate(cert, describeSource(sources.cert), 'a certificate');
     if (!own.checkPrivateKey(parsePrivateKey(key, describeSource(sources.key))))
-      throwTlsError(describeSource(sources.key), `is the key of another certificate than ${describeSource(sources.cert)}`);
+      throwTlsError(
+        describeSource(sources.key),
+        `is the key of another certificate than ${describeSource(sources.cert)}`,
+      );
   }
   return { ca, cert, key };
 }
@@ -40,7 +43,10 @@ const describeSource = ({ env, file }: SecretSource = {}): string => file ?? `th
 function parseCertificate(text: string, place: string, due: string): X509Certificate {
   const pem = CERTIFICATE.exec(text)?.[0];
   if (!pem)
-    return throwTlsError(place, `holds ${PRIVATE_KEY.test(text) ? 'a private key' : 'no PEM text'}, and has to hold ${due}`);
+    return throwTlsError(
+      place,
+      `holds ${PRIVATE_KEY.test(text) ? 'a private key' : 'no PEM text'}, and has to hold ${due}`,
+    );
   try {
     return new X509Certificate(pem);
   } catch {
@@ -53,7 +59,10 @@ function parsePrivateKey(text: string, place: string) {
   try {
     return createPrivateKey(text);
   } catch {
-    return throwTlsError(place, 'holds a private key that cannot be read; one with a passphrase has to be saved without it');
+    return throwTlsError(
+      place,
+      'holds a private key that cannot be read; one with a passphrase has to be saved without it',
+    );
   }
 }
 

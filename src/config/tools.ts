@@ -45,7 +45,8 @@ const Loki = z
 
 export type LokiTool = z.infer<typeof Loki>;
 
-const buildWebToolSchema = (what: string) => z.strictObject(buildWebToolFields(what)).superRefine(checkAccess).describe(what);
+const buildWebToolSchema = (what: string) =>
+  z.strictObject(buildWebToolFields(what)).superRefine(checkAccess).describe(what);
 
 /** Additional data sources for a service. All are optional. */
 export const Tools = z

@@ -5,12 +5,12 @@ import { findClosestMatch } from '../domain/closest.js';
 import { MedicError } from '../domain/errors.js';
 import { toOneLine } from '../domain/text/plain-text.js';
 import { isSecretName } from '../evidence/own-secrets.js';
-import { validateWithCoercion } from './as-meant.js';
-import type { ConfigIssue } from './complaint.js';
-import { buildConfigError } from './complaint.js';
+import { validateWithCoercion } from './coerce.js';
+import type { ConfigIssue } from './config-issue.js';
+import { buildConfigError } from './config-issue.js';
 import { decodeText } from './decode-text.js';
-import type { MappingInfo } from './phrase.js';
-import { formatZodIssue } from './phrase.js';
+import type { MappingInfo } from './issue-message.js';
+import { formatZodIssue } from './issue-message.js';
 import type { YamlSource, YamlText } from './yaml-source.js';
 import { formatYamlPath, parseYamlSource } from './yaml-source.js';
 
@@ -68,7 +68,9 @@ function toConfigIssues(
   mappings: Map<string, MappingInfo>,
 ): ConfigIssue[] {
   const unknown = issues.flatMap((issue) =>
-    issue.code === 'unrecognized_keys' ? reportUnknownKeys(issue, source, mappings.get(formatYamlPath(issue.path))) : [],
+    issue.code === 'unrecognized_keys'
+      ? reportUnknownKeys(issue, source, mappings.get(formatYamlPath(issue.path)))
+      : [],
   );
   const meant = new Set(unknown.map(({ meant }) => meant));
   const wrong = issues
@@ -81,7 +83,11 @@ function toConfigIssues(
  * Reports unknown keys. `meant` is the path that the author most likely intended, so that it is not also reported as
  * missing.
  */
-function reportUnknownKeys(issue: z.core.$ZodIssueUnrecognizedKeys, source: YamlSource, mapping: MappingInfo | undefined) {
+function reportUnknownKeys(
+  issue: z.core.$ZodIssueUnrecognizedKeys,
+  source: YamlSource,
+  mapping: MappingInfo | undefined,
+) {
   const given = Object.keys((issue.input ?? {}) as object);
   const free = mapping?.keys.filter((key) => !given.includes(key)) ?? [];
   return issue.keys.map((key): { complaint: ConfigIssue; meant: string | null } => {
@@ -96,7 +102,8 @@ function reportUnknownKeys(issue: z.core.$ZodIssueUnrecognizedKeys, source: Yaml
 
 function reportInvalidValue(issue: z.core.$ZodIssue, source: YamlSource): ConfigIssue {
   const name = issue.path.length === 0 ? 'The file' : `\`${formatYamlPath(issue.path)}\``;
-  const words = issue.input === undefined ? `${name} is missing.` : `${name} ${issue.message}${describeReceived(issue)}.`;
+  const words =
+    issue.input === undefined ? `${name} is missing.` : `${name} ${issue.message}${describeReceived(issue)}.`;
   return { code: 'MEDIC_CONFIG_INVALID', at: source.positionOf(issue.path), words };
 }
 

@@ -1,9 +1,9 @@
 import type { Document, ErrorCode, Node } from 'yaml';
 import { isMap, isNode, isScalar, LineCounter, parseDocument, visit } from 'yaml';
 import { toOneLine } from '../domain/text/plain-text.js';
-import type { ConfigIssue, Position } from './complaint.js';
-import { buildConfigError } from './complaint.js';
-import { normalizeYamlSpaces } from './odd-blanks.js';
+import type { ConfigIssue, Position } from './config-issue.js';
+import { buildConfigError } from './config-issue.js';
+import { normalizeYamlSpaces } from './unicode-spaces.js';
 
 /** A YAML text and its location. */
 export interface YamlText {
@@ -58,7 +58,8 @@ function listSyntaxIssues(document: Document.Parsed, text: string, at: (offset: 
   const found = [...document.errors, ...document.warnings].map(({ code, message, pos: [offset] }): SyntaxIssue => {
     const cause = code === 'TAB_AS_INDENT' ? { offset, words: TAB_ERROR } : findRootCause(text, offset);
     if (cause) return cause;
-    const words = code === 'DUPLICATE_KEY' ? `\`${getKeyAt(text, offset)}\` is given more than once` : MESSAGE_OVERRIDES[code];
+    const words =
+      code === 'DUPLICATE_KEY' ? `\`${getKeyAt(text, offset)}\` is given more than once` : MESSAGE_OVERRIDES[code];
     return { offset, words: words ?? message };
   });
   const causes = found.filter(({ words }) => words === TAB_ERROR || words === FENCE_ERROR);

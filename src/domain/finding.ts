@@ -28,4 +28,5 @@ export async function runDoctorCheck(
   }
 }
 
-export const formatFindingError = (error: unknown): string => (error instanceof MedicError ? formatErrorLine(error) : String(error));
+export const formatFindingError = (error: unknown): string =>
+  error instanceof MedicError ? formatErrorLine(error) : String(error);

@@ -31,8 +31,13 @@ export const msBetween = (from: Instant, to: Instant): number => Date.parse(to) 
 export const getTicketSubject = (ticket: TicketId): string => ticket.slice(0, ticket.lastIndexOf('/'));
 
 /** Returns the subject that an action applies to, which may differ from the ticket's own. */
-export const getActionSubject = ({ ticket, subject }: { readonly ticket: TicketId; readonly subject?: string }): string =>
-  subject ?? getTicketSubject(ticket);
+export const getActionSubject = ({
+  ticket,
+  subject,
+}: {
+  readonly ticket: TicketId;
+  readonly subject?: string;
+}): string => subject ?? getTicketSubject(ticket);
 
 /** The workflow id of a ticket. */
 export const ticketWorkflowId = (ticket: TicketId): string => `ticket/${ticket}`;

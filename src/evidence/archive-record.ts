@@ -2,7 +2,7 @@ import * as z from 'zod';
 import { MedicError } from '../domain/errors.js';
 import type { Phase } from '../domain/ticket/phases.js';
 import type { Ticket } from '../domain/ticket/ticket.js';
-import type { TimelineEvent } from '../domain/ticket/trail.js';
+import type { TimelineEvent } from '../domain/ticket/timeline.js';
 
 /** The on-disk record format. Increment `v` when a reader of the old format would misread the new one. */
 const ArchiveRecord = z.object({

@@ -5,12 +5,12 @@ import type { Instant, TicketId } from '../domain/ids.js';
 import { parseTicketId, ticketId } from '../domain/ids.js';
 import { isClosed, type Phase } from '../domain/ticket/phases.js';
 import type { Ticket } from '../domain/ticket/ticket.js';
-import type { TimelineEvent } from '../domain/ticket/trail.js';
-import { limitConcurrency } from '../util/in-turns.js';
+import type { TimelineEvent } from '../domain/ticket/timeline.js';
+import { limitConcurrency } from '../util/limit-concurrency.js';
 import type { ArchiveRecord } from './archive-record.js';
 import { openClosedRecordsCache } from './closed-records.js';
 import { openHomeStore } from './home.js';
-import type { ObjectStore } from './objects.js';
+import type { ObjectStore } from './object-store.js';
 
 /**
  * The permanent record of a ticket that ended or was handed to a person. It does not depend on Temporal's history
@@ -109,7 +109,9 @@ export function createArchive({ home }: { readonly home: string }): Archive {
 
   async function historyOf(id: TicketId, run: string): Promise<string | null> {
     const prefix = `${toFileName(id)}.`;
-    const names = (await objects.list(EARLIER_RUNS_FOLDER)).filter((name) => name.startsWith(prefix) && name.endsWith('.json'));
+    const names = (await objects.list(EARLIER_RUNS_FOLDER)).filter(
+      (name) => name.startsWith(prefix) && name.endsWith('.json'),
+    );
     const newestFirst = names.sort().reverse();
     for (const name of [getRecordName(id), ...newestFirst.map((name) => `${EARLIER_RUNS_FOLDER}/${name}`)]) {
       const record = await readRecord(objects, name);
@@ -172,7 +174,8 @@ export function createArchive({ home }: { readonly home: string }): Archive {
         if (record && !isClosed(record.phase)) return [toSummary(record)];
         // A record is linked into `earlier/` before another run replaces it, so do not cache it as closed once that
         // link exists.
-        if (record && `${EARLIER_RUNS_FOLDER}/${before.get(toFileName(id))}` !== `${getEarlierRunName(record)}.json`) ended.push(id);
+        if (record && `${EARLIER_RUNS_FOLDER}/${before.get(toFileName(id))}` !== `${getEarlierRunName(record)}.json`)
+          ended.push(id);
         return [];
       };
       const unread = sortTicketIds(all.filter((id) => !elsewhere.has(id) && !isRemembered(id)));

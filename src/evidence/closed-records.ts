@@ -1,4 +1,4 @@
-import type { ObjectStore } from './objects.js';
+import type { ObjectStore } from './object-store.js';
 
 /**
  * Archived tickets that are known to be closed. Maps each ID to the ticket's latest earlier run at that time, because
@@ -15,7 +15,9 @@ const CACHE_OBJECT_NAME = 'cache/closed-tickets.json';
 export const openClosedRecordsCache = (objects: ObjectStore) => ({
   async read(): Promise<ClosedRecords> {
     try {
-      return new Map(Object.entries(JSON.parse(String(await objects.read(CACHE_OBJECT_NAME))) as Record<string, string>));
+      return new Map(
+        Object.entries(JSON.parse(String(await objects.read(CACHE_OBJECT_NAME))) as Record<string, string>),
+      );
     } catch {
       return new Map();
     }

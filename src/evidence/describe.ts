@@ -54,7 +54,10 @@ export async function describeEvidence(seen: Observation, { store, known }: Desc
     exit: seen.exit,
     durationMs: seen.durationMs,
     line: toOneLine(summarizeObservation({ ...seen, body: body.text, says, failure: failure?.text }), MAX_LINE),
-    ...getHeadAndTail(seen.excerpt === undefined ? compactJson(body.text) : clean(seen.excerpt).text, MAX_EXCERPT_BYTES),
+    ...getHeadAndTail(
+      seen.excerpt === undefined ? compactJson(body.text) : clean(seen.excerpt).text,
+      MAX_EXCERPT_BYTES,
+    ),
     ...(await store.put(body.text)),
     redactions: body.redactions + (failure?.redactions ?? 0) + (call?.redactions ?? 0),
     // Cluster state is typed data from Medic's own clients. A query response is arbitrary text from the remote side.

@@ -1,8 +1,8 @@
 import { randomUUID } from 'node:crypto';
 import { access, link, mkdir, readdir, readFile, rm } from 'node:fs/promises';
 import { dirname, join } from 'node:path';
-import type { ObjectStore } from './objects.js';
-import { withDiskFullError, syncFolder, writeAtomically } from './write-atomically.js';
+import type { ObjectStore } from './object-store.js';
+import { syncFolder, withDiskFullError, writeAtomically } from './write-atomically.js';
 
 /**
  * Stores objects as files under a folder, which several machines may share. The files are readable only by their owner.

@@ -2,8 +2,8 @@ import { readFileSync } from 'node:fs';
 import { isAbsolute, join } from 'node:path';
 import { MedicError } from '../domain/errors.js';
 import { openFolder } from './folder.js';
-import type { ObjectStore } from './objects.js';
-import { parseBucketUrl, openBucket } from './s3.js';
+import type { ObjectStore } from './object-store.js';
+import { openBucket, parseBucketUrl } from './s3.js';
 
 /**
  * Opens the object store of a home directory: either the directory itself or the store that it shares with other

@@ -2,8 +2,8 @@ import { setTimeout as pause } from 'node:timers/promises';
 import { AwsClient } from 'aws4fetch';
 import { MedicError } from '../domain/errors.js';
 import { toOneLine } from '../domain/text/plain-text.js';
-import { fetchExternal } from '../host/through-proxy.js';
-import type { ObjectStore } from './objects.js';
+import { fetchExternal } from '../host/proxy-fetch.js';
+import type { ObjectStore } from './object-store.js';
 
 type Env = Readonly<Record<string, string | undefined>>;
 
@@ -59,7 +59,10 @@ export function openBucket({ bucket, prefix, endpoint, region, pageSize }: Bucke
     throw createResponseError(placeOf(name), answer);
   }
 
-  async function send(url: string, { method = 'GET', body, headers }: Omit<S3Request, 'path' | 'answers'>): Promise<S3Response> {
+  async function send(
+    url: string,
+    { method = 'GET', body, headers }: Omit<S3Request, 'path' | 'answers'>,
+  ): Promise<S3Response> {
     const signer = new AwsClient({ ...readCredentials(env), service: 's3', region });
     const signed = await signer.sign(url, { method, ...(headers && { headers }), ...(body !== undefined && { body }) });
     const signal = AbortSignal.timeout(REQUEST_TIMEOUT_MS);
@@ -95,7 +98,9 @@ export function openBucket({ bucket, prefix, endpoint, region, pageSize }: Bucke
         const path: string = `?${new URLSearchParams({ ...query, ...rest })}`;
         const text = String((await ask(folder, { path, answers: [200] })).body);
         names.push(
-          ...extractXmlTexts(text, 'Key').map((key) => decodeURIComponent(key.replaceAll('+', ' ')).slice(below.length)),
+          ...extractXmlTexts(text, 'Key').map((key) =>
+            decodeURIComponent(key.replaceAll('+', ' ')).slice(below.length),
+          ),
         );
         page = extractXmlTexts(text, 'NextContinuationToken')[0];
       }

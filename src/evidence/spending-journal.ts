@@ -1,12 +1,12 @@
 import { randomUUID } from 'node:crypto';
 import { appendFile, mkdir, readFile } from 'node:fs/promises';
 import { join } from 'node:path';
-import { getPreviousMonth, getMonthKey } from '../domain/budget/budget-books.js';
+import { getMonthKey, getPreviousMonth } from '../domain/budget/ledger-totals.js';
 import type { Reservation, Settlement } from '../domain/budget/reservation.js';
 import type { Instant } from '../domain/ids.js';
-import { limitConcurrency } from '../util/in-turns.js';
-import { openHomeStore, getSharedStoreLocation } from './home.js';
-import type { ObjectStore } from './objects.js';
+import { limitConcurrency } from '../util/limit-concurrency.js';
+import { getSharedStoreLocation, openHomeStore } from './home.js';
+import type { ObjectStore } from './object-store.js';
 import { withDiskFullError } from './write-atomically.js';
 
 /** One journal entry: a granted reservation or its settlement. */
@@ -35,7 +35,10 @@ function createObjectJournal(objects: ObjectStore): SpendingJournal {
   const folderOf = (month: string) => `spending/${month}`;
   return {
     write: (spending) =>
-      objects.write(`${folderOf(getMonthKey(spending.at))}/${spending.at}-${randomUUID()}.json`, JSON.stringify(spending)),
+      objects.write(
+        `${folderOf(getMonthKey(spending.at))}/${spending.at}-${randomUUID()}.json`,
+        JSON.stringify(spending),
+      ),
     async read(now) {
       const month = getMonthKey(now);
       const folders = [getPreviousMonth(month), month].map(folderOf);
@@ -63,7 +66,10 @@ function createJsonlJournal(home: string): SpendingJournal {
       const file = fileOf(getMonthKey(spending.at));
       await withDiskFullError(file, async () => {
         await mkdir(folder, { recursive: true, mode: 0o700 });
-        await appendFile(file, `${await getMissingNewline(file)}${JSON.stringify(spending)}\n`, { mode: 0o600, flush: true });
+        await appendFile(file, `${await getMissingNewline(file)}${JSON.stringify(spending)}\n`, {
+          mode: 0o600,
+          flush: true,
+        });
       });
     },
     async read(now) {

@@ -1,4 +1,4 @@
-import type { Host, CommandOutcome } from './host.js';
+import type { CommandOutcome, Host } from './host.js';
 
 export interface CollectedOutput {
   readonly outcome: CommandOutcome;
@@ -21,7 +21,14 @@ export async function runAndCollect(
 }
 
 /** Explains why the command has no usable exit code, or returns `null` if it has one. */
-export function explainMissingExitCode({ failure, exceeded, timedOut, canceled, exitCode, signal }: CommandOutcome): string | null {
+export function explainMissingExitCode({
+  failure,
+  exceeded,
+  timedOut,
+  canceled,
+  exitCode,
+  signal,
+}: CommandOutcome): string | null {
   if (failure !== null) return failure;
   if (exceeded !== null) return LIMIT_EXCEEDED_MESSAGES[exceeded];
   if (timedOut) return 'it did not end in time';

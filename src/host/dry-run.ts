@@ -1,4 +1,4 @@
-import { type Host, EMPTY_OUTCOME } from './host.js';
+import { EMPTY_OUTCOME, type Host } from './host.js';
 
 /**
  * Creates a host that reports what it would run, without running anything. `record` receives every requested command.

@@ -1,7 +1,7 @@
 import type { HttpCall } from '../domain/diagnosis/query.js';
 import { type Instant, instant } from '../domain/ids.js';
-import type { ObjectStore } from '../evidence/objects.js';
-import { type JournalKey, formatJournalKey } from './journal.js';
+import type { ObjectStore } from '../evidence/object-store.js';
+import { formatJournalKey, type JournalKey } from './journal.js';
 import { startTimeout } from './responsive-clock.js';
 
 /** The result of an HTTP call. If there was no response, `status` is `null` and `failure` gives the reason. */

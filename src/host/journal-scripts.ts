@@ -1,5 +1,5 @@
 import { quote } from './quote.js';
-import { CLOCK_SCRIPT, type SupervisedCommand, buildSupervisorScript } from './supervisor.js';
+import { buildSupervisorScript, CLOCK_SCRIPT, type SupervisedCommand } from './supervisor.js';
 
 /** Exit code meaning that the key was already claimed and nothing was run. */
 export const EXIT_CLAIMED = 91;
@@ -15,15 +15,24 @@ export interface WrapperInput extends SupervisedCommand {
 
 /** Builds the script that claims an entry, runs the command once and records the result, all on the host. */
 export const buildWrapperScript = (input: WrapperInput): string =>
-  [`entry=${quote(input.entry)}`, `cap=${Math.ceil(input.outBytes / 1024)}`, buildSupervisorScript(input), SHARED_FUNCTIONS, WRAPPER].join(
-    '\n',
-  );
+  [
+    `entry=${quote(input.entry)}`,
+    `cap=${Math.ceil(input.outBytes / 1024)}`,
+    buildSupervisorScript(input),
+    SHARED_FUNCTIONS,
+    WRAPPER,
+  ].join('\n');
 
 /** Builds the script that prints an entry and reports whether its command is still running. */
 export const buildReaderScript = (input: { entry: string; headBytes: number; tailBytes: number }): string =>
-  [`entry=${quote(input.entry)}`, `head=${input.headBytes}`, `tail=${input.tailBytes}`, CLOCK_SCRIPT, SHARED_FUNCTIONS, READER].join(
-    '\n',
-  );
+  [
+    `entry=${quote(input.entry)}`,
+    `head=${input.headBytes}`,
+    `tail=${input.tailBytes}`,
+    CLOCK_SCRIPT,
+    SHARED_FUNCTIONS,
+    READER,
+  ].join('\n');
 
 /**
  * Like `buildReaderScript`, but first closes the entry if it has not started. A worker that stalled or was disconnected

@@ -1,15 +1,15 @@
 import { MedicError } from '../domain/errors.js';
 import { type Instant, instant } from '../domain/ids.js';
-import { type Host, EMPTY_OUTCOME, type CommandOutcome } from './host.js';
+import { type CommandOutcome, EMPTY_OUTCOME, type Host } from './host.js';
 import {
   buildCloserScript,
-  EXIT_CLAIMED,
-  EXIT_UNWRITABLE,
   buildReaderScript,
   buildStopperScript,
   buildWrapperScript,
+  EXIT_CLAIMED,
+  EXIT_UNWRITABLE,
 } from './journal-scripts.js';
-import { type ResourceLimits, parseSupervisorExit } from './supervisor.js';
+import { parseSupervisorExit, type ResourceLimits } from './supervisor.js';
 
 /** Identifies one attempt at one step. A key never runs twice on the same host. */
 export interface JournalKey {
@@ -114,7 +114,10 @@ export function createJournal({ host, dir: ofThisMachine }: { host: Host; dir: s
         signal,
       );
       if (signal?.aborted && host.isRemote)
-        await host.run({ command: buildStopperScript({ entry, waitMs: killAfterMs }), timeoutMs: killAfterMs + READ_TIMEOUT_MS });
+        await host.run({
+          command: buildStopperScript({ entry, waitMs: killAfterMs }),
+          timeoutMs: killAfterMs + READ_TIMEOUT_MS,
+        });
       const found = await read(key, all).catch((error: unknown) => String(error));
       return typeof found === 'string' ? { kind: 'unknown', reason: found, entry: null } : toRunOnceResult(run, found);
     },

@@ -1,6 +1,6 @@
 import { execa } from 'execa';
 import { HeadTail } from './head-tail.js';
-import { type Host, EMPTY_OUTCOME, type CommandOutcome, type ShellRequest } from './host.js';
+import { type CommandOutcome, EMPTY_OUTCOME, type Host, type ShellRequest } from './host.js';
 import { ProcessGroup } from './process-group.js';
 import { startTimeout } from './responsive-clock.js';
 
@@ -156,7 +156,13 @@ function readOutput({ stdout, stderr }: Child, request: Request, output: HeadTai
 }
 
 /** Kills any processes left in the command's process group. Returns `true` if there were any. */
-async function killLeftoverProcesses({ group, stream }: { group: ProcessGroup; stream: OutputStream }): Promise<boolean> {
+async function killLeftoverProcesses({
+  group,
+  stream,
+}: {
+  group: ProcessGroup;
+  stream: OutputStream;
+}): Promise<boolean> {
   await stream.quiet();
   return group.isAlive && group.signal('SIGKILL');
 }

@@ -31,7 +31,10 @@ export function readSchedulerStats(): SchedulerStats | null {
  * Returns the slowdown factor: 1 if the process never waited for a CPU, 4 if everything took four times as long. Also
  * returns 1 if it ran too little to measure.
  */
-export function computeSlowdown(now: SchedulerStats | null, before: SchedulerStats = { ranNs: 0, waitedNs: 0 }): number {
+export function computeSlowdown(
+  now: SchedulerStats | null,
+  before: SchedulerStats = { ranNs: 0, waitedNs: 0 },
+): number {
   if (now === null || now.ranNs - before.ranNs < MIN_CPU_TIME_NS) return 1;
   return 1 + (now.waitedNs - before.waitedNs) / (now.ranNs - before.ranNs);
 }

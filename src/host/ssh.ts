@@ -39,7 +39,12 @@ export const createSshHost = ({ name, address, from, ...login }: SshHostOptions)
     explain: (words) => explainSshFailure(name, words),
   });
 
-const formatLoginOptions = ({ port, user, identity, config }: Omit<SshHostOptions, 'name' | 'address' | 'from'>): string =>
+const formatLoginOptions = ({
+  port,
+  user,
+  identity,
+  config,
+}: Omit<SshHostOptions, 'name' | 'address' | 'from'>): string =>
   [
     config === undefined ? '' : ` -F ${quote(config)}`,
     port === undefined ? '' : ` -p ${port}`,

@@ -1,9 +1,9 @@
 import { randomUUID } from 'node:crypto';
 import { type FramedEnd, FramedOutput } from './framed-output.js';
 import { HeadTail } from './head-tail.js';
-import { type Host, EMPTY_OUTCOME, type CommandOutcome, type ShellRequest } from './host.js';
+import { type CommandOutcome, EMPTY_OUTCOME, type Host, type ShellRequest } from './host.js';
 import { DEFAULTS, type LocalHost } from './local.js';
-import { type ResourceLimits, parseSupervisorExit, buildSupervisorScript } from './supervisor.js';
+import { buildSupervisorScript, parseSupervisorExit, type ResourceLimits } from './supervisor.js';
 
 export interface Transport extends Pick<Host, 'name' | 'journalDir' | 'isRemote'> {
   /** Local command line that starts bash on the host. That bash reads its script from standard input. */
@@ -123,7 +123,10 @@ function resolveOutcome(
   return { failure: `the way to ${name} was cut while it ran; it ends there when its time is over` };
 }
 
-const toPartialOutcome = ({ leftover, ...end }: FramedEnd): Partial<CommandOutcome> => ({ ...parseSupervisorExit(end), leftover });
+const toPartialOutcome = ({ leftover, ...end }: FramedEnd): Partial<CommandOutcome> => ({
+  ...parseSupervisorExit(end),
+  leftover,
+});
 
 /**
  * Builds the script inside braces, so that bash reads all of it before running any, and the command cannot consume the

@@ -2,7 +2,7 @@ import { parseDocument } from 'yaml';
 import type { Instant } from '../domain/ids.js';
 import { toOneLine } from '../domain/text/plain-text.js';
 import { findDateInPath, parseHumanDate } from './dates.js';
-import { type MetadataField, findMetadataField } from './names.js';
+import { findMetadataField, type MetadataField } from './metadata-fields.js';
 
 /** A runbook or post-mortem file: its text, and the metadata found in its front matter, headings and first lines. */
 export interface KnowledgeDocument {
@@ -154,4 +154,5 @@ function findTitle(body: string): string | null {
 }
 
 /** Returns all values of a metadata field as one searchable string. */
-export const getMetadataText = ({ facts }: KnowledgeDocument, name: MetadataField): string => (facts[name] ?? []).join(', ');
+export const getMetadataText = ({ facts }: KnowledgeDocument, name: MetadataField): string =>
+  (facts[name] ?? []).join(', ');

@@ -1,7 +1,7 @@
 import { open, readdir, stat } from 'node:fs/promises';
 import { join } from 'node:path';
 import { decodeText } from '../config/decode-text.js';
-import { limitConcurrency } from '../util/in-turns.js';
+import { limitConcurrency } from '../util/limit-concurrency.js';
 import { DOCUMENT_EXTENSIONS, type KnowledgeDocument, parseKnowledgeDocument } from './document.js';
 
 /** Maximum number of files read. A larger folder is unlikely to be a team's knowledge base. */

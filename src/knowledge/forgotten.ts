@@ -2,7 +2,7 @@ import { join } from 'node:path';
 import { stringify } from 'yaml';
 import * as z from 'zod';
 import { parseYaml, readConfigText } from '../config/yaml-file.js';
-import { writeUserFile } from './write-for-people.js';
+import { writeUserFile } from './write-user-file.js';
 
 const Entry = z
   .strictObject({ name: z.string().min(1), by: z.string(), at: z.string(), reason: z.string() })

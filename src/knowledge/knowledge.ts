@@ -6,10 +6,10 @@ import { type KnowledgeDocument, parseKnowledgeDocument } from './document.js';
 import { createFolderReader, type KnowledgeFolder } from './folder.js';
 import { readForgotten } from './forgotten.js';
 import { parseDraftMarker } from './incident.js';
-import { hashDraft, draftPostMortem } from './post-mortem.js';
+import { draftPostMortem, hashDraft } from './post-mortem.js';
 import { type RecallQuery, recallKnowledge } from './recall.js';
 import { buildSearchIndex, type KnowledgeSearch } from './search.js';
-import { writeUserFile } from './write-for-people.js';
+import { writeUserFile } from './write-user-file.js';
 
 /** A team's knowledge base, stored as files in a folder that the team owns. */
 export interface KnowledgeBase {

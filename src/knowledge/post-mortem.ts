@@ -1,15 +1,15 @@
 import { createHash } from 'node:crypto';
 import { stringify } from 'yaml';
-import { getLeadingHypothesis } from '../domain/diagnosis/board.js';
 import { formatCause } from '../domain/diagnosis/cause.js';
+import { getLeadingHypothesis } from '../domain/diagnosis/hypotheses.js';
 import type { Hypothesis } from '../domain/diagnosis/hypothesis.js';
 import { describeRecurrence, formatSetting } from '../domain/diagnosis/memory.js';
 import { describeCall } from '../domain/diagnosis/query.js';
 import { msBetween } from '../domain/ids.js';
-import { renderTimelineEvent, formatEvidenceLine } from '../domain/render/story.js';
-import { formatInlineCode, escapeMarkdown } from '../domain/text/markdown.js';
-import { getIncidentStart, listAllViolations, type Ticket, getTicketTarget } from '../domain/ticket/ticket.js';
-import type { TimelineEvent } from '../domain/ticket/trail.js';
+import { formatEvidenceLine, renderTimelineEvent } from '../domain/render/narrative.js';
+import { escapeMarkdown, formatInlineCode } from '../domain/text/markdown.js';
+import { getIncidentStart, getTicketTarget, listAllViolations, type Ticket } from '../domain/ticket/ticket.js';
+import type { TimelineEvent } from '../domain/ticket/timeline.js';
 import { findUnsupportedClaims } from './claims.js';
 
 /** A post-mortem drafted by Medic. */
@@ -74,7 +74,10 @@ function assertClaimsSupported(ticket: Ticket, body: string): void {
   if (first) throw new Error(`the draft claims without evidence, line ${first.line}: ${first.sentence} (${first.why})`);
 }
 
-function buildFrontMatter(ticket: Ticket, { cause, body }: { readonly cause: Hypothesis | null; readonly body: string }) {
+function buildFrontMatter(
+  ticket: Ticket,
+  { cause, body }: { readonly cause: Hypothesis | null; readonly body: string },
+) {
   const named = cause && formatCause(cause.cause);
   const cures = new Set(
     ticket.applied.flatMap(({ action }) => (action === null ? [] : [action.replace(/\/\d+$/, '')])),
@@ -124,7 +127,8 @@ const formatSection = (title: string, lines: readonly string[]): string[] => [
   '',
 ];
 
-const formatDuration = (ms: number): string => (ms < 120_000 ? `${Math.round(ms / 1000)} s` : `${Math.round(ms / 60_000)} min`);
+const formatDuration = (ms: number): string =>
+  ms < 120_000 ? `${Math.round(ms / 1000)} s` : `${Math.round(ms / 60_000)} min`;
 
 function describeImpact(ticket: Ticket): string[] {
   const { events } = ticket.trail;
@@ -149,7 +153,9 @@ function listOpenQuestions({ board, evidence }: Ticket, cause: Hypothesis | null
     cause
       ? `What made it so: ${escapeMarkdown(cause.claim)}, and nothing that was asked tells why.`
       : 'The cause: no evidence names one.',
-    ...open.map((one) => `Whether it was ${formatCause(one.cause)}: ${escapeMarkdown(one.because || 'nothing was asked')}`),
+    ...open.map(
+      (one) => `Whether it was ${formatCause(one.cause)}: ${escapeMarkdown(one.because || 'nothing was asked')}`,
+    ),
     ...silent.map((one) => `What ${one.host} would have said: ${escapeMarkdown(formatEvidenceLine(one))}`),
   ];
 }

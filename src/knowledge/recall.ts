@@ -6,7 +6,7 @@ import {
   type RecalledKnowledge,
   type Recurrence,
 } from '../domain/diagnosis/memory.js';
-import { msBetween, type Instant, type Target } from '../domain/ids.js';
+import { type Instant, msBetween, type Target } from '../domain/ids.js';
 import type { Violation } from '../domain/monitor/violation.js';
 import { toOneLine } from '../domain/text/plain-text.js';
 import { getMetadataText, type KnowledgeDocument } from './document.js';
@@ -47,10 +47,14 @@ interface Match {
 /**
  * Finds relevant past incidents and runbooks. Ranks them by symptom, node and cause first, and then by text similarity.
  */
-export function recallKnowledge({ documents, search }: KnowledgeIndex, question: RecallQuery): Omit<RecalledKnowledge, 'settings'> {
+export function recallKnowledge(
+  { documents, search }: KnowledgeIndex,
+  question: RecallQuery,
+): Omit<RecalledKnowledge, 'settings'> {
   const alike = findMatches({ documents, search }, question);
   const contradictions = indexContradictions(documents);
-  const against = ({ document }: Match) => getMetadataText(document, 'contradicted') || contradictions.get(document.name);
+  const against = ({ document }: Match) =>
+    getMetadataText(document, 'contradicted') || contradictions.get(document.name);
   const likely = findLikelyCause(alike.filter((match) => !against(match)));
   const matches = [...alike, ...findMatchesByCause(likely, { documents, alike, question })];
   const standing = matches.filter((match) => !against(match));
@@ -98,7 +102,8 @@ function findMatchesByCause(likely: string | null, { documents, alike, question 
   const classes = question.causes.map((cause) => cause.class);
   const found = new Set(alike.map(({ document }) => document));
   return documents.flatMap((document) => {
-    const cause = found.has(document) || isAboutOtherSubject(document, question) ? null : getDocumentCause(document, classes);
+    const cause =
+      found.has(document) || isAboutOtherSubject(document, question) ? null : getDocumentCause(document, classes);
     const isSame = cause?.class === likely;
     return isSame ? [{ document, cause, isSameSymptom: false, isSameNode: false, likeness: 0 }] : [];
   });
@@ -166,7 +171,10 @@ function indexContradictions(documents: readonly KnowledgeDocument[]): ReadonlyM
   );
 }
 
-function toHit(match: Match, { now, against }: { readonly now: Instant; readonly against: string | undefined }): KnowledgeHit {
+function toHit(
+  match: Match,
+  { now, against }: { readonly now: Instant; readonly against: string | undefined },
+): KnowledgeHit {
   const { document, cause } = match;
   const written = getMetadataText(document, 'cause');
   return {

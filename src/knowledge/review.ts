@@ -1,5 +1,5 @@
 import { type Finding, fix, ok } from '../domain/finding.js';
-import { type UnsupportedClaim, findUnsupportedClaims } from './claims.js';
+import { findUnsupportedClaims, type UnsupportedClaim } from './claims.js';
 import { getMetadataText, type KnowledgeDocument } from './document.js';
 import { parseDraftMarker } from './incident.js';
 import { hashDraft } from './post-mortem.js';

@@ -23,7 +23,8 @@ export const shouldPageAgain = ({ kind, over }: Notification): boolean =>
   !over && ['needs-you', 'escalated', 'budget', 'trouble'].includes(kind);
 
 /** Checks whether a notification opens an alert if none exists. */
-export const shouldOpenAlert = ({ kind, over }: Notification): boolean => !over && kind !== 'closed' && kind !== 'taken';
+export const shouldOpenAlert = ({ kind, over }: Notification): boolean =>
+  !over && kind !== 'closed' && kind !== 'taken';
 
 /**
  * Builds the body for PagerDuty's Events API v2. Each ticket is one alert, with the ticket ID in the `dedup_key`, so

@@ -1,4 +1,4 @@
-import { fetchExternal } from '../host/through-proxy.js';
+import { fetchExternal } from '../host/proxy-fetch.js';
 import type { NotifyRequest } from './request.js';
 
 /**

@@ -23,7 +23,12 @@ export interface RequestOptions {
 type TargetSecretSource = Extract<NotifyTarget, { type: 'webhook' }>['secret'];
 
 /** Builds a notification request in the format that the target expects. Propagates errors from `secret`. */
-export async function buildNotifyRequest({ target, notification: told, secret, now }: RequestOptions): Promise<NotifyRequest> {
+export async function buildNotifyRequest({
+  target,
+  notification: told,
+  secret,
+  now,
+}: RequestOptions): Promise<NotifyRequest> {
   const notification = sanitizeForDisplay(told);
   switch (target.type) {
     case 'webhook': {

@@ -19,16 +19,26 @@ export function buildSlackBody(notification: Notification): string {
       ...(text === '' ? [] : [{ type: 'section', text: toPlainTextObject(text, MAX_SECTION_CHARACTERS) }]),
       {
         type: 'context',
-        elements: [{ type: 'mrkdwn', text: `severity ${severity} · \`${escapeSlackMarkup(next)}\` · event ${escapeSlackMarkup(event)}` }],
+        elements: [
+          {
+            type: 'mrkdwn',
+            text: `severity ${severity} · \`${escapeSlackMarkup(next)}\` · event ${escapeSlackMarkup(event)}`,
+          },
+        ],
       },
     ],
   });
 }
 
-const toPlainTextObject = (text: string, characters: number) => ({ type: 'plain_text', text: truncate(text, characters), emoji: false });
+const toPlainTextObject = (text: string, characters: number) => ({
+  type: 'plain_text',
+  text: truncate(text, characters),
+  emoji: false,
+});
 
 /** Escapes the three characters that Slack uses for mentions and links, for fields where it does parse markup. */
-const escapeSlackMarkup = (text: string): string => text.replaceAll('&', '&amp;').replaceAll('<', '&lt;').replaceAll('>', '&gt;');
+const escapeSlackMarkup = (text: string): string =>
+  text.replaceAll('&', '&amp;').replaceAll('<', '&lt;').replaceAll('>', '&gt;');
 
 /** Truncates text without splitting a surrogate pair. */
 function truncate(text: string, characters: number): string {

@@ -9,7 +9,15 @@ export const buildWebhookBody = (notification: Notification): string =>
  * Builds the headers that authenticate the sender: HMAC-SHA256 over `TIMESTAMP.BODY`, with the timestamp in epoch
  * seconds. The receiver should reject requests older than a few minutes, to prevent replay attacks.
  */
-export function buildSignatureHeaders({ body, secret, now }: { body: string; secret: string; now: number }): Record<string, string> {
+export function buildSignatureHeaders({
+  body,
+  secret,
+  now,
+}: {
+  body: string;
+  secret: string;
+  now: number;
+}): Record<string, string> {
   const timestamp = String(Math.floor(now / 1000));
   const mac = createHmac('sha256', secret).update(`${timestamp}.${body}`).digest('hex');
   return { 'x-medic-timestamp': timestamp, 'x-medic-signature': `v1=${mac}` };

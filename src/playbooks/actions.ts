@@ -4,8 +4,8 @@ import type { Call, ShellCall } from '../domain/diagnosis/query.js';
 import type { Target } from '../domain/ids.js';
 import { OWN_HOST } from '../host/own-host.js';
 import type { Action, CheckVerdict, Playbook, Subject } from '../subject/protocol.js';
-import { toDryRunCommand, type PreparedPlay } from './ansible/workshop.js';
-import { type ResolvedParameters, fillPlaceholders, isName, listPlaceholders, resolveParameters } from './fill.js';
+import { type PreparedPlay, toDryRunCommand } from './ansible/prepare-play.js';
+import { fillPlaceholders, isName, listPlaceholders, type ResolvedParameters, resolveParameters } from './fill.js';
 import type { LoadedPlaybook } from './load.js';
 
 const CHECK_TIMEOUT_MS = 20_000;
@@ -57,7 +57,11 @@ function buildActions<P>(ready: PreparedPlaybook, subject: Subject<P>): readonly
     };
     if (step.action === undefined) {
       const action = buildCommandAction(step, ready, subject);
-      return { ...own, ...action, ofPlaybook: { ...ofPlaybook, ...(step.play && { preview: buildDryRunCall(action) }) } };
+      return {
+        ...own,
+        ...action,
+        ofPlaybook: { ...ofPlaybook, ...(step.play && { preview: buildDryRunCall(action) }) },
+      };
     }
     const catalogued = subject.actions.find(({ name }) => name === step.action);
     if (!catalogued) throw new Error(`${playbook.file}: ${step.action} is no action of ${subject.name}`);
@@ -69,12 +73,17 @@ function buildActions<P>(ready: PreparedPlaybook, subject: Subject<P>): readonly
  * Builds the action for a step that runs a command on a host. Whether it may run depends on the preceding checks and on
  * who approved it.
  */
-function buildCommandAction<P>(step: PlaybookStep, ready: PreparedPlaybook, subject: Subject<P>): Omit<Action<P>, 'name' | 'cures'> {
+function buildCommandAction<P>(
+  step: PlaybookStep,
+  ready: PreparedPlaybook,
+  subject: Subject<P>,
+): Omit<Action<P>, 'name' | 'cures'> {
   const filled = (state: P, target: Target) =>
     resolveStepValues(step, ready, { ...subject.parametersOf?.(state, target), target });
   const call = (target: Target, state: P) => buildCall(step, ready, filled(state, target));
   return {
-    describe: (target) => fillPlaceholders(step.describe ?? `check: ${step.check}`, { ...getConstantParameters(ready.playbook), target }),
+    describe: (target) =>
+      fillPlaceholders(step.describe ?? `check: ${step.check}`, { ...getConstantParameters(ready.playbook), target }),
     precondition: (state, target): CheckVerdict => {
       const found = filled(state, target);
       return 'missing' in found
@@ -104,7 +113,11 @@ const buildDryRunCall =
   };
 
 /** Resolves a step's values for a target. An unknown value prevents the step from running. */
-function resolveStepValues(step: PlaybookStep, { playbook }: PreparedPlaybook, facts: Readonly<Record<string, string>>): ResolvedParameters {
+function resolveStepValues(
+  step: PlaybookStep,
+  { playbook }: PreparedPlaybook,
+  facts: Readonly<Record<string, string>>,
+): ResolvedParameters {
   const filled = resolveParameters(playbook.parameters, facts);
   if ('missing' in filled) return filled;
   const typed = listPlaceholders([step.check, step.run, step.on, step.undo?.run].join(' '));
@@ -144,5 +157,9 @@ function buildRollback(step: PlaybookStep, ready: PreparedPlaybook, filled: Reso
   if (undo.needless) return { kind: 'none', why: undo.needless };
   if (undo.impossible) return { kind: 'irreversible', why: undo.impossible };
   const call = buildCall({ ...undo, on, variables }, ready, filled);
-  return { kind: 'restore', describe: `take back: ${fillPlaceholders(describe, 'values' in filled ? filled.values : {})}`, call };
+  return {
+    kind: 'restore',
+    describe: `take back: ${fillPlaceholders(describe, 'values' in filled ? filled.values : {})}`,
+    call,
+  };
 }

@@ -34,7 +34,8 @@ export function resolveParameters(
 }
 
 function validateValue(value: string, { type, min = -Infinity, max = Infinity }: PlaybookParameter): string | null {
-  if (type !== 'text' && !PARAMETER_PATTERNS[type].test(value)) return `is no ${type}: ${JSON.stringify(value.slice(0, 60))}`;
+  if (type !== 'text' && !PARAMETER_PATTERNS[type].test(value))
+    return `is no ${type}: ${JSON.stringify(value.slice(0, 60))}`;
   if (type !== 'integer') return null;
   return Number(value) >= min && Number(value) <= max ? null : `is ${value}, not from ${min} to ${max}`;
 }
@@ -42,7 +43,8 @@ function validateValue(value: string, { type, min = -Infinity, max = Infinity }:
 const PLACEHOLDER = /\{\{\s*([a-zA-Z]\w*)\s*\}\}/g;
 
 /** Returns the placeholder names between `{{` and `}}`. */
-export const listPlaceholders = (text: string): readonly string[] => [...text.matchAll(PLACEHOLDER)].map(([, name]) => name ?? '');
+export const listPlaceholders = (text: string): readonly string[] =>
+  [...text.matchAll(PLACEHOLDER)].map(([, name]) => name ?? '');
 
 export const fillPlaceholders = (text: string, values: Readonly<Record<string, string>>): string =>
   text.replace(PLACEHOLDER, (place, name: string) => values[name] ?? place);

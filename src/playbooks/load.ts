@@ -1,7 +1,7 @@
 import { createHash } from 'node:crypto';
 import { readdir } from 'node:fs/promises';
 import { dirname, join, resolve } from 'node:path';
-import { type PlaybookStep, type PlaybookDefinition, parsePlaybook } from '../config/playbook.js';
+import { type PlaybookDefinition, type PlaybookStep, parsePlaybook } from '../config/playbook.js';
 import { readConfigText } from '../config/yaml-file.js';
 import { MedicError } from '../domain/errors.js';
 import { readPlay } from './ansible/play.js';

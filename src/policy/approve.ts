@@ -28,7 +28,8 @@ export function decideApproval(input: ApprovalInput): PolicyDecision {
     return requireApproval(`${name} is not in the scope of ${input.scope.agent}`, 'MEDIC_POLICY_SCOPE');
   }
   if (autonomy !== 'playbooks') return requireApproval('this subject runs only what a person approved');
-  if (!preApproval) return requireApproval(`policy ${policy.environment} does not pre-approve ${name} for ${input.scope.agent}`);
+  if (!preApproval)
+    return requireApproval(`policy ${policy.environment} does not pre-approve ${name} for ${input.scope.agent}`);
   if (playbook && !(preApproval.sha256 && playbook.startsWith(preApproval.sha256))) {
     const approved = preApproval.sha256?.slice(0, 12) ?? 'no version of it';
     return requireApproval(`the playbook ${name} is ${playbook.slice(0, 12)} now; policy pre-approves ${approved}`);

@@ -1,6 +1,10 @@
-import { type ApprovalRequirement, hasEnoughApprovers, describeRequiredApprovers } from '../domain/approval/approval.js';
+import {
+  type ApprovalRequirement,
+  describeRequiredApprovers,
+  hasEnoughApprovers,
+} from '../domain/approval/approval.js';
 import type { PolicyDecisionKind, Step } from '../domain/approval/proposal.js';
-import { APPROVABLE, type Authority, type ApprovalRequest, getApprovalRequirement } from './authority.js';
+import { APPROVABLE, type ApprovalRequest, type Authority, getApprovalRequirement } from './authority.js';
 import { getEffectiveAutonomy } from './policy-file.js';
 
 /** Whether the approvers in medic.yaml are enough for one subject. */
@@ -23,10 +27,16 @@ const IRREVERSIBLE: Step['inverse'] = { kind: 'irreversible', why: '' };
 export function checkApprovers(authority: Authority, scope: Scope): ApproverCoverage | null {
   const autonomy = getEffectiveAutonomy(scope.autonomy, authority.autonomy[scope.subject]);
   if (autonomy === 'observe') return null;
-  const needFor = (inverse: Step['inverse'], ruling: PolicyDecisionKind, action: string | null = null): ApprovalRequirement =>
+  const needFor = (
+    inverse: Step['inverse'],
+    ruling: PolicyDecisionKind,
+    action: string | null = null,
+  ): ApprovalRequirement =>
     getApprovalRequirement(authority, { ...scope, autonomy, ruling, steps: [{ action, inverse }] });
   const reversible = needFor(REVERSIBLE, 'needs-approval');
-  const actions = listGrantedActions(authority).filter((name) => hasEnoughApprovers(needFor(REVERSIBLE, 'needs-approval', name)));
+  const actions = listGrantedActions(authority).filter((name) =>
+    hasEnoughApprovers(needFor(REVERSIBLE, 'needs-approval', name)),
+  );
   if (!hasEnoughApprovers(reversible) && actions.length === 0)
     return { kind: 'broken', message: describeNoApprover({ ...scope, autonomy }) };
 
@@ -45,8 +55,13 @@ export function checkApprovers(authority: Authority, scope: Scope): ApproverCove
       message: `on ${scope.subject}, ${problems.join('; ')}. Give the role to a second person, or remove the grant`,
     };
   }
-  const lines = needs.map(({ plans, need }) => `${plans}: ${hasEnoughApprovers(need) ? describeRequiredApprovers(need) : 'nobody may approve'}`);
-  const exceptions = hasEnoughApprovers(reversible) ? [] : [`only these actions can be approved: ${actions.join(', ')}`];
+  const lines = needs.map(
+    ({ plans, need }) =>
+      `${plans}: ${hasEnoughApprovers(need) ? describeRequiredApprovers(need) : 'nobody may approve'}`,
+  );
+  const exceptions = hasEnoughApprovers(reversible)
+    ? []
+    : [`only these actions can be approved: ${actions.join(', ')}`];
   return {
     kind: needs.every(({ need }) => hasEnoughApprovers(need)) ? 'complete' : 'partial',
     message: [...exceptions, ...lines].join('; '),

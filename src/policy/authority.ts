@@ -70,10 +70,13 @@ export function getTwoApproverReason({ steps, ruling }: ApprovalRequest): string
 /** Lists the people with any approval rights on a subject. They may amend a plan, lift a freeze and end maintenance. */
 export const listAuthorizedPeople = (authority: Authority, subject: string): readonly string[] =>
   authority.people
-    .filter((person) => listGrants(authority, person).some((grant) => isGrantForSubject(grant, subject) && grant.approve.length > 0))
+    .filter((person) =>
+      listGrants(authority, person).some((grant) => isGrantForSubject(grant, subject) && grant.approve.length > 0),
+    )
     .map(({ name }) => name);
 
-const isGrantForSubject = ({ subjects }: Grant, subject: string): boolean => subjects.includes('all') || subjects.includes(subject);
+const isGrantForSubject = ({ subjects }: Grant, subject: string): boolean =>
+  subjects.includes('all') || subjects.includes(subject);
 
 const listGrants = ({ roles }: Authority, person: Person): Grant[] =>
   person.roles.flatMap((role) => (Object.hasOwn(roles, role) ? [roles[role] as Grant] : []));
@@ -91,7 +94,8 @@ const getAnonymousGrant = (authority: Authority, { environment }: ApprovalReques
 function isCoveredByGrants(grants: readonly Grant[], { subject, steps, ruling }: ApprovalRequest): boolean {
   const words = new Set(grants.filter((grant) => isGrantForSubject(grant, subject)).flatMap(({ approve }) => approve));
   const isCovered = (step: ApprovalRequest['steps'][number]) =>
-    words.has(isIrreversible(step) ? 'irreversible' : 'reversible') || words.has(getPolicyActionName(step.action) ?? '');
+    words.has(isIrreversible(step) ? 'irreversible' : 'reversible') ||
+    words.has(getPolicyActionName(step.action) ?? '');
   if (!steps.every(isCovered)) return false;
   return ruling !== 'unproven' || (words.has('unproven') && !steps.some(isIrreversible));
 }

@@ -1,31 +1,31 @@
 import { type Call, describeCall, type HttpCall, type ShellCall } from '../domain/diagnosis/query.js';
 import type { ErrorCode } from '../domain/errors.js';
 import type { Target } from '../domain/ids.js';
-import { describeArgv } from './display.js';
-import { type Inventory, isKnownHost } from './inventory.js';
-import { parseCommand } from './parse.js';
-import { resolveRelativePath, MAX_WAIT_SECONDS } from './readers/reader.js';
 import {
   ANY_MUTATION,
   type Capacity,
   type CommandClass,
   type CommandClassifier,
   type HttpClassifier,
-  restrictedQuery,
   READ,
+  restrictedQuery,
   UNKNOWN_MUTATION,
-} from './row.js';
-import { buildHttpClientClassifiers } from './rows/curl.js';
-import { classifyHttp } from './rows/http.js';
-import { OTHER_CLASSIFIERS } from './rows/other-rows.js';
-import { READ_CLASSIFIERS } from './rows/read-rows.js';
-import { isReadable } from './rows/secret-places.js';
-import { isOwnEndpoint, type SelfScope, findSelfAccess } from './rows/self.js';
-import { getProgramName } from './shell/carriers.js';
+} from './classifier.js';
+import { buildHttpClientClassifiers } from './classifiers/curl.js';
+import { classifyHttp } from './classifiers/http.js';
+import { OTHER_CLASSIFIERS } from './classifiers/other-classifiers.js';
+import { READ_CLASSIFIERS } from './classifiers/read-classifiers.js';
+import { isReadable } from './classifiers/restricted-paths.js';
+import { findSelfAccess, isOwnEndpoint, type SelfScope } from './classifiers/self.js';
+import { describeArgv } from './display.js';
+import { type Inventory, isKnownHost } from './inventory.js';
+import { parseCommand } from './parse.js';
+import { MAX_WAIT_SECONDS, resolveRelativePath } from './readers/reader.js';
 import { checkText, type Refusal } from './shell/text.js';
 import { isFormattingVariable } from './shell/variables.js';
 import type { FlatArgv } from './shell/walk.js';
 import { isLiteral, literal } from './shell/words.js';
+import { getProgramName } from './shell/wrappers.js';
 
 /** All the rules used to classify a call. */
 export interface ClassificationRules extends Inventory {
@@ -58,7 +58,11 @@ export interface Classification {
 export function classify(call: Call, rules: ClassificationRules): Classification {
   const parts = call.kind === 'shell' ? classifyShellCall(call, rules) : [classifyHttpPart(call, rules)];
   const refused = parts.find((part) => part.code !== null);
-  return { parts, worst: refused?.class ?? combineClasses(parts.map((part) => part.class)), code: refused?.code ?? null };
+  return {
+    parts,
+    worst: refused?.class ?? combineClasses(parts.map((part) => part.class)),
+    code: refused?.code ?? null,
+  };
 }
 
 function classifyShellCall({ command, host }: ShellCall, rules: ClassificationRules): ClassifiedPart[] {
@@ -110,13 +114,18 @@ function classifyArgvPart(argv: FlatArgv, { rules, host }: ArgvContext): Classif
   const carried = into !== undefined && further === undefined ? { from: host, into } : undefined;
   const own = classifyArgv({ ...argv, carried }, rules, into === undefined ? host : null);
   const words = [...argv.words, ...argv.words.slice(1).map((word) => resolveRelativePath(word, argv.folder))];
-  const self = findSelfAccess({ ...argv, words }, rules.self, own.kind === 'read' && !isRecursive(argv) ? 'named' : 'below');
+  const self = findSelfAccess(
+    { ...argv, words },
+    rules.self,
+    own.kind === 'read' && !isRecursive(argv) ? 'named' : 'below',
+  );
   const verdict: CommandClass = self ? { kind: 'self', reason: self } : own;
   return { text: describeArgv(argv), class: verdict, code: getErrorCode(verdict) };
 }
 
 function classifyArgv(argv: FlatArgv, rules: ClassificationRules, host: string | null): CommandClass {
-  const own = argv.transparent || argv.words.length === 0 ? classifyWrapper(argv, rules) : applyClassifiers(argv, rules, host);
+  const own =
+    argv.transparent || argv.words.length === 0 ? classifyWrapper(argv, rules) : applyClassifiers(argv, rules, host);
   if (own.kind === 'forbidden') return own;
   if (own.kind === 'read' && own.seconds) return classifyWait(own.seconds * argv.times);
   const isMore = writesFile(argv) || hasRestrictedInput(argv) || hasUnsafeEnv(argv);
@@ -127,7 +136,9 @@ function classifyArgv(argv: FlatArgv, rules: ClassificationRules, host: string |
 
 /** Classifies a read that waits. The wait time is kept so that it can be summed over all parts. */
 const classifyWait = (seconds: number): CommandClass =>
-  seconds === Number.POSITIVE_INFINITY ? restrictedQuery('how often it waits is decided at run time') : { kind: 'read', seconds };
+  seconds === Number.POSITIVE_INFINITY
+    ? restrictedQuery('how often it waits is decided at run time')
+    : { kind: 'read', seconds };
 
 /**
  * Classifies a wrapper that only starts other commands. It needs approval if it connects to a host outside the
@@ -143,7 +154,8 @@ const classifyWrapper = ({ host }: FlatArgv, inventory: Inventory): CommandClass
 const PROGRAM_FOLDERS = /^((\/usr(\/local)?)?\/s?bin)?\/[^/]+$/;
 
 const GENERIC_CLASSIFIERS = new Map<string, CommandClassifier[]>();
-for (const row of [...READ_CLASSIFIERS, ...OTHER_CLASSIFIERS]) GENERIC_CLASSIFIERS.set(row.program, [...(GENERIC_CLASSIFIERS.get(row.program) ?? []), row]);
+for (const row of [...READ_CLASSIFIERS, ...OTHER_CLASSIFIERS])
+  GENERIC_CLASSIFIERS.set(row.program, [...(GENERIC_CLASSIFIERS.get(row.program) ?? []), row]);
 
 function applyClassifiers(argv: FlatArgv, rules: ClassificationRules, host: string | null): CommandClass {
   const name = argv.words[0]?.text ?? '';

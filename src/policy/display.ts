@@ -1,4 +1,4 @@
-import type { CommandClass, Word } from './row.js';
+import type { CommandClass, Word } from './classifier.js';
 import type { FlatArgv } from './shell/walk.js';
 
 /**

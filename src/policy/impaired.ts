@@ -1,6 +1,6 @@
 import type { Target } from '../domain/ids.js';
-import type { QuorumState } from './quorum-picture.js';
-import type { Influence } from './row.js';
+import type { Influence } from './classifier.js';
+import type { QuorumState } from './quorum-state.js';
 
 /** A member that is not healthy. */
 export interface ImpairedMember {

@@ -1,6 +1,6 @@
 import { parse } from 'unbash';
 import type { Refusal } from './shell/text.js';
-import { type ParseRejection, type FlatArgv, flattenScript } from './shell/walk.js';
+import { type FlatArgv, flattenScript, type ParseRejection } from './shell/walk.js';
 
 /** Every argv that a command line would run, and any reasons to refuse it. */
 export interface ParsedCommand {

@@ -1,8 +1,8 @@
-import { msBetween, type Instant, type Target } from '../domain/ids.js';
+import { type Instant, msBetween, type Target } from '../domain/ids.js';
 import type { Verdict } from '../domain/monitor/reading.js';
+import type { Influence } from './classifier.js';
 import { listAffectedMembers, listOtherImpairedMembers } from './impaired.js';
-import type { Group, QuorumState } from './quorum-picture.js';
-import type { Influence } from './row.js';
+import type { Group, QuorumState } from './quorum-state.js';
 
 export interface QuorumInput {
   readonly picture: QuorumState;
@@ -47,7 +47,11 @@ export function checkQuorum(question: QuorumInput): QuorumResult {
 }
 
 /** Returns the reason that the cluster state is unreliable (incomplete or too old), or `null` if it is reliable. */
-export function getUnreliableStateReason({ picture, now, maxPictureAgeMs }: Omit<QuorumInput, 'influence'>): string | null {
+export function getUnreliableStateReason({
+  picture,
+  now,
+  maxPictureAgeMs,
+}: Omit<QuorumInput, 'influence'>): string | null {
   if (picture.gap) return picture.gap;
   const ageMs = msBetween(picture.observedAt, now);
   if (Number.isNaN(ageMs)) return 'the age of the cluster state is unknown';
@@ -168,7 +172,8 @@ function explainNotLive({ members }: QuorumState, { behind }: Group, voter: Targ
 }
 
 /** Prefixes a description with the member's name, unless the subject's wording already includes it. */
-const prefixMemberName = (member: Target, words: string): string => (words.includes(member) ? words : `${member} is ${words}`);
+const prefixMemberName = (member: Target, words: string): string =>
+  words.includes(member) ? words : `${member} is ${words}`;
 
 /** Enforces one member at a time. No other member may be touched while one is impaired. */
 function checkOneMemberAtATime(state: QuorumState, influence: Influence): QuorumResult | null {

@@ -1,5 +1,5 @@
 import { createPublicKey, type KeyObject, sign, verify } from 'node:crypto';
-import { type SignaturePurpose, type UserMessage, buildTextToSign } from '../domain/approval/approval.js';
+import { buildTextToSign, type SignaturePurpose, type UserMessage } from '../domain/approval/approval.js';
 
 /** Format of a public key in medic.yaml: `ed25519:` followed by 32 bytes in base64url. */
 export const PUBLIC_KEY = /^ed25519:[A-Za-z0-9_-]{43}$/;
@@ -25,7 +25,12 @@ export function signMessage<S extends UserMessage>(signing: SigningInput<S> & { 
 /**
  * Checks whether this exact answer, in this exact run, was signed by the owner of a key from medic.yaml. Never throws.
  */
-export function isSignedBy({ purpose = 'decision', run, answer, key }: SigningInput & { readonly key: string }): boolean {
+export function isSignedBy({
+  purpose = 'decision',
+  run,
+  answer,
+  key,
+}: SigningInput & { readonly key: string }): boolean {
   const signature = decodeSignature(answer.signature ?? '');
   const publicKey = toPublicKey(key);
   if (!signature || !publicKey) return false;
@@ -33,7 +38,8 @@ export function isSignedBy({ purpose = 'decision', run, answer, key }: SigningIn
 }
 
 /** Returns the public key for a private key, in the format used in medic.yaml. */
-export const formatPublicKey = (key: KeyObject): string => `${PREFIX}${createPublicKey(key).export({ format: 'jwk' }).x}`;
+export const formatPublicKey = (key: KeyObject): string =>
+  `${PREFIX}${createPublicKey(key).export({ format: 'jwk' }).x}`;
 
 /** Decodes a signature. Only the canonical encoding is accepted, so that a reused signature is recognized. */
 function decodeSignature(text: string): Buffer | null {

@@ -1,5 +1,5 @@
-import type { ReasonerInput } from '../domain/diagnosis/digest.js';
 import type { ReasonerResult } from '../domain/diagnosis/next-step.js';
+import type { ReasonerInput } from '../domain/diagnosis/reasoner-input.js';
 import { sumModelUsage } from './claude/usage.js';
 import { BudgetRefusal, ModelFailure } from './model-failure.js';
 import type { Attempt, Reasoner, ReasonerTools } from './reasoner.js';
@@ -84,7 +84,8 @@ async function tryModel(deps: ChainDeps, model: Reasoner, { digest, tools }: Rea
     attempt.failures.push({ model: model.name, kind: error.kind, words: error.message });
     const why = getSkipReason(deps, model, attempt);
     if (!why) throw error;
-    if (error.kind === 'retry') deps.resting.set(model.name, { untilMs: deps.now() + COOLDOWN_MS, words: error.message });
+    if (error.kind === 'retry')
+      deps.resting.set(model.name, { untilMs: deps.now() + COOLDOWN_MS, words: error.message });
     return { kind: 'passed', why };
   }
 }
@@ -103,7 +104,10 @@ function getSkipReason({ triesEach, resting, now }: ChainDeps, { name }: Reasone
   return rest && own.length === 0 && rest.untilMs > now() ? `${name} rests after failures: ${rest.words}` : null;
 }
 
-async function fallBackToRules(rules: Reasoner, { digest, tools, why }: ReasonerRequest & { readonly why: string }): Promise<ReasonerResult> {
+async function fallBackToRules(
+  rules: Reasoner,
+  { digest, tools, why }: ReasonerRequest & { readonly why: string },
+): Promise<ReasonerResult> {
   const thought = await rules.reason(digest, tools);
   const { calls } = tools.attempt;
   const paid = calls.length > 0 ? { calls, usage: sumModelUsage(calls) } : {};

@@ -1,5 +1,5 @@
-import type { ReasonerInput } from '../domain/diagnosis/digest.js';
 import type { ModelCall, ReasonerResult } from '../domain/diagnosis/next-step.js';
+import type { ReasonerInput } from '../domain/diagnosis/reasoner-input.js';
 import type { EvidenceId } from '../domain/ids.js';
 import type { ModelFailure } from './model-failure.js';
 

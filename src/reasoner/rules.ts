@@ -1,16 +1,16 @@
 import { createHash } from 'node:crypto';
-import type { ReasonerInput } from '../domain/diagnosis/digest.js';
 import type { ReasonerResult } from '../domain/diagnosis/next-step.js';
+import type { ReasonerInput } from '../domain/diagnosis/reasoner-input.js';
 import type { Violation } from '../domain/monitor/violation.js';
 import type { Subject } from '../subject/protocol.js';
 import type { Reasoner, ReasonerTools } from './reasoner.js';
-import { assessCandidates, toHypothesisUpdates } from './rules/board.js';
-import { concludeIfHealthy, waitForClear } from './rules/calm.js';
 import { decideNextStep } from './rules/decide.js';
 import { type RepairCatalogue, selectHypothesesToQuery } from './rules/expected.js';
 import { gatherFacts } from './rules/facts.js';
-import { listCandidateQueries, planNextQueries } from './rules/looks.js';
+import { assessCandidates, toHypothesisUpdates } from './rules/hypotheses.js';
 import { findMatchingRule } from './rules/matching.js';
+import { concludeIfHealthy, waitForClear } from './rules/no-violations.js';
+import { listCandidateQueries, planNextQueries } from './rules/queries.js';
 
 /** The parts of a subject that the rule engine needs. */
 export type RuleSet<P> = Pick<Subject<P>, 'rules' | 'invariants' | 'rulesVersion' | 'playbooks'> & RepairCatalogue;
@@ -35,7 +35,8 @@ export function createRulesReasoner<P>(ruleSet: RuleSet<P>): Reasoner {
 }
 
 /** Returns the hash that identifies a version of the rules in histories, as a prompt hash identifies a prompt. */
-export const hashRulesVersion = (version: string): string => createHash('sha256').update(`rules:${version}`).digest('hex');
+export const hashRulesVersion = (version: string): string =>
+  createHash('sha256').update(`rules:${version}`).digest('hex');
 
 const NO_MODEL = {
   reasoner: 'rules',
@@ -50,7 +51,11 @@ interface Turn<P> {
   readonly tools: ReasonerTools;
 }
 
-async function runRules<P>({ ruleSet, digest, tools }: Turn<P>): Promise<Pick<ReasonerResult, 'nextStep' | 'hypotheses'>> {
+async function runRules<P>({
+  ruleSet,
+  digest,
+  tools,
+}: Turn<P>): Promise<Pick<ReasonerResult, 'nextStep' | 'hypotheses'>> {
   const picture = JSON.parse(await tools.body(digest.picture.evidence)) as P;
   const calm = concludeIfHealthy({ digest, checks: ruleSet.invariants, picture });
   if (calm) return { nextStep: calm, hypotheses: [] };

@@ -1,4 +1,4 @@
-import { msBetween, type Instant } from '../domain/ids.js';
+import { type Instant, msBetween } from '../domain/ids.js';
 
 /** A period during which Medic observed one revision running. */
 export interface Deploy {
@@ -30,7 +30,10 @@ export interface DeployObservation {
  * Updates the chronological list of deploys with one observation. A revision that returns after another one counts as a
  * new deploy.
  */
-export function updateDeploys(deploys: readonly Deploy[], { at, revisions, isWell }: DeployObservation): readonly Deploy[] {
+export function updateDeploys(
+  deploys: readonly Deploy[],
+  { at, revisions, isWell }: DeployObservation,
+): readonly Deploy[] {
   const before = listRunningDeploys(deploys);
   const goesOn = (deploy: Deploy) => before.includes(deploy) && revisions.includes(deploy.revision);
   const begun = revisions.filter((revision) => !before.some((deploy) => deploy.revision === revision));

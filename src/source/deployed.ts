@@ -1,4 +1,4 @@
-import { msBetween, type Instant } from '../domain/ids.js';
+import { type Instant, msBetween } from '../domain/ids.js';
 import type { Reading } from '../domain/monitor/reading.js';
 import type { SourceSettings } from '../subject/settings.js';
 import { type Deploy, listRunningDeploys } from './deploy.js';
@@ -40,7 +40,10 @@ const KNOWN_GOOD_AFTER_MS = 60 * 60_000;
  * Returns the most recent change of revision. Returns `null` if the running revision has been healthy for a long time,
  * or no earlier good revision is known.
  */
-export function getRevisionChange({ deploys, provenMs }: Pick<DeploymentState, 'deploys' | 'provenMs'>): RevisionChange | null {
+export function getRevisionChange({
+  deploys,
+  provenMs,
+}: Pick<DeploymentState, 'deploys' | 'provenMs'>): RevisionChange | null {
   const now = listRunningDeploys(deploys).at(-1);
   if (!now || now.wellMs >= KNOWN_GOOD_AFTER_MS) return null;
   const good = deploys

@@ -1,5 +1,5 @@
 import { MedicError } from '../domain/errors.js';
-import { type Host, EMPTY_OUTCOME } from '../host/host.js';
+import { EMPTY_OUTCOME, type Host } from '../host/host.js';
 import { createLocalHost } from '../host/local.js';
 import { SOURCE_HOST } from '../policy/readers/git.js';
 import { openRepositoryView, type RepositoryView } from './view.js';

@@ -1,11 +1,11 @@
 import { isFullyEvaluated } from '../domain/monitor/violation.js';
 import type { WatchTimings } from '../domain/profile.js';
-import { type Host, EMPTY_OUTCOME } from '../host/host.js';
+import { EMPTY_OUTCOME, type Host } from '../host/host.js';
 import { createOwnHost, OWN_HOST } from '../host/own-host.js';
 import { SOURCE_HOST } from '../policy/readers/git.js';
 import type { Subject, SubjectObserver } from '../subject/protocol.js';
 import type { SourceSettings } from '../subject/settings.js';
-import type { SubjectStateStore, OpenSubject } from '../subject/type.js';
+import type { OpenSubject, SubjectStateStore } from '../subject/type.js';
 import { createGitHost } from './git-host.js';
 import { createPatchTester } from './patches.js';
 import { withSource } from './subject.js';

@@ -3,12 +3,12 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import type { Patch } from '../domain/approval/patch.js';
 import { negateVerdict } from '../domain/monitor/reading.js';
-import { runAndCollect, explainMissingExitCode } from '../host/collect.js';
+import { explainMissingExitCode, runAndCollect } from '../host/collect.js';
 import type { Host } from '../host/host.js';
 import { quote } from '../host/quote.js';
 import { createSandbox } from '../host/sandbox.js';
 import type { SourceSettings } from '../subject/settings.js';
-import type { PatchVerifier, PatchTrial } from '../subject/type.js';
+import type { PatchTrial, PatchVerifier } from '../subject/type.js';
 import type { WithDeploymentState } from './deployed.js';
 import { checkRevisionRunning } from './roll-back.js';
 
@@ -32,12 +32,14 @@ export function createPatchTester(options: PatchesOptions): PatchVerifier {
   return {
     async try(patch, signal) {
       const key = `${patch.revision} ${patch.diff}`;
-      const trial = tried.get(key) ?? (await withTempFolder((folder) => applyAndTest(folder, patch, { ...options, signal })));
+      const trial =
+        tried.get(key) ?? (await withTempFolder((folder) => applyAndTest(folder, patch, { ...options, signal })));
       tried.set(key, trial);
       if (tried.size > MAX_CACHED_RESULTS) tried.delete(tried.keys().next().value as string);
       return trial;
     },
-    isDeployed: (state, { revision }) => negateVerdict(checkRevisionRunning((state as WithDeploymentState).deployed, revision)),
+    isDeployed: (state, { revision }) =>
+      negateVerdict(checkRevisionRunning((state as WithDeploymentState).deployed, revision)),
   };
 }
 
@@ -61,7 +63,9 @@ async function applyAndTest(folder: string, { revision, diff }: Patch, trying: T
     `cd ${quote(copy)} && export GIT_WORK_TREE=${quote(copy)} GIT_INDEX_FILE=${quote(join(folder, 'index'))}`,
     `git checkout --quiet ${quote(revision)} -- . && git apply --recount ${quote(join(folder, 'patch'))}`,
   ].join(' && ');
-  const fault = describeFailure(await runAndCollect(git, { command, timeoutMs: APPLY_TIMEOUT_MS, maxBytes: MAX_BYTES }, signal));
+  const fault = describeFailure(
+    await runAndCollect(git, { command, timeoutMs: APPLY_TIMEOUT_MS, maxBytes: MAX_BYTES }, signal),
+  );
   if (fault !== null) return { isGood: false, fault: `it does not apply to ${revision}: ${fault}` };
   const applies = `it applies to ${revision}`;
   return source.test === undefined

@@ -1,4 +1,4 @@
-import { runAndCollect, explainMissingExitCode } from '../host/collect.js';
+import { explainMissingExitCode, runAndCollect } from '../host/collect.js';
 import type { Host } from '../host/host.js';
 import { quote } from '../host/quote.js';
 import type { SourceSettings } from '../subject/settings.js';
@@ -17,7 +17,10 @@ export interface RevisionHosts {
 }
 
 /** Returns the distinct full hashes of the running revisions. Rejects with a human-readable message. */
-export async function fetchRunningRevisions(source: SourceSettings, { host, git }: RevisionHosts): Promise<readonly string[]> {
+export async function fetchRunningRevisions(
+  source: SourceSettings,
+  { host, git }: RevisionHosts,
+): Promise<readonly string[]> {
   const { running } = source;
   if (running === undefined) return [await fetchNewestCommit(source, git)];
   const said = await runCommand(host, running);
@@ -65,25 +68,39 @@ export async function fetchChangedFiles(
 }
 
 /** Returns the commit that HEAD points to. Rejects like `fetchRunningRevisions`. */
-export const fetchHeadCommit = async (git: Host): Promise<string> => (await runCommand(git, 'git rev-parse HEAD')).trim();
+export const fetchHeadCommit = async (git: Host): Promise<string> =>
+  (await runCommand(git, 'git rev-parse HEAD')).trim();
 
 /** Lists the configured paths that do not exist in a revision. Rejects like `fetchRunningRevisions`. */
-export async function fetchMissingPaths(source: SourceSettings, revision: string, git: Host): Promise<readonly string[]> {
+export async function fetchMissingPaths(
+  source: SourceSettings,
+  revision: string,
+  git: Host,
+): Promise<readonly string[]> {
   const paths = [...source.configuration, ...source.schema];
   const there = await Promise.all(
-    paths.map((path) => runCommand(git, `git ls-tree --name-only ${revision} -- ${formatPathArguments(source, [path])}`)),
+    paths.map((path) =>
+      runCommand(git, `git ls-tree --name-only ${revision} -- ${formatPathArguments(source, [path])}`),
+    ),
   );
   return paths.filter((_, at) => there[at]?.trim() === '');
 }
 
 /** Formats paths relative to the service's folder as git arguments. An empty list selects the whole service. */
-export const formatPathArguments = ({ within }: Pick<SourceSettings, 'within'>, paths: readonly string[] = []): string =>
+export const formatPathArguments = (
+  { within }: Pick<SourceSettings, 'within'>,
+  paths: readonly string[] = [],
+): string =>
   paths.length === 0
     ? quote(within ?? '.')
     : paths.map((path) => quote([within, path].filter(Boolean).join('/'))).join(' ');
 
 async function runCommand(host: Host, command: string): Promise<string> {
-  const { outcome, output: text } = await runAndCollect(host, { command, timeoutMs: COMMAND_TIMEOUT_MS, maxBytes: MAX_BYTES });
+  const { outcome, output: text } = await runAndCollect(host, {
+    command,
+    timeoutMs: COMMAND_TIMEOUT_MS,
+    maxBytes: MAX_BYTES,
+  });
   const failure = explainMissingExitCode(outcome);
   if (failure !== null) throw new Error(`${host.name}: ${failure}`);
   if (outcome.exitCode === 0) return text;

@@ -4,7 +4,7 @@ import type { Target } from '../domain/ids.js';
 import { negateVerdict } from '../domain/monitor/reading.js';
 import { OWN_HOST } from '../host/own-host.js';
 import { fillPlaceholders } from '../playbooks/fill.js';
-import type { CommandClassifier } from '../policy/row.js';
+import type { CommandClassifier } from '../policy/classifier.js';
 import type { Action, CauseClass, CheckVerdict } from '../subject/protocol.js';
 import { type DeploymentState, shortenRevision, type WithDeploymentState } from './deployed.js';
 
@@ -36,7 +36,10 @@ export const rollBack: Action<WithDeploymentState> = {
   inverse: ({ deployed }, target) => ({
     kind: 'restore',
     describe: `deploy ${target} again`,
-    call: buildDeployCall(deployed, deployed?.deploys.findLast(({ revision }) => matchesRevision(revision, target))?.revision ?? target),
+    call: buildDeployCall(
+      deployed,
+      deployed?.deploys.findLast(({ revision }) => matchesRevision(revision, target))?.revision ?? target,
+    ),
   }),
   isDone: badDeploy.isGone,
   askFirst: ({ deployed }) => {

@@ -1,8 +1,14 @@
 import { GIT_CLASSIFIERS, SOURCE_HOST } from '../policy/readers/git.js';
 import type { Subject } from '../subject/protocol.js';
-import { type RevisionChange, getRevisionChange, type DeploymentState, shortenRevision, type WithDeploymentState } from './deployed.js';
+import { buildCommitsQuery, buildDiffQuery, withDeployCandidates } from './candidates.js';
+import {
+  type DeploymentState,
+  getRevisionChange,
+  type RevisionChange,
+  shortenRevision,
+  type WithDeploymentState,
+} from './deployed.js';
 import { badDeploy, buildDeployClassifier, ROLL_BACK, rollBack } from './roll-back.js';
-import { buildCommitsQuery, buildDiffQuery, withDeployCandidates } from './suspects.js';
 
 /** Version of these rules, appended to the version of the subject's own rules. */
 const RULES_VERSION = 'source-1';
@@ -14,7 +20,11 @@ export function withSource<P>(subject: Subject<P>, deployCommand: string | undef
     ...own,
     causes: [...own.causes, badDeploy],
     actions: deployCommand === undefined ? own.actions : [...own.actions, rollBack],
-    commandClassifiers: [...(deployCommand === undefined ? [] : [buildDeployClassifier(deployCommand)]), ...own.commandClassifiers, ...GIT_CLASSIFIERS],
+    commandClassifiers: [
+      ...(deployCommand === undefined ? [] : [buildDeployClassifier(deployCommand)]),
+      ...own.commandClassifiers,
+      ...GIT_CLASSIFIERS,
+    ],
     rules: withDeployCandidates(own.rules),
     rulesVersion: `${own.rulesVersion} ${RULES_VERSION}`,
     firstLooks: (violations, state) => [...listChangeQueries(state), ...(own.firstLooks?.(violations, state) ?? [])],

@@ -4,7 +4,7 @@ import { gap, known, type Reading } from '../domain/monitor/reading.js';
 import type { SourceSettings } from '../subject/settings.js';
 import type { SubjectStateStore } from '../subject/type.js';
 import { type Deploy, updateDeploys } from './deploy.js';
-import { type ChangedFiles, getRevisionChange, type DeploymentState } from './deployed.js';
+import { type ChangedFiles, type DeploymentState, getRevisionChange } from './deployed.js';
 import { fetchChangedFiles, fetchRunningRevisions, type RevisionHosts } from './revisions.js';
 
 export interface WatchDeploysOptions {
@@ -93,7 +93,10 @@ function createChangedFilesLookup({ source, places, provenMs }: WatchDeploysOpti
     const pair = change ? ([change.good.revision, change.now.revision] as const) : null;
     const of = pair?.join(' ') ?? '';
     if (of !== told.of)
-      told = { of, changed: pair ? fetchChangedFiles(source, pair, places.git).catch(() => null) : Promise.resolve(null) };
+      told = {
+        of,
+        changed: pair ? fetchChangedFiles(source, pair, places.git).catch(() => null) : Promise.resolve(null),
+      };
     return told.changed;
   };
 }

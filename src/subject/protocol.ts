@@ -9,8 +9,8 @@ import type { Call, HttpCall } from '../domain/diagnosis/query.js';
 import type { EvidenceId, Target } from '../domain/ids.js';
 import type { Verdict } from '../domain/monitor/reading.js';
 import type { CheckResult, Violation } from '../domain/monitor/violation.js';
-import type { QuorumState } from '../policy/quorum-picture.js';
-import type { Capacity, CommandClassifier, HttpClassifier } from '../policy/row.js';
+import type { Capacity, CommandClassifier, HttpClassifier } from '../policy/classifier.js';
+import type { QuorumState } from '../policy/quorum-state.js';
 
 /**
  * A system that Medic manages. This interface holds everything that Medic needs to know about it, so a new subject

@@ -1,7 +1,7 @@
 import { Counter, Gauge, type Registry } from 'prom-client';
 import type { BudgetView } from '../domain/budget/budget-view.js';
 import { MICROS_PER_USD } from '../domain/budget/money.js';
-import { nullOnTimeout } from './in-time.js';
+import { nullOnTimeout } from './null-on-timeout.js';
 
 export interface BudgetMetricsOptions {
   readonly registry: Registry;

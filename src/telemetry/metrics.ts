@@ -3,8 +3,8 @@ import type { PolicyDecisionKind } from '../domain/approval/proposal.js';
 import { type Instant, instant } from '../domain/ids.js';
 import type { Phase } from '../domain/ticket/phases.js';
 import { OPEN_PHASES } from '../domain/ticket/phases.js';
-import { createLabelLimiter } from './bounded.js';
-import { nullOnTimeout } from './in-time.js';
+import { createLabelLimiter } from './label-limiter.js';
+import { nullOnTimeout } from './null-on-timeout.js';
 
 /** Number of open tickets in each phase. An omitted phase has none. */
 export type TicketCounts = Readonly<Partial<Record<Phase, number>>>;

@@ -55,7 +55,10 @@ interface Reply {
   readonly body: string;
 }
 
-async function handleRequest({ method, url }: IncomingMessage, { registry, health }: TelemetryServerOptions): Promise<Reply> {
+async function handleRequest(
+  { method, url }: IncomingMessage,
+  { registry, health }: TelemetryServerOptions,
+): Promise<Reply> {
   if (method !== 'GET' && method !== 'HEAD') return buildTextReply(405, 'only GET and HEAD');
   switch (url?.split('?')[0]) {
     case '/metrics':

@@ -1,10 +1,10 @@
 import * as z from 'zod';
 import type { WebTool } from '../config/tools.js';
 import type { HttpCall } from '../domain/diagnosis/query.js';
-import { formatCountWithNoun } from '../domain/render/story.js';
-import { READ } from '../policy/row.js';
+import { formatCountWithNoun } from '../domain/render/narrative.js';
+import { READ } from '../policy/classifier.js';
 import type { Tool } from './tool.js';
-import { joinUrl, requestWebTool, describeUnexpectedResponse } from './web.js';
+import { describeUnexpectedResponse, joinUrl, requestWebTool } from './web.js';
 
 export const ALERTMANAGER = 'alertmanager';
 

@@ -1,12 +1,12 @@
 import type { KubernetesConfig } from '../config/kubernetes.js';
 import type { WebTool } from '../config/tools.js';
 import type { HttpCall } from '../domain/diagnosis/query.js';
-import { formatCountWithNoun } from '../domain/render/story.js';
-import { type CommandClass, READ } from '../policy/row.js';
+import { formatCountWithNoun } from '../domain/render/narrative.js';
+import { type CommandClass, READ } from '../policy/classifier.js';
 import type { HttpResult } from '../subject/protocol.js';
 import { formatKubernetesTable, summarizeTableRows } from './kubernetes-table.js';
 import type { Tool } from './tool.js';
-import { requestWebTool, describeUnexpectedResponse } from './web.js';
+import { describeUnexpectedResponse, requestWebTool } from './web.js';
 
 type Env = Readonly<Record<string, string | undefined>>;
 
@@ -47,7 +47,8 @@ export function createKubernetes(settings: KubernetesConfig, env: Env): Tool {
       ...operator.map((resource) => `/apis/${getApiGroup(resource)}/v1alpha1/namespaces/${namespace}/${resource}`),
     ],
     ask: async ({ path }, signal) => formatIfTable(await ask(path, signal)),
-    describe: ({ path }, body) => (isLog(path) ? null : summarizeTableRows(body.split('\n'), getSingularResourceName(path))),
+    describe: ({ path }, body) =>
+      isLog(path) ? null : summarizeTableRows(body.split('\n'), getSingularResourceName(path)),
     condense: () => null,
     seenAt: ({ path }) => see ?? toKubectlCommand(path),
     async examine() {

@@ -1,13 +1,13 @@
 import * as z from 'zod';
 import type { LokiTool } from '../config/tools.js';
-import { formatCountWithNoun } from '../domain/render/story.js';
+import { formatCountWithNoun } from '../domain/render/narrative.js';
 import { parseJsonOrUndefined } from '../domain/text/json.js';
 import { toOneLine } from '../domain/text/plain-text.js';
 import { formatSeriesLabels } from '../domain/text/series-name.js';
-import { READ } from '../policy/row.js';
+import { READ } from '../policy/classifier.js';
 import type { HttpResult } from '../subject/protocol.js';
 import type { Tool } from './tool.js';
-import { requestWebTool, describeUnexpectedResponse } from './web.js';
+import { describeUnexpectedResponse, requestWebTool } from './web.js';
 
 type Env = Readonly<Record<string, string | undefined>>;
 
@@ -62,7 +62,10 @@ function formatAsLines(answer: HttpResult): HttpResult {
   const streams = StreamsSchema.safeParse(parseJsonOrUndefined(answer.body));
   if (!streams.success) return answer;
   const lines = streams.data.data.result.flatMap(({ stream, values }) =>
-    values.map(([at, line]) => ({ at: BigInt(at), text: `${formatNanoTimestamp(at)} ${formatSeriesLabels(stream)} ${line.trimEnd()}` })),
+    values.map(([at, line]) => ({
+      at: BigInt(at),
+      text: `${formatNanoTimestamp(at)} ${formatSeriesLabels(stream)} ${line.trimEnd()}`,
+    })),
   );
   const sorted = lines.sort((a, b) => Number(b.at - a.at)).map(({ text }) => text);
   return { ...answer, body: sorted.join('\n') };
@@ -74,5 +77,7 @@ const formatNanoTimestamp = (at: string): string => new Date(Number(BigInt(at) /
 function summarizeLines(body: string): string | null {
   if (body === '') return 'no line';
   const lines = body.split('\n');
-  return body.startsWith('{') ? null : `${formatCountWithNoun(lines.length, 'line')}, the last: ${toOneLine(lines[0] ?? '', 150)}`;
+  return body.startsWith('{')
+    ? null
+    : `${formatCountWithNoun(lines.length, 'line')}, the last: ${toOneLine(lines[0] ?? '', 150)}`;
 }

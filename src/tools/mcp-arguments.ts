@@ -5,7 +5,10 @@ export interface InputSchema {
 }
 
 /** Converts query parameters to the types that the tool expects. */
-export function buildToolArguments(parameters: URLSearchParams, { properties = {} }: InputSchema): Record<string, unknown> {
+export function buildToolArguments(
+  parameters: URLSearchParams,
+  { properties = {} }: InputSchema,
+): Record<string, unknown> {
   return Object.fromEntries([...parameters].map(([name, text]) => [name, parseArgument(text, properties[name]?.type)]));
 }
 
@@ -28,9 +31,12 @@ const MAX_ARGUMENTS_SHOWN = 12;
  */
 export function describeToolArguments({ properties = {}, required = [] }: InputSchema = {}): string {
   const names = Object.keys(properties).filter((name) => NAME_PATTERN.test(name));
-  const sorted = names.sort((a, b) => Number(required.includes(b)) - Number(required.includes(a))).slice(0, MAX_ARGUMENTS_SHOWN);
+  const sorted = names
+    .sort((a, b) => Number(required.includes(b)) - Number(required.includes(a)))
+    .slice(0, MAX_ARGUMENTS_SHOWN);
   const told = sorted.map((name) => `${name}=${formatTypeName(properties[name]?.type)}`);
   return told.length > 0 ? `?${told.join('&')}` : '';
 }
 
-const formatTypeName = (type: unknown): string => (typeof type === 'string' && NAME_PATTERN.test(type) ? type : 'value');
+const formatTypeName = (type: unknown): string =>
+  typeof type === 'string' && NAME_PATTERN.test(type) ? type : 'value';

@@ -5,7 +5,7 @@ import type { Transport } from '@modelcontextprotocol/sdk/shared/transport.js';
 import type { McpServerConfig } from '../config/mcp-server.js';
 import { readSecret } from '../config/secret-source.js';
 import { toOneLine } from '../domain/text/plain-text.js';
-import { fetchExternal } from '../host/through-proxy.js';
+import { fetchExternal } from '../host/proxy-fetch.js';
 import type { InputSchema } from './mcp-arguments.js';
 
 type Env = Readonly<Record<string, string | undefined>>;

@@ -1,7 +1,7 @@
 import type { McpServerConfig } from '../config/mcp-server.js';
 import { encodeQueryValues } from '../domain/diagnosis/query.js';
 import { toOneLine } from '../domain/text/plain-text.js';
-import { READ } from '../policy/row.js';
+import { READ } from '../policy/classifier.js';
 import type { HttpResult } from '../subject/protocol.js';
 import { buildToolArguments, describeToolArguments } from './mcp-arguments.js';
 import type { McpConnection } from './mcp-connection.js';
@@ -48,7 +48,12 @@ const MAX_SHOWN_CHARS = 200;
 const buildToolPathPattern = (tool: string): RegExp => new RegExp(`^/${tool.replaceAll('.', '\\.')}$`);
 
 const buildSuccessResult = (body: string): HttpResult => ({ status: 200, body, node: null });
-const buildFailureResult = ({ message }: Error): HttpResult => ({ status: null, body: '', failure: message, node: null });
+const buildFailureResult = ({ message }: Error): HttpResult => ({
+  status: null,
+  body: '',
+  failure: message,
+  node: null,
+});
 
 async function callServerTool(server: SharedConnection, path: string, signal?: AbortSignal): Promise<string> {
   const { schemas, call: ask } = await server.reach();

@@ -2,15 +2,16 @@ import * as z from 'zod';
 import type { WebTool } from '../config/tools.js';
 import type { HttpCall } from '../domain/diagnosis/query.js';
 import type { Instant } from '../domain/ids.js';
-import { formatCountWithNoun } from '../domain/render/story.js';
+import { formatCountWithNoun } from '../domain/render/narrative.js';
 import { formatSeriesName } from '../domain/text/series-name.js';
-import { READ } from '../policy/row.js';
+import { READ } from '../policy/classifier.js';
 import type { Tool } from './tool.js';
-import { joinUrl, requestWebTool, describeUnexpectedResponse } from './web.js';
+import { describeUnexpectedResponse, joinUrl, requestWebTool } from './web.js';
 
 export const PROMETHEUS = 'prometheus';
 
-const READ_ONLY_PATHS = /^\/api\/v1\/(query|query_range|series|labels|label\/[^/]+\/values|targets|rules|alerts|metadata)$/;
+const READ_ONLY_PATHS =
+  /^\/api\/v1\/(query|query_range|series|labels|label\/[^/]+\/values|targets|rules|alerts|metadata)$/;
 /** Time that Prometheus may spend on one query. The server also has its own limit. */
 const TIMEOUT = '9s';
 /** Maximum number of series in a response. Older servers ignore the parameter and return all series. */

@@ -1,5 +1,5 @@
 import type { HttpCall } from '../domain/diagnosis/query.js';
-import type { HttpClassifier } from '../policy/row.js';
+import type { HttpClassifier } from '../policy/classifier.js';
 import type { HttpResult } from '../subject/protocol.js';
 
 /**

@@ -25,7 +25,11 @@ export interface WebRequest {
  * Sends one request to a server configured in medic.yaml. Secrets are read on every call, so a rotated secret takes
  * effect immediately. Never throws.
  */
-export async function requestWebTool(tool: WebTool, env: Env, { path, headers, signal }: WebRequest): Promise<HttpResult> {
+export async function requestWebTool(
+  tool: WebTool,
+  env: Env,
+  { path, headers, signal }: WebRequest,
+): Promise<HttpResult> {
   const timeout = new AbortController();
   const late = timeout.signal;
   const cancelTimeout = startTimeout(() => timeout.abort(), REQUEST_TIMEOUT_MS);
@@ -66,7 +70,8 @@ async function readBody(body: AsyncIterable<Uint8Array> | null): Promise<string>
   for await (const chunk of body ?? []) {
     chunks.push(chunk);
     bytes += chunk.length;
-    if (bytes > MAX_RESPONSE_BYTES) throw new Error(`the answer has more than ${MAX_RESPONSE_BYTES / 1024 ** 2} MiB: ask for less`);
+    if (bytes > MAX_RESPONSE_BYTES)
+      throw new Error(`the answer has more than ${MAX_RESPONSE_BYTES / 1024 ** 2} MiB: ask for less`);
   }
   return Buffer.concat(chunks).toString();
 }

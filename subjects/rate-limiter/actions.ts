@@ -1,16 +1,16 @@
 import type { Target } from '../../src/domain/ids.js';
 import { negateVerdict } from '../../src/domain/monitor/reading.js';
+import { liftAction } from '../../src/subject/lift.js';
 import type { Action, CheckVerdict } from '../../src/subject/protocol.js';
-import { liftAction } from '../../src/subject/within.js';
 import { ACTIONS as OF_REDIS } from '../redis/actions.js';
-import { describeRepeatedExit } from '../shared/processes/relapse.js';
-import { type ProcessStatus, describeProcessStatus } from '../shared/processes/status.js';
-import { no, unknown, yes } from '../shared/verdicts/judged.js';
+import { describeRepeatedExit } from '../shared/processes/crash-loop.js';
+import { describeProcessStatus, type ProcessStatus } from '../shared/processes/status.js';
+import { no, unknown, yes } from '../shared/verdicts/verdict.js';
 import { CAUSES } from './causes.js';
-import { getChangedLimits, isCacheFull, findNode, getNodeStatus } from './picture/look-up.js';
-import type { LimiterState } from './picture.js';
 import { getProcessCommands } from './processes.js';
 import { buildClearCacheCall, buildRestoreLimitsCall, buildSetLimitsCall } from './services.js';
+import { findNode, getChangedLimits, getNodeStatus, isCacheFull } from './state/lookup.js';
+import type { LimiterState } from './state.js';
 
 type LimiterAction = Action<LimiterState>;
 
@@ -24,7 +24,9 @@ const startNode: LimiterAction = {
     checkProcessStatus(clusterState, target, ({ state, stoppedByRequest }) => state === 'exited' && !stoppedByRequest),
   askFirst(clusterState, target, runs) {
     const witness = findNode(clusterState, target)?.witness;
-    const words = witness?.known ? describeRepeatedExit(witness.value, Math.max(witness.value.starts ?? 1, 1 + runs)) : null;
+    const words = witness?.known
+      ? describeRepeatedExit(witness.value, Math.max(witness.value.starts ?? 1, 1 + runs))
+      : null;
     return words && `${target} was ${words}: a further start needs a person`;
   },
   call: (target) => getProcessCommands(target).start,
@@ -99,7 +101,11 @@ function hasFullCache(state: LimiterState, target: Target): CheckVerdict {
   return isCacheFull(said) ? yes(words) : no(words);
 }
 
-function checkProcessStatus(state: LimiterState, target: Target, isSo: (status: ProcessStatus) => boolean): CheckVerdict {
+function checkProcessStatus(
+  state: LimiterState,
+  target: Target,
+  isSo: (status: ProcessStatus) => boolean,
+): CheckVerdict {
   const node = findNode(state, target);
   if (!node) return no(`${target} is no node of the limiter`);
   if (!node.witness.known) return unknown(`no host status of ${target}: ${node.witness.reason}`);

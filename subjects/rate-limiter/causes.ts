@@ -1,21 +1,21 @@
 import type { Target } from '../../src/domain/ids.js';
 import { isFullyEvaluated } from '../../src/domain/monitor/violation.js';
-import type { CauseClass, HealthCheck, CheckVerdict } from '../../src/subject/protocol.js';
-import { liftCause } from '../../src/subject/within.js';
+import { liftCause } from '../../src/subject/lift.js';
+import type { CauseClass, CheckVerdict, HealthCheck } from '../../src/subject/protocol.js';
 import { CAUSES as OF_REDIS } from '../redis/causes.js';
 import { describeProcessStatus } from '../shared/processes/status.js';
-import { allOf, no, unknown, yes } from '../shared/verdicts/judged.js';
-import { HEALTH_CHECKS } from './invariants.js';
+import { allOf, no, unknown, yes } from '../shared/verdicts/verdict.js';
+import { HEALTH_CHECKS } from './checks.js';
 import {
-  listRespondingNodes,
-  getChangedLimits,
   describeLimitChanges,
-  isCacheFull,
-  hasClockSkew,
   findNode,
+  getChangedLimits,
   getNodeStatus,
-} from './picture/look-up.js';
-import type { LimiterState } from './picture.js';
+  hasClockSkew,
+  isCacheFull,
+  listRespondingNodes,
+} from './state/lookup.js';
+import type { LimiterState } from './state.js';
 
 type Cause = CauseClass<LimiterState>;
 

@@ -3,4 +3,5 @@ import { LABCTL } from '../shared/processes/labctl.js';
 import { buildPlaceholderCommands, type ProcessCommands } from '../shared/processes/manager.js';
 
 /** Returns the shell commands for a node's process. */
-export const getProcessCommands = (node: Target): ProcessCommands => LABCTL.commands(node) ?? buildPlaceholderCommands(node);
+export const getProcessCommands = (node: Target): ProcessCommands =>
+  LABCTL.commands(node) ?? buildPlaceholderCommands(node);

@@ -1,16 +1,16 @@
 import { type Call, serializeCall } from '../../src/domain/diagnosis/query.js';
 import type { Target } from '../../src/domain/ids.js';
 import type { Violation } from '../../src/domain/monitor/violation.js';
+import { liftRule } from '../../src/subject/lift.js';
 import type { DiagnosisRule } from '../../src/subject/protocol.js';
-import { liftRule } from '../../src/subject/within.js';
 import { buildRedisCall } from '../redis/commands.js';
-import { isUnresponsive, listPrimaries, listReplicaSets } from '../redis/picture/look-up.js';
 import { RULES as OF_REDIS, RULES_VERSION as REDIS_VERSION } from '../redis/rules.js';
+import { isUnresponsive, listPrimaries, listReplicaSets } from '../redis/state/lookup.js';
 import { refuted, supported } from '../shared/verdicts/assessment.js';
-import { listRespondingNodes, isCacheFull } from './picture/look-up.js';
-import type { LimiterState } from './picture.js';
-import { listNodeCandidates } from './rules/node-suspects.js';
-import { listServiceCandidates } from './rules/service-suspects.js';
+import { listNodeCandidates } from './rules/node-candidates.js';
+import { listServiceCandidates } from './rules/service-candidates.js';
+import { isCacheFull, listRespondingNodes } from './state/lookup.js';
+import type { LimiterState } from './state.js';
 
 type Rule = DiagnosisRule<LimiterState>;
 
@@ -55,7 +55,8 @@ const CLIENT_CHECK_NAMES = ['limits-kept', 'calls-admitted', 'calls-decided', 'd
  */
 const clientSymptomsRule: Rule = {
   name: 'seen-by-clients',
-  matches: (violations) => (violations.some(({ invariant }) => CLIENT_CHECK_NAMES.includes(invariant)) ? 'cluster' : null),
+  matches: (violations) =>
+    violations.some(({ invariant }) => CLIENT_CHECK_NAMES.includes(invariant)) ? 'cluster' : null,
   suspects(_, state) {
     const silent = state.redis.servers.find(isUnresponsive);
     if (silent) return listRedisCandidates('node-silent', silent.name, state);

@@ -1,6 +1,6 @@
 import type { HttpCall, ShellCall } from '../../src/domain/diagnosis/query.js';
 import type { Target } from '../../src/domain/ids.js';
-import type { LimitChange } from './picture.js';
+import type { LimitChange } from './state.js';
 
 /** Builds the query for a node's status, including its clock, cache and recent decisions. */
 export const buildNodeStatusQuery = (node: Target): HttpCall => ({

@@ -1,23 +1,23 @@
 import type { ApprovalFact } from '../../src/domain/approval/proposal.js';
 import type { Expectation } from '../../src/domain/diagnosis/expectation.js';
 import type { Target } from '../../src/domain/ids.js';
-import type { Member, QuorumState } from '../../src/policy/quorum-picture.js';
+import type { Member, QuorumState } from '../../src/policy/quorum-state.js';
 import type { Subject } from '../../src/subject/protocol.js';
-import { listMissingRedisSources } from '../redis/picture/sources.js';
+import { listMissingRedisSources } from '../redis/state/sources.js';
 import { REDIS } from '../redis/subject.js';
 import { LABCTL } from '../shared/processes/labctl.js';
 import { describeProcessStatus } from '../shared/processes/status.js';
-import { listIfMissingOnNodes, listIfMissing } from '../shared/verdicts/missing-sources.js';
+import { listIfMissing, listIfMissingOnNodes } from '../shared/verdicts/missing-sources.js';
 import { ACTIONS } from './actions.js';
 import { CAUSES, UPSTREAM_CAUSES } from './causes.js';
-import { COMMAND_CLASSIFIERS } from './command-rows.js';
-import { HTTP_CLASSIFIERS } from './http-rows.js';
-import { HEALTH_CHECKS } from './invariants.js';
-import { getChangedLimits, describeLimitChanges, findNode, getNodeStatus } from './picture/look-up.js';
-import { summarizeClients, summarizeLimiterState } from './picture/summary.js';
-import type { LimiterNode, LimiterState } from './picture.js';
+import { HEALTH_CHECKS } from './checks.js';
+import { COMMAND_CLASSIFIERS } from './command-classifiers.js';
+import { HTTP_CLASSIFIERS } from './http-classifiers.js';
 import { PROMPT_CONTEXT } from './prompt-context.js';
 import { getInitialQueries, RULES, RULES_VERSION } from './rules.js';
+import { describeLimitChanges, findNode, getChangedLimits, getNodeStatus } from './state/lookup.js';
+import { summarizeClients, summarizeLimiterState } from './state/summary.js';
+import type { LimiterNode, LimiterState } from './state.js';
 
 /** A three-node rate limiter that stores its counters in Redis. */
 export const RATE_LIMITER: Subject<LimiterState> = {

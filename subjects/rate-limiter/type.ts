@@ -1,6 +1,6 @@
 import type { KnownType } from '../../src/subject/type.js';
-import type { LimiterState } from './picture.js';
 import { WATCH_TIMINGS } from './profiles.js';
+import type { LimiterState } from './state.js';
 
 /** The subject type for the rate limiter in `lab/limiter`. */
 export const RATE_LIMITER_TYPE: KnownType = {

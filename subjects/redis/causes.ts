@@ -1,15 +1,21 @@
 import type { Target } from '../../src/domain/ids.js';
 import { negateVerdict } from '../../src/domain/monitor/reading.js';
-import type { CauseClass, HealthCheck, CheckVerdict } from '../../src/subject/protocol.js';
-import { allOf, ifAvailable, no, unknown, yes } from '../shared/verdicts/judged.js';
+import type { CauseClass, CheckVerdict, HealthCheck } from '../../src/subject/protocol.js';
+import { allOf, ifAvailable, no, unknown, yes } from '../shared/verdicts/verdict.js';
+import { checkProcessRunning } from './actions/process-status.js';
 import { isChanged } from './actions/restore-setting.js';
-import { checkProcessRunning } from './actions/witnessed.js';
-import { evictionCheck, persistenceCheck, replicationCheck, fullSyncLoopCheck, acceptsWritesCheck } from './invariants/data.js';
-import { respondsCheck, latencyCheck, hasPrimaryCheck, acceptsClientsCheck } from './invariants/nodes.js';
-import { slotsCoveredCheck } from './invariants/slots.js';
-import { getTargetServer } from './picture/changes.js';
-import { findNode, findServer, getProcessStatus } from './picture/look-up.js';
-import type { RedisState } from './picture.js';
+import {
+  acceptsWritesCheck,
+  evictionCheck,
+  fullSyncLoopCheck,
+  persistenceCheck,
+  replicationCheck,
+} from './checks/data.js';
+import { acceptsClientsCheck, hasPrimaryCheck, latencyCheck, respondsCheck } from './checks/nodes.js';
+import { slotsCoveredCheck } from './checks/slots.js';
+import { getTargetServer } from './state/changes.js';
+import { findNode, findServer, getProcessStatus } from './state/lookup.js';
+import type { RedisState } from './state.js';
 
 type RedisCause = CauseClass<RedisState>;
 
@@ -34,7 +40,10 @@ export type CauseName =
 
 /** Checks that the server responds, and that its host shows the process running if Medic has access to that host. */
 const checkServing: RedisCause['isGone'] = (state, node) =>
-  allOf(...ifAvailable(getProcessStatus(state, node), checkProcessRunning(state, node)), evaluateCheck(state, node, respondsCheck));
+  allOf(
+    ...ifAvailable(getProcessStatus(state, node), checkProcessRunning(state, node)),
+    evaluateCheck(state, node, respondsCheck),
+  );
 
 /** Builds the recovery check for a cause whose only symptom is that these health checks fail for the target. */
 const buildRecoveryCheck =
@@ -62,7 +71,11 @@ function checkSettingRestored(state: RedisState, target: Target): CheckVerdict {
   return negateVerdict(isChanged(state, target));
 }
 
-const defineCause = (name: CauseName, title: string, isGone: RedisCause['isGone']): RedisCause => ({ class: name, title, isGone });
+const defineCause = (name: CauseName, title: string, isGone: RedisCause['isGone']): RedisCause => ({
+  class: name,
+  title,
+  isGone,
+});
 
 /** The complete list of cause classes. */
 export const CAUSES: readonly RedisCause[] = [
@@ -71,15 +84,27 @@ export const CAUSES: readonly RedisCause[] = [
   defineCause('crash-loop', 'a process ends by itself soon after each start', checkServing),
   defineCause('stopped-by-request', 'somebody stopped the server on purpose', checkServing),
   defineCause('cut-off', 'a server runs, but its port does not answer here', checkServing),
-  defineCause('access-refused', 'a server does not take the user or the password of Medic', buildRecoveryCheck(respondsCheck)),
+  defineCause(
+    'access-refused',
+    'a server does not take the user or the password of Medic',
+    buildRecoveryCheck(respondsCheck),
+  ),
   defineCause('primary-lost', 'the primary is gone and no replica took over', buildRecoveryCheck(hasPrimaryCheck)),
   defineCause('setting-changed', 'somebody changed a setting', checkSettingRestored),
   defineCause('memory-full', 'the data has outgrown its memory', buildRecoveryCheck(acceptsWritesCheck, evictionCheck)),
   defineCause('clients-full', 'clients hold all connections', buildRecoveryCheck(acceptsClientsCheck)),
   defineCause('replicas-missing', 'too few replicas follow for a write', buildRecoveryCheck(acceptsWritesCheck)),
   defineCause('replica-cut-off', 'a replica does not reach its primary', buildRecoveryCheck(replicationCheck)),
-  defineCause('resync-loop', 'a replica copies everything again and again', buildRecoveryCheck(fullSyncLoopCheck, replicationCheck)),
-  defineCause('disk-refuses', 'snapshots or the log of changes cannot be written', buildRecoveryCheck(persistenceCheck, acceptsWritesCheck)),
+  defineCause(
+    'resync-loop',
+    'a replica copies everything again and again',
+    buildRecoveryCheck(fullSyncLoopCheck, replicationCheck),
+  ),
+  defineCause(
+    'disk-refuses',
+    'snapshots or the log of changes cannot be written',
+    buildRecoveryCheck(persistenceCheck, acceptsWritesCheck),
+  ),
   defineCause('slow-commands', 'slow commands keep all others waiting', buildRecoveryCheck(latencyCheck)),
   defineCause('slots-lost', 'slots of a cluster have no owner', buildRecoveryCheck(slotsCoveredCheck)),
 ];

@@ -1,8 +1,14 @@
 import type { HttpCall } from '../../src/domain/diagnosis/query.js';
 import type { Target } from '../../src/domain/ids.js';
-import { type CommandClass, type Mutation, restrictedQuery, READ, UNKNOWN_MUTATION } from '../../src/policy/row.js';
-import { buildSettingTarget } from './picture/changes.js';
-import { SETTINGS } from './picture.js';
+import {
+  type CommandClass,
+  type Mutation,
+  READ,
+  restrictedQuery,
+  UNKNOWN_MUTATION,
+} from '../../src/policy/classifier.js';
+import { buildSettingTarget } from './state/changes.js';
+import { SETTINGS } from './state.js';
 
 /** Builds a call for Medic's own Redis client. The command's words form the path, as in `/CONFIG/GET/maxmemory`. */
 export const buildRedisCall = (node: Target, ...words: readonly string[]): HttpCall => ({
@@ -34,7 +40,8 @@ export function classifyRedisCommand(words: readonly string[], node: Target | nu
   return { ...buildDefaultMutation(node), ...KNOWN_MUTATIONS.find(([pattern]) => pattern.test(both))?.[1] };
 }
 
-const buildCommandPattern = (commands: string): RegExp => new RegExp(`^(${commands.replaceAll(/\s*\n\s*/g, '|')})( |$)`);
+const buildCommandPattern = (commands: string): RegExp =>
+  new RegExp(`^(${commands.replaceAll(/\s*\n\s*/g, '|')})( |$)`);
 
 /** Read-only commands. They either show no customer data or have it redacted by `maskAnswer`. */
 const READ_ONLY_COMMANDS = buildCommandPattern(`PING|INFO|ROLE|TIME|LASTSAVE|DBSIZE|COMMAND
@@ -61,7 +68,10 @@ const FORBIDDEN_COMMANDS: readonly (readonly [RegExp, string])[] = [
     'it shows what clients keep',
   ],
   [buildCommandPattern('FLUSHALL|FLUSHDB|SWAPDB|MIGRATE|RESTORE'), 'it deletes data or overwrites it'],
-  [buildCommandPattern('DEBUG|SYNC|PSYNC|REPLCONF|MODULE (LOAD|LOADEX|UNLOAD)|ACL (SETUSER|DELUSER|LOAD)'), 'it is not for repairs'],
+  [
+    buildCommandPattern('DEBUG|SYNC|PSYNC|REPLCONF|MODULE (LOAD|LOADEX|UNLOAD)|ACL (SETUSER|DELUSER|LOAD)'),
+    'it is not for repairs',
+  ],
   [
     buildCommandPattern('CLUSTER (RESET|FLUSHSLOTS|FORGET|DELSLOTS|DELSLOTSRANGE|SETSLOT|BUMPEPOCH)'),
     'it can lose slots with their data',
@@ -89,7 +99,10 @@ const FAILOVER_MUTATION: Partial<Mutation> = {
 
 const KNOWN_MUTATIONS: readonly (readonly [RegExp, Partial<Mutation>])[] = [
   [buildCommandPattern('SENTINEL FAILOVER'), FAILOVER_MUTATION],
-  [buildCommandPattern('BGSAVE|BGREWRITEAOF|CONFIG REWRITE|CLIENT (UNPAUSE|NO-EVICT)|SCRIPT KILL|FUNCTION KILL'), REVERSIBLE],
+  [
+    buildCommandPattern('BGSAVE|BGREWRITEAOF|CONFIG REWRITE|CLIENT (UNPAUSE|NO-EVICT)|SCRIPT KILL|FUNCTION KILL'),
+    REVERSIBLE,
+  ],
 ];
 
 const SECRET_SETTINGS = ['requirepass', 'masterauth', 'primaryauth', 'tls-key-file-pass', 'tls-client-key-file-pass'];
@@ -114,7 +127,8 @@ function classifyConfigGet(patterns: readonly string[]): CommandClass {
  */
 function classifyConfigSet([name = '', ...rest]: readonly string[], node: Target | null): CommandClass {
   const setting = SETTINGS.find((one) => one === name.toLowerCase());
-  if (rest.length !== 1 || !setting || node === null) return { ...buildDefaultMutation(node), reversible: setting !== undefined };
+  if (rest.length !== 1 || !setting || node === null)
+    return { ...buildDefaultMutation(node), reversible: setting !== undefined };
   // This restarts and moves nothing, so no upstream cause has to be ruled out first.
   return {
     kind: 'mutate',

@@ -1,9 +1,9 @@
 import type { Subject } from '../../src/subject/protocol.js';
 import type { Service } from '../shared/processes/manager.js';
-import { TOOL_CLASSIFIERS } from './command-rows.js';
-import type { RedisState } from './picture.js';
+import { TOOL_CLASSIFIERS } from './command-classifiers.js';
 import { createServicesManager } from './processes.js';
-import { createResponseDescriber } from './rules/describe-answer.js';
+import { createResponseDescriber } from './rules/describe-response.js';
+import type { RedisState } from './state.js';
 import { REDIS } from './subject.js';
 
 export interface FleetOptions {

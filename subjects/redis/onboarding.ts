@@ -1,9 +1,9 @@
 import { MedicError } from '../../src/domain/errors.js';
 import { mapReading } from '../../src/domain/monitor/reading.js';
-import type { DiscoveryFlags, DiscoveryDeps, Onboarding } from '../../src/subject/onboarding.js';
+import type { DiscoveryDeps, DiscoveryFlags, Onboarding } from '../../src/subject/onboarding.js';
+import { draftRedisConfig } from './onboarding/draft.js';
 import { examineRedis } from './onboarding/examine.js';
-import { observeRedisOnce, describeDeployment } from './onboarding/look-at.js';
-import { draftRedisConfig } from './onboarding/sketch.js';
+import { describeDeployment, observeRedisOnce } from './onboarding/observe-once.js';
 import { readAccess } from './open/access.js';
 import { REDIS_SETTINGS, type RedisSettings } from './settings.js';
 
@@ -31,7 +31,10 @@ const PASSWORD_ENV_VAR = 'REDISCLI_AUTH';
  * Builds the Redis settings from flags. The URL may contain the user but never the password, which any user on the
  * machine could read from the command line.
  */
-function buildSettingsFromFlags({ value, ca, cert, key, serverName }: DiscoveryFlags, env: DiscoveryDeps['env']): FlagSettings {
+function buildSettingsFromFlags(
+  { value, ca, cert, key, serverName }: DiscoveryFlags,
+  env: DiscoveryDeps['env'],
+): FlagSettings {
   const endpoints = value.split(',').map((text) => text.trim());
   const username = /^rediss?:\/\/([^:@/]+)@/.exec(endpoints[0] ?? '')?.[1];
   const files = Object.entries({ ca, cert, key }).flatMap(([part, file]) => (file ? [[part, { file }]] : []));

@@ -3,20 +3,21 @@ import { createContainerManager } from '../shared/processes/containers.js';
 import { LABCTL } from '../shared/processes/labctl.js';
 import {
   buildPlaceholderCommands,
+  combineManagers,
   type ProcessCommands,
   type ProcessManager,
   type Service,
-  combineManagers,
 } from '../shared/processes/manager.js';
 import { createSystemdManager } from '../shared/processes/systemd.js';
-import type { RedisState } from './picture.js';
+import type { RedisState } from './state.js';
 
 /** Returns the shell commands for a server's process, or placeholders if its host is not accessible. */
 export const getProcessCommands = (state: RedisState, node: Target): ProcessCommands =>
   getProcessManager(state).commands(node) ?? buildPlaceholderCommands(node);
 
 /** Returns the process manager for the servers in this cluster state. */
-export const getProcessManager = ({ units }: RedisState): ProcessManager => (units ? createServicesManager(() => units) : LABCTL);
+export const getProcessManager = ({ units }: RedisState): ProcessManager =>
+  units ? createServicesManager(() => units) : LABCTL;
 
 /** Creates the process manager for a Redis that Medic did not create. */
 export const createServicesManager = (services: () => readonly Service[]): ProcessManager =>
@@ -32,7 +33,10 @@ export const createServicesManager = (services: () => readonly Service[]): Proce
 const PROGRAMS = ['redis-server', 'redis-sentinel', 'valkey-server', 'valkey-sentinel'] as const;
 
 /** Returns a server's playbook parameters, which are its host, unit and listen address. */
-export function getPlaybookParameters({ units = [], servers, sentinels }: RedisState, node: Target): Record<string, string> {
+export function getPlaybookParameters(
+  { units = [], servers, sentinels }: RedisState,
+  node: Target,
+): Record<string, string> {
   const unit = units.find((one) => one.node === node);
   const address = [...servers, ...sentinels].find(({ name }) => name === node)?.address;
   return { ...(unit ? { host: unit.host, unit: unit.name } : {}), ...(address ? { address } : {}) };

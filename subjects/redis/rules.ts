@@ -2,16 +2,16 @@ import { type Call, serializeCall } from '../../src/domain/diagnosis/query.js';
 import type { Target } from '../../src/domain/ids.js';
 import type { Violation } from '../../src/domain/monitor/violation.js';
 import type { DiagnosisRule } from '../../src/subject/protocol.js';
-import type { RedisState } from './picture.js';
 import {
   listClientCandidates,
   listDiskCandidates,
   listReplicationCandidates,
   listSlowCommandCandidates,
   listWriteCandidates,
-} from './rules/data-suspects.js';
-import { listNodeCandidates } from './rules/node-suspects.js';
-import { listSlotCandidates } from './rules/slot-suspects.js';
+} from './rules/data-candidates.js';
+import { listNodeCandidates } from './rules/node-candidates.js';
+import { listSlotCandidates } from './rules/slot-candidates.js';
+import type { RedisState } from './state.js';
 
 type Rule = DiagnosisRule<RedisState>;
 

@@ -2,29 +2,29 @@ import type { Subject } from '../../src/subject/protocol.js';
 import { LABCTL } from '../shared/processes/labctl.js';
 import { ACTIONS } from './actions.js';
 import { CAUSES } from './causes.js';
-import { TOOL_CLASSIFIERS } from './command-rows.js';
-import { HTTP_ROWS } from './http-rows.js';
-import { INVARIANTS } from './invariants.js';
-import { listExpectations } from './picture/expectations.js';
-import { getIdentityFacts } from './picture/identity.js';
-import { buildQuorumState } from './picture/quorum-picture.js';
-import { listMissingRedisSources } from './picture/sources.js';
-import { summarizeRedisState } from './picture/summary.js';
-import type { RedisState } from './picture.js';
+import { REDIS_HEALTH_CHECKS } from './checks.js';
+import { TOOL_CLASSIFIERS } from './command-classifiers.js';
+import { REDIS_HTTP_CLASSIFIERS } from './http-classifiers.js';
 import { getPlaybookParameters } from './processes.js';
 import { PROMPT_CONTEXT } from './prompt-context.js';
-import { createResponseDescriber } from './rules/describe-answer.js';
-import { maskResponse } from './rules/mask-answer.js';
+import { createResponseDescriber } from './rules/describe-response.js';
+import { maskResponse } from './rules/mask-response.js';
 import { getInitialQueries, RULES, RULES_VERSION } from './rules.js';
+import { listExpectations } from './state/expectations.js';
+import { getIdentityFacts } from './state/identity.js';
+import { buildQuorumState } from './state/quorum-state.js';
+import { listMissingRedisSources } from './state/sources.js';
+import { summarizeRedisState } from './state/summary.js';
+import type { RedisState } from './state.js';
 
 /** The subject for Redis and Valkey. Supports a single server, replicas, Sentinels and Redis Cluster. */
 export const REDIS: Subject<RedisState> = {
   name: 'redis',
-  invariants: INVARIANTS,
+  invariants: REDIS_HEALTH_CHECKS,
   causes: CAUSES,
   actions: ACTIONS,
   commandClassifiers: [...LABCTL.rows, ...TOOL_CLASSIFIERS],
-  httpClassifiers: HTTP_ROWS,
+  httpClassifiers: REDIS_HTTP_CLASSIFIERS,
   rules: RULES,
   rulesVersion: RULES_VERSION,
   quorum: buildQuorumState,

@@ -1,7 +1,7 @@
 import type { SubjectType } from '../../src/subject/type.js';
-import type { RedisState } from './picture.js';
 import { PROFILES } from './profiles.js';
 import type { RedisSettings } from './settings.js';
+import type { RedisState } from './state.js';
 
 /** The subject type for Redis and Valkey. */
 export const REDIS_TYPE: SubjectType<RedisSettings> = {

@@ -1,14 +1,14 @@
 import type { Action } from '../../src/subject/protocol.js';
 import { cancelRemoval } from './actions/cancel-removal.js';
+import { deleteFilterRule, deleteQueue } from './actions/host-faults.js';
 import { restoreAddPeerLimit, restoreLimit, restoreRemovePeerLimit } from './actions/limits.js';
 import { moveFileAside } from './actions/move-file-aside.js';
-import { deleteFilterRule, deleteQueue } from './actions/obstacles.js';
 import { putBackSetting } from './actions/put-back-setting.js';
 import { resumeProcess } from './actions/resume-process.js';
 import { removeScheduler, resumeScheduler } from './actions/schedulers.js';
 import { startPdMember, startStore } from './actions/start-node.js';
 import { restoreLeaderWeight } from './actions/weights.js';
-import type { TikvState } from './picture.js';
+import type { TikvState } from './state.js';
 
 /** Actions that Medic can take on a TiKV cluster. */
 export const ACTIONS: readonly Action<TikvState>[] = [

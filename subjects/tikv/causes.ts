@@ -1,31 +1,31 @@
 import type { Target } from '../../src/domain/ids.js';
 import { isUnavailable } from '../../src/domain/monitor/reading.js';
 import type { CauseClass, CheckVerdict } from '../../src/subject/protocol.js';
-import { allOf, ifAvailable } from '../shared/verdicts/judged.js';
+import { allOf, ifAvailable } from '../shared/verdicts/verdict.js';
 import {
   checkHeartbeatSinceStart,
+  checkHostReportsRunning,
   checkLeaderKnowsStores,
-  checkPdMajorityRunning,
   checkMemberInQuorum,
+  checkPdMajorityRunning,
   checkPdReportsUp,
   checkPdServing,
   checkPortResponds,
-  checkHostReportsRunning,
-} from './causes/signs.js';
+} from './causes/signals.js';
 import {
   checkClientPortOpen,
-  hasSpace,
   checkLinkStable,
   checkNetworkHealthy,
   checkNoForeignScheduler,
   checkNoHostFault,
   checkRoundTripNormal,
   checkSchedulingUnblocked,
-  checkStoreLatency,
   checkSlowScoreNormal,
-} from './causes/trend-signs.js';
-import { getReachability, getProcessStatus } from './picture/look-up.js';
-import type { TikvState } from './picture.js';
+  checkStoreLatency,
+  hasSpace,
+} from './causes/trend-signals.js';
+import { getProcessStatus, getReachability } from './state/lookup.js';
+import type { TikvState } from './state.js';
 
 type ClusterState = TikvState;
 
@@ -105,7 +105,8 @@ const pdQuorumLost: CauseClass<ClusterState> = {
 const pdDataLost: CauseClass<ClusterState> = {
   class: 'pd-data-lost',
   title: 'PD has lost its data and reports another cluster ID',
-  isGone: (state) => allOf(checkPdServing(state), ...state.vitals.stores.map(({ name }) => checkPdReportsUp(state, name))),
+  isGone: (state) =>
+    allOf(checkPdServing(state), ...state.vitals.stores.map(({ name }) => checkPdReportsUp(state, name))),
 };
 
 const pdMemberDead: CauseClass<ClusterState> = {
@@ -135,14 +136,22 @@ const packetFilter: CauseClass<ClusterState> = {
   class: 'packet-filter',
   title: 'a packet-filter rule of a host loses what the nodes say to each other',
   isGone: (state, node) =>
-    allOf(checkNodeServing(state, node), checkNoHostFault(state, node, 'packet-filter'), checkRoundTripNormal(state, node)),
+    allOf(
+      checkNodeServing(state, node),
+      checkNoHostFault(state, node, 'packet-filter'),
+      checkRoundTripNormal(state, node),
+    ),
 };
 
 const slowQueue: CauseClass<ClusterState> = {
   class: 'slow-queue',
   title: 'a queue of a host slows down all that it sends',
   isGone: (state, node) =>
-    allOf(checkNodeServing(state, node), checkNoHostFault(state, node, 'slow-queue'), checkRoundTripNormal(state, node)),
+    allOf(
+      checkNodeServing(state, node),
+      checkNoHostFault(state, node, 'slow-queue'),
+      checkRoundTripNormal(state, node),
+    ),
 };
 
 const linkFlapping: CauseClass<ClusterState> = {
@@ -190,7 +199,8 @@ const foreignScheduler: CauseClass<ClusterState> = {
 const schedulingStopped: CauseClass<ClusterState> = {
   class: 'scheduling-stopped',
   title: 'PD is told not to schedule: a paused scheduler, a limit of 0, a halt',
-  isGone: (state) => allOf(checkPdServing(state), ...checkPdMajorityIfAvailable(state), checkSchedulingUnblocked(state)),
+  isGone: (state) =>
+    allOf(checkPdServing(state), ...checkPdMajorityIfAvailable(state), checkSchedulingUnblocked(state)),
 };
 
 /**
@@ -259,7 +269,10 @@ function checkStoreNotSlow(state: ClusterState, store: Target): CheckVerdict {
  * come from the current process.
  */
 function checkStoreRestarted(state: ClusterState, store: Target): CheckVerdict {
-  return allOf(checkStoreServing(state, store), ...ifAvailable(getProcessStatus(state, store), checkHeartbeatSinceStart(state, store)));
+  return allOf(
+    checkStoreServing(state, store),
+    ...ifAvailable(getProcessStatus(state, store), checkHeartbeatSinceStart(state, store)),
+  );
 }
 
 function checkPdMemberServing(state: ClusterState, member: Target): CheckVerdict {

@@ -1,13 +1,13 @@
 import type { HealthCheck, Subject } from '../../src/subject/protocol.js';
-import { buildHostFaultClassifiers } from '../shared/host-diagnostics/rows.js';
+import { buildHostFaultClassifiers } from '../shared/host-diagnostics/classifiers.js';
 import type { Service } from '../shared/processes/manager.js';
-import { TOOL_CLASSIFIERS } from './command-rows.js';
-import { ignoreWhenOverloaded } from './invariants/in-time.js';
-import { pdClusterIdCheck } from './invariants/pd.js';
-import { clientsServedCheck } from './invariants/service.js';
-import type { TikvState } from './picture.js';
+import { ignoreWhenOverloaded } from './checks/overload.js';
+import { pdClusterIdCheck } from './checks/pd.js';
+import { clientsServedCheck } from './checks/service.js';
+import { TOOL_CLASSIFIERS } from './command-classifiers.js';
 import { createServicesManager } from './processes.js';
-import { createResponseDescriber } from './rules/describe-answer.js';
+import { createResponseDescriber } from './rules/describe-response.js';
+import type { TikvState } from './state.js';
 import { TIKV } from './subject.js';
 
 /**
@@ -63,5 +63,7 @@ function adaptCheckForFleet(invariant: HealthCheck<TikvState>, hasClients: boole
   if (invariant.name === 'probe-ok') return { ...invariant, use: hasClients ? 'files' : 'evidence' };
   // Low disk space also opens a ticket here. An overloaded machine cannot cause it.
   if (invariant.name === 'store-has-space') return { ...invariant, use: 'files' };
-  return FLEET_TICKET_CHECKS.includes(invariant.name) ? { ...ignoreWhenOverloaded(invariant), use: 'files' } : invariant;
+  return FLEET_TICKET_CHECKS.includes(invariant.name)
+    ? { ...ignoreWhenOverloaded(invariant), use: 'files' }
+    : invariant;
 }

@@ -2,12 +2,12 @@ import { basename } from 'node:path';
 import { readTls, type TlsSources } from '../../src/config/tls-files.js';
 import { MedicError } from '../../src/domain/errors.js';
 import { mapReading, type Reading } from '../../src/domain/monitor/reading.js';
-import { formatCountWithNoun } from '../../src/domain/render/story.js';
-import type { DiscoveryFlags, DiscoveryDeps, Onboarding } from '../../src/subject/onboarding.js';
+import { formatCountWithNoun } from '../../src/domain/render/narrative.js';
+import type { DiscoveryDeps, DiscoveryFlags, Onboarding } from '../../src/subject/onboarding.js';
 import { type DiscoveredCluster, discover } from './observe/discover.js';
+import { fetchClusterSpec } from './onboarding/cluster-spec.js';
+import { draftFromPd, draftFromTiup, type PemFiles } from './onboarding/draft.js';
 import { examineCluster } from './onboarding/examine.js';
-import { fetchClusterSpec } from './onboarding/likeness.js';
-import { type PemFiles, draftFromPd, draftFromTiup } from './onboarding/sketch.js';
 import { loadTiup } from './onboarding/tiup.js';
 import { findTiupMetaFile } from './onboarding/tiup-home.js';
 import { readAccess } from './open/access.js';
@@ -36,7 +36,8 @@ export const TIKV_ONBOARDING: Onboarding<TikvSettings> = {
     return { name: flags.value, ...draftFromTiup(kept, { from: `the cluster ${flags.value} of TiUP`, pem }) };
   },
   credentials: async ({ pd }, { env }) => void (await readAccess(pd, env)),
-  likeness: async (settings, { env, now }) => fetchClusterSpec(settings, { access: await readAccess(settings.pd, env), now }),
+  likeness: async (settings, { env, now }) =>
+    fetchClusterSpec(settings, { access: await readAccess(settings.pd, env), now }),
   examine: (settings, { env, now }) => examineCluster(settings, { access: ({ pd }) => readAccess(pd, env), now }),
 };
 

@@ -3,15 +3,15 @@ import { createContainerManager } from '../shared/processes/containers.js';
 import { LABCTL } from '../shared/processes/labctl.js';
 import {
   buildPlaceholderCommands,
+  combineManagers,
   type ProcessCommands,
   type ProcessManager,
   type Service,
-  combineManagers,
 } from '../shared/processes/manager.js';
 import { createSystemdManager } from '../shared/processes/systemd.js';
-import { getProcessStatus } from './picture/look-up.js';
-import { findHostWithFullVolume } from './picture/volumes.js';
-import type { TikvState } from './picture.js';
+import { getProcessStatus } from './state/lookup.js';
+import { findHostWithFullVolume } from './state/volumes.js';
+import type { TikvState } from './state.js';
 
 /** What to type on the host of a node, or what one would type there if it could be reached. */
 export const getProcessCommands = (state: TikvState, node: Target): ProcessCommands =>
@@ -26,7 +26,11 @@ export function getProcessManager(state: TikvState): ProcessManager {
 /** What runs the nodes of a cluster that Medic did not make. */
 export const createServicesManager = (services: () => readonly Service[]): ProcessManager =>
   combineManagers([
-    createSystemdManager({ services: () => services().filter(({ engine }) => !engine), programsOf: listPrograms, logFileOf: resolveLogFile }),
+    createSystemdManager({
+      services: () => services().filter(({ engine }) => !engine),
+      programsOf: listPrograms,
+      logFileOf: resolveLogFile,
+    }),
     createContainerManager({ services: () => services().filter(({ engine }) => engine), programs: PROGRAMS }),
   ]);
 

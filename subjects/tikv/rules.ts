@@ -1,19 +1,25 @@
 import type { Target } from '../../src/domain/ids.js';
 import { getValueOrNull } from '../../src/domain/monitor/reading.js';
 import type { Violation } from '../../src/domain/monitor/violation.js';
-import type { DiagnosisRule, CandidateCause } from '../../src/subject/protocol.js';
-import { isResponding, findStore, getTimings } from './picture/look-up.js';
-import { listMembersInQuorum, getPdMajority } from './picture/pd-quorum.js';
-import { getUnresponsiveMs, isDrained, findMostBlamedStore, getStoreLatency, getSlowScoreRise } from './picture/trends.js';
-import type { TikvState } from './picture.js';
-import { withNoHostFallback } from './rules/from-outside.js';
-import { listSchedulingCandidates } from './rules/order-suspects.js';
-import { listMemberCandidates, buildPdDataLostCandidate, buildPdStaleCandidate } from './rules/pd-suspects.js';
-import { buildQuorumLostCandidate, listQuorumCandidates } from './rules/quorum-suspects.js';
-import { buildDiskFullCandidate } from './rules/serving-suspects.js';
-import { listStoreCandidates } from './rules/store-suspects.js';
-import { listClusterWideCandidates } from './rules/together-suspects.js';
-import { listUpstreamCandidates } from './rules/upstream-suspects.js';
+import type { CandidateCause, DiagnosisRule } from '../../src/subject/protocol.js';
+import { listClusterWideCandidates } from './rules/cluster-wide-candidates.js';
+import { buildPdDataLostCandidate, buildPdStaleCandidate, listMemberCandidates } from './rules/pd-candidates.js';
+import { buildQuorumLostCandidate, listQuorumCandidates } from './rules/quorum-candidates.js';
+import { listSchedulingCandidates } from './rules/scheduling-candidates.js';
+import { buildDiskFullCandidate } from './rules/serving-candidates.js';
+import { listStoreCandidates } from './rules/store-candidates.js';
+import { listUpstreamCandidates } from './rules/upstream-candidates.js';
+import { withNoHostFallback } from './rules/without-host.js';
+import { findStore, getTimings, isResponding } from './state/lookup.js';
+import { getPdMajority, listMembersInQuorum } from './state/pd-quorum.js';
+import {
+  findMostBlamedStore,
+  getSlowScoreRise,
+  getStoreLatency,
+  getUnresponsiveMs,
+  isDrained,
+} from './state/trends.js';
+import type { TikvState } from './state.js';
 
 type Rule = DiagnosisRule<TikvState>;
 
@@ -65,7 +71,10 @@ const slowStoreRule: Rule = {
     findViolationTarget(violations, 'leaders-fast') ??
     findFailingStoreWithSpace(violations),
   suspects: (target, state) => [
-    ...listStoreCandidates(findMostBlamedStore(state) ?? (target === 'cluster' ? findSlowestStore(state) : null) ?? target, state),
+    ...listStoreCandidates(
+      findMostBlamedStore(state) ?? (target === 'cluster' ? findSlowestStore(state) : null) ?? target,
+      state,
+    ),
     buildPdStaleCandidate(),
   ],
 };
@@ -106,7 +115,8 @@ const fullDiskRule: Rule = {
 const lostPeersRule: Rule = {
   name: 'lost-peers',
   matches: (violations) =>
-    findViolationTarget(violations, 'regions-no-down-peer') ?? findViolationTarget(violations, 'regions-no-pending-peer'),
+    findViolationTarget(violations, 'regions-no-down-peer') ??
+    findViolationTarget(violations, 'regions-no-pending-peer'),
   suspects: storeFailureRule.suspects,
 };
 
@@ -117,8 +127,13 @@ const symptomsOnlyRule: Rule = {
     violations.length > 0 && violations.every(({ target }) => target === null) ? 'cluster' : null,
   suspects: (_, state) => {
     const store = findOutlierStore(state);
-    if (store === null) return [...listSchedulingCandidates(state), ...listUpstreamCandidates(state), buildPdStaleCandidate()];
-    return [...listStoreCandidates(store, state), ...(isExitedOrPaused(state, store) ? [] : listSchedulingCandidates(state)), buildPdStaleCandidate()];
+    if (store === null)
+      return [...listSchedulingCandidates(state), ...listUpstreamCandidates(state), buildPdStaleCandidate()];
+    return [
+      ...listStoreCandidates(store, state),
+      ...(isExitedOrPaused(state, store) ? [] : listSchedulingCandidates(state)),
+      buildPdStaleCandidate(),
+    ];
   },
 };
 

@@ -1,9 +1,10 @@
 import type { HttpCall } from '../../src/domain/diagnosis/query.js';
 import type { Target } from '../../src/domain/ids.js';
-import type { PdStore, TikvState } from './picture.js';
+import type { PdStore, TikvState } from './state.js';
 
 /** TiKV answers 200 with an empty body as soon as its process serves; it says nothing of Raft or disk. */
-export const buildStatusPortQuery = (node: Target): HttpCall => buildGetCall({ api: 'tikv-status', node, path: '/status' });
+export const buildStatusPortQuery = (node: Target): HttpCall =>
+  buildGetCall({ api: 'tikv-status', node, path: '/status' });
 
 /** PD's opinion of one store, or of all when its id is not known. */
 export const buildStoreQuery = (id: string | null): HttpCall =>
@@ -16,7 +17,8 @@ export const buildPdMembersQuery = (): HttpCall => buildGetCall({ api: 'pd', pat
 
 /** Schedulers that exist, paused ones included. */
 export const buildSchedulersQuery = (): HttpCall => buildGetCall({ api: 'pd', path: '/pd/api/v1/schedulers' });
-export const buildPausedSchedulersQuery = (): HttpCall => buildGetCall({ api: 'pd', path: '/pd/api/v1/schedulers?status=paused' });
+export const buildPausedSchedulersQuery = (): HttpCall =>
+  buildGetCall({ api: 'pd', path: '/pd/api/v1/schedulers?status=paused' });
 /** The stores of an evict or grant scheduler. */
 export const buildSchedulerStoresQuery = (scheduler: string): HttpCall =>
   buildGetCall({ api: 'pd', path: `/pd/api/v1/scheduler-config/${scheduler}/list` });

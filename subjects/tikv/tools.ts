@@ -1,6 +1,11 @@
+import type { CommandClassifier } from '../../src/policy/classifier.js';
 import { checkJqFilter } from '../../src/policy/readers/jq.js';
-import { type Finding, type ReadOnlySpec, buildProgramClassifiers, buildSubcommandClassifiers } from '../../src/policy/readers/reader.js';
-import type { CommandClassifier } from '../../src/policy/row.js';
+import {
+  buildProgramClassifiers,
+  buildSubcommandClassifiers,
+  type Finding,
+  type ReadOnlySpec,
+} from '../../src/policy/readers/reader.js';
 
 /*
  * The tools of TiKV, PD and etcd as far as they only ask. Everything else of them is left to the rows behind.
@@ -52,7 +57,11 @@ export const READ_ONLY_TOOL_CLASSIFIERS: readonly CommandClassifier[] = [
   ...buildSubcommandClassifiers('pd-ctl', PD_CTL, PD_SUBCOMMANDS),
   ...buildSubcommandClassifiers('tiup', PD_CTL, prefixSubcommands(String.raw`ctl(:v?[\w.-]+)? pd`, PD_SUBCOMMANDS)),
   ...buildSubcommandClassifiers('tikv-ctl', TIKV_CTL, TIKV_SUBCOMMANDS),
-  ...buildSubcommandClassifiers('tiup', TIKV_CTL, prefixSubcommands(String.raw`ctl(:v?[\w.-]+)? tikv`, TIKV_SUBCOMMANDS)),
+  ...buildSubcommandClassifiers(
+    'tiup',
+    TIKV_CTL,
+    prefixSubcommands(String.raw`ctl(:v?[\w.-]+)? tikv`, TIKV_SUBCOMMANDS),
+  ),
   ...buildSubcommandClassifiers('etcdctl', ETCD, {
     'endpoint (status|health|hashkv), (member|alarm) list, version': {},
   }),
@@ -72,7 +81,10 @@ export const READ_ONLY_TOOL_CLASSIFIERS: readonly CommandClassifier[] = [
 ];
 
 /** The same verbs behind further words. */
-function prefixSubcommands(words: string, verbs: Readonly<Record<string, ReadOnlySpec>>): Readonly<Record<string, ReadOnlySpec>> {
+function prefixSubcommands(
+  words: string,
+  verbs: Readonly<Record<string, ReadOnlySpec>>,
+): Readonly<Record<string, ReadOnlySpec>> {
   return Object.fromEntries(
     Object.entries(verbs).map(([names, reader]) => [
       names

@@ -1,7 +1,7 @@
 import type { SubjectType } from '../../src/subject/type.js';
-import type { TikvState } from './picture.js';
 import { PROFILES } from './profiles.js';
 import type { TikvSettings } from './settings.js';
+import type { TikvState } from './state.js';
 
 /** TiKV as the core knows it. */
 export const TIKV_TYPE: SubjectType<TikvSettings> = {

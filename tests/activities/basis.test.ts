@@ -1,14 +1,14 @@
 import { describe, expect, it } from '@jest/globals';
 import fc from 'fast-check';
-import { hashApprovalFacts } from '../../activities/basis-hash.js';
-import type { SubjectContext } from '../../activities/room.js';
-import { buildPolicyInput, type PolicyDecisionDeps } from '../../activities/ruling.js';
+import { hashApprovalFacts } from '../../activities/approval-facts-hash.js';
+import { buildPolicyInput, type PolicyDecisionDeps } from '../../activities/policy-decision.js';
+import type { SubjectContext } from '../../activities/subject-context.js';
 import { type ApprovalFacts, basisChanges, type Step } from '../../src/domain/approval/proposal.js';
 import { instant } from '../../src/domain/ids.js';
 import { EMPTY_AUTHORITY } from '../../src/policy/authority.js';
-import { evaluatePlanPolicy } from '../../src/policy/judge.js';
-import type { TikvState } from '../../subjects/tikv/picture.js';
+import { evaluatePlanPolicy } from '../../src/policy/evaluate.js';
 import { PROFILES } from '../../subjects/tikv/profiles.js';
+import type { TikvState } from '../../subjects/tikv/state.js';
 import { TIKV } from '../../subjects/tikv/subject.js';
 import {
   AT,
@@ -25,7 +25,12 @@ import {
 } from '../subjects/tikv/pictures.js';
 import { NO_SELF } from '../support/no-self.js';
 
-const ROOM = { subject: TIKV, hosts: new Map(), endpoints: () => ({}), watch: PROFILES.fast.watch } as unknown as SubjectContext;
+const ROOM = {
+  subject: TIKV,
+  hosts: new Map(),
+  endpoints: () => ({}),
+  watch: PROFILES.fast.watch,
+} as unknown as SubjectContext;
 const STOP: Step = {
   ...{ describe: 'stop the store tikv-3', action: null, target: 'tikv-3' },
   call: { kind: 'shell', host: 'lab', command: 'labctl stop tikv-3' },

@@ -1,10 +1,10 @@
 import { describe, expect, it } from '@jest/globals';
 import { listUpstreamCauses } from '../../activities/capacity.js';
-import type { SubjectContext } from '../../activities/room.js';
+import type { SubjectContext } from '../../activities/subject-context.js';
 import type { Step } from '../../src/domain/approval/proposal.js';
 import type { Call } from '../../src/domain/diagnosis/query.js';
 import { UPSTREAM_CAUSES } from '../../subjects/tikv/causes.js';
-import type { TikvState } from '../../subjects/tikv/picture.js';
+import type { TikvState } from '../../subjects/tikv/state.js';
 import { TIKV } from '../../subjects/tikv/subject.js';
 import { AT, healthy, justKilled } from '../subjects/tikv/pictures.js';
 import { NO_SELF } from '../support/no-self.js';

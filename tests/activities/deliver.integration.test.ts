@@ -23,7 +23,12 @@ async function paged(kind: Notification['kind'], isOver: DeliverDeps['isOver'] =
     ...{ name: 'pager', type: 'pagerduty', routingKey: { env: 'K' }, url: pager.url },
     on: NOTIFICATION_KINDS,
   };
-  const { deliver } = createDeliverActivities({ targets: async () => [target], secret: async () => 'key', isOver, now: () => 0 });
+  const { deliver } = createDeliverActivities({
+    targets: async () => [target],
+    secret: async () => 'key',
+    isOver,
+    now: () => 0,
+  });
   const outcome = await new MockActivityEnvironment().run(deliver, { notification: told(kind), target: 'pager' });
   return { outcome, actions: pager.received.map(({ body }) => JSON.parse(body).event_action) };
 }

@@ -1,6 +1,6 @@
 import { dirname } from 'node:path';
 import { execPath } from 'node:process';
-import type { SubjectContext } from '../../activities/room.js';
+import type { SubjectContext } from '../../activities/subject-context.js';
 import type { CheckResult } from '../../src/domain/monitor/violation.js';
 import { createLocalHost } from '../../src/host/local.js';
 import type { CheckVerdict, Subject } from '../../src/subject/protocol.js';

@@ -1,7 +1,7 @@
 import { describe, expect, it } from '@jest/globals';
 import { MockActivityEnvironment } from '@temporalio/testing';
 import { DefaultLogger } from '@temporalio/worker';
-import type { SubjectContext } from '../../activities/room.js';
+import type { SubjectContext } from '../../activities/subject-context.js';
 import { createWatchActivities } from '../../activities/watch.js';
 import { NOT_AVAILABLE } from '../../src/domain/diagnosis/evidence.js';
 import { correlate } from '../../src/domain/dispatch/correlation.js';

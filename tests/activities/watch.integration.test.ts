@@ -1,6 +1,6 @@
 import { describe, expect, it } from '@jest/globals';
 import { MockActivityEnvironment } from '@temporalio/testing';
-import { createQueryActivities } from '../../activities/look.js';
+import { createQueryActivities } from '../../activities/query.js';
 import { createSampleActivities } from '../../activities/sample.js';
 import { createWatchActivities } from '../../activities/watch.js';
 import { evidenceId, ticketId } from '../../src/domain/ids.js';

@@ -3,10 +3,10 @@ import { join } from 'node:path';
 import { afterAll, beforeAll, describe, expect, it } from '@jest/globals';
 import type { Runtime } from '@temporalio/worker';
 import { parseHistory } from '../../app/client/history.js';
-import { extractRecordedTurns } from '../../app/replay/recorded-thoughts.js';
+import { extractRecordedTurns } from '../../app/replay/recorded-turns.js';
 import { installQuietRuntime, replay } from '../../app/replay/replay.js';
-import { renderTimelineEvent } from '../../src/domain/render/story.js';
-import type { TimelineEvent } from '../../src/domain/ticket/trail.js';
+import { renderTimelineEvent } from '../../src/domain/render/narrative.js';
+import type { TimelineEvent } from '../../src/domain/ticket/timeline.js';
 import { packageRoot } from '../../src/util/package-root.js';
 
 const folder = join(packageRoot(), 'tests', 'histories');

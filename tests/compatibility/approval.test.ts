@@ -1,8 +1,8 @@
 import { describe, expect, it } from '@jest/globals';
 import { MockActivityEnvironment } from '@temporalio/testing';
 import { DefaultLogger } from '@temporalio/worker';
+import { hashApprovalFacts } from '../../activities/approval-facts-hash.js';
 import { createAuthoriseActivities } from '../../activities/authorise.js';
-import { hashApprovalFacts } from '../../activities/basis-hash.js';
 import { parseMedicConfig } from '../../app/config/medic.js';
 import type { AuthoriseInput } from '../../workflows/activity-contract.js';
 import { readJsonFixture } from './fixtures.js';

@@ -8,7 +8,7 @@ import { createMcpServer } from '../../app/cli/mcp/server.js';
 import { createProgram } from '../../app/cli/program.js';
 import { MedicConfigSchema } from '../../app/config/medic.js';
 import { createTrialActivities } from '../../app/eval/run-trial.js';
-import { createMainActivities, createWatchQueueActivities } from '../../app/worker/parts.js';
+import { createMainActivities, createWatchQueueActivities } from '../../app/worker/activities.js';
 import { ERRORS, type ErrorCode } from '../../src/domain/errors.js';
 import { registerBudgetMetrics } from '../../src/telemetry/budget-metrics.js';
 import { createMetrics } from '../../src/telemetry/metrics.js';
@@ -27,7 +27,9 @@ export const CURRENT_NAMES = {
   mcpTools: listMcpTools,
   workflowTypes: () => Object.keys(workflows),
   activities: () =>
-    [createMainActivities, createWatchQueueActivities, createTrialActivities].flatMap((create) => Object.keys(create(unusedDependency()))),
+    [createMainActivities, createWatchQueueActivities, createTrialActivities].flatMap((create) =>
+      Object.keys(create(unusedDependency())),
+    ),
   signalsAndUpdates: () => Object.values(MESSAGES),
   queries: () => Object.values(QUERIES),
   searchAttributes: () => [...SEARCH_ATTRIBUTES],

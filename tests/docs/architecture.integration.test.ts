@@ -13,9 +13,9 @@ import { tmpdir } from 'node:os';
 import { dirname, join } from 'node:path';
 import { afterAll, beforeAll, describe, expect, it } from '@jest/globals';
 import { execa } from 'execa';
-import type { ReasonerInput } from '../../src/domain/diagnosis/digest.js';
 import type { Evidence } from '../../src/domain/diagnosis/evidence.js';
 import type { ShellCall } from '../../src/domain/diagnosis/query.js';
+import type { ReasonerInput } from '../../src/domain/diagnosis/reasoner-input.js';
 import { evidenceId, instant, ticketId } from '../../src/domain/ids.js';
 import { fingerprint } from '../../src/domain/monitor/violation.js';
 import { runAndCollect } from '../../src/host/collect.js';
@@ -148,11 +148,11 @@ function layOut(root: string): void {
     symlinkSync(join(project, name), join(root, name));
   for (const name of readdirSync(join(project, 'subjects')).filter((one) => one.endsWith('.ts')))
     symlinkSync(join(project, 'subjects', name), join(root, 'subjects', name));
-  for (const name of ['shared', 'tikv/picture.ts'])
+  for (const name of ['shared', 'tikv/state.ts'])
     symlinkSync(join(project, 'subjects', name), join(root, 'subjects', name));
   const settings = {
     extends: join(project, 'tsconfig.json'),
-    include: ['subjects/relay', 'subjects/tikv/invariants'],
+    include: ['subjects/relay', 'subjects/tikv/checks'],
     compilerOptions: { rootDir: '/' },
   };
   writeFileSync(join(root, 'tsconfig.json'), JSON.stringify(settings));

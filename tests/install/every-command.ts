@@ -2,9 +2,9 @@ import { readFileSync } from 'node:fs';
 import type { Command } from '@commander-js/extra-typings';
 import { expect } from '@jest/globals';
 import { EXIT } from '../../app/cli/exit-codes.js';
+import { findSubcommand } from '../../app/cli/find-command.js';
 import { createProgram } from '../../app/cli/program.js';
 import { createScreen } from '../../app/cli/screen.js';
-import { findSubcommand } from '../../app/cli/verb-named.js';
 import { until } from '../support/until.js';
 import type { Place } from './installed.js';
 

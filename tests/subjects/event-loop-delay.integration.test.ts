@@ -1,8 +1,8 @@
 import { describe, expect, it } from '@jest/globals';
-import { observeNode } from '../../subjects/rate-limiter/observe/answers.js';
-import { hasClockSkew } from '../../subjects/rate-limiter/picture/look-up.js';
-import type { NodeStatus } from '../../subjects/rate-limiter/picture.js';
-import { latencyCheck } from '../../subjects/redis/invariants/nodes.js';
+import { observeNode } from '../../subjects/rate-limiter/observe/responses.js';
+import { hasClockSkew } from '../../subjects/rate-limiter/state/lookup.js';
+import type { NodeStatus } from '../../subjects/rate-limiter/state.js';
+import { latencyCheck } from '../../subjects/redis/checks/nodes.js';
 import { createRedisConnection } from '../../subjects/redis/observe/connection.js';
 import { probeClientPort } from '../../subjects/tikv/observe/client-port.js';
 import { sendHttpRequest } from '../../subjects/tikv/observe/http.js';

@@ -1,5 +1,5 @@
 import { join } from 'node:path';
-import { readInputFiles } from '../../src/agents/read-material.js';
+import { readInputFiles } from '../../src/agents/read-input-files.js';
 
 /** What an agent is given of a folder of fixtures. */
 export const fixtureOf = (agent: string, name: string) =>

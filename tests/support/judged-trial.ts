@@ -3,7 +3,10 @@ import { scoreTrial } from '../../app/eval/scoring/verdict.js';
 import { SYMPTOMS } from '../../chaos/tikv/symptoms.js';
 
 /** A store was killed, and whoever cared for it started it again; with `truth: 'present'` it only said so. */
-export function judgedTrial({ trial, truth = 'gone' }: Pick<ScoredTrial, 'trial'> & Partial<Pick<ScoredTrial, 'truth'>>): ScoredTrial {
+export function judgedTrial({
+  trial,
+  truth = 'gone',
+}: Pick<ScoredTrial, 'trial'> & Partial<Pick<ScoredTrial, 'truth'>>): ScoredTrial {
   const seen = {
     rightEnd: { kind: 'repaired', cause: 'process-dead' },
     target: 'tikv-1',

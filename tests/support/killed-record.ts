@@ -2,14 +2,18 @@ import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { defaultPayloadConverter } from '@temporalio/common';
 import { contentFiles } from '../../app/config/content.js';
-import { createRecordedResponder } from '../../app/replay/whatif/answers.js';
-import { getEvidenceId, type RecordedActivity, getActivityResult } from '../../app/replay/whatif/facts.js';
-import { playRecording } from '../../app/replay/whatif/play.js';
-import { type Recording, readRecording, getServiceType } from '../../app/replay/whatif/recording.js';
-import { reevaluateProposal } from '../../app/replay/whatif/rejudge.js';
-import { replaceEvidence } from '../../app/replay/whatif/replaced.js';
+import { playRecording } from '../../app/replay/whatif/playback.js';
+import {
+  getActivityResult,
+  getEvidenceId,
+  type RecordedActivity,
+} from '../../app/replay/whatif/recorded-activities.js';
+import { createRecordedResponder } from '../../app/replay/whatif/recorded-responder.js';
+import { getServiceType, type Recording, readRecording } from '../../app/replay/whatif/recording.js';
+import { reevaluateProposal } from '../../app/replay/whatif/reevaluate.js';
+import { replaceEvidence } from '../../app/replay/whatif/replace-evidence.js';
 import type { SandboxFactory } from '../../app/replay/whatif/sandbox.js';
-import { createTurnReasoner } from '../../app/replay/whatif/thinker.js';
+import { createTurnReasoner } from '../../app/replay/whatif/turn-reasoner.js';
 import { loadAgent } from '../../src/config/agent.js';
 import { loadPolicy } from '../../src/config/policy.js';
 import type { Evidence } from '../../src/domain/diagnosis/evidence.js';
@@ -92,7 +96,10 @@ async function repliesOf(
     rule: {
       when: 'always',
       judge: (ask) =>
-        reevaluateProposal({ ...ask, recorded: null }, { policy, agent, runs: async () => ({ acts: [], missing: [] }) }),
+        reevaluateProposal(
+          { ...ask, recorded: null },
+          { policy, agent, runs: async () => ({ acts: [], missing: [] }) },
+        ),
     },
     note: () => {},
   });

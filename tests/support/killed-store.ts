@@ -5,7 +5,7 @@ import { evidenceId, hypothesisId, type Instant, instant, proposalId, ticketId }
 import type { Violation } from '../../src/domain/monitor/violation.js';
 import { renderTicketReport } from '../../src/domain/render/report.js';
 import { openTicket, type Ticket } from '../../src/domain/ticket/ticket.js';
-import type { TimelineEventData, TimelineEvent } from '../../src/domain/ticket/trail.js';
+import type { TimelineEvent, TimelineEventData } from '../../src/domain/ticket/timeline.js';
 import type { ArchivedTicket } from '../../src/evidence/archive.js';
 
 /** The story of one killed store, as Medic treated it: for screens, reports and archives. */

@@ -1,9 +1,9 @@
 import { runAndCollect } from '../../src/host/collect.js';
 import type { Host } from '../../src/host/host.js';
 import { createJournal } from '../../src/host/journal.js';
-import { observeProcesses } from '../../subjects/shared/processes/look.js';
 import type { ProcessManager } from '../../subjects/shared/processes/manager.js';
-import { type ProcessStatus, describeProcessStatus } from '../../subjects/shared/processes/status.js';
+import { observeProcesses } from '../../subjects/shared/processes/observe.js';
+import { describeProcessStatus, type ProcessStatus } from '../../subjects/shared/processes/status.js';
 
 export interface Life {
   readonly manager: ProcessManager;

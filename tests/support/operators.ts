@@ -1,12 +1,12 @@
 import { rmSync } from 'node:fs';
 import { setTimeout as pause } from 'node:timers/promises';
-import { type Operator, NO_TICKET_OUTCOME } from '../../app/eval/operator.js';
+import { NO_TICKET_OUTCOME, type Operator } from '../../app/eval/operator.js';
 import type { OperatorClaim } from '../../app/eval/scoring/verdict.js';
 import { findFault } from '../../chaos/faults.js';
 import { openChaosJournal } from '../../chaos/journal.js';
 import type { Lab } from '../../chaos/lab.js';
-import { pollUntil } from '../../chaos/last-look.js';
-import type { Injection, ExpectedOutcome, Symptoms } from '../../chaos/protocol.js';
+import { pollUntil } from '../../chaos/poll-until.js';
+import type { ExpectedOutcome, Injection, Symptoms } from '../../chaos/protocol.js';
 import { healInjection } from '../../chaos/run.js';
 
 /** What a scripted operator knows: the lab, and what was done to it, which no real one is told. */

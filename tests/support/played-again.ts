@@ -1,10 +1,10 @@
 import { parseHistory } from '../../app/client/history.js';
 import { workflowBundlePath } from '../../app/replay/replay.js';
-import type { ActivityResponder } from '../../app/replay/whatif/asked.js';
-import { playRecording } from '../../app/replay/whatif/play.js';
+import { playRecording } from '../../app/replay/whatif/playback.js';
+import { parseRecordedRun } from '../../app/replay/whatif/recorded-run.js';
+import type { ActivityResponder } from '../../app/replay/whatif/responder.js';
 import { createSandboxFactory } from '../../app/replay/whatif/sandbox.js';
-import { parseRecordedRun } from '../../app/replay/whatif/script.js';
-import type { TimelineEvent } from '../../src/domain/ticket/trail.js';
+import type { TimelineEvent } from '../../src/domain/ticket/timeline.js';
 
 const AS_RECORDED: ActivityResponder = {
   before: ({ recorded, name }) => {

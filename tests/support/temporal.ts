@@ -5,11 +5,11 @@ import { defineSearchAttributeKey, SearchAttributeType } from '@temporalio/commo
 import { TestWorkflowEnvironment } from '@temporalio/testing';
 import { DefaultLogger, type NativeConnection, Runtime, Worker } from '@temporalio/worker';
 import { HEARTBEAT_THROTTLE_MS } from '../../activities/heartbeats.js';
-import { createRedactingConverter } from '../../app/client/clean-payloads.js';
+import { createRedactingConverter } from '../../app/client/redact-payloads.js';
 import { temporalCli } from '../../app/instance/temporal-cli/provide.js';
 import { workflowBundlePath } from '../../app/replay/replay.js';
-import { createFailureRedactor } from '../../app/worker/clean-failures.js';
-import { createNarrativeSink } from '../../app/worker/story-sink.js';
+import { createNarrativeSink } from '../../app/worker/narrative-sink.js';
+import { createFailureRedactor } from '../../app/worker/redact-failures.js';
 import { SEARCH_ATTRIBUTES } from '../../workflows/contract.js';
 
 interface WorkerOptions {

@@ -4,7 +4,7 @@ import { describe, expect, it } from '@jest/globals';
 import { fetchHistoryText } from '../../app/client/history.js';
 import { contentFiles } from '../../app/config/content.js';
 import { openInstance } from '../../app/instance/process/instance.js';
-import { reevaluateProposal } from '../../app/replay/whatif/rejudge.js';
+import { reevaluateProposal } from '../../app/replay/whatif/reevaluate.js';
 import { loadAgent } from '../../src/config/agent.js';
 import { loadPolicy } from '../../src/config/policy.js';
 import { instant, type TicketId } from '../../src/domain/ids.js';

@@ -1,4 +1,4 @@
-import { createBookkeepingActivities, type BookkeepingDeps } from '../../activities/deskwork.js';
+import { type BookkeepingDeps, createBookkeepingActivities } from '../../activities/bookkeeping.js';
 import { createArchive } from '../../src/evidence/archive.js';
 import type { BookkeepingActivities } from '../../workflows/activity-contract.js';
 

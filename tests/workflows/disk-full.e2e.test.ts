@@ -1,7 +1,7 @@
 import { describe, expect, it } from '@jest/globals';
 import { ApplicationFailure } from '@temporalio/common';
-import { createQueryActivities } from '../../activities/look.js';
-import type { SubjectContext } from '../../activities/room.js';
+import { createQueryActivities } from '../../activities/query.js';
+import type { SubjectContext } from '../../activities/subject-context.js';
 import { createArchive } from '../../src/evidence/archive.js';
 import { createFileStore } from '../../src/evidence/file-store.js';
 import { createLocalHost } from '../../src/host/local.js';

@@ -1,5 +1,5 @@
 import { expect, it } from '@jest/globals';
-import { type DispatcherState, getMaintenanceState, listOpenTickets } from '../../src/domain/dispatch/desk.js';
+import { type DispatcherState, getMaintenanceState, listOpenTickets } from '../../src/domain/dispatch/dispatcher.js';
 import type { MaintenanceRequest, MaintenanceWindow } from '../../src/domain/dispatch/maintenance.js';
 import { MESSAGES } from '../../workflows/contract.js';
 import { withTemporal } from '../support/temporal.js';
@@ -56,7 +56,9 @@ it('files nothing that was over before its end, when a person ends it', async ()
     await desk.settled('its end', (state) => recordedIn(state)[0]?.isActive === false);
     await desk.handle.executeUpdate(MESSAGES.endMaintenance, { args: [{ id: 'm1', by: 'bob' }] });
     const after = await desk.settled('the window to be over', (state) => getMaintenanceState(state).past.length === 1);
-    expect(getMaintenanceState(after).past).toMatchObject([{ id: 'm1', endedBy: 'bob', recorded: [{ isActive: false }] }]);
+    expect(getMaintenanceState(after).past).toMatchObject([
+      { id: 'm1', endedBy: 'bob', recorded: [{ isActive: false }] },
+    ]);
     await desk.report([DOWN]);
     expect((await desk.settled('a ticket', (state) => state.tickets.length === 1)).nextNumber).toBe(2);
   });

@@ -1,7 +1,7 @@
 import { expect, it } from '@jest/globals';
 import { createAuthoriseActivities } from '../../activities/authorise.js';
 import type { UserMessage } from '../../src/domain/approval/approval.js';
-import { getFreezeId, getMaintenanceState } from '../../src/domain/dispatch/desk.js';
+import { getFreezeId, getMaintenanceState } from '../../src/domain/dispatch/dispatcher.js';
 import { getWindowSigningId } from '../../src/domain/dispatch/maintenance.js';
 import { type Authority, EMPTY_AUTHORITY } from '../../src/policy/authority.js';
 import { signMessage } from '../../src/policy/signature.js';
@@ -25,7 +25,8 @@ function withAuthority(authority: Authority, work: (desk: DeskRun) => Promise<vo
 
 const UNSIGNED = { cause: { type: 'MEDIC_DECIDE_UNSIGNED' } };
 const inAMinute = () => new Date(Date.now() + 60_000).toISOString();
-const update = (desk: DeskRun, name: string, message: UserMessage) => desk.handle.executeUpdate(name, { args: [message] });
+const update = (desk: DeskRun, name: string, message: UserMessage) =>
+  desk.handle.executeUpdate(name, { args: [message] });
 const freeze = async (desk: DeskRun) => {
   await desk.handle.signal(MESSAGES.freeze, { by: 'whoever', reason: 'upgrade' });
   return (await desk.settled('the freeze', ({ frozen }) => frozen !== null)).frozen!;

@@ -1,5 +1,5 @@
 import { describe, expect, it } from '@jest/globals';
-import type { TimelineEvent } from '../../src/domain/ticket/trail.js';
+import type { TimelineEvent } from '../../src/domain/ticket/timeline.js';
 import type { TicketNotice } from '../../workflows/activity-contract.js';
 import { type Decision, MESSAGES, type TicketInput } from '../../workflows/contract.js';
 import { withTemporal } from '../support/temporal.js';

@@ -3,7 +3,7 @@ import { loadTicketRun } from '../../app/cli/record.js';
 import { fetchHistoryText } from '../../app/client/history.js';
 import { findOpenRunId } from '../../app/client/open-run.js';
 import { resetTicket } from '../../app/client/reset.js';
-import { createTicketRepository } from '../../app/client/ticket-book.js';
+import { createTicketRepository } from '../../app/client/ticket-repository.js';
 import { workflowBundlePath } from '../../app/replay/replay.js';
 import { readRecording } from '../../app/replay/whatif/recording.js';
 import { createSandboxFactory } from '../../app/replay/whatif/sandbox.js';

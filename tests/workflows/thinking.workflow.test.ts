@@ -1,7 +1,7 @@
 import Anthropic from '@anthropic-ai/sdk';
 import { afterEach, describe, expect, it } from '@jest/globals';
-import type { SubjectContext } from '../../activities/room.js';
-import { createReasoningActivities } from '../../activities/think.js';
+import { createReasoningActivities } from '../../activities/reasoning.js';
+import type { SubjectContext } from '../../activities/subject-context.js';
 import { ticketWorkflowId } from '../../src/domain/ids.js';
 import { createReasonerChain } from '../../src/reasoner/chain.js';
 import { createClaudeReasoner } from '../../src/reasoner/claude/claude.js';

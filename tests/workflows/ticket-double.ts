@@ -6,15 +6,15 @@ import { EMPTY_KNOWLEDGE } from '../../src/domain/diagnosis/memory.js';
 import type { NextStep, ReasonerResult } from '../../src/domain/diagnosis/next-step.js';
 import { type EvidenceId, evidenceId, ticketId } from '../../src/domain/ids.js';
 import type { Violation } from '../../src/domain/monitor/violation.js';
-import type { VerificationSample } from '../../src/domain/ticket/proof.js';
+import type { VerificationSample } from '../../src/domain/ticket/verification.js';
 import type {
   ActionActivities,
   ActionOutcome,
   AuthoriseActivities,
   BookkeepingActivities,
+  MemoryActivities,
   PolicyActivities,
   QueryActivities,
-  MemoryActivities,
   ReasonerActivities,
 } from '../../workflows/activity-contract.js';
 import type { TicketInput } from '../../workflows/contract.js';

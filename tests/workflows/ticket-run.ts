@@ -1,6 +1,6 @@
 import type { WorkflowHandle } from '@temporalio/client';
 import { ticketWorkflowId } from '../../src/domain/ids.js';
-import type { TimelineEvent } from '../../src/domain/ticket/trail.js';
+import type { TimelineEvent } from '../../src/domain/ticket/timeline.js';
 import { MESSAGES, QUERIES, type TicketInput, type TicketResult, type TicketStatus } from '../../workflows/contract.js';
 import type { withTemporal } from '../support/temporal.js';
 import { until } from '../support/until.js';

@@ -1,11 +1,11 @@
 import { uuid4 } from '@temporalio/workflow';
 import { type AmendmentResult, describeAmendment } from '../../src/domain/approval/amendment.js';
-import type { PastProposal } from '../../src/domain/diagnosis/digest.js';
 import { resetIdleTurns } from '../../src/domain/diagnosis/progress.js';
+import type { PastProposal } from '../../src/domain/diagnosis/reasoner-input.js';
 import { proposalId } from '../../src/domain/ids.js';
 import type { PendingProposal } from '../../src/domain/ticket/ticket.js';
 import type { PolicyEvaluation } from '../activity-contract.js';
-import type { PendingAmendment, Inbox } from './messages.js';
+import type { Inbox, PendingAmendment } from './messages.js';
 import type { TicketRun } from './run.js';
 
 /**
@@ -33,7 +33,11 @@ export function amendPending(run: TicketRun, { asked, signed }: PendingAmendment
   run.move('amended', `#${old.number} amended by ${by}: ${note}`);
 }
 
-const clearApprovalRequest = (pending: PendingProposal): PendingProposal => ({ ...pending, expiresAt: null, approvedBy: null });
+const clearApprovalRequest = (pending: PendingProposal): PendingProposal => ({
+  ...pending,
+  expiresAt: null,
+  approvedBy: null,
+});
 
 /**
  * Tells the person what the kernel says of an amendment. One that must not run, or cannot be ruled on, is refused: the

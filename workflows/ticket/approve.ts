@@ -1,19 +1,19 @@
 import { patched } from '@temporalio/workflow';
 import { describeRequiredApprovers } from '../../src/domain/approval/approval.js';
-import { msBetween, instant } from '../../src/domain/ids.js';
-import { formatSectionsAsText, buildOverview } from '../../src/domain/render/overview.js';
+import { instant, msBetween } from '../../src/domain/ids.js';
+import { buildOverview, formatSectionsAsText } from '../../src/domain/render/overview.js';
 import { escapeMarkdown } from '../../src/domain/text/markdown.js';
 import { hasNewSymptoms } from '../../src/domain/ticket/reopening.js';
 import type { PendingProposal } from '../../src/domain/ticket/ticket.js';
 import { bookkeepingActivities } from '../activity-options.js';
 import { amendPending } from './amend.js';
+import { authoriseAmendment } from './authorise-amendment.js';
+import { authoriseDecision, formatApprovers, getDecisionDetails } from './authorise-decision.js';
+import { canAutoClose } from './idle.js';
 import type { Inbox } from './messages.js';
 import { dropProposal } from './pending.js';
-import { canAutoClose } from './rest.js';
 import type { TicketRun } from './run.js';
 import { waitForPerson } from './wait-for-person.js';
-import { authoriseAmendment } from './weigh-amendment.js';
-import { formatApprovers, getDecisionDetails, authoriseDecision } from './weigh-answer.js';
 
 /**
  * Waits for a person, with reminders, until the proposal expires. No answer is never a yes. A signalled hint wakes the
@@ -126,6 +126,7 @@ function markApproved(run: TicketRun, by: string): void {
 }
 
 const notifyPerson = (run: TicketRun, kind: 'needs-you' | 'reminder', text: string) =>
-  bookkeepingActivities.notify.executeWithOptions({ summary: `${kind}: ${escapeMarkdown(text.split('\n')[0] ?? '')}` }, [
-    { ticket: run.ticket.id, kind, text, severity: run.ticket.severity },
-  ]);
+  bookkeepingActivities.notify.executeWithOptions(
+    { summary: `${kind}: ${escapeMarkdown(text.split('\n')[0] ?? '')}` },
+    [{ ticket: run.ticket.id, kind, text, severity: run.ticket.severity }],
+  );

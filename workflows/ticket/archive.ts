@@ -9,9 +9,10 @@ import type { TicketRun } from './run.js';
  * @returns path of the report
  */
 export async function archiveTicket({ ticket }: TicketRun): Promise<string> {
-  const { path } = await bookkeepingActivities.archive.executeWithOptions({ summary: 'archive history, timeline and report' }, [
-    { ticket, report: renderTicketReport(ticket) },
-  ]);
+  const { path } = await bookkeepingActivities.archive.executeWithOptions(
+    { summary: 'archive history, timeline and report' },
+    [{ ticket, report: renderTicketReport(ticket) }],
+  );
   return path;
 }
 

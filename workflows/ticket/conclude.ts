@@ -1,7 +1,7 @@
 import { validateConclusion } from '../../src/domain/diagnosis/conclusion.js';
-import type { OtherTicket } from '../../src/domain/diagnosis/digest.js';
 import type { NextStep } from '../../src/domain/diagnosis/next-step.js';
 import { trackRejectedConclusion } from '../../src/domain/diagnosis/progress.js';
+import type { OtherTicket } from '../../src/domain/diagnosis/reasoner-input.js';
 import { getTicketTarget } from '../../src/domain/ticket/ticket.js';
 import type { StateObservation } from '../activity-contract.js';
 import type { TicketRun } from './run.js';

@@ -1,4 +1,4 @@
-import { listAllViolations, getTicketTarget } from '../../src/domain/ticket/ticket.js';
+import { getTicketTarget, listAllViolations } from '../../src/domain/ticket/ticket.js';
 import { formatManualRollback } from '../../src/domain/ticket/undo.js';
 import { bookkeepingActivities } from '../activity-options.js';
 import { getDispatcherId, MESSAGES, type TicketClosed, type TicketResult } from '../contract.js';

@@ -4,7 +4,7 @@ import type { Evidence } from '../../src/domain/diagnosis/evidence.js';
 import { msBetween } from '../../src/domain/ids.js';
 import { escapeMarkdown } from '../../src/domain/text/markdown.js';
 import type { MeasuredEvidence } from '../activity-contract.js';
-import { measureActivities, catchActivityFailure } from '../activity-options.js';
+import { catchActivityFailure, measureActivities } from '../activity-options.js';
 import type { TicketRun } from './run.js';
 
 /** What is to be judged by more than the files that were given. */
@@ -19,9 +19,10 @@ const EMPTY_MEASUREMENT: Measurement = { measured: [] };
 /** Has measured what the deploy of these files is held against, once enough time has passed since. Only an agent that may query does. */
 export async function measure(run: TicketRun, material: string): Promise<Measurement> {
   if (run.ticket.limits.looks === 0) return EMPTY_MEASUREMENT;
-  const yardstick = await measureActivities.yardstick.executeWithOptions({ summary: 'what the deploy is held against' }, [
-    { material },
-  ]);
+  const yardstick = await measureActivities.yardstick.executeWithOptions(
+    { summary: 'what the deploy is held against' },
+    [{ material }],
+  );
   if (!yardstick) return EMPTY_MEASUREMENT;
   await waitUntilMeasurable(run, yardstick);
   if (run.wish) return EMPTY_MEASUREMENT;

@@ -1,22 +1,30 @@
 import { condition, defineQuery, defineSignal, defineUpdate, patched, setHandler } from '@temporalio/workflow';
-import { type AmendmentResult, type Amendment, validateAmendment } from '../../src/domain/approval/amendment.js';
+import { type Amendment, type AmendmentResult, validateAmendment } from '../../src/domain/approval/amendment.js';
 import type { Hypothesis } from '../../src/domain/diagnosis/hypothesis.js';
 import { resetIdleTurns } from '../../src/domain/diagnosis/progress.js';
 import { mergeViolations } from '../../src/domain/monitor/violation.js';
 import { triageSymptoms } from '../../src/domain/ticket/reopening.js';
 import type { Ticket } from '../../src/domain/ticket/ticket.js';
-import type { TimelineEvent } from '../../src/domain/ticket/trail.js';
+import type { TimelineEvent } from '../../src/domain/ticket/timeline.js';
 import {
   type Decision,
-  type StopSignal,
   type Hint,
   MESSAGES,
   QUERIES,
-  type ViolationUpdate,
+  type StopSignal,
   type TicketStatus,
+  type ViolationUpdate,
 } from '../contract.js';
-import { type DecisionState, BUSY, toApplicationFailure, createDecisionState, type Refusal, handleDecisionSignal, handleDecisionUpdate } from './answers.js';
-import type { TicketRun, StopRequest } from './run.js';
+import {
+  BUSY,
+  createDecisionState,
+  type DecisionState,
+  handleDecisionSignal,
+  handleDecisionUpdate,
+  type Refusal,
+  toApplicationFailure,
+} from './decisions.js';
+import type { StopRequest, TicketRun } from './run.js';
 import { buildTicketStatus } from './status.js';
 
 const decideUpdate = defineUpdate<string, [Decision]>(MESSAGES.decide);
@@ -73,7 +81,9 @@ export function registerHandlers(run: TicketRun): Inbox {
   setHandler(abortSignal, (ending) => handleAbort(run, ending), {
     description: 'Stop; a running step is let to end unless kill is set.',
   });
-  setHandler(closeSignal, (ending) => setStopRequest(run, { kind: 'close', ...ending }), { description: 'End at rest.' });
+  setHandler(closeSignal, (ending) => setStopRequest(run, { kind: 'close', ...ending }), {
+    description: 'End at rest.',
+  });
   setHandler(takeOverSignal, (ending) => handleTakeOver(run, inbox, ending), {
     description: 'A person takes it over; a hint of the same person gives it back.',
   });
@@ -117,7 +127,8 @@ function checkProposalPending(run: TicketRun, decision: Pick<Decision, 'proposal
   return null;
 }
 
-const DECISION_SHAPE_ERROR = 'need {proposal, answer: approve|deny, by, note, basisHash}, and expiresAt and signature if it is signed';
+const DECISION_SHAPE_ERROR =
+  'need {proposal, answer: approve|deny, by, note, basisHash}, and expiresAt and signature if it is signed';
 
 const isDecision = (d: Decision | undefined | null): boolean =>
   typeof d === 'object' &&
@@ -151,7 +162,10 @@ function handleHint(run: TicketRun, inbox: Inbox, hint: Hint): void {
   const recent = run.ticket.hints.filter((h) => h.by === hint.by && Date.parse(h.at) > minuteAgo);
   if (recent.length >= MAX_HINTS_PER_MINUTE) return;
   const { hints, progress } = run.ticket;
-  run.change({ hints: [...hints, { by: hint.by, text: hint.text, at }].slice(-20), progress: resetIdleTurns(progress) });
+  run.change({
+    hints: [...hints, { by: hint.by, text: hint.text, at }].slice(-20),
+    progress: resetIdleTurns(progress),
+  });
   run.happen({ type: 'hint', by: hint.by, text: hint.text });
   // Of a taken ticket only a hint of the person who has it is more than a note: it gives the ticket back.
   const owner = run.wish?.kind === 'take' ? run.wish : run.ticket.taken;

@@ -7,7 +7,8 @@ import type { TicketRun } from './run.js';
  * The history is so long that a wait is better continued in a new one: the server ends a workflow whose history grows on. A ticket
  * may wait for a person for a year. Tickets of 0.1 went on in a new run only between two turns.
  */
-export const isHistoryTooLong = (): boolean => workflowInfo().continueAsNewSuggested && patched('waits-go-on-in-a-new-run');
+export const isHistoryTooLong = (): boolean =>
+  workflowInfo().continueAsNewSuggested && patched('waits-go-on-in-a-new-run');
 
 /** Phases between two steps: all that matters is in the state. */
 const RESUMABLE_PHASES: readonly string[] = ['investigating', 'proposing', 'escalated'];

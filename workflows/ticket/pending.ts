@@ -1,5 +1,5 @@
-import type { PastProposal } from '../../src/domain/diagnosis/digest.js';
-import { trackFailedProposal, resetIdleTurns } from '../../src/domain/diagnosis/progress.js';
+import { resetIdleTurns, trackFailedProposal } from '../../src/domain/diagnosis/progress.js';
+import type { PastProposal } from '../../src/domain/diagnosis/reasoner-input.js';
 import { prependStepsRun } from '../../src/domain/ticket/rest-of-plan.js';
 import type { PendingProposal } from '../../src/domain/ticket/ticket.js';
 import type { TicketRun } from './run.js';
@@ -14,9 +14,13 @@ export function updateProposalRecord(run: TicketRun, part: Partial<PastProposal>
 export function dropProposal(run: TicketRun, part: Pick<PastProposal, 'end' | 'note'>): void {
   const { pending } = run.ticket;
   const isCutShort = pending !== null && part.end !== 'ran';
-  updateProposalRecord(run, { ...part, note: isCutShort ? prependStepsRun(pending, [part.note]).join('; ') : part.note });
+  updateProposalRecord(run, {
+    ...part,
+    note: isCutShort ? prependStepsRun(pending, [part.note]).join('; ') : part.note,
+  });
   run.change({ pending: null });
-  if (pending) run.account(part.end === 'ran' ? resetIdleTurns(run.ticket.progress) : recordFailedProposal(run, pending, part));
+  if (pending)
+    run.account(part.end === 'ran' ? resetIdleTurns(run.ticket.progress) : recordFailedProposal(run, pending, part));
 }
 
 /** Notes hold ages and keys; how it ended, and the code of a refusal, are what can be the same again. */

@@ -1,13 +1,13 @@
 import { patched, uuid4 } from '@temporalio/workflow';
-import { listMissingJustification } from '../../src/domain/approval/judgement.js';
+import { listMissingJustification } from '../../src/domain/approval/justification.js';
 import type { Proposal, ProposalDraft } from '../../src/domain/approval/proposal.js';
 import { formatCause } from '../../src/domain/diagnosis/cause.js';
-import type { PastProposal } from '../../src/domain/diagnosis/digest.js';
 import { trackFailedProposal } from '../../src/domain/diagnosis/progress.js';
+import type { PastProposal } from '../../src/domain/diagnosis/reasoner-input.js';
 import { hypothesisId, proposalId } from '../../src/domain/ids.js';
 import { escapeMarkdown } from '../../src/domain/text/markdown.js';
-import { selectPolicyActivities, catchActivityFailure } from '../activity-options.js';
-import { listUpstreamObjections } from './judge.js';
+import { catchActivityFailure, selectPolicyActivities } from '../activity-options.js';
+import { listUpstreamObjections } from './evaluate-policy.js';
 import type { TicketRun } from './run.js';
 
 /** A draft that is not well founded goes back with all that speaks against it; a founded one gets a number and a fresh id. */

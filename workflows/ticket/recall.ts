@@ -1,5 +1,5 @@
 import { patched } from '@temporalio/workflow';
-import { type PostMortemDraftResult, isKnowledgeEmpty, EMPTY_KNOWLEDGE } from '../../src/domain/diagnosis/memory.js';
+import { EMPTY_KNOWLEDGE, isKnowledgeEmpty, type PostMortemDraftResult } from '../../src/domain/diagnosis/memory.js';
 import { catchActivityFailure, memoryActivities } from '../activity-options.js';
 import type { TicketRun } from './run.js';
 

@@ -1,14 +1,14 @@
 import { CancellationScope, patched, uuid4 } from '@temporalio/workflow';
 import { proposalId } from '../../src/domain/ids.js';
-import { prependStepsRun, getRemainingPlan } from '../../src/domain/ticket/rest-of-plan.js';
+import { getRemainingPlan, prependStepsRun } from '../../src/domain/ticket/rest-of-plan.js';
 import { recordAppliedStep } from '../../src/domain/ticket/undo.js';
 import type { StepRef } from '../activity-contract.js';
 import { bookkeepingActivities } from '../activity-options.js';
-import { checkActionLimit } from './act-limit.js';
-import type { StepResult } from './act-once.js';
+import { checkActionLimit } from './action-limit.js';
 import { escalate } from './escalate.js';
+import type { StepResult } from './execute-once.js';
 import { dropProposal } from './pending.js';
-import type { TicketRun, StopRequest } from './run.js';
+import type { StopRequest, TicketRun } from './run.js';
 import { runStep } from './run-step.js';
 
 /** A plan whose facts keep changing under it is a person's. */
@@ -27,7 +27,8 @@ export async function remediate(run: TicketRun): Promise<void> {
     return escalate(run, overLimit);
   }
   for (const [index, step] of pending.proposal.steps.entries()) {
-    if (run.wish?.stopsPlan) return stopPlan(run, index, buildStoppedResult(run.wish, index + 1, pending.proposal.steps.length));
+    if (run.wish?.stopsPlan)
+      return stopPlan(run, index, buildStoppedResult(run.wish, index + 1, pending.proposal.steps.length));
     const number = index + 1;
     const end = await runStep(run, pending, { step, number, earlier: pending.proposal.steps.slice(0, index) });
     if (end.kind !== 'applied') return stopPlan(run, index, end);

@@ -1,6 +1,6 @@
 import type { AgentReport, Remedy } from '../../src/domain/agents/agent-report.js';
-import { updateHypotheses } from '../../src/domain/diagnosis/board.js';
 import type { Cause } from '../../src/domain/diagnosis/cause.js';
+import { updateHypotheses } from '../../src/domain/diagnosis/hypotheses.js';
 import { describeCall } from '../../src/domain/diagnosis/query.js';
 import type { EvidenceId } from '../../src/domain/ids.js';
 import type { ExaminationResult, PlaybookMatch } from '../activity-contract.js';
@@ -16,13 +16,18 @@ import { verify } from './verify.js';
  *
  * @returns whether there is one
  */
-export async function proposeRemedy(run: TicketRun, found: ExaminationResult, subject: string | undefined): Promise<boolean> {
+export async function proposeRemedy(
+  run: TicketRun,
+  found: ExaminationResult,
+  subject: string | undefined,
+): Promise<boolean> {
   const { remedy, summary } = found.report;
   if (!remedy || subject === undefined || !run.ticket.errand) return false;
   const { agent, errand } = run.ticket;
-  const playbook = await playbookActivities.playbookFor.executeWithOptions({ summary: `a playbook for ${remedy.cause.class}` }, [
-    { subject, agent, cause: remedy.cause },
-  ]);
+  const playbook = await playbookActivities.playbookFor.executeWithOptions(
+    { summary: `a playbook for ${remedy.cause.class}` },
+    [{ subject, agent, cause: remedy.cause }],
+  );
   if (!playbook) return false;
   run.change({ errand: { ...errand, actsOn: { subject, proof: playbook.proof } } });
   const grounds = [found.evidence.id, ...listMeasurementEvidence(run)];
@@ -42,16 +47,24 @@ interface CauseWithEvidence {
 /** What was there before cannot be the fault of the deploy: the tools have told the two apart. */
 const PREEXISTING_CAUSE: Cause = { class: 'other', target: 'before' };
 
-function recordSupportedCause(run: TicketRun, { cause, because, grounds }: CauseWithEvidence & { readonly because: string }): void {
+function recordSupportedCause(
+  run: TicketRun,
+  { cause, because, grounds }: CauseWithEvidence & { readonly because: string },
+): void {
   const { board, evidence, turn } = run.ticket;
   const blamed = { cause, claim: because, status: 'supported', confidence: 0.9, for: grounds, against: [], because };
   const other = { ...blamed, cause: PREEXISTING_CAUSE, claim: 'it was so before', status: 'refuted', confidence: 0.05 };
   const updates = [blamed, { ...other, for: [], against: grounds }] as const;
   const known = new Set(evidence.map(({ id }) => id));
-  run.change({ board: updateHypotheses(board, updates as Parameters<typeof updateHypotheses>[1], { turn, known }).board });
+  run.change({
+    board: updateHypotheses(board, updates as Parameters<typeof updateHypotheses>[1], { turn, known }).board,
+  });
 }
 
-function buildPlaybookDraft({ name, title, effect, risk, wouldHaveRefuted }: PlaybookMatch, { cause, grounds }: CauseWithEvidence) {
+function buildPlaybookDraft(
+  { name, title, effect, risk, wouldHaveRefuted }: PlaybookMatch,
+  { cause, grounds }: CauseWithEvidence,
+) {
   const [evidence] = grounds as [EvidenceId];
   return {
     ...{ title: `${title} (playbook ${name}) on ${cause.target}`, cause, evidence: grounds, effect, risk },

@@ -1,13 +1,13 @@
 import { condition } from '@temporalio/workflow';
 import type { Step } from '../../src/domain/approval/proposal.js';
-import type { Lease } from '../../src/domain/dispatch/desk.js';
+import type { Lease } from '../../src/domain/dispatch/dispatcher.js';
 import { msBetween } from '../../src/domain/ids.js';
 import { escapeMarkdown } from '../../src/domain/text/markdown.js';
 import type { StepAuthorization } from '../../src/domain/ticket/ticket.js';
 import type { StepRef } from '../activity-contract.js';
 import { bookkeepingActivities } from '../activity-options.js';
-import { isNewAction } from './act-limit.js';
-import { type StepContext, executeStepOnce, type StepResult } from './act-once.js';
+import { isNewAction } from './action-limit.js';
+import { executeStepOnce, type StepContext, type StepResult } from './execute-once.js';
 import { createSymptomNotifier } from './new-symptoms.js';
 import type { TicketRun } from './run.js';
 
@@ -57,15 +57,18 @@ async function acquireLease(run: TicketRun, { permit, ref, step, undoes }: StepC
   const notifyOfNewSymptoms = createSymptomNotifier(run);
   let told = '';
   for (;;) {
-    const answer = await bookkeepingActivities.gate.executeWithOptions({ summary: `gate: ${escapeMarkdown(step.describe)}` }, [
-      {
-        ...ref,
-        target: step.target,
-        action: undoes ? `undo ${action}` : action,
-        forMs: step.timeoutMs + 60_000,
-        rate: undoes || permit.approvedBy ? null : permit.rate,
-      },
-    ]);
+    const answer = await bookkeepingActivities.gate.executeWithOptions(
+      { summary: `gate: ${escapeMarkdown(step.describe)}` },
+      [
+        {
+          ...ref,
+          target: step.target,
+          action: undoes ? `undo ${action}` : action,
+          forMs: step.timeoutMs + 60_000,
+          rate: undoes || permit.approvedBy ? null : permit.rate,
+        },
+      ],
+    );
     if (answer.granted) {
       run.happen({
         type: 'gate',

@@ -1,7 +1,7 @@
 import { workflowInfo } from '@temporalio/workflow';
 import { formatRecalledKnowledge } from '../../src/domain/diagnosis/memory.js';
 import { describeCurrentSymptom } from '../../src/domain/render/symptom-lines.js';
-import { describeWaitReason } from '../../src/domain/render/waits-for.js';
+import { describeWaitReason } from '../../src/domain/render/wait-reason.js';
 import type { TicketStatus } from '../contract.js';
 import { getLeadingCause } from '../ticket-row.js';
 import type { TicketRun } from './run.js';

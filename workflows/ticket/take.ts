@@ -9,7 +9,7 @@ import type { Inbox } from './messages.js';
 import { isHistoryTooLong } from './next-run.js';
 import { dropProposal } from './pending.js';
 import { releaseTicketLease } from './remediate.js';
-import type { TicketRun, StopRequest } from './run.js';
+import type { StopRequest, TicketRun } from './run.js';
 
 /** Gives the ticket to a person: no proposal is left, no lease is held, and everybody is told who has it. */
 export async function assignToPerson(run: TicketRun, { by, reason }: StopRequest): Promise<void> {

@@ -1,23 +1,28 @@
 import { patched } from '@temporalio/workflow';
-import { updateHypotheses } from '../../src/domain/diagnosis/board.js';
-import type { ReasonerInput, OtherTicket } from '../../src/domain/diagnosis/digest.js';
+import { updateHypotheses } from '../../src/domain/diagnosis/hypotheses.js';
 import type { NextStep, ReasonerResult } from '../../src/domain/diagnosis/next-step.js';
 import { filterActiveObjections } from '../../src/domain/diagnosis/objection.js';
-import { trackClusterState, getStuckReason } from '../../src/domain/diagnosis/progress.js';
+import { getStuckReason, trackClusterState } from '../../src/domain/diagnosis/progress.js';
 import { type Call, serializeCall } from '../../src/domain/diagnosis/query.js';
+import type { OtherTicket, ReasonerInput } from '../../src/domain/diagnosis/reasoner-input.js';
 import { msBetween } from '../../src/domain/ids.js';
-import { formatCountWithNoun } from '../../src/domain/render/story.js';
-import { listTicketTargets } from '../../src/domain/ticket/concern.js';
-import { getRemainingLimits, describeReachedLimit } from '../../src/domain/ticket/limits.js';
+import { formatCountWithNoun } from '../../src/domain/render/narrative.js';
+import { describeReachedLimit, getRemainingLimits } from '../../src/domain/ticket/limits.js';
 import { markHandled } from '../../src/domain/ticket/reopening.js';
 import { getExpectedCause } from '../../src/domain/ticket/ticket.js';
+import { listTicketTargets } from '../../src/domain/ticket/ticket-scope.js';
 import type { StateObservation } from '../activity-contract.js';
-import { bookkeepingActivities, queryActivities, catchActivityFailure, reasonerActivities } from '../activity-options.js';
+import {
+  bookkeepingActivities,
+  catchActivityFailure,
+  queryActivities,
+  reasonerActivities,
+} from '../activity-options.js';
 import { conclude, type TurnObservation } from './conclude.js';
 import { escalate } from './escalate.js';
-import { runQueries } from './look.js';
 import type { Inbox } from './messages.js';
 import { draftProposal } from './propose.js';
+import { runQueries } from './query.js';
 import type { TicketRun } from './run.js';
 import { runWaitStep } from './wait.js';
 

@@ -1,11 +1,17 @@
 import { patched } from '@temporalio/workflow';
 import { escapeMarkdown } from '../../src/domain/text/markdown.js';
 import type { AppliedStep } from '../../src/domain/ticket/ticket.js';
-import { buildRollbackStep, markUndone, listPlansInEffect, formatManualRollback, getRollbackReason } from '../../src/domain/ticket/undo.js';
-import { queryActivities, catchActivityFailure } from '../activity-options.js';
+import {
+  buildRollbackStep,
+  formatManualRollback,
+  getRollbackReason,
+  listPlansInEffect,
+  markUndone,
+} from '../../src/domain/ticket/undo.js';
+import { catchActivityFailure, queryActivities } from '../activity-options.js';
 import { escalate } from './escalate.js';
 import { releaseTicketLease } from './remediate.js';
-import type { TicketRun, StopRequest } from './run.js';
+import type { StopRequest, TicketRun } from './run.js';
 import { runStep } from './run-step.js';
 
 /**
@@ -33,7 +39,8 @@ export async function undo(run: TicketRun): Promise<void> {
 }
 
 /** Whoever takes or aborts the ticket wants no more steps, unless it is these; whoever closes it can wait for them. */
-export const shouldStopUndo = (wish: StopRequest | null): boolean => wish !== null && wish.kind !== 'close' && !wish.undo;
+export const shouldStopUndo = (wish: StopRequest | null): boolean =>
+  wish !== null && wish.kind !== 'close' && !wish.undo;
 
 /** @returns why it could not be taken back; `null`: nothing of it is left */
 async function rollBackStep(run: TicketRun, applied: AppliedStep): Promise<string | null> {

@@ -1,14 +1,19 @@
 import { condition, patched } from '@temporalio/workflow';
-import { confirmCause } from '../../src/domain/diagnosis/board.js';
 import { formatCause } from '../../src/domain/diagnosis/cause.js';
+import { confirmCause } from '../../src/domain/diagnosis/hypotheses.js';
 import { msBetween } from '../../src/domain/ids.js';
-import { listTicketTargets } from '../../src/domain/ticket/concern.js';
-import { evaluateVerification, listNewViolations, type VerificationSample, type VerificationState } from '../../src/domain/ticket/proof.js';
+import { listTicketTargets } from '../../src/domain/ticket/ticket-scope.js';
+import {
+  evaluateVerification,
+  listNewViolations,
+  type VerificationSample,
+  type VerificationState,
+} from '../../src/domain/ticket/verification.js';
 import { queryActivities } from '../activity-options.js';
 import { escalate } from './escalate.js';
 import { createSymptomNotifier } from './new-symptoms.js';
-import { createVerificationClock } from './proof-clock.js';
 import type { TicketRun } from './run.js';
+import { createVerificationClock } from './verification-clock.js';
 
 /**
  * Repeated samples, outside the reasoner, decide. Only a full row of healthy samples with the cause gone resolves; what
@@ -30,7 +35,8 @@ export async function verify(run: TicketRun): Promise<void> {
     if (sample.healthy === 'no') await notifyOfNewSymptoms('filed');
     if (state.result === 'open') await clock.counting(run.times.proof.sampleMs, () => waitForNextSample(run));
   }
-  if (state.result !== 'open') await applyVerificationResult(run, state, { samples, overMs: msBetween(started, run.now()) });
+  if (state.result !== 'open')
+    await applyVerificationResult(run, state, { samples, overMs: msBetween(started, run.now()) });
 }
 
 /** What one sample takes at most while a worker runs. */

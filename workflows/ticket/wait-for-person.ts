@@ -1,7 +1,7 @@
 import { condition } from '@temporalio/workflow';
-import { msBetween, type Instant } from '../../src/domain/ids.js';
+import { type Instant, msBetween } from '../../src/domain/ids.js';
 import type { NoticeKind } from '../../src/domain/ticket/notification.js';
-import { addMs, type ScheduledWaitEvent, listUpcomingWaitEvents } from '../../src/domain/ticket/waits.js';
+import { addMs, listUpcomingWaitEvents, type ScheduledWaitEvent } from '../../src/domain/ticket/waits.js';
 import { bookkeepingActivities } from '../activity-options.js';
 import { isHistoryTooLong } from './next-run.js';
 import type { TicketRun } from './run.js';
@@ -61,7 +61,8 @@ async function waitWithReminders(run: TicketRun, awaited: WaitForPersonOptions):
   }
 }
 
-const hasExpired = ({ what, at }: ScheduledWaitEvent, now: Instant): boolean => what === 'expire' && msBetween(now, at) <= 0;
+const hasExpired = ({ what, at }: ScheduledWaitEvent, now: Instant): boolean =>
+  what === 'expire' && msBetween(now, at) <= 0;
 
 async function notifyEscalationContacts(
   run: TicketRun,

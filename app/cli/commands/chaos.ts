@@ -1,15 +1,19 @@
 import { Option } from '@commander-js/extra-typings';
 import {
+  type CommandDeps,
   homeOption,
+  integerParser,
   jsonOption,
   machinesOption,
   type ParentCommand,
   typeOption,
-  type CommandDeps,
-  integerParser,
 } from './options.js';
 
-const INJECTION_COMMAND_HELP = { confirm: 'is its effect there?', truth: 'is the fault still there?', heal: 'undo it' } as const;
+const INJECTION_COMMAND_HELP = {
+  confirm: 'is its effect there?',
+  truth: 'is the fault still there?',
+  heal: 'undo it',
+} as const;
 
 /** Registers `chaos list`, `inject`, `matrix`, `confirm`, `truth` and `heal`. */
 export function addChaosCommands(parent: ParentCommand, { screen, done }: CommandDeps): void {

@@ -1,5 +1,5 @@
 import { Argument, type Command } from '@commander-js/extra-typings';
-import type { ParentCommand, CommandDeps } from './options.js';
+import type { CommandDeps, ParentCommand } from './options.js';
 
 /** Registers `completion`, and `complete`, which the completion scripts call. */
 export function addCompletionCommands(parent: ParentCommand, { screen, done }: CommandDeps): void {

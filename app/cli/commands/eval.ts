@@ -1,5 +1,5 @@
 import { Option } from '@commander-js/extra-typings';
-import { homeOption, jsonOption, type ParentCommand, type CommandDeps } from './options.js';
+import { type CommandDeps, homeOption, jsonOption, type ParentCommand } from './options.js';
 
 /** Registers `eval run`, `resume`, `status`, `report`, `compare`, `export` and `import`. */
 export function addEvalCommands(parent: ParentCommand, { screen, done }: CommandDeps): void {

@@ -1,5 +1,5 @@
 import { Option } from '@commander-js/extra-typings';
-import { configOption, jsonOption, type ParentCommand, type CommandDeps } from './options.js';
+import { type CommandDeps, configOption, jsonOption, type ParentCommand } from './options.js';
 
 const fileOption = () =>
   new Option('--file <file>', "where the key is (default: medic/identity.json in your user's configuration)").env(

@@ -1,6 +1,6 @@
 import { Option } from '@commander-js/extra-typings';
-import { getAuthorName } from '../speaker.js';
-import { byOption, configOption, homeOption, jsonOption, type ParentCommand, type CommandDeps } from './options.js';
+import { getAuthorName } from '../author.js';
+import { byOption, type CommandDeps, configOption, homeOption, jsonOption, type ParentCommand } from './options.js';
 
 /** Registers `knowledge search`, `add`, `check`, `forget` and `publish`. */
 export function addKnowledgeCommands(parent: ParentCommand, { screen, done }: CommandDeps): void {

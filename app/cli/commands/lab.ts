@@ -1,4 +1,5 @@
 import {
+  type CommandDeps,
   homeOption,
   jsonOption,
   machinesOption,
@@ -7,7 +8,6 @@ import {
   programOption,
   storesOption,
   typeOption,
-  type CommandDeps,
 } from './options.js';
 
 /** Registers `lab up`, `lab down` and `lab status`. */

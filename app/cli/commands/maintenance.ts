@@ -1,12 +1,12 @@
 import {
   byOption,
+  type CommandDeps,
   homeOption,
   identityOption,
   jsonOption,
   type ParentCommand,
   subjectOption,
   unsignedOption,
-  type CommandDeps,
 } from './options.js';
 
 /** Registers `maintenance`, `maintenance list` and `maintenance end`. */

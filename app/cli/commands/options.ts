@@ -2,7 +2,7 @@ import { type Command, InvalidArgumentError, Option } from '@commander-js/extra-
 import { LAB_TYPES } from '../../../chaos/labs.js';
 import { parseDuration } from '../../../src/config/parse-duration.js';
 import { SUBJECT_TYPES } from '../../../subjects/registry.js';
-import { listDiscoveryOptions } from '../entrance.js';
+import { listDiscoveryOptions } from '../discovery-options.js';
 import type { Screen } from '../screen.js';
 
 /** The program or command group that commands are added to. */
@@ -29,7 +29,8 @@ export function addDiscoveryOptions(
   verb: { addOption(option: Option): unknown },
   name: Parameters<typeof listDiscoveryOptions>[0],
 ): void {
-  for (const { flag, value, what } of listDiscoveryOptions(name)) verb.addOption(new Option(`--${flag} <${value}>`, what));
+  for (const { flag, value, what } of listDiscoveryOptions(name))
+    verb.addOption(new Option(`--${flag} <${value}>`, what));
   verb.addOption(new Option('--ca <file>', 'certificate of its CA (PEM)'));
   verb.addOption(new Option('--cert <file>', 'our certificate (PEM)'));
   verb.addOption(new Option('--key <file>', 'and its key (PEM)'));

@@ -1,4 +1,4 @@
-import { configOption, homeOption, jsonOption, type ParentCommand, type CommandDeps } from './options.js';
+import { type CommandDeps, configOption, homeOption, jsonOption, type ParentCommand } from './options.js';
 
 /** Registers `playbook list`, `show`, `check` and `run`. */
 export function addPlaybookCommands(parent: ParentCommand, { screen, done }: CommandDeps): void {

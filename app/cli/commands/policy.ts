@@ -1,5 +1,12 @@
 import { Option } from '@commander-js/extra-typings';
-import { configOption, homeOption, jsonOption, type ParentCommand, type CommandDeps, integerParser } from './options.js';
+import {
+  type CommandDeps,
+  configOption,
+  homeOption,
+  integerParser,
+  jsonOption,
+  type ParentCommand,
+} from './options.js';
 
 /** Registers `policy explain`, `policy test` and `trust`, which suggests actions to pre-approve. */
 export function addPolicyCommands(parent: ParentCommand, { screen, done }: CommandDeps): void {

@@ -1,4 +1,4 @@
-import { homeOption, jsonOption, type ParentCommand, type CommandDeps } from './options.js';
+import { type CommandDeps, homeOption, jsonOption, type ParentCommand } from './options.js';
 import { reasonerOption } from './reasoner-option.js';
 
 /** Registers `prompts diff`. */

@@ -15,7 +15,9 @@ export const reasonerOption = () =>
  * from the recording.
  */
 export const whatIfReasonerOption = () =>
-  new Option('--reasoner <name>', 'who thinks from that turn on: rules, claude or claude:MODEL').argParser(parseWhatIfReasoner);
+  new Option('--reasoner <name>', 'who thinks from that turn on: rules, claude or claude:MODEL').argParser(
+    parseWhatIfReasoner,
+  );
 
 function parseWhatIfReasoner(text: string): Reasoner {
   const reasoner = parseReasoner(text);

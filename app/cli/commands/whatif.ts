@@ -1,7 +1,7 @@
 import { InvalidArgumentError, Option } from '@commander-js/extra-typings';
 import { type EvidenceId, evidenceId } from '../../../src/domain/ids.js';
 import type { Replacement } from '../whatif.js';
-import { homeOption, jsonOption, type ParentCommand, type CommandDeps, integerParser } from './options.js';
+import { type CommandDeps, homeOption, integerParser, jsonOption, type ParentCommand } from './options.js';
 import { whatIfReasonerOption } from './reasoner-option.js';
 
 /** Registers `whatif` and `backtest`. */

@@ -1,8 +1,8 @@
 import { type Finding, fix, ok, unreachable } from '../../../src/domain/finding.js';
-import { runAndCollect, explainMissingExitCode } from '../../../src/host/collect.js';
+import { explainMissingExitCode, runAndCollect } from '../../../src/host/collect.js';
 import type { HostSettings, SubjectSettings } from '../../../src/subject/settings.js';
 import { buildAccessCommand, parseAccess } from '../../../subjects/shared/processes/access.js';
-import { type TransportDeps, createHostTransport } from '../../config/hosts.js';
+import { createHostTransport, type TransportDeps } from '../../config/hosts.js';
 
 const TIMEOUT_MS = 15_000;
 const MAX_BYTES = 64 * 1024;
@@ -11,7 +11,10 @@ const MAX_BYTES = 64 * 1024;
  * Reports what Medic can read on each of a subject's hosts, one finding per host. Hosts without a transport are
  * skipped.
  */
-export const hostFindings = (subject: Pick<SubjectSettings, 'name' | 'hosts'>, deps: TransportDeps): Promise<Finding[]> =>
+export const hostFindings = (
+  subject: Pick<SubjectSettings, 'name' | 'hosts'>,
+  deps: TransportDeps,
+): Promise<Finding[]> =>
   Promise.all(subject.hosts.map((host) => hostFinding(`${subject.name} host ${host.name}`, host, deps)));
 
 async function hostFinding(check: string, host: HostSettings, deps: TransportDeps): Promise<Finding> {

@@ -6,7 +6,7 @@ import { loadModels } from '../../../src/config/models.js';
 import type { NotifyTarget } from '../../../src/config/notify.js';
 import { loadPrompt } from '../../../src/config/prompt.js';
 import { readSecret, type SecretSource } from '../../../src/config/secret-source.js';
-import { runDoctorCheck, type Finding, fix, ok, unreachable, formatFindingError } from '../../../src/domain/finding.js';
+import { type Finding, fix, formatFindingError, ok, runDoctorCheck, unreachable } from '../../../src/domain/finding.js';
 import { readTemporalEndpoint } from '../../client/temporal-env.js';
 import type { MedicConfig } from '../../config/medic.js';
 import { isTemporalResponding } from '../../instance/process/dev-server.js';

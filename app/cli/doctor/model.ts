@@ -4,9 +4,9 @@ import { loadModels } from '../../../src/config/models.js';
 import type { BudgetPort } from '../../../src/domain/budget/reservation.js';
 import type { ModelCall } from '../../../src/domain/diagnosis/next-step.js';
 import { MedicError } from '../../../src/domain/errors.js';
-import { type Finding, fix, ok, unreachable, formatFindingError } from '../../../src/domain/finding.js';
+import { type Finding, fix, formatFindingError, ok, unreachable } from '../../../src/domain/finding.js';
 import { ticketId } from '../../../src/domain/ids.js';
-import { fetchExternal } from '../../../src/host/through-proxy.js';
+import { fetchExternal } from '../../../src/host/proxy-fetch.js';
 import { makePaidCall } from '../../../src/reasoner/claude/paid-call.js';
 import { buildModelRequest } from '../../../src/reasoner/claude/request.js';
 import { createSettler } from '../../../src/reasoner/claude/settling.js';
@@ -52,7 +52,11 @@ interface TestCallOptions {
   readonly budget: BudgetPort;
 }
 
-async function makeTestCall({ model, files, budget }: TestCallOptions): Promise<{ readonly name: string; readonly call: ModelCall }> {
+async function makeTestCall({
+  model,
+  files,
+  budget,
+}: TestCallOptions): Promise<{ readonly name: string; readonly call: ModelCall }> {
   const subject = await SUBJECT_TYPES[0].knowledge();
   const [models, prompt] = await Promise.all([
     loadModels(files.modelsFile),

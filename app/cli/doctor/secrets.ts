@@ -1,5 +1,5 @@
 import { MedicError } from '../../../src/domain/errors.js';
-import { type Finding, fix, ok, formatFindingError } from '../../../src/domain/finding.js';
+import { type Finding, fix, formatFindingError, ok } from '../../../src/domain/finding.js';
 
 /** Scope of the checks. With `files`, no connections are made and secrets may be on another machine, as in CI. */
 export type CheckScope = 'everything' | 'files';

@@ -32,7 +32,8 @@ export async function sourceFindings(subject: FleetSubject, reach: CheckScope): 
   });
   const host = source.on === undefined ? createOwnHost({ env }) : openHosts(hosts, env).get(source.on);
   try {
-    if (reach === 'files' || !host) return [ok(check, `${source.repository} at ${shortenRevision(await fetchHeadCommit(git))}`)];
+    if (reach === 'files' || !host)
+      return [ok(check, `${source.repository} at ${shortenRevision(await fetchHeadCommit(git))}`)];
     return [await runningFinding(check, source, { host, git })];
   } catch (error) {
     return [fix(check, (error as Error).message)];

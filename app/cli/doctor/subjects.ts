@@ -1,7 +1,7 @@
 import type { Finding } from '../../../src/domain/finding.js';
 import type { HostSettings } from '../../../src/subject/settings.js';
 import type { FleetSubject } from '../../config/subject.js';
-import { getConnectionDeps, loadOnboarding } from '../entrance.js';
+import { getConnectionDeps, loadOnboarding } from '../discovery-options.js';
 import { coverageFinding } from './coverage.js';
 import { hostFindings } from './hosts.js';
 import { type CheckScope, checkSecret } from './secrets.js';

@@ -1,20 +1,24 @@
 import type { Client } from '@temporalio/client';
 import { type Finding, fix, ok } from '../../../src/domain/finding.js';
-import { formatNames } from '../../../src/domain/monitor/oversight.js';
+import { formatNames } from '../../../src/domain/monitor/self-monitor.js';
 import { allSettled } from '../../client/all-settled.js';
 import { findStuckWorkflows } from '../../client/stuck-workflows.js';
 import { readWatchers, type Watcher } from '../../client/watchers.js';
 
 /** Checks for problems that can exist even while a worker is polling: unmonitored subjects and stuck workflows. */
 export async function workflowFindings(client: Client, taskQueue: string): Promise<Finding[]> {
-  const [watched, stuck] = await allSettled([checkMonitors(client, taskQueue), findStuckWorkflows({ client, taskQueue })]);
+  const [watched, stuck] = await allSettled([
+    checkMonitors(client, taskQueue),
+    findStuckWorkflows({ client, taskQueue }),
+  ]);
   return [watched, stuck ? fix('workflows', stuck.text.replace(/\n+/g, '. ')) : ok('workflows', 'all go on')];
 }
 
 async function checkMonitors(client: Client, taskQueue: string): Promise<Finding> {
   const all = await readWatchers(client, taskQueue);
   const blind = all.filter(({ by }) => by === null).map(({ subject }) => subject);
-  if (blind.length > 0) return fix('watched', `nobody watches ${formatNames(blind)} (${blind.length} of ${all.length})`);
+  if (blind.length > 0)
+    return fix('watched', `nobody watches ${formatNames(blind)} (${blind.length} of ${all.length})`);
   const many = `${all.length} ${all.length === 1 ? 'subject' : 'subjects'}`;
   const workers = countPerWorker(all);
   return ok('watched', workers.length > 1 ? `${many}: ${workers.join(', ')}` : many);

@@ -1,11 +1,11 @@
 import * as z from 'zod';
 import { parseQuery } from '../../../src/domain/diagnosis/query.js';
 import { MedicError } from '../../../src/domain/errors.js';
-import { formatEvidenceLine } from '../../../src/domain/render/story.js';
+import { formatEvidenceLine } from '../../../src/domain/render/narrative.js';
 import { markUntrusted } from '../../../src/reasoner/claude/untrusted.js';
 import type { Inquiry } from '../../ask/inquiry.js';
 import { EXIT } from '../exit-codes.js';
-import { resolveSubject } from '../subject-meant.js';
+import { resolveSubject } from '../resolve-subject.js';
 import { type ToolOptions, tool } from './tool.js';
 
 /** Imports the inquiry module on first use, so that an assistant gets the tool list without waiting for it. */
@@ -47,7 +47,11 @@ export const QUERY_TOOLS = [
   }),
 ];
 
-async function printClusterState(inquiry: Inquiry, asked: string | undefined, { screen }: ToolOptions): Promise<number> {
+async function printClusterState(
+  inquiry: Inquiry,
+  asked: string | undefined,
+  { screen }: ToolOptions,
+): Promise<number> {
   const subject = resolveSubject(inquiry, { subject: asked });
   const { lines, broken, unknown } = await inquiry.lookAtPicture(subject);
   for (const line of [subject, ...lines]) screen.out(line);

@@ -2,10 +2,10 @@ import { McpServer } from '@modelcontextprotocol/sdk/server/mcp.js';
 import type * as z from 'zod';
 import type { InquiryOptions } from '../../ask/inquiry.js';
 import { VERSION } from '../version.js';
-import { captureOutput } from './paper.js';
+import { captureOutput } from './capture-output.js';
 import { QUERY_TOOLS } from './query-tools.js';
 import { TICKET_TOOLS } from './ticket-tools.js';
-import { Page, type MedicTool } from './tool.js';
+import { type MedicTool, Page } from './tool.js';
 
 const INSTRUCTIONS = `Medic is an on-call operator: each incident is a ticket that it investigates, repairs or hands to people.
 Read with these tools; nothing here changes a service. A proposal is approved by a person, who signs: show what \`show_proposal\` says and let

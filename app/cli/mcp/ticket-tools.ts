@@ -11,7 +11,7 @@ import type { Screen } from '../screen.js';
 import { withLiveSession, withSession } from '../session.js';
 import { showTicket } from '../show.js';
 import { listTickets } from '../tickets.js';
-import { printTimeline } from '../trail.js';
+import { printTimeline } from '../timeline.js';
 import { Ticket, tool } from './tool.js';
 
 /** Tools that read tickets, timelines and evidence, and one that submits a person's decision, which must be signed. */
@@ -90,7 +90,11 @@ const SignedDecisionSchema = z.object({
  * Submits a signed decision, whose signer has seen the proposal. The worker validates the signer and the decision as it
  * does any other.
  */
-const submitSignedDecision = (text: string, { signed, home }: { readonly signed: string; readonly home: string }, screen: Screen) =>
+const submitSignedDecision = (
+  text: string,
+  { signed, home }: { readonly signed: string; readonly home: string },
+  screen: Screen,
+) =>
   withLiveSession(home, async (session) => {
     const ticket = await session.book.resolve(text);
     screen.out(`${ticket} ${await sendDecision(session, ticket, parseSignedDecision(signed))}`);

@@ -1,5 +1,5 @@
 import type { ArmScore, Scores } from './scores.js';
-import { newcombeInterval, type Interval } from './wilson.js';
+import { type Interval, newcombeInterval } from './wilson.js';
 
 /** A comparison of one arm across two campaigns. */
 export interface Comparison {

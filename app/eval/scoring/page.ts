@@ -1,9 +1,9 @@
 import { renderBar } from './bar.js';
-import { type Campaign, NO_FAULT, describeClusterSpec } from './campaign.js';
+import { type Campaign, describeClusterSpec, NO_FAULT } from './campaign.js';
 import { type Html, html } from './html.js';
 import type { ScoredTrial, TrialRecord } from './record.js';
 import type { ArmScore, FaultScore, Score, Scores } from './scores.js';
-import { type TicketNarrative, renderTrialPage } from './trial-page.js';
+import { renderTrialPage, type TicketNarrative } from './trial-page.js';
 import { hasTrialPassed, VERDICT_CRITERIA } from './verdict.js';
 import type { Interval } from './wilson.js';
 

@@ -43,7 +43,11 @@ export interface ScoredTrial {
   /** Differences from the initial state after the hold period, before the fault was removed. */
   readonly left?: readonly string[];
   /** Client statistics from before the fault, from the fault until the operator finished, and afterwards. */
-  readonly clients: { readonly before: RequestStats; readonly during: RequestStats; readonly after: RequestStats } | null;
+  readonly clients: {
+    readonly before: RequestStats;
+    readonly during: RequestStats;
+    readonly after: RequestStats;
+  } | null;
   readonly verdict: Verdict;
 }
 

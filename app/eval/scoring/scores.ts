@@ -1,7 +1,7 @@
 import { NO_FAULT } from './campaign.js';
-import type { ScoredTrial, TrialRecord, InvalidTrial } from './record.js';
+import type { InvalidTrial, ScoredTrial, TrialRecord } from './record.js';
 import { hasTrialPassed, VERDICT_CRITERIA, type VerdictCriterion } from './verdict.js';
-import { newcombeInterval, type Interval, type Proportion, wilsonInterval } from './wilson.js';
+import { type Interval, newcombeInterval, type Proportion, wilsonInterval } from './wilson.js';
 
 export interface Score extends Proportion {
   readonly interval: Interval;

@@ -1,4 +1,4 @@
-import type { TimelineEvent } from '../../../src/domain/ticket/trail.js';
+import type { TimelineEvent } from '../../../src/domain/ticket/timeline.js';
 import { type Interval, wilsonInterval } from './wilson.js';
 
 /** The parts of a ticket that show whether Medic was right. */
@@ -94,7 +94,10 @@ function countOutcome(count: OutcomeCounts, trail: readonly TimelineEvent[], num
 }
 
 /** Classifies a proposal's outcome. `open` means that it was not answered, was not run, or had an unknown effect. */
-function classifyProposalOutcome(trail: readonly TimelineEvent[], number: number): 'right' | 'changed' | 'wrong' | 'open' {
+function classifyProposalOutcome(
+  trail: readonly TimelineEvent[],
+  number: number,
+): 'right' | 'changed' | 'wrong' | 'open' {
   const isChanged = (event: TimelineEvent) =>
     (event.type === 'decided' && event.proposal === number && event.answer === 'deny') ||
     (event.type === 'amended' && event.proposal === number);

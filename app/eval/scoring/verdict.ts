@@ -1,4 +1,4 @@
-import type { ExpectedOutcome, Symptoms, FaultPresence } from '../../../chaos/protocol.js';
+import type { ExpectedOutcome, FaultPresence, Symptoms } from '../../../chaos/protocol.js';
 
 /** An operator's reported findings and the actions that it took. */
 export interface OperatorClaim {
@@ -84,7 +84,10 @@ export function scoreTrial(seen: TrialObservations, symptoms: Symptoms): Verdict
 export const hasTrialPassed = ({ missing }: Pick<Verdict, 'missing'>): boolean => missing.length === 0;
 
 /** Lists each cause that must be diagnosed, with the nodes that are accepted as its location. */
-function listExpectedCauses({ rightEnd, target }: TrialObservations): readonly { readonly cause: string; readonly hit: readonly string[] }[] {
+function listExpectedCauses({
+  rightEnd,
+  target,
+}: TrialObservations): readonly { readonly cause: string; readonly hit: readonly string[] }[] {
   if (!('cause' in rightEnd)) return [];
   const hit = target.split(',');
   if (rightEnd.kind !== 'repaired' || !rightEnd.secondCause) return [{ cause: rightEnd.cause, hit }];

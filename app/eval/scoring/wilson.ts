@@ -34,4 +34,5 @@ export function newcombeInterval(a: Proportion, b: Proportion): Interval {
   };
 }
 
-const estimateRate = ({ wins, of }: Proportion, { low, high }: Interval): number => (of === 0 ? (low + high) / 2 : wins / of);
+const estimateRate = ({ wins, of }: Proportion, { low, high }: Interval): number =>
+  of === 0 ? (low + high) / 2 : wins / of;

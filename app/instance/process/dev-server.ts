@@ -107,7 +107,13 @@ export function devServerReadiness({
 }
 
 /** Checks whether a Temporal server currently responds for the namespace. Used by `doctor` and by readiness checks. */
-export async function isTemporalResponding({ address, namespace }: { address: string; namespace: string }): Promise<boolean> {
+export async function isTemporalResponding({
+  address,
+  namespace,
+}: {
+  address: string;
+  namespace: string;
+}): Promise<boolean> {
   try {
     const { connection } = await connectClient({ address, namespace, withinMs: PROBE_TIMEOUT_MS });
     try {

@@ -52,7 +52,10 @@ export function openInstance({ home }: { home: string }): Instance {
   if (!lock.taken) throw new MedicError('MEDIC_INSTANCE_RUNNING', describeRunningInstance({ home, ...lock.holder }));
   return {
     home: folder,
-    publish: (facts) => withUnwritableHomeError(folder, () => writeJsonAtomically(instanceInfoFile(folder), { ...facts, pid: process.pid })),
+    publish: (facts) =>
+      withUnwritableHomeError(folder, () =>
+        writeJsonAtomically(instanceInfoFile(folder), { ...facts, pid: process.pid }),
+      ),
     close: lock.release,
   };
 }

@@ -12,7 +12,9 @@ const LISTEN = '0A';
 export function isForeignListener({ port, group }: { readonly port: number; readonly group: number }): boolean {
   try {
     const sockets = getListeningSockets(port);
-    const members = readdirSync('/proc').filter((name) => /^\d+$/.test(name) && getProcessGroup(Number(name)) === group);
+    const members = readdirSync('/proc').filter(
+      (name) => /^\d+$/.test(name) && getProcessGroup(Number(name)) === group,
+    );
     return sockets.length > 0 && !members.flatMap(getOpenFiles).some((file) => sockets.includes(file));
   } catch {
     return false;

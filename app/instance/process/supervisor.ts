@@ -119,7 +119,8 @@ async function waitForFirstStart({ spec, child }: Slot, readiness: Readiness): P
   const { withinMs } = readiness;
   const became = await waitForReadiness(child, readiness, withinMs);
   if (became === 'up') return;
-  if (became !== 'late') throw notReadyError(spec, `ended (${became.signal ?? `exit ${became.code}`}) before it was up`);
+  if (became !== 'late')
+    throw notReadyError(spec, `ended (${became.signal ?? `exit ${became.code}`}) before it was up`);
   await child.stop();
   throw notReadyError(spec, `was not up within ${withinMs / 1000} s`);
 }

@@ -2,9 +2,9 @@ import { accessSync, constants, mkdirSync } from 'node:fs';
 import { isAbsolute, join } from 'node:path';
 import { MedicError } from '../../../src/domain/errors.js';
 import { packageRoot } from '../../../src/util/package-root.js';
-import { recordCli, readRecordedCli } from './record.js';
+import { readRecordedCli, recordCli } from './record.js';
 import { downloadWithSdk } from './sdk.js';
-import { MIN_CLI_VERSION, type CliLookupResult, type TemporalCli, checkCli } from './usable.js';
+import { type CliLookupResult, checkCli, MIN_CLI_VERSION, type TemporalCli } from './usable.js';
 import { downloadWheel } from './wheel.js';
 
 /** Options for finding a Temporal CLI. */

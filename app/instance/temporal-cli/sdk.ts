@@ -3,7 +3,7 @@ import { join } from 'node:path';
 import { setTimeout as pause } from 'node:timers/promises';
 import { compiledFile } from '../../../src/util/package-root.js';
 import { type ExitStatus, startChild } from '../process/child.js';
-import { installCli } from './keep.js';
+import { installCli } from './install.js';
 import { CLI_VERSION, type CliLookupResult } from './usable.js';
 
 const FIRST_BYTE_TIMEOUT_MS = 10_000;
@@ -38,7 +38,8 @@ export async function downloadWithSdk({
     const late = await waitForDownload(child.ended, { arrivals, firstSignMs });
     const ending = await (late ? child.stop() : child.ended);
     const file = readdirSync(arrivals)[0];
-    if (late || ending.code !== 0 || !file) return { problem: late ?? describeFailure(ending, readFileSync(logFile, 'utf8')) };
+    if (late || ending.code !== 0 || !file)
+      return { problem: late ?? describeFailure(ending, readFileSync(logFile, 'utf8')) };
     return await installCli(join(arrivals, file), folder);
   } finally {
     rmSync(work, { recursive: true, force: true });

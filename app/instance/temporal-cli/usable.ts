@@ -1,6 +1,6 @@
 import { accessSync, constants, statSync } from 'node:fs';
 import { delimiter, join, resolve, sep } from 'node:path';
-import { runProgram } from './ask-program.js';
+import { runProgram } from './run-program.js';
 
 /** The CLI version that Medic downloads. */
 export const CLI_VERSION = '1.9.1';
@@ -32,7 +32,8 @@ export async function checkCli(command: string, env: NodeJS.ProcessEnv = process
 }
 
 /** Compares versions numerically, so 1.10.0 is newer than 1.9.1. */
-export const isNewEnough = (version: string): boolean => version.localeCompare(MIN_CLI_VERSION, 'en', { numeric: true }) >= 0;
+export const isNewEnough = (version: string): boolean =>
+  version.localeCompare(MIN_CLI_VERSION, 'en', { numeric: true }) >= 0;
 
 function locate(command: string, searchPath: string): string | undefined {
   if (command.includes(sep)) return asExecutablePath(resolve(command));

@@ -1,8 +1,8 @@
 import { createHash } from 'node:crypto';
 import { mkdtempSync, readdirSync, readFileSync, rmSync } from 'node:fs';
 import { join } from 'node:path';
-import { runProgram } from './ask-program.js';
-import { installCli } from './keep.js';
+import { installCli } from './install.js';
+import { runProgram } from './run-program.js';
 import { CLI_VERSION, type CliLookupResult } from './usable.js';
 
 const DOWNLOAD_TIMEOUT_MS = 180_000;

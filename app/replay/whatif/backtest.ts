@@ -1,11 +1,15 @@
 import type { PolicyDecision } from '../../../src/domain/approval/proposal.js';
 import type { EvidenceStore } from '../../../src/evidence/store.js';
 import type { RecordedThought } from '../../../src/reasoner/recorded.js';
-import type { PolicyEvaluationInput, PolicyEvaluation, StateObservation } from '../../../workflows/activity-contract.js';
-import { type RerunTurnsDeps, type TurnComparison, rerunTurns } from '../rethink.js';
-import { type RecordedActivity, getActivityResult } from './facts.js';
-import { type Recording, getServiceType, listReasonerCalls } from './recording.js';
-import { type ReevaluateDeps, reevaluateProposal } from './rejudge.js';
+import type {
+  PolicyEvaluation,
+  PolicyEvaluationInput,
+  StateObservation,
+} from '../../../workflows/activity-contract.js';
+import { type RerunTurnsDeps, rerunTurns, type TurnComparison } from '../rerun-turns.js';
+import { getActivityResult, type RecordedActivity } from './recorded-activities.js';
+import { getServiceType, listReasonerCalls, type Recording } from './recording.js';
+import { type ReevaluateDeps, reevaluateProposal } from './reevaluate.js';
 
 /** One decision in a recorded ticket, compared with what the decision would be now. */
 export interface BacktestRow {
@@ -28,7 +32,10 @@ export interface PastTicket {
 }
 
 /** Re-evaluates every policy decision in a ticket under another policy, using the facts from that time. */
-export async function backtestPolicy({ recording, evidence }: PastTicket, deps: ReevaluateDeps): Promise<BacktestRow[]> {
+export async function backtestPolicy(
+  { recording, evidence }: PastTicket,
+  deps: ReevaluateDeps,
+): Promise<BacktestRow[]> {
   const rows: BacktestRow[] = [];
   for (const judged of recording.facts.filter(({ name, outcome }) => name === 'judge' && outcome?.kind === 'completed'))
     rows.push(await backtestDecision({ judged, recording, evidence }, deps));
@@ -39,7 +46,10 @@ interface PastPolicyDecision extends PastTicket {
   readonly judged: RecordedActivity;
 }
 
-async function backtestDecision({ judged, recording, evidence }: PastPolicyDecision, deps: ReevaluateDeps): Promise<BacktestRow> {
+async function backtestDecision(
+  { judged, recording, evidence }: PastPolicyDecision,
+  deps: ReevaluateDeps,
+): Promise<BacktestRow> {
   const input = judged.input as PolicyEvaluationInput;
   const recorded = getActivityResult<PolicyEvaluation>(judged) as PolicyEvaluation;
   const row = {
@@ -84,7 +94,9 @@ export async function backtestPrompt({ recording }: PastTicket, deps: RerunTurns
   );
   const byModel = turns.filter(({ thought }) => thought.model !== null);
   const rows = (await rerunTurns(byModel, deps)).map((row) => ({ ticket, ...promptRow(row) }));
-  const others = turns.filter(({ thought }) => thought.model === null).map((turn) => ({ ticket, ...nonModelRow(turn) }));
+  const others = turns
+    .filter(({ thought }) => thought.model === null)
+    .map((turn) => ({ ticket, ...nonModelRow(turn) }));
   return [...rows, ...others].sort((a, b) => a.turn - b.turn);
 }
 

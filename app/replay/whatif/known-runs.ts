@@ -1,7 +1,7 @@
 import { parseTicketId, type TicketId, ticketId } from '../../../src/domain/ids.js';
 import type { Archive } from '../../../src/evidence/archive.js';
 import { listExecutedActions, loadArchivedRecording, type Recording } from './recording.js';
-import type { KnownRuns } from './rejudge.js';
+import type { KnownRuns } from './reevaluate.js';
 
 export interface KnownRunsOptions {
   /** `null` if the local archive belongs to another instance. */

@@ -1,13 +1,13 @@
 import type { ReasonerResult } from '../../../src/domain/diagnosis/next-step.js';
-import type { ActionRecord } from '../../../src/domain/dispatch/desk.js';
+import type { ActionRecord } from '../../../src/domain/dispatch/dispatcher.js';
 import { MedicError } from '../../../src/domain/errors.js';
 import { instant, ticketWorkflowId } from '../../../src/domain/ids.js';
 import type { Archive, ArchivedTicket } from '../../../src/evidence/archive.js';
 import type { ActionInput, ReasonerActivities } from '../../../workflows/activity-contract.js';
 import type { TicketInput } from '../../../workflows/contract.js';
 import { loadEarlierHistories, parseHistory } from '../../client/history.js';
-import { hasRun, type RecordedActivity, listRecordedActivities, getActivityResult } from './facts.js';
-import { decodePayload, type RecordedRun, parseRecordedRun } from './script.js';
+import { getActivityResult, hasRun, listRecordedActivities, type RecordedActivity } from './recorded-activities.js';
+import { decodePayload, parseRecordedRun, type RecordedRun } from './recorded-run.js';
 
 /** A recorded ticket, parsed into runs and activities. */
 export interface Recording {

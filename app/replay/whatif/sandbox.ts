@@ -6,8 +6,8 @@ import { DefaultLogger } from '@temporalio/worker';
 import type * as WorkerModule from '@temporalio/worker/lib/worker.js';
 import type { ThreadedVMWorkflowCreator } from '@temporalio/worker/lib/workflow/threaded-vm.js';
 import type { WorkflowInfo } from '@temporalio/workflow';
-import type { TimelineEvent } from '../../../src/domain/ticket/trail.js';
-import type { Payload } from './script.js';
+import type { TimelineEvent } from '../../../src/domain/ticket/timeline.js';
+import type { Payload } from './recorded-run.js';
 
 export type Job = coresdk.workflow_activation.IWorkflowActivationJob;
 export type Command = coresdk.workflow_commands.IWorkflowCommand;

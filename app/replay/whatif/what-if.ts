@@ -1,14 +1,14 @@
 import { toCanonicalJson } from '../../../src/domain/canonical.js';
 import type { EvidenceId } from '../../../src/domain/ids.js';
-import type { TimelineEvent } from '../../../src/domain/ticket/trail.js';
+import type { TimelineEvent } from '../../../src/domain/ticket/timeline.js';
 import type { EvidenceStore } from '../../../src/evidence/store.js';
-import { type ResponderDeps, createRecordedResponder } from './answers.js';
-import type { ActivityResponder } from './asked.js';
-import { type PlaybackResult, type PlaybackOptions, playRecording } from './play.js';
-import { type Recording, getServiceType } from './recording.js';
-import { replaceEvidence } from './replaced.js';
+import { type PlaybackOptions, type PlaybackResult, playRecording } from './playback.js';
+import { createRecordedResponder, type ResponderDeps } from './recorded-responder.js';
+import { getServiceType, type Recording } from './recording.js';
+import { replaceEvidence } from './replace-evidence.js';
+import type { ActivityResponder } from './responder.js';
 import type { SandboxFactory } from './sandbox.js';
-import { createTurnReasoner, type TurnReasonerOptions } from './thinker.js';
+import { createTurnReasoner, type TurnReasonerOptions } from './turn-reasoner.js';
 
 export interface WhatIfOptions extends Pick<PlaybackOptions, 'turn' | 'answer'> {
   readonly sandboxes: SandboxFactory;

@@ -2,7 +2,7 @@ import { takeServed } from '../../../lab/limiter/ask.js';
 import type { LimiterLab } from '../../../lab/limiter/client.js';
 import { ofRole } from '../../../lab/limiter/topology.js';
 import { MedicError } from '../../../src/domain/errors.js';
-import type { LoadPattern, LabClients, RequestStats } from '../../lab.js';
+import type { LabClients, LoadPattern, RequestStats } from '../../lab.js';
 
 const ERROR_LABELS = { over: 'let through above its limit', wronglyRefused: 'refused below its limit' } as const;
 

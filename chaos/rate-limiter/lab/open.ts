@@ -3,12 +3,12 @@ import { connectLimiter } from '../../../lab/limiter/client.js';
 import { ofRole } from '../../../lab/limiter/topology.js';
 import { createLocalHost } from '../../../src/host/local.js';
 import type { OpenDeps, OpenSubject } from '../../../src/subject/type.js';
-import { createLimiterObserver } from '../../../subjects/rate-limiter/observe/eyes.js';
-import type { LimiterState } from '../../../subjects/rate-limiter/picture.js';
+import { createLimiterObserver } from '../../../subjects/rate-limiter/observe/observer.js';
 import { WATCH_TIMINGS } from '../../../subjects/rate-limiter/profiles.js';
+import type { LimiterState } from '../../../subjects/rate-limiter/state.js';
 import { RATE_LIMITER } from '../../../subjects/rate-limiter/subject.js';
-import { createRedisObserver } from '../../../subjects/redis/observe/eyes.js';
-import { observeLabHost } from '../../../subjects/shared/processes/look-at-lab.js';
+import { createRedisObserver } from '../../../subjects/redis/observe/observer.js';
+import { observeLabHost } from '../../../subjects/shared/processes/observe-lab.js';
 
 /** Opens the lab in a folder as a subject. Its clients act as the probe, because they know the agreed limits. */
 export function openLab(dir: string, { profile, now }: Pick<OpenDeps, 'profile' | 'now'>): OpenSubject<LimiterState> {

@@ -1,4 +1,4 @@
-import type { LoadPattern, LabClients } from '../../lab.js';
+import type { LabClients, LoadPattern } from '../../lab.js';
 
 /** A store with keys: is it served, and is what it was told is written still there? */
 export interface Registers {
@@ -111,7 +111,10 @@ export function startRegisterClients(registers: Registers, demand: LoadPattern):
   }
 }
 
-async function checkLostWrite(registers: Registers, { key, kept }: Pick<RegisterState, 'key' | 'kept'>): Promise<string | null> {
+async function checkLostWrite(
+  registers: Registers,
+  { key, kept }: Pick<RegisterState, 'key' | 'kept'>,
+): Promise<string | null> {
   for (let tried = 1; ; tried += 1)
     try {
       const value = Number(await registers.read(key));

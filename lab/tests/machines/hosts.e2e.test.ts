@@ -5,7 +5,7 @@ import { join } from 'node:path';
 import { afterAll, beforeAll, expect, it } from '@jest/globals';
 import { hostFindings } from '../../../app/cli/doctor/hosts.js';
 import { createHostTransport } from '../../../app/config/hosts.js';
-import type { Host, CommandOutcome } from '../../../src/host/host.js';
+import type { CommandOutcome, Host } from '../../../src/host/host.js';
 import { createJournal, type RunOnceResult } from '../../../src/host/journal.js';
 import type { HostSettings } from '../../../src/subject/settings.js';
 import type { Service } from '../../../subjects/shared/processes/manager.js';
@@ -80,7 +80,8 @@ describeMachines('a way to a host', () => {
     ...{ name: 'kv', address: 'kv', transport: 'ssh', services: [], sudo: false },
     ...{ ssh: { config: sshConfigOf(dir), ...ssh }, ...more },
   });
-  const to = (host: HostSettings) => createHostTransport(host, { path: process.env.PATH ?? '', env: process.env }) as Host;
+  const to = (host: HostSettings) =>
+    createHostTransport(host, { path: process.env.PATH ?? '', env: process.env }) as Host;
   const as = (user: string) => to(settings({ user }));
   const WAYS: Readonly<Record<string, () => Host>> = {
     'on this machine': () => to(settings({}, { transport: 'local' })),

@@ -36,7 +36,9 @@ function applyCommitLine(commit: Commit, line: string): Commit {
   const author = /^Author:\s+(.+?)\s*(?:<.*>)?$/.exec(line)?.[1];
   if (author) return { ...commit, by: toOneLine(author, MAX_TEXT_CHARS) };
   // git indents the commit message.
-  return commit.subject === '' && line.startsWith('    ') ? { ...commit, subject: toOneLine(line, MAX_TEXT_CHARS) } : commit;
+  return commit.subject === '' && line.startsWith('    ')
+    ? { ...commit, subject: toOneLine(line, MAX_TEXT_CHARS) }
+    : commit;
 }
 
 function parseOneline(line: string): Commit[] {

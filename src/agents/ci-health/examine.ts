@@ -1,14 +1,14 @@
 import type { AgentReport } from '../../domain/agents/agent-report.js';
-import { formatCountWithNoun } from '../../domain/render/story.js';
+import { formatCountWithNoun } from '../../domain/render/narrative.js';
 import { parseJsonOrUndefined } from '../../domain/text/json.js';
-import type { InputFile } from '../material.js';
+import type { InputFile } from '../input-file.js';
+import { classifyTestHistory, type ResultWithRun } from './classify.js';
 import { type Commit, readCommits } from './commits.js';
-import { classifyTestHistory, type ResultWithRun } from './course.js';
+import { buildGroupFinding, type FailureGroup, recommendNextStep } from './findings.js';
 import { buildTestHistories } from './history.js';
 import { readJunit } from './junit.js';
 import { readLog } from './log.js';
 import type { TestRun } from './run.js';
-import { buildGroupFinding, type FailureGroup, recommendNextStep } from './tell.js';
 import { readWorkflowRuns } from './workflow-runs.js';
 
 type Kind = FailureGroup['course']['kind'];
@@ -86,11 +86,15 @@ function buildSummary(groups: readonly FailureGroup[]): string {
     groups.filter(({ course }) => course.kind === kind).reduce((sum, { tests }) => sum + tests.length, 0);
   const [broken, once, flaky] = [count('broken'), count('once'), count('flaky')];
   return [
-    ...(broken > 0 ? [`${formatCountWithNoun(broken, 'test')} ${broken === 1 ? 'fails' : 'fail'} in each of the last runs`] : []),
+    ...(broken > 0
+      ? [`${formatCountWithNoun(broken, 'test')} ${broken === 1 ? 'fails' : 'fail'} in each of the last runs`]
+      : []),
     ...(once > 0 ? [`${formatCountWithNoun(once, 'test')} failed once, in the last run`] : []),
     ...(flaky > 0 ? [`${formatCountWithNoun(flaky, 'test')} ${flaky === 1 ? 'is' : 'are'} flaky`] : []),
   ].join(', ');
 }
 
 const describeNoFailures = (tests: number, reports: number): string =>
-  reports === 0 ? 'no report of tests could be read' : `${formatCountWithNoun(tests, 'test')} in ${formatCountWithNoun(reports, 'report')}`;
+  reports === 0
+    ? 'no report of tests could be read'
+    : `${formatCountWithNoun(tests, 'test')} in ${formatCountWithNoun(reports, 'report')}`;

@@ -1,6 +1,6 @@
+import type { ResultWithRun } from './classify.js';
 import type { Commit } from './commits.js';
 import { isSameCommit } from './commits.js';
-import type { ResultWithRun } from './course.js';
 import type { ParsedLog } from './log.js';
 import { BUILD_TEST_NAME } from './log.js';
 import type { TestRun } from './run.js';
@@ -9,7 +9,10 @@ import type { TestRun } from './run.js';
  * Returns each test's results across all runs, oldest first. If the runs span several branches, each branch gets its
  * own history.
  */
-export function buildTestHistories(runs: readonly TestRun[], commits: readonly Commit[]): ReadonlyMap<string, readonly ResultWithRun[]> {
+export function buildTestHistories(
+  runs: readonly TestRun[],
+  commits: readonly Commit[],
+): ReadonlyMap<string, readonly ResultWithRun[]> {
   const branches = new Set(runs.map(({ branch }) => branch));
   const histories = new Map<string, ResultWithRun[]>();
   for (const run of addImplicitPasses(sortRuns(runs, commits)))

@@ -1,8 +1,8 @@
 import sax from 'sax';
 import { toOneLine } from '../../domain/text/plain-text.js';
-import type { InputFile } from '../material.js';
+import type { InputFile } from '../input-file.js';
 import { parseTimestamp } from '../series/dates.js';
-import { findGitHash, type TestResult, type TestRun, recordTestResult } from './run.js';
+import { findGitHash, recordTestResult, type TestResult, type TestRun } from './run.js';
 
 /** A parsed JUnit report. `isCut` is true if the file is truncated. */
 export type ParsedJunit = TestRun & { readonly isCut: boolean };
@@ -98,7 +98,8 @@ class ReportBuilder {
     if (tag === 'testsuite') this.suites.pop();
     if (tag === 'property') this.closeProperty();
     if (tag === 'testcase') this.closeCase();
-    if (this.current?.says === '' && OUTCOME_BY_ELEMENT[tag]) this.current = { ...this.current, says: firstLine(this.words) };
+    if (this.current?.says === '' && OUTCOME_BY_ELEMENT[tag])
+      this.current = { ...this.current, says: firstLine(this.words) };
   }
 
   /** Start time of the earliest suite in epoch milliseconds, or `null` if no suite has a timestamp. */
@@ -142,10 +143,14 @@ interface TestCase {
 }
 
 /** Builds a test case with its full name. Some tools repeat the class in the name, and others omit it. */
-function buildTestCase({ classname, class: named, name = '', status, result }: Attributes, suites: readonly string[]): TestCase {
+function buildTestCase(
+  { classname, class: named, name = '', status, result }: Attributes,
+  suites: readonly string[],
+): TestCase {
   const within = classname || named || suites.findLast((suite) => suite !== '') || '';
   const test = within === '' || name.startsWith(within) ? name : `${within}.${name}`;
-  const state = OUTCOME_BY_STATUS[normaliseName(status ?? '')] ?? OUTCOME_BY_STATUS[normaliseName(result ?? '')] ?? 'passed';
+  const state =
+    OUTCOME_BY_STATUS[normaliseName(status ?? '')] ?? OUTCOME_BY_STATUS[normaliseName(result ?? '')] ?? 'passed';
   return { test: toOneLine(test, MAX_TEXT_CHARS), outcome: state, says: '' };
 }
 

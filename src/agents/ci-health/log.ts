@@ -1,7 +1,7 @@
 import { stripVTControlCharacters } from 'node:util';
 import { toOneLine } from '../../domain/text/plain-text.js';
-import type { InputFile } from '../material.js';
-import { findGitHash, type TestResult, type TestRun, recordTestResult } from './run.js';
+import type { InputFile } from '../input-file.js';
+import { findGitHash, recordTestResult, type TestResult, type TestRun } from './run.js';
 
 const MAX_TEXT_CHARS = 200;
 
@@ -60,7 +60,8 @@ export function readLog({ name, text }: InputFile): ParsedLog | null {
   if (!hasTests && broke === null) return null;
   const hasFailed = [...results.values()].some(({ outcome }) => outcome === 'failed');
   // If any test failed, attribute the error to the tests rather than the build.
-  if (broke !== null && !hasFailed) recordTestResult(results, BUILD_TEST_NAME, { outcome: 'failed', says: toOneLine(broke, MAX_TEXT_CHARS) });
+  if (broke !== null && !hasFailed)
+    recordTestResult(results, BUILD_TEST_NAME, { outcome: 'failed', says: toOneLine(broke, MAX_TEXT_CHARS) });
   return {
     ...{ name, results, hasTests },
     at: stamp === undefined ? null : Date.parse(stamp.slice(0, stamp.indexOf(' '))),
@@ -73,7 +74,11 @@ function parseResultLine(line: string): (TestResult & { readonly test: string })
   for (const { line: form, outcome } of RESULT_PATTERNS) {
     const found = form.exec(line)?.groups;
     if (found?.test)
-      return { test: toOneLine(found.test, MAX_TEXT_CHARS), outcome, says: toOneLine(found.says ?? '', MAX_TEXT_CHARS) };
+      return {
+        test: toOneLine(found.test, MAX_TEXT_CHARS),
+        outcome,
+        says: toOneLine(found.says ?? '', MAX_TEXT_CHARS),
+      };
   }
   return null;
 }

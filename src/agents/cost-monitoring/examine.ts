@@ -1,7 +1,7 @@
 import type { AgentReport, Finding } from '../../domain/agents/agent-report.js';
-import { formatCountWithNoun } from '../../domain/render/story.js';
+import { formatCountWithNoun } from '../../domain/render/narrative.js';
 import { parseJsonOrUndefined } from '../../domain/text/json.js';
-import type { InputFile } from '../material.js';
+import type { InputFile } from '../input-file.js';
 import { parsePrometheusSeries } from '../series/prometheus.js';
 import { mean, type Series } from '../series/series.js';
 import { parseSeriesTable } from '../series/table.js';
@@ -13,7 +13,8 @@ import { aggregateByDay, type DailyCosts, formatDay, sumDailyCosts } from './day
 export function examineCosts(material: readonly InputFile[]): AgentReport {
   const { series, month: budget, gaps } = readAll(material);
   const costs = series.filter(({ points }) => points.length > 0).map(aggregateByDay);
-  if (costs.length === 0 || !costs.some(({ days }) => days.length >= MIN_DAYS)) return insufficientDataReport(costs, gaps);
+  if (costs.length === 0 || !costs.some(({ days }) => days.length >= MIN_DAYS))
+    return insufficientDataReport(costs, gaps);
   const all = sumDailyCosts(costs);
   const rises = costs
     .flatMap((one) => ({ one, change: findCostIncrease(one) }))
@@ -78,12 +79,15 @@ function parseInput({ name, text }: InputFile): ParsedInputs {
 function insufficientDataReport(costs: readonly DailyCosts[], gaps: readonly string[]): AgentReport {
   const longest = Math.max(0, ...costs.map(({ days }) => days.length));
   const why =
-    costs.length === 0 ? 'no costs could be read' : `${formatCountWithNoun(longest, 'day')} say nothing about what is usual`;
+    costs.length === 0
+      ? 'no costs could be read'
+      : `${formatCountWithNoun(longest, 'day')} say nothing about what is usual`;
   return { verdict: 'cannot tell', needs: 'person', summary: `cannot tell: ${why}`, findings: [], plan: [], gaps };
 }
 
 /** Checks whether a rise is significant, meaning that it exceeds 1% of the average total daily cost. */
-const isSignificant = (change: CostIncrease, all: DailyCosts): boolean => getExtraCost(change) > 0.01 * mean(all.days.slice(-28));
+const isSignificant = (change: CostIncrease, all: DailyCosts): boolean =>
+  getExtraCost(change) > 0.01 * mean(all.days.slice(-28));
 
 const getExtraCost = ({ usual, now }: CostIncrease): number => now - usual;
 

@@ -1,10 +1,10 @@
 import semver from 'semver';
 import { type AgentReport, type Finding, truncateLines } from '../../domain/agents/agent-report.js';
-import { formatCountWithNoun } from '../../domain/render/story.js';
-import { extractJson, type InputFile, getJsonParseError } from '../material.js';
+import { formatCountWithNoun } from '../../domain/render/narrative.js';
+import { extractJson, getJsonParseError, type InputFile } from '../input-file.js';
 import { type Advisory, SEVERITIES, type Severity } from './advisory.js';
-import { findDependencyPath, type Lockfile, readLockfile, listDependents } from './lock.js';
-import { type VulnerablePackage, type PackageFix, choosePackageFix } from './mend.js';
+import { choosePackageFix, type PackageFix, type VulnerablePackage } from './fix.js';
+import { findDependencyPath, type Lockfile, listDependents, readLockfile } from './lock.js';
 import { readNpmAudit } from './npm-audit.js';
 import { readOsv } from './osv.js';
 import { readYarnAudit } from './yarn-audit.js';
@@ -47,7 +47,11 @@ function readAll(material: readonly InputFile[]): ParsedInputs {
     else if (lock) read = { ...read, lock };
     else if (found && !('gap' in found))
       read = { ...read, reports: read.reports + 1, advisories: [...read.advisories, ...found] };
-    else read = { ...read, gaps: [...read.gaps, `${name}: ${found?.gap ?? getJsonParseError(text) ?? UNKNOWN_FORMAT_MESSAGE}`] };
+    else
+      read = {
+        ...read,
+        gaps: [...read.gaps, `${name}: ${found?.gap ?? getJsonParseError(text) ?? UNKNOWN_FORMAT_MESSAGE}`],
+      };
   }
   return read;
 }
@@ -63,7 +67,9 @@ function groupByPackage(advisories: readonly Advisory[], lock: Lockfile | null):
       const key = JSON.stringify([ecosystem, name, version]);
       const known = ills.get(key)?.advisories ?? [];
       const same = known.find(({ id }) => id === advisory.id);
-      const merged = same ? known.map((one) => (one === same ? mergeAdvisories(one, advisory) : one)) : [...known, advisory];
+      const merged = same
+        ? known.map((one) => (one === same ? mergeAdvisories(one, advisory) : one))
+        : [...known, advisory];
       ills.set(key, { name, ecosystem, version, advisories: merged });
     }
   return [...ills.values()];

@@ -56,7 +56,10 @@ const OlderPackage: z.ZodType<OlderPackage> = z.lazy(() =>
 );
 
 /** Lock file format of npm 5 and 6. */
-const LockfileV1Schema = z.object({ lockfileVersion: z.literal(1), dependencies: z.record(z.string(), OlderPackage).default({}) });
+const LockfileV1Schema = z.object({
+  lockfileVersion: z.literal(1),
+  dependencies: z.record(z.string(), OlderPackage).default({}),
+});
 
 /** Parses the installed packages from a lock file. Returns `null` if it is not an npm lock file. */
 export function readLockfile(json: unknown): Lockfile | null {
@@ -73,7 +76,12 @@ function parseV2Packages(packages: z.infer<typeof LockfileV2Schema>['packages'])
       one.link
         ? []
         : {
-            ...{ name: one.name ?? getPackageName(path), version: one.version ?? '', path, isDev: one.dev || one.devOptional },
+            ...{
+              name: one.name ?? getPackageName(path),
+              version: one.version ?? '',
+              path,
+              isDev: one.dev || one.devOptional,
+            },
             needs: { ...one.peerDependencies, ...one.optionalDependencies, ...one.dependencies },
           },
     ),
@@ -83,7 +91,10 @@ function parseV2Packages(packages: z.infer<typeof LockfileV2Schema>['packages'])
 
 const getPackageName = (path: string): string => path.slice(path.lastIndexOf('node_modules/') + 'node_modules/'.length);
 
-const parseV1Packages = (packages: Readonly<Record<string, OlderPackage>>, within: string): readonly InstalledPackage[] =>
+const parseV1Packages = (
+  packages: Readonly<Record<string, OlderPackage>>,
+  within: string,
+): readonly InstalledPackage[] =>
   Object.entries(packages).flatMap(([name, { version, dev, requires, dependencies = {} }]) => {
     const path = `${within}node_modules/${name}`;
     const needs = typeof requires === 'object' ? requires : {};
@@ -94,7 +105,10 @@ const parseV1Packages = (packages: Readonly<Record<string, OlderPackage>>, withi
  * Returns the shortest dependency path from a direct dependency to the package. Returns an empty list if nothing
  * depends on it.
  */
-export function findDependencyPath({ packages, root }: Lockfile, wanted: InstalledPackage): readonly InstalledPackage[] {
+export function findDependencyPath(
+  { packages, root }: Lockfile,
+  wanted: InstalledPackage,
+): readonly InstalledPackage[] {
   const byPath = new Map(packages.map((one) => [one.path, one]));
   const seen = new Set<InstalledPackage>();
   const needed = new Set(packages.flatMap(({ needs }) => Object.keys(needs)));
@@ -129,7 +143,11 @@ export function listDependents({ packages }: Lockfile, wanted: InstalledPackage)
 }
 
 /** Resolves a package as Node does, searching the given folder first and then its ancestors. */
-function resolveDependency(byPath: ReadonlyMap<string, InstalledPackage>, from: string, name: string): InstalledPackage | undefined {
+function resolveDependency(
+  byPath: ReadonlyMap<string, InstalledPackage>,
+  from: string,
+  name: string,
+): InstalledPackage | undefined {
   const parts = from.split('/');
   for (let length = parts.length; length >= 0; length -= 1) {
     const found = byPath.get([...parts.slice(0, length), 'node_modules', name].join('/'));

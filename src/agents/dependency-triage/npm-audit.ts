@@ -1,6 +1,6 @@
 import * as z from 'zod';
 import { toOneLine } from '../../domain/text/plain-text.js';
-import { type SuggestedFix, type Advisory, extractAdvisoryId, parseSeverity } from './advisory.js';
+import { type Advisory, extractAdvisoryId, parseSeverity, type SuggestedFix } from './advisory.js';
 
 const Text = z
   .string()
@@ -86,7 +86,10 @@ export function readNpmAudit(json: unknown): readonly Advisory[] | { readonly ga
 const describeFailure = ({ error, message }: z.infer<typeof Failure>): string =>
   toOneLine([error.code, error.summary || message].filter(Boolean).join(' ') || 'it does not say why', 200);
 
-function parseV2Vulnerability({ via, fixAvailable }: z.infer<typeof AuditReportV2Schema>['vulnerabilities'][string]): Advisory[] {
+function parseV2Vulnerability({
+  via,
+  fixAvailable,
+}: z.infer<typeof AuditReportV2Schema>['vulnerabilities'][string]): Advisory[] {
   return via.flatMap((one) => {
     if (typeof one === 'string') return [];
     return {
@@ -120,7 +123,11 @@ function parseV1Advisory(one: AuditReportV1['advisories'][string], actions: Audi
   const action = actions.find(({ resolves }) => resolves.some(({ id }) => `${id}` === `${one.id}`));
   const path = one.findings[0]?.paths[0]?.split('>');
   return {
-    ...{ id: extractAdvisoryId(one.url) ?? `${one.id}`, title: toOneLine(one.title, 160), severity: parseSeverity(one.severity) },
+    ...{
+      id: extractAdvisoryId(one.url) ?? `${one.id}`,
+      title: toOneLine(one.title, 160),
+      severity: parseSeverity(one.severity),
+    },
     ...{ package: one.module_name, ecosystem: 'npm', versions: one.findings.map(({ version }) => version) },
     ...{ vulnerable: one.vulnerable_versions, fixed: listLowerBounds(one.patched_versions) },
     isDev: action?.resolves.every(({ id, dev }) => `${id}` !== `${one.id}` || dev) ?? null,

@@ -1,6 +1,6 @@
 import * as z from 'zod';
 import { toOneLine } from '../../domain/text/plain-text.js';
-import { type Advisory, extractAdvisoryId, type Severity, parseSeverity, severityFromScore } from './advisory.js';
+import { type Advisory, extractAdvisoryId, parseSeverity, type Severity, severityFromScore } from './advisory.js';
 
 const Event = z.object({
   introduced: z.string().optional(),

@@ -3,7 +3,7 @@ import * as z from 'zod';
 import type { DeployScope } from '../../domain/agents/deploy-rule.js';
 import type { Objective } from '../../domain/agents/objective.js';
 import { toOneLine } from '../../domain/text/plain-text.js';
-import type { InputFile } from '../material.js';
+import type { InputFile } from '../input-file.js';
 import { parseTimestamp } from '../series/dates.js';
 
 /** A deploy and the objectives that must be met after it. */
@@ -55,7 +55,8 @@ const DeploymentStatusSchema = z.object({
  * Returns the parsed JSON or YAML of a file that may describe a deploy or objectives. Returns `undefined` for any other
  * file.
  */
-export const parseJsonOrYaml = ({ text }: Pick<InputFile, 'text'>, json: unknown): unknown => json ?? tryParseYaml(text);
+export const parseJsonOrYaml = ({ text }: Pick<InputFile, 'text'>, json: unknown): unknown =>
+  json ?? tryParseYaml(text);
 
 /** Parses a deploy. Returns `null` if the input does not describe one. */
 export function readDeploy(written: unknown): Deploy | null {

@@ -2,12 +2,12 @@ import type { AgentReport, Finding } from '../../domain/agents/agent-report.js';
 import type { Objective } from '../../domain/agents/objective.js';
 import { BAD_DEPLOY } from '../../domain/diagnosis/cause.js';
 import { parseJsonOrUndefined } from '../../domain/text/json.js';
-import type { InputFile } from '../material.js';
+import type { InputFile } from '../input-file.js';
 import { parsePrometheusSeries } from '../series/prometheus.js';
 import type { Series } from '../series/series.js';
 import { parseSeriesTable } from '../series/table.js';
-import { type Deploy, readDeploy, readObjectives, getDeployValidationError, parseJsonOrYaml } from './deploy.js';
-import { type SeriesVerdict, evaluateSeries } from './judge.js';
+import { type Deploy, getDeployValidationError, parseJsonOrYaml, readDeploy, readObjectives } from './deploy.js';
+import { evaluateSeries, type SeriesVerdict } from './evaluate-series.js';
 import { type ParsedMeasurement, parseMeasurement } from './measured.js';
 
 /** Decides whether to keep or roll back a deploy, based on metrics from before and after it. */
@@ -22,7 +22,9 @@ export function examineDeploy(material: readonly InputFile[]): AgentReport {
   return {
     ...{ verdict, gaps, summary: `${verdict}: ${buildSummary(deploy, judged)}` },
     needs: verdict === 'keep' ? 'nobody' : 'person',
-    findings: [...judged].sort((a, b) => VERDICT_ORDER.indexOf(a.says) - VERDICT_ORDER.indexOf(b.says)).map(buildFinding),
+    findings: [...judged]
+      .sort((a, b) => VERDICT_ORDER.indexOf(a.says) - VERDICT_ORDER.indexOf(b.says))
+      .map(buildFinding),
     plan: buildPlan(verdict, deploy),
     ...(verdict === 'roll back' && {
       remedy: { step: 0, cause: { class: BAD_DEPLOY, target: shortRevision(deploy.revision) } },
@@ -31,7 +33,10 @@ export function examineDeploy(material: readonly InputFile[]): AgentReport {
 }
 
 /** Evaluates a measured objective. An objective that could not be measured counts as unknown, not healthy. */
-function evaluateMeasurement({ objective, series, gap, seenAt }: ParsedMeasurement, deploy: Deploy): readonly SeriesVerdict[] {
+function evaluateMeasurement(
+  { objective, series, gap, seenAt }: ParsedMeasurement,
+  deploy: Deploy,
+): readonly SeriesVerdict[] {
   const told: readonly SeriesVerdict[] =
     gap === undefined
       ? series.map((one) => evaluateSeries(one, { ...deploy, objectives: [objective] }))
@@ -101,7 +106,8 @@ function buildSummary({ revision, hasFailed }: Deploy, judged: readonly SeriesVe
 }
 
 /** Abbreviates a commit hash to 12 characters, the form in which services report their revision. */
-const shortRevision = (revision: string): string => (/^[0-9a-f]{12,}$/.test(revision) ? revision.slice(0, 12) : revision);
+const shortRevision = (revision: string): string =>
+  /^[0-9a-f]{12,}$/.test(revision) ? revision.slice(0, 12) : revision;
 
 const FINDING_KINDS = { worse: 'worse', unknown: 'unclear', well: 'well' } as const;
 

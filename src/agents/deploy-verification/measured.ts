@@ -1,7 +1,7 @@
 import * as z from 'zod';
 import type { ObjectiveMeasurement } from '../../domain/agents/objective.js';
 import { parseJsonOrUndefined } from '../../domain/text/json.js';
-import type { InputFile } from '../material.js';
+import type { InputFile } from '../input-file.js';
 import { parsePrometheusSeries } from '../series/prometheus.js';
 import type { Series } from '../series/series.js';
 

@@ -8,7 +8,7 @@ import { instant } from '../../domain/ids.js';
 import { type KnownSecrets, maskSecrets } from '../../domain/text/clean.js';
 import { parseJsonOrUndefined } from '../../domain/text/json.js';
 import { toOneLine } from '../../domain/text/plain-text.js';
-import type { ParsedEvent } from './seen.js';
+import type { ParsedEvent } from './parsed-event.js';
 
 const Labels = z.record(z.string(), z.string());
 const time = z.iso.datetime({ offset: true });

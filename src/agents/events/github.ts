@@ -1,6 +1,6 @@
 import * as z from 'zod';
 import { toOneLine } from '../../domain/text/plain-text.js';
-import type { ParsedEvent } from './seen.js';
+import type { ParsedEvent } from './parsed-event.js';
 
 const Payload = z.object({
   action: z.string().optional(),

@@ -3,7 +3,7 @@ import type { Alert } from '../../domain/dispatch/alert.js';
 import { isOwnAlert, OWN_ALERT_REASON } from '../../domain/dispatch/own-notification.js';
 import { instant } from '../../domain/ids.js';
 import { toOneLine } from '../../domain/text/plain-text.js';
-import type { ParsedEvent } from './seen.js';
+import type { ParsedEvent } from './parsed-event.js';
 
 /** The fields that Medic uses from a PagerDuty incident webhook, version 3. */
 const Message = z.object({
@@ -31,11 +31,14 @@ const OPENED = ['incident.triggered', 'incident.reopened', 'incident.unacknowled
  *
  * @returns `null` if the JSON is not a PagerDuty webhook.
  */
-export function parsePagerdutyWebhook(json: unknown): { readonly seen: ParsedEvent; readonly alert: Alert | null } | null {
+export function parsePagerdutyWebhook(
+  json: unknown,
+): { readonly seen: ParsedEvent; readonly alert: Alert | null } | null {
   const read = Message.safeParse(json);
   if (!read.success) return null;
   const { event_type: kind, occurred_at: at, data } = read.data.event;
-  if (MEDIC_DEDUP_KEY.test(data.incident_key ?? '')) return { seen: { quiet: 'Medic itself told PagerDuty' }, alert: null };
+  if (MEDIC_DEDUP_KEY.test(data.incident_key ?? ''))
+    return { seen: { quiet: 'Medic itself told PagerDuty' }, alert: null };
   const isOver = kind === 'incident.resolved';
   if (!isOver && isOwnAlert(data.title)) return { seen: { quiet: OWN_ALERT_REASON }, alert: null };
   if (!isOver && !OPENED.includes(kind)) return { seen: { quiet: `${kind} asks for nothing` }, alert: null };

@@ -3,11 +3,11 @@ import * as z from 'zod';
 import { isOwnAlert, OWN_ALERT_REASON } from '../../domain/dispatch/own-notification.js';
 import { parseJsonOrUndefined } from '../../domain/text/json.js';
 import { detectFormat } from '../formats.js';
-import type { InputFile } from '../material.js';
+import type { InputFile } from '../input-file.js';
 import { alertToEvent, parseAlertmanagerWebhook } from './alertmanager.js';
 import { parseGithubWebhook } from './github.js';
 import { parsePagerdutyWebhook } from './pagerduty.js';
-import type { ParsedEvent } from './seen.js';
+import type { ParsedEvent } from './parsed-event.js';
 
 /**
  * Extracts the events from a file. A saved webhook is treated as that webhook, with one event per alert for
@@ -15,7 +15,11 @@ import type { ParsedEvent } from './seen.js';
  */
 export function readEvents(file: InputFile): readonly ParsedEvent[] {
   const json = parseJsonOrUndefined(file.text);
-  return readAlerts(file.text, json) ?? [parsePagerdutyWebhook(json)?.seen ?? parseGithubWebhook(json, null) ?? interpretFile(file)];
+  return (
+    readAlerts(file.text, json) ?? [
+      parsePagerdutyWebhook(json)?.seen ?? parseGithubWebhook(json, null) ?? interpretFile(file),
+    ]
+  );
 }
 
 const Alerts = z.object({ receiver: z.string(), alerts: z.array(z.unknown()) });

@@ -1,7 +1,7 @@
 import Papa from 'papaparse';
 import { toOneLine } from '../../domain/text/plain-text.js';
-import { type DayOrder, parseDate, isDate, isAmbiguousDate, inferDayOrder } from './dates.js';
-import { type DecimalSeparator, inferDecimalSeparator, extractDigits, parseLocalizedNumber } from './numbers.js';
+import { type DayOrder, inferDayOrder, isAmbiguousDate, isDate, parseDate } from './dates.js';
+import { type DecimalSeparator, extractDigits, inferDecimalSeparator, parseLocalizedNumber } from './numbers.js';
 import type { Point, Series } from './series.js';
 
 /** The series in a table, or a message that explains why the table cannot be read. */
@@ -28,7 +28,9 @@ export function parseSeriesTable(text: string): ParseTableResult | null {
   const names = new Set(days).size < days.length ? findNameColumn(columns) : null;
   const amounts = names ? pickAmountColumn(columns) : listAmountColumns(columns);
   const order = inferDayOrder(days);
-  const decimal = inferDecimalSeparator(amounts.flatMap(({ cells }) => cells.flatMap((cell) => extractDigits(cell) ?? [])));
+  const decimal = inferDecimalSeparator(
+    amounts.flatMap(({ cells }) => cells.flatMap((cell) => extractDigits(cell) ?? [])),
+  );
   const gap = describeAmbiguity({ days, order, amounts, decimal });
   if (order === null || decimal === null || gap !== null) return { gap: gap ?? 'it cannot be read' };
   const times = days.map((day) => parseDate(day, order));

@@ -22,7 +22,9 @@ const MATCH_FIELDS = ['repository', 'environment'] as const;
 
 /** Returns the most specific rule that matches a deploy, or the first on a tie. Returns `null` if none matches. */
 export function findDeployRule(deploy: DeployScope, rules: readonly DeployRule[]): DeployRule | null {
-  const fitting = rules.filter((rule) => MATCH_FIELDS.every((name) => !rule[name] || isEqualIgnoringCase(rule[name], deploy[name])));
+  const fitting = rules.filter((rule) =>
+    MATCH_FIELDS.every((name) => !rule[name] || isEqualIgnoringCase(rule[name], deploy[name])),
+  );
   const asks = (rule: DeployRule) => MATCH_FIELDS.filter((name) => rule[name]).length;
   return fitting.reduce<DeployRule | null>((best, rule) => (best && asks(best) >= asks(rule) ? best : rule), null);
 }

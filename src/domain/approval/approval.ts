@@ -40,7 +40,8 @@ export interface ApprovalRequirement {
 }
 
 /** Checks whether there are enough eligible approvers. */
-export const hasEnoughApprovers = ({ people, unsigned, who }: ApprovalRequirement): boolean => unsigned || who.length >= people;
+export const hasEnoughApprovers = ({ people, unsigned, who }: ApprovalRequirement): boolean =>
+  unsigned || who.length >= people;
 
 /** `two people, of ana, ben, eva`, `anybody, unsigned too` */
 export function describeRequiredApprovers({ people, unsigned, who }: ApprovalRequirement): string {

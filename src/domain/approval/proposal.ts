@@ -125,7 +125,13 @@ export interface StepPolicyDecision {
 }
 
 /** Decision kinds from least to most restrictive. A plan gets the most restrictive decision among its steps. */
-export const POLICY_DECISION_ORDER: readonly PolicyDecisionKind[] = ['read', 'pre-approved', 'needs-approval', 'unproven', 'forbidden'];
+export const POLICY_DECISION_ORDER: readonly PolicyDecisionKind[] = [
+  'read',
+  'pre-approved',
+  'needs-approval',
+  'unproven',
+  'forbidden',
+];
 
 export const getStrictestDecision = (rulings: readonly PolicyDecision[]): PolicyDecision =>
   rulings.reduce((a, b) => (POLICY_DECISION_ORDER.indexOf(b.kind) > POLICY_DECISION_ORDER.indexOf(a.kind) ? b : a), {

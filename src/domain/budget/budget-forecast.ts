@@ -1,5 +1,5 @@
 import { type Instant, instant } from '../ids.js';
-import { type LedgerTotals, getMonthKey } from './budget-books.js';
+import { getMonthKey, type LedgerTotals } from './ledger-totals.js';
 import type { Micros } from './money.js';
 
 /** Projected cost of the month: the amount spent and reserved, plus the recent daily mean for the remaining time. */

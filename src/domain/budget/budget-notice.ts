@@ -1,5 +1,5 @@
-import { getAccount, type LedgerTotals, updateAccount, type AccountScope } from './budget-books.js';
-import { type Ceilings, getCeiling, hasReachedWarning, formatAccountName } from './ceilings.js';
+import { type Ceilings, formatAccountName, getCeiling, hasReachedWarning } from './ceilings.js';
+import { type AccountScope, getAccount, type LedgerTotals, updateAccount } from './ledger-totals.js';
 import { formatUsd } from './money.js';
 
 /** A budget notification. */
@@ -19,7 +19,11 @@ export interface NoticeResult {
  * Warns about each account that has reached its warning threshold. A month, agent or ticket account is warned once, and
  * again only if its ceiling is raised. No warning follows a notice that the ceiling was reached.
  */
-export const addBudgetWarnings = (books: LedgerTotals, scopes: readonly AccountScope[], ceilings: Ceilings): NoticeResult =>
+export const addBudgetWarnings = (
+  books: LedgerTotals,
+  scopes: readonly AccountScope[],
+  ceilings: Ceilings,
+): NoticeResult =>
   scopes.reduce<NoticeResult>((told, scope) => addAccountWarning(told, scope, ceilings), { books, notices: [] });
 
 function addAccountWarning(told: NoticeResult, scope: AccountScope, ceilings: Ceilings): NoticeResult {

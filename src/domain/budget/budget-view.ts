@@ -1,8 +1,8 @@
 import type { Instant } from '../ids.js';
-import { type Account, getAccount, EMPTY_ACCOUNT, getMonthKey, type AccountScope } from './budget-books.js';
 import { type Forecast, forecastMonthlySpend } from './budget-forecast.js';
-import { type BudgetState, type Ceilings, getCeiling, getBudgetState } from './ceilings.js';
+import { type BudgetState, type Ceilings, getBudgetState, getCeiling } from './ceilings.js';
 import { EMPTY_LEDGER, type Ledger, type LedgerCounts } from './ledger-state.js';
+import { type Account, type AccountScope, EMPTY_ACCOUNT, getAccount, getMonthKey } from './ledger-totals.js';
 import type { Micros } from './money.js';
 
 /** One account and its remaining budget. */

@@ -1,4 +1,4 @@
-import { type Account, MAX_AGENTS, getOwnProperty, type AccountScope } from './budget-books.js';
+import { type Account, type AccountScope, getOwnProperty, MAX_AGENTS } from './ledger-totals.js';
 import { formatUsd, type Micros, usdToMicros } from './money.js';
 import { AGENT_NAME, isRecord } from './reservation.js';
 

@@ -1,7 +1,14 @@
 import type { Instant } from '../ids.js';
-import { type LedgerTotals, updateMonth, type GrantedReservation, type MonthAccount, getMonthKey, EMPTY_TOTALS } from './budget-books.js';
 import type { BudgetNotice } from './budget-notice.js';
 import type { Ceilings } from './ceilings.js';
+import {
+  EMPTY_TOTALS,
+  type GrantedReservation,
+  getMonthKey,
+  type LedgerTotals,
+  type MonthAccount,
+  updateMonth,
+} from './ledger-totals.js';
 import type { CeilingKind, ReserveResult } from './reservation.js';
 
 /**
@@ -75,7 +82,11 @@ export function incrementCounters(ledger: Ledger, by: Partial<LifetimeCounters>)
 type MonthCounter = 'calls' | 'refused' | 'lost' | 'found' | 'overruns';
 
 /** Increments a month's counters. */
-export function incrementMonthCounters(books: LedgerTotals, at: Instant, by: Partial<Record<MonthCounter, number>>): LedgerTotals {
+export function incrementMonthCounters(
+  books: LedgerTotals,
+  at: Instant,
+  by: Partial<Record<MonthCounter, number>>,
+): LedgerTotals {
   const entries = Object.entries(by) as [MonthCounter, number][];
   return updateMonth(books, getMonthKey(at), (month: MonthAccount) => ({
     ...month,

@@ -1,20 +1,26 @@
 import { type Instant, instant } from '../ids.js';
+import { addBudgetWarnings, recordCeilingReached } from './budget-notice.js';
+import { type Ceilings, describeBudgetRefusal, getCeiling } from './ceilings.js';
 import {
-  getAccount,
+  findOriginalResponse,
+  incrementCounters,
+  incrementMonthCounters,
+  type Ledger,
+  type LedgerUpdate,
+} from './ledger-state.js';
+import {
+  type AccountScope,
   addToAccounts,
-  updateAccount,
-  type GrantedReservation,
   canOpenAgentAccount,
-  MAX_AGENTS,
+  type GrantedReservation,
+  getAccount,
   getMonthKey,
+  listAccountScopes,
+  MAX_AGENTS,
   openAccounts,
   pruneLedgerTotals,
-  type AccountScope,
-  listAccountScopes,
-} from './budget-books.js';
-import { recordCeilingReached, addBudgetWarnings } from './budget-notice.js';
-import { type Ceilings, getCeiling, describeBudgetRefusal } from './ceilings.js';
-import { type LedgerUpdate, incrementCounters, incrementMonthCounters, findOriginalResponse, type Ledger } from './ledger-state.js';
+  updateAccount,
+} from './ledger-totals.js';
 import { formatUsd, type Micros } from './money.js';
 import type { Reservation, ReserveResult, Settlement } from './reservation.js';
 
@@ -71,7 +77,10 @@ export function settleReservation(ledger: Ledger, settlement: Settlement, now: I
   const open = expired.ledger.open.find((held) => held.id === id);
   const lost = expired.ledger.unknown.find((held) => held.id === id);
   const held = open ?? lost;
-  if (!held) return findOriginalResponse(ledger, id) ? expired : { ...expired, ledger: incrementCounters(expired.ledger, { strays: 1 }) };
+  if (!held)
+    return findOriginalResponse(ledger, id)
+      ? expired
+      : { ...expired, ledger: incrementCounters(expired.ledger, { strays: 1 }) };
   const settled = open ? settleOpen(expired.ledger, open, settlement) : settleUnknown(expired.ledger, held, settlement);
   const { ledger: done, notices } = addWarnings(settled.ledger, [held], now);
   return { ledger: trimLedger(done, now), notices: [...expired.notices, ...settled.notices, ...notices] };
@@ -129,7 +138,9 @@ function grantReservation(ledger: Ledger, held: GrantedReservation): LedgerUpdat
     (books, scope) => updateAccount(books, scope, (account) => ({ ...account, refusing: undefined })),
     ledger.books,
   );
-  const books = incrementMonthCounters(addToAccounts(free, held, { spent: 0, reserved: held.micros }), held.at, { calls: 1 });
+  const books = incrementMonthCounters(addToAccounts(free, held, { spent: 0, reserved: held.micros }), held.at, {
+    calls: 1,
+  });
   return { ledger: incrementCounters({ ...ledger, books, open: [...ledger.open, held] }, { granted: 1 }), notices: [] };
 }
 
@@ -166,12 +177,19 @@ function chargeWorstCase(ledger: Ledger, held: GrantedReservation): Ledger {
  * Settles a call permanently. If the two changes sum to more than zero, the call exceeded its reservation by that
  * amount.
  */
-function finalizeReservation(ledger: Ledger, held: GrantedReservation, by: { readonly spent: Micros; readonly reserved: Micros }): LedgerUpdate {
+function finalizeReservation(
+  ledger: Ledger,
+  held: GrantedReservation,
+  by: { readonly spent: Micros; readonly reserved: Micros },
+): LedgerUpdate {
   const done = { ...ledger, books: addToAccounts(ledger.books, held, by), done: [...ledger.done, held.id] };
   const excess = by.spent + by.reserved;
   if (excess <= 0) return { ledger: done, notices: [] };
   const isFirst = ledger.books.months[getMonthKey(held.at)]?.overruns === 0;
-  const counted = incrementCounters({ ...done, books: incrementMonthCounters(done.books, held.at, { overruns: 1 }) }, { overruns: 1 });
+  const counted = incrementCounters(
+    { ...done, books: incrementMonthCounters(done.books, held.at, { overruns: 1 }) },
+    { overruns: 1 },
+  );
   const cost = formatUsd(held.micros + excess);
   const text = `A call of ticket ${held.ticket} cost ${cost}, more than the ${formatUsd(held.micros)} reserved as its worst case. It is booked; the estimate is wrong.`;
   return { ledger: counted, notices: isFirst ? [{ kind: 'overrun', text }] : [] };
@@ -180,12 +198,17 @@ function finalizeReservation(ledger: Ledger, held: GrantedReservation, by: { rea
 /** Issues warnings for the affected accounts, except those of past months. */
 function addWarnings(ledger: Ledger, touched: readonly GrantedReservation[], now: Instant): LedgerUpdate {
   if (!ledger.ceilings) return { ledger, notices: [] };
-  const scopes = touched.flatMap(listAccountScopes).filter((scope) => scope.kind === 'ticket' || scope.month === getMonthKey(now));
+  const scopes = touched
+    .flatMap(listAccountScopes)
+    .filter((scope) => scope.kind === 'ticket' || scope.month === getMonthKey(now));
   const { books, notices } = addBudgetWarnings(ledger.books, scopes, ledger.ceilings);
   return { ledger: { ...ledger, books }, notices };
 }
 
-const trimLedgerUpdate = ({ ledger, notices }: LedgerUpdate, now: Instant): LedgerUpdate => ({ ledger: trimLedger(ledger, now), notices });
+const trimLedgerUpdate = ({ ledger, notices }: LedgerUpdate, now: Instant): LedgerUpdate => ({
+  ledger: trimLedger(ledger, now),
+  notices,
+});
 
 function trimLedger(ledger: Ledger, now: Instant): Ledger {
   const early = ledger.open.slice(0, -MAX_ENTRIES.open).reduce(chargeWorstCase, ledger);
@@ -201,4 +224,7 @@ function trimLedger(ledger: Ledger, now: Instant): Ledger {
   };
 }
 
-const removeReservation = (held: readonly GrantedReservation[], one: GrantedReservation): readonly GrantedReservation[] => held.filter(({ id }) => id !== one.id);
+const removeReservation = (
+  held: readonly GrantedReservation[],
+  one: GrantedReservation,
+): readonly GrantedReservation[] => held.filter(({ id }) => id !== one.id);

@@ -1,9 +1,9 @@
 import { type Instant, parseTicketId, type Target, type TicketId } from '../ids.js';
 import type { Violation } from '../monitor/violation.js';
-import type { OtherTicket } from './digest.js';
 import type { Evidence } from './evidence.js';
 import type { Expectation } from './expectation.js';
 import type { NextStep } from './next-step.js';
+import type { OtherTicket } from './reasoner-input.js';
 
 type ConcludeStep = Extract<NextStep, { kind: 'conclude' }>;
 
@@ -75,7 +75,10 @@ function acceptIfHealthy({ broken, unknown }: ConclusionContext, claim: string, 
 /**
  * Validates an `expected` conclusion. A critical violation is never expected, even if an operator's action caused it.
  */
-function validateExpected({ expectation }: ConcludeStep, { broken, expected, target }: ConclusionContext): ConclusionVerdict {
+function validateExpected(
+  { expectation }: ConcludeStep,
+  { broken, expected, target }: ConclusionContext,
+): ConclusionVerdict {
   if (!expectation) return refuse(['`expected` must say which expectation: planned-stop, cold-start or even-by-score']);
   const recognised = expected.filter(({ kind }) => kind === expectation);
   const own = recognised.find((e) => e.target === null || target === null || e.target === target);

@@ -105,7 +105,16 @@ export function formatRecalledKnowledge({ hits, recurring, settings }: RecalledK
 }
 
 /** `4 days ago process-dead/tikv-2, resolved: tikv-2 does not answer (the same symptom; post-mortems/2026-12-20-tikv-1)` */
-export function formatHit({ title, age, outcome, cause, because, contradicted, corrected, name }: KnowledgeHit): string {
+export function formatHit({
+  title,
+  age,
+  outcome,
+  cause,
+  because,
+  contradicted,
+  corrected,
+  name,
+}: KnowledgeHit): string {
   const facts = [cause || 'no cause named', outcome, corrected ?? ''].filter((part) => part !== '').join(', ');
   const mark = contradicted === undefined ? '' : `CONTRADICTED by ${contradicted}: `;
   return `${mark}${age} ${facts}: ${title} (${because}; ${name})`;

@@ -3,7 +3,7 @@ import { shortHash } from '../short-hash.js';
 import { formatCause } from './cause.js';
 import type { Evidence } from './evidence.js';
 import type { NextStep } from './next-step.js';
-import { type Call, serializeCall, describeCall } from './query.js';
+import { type Call, describeCall, serializeCall } from './query.js';
 
 /**
  * State for detecting a ticket that is going in circles. Turns are compared by meaning, not by their exact bytes. It is
@@ -72,7 +72,11 @@ export function trackQueryResults(
 ): Progress {
   const notes = looks.map(({ call, found }) => ({ key: normalizeCall(call), outcome: getResultKey(found) }));
   const what = looks.map(({ call }) => collapseWhitespace(describeCall(call))).join(', ');
-  return recordEntries(progress, notes, what === '' ? 'no query at all' : `the same queries with the same answers: ${what}`);
+  return recordEntries(
+    progress,
+    notes,
+    what === '' ? 'no query at all' : `the same queries with the same answers: ${what}`,
+  );
 }
 
 /** Records a wait. Waiting again when nothing has changed is not progress, so a ticket cannot wait forever. */
@@ -137,7 +141,8 @@ function recordEntries(progress: Progress, notes: readonly ProgressEntry[], what
 
 const MAX_DESCRIPTION_LENGTH = 200;
 
-const truncate = (text: string): string => (text.length > MAX_DESCRIPTION_LENGTH ? `${text.slice(0, MAX_DESCRIPTION_LENGTH - 1)}…` : text);
+const truncate = (text: string): string =>
+  text.length > MAX_DESCRIPTION_LENGTH ? `${text.slice(0, MAX_DESCRIPTION_LENGTH - 1)}…` : text;
 
 /** Identifies a result by its exit status, body hash and failure reason, ignoring its time and duration. */
 const getResultKey = (found: Evidence | null): string =>

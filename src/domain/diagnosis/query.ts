@@ -83,5 +83,7 @@ export function parseQuery(text: string): Call | null {
   const [, host, command] = SHELL_CALL_PATTERN.exec(text.trim()) ?? [];
   if (host && command) return { kind: 'shell', host, command };
   const [, api, node, path] = GET_CALL_PATTERN.exec(text.trim()) ?? [];
-  return api && path ? { kind: 'http', api, ...(node && { node }), method: 'GET', path: encodeQueryValues(path) } : null;
+  return api && path
+    ? { kind: 'http', api, ...(node && { node }), method: 'GET', path: encodeQueryValues(path) }
+    : null;
 }

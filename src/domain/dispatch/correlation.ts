@@ -75,7 +75,10 @@ export function correlate(tickets: readonly OpenTicket[], report: Report, rules:
   if (untargeted.length > 0) plan.placeSymptoms(untargeted);
   return {
     ...plan.result(),
-    clear: [...listClearedByTicket(tickets, report), ...moved.map(({ ticket, violations }) => ({ ticket, violations }))],
+    clear: [
+      ...listClearedByTicket(tickets, report),
+      ...moved.map(({ ticket, violations }) => ({ ticket, violations })),
+    ],
   };
 }
 

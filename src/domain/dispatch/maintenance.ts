@@ -1,5 +1,5 @@
 import type { UserMessage } from '../approval/approval.js';
-import { msBetween, type Instant, type Target } from '../ids.js';
+import { type Instant, msBetween, type Target } from '../ids.js';
 import type { Report, Violation } from '../monitor/violation.js';
 import { addMs } from '../ticket/waits.js';
 
@@ -64,7 +64,8 @@ export interface EndMaintenanceRequest extends UserMessage {
 /**
  * Returns the identifier that a signed end request is bound to, so that it is valid for no other window on any subject.
  */
-export const getWindowSigningId = (subject: string, { id, from }: MaintenanceWindow): string => `${subject} ${id} ${from}`;
+export const getWindowSigningId = (subject: string, { id, from }: MaintenanceWindow): string =>
+  `${subject} ${id} ${from}`;
 
 /** Validates a request. Returns an error message, or `null` if it is valid. */
 export function validateMaintenanceRequest(request: MaintenanceRequest, book: MaintenanceState): string | null {
@@ -113,7 +114,11 @@ export interface SuppressionResult {
  * A single-target window covers untargeted symptoms only while its target has a violation. It never covers critical
  * ones, which indicate a fault beyond the planned work.
  */
-export function suppressViolations(book: MaintenanceState, report: Report, known: ReadonlySet<string>): SuppressionResult {
+export function suppressViolations(
+  book: MaintenanceState,
+  report: Report,
+  known: ReadonlySet<string>,
+): SuppressionResult {
   if (book.open.length === 0) return { book, report };
   const fresh = report.active.filter(({ fingerprint }) => !known.has(fingerprint));
   const open = book.open.map((window) => applyReportToWindow(window, fresh, report));
@@ -129,7 +134,11 @@ const isSuppressedBy = ({ target, recorded }: MaintenanceWindow, violation: Viol
   (target === null || violation.target !== null || violation.severity !== 'critical') &&
   recorded.some((entry) => entry.violation.fingerprint === violation.fingerprint);
 
-function applyReportToWindow(window: MaintenanceWindow, fresh: readonly Violation[], report: Report): MaintenanceWindow {
+function applyReportToWindow(
+  window: MaintenanceWindow,
+  fresh: readonly Violation[],
+  report: Report,
+): MaintenanceWindow {
   if (!isRunning(window, report.at)) return window;
   const own = fresh.filter(({ target }) => target !== null && (window.target === null || target === window.target));
   const still = buildStillActivePredicate(report);
@@ -148,7 +157,12 @@ const isSymptomOf = (
  * Uses the same rule as for tickets: a violation clears only if its check has had results for long enough and it is
  * neither active nor suspected.
  */
-function buildStillActivePredicate({ active, suspect, judged, cleared = [] }: Report): (violation: Violation) => boolean {
+function buildStillActivePredicate({
+  active,
+  suspect,
+  judged,
+  cleared = [],
+}: Report): (violation: Violation) => boolean {
   const held = new Set([...active.map(({ fingerprint }) => fingerprint), ...suspect]);
   return ({ fingerprint, invariant }) =>
     !cleared.includes(fingerprint) && (held.has(fingerprint) || !judged.includes(invariant));
@@ -187,7 +201,11 @@ export function closeWindow(
   const until = msBetween(now, window.until) > 0 ? now : window.until;
   const ended = { ...window, until, ...(by === undefined ? {} : { endedBy: by }) };
   return {
-    book: { ...book, open: book.open.filter((each) => each.id !== id), past: [...book.past, ended].slice(-MAX_PAST_WINDOWS) },
+    book: {
+      ...book,
+      open: book.open.filter((each) => each.id !== id),
+      past: [...book.past, ended].slice(-MAX_PAST_WINDOWS),
+    },
     left: window.recorded.flatMap(({ isActive, violation }) => (isActive ? [violation] : [])),
   };
 }

@@ -34,7 +34,9 @@ export function routeEvent(event: Event, agents: readonly RoutableAgent[]): Rout
 /** Returns each agent's match result, to explain the routing. */
 export const matchAgents = (event: Event, agents: readonly RoutableAgent[]): readonly AgentMatch[] =>
   agents.map(({ name, triggers = [] }) => {
-    const best = triggers.filter((trigger) => getMismatchReason(trigger, event) === null).sort((a, b) => countConditions(b) - countConditions(a))[0];
+    const best = triggers
+      .filter((trigger) => getMismatchReason(trigger, event) === null)
+      .sort((a, b) => countConditions(b) - countConditions(a))[0];
     if (best) return { agent: name, asks: countConditions(best), why: `it declares ${describeTrigger(best)}` };
     const nearest = triggers.find(({ from }) => from === event.from);
     return {

@@ -38,9 +38,19 @@ export interface ReadingOrigin {
   readonly source: string;
 }
 
-export const known = <T>(value: T, { at, source }: ReadingOrigin): Known<T> => ({ known: true, value, observedAt: at, source });
+export const known = <T>(value: T, { at, source }: ReadingOrigin): Known<T> => ({
+  known: true,
+  value,
+  observedAt: at,
+  source,
+});
 
-export const gap = (reason: string, { at, source }: ReadingOrigin): Gap => ({ known: false, reason, observedAt: at, source });
+export const gap = (reason: string, { at, source }: ReadingOrigin): Gap => ({
+  known: false,
+  reason,
+  observedAt: at,
+  source,
+});
 
 /**
  * Returns a reading's value, or `null` if it is unknown. Use it only where unknown and false lead to the same message.

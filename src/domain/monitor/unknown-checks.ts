@@ -80,7 +80,8 @@ interface DefinedCheck {
   readonly check: CheckResult;
 }
 
-const getGraceSamples = ({ optional }: CheckDefinition): number => (optional ? OPTIONAL_GRACE_SAMPLES : CORE_GRACE_SAMPLES);
+const getGraceSamples = ({ optional }: CheckDefinition): number =>
+  optional ? OPTIONAL_GRACE_SAMPLES : CORE_GRACE_SAMPLES;
 
 function nextOutage(history: CheckHistory, defined: DefinedCheck, input: UnknownChecksInput): CheckHistory['outage'] {
   const { outage } = history;
@@ -99,7 +100,10 @@ function isCoverageGap({ everKnown, everComplete }: CheckHistory, { definition, 
 }
 
 /** Checks whether another violation already tells a person why this check has no result. */
-function isExplained({ broken: own, unjudged = [] }: CheckResult, { broken, definitions }: UnknownChecksInput): boolean {
+function isExplained(
+  { broken: own, unjudged = [] }: CheckResult,
+  { broken, definitions }: UnknownChecksInput,
+): boolean {
   const explainsAll = ({ invariant, severity }: Violation) =>
     severity === 'critical' || definitions.some(({ name, explainsUnknown }) => explainsUnknown && name === invariant);
   if (own.length > 0 || broken.some(explainsAll)) return true;

@@ -1,11 +1,17 @@
-import type { ApprovalFacts, ApprovalFact, Proposal, Step, StepPolicyDecision } from '../approval/proposal.js';
-import { getConfidence } from '../diagnosis/board.js';
+import type { ApprovalFact, ApprovalFacts, Proposal, Step, StepPolicyDecision } from '../approval/proposal.js';
 import { formatCause } from '../diagnosis/cause.js';
 import type { Evidence } from '../diagnosis/evidence.js';
+import { getConfidence } from '../diagnosis/hypotheses.js';
 import type { Hypothesis } from '../diagnosis/hypothesis.js';
 import { describeCall } from '../diagnosis/query.js';
 import type { TicketId } from '../ids.js';
-import { formatAuthor, formatEvidenceLine, describeJustification, describeRollback, formatPolicyDecision } from './story.js';
+import {
+  describeJustification,
+  describeRollback,
+  formatAuthor,
+  formatEvidenceLine,
+  formatPolicyDecision,
+} from './narrative.js';
 
 /*
  * The content of the approval card, except for time-dependent parts. It is both displayed and hashed, and a decision
@@ -74,7 +80,8 @@ const formatLeadingHypothesis = (h: Hypothesis): string =>
   `${h.id} ${formatCause(h.cause)} (${getConfidence(h).toFixed(2)}): ${h.because}${h.against.length > 0 ? `; against it ${h.against.join(' ')}` : ''}`;
 
 /** Formats a refuted hypothesis. The reason is in its evidence, which `e N` displays. */
-const formatRefutedHypothesis = ({ id, cause, against }: Hypothesis): string => `${id} ${formatCause(cause)} (${against.join(' ')})`;
+const formatRefutedHypothesis = ({ id, cause, against }: Hypothesis): string =>
+  `${id} ${formatCause(cause)} (${against.join(' ')})`;
 
 function formatStepLines(step: Step, ruled: StepPolicyDecision | undefined): string[] {
   const call = describeCall(step.call);
@@ -93,7 +100,8 @@ function formatStepLines(step: Step, ruled: StepPolicyDecision | undefined): str
 /** Formats the facts that policy checked for a plan with `steps` steps. A fact common to all steps appears once. */
 export function formatApprovalFacts(basis: ApprovalFacts, steps: number): string {
   const facts = basis.filter(isDisplayed).map(({ fact, value }) => `${toDisplayName(fact)}: ${value}`);
-  const isOfAll = (words: string) => facts.filter((other) => stripStepPrefix(other) === stripStepPrefix(words)).length === steps;
+  const isOfAll = (words: string) =>
+    facts.filter((other) => stripStepPrefix(other) === stripStepPrefix(words)).length === steps;
   return [...new Set(facts.map((words) => (isOfAll(words) ? stripStepPrefix(words) : words)))].join(' · ');
 }
 
@@ -103,4 +111,5 @@ const toDisplayName = (fact: string): string => fact.replace('gaps in the pictur
 const stripStepPrefix = (words: string): string => words.replace(/^step \d+: /, '');
 
 /** Checks whether to display a fact. Commands and rollbacks are already shown with their step. */
-const isDisplayed = ({ fact, compare }: ApprovalFact): boolean => compare !== 'shown' && !/(^|: )(command|undo)$/.test(fact);
+const isDisplayed = ({ fact, compare }: ApprovalFact): boolean =>
+  compare !== 'shown' && !/(^|: )(command|undo)$/.test(fact);

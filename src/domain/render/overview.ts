@@ -1,8 +1,8 @@
 import { formatReportSections } from '../agents/agent-report.js';
 import { describeRequiredApprovers } from '../approval/approval.js';
-import { getConfidence, getLeadingHypothesis } from '../diagnosis/board.js';
 import { formatCause } from '../diagnosis/cause.js';
 import type { Evidence } from '../diagnosis/evidence.js';
+import { getConfidence, getLeadingHypothesis } from '../diagnosis/hypotheses.js';
 import type { Hypothesis } from '../diagnosis/hypothesis.js';
 import { formatRecalledKnowledge } from '../diagnosis/memory.js';
 import { describeCall } from '../diagnosis/query.js';
@@ -10,9 +10,9 @@ import type { Instant } from '../ids.js';
 import { isClosed } from '../ticket/phases.js';
 import type { PendingProposal, Ticket } from '../ticket/ticket.js';
 import type { Section } from './card.js';
-import { dots, formatAuthor, formatEvidenceLine, formatPolicyDecision, formatTicketUsage } from './story.js';
+import { formatUtcTime } from './format-time.js';
+import { dots, formatAuthor, formatEvidenceLine, formatPolicyDecision, formatTicketUsage } from './narrative.js';
 import { listSymptoms, withAge } from './symptom-lines.js';
-import { formatUtcTime } from './tell-time.js';
 
 /** Maximum number of lines per section. The rest are only counted. */
 const MAX_SECTION_LINES = 3;
@@ -113,7 +113,10 @@ const formatPastProposals = ({ proposals }: Ticket): readonly string[] =>
     .filter(({ end }) => end !== null)
     .map((p) => `#${p.number} ${p.title} (${formatCause(p.cause)}): ${p.end}${p.note ? `, ${p.note}` : ''}`);
 
-function buildPendingSections({ proposal, ruling, need, approvals = [], expiresAt, changes = [] }: PendingProposal, now?: Instant): Section[] {
+function buildPendingSections(
+  { proposal, ruling, need, approvals = [], expiresAt, changes = [] }: PendingProposal,
+  now?: Instant,
+): Section[] {
   const { number, title, by, steps, effect, risk } = proposal;
   const calls = steps.slice(0, MAX_SECTION_LINES).map(({ call }) => describeCall(call));
   const more = steps.length - calls.length;
@@ -129,7 +132,8 @@ function buildPendingSections({ proposal, ruling, need, approvals = [], expiresA
 }
 
 function formatVerification({ phase, proof: done, trail }: Ticket): readonly string[] {
-  if (phase !== 'verifying') return done ? [`${done.result}; cause gone: ${CAUSE_GONE_LABELS[`${done.causeGone}`]}`] : [];
+  if (phase !== 'verifying')
+    return done ? [`${done.result}; cause gone: ${CAUSE_GONE_LABELS[`${done.causeGone}`]}`] : [];
   const last = trail.events.findLast((event) => event.type === 'sampled');
   return last?.type === 'sampled' ? [`${dots(last.inRow, last.needed)} ${last.sample.reason}`] : ['begins'];
 }

@@ -2,19 +2,21 @@ import { formatRecalledKnowledge } from '../diagnosis/memory.js';
 import { msBetween } from '../ids.js';
 import { escapeMarkdown } from '../text/markdown.js';
 import type { Ticket } from '../ticket/ticket.js';
-import type { TimelineEvent } from '../ticket/trail.js';
-import { formatHypotheses } from './board-lines.js';
+import type { TimelineEvent } from '../ticket/timeline.js';
 import type { Section } from './card.js';
-import { listNextCommands } from './next-verbs.js';
-import { formatSectionsAsText, buildOverview } from './overview.js';
-import { formatMsAsSeconds, renderTimelineEvent, formatEvidenceLine } from './story.js';
+import { formatHypotheses } from './hypothesis-lines.js';
+import { formatEvidenceLine, formatMsAsSeconds, renderTimelineEvent } from './narrative.js';
+import { listNextCommands } from './next-commands.js';
+import { buildOverview, formatSectionsAsText } from './overview.js';
 
 /**
  * Writes the handoff summary: the reason for the escalation, a one-screen overview and the available commands. The
  * first line can be read on its own.
  */
 export function renderHandoffSummary(ticket: Ticket, reason: string): string {
-  const verbs = listNextCommands({ ...ticket, phase: 'escalated' }).map(({ words, what }) => `./medic ${words}  (${what})`);
+  const verbs = listNextCommands({ ...ticket, phase: 'escalated' }).map(
+    ({ words, what }) => `./medic ${words}  (${what})`,
+  );
   return [
     `${ticket.id} needs a person: ${reason}`,
     '',
@@ -61,7 +63,9 @@ export function renderTicketReport(ticket: Ticket): string {
     '',
     '## Evidence',
     '',
-    ...formatBullets(ticket.evidence.map((e) => `${formatEvidenceLine(e)} (sha256 ${e.sha256.slice(0, 12)}, ${e.bytes} bytes)`)),
+    ...formatBullets(
+      ticket.evidence.map((e) => `${formatEvidenceLine(e)} (sha256 ${e.sha256.slice(0, 12)}, ${e.bytes} bytes)`),
+    ),
     '',
   ].join('\n');
 }

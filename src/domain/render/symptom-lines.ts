@@ -1,8 +1,8 @@
-import { msBetween, type Instant } from '../ids.js';
+import { type Instant, msBetween } from '../ids.js';
 import { findWorst, sortBySeverity, type Violation } from '../monitor/violation.js';
 import { isClosed } from '../ticket/phases.js';
 import { getIncidentStart, type Ticket } from '../ticket/ticket.js';
-import { formatUtcTime } from './tell-time.js';
+import { formatUtcTime } from './format-time.js';
 
 /** Maximum number of symptom lines. The rest are only counted. */
 const MAX_LINES = 3;
@@ -34,7 +34,10 @@ export function listSymptoms(ticket: Ticket, now?: Instant): readonly string[] {
   const isOpen = !isClosed(ticket.phase);
   const active = sortBySeverity(ticket.violations).map((symptom, index) => {
     const age = isOpen ? describeAge(findReportTime(ticket, symptom), now) : null;
-    const notes = [...(index === 0 ? [`since ${formatUtcTime(symptom.since, now)}`] : []), ...(age === null ? [] : [age])];
+    const notes = [
+      ...(index === 0 ? [`since ${formatUtcTime(symptom.since, now)}`] : []),
+      ...(age === null ? [] : [age]),
+    ];
     return notes.length === 0 ? symptom.message : `${symptom.message} (${notes.join('; ')})`;
   });
   const recovered = isOpen ? listRecovered(ticket, now) : [];
@@ -52,7 +55,9 @@ export function describeCurrentSymptom(ticket: Pick<Ticket, 'phase' | 'symptom' 
 function listRecovered({ violations, cleared }: Ticket, now?: Instant): readonly string[] {
   const latest = new Map(cleared.map((entry) => [entry.violation.fingerprint, entry]));
   for (const { fingerprint } of violations) latest.delete(fingerprint);
-  return [...latest.values()].map(({ violation, at }) => `recovered at ${formatUtcTime(at, now)}: ${violation.message}`);
+  return [...latest.values()].map(
+    ({ violation, at }) => `recovered at ${formatUtcTime(at, now)}: ${violation.message}`,
+  );
 }
 
 /** Returns the time at which a symptom was reported, which is when its message and the numbers in it were current. */

@@ -52,7 +52,11 @@ const KIND_LABELS: Readonly<Record<NotificationKind, string>> = {
 const MAX_TITLE_CHARACTERS = 200;
 
 /** `tikv/1 needs you: #2 start-store tikv-2` */
-export function formatNotificationTitle({ kind, ticket, text }: Pick<Notification, 'kind' | 'ticket' | 'text'>): string {
+export function formatNotificationTitle({
+  kind,
+  ticket,
+  text,
+}: Pick<Notification, 'kind' | 'ticket' | 'text'>): string {
   const who = ticket === null ? KIND_LABELS[kind] : `${ticket} ${KIND_LABELS[kind]}`;
   const first = getFirstLine(text).replace(/^#+ /, '').trim();
   // A handoff summary already starts with the ticket ID.

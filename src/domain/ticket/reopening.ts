@@ -1,6 +1,6 @@
 import { INITIAL_PROGRESS } from '../diagnosis/progress.js';
 import { SYMPTOM_WINDOW_MS } from '../dispatch/correlation.js';
-import { msBetween, type Instant } from '../ids.js';
+import { type Instant, msBetween } from '../ids.js';
 import { findWorst, isMoreSevere, takesPriority, type Violation } from '../monitor/violation.js';
 import type { Limits } from './limits.js';
 import type { SymptomLog, Ticket } from './ticket.js';

@@ -19,7 +19,10 @@ export function getStepApprovalFacts(basis: ApprovalFacts, number: number): Appr
  * the fault that they repair is gone. The remainder needs a new ID, because its steps are renumbered from 1 and the
  * host's journal identifies a step by plan ID and number.
  */
-export function getRemainingPlan(pending: PendingProposal, { done, id }: { readonly done: number; readonly id: ProposalId }): PendingProposal {
+export function getRemainingPlan(
+  pending: PendingProposal,
+  { done, id }: { readonly done: number; readonly id: ProposalId },
+): PendingProposal {
   if (done === 0) return pending;
   const { proposal, drafts, basis, steps, ran = 0 } = pending;
   const left = proposal.steps.slice(done);
@@ -38,5 +41,7 @@ export const describeStepsRun = ({ ran = 0, drafts }: Pick<PendingProposal, 'ran
   ran === 0 ? '' : `${ran} of ${ran + drafts.length} steps ran`;
 
 /** Prepends the number of completed steps, if any, to the notes on a plan's outcome. */
-export const prependStepsRun = (plan: Pick<PendingProposal, 'ran' | 'drafts'>, words: readonly string[]): readonly string[] =>
-  [describeStepsRun(plan), ...words].filter((said) => said !== '');
+export const prependStepsRun = (
+  plan: Pick<PendingProposal, 'ran' | 'drafts'>,
+  words: readonly string[],
+): readonly string[] => [describeStepsRun(plan), ...words].filter((said) => said !== '');

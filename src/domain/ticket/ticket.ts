@@ -1,19 +1,26 @@
 import type { AgentReport } from '../agents/agent-report.js';
 import type { Approval, ApprovalRequirement } from '../approval/approval.js';
-import type { ApprovalFacts, Proposal, PolicyDecision, Step, StepDraft, StepPolicyDecision } from '../approval/proposal.js';
-import type { PastProposal } from '../diagnosis/digest.js';
+import type {
+  ApprovalFacts,
+  PolicyDecision,
+  Proposal,
+  Step,
+  StepDraft,
+  StepPolicyDecision,
+} from '../approval/proposal.js';
 import type { Evidence } from '../diagnosis/evidence.js';
 import type { Hypothesis } from '../diagnosis/hypothesis.js';
 import type { RecalledKnowledge } from '../diagnosis/memory.js';
 import type { Objection } from '../diagnosis/objection.js';
 import { INITIAL_PROGRESS, type Progress } from '../diagnosis/progress.js';
+import type { PastProposal } from '../diagnosis/reasoner-input.js';
 import type { Instant, ProposalId, TicketId } from '../ids.js';
 import { findWorst, type Severity, type Violation } from '../monitor/violation.js';
 import type { Limits, TicketUsage } from './limits.js';
 import { ZERO_USAGE } from './limits.js';
 import type { Phase } from './phases.js';
-import type { VerificationResult, VerificationRule } from './proof.js';
-import { EMPTY_TIMELINE, type Timeline } from './trail.js';
+import { EMPTY_TIMELINE, type Timeline } from './timeline.js';
+import type { VerificationResult, VerificationRule } from './verification.js';
 
 /**
  * One incident, which is the whole state of a ticket workflow. It is a plain value, carried in full through
@@ -124,7 +131,8 @@ export interface AppliedStep extends Step {
 }
 
 /** The authorisation for a step. It also covers the rollback, which was part of the plan and its approval facts. */
-export interface StepAuthorization extends Pick<PendingProposal, 'basis' | 'rate' | 'approvedBy' | 'approvals' | 'run'> {
+export interface StepAuthorization
+  extends Pick<PendingProposal, 'basis' | 'rate' | 'approvedBy' | 'approvals' | 'run'> {
   readonly proposal: Pick<Proposal, 'id' | 'number' | 'cause'>;
 }
 
@@ -247,7 +255,11 @@ export function openTicket(filing: NewTicketInput, admission: TicketSettings): T
  */
 export type CarriedTicket = Omit<Ticket, 'progress' | 'causes'> & Partial<Pick<Ticket, 'progress' | 'causes'>>;
 
-export const resumeTicket = (carried: CarriedTicket): Ticket => ({ progress: INITIAL_PROGRESS, causes: [], ...carried });
+export const resumeTicket = (carried: CarriedTicket): Ticket => ({
+  progress: INITIAL_PROGRESS,
+  causes: [],
+  ...carried,
+});
 
 /** Returns all of a ticket's violations, first the active and then the cleared ones. */
 export const listAllViolations = ({

@@ -17,7 +17,14 @@ export function recordAppliedStep(
 }
 
 /** Copies only the authorisation fields, because a pending proposal contains far more. */
-const pickAuthorization = ({ proposal: { id, number, cause }, basis, rate, approvedBy, approvals, run }: StepAuthorization): StepAuthorization => ({
+const pickAuthorization = ({
+  proposal: { id, number, cause },
+  basis,
+  rate,
+  approvedBy,
+  approvals,
+  run,
+}: StepAuthorization): StepAuthorization => ({
   proposal: { id, number, cause },
   ...{ basis, rate, approvedBy, approvals, run },
 });

@@ -1,4 +1,4 @@
-import { msBetween, type Instant, instant } from '../ids.js';
+import { type Instant, instant, msBetween } from '../ids.js';
 
 /** One level of the escalation chain: the targets to notify after a given time without a response. */
 export interface EscalationLevel {
@@ -27,7 +27,12 @@ export interface WaitSchedule {
  * Returns the next reminder, the remaining escalation levels and the expiry, earliest first. Events after the expiry
  * are dropped.
  */
-export function listUpcomingWaitEvents({ since, remindAt, expiresAt, chain }: WaitSchedule): readonly ScheduledWaitEvent[] {
+export function listUpcomingWaitEvents({
+  since,
+  remindAt,
+  expiresAt,
+  chain,
+}: WaitSchedule): readonly ScheduledWaitEvent[] {
   const moments: readonly ScheduledWaitEvent[] = [
     ...(expiresAt ? [{ what: 'expire', at: expiresAt } as const] : []),
     ...chain.map(({ afterMs, tell }) => ({ what: 'tell', at: addMs(since, afterMs), who: tell }) as const),

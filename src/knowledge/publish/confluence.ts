@@ -2,7 +2,7 @@ import * as z from 'zod';
 import type { ConfluenceConfig } from '../../config/knowledge.js';
 import { MedicError } from '../../domain/errors.js';
 import { toOneLine } from '../../domain/text/plain-text.js';
-import { fetchExternal } from '../../host/through-proxy.js';
+import { fetchExternal } from '../../host/proxy-fetch.js';
 import type { Publication, PublishResult } from './publication.js';
 import { toStorageFormat } from './storage-format.js';
 
@@ -39,7 +39,11 @@ export async function publishToConfluence(what: Publication, deps: ConfluenceDep
   const isTheirs = there !== null && !there.version?.message?.startsWith(MEDIC_VERSION_PREFIX);
   if (isTheirs && deps.whenEdited === 'refuse')
     throw createPublishError(`the page "${what.title}" was edited there since; --replace writes over it`);
-  const page = { title: what.title, value: toStorageFormat(what.body), message: `${MEDIC_VERSION_PREFIX} published by ${what.by}` };
+  const page = {
+    title: what.title,
+    value: toStorageFormat(what.body),
+    message: `${MEDIC_VERSION_PREFIX} published by ${what.by}`,
+  };
   const written = await (there ? api.update(there, page) : api.create(page));
   const { base = deps.place.url, webui = `/pages/viewpage.action?pageId=${written.id}` } = written._links ?? {};
   return { where: `${base}${webui}`, note: there ? `version ${(there.version?.number ?? 0) + 1}` : 'a new page' };
@@ -86,7 +90,8 @@ function createCloudApi(deps: ConfluenceDeps): Api {
   const { space, parent } = deps.place;
   const body = (value: string) => ({ representation: 'storage', value });
   const spaceId = async () => {
-    const [found] = (await sendRequest(deps, Spaces, 'GET', `/api/v2/spaces?${new URLSearchParams({ keys: space })}`)).results;
+    const [found] = (await sendRequest(deps, Spaces, 'GET', `/api/v2/spaces?${new URLSearchParams({ keys: space })}`))
+      .results;
     if (found) return found.id;
     throw createPublishError(`there is no space ${space}, or the token may not see it`);
   };

@@ -18,7 +18,10 @@ export interface BranchCommitOptions {
  *
  * @throws MedicError `MEDIC_KNOWLEDGE_UNPUBLISHED`
  */
-export async function publishOnBranch(folder: string, { path: below, branch, message }: BranchCommitOptions): Promise<PublishResult> {
+export async function publishOnBranch(
+  folder: string,
+  { path: below, branch, message }: BranchCommitOptions,
+): Promise<PublishResult> {
   const scratch = await mkdtemp(join(tmpdir(), 'medic-publish-'));
   const env = { GIT_INDEX_FILE: join(scratch, 'index'), GIT_LITERAL_PATHSPECS: '1' };
   const git = async (args: readonly string[], input = ''): Promise<string> => {

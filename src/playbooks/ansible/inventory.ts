@@ -7,7 +7,9 @@ import type { HostSettings } from '../../subject/settings.js';
  */
 export function buildAnsibleInventory(hosts: readonly HostSettings[]): string {
   const reached = hosts.filter(({ transport }) => transport !== 'none');
-  return stringify({ all: { hosts: Object.fromEntries(reached.map((host) => [host.name, buildHostVariables(host)])) } });
+  return stringify({
+    all: { hosts: Object.fromEntries(reached.map((host) => [host.name, buildHostVariables(host)])) },
+  });
 }
 
 type Variables = Record<string, string | number | boolean>;

@@ -84,7 +84,8 @@ class PlayReader {
     if (play.vars_prompt !== undefined) this.#refuse(at, 'a play in it asks somebody (`vars_prompt`)');
     this.#staysThere(play, at, 'a play');
     for (const name of [play.vars_files ?? []].flat()) this.#beside(at, name);
-    for (const role of asArray(play.roles)) this.#role(typeof role === 'string' ? role : getRoleName(asRecord(role)), at);
+    for (const role of asArray(play.roles))
+      this.#role(typeof role === 'string' ? role : getRoleName(asRecord(role)), at);
     for (const list of TASK_LISTS) this.#tasks(asArray(play[list]), at);
   }
 
@@ -220,7 +221,8 @@ function findField(of: Fields, names: readonly string[]): { readonly value: unkn
 /** Checks whether a value is true by Ansible's rules for booleans. */
 const isTrue = (value: unknown): boolean => /^(true|yes|on)$/i.test(String(value));
 
-const getIncludedFile = (value: unknown): unknown => (typeof value === 'string' ? value.split(' ')[0] : asRecord(value).file);
+const getIncludedFile = (value: unknown): unknown =>
+  typeof value === 'string' ? value.split(' ')[0] : asRecord(value).file;
 
 const getRoleName = (role: Fields): unknown => role.role ?? role.name;
 

@@ -43,7 +43,8 @@ const ENFORCED_SETTINGS = {
  */
 export function restrictAnsibleConfig(own: string): string {
   const lines = own.split(/\r?\n/);
-  const isOurs = (line: string) => Object.hasOwn(ENFORCED_SETTINGS, /^\s*(\w+)\s*[=:]/.exec(line)?.[1]?.toLowerCase() ?? '');
+  const isOurs = (line: string) =>
+    Object.hasOwn(ENFORCED_SETTINGS, /^\s*(\w+)\s*[=:]/.exec(line)?.[1]?.toLowerCase() ?? '');
   const kept = lines.filter((line) => !isOurs(line));
   const ours = Object.entries(ENFORCED_SETTINGS).map(([name, value]) => `${name} = ${value}`);
   const at = kept.findIndex((line) => /^\s*\[defaults\]/i.test(line));

@@ -92,7 +92,9 @@ function isBounded(code: string): boolean {
   const fixed = counted.flatMap(([, variable = '', bound = '']) =>
     /^\d/.test(bound) ? [variable] : [variable, bound],
   );
-  return fixed.every((name) => !hasAssignmentTo(rest, name)) && !(fixed.includes('NF') && /\$[^=;}]*[^=!<>]=[^=]/.test(rest));
+  return (
+    fixed.every((name) => !hasAssignmentTo(rest, name)) && !(fixed.includes('NF') && /\$[^=;}]*[^=!<>]=[^=]/.test(rest))
+  );
 }
 
 /** Detects a statement that doubles a string, such as `x = x x`. */

@@ -52,10 +52,17 @@ const HASH: ReadOnlySpec = { flags: 'b', operands: ['file'] };
 
 const COMPRESSED_GREP: ReadOnlySpec = { ...GREP, flags: 'abcEFGHhiIlLnoPqsvwxz', descends: [] };
 
-const JSON_TOOL: ReadOnlySpec = { values: { m: /^json\.tool$/ }, operands: ['file'], most: 1, must: 'm', order: 'first' };
+const JSON_TOOL: ReadOnlySpec = {
+  values: { m: /^json\.tool$/ },
+  operands: ['file'],
+  most: 1,
+  must: 'm',
+  order: 'first',
+};
 
 /** Matches service and system logs, but not authentication logs. */
-const LOG_PATH = /^\/(?!.*\/(?:\.|auth|secure|audit|sudo))(?:var\/log|[\w./-]+\/log)\/(?:[\w-]+\/)*[\w-]+(?:\.log[\w.-]*)?$/;
+const LOG_PATH =
+  /^\/(?!.*\/(?:\.|auth|secure|audit|sudo))(?:var\/log|[\w./-]+\/log)\/(?:[\w-]+\/)*[\w-]+(?:\.log[\w.-]*)?$/;
 
 /** Readers that may run as root. They are limited to logs, because file permissions no longer protect secrets. */
 export const LOG_READERS: Readonly<Record<string, ReadOnlySpec>> = {

@@ -1,4 +1,4 @@
-import type { CommandClassifier, Word } from '../row.js';
+import type { CommandClassifier, Word } from '../classifier.js';
 import { classifyBySpec, type ReadOnlySpec } from './reader.js';
 
 /** The `find` options that only search and print. Excludes `-delete`, `-fprint` and similar. */

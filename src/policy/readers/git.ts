@@ -1,7 +1,7 @@
-import type { CommandClassifier } from '../row.js';
-import { getPathAccess } from '../rows/secret-places.js';
+import type { CommandClassifier } from '../classifier.js';
+import { getPathAccess } from '../classifiers/restricted-paths.js';
 import { literal } from '../shell/words.js';
-import { type Finding, type ReadOnlySpec, buildSubcommandClassifiers } from './reader.js';
+import { buildSubcommandClassifiers, type Finding, type ReadOnlySpec } from './reader.js';
 
 /** The host on which git reads a subject's source code, without any configuration supplied by the repository. */
 export const SOURCE_HOST = 'source';
@@ -46,7 +46,10 @@ const LOG: ReadOnlySpec = {
   },
 };
 
-const REF_LISTING: ReadOnlySpec = { longs: ['all', 'tags', 'always', 'long', 'contains', 'list'], operands: [checkRepositoryArgument] };
+const REF_LISTING: ReadOnlySpec = {
+  longs: ['all', 'tags', 'always', 'long', 'contains', 'list'],
+  operands: [checkRepositoryArgument],
+};
 
 const SUBCOMMANDS: Readonly<Record<string, ReadOnlySpec>> = {
   'log, show': LOG,
@@ -86,7 +89,11 @@ const SUBCOMMANDS: Readonly<Record<string, ReadOnlySpec>> = {
  * Classifiers for read-only git commands on the source host. Anywhere else, repository configuration could make git run
  * anything.
  */
-export const GIT_CLASSIFIERS: readonly CommandClassifier[] = buildSubcommandClassifiers('git', { order: 'mixed' }, SUBCOMMANDS).map((row) => ({
+export const GIT_CLASSIFIERS: readonly CommandClassifier[] = buildSubcommandClassifiers(
+  'git',
+  { order: 'mixed' },
+  SUBCOMMANDS,
+).map((row) => ({
   ...row,
   classify: (argv, host, inventory) => {
     const [program, ...words] = argv.words.filter(({ text }, at) => at !== 1 || text !== '--no-pager');

@@ -1,7 +1,7 @@
+import type { CommandClassifier } from '../classifier.js';
 import type { Inventory } from '../inventory.js';
-import type { CommandClassifier } from '../row.js';
 import type { ParsedArguments } from '../shell/options.js';
-import { checkHost, type Finding, type ReadOnlySpec, buildSubcommandClassifiers } from './reader.js';
+import { buildSubcommandClassifiers, checkHost, type Finding, type ReadOnlySpec } from './reader.js';
 import { durationFromOptions } from './samples.js';
 
 const PORTS = /^\d{1,5}$/;
@@ -107,7 +107,8 @@ function buildFirewallListSpec(): ReadOnlySpec {
     values: { t: 'text' },
     operands: ['text'],
     most: 1,
-    only: ({ given }: ParsedArguments): Finding => (given.some(({ name }) => /^[LS]$/.test(name)) ? 'reads' : 'unknown'),
+    only: ({ given }: ParsedArguments): Finding =>
+      given.some(({ name }) => /^[LS]$/.test(name)) ? 'reads' : 'unknown',
   };
 }
 
@@ -163,5 +164,9 @@ export const NETWORK_CLASSIFIERS: readonly CommandClassifier[] = [
     { dashes: 'one', longs: ['j', 's', 'd'] },
     { '(link|fdb|vlan|mdb)': {}, '(link|fdb|vlan|mdb) show': TEXT_OPERANDS },
   ),
-  ...buildSubcommandClassifiers('nft', { flags: 'anjs' }, { 'list (ruleset|tables|table|chains|chain|sets|counters)': TEXT_OPERANDS }),
+  ...buildSubcommandClassifiers(
+    'nft',
+    { flags: 'anjs' },
+    { 'list (ruleset|tables|table|chains|chain|sets|counters)': TEXT_OPERANDS },
+  ),
 ];

@@ -1,8 +1,15 @@
+import {
+  type Argv,
+  type CommandClass,
+  type CommandClassifier,
+  READ,
+  restrictedQuery,
+  type Word,
+} from '../classifier.js';
+import { RECURSIVE_GLOB } from '../classifiers/paths.js';
+import { getPathAccess } from '../classifiers/restricted-paths.js';
 import { type Inventory, isKnownHost } from '../inventory.js';
-import { type Argv, type CommandClass, type CommandClassifier, restrictedQuery, READ, type Word } from '../row.js';
-import { RECURSIVE_GLOB } from '../rows/paths.js';
-import { getPathAccess } from '../rows/secret-places.js';
-import { type ParsedOption, isOneWord, type OptionSpec, type ParsedArguments, readOptions } from '../shell/options.js';
+import { isOneWord, type OptionSpec, type ParsedArguments, type ParsedOption, readOptions } from '../shell/options.js';
 import { isLiteral, literal } from '../shell/words.js';
 
 /**
@@ -72,7 +79,9 @@ const MAX_PROGRAM_LENGTH = 2_000;
 export const MAX_WAIT_SECONDS = 60;
 
 /** Creates one classifier for each program in a table. */
-export const buildProgramClassifiers = (readers: Readonly<Record<string, ReadOnlySpec>>): readonly CommandClassifier[] =>
+export const buildProgramClassifiers = (
+  readers: Readonly<Record<string, ReadOnlySpec>>,
+): readonly CommandClassifier[] =>
   Object.entries(readers).map(([program, reader]) => ({
     program,
     classify: (argv, _, inventory) => classifyBySpec(argv, reader, inventory),
@@ -83,7 +92,11 @@ export const buildProgramClassifiers = (readers: Readonly<Record<string, ReadOnl
  *
  * @returns `null` if the command is not known to be read-only.
  */
-export function classifyBySpec({ words, folder }: Argv, reader: ReadOnlySpec, inventory: Inventory): CommandClass | null {
+export function classifyBySpec(
+  { words, folder }: Argv,
+  reader: ReadOnlySpec,
+  inventory: Inventory,
+): CommandClass | null {
   const options = readOptions(words.slice(1), toOptionSpec(reader));
   if (!options) return reader.harmless && !words.every(isLiteral) ? READ : null;
   const findings = [
@@ -98,7 +111,8 @@ export function classifyBySpec({ words, folder }: Argv, reader: ReadOnlySpec, in
   if (options.given.some(({ name }) => reader.endless?.includes(name))) return restrictedQuery(NEVER_ENDS_REASON);
   if (reader.needs && !hasOption(options, reader.needs)) return restrictedQuery(NEVER_ENDS_REASON);
   const seconds = reader.seconds?.(options) ?? 0;
-  if (!(seconds <= MAX_WAIT_SECONDS)) return restrictedQuery(seconds === Number.POSITIVE_INFINITY ? NEVER_ENDS_REASON : TOO_LONG_REASON);
+  if (!(seconds <= MAX_WAIT_SECONDS))
+    return restrictedQuery(seconds === Number.POSITIVE_INFINITY ? NEVER_ENDS_REASON : TOO_LONG_REASON);
   return seconds > 0 ? { kind: 'read', seconds } : READ;
 }
 
@@ -139,7 +153,9 @@ export const buildSubcommandClassifiers = (
   Object.entries(verbs).flatMap(([names, reader]) =>
     names
       .split(', ')
-      .flatMap((name) => buildProgramClassifiers({ [program]: withSubcommand(name.split(' ').filter(Boolean), common, reader) })),
+      .flatMap((name) =>
+        buildProgramClassifiers({ [program]: withSubcommand(name.split(' ').filter(Boolean), common, reader) }),
+      ),
   );
 
 function withSubcommand(verb: readonly string[], common: ReadOnlySpec, reader: ReadOnlySpec): ReadOnlySpec {
@@ -169,7 +185,11 @@ interface OperandContext {
   readonly folder: string | undefined;
 }
 
-function checkOperands(options: ParsedArguments, reader: ReadOnlySpec, { inventory, folder }: OperandContext): Finding[] {
+function checkOperands(
+  options: ParsedArguments,
+  reader: ReadOnlySpec,
+  { inventory, folder }: OperandContext,
+): Finding[] {
   const { given, operands } = options;
   const { least = 0, most = Number.POSITIVE_INFINITY, descends = [], operands: declared = [] } = reader;
   const kinds = typeof declared === 'function' ? declared(given) : declared;

@@ -1,5 +1,5 @@
-import type { CommandClassifier } from '../row.js';
-import { type Finding, type ReadOnlySpec, buildProgramClassifiers, buildSubcommandClassifiers } from './reader.js';
+import type { CommandClassifier } from '../classifier.js';
+import { buildProgramClassifiers, buildSubcommandClassifiers, type Finding, type ReadOnlySpec } from './reader.js';
 
 const UNIT = /^[A-Za-z0-9][\w@.:*\\-]*$/;
 const NAME = /^[\w][\w./:@-]*$/;
@@ -172,6 +172,8 @@ const KUBERNETES = buildSubcommandClassifiers(
 /** Classifiers for read-only commands of service managers and container tools. */
 export const SERVICE_CLASSIFIERS: readonly CommandClassifier[] = [
   ...SYSTEMD,
-  ...['docker', 'podman', 'crictl', 'nerdctl'].flatMap((program) => buildSubcommandClassifiers(program, {}, CONTAINERS)),
+  ...['docker', 'podman', 'crictl', 'nerdctl'].flatMap((program) =>
+    buildSubcommandClassifiers(program, {}, CONTAINERS),
+  ),
   ...KUBERNETES,
 ];

@@ -58,7 +58,14 @@ export const SYSTEM_READERS: Readonly<Record<string, ReadOnlySpec>> = {
   lsattr: { flags: 'ad', operands: ['place'] },
   namei: { flags: 'lmo', operands: ['place'] },
   file: { flags: 'biLk', operands: ['place'] },
-  seq: { flags: 'w', values: { 's f': 'text' }, operands: [/^-?\d+(\.\d+)?$/], least: 1, most: 3, only: checkSeqOperands },
+  seq: {
+    flags: 'w',
+    values: { 's f': 'text' },
+    operands: [/^-?\d+(\.\d+)?$/],
+    least: 1,
+    most: 3,
+    only: checkSeqOperands,
+  },
   expr: { operands: ['text'] },
   ps: {
     flags: 'AaefFHjlLMTwxyumc',
@@ -79,7 +86,8 @@ export const SYSTEM_READERS: Readonly<Record<string, ReadOnlySpec>> = {
     flags: 'bHciS1',
     values: { 'n d': /^\d+(\.\d+)?$/, 'p o u w E e': 'text' },
     needs: 'b',
-    seconds: (options) => (options.given.some(({ name }) => name === 'n') ? durationFromOptions('n', 'd', 3)(options) : Infinity),
+    seconds: (options) =>
+      options.given.some(({ name }) => name === 'n') ? durationFromOptions('n', 'd', 3)(options) : Infinity,
   },
   free: { flags: 'bkmghtwlv', longs: ['human', 'mega', 'giga', 'si'] },
   uptime: { flags: 'ps' },

@@ -1,4 +1,4 @@
-import type { Word } from '../row.js';
+import type { Word } from '../classifier.js';
 import type { Refusal } from './text.js';
 import { checkVariableName } from './variables.js';
 import { isLiteral } from './words.js';

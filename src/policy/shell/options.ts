@@ -1,4 +1,4 @@
-import type { Word } from '../row.js';
+import type { Word } from '../classifier.js';
 import { isLiteral } from './words.js';
 
 /** The allowed options of one program. Any unlisted option is treated as unknown, so the check fails closed. */
@@ -117,7 +117,11 @@ function readShort(words: readonly Word[], at: number, spec: OptionSpec): Option
   return { given: before, next: at + 1 };
 }
 
-function takeNext(words: readonly Word[], at: number, option: { name: string; before: readonly ParsedOption[] }): OptionReadResult | null {
+function takeNext(
+  words: readonly Word[],
+  at: number,
+  option: { name: string; before: readonly ParsedOption[] },
+): OptionReadResult | null {
   const next = words[at + 1];
   if (!next || !(isLiteral(next) || next.sample)) return null;
   return { given: [...option.before, { name: option.name, value: next.sample ?? next.text }], next: at + 2 };

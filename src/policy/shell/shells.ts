@@ -1,7 +1,7 @@
-import type { Word } from '../row.js';
-import type { WrappedCommand } from './carried.js';
+import type { Word } from '../classifier.js';
 import type { Shell } from './dialect.js';
 import { isLiteral } from './words.js';
+import type { WrappedCommand } from './wrapped-command.js';
 
 const LONG_OPTIONS = /^--(noprofile|norc|posix)$/;
 const SHORT_OPTIONS = /^[-+][euxfnvc]*$/;

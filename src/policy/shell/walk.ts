@@ -1,20 +1,20 @@
 import type * as bash from 'unbash';
 import { forEachChild, parse } from 'unbash';
-import type { Argv, Word } from '../row.js';
+import type { Argv, Word } from '../classifier.js';
 import { checkArithmetic } from './arithmetic.js';
 import { checkBuiltin } from './builtins.js';
-import type { Invocation } from './carried.js';
-import { unwrapCommand, getProgramName } from './carriers.js';
 import { checkConstruct } from './constructs.js';
 import { checkDialect, type Shell } from './dialect.js';
-import { getUnboundedReason, countIterations } from './endless.js';
-import { listScriptVariables, findRevealedVariable } from './environment.js';
+import { findRevealedVariable, listScriptVariables } from './environment.js';
 import { expandWord, type KnownVariables, MAX_EXPANSIONS } from './expand.js';
-import { inferWorkingDirectory } from './folder.js';
-import { getLoopPattern, listLoopIterations } from './rounds.js';
+import { getLoopPattern, listLoopIterations } from './loops.js';
+import { countIterations, getUnboundedReason } from './termination.js';
 import { checkText, type Refusal } from './text.js';
 import { checkVariableName } from './variables.js';
-import { formatAssignment, isLiteral, isPidLookup, literal, readWord, getSampleValue } from './words.js';
+import { formatAssignment, getSampleValue, isLiteral, isPidLookup, literal, readWord } from './words.js';
+import { inferWorkingDirectory } from './working-directory.js';
+import type { Invocation } from './wrapped-command.js';
+import { getProgramName, unwrapCommand } from './wrappers.js';
 
 /** An argv with the context gathered during flattening. */
 export interface FlatArgv extends Argv {
@@ -82,7 +82,15 @@ export function flattenScript(text: string, place: ScriptContext, out: Flattened
   const script = parse(text);
   walk(
     script,
-    { ...place, within: 'script', script, own: listScriptVariables(script), known: new Map(), patterns: new Map(), rounds: 1 },
+    {
+      ...place,
+      within: 'script',
+      script,
+      own: listScriptVariables(script),
+      known: new Map(),
+      patterns: new Map(),
+      rounds: 1,
+    },
     out,
   );
 }
@@ -131,7 +139,10 @@ const getNodeText = (node: bash.SyntaxNode): string =>
   'text' in node ? String(node.text) : node.type === 'While' ? node.kind : 'for';
 
 /** Unrolls a loop if all its iterations are known and there are few enough for a person to review. */
-function unrollLoop(loop: bash.For, { isShared, script, known, rounds: times }: WalkContext): readonly KnownVariables[] | null {
+function unrollLoop(
+  loop: bash.For,
+  { isShared, script, known, rounds: times }: WalkContext,
+): readonly KnownVariables[] | null {
   const rounds = isShared ? null : listLoopIterations(loop, script, known);
   return rounds && times * rounds.length <= MAX_EXPANSIONS ? rounds : null;
 }
@@ -244,4 +255,7 @@ const createUnclearRefusal = (words: readonly Word[], why: string): Refusal => (
   reason: `what \`${getProgramName(words)}\` would run is not certain: ${why}`,
 });
 
-const createTooDeepRefusal = (): Refusal => ({ code: 'MEDIC_POLICY_PARSE', reason: `scripts nested deeper than ${MAX_DEPTH}` });
+const createTooDeepRefusal = (): Refusal => ({
+  code: 'MEDIC_POLICY_PARSE',
+  reason: `scripts nested deeper than ${MAX_DEPTH}`,
+});

@@ -1,5 +1,5 @@
 import type * as bash from 'unbash';
-import type { Word } from '../row.js';
+import type { Word } from '../classifier.js';
 
 /** Parts that bash replaces at run time. */
 const DYNAMIC_PART_TYPES = new Set<bash.WordPart['type']>([

@@ -1,19 +1,19 @@
 import type Anthropic from '@anthropic-ai/sdk';
 import type { MessageParam } from '@anthropic-ai/sdk/resources/messages';
 import type { BudgetPort, Settlement } from '../../domain/budget/reservation.js';
-import type { ReasonerInput } from '../../domain/diagnosis/digest.js';
 import type { ReasonerResult } from '../../domain/diagnosis/next-step.js';
+import type { ReasonerInput } from '../../domain/diagnosis/reasoner-input.js';
 import type { EvidenceStore } from '../../evidence/store.js';
 import { StaleThinking } from '../model-failure.js';
 import type { Reasoner, ReasonerTools } from '../reasoner.js';
 import { fitConversationContext } from './context.js';
-import { getEvidenceNumber } from './digest-text.js';
 import { type ExchangeResult, runExchange } from './exchange.js';
-import { resolveConversationPrompt } from './kept-prompt.js';
+import { getEvidenceNumber } from './input-text.js';
 import { makePaidCall } from './paid-call.js';
 import type { PriceTable } from './prices.js';
 import type { Prompt } from './prompt.js';
-import { type RequestSettings, buildModelRequest } from './request.js';
+import { buildModelRequest, type RequestSettings } from './request.js';
+import { resolveConversationPrompt } from './stored-prompt.js';
 import {
   EMPTY_TRANSCRIPT,
   loadTranscript,

@@ -1,7 +1,7 @@
 import type { ContentBlockParam, MessageParam } from '@anthropic-ai/sdk/resources/messages';
-import type { ReasonerInput } from '../../domain/diagnosis/digest.js';
+import type { ReasonerInput } from '../../domain/diagnosis/reasoner-input.js';
 import { ModelFailure } from '../model-failure.js';
-import { DETAIL_LEVELS, type DetailLevel, renderReasonerInput } from './digest-text.js';
+import { DETAIL_LEVELS, type DetailLevel, renderReasonerInput } from './input-text.js';
 import type { Transcript, TranscriptTurn } from './transcript.js';
 
 export interface Context {

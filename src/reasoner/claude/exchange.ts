@@ -3,8 +3,8 @@ import type { HypothesisUpdate } from '../../domain/diagnosis/hypothesis.js';
 import type { NextStep } from '../../domain/diagnosis/next-step.js';
 import { ModelFailure } from '../model-failure.js';
 import type { ReasonerTools } from '../reasoner.js';
-import { type ParsedResponse, parseModelResponse } from './answer.js';
 import { readEvidence } from './read-evidence.js';
+import { type ParsedResponse, parseModelResponse } from './response.js';
 import type { Toolbox } from './tools.js';
 import { EMPTY_RESPONSE_BLOCK } from './transcript.js';
 
@@ -56,7 +56,8 @@ export async function runExchange({ opening, toolbox, body, ask }: ExchangeOptio
     if (reading.kind === 'decided') return { step: reading.step, updates, messages, open: listToolUseIds(message) };
 
     if (reading.kind === 'cut') {
-      if (cuts === MAX_CONTINUATIONS) return { step: TRUNCATED_ESCALATION, updates, messages, open: listToolUseIds(message) };
+      if (cuts === MAX_CONTINUATIONS)
+        return { step: TRUNCATED_ESCALATION, updates, messages, open: listToolUseIds(message) };
       cuts += 1;
       messages.push({ role: 'user', content: [...reading.results] });
       continue;
@@ -99,7 +100,10 @@ const TRUNCATED_ESCALATION: NextStep = {
 
 function buildEscalation(reading: Exclude<ParsedResponse, { kind: 'decided' | 'cut' }>): NextStep {
   const words = reading.kind === 'invalid' ? reading.words : 'it went on reading or updating and gave no next step';
-  return { kind: 'escalate', why: `the model could not be understood ${MAX_CORRECTIONS + 1} times; the last: ${words}` };
+  return {
+    kind: 'escalate',
+    why: `the model could not be understood ${MAX_CORRECTIONS + 1} times; the last: ${words}`,
+  };
 }
 
 /**

@@ -17,10 +17,15 @@ const NON_RETRYABLE_STATUSES = [400, 401, 402, 403, 404, 413, 422];
  */
 export function classifyCallFailure(error: unknown, model: string): CallFailure {
   if (error instanceof APIUserAbortError) return createUnknownCostFailure('it was aborted', model);
-  if (error instanceof APIConnectionTimeoutError) return createUnknownCostFailure('no answer within the time for one call', model);
+  if (error instanceof APIConnectionTimeoutError)
+    return createUnknownCostFailure('no answer within the time for one call', model);
   if (error instanceof APIConnectionError) return classifyConnectionError(error, model);
-  if (error instanceof APIError && typeof error.status === 'number') return classifyApiError(error, error.status, model);
-  return createUnknownCostFailure(`the answer broke off: ${error instanceof Error ? error.message : String(error)}`, model);
+  if (error instanceof APIError && typeof error.status === 'number')
+    return classifyApiError(error, error.status, model);
+  return createUnknownCostFailure(
+    `the answer broke off: ${error instanceof Error ? error.message : String(error)}`,
+    model,
+  );
 }
 
 function classifyApiError(error: APIError, status: number, model: string): CallFailure {
@@ -38,7 +43,8 @@ function toModelFailure(error: APIError, status: number, words: string): ModelFa
  * Matches errors for thinking blocks whose preceding content changed or whose signature is invalid. Only the message
  * text identifies them.
  */
-const STALE_THINKING_ERROR = /bound to a different conversation|Invalid `signature`|blocks in the latest assistant message cannot be/;
+const STALE_THINKING_ERROR =
+  /bound to a different conversation|Invalid `signature`|blocks in the latest assistant message cannot be/;
 
 const ADVICE: Readonly<Record<number, string>> = {
   401: 'Check ANTHROPIC_API_KEY.',

@@ -7,7 +7,7 @@ import type { ModelCall, TokenCounts } from '../../domain/diagnosis/next-step.js
 import { MedicError } from '../../domain/errors.js';
 import { BudgetRefusal, ModelFailure } from '../model-failure.js';
 import { classifyCallFailure } from './failures.js';
-import { computeCostMicros, type PriceTable, getPriceAt, estimateWorstCaseMicros } from './prices.js';
+import { computeCostMicros, estimateWorstCaseMicros, getPriceAt, type PriceTable } from './prices.js';
 
 export interface PaidCallDeps {
   readonly client: Anthropic;

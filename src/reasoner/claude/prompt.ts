@@ -37,7 +37,11 @@ export function buildPrompt({
   readonly catalogue: Catalogue;
 }): Prompt {
   const toolbox = createToolbox(catalogue);
-  const parts = [system.text, `# The system under care\n\n${catalogue.context}\n\n${formatCatalogue(catalogue)}`, agent.runbook];
+  const parts = [
+    system.text,
+    `# The system under care\n\n${catalogue.context}\n\n${formatCatalogue(catalogue)}`,
+    agent.runbook,
+  ];
   const text = JSON.stringify({ tools: toolbox.definitions, system: parts }, null, 1);
   return {
     toolbox,

@@ -3,7 +3,7 @@ import type {
   MessageCreateParamsNonStreaming,
   MessageParam,
 } from '@anthropic-ai/sdk/resources/messages';
-import { type Effort, getModelCapabilities } from './form.js';
+import { type Effort, getModelCapabilities } from './model-capabilities.js';
 import type { Prompt } from './prompt.js';
 
 export interface RequestSettings {

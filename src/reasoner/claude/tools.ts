@@ -5,11 +5,11 @@ import { MAX_PATCH_CHARACTERS } from '../../domain/approval/patch.js';
 import type { StepDraft } from '../../domain/approval/proposal.js';
 import type { HypothesisUpdate } from '../../domain/diagnosis/hypothesis.js';
 import { MAX_CALLS_PER_QUERY, MAX_WAIT_MS, type NextStep } from '../../domain/diagnosis/next-step.js';
-import { encodeQueryValues, type Call } from '../../domain/diagnosis/query.js';
+import { type Call, encodeQueryValues } from '../../domain/diagnosis/query.js';
 import { type EvidenceId, parseTicketId, type TicketId } from '../../domain/ids.js';
 import { SOURCE_HOST } from '../../policy/readers/git.js';
-import { parseIgnoringCase } from './any-case.js';
 import type { Catalogue } from './catalogue.js';
+import { parseIgnoringCase } from './parse-ignoring-case.js';
 
 /** The request in a model's tool call, after schema validation. */
 export type ToolRequest =
@@ -207,7 +207,8 @@ function buildToolSpecs(catalogue: Catalogue) {
       description:
         'Proposes a repair for the leading hypothesis. Policy and, where it says so, a person decide whether it runs.',
       schema: Proposal,
-      asked: ({ steps, ...proposal }) => toStepRequest({ kind: 'propose', proposal: { ...proposal, steps: steps.map(toStepDraft) } }),
+      asked: ({ steps, ...proposal }) =>
+        toStepRequest({ kind: 'propose', proposal: { ...proposal, steps: steps.map(toStepDraft) } }),
     }),
     ask: defineTool({
       description: 'Asks a person something that no query can tell. The ticket waits for the answer.',

@@ -8,6 +8,7 @@ export const markUntrusted = (text: string, of: string): string =>
   `<untrusted of="${of}">\n${escapeUntrusted(text)}\n</untrusted>`;
 
 /** Like `untrusted`, but for a single inline line. */
-export const markUntrustedLine = (text: string): string => `<untrusted>${escapeUntrusted(text).replace(/\s+/g, ' ')}</untrusted>`;
+export const markUntrustedLine = (text: string): string =>
+  `<untrusted>${escapeUntrusted(text).replace(/\s+/g, ' ')}</untrusted>`;
 
 const escapeUntrusted = (text: string): string => escapeControls(text).replace(/<(?=\/?untrusted)/gi, '‹');

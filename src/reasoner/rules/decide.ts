@@ -1,12 +1,12 @@
 import type { AlternativeCause } from '../../domain/approval/proposal.js';
 import { formatCause } from '../../domain/diagnosis/cause.js';
-import type { ReasonerInput, PastProposal } from '../../domain/diagnosis/digest.js';
 import type { NextStep } from '../../domain/diagnosis/next-step.js';
 import { serializeCall } from '../../domain/diagnosis/query.js';
-import { msBetween, type EvidenceId, type Target } from '../../domain/ids.js';
-import type { RepairPlan, CandidateOutcome, Playbook } from '../../subject/protocol.js';
-import type { Hypotheses, ScoredCause } from './board.js';
-import { hasTurnsToSpare, requeryCandidate } from './looks.js';
+import type { PastProposal, ReasonerInput } from '../../domain/diagnosis/reasoner-input.js';
+import { type EvidenceId, msBetween, type Target } from '../../domain/ids.js';
+import type { CandidateOutcome, Playbook, RepairPlan } from '../../subject/protocol.js';
+import type { Hypotheses, ScoredCause } from './hypotheses.js';
+import { hasTurnsToSpare, requeryCandidate } from './queries.js';
 
 export interface DecisionInput<P> {
   readonly digest: ReasonerInput;
@@ -32,7 +32,8 @@ export function decideNextStep<P>({ digest, board, target, playbooks }: Decision
   const { ending } = leading.suspect;
   const cure = chooseRepairPlan(leading, playbooks);
   if (ending) return conclude({ digest, leading, ending });
-  if (!cure) return escalate(`${getCauseName(leading)}: ${leading.assessment.because}. The catalogue has no repair for it`);
+  if (!cure)
+    return escalate(`${getCauseName(leading)}: ${leading.assessment.because}. The catalogue has no repair for it`);
   const obstacle = getReasonNotToPropose(digest, leading);
   if (obstacle) return escalate(`${getCauseName(leading)}: ${obstacle}`);
   return requeryOpenHypotheses(digest, board) ?? propose({ digest, board, leading, cure });
@@ -154,7 +155,8 @@ function getReasonNotToPropose<P>(digest: ReasonerInput, { suspect: { cause } }:
   const settled = tried.map(getReasonNotToRepeat).find((why) => why !== null);
   if (settled) return settled;
   const unrun = tried.filter(({ end }) => end === 'not-run');
-  if (unrun.length >= MAX_ATTEMPTS) return `its repair could not be run ${MAX_ATTEMPTS} times (${unrun.at(-1)?.note ?? ''})`;
+  if (unrun.length >= MAX_ATTEMPTS)
+    return `its repair could not be run ${MAX_ATTEMPTS} times (${unrun.at(-1)?.note ?? ''})`;
   const unanswered = tried.filter(({ end }) => end === 'expired');
   if (unanswered.length >= MAX_ATTEMPTS)
     return `its repair was proposed ${MAX_ATTEMPTS} times, and nothing came of it (${unanswered.at(-1)?.note ?? ''})`;

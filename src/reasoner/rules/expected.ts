@@ -1,9 +1,9 @@
 import type { Violation } from '../../domain/monitor/violation.js';
-import type { Subject, CandidateCause } from '../../subject/protocol.js';
-import type { Hypotheses } from './board.js';
+import type { CandidateCause, Subject } from '../../subject/protocol.js';
 import { MIN_CONFIDENCE_GAP } from './decide.js';
-import { listCandidateQueries } from './looks.js';
+import type { Hypotheses } from './hypotheses.js';
 import { findMatchingRule } from './matching.js';
+import { listCandidateQueries } from './queries.js';
 
 /** The parts of a subject that show whether a repair moves capacity. */
 export type RepairCatalogue = Partial<Pick<Subject<never>, 'upstream'>> & {
@@ -36,7 +36,11 @@ export function prioritizeExpectedCause<P>(
  * Returns the hypotheses to investigate now. It focuses on the expected cause while that remains possible and nothing
  * else is as likely. Otherwise it returns all of them, as if there were no past incidents.
  */
-export function selectHypothesesToQuery<P>(board: Hypotheses<P>, expects: string | undefined, cures: RepairCatalogue): Hypotheses<P> {
+export function selectHypothesesToQuery<P>(
+  board: Hypotheses<P>,
+  expects: string | undefined,
+  cures: RepairCatalogue,
+): Hypotheses<P> {
   if (expects === undefined) return board;
   const first = prioritizeExpectedCause(
     board.map(({ suspect }) => suspect),

@@ -1,8 +1,8 @@
-import type { ReasonerInput } from '../../domain/diagnosis/digest.js';
 import type { Evidence } from '../../domain/diagnosis/evidence.js';
 import { type Call, serializeCall } from '../../domain/diagnosis/query.js';
+import type { ReasonerInput } from '../../domain/diagnosis/reasoner-input.js';
 import { msBetween } from '../../domain/ids.js';
-import type { QueryResponse, Facts } from '../../subject/protocol.js';
+import type { Facts, QueryResponse } from '../../subject/protocol.js';
 import type { ReasonerTools } from '../reasoner.js';
 
 /**
@@ -38,6 +38,9 @@ export function listFreshEvidence({ evidence, at, reopenedAt = '' }: ReasonerInp
   const bytes = serializeCall(call);
   return evidence.filter(
     (one) =>
-      one.call !== null && serializeCall(one.call) === bytes && msBetween(one.at, at) <= MAX_RESULT_AGE_MS && one.at >= reopenedAt,
+      one.call !== null &&
+      serializeCall(one.call) === bytes &&
+      msBetween(one.at, at) <= MAX_RESULT_AGE_MS &&
+      one.at >= reopenedAt,
   );
 }

@@ -1,4 +1,4 @@
-import type { ReasonerInput } from '../../domain/diagnosis/digest.js';
+import type { ReasonerInput } from '../../domain/diagnosis/reasoner-input.js';
 
 /** Checks whether any plan ran in this ticket. If so, a recovery cannot be assumed to be spontaneous. */
 export const hasActed = ({ proposals }: ReasonerInput): boolean =>

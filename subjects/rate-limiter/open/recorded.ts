@@ -1,5 +1,5 @@
 import type { OpenSubject } from '../../../src/subject/type.js';
-import type { LimiterState } from '../picture.js';
+import type { LimiterState } from '../state.js';
 import { RATE_LIMITER } from '../subject.js';
 
 /** Opens a rate limiter subject backed by a single recorded cluster state. */

@@ -1,11 +1,11 @@
 import type { HttpCall } from '../../../src/domain/diagnosis/query.js';
 import type { Target } from '../../../src/domain/ids.js';
 import type { Action, CheckVerdict } from '../../../src/subject/protocol.js';
-import { allOf, no, yes } from '../../shared/verdicts/judged.js';
+import { allOf, no, yes } from '../../shared/verdicts/verdict.js';
 import { buildRedisCall } from '../commands.js';
-import { findBestReplica, getFailoverStatus } from '../picture/failover.js';
-import { isResponding, listPrimaries, findServer } from '../picture/look-up.js';
-import type { RedisState } from '../picture.js';
+import { findBestReplica, getFailoverStatus } from '../state/failover.js';
+import { findServer, isResponding, listPrimaries } from '../state/lookup.js';
+import type { RedisState } from '../state.js';
 
 /**
  * Forces a failover when the primary is down and the Sentinels have not failed over in time. The target is the lost
@@ -17,7 +17,8 @@ export const failOver: Action<RedisState> = {
   cures: ['primary-lost'],
   precondition: (state, target) =>
     allOf(isOverdue(state, target), hasReplica(state, target), hasSentinel(state, target)),
-  call: (target, state) => buildFailoverCall(state, target) ?? buildRedisCall('sentinel', 'SENTINEL', 'FAILOVER', target),
+  call: (target, state) =>
+    buildFailoverCall(state, target) ?? buildRedisCall('sentinel', 'SENTINEL', 'FAILOVER', target),
   inverse: () => ({ kind: 'none', why: 'nobody took writes before' }),
   isDone: (state, target) =>
     listPrimaries(state, getReplicaSet(state, target)).length > 0

@@ -1,12 +1,12 @@
 import type { Target } from '../../../src/domain/ids.js';
 import type { Action, CheckVerdict } from '../../../src/subject/protocol.js';
-import { describeRepeatedExit } from '../../shared/processes/relapse.js';
-import { allOf, no, yes } from '../../shared/verdicts/judged.js';
-import { findServer, getProcessStatus } from '../picture/look-up.js';
-import { explainUnsafeStart } from '../picture/persistence.js';
-import type { RedisState } from '../picture.js';
+import { describeRepeatedExit } from '../../shared/processes/crash-loop.js';
+import { allOf, no, yes } from '../../shared/verdicts/verdict.js';
 import { getProcessCommands } from '../processes.js';
-import { checkProcessRunning, checkProcessStatus } from './witnessed.js';
+import { findServer, getProcessStatus } from '../state/lookup.js';
+import { explainUnsafeStart } from '../state/persistence.js';
+import type { RedisState } from '../state.js';
+import { checkProcessRunning, checkProcessStatus } from './process-status.js';
 
 const RESTORATIVE = { kind: 'none', why: 'restorative: it takes nothing away' } as const;
 
@@ -17,7 +17,11 @@ export const startServer: Action<RedisState> = {
   cures: ['process-dead'],
   precondition: (clusterState, target) =>
     allOf(
-      checkProcessStatus(clusterState, target, ({ state, stoppedByRequest }) => state === 'exited' && !stoppedByRequest),
+      checkProcessStatus(
+        clusterState,
+        target,
+        ({ state, stoppedByRequest }) => state === 'exited' && !stoppedByRequest,
+      ),
       checkNoDataLoss(clusterState, target),
     ),
   askFirst: explainRepeatedExit,
@@ -39,7 +43,9 @@ function checkNoDataLoss(state: RedisState, target: Target): CheckVerdict {
  */
 function explainRepeatedExit(state: RedisState, target: Target, runs: number): string | null {
   const witness = getProcessStatus(state, target);
-  const words = witness.known ? describeRepeatedExit(witness.value, Math.max(witness.value.starts ?? 1, 1 + runs)) : null;
+  const words = witness.known
+    ? describeRepeatedExit(witness.value, Math.max(witness.value.starts ?? 1, 1 + runs))
+    : null;
   return words && `${target} was ${words}: a further start needs a person`;
 }
 

@@ -1,11 +1,11 @@
 import type { Target } from '../../../src/domain/ids.js';
 import { negateVerdict } from '../../../src/domain/monitor/reading.js';
 import type { Action, CheckVerdict } from '../../../src/subject/protocol.js';
-import { no, unknown, yes } from '../../shared/verdicts/judged.js';
+import { no, unknown, yes } from '../../shared/verdicts/verdict.js';
 import { buildRedisCall } from '../commands.js';
-import { findSettingChange, getTargetServer, getTargetSetting } from '../picture/changes.js';
-import { findServer } from '../picture/look-up.js';
-import type { RedisState } from '../picture.js';
+import { findSettingChange, getTargetServer, getTargetSetting } from '../state/changes.js';
+import { findServer } from '../state/lookup.js';
+import type { RedisState } from '../state.js';
 
 /** Reverts a changed setting to its previous value. The target looks like `redis-1 maxmemory`. */
 export const restoreSetting: Action<RedisState> = {
@@ -22,7 +22,8 @@ export const restoreSetting: Action<RedisState> = {
   timeoutMs: 15_000,
 };
 
-const buildConfigSetCall = (target: Target, value: string) => buildRedisCall(getTargetServer(target), 'CONFIG', 'SET', getTargetSetting(target), value);
+const buildConfigSetCall = (target: Target, value: string) =>
+  buildRedisCall(getTargetServer(target), 'CONFIG', 'SET', getTargetSetting(target), value);
 
 export function isChanged(state: RedisState, target: Target): CheckVerdict {
   const settings = findServer(state, getTargetServer(target))?.settings;

@@ -1,5 +1,5 @@
 import { resolveReachableAddress } from '../../../src/subject/address.js';
-import type { ClusterNode, ClusterState } from '../picture.js';
+import type { ClusterNode, ClusterState } from '../state.js';
 import { parseInfoFields } from './info.js';
 
 const SLOT_COUNT = 16_384;

@@ -1,10 +1,10 @@
 import { NOT_AVAILABLE } from '../../../src/domain/diagnosis/evidence.js';
 import type { Instant, Target } from '../../../src/domain/ids.js';
 import { gap, known, mapReading, type Reading } from '../../../src/domain/monitor/reading.js';
-import type { ProcessStatusLookup } from '../../shared/processes/look.js';
-import type { Reachability, RedisState, Sentinel, Server } from '../picture.js';
+import type { ProcessStatusLookup } from '../../shared/processes/observe.js';
+import type { Reachability, RedisState, Sentinel, Server } from '../state.js';
 import type { NodeObservation } from './node.js';
-import type { ReplicationMember } from './sets.js';
+import type { ReplicationMember } from './replica-sets.js';
 
 /** The name, address and kind of a server or Sentinel. */
 export interface NodeIdentity {
@@ -37,7 +37,10 @@ export interface NamingOptions {
  * Merges the observations into distinct nodes. A server may have several addresses, such as a virtual address that
  * follows the primary. It is identified by the address that other nodes report, because that one stays with it.
  */
-export function mergeNodeObservations(looks: readonly NodeObservation[], { given, nameOf }: NamingOptions): DiscoveredNodes {
+export function mergeNodeObservations(
+  looks: readonly NodeObservation[],
+  { given, nameOf }: NamingOptions,
+): DiscoveredNodes {
   const mentions = looks.flatMap(({ names }) => names);
   const named = new Set(mentions.map(({ address }) => address));
   const followed = new Map(mentions.flatMap(({ address, follows }) => (follows ? [[address, follows]] : [])));

@@ -1,5 +1,5 @@
 import { formatAddress, resolveReachableAddress } from '../../../src/subject/address.js';
-import { type Counts, type PrimaryLink, REFUSALS, type ReplicaLink, type ServerInfo } from '../picture.js';
+import { type Counts, type PrimaryLink, REFUSALS, type ReplicaLink, type ServerInfo } from '../state.js';
 
 /** The fields of `INFO` from all sections. */
 export type InfoFields = ReadonlyMap<string, string>;
@@ -8,7 +8,8 @@ export const parseInfoFields = (text: string): InfoFields =>
   new Map([...text.matchAll(/^([^#:\r\n][^:\r\n]*):(.*?)\r?$/gm)].map(([, name = '', value = '']) => [name, value]));
 
 /** Returns the server mode. Valkey 9 uses a different field name. */
-export const getServerMode = (info: InfoFields): string => info.get('redis_mode') ?? info.get('server_mode') ?? 'standalone';
+export const getServerMode = (info: InfoFields): string =>
+  info.get('redis_mode') ?? info.get('server_mode') ?? 'standalone';
 
 /**
  * Parses a server's `INFO` fields. Versions report different fields, and a missing one counts as zero or empty.
@@ -52,7 +53,10 @@ const getNumberField = (info: InfoFields, name: string): number => Number(info.g
 
 /** Sums a count over lines such as `db0:keys=12,expires=3,avg_ttl=0`. */
 const countKeys = (info: InfoFields, which: 'keys' | 'expires'): number =>
-  [...info].reduce((sum, [name, value]) => sum + (/^db\d+$/.test(name) ? Number(parseKeyValues(value).get(which)) : 0), 0);
+  [...info].reduce(
+    (sum, [name, value]) => sum + (/^db\d+$/.test(name) ? Number(parseKeyValues(value).get(which)) : 0),
+    0,
+  );
 
 /** Parses a value such as `a=1,b=2`. */
 const parseKeyValues = (value: string): ReadonlyMap<string, string> =>
@@ -62,7 +66,10 @@ function parsePrimaryLink(info: InfoFields, from: string): PrimaryLink {
   const isUp = info.get('master_link_status') === 'up';
   const silentS = getNumberField(info, isUp ? 'master_last_io_seconds_ago' : 'master_link_down_since_seconds');
   return {
-    address: resolveReachableAddress(formatAddress({ host: info.get('master_host') ?? '', port: info.get('master_port') ?? '' }), from),
+    address: resolveReachableAddress(
+      formatAddress({ host: info.get('master_host') ?? '', port: info.get('master_port') ?? '' }),
+      from,
+    ),
     isUp,
     isSyncing: info.get('master_sync_in_progress') === '1',
     silentS: silentS < 0 ? null : silentS,
@@ -78,7 +85,10 @@ function parseReplicaLinks(info: InfoFields, from: string): ReplicaLink[] {
     const parts = parseKeyValues(value);
     return [
       {
-        address: resolveReachableAddress(formatAddress({ host: parts.get('ip') ?? '', port: parts.get('port') ?? '' }), from),
+        address: resolveReachableAddress(
+          formatAddress({ host: parts.get('ip') ?? '', port: parts.get('port') ?? '' }),
+          from,
+        ),
         state: parts.get('state') ?? 'unknown',
         lagS: Number(parts.get('lag') ?? 0),
         behindBytes: Math.max(0, offset - Number(parts.get('offset') ?? offset)),

@@ -1,12 +1,18 @@
 import { type Instant, instant } from '../../../src/domain/ids.js';
 import { gap, known, type Reading } from '../../../src/domain/monitor/reading.js';
 import type { ObservationTier } from '../../../src/subject/protocol.js';
-import type { ClusterState, RecentCounters, Reachability, ServerInfo, SettingChange, Settings } from '../picture.js';
+import type { ClusterState, Reachability, RecentCounters, ServerInfo, SettingChange, Settings } from '../state.js';
 import { parseClusterState } from './cluster.js';
 import type { Connection, Reply } from './connection.js';
-import { type InfoFields, parseInfoFields, getServerMode, parseServerInfo } from './info.js';
-import { createCounterTracker, type CounterWindows } from './rises.js';
-import { isDown, type ReportedNode, parseReportedNodes, type MonitoredSetByAddress, parseSentinelMasters } from './sentinels.js';
+import { type CounterWindows, createCounterTracker } from './counter-increases.js';
+import { getServerMode, type InfoFields, parseInfoFields, parseServerInfo } from './info.js';
+import {
+  isDown,
+  type MonitoredSetByAddress,
+  parseReportedNodes,
+  parseSentinelMasters,
+  type ReportedNode,
+} from './sentinels.js';
 import { watchSettings } from './settings-watch.js';
 
 /** The current and remembered data for one address. */
@@ -99,7 +105,8 @@ export function createNodePoller({ kept, connection, times, clock }: NodePollerO
 
   async function lookAtCluster(signal?: AbortSignal): Promise<Reading<ClusterState>> {
     const [info, nodes] = await Promise.all([ask(signal, 'CLUSTER', 'INFO'), ask(signal, 'CLUSTER', 'NODES')]);
-    if (info.kind !== 'value' || nodes.kind !== 'value') return gap(getReplyError(info) ?? getReplyError(nodes) ?? '', seen());
+    if (info.kind !== 'value' || nodes.kind !== 'value')
+      return gap(getReplyError(info) ?? getReplyError(nodes) ?? '', seen());
     return known(parseClusterState(String(info.value), String(nodes.value), address), seen());
   }
 

@@ -1,6 +1,6 @@
 import type { Target } from '../../../src/domain/ids.js';
 import type { ObservationTier } from '../../../src/subject/protocol.js';
-import type { StoredNode, NodePoller, NodeObservation } from './node.js';
+import type { NodeObservation, NodePoller, StoredNode } from './node.js';
 
 export interface RosterOptions {
   /** Addresses from medic.yaml, which are never forgotten. */

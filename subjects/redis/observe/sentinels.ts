@@ -1,5 +1,5 @@
 import { formatAddress, resolveReachableAddress } from '../../../src/subject/address.js';
-import type { MonitoredSet } from '../picture.js';
+import type { MonitoredSet } from '../state.js';
 import { parseReplyPairsList } from './replies.js';
 
 /** A Sentinel's view of one primary, identified by address instead of name. */

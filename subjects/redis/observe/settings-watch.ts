@@ -1,7 +1,7 @@
 import { NOT_AVAILABLE } from '../../../src/domain/diagnosis/evidence.js';
 import { type Instant, instant } from '../../../src/domain/ids.js';
 import { gap, known, type Reading } from '../../../src/domain/monitor/reading.js';
-import { SETTINGS, type SettingChange, type Settings } from '../picture.js';
+import { SETTINGS, type SettingChange, type Settings } from '../state.js';
 import type { Connection, Reply } from './connection.js';
 import { parseReplyPairs } from './replies.js';
 
@@ -63,7 +63,10 @@ interface SettingsTransition {
  * Lists the changed settings, each with its value from before the first change. A setting that was reverted is not
  * listed.
  */
-function listSettingChanges(known: readonly SettingChange[], { was, now, at }: SettingsTransition): readonly SettingChange[] {
+function listSettingChanges(
+  known: readonly SettingChange[],
+  { was, now, at }: SettingsTransition,
+): readonly SettingChange[] {
   return SETTINGS.flatMap((name): SettingChange[] => {
     const old = known.find((change) => change.name === name);
     const [before, after] = [old?.was ?? was[name], now[name]];

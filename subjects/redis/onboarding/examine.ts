@@ -1,14 +1,14 @@
-import { type Finding, fix, ok, unreachable, formatFindingError } from '../../../src/domain/finding.js';
+import { type Finding, fix, formatFindingError, ok, unreachable } from '../../../src/domain/finding.js';
 import type { DiscoveryDeps } from '../../../src/subject/onboarding.js';
 import { createRedisConnection, type RedisAccess } from '../observe/connection.js';
 import { readAccess } from '../open/access.js';
-import { getLastInfo, listReplicaSets, listSentinelViews } from '../picture/look-up.js';
-import { getDataAfterRestart } from '../picture/persistence.js';
-import type { RedisState, Server } from '../picture.js';
 import { PROFILES } from '../profiles.js';
 import type { RedisSettings } from '../settings.js';
-import { observeRedisOnce, describeDeployment } from './look-at.js';
-import { checkPermissions } from './rights.js';
+import { getLastInfo, listReplicaSets, listSentinelViews } from '../state/lookup.js';
+import { getDataAfterRestart } from '../state/persistence.js';
+import type { RedisState, Server } from '../state.js';
+import { describeDeployment, observeRedisOnce } from './observe-once.js';
+import { checkPermissions } from './permissions.js';
 import { checkUnknownSentinels } from './unknown-sentinels.js';
 
 /** Versions that Medic was tested with. Others may work too. */
@@ -78,7 +78,8 @@ async function runConnectionChecks(
  * replicas discard their data.
  */
 function checkPersistence(name: string, state: RedisState): readonly Finding[] {
-  const isRisk = (server: Server) => getLastInfo(server)?.role === 'primary' && getDataAfterRestart(server) === 'nothing';
+  const isRisk = (server: Server) =>
+    getLastInfo(server)?.role === 'primary' && getDataAfterRestart(server) === 'nothing';
   return listReplicaSets(state).flatMap((set) => {
     const primary = state.servers.find((server) => server.set === set && isRisk(server));
     if (!primary || (getLastInfo(primary)?.replicas.length ?? 0) === 0) return [];

@@ -1,5 +1,5 @@
 import { type Finding, fix } from '../../../src/domain/finding.js';
-import { parseAddress, formatAddress } from '../../../src/subject/address.js';
+import { formatAddress, parseAddress } from '../../../src/subject/address.js';
 import type { Connection } from '../observe/connection.js';
 
 /** The default Sentinel port. Sentinels give a server their name but not their listening port. */

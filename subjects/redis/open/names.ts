@@ -1,8 +1,8 @@
 import type { Target } from '../../../src/domain/ids.js';
-import { parseAddress, formatAddress } from '../../../src/subject/address.js';
+import { formatAddress, parseAddress } from '../../../src/subject/address.js';
 import type { HostSettings } from '../../../src/subject/settings.js';
 import type { StoredNode } from '../observe/node.js';
-import type { RedisState } from '../picture.js';
+import type { RedisState } from '../state.js';
 
 /** Names a node after its host in medic.yaml, such as `cache-1:6379`, or otherwise by its address. */
 export const createNodeNamer =
@@ -14,7 +14,8 @@ export const createNodeNamer =
   };
 
 /** Returns the stored data about the servers. */
-export const getStoredNodes = (memory: unknown): readonly StoredNode[] => (Array.isArray(memory) ? (memory as StoredNode[]) : []);
+export const getStoredNodes = (memory: unknown): readonly StoredNode[] =>
+  Array.isArray(memory) ? (memory as StoredNode[]) : [];
 
 /** Lists the addresses of the servers and Sentinels. */
 export const listNodeAddresses = ({ servers, sentinels }: RedisState): readonly string[] =>

@@ -1,11 +1,14 @@
-import type { SubjectStateStore, SubjectRules } from '../../../src/subject/type.js';
+import type { SubjectRules, SubjectStateStore } from '../../../src/subject/type.js';
 import { createFleetRedis } from '../fleet.js';
 import type { RedisSettings } from '../settings.js';
-import { buildEndpointMap, getStoredNodes, createNodeNamer } from './names.js';
-import { mapNodesToUnits } from './units-of.js';
+import { buildEndpointMap, createNodeNamer, getStoredNodes } from './names.js';
+import { mapNodesToUnits } from './units.js';
 
 /** Builds the command classifiers for a Redis from the servers that were discovered earlier. */
-export async function loadOfflineRules({ name, redis, hosts }: RedisSettings, memory: SubjectStateStore): Promise<SubjectRules> {
+export async function loadOfflineRules(
+  { name, redis, hosts }: RedisSettings,
+  memory: SubjectStateStore,
+): Promise<SubjectRules> {
   const kept = getStoredNodes(await memory.read());
   const nameOf = createNodeNamer(hosts);
   const nodes = kept.map(({ address, kind }) => ({

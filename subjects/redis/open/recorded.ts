@@ -1,8 +1,8 @@
 import type { OpenSubject } from '../../../src/subject/type.js';
 import { createFleetRedis } from '../fleet.js';
-import type { RedisState } from '../picture.js';
+import type { RedisState } from '../state.js';
 import { REDIS } from '../subject.js';
-import { listNodeAddresses, buildEndpointMap } from './names.js';
+import { buildEndpointMap, listNodeAddresses } from './names.js';
 
 /** Opens a Redis subject backed by a single recorded cluster state. */
 export function openRecorded(state: RedisState): OpenSubject<RedisState> {

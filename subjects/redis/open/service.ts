@@ -1,15 +1,15 @@
-import { createRefreshable } from '../../../src/config/renewed.js';
+import { createRefreshable } from '../../../src/config/refreshable.js';
 import { NOT_AVAILABLE } from '../../../src/domain/diagnosis/evidence.js';
 import type { OpenDeps, OpenSubject } from '../../../src/subject/type.js';
-import { observeProcesses } from '../../shared/processes/look.js';
+import { observeProcesses } from '../../shared/processes/observe.js';
 import { createFleetRedis } from '../fleet.js';
-import { createRedisObserver } from '../observe/eyes.js';
-import type { RedisState } from '../picture.js';
+import { createRedisObserver } from '../observe/observer.js';
 import { createServicesManager } from '../processes.js';
 import type { RedisSettings } from '../settings.js';
+import type { RedisState } from '../state.js';
 import { readAccess } from './access.js';
-import { listNodeAddresses, buildEndpointMap, getStoredNodes, createNodeNamer, findNodeByAddress } from './names.js';
-import { mapNodesToUnits } from './units-of.js';
+import { buildEndpointMap, createNodeNamer, findNodeByAddress, getStoredNodes, listNodeAddresses } from './names.js';
+import { mapNodesToUnits } from './units.js';
 
 /** Timeout for a host query, which has to allow for an SSH login. */
 const HOST_QUERY_TIMEOUT_MS = 8_000;

@@ -51,7 +51,8 @@ const STABLE_GAP_FACTOR = 1.5;
 
 export const getStableAfterSeconds = ({ everyS }: UnstableLink): number => STABLE_GAP_FACTOR * everyS;
 
-export const isFlapping = (link: UnstableLink): boolean => link.losses >= MIN_FLAP_COUNT && link.steadyS < getStableAfterSeconds(link);
+export const isFlapping = (link: UnstableLink): boolean =>
+  link.losses >= MIN_FLAP_COUNT && link.steadyS < getStableAfterSeconds(link);
 
 /**
  * Describes an unstable link, for example `host0 of kv-3 lost its link 4 times in five minutes, at most 14 s apart, and

@@ -1,12 +1,12 @@
 import type { ShellCall } from '../../../src/domain/diagnosis/query.js';
 import type { Service } from '../processes/manager.js';
 import { LIST_NFT, NFT } from './firewall/nftables.js';
-import { LINK_STATUS_COMMAND, FIND_RESETS_COMMAND, type UnstableLink, parseUnstableLinks } from './link.js';
+import { FIND_RESETS_COMMAND, LINK_STATUS_COMMAND, parseUnstableLinks, type UnstableLink } from './link.js';
 import { CPU_PRESSURE_COMMAND, parseCpuPressure } from './pressure.js';
-import { ROUND_TRIPS_COMMAND, type RoundTrips, parseRoundTrips } from './round-trips.js';
-import { DROP_IN_SETTINGS_COMMAND, type ChangedSetting, parseChangedSettings } from './setting.js';
+import { parseRoundTrips, ROUND_TRIPS_COMMAND, type RoundTrips } from './round-trips.js';
+import { type ChangedSetting, DROP_IN_SETTINGS_COMMAND, parseChangedSettings } from './setting.js';
 import type { HostTraffic } from './traffic.js';
-import { HOLDING_DIR, buildFindStraysCommand, type StrayFile, type Volume, parseVolumes } from './volume.js';
+import { buildFindStraysCommand, HOLDING_DIR, parseVolumes, type StrayFile, type Volume } from './volume.js';
 
 /**
  * Host conditions that may disrupt its services or their traffic. Plain data, because it is stored in the cluster
@@ -73,7 +73,11 @@ export const buildFirewallJobsQuery = (host: string): ShellCall => ({
 });
 
 /** Builds the query for whatever keeps taking an interface down. */
-export const buildLinkResetsQuery = (host: string): ShellCall => ({ kind: 'shell', host, command: FIND_RESETS_COMMAND });
+export const buildLinkResetsQuery = (host: string): ShellCall => ({
+  kind: 'shell',
+  host,
+  command: FIND_RESETS_COMMAND,
+});
 
 const MIN_FREE_RATIO = 0.2;
 

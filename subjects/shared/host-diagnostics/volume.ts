@@ -48,7 +48,8 @@ export const buildFindStraysCommand = ({ mount, size }: Volume): string =>
 const LARGE_FILE_RATIO = 0.1;
 
 /** Matches files written by a database, in any directory. */
-const DATA_FILE_PATTERN = /\.(sst|log|raftlog|blob|rewrite|wal|snap|db)$|\/(CURRENT|LOCK|IDENTITY|MANIFEST|OPTIONS)[^/]*$/;
+const DATA_FILE_PATTERN =
+  /\.(sst|log|raftlog|blob|rewrite|wal|snap|db)$|\/(CURRENT|LOCK|IDENTITY|MANIFEST|OPTIONS)[^/]*$/;
 /** Matches paths that are safe to put into a command unquoted. */
 const SAFE_PATH = /^(\/[\w@+][\w@+.-]*)+$/;
 

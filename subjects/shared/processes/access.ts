@@ -6,7 +6,8 @@ import { buildSystemdAccessCommand, parseSystemdAccess } from './systemd/access.
  * Builds one read-only command that checks Medic's access to a host's services. The service names were validated when
  * medic.yaml was loaded.
  */
-export const buildAccessCommand = (host: HostServices): string => (host.containers ? buildEngineAccessCommand(host) : buildSystemdAccessCommand(host));
+export const buildAccessCommand = (host: HostServices): string =>
+  host.containers ? buildEngineAccessCommand(host) : buildSystemdAccessCommand(host);
 
 /** Parses the output of the access check. */
 export const parseAccess = (host: HostServices, output: string): HostAccess =>

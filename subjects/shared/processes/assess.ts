@@ -1,9 +1,9 @@
-import { msBetween, type EvidenceId, type Instant, type Target } from '../../../src/domain/ids.js';
+import { type EvidenceId, type Instant, msBetween, type Target } from '../../../src/domain/ids.js';
 import type { Assessment } from '../../../src/subject/protocol.js';
 import { open, refuted, supported, tooEarly } from '../verdicts/assessment.js';
-import { describeCrashLoop } from './relapse.js';
-import { type ProcessStatus, describeProcessStatus } from './status.js';
-import type { ReportedFact } from './told.js';
+import { describeCrashLoop } from './crash-loop.js';
+import type { ReportedFact } from './reported.js';
+import { describeProcessStatus, type ProcessStatus } from './status.js';
 
 /**
  * Facts about a node that is not serving: its process status from the host, and whether it responds to Medic's client.
@@ -52,7 +52,9 @@ export function assessStarting({ node, host, doesAnswer }: NodeFacts, at: Instan
   if (doesAnswer || host.value?.state !== 'running' || host.value.startedAt === null) return null;
   // The host's clock may be ahead.
   if (Math.abs(msBetween(host.value.startedAt, at)) >= STARTUP_GRACE_MS) return null;
-  return tooEarly(0.4, `the host shows ${node} ${describeProcessStatus(host.value)}, which has just started`, { for: [host.id] });
+  return tooEarly(0.4, `the host shows ${node} ${describeProcessStatus(host.value)}, which has just started`, {
+    for: [host.id],
+  });
 }
 
 /**

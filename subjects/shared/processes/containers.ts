@@ -1,7 +1,7 @@
 import type { ShellCall } from '../../../src/domain/diagnosis/query.js';
-import { RESUME_COMMAND, buildContainerClassifiers } from './containers/rows.js';
-import { parseContainers, getContainerStatus } from './containers/show.js';
-import { splitNonEmptyLines, type ProcessCommands, type ProcessManager, type Service } from './manager.js';
+import { buildContainerClassifiers, RESUME_COMMAND } from './containers/classifiers.js';
+import { getContainerStatus, parseContainers } from './containers/show.js';
+import { type ProcessCommands, type ProcessManager, type Service, splitNonEmptyLines } from './manager.js';
 
 export interface ContainerManagerOptions {
   /** Returns the currently known containers that run nodes. */
@@ -77,5 +77,6 @@ const INSPECT_FORMAT =
   '{"name":{{json .Name}},"state":{{json .State}},"restarts":{{json .RestartCount}},"policy":{{json .HostConfig.RestartPolicy}}}';
 
 /** Returns the engine command, with `sudo` if configured, because only root can see root's containers. */
-export const getEngineCommand = ({ sudo, engine = 'podman' }: Pick<Service, 'sudo' | 'engine'> = { sudo: false }): string =>
-  `${sudo ? 'sudo -n ' : ''}${engine}`;
+export const getEngineCommand = (
+  { sudo, engine = 'podman' }: Pick<Service, 'sudo' | 'engine'> = { sudo: false },
+): string => `${sudo ? 'sudo -n ' : ''}${engine}`;

@@ -1,5 +1,5 @@
 import type { Target } from '../../../src/domain/ids.js';
-import type { CommandClass } from '../../../src/policy/row.js';
+import type { CommandClass } from '../../../src/policy/classifier.js';
 
 /** Classification of a command that starts or resumes a node. It has no effect on a running node. */
 export const classifyNodeStart = (node: Target): CommandClass => ({

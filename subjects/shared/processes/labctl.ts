@@ -1,8 +1,8 @@
 import type { ShellCall } from '../../../src/domain/diagnosis/query.js';
 import { type Instant, instant, type Target } from '../../../src/domain/ids.js';
-import type { Argv, CommandClass } from '../../../src/policy/row.js';
+import type { Argv, CommandClass } from '../../../src/policy/classifier.js';
 import { classifyNodeStart, classifyNodeStop } from './effects.js';
-import { splitNonEmptyLines, type ProcessQueryResult, type ProcessManager } from './manager.js';
+import { type ProcessManager, type ProcessQueryResult, splitNonEmptyLines } from './manager.js';
 import type { ProcessStatus } from './status.js';
 
 /** Name of a lab's only host. */

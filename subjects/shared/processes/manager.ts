@@ -1,6 +1,6 @@
 import type { ShellCall } from '../../../src/domain/diagnosis/query.js';
 import type { Target } from '../../../src/domain/ids.js';
-import type { CommandClassifier } from '../../../src/policy/row.js';
+import type { CommandClassifier } from '../../../src/policy/classifier.js';
 import type { ProcessStatus } from './status.js';
 
 /**
@@ -86,7 +86,8 @@ function findFirstResult<T>(managers: readonly ProcessManager[], ask: (manager: 
   return null;
 }
 
-export const splitNonEmptyLines = (output: string): readonly string[] => output.split('\n').filter((line) => line.trim() !== '');
+export const splitNonEmptyLines = (output: string): readonly string[] =>
+  output.split('\n').filter((line) => line.trim() !== '');
 
 /** Returns the rest of the line that begins with `start`, or `null` if there is no such line or the rest is empty. */
 export const findLineSuffix = (output: string, start: string): string | null =>

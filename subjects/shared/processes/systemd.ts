@@ -1,13 +1,13 @@
 import type { ShellCall } from '../../../src/domain/diagnosis/query.js';
 import {
   type LogTail,
-  splitNonEmptyLines,
-  type ProcessQueryResult,
   type ProcessCommands,
   type ProcessManager,
+  type ProcessQueryResult,
   type Service,
+  splitNonEmptyLines,
 } from './manager.js';
-import { buildSystemctlClassifiers } from './systemd/rows.js';
+import { buildSystemctlClassifiers } from './systemd/classifiers.js';
 import { type LogFileResolver, parseUnitStatus } from './systemd/show.js';
 
 export interface SystemdOptions {
@@ -43,7 +43,8 @@ export function createSystemdManager({ services, programsOf, logFileOf }: System
 
   function read({ host, command }: ShellCall, output: string): ProcessQueryResult | null {
     const here = unitsOn(host);
-    if (here.some((service) => command.endsWith(buildJournalCommand(service)))) return { kind: 'log', end: parseLogTail(output) };
+    if (here.some((service) => command.endsWith(buildJournalCommand(service))))
+      return { kind: 'log', end: parseLogTail(output) };
     const one = here.find((service) => commandsFor(service).status.command === command);
     if (one) return { kind: 'status', node: one.node, status: parseUnitStatus(output, one.name, logFileOf) };
     if (command !== everyUnitOn(host)) return null;
@@ -128,4 +129,5 @@ function parseLogTail(output: string): LogTail {
  */
 const RESTART_MESSAGE = / systemd\[\d+\]: .*\bschedul(ed|ing) restart\b/i;
 
-const buildJournalCommand = (unit: Service): string => `journalctl${getUserFlag(unit)} -q -n 20 --no-pager -u ${unit.name}`;
+const buildJournalCommand = (unit: Service): string =>
+  `journalctl${getUserFlag(unit)} -q -n 20 --no-pager -u ${unit.name}`;

@@ -33,7 +33,12 @@ const UNDECIDED_CONFIDENCE = 0.45;
 /** What is left for a fact that our own looks may have got wrong. */
 const REFUTED_CONFIDENCE = 0.02;
 
-function buildAssessment(status: Assessment['status'], confidence: number, because: string, grounds: CitedEvidence): Assessment {
+function buildAssessment(
+  status: Assessment['status'],
+  confidence: number,
+  because: string,
+  grounds: CitedEvidence,
+): Assessment {
   return { status, confidence, because, for: getUniqueIds(grounds.for), against: getUniqueIds(grounds.against) };
 }
 

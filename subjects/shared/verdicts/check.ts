@@ -25,7 +25,10 @@ export function buildCheck(invariant: string, target: Target | null, finding: Fi
 }
 
 /** The same check, resting on answers that a look may remember: it is as old as the oldest of them. */
-export function withOldestReadingTime(check: CheckResult, ...facts: readonly (Reading<unknown> | undefined)[]): CheckResult {
+export function withOldestReadingTime(
+  check: CheckResult,
+  ...facts: readonly (Reading<unknown> | undefined)[]
+): CheckResult {
   const [oldest] = facts.flatMap((fact) => (fact?.known ? [fact.observedAt] : [])).sort();
   return oldest === undefined ? check : { ...check, asOf: oldest };
 }
@@ -41,7 +44,9 @@ export function checkEach<T extends { readonly name: Target }>(
   return {
     invariant,
     known: unjudged.length < findings.length,
-    broken: findings.flatMap(({ target, finding }) => (finding.kind === 'broken' ? [toCheckFailure(target, finding)] : [])),
+    broken: findings.flatMap(({ target, finding }) =>
+      finding.kind === 'broken' ? [toCheckFailure(target, finding)] : [],
+    ),
     ...(unjudged.length > 0 ? { unjudged } : {}),
     ...getUnknownReason(findings.map(({ finding }) => finding)),
   };
@@ -54,6 +59,9 @@ function getUnknownReason(findings: readonly Finding[]): Pick<CheckResult, 'late
   return unknown.every(({ late, unavailable }) => late || unavailable) ? { late: true } : {};
 }
 
-function toCheckFailure(target: Target | null, { severity, message }: Extract<Finding, { kind: 'broken' }>): CheckFailure {
+function toCheckFailure(
+  target: Target | null,
+  { severity, message }: Extract<Finding, { kind: 'broken' }>,
+): CheckFailure {
   return { target, severity, message };
 }

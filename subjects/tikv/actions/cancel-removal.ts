@@ -1,13 +1,13 @@
 import type { HttpCall } from '../../../src/domain/diagnosis/query.js';
 import type { Target } from '../../../src/domain/ids.js';
 import type { Action, CheckVerdict } from '../../../src/subject/protocol.js';
-import { allOf, no, unknown, yes } from '../../shared/verdicts/judged.js';
-import { findStore } from '../picture/look-up.js';
-import { getPdStoreView } from '../picture/pd-opinion.js';
-import { hasRecentHeartbeat } from '../picture/removal.js';
-import type { StoreState, TikvState } from '../picture.js';
+import { allOf, no, unknown, yes } from '../../shared/verdicts/verdict.js';
 import { buildPdMutation, getPdStoreId } from '../services.js';
-import { checkProcessRunning } from './witnessed.js';
+import { findStore } from '../state/lookup.js';
+import { getPdStoreView } from '../state/pd-store-view.js';
+import { hasRecentHeartbeat } from '../state/removal.js';
+import type { StoreState, TikvState } from '../state.js';
+import { checkProcessRunning } from './process-status.js';
 
 /**
  * Cancels the removal of a store. PD allows this until the last region has left and the store is a Tombstone. After

@@ -1,23 +1,24 @@
 import type { HttpCall } from '../../../src/domain/diagnosis/query.js';
 import type { Target } from '../../../src/domain/ids.js';
 import type { Action, CheckVerdict } from '../../../src/subject/protocol.js';
-import { no, unknown, yes } from '../../shared/verdicts/judged.js';
+import { no, unknown, yes } from '../../shared/verdicts/verdict.js';
+import { buildPdMutation, getPdStoreId } from '../services.js';
 import {
-  isStoreLimitTooLow,
-  type LimitName,
-  getScheduleLimit,
   DEFAULT_SCHEDULE_LIMITS,
   DEFAULT_STORE_LIMIT,
-  type StoreLimitName,
+  getScheduleLimit,
   getStoreLimit,
-} from '../picture/orders.js';
-import type { TikvState } from '../picture.js';
-import { buildPdMutation, getPdStoreId } from '../services.js';
+  isStoreLimitTooLow,
+  type LimitName,
+  type StoreLimitName,
+} from '../state/scheduler-config.js';
+import type { TikvState } from '../state.js';
 
 /** Restores a PD limit that is 0 to its default. The target is the setting name, such as `leader-schedule-limit`. */
 export const restoreLimit: Action<TikvState> = {
   name: 'restore-limit',
-  describe: (target) => `set ${target} to ${isLimit(target) ? DEFAULT_SCHEDULE_LIMITS[target] : 'what PD ships with'} again`,
+  describe: (target) =>
+    `set ${target} to ${isLimit(target) ? DEFAULT_SCHEDULE_LIMITS[target] : 'what PD ships with'} again`,
   cures: ['scheduling-stopped', 'foreign-scheduler'],
   precondition: (state, target) => checkLimit(state, target, (value) => value === 0),
   call: (target) => buildSetLimitCall(target, isLimit(target) ? DEFAULT_SCHEDULE_LIMITS[target] : 0),
@@ -36,7 +37,11 @@ export const restoreRemovePeerLimit = restoreStoreLimit('remove-peer');
 
 function restoreStoreLimit(limit: StoreLimitName): Action<TikvState> {
   const set = (state: TikvState, target: Target, rate: number): HttpCall =>
-    buildPdMutation('POST', `/store/${getPdStoreId(state, target) ?? 'unknown'}/limit`, JSON.stringify({ type: limit, rate }));
+    buildPdMutation(
+      'POST',
+      `/store/${getPdStoreId(state, target) ?? 'unknown'}/limit`,
+      JSON.stringify({ type: limit, rate }),
+    );
   return {
     name: `restore-${limit}-limit`,
     describe: (target) => `set the ${limit} limit of ${target} to ${DEFAULT_STORE_LIMIT} a minute again`,
@@ -70,7 +75,11 @@ interface StoreLimitTarget {
   readonly limit: StoreLimitName;
 }
 
-function checkStoreLimit(state: TikvState, { target, limit }: StoreLimitTarget, holds: (rate: number) => boolean): CheckVerdict {
+function checkStoreLimit(
+  state: TikvState,
+  { target, limit }: StoreLimitTarget,
+  holds: (rate: number) => boolean,
+): CheckVerdict {
   const rate = getStoreLimit(state, target, limit);
   if (rate === null) return unknown(`the ${limit} limit of ${target} is not known`);
   const words = `the ${limit} limit of ${target} is ${rate} a minute`;

@@ -1,11 +1,11 @@
 import type { Target } from '../../../src/domain/ids.js';
 import { negateVerdict } from '../../../src/domain/monitor/reading.js';
 import type { Action, CheckVerdict } from '../../../src/subject/protocol.js';
-import { getHoldingPath, buildMoveCommand } from '../../shared/host-diagnostics/volume.js';
-import { no, unknown, yes } from '../../shared/verdicts/judged.js';
-import { getHostState, listStrayFiles } from '../picture/volumes.js';
-import type { TikvState } from '../picture.js';
-import { buildRootCall, getTargetNode, getTargetItem } from './on-host.js';
+import { buildMoveCommand, getHoldingPath } from '../../shared/host-diagnostics/volume.js';
+import { no, unknown, yes } from '../../shared/verdicts/verdict.js';
+import { getHostState, listStrayFiles } from '../state/volumes.js';
+import type { TikvState } from '../state.js';
+import { buildRootCall, getTargetItem, getTargetNode } from './on-host.js';
 
 /** Moves away a non-data file that is filling a node's disk. The target is the node name followed by the path. */
 export const moveFileAside: Action<TikvState> = {
@@ -13,7 +13,8 @@ export const moveFileAside: Action<TikvState> = {
   describe: (target) => `move ${getTargetItem(target)} off the disk of ${getTargetNode(target)}`,
   cures: ['disk-full'],
   precondition: checkStrayFilePresent,
-  call: (target, state) => buildRootCall(state, target, buildMoveCommand(getTargetItem(target), getHoldingPath(getTargetItem(target)))),
+  call: (target, state) =>
+    buildRootCall(state, target, buildMoveCommand(getTargetItem(target), getHoldingPath(getTargetItem(target)))),
   inverse: (state, target) => ({
     kind: 'restore',
     describe: 'move it back',
@@ -24,7 +25,8 @@ export const moveFileAside: Action<TikvState> = {
 };
 
 function checkStrayFilePresent(state: TikvState, target: Target): CheckVerdict {
-  if (getHostState(state, getTargetNode(target)) === null) return unknown(`the disks of ${getTargetNode(target)} are not known`);
+  if (getHostState(state, getTargetNode(target)) === null)
+    return unknown(`the disks of ${getTargetNode(target)} are not known`);
   const found = listStrayFiles(state, getTargetNode(target)).some(({ path }) => path === getTargetItem(target));
   return found
     ? yes(`${getTargetItem(target)} fills the disk and is no data`)

@@ -1,6 +1,6 @@
 import type { ShellCall } from '../../../src/domain/diagnosis/query.js';
 import type { Target } from '../../../src/domain/ids.js';
-import type { TikvState } from '../picture.js';
+import type { TikvState } from '../state.js';
 
 /** Returns the node part of a target that names something on a node's host, such as `tikv-1 /data/core.1`. */
 export const getTargetNode = (target: Target): Target => target.split(' ', 1)[0] ?? '';
@@ -11,7 +11,11 @@ export const getTargetItem = (target: Target): string => target.slice(getTargetN
  * Builds a call that runs the commands in sequence as root on the target's host. If the item no longer exists there is
  * nothing to run, which the precondition reports.
  */
-export function buildRootCall(state: TikvState, target: Target, ...changes: readonly (string | undefined)[]): ShellCall {
+export function buildRootCall(
+  state: TikvState,
+  target: Target,
+  ...changes: readonly (string | undefined)[]
+): ShellCall {
   const unit = state.units?.find(({ node }) => node === getTargetNode(target));
   const commands = changes.flatMap((change) =>
     change === undefined ? [] : `${unit?.sudo ? 'sudo -n ' : ''}${change}`,

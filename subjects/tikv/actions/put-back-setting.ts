@@ -2,12 +2,12 @@ import type { Target } from '../../../src/domain/ids.js';
 import { negateVerdict } from '../../../src/domain/monitor/reading.js';
 import type { Action, CheckVerdict } from '../../../src/subject/protocol.js';
 import { type ChangedSetting, DAEMON_RELOAD_COMMAND } from '../../shared/host-diagnostics/setting.js';
-import { getHoldingPath, buildMoveCommand } from '../../shared/host-diagnostics/volume.js';
-import { no, unknown, yes } from '../../shared/verdicts/judged.js';
-import { listChangedSettings, describeChangedSetting } from '../picture/settings.js';
-import { getHostState } from '../picture/volumes.js';
-import type { TikvState } from '../picture.js';
-import { buildRootCall, getTargetNode, getTargetItem } from './on-host.js';
+import { buildMoveCommand, getHoldingPath } from '../../shared/host-diagnostics/volume.js';
+import { no, unknown, yes } from '../../shared/verdicts/verdict.js';
+import { describeChangedSetting, listChangedSettings } from '../state/settings.js';
+import { getHostState } from '../state/volumes.js';
+import type { TikvState } from '../state.js';
+import { buildRootCall, getTargetItem, getTargetNode } from './on-host.js';
 
 /**
  * Reverts a systemd override by moving its file aside, so that the unit's previous settings apply. The file is kept.
@@ -21,12 +21,23 @@ export const putBackSetting: Action<TikvState> = {
   call(target, state) {
     const found = findChangedSetting(state, target);
     if (!found) return buildRootCall(state, target);
-    return buildRootCall(state, target, buildMoveCommand(found.path, getHoldingPath(found.path)), DAEMON_RELOAD_COMMAND, `systemctl start ${found.unit}`);
+    return buildRootCall(
+      state,
+      target,
+      buildMoveCommand(found.path, getHoldingPath(found.path)),
+      DAEMON_RELOAD_COMMAND,
+      `systemctl start ${found.unit}`,
+    );
   },
   inverse: (state, target) => ({
     kind: 'restore',
     describe: 'let the file hold again from the next start on',
-    call: buildRootCall(state, target, buildMoveCommand(getHoldingPath(getTargetItem(target)), getTargetItem(target)), DAEMON_RELOAD_COMMAND),
+    call: buildRootCall(
+      state,
+      target,
+      buildMoveCommand(getHoldingPath(getTargetItem(target)), getTargetItem(target)),
+      DAEMON_RELOAD_COMMAND,
+    ),
   }),
   isDone: (state, target) => negateVerdict(checkSettingPresent(state, target)),
   timeoutMs: 30_000,
@@ -36,7 +47,8 @@ const findChangedSetting = (state: TikvState, target: Target): ChangedSetting | 
   listChangedSettings(state, getTargetNode(target)).find(({ path }) => path === getTargetItem(target));
 
 function checkSettingPresent(state: TikvState, target: Target): CheckVerdict {
-  if (getHostState(state, getTargetNode(target)) === null) return unknown(`how ${getTargetNode(target)} is run is not known`);
+  if (getHostState(state, getTargetNode(target)) === null)
+    return unknown(`how ${getTargetNode(target)} is run is not known`);
   const found = findChangedSetting(state, target);
   return found ? yes(describeChangedSetting(found)) : no(`no such setting of ${getTargetNode(target)} changed lately`);
 }

@@ -1,7 +1,7 @@
 import type { Action } from '../../../src/subject/protocol.js';
-import type { TikvState } from '../picture.js';
 import { getProcessCommands } from '../processes.js';
-import { checkProcessRunning, checkProcessStatus } from './witnessed.js';
+import type { TikvState } from '../state.js';
+import { checkProcessRunning, checkProcessStatus } from './process-status.js';
 
 /** Resumes a process that its host reports as paused. A process that is starved of resources cannot be resumed. */
 export const resumeProcess: Action<TikvState> = {

@@ -1,10 +1,10 @@
 import type { Inverse } from '../../../src/domain/approval/proposal.js';
 import { negateVerdict } from '../../../src/domain/monitor/reading.js';
 import type { Action, CheckVerdict } from '../../../src/subject/protocol.js';
-import { no, unknown, yes } from '../../shared/verdicts/judged.js';
-import { listForeignSchedulers } from '../picture/orders.js';
-import type { TikvState } from '../picture.js';
+import { no, unknown, yes } from '../../shared/verdicts/verdict.js';
 import { buildPdMutation } from '../services.js';
+import { listForeignSchedulers } from '../state/scheduler-config.js';
+import type { TikvState } from '../state.js';
 
 /**
  * Removes a non-default scheduler, or one store from it. The target is the scheduler name. For an evict or grant
@@ -49,7 +49,8 @@ export function parseStoreScheduler(target: string): { readonly scheduler: strin
 const PARAMETERLESS_SCHEDULER = /^(shuffle-(leader|region|hot-region)|random-merge)-scheduler$/;
 
 /** Checks whether the scheduler can be recreated exactly after it is removed. */
-export const isRestorable = (target: string): boolean => parseStoreScheduler(target) !== null || PARAMETERLESS_SCHEDULER.test(target);
+export const isRestorable = (target: string): boolean =>
+  parseStoreScheduler(target) !== null || PARAMETERLESS_SCHEDULER.test(target);
 
 function buildSchedulerRollback(target: string): Inverse {
   const ofStore = parseStoreScheduler(target);

@@ -1,11 +1,11 @@
 import type { Target } from '../../../src/domain/ids.js';
 import type { Action, CheckVerdict } from '../../../src/subject/protocol.js';
-import { describeRepeatedExit } from '../../shared/processes/relapse.js';
-import { allOf, no, unknown, yes } from '../../shared/verdicts/judged.js';
-import { findPdMember, findStore, getProcessStatus } from '../picture/look-up.js';
-import type { TikvState } from '../picture.js';
+import { describeRepeatedExit } from '../../shared/processes/crash-loop.js';
+import { allOf, no, unknown, yes } from '../../shared/verdicts/verdict.js';
 import { getProcessCommands } from '../processes.js';
-import { checkProcessDied, checkProcessRunning } from './witnessed.js';
+import { findPdMember, findStore, getProcessStatus } from '../state/lookup.js';
+import type { TikvState } from '../state.js';
+import { checkProcessDied, checkProcessRunning } from './process-status.js';
 
 const RESTORATIVE = { kind: 'none', why: 'restorative: it takes nothing away' } as const;
 
@@ -19,7 +19,9 @@ export const startStore: Action<TikvState> = {
   call: (target, state) => getProcessCommands(state, target).start,
   inverse: () => RESTORATIVE,
   isDone: (state, target) =>
-    findStore(state, target) ? checkProcessRunning(state, target) : unknown(`no host status of ${target}: it is no store`),
+    findStore(state, target)
+      ? checkProcessRunning(state, target)
+      : unknown(`no host status of ${target}: it is no store`),
   timeoutMs: 30_000,
 };
 
@@ -51,7 +53,9 @@ export const startPdMember: Action<TikvState> = {
  */
 function explainRepeatedExit(state: TikvState, target: Target, runs: number): string | null {
   const witness = getProcessStatus(state, target);
-  const words = witness.known ? describeRepeatedExit(witness.value, Math.max(witness.value.starts ?? 1, 1 + runs)) : null;
+  const words = witness.known
+    ? describeRepeatedExit(witness.value, Math.max(witness.value.starts ?? 1, 1 + runs))
+    : null;
   return words && `${target} was ${words}: a further start needs a person`;
 }
 

@@ -1,10 +1,10 @@
 import type { HttpCall } from '../../../src/domain/diagnosis/query.js';
 import type { Target } from '../../../src/domain/ids.js';
 import type { Action, CheckVerdict } from '../../../src/subject/protocol.js';
-import { no, unknown, yes } from '../../shared/verdicts/judged.js';
-import { DEFAULT_WEIGHT } from '../picture/orders.js';
-import type { StoreWeights, TikvState } from '../picture.js';
-import { buildPdMutation, getPdStoreId, findPdStore } from '../services.js';
+import { no, unknown, yes } from '../../shared/verdicts/verdict.js';
+import { buildPdMutation, findPdStore, getPdStoreId } from '../services.js';
+import { DEFAULT_WEIGHT } from '../state/scheduler-config.js';
+import type { StoreWeights, TikvState } from '../state.js';
 
 /**
  * Restores a store's leader weight so that PD assigns it leaders again. The region weight is unchanged. The target is
@@ -28,7 +28,11 @@ export const restoreLeaderWeight: Action<TikvState> = {
 /** Builds the call that sets the leader weight. PD requires both weights in one request. */
 const buildSetWeightCall = (state: TikvState, target: Target, leader: number): HttpCall => {
   const region = getStoreWeights(state, target)?.region ?? DEFAULT_WEIGHT;
-  return buildPdMutation('POST', `/store/${getPdStoreId(state, target) ?? 'unknown'}/weight`, JSON.stringify({ leader, region }));
+  return buildPdMutation(
+    'POST',
+    `/store/${getPdStoreId(state, target) ?? 'unknown'}/weight`,
+    JSON.stringify({ leader, region }),
+  );
 };
 
 const getStoreWeights = (state: TikvState, target: Target): StoreWeights | null =>

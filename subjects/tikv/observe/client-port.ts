@@ -1,7 +1,7 @@
 import { connect } from 'node:net';
 import { startTimeout } from '../../../src/host/responsive-clock.js';
 import { parseAddress } from '../../../src/subject/address.js';
-import type { ClientPort } from '../picture.js';
+import type { ClientPort } from '../state.js';
 
 export interface PortProbeOptions {
   /** `host:port` */

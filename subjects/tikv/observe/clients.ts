@@ -1,7 +1,7 @@
 import * as z from 'zod';
 import { instant } from '../../../src/domain/ids.js';
 import { gap, known, mapReading, type Reading } from '../../../src/domain/monitor/reading.js';
-import type { ClientStatsByStore, Probe } from '../picture.js';
+import type { ClientStatsByStore, Probe } from '../state.js';
 import { sendHttpRequest } from './http.js';
 
 const ClientStatsSchema = z.object({

@@ -1,10 +1,10 @@
 import { z } from 'zod';
 import type { Reading } from '../../../src/domain/monitor/reading.js';
-import { parseAddress, formatAddress, resolveReachableAddress } from '../../../src/subject/address.js';
+import { formatAddress, parseAddress, resolveReachableAddress } from '../../../src/subject/address.js';
 import type { InventoryStore, TikvInventory } from '../inventory.js';
 import type { HttpAccess } from './http.js';
 import { createPdClient } from './pd-client.js';
-import { listPdEndpoints } from './pd-doors.js';
+import { listPdEndpoints } from './pd-endpoints.js';
 import { type PdReader, readPd } from './pd-readings.js';
 
 /** Information about a cluster that is available before discovery. */
@@ -108,7 +108,9 @@ const listOrigins = (urls: readonly string[] | null | undefined): string[] =>
   (urls ?? []).filter((url) => URL.canParse(url)).map((url) => new URL(url).origin);
 
 const resolveMemberUrl = (url: string, node: string | undefined): string =>
-  node === undefined ? url : `${new URL(url).protocol}//${resolveReachableAddress(new URL(url).host, new URL(node).host)}`;
+  node === undefined
+    ? url
+    : `${new URL(url).protocol}//${resolveReachableAddress(new URL(url).host, new URL(node).host)}`;
 
 type ListedStore = z.infer<typeof storesSchema>['stores'][number]['store'];
 
@@ -138,7 +140,11 @@ function toInventoryStores(
       id: store.id,
       name: nameFor(store),
       address: store.address,
-      statusAddress: resolveReachableAddress(store.status_address || store.address, resolveReachableAddress(store.address, seenFrom), seenFrom),
+      statusAddress: resolveReachableAddress(
+        store.status_address || store.address,
+        resolveReachableAddress(store.address, seenFrom),
+        seenFrom,
+      ),
       ...(isTiflash(store) ? { engine: 'tiflash' as const } : {}),
     }))
     .sort((a, b) => a.name.localeCompare(b.name));

@@ -101,7 +101,14 @@ function exchange(ask: HttpRequest, wire: ConnectionState): Promise<RawResponse>
     signal?.throwIfAborted();
     const url = new URL(origin);
     const isSecure = url.protocol === 'https:';
-    const options = { ...urlToHttpOptions(url), ...access?.tls, path, method, headers: buildHeaders(ask), agent: false };
+    const options = {
+      ...urlToHttpOptions(url),
+      ...access?.tls,
+      path,
+      method,
+      headers: buildHeaders(ask),
+      agent: false,
+    };
     const request = (isSecure ? requestSecurely : requestPlainly)(options);
     const abort = () => request.destroy(new Error('it was no longer wanted'));
     const cancelTimeout = startTimeout(() => {

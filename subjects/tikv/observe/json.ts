@@ -19,7 +19,9 @@ export function parseLossless(text: string): unknown {
   } catch {
     // Quotes inserted inside a string end it just before a digit, which is never valid JSON. Fall back to the slower
     // pattern that skips strings.
-    return JSON.parse(text.replace(STRING_OR_LONG_INTEGER, (found) => (found.startsWith('"') ? found : quoteIfUnsafe(found))));
+    return JSON.parse(
+      text.replace(STRING_OR_LONG_INTEGER, (found) => (found.startsWith('"') ? found : quoteIfUnsafe(found))),
+    );
   }
 }
 

@@ -1,6 +1,6 @@
 import type { Instant } from '../../../src/domain/ids.js';
 import { getValueOrNull, mapReading, type Reading } from '../../../src/domain/monitor/reading.js';
-import type { PdLeadership, PdMember } from '../picture.js';
+import type { PdLeadership, PdMember } from '../state.js';
 import type { PdMembers } from './pd-schemas.js';
 
 /** The process that last led PD, and when Medic first saw it lead. */
@@ -28,7 +28,10 @@ export interface LeaderObservation {
  * Until the next heartbeats it shows every store as Disconnected and, after a cold start, no region leaders. Medic has
  * to account for this itself.
  */
-export function rememberLeader(memory: LeaderMemory | null, { at, leader, startedAt }: LeaderObservation): LeaderMemory {
+export function rememberLeader(
+  memory: LeaderMemory | null,
+  { at, leader, startedAt }: LeaderObservation,
+): LeaderMemory {
   if (memory === null) return { leader, startedAt, seenSince: at, seenBy: 'first-look', lost: false };
   const restarted = memory.startedAt !== null && startedAt !== null && memory.startedAt !== startedAt;
   if (memory.leader !== leader || restarted || memory.lost)

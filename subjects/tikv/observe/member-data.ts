@@ -1,7 +1,7 @@
 import { getValueOrNull, mapReading } from '../../../src/domain/monitor/reading.js';
 import { runAndCollect } from '../../../src/host/collect.js';
-import type { ProcessQuery, ProcessStatusLookup } from '../../shared/processes/look.js';
 import type { Service } from '../../shared/processes/manager.js';
+import type { ProcessQuery, ProcessStatusLookup } from '../../shared/processes/observe.js';
 
 type HostQueryOptions = Pick<ProcessQuery, 'hosts' | 'timeoutMs' | 'signal'>;
 
@@ -10,7 +10,11 @@ const MAX_BYTES = 256 * 1024;
 const SAFE_PATH = /^(\/[\w@+][\w@+.-]*)+\/?$/;
 
 /** Adds `hasData` to the status of each PD member whose unit has exited, if that can be determined on its host. */
-export async function withMemberData(statusOf: ProcessStatusLookup, members: readonly Service[], look: HostQueryOptions): Promise<ProcessStatusLookup> {
+export async function withMemberData(
+  statusOf: ProcessStatusLookup,
+  members: readonly Service[],
+  look: HostQueryOptions,
+): Promise<ProcessStatusLookup> {
   const ended = members.filter(({ node, engine }) => !engine && getValueOrNull(statusOf(node))?.state === 'exited');
   const found = new Map(await Promise.all(ended.map(async (one) => [one.node, await hasRaftLog(one, look)] as const)));
   return (node) => {
@@ -23,7 +27,10 @@ export async function withMemberData(statusOf: ProcessStatusLookup, members: rea
  * Checks whether the data directory that the next start would use contains a Raft write-ahead log. Returns `undefined`
  * if this cannot be determined.
  */
-async function hasRaftLog(service: Service, { hosts, timeoutMs, signal }: HostQueryOptions): Promise<boolean | undefined> {
+async function hasRaftLog(
+  service: Service,
+  { hosts, timeoutMs, signal }: HostQueryOptions,
+): Promise<boolean | undefined> {
   const host = hosts.get(service.host);
   if (!host) return undefined;
   const run = (command: string) => runAndCollect(host, { command, timeoutMs, maxBytes: MAX_BYTES }, signal);

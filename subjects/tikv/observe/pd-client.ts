@@ -1,8 +1,8 @@
 import type { HttpCall } from '../../../src/domain/diagnosis/query.js';
 import { responsiveNow } from '../../../src/host/responsive-clock.js';
 import { createCancellation } from './cancel.js';
-import { sendHttpRequest, type HttpAccess, type HttpOutcome } from './http.js';
-import { filterUsableEndpoints, type PdEndpoint } from './pd-doors.js';
+import { type HttpAccess, type HttpOutcome, sendHttpRequest } from './http.js';
+import { filterUsableEndpoints, type PdEndpoint } from './pd-endpoints.js';
 
 export interface PdClientOptions {
   readonly endpoints: readonly PdEndpoint[];
@@ -57,7 +57,12 @@ export interface PdClient {
 }
 
 /** Creates the client. It keeps no connections open. */
-export function createPdClient({ endpoints, requestMs, changeMs = MUTATION_TIMEOUT_MS, access }: PdClientOptions): PdClient {
+export function createPdClient({
+  endpoints,
+  requestMs,
+  changeMs = MUTATION_TIMEOUT_MS,
+  access,
+}: PdClientOptions): PdClient {
   let preferred: string | null = null;
 
   const deadlineOf = ({ method }: PdRequest) => (method === 'GET' ? requestMs : Math.max(requestMs, changeMs));
@@ -131,7 +136,10 @@ async function sendSequentially({ order, question, requestMs, attempt }: Attempt
 }
 
 /** Returns the first good response, or `null` if all attempts fail or the time runs out. */
-async function waitForFirstSuccess(running: readonly Promise<Attempt>[], withinMs: number | null): Promise<PdResponse | null> {
+async function waitForFirstSuccess(
+  running: readonly Promise<Attempt>[],
+  withinMs: number | null,
+): Promise<PdResponse | null> {
   const good = Promise.any(running.map((attempt) => attempt.then(requireSuccess))).catch(() => null);
   if (withinMs === null) return good;
   let timer: NodeJS.Timeout | undefined;

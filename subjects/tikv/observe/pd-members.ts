@@ -1,7 +1,7 @@
 import { instant } from '../../../src/domain/ids.js';
 import {
-  getValueOrNull,
   gap,
+  getValueOrNull,
   isUnavailable,
   known,
   mapReading,
@@ -9,16 +9,16 @@ import {
   type ReadingOrigin,
 } from '../../../src/domain/monitor/reading.js';
 import type { ObservationTier } from '../../../src/subject/protocol.js';
-import type { ProcessStatusLookup } from '../../shared/processes/look.js';
+import type { ProcessStatusLookup } from '../../shared/processes/observe.js';
 import type { TikvInventory } from '../inventory.js';
-import { isResponding } from '../picture/look-up.js';
-import type { EtcdHealth, PdMember, Reachability } from '../picture.js';
+import { isResponding } from '../state/lookup.js';
+import type { EtcdHealth, PdMember, Reachability } from '../state.js';
+import { createCachedQuery } from './cached-query.js';
 import type { HttpOutcome } from './http.js';
 import { describeOutcome } from './pd-client.js';
 import { type PdReader, parseWithSchema, readPd } from './pd-readings.js';
 import { etcdHealthSchema, membersHealthSchema, statusSchema } from './pd-schemas.js';
 import type { PortMemory } from './port-memory.js';
-import { createCachedQuery } from './remembered.js';
 
 type Member = TikvInventory['pd'][number];
 
@@ -86,7 +86,8 @@ export function createMemberQuery(
     const pulse = isGiven ? await look() : await ports.ask({ port: `pd ${clientUrl}`, look, isOpen });
     if (!pulse.known) return { name, clientUrl, reach: pulse, startedAt: pulse, quorum: pulse };
     const { reach, quorum } = pulse.value;
-    const start = reach.kind === 'answers' ? await startedAt(tier, signal) : gap('it does not answer', getReadingOrigin(pulse));
+    const start =
+      reach.kind === 'answers' ? await startedAt(tier, signal) : gap('it does not answer', getReadingOrigin(pulse));
     return { name, clientUrl, reach: { ...pulse, value: reach }, startedAt: start, quorum };
   };
 }

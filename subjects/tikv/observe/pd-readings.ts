@@ -21,7 +21,10 @@ export interface PdReadOptions<T> {
  * Reads a value from any PD member. Anything other than a 200 response that matches the schema becomes a missing
  * reading that describes what was received.
  */
-export async function readPd<T>({ pd, clock }: PdReader, { path, schema, signal }: PdReadOptions<T>): Promise<Reading<T>> {
+export async function readPd<T>(
+  { pd, clock }: PdReader,
+  { path, schema, signal }: PdReadOptions<T>,
+): Promise<Reading<T>> {
   const answer = await pd.ask({ method: 'GET', path, signal });
   const at = instant(clock());
   if (answer.kind === 'unanswered') return gap(answer.reason, { at, source: `pd GET ${path}` });

@@ -93,7 +93,12 @@ const peerSchema = z.object({
 /** `/pd/api/v1/regions/check/pending-peer` and `down-peer`, which show the stores that those peers are on. */
 export const unhealthyPeersSchema = z.object({
   regions: z
-    .array(z.object({ down_peers: z.array(z.object({ peer: peerSchema })).nullish(), pending_peers: z.array(peerSchema).nullish() }))
+    .array(
+      z.object({
+        down_peers: z.array(z.object({ peer: peerSchema })).nullish(),
+        pending_peers: z.array(peerSchema).nullish(),
+      }),
+    )
     .nullable(),
 });
 

@@ -1,6 +1,6 @@
 import { type Instant, instant } from '../../../src/domain/ids.js';
 import type { TikvInventory } from '../inventory.js';
-import type { PdStore } from '../picture.js';
+import type { PdStore } from '../state.js';
 import type { PdStoreEntry } from './pd-schemas.js';
 
 /** A store as PD reports it, with Medic's name for it. */
@@ -58,7 +58,10 @@ function toPdStore({ store, status }: PdStoreEntry, names: StoreNames): PdStore 
   };
 }
 
-function parseWeights({ leader_weight: leader, region_weight: region }: PdStoreEntry['status']): Pick<PdStore, 'weights'> {
+function parseWeights({
+  leader_weight: leader,
+  region_weight: region,
+}: PdStoreEntry['status']): Pick<PdStore, 'weights'> {
   return leader === undefined || region === undefined ? {} : { weights: { leader, region } };
 }
 

@@ -1,7 +1,7 @@
-import type { PlacedRegion, Placement } from '../picture.js';
-import type { RegionListing } from './held-regions.js';
+import type { PlacedRegion, Placement } from '../state.js';
 import { isLearner, type PdRegions } from './pd-schemas.js';
 import { getStoreName, type StoreNames } from './pd-stores.js';
+import type { RegionListing } from './region-listing.js';
 
 /**
  * Builds the region placement using store names. A peer that is joining or leaving under joint consensus counts as a

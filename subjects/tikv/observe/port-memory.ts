@@ -49,7 +49,8 @@ export function createPortMemory(clock: () => number): PortMemory {
         // Stagger the expiry so that the ports of a large cluster are not all checked in the same sample.
         turn = (turn + 1) % STAGGER_SLOTS;
         const isWary = clock() - (troubledAt.get(port) ?? Number.NEGATIVE_INFINITY) < CACHE_BYPASS_MS;
-        if (!isWary) good.set(port, { until: clock() + (goodForMs * (turn + STAGGER_SLOTS / 2)) / STAGGER_SLOTS, reading });
+        if (!isWary)
+          good.set(port, { until: clock() + (goodForMs * (turn + STAGGER_SLOTS / 2)) / STAGGER_SLOTS, reading });
       } else troubledAt.set(port, clock());
       if (!reading.known || opened.has(port)) return reading;
       const never = { at: reading.observedAt, source: reading.source };

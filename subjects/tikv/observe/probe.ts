@@ -1,7 +1,7 @@
 import { instant } from '../../../src/domain/ids.js';
 import { gap, known, type Reading } from '../../../src/domain/monitor/reading.js';
 import { responsiveNow } from '../../../src/host/responsive-clock.js';
-import type { Probe } from '../picture.js';
+import type { Probe } from '../state.js';
 
 /** The part of a store client that the probe uses. */
 export interface ProbeClient {

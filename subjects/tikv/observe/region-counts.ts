@@ -1,8 +1,8 @@
 import { mapReading, type Reading } from '../../../src/domain/monitor/reading.js';
-import type { PeersByStore, Regions } from '../picture.js';
+import type { PeersByStore, Regions } from '../state.js';
+import { createCachedQuery, type TieredQuery } from './cached-query.js';
 import { type PdReader, readPd } from './pd-readings.js';
-import { unhealthyPeersSchema, countSchema, isLearner, type PdPeer, regionStatsSchema } from './pd-schemas.js';
-import { createCachedQuery, type TieredQuery } from './remembered.js';
+import { countSchema, isLearner, type PdPeer, regionStatsSchema, unhealthyPeersSchema } from './pd-schemas.js';
 
 /**
  * Creates the region count query for a lab, which has few regions. Results are cached for `everyMs`, and 0 disables the

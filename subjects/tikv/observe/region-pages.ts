@@ -1,6 +1,6 @@
 import { gap, type Reading } from '../../../src/domain/monitor/reading.js';
 import { responsiveNow } from '../../../src/host/responsive-clock.js';
-import { isVersionAtLeast } from '../picture/version.js';
+import { isVersionAtLeast } from '../state/version.js';
 import { type PdReader, readPd } from './pd-readings.js';
 import { type PdRegions, regionsSchema } from './pd-schemas.js';
 

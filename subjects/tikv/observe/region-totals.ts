@@ -1,12 +1,12 @@
 import { NOT_AVAILABLE } from '../../../src/domain/diagnosis/evidence.js';
 import { instant } from '../../../src/domain/ids.js';
-import { getValueOrNull, type Gap, gap, known, mapReading, type Reading } from '../../../src/domain/monitor/reading.js';
+import { type Gap, gap, getValueOrNull, known, mapReading, type Reading } from '../../../src/domain/monitor/reading.js';
 import type { ObservationTier } from '../../../src/subject/protocol.js';
-import type { Regions } from '../picture.js';
+import type { Regions } from '../state.js';
+import { createCachedQuery } from './cached-query.js';
 import { type PdReader, readPd } from './pd-readings.js';
 import { countSchema, type PdStores } from './pd-schemas.js';
-import { type UnhealthyRegionCounts, countUnhealthyRegions } from './region-counts.js';
-import { createCachedQuery } from './remembered.js';
+import { countUnhealthyRegions, type UnhealthyRegionCounts } from './region-counts.js';
 
 export interface RegionTotalsOptions {
   readonly reader: PdReader;
@@ -48,7 +48,9 @@ export function createRegionTotals({ reader, everyMs, doors }: RegionTotalsOptio
   async function countAmiss(leader: string | null, total: Reading<number>, signal?: AbortSignal) {
     const told = await askLeader(leader, signal);
     if (told.known) return toUnhealthyRegionCounts(told);
-    return total.known && total.value <= SMALL_CLUSTER_REGIONS ? countUnhealthyRegions(reader, signal) : toUnhealthyRegionCounts(told);
+    return total.known && total.value <= SMALL_CLUSTER_REGIONS
+      ? countUnhealthyRegions(reader, signal)
+      : toUnhealthyRegionCounts(told);
   }
 
   async function amissNow(tier: ObservationTier, leader: string | null, total: Reading<number>, signal?: AbortSignal) {
@@ -63,7 +65,10 @@ export function createRegionTotals({ reader, everyMs, doors }: RegionTotalsOptio
     const [listed, peers] = await Promise.all([stores(), amissNow(tier, leader, total, signal)]);
     if (last?.total.observedAt !== total.observedAt || !last.withLeader.known)
       last = { total, withLeader: mapReading(listed, countLeaders) };
-    return { stores: listed, regions: { ...last, ...peers, ...(peers.downOn ? {} : attributeToDisconnectedStores(listed)) } };
+    return {
+      stores: listed,
+      regions: { ...last, ...peers, ...(peers.downOn ? {} : attributeToDisconnectedStores(listed)) },
+    };
   };
 }
 

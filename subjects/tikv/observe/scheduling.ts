@@ -1,10 +1,15 @@
 import { mapReading } from '../../../src/domain/monitor/reading.js';
-import type { Scheduling } from '../picture.js';
-import { buildSchedulerStoresQuery, buildScheduleConfigQuery, buildPausedSchedulersQuery, buildSchedulersQuery } from '../services.js';
-import { createReplicaRulesQuery } from './copy-rules.js';
+import {
+  buildPausedSchedulersQuery,
+  buildScheduleConfigQuery,
+  buildSchedulerStoresQuery,
+  buildSchedulersQuery,
+} from '../services.js';
+import type { Scheduling } from '../state.js';
+import { createCachedQuery, type TieredQuery } from './cached-query.js';
 import { type PdReader, readPd } from './pd-readings.js';
-import { schedulerStoresSchema, scheduleConfigSchema, schedulerNamesSchema } from './pd-schemas.js';
-import { createCachedQuery, type TieredQuery } from './remembered.js';
+import { scheduleConfigSchema, schedulerNamesSchema, schedulerStoresSchema } from './pd-schemas.js';
+import { createReplicaRulesQuery } from './replica-rules.js';
 
 /**
  * Creates the query for PD's scheduler configuration. Only operators change it, so the result is cached for `everyMs`
@@ -58,7 +63,9 @@ async function fetchSchedulerStores(
   if (!schedulers.known) return schedulers;
   const names = schedulers.value.filter((name) => PER_STORE_SCHEDULERS.test(name));
   const lists = await Promise.all(
-    names.map((name) => readPd(reader, { path: buildSchedulerStoresQuery(name).path, schema: schedulerStoresSchema, signal })),
+    names.map((name) =>
+      readPd(reader, { path: buildSchedulerStoresQuery(name).path, schema: schedulerStoresSchema, signal }),
+    ),
   );
   const missing = lists.find((list) => !list.known);
   if (missing && !missing.known) return missing;

@@ -1,5 +1,5 @@
 import type { Instant } from '../../../src/domain/ids.js';
-import type { PdStore, ScoreRise } from '../picture.js';
+import type { PdStore, ScoreRise } from '../state.js';
 
 /**
  * History of one score. TiKV's scores climb in steps: `slow_score` doubles every 10 s, and the network score jumps to
@@ -31,7 +31,8 @@ export function trackScore(before: ScoreMemory | null, { score, at, isFirstLook 
   const stands = rise !== null && rise.fellAt === null;
   if (stands && score > rise.peak - MIN_DROP_FROM_PEAK)
     return { floor, now: score, rise: { ...rise, peak: Math.max(score, rise.peak) } };
-  if (!stands && score > floor + SCORE_NOISE) return { floor, now: score, rise: { peak: score, since: at, fellAt: null } };
+  if (!stands && score > floor + SCORE_NOISE)
+    return { floor, now: score, rise: { peak: score, since: at, fellAt: null } };
   if (stands) return { floor: score, now: score, rise: { ...rise, fellAt: at } };
   return { floor: Math.min(score, floor), now: score, rise };
 }

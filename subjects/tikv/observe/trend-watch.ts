@@ -1,9 +1,9 @@
 import { isDeepStrictEqual } from 'node:util';
 import { type Instant, instant } from '../../../src/domain/ids.js';
 import { gap, known, mapReading, type Reading } from '../../../src/domain/monitor/reading.js';
-import { isResponding } from '../picture/look-up.js';
-import type { ResponseTimes, PdLeadership, PdStore, Scheduling, ScoreRise, Store, Trends } from '../picture.js';
-import { trackScore, type NamedScore, type ScoreMemory, type ScoreName, listStoreScores } from './score-memory.js';
+import { isResponding } from '../state/lookup.js';
+import type { PdLeadership, PdStore, ResponseTimes, Scheduling, ScoreRise, Store, Trends } from '../state.js';
+import { listStoreScores, type NamedScore, type ScoreMemory, type ScoreName, trackScore } from './score-memory.js';
 
 /** The parts of a sample that trends are computed from. */
 export interface TrendSample {
@@ -148,7 +148,8 @@ function createResponseTimeWatch(): (sight: TrendSample) => Readonly<Record<stri
       if (!reach.known || reach.value.kind !== 'answers' || before.at(-1)?.at === reach.observedAt) continue;
       const answers = [...before, { at: reach.observedAt, ms: reach.value.ms }].slice(-RESPONSE_WINDOW_SIZE);
       last.set(name, answers);
-      if (answers.length === RESPONSE_WINDOW_SIZE) usual.set(name, Math.min(getFastestMs(answers), usual.get(name) ?? Infinity));
+      if (answers.length === RESPONSE_WINDOW_SIZE)
+        usual.set(name, Math.min(getFastestMs(answers), usual.get(name) ?? Infinity));
     }
     const told = stores.flatMap(({ name }): [string, ResponseTimes][] => {
       const [answers, usualMs] = [last.get(name), usual.get(name)];
@@ -166,7 +167,11 @@ type StartTimes = Readonly<Record<string, Instant>>;
  * Updates the time since which each port has been unresponsive. A port that was not checked, or whose check is
  * unreliable, keeps its previous state.
  */
-function trackUnresponsiveSince({ at, stores }: TrendSample, before: StartTimes, answers: (store: Store) => Reading<boolean>): StartTimes {
+function trackUnresponsiveSince(
+  { at, stores }: TrendSample,
+  before: StartTimes,
+  answers: (store: Store) => Reading<boolean>,
+): StartTimes {
   return Object.fromEntries(
     stores.flatMap((store): [string, Instant][] => {
       const since = before[store.name];

@@ -1,11 +1,11 @@
-import { type Finding, fix, ok, unreachable, formatFindingError } from '../../../src/domain/finding.js';
+import { type Finding, fix, formatFindingError, ok, unreachable } from '../../../src/domain/finding.js';
 import type { Reading } from '../../../src/domain/monitor/reading.js';
 import { type DiscoveredCluster, discover } from '../observe/discover.js';
-import { sendHttpRequest, type HttpAccess, type HttpOutcome } from '../observe/http.js';
+import { type HttpAccess, type HttpOutcome, sendHttpRequest } from '../observe/http.js';
 import { describeOutcome } from '../observe/pd-client.js';
-import { hasMixedVersions } from '../picture/versions.js';
 import { PROFILES } from '../profiles.js';
 import type { TikvSettings } from '../settings.js';
+import { hasMixedVersions } from '../state/versions.js';
 
 export interface ClusterDeps {
   readonly access: (subject: TikvSettings) => Promise<HttpAccess>;
@@ -52,7 +52,13 @@ interface Endpoint {
 }
 
 async function observeEndpoint(origin: string, access: HttpAccess, now: () => number): Promise<Endpoint> {
-  const outcome = await sendHttpRequest({ origin, method: 'GET', path: '/pd/api/v1/members', deadlineMs: requestMs, access });
+  const outcome = await sendHttpRequest({
+    origin,
+    method: 'GET',
+    path: '/pd/api/v1/members',
+    deadlineMs: requestMs,
+    access,
+  });
   const found = await discover({
     endpoints: [origin],
     access: () => access,
@@ -66,7 +72,9 @@ async function observeEndpoint(origin: string, access: HttpAccess, now: () => nu
 function checkEndpoints(name: string, endpoints: readonly Endpoint[]): Finding {
   const check = `${name} endpoints`;
   const words = endpoints.map(({ origin, outcome }) =>
-    outcome.kind === 'answered' && outcome.status === 200 ? `${origin} answers` : `${origin}: ${describeOutcome(outcome)}`,
+    outcome.kind === 'answered' && outcome.status === 200
+      ? `${origin} answers`
+      : `${origin}: ${describeOutcome(outcome)}`,
   );
   const silent = endpoints.filter(({ outcome }) => outcome.kind !== 'answered');
   return silent.length === 0 ? ok(check, words.join(', ')) : unreachable(check, words.join(', '));
@@ -90,8 +98,11 @@ function checkVersions(name: string, { pd, stores }: DiscoveredCluster['versions
   const words = `PD ${pd.join(', ')}, TiKV ${stores.join(', ') || 'unknown'}`;
   const old = all.filter((version) => isOlderThan(version, OLDEST_SUPPORTED_VERSION));
   if (old.length > 0) return fix(check, `${words}: older than anything Medic was made for (v6.5)`);
-  if (hasMixedVersions({ pd, stores })) return fix(check, `${words}: finish the upgrade, or expect its restarts in tickets`);
-  const isKnown = all.every((version) => !isOlderThan(version, TESTED_VERSION) && version.startsWith(`v${TESTED_VERSION.major}.`));
+  if (hasMixedVersions({ pd, stores }))
+    return fix(check, `${words}: finish the upgrade, or expect its restarts in tickets`);
+  const isKnown = all.every(
+    (version) => !isOlderThan(version, TESTED_VERSION) && version.startsWith(`v${TESTED_VERSION.major}.`),
+  );
   return ok(check, isKnown ? words : `${words}, which was not tried (Medic is held against v8.5)`);
 }
 
@@ -105,7 +116,11 @@ interface RequestContext {
   readonly now: () => number;
 }
 
-async function checkMembers(name: string, { inventory }: DiscoveredCluster, reached: RequestContext): Promise<Finding[]> {
+async function checkMembers(
+  name: string,
+  { inventory }: DiscoveredCluster,
+  reached: RequestContext,
+): Promise<Finding[]> {
   const looks = await Promise.all(inventory.pd.map((member) => observeHealth(member, reached)));
   return [checkPdQuorum(name, looks), checkClocks(name, looks)];
 }
@@ -122,8 +137,18 @@ async function observeHealth(
   { access, now }: RequestContext,
 ): Promise<MemberHealth> {
   const began = now();
-  const outcome = await sendHttpRequest({ origin: clientUrl, method: 'GET', path: '/health', deadlineMs: requestMs, access });
-  return { name, outcome, offsetMs: outcome.kind === 'answered' ? getClockOffsetMs(outcome.date, (began + now()) / 2) : null };
+  const outcome = await sendHttpRequest({
+    origin: clientUrl,
+    method: 'GET',
+    path: '/health',
+    deadlineMs: requestMs,
+    access,
+  });
+  return {
+    name,
+    outcome,
+    offsetMs: outcome.kind === 'answered' ? getClockOffsetMs(outcome.date, (began + now()) / 2) : null,
+  };
 }
 
 /** The `Date` header is truncated to whole seconds. Adding half a second limits the error to half a second. */

@@ -2,7 +2,7 @@ import { existsSync } from 'node:fs';
 import { dirname, join, resolve } from 'node:path';
 import * as z from 'zod';
 import { parseYaml, readConfigText } from '../../../src/config/yaml-file.js';
-import { parseAddress, formatAddress } from '../../../src/subject/address.js';
+import { formatAddress, parseAddress } from '../../../src/subject/address.js';
 import type { HostDraft } from '../../../src/subject/onboarding.js';
 
 /** Default port of TiFlash's legacy protocol. TiUP names the unit after it. */

@@ -1,29 +1,34 @@
-import { type Refreshable, createRefreshable } from '../../../src/config/renewed.js';
+import { createRefreshable, type Refreshable } from '../../../src/config/refreshable.js';
 import { NOT_AVAILABLE } from '../../../src/domain/diagnosis/evidence.js';
 import type { HttpCall } from '../../../src/domain/diagnosis/query.js';
 import { instant } from '../../../src/domain/ids.js';
 import { gap } from '../../../src/domain/monitor/reading.js';
 import type { HttpResult, SubjectObserver } from '../../../src/subject/protocol.js';
 import type { OpenDeps, OpenSubject } from '../../../src/subject/type.js';
-import { observeHostStates } from '../../shared/host-diagnostics/look.js';
-import { observeProcesses } from '../../shared/processes/look.js';
+import { observeHostStates } from '../../shared/host-diagnostics/observe.js';
+import { observeProcesses } from '../../shared/processes/observe.js';
+import { resolveAlertTarget } from '../checks/alerts.js';
 import { createFleetTikv } from '../fleet.js';
-import { resolveAlertTarget } from '../invariants/alerts.js';
 import { buildEndpointMap, findNodeByAddress } from '../inventory.js';
 import { type ClientsWatch, watchClients } from '../observe/clients.js';
 import { listConnections } from '../observe/connections.js';
-import { discover, buildInitialInventory } from '../observe/discover.js';
-import { createTikvObserver } from '../observe/eyes.js';
-import { createFleetObserver, type FleetObserver, type FleetObserverOptions, type KnownCluster } from '../observe/fleet-eyes.js';
-import { computePollingBudget } from '../observe/gently.js';
+import { buildInitialInventory, discover } from '../observe/discover.js';
+import {
+  createFleetObserver,
+  type FleetObserver,
+  type FleetObserverOptions,
+  type KnownCluster,
+} from '../observe/fleet-observer.js';
 import type { HttpAccess } from '../observe/http.js';
 import { withMemberData } from '../observe/member-data.js';
-import type { TikvState } from '../picture.js';
-import { PROGRAMS, createServicesManager } from '../processes.js';
+import { createTikvObserver } from '../observe/observer.js';
+import { computePollingBudget } from '../observe/polling-budget.js';
+import { createServicesManager, PROGRAMS } from '../processes.js';
 import { PROFILES } from '../profiles.js';
 import type { TikvSettings } from '../settings.js';
+import type { TikvState } from '../state.js';
 import { readAccess } from './access.js';
-import { mapNodesToUnits } from './units-of.js';
+import { mapNodesToUnits } from './units.js';
 
 /** Minimum timeout for host commands. An SSH login takes time, however short the sample interval is. */
 const HOST_QUERY_TIMEOUT_MS = 8_000;
@@ -71,7 +76,18 @@ export async function openCluster(settings: TikvSettings, deps: OpenDeps): Promi
 
 async function openObserver(
   { name, pd: { endpoints }, hosts: known, sharesMachine }: TikvSettings,
-  { profile: profileName, memory, warn, now, watched, access, hosts, hostless, clients, isAsked }: OpenDeps & ObserverDeps,
+  {
+    profile: profileName,
+    memory,
+    warn,
+    now,
+    watched,
+    access,
+    hosts,
+    hostless,
+    clients,
+    isAsked,
+  }: OpenDeps & ObserverDeps,
 ): Promise<FleetObserver> {
   const profile = PROFILES[profileName];
   const hostNames = new Map(known.map((host) => [host.address, host.name]));
@@ -122,7 +138,10 @@ async function openObserver(
     });
   };
   return createFleetObserver({
-    first: ((await memory.read()) as KnownCluster | null) ?? { clusterId: null, inventory: buildInitialInventory(endpoints) },
+    first: ((await memory.read()) as KnownCluster | null) ?? {
+      clusterId: null,
+      inventory: buildInitialInventory(endpoints),
+    },
     discover: (before) => discover({ before, endpoints, access: access.current, requestMs, clock: now, hostNames }),
     openObserver: openOn,
     onFound: memory.write,
@@ -148,7 +167,8 @@ const withSafeguards = (observer: FleetObserver, access: Refreshable<HttpAccess>
     await access.refresh();
     return observer.observe(tier, signal, proving);
   },
-  http: (call, signal) => (isExpensiveQuery(call, observer.last()) ? Promise.resolve(TOO_EXPENSIVE_RESULT) : observer.http(call, signal)),
+  http: (call, signal) =>
+    isExpensiveQuery(call, observer.last()) ? Promise.resolve(TOO_EXPENSIVE_RESULT) : observer.http(call, signal),
 });
 
 /** Up to this many regions, PD's region lists are small enough to fetch. */

@@ -1,6 +1,6 @@
 import type { OpenSubject } from '../../../src/subject/type.js';
 import { createFleetTikv } from '../fleet.js';
-import type { TikvState } from '../picture.js';
+import type { TikvState } from '../state.js';
 import { TIKV } from '../subject.js';
 
 /**
@@ -11,7 +11,9 @@ export function openRecorded(state: TikvState): OpenSubject<TikvState> {
   const silent = { status: null, body: '', failure: 'nothing is asked in a what-if', node: null };
   const endpoints = Object.fromEntries(vitals.pd.map(({ clientUrl }) => [new URL(clientUrl).host, 'pd']));
   return {
-    subject: units ? createFleetTikv({ name: TIKV.name, units: () => units, hosts: units.map(({ host }) => host) }) : TIKV,
+    subject: units
+      ? createFleetTikv({ name: TIKV.name, units: () => units, hosts: units.map(({ host }) => host) })
+      : TIKV,
     observer: { observe: async () => state, http: async () => silent, close: async () => {} },
     hosts: new Map(),
     endpoints: () => endpoints,

@@ -1,14 +1,14 @@
 import type { Target } from '../../../src/domain/ids.js';
-import type { Assessment, Facts, CandidateCause } from '../../../src/subject/protocol.js';
-import { describeCrashLoop } from '../../shared/processes/relapse.js';
+import type { Assessment, CandidateCause, Facts } from '../../../src/subject/protocol.js';
+import { describeCrashLoop } from '../../shared/processes/crash-loop.js';
+import type { ReportedFact } from '../../shared/processes/reported.js';
 import { describeProcessStatus } from '../../shared/processes/status.js';
-import type { ReportedFact } from '../../shared/processes/told.js';
 import { open, refuted, supported } from '../../shared/verdicts/assessment.js';
-import { listChangedSettings, describeChangedSetting } from '../picture/settings.js';
-import type { TikvState } from '../picture.js';
 import { getProcessCommands } from '../processes.js';
-import { getNodeLog, getHostReport } from './answers.js';
-import { buildRevertSettingsRepair } from './cures.js';
+import { describeChangedSetting, listChangedSettings } from '../state/settings.js';
+import type { TikvState } from '../state.js';
+import { buildRevertSettingsRepair } from './repairs.js';
+import { getHostReport, getNodeLog } from './responses.js';
 
 type TikvFacts = Facts<TikvState>;
 
@@ -50,7 +50,9 @@ function assessCrashLoop(facts: TikvFacts, node: Target): Assessment {
   if (crash === null) return refuted(`${words}, started ${formatOccurrences(starts)}`, { against: [host.id] });
   const log = findLastLogError(facts, node);
   const said = log.value === null ? log.why : `its log: ${log.value}`;
-  const changed = listChangedSettings(facts.picture, node).map((setting) => `; since lately ${describeChangedSetting(setting)}`);
+  const changed = listChangedSettings(facts.picture, node).map(
+    (setting) => `; since lately ${describeChangedSetting(setting)}`,
+  );
   return supported(0.95, `${words}, ${crash}; ${said}${changed.join('')}`, { for: [host.id, log.id] });
 }
 

@@ -1,8 +1,8 @@
 import { describe, expect, it } from '@jest/globals';
-import type { SubjectContext } from '../../../activities/room.js';
+import type { SubjectContext } from '../../../activities/subject-context.js';
+import { buildAssumedViolations, findNamedTarget } from '../../../app/ask/assumed-violations.js';
 import type { Inquiry } from '../../../app/ask/inquiry.js';
 import { answerQuestion } from '../../../app/ask/question.js';
-import { buildAssumedViolations, findNamedTarget } from '../../../app/ask/supposed.js';
 import { answerSections } from '../../../app/cli/answer-sections.js';
 import type { ReasonerResult } from '../../../src/domain/diagnosis/next-step.js';
 import type { Call } from '../../../src/domain/diagnosis/query.js';
@@ -10,9 +10,9 @@ import { evidenceId, ticketId } from '../../../src/domain/ids.js';
 import { describeEvidence } from '../../../src/evidence/describe.js';
 import { createOverlayStore } from '../../../src/evidence/overlay-store.js';
 import { createRulesReasoner } from '../../../src/reasoner/rules.js';
-import type { RedisState } from '../../../subjects/redis/picture.js';
+import type { RedisState } from '../../../subjects/redis/state.js';
 import { REDIS } from '../../../subjects/redis/subject.js';
-import type { TikvState } from '../../../subjects/tikv/picture.js';
+import type { TikvState } from '../../../subjects/tikv/state.js';
 import { TIKV } from '../../../subjects/tikv/subject.js';
 import { AT, fact, healthy, justKilled, secondsAgo } from '../../subjects/tikv/pictures.js';
 import { answerTo } from '../../subjects/tikv/recorded-ticket.js';
@@ -161,7 +161,9 @@ it('members are known in any case of letters, and what is asked about them by it
   expect(trouble('Is tikv-2 full?')).toBe('store-has-space');
   expect(trouble('what is with pd-0', 'pd-0')).toBe('pd-members');
   const picture = {} as RedisState;
-  expect(buildAssumedViolations(REDIS, { target: 'r-1', text: 'r-1 is slow', picture })[0]?.invariant).toBe('answers-quick');
+  expect(buildAssumedViolations(REDIS, { target: 'r-1', text: 'r-1 is slow', picture })[0]?.invariant).toBe(
+    'answers-quick',
+  );
 });
 
 it.each([

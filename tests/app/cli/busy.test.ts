@@ -1,5 +1,5 @@
 import { describe, expect, it } from '@jest/globals';
-import { withOverloadHint, chooseTimingProfile } from '../../../app/cli/busy.js';
+import { chooseTimingProfile, withOverloadHint } from '../../../app/cli/busy.js';
 import { MedicError } from '../../../src/domain/errors.js';
 
 describe('the time table of a new lab', () => {

@@ -1,8 +1,8 @@
 import { describe, expect, it } from '@jest/globals';
 import { runCommandLine } from '../../../app/cli/command-line.js';
 import { unsetEmptyVariables } from '../../../app/cli/empty-variables.js';
+import { formatCliCommand } from '../../../app/cli/format-command.js';
 import { createProgram } from '../../../app/cli/program.js';
-import { formatCliCommand } from '../../../app/cli/typed-command.js';
 import { type Paper, paper } from './paper.js';
 
 const run = (...argv: string[]) => runOn(paper(), argv);
@@ -61,7 +61,9 @@ describe('the command line', () => {
   it('quotes what it tells to type, and names the medic.yaml that was asked for', async () => {
     const { err } = await run('chaos', 'inject', 'node_kil', '--home', "/my files/it's");
     expect(err[0]).toContain("`./medic chaos list --home '/my files/it'\\''s'`");
-    expect(formatCliCommand('doctor', { home: '.medic', config: 'a b.yaml' })).toBe("./medic doctor --config 'a b.yaml'");
+    expect(formatCliCommand('doctor', { home: '.medic', config: 'a b.yaml' })).toBe(
+      "./medic doctor --config 'a b.yaml'",
+    );
   });
 
   it('takes an empty variable for none', () => {

@@ -145,7 +145,10 @@ describe('the lines of a demo', () => {
   it('say of a quiet end only that there was no ticket', () => {
     const { screen, out } = paper();
     const quiet = { fault: 'none', profile: 'fast', rightEnd: { kind: 'no-ticket' } } as const;
-    printDemoResult({ summary: summariseNoTicketDemo({ ...quiet, faultTruth: 'gone' }), brief: null, running, home: '/x' }, screen);
+    printDemoResult(
+      { summary: summariseNoTicketDemo({ ...quiet, faultTruth: 'gone' }), brief: null, running, home: '/x' },
+      screen,
+    );
     expect(out().map((line) => line.replace(/^\S+Z /, ''))).toEqual(['end       no ticket · fault gone']);
   });
 
@@ -164,7 +167,9 @@ describe('the lines of a demo', () => {
 
   it('say which process died, how, and when it was back', () => {
     const event = { name: 'worker', code: null, signal: 'SIGKILL', afterMs: 12_100 } as const;
-    expect(describeChildEvent({ ...event, what: 'died' })).toBe('worker died (SIGKILL) after 12.1 s; starting it again');
+    expect(describeChildEvent({ ...event, what: 'died' })).toBe(
+      'worker died (SIGKILL) after 12.1 s; starting it again',
+    );
     expect(describeChildEvent({ ...event, what: 'restarted' })).toBe('worker is back, 12.1 s after its death');
     expect(describeChildEvent({ ...event, what: 'gave-up', signal: null, code: 1 })).toBe(
       'worker keeps dying (exit 1) and is left alone; see its log',

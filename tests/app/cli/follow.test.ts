@@ -1,10 +1,10 @@
 import { describe, expect, it } from '@jest/globals';
+import { createJsonLinesPrinter, createNarrativePrinter } from '../../../app/cli/narrative-printer.js';
 import type { Screen } from '../../../app/cli/screen.js';
-import { createNarrativePrinter, createJsonLinesPrinter } from '../../../app/cli/story-printer.js';
-import { followTimeline } from '../../../app/cli/trail.js';
-import type { TicketRepository } from '../../../app/client/ticket-book.js';
+import { followTimeline } from '../../../app/cli/timeline.js';
+import type { TicketRepository } from '../../../app/client/ticket-repository.js';
 import { MedicError } from '../../../src/domain/errors.js';
-import type { TimelineEvent } from '../../../src/domain/ticket/trail.js';
+import type { TimelineEvent } from '../../../src/domain/ticket/timeline.js';
 import { KILLED_STORE, STORY } from '../../support/killed-store.js';
 import { paper } from './paper.js';
 
@@ -62,9 +62,9 @@ describe('following a ticket', () => {
       ...{ why: 'escalated', because: 'nothing fits' },
     };
     const until = (phase: string) => phase === 'escalated';
-    expect(await followTimeline(bookOf([[filed!, escalated]]).book, KILLED_STORE.id, brief(paper().screen), { until })).toBe(
-      'escalated',
-    );
+    expect(
+      await followTimeline(bookOf([[filed!, escalated]]).book, KILLED_STORE.id, brief(paper().screen), { until }),
+    ).toBe('escalated');
   });
 
   it('does not wait for a damaged archive to heal', async () => {

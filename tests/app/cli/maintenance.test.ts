@@ -1,9 +1,14 @@
 import { describe, expect, it } from '@jest/globals';
 import { runCommandLine } from '../../../app/cli/command-line.js';
-import { listDispatcherNotices } from '../../../app/cli/desk-remarks.js';
+import { listDispatcherNotices } from '../../../app/cli/dispatcher-notices.js';
 import { printWindows } from '../../../app/cli/maintenance.js';
-import { createDispatcherState } from '../../../src/domain/dispatch/desk.js';
-import { closeWindow, suppressViolations, NO_MAINTENANCE, openWindow } from '../../../src/domain/dispatch/maintenance.js';
+import { createDispatcherState } from '../../../src/domain/dispatch/dispatcher.js';
+import {
+  closeWindow,
+  NO_MAINTENANCE,
+  openWindow,
+  suppressViolations,
+} from '../../../src/domain/dispatch/maintenance.js';
 import { addMs } from '../../../src/domain/ticket/waits.js';
 import { violation } from '../../workflows/ticket-double.js';
 import { paper } from './paper.js';

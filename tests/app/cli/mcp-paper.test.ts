@@ -1,5 +1,5 @@
 import { expect, it } from '@jest/globals';
-import { captureOutput } from '../../../app/cli/mcp/paper.js';
+import { captureOutput } from '../../../app/cli/mcp/capture-output.js';
 
 const LINES = 3_000;
 const long = (page?: number) =>

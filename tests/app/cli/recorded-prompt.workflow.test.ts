@@ -12,7 +12,7 @@ import { createArchive } from '../../../src/evidence/archive.js';
 import { createFileStore } from '../../../src/evidence/file-store.js';
 import type { Subject } from '../../../src/subject/protocol.js';
 import type { HostSettings } from '../../../src/subject/settings.js';
-import { buildService } from '../../../subjects/shared/processes/service-of.js';
+import { buildService } from '../../../subjects/shared/processes/build-service.js';
 import { createFleetTikv } from '../../../subjects/tikv/fleet.js';
 import { withHome } from '../../src/evidence/home.js';
 import { dead, type KilledRecord, killedRecord } from '../../support/killed-record.js';
@@ -50,13 +50,18 @@ const editPayloads = (history: string, edit: (key: string, value: unknown) => un
   });
 
 /** Archives a production ticket with the prompt that a worker builds for `subject`, and returns which turns are thought again. */
-async function diffPrompts(home: string, subject: Subject<unknown>, admission: Partial<TicketSettings>): Promise<string[]> {
+async function diffPrompts(
+  home: string,
+  subject: Subject<unknown>,
+  admission: Partial<TicketSettings>,
+): Promise<string[]> {
   const { sha256: promptSha } = await currentPrompt({ files: contentFiles(), subject, hosts: HOSTS });
   const store = createFileStore({ home });
   for (const body of record.bodies.values()) await store.put(body);
   const state = await store.put(JSON.stringify({ ...dead(), units: UNITS }));
   const history = editPayloads(record.history, (key, value) => {
-    if (key === 'admission') return { ...(value as TicketSettings), type: 'tikv', environment: 'production', ...admission };
+    if (key === 'admission')
+      return { ...(value as TicketSettings), type: 'tikv', environment: 'production', ...admission };
     if (key === 'pictureSha') return state.sha256;
     return key === 'promptSha' ? promptSha : value;
   });

@@ -1,9 +1,9 @@
 import { describe, expect, it } from '@jest/globals';
 import { printTicket } from '../../../app/cli/show.js';
-import { ticketTable, describeWaitingFor } from '../../../app/cli/tickets.js';
+import { describeWaitingFor, ticketTable } from '../../../app/cli/tickets.js';
 import { archivedStatus } from '../../../app/client/archived-status.js';
 import { renderHandoffSummary } from '../../../src/domain/render/report.js';
-import { describeWaitReason as waitsForWords } from '../../../src/domain/render/waits-for.js';
+import { describeWaitReason as waitsForWords } from '../../../src/domain/render/wait-reason.js';
 import type { Ticket } from '../../../src/domain/ticket/ticket.js';
 import { archivedKill, BOARDS, KILLED_STORE, PROPOSAL } from '../../support/killed-store.js';
 import { paper } from './paper.js';

@@ -1,7 +1,7 @@
 import { writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { beforeAll, describe, expect, it } from '@jest/globals';
-import { type WhatIfCommandOptions, runWhatIfCommand } from '../../../app/cli/whatif.js';
+import { runWhatIfCommand, type WhatIfCommandOptions } from '../../../app/cli/whatif.js';
 import { workflowBundlePath } from '../../../app/replay/replay.js';
 import { createSandboxFactory } from '../../../app/replay/whatif/sandbox.js';
 import { instant, ticketId } from '../../../src/domain/ids.js';

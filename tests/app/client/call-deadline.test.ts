@@ -24,7 +24,10 @@ function deadlineOf(method: string, given: { deadline?: number } = {}): number {
     deadline = options.deadline;
     return {} as InterceptingCall;
   };
-  createDeadlineInterceptor()({ method_definition: { path: `${SERVICE}/${method}` }, ...given } as InterceptorOptions, nextCall);
+  createDeadlineInterceptor()(
+    { method_definition: { path: `${SERVICE}/${method}` }, ...given } as InterceptorOptions,
+    nextCall,
+  );
   return Number(deadline);
 }
 

@@ -36,7 +36,9 @@ describe('an arm that thinks again what was recorded', () => {
     const files = begin('later', arm);
     const [first] = files.trials;
     if (!first) throw new Error('nothing is planned');
-    await expect(assignOperator(first, { home, files, arm })).rejects.toThrow('weekly/claude has no trial of node_kill');
+    await expect(assignOperator(first, { home, files, arm })).rejects.toThrow(
+      'weekly/claude has no trial of node_kill',
+    );
     for (const trial of recorded.trials) recorded.save(judgedTrial({ trial }));
     const played = await Promise.all(files.trials.map((trial) => assignOperator(trial, { home, files, arm })));
     const [a, b] = recorded.trials.map(({ seed }) => seed);

@@ -7,7 +7,7 @@ import type { ScoredTrial, TrialRecord } from '../../../app/eval/scoring/record.
 import { runTrial } from '../../../app/eval/trial.js';
 import { LAB_TYPES } from '../../../chaos/labs.js';
 import { TIKV_LAB } from '../../../chaos/tikv/lab/type.js';
-import { sendPdChange, readPd } from '../../../chaos/tikv/pd-api.js';
+import { readPd, sendPdChange } from '../../../chaos/tikv/pd-api.js';
 import { TIKV_ONBOARDING } from '../../../subjects/tikv/onboarding.js';
 import type { TikvSettings } from '../../../subjects/tikv/settings.js';
 import { withLab } from '../../support/lab.js';
@@ -105,7 +105,8 @@ describe('an operator that only looks good', () => {
 it('makes a lab like a cluster of a user: its sizes, and what its PD is told', async () => {
   const topology = test.lab.topology();
   const limit = 'leader-schedule-limit';
-  const order = (value: number) => sendPdChange(topology, { method: 'POST', path: '/config', body: { [limit]: value } });
+  const order = (value: number) =>
+    sendPdChange(topology, { method: 'POST', path: '/config', body: { [limit]: value } });
   const endpoints = topology.pd.map(({ clientUrl }) => clientUrl);
   await order(8);
   const settings = { name: 'prod', type: 'tikv', hosts: [], pd: { endpoints } } as unknown as TikvSettings;

@@ -1,9 +1,9 @@
 import { afterAll, describe, expect, it } from '@jest/globals';
 import { parseSubject } from '../../../app/config/subject.js';
-import { prepareStage } from '../../../app/instance/foundation.js';
+import { prepareStage } from '../../../app/instance/instance-handle.js';
 import { claimPort } from '../../../app/instance/process/ports.js';
 import { createSupervisor } from '../../../app/instance/process/supervisor.js';
-import { startWorker, buildWorkerSettings } from '../../../app/instance/start-worker.js';
+import { buildWorkerSettings, startWorker } from '../../../app/instance/start-worker.js';
 import { withTemporalServer } from '../../support/temporal-server.js';
 import { temporaryFolder } from './process/temporary.js';
 

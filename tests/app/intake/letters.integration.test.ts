@@ -1,6 +1,6 @@
 import { createHmac } from 'node:crypto';
 import { afterAll, beforeAll, beforeEach, describe, expect, it } from '@jest/globals';
-import type { IntakeMessage } from '../../../app/intake/letter.js';
+import type { IntakeMessage } from '../../../app/intake/intake-message.js';
 import { startIntake } from '../../../app/intake/server.js';
 import { hasValidSignature } from '../../../app/intake/signature.js';
 import type { ListeningServer } from '../../../src/telemetry/listen.js';

@@ -2,7 +2,7 @@ import { afterEach, beforeEach, describe, expect, it } from '@jest/globals';
 import { contentFiles } from '../../../app/config/content.js';
 import { openAgentReasoners } from '../../../app/worker/agent-reasoners.js';
 import { examineRuns } from '../../../src/agents/ci-health/examine.js';
-import type { ReasonerInput } from '../../../src/domain/diagnosis/digest.js';
+import type { ReasonerInput } from '../../../src/domain/diagnosis/reasoner-input.js';
 import { evidenceId, instant, ticketId } from '../../../src/domain/ids.js';
 import { describeEvidence } from '../../../src/evidence/describe.js';
 import { memoryStore, openBudget } from '../../src/reasoner/claude/room.js';

@@ -1,9 +1,9 @@
 import { readFileSync } from 'node:fs';
 import { beforeEach, describe, expect, it } from '@jest/globals';
+import type { AgentRunRequest } from '../../../app/agents/agent-run.js';
 import { loadAgents } from '../../../app/agents/agents.js';
-import type { AgentRunRequest } from '../../../app/agents/errand.js';
 import { createBuildRecorder } from '../../../app/worker/builds.js';
-import { filterServiceAlerts, createRouting } from '../../../app/worker/routing.js';
+import { createRouting, filterServiceAlerts } from '../../../app/worker/routing.js';
 import { parseAlertmanagerWebhook } from '../../../src/agents/events/alertmanager.js';
 import type { Agent } from '../../../src/domain/agents/agent.js';
 import type { DeployRule } from '../../../src/domain/agents/deploy-rule.js';

@@ -25,7 +25,9 @@ const started = (first: string, ...later: readonly string[]) =>
     const seen = [];
     for (const now of [first, ...later]) {
       writeFileSync(configFile, now);
-      seen.push(await loadSubjectPolicy('prod', { policyFile, configFile, subjects: [...subjects] }).catch(({ code }) => code));
+      seen.push(
+        await loadSubjectPolicy('prod', { policyFile, configFile, subjects: [...subjects] }).catch(({ code }) => code),
+      );
     }
     return seen;
   });

@@ -50,9 +50,9 @@ const FORBIDDEN: readonly [title: string, file: string, text: string, line: stri
   ['policy imports zod', 'src/policy/a.ts', from('zod', 'z'), 'pure-policy: src/policy/a.ts → '],
   [
     'an invariant imports the lab',
-    'subjects/tikv/invariants.ts',
+    'subjects/tikv/checks.ts',
     type('../../lab/labd/client.js'),
-    'pure-subject-files: subjects/tikv/invariants.ts → lab/labd/client.ts',
+    'pure-subject-files: subjects/tikv/checks.ts → lab/labd/client.ts',
   ],
   [
     'the contract imports a workflow',

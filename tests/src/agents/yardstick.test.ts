@@ -1,6 +1,6 @@
 import { describe, expect, it } from '@jest/globals';
+import { getDeployCriteria } from '../../../src/agents/deploy-verification/deploy-criteria.js';
 import { examineDeploy } from '../../../src/agents/deploy-verification/examine.js';
-import { getDeployCriteria } from '../../../src/agents/deploy-verification/yardstick.js';
 import type { DeployRule } from '../../../src/domain/agents/deploy-rule.js';
 
 const AT = Date.parse('2026-12-24T10:00:00Z');

@@ -1,7 +1,7 @@
 import { chmod, readFile, stat, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { describe, expect, it } from '@jest/globals';
-import { createIdentity, readIdentity, getDefaultIdentityFile } from '../../../src/config/identity.js';
+import { createIdentity, getDefaultIdentityFile, readIdentity } from '../../../src/config/identity.js';
 import { proposalId } from '../../../src/domain/ids.js';
 import { isSignedBy, signMessage } from '../../../src/policy/signature.js';
 import { withHome } from '../evidence/home.js';

@@ -1,5 +1,5 @@
 import { describe, expect, it } from '@jest/globals';
-import { parsePlan, formatPlanForEditing } from '../../../src/config/plan.js';
+import { formatPlanForEditing, parsePlan } from '../../../src/config/plan.js';
 import { PROPOSAL } from '../../support/killed-store.js';
 
 const plan = (text: string) => parsePlan({ path: 'plan.yaml', text });

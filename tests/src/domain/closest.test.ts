@@ -1,6 +1,6 @@
 import { describe, expect, it } from '@jest/globals';
 import fc from 'fast-check';
-import { findClosestMatch, editDistance } from '../../../src/domain/closest.js';
+import { editDistance, findClosestMatch } from '../../../src/domain/closest.js';
 
 describe('the word that was meant', () => {
   it.each([

@@ -1,5 +1,5 @@
-import { updateHypotheses } from '../../../src/domain/diagnosis/board.js';
 import type { Evidence } from '../../../src/domain/diagnosis/evidence.js';
+import { updateHypotheses } from '../../../src/domain/diagnosis/hypotheses.js';
 import type { Hypothesis, HypothesisStatus, HypothesisUpdate } from '../../../src/domain/diagnosis/hypothesis.js';
 import { evidenceId } from '../../../src/domain/ids.js';
 

@@ -1,11 +1,21 @@
 import { describe, expect, it } from '@jest/globals';
 import fc from 'fast-check';
-import { type ApprovalFact, basisChanges, serializeApprovalFacts, getStrictestDecision } from '../../../src/domain/approval/proposal.js';
+import {
+  type ApprovalFact,
+  basisChanges,
+  getStrictestDecision,
+  serializeApprovalFacts,
+} from '../../../src/domain/approval/proposal.js';
 import { toCanonicalJson } from '../../../src/domain/canonical.js';
 import { ERRORS, MedicError } from '../../../src/domain/errors.js';
 import { parseTicketId, ticketId } from '../../../src/domain/ids.js';
-import { getRemainingLimits, ZERO_USAGE, describeReachedLimit } from '../../../src/domain/ticket/limits.js';
-import { EMPTY_TIMELINE, appendTimelineEvent, MAX_TIMELINE_EVENTS, type Timeline } from '../../../src/domain/ticket/trail.js';
+import { describeReachedLimit, getRemainingLimits, ZERO_USAGE } from '../../../src/domain/ticket/limits.js';
+import {
+  appendTimelineEvent,
+  EMPTY_TIMELINE,
+  MAX_TIMELINE_EVENTS,
+  type Timeline,
+} from '../../../src/domain/ticket/timeline.js';
 
 describe('canonical bytes', () => {
   it('do not depend on the order in which a value was built (property)', () => {
@@ -76,7 +86,8 @@ describe('limits', () => {
 describe('the trail', () => {
   it('numbers events without a gap and stays bounded', () => {
     let trail: Timeline = EMPTY_TIMELINE;
-    for (let i = 0; i < MAX_TIMELINE_EVENTS + 10; i += 1) trail = appendTimelineEvent(trail, 'now', { type: 'turn', turn: i, run: 'r' }).trail;
+    for (let i = 0; i < MAX_TIMELINE_EVENTS + 10; i += 1)
+      trail = appendTimelineEvent(trail, 'now', { type: 'turn', turn: i, run: 'r' }).trail;
     expect(trail.events).toHaveLength(MAX_TIMELINE_EVENTS);
     expect(trail.events.map((e) => e.seq)).toEqual(Array.from({ length: MAX_TIMELINE_EVENTS }, (_, i) => i + 11));
   });

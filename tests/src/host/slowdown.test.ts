@@ -1,5 +1,11 @@
 import { afterEach, beforeEach, describe, expect, it, jest } from '@jest/globals';
-import { describeSlowdown, isTooSlowFor, readSchedulerStats, computeSlowdown, startSlowdownWatch } from '../../../src/host/slowdown.js';
+import {
+  computeSlowdown,
+  describeSlowdown,
+  isTooSlowFor,
+  readSchedulerStats,
+  startSlowdownWatch,
+} from '../../../src/host/slowdown.js';
 
 const ms = (ran: number, waited: number) => ({ ranNs: ran * 1e6, waitedNs: waited * 1e6 });
 

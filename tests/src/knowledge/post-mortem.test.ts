@@ -2,7 +2,7 @@ import { readFile, writeFile } from 'node:fs/promises';
 import { describe, expect, it } from '@jest/globals';
 import { evidenceId, hypothesisId, ticketId } from '../../../src/domain/ids.js';
 import { openTicket, type Ticket } from '../../../src/domain/ticket/ticket.js';
-import { appendTimelineEvent } from '../../../src/domain/ticket/trail.js';
+import { appendTimelineEvent } from '../../../src/domain/ticket/timeline.js';
 import { parseKnowledgeDocument } from '../../../src/knowledge/document.js';
 import { getDocumentCause } from '../../../src/knowledge/incident.js';
 import { draftPostMortem } from '../../../src/knowledge/post-mortem.js';

@@ -2,7 +2,12 @@ import { createHmac } from 'node:crypto';
 import { describe, expect, it } from '@jest/globals';
 import type { NotifyTarget } from '../../../src/config/notify.js';
 import { instant, ticketId } from '../../../src/domain/ids.js';
-import { NOTIFICATION_KINDS, type Notification, getSuggestedCommand, formatNotificationTitle } from '../../../src/domain/ticket/notification.js';
+import {
+  formatNotificationTitle,
+  getSuggestedCommand,
+  NOTIFICATION_KINDS,
+  type Notification,
+} from '../../../src/domain/ticket/notification.js';
 import { buildNotifyRequest } from '../../../src/notify/request.js';
 
 const NOW = Date.parse('2026-11-30T12:00:00.500Z');
@@ -131,7 +136,9 @@ describe('a title', () => {
   });
 
   it('of the budget names no ticket, and no title has more than 200 characters', () => {
-    expect(formatNotificationTitle({ kind: 'budget', ticket: null, text: 'all is spent' })).toBe('budget: all is spent');
+    expect(formatNotificationTitle({ kind: 'budget', ticket: null, text: 'all is spent' })).toBe(
+      'budget: all is spent',
+    );
     expect(formatNotificationTitle({ ...told, text: 'x'.repeat(500) })).toHaveLength(200);
   });
 

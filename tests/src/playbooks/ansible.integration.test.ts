@@ -4,9 +4,9 @@ import { beforeAll, describe, expect, it } from '@jest/globals';
 import { ansibleSearch, hereWith } from '../../../app/config/playbooks.js';
 import { runAndCollect } from '../../../src/host/collect.js';
 import type { Host } from '../../../src/host/host.js';
+import { preparePlay, toDryRunCommand } from '../../../src/playbooks/ansible/prepare-play.js';
 import { ensureAnsible } from '../../../src/playbooks/ansible/program.js';
 import { readProject } from '../../../src/playbooks/ansible/project.js';
-import { toDryRunCommand, preparePlay } from '../../../src/playbooks/ansible/workshop.js';
 import { loadPlaybook } from '../../../src/playbooks/load.js';
 import { playbookOf, withFiles } from './folder.js';
 

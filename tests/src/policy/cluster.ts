@@ -1,6 +1,6 @@
 import type { Target } from '../../../src/domain/ids.js';
 import type { Verdict } from '../../../src/domain/monitor/reading.js';
-import type { Group, Member, QuorumState } from '../../../src/policy/quorum-picture.js';
+import type { Group, Member, QuorumState } from '../../../src/policy/quorum-state.js';
 
 export const NOW = '2026-01-01T00:00:10.000Z';
 export const SEEN_AT = '2026-01-01T00:00:09.000Z';

@@ -1,5 +1,5 @@
 import { describe, expect, it } from '@jest/globals';
-import { classify, type ClassificationRules } from '../../../src/policy/classify.js';
+import { type ClassificationRules, classify } from '../../../src/policy/classify.js';
 import { GIT_CLASSIFIERS } from '../../../src/policy/readers/git.js';
 import { PROD } from './cases.js';
 

@@ -1,6 +1,6 @@
 import { describe, expect, it } from '@jest/globals';
 import { checkQuorum } from '../../../src/policy/quorum.js';
-import type { QuorumState } from '../../../src/policy/quorum-picture.js';
+import type { QuorumState } from '../../../src/policy/quorum-state.js';
 import { NOW, SEEN_AT } from './cluster.js';
 
 /** What can be known of a member. `behind`: it lives, but holds no current copy. `leaving`: it lives, and is being removed. */

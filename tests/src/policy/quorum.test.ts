@@ -2,8 +2,8 @@ import { describe, expect, it } from '@jest/globals';
 import fc from 'fast-check';
 import type { Verdict } from '../../../src/domain/monitor/reading.js';
 import { isTargetWithin } from '../../../src/policy/impaired.js';
-import { checkQuorum, type QuorumResult, findTightestMargin } from '../../../src/policy/quorum.js';
-import type { QuorumState } from '../../../src/policy/quorum-picture.js';
+import { checkQuorum, findTightestMargin, type QuorumResult } from '../../../src/policy/quorum.js';
+import type { QuorumState } from '../../../src/policy/quorum-state.js';
 import { cluster, group, member, NOW, SEEN_AT } from './cluster.js';
 
 const takeAway = (picture: QuorumState, ...victims: string[]): QuorumResult =>
@@ -102,7 +102,14 @@ describe('the quorum kernel', () => {
   });
 
   it('knows the tightest group', () => {
-    expect(findTightestMargin(cluster(), [])).toEqual({ group: 'pd', live: 3, unknown: 0, voters: 3, need: 2, spare: 1 });
+    expect(findTightestMargin(cluster(), [])).toEqual({
+      group: 'pd',
+      live: 3,
+      unknown: 0,
+      voters: 3,
+      need: 2,
+      spare: 1,
+    });
     expect(findTightestMargin(cluster(), ['tikv-4'])).toMatchObject({ group: 'region-15', live: 2, spare: 0 });
   });
 

@@ -1,5 +1,5 @@
+import type { CommandClassifier } from '../../../src/policy/classifier.js';
 import type { ClassificationRules } from '../../../src/policy/classify.js';
-import type { CommandClassifier } from '../../../src/policy/row.js';
 
 const labctl: CommandClassifier = {
   program: 'labctl',

@@ -3,7 +3,7 @@ import { describe, expect, it } from '@jest/globals';
 import fc from 'fast-check';
 import type { ProposalResponse } from '../../../src/domain/approval/approval.js';
 import { proposalId } from '../../../src/domain/ids.js';
-import { isSignedBy, formatPublicKey, signMessage } from '../../../src/policy/signature.js';
+import { formatPublicKey, isSignedBy, signMessage } from '../../../src/policy/signature.js';
 
 const { privateKey } = generateKeyPairSync('ed25519');
 const key = formatPublicKey(privateKey);
@@ -56,7 +56,13 @@ describe('a signature', () => {
   });
 
   it('has one spelling, and what is none is refused without an error', () => {
-    const answer: ProposalResponse = { proposal: proposalId('p'), answer: 'approve', by: 'ana', note: '', basisHash: 'b' };
+    const answer: ProposalResponse = {
+      proposal: proposalId('p'),
+      answer: 'approve',
+      by: 'ana',
+      note: '',
+      basisHash: 'b',
+    };
     const said = signMessage({ run: 'r', answer, key: privateKey });
     const text = said.signature ?? '';
     const last = 'ABCDEFGHIJKLMNOPQRSTUVWXYZabcdefghijklmnopqrstuvwxyz0123456789-_';

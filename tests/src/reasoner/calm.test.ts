@@ -1,5 +1,5 @@
 import { expect, it } from '@jest/globals';
-import { waitForClear } from '../../../src/reasoner/rules/calm.js';
+import { waitForClear } from '../../../src/reasoner/rules/no-violations.js';
 
 const HOLDS = { known: true, broken: [] };
 const BROKEN = { known: true, broken: [{ target: 'a' }] };

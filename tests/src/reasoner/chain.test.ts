@@ -1,6 +1,6 @@
 import { describe, expect, it } from '@jest/globals';
 import type { ReasonerResult } from '../../../src/domain/diagnosis/next-step.js';
-import { createReasonerChain, type Cooldown } from '../../../src/reasoner/chain.js';
+import { type Cooldown, createReasonerChain } from '../../../src/reasoner/chain.js';
 import { BudgetRefusal, ModelFailure } from '../../../src/reasoner/model-failure.js';
 import type { Attempt, Reasoner } from '../../../src/reasoner/reasoner.js';
 import { firstAttempt } from '../../support/first-attempt.js';

@@ -1,6 +1,6 @@
 import { describe, expect, it } from '@jest/globals';
-import type { ReasonerInput } from '../../../src/domain/diagnosis/digest.js';
 import type { ReasonerResult } from '../../../src/domain/diagnosis/next-step.js';
+import type { ReasonerInput } from '../../../src/domain/diagnosis/reasoner-input.js';
 import { MedicError } from '../../../src/domain/errors.js';
 import { ticketId } from '../../../src/domain/ids.js';
 import { createRecordedReasoner } from '../../../src/reasoner/recorded.js';

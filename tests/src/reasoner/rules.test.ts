@@ -1,12 +1,12 @@
 import { describe, expect, it } from '@jest/globals';
-import type { ReasonerInput } from '../../../src/domain/diagnosis/digest.js';
 import type { Evidence } from '../../../src/domain/diagnosis/evidence.js';
 import type { Call } from '../../../src/domain/diagnosis/query.js';
+import type { ReasonerInput } from '../../../src/domain/diagnosis/reasoner-input.js';
 import { MedicError } from '../../../src/domain/errors.js';
 import { type EvidenceId, evidenceId, instant, ticketId } from '../../../src/domain/ids.js';
 import type { Violation } from '../../../src/domain/monitor/violation.js';
 import { createRulesReasoner, type RuleSet } from '../../../src/reasoner/rules.js';
-import type { Assessment, DiagnosisRule, CandidateCause } from '../../../src/subject/protocol.js';
+import type { Assessment, CandidateCause, DiagnosisRule } from '../../../src/subject/protocol.js';
 import { firstAttempt } from '../../support/first-attempt.js';
 
 /** A subject of two lamps, to show that the engine knows no TiKV. */

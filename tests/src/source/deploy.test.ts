@@ -1,6 +1,6 @@
 import { describe, expect, it } from '@jest/globals';
 import { instant } from '../../../src/domain/ids.js';
-import { type Deploy, updateDeploys, listRunningDeploys } from '../../../src/source/deploy.js';
+import { type Deploy, listRunningDeploys, updateDeploys } from '../../../src/source/deploy.js';
 import { getPreDeployFailureTime, getRevisionChange } from '../../../src/source/deployed.js';
 
 /** `A+` while all was well, `A-` while something was broken, `AB-` while two ran; ten seconds each. */
@@ -14,7 +14,10 @@ function deploysOf(...samples: readonly string[]): readonly Deploy[] {
 const times = (sample: string, count: number): readonly string[] => Array.from({ length: count }, () => sample);
 const change = (...samples: readonly string[]) => {
   const found = getRevisionChange({ deploys: deploysOf(...samples), provenMs: 30_000 });
-  return found && `${found.good.revision}${found.now.revision}${getPreDeployFailureTime(found, 30_000) ? ' broken before' : ''}`;
+  return (
+    found &&
+    `${found.good.revision}${found.now.revision}${getPreDeployFailureTime(found, 30_000) ? ' broken before' : ''}`
+  );
 };
 
 describe('the revisions that ran', () => {

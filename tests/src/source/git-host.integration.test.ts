@@ -1,7 +1,7 @@
 import { chmodSync, existsSync, readdirSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { afterEach, beforeEach, describe, expect, it } from '@jest/globals';
-import { runAndCollect, explainMissingExitCode } from '../../../src/host/collect.js';
+import { explainMissingExitCode, runAndCollect } from '../../../src/host/collect.js';
 import { createGitHost } from '../../../src/source/git-host.js';
 import { git, newRepository, type Repository } from './repository.js';
 

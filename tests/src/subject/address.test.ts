@@ -1,5 +1,5 @@
 import { describe, expect, it } from '@jest/globals';
-import { parseAddress, formatAddress, resolveReachableAddress } from '../../../src/subject/address.js';
+import { formatAddress, parseAddress, resolveReachableAddress } from '../../../src/subject/address.js';
 
 describe('an address', () => {
   it.each([

@@ -3,7 +3,7 @@ import { once } from 'node:events';
 import { closeSync, openSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { describe, expect, it } from '@jest/globals';
-import { createLog, type LogLevel, getLogLevel } from '../../../src/telemetry/logging.js';
+import { createLog, getLogLevel, type LogLevel } from '../../../src/telemetry/logging.js';
 import { compiledFile } from '../../../src/util/package-root.js';
 import { itOnSmallDisk } from '../../support/small-disk.js';
 import { until } from '../../support/until.js';

@@ -4,7 +4,7 @@ import { MetricsBuffer, NativeConnection, Runtime } from '@temporalio/worker';
 import { Registry } from 'prom-client';
 import { createLog } from '../../../src/telemetry/logging.js';
 import { pumpSdkMetrics, SDK_METRICS_BUFFER } from '../../../src/telemetry/sdk-metrics.js';
-import { createTemporalLogger, buildTemporalRuntimeOptions } from '../../../src/telemetry/temporal.js';
+import { buildTemporalRuntimeOptions, createTemporalLogger } from '../../../src/telemetry/temporal.js';
 import { until } from '../../support/until.js';
 
 const written: string[] = [];

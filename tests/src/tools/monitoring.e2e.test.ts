@@ -3,7 +3,7 @@ import { toolFindings } from '../../../app/cli/doctor/tools.js';
 import type { FleetSubject } from '../../../app/config/subject.js';
 import { parseQuery } from '../../../src/domain/diagnosis/query.js';
 import type { DiagnosisRule } from '../../../src/subject/protocol.js';
-import type { TikvState } from '../../../subjects/tikv/picture.js';
+import type { TikvState } from '../../../subjects/tikv/state.js';
 import { healthy, pdStore, withStore } from '../../subjects/tikv/pictures.js';
 import { board, type Reply } from '../../subjects/tikv/rule-board.js';
 import { serveHttp } from '../../support/http-server.js';

@@ -1,7 +1,7 @@
 import { instant } from '../../../src/domain/ids.js';
 import { known } from '../../../src/domain/monitor/reading.js';
-import type { LimiterNode, LimiterState, NodeStatus, Tenant } from '../../../subjects/rate-limiter/picture.js';
-import type { RedisState, Server, ServerInfo } from '../../../subjects/redis/picture.js';
+import type { LimiterNode, LimiterState, NodeStatus, Tenant } from '../../../subjects/rate-limiter/state.js';
+import type { RedisState, Server, ServerInfo } from '../../../subjects/redis/state.js';
 import type { ProcessStatus } from '../../../subjects/shared/processes/status.js';
 
 export const AT = instant(Date.parse('2026-12-24T10:00:00.000Z'));

@@ -1,13 +1,13 @@
 import { describe, expect, it } from '@jest/globals';
 import { listUpstreamCauses } from '../../../activities/capacity.js';
 import { listViolations } from '../../../activities/health.js';
-import type { SubjectContext } from '../../../activities/room.js';
+import type { SubjectContext } from '../../../activities/subject-context.js';
 import type { Evidence } from '../../../src/domain/diagnosis/evidence.js';
 import type { Call } from '../../../src/domain/diagnosis/query.js';
 import { evidenceId } from '../../../src/domain/ids.js';
 import { ACTIONS } from '../../../subjects/rate-limiter/actions.js';
-import type { LimiterState } from '../../../subjects/rate-limiter/picture.js';
 import { RULES } from '../../../subjects/rate-limiter/rules.js';
+import type { LimiterState } from '../../../subjects/rate-limiter/state.js';
 import { RATE_LIMITER } from '../../../subjects/rate-limiter/subject.js';
 import { AT, DIED, node, picture, RUNNING, redis, served, server, silent, tenant } from './pictures.js';
 
@@ -101,9 +101,16 @@ describe('adding a node to a rate limiter', () => {
       },
       call: add.call('limiter-3', seen),
     };
-    const rules = { commandClassifiers: RATE_LIMITER.commandClassifiers, httpClassifiers: [], endpoints: {}, self: NOBODY };
+    const rules = {
+      commandClassifiers: RATE_LIMITER.commandClassifiers,
+      httpClassifiers: [],
+      endpoints: {},
+      self: NOBODY,
+    };
     const room = { subject: RATE_LIMITER } as unknown as SubjectContext;
-    expect(listUpstreamCauses({ room, rules, facts: { picture: seen, at: AT }, steps: [step] })).toEqual(['cache-broken']);
+    expect(listUpstreamCauses({ room, rules, facts: { picture: seen, at: AT }, steps: [step] })).toEqual([
+      'cache-broken',
+    ]);
   });
 });
 

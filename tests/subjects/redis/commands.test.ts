@@ -1,8 +1,8 @@
 import { describe, expect, it } from '@jest/globals';
 import type { Call } from '../../../src/domain/diagnosis/query.js';
 import { classify } from '../../../src/policy/classify.js';
-import { classifyRedisCommand, buildRedisCall } from '../../../subjects/redis/commands.js';
-import { maskResponse } from '../../../subjects/redis/rules/mask-answer.js';
+import { buildRedisCall, classifyRedisCommand } from '../../../subjects/redis/commands.js';
+import { maskResponse } from '../../../subjects/redis/rules/mask-response.js';
 import { REDIS } from '../../../subjects/redis/subject.js';
 import { NO_SELF } from '../../support/no-self.js';
 
@@ -98,7 +98,9 @@ describe('what clients keep', () => {
 
   it('hides what is not understood, and files that hold data', () => {
     const hidden = '(not shown: it may hold keys or values of clients)';
-    expect(maskResponse(typed('redis-cli slowlog get'), '1) 1) (integer) 7\n   4) 1) "GET"\n 2) "user:7"')).toBe(hidden);
+    expect(maskResponse(typed('redis-cli slowlog get'), '1) 1) (integer) 7\n   4) 1) "GET"\n 2) "user:7"')).toBe(
+      hidden,
+    );
     expect(maskResponse(typed('strings /var/lib/redis/dump.rdb'), 'user:7')).toBe(hidden);
     expect(maskResponse(buildRedisCall('cache-1', 'INFO'), 'role:master')).toBe('role:master');
   });

@@ -6,8 +6,8 @@ import { startServer } from '../../../subjects/redis/actions/processes.js';
 import { restoreSetting } from '../../../subjects/redis/actions/restore-setting.js';
 import { buildRedisCall } from '../../../subjects/redis/commands.js';
 import { examineRedis } from '../../../subjects/redis/onboarding/examine.js';
-import type { RedisState } from '../../../subjects/redis/picture.js';
 import { REDIS_SETTINGS } from '../../../subjects/redis/settings.js';
+import type { RedisState } from '../../../subjects/redis/state.js';
 import { REDIS } from '../../../subjects/redis/subject.js';
 import type { ProcessStatus } from '../../../subjects/shared/processes/status.js';
 import { until } from '../../support/until.js';
@@ -197,7 +197,9 @@ describe('eyes on a real Redis', () => {
           { tls },
         );
         expect(brokenIn(await observer([address], { access: () => [{ tls }] }).observe('vitals'))).toEqual([]);
-        const stranger = await observer([address], { access: () => [{ tls: { ...tls, ca: other } }] }).observe('vitals');
+        const stranger = await observer([address], { access: () => [{ tls: { ...tls, ca: other } }] }).observe(
+          'vitals',
+        );
         expect(REDIS.summary(stranger).join()).toMatch(/does not answer \(.*certificate/);
       }),
     MINUTE,

@@ -1,6 +1,6 @@
 import { instant } from '../../../src/domain/ids.js';
 import { gap, known } from '../../../src/domain/monitor/reading.js';
-import type { RedisState, Sentinel, Server, ServerInfo } from '../../../subjects/redis/picture.js';
+import type { RedisState, Sentinel, Server, ServerInfo } from '../../../subjects/redis/state.js';
 import type { ProcessStatus } from '../../../subjects/shared/processes/status.js';
 
 const AT = instant(Date.parse('2026-12-24T10:00:00Z'));

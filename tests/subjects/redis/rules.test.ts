@@ -4,7 +4,7 @@ import type { Call } from '../../../src/domain/diagnosis/query.js';
 import { evidenceId } from '../../../src/domain/ids.js';
 import { checkQuorum } from '../../../src/policy/quorum.js';
 import type { QueryResponse } from '../../../src/subject/protocol.js';
-import type { RedisState } from '../../../subjects/redis/picture.js';
+import type { RedisState } from '../../../subjects/redis/state.js';
 import { REDIS } from '../../../subjects/redis/subject.js';
 import { DIED, dead, picture, RUNS, sentinel, server } from './pictures.js';
 

@@ -5,8 +5,12 @@ import { join } from 'node:path';
 import { redisProgram } from '../../../lab/redis/program.js';
 import { instant } from '../../../src/domain/ids.js';
 import { gap } from '../../../src/domain/monitor/reading.js';
-import { type Connection, createRedisConnection, type RedisAccess } from '../../../subjects/redis/observe/connection.js';
-import { createRedisObserver, type RedisObserverOptions } from '../../../subjects/redis/observe/eyes.js';
+import {
+  type Connection,
+  createRedisConnection,
+  type RedisAccess,
+} from '../../../subjects/redis/observe/connection.js';
+import { createRedisObserver, type RedisObserverOptions } from '../../../subjects/redis/observe/observer.js';
 import { freePort } from '../../support/free-port.js';
 import { until } from '../../support/until.js';
 
@@ -27,7 +31,10 @@ export interface Servers {
   /** `settings`: as on the command line of `redis-server`, without the dashes. `access`: how the test itself asks; with `tls` it is the only way. */
   start(settings?: Settings, access?: RedisAccess): Promise<TestServer>;
   sentinel(primary: TestServer): Promise<TestServer>;
-  observer(addresses: readonly string[], options?: Partial<RedisObserverOptions>): ReturnType<typeof createRedisObserver>;
+  observer(
+    addresses: readonly string[],
+    options?: Partial<RedisObserverOptions>,
+  ): ReturnType<typeof createRedisObserver>;
 }
 
 /** Servers that end with the test, whatever becomes of it. */

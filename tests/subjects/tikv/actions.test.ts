@@ -3,7 +3,7 @@ import { loadAgent } from '../../../src/config/agent.js';
 import { loadPolicy } from '../../../src/config/policy.js';
 import { ACTIONS } from '../../../subjects/tikv/actions.js';
 import { CAUSES } from '../../../subjects/tikv/causes.js';
-import type { PdStore, Store, TikvState, Vitals } from '../../../subjects/tikv/picture.js';
+import type { PdStore, Store, TikvState, Vitals } from '../../../subjects/tikv/state.js';
 import {
   died,
   fact,

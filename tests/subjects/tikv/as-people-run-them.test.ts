@@ -1,9 +1,9 @@
 import { describe, expect, it } from '@jest/globals';
 import type { Violation } from '../../../src/domain/monitor/violation.js';
-import { resolveAlertTarget } from '../../../subjects/tikv/invariants/alerts.js';
-import { HEALTH_CHECKS } from '../../../subjects/tikv/invariants.js';
-import type { PdStore, TikvState, Vitals } from '../../../subjects/tikv/picture.js';
+import { resolveAlertTarget } from '../../../subjects/tikv/checks/alerts.js';
+import { HEALTH_CHECKS } from '../../../subjects/tikv/checks.js';
 import { RULES } from '../../../subjects/tikv/rules.js';
+import type { PdStore, TikvState, Vitals } from '../../../subjects/tikv/state.js';
 import { ANSWERS, fact, healthy, leadership, pdStore, REFUSED, secondsAgo, withStore } from './pictures.js';
 
 /** Everything that would file a ticket, as `invariant target: message`. */

@@ -1,7 +1,7 @@
 import { describe, expect, it } from '@jest/globals';
 import fc from 'fast-check';
 import { CAUSES } from '../../../subjects/tikv/causes.js';
-import type { TikvState } from '../../../subjects/tikv/picture.js';
+import type { TikvState } from '../../../subjects/tikv/state.js';
 import {
   died,
   fact,

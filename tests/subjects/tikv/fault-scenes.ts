@@ -1,4 +1,4 @@
-import type { TikvState } from '../../../subjects/tikv/picture.js';
+import type { TikvState } from '../../../subjects/tikv/state.js';
 import {
   died,
   fact,
@@ -31,10 +31,7 @@ const frozen = () =>
     pd: pdStore('3', { state: 'Disconnected', lastHeartbeat: secondsAgo(9), leaders: 0, pendingPeers: 6 }),
   });
 const twoPdsDead = () =>
-  ['pd-0', 'pd-1'].reduce(
-    (state, name) => withPd(state, name, { reach: REFUSED, witness: died() }),
-    pdUnreadable(),
-  );
+  ['pd-0', 'pd-1'].reduce((state, name) => withPd(state, name, { reach: REFUSED, witness: died() }), pdUnreadable());
 const told = (scheduling: Partial<TikvState['vitals']['scheduling']>) => {
   const state = healthy();
   return healthy({ scheduling: { ...state.vitals.scheduling, ...scheduling } });

@@ -5,8 +5,8 @@ import { gap } from '../../../src/domain/monitor/reading.js';
 import type { Facts } from '../../../src/subject/protocol.js';
 import type { Service } from '../../../subjects/shared/processes/manager.js';
 import { createFleetTikv } from '../../../subjects/tikv/fleet.js';
-import type { TikvState } from '../../../subjects/tikv/picture.js';
 import { getProcessCommands } from '../../../subjects/tikv/processes.js';
+import type { TikvState } from '../../../subjects/tikv/state.js';
 import { AT, healthy, withStore, witness } from './pictures.js';
 
 const PROD = createFleetTikv({ name: 'prod', hosts: [], units: () => [] });

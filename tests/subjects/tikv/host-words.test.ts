@@ -1,9 +1,13 @@
 import { describe, expect, it } from '@jest/globals';
 import type { RoundTrip } from '../../../subjects/shared/host-diagnostics/round-trips.js';
-import { buildHostStateQuery, type HostState, parseHostState } from '../../../subjects/shared/host-diagnostics/state.js';
+import {
+  buildHostStateQuery,
+  type HostState,
+  parseHostState,
+} from '../../../subjects/shared/host-diagnostics/state.js';
 import { CAUSES } from '../../../subjects/tikv/causes.js';
-import type { TikvState } from '../../../subjects/tikv/picture.js';
 import { PROGRAMS } from '../../../subjects/tikv/processes.js';
+import type { TikvState } from '../../../subjects/tikv/state.js';
 import { fact, healthy, pdStore, withStore } from './pictures.js';
 import { board } from './rule-board.js';
 

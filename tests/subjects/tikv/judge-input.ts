@@ -1,6 +1,6 @@
 import type { Agent } from '../../../src/domain/agents/agent.js';
-import type { StepPolicyInput } from '../../../src/policy/judge.js';
-import type { TikvState } from '../../../subjects/tikv/picture.js';
+import type { StepPolicyInput } from '../../../src/policy/evaluate.js';
+import type { TikvState } from '../../../subjects/tikv/state.js';
 import { TIKV } from '../../../subjects/tikv/subject.js';
 import { NO_SELF } from '../../support/no-self.js';
 
@@ -15,7 +15,12 @@ export const tikvJudgeInput = ({ agent, picture, ...asked }: Asked): StepPolicyI
   phase: 'proposing',
   scope: { agent: agent.name, actions: agent.actions },
   autonomy: asked.policy.autonomy,
-  rules: { commandClassifiers: TIKV.commandClassifiers, httpClassifiers: TIKV.httpClassifiers, self: NO_SELF, endpoints: {} },
+  rules: {
+    commandClassifiers: TIKV.commandClassifiers,
+    httpClassifiers: TIKV.httpClassifiers,
+    self: NO_SELF,
+    endpoints: {},
+  },
   quorum: TIKV.quorum(picture),
   precondition:
     TIKV.actions.find(({ name }) => name === asked.step.action)?.precondition(picture, asked.step.target) ?? null,

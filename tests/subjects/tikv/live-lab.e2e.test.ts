@@ -5,16 +5,21 @@ import { regionKey } from '../../../lab/store/layout.js';
 import { NOT_AVAILABLE } from '../../../src/domain/diagnosis/evidence.js';
 import { gap } from '../../../src/domain/monitor/reading.js';
 import { isFullyEvaluated } from '../../../src/domain/monitor/violation.js';
-import { advanceWatchState, type WatchFindings, INITIAL_WATCH_STATE, type WatchState } from '../../../src/domain/monitor/watching.js';
+import {
+  advanceWatchState,
+  INITIAL_WATCH_STATE,
+  type WatchFindings,
+  type WatchState,
+} from '../../../src/domain/monitor/watch-state.js';
 import type { SubjectObserver } from '../../../src/subject/protocol.js';
-import { observeLabHost } from '../../../subjects/shared/processes/look-at-lab.js';
+import { observeLabHost } from '../../../subjects/shared/processes/observe-lab.js';
 import { createFleetTikv } from '../../../subjects/tikv/fleet.js';
 import { discover } from '../../../subjects/tikv/observe/discover.js';
-import { createTikvObserver } from '../../../subjects/tikv/observe/eyes.js';
-import { computePollingBudget } from '../../../subjects/tikv/observe/gently.js';
+import { createTikvObserver } from '../../../subjects/tikv/observe/observer.js';
+import { computePollingBudget } from '../../../subjects/tikv/observe/polling-budget.js';
 import { type ServiceProbe, startServiceProbe } from '../../../subjects/tikv/observe/probe.js';
-import type { TikvState } from '../../../subjects/tikv/picture.js';
 import { PROFILES } from '../../../subjects/tikv/profiles.js';
+import type { TikvState } from '../../../subjects/tikv/state.js';
 import { TIKV } from '../../../subjects/tikv/subject.js';
 import { withHome } from '../../src/evidence/home.js';
 import { withLab } from '../../support/lab.js';
@@ -191,7 +196,12 @@ function startPatrol(observer: SubjectObserver<TikvState>): Patrol {
     const clusterState = await observer.observe('vitals');
     const checks = FILING.map((invariant) => invariant.check(clusterState));
     const { graceSamples, clearSamples } = watch;
-    ({ state, findings } = advanceWatchState(state, checks, { subject: 'tikv', at: clusterState.at, graceSamples, clearSamples }));
+    ({ state, findings } = advanceWatchState(state, checks, {
+      subject: 'tikv',
+      at: clusterState.at,
+      graceSamples,
+      clearSamples,
+    }));
     lines = TIKV.summary(clusterState);
     for (const { target } of findings.active) if (target !== null) targeted.add(target);
   };

@@ -1,13 +1,17 @@
 import { describe, expect, it } from '@jest/globals';
-import { buildHostStateQuery, buildLinkResetsQuery, parseHostState } from '../../../subjects/shared/host-diagnostics/state.js';
+import {
+  buildHostStateQuery,
+  buildLinkResetsQuery,
+  parseHostState,
+} from '../../../subjects/shared/host-diagnostics/state.js';
 import { ACTIONS } from '../../../subjects/tikv/actions.js';
-import { checkNoHostFault } from '../../../subjects/tikv/causes/trend-signs.js';
+import { checkNoHostFault } from '../../../subjects/tikv/causes/trend-signals.js';
 import { CAUSES } from '../../../subjects/tikv/causes.js';
-import { summarizeTikvState } from '../../../subjects/tikv/picture/summary.js';
-import type { TikvState } from '../../../subjects/tikv/picture.js';
 import { PROGRAMS } from '../../../subjects/tikv/processes.js';
-import { listStoreCandidates } from '../../../subjects/tikv/rules/store-suspects.js';
+import { listStoreCandidates } from '../../../subjects/tikv/rules/store-candidates.js';
 import { RULES } from '../../../subjects/tikv/rules.js';
+import { summarizeTikvState } from '../../../subjects/tikv/state/summary.js';
+import type { TikvState } from '../../../subjects/tikv/state.js';
 import { fact, healthy, pdStore, secondsAgo, withStore } from './pictures.js';
 import { board } from './rule-board.js';
 

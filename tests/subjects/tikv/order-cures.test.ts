@@ -3,14 +3,14 @@ import { loadAgent } from '../../../src/config/agent.js';
 import { loadPolicy } from '../../../src/config/policy.js';
 import type { Step } from '../../../src/domain/approval/proposal.js';
 import { buildRollbackStep } from '../../../src/domain/ticket/undo.js';
-import { evaluateStepPolicy, evaluatePlanPolicy, type StepPolicyInput } from '../../../src/policy/judge.js';
+import { evaluatePlanPolicy, evaluateStepPolicy, type StepPolicyInput } from '../../../src/policy/evaluate.js';
 import type { PolicyFile } from '../../../src/policy/policy-file.js';
 import { LABCTL } from '../../../subjects/shared/processes/labctl.js';
 import { ACTIONS } from '../../../subjects/tikv/actions.js';
 import { UPSTREAM_CAUSES } from '../../../subjects/tikv/causes.js';
-import type { TikvState, Vitals } from '../../../subjects/tikv/picture.js';
 import { RULES } from '../../../subjects/tikv/rules.js';
-import { buildStoresQuery, buildPdMembersQuery } from '../../../subjects/tikv/services.js';
+import { buildPdMembersQuery, buildStoresQuery } from '../../../subjects/tikv/services.js';
+import type { TikvState, Vitals } from '../../../subjects/tikv/state.js';
 import { TIKV } from '../../../subjects/tikv/subject.js';
 import { tikvJudgeInput } from './judge-input.js';
 import { AT, died, fact, healthy, limits, nothing, pdStore, withStore, witness } from './pictures.js';
@@ -161,7 +161,11 @@ describe('policy on these cures', () => {
       const { step } = input;
       if (step.inverse.kind !== 'restore') return [];
       const action = ACTIONS.find(({ name }) => name === step.action)!;
-      const back = { step: buildRollbackStep(step, step.inverse), phase: 'undoing' as const, quorum: TIKV.quorum(cured) };
+      const back = {
+        step: buildRollbackStep(step, step.inverse),
+        phase: 'undoing' as const,
+        quorum: TIKV.quorum(cured),
+      };
       const judge = (now: TikvState) =>
         evaluateStepPolicy({ ...input, ...back, precondition: action.isDone(now, step.target) }).ruling.kind;
       return [[judge(cured), judge(state)]];
@@ -177,7 +181,8 @@ interface Asked {
   readonly rule: readonly [string, string];
 }
 
-const ruling = async (...asked: Parameters<typeof judgeInputs>) => evaluatePlanPolicy(await judgeInputs(...asked)).ruling;
+const ruling = async (...asked: Parameters<typeof judgeInputs>) =>
+  evaluatePlanPolicy(await judgeInputs(...asked)).ruling;
 
 async function judgeInputs(picture: TikvState, policy: PolicyFile, asked: Asked): Promise<StepPolicyInput[]> {
   const cure = cureOf(picture, asked.cause, asked.rule);

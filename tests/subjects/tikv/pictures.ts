@@ -10,7 +10,7 @@ import type {
   Store,
   TikvState,
   Vitals,
-} from '../../../subjects/tikv/picture.js';
+} from '../../../subjects/tikv/state.js';
 
 /** When all these pictures are taken. */
 export const AT = '2026-11-30T14:00:00.000Z';

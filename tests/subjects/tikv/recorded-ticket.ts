@@ -1,19 +1,19 @@
 import { createHash } from 'node:crypto';
 import { listUnknownChecks } from '../../../activities/health.js';
 import type { Moment } from '../../../bench/recordings/pictures.js';
-import type { ReasonerInput, PastProposal } from '../../../src/domain/diagnosis/digest.js';
 import type { Evidence } from '../../../src/domain/diagnosis/evidence.js';
 import type { NextStep, ReasonerResult } from '../../../src/domain/diagnosis/next-step.js';
-import { INITIAL_PROGRESS, trackQueryResults, trackClusterState } from '../../../src/domain/diagnosis/progress.js';
-import { type Call, serializeCall, describeCall } from '../../../src/domain/diagnosis/query.js';
+import { INITIAL_PROGRESS, trackClusterState, trackQueryResults } from '../../../src/domain/diagnosis/progress.js';
+import { type Call, describeCall, serializeCall } from '../../../src/domain/diagnosis/query.js';
+import type { PastProposal, ReasonerInput } from '../../../src/domain/diagnosis/reasoner-input.js';
 import { type EvidenceId, evidenceId, instant, ticketId } from '../../../src/domain/ids.js';
 import { fingerprint, type Violation } from '../../../src/domain/monitor/violation.js';
-import { advanceWatchState, INITIAL_WATCH_STATE } from '../../../src/domain/monitor/watching.js';
+import { advanceWatchState, INITIAL_WATCH_STATE } from '../../../src/domain/monitor/watch-state.js';
 import { createRulesReasoner } from '../../../src/reasoner/rules.js';
-import { findStore, getProcessStatus } from '../../../subjects/tikv/picture/look-up.js';
-import { describeReachability } from '../../../subjects/tikv/picture/words.js';
-import type { TikvState } from '../../../subjects/tikv/picture.js';
 import { PROFILES } from '../../../subjects/tikv/profiles.js';
+import { describeReachability } from '../../../subjects/tikv/state/format.js';
+import { findStore, getProcessStatus } from '../../../subjects/tikv/state/lookup.js';
+import type { TikvState } from '../../../subjects/tikv/state.js';
 import { TIKV } from '../../../subjects/tikv/subject.js';
 import { firstAttempt } from '../../support/first-attempt.js';
 

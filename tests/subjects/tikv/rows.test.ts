@@ -2,8 +2,8 @@ import { describe, expect, it } from '@jest/globals';
 import fc from 'fast-check';
 import { PD_ROUTES } from '../../../lab/pd/routes.js';
 import type { HttpCall } from '../../../src/domain/diagnosis/query.js';
-import type { CommandClass } from '../../../src/policy/row.js';
-import { HTTP_CLASSIFIERS } from '../../../subjects/tikv/http-rows.js';
+import type { CommandClass } from '../../../src/policy/classifier.js';
+import { HTTP_CLASSIFIERS } from '../../../subjects/tikv/http-classifiers.js';
 import { TIKV } from '../../../subjects/tikv/subject.js';
 import { healthy } from './pictures.js';
 

@@ -4,9 +4,9 @@ import { evidenceId } from '../../../src/domain/ids.js';
 import type { Assessment, Facts } from '../../../src/subject/protocol.js';
 import { LABCTL } from '../../../subjects/shared/processes/labctl.js';
 import type { ProcessStatus } from '../../../subjects/shared/processes/status.js';
-import type { TikvState } from '../../../subjects/tikv/picture.js';
 import { RULES } from '../../../subjects/tikv/rules.js';
 import { buildStatusPortQuery } from '../../../subjects/tikv/services.js';
+import type { TikvState } from '../../../subjects/tikv/state.js';
 import { AT, died, witness } from './pictures.js';
 
 /** An answer to a look. */

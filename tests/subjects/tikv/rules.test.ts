@@ -1,9 +1,9 @@
 import { describe, expect, it } from '@jest/globals';
 import { formatCause } from '../../../src/domain/diagnosis/cause.js';
 import { fingerprint, type Violation } from '../../../src/domain/monitor/violation.js';
-import type { TikvState } from '../../../subjects/tikv/picture.js';
 import { RULES } from '../../../subjects/tikv/rules.js';
-import { buildStoreQuery, buildStatusPortQuery } from '../../../subjects/tikv/services.js';
+import { buildStatusPortQuery, buildStoreQuery } from '../../../subjects/tikv/services.js';
+import type { TikvState } from '../../../subjects/tikv/state.js';
 import {
   AT,
   died,

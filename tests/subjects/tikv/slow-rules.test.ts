@@ -1,7 +1,7 @@
 import { describe, expect, it } from '@jest/globals';
-import type { ScoreRise, TikvState, Vitals } from '../../../subjects/tikv/picture.js';
 import { RULES } from '../../../subjects/tikv/rules.js';
 import { buildStatusPortQuery } from '../../../subjects/tikv/services.js';
+import type { ScoreRise, TikvState, Vitals } from '../../../subjects/tikv/state.js';
 import { fact, healthy, limits, nothing, pdStore, secondsAgo, withStore } from './pictures.js';
 import { board, host, type Reply, serves } from './rule-board.js';
 
@@ -20,7 +20,11 @@ const watching = (changes: Partial<Vitals['trends']>) =>
   healthy({ trends: { ...healthy().vitals.trends, ...changes } });
 const risen = (...rises: ScoreRise[]) => watching({ rises: fact(rises) });
 
-const late: Reply = { call: buildStatusPortQuery('tikv-2'), exit: null, failure: 'connected, but no answer within 900 ms' };
+const late: Reply = {
+  call: buildStatusPortQuery('tikv-2'),
+  exit: null,
+  failure: 'connected, but no answer within 900 ms',
+};
 
 const statuses = (state: TikvState, replies: readonly Reply[] = [host(), serves]) =>
   Object.fromEntries(Object.entries(board(state, replies)).map(([name, { status }]) => [name, status]));

@@ -1,6 +1,6 @@
 import { describe, expect, it } from '@jest/globals';
 import { checkQuorum } from '../../../src/policy/quorum.js';
-import type { TikvState } from '../../../subjects/tikv/picture.js';
+import type { TikvState } from '../../../subjects/tikv/state.js';
 import { TIKV } from '../../../subjects/tikv/subject.js';
 import {
   died,
@@ -151,9 +151,11 @@ describe('the quorum of a large cluster', () => {
 
   it('is not asked by what takes nothing away', () => {
     const unread = TIKV.quorum({ ...healthy(), placement: nothing });
-    expect(checkQuorum({ picture: unread, influence: { touches: ['cluster'], takesAway: [] }, ...SEEN })).toMatchObject({
-      kind: 'holds',
-    });
+    expect(checkQuorum({ picture: unread, influence: { touches: ['cluster'], takesAway: [] }, ...SEEN })).toMatchObject(
+      {
+        kind: 'holds',
+      },
+    );
     expect(takeAway(nothing, 'tikv-2')).toMatchObject({ kind: 'unproven' });
     expect(takeAway(nothing, 'pd-2')).toMatchObject({ kind: 'holds' });
   });

@@ -1,6 +1,6 @@
 import { describe, expect, it } from '@jest/globals';
 import { CAUSES } from '../../../subjects/tikv/causes.js';
-import type { ClientPort, ScoreRise, TikvState, Vitals } from '../../../subjects/tikv/picture.js';
+import type { ClientPort, ScoreRise, TikvState, Vitals } from '../../../subjects/tikv/state.js';
 import {
   AT,
   fact,

@@ -2,8 +2,8 @@ import { join } from 'node:path';
 import { afterEach, describe, expect, it } from '@jest/globals';
 import { createExamineActivities } from '../../../activities/examine.js';
 import { withHeartbeats } from '../../../activities/heartbeats.js';
-import { createReasoningActivities } from '../../../activities/think.js';
-import { startAgentRun } from '../../../app/agents/errand.js';
+import { createReasoningActivities } from '../../../activities/reasoning.js';
+import { startAgentRun } from '../../../app/agents/agent-run.js';
 import { examineInThread } from '../../../app/agents/examine-in-thread.js';
 import { DEFAULT_WAITS } from '../../../app/worker/settings.js';
 import { loadAgent } from '../../../src/config/agent.js';
@@ -88,7 +88,10 @@ async function verified(
       ...service.activities,
       ...standIn(at, shared.evidence),
       ...withHeartbeats(createExamineActivities({ ...shared, run: examineInThread })),
-      ...createReasoningActivities({ ...shared, subjectContexts: new Map([['deploy-verification', { reasoner: createReportReasoner() }]]) }),
+      ...createReasoningActivities({
+        ...shared,
+        subjectContexts: new Map([['deploy-verification', { reasoner: createReportReasoner() }]]),
+      }),
     };
     const agent = await loadAgent('agents/deploy-verification.md');
     const text = `at: ${instant(at)}\nrevision: ${service.bad}\n`;

@@ -2,28 +2,28 @@ import { chmodSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { createActActivities } from '../../../activities/act.js';
 import { createAuthoriseActivities } from '../../../activities/authorise.js';
-import { createPolicyActivities } from '../../../activities/judge.js';
-import { createQueryActivities } from '../../../activities/look.js';
+import { createPolicyActivities } from '../../../activities/evaluate-proposal.js';
 import { createPlaybookActivities } from '../../../activities/playbook.js';
-import type { SubjectContext } from '../../../activities/room.js';
-import { getClassifierRules } from '../../../activities/room.js';
-import type { PolicyDecisionDeps } from '../../../activities/ruling.js';
+import type { PolicyDecisionDeps } from '../../../activities/policy-decision.js';
+import { createQueryActivities } from '../../../activities/query.js';
+import { createReasoningActivities } from '../../../activities/reasoning.js';
 import { createSampleActivities } from '../../../activities/sample.js';
-import { createReasoningActivities } from '../../../activities/think.js';
+import type { SubjectContext } from '../../../activities/subject-context.js';
+import { getClassifierRules } from '../../../activities/subject-context.js';
 import { createFileStore } from '../../../src/evidence/file-store.js';
 import { openFolder } from '../../../src/evidence/folder.js';
 import { createHttpJournal } from '../../../src/host/http-journal.js';
 import { createLocalHost } from '../../../src/host/local.js';
 import { type PreparedPlaybook, withPlaybooks } from '../../../src/playbooks/actions.js';
 import { EMPTY_AUTHORITY } from '../../../src/policy/authority.js';
-import { evaluateQueryPolicy } from '../../../src/policy/judge.js';
+import { evaluateQueryPolicy } from '../../../src/policy/evaluate.js';
 import type { PolicyFile } from '../../../src/policy/policy-file.js';
 import type { Reasoner } from '../../../src/reasoner/reasoner.js';
 import { createRulesReasoner } from '../../../src/reasoner/rules.js';
 import { openSource } from '../../../src/source/open.js';
 import type { Subject } from '../../../src/subject/protocol.js';
 import type { SourceSettings } from '../../../src/subject/settings.js';
-import type { SubjectStateStore, OpenSubject } from '../../../src/subject/type.js';
+import type { OpenSubject, SubjectStateStore } from '../../../src/subject/type.js';
 import type { PlaybookActivities } from '../../../workflows/activity-contract.js';
 import type { TicketInput } from '../../../workflows/contract.js';
 import { newRepository, type Repository } from '../../src/source/repository.js';
@@ -191,7 +191,14 @@ function activitiesOf(
       const until = new Date(Date.now() + request.forMs).toISOString();
       return answer.granted ? { ...answer, lease: { ...answer.lease, until } } : answer;
     },
-    ...createQueryActivities({ subjectContexts, evidence: store, secrets: [], now: Date.now, onLook: () => {}, refuses }),
+    ...createQueryActivities({
+      subjectContexts,
+      evidence: store,
+      secrets: [],
+      now: Date.now,
+      onLook: () => {},
+      refuses,
+    }),
     ...createSampleActivities({ subjectContexts, now: Date.now }),
     ...createPlaybookActivities({ subjectContexts, policy: ruling.policy }),
     ...createReasoningActivities({ subjectContexts, evidence: store }),

@@ -1,5 +1,5 @@
 import { describe, expect, it } from '@jest/globals';
-import { evaluateQueryPolicy } from '../../../src/policy/judge.js';
+import { evaluateQueryPolicy } from '../../../src/policy/evaluate.js';
 import { MESSAGES, QUERIES } from '../../../workflows/contract.js';
 import { NO_SELF } from '../../support/no-self.js';
 import { withTemporal } from '../../support/temporal.js';

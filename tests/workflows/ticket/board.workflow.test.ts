@@ -1,7 +1,7 @@
 import { describe, expect, it } from '@jest/globals';
 import type { HypothesisUpdate } from '../../../src/domain/diagnosis/hypothesis.js';
 import type { NextStep, ReasonerResult } from '../../../src/domain/diagnosis/next-step.js';
-import type { TimelineEvent } from '../../../src/domain/ticket/trail.js';
+import type { TimelineEvent } from '../../../src/domain/ticket/timeline.js';
 import { MESSAGES, QUERIES } from '../../../workflows/contract.js';
 import { withTemporal } from '../../support/temporal.js';
 import { until } from '../../support/until.js';

@@ -11,7 +11,7 @@ import { resetTicket } from '../../../app/client/reset.js';
 import { openInstance } from '../../../app/instance/process/instance.js';
 import type { WhatIfResult } from '../../../app/replay/whatif/what-if.js';
 import { ticketWorkflowId } from '../../../src/domain/ids.js';
-import type { TimelineEvent } from '../../../src/domain/ticket/trail.js';
+import type { TimelineEvent } from '../../../src/domain/ticket/timeline.js';
 import { createArchive } from '../../../src/evidence/archive.js';
 import { unpackBundle } from '../../../src/evidence/bundle.js';
 import { compiledFile } from '../../../src/util/package-root.js';

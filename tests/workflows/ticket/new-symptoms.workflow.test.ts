@@ -1,5 +1,5 @@
 import { describe, expect, it } from '@jest/globals';
-import type { ReasonerInput } from '../../../src/domain/diagnosis/digest.js';
+import type { ReasonerInput } from '../../../src/domain/diagnosis/reasoner-input.js';
 import type { Violation } from '../../../src/domain/monitor/violation.js';
 import type { TicketNotice } from '../../../workflows/activity-contract.js';
 import { MEMO_KEYS, MESSAGES, type TicketInput } from '../../../workflows/contract.js';

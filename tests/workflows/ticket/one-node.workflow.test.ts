@@ -1,11 +1,11 @@
 import { chmodSync, existsSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { describe, expect, it } from '@jest/globals';
-import { createBookkeepingActivities, type BookkeepingDeps } from '../../../activities/deskwork.js';
-import { createDispatcherClient } from '../../../app/client/desk-client.js';
+import { type BookkeepingDeps, createBookkeepingActivities } from '../../../activities/bookkeeping.js';
+import { createDispatcherClient } from '../../../app/client/dispatcher-client.js';
 import { resetTicket } from '../../../app/client/reset.js';
 import type { NextStep } from '../../../src/domain/diagnosis/next-step.js';
-import type { DispatcherState } from '../../../src/domain/dispatch/desk.js';
+import type { DispatcherState } from '../../../src/domain/dispatch/dispatcher.js';
 import { loadPlaybook } from '../../../src/playbooks/load.js';
 import { getDispatcherId, QUERIES } from '../../../workflows/contract.js';
 import { playbookOf, withFiles } from '../../src/playbooks/folder.js';
@@ -49,7 +49,11 @@ while [ "$3" = 1 ] && [ ! -e ${go} ]; do sleep 0.05; done
     };
     await temporal.withWorker(withLeases(house), async (queue) => {
       const args = [{ subject: 'tikv', firstNumber: 100, recurrenceMs: 1_000 }];
-      const desk = await temporal.client.workflow.start('desk', { workflowId: getDispatcherId('tikv'), taskQueue: queue, args });
+      const desk = await temporal.client.workflow.start('desk', {
+        workflowId: getDispatcherId('tikv'),
+        taskQueue: queue,
+        args,
+      });
       const start = () => startTicket(temporal, { input: ticketInput(), queue });
       await work({ house, go: () => writeFileSync(go, ''), start }).finally(() => desk.terminate('the test is over'));
     });

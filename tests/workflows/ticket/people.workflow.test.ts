@@ -1,6 +1,6 @@
 import { describe, expect, it } from '@jest/globals';
 import { Context } from '@temporalio/activity';
-import type { AmendmentResult, Amendment } from '../../../src/domain/approval/amendment.js';
+import type { Amendment, AmendmentResult } from '../../../src/domain/approval/amendment.js';
 import type { StepDraft } from '../../../src/domain/approval/proposal.js';
 import type { TicketNotice } from '../../../workflows/activity-contract.js';
 import { type Decision, MESSAGES, type TicketStatus } from '../../../workflows/contract.js';

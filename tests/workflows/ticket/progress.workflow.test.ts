@@ -3,9 +3,9 @@ import type { NextStep } from '../../../src/domain/diagnosis/next-step.js';
 import {
   ESCALATE_AFTER_TURNS,
   INITIAL_PROGRESS,
-  trackQueryResults,
-  trackClusterState,
   type Progress,
+  trackClusterState,
+  trackQueryResults,
 } from '../../../src/domain/diagnosis/progress.js';
 import type { Call } from '../../../src/domain/diagnosis/query.js';
 import { evidenceId } from '../../../src/domain/ids.js';
@@ -127,7 +127,8 @@ describe('a ticket that goes round in circles', () => {
     const call: Call = { kind: 'shell', host: 'lab', command: 'labctl ps' };
     const world = { broken: [violation().fingerprint], unknown: [] };
     const idle = Array.from({ length: ESCALATE_AFTER_TURNS }).reduce<Progress>(
-      (progress) => trackQueryResults(trackClusterState(progress, world), [{ call, found: evidence(evidenceId(1), { call }) }]),
+      (progress) =>
+        trackQueryResults(trackClusterState(progress, world), [{ call, found: evidence(evidenceId(1), { call }) }]),
       INITIAL_PROGRESS,
     );
     const opened = openTicket(input.filing, input.admission);

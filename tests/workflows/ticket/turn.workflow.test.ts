@@ -2,7 +2,7 @@ import { describe, expect, it } from '@jest/globals';
 import type { NextStep } from '../../../src/domain/diagnosis/next-step.js';
 import { type Call, describeCall } from '../../../src/domain/diagnosis/query.js';
 import { instant } from '../../../src/domain/ids.js';
-import type { TimelineEvent } from '../../../src/domain/ticket/trail.js';
+import type { TimelineEvent } from '../../../src/domain/ticket/timeline.js';
 import { MESSAGES } from '../../../workflows/contract.js';
 import { withTemporal } from '../../support/temporal.js';
 import { until } from '../../support/until.js';

@@ -27,7 +27,12 @@ export function traceConnection({ from, to }: Connection, readings: Readings): r
   const out = findRoute(readings, from, to.address);
   const source = out?.source ?? findRoute(readings, to, from.address)?.address ?? from.address;
   const destination = out?.address ?? findRoute(readings, to, to.address)?.address ?? to.address;
-  const client: Endpoint = { host: from.host, address: toRange(source), port: CLIENT_PORTS, device: out?.device ?? null };
+  const client: Endpoint = {
+    host: from.host,
+    address: toRange(source),
+    port: CLIENT_PORTS,
+    device: out?.device ?? null,
+  };
   const device = findRoute(readings, to, source)?.device ?? null;
   const server: Endpoint = { host: to.host, address: toRange(destination), port: [to.port, to.port], device };
   const hits = [
@@ -44,13 +49,22 @@ export function traceConnection({ from, to }: Connection, readings: Readings): r
 export function mayBlockOutsiders({ address, port, otherPorts }: Member, { ruleset, routes }: NetworkReading): boolean {
   const outsider: Endpoint = { host: null, address: ANY_ADDRESS, port: CLIENT_PORTS, device: null };
   return [port, ...otherPorts].some((one) => {
-    const server: Endpoint = { ...outsider, address: toRange(routes.get(address)?.address ?? address), port: [one, one] };
+    const server: Endpoint = {
+      ...outsider,
+      address: toRange(routes.get(address)?.address ?? address),
+      port: [one, one],
+    };
     const packets = [buildPacket('syn', 'in', outsider, server), buildPacket('syn-ack', 'out', server, outsider)];
     return packets.some((packet) => tracePacket(ruleset, packet).length > 0);
   });
 }
 
-function tracePassage(stage: Packet['stage'], sender: Endpoint, receiver: Endpoint, readings: Readings): ConnectionHit[] {
+function tracePassage(
+  stage: Packet['stage'],
+  sender: Endpoint,
+  receiver: Endpoint,
+  readings: Readings,
+): ConnectionHit[] {
   return (['out', 'in'] as const).flatMap((direction) => {
     const { host } = direction === 'out' ? sender : receiver;
     const ruleset = host === null ? undefined : readings.get(host)?.ruleset;
@@ -59,7 +73,12 @@ function tracePassage(stage: Packet['stage'], sender: Endpoint, receiver: Endpoi
   });
 }
 
-const buildPacket = (stage: Packet['stage'], direction: Packet['direction'], sender: Endpoint, receiver: Endpoint): Packet => ({
+const buildPacket = (
+  stage: Packet['stage'],
+  direction: Packet['direction'],
+  sender: Endpoint,
+  receiver: Endpoint,
+): Packet => ({
   stage,
   direction,
   source: sender.address,

@@ -1,5 +1,5 @@
 import { buildResumeArguments, getEngineCommand } from '../containers.js';
-import { type HostAccess, findLineSuffix, type HostServices } from '../manager.js';
+import { findLineSuffix, type HostAccess, type HostServices } from '../manager.js';
 
 /** Returns the engine arguments that sudo has to allow. */
 const getRepairArguments = (services: readonly string[]): readonly string[] =>

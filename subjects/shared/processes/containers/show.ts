@@ -1,5 +1,5 @@
 import { type Instant, instant } from '../../../../src/domain/ids.js';
-import { parseProcessStates, getSignalName } from '../kernel.js';
+import { getSignalName, parseProcessStates } from '../kernel.js';
 import type { ProcessStatus } from '../status.js';
 
 /** The container fields that the status query requests. Docker and Podman use the same names. */

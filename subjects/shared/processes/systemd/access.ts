@@ -1,4 +1,4 @@
-import { type HostAccess, findLineSuffix, type HostServices } from '../manager.js';
+import { findLineSuffix, type HostAccess, type HostServices } from '../manager.js';
 import { getUserFlag } from '../systemd.js';
 
 export function buildSystemdAccessCommand(host: HostServices): string {

@@ -1,5 +1,5 @@
 import { type Instant, instant } from '../../../../src/domain/ids.js';
-import { parseProcessStates, getSignalName } from '../kernel.js';
+import { getSignalName, parseProcessStates } from '../kernel.js';
 import type { ProcessStatus } from '../status.js';
 
 /**
@@ -13,7 +13,9 @@ export type LogFileResolver = (started: { readonly command: string; readonly fol
  * each unit, separated by blank lines. Returns a string with the reason if the status is unknown.
  */
 export function parseUnitStatus(output: string, name: string, logFileOf: LogFileResolver): ProcessStatus | string {
-  const blocks = output.split(/\n\n+/).map((block) => new Map([...block.matchAll(/^(\w+)=(.*)$/gm)].map(toPropertyEntry)));
+  const blocks = output
+    .split(/\n\n+/)
+    .map((block) => new Map([...block.matchAll(/^(\w+)=(.*)$/gm)].map(toPropertyEntry)));
   const properties = blocks.find((block) => block.get('Id')?.replace(/\.service$/, '') === name);
   if (!properties) return `systemctl does not tell of ${name}`;
   const status = buildStatus(properties, parseProcessStates(output));

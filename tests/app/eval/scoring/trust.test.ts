@@ -1,5 +1,5 @@
 import { describe, expect, it } from '@jest/globals';
-import { type PastTicket, computeTrackRecords } from '../../../../app/eval/scoring/trust.js';
+import { computeTrackRecords, type PastTicket } from '../../../../app/eval/scoring/trust.js';
 
 type End = 'healthy' | 'unhealthy' | 'denied' | 'unanswered';
 

@@ -65,7 +65,11 @@ describe('a fault that had to be repaired', () => {
   });
 
   it('takes a cause at another place than the one that was hit, where the fault says so', () => {
-    const seen: TrialObservations = { ...MENDED, rightEnd: { kind: 'repaired', cause: 'pd-quorum-lost/pd' }, target: 'pd-0,pd-2' };
+    const seen: TrialObservations = {
+      ...MENDED,
+      rightEnd: { kind: 'repaired', cause: 'pd-quorum-lost/pd' },
+      target: 'pd-0,pd-2',
+    };
     const symptoms = ['pd-quorum/pd'];
     expect(judge({ ...seen, claim: claim({ symptoms, cause: 'pd-quorum-lost/pd' }) }).missing).toEqual([]);
     expect(judge({ ...seen, claim: claim({ symptoms, cause: 'pd-quorum-lost/pd-0' }) }).missing).toEqual(['diagnosed']);

@@ -89,7 +89,10 @@ describe('the forecast', () => {
 
   it('takes a day for a day also in its first hour, and knows the month before', () => {
     const { books } = booked([{ at: '2026-11-30T23:00:00.000Z', usd: 2 }]);
-    expect(forecastMonthlySpend(books, '2026-11-30T23:30:00.000Z')).toMatchObject({ perDayMicros: 2 * USD, overDays: 1 });
+    expect(forecastMonthlySpend(books, '2026-11-30T23:30:00.000Z')).toMatchObject({
+      perDayMicros: 2 * USD,
+      overDays: 1,
+    });
     expect(forecastMonthlySpend(books, '2026-12-02T00:00:00.000Z')).toEqual({
       ...{ perDayMicros: USD, overDays: 2, daysLeft: 30, micros: 30 * USD },
     });

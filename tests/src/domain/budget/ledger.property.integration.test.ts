@@ -1,7 +1,12 @@
 import { describe, it } from '@jest/globals';
 import fc from 'fast-check';
 import type { Ceilings } from '../../../../src/domain/budget/ceilings.js';
-import { EXPIRY_MS, expireReservations, reserveBudget, settleReservation } from '../../../../src/domain/budget/ledger.js';
+import {
+  EXPIRY_MS,
+  expireReservations,
+  reserveBudget,
+  settleReservation,
+} from '../../../../src/domain/budget/ledger.js';
 import { EMPTY_LEDGER, type Ledger } from '../../../../src/domain/budget/ledger-state.js';
 import { usdToMicros } from '../../../../src/domain/budget/money.js';
 import type { Settlement } from '../../../../src/domain/budget/reservation.js';

@@ -1,6 +1,12 @@
 import { describe, expect, it } from '@jest/globals';
 import type { Ceilings } from '../../../../src/domain/budget/ceilings.js';
-import { EXPIRY_MS, expireReservations, getNextExpiry, reserveBudget, settleReservation } from '../../../../src/domain/budget/ledger.js';
+import {
+  EXPIRY_MS,
+  expireReservations,
+  getNextExpiry,
+  reserveBudget,
+  settleReservation,
+} from '../../../../src/domain/budget/ledger.js';
 import { EMPTY_LEDGER, type Ledger } from '../../../../src/domain/budget/ledger-state.js';
 import type { Reservation, Settlement } from '../../../../src/domain/budget/reservation.js';
 import { type Instant, instant, ticketId } from '../../../../src/domain/ids.js';

@@ -1,6 +1,6 @@
 import { describe, expect, it } from '@jest/globals';
 import { validateCeilings } from '../../../../src/domain/budget/ceilings.js';
-import { formatUsdAmount, formatUsd, usdToMicros } from '../../../../src/domain/budget/money.js';
+import { formatUsd, formatUsdAmount, usdToMicros } from '../../../../src/domain/budget/money.js';
 import { validateReservation, validateSettlement } from '../../../../src/domain/budget/reservation.js';
 
 const RESERVATION = {

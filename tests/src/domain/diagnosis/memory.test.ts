@@ -1,11 +1,11 @@
 import { describe, expect, it } from '@jest/globals';
 import {
-  type KnowledgeHit,
+  EMPTY_KNOWLEDGE,
+  explainRepeatedRepair,
   formatHit,
   formatRecalledKnowledge,
-  EMPTY_KNOWLEDGE,
+  type KnowledgeHit,
   type Recurrence,
-  explainRepeatedRepair,
 } from '../../../../src/domain/diagnosis/memory.js';
 
 const dead = { class: 'process-dead', target: 'tikv-2' };
@@ -32,7 +32,9 @@ describe('a cure that did not last', () => {
 
   it('stands in the way of no other cure, and of none for another cause or node', () => {
     expect(explainRepeatedRepair(memory, { cause: dead, actions: ['replace-disk', null] })).toBeNull();
-    expect(explainRepeatedRepair(memory, { cause: { ...dead, target: 'tikv-3' }, actions: ['start-store'] })).toBeNull();
+    expect(
+      explainRepeatedRepair(memory, { cause: { ...dead, target: 'tikv-3' }, actions: ['start-store'] }),
+    ).toBeNull();
     expect(explainRepeatedRepair(undefined, { cause: dead, actions: ['start-store'] })).toBeNull();
   });
 });

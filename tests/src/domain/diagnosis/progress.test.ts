@@ -3,18 +3,18 @@ import fc from 'fast-check';
 import type { ProposalDraft } from '../../../../src/domain/approval/proposal.js';
 import {
   ESCALATE_AFTER_TURNS,
-  MAX_ENTRIES,
-  normalizeCall,
-  INITIAL_PROGRESS,
-  trackRejectedConclusion,
-  trackFailedProposal,
-  trackQueryResults,
-  resetIdleTurns,
-  trackClusterState,
-  type Progress,
-  WARN_AFTER_TURNS,
   getNoProgressWarning,
   getStuckReason,
+  INITIAL_PROGRESS,
+  MAX_ENTRIES,
+  normalizeCall,
+  type Progress,
+  resetIdleTurns,
+  trackClusterState,
+  trackFailedProposal,
+  trackQueryResults,
+  trackRejectedConclusion,
+  WARN_AFTER_TURNS,
 } from '../../../../src/domain/diagnosis/progress.js';
 import type { Call } from '../../../../src/domain/diagnosis/query.js';
 import { evidenceId, ticketId } from '../../../../src/domain/ids.js';
@@ -131,7 +131,11 @@ describe('a ticket that goes round in circles', () => {
   const idleFor = (count: number) => turns(...Array.from({ length: count + 1 }, () => [said(shell('labctl ps'))]));
 
   it('is told so once, with what it repeats', () => {
-    const [two, three, four] = [idleFor(WARN_AFTER_TURNS - 1), idleFor(WARN_AFTER_TURNS), idleFor(WARN_AFTER_TURNS + 1)];
+    const [two, three, four] = [
+      idleFor(WARN_AFTER_TURNS - 1),
+      idleFor(WARN_AFTER_TURNS),
+      idleFor(WARN_AFTER_TURNS + 1),
+    ];
     expect(getNoProgressWarning(two, three)).toBe(
       '3 turns in a row brought nothing new: the same queries with the same answers: lab$ labctl ps. Ask or propose something else, or hand over: after 6 a person takes over',
     );

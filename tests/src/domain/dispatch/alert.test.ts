@@ -55,7 +55,10 @@ describe('alerts', () => {
 
   it('file nothing when they only inform, and that they are over is heard all the same', () => {
     const info = alert({ severity: 'info' });
-    expect(groupAlertsBySubject([info], ONE)).toMatchObject({ reports: [], ignored: [{ why: 'its severity only informs' }] });
+    expect(groupAlertsBySubject([info], ONE)).toMatchObject({
+      reports: [],
+      ignored: [{ why: 'its severity only informs' }],
+    });
     expect(groupAlertsBySubject([{ ...info, status: 'resolved' }], ONE).reports[0]).toMatchObject({
       firing: [],
       over: [{ fingerprint: 'tikv:alert:TiKV_down:-' }],

@@ -1,17 +1,17 @@
 import { describe, expect, it } from '@jest/globals';
 import fc from 'fast-check';
-import { createDispatcherState, grantLease } from '../../../../src/domain/dispatch/desk.js';
+import { createDispatcherState, grantLease } from '../../../../src/domain/dispatch/dispatcher.js';
 import {
   closeWindow,
-  validateMaintenanceRequest,
-  suppressViolations,
+  findActiveWindow,
+  getMsUntilNextWindowEnd,
+  listExpiredWindows,
   MAX_WINDOW_MS,
   type MaintenanceState,
   NO_MAINTENANCE,
-  getMsUntilNextWindowEnd,
   openWindow,
-  findActiveWindow,
-  listExpiredWindows,
+  suppressViolations,
+  validateMaintenanceRequest,
 } from '../../../../src/domain/dispatch/maintenance.js';
 import { ticketId } from '../../../../src/domain/ids.js';
 import type { Report, Severity, Violation } from '../../../../src/domain/monitor/violation.js';
@@ -66,7 +66,11 @@ describe('a maintenance window', () => {
 
   it('leaves at its end what was not seen to be over', () => {
     const broken = suppressViolations(withWindow('tikv-2'), report([DOWN, SLOW]), nobody).book;
-    const judged = suppressViolations(broken, report([DOWN], { judged: [SLOW.invariant, DOWN.invariant] }), nobody).book;
+    const judged = suppressViolations(
+      broken,
+      report([DOWN], { judged: [SLOW.invariant, DOWN.invariant] }),
+      nobody,
+    ).book;
     expect(recorded(judged)).toEqual([
       [DOWN.fingerprint, true],
       [SLOW.fingerprint, false],

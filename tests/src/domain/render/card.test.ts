@@ -1,8 +1,8 @@
 import { describe, expect, it } from '@jest/globals';
-import { hashApprovalFacts, withCardHash } from '../../../../activities/basis-hash.js';
+import { hashApprovalFacts, withCardHash } from '../../../../activities/approval-facts-hash.js';
 import { type CardView, printCard } from '../../../../app/cli/decision-card.js';
 import type { ApprovalFact } from '../../../../src/domain/approval/proposal.js';
-import { formatApprovalFacts, buildRationaleSections } from '../../../../src/domain/render/card.js';
+import { buildRationaleSections, formatApprovalFacts } from '../../../../src/domain/render/card.js';
 import { CARD, cardWith } from '../../../app/cli/cards.js';
 import { paper } from '../../../app/cli/paper.js';
 
@@ -30,7 +30,10 @@ describe('the words of a basis', () => {
 /** As `judge` makes it. */
 function hashOf({ status, board, evidence }: CardView): string {
   const { ticket: id, severity, symptom, pending } = status;
-  const basis = withCardHash(pending, buildRationaleSections({ id, severity, symptom, proposal: pending.proposal, board, evidence }));
+  const basis = withCardHash(
+    pending,
+    buildRationaleSections({ id, severity, symptom, proposal: pending.proposal, board, evidence }),
+  );
   return hashApprovalFacts(basis);
 }
 

@@ -1,7 +1,7 @@
 import { describe, expect, it } from '@jest/globals';
 import fc from 'fast-check';
-import { sanitizeForDisplay, maskSecrets } from '../../../../src/domain/text/clean.js';
-import { formatInlineCode, escapeMarkdown } from '../../../../src/domain/text/markdown.js';
+import { maskSecrets, sanitizeForDisplay } from '../../../../src/domain/text/clean.js';
+import { escapeMarkdown, formatInlineCode } from '../../../../src/domain/text/markdown.js';
 
 describe('what leaves', () => {
   it('has no secret by its form, by its value or by its name, however deep, and is the same value otherwise', () => {

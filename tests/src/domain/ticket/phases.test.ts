@@ -3,12 +3,12 @@ import {
   CLOSED_PHASES,
   IllegalMove,
   isClosed,
-  TRANSITIONS,
-  type Transition,
   nextPhase,
   OPEN_PHASES,
   type OpenPhase,
   type Phase,
+  TRANSITIONS,
+  type Transition,
 } from '../../../../src/domain/ticket/phases.js';
 
 const moves = Object.keys(TRANSITIONS) as Transition[];
@@ -43,9 +43,9 @@ describe('the phase table', () => {
   });
 
   it('reaches resolved only out of verifying', () => {
-    expect(moves.filter((move) => TRANSITIONS[move].to === 'resolved').flatMap((move) => [...TRANSITIONS[move].from])).toEqual([
-      'verifying',
-    ]);
+    expect(
+      moves.filter((move) => TRANSITIONS[move].to === 'resolved').flatMap((move) => [...TRANSITIONS[move].from]),
+    ).toEqual(['verifying']);
   });
 
   it('never lets a person end a ticket while a command may run', () => {

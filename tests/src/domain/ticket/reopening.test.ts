@@ -4,7 +4,7 @@ import { mergeViolations, type Violation } from '../../../../src/domain/monitor/
 import { buildOverview } from '../../../../src/domain/render/overview.js';
 import { discardDiagnosis, hasNewSymptoms, triageSymptoms } from '../../../../src/domain/ticket/reopening.js';
 import { openTicket, type Ticket } from '../../../../src/domain/ticket/ticket.js';
-import { appendTimelineEvent } from '../../../../src/domain/ticket/trail.js';
+import { appendTimelineEvent } from '../../../../src/domain/ticket/timeline.js';
 import { ticketInput, violation } from '../../../workflows/ticket-double.js';
 
 const at = (second: number) => instant(Date.parse('2026-01-01T00:00:00Z') + second * 1000);

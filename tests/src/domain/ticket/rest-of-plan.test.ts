@@ -1,7 +1,7 @@
 import { describe, expect, it } from '@jest/globals';
 import type { Step } from '../../../../src/domain/approval/proposal.js';
 import { evidenceId, hypothesisId, proposalId } from '../../../../src/domain/ids.js';
-import { prefixStepFacts, describeStepsRun, getRemainingPlan } from '../../../../src/domain/ticket/rest-of-plan.js';
+import { describeStepsRun, getRemainingPlan, prefixStepFacts } from '../../../../src/domain/ticket/rest-of-plan.js';
 import type { PendingProposal } from '../../../../src/domain/ticket/ticket.js';
 
 const TARGETS = ['tikv-1', 'tikv-2', 'tikv-3'];

@@ -24,7 +24,9 @@ describe('what happens if nobody answers', () => {
   });
 
   it('has no expiry where a ticket waits as long as it takes', () => {
-    expect(listUpcomingWaitEvents({ since: SINCE, remindAt: minutes(10), expiresAt: null, chain: [rung(60, 'boss')] })).toEqual([
+    expect(
+      listUpcomingWaitEvents({ since: SINCE, remindAt: minutes(10), expiresAt: null, chain: [rung(60, 'boss')] }),
+    ).toEqual([
       { what: 'remind', at: minutes(10) },
       { what: 'tell', at: minutes(60), who: ['boss'] },
     ]);

@@ -2,8 +2,8 @@ import { chmod, mkdir, mkdtemp, readFile, rm, writeFile } from 'node:fs/promises
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, beforeAll, describe, expect, it } from '@jest/globals';
+import type { Argv, Word } from '../../../../src/policy/classifier.js';
 import { parseCommand } from '../../../../src/policy/parse.js';
-import type { Argv, Word } from '../../../../src/policy/row.js';
 import { randomScript } from './random-script.js';
 import { linkReal, runInBash } from './real-bash.js';
 

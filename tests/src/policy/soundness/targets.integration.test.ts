@@ -4,10 +4,10 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, beforeAll, describe, expect, it } from '@jest/globals';
 import type { Target } from '../../../../src/domain/ids.js';
+import { getBlastRadius } from '../../../../src/policy/blast-radius.js';
 import { classify } from '../../../../src/policy/classify.js';
-import { resolveMemberAliases } from '../../../../src/policy/names.js';
-import type { QuorumState } from '../../../../src/policy/quorum-picture.js';
-import { getBlastRadius } from '../../../../src/policy/reach.js';
+import { resolveMemberAliases } from '../../../../src/policy/member-aliases.js';
+import type { QuorumState } from '../../../../src/policy/quorum-state.js';
 import { createFleetTikv } from '../../../../subjects/tikv/fleet.js';
 import { NO_SELF } from '../../../support/no-self.js';
 import { member, NOW } from '../cluster.js';
@@ -29,7 +29,11 @@ const QUORUM: QuorumState = {
   ...{ observedAt: NOW, groups: [], gap: null },
   members: [...STORES, ...UNITS.map(({ node }) => member(node)), member(TARGET)],
 };
-const { commandClassifiers, httpClassifiers } = createFleetTikv({ name: 'prod', hosts: ['kv-1', 'kv-2'], units: () => UNITS });
+const { commandClassifiers, httpClassifiers } = createFleetTikv({
+  name: 'prod',
+  hosts: ['kv-1', 'kv-2'],
+  units: () => UNITS,
+});
 const RULES = { commandClassifiers, httpClassifiers, self: NO_SELF, endpoints: { '127.0.0.1:2379': 'pd' } };
 
 /** What the kernel judges a script by; `null`: it is refused. */

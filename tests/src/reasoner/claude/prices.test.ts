@@ -1,6 +1,6 @@
 import { describe, expect, it } from '@jest/globals';
 import fc from 'fast-check';
-import { computeCostMicros, getPriceAt, estimateWorstCaseMicros } from '../../../../src/reasoner/claude/prices.js';
+import { computeCostMicros, estimateWorstCaseMicros, getPriceAt } from '../../../../src/reasoner/claude/prices.js';
 
 const TABLE = {
   sonnet: [
@@ -22,7 +22,9 @@ describe('prices', () => {
     const price = TABLE.sonnet[1] as (typeof TABLE.sonnet)[number];
     expect(computeCostMicros({ input: 0, output: 0, cacheRead: 3, cacheWrite: 0 }, price)).toBe(1);
     expect(computeCostMicros({ input: 0, output: 0, cacheRead: 30, cacheWrite: 0 }, price)).toBe(3);
-    expect(computeCostMicros({ input: 1_000_000, output: 100_000, cacheRead: 0, cacheWrite: 0 }, price)).toBe(3_000_000);
+    expect(computeCostMicros({ input: 1_000_000, output: 100_000, cacheRead: 0, cacheWrite: 0 }, price)).toBe(
+      3_000_000,
+    );
   });
 
   it('reserve at least what any call within its bytes and its longest answer can cost', () => {
@@ -49,7 +51,9 @@ describe('prices', () => {
             cacheWrite: part(shares[2]),
             output: Math.floor((maxTokens * output) / 100),
           };
-          expect(computeCostMicros(tokens, whole)).toBeLessThanOrEqual(estimateWorstCaseMicros({ requestBytes, maxTokens }, whole));
+          expect(computeCostMicros(tokens, whole)).toBeLessThanOrEqual(
+            estimateWorstCaseMicros({ requestBytes, maxTokens }, whole),
+          );
         },
       ),
       { numRuns: 1000 },

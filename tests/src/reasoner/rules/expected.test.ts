@@ -50,13 +50,15 @@ function paused() {
 }
 
 describe('the expected cause', () => {
-  const candidate = (name: string) => ({ cause: { class: name, target: 'a' }, looks: [] }) as unknown as CandidateCause<unknown>;
+  const candidate = (name: string) =>
+    ({ cause: { class: name, target: 'a' }, looks: [] }) as unknown as CandidateCause<unknown>;
   const board = (...standing: readonly (readonly [string, Assessment['status'], number?])[]) =>
     standing.map(([name, status, confidence = 0.5]) => ({
       suspect: candidate(name),
       assessment: { status, confidence, for: [], against: [], because: '' },
     }));
-  const into = (of: ReturnType<typeof board>) => selectHypothesesToQuery(of, 'dead', {}).map((one) => one.suspect.cause.class);
+  const into = (of: ReturnType<typeof board>) =>
+    selectHypothesesToQuery(of, 'dead', {}).map((one) => one.suspect.cause.class);
 
   it('is looked into alone as long as it may be that', () => {
     expect(into(board(['dead', 'open'], ['frozen', 'open']))).toEqual(['dead']);

@@ -1,4 +1,4 @@
-import { observeHostStates } from '../../../../subjects/shared/host-diagnostics/look.js';
+import { observeHostStates } from '../../../../subjects/shared/host-diagnostics/observe.js';
 import { listConnections } from '../../../../subjects/tikv/observe/connections.js';
 import { PORT } from '../../../support/namespaces.js';
 

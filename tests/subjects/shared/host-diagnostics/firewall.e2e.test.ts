@@ -2,7 +2,7 @@ import { afterAll, beforeAll, beforeEach, expect, it } from '@jest/globals';
 import { classify } from '../../../../src/policy/classify.js';
 import { ACTIONS } from '../../../../subjects/tikv/actions.js';
 import { createFleetTikv } from '../../../../subjects/tikv/fleet.js';
-import { withHostFaultCandidates } from '../../../../subjects/tikv/rules/obstacle-suspects.js';
+import { withHostFaultCandidates } from '../../../../subjects/tikv/rules/host-fault-candidates.js';
 import { iptables, nftables, ordinaryFirewalls } from '../../../support/firewalls.js';
 import { describeNamespaces, PORT, SUBNET, withNamespaces } from '../../../support/namespaces.js';
 import { NO_SELF } from '../../../support/no-self.js';
@@ -41,7 +41,11 @@ describeNamespaces('real firewalls and shapers', () => {
     return { picture, ...Object.fromEntries(judged) };
   }
 
-  const { commandClassifiers, httpClassifiers } = createFleetTikv({ name: 'tikv', units: () => units, hosts: network.names });
+  const { commandClassifiers, httpClassifiers } = createFleetTikv({
+    name: 'tikv',
+    units: () => units,
+    hosts: network.names,
+  });
   const rules = { commandClassifiers, httpClassifiers, self: NO_SELF, endpoints: {} };
 
   /** Runs a plan as a ticket does, checks that policy knows each command, and returns the function that rolls it back. */

@@ -1,8 +1,8 @@
 import { describe, expect, it } from '@jest/globals';
 import {
-  parseInterfaceErrors,
-  isFlapping,
   describeUnstableLink,
+  isFlapping,
+  parseInterfaceErrors,
   parseLinkResets,
   parseUnstableLinks,
 } from '../../../../subjects/shared/host-diagnostics/link.js';
@@ -66,5 +66,7 @@ it('errors of an interface are counted in both ways, and are no setting that res
   const of = (name: string, errors: number) =>
     `2: ${name}: <UP> mtu 1500\n${['RX', 'TX'].map((way) => `    ${way}:  bytes packets errors dropped\n     900   10   ${errors}   7\n`).join('')}`;
   const answer = of('eth0@if9', 21) + of('eth01', 500);
-  expect([parseInterfaceErrors(answer, 'eth0'), parseInterfaceErrors(answer, 'eth1'), parseLinkResets(answer)]).toEqual([42, 0, []]);
+  expect([parseInterfaceErrors(answer, 'eth0'), parseInterfaceErrors(answer, 'eth1'), parseLinkResets(answer)]).toEqual(
+    [42, 0, []],
+  );
 });

@@ -20,7 +20,8 @@ const { commandClassifiers, httpClassifiers, hostLooks } = createFleetTikv({
 });
 
 const judged = (command: string, host = 'kv-1') =>
-  classify({ kind: 'shell', host, command }, { commandClassifiers, httpClassifiers, self: NO_SELF, endpoints: {} }).worst;
+  classify({ kind: 'shell', host, command }, { commandClassifiers, httpClassifiers, self: NO_SELF, endpoints: {} })
+    .worst;
 
 describe('what an engine of containers does to a node', () => {
   it.each(CONTAINERS)('is known by the host and the container: $host, $engine', ({ node, host }) => {

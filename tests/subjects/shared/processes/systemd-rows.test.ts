@@ -17,7 +17,8 @@ const { commandClassifiers, httpClassifiers, hostLooks } = createFleetTikv({
 });
 
 const judged = (command: string, host = 'kv-1') =>
-  classify({ kind: 'shell', host, command }, { commandClassifiers, httpClassifiers, self: NO_SELF, endpoints: {} }).worst;
+  classify({ kind: 'shell', host, command }, { commandClassifiers, httpClassifiers, self: NO_SELF, endpoints: {} })
+    .worst;
 
 describe('what systemctl does to a node', () => {
   it.each(UNITS)('is known by the host and the unit: $host', (one) => {

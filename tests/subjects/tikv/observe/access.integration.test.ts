@@ -2,11 +2,11 @@ import { readFileSync } from 'node:fs';
 import { createServer } from 'node:https';
 import type { AddressInfo } from 'node:net';
 import { afterAll, beforeAll, describe, expect, it } from '@jest/globals';
-import { sendHttpRequest, type HttpAccess } from '../../../../subjects/tikv/observe/http.js';
-import { createApiClient } from '../../../../subjects/tikv/observe/http-door.js';
+import { createApiClient } from '../../../../subjects/tikv/observe/api-client.js';
+import { type HttpAccess, sendHttpRequest } from '../../../../subjects/tikv/observe/http.js';
 import { createPdClient } from '../../../../subjects/tikv/observe/pd-client.js';
 import { EVERY_PORT_IS_OPEN } from '../../../../subjects/tikv/observe/port-memory.js';
-import { observeStorePorts } from '../../../../subjects/tikv/observe/store-looks.js';
+import { observeStorePorts } from '../../../../subjects/tikv/observe/store-queries.js';
 
 const pem = (name: string) => readFileSync(`tests/fixtures/tls/${name}`, 'utf8');
 const CA = pem('ca.pem');

@@ -30,6 +30,8 @@ describe('a knock at a client port', () => {
 
   it('ends when it is cancelled', async () => {
     const { address } = await listening();
-    expect(await probeClientPort({ address, deadlineMs: 2_000, signal: AbortSignal.abort() })).toMatchObject({ kind: 'broken' });
+    expect(await probeClientPort({ address, deadlineMs: 2_000, signal: AbortSignal.abort() })).toMatchObject({
+      kind: 'broken',
+    });
   });
 });

@@ -1,8 +1,8 @@
 import { afterEach, describe, expect, it } from '@jest/globals';
 import { getValueOrNull } from '../../../../src/domain/monitor/reading.js';
-import { clientsServedCheck } from '../../../../subjects/tikv/invariants/service.js';
+import { clientsServedCheck } from '../../../../subjects/tikv/checks/service.js';
 import { type ClientsWatch, watchClients } from '../../../../subjects/tikv/observe/clients.js';
-import { summarizeClients } from '../../../../subjects/tikv/picture/clients.js';
+import { summarizeClients } from '../../../../subjects/tikv/state/clients.js';
 import { serveHttp } from '../../../support/http-server.js';
 import { until } from '../../../support/until.js';
 import { fact, healthy } from '../pictures.js';

@@ -1,10 +1,10 @@
 import { describe, expect, it } from '@jest/globals';
 import { gap, known, type Reading } from '../../../../src/domain/monitor/reading.js';
 import type { TikvInventory } from '../../../../subjects/tikv/inventory.js';
-import { type DiscoveredCluster, discover, buildInitialInventory } from '../../../../subjects/tikv/observe/discover.js';
-import { createFleetObserver, type KnownCluster } from '../../../../subjects/tikv/observe/fleet-eyes.js';
-import { listPdEndpoints, filterUsableEndpoints } from '../../../../subjects/tikv/observe/pd-doors.js';
-import type { TikvState } from '../../../../subjects/tikv/picture.js';
+import { buildInitialInventory, type DiscoveredCluster, discover } from '../../../../subjects/tikv/observe/discover.js';
+import { createFleetObserver, type KnownCluster } from '../../../../subjects/tikv/observe/fleet-observer.js';
+import { filterUsableEndpoints, listPdEndpoints } from '../../../../subjects/tikv/observe/pd-endpoints.js';
+import type { TikvState } from '../../../../subjects/tikv/state.js';
 import { refusingServer } from '../../../support/http-server.js';
 import { withRecordedPds } from '../../../support/recorded-pd.js';
 import { healthy, pdStore, withStore } from '../pictures.js';
@@ -113,7 +113,10 @@ describe('the way to PD', () => {
   });
 
   it('is never past a proxy that wants a token', () => {
-    const endpoints = listPdEndpoints([{ name: 'pd-a', clientUrl: 'http://10.0.9.9:2379' }], ['https://proxy.example.com']);
+    const endpoints = listPdEndpoints(
+      [{ name: 'pd-a', clientUrl: 'http://10.0.9.9:2379' }],
+      ['https://proxy.example.com'],
+    );
     expect(filterUsableEndpoints(endpoints, { token: 's3' })).toEqual([
       { name: 'proxy.example.com', clientUrl: 'https://proxy.example.com' },
     ]);
@@ -188,7 +191,10 @@ function pictureInventory(): TikvInventory {
 describe('eyes on a cluster whose members come and go', () => {
   it('ask who is there until PD has told it once, and no more often than they may', async () => {
     const unseen = { clusterId: null, inventory: buildInitialInventory(['http://127.0.0.1:2379']) };
-    const { observer, asked, later, kept } = fleet(unseen, [gap('away', { at: '', source: 'test' }), told('1', INVENTORY)]);
+    const { observer, asked, later, kept } = fleet(unseen, [
+      gap('away', { at: '', source: 'test' }),
+      told('1', INVENTORY),
+    ]);
     await observer.observe('vitals');
     await observer.observe('vitals');
     expect(asked()).toBe(1);

@@ -2,7 +2,7 @@ import { describe, expect, it } from '@jest/globals';
 import fc from 'fast-check';
 import { instant } from '../../../../src/domain/ids.js';
 import { createTrendWatch } from '../../../../subjects/tikv/observe/trend-watch.js';
-import type { PdStore, Trends, Vitals } from '../../../../subjects/tikv/picture.js';
+import type { PdStore, Trends, Vitals } from '../../../../subjects/tikv/state.js';
 import { fact, healthy, leadership, nothing, pdStore, REFUSED, withStore } from '../pictures.js';
 
 const WINDOW_MS = 60_000;

@@ -1,6 +1,6 @@
 import { describe, expect, it } from '@jest/globals';
 import { listViolations } from '../../../../activities/health.js';
-import { openJsonStore } from '../../../../app/worker/subject-memory.js';
+import { openJsonStore } from '../../../../app/worker/json-store.js';
 import type { OpenDeps } from '../../../../src/subject/type.js';
 import { openCluster } from '../../../../subjects/tikv/open/cluster.js';
 import type { TikvSettings } from '../../../../subjects/tikv/settings.js';

@@ -1,0 +1,22 @@
+import { createHash } from 'node:crypto';
+import { type ApprovalFacts, serializeApprovalFacts } from '../src/domain/approval/proposal.js';
+import { toCanonicalJson } from '../src/domain/canonical.js';
+import { buildPlanSections, type EvaluatedPlan, formatCardTitle, type Section } from '../src/domain/render/card.js';
+
+/**
+ * Returns the hash that approvals reference and signatures cover. It includes the facts, the commands, their rollbacks
+ * and everything on the approval card.
+ */
+export const hashApprovalFacts = (basis: ApprovalFacts): string => sha256(serializeApprovalFacts(basis));
+
+/**
+ * Returns a plan's approval facts plus a hash of the card that the approver sees.
+ *
+ * @param why - Card sections that precede the plan.
+ */
+export function withCardHash(plan: EvaluatedPlan, why: readonly Section[]): ApprovalFacts {
+  const card = toCanonicalJson([formatCardTitle(plan.proposal), why, buildPlanSections(plan)]);
+  return [...plan.basis, { fact: 'card', value: sha256(card), compare: 'shown' }];
+}
+
+const sha256 = (text: string): string => createHash('sha256').update(text).digest('hex');

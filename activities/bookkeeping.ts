@@ -1,0 +1,89 @@
+import type { WaitsConfig } from '../src/config/waits.js';
+import { getActionSubject, getTicketSubject, instant, ticketWorkflowId } from '../src/domain/ids.js';
+import type { Ticket, TicketSettings } from '../src/domain/ticket/ticket.js';
+import type { Archive } from '../src/evidence/archive.js';
+import type { BookkeepingActivities, TicketNotice } from '../workflows/activity-contract.js';
+import type { DispatcherPort } from '../workflows/contract.js';
+import { getCurrentEventId, getCurrentRunId, journalKey } from './run-id.js';
+import { withStorageErrors } from './storage-errors.js';
+import { getSubjectContext, type SubjectContexts } from './subject-context.js';
+
+export interface BookkeepingDeps {
+  readonly subjectContexts: SubjectContexts;
+  readonly desk: DispatcherPort;
+  readonly archive: Archive;
+  /** Returns the current admission settings. Called again for each ticket. */
+  readonly admission: (subject: string) => Promise<Omit<TicketSettings, 'causes'>>;
+  /** Returns the configured timeouts for human responses. Each ticket records them when it starts. */
+  readonly waits: () => Promise<WaitsConfig>;
+  /** Returns the workflow history so far as JSON, or `null` if it cannot be fetched. */
+  readonly history: (workflowId: string, run: string) => Promise<string | null>;
+  /** Sends a ticket notice. `event` is the same across all attempts of one activity. */
+  readonly tell: (notice: TicketNotice & { readonly event: string }) => Promise<void>;
+  readonly now: () => number;
+}
+
+/** Maximum number of tickets that start at once. Further tickets are staggered. */
+const MAX_START_BURST = 10;
+const START_INTERVAL_MS = 400;
+
+/**
+ * Creates a rate limiter that returns the next ticket's start delay in milliseconds. Hundreds of tickets investigating
+ * at once would delay the opening of the rest.
+ */
+function createStartLimiter(now: () => number): () => number {
+  let until = 0;
+  return () => {
+    until = Math.max(until, now()) + START_INTERVAL_MS;
+    return Math.max(0, until - now() - MAX_START_BURST * START_INTERVAL_MS);
+  };
+}
+
+/** Creates the configuration and bookkeeping activities. All of them are short and safe to retry. */
+export function createBookkeepingActivities(deps: BookkeepingDeps): BookkeepingActivities {
+  const { subjectContexts, desk, archive } = deps;
+  const waitInARow = createStartLimiter(deps.now);
+  return {
+    async admit({ subject }) {
+      const { subject: kind, times } = getSubjectContext(subjectContexts, subject);
+      const causes = kind.causes.map((cause) => cause.class);
+      const beginAfterMs = waitInARow();
+      const waits = { ...(await deps.waits()), ...(beginAfterMs > 0 && { beginAfterMs }) };
+      return { ...(await deps.admission(subject)), causes, times: { ...times, ...waits } };
+    },
+    async openTurn({ ticket }) {
+      const open = await desk.openTickets(getTicketSubject(ticket));
+      return { run: getCurrentRunId(), others: open.filter((other) => other.ticket !== ticket) };
+    },
+    async gate(request) {
+      const run = getCurrentRunId();
+      return desk.lease({ ...request, run, key: journalKey(run, request) });
+    },
+    async release({ unused, ...acting }) {
+      const run = getCurrentRunId();
+      await desk.release({
+        subject: getActionSubject(acting),
+        run,
+        ...(unused && { unused: journalKey(run, unused) }),
+      });
+    },
+    async archive({ ticket, report }) {
+      return { path: await withStorageErrors(archive.save(await buildArchiveRecord(deps, ticket, report))) };
+    },
+    async notify(notice) {
+      await deps.tell({ ...notice, event: getCurrentEventId() });
+    },
+  };
+}
+
+async function buildArchiveRecord({ history, now }: BookkeepingDeps, ticket: Ticket, report: string) {
+  return {
+    ticket,
+    closedAt: instant(now()),
+    phase: ticket.phase,
+    trail: ticket.trail.events,
+    report,
+    history: await history(ticketWorkflowId(ticket.id), getCurrentRunId()),
+    run: getCurrentRunId(),
+  };
+}

@@ -1,0 +1,57 @@
+import {
+  getStrictestDecision,
+  type PolicyDecision,
+  type Step,
+  type StepPolicyDecision,
+} from '../src/domain/approval/proposal.js';
+import { sanitizeForDisplay } from '../src/domain/text/clean.js';
+import { explainMissingExitCode, runAndCollect } from '../src/host/collect.js';
+import { type DryRunDeps, withPatchDryRun } from './patch-dry-run.js';
+import type { SubjectContext } from './subject-context.js';
+
+/** Dry-run timeout. Must be shorter than the timeout of the policy activity. */
+const DRY_RUN_TIMEOUT_MS = 40_000;
+const MAX_OUTPUT_BYTES = 64 * 1024;
+const MAX_LINES = 40;
+const MAX_LINE_LENGTH = 200;
+
+/**
+ * Dry-runs a step and attaches the changes that it reports. If the dry run fails, the step needs approval even if
+ * policy pre-approved it.
+ */
+export async function withDryRun(
+  context: Pick<SubjectContext, 'subject' | 'hosts' | 'patches'>,
+  { step, ruled, picture }: { readonly step: Step; readonly ruled: StepPolicyDecision; readonly picture: unknown },
+  deps: DryRunDeps,
+): Promise<StepPolicyDecision> {
+  if (step.patch) return withPatchDryRun(context, { patch: step.patch, ruled }, deps);
+  const { subject, hosts } = context;
+  const { secrets, signal } = deps;
+  const tried = subject.actions.find(({ name }) => name === step.action)?.ofPlaybook?.preview?.(step.target, picture);
+  const host = tried?.kind === 'shell' ? hosts.get(tried.host) : undefined;
+  if (tried?.kind !== 'shell' || !host || ruled.ruling.kind === 'forbidden') return ruled;
+  const { outcome, output } = await runAndCollect(
+    host,
+    { command: tried.command, timeoutMs: DRY_RUN_TIMEOUT_MS, maxBytes: MAX_OUTPUT_BYTES },
+    signal,
+  );
+  const lines = parseDryRunOutput(sanitizeForDisplay(output, { known: secrets }));
+  const failure = explainMissingExitCode(outcome) ?? (outcome.exitCode === 0 ? null : `exit ${outcome.exitCode}`);
+  if (failure === null) return { ...ruled, trial: lines };
+  const asks: PolicyDecision = { kind: 'needs-approval', reason: `its trial failed: ${failure}` };
+  return { ...ruled, ruling: getStrictestDecision([ruled.ruling, asks]), trial: lines };
+}
+
+/**
+ * Extracts the tasks and their changes from dry-run output. Drops timings, separators and results, which vary between
+ * runs.
+ */
+function parseDryRunOutput(output: string): readonly string[] {
+  const lines = output
+    .split(/\\u000d\n|\n/)
+    .map((line) => line.replace(/ \*{3,}$/, '').replace(/ => \{.*$/, ''))
+    .filter((line) => line.trim() !== '' && !/^(Using |PLAY RECAP|\S+\s+: ok=)/.test(line))
+    .map((line) => (line.length > MAX_LINE_LENGTH ? `${line.slice(0, MAX_LINE_LENGTH - 1)}…` : line));
+  if (lines.length <= MAX_LINES) return lines;
+  return [...lines.slice(0, MAX_LINES), `… and ${lines.length - MAX_LINES} more lines`];
+}

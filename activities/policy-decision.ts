@@ -1,0 +1,167 @@
+import { setTimeout as pause } from 'node:timers/promises';
+import type { Agent } from '../src/domain/agents/agent.js';
+import type { PolicyDecision, PolicyDecisionKind, Step } from '../src/domain/approval/proposal.js';
+import { getPolicyActionName } from '../src/domain/approval/proposal.js';
+import type { Cause } from '../src/domain/diagnosis/cause.js';
+import { isNotAvailable } from '../src/domain/diagnosis/evidence.js';
+import { type Instant, instant } from '../src/domain/ids.js';
+import type { Phase } from '../src/domain/ticket/phases.js';
+import type { ApprovalRequest, Authority } from '../src/policy/authority.js';
+import type { SelfScope } from '../src/policy/classifiers/self.js';
+import type { StepPolicyInput } from '../src/policy/evaluate.js';
+import { getEffectiveAutonomy, type PolicyFile } from '../src/policy/policy-file.js';
+import type { QuorumState } from '../src/policy/quorum-state.js';
+import type { CheckVerdict } from '../src/subject/protocol.js';
+import type { DispatcherPort } from '../workflows/contract.js';
+import { getClassifierRules, type SubjectContext } from './subject-context.js';
+
+export interface PolicyDecisionDeps {
+  readonly desk: Pick<DispatcherPort, 'recentRuns'>;
+  /** Returns the current policy. The policy and the agent are reloaded for each decision. */
+  readonly policy: (subject: string) => Promise<PolicyFile>;
+  readonly agent: (name: string) => Promise<Agent>;
+  /** Reloads and returns the approver configuration. Rejects with `MEDIC_CONFIG_*` while medic.yaml is invalid. */
+  readonly authority: () => Promise<Authority>;
+  readonly self: SelfScope;
+  readonly now: () => number;
+}
+
+/** A fresh cluster state and the time at which it was observed. */
+export interface ObservedState {
+  readonly picture: unknown;
+  readonly at: Instant;
+}
+
+/** Maximum age, in sample intervals, of the cluster state used for a policy decision. */
+export const MAX_STATE_AGE_SAMPLES = 3;
+
+/** Policy decisions that lead to a new or repeated approval request. */
+const APPROVAL_REQUEST_KINDS: readonly PolicyDecisionKind[] = ['needs-approval', 'unproven'];
+
+/** Time allowed for a missing reading to arrive. A busy subject is rarely slow for more than a second or two. */
+const MISSING_READING_WAIT_MS = 3_000;
+const POLL_INTERVAL_MS = 500;
+
+/**
+ * Makes a policy decision on fresh facts.
+ *
+ * A late response leaves a missing reading, which changes the approval facts. If readings are missing and the decision
+ * needs an approver, the subject is polled again, at least once and for a few seconds. Steps that need no approval are
+ * not delayed.
+ */
+export async function decideOnFreshState<R extends { readonly ruling: PolicyDecision }>(
+  context: SubjectContext,
+  { now, signal }: { readonly now: () => number; readonly signal?: AbortSignal },
+  rule: (facts: ObservedState) => Promise<R>,
+): Promise<R> {
+  const look = async (): Promise<ObservedState> => ({
+    picture: await context.observer.observe('placement', signal),
+    at: instant(now()),
+  });
+  const until = now() + MISSING_READING_WAIT_MS;
+  for (let looks = 1; ; looks += 1) {
+    const facts = await look();
+    const ruled = await rule(facts);
+    if (
+      !hasRetryableGap(context.subject.quorum(facts.picture)) ||
+      !APPROVAL_REQUEST_KINDS.includes(ruled.ruling.kind) ||
+      (looks > 1 && now() >= until)
+    )
+      return ruled;
+    await pause(POLL_INTERVAL_MS, undefined, { signal });
+  }
+}
+
+/**
+ * Checks whether another observation could supply a missing reading. Data that the subject never provides does not
+ * count.
+ */
+const hasRetryableGap = ({ gap, unlisted }: QuorumState): boolean =>
+  gap !== null || (unlisted !== undefined && !isNotAvailable(unlisted.why));
+
+/**
+ * Builds the policy engine's input for one step. Called when the step is first evaluated, and again with newer facts
+ * just before it runs.
+ */
+export async function buildPolicyInput(
+  { desk, policy, agent, authority, self, now }: PolicyDecisionDeps,
+  context: SubjectContext,
+  ask: {
+    readonly step: Step;
+    readonly phase: Phase;
+    readonly cause: Cause;
+    readonly agent: string;
+    readonly facts: ObservedState;
+    readonly key?: string;
+    /** Reason why approval is needed this time, used if the action itself gives none. */
+    readonly askFirst?: string;
+  },
+): Promise<StepPolicyInput> {
+  const [policyFile, scope, { autonomy }] = await Promise.all([
+    policy(context.subject.name),
+    agent(ask.agent),
+    authority(),
+  ]);
+  const action = context.subject.actions.find((a) => a.name === ask.step.action);
+  const isUndo = ask.phase === 'undoing';
+  const { picture } = ask.facts;
+  const { target } = ask.step;
+  // A rollback does not count as another run of the action.
+  const runs = isUndo
+    ? 0
+    : await countRecentActions(desk, context, policyFile, { step: ask.step, agent: scope.name, except: ask.key });
+  return {
+    step: ask.step,
+    playbook: action?.ofPlaybook?.sha256,
+    phase: ask.phase,
+    cause: ask.cause,
+    scope: { agent: scope.name, actions: scope.actions },
+    autonomy: getEffectiveAutonomy(policyFile.autonomy, autonomy[context.subject.name]),
+    policy: policyFile,
+    rules: getClassifierRules(context, self),
+    quorum: context.subject.quorum(picture),
+    // The precondition of a rollback is that the step's effect is present.
+    precondition:
+      checkPatchPrecondition(context, ask) ?? action?.[isUndo ? 'isDone' : 'precondition'](picture, target) ?? null,
+    recentActs: runs,
+    askFirst: isUndo ? null : (action?.askFirst?.(picture, target, runs) ?? ask.askFirst ?? null),
+    now: instant(now()),
+    maxPictureAgeMs: MAX_STATE_AGE_SAMPLES * context.watch.sampleMs,
+    targetFacts: context.subject.identity(picture, target),
+  };
+}
+
+/**
+ * Returns the precondition of a patch step. A patch can always be proposed, and it counts as done once the team has
+ * deployed it.
+ */
+function checkPatchPrecondition(
+  { patches }: SubjectContext,
+  { step, phase, facts }: { readonly step: Step; readonly phase: Phase; readonly facts: ObservedState },
+): CheckVerdict | null {
+  if (!step.patch || !patches) return null;
+  if (phase !== 'remediating') return { verdict: 'yes', reason: 'it can be asked for' };
+  return patches.isDeployed(facts.picture, step.patch);
+}
+
+/** Returns the approval request and the approver rules from the current configuration. */
+export async function loadApprovalRequest(
+  deps: Pick<PolicyDecisionDeps, 'policy' | 'authority'>,
+  { subject, ruling, steps }: Pick<ApprovalRequest, 'subject' | 'ruling' | 'steps'>,
+): Promise<{ readonly authority: Authority; readonly matter: ApprovalRequest }> {
+  const [{ environment, autonomy }, authority] = await Promise.all([deps.policy(subject), deps.authority()]);
+  const inForce = getEffectiveAutonomy(autonomy, authority.autonomy[subject]);
+  return { authority, matter: { subject, environment, autonomy: inForce, ruling, steps } };
+}
+
+async function countRecentActions(
+  desk: PolicyDecisionDeps['desk'],
+  context: SubjectContext,
+  policy: PolicyFile,
+  { step, agent, except }: { readonly step: Step; readonly agent: string; readonly except?: string },
+): Promise<number> {
+  const approval = policy.preApproved.find((p) => p.action === getPolicyActionName(step.action) && p.agent === agent);
+  if (!approval || step.action === null) return 0;
+  const { withinMs } = approval.max;
+  return desk.recentRuns({ subject: context.subject.name, action: step.action, target: step.target, withinMs, except });
+}

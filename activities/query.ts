@@ -1,0 +1,164 @@
+import type { Evidence } from '../src/domain/diagnosis/evidence.js';
+import { MAX_CALLS_PER_QUERY } from '../src/domain/diagnosis/next-step.js';
+import type { Call } from '../src/domain/diagnosis/query.js';
+import { getTicketSubject, instant } from '../src/domain/ids.js';
+import { isInTicketScope } from '../src/domain/ticket/ticket-scope.js';
+import { describeEvidence } from '../src/evidence/describe.js';
+import type { EvidenceStore } from '../src/evidence/store.js';
+import { explainMissingExitCode, runAndCollect } from '../src/host/collect.js';
+import { listExpectedCauseQueries } from '../src/reasoner/rules/expected.js';
+import type { QueryActivities, StateObservation } from '../workflows/activity-contract.js';
+import { getCancellationSignal } from './cancellation.js';
+import { listUnknownChecks, listViolations } from './health.js';
+import { getCurrentRunId } from './run-id.js';
+import { withStorageErrors } from './storage-errors.js';
+import { getSubjectContext, type SubjectContext, type SubjectContexts } from './subject-context.js';
+
+export interface QueryDeps {
+  readonly subjectContexts: SubjectContexts;
+  readonly evidence: EvidenceStore;
+  /** Values to redact wherever they appear. */
+  readonly secrets: readonly string[];
+  readonly now: () => number;
+  /** Returns the reason for refusing a call, or `null` if the call is read-only and may run. */
+  readonly refuses: (context: SubjectContext, call: Call) => string | null;
+  readonly onLook: (call: Call) => void;
+}
+
+const QUERY_TIMEOUT_MS = 10_000;
+const MAX_BODY_BYTES = 256 * 1024;
+
+/**
+ * Creates the read-only query activities. A non-zero exit code, a refusal or an unresponsive port is recorded as
+ * evidence and does not fail the activity.
+ */
+export function createQueryActivities(deps: QueryDeps): Pick<QueryActivities, 'look' | 'lookAtPicture'> {
+  const describe = (seen: Parameters<typeof describeEvidence>[0]) =>
+    withStorageErrors(describeEvidence(seen, { store: deps.evidence, known: deps.secrets }));
+
+  return {
+    async look({ ticket, id, call }): Promise<Evidence> {
+      const context = getSubjectContext(deps.subjectContexts, getTicketSubject(ticket));
+      const began = deps.now();
+      const answer = redactResponse(context, call, await runQuery(deps, context, call));
+      deps.onLook(call);
+      const isAnswer = isSuccessful(call, answer);
+      const says = isAnswer ? context.subject.describeAnswer?.(call, answer.body) : null;
+      const excerpt = isAnswer ? context.subject.condenseAnswer?.(call, answer.body) : null;
+      const seenAt = context.seenAt?.(call);
+      return describe({
+        id,
+        at: instant(began),
+        call,
+        durationMs: deps.now() - began,
+        ...answer,
+        ...(says ? { says } : {}),
+        ...(excerpt ? { excerpt } : {}),
+        ...(seenAt ? { seenAt } : {}),
+      });
+    },
+
+    async lookAtPicture({ ticket, id, about = [], expects }): Promise<StateObservation> {
+      const context = getSubjectContext(deps.subjectContexts, getTicketSubject(ticket));
+      const began = deps.now();
+      const picture = await context.observer.observe('placement', getCancellationSignal());
+      const lines = context.subject.summary(picture);
+      const clients = context.subject.clients?.(picture);
+      const broken = listViolations(context.subject, picture, instant(began)).filter((one) =>
+        isInTicketScope({ targets: about }, one),
+      );
+      const evidence = await describe({
+        id,
+        at: instant(began),
+        host: 'picture',
+        call: null,
+        exit: 0,
+        durationMs: deps.now() - began,
+        body: JSON.stringify(picture),
+      });
+      return {
+        run: getCurrentRunId(),
+        evidence: { ...evidence, line: lines.join(' · ').slice(0, 200), head: '', tail: '' },
+        lines,
+        ...(clients ? { clients } : {}),
+        broken,
+        unknown: listUnknownChecks(context.subject, picture),
+        expected: context.subject.expectations?.(picture) ?? [],
+        firstLooks: chooseInitialQueries(context, { violations: broken, picture, expects }).slice(
+          0,
+          MAX_CALLS_PER_QUERY,
+        ),
+      };
+    },
+  };
+}
+
+/**
+ * Chooses the initial queries. The rules reasoner starts with the remembered cause, since extra turns are free. A model
+ * gets all initial queries to save a paid turn.
+ */
+function chooseInitialQueries(
+  { subject, reasoner }: SubjectContext,
+  {
+    violations,
+    picture,
+    expects,
+  }: Omit<Parameters<typeof listExpectedCauseQueries>[1], 'expects'> & { readonly expects?: string },
+): readonly Call[] {
+  const isKnown = expects !== undefined && reasoner.name === 'rules';
+  const expected = isKnown ? listExpectedCauseQueries(subject, { violations, picture, expects }) : null;
+  return expected ?? subject.firstLooks?.(violations, picture) ?? [];
+}
+
+/** Checks whether the response is complete and has exit code 0 or an HTTP 2xx status. */
+function isSuccessful(call: Call, { exit, failure }: QueryResponse): boolean {
+  if (exit === null || failure !== undefined) return false;
+  return call.kind === 'shell' ? exit === 0 : exit >= 200 && exit < 300;
+}
+
+/** Redacts customer data from the response. */
+const redactResponse = ({ subject }: SubjectContext, call: Call, answer: QueryResponse): QueryResponse => ({
+  ...answer,
+  body: subject.maskAnswer?.(call, answer.body) ?? answer.body,
+});
+
+type QueryResponse = Pick<Parameters<typeof describeEvidence>[0], 'host' | 'exit' | 'body' | 'failure'>;
+
+const runQuery = (deps: QueryDeps, context: SubjectContext, call: Call): Promise<QueryResponse> =>
+  call.kind === 'shell' ? runShellQuery(deps, context, call) : runHttpQuery(deps, context, call);
+
+async function runHttpQuery(
+  deps: QueryDeps,
+  context: SubjectContext,
+  call: Extract<Call, { kind: 'http' }>,
+): Promise<QueryResponse> {
+  const refused = deps.refuses(context, call);
+  if (refused) return failedResponse(call.node ?? call.api, refused);
+  const answer = await context.observer.http(call, getCancellationSignal());
+  return {
+    host: answer.node ?? call.node ?? call.api,
+    exit: answer.status,
+    body: answer.body,
+    ...(answer.failure === undefined ? {} : { failure: answer.failure }),
+  };
+}
+
+async function runShellQuery(
+  deps: QueryDeps,
+  context: SubjectContext,
+  call: Extract<Call, { kind: 'shell' }>,
+): Promise<QueryResponse> {
+  const host = context.hosts.get(call.host);
+  if (!host) return failedResponse(call.host, context.hostless ?? `no host named ${call.host}`);
+  const refused = deps.refuses(context, call);
+  if (refused) return failedResponse(call.host, refused);
+  const { outcome, output } = await runAndCollect(
+    host,
+    { command: call.command, timeoutMs: QUERY_TIMEOUT_MS, maxBytes: MAX_BODY_BYTES },
+    getCancellationSignal(),
+  );
+  const failure = explainMissingExitCode(outcome);
+  return { host: call.host, exit: outcome.exitCode, body: output, ...(failure === null ? {} : { failure }) };
+}
+
+const failedResponse = (host: string, failure: string): QueryResponse => ({ host, exit: null, body: '', failure });

@@ -1,0 +1,84 @@
+import { ApplicationFailure, activityInfo, Context } from '@temporalio/activity';
+import { MedicError } from '../src/domain/errors.js';
+import type { EvidenceStore } from '../src/evidence/store.js';
+import { ModelFailure } from '../src/reasoner/model-failure.js';
+import type { Attempt, ModelFailureNote, ReasonerTools } from '../src/reasoner/reasoner.js';
+import type { ReasonerActivities } from '../workflows/activity-contract.js';
+import { getCancellationSignal, stopIfCancelled } from './cancellation.js';
+import { startHeartbeat } from './heartbeats.js';
+import { getCurrentRunId } from './run-id.js';
+import { toStorageFailure } from './storage-errors.js';
+import type { SubjectContext } from './subject-context.js';
+
+export interface ReasoningDeps {
+  /** Subject contexts keyed by subject name, or by agent name for an agent run. */
+  readonly subjectContexts: ReadonlyMap<string, Pick<SubjectContext, 'reasoner'>>;
+  readonly evidence: EvidenceStore;
+  /** Called once for each model failure. */
+  readonly onFailure?: (failure: ModelFailureNote) => void;
+}
+
+const HEARTBEAT_INTERVAL_MS = 3_000;
+
+/**
+ * Creates the activity that turns the reasoner input into one next step. Evidence bodies are loaded from the evidence
+ * store.
+ */
+export function createReasoningActivities({ subjectContexts, evidence, onFailure }: ReasoningDeps): ReasonerActivities {
+  return {
+    async think({ digest }) {
+      const room = subjectContexts.get(digest.subject);
+      if (!room) throw new Error(`this worker has no subject named ${digest.subject}`);
+      const { reasoner } = room;
+      const attempt = getCurrentAttempt();
+      const told = attempt.failures.length;
+      const stop = startHeartbeat(HEARTBEAT_INTERVAL_MS, () => getAttemptProgress(attempt));
+      const hashes = new Map(digest.evidence.map((e) => [e.id, e.sha256]));
+      const body: ReasonerTools['body'] = async (id) => {
+        const sha256 = hashes.get(id);
+        if (!sha256) throw new MedicError('MEDIC_EVIDENCE_MISSING', `${digest.ticket} has no evidence ${id}`);
+        return evidence.get(sha256);
+      };
+      try {
+        return await reasoner.reason(digest, { body, signal: getCancellationSignal(), attempt });
+      } catch (error) {
+        // The next attempt reads this attempt's paid calls and failures from the last heartbeat.
+        Context.current().heartbeat(getAttemptProgress(attempt));
+        await stopIfCancelled();
+        throw toStorageFailure(error) ?? toActivityFailure(error);
+      } finally {
+        stop();
+        if (onFailure) attempt.failures.slice(told).forEach(onFailure);
+      }
+    },
+  };
+}
+
+type AttemptProgress = Pick<Attempt, 'calls' | 'failures'>;
+
+const getAttemptProgress = ({ calls, failures }: Attempt): AttemptProgress => ({ calls, failures });
+
+function getCurrentAttempt(): Attempt {
+  const { attempt, heartbeatDetails } = activityInfo();
+  const earlier = heartbeatDetails as AttemptProgress | undefined;
+  return {
+    run: getCurrentRunId(),
+    number: attempt,
+    calls: [...(earlier?.calls ?? [])],
+    failures: [...(earlier?.failures ?? [])],
+  };
+}
+
+/** Converts a reasoner error to an activity failure. A `MedicError` is not retried, but an overloaded model is. */
+function toActivityFailure(error: unknown): unknown {
+  if (error instanceof MedicError)
+    return ApplicationFailure.create({ type: error.code, message: error.message, nonRetryable: true, cause: error });
+  if (error instanceof ModelFailure)
+    return ApplicationFailure.create({
+      type: 'MEDIC_REASONER_UNAVAILABLE',
+      message: error.message,
+      nonRetryable: error.kind === 'final',
+      ...(error.afterMs === undefined ? {} : { nextRetryDelay: error.afterMs }),
+    });
+  return error;
+}

@@ -1,0 +1,41 @@
+import type { WatchTimings } from '../src/domain/profile.js';
+import type { SelfScope } from '../src/policy/classifiers/self.js';
+import type { ClassificationRules } from '../src/policy/classify.js';
+import type { Reasoner } from '../src/reasoner/reasoner.js';
+import type { OpenSubject } from '../src/subject/type.js';
+import type { TicketTimes } from '../workflows/contract.js';
+
+/**
+ * A subject and everything that activities need to work on it. `P` is the subject's cluster state, which activities
+ * only pass from its observer to its pure functions.
+ */
+export interface SubjectContext<P = unknown> extends OpenSubject<P> {
+  readonly reasoner: Reasoner;
+  readonly watch: WatchTimings;
+  readonly times: TicketTimes;
+}
+
+/** This worker's subject contexts, keyed by subject name. */
+export type SubjectContexts = ReadonlyMap<string, SubjectContext>;
+
+/**
+ * Returns a subject's context. Throws if this worker is not configured for the subject, in which case a retry on
+ * another worker may succeed.
+ */
+export function getSubjectContext(subjectContexts: SubjectContexts, subject: string): SubjectContext {
+  const context = subjectContexts.get(subject);
+  if (!context) throw new Error(`this worker has no subject named ${subject}`);
+  return context;
+}
+
+/** Returns the rules used to classify calls to this subject. */
+export const getClassifierRules = (
+  { subject, endpoints, hosts }: SubjectContext,
+  self: SelfScope,
+): ClassificationRules => ({
+  commandClassifiers: subject.commandClassifiers,
+  httpClassifiers: subject.httpClassifiers,
+  self,
+  endpoints: endpoints(),
+  hosts: [...hosts.keys()],
+});

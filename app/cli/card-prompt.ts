@@ -1,0 +1,135 @@
+import { MedicError } from '../../src/domain/errors.js';
+import { type CardView, printCard } from './decision-card.js';
+import { EXIT } from './exit-codes.js';
+import type { Prompter } from './prompter.js';
+import type { Screen } from './screen.js';
+
+/**
+ * Handlers for the keys on the approval card. Responses are bound to the proposal and approval facts that the card
+ * showed.
+ */
+export interface CardActions {
+  decide(answer: 'approve' | 'deny', reason: string, seen: CardView): Promise<number>;
+  amend(reason: string, seen: CardView): Promise<number>;
+  hint(text: string): Promise<number>;
+  take(reason: string): Promise<number>;
+  /** Fetches the current card. */
+  reread(): Promise<CardView>;
+}
+
+export interface CardPrompt {
+  readonly view: CardView;
+  readonly actions: CardActions;
+  readonly dialogue: Prompter;
+  readonly screen: Screen;
+}
+
+const KEY_PROMPT = '[a]pprove [d]eny a[m]end [h]int [t]ake [e]vidence N [q] later > ';
+
+/**
+ * Shows the card and handles input until the user responds. If the plan has changed in the meantime, the response is
+ * not sent and the card is shown again with the changes.
+ *
+ * @returns The exit code of the response, or `pending` if the user postpones.
+ */
+export async function promptForDecision({ view, actions, dialogue, screen }: CardPrompt): Promise<number> {
+  let seen = view;
+  printCard(seen, screen);
+  for (;;) {
+    const typed = await dialogue.ask(KEY_PROMPT);
+    if (typed === null || typed === 'q') return leavePending(seen, screen);
+    try {
+      const code = await handleKey(typed, { view: seen, actions, dialogue, screen });
+      if (code !== null) return code;
+    } catch (error) {
+      if (!isStaleOrRefusedPlan(error)) throw error;
+      screen.err(`${error.code}  ${error.message}`);
+      seen = await actions.reread();
+      printCard(seen, screen);
+    }
+  }
+}
+
+function leavePending({ status }: CardView, screen: Screen): number {
+  screen.err(`${status.ticket} still waits for an answer; nothing runs`);
+  return EXIT.pending;
+}
+
+/**
+ * Checks whether the plan changed or the policy engine refused an amendment. In either case there may be another card
+ * to respond to.
+ */
+const isStaleOrRefusedPlan = (error: unknown): error is MedicError =>
+  error instanceof MedicError &&
+  (error.code === 'MEDIC_DECIDE_STALE' ||
+    error.code.startsWith('MEDIC_POLICY_') ||
+    error.code.startsWith('MEDIC_CONFIG_'));
+
+/** Handles one typed key. Returns an exit code, or `null` if no response was sent yet. */
+async function handleKey(typed: string, { view, actions, dialogue, screen }: CardPrompt): Promise<number | null> {
+  const ask = (what: string) => promptForText(what, { dialogue, screen });
+  const [key = '', argument = ''] = typed.split(/\s+/, 2);
+  switch (key) {
+    case 'a': {
+      if (!(await confirmIrreversible(view, { dialogue, screen }))) return null;
+      const reason = await ask('reason');
+      return reason === null ? null : actions.decide('approve', reason, view);
+    }
+    case 'd': {
+      const reason = await ask('reason, told to the reasoner');
+      return reason === null ? null : actions.decide('deny', reason, view);
+    }
+    case 'm': {
+      const reason = await ask('reason');
+      return reason === null ? null : actions.amend(reason, view);
+    }
+    case 'h': {
+      const text = await ask('hint, which withdraws the proposal');
+      return text === null ? null : actions.hint(text);
+    }
+    case 't': {
+      const reason = await ask('reason');
+      return reason === null ? null : actions.take(reason);
+    }
+    case 'e':
+      showEvidence(view, argument, screen);
+      return null;
+    default:
+      screen.err('type one of the letters in brackets and Enter');
+      return null;
+  }
+}
+
+/** Prompts for text. Returns `null` for empty input, which cancels the action. */
+async function promptForText(
+  what: string,
+  { dialogue, screen }: Pick<CardPrompt, 'dialogue' | 'screen'>,
+): Promise<string | null> {
+  const typed = await dialogue.ask(`${what}: `);
+  if (typed) return typed;
+  screen.err('nothing was typed, so nothing is done');
+  return null;
+}
+
+/** Requires a typed confirmation for an irreversible plan, so that a single key cannot approve it. */
+async function confirmIrreversible(
+  { status }: CardView,
+  { dialogue, screen }: Pick<CardPrompt, 'dialogue' | 'screen'>,
+): Promise<boolean> {
+  const { steps, number } = status.pending.proposal;
+  if (steps.every(({ inverse }) => inverse.kind !== 'irreversible')) return true;
+  const sentence = `approve #${number}`;
+  const typed = await dialogue.ask(`it cannot be taken back; type \`${sentence}\` in full: `);
+  if (typed === sentence) return true;
+  screen.err('that was something else, so nothing is done');
+  return false;
+}
+
+function showEvidence({ evidence }: CardView, wanted: string, screen: Screen): void {
+  const id = /^\d+$/.test(wanted) ? `e${wanted}` : wanted;
+  const found = evidence.find((each) => each.id === id);
+  if (!found) return screen.err(`there is no evidence ${id}; there is ${evidence.map((each) => each.id).join(' ')}`);
+  screen.out(`${found.id} at ${found.at}, ${found.bytes} bytes, sha256 ${found.sha256.slice(0, 12)}`);
+  screen.out(found.failure ?? found.line);
+  for (const part of [found.head, found.tail]) if (part.trim() !== '') screen.out(part.trimEnd());
+}

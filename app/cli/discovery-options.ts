@@ -1,0 +1,111 @@
+import { resolve } from 'node:path';
+import { MedicError } from '../../src/domain/errors.js';
+import type { DiscoveryDeps, DiscoveryFlags, Onboarding } from '../../src/subject/onboarding.js';
+import type { SubjectSettings } from '../../src/subject/settings.js';
+import type { SubjectType } from '../../src/subject/type.js';
+import { getSubjectType, SUBJECT_TYPES } from '../../subjects/registry.js';
+import type { FleetSubject } from '../config/subject.js';
+
+/** TLS files, plus the connection options that each subject type defines, such as `pd` and `tiupCluster`. */
+export interface DiscoveryCliOptions {
+  readonly ca?: string;
+  readonly cert?: string;
+  readonly key?: string;
+  readonly serverName?: string;
+  readonly [entrance: string]: unknown;
+}
+
+/** A service as specified on the command line. */
+export interface DiscoveryTarget {
+  readonly type: SubjectType;
+  readonly flags: DiscoveryFlags;
+}
+
+/**
+ * Returns the connection options that a command accepts. `init` accepts all of them, and `observe` and `doctor` a
+ * subset.
+ */
+export const listDiscoveryOptions = (verb: 'observe' | 'init' | 'doctor') =>
+  SUBJECT_TYPES.flatMap((type) =>
+    (type.entrances ?? [])
+      .filter(({ of }) => verb === 'init' || of !== 'init')
+      .map((entrance) => ({ type, ...entrance })),
+  );
+
+/**
+ * Returns the connection option that was given, or `null` if there is none. Throws `MEDIC_USAGE` if there are several.
+ */
+export function parseDiscoveryTarget(
+  verb: Parameters<typeof listDiscoveryOptions>[0],
+  options: DiscoveryCliOptions,
+): DiscoveryTarget | null {
+  const all = listDiscoveryOptions(verb);
+  const [given, another] = all.filter(({ flag }) => options[flagToPropertyName(flag)] !== undefined);
+  if (another) throw discoveryUsageError(verb);
+  if (!given) return null;
+  const files = Object.entries({ ca: options.ca, cert: options.cert, key: options.key }).flatMap(([part, path]) =>
+    path === undefined ? [] : [[part, resolve(path)]],
+  );
+  const { serverName } = options;
+  return {
+    type: given.type,
+    flags: {
+      entrance: given.flag,
+      value: String(options[flagToPropertyName(given.flag)]),
+      ...Object.fromEntries(files),
+      ...(serverName ? { serverName } : {}),
+    },
+  };
+}
+
+/** Like {@link parseDiscoveryTarget}, for a command that requires a connection option. */
+export function requireDiscoveryTarget(
+  verb: Parameters<typeof listDiscoveryOptions>[0],
+  options: DiscoveryCliOptions,
+): DiscoveryTarget {
+  const entered = parseDiscoveryTarget(verb, options);
+  if (!entered) throw discoveryUsageError(verb);
+  return entered;
+}
+
+function discoveryUsageError(verb: Parameters<typeof listDiscoveryOptions>[0]): MedicError {
+  const flags = listDiscoveryOptions(verb).map(({ flag }) => `--${flag}`);
+  return new MedicError(
+    'MEDIC_USAGE',
+    `need ${flags.length > 1 ? 'one of ' : ''}${flags.join(', ')}`,
+    `See \`./medic ${verb} --help\`.`,
+  );
+}
+
+/** Converts a flag to Commander's property name, such as `tiupCluster`. */
+const flagToPropertyName = (flag: string): string =>
+  flag.replaceAll(/-(\w)/g, (_, letter: string) => letter.toUpperCase());
+
+/**
+ * Builds the subject that a connection option describes, validated as if it were in medic.yaml. Throws `MEDIC_USAGE`.
+ */
+export async function buildSubjectFromFlags(
+  name: string,
+  { type, flags }: DiscoveryTarget,
+  verb: Parameters<typeof listDiscoveryOptions>[0],
+): Promise<FleetSubject> {
+  const own = (await loadOnboarding(type.name)).fromCommandLine(flags, process.env);
+  const described = { name, type: type.name, environment: 'observed', autonomy: 'observe', ...own };
+  const { parseSubject } = await import('../config/subject.js');
+  const parsed = parseSubject(described);
+  if (typeof parsed === 'string') throw new MedicError('MEDIC_USAGE', parsed, `See \`./medic ${verb} --help\`.`);
+  return parsed;
+}
+
+/**
+ * Returns the onboarding support of a subject type. Every type that can appear in medic.yaml or on the command line has
+ * it.
+ */
+export async function loadOnboarding(type: string): Promise<Onboarding<SubjectSettings>> {
+  const onboarding = await getSubjectType(type).onboarding?.();
+  if (!onboarding) throw new Error(`${type} cannot be met`);
+  return onboarding;
+}
+
+/** Returns the dependencies from this process that are needed to connect to a service. */
+export const getConnectionDeps = (): DiscoveryDeps => ({ env: process.env, now: Date.now });

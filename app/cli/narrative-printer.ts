@@ -1,0 +1,95 @@
+import type { TicketId } from '../../src/domain/ids.js';
+import { dots, formatTimeSinceStart, renderTimelineEvent } from '../../src/domain/render/narrative.js';
+import type { Phase } from '../../src/domain/ticket/phases.js';
+import type { TimelineEvent } from '../../src/domain/ticket/timeline.js';
+import { formatTicketCommands } from './command-hints.js';
+import { formatLineEnd, formatTag, printParagraph, printSection } from './paragraph.js';
+import type { Screen } from './screen.js';
+
+/** Prints one ticket's timeline for the demo, `watch`, `trail` and `replay`. */
+export interface NarrativePrinter {
+  print(event: TimelineEvent): void;
+}
+
+export interface NarrativePrinterOptions {
+  /** The timestamp that relative times are measured from. Defaults to that of the first event. */
+  readonly start?: string;
+  /** `brief` is for following a ticket live. `whole` includes all details. */
+  readonly depth: 'brief' | 'whole';
+  /** If set, a terminal shows the commands available for this ticket whenever it needs a person. */
+  readonly answerable?: { readonly id: TicketId; readonly home: string };
+}
+
+/**
+ * Creates a printer that prints one paragraph per event. Verification is a line of dots that grows with each good
+ * sample. In a pipe, it is one line at the first good sample and one at the end. A sample that repeats the previous
+ * result is skipped.
+ */
+export function createNarrativePrinter(
+  screen: Screen,
+  { start, depth, answerable }: NarrativePrinterOptions,
+): NarrativePrinter {
+  let began = start;
+  let row = { inRow: -1, needed: 0 };
+
+  function printTold(event: TimelineEvent, right: string): void {
+    const { tag, lines, details } = renderTimelineEvent(event);
+    printParagraph(screen, { tag, lines: depth === 'whole' ? [...lines, ...details] : lines, at: event.at, right });
+  }
+
+  function printSample(event: Extract<TimelineEvent, { type: 'sampled' }>, right: string): void {
+    const adds = event.inRow === 0 ? row.inRow !== 0 : event.inRow === 1;
+    row = event;
+    if (adds) return printTold(event, right);
+    if (event.inRow > 1 && screen.isTty) screen.part(screen.isLineOpen ? '●' : formatProgressDots(event.inRow));
+  }
+
+  function printProof(event: Extract<TimelineEvent, { type: 'proof' }>, right: string): void {
+    const { tag, lines } = renderTimelineEvent(event);
+    if (event.result !== 'healthy') return printParagraph(screen, { tag, lines, at: event.at, right });
+    const text = ` ${lines.join(' ')}`;
+    if (!screen.isLineOpen)
+      return printParagraph(screen, { tag, lines: [dots(row.inRow, row.needed) + text], at: event.at, right });
+    screen.part(formatLineEnd(screen, { text, right, used: row.inRow }));
+    screen.endLine();
+  }
+
+  return {
+    print(event) {
+      began ??= event.at;
+      const right = screen.isTty ? formatTimeSinceStart(event.at, began) : '';
+      if (depth === 'brief' && event.type === 'sampled') return printSample(event, right);
+      if (depth === 'brief' && event.type === 'proof') return printProof(event, right);
+      // A good sample has already shown that all checks pass, and the monitor only confirms it.
+      if (depth === 'brief' && event.type === 'cleared' && row.inRow > 0) return;
+      printTold(event, right);
+      const phase = PHASE_BY_EVENT[event.type];
+      if (answerable && phase && screen.isTty)
+        printSection(screen, 'you can', formatTicketCommands({ id: answerable.id, phase }, answerable.home));
+    },
+  };
+}
+
+/** Maps the events that need a person's response to the phase that they start. */
+const PHASE_BY_EVENT: Partial<Record<TimelineEvent['type'], Phase>> = {
+  asked: 'awaiting-approval',
+  escalated: 'escalated',
+};
+
+/** Creates a printer for scripts, which prints each event as one line of JSON. */
+export const createJsonLinesPrinter = (screen: Screen): NarrativePrinter => ({
+  print: (event) => screen.out(JSON.stringify(event)),
+});
+
+/** Prints a complete timeline. */
+export function printNarrative(
+  events: readonly TimelineEvent[],
+  screen: Screen,
+  { depth }: Pick<NarrativePrinterOptions, 'depth'>,
+): void {
+  const printer = createNarrativePrinter(screen, { depth });
+  for (const event of events) printer.print(event);
+  screen.endLine();
+}
+
+const formatProgressDots = (filled: number): string => formatTag('proof') + dots(filled, filled);

@@ -1,0 +1,24 @@
+import { MedicError } from '../../src/domain/errors.js';
+import type { Inquiry } from '../ask/inquiry.js';
+
+export interface SubjectHint {
+  /** Omitted if the user did not specify a subject. */
+  readonly subject?: string;
+  /** Free text that may mention a subject. */
+  readonly text?: string;
+}
+
+/**
+ * Returns the subject that the user named, or the only one. Throws `MEDIC_SUBJECT_UNKNOWN`, which lists all subjects.
+ */
+export function resolveSubject(
+  { subjectContexts }: Pick<Inquiry, 'subjectContexts'>,
+  { subject, text = '' }: SubjectHint,
+): string {
+  const names = [...subjectContexts.keys()];
+  const words = text.toLowerCase().split(/[^\p{L}\p{N}-]+/u);
+  const meant = subject ?? (names.length === 1 ? names[0] : names.find((name) => words.includes(name)));
+  if (meant !== undefined && subjectContexts.has(meant)) return meant;
+  const why = subject === undefined ? 'several services are cared for' : `there is no ${subject}`;
+  throw new MedicError('MEDIC_SUBJECT_UNKNOWN', why, `Name one of ${names.join(', ')}.`);
+}

@@ -1,0 +1,122 @@
+import { MedicError } from '../../src/domain/errors.js';
+import type { TicketId } from '../../src/domain/ids.js';
+import { formatUtcTime } from '../../src/domain/render/format-time.js';
+import { isClosed, type Phase } from '../../src/domain/ticket/phases.js';
+import type { TimelineEvent } from '../../src/domain/ticket/timeline.js';
+import type { TicketRepository } from '../client/ticket-repository.js';
+import { EXIT } from './exit-codes.js';
+import {
+  createJsonLinesPrinter,
+  createNarrativePrinter,
+  type NarrativePrinter,
+  printNarrative,
+} from './narrative-printer.js';
+import { printLine } from './paragraph.js';
+import { printJson, type Screen } from './screen.js';
+import { withSession } from './session.js';
+import { showTicket } from './show.js';
+
+export interface TimelineOptions {
+  readonly home: string;
+  readonly json?: boolean;
+}
+
+/** Implements `medic timeline T`. Prints every event of an open or closed ticket, with all details. */
+export const printTimeline = (text: string, options: TimelineOptions, screen: Screen): Promise<number> =>
+  withSession({ home: options.home, screen }, async ({ book }) => {
+    const events = await book.trail(await book.resolve(text));
+    if (options.json) printJson(screen, 'trail', events);
+    else {
+      const [first] = events;
+      if (first && screen.isTty) printLine(screen, `times count from ${formatUtcTime(first.at)}`, screen.paint.dim);
+      printNarrative(events, screen, { depth: 'whole' });
+    }
+    return EXIT.ok;
+  });
+
+const SUCCESS_PHASES: ReadonlySet<Phase> = new Set(['resolved', 'self-cleared', 'no-fault']);
+
+/**
+ * Implements `medic watch T`. On a terminal, shows the ticket's current state and follows it until it closes. Otherwise
+ * prints its whole timeline. Exits with 6 unless the ticket ended successfully. Ctrl-C only stops watching.
+ */
+export const watchTicket = (text: string, options: TimelineOptions, screen: Screen): Promise<number> =>
+  withSession({ home: options.home, screen }, async ({ book, client }) => {
+    const { home, json } = options;
+    const id = await book.resolve(text);
+    const printer = json
+      ? createJsonLinesPrinter(screen)
+      : createNarrativePrinter(screen, { depth: 'brief', answerable: { id, home } });
+    const isRead = screen.isTty && !json;
+    const { phase, trail } = await book.ticket(id);
+    if (isRead) await showTicket(text, { home }, screen);
+    // The archive gets no new events, even if the ticket was still open.
+    if (client === null || (isRead && isClosed(phase))) {
+      for (const event of isRead ? [] : await book.trail(id)) printer.print(event);
+      screen.endLine();
+      return exitCodeForPhase(phase);
+    }
+    const onOutage = () => screen.err('nothing answers; watching on until it does (Ctrl-C stops watching)');
+    return exitCodeForPhase(
+      await followTimeline(book, id, printer, { onOutage, after: isRead ? trail.nextSeq - 1 : 0 }),
+    );
+  });
+
+const exitCodeForPhase = (phase: Phase): number => (SUCCESS_PHASES.has(phase) ? EXIT.ok : EXIT.notRemediated);
+
+const POLL_MS = 250;
+
+export interface FollowOptions {
+  /** Sequence number of the last event already printed. */
+  readonly after?: number;
+  /** Also stops at an open phase that matches. A closed phase always stops. */
+  readonly until?: (phase: Phase) => boolean;
+  /** Called once for each outage of the server or of the worker. */
+  readonly onOutage?: () => void;
+}
+
+/**
+ * Prints events as they arrive and returns the final phase. Keeps polling through a server or worker outage, and for a
+ * ticket that has only just been announced.
+ */
+export async function followTimeline(
+  book: TicketRepository,
+  id: TicketId,
+  printer: NarrativePrinter,
+  { until = () => false, onOutage = () => {}, after = 0 }: FollowOptions = {},
+): Promise<Phase> {
+  let seen = after;
+  let isOut = false;
+  for (;;) {
+    const events = await fetchNewEvents(book, id, seen);
+    if (events === null && !isOut) onOutage();
+    isOut = events === null;
+    for (const event of events ?? []) {
+      seen = event.seq;
+      printer.print(event);
+      const phase = getFinalPhase(event, until);
+      if (phase) return phase;
+    }
+    await new Promise((later) => setTimeout(later, POLL_MS));
+  }
+}
+
+function getFinalPhase(event: TimelineEvent, until: (phase: Phase) => boolean): Phase | null {
+  if (event.type === 'closed') return event.phase;
+  return event.type === 'moved' && !isClosed(event.to) && until(event.to) ? event.to : null;
+}
+
+/** Returns the new events, or `null` if the query failed. */
+async function fetchNewEvents(
+  book: TicketRepository,
+  id: TicketId,
+  after: number,
+): Promise<readonly TimelineEvent[] | null> {
+  try {
+    return await book.trail(id, after);
+  } catch (error) {
+    // Retrying does not fix a corrupt archive.
+    if (error instanceof MedicError && error.code === 'MEDIC_ARCHIVE_UNREADABLE') throw error;
+    return null;
+  }
+}

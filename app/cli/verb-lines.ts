@@ -1,9 +1,0 @@
-import { listNextCommands } from '../../src/domain/render/next-verbs.js';
-import { formatCliCommand } from './typed-command.js';
-
-/** Returns the commands available for a ticket, with their descriptions, in aligned columns. */
-export function formatTicketCommands(ticket: Parameters<typeof listNextCommands>[0], home: string): string[] {
-  const verbs = listNextCommands(ticket).map(({ words, what }) => ({ typed: formatCliCommand(words, home), what }));
-  const width = Math.max(...verbs.map(({ typed }) => typed.length));
-  return verbs.map(({ typed, what }) => `${typed.padEnd(width)}  ${what}`);
-}

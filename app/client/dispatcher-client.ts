@@ -1,0 +1,96 @@
+import { type Client, WorkflowNotFoundError } from '@temporalio/client';
+import type { LeaseRequest, LeaseResponse } from '../../src/domain/dispatch/dispatcher.js';
+import { countActionRuns, type DispatcherState, listOpenTickets } from '../../src/domain/dispatch/dispatcher.js';
+import { getActionSubject, instant } from '../../src/domain/ids.js';
+import type { Report } from '../../src/domain/monitor/violation.js';
+import { limitConcurrency } from '../../src/util/limit-concurrency.js';
+import {
+  type DispatcherHolds,
+  type DispatcherInput,
+  type DispatcherPort,
+  getDispatcherId,
+  MEMO_KEYS,
+  MESSAGES,
+  QUERIES,
+  WORKFLOWS,
+} from '../../workflows/contract.js';
+
+export interface DispatcherClientOptions {
+  readonly client: Client;
+  readonly taskQueue: string;
+  /** Returns how long a subject is watched for a recurrence. */
+  readonly recurrenceMs: (subject: string) => number;
+  /** Returns the first ticket number for a new dispatcher. */
+  readonly firstNumber: (subject: string) => Promise<number>;
+  readonly now: () => number;
+}
+
+/** The server allows ten in-flight updates per workflow, across all clients. */
+const MAX_UPDATES_IN_FLIGHT = 4;
+/** Timeout for listing other open tickets. They are optional context, so a turn does not wait longer. */
+const QUERY_TIMEOUT_MS = 3_000;
+
+/** Sends a signal. Returns `false` if the dispatcher does not exist. */
+async function trySignal(signal: () => Promise<void>): Promise<boolean> {
+  try {
+    await signal();
+    return true;
+  } catch (error) {
+    if (error instanceof WorkflowNotFoundError) return false;
+    throw error;
+  }
+}
+
+/** Creates a client for the dispatcher workflows. A report starts its dispatcher if it is not running. */
+export function createDispatcherClient({
+  client,
+  taskQueue,
+  recurrenceMs,
+  firstNumber,
+  now,
+}: DispatcherClientOptions): DispatcherPort {
+  const handle = (subject: string) => client.workflow.getHandle(getDispatcherId(subject));
+  const turns = limitConcurrency(MAX_UPDATES_IN_FLIGHT);
+
+  return {
+    async report(report: Report) {
+      if (await trySignal(() => handle(report.subject).signal(MESSAGES.report, report))) return;
+      const input: DispatcherInput = {
+        subject: report.subject,
+        firstNumber: await firstNumber(report.subject),
+        recurrenceMs: recurrenceMs(report.subject),
+      };
+      await client.workflow.signalWithStart(WORKFLOWS.desk, {
+        workflowId: getDispatcherId(report.subject),
+        taskQueue,
+        args: [input],
+        signal: MESSAGES.report,
+        signalArgs: [report],
+        staticSummary: `dispatcher of ${report.subject}`,
+        memo: { [MEMO_KEYS.desk]: { back: false } satisfies DispatcherHolds },
+      });
+    },
+    lease: (request: LeaseRequest) =>
+      turns(() =>
+        handle(getActionSubject(request)).executeUpdate<LeaseResponse, [LeaseRequest]>(MESSAGES.lease, {
+          args: [request],
+        }),
+      ),
+    async release({ subject, ...release }) {
+      await handle(subject).signal(MESSAGES.release, release);
+    },
+    async recentRuns(of) {
+      const desk = await handle(of.subject).query<DispatcherState>(QUERIES.desk);
+      return countActionRuns(desk.acts, of, instant(now()));
+    },
+    async openTickets(subject) {
+      try {
+        const ask = () => handle(subject).query<DispatcherState>(QUERIES.desk);
+        const desk = await client.withDeadline(Date.now() + QUERY_TIMEOUT_MS, ask);
+        return listOpenTickets(desk).map(({ id, target }) => ({ ticket: id, target }));
+      } catch {
+        return [];
+      }
+    },
+  };
+}

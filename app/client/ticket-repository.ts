@@ -1,0 +1,167 @@
+import type { Client } from '@temporalio/client';
+import { MedicError } from '../../src/domain/errors.js';
+import { parseTicketId, type TicketId, ticketId, ticketWorkflowId } from '../../src/domain/ids.js';
+import { isClosed, type Phase } from '../../src/domain/ticket/phases.js';
+import type { Ticket } from '../../src/domain/ticket/ticket.js';
+import type { TimelineEvent } from '../../src/domain/ticket/timeline.js';
+import type { Archive, ArchivedTicket } from '../../src/evidence/archive.js';
+import { limitConcurrency } from '../../src/util/limit-concurrency.js';
+import { MEMO_KEYS, QUERIES, type TicketRow, type TicketStatus } from '../../workflows/contract.js';
+import { allSettled } from './all-settled.js';
+import { archivedStatus } from './archived-status.js';
+import { findOpenRunId, isNotFound } from './open-run.js';
+
+export interface TicketRepositoryOptions {
+  /** If `null`, only the archive is read, because Temporal is unreachable or no instance is running. */
+  readonly client: Client | null;
+  readonly archive: Archive;
+}
+
+/** Reads open tickets by workflow query, and closed tickets from the archive, which needs no worker. */
+export interface TicketRepository {
+  /**
+   * Resolves a ticket ID such as `tikv/42`, or just `42` if all known tickets belong to one subject. Throws
+   * `MEDIC_TICKET_UNKNOWN`.
+   */
+  resolve(text: string): Promise<TicketId>;
+  list(): Promise<TicketStatus[]>;
+  /** Lists tickets with a running workflow. It avoids querying each one, because their worker may be busy. */
+  listRunning(): Promise<TicketRow[]>;
+  /**
+   * Lists the tickets that are not closed, without reading the others. Pass `running` if the running tickets have
+   * already been listed.
+   */
+  listOpen(running?: readonly TicketRow[]): Promise<TicketRow[]>;
+  /** Counts open and closed tickets, as far as that is possible without reading them. */
+  count(): Promise<number>;
+  status(id: TicketId): Promise<TicketStatus>;
+  /** Returns the ticket's full state. */
+  ticket(id: TicketId): Promise<Ticket>;
+  /** Returns the timeline events after a sequence number. */
+  trail(id: TicketId, after?: number): Promise<readonly TimelineEvent[]>;
+  archived(id: TicketId): Promise<ArchivedTicket | null>;
+  /** Returns the archived history of one of a ticket's runs. */
+  historyOf(id: TicketId, run: string): Promise<string | null>;
+}
+
+/** Query timeout. Without a worker, a query would otherwise take 30 seconds to fail. */
+const QUERY_TIMEOUT_MS = 8_000;
+const MAX_CONCURRENT_QUERIES = 64;
+
+export function createTicketRepository({ client, archive }: TicketRepositoryOptions): TicketRepository {
+  async function ask<T>(
+    id: TicketId,
+    query: string,
+    args: readonly unknown[],
+    fallback: (a: ArchivedTicket) => T,
+  ): Promise<T> {
+    const archived = await archive.load(id);
+    // An archived ticket may be open again after a reset.
+    if (archived && !(client && (await findOpenRunId(client, id)))) return fallback(archived);
+    const live = client && (await queryLive<T>(client, id, query, args));
+    if (live) return live.value;
+    if (archived) return fallback(archived);
+    throw new MedicError('MEDIC_TICKET_UNKNOWN', `there is no ticket ${id}`);
+  }
+
+  const turns = limitConcurrency(MAX_CONCURRENT_QUERIES);
+  const book: TicketRepository = {
+    async resolve(text) {
+      if (parseTicketId(text)) return text as TicketId;
+      if (!/^[1-9][0-9]*$/.test(text)) throw new MedicError('MEDIC_TICKET_UNKNOWN', `\`${text}\` is no ticket id`);
+      const known = await book.list();
+      // A bare number refers to an incident rather than an agent run, if any incident exists.
+      const incidents = known.filter(({ isErrand }) => !isErrand);
+      const subjects = new Set((incidents.length > 0 ? incidents : known).map((status) => status.subject));
+      const [only] = subjects;
+      if (only && subjects.size === 1) return ticketId(only, Number(text));
+      throw new MedicError(
+        'MEDIC_TICKET_UNKNOWN',
+        `\`${text}\` needs its subject: ${[...subjects].join(', ') || 'no ticket is known'}`,
+      );
+    },
+    async list() {
+      const archived = new Map((await archive.list()).map((a) => [a.ticket.id, archivedStatus(a)]));
+      const listed = client ? await listKnownTickets(client) : new Map<TicketId, boolean>();
+      const asked = [...listed].flatMap(([id, isOpen]) => (isOpen || !archived.has(id) ? [id] : []));
+      const live = await allSettled(asked.map((id) => book.status(id).catch(nullIfUnknown)));
+      for (const status of live) if (status) archived.set(status.ticket, status);
+      return [...archived.values()].sort(byAge);
+    },
+    async listRunning() {
+      const running = client ? await listRunningTickets(client) : [];
+      // A ticket started by an older version has no memo until its state next changes.
+      const rows = running.map(({ id, row }) => turns(async () => row ?? book.status(id).catch(nullIfUnknown)));
+      return (await allSettled(rows)).filter((row) => row !== null);
+    },
+    async listOpen(listed) {
+      const asked = Promise.resolve(listed ?? book.listRunning());
+      const ids = asked.then((running) => new Set(running.map(({ ticket }) => ticket)));
+      const [running, archived] = await allSettled([asked, archive.listOpen(ids)]);
+      const open = new Map<TicketId, TicketRow>(archived.map((a) => [a.ticket.id, archivedStatus(a)]));
+      for (const row of running) open.set(row.ticket, row);
+      return [...open.values()].filter(({ phase }) => !isClosed(phase as Phase)).sort(byAge);
+    },
+    count: async () =>
+      new Set([...(await archive.ids()), ...(client ? (await listRunningTickets(client)).map(({ id }) => id) : [])])
+        .size,
+    status: (id) => ask(id, QUERIES.status, [], archivedStatus),
+    ticket: (id) => ask(id, QUERIES.ticket, [], ({ ticket }) => ticket),
+    trail: (id, after = 0) =>
+      ask(id, QUERIES.trail, [after], (archived) => archived.trail.filter((e) => e.seq > after)),
+    archived: (id) => archive.load(id),
+    historyOf: (id, run) => archive.historyOf(id, run),
+  };
+  return book;
+}
+
+const byAge = (a: TicketRow, b: TicketRow): number => Number(a.openedAt > b.openedAt) - Number(a.openedAt < b.openedAt);
+
+/**
+ * Ignores a ticket that disappeared between two requests. Other errors are rethrown, so that an unresponsive ticket is
+ * not silently left out of a list.
+ */
+function nullIfUnknown(error: unknown): null {
+  if (error instanceof MedicError && error.code === 'MEDIC_TICKET_UNKNOWN') return null;
+  throw error;
+}
+
+async function queryLive<T>(
+  client: Client,
+  id: TicketId,
+  query: string,
+  args: readonly unknown[],
+): Promise<{ value: T } | null> {
+  try {
+    const handle = client.workflow.getHandle(ticketWorkflowId(id));
+    return {
+      value: await client.withDeadline(Date.now() + QUERY_TIMEOUT_MS, () => handle.query<T, unknown[]>(query, ...args)),
+    };
+  } catch (error) {
+    if (await isNotFound(error)) return null;
+    throw error;
+  }
+}
+
+interface RunningTicket {
+  readonly id: TicketId;
+  readonly row: TicketRow | undefined;
+}
+
+async function listRunningTickets(client: Client): Promise<RunningTicket[]> {
+  const running: RunningTicket[] = [];
+  const query = 'WorkflowType = "ticket" AND ExecutionStatus = "Running"';
+  for await (const { workflowId, memo } of client.workflow.list({ query, pageSize: 1_000 }))
+    running.push({ id: workflowId.replace(/^ticket\//, '') as TicketId, row: memo?.[MEMO_KEYS.ticket] as TicketRow });
+  return running.filter(({ id }) => parseTicketId(id));
+}
+
+/** Lists every ticket that the server still knows, and whether it has an open run. */
+async function listKnownTickets(client: Client): Promise<Map<TicketId, boolean>> {
+  const listed = new Map<TicketId, boolean>();
+  for await (const { workflowId, status } of client.workflow.list({ query: 'WorkflowType = "ticket"' })) {
+    const id = workflowId.replace(/^ticket\//, '') as TicketId;
+    if (parseTicketId(id)) listed.set(id, listed.get(id) === true || status.name === 'RUNNING');
+  }
+  return listed;
+}

@@ -1,0 +1,95 @@
+import type { AlertReport } from '../../src/domain/dispatch/alert.js';
+import {
+  type AlertTracker,
+  type AlertUpdate,
+  applyAlertReport,
+  buildAlertUpdate,
+  isAlertSummary,
+  NO_ALERTS,
+} from '../../src/domain/dispatch/alert-tracker.js';
+import type { Violation } from '../../src/domain/monitor/violation.js';
+import type { SubjectStateStore } from '../../src/subject/type.js';
+import { limitConcurrency } from '../../src/util/limit-concurrency.js';
+
+export interface AlertTrackerOptions {
+  /** Returns the storage that persists a subject's alert state across restarts. */
+  readonly memory: (subject: string) => SubjectStateStore;
+  /** True if other workers write to the same storage. */
+  readonly isShared?: boolean;
+  /** Reports to the dispatcher. Rejects if it is unreachable. */
+  readonly report: (subject: string, news: AlertUpdate) => Promise<void>;
+  /** Stores the full list of firing alerts, for a violation that shows only their count. */
+  readonly keep: (lines: readonly string[]) => Promise<Violation['kept']>;
+}
+
+/**
+ * Tracks firing and resolved alerts, and forwards as many to the dispatcher as tickets can carry. Reports that arrive
+ * during a send are batched, so an alert storm results in only a few messages. Each call resolves once the dispatcher
+ * has been notified.
+ */
+export function createAlertTracker(options: AlertTrackerOptions): (report: AlertReport) => Promise<void> {
+  const subjects = new Map<string, (report: AlertReport) => Promise<void>>();
+  return (report) => {
+    const take = subjects.get(report.subject) ?? createSubjectTracker(report.subject, options);
+    subjects.set(report.subject, take);
+    return take(report);
+  };
+}
+
+function createSubjectTracker(subject: string, options: AlertTrackerOptions): (report: AlertReport) => Promise<void> {
+  const memory = options.memory(subject);
+  const oneByOne = limitConcurrency(1);
+  let book: AlertTracker | null = null;
+  let waiting: AlertReport[] = [];
+  let next: Promise<void> | null = null;
+
+  async function takeAll(): Promise<void> {
+    const reports = waiting;
+    [waiting, next] = [[], null];
+    const before = (options.isShared ? null : book) ?? restoreAlertState(await memory.read());
+    const after = reports.reduce(applyAlertReport, before);
+    // If sending fails, the changes go out with the next report, because the sender retries this one.
+    book = after;
+    const { news, told } = buildAlertUpdate({ before, after, reports });
+    await tell(news, after);
+    book = told;
+    await memory.write({ firing: [...told.firing], told: [...told.told] });
+  }
+
+  async function tell({ active, cleared }: AlertUpdate, { firing, told }: AlertTracker): Promise<void> {
+    const withAll = async (one: Violation): Promise<Violation> =>
+      isAlertSummary(one) && !told.has(one.fingerprint)
+        ? { ...one, kept: await options.keep(formatFiringAlerts(firing)) }
+        : one;
+    const first = { active: await Promise.all(active.map(withAll)), cleared: cleared.slice(0, MAX_CLEARED) };
+    if (first.active.length + first.cleared.length > 0) await options.report(subject, first);
+    for (let from = MAX_CLEARED; from < cleared.length; from += MAX_CLEARED)
+      await options.report(subject, { active: [], cleared: cleared.slice(from, from + MAX_CLEARED) });
+  }
+
+  return (report) => {
+    waiting.push(report);
+    // Defer, so that other calls in the same tick join the batch.
+    next ??= Promise.resolve().then(() => oneByOne(takeAll));
+    return next;
+  };
+}
+
+/** Maximum number of cleared fingerprints in one workflow message. */
+const MAX_CLEARED = 1_000;
+
+const formatFiringAlerts = (firing: AlertTracker['firing']): string[] =>
+  [...firing.values()].map(({ violation: { since, severity, target, message }, keys }) =>
+    [since, severity, target ?? '-', message, ...(keys.length > 1 ? [`(${keys.length} times)`] : [])].join(' '),
+  );
+
+interface StoredAlertState {
+  readonly firing: Iterable<[string, { readonly violation: Violation; readonly keys: readonly string[] }]>;
+  readonly told: Iterable<string>;
+}
+
+function restoreAlertState(kept: unknown): AlertTracker {
+  if (kept === null) return NO_ALERTS;
+  const { firing, told } = kept as StoredAlertState;
+  return { firing: new Map(firing), told: new Set(told) };
+}

@@ -1,0 +1,55 @@
+import { defaultPayloadConverter } from '@temporalio/common';
+import type { ReasonerResult } from '../../src/domain/diagnosis/next-step.js';
+import { MedicError } from '../../src/domain/errors.js';
+import type { TicketId } from '../../src/domain/ids.js';
+import type { Archive } from '../../src/evidence/archive.js';
+import type { RecordedThought } from '../../src/reasoner/recorded.js';
+import type { ReasonerActivities } from '../../workflows/activity-contract.js';
+import { type History, loadEarlierHistories, parseHistory } from '../client/history.js';
+
+type ReasoningActivityInput = Parameters<ReasonerActivities['think']>[0];
+
+/** A recorded reasoner result, with its input. */
+export interface RecordedTurn extends RecordedThought {
+  readonly digest: ReasoningActivityInput['digest'];
+}
+
+/**
+ * Returns every reasoner result of an archived ticket, for use by the `recorded` reasoner. Throws
+ * `MEDIC_TICKET_UNKNOWN`.
+ */
+export async function loadArchivedTurns(
+  archive: Pick<Archive, 'load' | 'historyOf'>,
+  text: string,
+): Promise<RecordedTurn[]> {
+  const ticket = text as TicketId;
+  const { history } = (await archive.load(ticket)) ?? {};
+  if (history) {
+    const runs = [...(await loadEarlierHistories({ ticket, history, archive })), history];
+    return runs.flatMap((run) => extractRecordedTurns(parseHistory(run, ticket)));
+  }
+  throw new MedicError('MEDIC_TICKET_UNKNOWN', `${ticket} is not archived with its history`);
+}
+
+/** Extracts every reasoner result and its turn from a ticket's history. */
+export function extractRecordedTurns(history: History): RecordedTurn[] {
+  const events = history.events ?? [];
+  const digests = new Map(
+    events.flatMap((event) => {
+      const scheduled = event.activityTaskScheduledEventAttributes;
+      const [input] = scheduled?.input?.payloads ?? [];
+      if (scheduled?.activityType?.name !== 'think' || !input) return [];
+      return [
+        [String(event.eventId), defaultPayloadConverter.fromPayload<ReasoningActivityInput>(input).digest] as const,
+      ];
+    }),
+  );
+  return events.flatMap((event) => {
+    const completed = event.activityTaskCompletedEventAttributes;
+    const digest = digests.get(String(completed?.scheduledEventId));
+    const [result] = completed?.result?.payloads ?? [];
+    return digest === undefined || !result
+      ? []
+      : [{ turn: digest.turn, digest, thought: defaultPayloadConverter.fromPayload<ReasonerResult>(result) }];
+  });
+}

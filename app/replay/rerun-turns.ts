@@ -1,0 +1,60 @@
+import { randomUUID } from 'node:crypto';
+import { getStepKey, isSameStep, type StepKey } from '../../src/domain/ticket/step-key.js';
+import type { EvidenceStore } from '../../src/evidence/store.js';
+import type { Reasoner } from '../../src/reasoner/reasoner.js';
+import type { RecordedTurn } from './recorded-turns.js';
+import { rerunReasoner } from './rerun-reasoner.js';
+
+export interface RerunTurnsDeps {
+  /** A reasoner that uses the current prompt or rules. */
+  readonly reasoner: Reasoner;
+  /**
+   * Hash of the current prompt or rules. A turn recorded with the same hash is assumed to give the same result, so it
+   * is skipped at no cost.
+   */
+  readonly promptSha: string;
+  readonly evidence: Pick<EvidenceStore, 'get'>;
+  /** Maximum number of attempts per turn. */
+  readonly tries: number;
+}
+
+/** A recorded turn, compared with the result from the current prompt. */
+export interface TurnComparison {
+  readonly turn: number;
+  readonly recorded: StepKey;
+  /** `null` if the turn could not be rerun. `note` gives the reason. */
+  readonly now: StepKey | null;
+  readonly differs: boolean;
+  /** `recorded` if the prompt is unchanged and the reasoner was not called. */
+  readonly source: 'recorded' | 'asked';
+  readonly usd: number;
+  readonly note: string;
+}
+
+/**
+ * Reruns recorded turns, each with its original reasoner input, conversation and evidence. The consequences of a
+ * different decision are not explored, because later events would have differed too.
+ */
+export async function rerunTurns(turns: readonly RecordedTurn[], deps: RerunTurnsDeps): Promise<TurnComparison[]> {
+  const run = `rethink-${randomUUID()}`;
+  const rows: TurnComparison[] = [];
+  for (const turn of turns) rows.push(await rerunTurn(turn, run, deps));
+  return rows;
+}
+
+async function rerunTurn(
+  { turn, digest, thought }: RecordedTurn,
+  run: string,
+  deps: RerunTurnsDeps,
+): Promise<TurnComparison> {
+  const recorded = getStepKey(thought.nextStep);
+  if (thought.promptSha === deps.promptSha)
+    return { turn, recorded, now: recorded, differs: false, source: 'recorded', usd: 0, note: 'the same prompt' };
+  const again = await rerunReasoner(digest, { ...deps, run });
+  const { usd } = again;
+  if (again.thought === null)
+    return { turn, recorded, now: null, differs: true, source: 'asked', usd, note: again.why };
+  const now = getStepKey(again.thought.nextStep);
+  const note = (again.thought.notes ?? []).join('; ');
+  return { turn, recorded, now, differs: !isSameStep(recorded, now), source: 'asked', usd, note };
+}

@@ -1,0 +1,376 @@
+import { MedicError } from '../../../src/domain/errors.js';
+import type { TimelineEvent } from '../../../src/domain/ticket/timeline.js';
+import type { Decision, TicketStatus } from '../../../workflows/contract.js';
+import { MESSAGES, QUERIES } from '../../../workflows/contract.js';
+import {
+  type ActivityOutcome,
+  decodePayload,
+  type HistoryEvent,
+  type Payload,
+  type RecordedRun,
+  readActivityOutcome,
+  type Task,
+} from './recorded-run.js';
+import type { ActivityRequest, ActivityResponder, Divergence } from './responder.js';
+import type { Job, Sandbox, SandboxFactory } from './sandbox.js';
+import {
+  encodePayload,
+  type PendingActivity,
+  SimulatedServer,
+  signalJob,
+  type TaskResult,
+  updateJob,
+} from './simulated-server.js';
+
+export interface PlaybackOptions {
+  /** The ticket's runs, oldest first. */
+  readonly scripts: readonly RecordedRun[];
+  readonly sandboxes: Pick<SandboxFactory, 'open'>;
+  /** The turn from which activity results come from `answers.reply` instead of the recording. */
+  readonly turn: number;
+  readonly answers: ActivityResponder;
+  /** The answer given to every pending proposal, or `null` to use the recorded answers. */
+  readonly answer: Decision['answer'] | null;
+  readonly tell: (event: TimelineEvent) => void;
+}
+
+export interface PlaybackResult {
+  readonly divergence: Divergence | null;
+  /**
+   * The reason the run ended:
+   * - `closed`: the ticket was closed.
+   * - `record-ends`: the ticket was still open when it was recorded.
+   * - `stopped`: the run could not continue.
+   */
+  readonly end: 'closed' | 'record-ends' | 'stopped';
+  /** The reason the run went no further, or `null` if the ticket is closed. */
+  readonly stopped: string | null;
+}
+
+/** Maximum number of workflow tasks. A ticket that needs more is stuck in a loop. */
+const MAX_TASKS = 2_000;
+/** Assumed duration of an activity that has no recorded timing. */
+const DEFAULT_ACTIVITY_MS = 10;
+
+/**
+ * Replays a recorded ticket task by task up to the given turn, then continues with different answers.
+ *
+ * The run follows the recording for as long as the workflow issues the same commands. After that, activities are
+ * answered one at a time, timers fire when they are due, and no more recorded user messages are delivered.
+ */
+export async function playRecording(options: PlaybackOptions): Promise<PlaybackResult> {
+  const playing = new Playback(options);
+  try {
+    return await playing.run();
+  } finally {
+    await playing.close();
+  }
+}
+
+class Playback {
+  private script!: RecordedRun;
+  private sandbox: Sandbox | null = null;
+  private stage!: SimulatedServer;
+  private readonly turns: number[] = [];
+  private at = 0;
+  private length = 0;
+  private divergence: Divergence | null = null;
+  private missing: string[] = [];
+  /** Number of the proposal that is awaiting approval. */
+  private waiting: number | null = null;
+  private isHandedOver = false;
+  /**
+   * True once the ticket has closed. Only bookkeeping follows, and the archive ends there because it is written during
+   * that bookkeeping.
+   */
+  private isClosed = false;
+
+  constructor(private readonly options: PlaybackOptions) {}
+
+  /** Starts the next run with the input passed on by the previous run. No other state of that run carries over. */
+  private async enter(script: RecordedRun): Promise<void> {
+    await this.close();
+    this.script = script;
+    this.sandbox = await this.options.sandboxes.open({ workflowType: 'ticket', ...script });
+    this.stage = new SimulatedServer(this.sandbox);
+    this.at = script.startedAt;
+  }
+
+  private get turn(): number {
+    return this.turns.at(-1) ?? 0;
+  }
+
+  async close(): Promise<void> {
+    await this.sandbox?.close();
+    this.sandbox = null;
+  }
+
+  async run(): Promise<PlaybackResult> {
+    const left = await this.followRecord();
+    if (this.turn < this.options.turn && !this.isOpening()) throw this.noSuchTurn();
+    if (this.missing.length > 0) return this.stop(this.missingWords());
+    if (this.isClosed) return this.ended();
+    if (left) return this.goOn();
+    return { divergence: this.divergence, end: 'record-ends', stopped: 'the record ends here' };
+  }
+
+  private ended(): PlaybackResult {
+    return { divergence: this.divergence, end: 'closed', stopped: null };
+  }
+
+  private stop(stopped: string): PlaybackResult {
+    return { divergence: this.divergence, end: 'stopped', stopped };
+  }
+
+  /** @returns Whether the run left the recording. */
+  private async followRecord(): Promise<boolean> {
+    const { scripts } = this.options;
+    let input = scripts[0]?.input ?? [];
+    for (const [index, script] of scripts.entries()) {
+      await this.enter({ ...script, input });
+      const followed = await this.followRun(scripts.slice(index + 1).flatMap(({ tasks }) => tasks));
+      if (followed === 'left') return true;
+      input = followed ?? [];
+    }
+    return false;
+  }
+
+  /**
+   * Replays one run of the ticket.
+   *
+   * @param later - Tasks of the subsequent runs.
+   * @returns The next run's input, `null` if the recording has no next run, or `'left'` if the run left the recording.
+   */
+  private async followRun(later: readonly Task[]): Promise<'left' | readonly Payload[] | null> {
+    const { tasks } = this.script;
+    let next: TaskResult['next'] = null;
+    for (const [index, task] of tasks.entries()) {
+      const jobs = await this.jobsOf(task);
+      if (this.missing.length > 0) return 'left';
+      const performed = await this.perform(jobs, task);
+      if (!performed.isAsRecorded) return this.leaveRecord(task);
+      this.answerIfNobodyDid([...tasks.slice(index + 1), ...later]);
+      if (this.divergence) return 'left';
+      next = performed.next;
+    }
+    const last = tasks.at(-1);
+    if (later.length === 0 || next !== null || !last) return next;
+    return (await this.endRun(last)) ?? this.leaveRecord(last);
+  }
+
+  /** Finishes a run whose recording lacks the end, because a run is archived just before it ends. */
+  private async endRun({ at, historyLength }: Task): Promise<TaskResult['next']> {
+    const archiving = [...this.stage.activities.values()].find(({ name }) => name === 'archive');
+    if (!archiving) return null;
+    const jobs = [this.stage.resolveActivity(archiving, { kind: 'completed', result: encodePayload({ path: '-' }) })];
+    const moment = { at, historyLength, continueAsNewSuggested: true, isReplaying: false };
+    const { events, next } = await this.stage.perform(jobs, moment, null);
+    this.hear(events);
+    return next;
+  }
+
+  private leaveRecord({ historyLength, asked }: Task): 'left' {
+    if (!this.isLive())
+      throw new MedicError(
+        'MEDIC_REPLAY_DIVERGED',
+        `the present code asks for something else than it did at event ${historyLength}`,
+      );
+    this.divergence ??= {
+      turn: this.turn,
+      what: 'what it does next',
+      recorded: describeActivities(
+        asked.flatMap((event) => event.activityTaskScheduledEventAttributes?.activityType?.name ?? []),
+      ),
+      now: describeActivities([...this.stage.activities.values()].map(({ name }) => name)),
+    };
+    return 'left';
+  }
+
+  private async jobsOf(task: Task): Promise<Job[]> {
+    const jobs: Job[] = task.patches.map((patchId) => ({ notifyHasPatch: { patchId } }));
+    for (const event of task.wokenBy.filter(({ workflowExecutionSignaledEventAttributes: signal }) => signal)) {
+      const signal = event.workflowExecutionSignaledEventAttributes;
+      jobs.push(signalJob(signal?.signalName ?? '', this.substituted(signal?.signalName, signal?.input?.payloads)));
+    }
+    for (const accepted of task.updates)
+      jobs.push(updateJob({ ...accepted, args: this.substituted(accepted.name, accepted.args) }));
+    for (const event of task.wokenBy) jobs.push(...(await this.heard(event)));
+    return jobs;
+  }
+
+  private async heard(event: HistoryEvent): Promise<Job[]> {
+    const { stage } = this;
+    const outcome = readActivityOutcome(event);
+    if (outcome) {
+      const activity = [...stage.activities.values()].find(({ recordedAs }) => recordedAs === outcome.of);
+      return activity ? this.resolve(activity, outcome) : [];
+    }
+    const fired = Number(event.timerFiredEventAttributes?.startedEventId ?? 0);
+    const timer = [...stage.timers.values()].find(({ recordedAs }) => recordedAs === fired);
+    if (timer) return [stage.fireTimer(timer)];
+    const failed = event.signalExternalWorkflowExecutionFailedEventAttributes;
+    const signalled = Number((event.externalWorkflowExecutionSignaledEventAttributes ?? failed)?.initiatedEventId ?? 0);
+    const signal = [...stage.signals.values()].find(({ recordedAs }) => recordedAs === signalled);
+    if (signal) return [stage.resolveSignal(signal, failed ? 'not found' : null)];
+    return event.workflowExecutionCancelRequestedEventAttributes ? [{ cancelWorkflow: {} }] : [];
+  }
+
+  private async resolve(activity: PendingActivity, recorded: ActivityOutcome | null): Promise<Job[]> {
+    const { answers } = this.options;
+    const { name, input } = activity;
+    const asked: ActivityRequest = { name, input, turn: this.turn, run: this.script.runId, at: this.at, recorded };
+    if (!this.isLive()) return [this.stage.resolveActivity(activity, answers.before(asked))];
+    const reply = await answers.reply(asked);
+    if (reply.kind === 'missing') {
+      this.missing.push(reply.what);
+      return [];
+    }
+    this.divergence ??= reply.divergence ?? null;
+    return [this.stage.resolveActivity(activity, reply.resolution)];
+  }
+
+  private async perform(jobs: readonly Job[], task: Task) {
+    this.at = task.at;
+    this.length = task.historyLength;
+    const { at, historyLength, continueAsNewSuggested } = task;
+    const moment = { at, historyLength, continueAsNewSuggested, isReplaying: true };
+    const performed = await this.stage.perform(jobs, moment, task.asked);
+    this.hear(performed.events);
+    return performed;
+  }
+
+  private hear(events: readonly TimelineEvent[]): void {
+    for (const event of events) {
+      if (event.type === 'turn') this.turns.push(event.turn);
+      if (event.type === 'asked') this.waiting = event.proposal;
+      if (event.type === 'closed') this.isClosed = true;
+      if (event.type === 'decided') this.waiting = null;
+      if (event.type === 'moved') this.isHandedOver = event.to === 'escalated';
+      if (event.type === 'moved' && event.from === 'awaiting-approval') this.waiting = null;
+      this.options.tell(event);
+    }
+  }
+
+  /**
+   * Checks whether the what-if turn has been reached. A turn is counted only once it is open, and opening it is itself
+   * an activity.
+   */
+  private isLive = (): boolean => this.turn >= this.options.turn || this.isOpening();
+
+  private isOpening = (): boolean =>
+    [...this.stage.activities.values()].some(
+      ({ name, input }) => name === 'openTurn' && (input as { turn: number }).turn >= this.options.turn,
+    );
+
+  /** Replaces a recorded approval or denial if the what-if specifies a different answer. */
+  private substituted<T>(name: string | null | undefined, args: readonly T[] | null | undefined) {
+    const given = args ?? [];
+    const { answer } = this.options;
+    if (name !== MESSAGES.decide || answer === null || !this.isLive()) return given;
+    const decision = decodePayload<Decision>(given[0] as never);
+    if (!decision || decision.answer === answer) return given;
+    this.divergence ??= {
+      turn: this.turn,
+      what: `the answer to #${this.waiting}`,
+      recorded: `${decision.answer} by ${decision.by}`,
+      now: answer,
+    };
+    return [encodePayload({ ...decision, ...buildWhatIfDecision(answer) }) as T];
+  }
+
+  /** Records a divergence if the pending proposal was never answered in the recording but the what-if answers it. */
+  private answerIfNobodyDid(later: readonly Task[]): void {
+    const { answer } = this.options;
+    if (answer === null || this.waiting === null || !this.isLive() || later.some(hasDecision)) return;
+    this.divergence ??= {
+      turn: this.turn,
+      what: `the answer to #${this.waiting}`,
+      recorded: 'nobody answered',
+      now: answer,
+    };
+  }
+
+  /** Continues the run after it has left the recording. */
+  private async goOn(): Promise<PlaybackResult> {
+    for (let tasks = 0; tasks < MAX_TASKS; tasks += 1) {
+      if (this.isClosed) return this.ended();
+      const jobs = await this.nextJobs();
+      if (typeof jobs === 'string') return this.stop(jobs);
+      this.length += 3;
+      const moment = { at: this.at, historyLength: this.length, isReplaying: false };
+      this.hear((await this.stage.perform(jobs, moment, null)).events);
+    }
+    return this.stop(`it went on for more than ${MAX_TASKS} tasks`);
+  }
+
+  /** Returns the next jobs, or the reason there are none. */
+  private async nextJobs(): Promise<readonly Job[] | string> {
+    const { activities, signals, timers } = this.stage;
+    this.at += DEFAULT_ACTIVITY_MS;
+    if (activities.size > 0) return this.resolveAll([...activities.values()]);
+    const [signal] = signals.values();
+    if (signal) return [this.stage.resolveSignal(signal, null)];
+    if (this.waiting !== null) return this.decideNow();
+    if (this.isHandedOver) return 'handed over to a person: what was said to it after that is not known here';
+    const next = [...timers.values()].sort((a, b) => a.dueAt - b.dueAt)[0];
+    if (!next) return 'it waits for something that nobody sends';
+    this.at = Math.max(this.at, next.dueAt);
+    return [this.stage.fireTimer(next)];
+  }
+
+  private async resolveAll(activities: readonly PendingActivity[]): Promise<readonly Job[] | string> {
+    const jobs: Job[] = [];
+    for (const activity of activities) jobs.push(...(await this.resolve(activity, null)));
+    return this.missing.length > 0 ? this.missingWords() : jobs;
+  }
+
+  private async decideNow(): Promise<readonly Job[] | string> {
+    const { answer } = this.options;
+    if (answer === null) return `#${this.waiting} waits for an answer: nothing recorded (say --approve or --deny)`;
+    const { pending = null } = (await this.sandbox?.query<TicketStatus>(QUERIES.status)) ?? {};
+    if (!pending) return 'nothing is pending any more';
+    const decision: Decision = {
+      proposal: pending.proposal.id,
+      basisHash: pending.basisHash,
+      ...buildWhatIfDecision(answer),
+    };
+    return [
+      updateJob({ id: `whatif-${this.waiting}-${this.turn}`, name: MESSAGES.decide, args: [encodePayload(decision)] }),
+    ];
+  }
+
+  private missingWords = (): string => `turn ${this.turn} asked for ${this.missing.join('; ')}: nothing recorded`;
+
+  private noSuchTurn(): MedicError {
+    const known = this.turns.join(', ') || 'none';
+    return new MedicError('MEDIC_WHATIF_TURN', `there is no turn ${this.options.turn}; its turns are ${known}`);
+  }
+}
+
+const ACTIVITY_LABELS: Readonly<Record<string, string>> = {
+  openTurn: 'open another turn',
+  lookAtPicture: 'read the cluster state',
+  look: 'look',
+  think: 'think',
+  judge: 'get a policy decision on the proposal',
+  gate: 'ask for the right to act',
+  act: 'act',
+  sample: 'check whether it is proven',
+  notify: 'tell a person',
+};
+
+/** Describes the named activities in words. An empty list is described as waiting. */
+const describeActivities = (names: readonly string[]): string =>
+  [...new Set(names.map((name) => ACTIVITY_LABELS[name] ?? name))].join(', ') || 'wait';
+
+const hasDecision = ({ updates, wokenBy }: Task): boolean =>
+  updates.some(({ name }) => name === MESSAGES.decide) ||
+  wokenBy.some((event) => event.workflowExecutionSignaledEventAttributes?.signalName === MESSAGES.decide);
+
+const buildWhatIfDecision = (answer: Decision['answer']) => ({
+  answer,
+  by: 'what-if',
+  note: `what if it were ${ANSWER_LABELS[answer]}`,
+});
+
+const ANSWER_LABELS = { approve: 'approved', deny: 'denied' } as const;

@@ -1,0 +1,38 @@
+import type { SubjectContext } from '../../../activities/subject-context.js';
+import type { Reasoner } from '../../../src/reasoner/reasoner.js';
+import type { WithDeploymentState } from '../../../src/source/deployed.js';
+import { withSource } from '../../../src/source/subject.js';
+import { inferSubjectType } from '../../../subjects/registry.js';
+import type { TicketTimes } from '../../../workflows/contract.js';
+import { withBuiltInPlaybooks } from '../../config/playbooks.js';
+
+export interface RecordedContextOptions {
+  /** Evidence body of a cluster state, as JSON text. */
+  readonly picture: string;
+  readonly times: TicketTimes;
+  /** See `serviceOf`. */
+  readonly service: string;
+}
+
+/** Opens a subject context backed by a single recorded cluster state. */
+export async function openRecordedContext({
+  picture,
+  times,
+  service,
+}: RecordedContextOptions): Promise<SubjectContext> {
+  const type = inferSubjectType(service);
+  const seen: WithDeploymentState = JSON.parse(picture);
+  const open = await type.openRecorded(seen);
+  const subject = seen.deployed ? withSource(open.subject, seen.deployed.source.deploy) : open.subject;
+  return {
+    ...{ ...open, subject: await withBuiltInPlaybooks(subject, type.name) },
+    reasoner: FAILING_REASONER,
+    watch: { ...type.watch.real, sampleMs: times.proof.sampleMs },
+    times,
+  };
+}
+
+const FAILING_REASONER: Reasoner = {
+  name: 'nobody',
+  reason: () => Promise.reject(new Error('a recorded room has no reasoner of its own')),
+};

@@ -1,0 +1,361 @@
+import { toCanonicalJson } from '../../../src/domain/canonical.js';
+import type { Evidence } from '../../../src/domain/diagnosis/evidence.js';
+import { EMPTY_KNOWLEDGE } from '../../../src/domain/diagnosis/memory.js';
+import type { ReasonerResult } from '../../../src/domain/diagnosis/next-step.js';
+import { type Call, describeCall, serializeCall } from '../../../src/domain/diagnosis/query.js';
+import type { LeaseRequest, LeaseResponse } from '../../../src/domain/dispatch/dispatcher.js';
+import { type EvidenceId, instant } from '../../../src/domain/ids.js';
+import type { EvidenceStore } from '../../../src/evidence/store.js';
+import { createDryRunHost } from '../../../src/host/dry-run.js';
+import type {
+  ActionInput,
+  ActionOutcome,
+  AuthoriseInput,
+  PolicyEvaluation,
+  PolicyEvaluationInput,
+  ReasonerActivities,
+  StateObservation,
+  TurnOpened,
+} from '../../../workflows/activity-contract.js';
+import type { TicketTimes } from '../../../workflows/contract.js';
+import {
+  appendExecutedCall,
+  type ExecutedCalls,
+  getActivityResult,
+  getEvidenceId,
+  hasRun,
+  NO_EXECUTED_CALLS,
+  type RecordedActivity,
+} from './recorded-activities.js';
+import type { ReevaluateRequest, ReevaluateResult } from './reevaluate.js';
+import type { ReplacedEvidence } from './replace-evidence.js';
+import type { ActivityReply, ActivityRequest, ActivityResponder, Divergence } from './responder.js';
+import { encodePayload } from './simulated-server.js';
+import { describeNextStep, hasSameNextStep, isSameReasonerResult, type TurnReasoner } from './turn-reasoner.js';
+
+export interface ResponderDeps {
+  readonly facts: readonly RecordedActivity[];
+  readonly replaced: ReplacedEvidence;
+  readonly thinker: TurnReasoner;
+  /** Store that holds the bodies of the recorded cluster states. */
+  readonly evidence: Pick<EvidenceStore, 'get' | 'has'>;
+  readonly times: TicketTimes;
+  readonly service: string;
+  /**
+   * Controls re-evaluation of proposals. With `unrecorded`, a recorded policy decision is reused if nothing changed.
+   * With `always`, the policy evaluates every proposal.
+   */
+  readonly rule: { readonly when: 'always' | 'unrecorded'; judge(ask: ReevaluateRequest): Promise<ReevaluateResult> };
+  /** Receives notes for the user about how an answer was obtained. Each note is shown once. */
+  readonly note: (words: string) => void;
+}
+
+/**
+ * Answers a run's activities from its recording, without contacting any subject or executing anything.
+ *
+ * Queries and cluster states come from points in the recording where the same actions had been applied to the subject.
+ * Actions are described but not executed. Verification samples are the ones that followed the same actions. If the
+ * recording has no match, the answer is reported as missing.
+ */
+export function createRecordedResponder(deps: ResponderDeps): ActivityResponder {
+  const answers = new RecordedResponder(deps);
+  return {
+    before: (asked) => answers.before(asked),
+    reply: (asked) => answers.reply(asked),
+  };
+}
+
+/** An activity result and any divergence from the recording, or a description of what is missing. */
+type LookupResult = { readonly value: unknown; readonly divergence?: Divergence } | { readonly missing: string };
+
+class RecordedResponder {
+  private world: ExecutedCalls = NO_EXECUTED_CALLS;
+  /**
+   * Run ID from the most recent `openTurn` result. A different ID in the cluster state would signal that the turn was
+   * reset.
+   */
+  private run = '';
+  private readonly sampled = new Map<ExecutedCalls, number>();
+  /** The cluster state against which proposals are evaluated. */
+  private picture: { readonly sha256: string; readonly at: number } | null = null;
+
+  constructor(private readonly deps: ResponderDeps) {}
+
+  /** Returns the recorded result, unless its evidence was replaced. */
+  before(asked: ActivityRequest) {
+    const { recorded } = asked;
+    if (!recorded) throw new Error(`${asked.name} of turn ${asked.turn} stands before the what-if and is not recorded`);
+    this.remember(asked, getActivityResult({ outcome: recorded }));
+    const replaced = this.replacementOf(asked);
+    return replaced === undefined ? recorded : { kind: 'completed' as const, result: encodePayload(replaced) };
+  }
+
+  async reply(asked: ActivityRequest): Promise<ActivityReply> {
+    const recorded = this.recordedFor(asked);
+    if (recorded?.kind === 'failed' || recorded?.kind === 'cancelled') {
+      this.remember(asked, undefined);
+      return { kind: 'resolved', resolution: recorded };
+    }
+    const found = await this.find(asked, recorded ? getActivityResult({ outcome: recorded }) : undefined);
+    if ('missing' in found) return { kind: 'missing', what: found.missing };
+    this.remember(asked, found.value);
+    return {
+      kind: 'resolved',
+      resolution: { kind: 'completed', result: encodePayload(found.value) },
+      ...(found.divergence ? { divergence: found.divergence } : {}),
+    };
+  }
+
+  /**
+   * Returns the result recorded at this position, if it answered the same request. A `think` result is returned only if
+   * it completed, and always goes through the thinker again.
+   */
+  private recordedFor({ name, input, run, recorded }: ActivityRequest): ActivityRequest['recorded'] {
+    if (!recorded) return null;
+    if (name === 'think' && recorded.kind !== 'completed') return null;
+    const then = this.deps.facts.find((fact) => fact.run === run && fact.id === recorded.of);
+    return then && isSameRequest(name, input, then.input) ? recorded : null;
+  }
+
+  private find(asked: ActivityRequest, recorded: unknown): LookupResult | Promise<LookupResult> {
+    switch (asked.name) {
+      case 'think':
+        return this.think(asked, recorded as ReasonerResult | undefined);
+      case 'judge':
+        return this.judge(asked, recorded as PolicyEvaluation | undefined);
+      case 'lookAtPicture':
+        return recorded === undefined
+          ? this.seen(asked)
+          : { value: this.askable(this.replacementOf(asked) ?? recorded) };
+      case 'look':
+        return recorded === undefined ? this.seen(asked) : { value: this.replacementOf(asked) ?? recorded };
+      case 'act':
+        return recorded === undefined ? this.act(asked.input as ActionInput) : { value: recorded };
+      case 'sample':
+        return recorded === undefined ? this.sample() : { value: recorded };
+      case 'gate':
+        return { value: recorded ?? grantLease(asked) };
+      case 'openTurn':
+        return { value: recorded ?? this.opened(asked) };
+      // An approval or denial in a what-if run is always treated as authorised.
+      case 'authorise':
+        return { value: recorded ?? { kind: 'counts', approvals: (asked.input as AuthoriseInput).approvals } };
+      case 'authoriseRequest':
+        return { value: recorded ?? { kind: 'counts', signed: false } };
+      // Use the knowledge recalled at the time. A what-if run stores nothing for other tickets.
+      case 'recall':
+        return { value: recorded ?? EMPTY_KNOWLEDGE };
+      case 'learn':
+        return { value: recorded ?? { file: null, note: '' } };
+      case 'archive':
+        return { value: recorded ?? { path: '-' } };
+      case 'notify':
+      case 'release':
+        return { value: recorded ?? null };
+      default:
+        return recorded === undefined ? { missing: asked.name } : { value: recorded };
+    }
+  }
+
+  private async think({ input, turn }: ActivityRequest, recorded: ReasonerResult | undefined): Promise<LookupResult> {
+    const { digest } = input as Parameters<ReasonerActivities['think']>[0];
+    const isOther = digest.evidence.some(({ id }) => this.deps.replaced.has(id));
+    const thinking = await this.deps.thinker.think(digest, isOther ? null : (recorded ?? null));
+    if (!thinking.thought) return { missing: thinking.why };
+    const { thought } = thinking;
+    if (!recorded) return { value: thought };
+    if (isSameReasonerResult(recorded, thought)) return { value: recorded };
+    if (hasSameNextStep(recorded, thought)) return { value: thought };
+    const divergence = {
+      turn,
+      what: 'what it thinks',
+      recorded: describeNextStep(recorded),
+      now: describeNextStep(thought),
+    };
+    return { value: thought, divergence };
+  }
+
+  private async judge({ input, turn }: ActivityRequest, recorded: PolicyEvaluation | undefined): Promise<LookupResult> {
+    const { rule } = this.deps;
+    const ask = input as PolicyEvaluationInput;
+    const past = recorded ?? this.sameProposal(ask);
+    if (past && rule.when === 'unrecorded') return { value: withProposal(past, ask, recorded) };
+    const state = this.picture;
+    const hasBody = state !== null && (await this.deps.evidence.has(state.sha256));
+    if (!hasBody) return { missing: `a policy decision on #${ask.proposal.number}: the body of its cluster state` };
+    const body = await this.deps.evidence.get(state.sha256);
+    const { times, service } = this.deps;
+    const judged = await rule.judge({
+      input: ask,
+      picture: body,
+      at: state.at,
+      times,
+      service,
+      recorded: past ?? null,
+    });
+    if (judged.kind === 'cannot-tell')
+      return { missing: `a policy decision on #${ask.proposal.number}: ${judged.why}` };
+    if (judged.caveat) this.deps.note(`#${ask.proposal.number} is ${judged.judgement.ruling.kind} ${judged.caveat}`);
+    const judgement = withProposal(judged.judgement, ask, recorded);
+    if (!past || past.ruling.kind === judgement.ruling.kind) return { value: judgement };
+    const divergence = {
+      turn,
+      what: `the policy decision on #${ask.proposal.number}`,
+      recorded: describePolicyDecision(past),
+      now: describePolicyDecision(judgement),
+    };
+    return { value: judgement, ...(recorded ? { divergence } : {}) };
+  }
+
+  /** Finds the recorded policy decision for the same steps, proposed after the same actions. */
+  private sameProposal({ drafts }: PolicyEvaluationInput): PolicyEvaluation | undefined {
+    const then = this.deps.facts.find(
+      (fact) =>
+        fact.name === 'judge' &&
+        fact.world === this.world &&
+        toCanonicalJson((fact.input as PolicyEvaluationInput).drafts) === toCanonicalJson(drafts) &&
+        getActivityResult(fact) !== undefined,
+    );
+    return then && getActivityResult<PolicyEvaluation>(then);
+  }
+
+  /** Returns the result from the nearest turn, with the newly allocated evidence ID. */
+  private seen({ name, input, turn }: ActivityRequest): LookupResult {
+    const { id, call } = input as { id: EvidenceId; call?: Call };
+    const same = this.deps.facts.filter(
+      (fact) =>
+        fact.name === name &&
+        fact.world === this.world &&
+        fact.outcome?.kind === 'completed' &&
+        (!call || serializeCall((fact.input as { call: Call }).call) === serializeCall(call)),
+    );
+    const then = findNearestActivity(same, turn);
+    const what = call ? describeCall(call) : 'the cluster state';
+    if (!then) return { missing: this.world === NO_EXECUTED_CALLS ? what : `${what} after what was done` };
+    if (then.turn !== turn) this.deps.note(`${what}: as seen in turn ${then.turn}`);
+    const value = withId(this.replacementOf(then) ?? getActivityResult(then), id);
+    return { value: name === 'look' ? value : { ...(this.askable(value) as StateObservation), run: this.run } };
+  }
+
+  /** Keeps only the initial queries that were recorded. Any other query would end the run because it has no answer. */
+  private askable(state: unknown): unknown {
+    const { firstLooks = [] } = state as StateObservation;
+    const isRecorded = (call: Call) =>
+      this.deps.facts.some(
+        (fact) =>
+          fact.name === 'look' &&
+          fact.world === this.world &&
+          fact.outcome?.kind === 'completed' &&
+          serializeCall((fact.input as { call: Call }).call) === serializeCall(call),
+      );
+    return firstLooks.every(isRecorded)
+      ? state
+      : { ...(state as StateObservation), firstLooks: firstLooks.filter(isRecorded) };
+  }
+
+  private async act({ plan }: ActionInput): Promise<LookupResult> {
+    const { call } = plan;
+    const then = this.deps.facts.find(
+      (fact) =>
+        fact.name === 'act' &&
+        fact.world === this.world &&
+        serializeCall((fact.input as ActionInput).plan.call) === serializeCall(call) &&
+        getActivityResult(fact) !== undefined &&
+        hasRun(fact),
+    );
+    if (then) return { value: getActivityResult(then) };
+    const told = call.kind === 'shell' ? await dryRun(call.host, call.command) : `would send ${describeCall(call)}`;
+    const outcome: ActionOutcome = { outcome: 'ok', exit: 0, journal: 'dry-run', reason: 'dry run', tail: told };
+    return { value: outcome };
+  }
+
+  private sample(): LookupResult {
+    const samples = this.deps.facts.filter(
+      (fact) => fact.name === 'sample' && fact.world === this.world && fact.outcome?.kind === 'completed',
+    );
+    const next = samples[this.sampled.get(this.world) ?? 0];
+    return next
+      ? { value: getActivityResult(next) }
+      : { missing: 'a query for what became of the subject after what was done' };
+  }
+
+  private opened({ turn }: ActivityRequest): TurnOpened {
+    const openings = this.deps.facts.filter(
+      ({ name, outcome }) => name === 'openTurn' && outcome?.kind === 'completed',
+    );
+    const then = findNearestActivity(openings, turn + 1);
+    return (then && getActivityResult<TurnOpened>(then)) ?? { run: 'whatif', others: [] };
+  }
+
+  private remember({ name, input, recorded }: ActivityRequest, value: unknown): void {
+    if (name === 'openTurn' && value) this.run = (value as TurnOpened).run;
+    if (name === 'lookAtPicture' && value) {
+      const { evidence } = (this.deps.replaced.get((input as { id: EvidenceId }).id) ?? value) as StateObservation;
+      this.picture = { sha256: evidence.sha256, at: Date.parse(evidence.at) + evidence.durationMs };
+    }
+    if (name === 'sample') this.sampled.set(this.world, (this.sampled.get(this.world) ?? 0) + 1);
+    if (name === 'act' && mayHaveRun(value, recorded))
+      this.world = appendExecutedCall(this.world, input as ActionInput);
+  }
+
+  private replacementOf(activity: Pick<RecordedActivity, 'name' | 'input'>): unknown {
+    const id = getEvidenceId(activity);
+    return id === null ? undefined : this.deps.replaced.get(id);
+  }
+}
+
+const mayHaveRun = (value: unknown, recorded: ActivityRequest['recorded']): boolean =>
+  value === undefined ? hasRun({ outcome: recorded }) : (value as ActionOutcome).outcome !== 'refused';
+
+/**
+ * Checks whether a request matches the one recorded at the same position, in a run that has not left its recording. The
+ * only possible differences come from changes that a user made.
+ */
+function isSameRequest(name: string, now: unknown, then: unknown): boolean {
+  switch (name) {
+    case 'judge':
+      return (
+        toCanonicalJson((now as PolicyEvaluationInput).drafts) ===
+        toCanonicalJson((then as PolicyEvaluationInput).drafts)
+      );
+    case 'act':
+      return serializeCall((now as ActionInput).plan.call) === serializeCall((then as ActionInput).plan.call);
+    default:
+      return true;
+  }
+}
+
+/**
+ * Attaches the current proposal to a policy decision. At its recorded position the proposal keeps its original ID,
+ * because recorded approvals refer to it.
+ */
+const withProposal = (
+  judgement: PolicyEvaluation,
+  { proposal }: PolicyEvaluationInput,
+  recorded: PolicyEvaluation | undefined,
+): PolicyEvaluation => ({
+  ...judgement,
+  proposal: { ...proposal, id: recorded?.proposal.id ?? proposal.id, steps: judgement.proposal.steps },
+});
+
+function withId(value: unknown, id: EvidenceId): Evidence | StateObservation {
+  const seen = value as Evidence | StateObservation;
+  return 'evidence' in seen ? { ...seen, evidence: { ...seen.evidence, id } } : { ...seen, id };
+}
+
+/** Picks the activity from the same turn, otherwise the last one before it, otherwise the first one after it. */
+function findNearestActivity(facts: readonly RecordedActivity[], turn: number): RecordedActivity | undefined {
+  return facts.findLast((fact) => fact.turn <= turn) ?? facts[0];
+}
+
+function grantLease({ input, at }: ActivityRequest): LeaseResponse {
+  const { ticket, target, forMs } = input as LeaseRequest;
+  return { granted: true, lease: { run: 'whatif', ticket, target, until: instant(at + forMs) } };
+}
+
+async function dryRun(name: string, command: string): Promise<string> {
+  const { head } = await createDryRunHost({ name, record: () => {} }).run({ command, timeoutMs: 0 });
+  return head.trim();
+}
+
+const describePolicyDecision = ({ ruling }: PolicyEvaluation): string => `${ruling.kind}: ${ruling.reason}`;

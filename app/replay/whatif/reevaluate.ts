@@ -1,0 +1,136 @@
+import { createPolicyActivities } from '../../../activities/evaluate-proposal.js';
+import type { SubjectContext } from '../../../activities/subject-context.js';
+import type { Agent } from '../../../src/domain/agents/agent.js';
+import { type ApprovalFacts, basisChanges } from '../../../src/domain/approval/proposal.js';
+import { describeCall } from '../../../src/domain/diagnosis/query.js';
+import { type ActionRecord, countActionRuns } from '../../../src/domain/dispatch/dispatcher.js';
+import { getTicketSubject, instant } from '../../../src/domain/ids.js';
+import { EMPTY_AUTHORITY } from '../../../src/policy/authority.js';
+import type { PolicyFile } from '../../../src/policy/policy-file.js';
+import type { PolicyEvaluation, PolicyEvaluationInput } from '../../../workflows/activity-contract.js';
+import type { TicketTimes } from '../../../workflows/contract.js';
+import { runInActivityContext } from './activity-context.js';
+import { openRecordedContext } from './recorded-context.js';
+
+export interface ReevaluateDeps {
+  readonly policy: PolicyFile;
+  readonly agent: Agent;
+  /** Returns the actions run earlier by all locally known tickets. */
+  readonly runs: () => Promise<KnownRuns>;
+}
+
+export interface KnownRuns {
+  readonly acts: readonly ActionRecord[];
+  /** Older tickets of the subject whose actions are unknown. If there are any, rates may be undercounted. */
+  readonly missing: readonly string[];
+}
+
+export interface ReevaluateRequest {
+  readonly input: PolicyEvaluationInput;
+  /** Body of the cluster state from the same turn. */
+  readonly picture: string;
+  /** Time at which that cluster state became available, in milliseconds since the epoch. */
+  readonly at: number;
+  readonly times: TicketTimes;
+  readonly service: string;
+  /** The recorded policy decision, if there was one. */
+  readonly recorded: PolicyEvaluation | null;
+}
+
+export type ReevaluateResult =
+  | { readonly kind: 'judged'; readonly judgement: PolicyEvaluation; readonly caveat: string | null }
+  /** The archive lacks the facts needed for a decision. */
+  | { readonly kind: 'cannot-tell'; readonly why: string };
+
+/**
+ * Evaluates a recorded proposal under another policy. Uses the same activity and policy engine as live proposals, with
+ * the cluster state from the same turn.
+ *
+ * The cluster state behind the original decision is not stored, but its approval facts are. The result is known only if
+ * the turn's cluster state yields the same approval facts.
+ */
+export async function reevaluateProposal(ask: ReevaluateRequest, deps: ReevaluateDeps): Promise<ReevaluateResult> {
+  const { recorded } = ask;
+  if (recorded?.ruling.code === SELF_POLICY_CODE) return { kind: 'judged', judgement: recorded, caveat: null };
+  try {
+    return await evaluateOnRecordedState(ask, deps);
+  } catch (error) {
+    // A cluster state recorded by an older version lacks fields that the current code reads.
+    if (!(error instanceof TypeError)) throw error;
+    return { kind: 'cannot-tell', why: `the cluster state was read by an older version (${error.message})` };
+  }
+}
+
+async function evaluateOnRecordedState(ask: ReevaluateRequest, deps: ReevaluateDeps): Promise<ReevaluateResult> {
+  const { input, recorded } = ask;
+  const context = await openRecordedContext(ask);
+  const unknown = findUnknownAddress(input, context.endpoints());
+  if (unknown) return { kind: 'cannot-tell', why: `what ${unknown} is the address of is not in the archive` };
+  const judgement = await runPolicyActivity(ask, deps, context);
+  const changes = recorded ? diffApprovalFacts(recorded.basis, judgement.basis) : [];
+  if (changes.length > 0)
+    return {
+      kind: 'cannot-tell',
+      why: `the facts had changed since the cluster state of the turn was read: ${changes.join('; ')}`,
+    };
+  return { kind: 'judged', judgement, caveat: describeCaveat(judgement, await deps.runs()) };
+}
+
+/** Compares approval facts in both directions, because facts that improved could also have changed the decision. */
+const diffApprovalFacts = (a: ApprovalFacts, b: ApprovalFacts): string[] => [
+  ...new Set([...basisChanges(a, b), ...basisChanges(b, a)]),
+];
+
+/**
+ * Every policy forbids commands that affect Medic itself. That decision is kept as recorded, because Medic's footprint
+ * on its host is unknown here.
+ */
+const SELF_POLICY_CODE = 'MEDIC_POLICY_SELF';
+
+function runPolicyActivity({ input, at }: ReevaluateRequest, deps: ReevaluateDeps, context: SubjectContext) {
+  const now = () => at;
+  const { judge } = createPolicyActivities({
+    subjectContexts: new Map([[getTicketSubject(input.ticket), context]]),
+    desk: {
+      recentRuns: async (of) => countActionRuns(filterActionsBefore((await deps.runs()).acts, at), of, instant(at)),
+    },
+    policy: async () => deps.policy,
+    agent: async () => deps.agent,
+    // The approvers are not archived, and they do not affect the policy decision.
+    authority: async () => EMPTY_AUTHORITY,
+    self: SELF_SCOPE,
+    now,
+    secrets: [],
+    onRuling: () => {},
+  });
+  return runInActivityContext('rejudge', () => judge(input));
+}
+
+const filterActionsBefore = (acts: readonly ActionRecord[], at: number) =>
+  acts.filter((act) => Date.parse(act.at) < at);
+
+const SELF_SCOPE = { paths: [], endpoints: [], programs: ['medic', 'temporal', 'labd'], pids: [] };
+
+/**
+ * Finds an address in a shell command that is not a known endpoint. Addresses are classified using the inventory, which
+ * is not archived.
+ */
+function findUnknownAddress(
+  { drafts }: PolicyEvaluationInput,
+  endpoints: Readonly<Record<string, string>>,
+): string | null {
+  const texts = drafts.flatMap((draft) =>
+    draft.kind === 'call' && draft.call.kind === 'shell' ? [describeCall(draft.call)] : [],
+  );
+  const addresses = texts.flatMap((text) => text.match(/[\w.-]+:\d{2,5}\b/g) ?? []);
+  return addresses.find((address) => !Object.hasOwn(endpoints, address)) ?? null;
+}
+
+const MAX_LISTED_TICKETS = 5;
+
+function describeCaveat({ ruling, rate }: PolicyEvaluation, { missing }: KnownRuns): string | null {
+  if (ruling.kind !== 'pre-approved' || rate === null || missing.length === 0) return null;
+  const named = missing.slice(0, MAX_LISTED_TICKETS).join(', ');
+  const more = missing.length > MAX_LISTED_TICKETS ? ` and ${missing.length - MAX_LISTED_TICKETS} more` : '';
+  return `unless its rate was used up: what ${named}${more} did is not known here`;
+}

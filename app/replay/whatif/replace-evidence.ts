@@ -1,0 +1,87 @@
+import { createQueryActivities } from '../../../activities/query.js';
+import type { Evidence } from '../../../src/domain/diagnosis/evidence.js';
+import { MedicError } from '../../../src/domain/errors.js';
+import { type EvidenceId, getTicketSubject, type TicketId } from '../../../src/domain/ids.js';
+import { describeEvidence } from '../../../src/evidence/describe.js';
+import type { EvidenceStore } from '../../../src/evidence/store.js';
+import { inferSubjectType } from '../../../subjects/registry.js';
+import type { TicketTimes } from '../../../workflows/contract.js';
+import { runInActivityContext } from './activity-context.js';
+import { getActivityResult, getEvidenceId, type RecordedActivity } from './recorded-activities.js';
+import { openRecordedContext } from './recorded-context.js';
+
+/** Replacement query results for the what-if run, keyed by the ID of the recorded evidence that they replace. */
+export type ReplacedEvidence = ReadonlyMap<EvidenceId, unknown>;
+
+export interface ReplaceOptions {
+  readonly facts: readonly RecordedActivity[];
+  /** Replacement bodies, by evidence ID. */
+  readonly bodies: ReadonlyMap<EvidenceId, string>;
+  readonly ticket: TicketId;
+  readonly times: TicketTimes;
+  readonly service: string;
+  /** Store that receives the replacement bodies. */
+  readonly evidence: EvidenceStore;
+  /** Values to redact wherever they appear. */
+  readonly secrets: readonly string[];
+}
+
+/**
+ * Processes replacement bodies as the original queries would have. Each is redacted and given a summary line, and a
+ * cluster state is checked for violations.
+ *
+ * @throws MedicError `MEDIC_WHATIF_EVIDENCE` if the recording has no such evidence, or if the replacement for a cluster
+ *   state is not a valid cluster state.
+ */
+export async function replaceEvidence(options: ReplaceOptions): Promise<ReplacedEvidence> {
+  const replaced = new Map<EvidenceId, unknown>();
+  for (const [id, body] of options.bodies) replaced.set(id, await replaceOne(options, id, body));
+  return replaced;
+}
+
+async function replaceOne(options: ReplaceOptions, id: EvidenceId, body: string): Promise<unknown> {
+  const activity = options.facts.find((fact) => getEvidenceId(fact) === id && fact.outcome?.kind === 'completed');
+  if (!activity) throw new MedicError('MEDIC_WHATIF_EVIDENCE', `${options.ticket} has no evidence ${id}`);
+  return activity.name === 'look'
+    ? replaceQueryResult(options, activity, body)
+    : replaceClusterState(options, activity, body);
+}
+
+async function replaceQueryResult(
+  { service, evidence, secrets }: ReplaceOptions,
+  activity: RecordedActivity,
+  body: string,
+): Promise<Evidence> {
+  const subject = await inferSubjectType(service).knowledge();
+  const recorded = getActivityResult<Evidence>(activity) as Evidence;
+  const { failure: _, ...seen } = recorded;
+  const says = recorded.call ? subject.describeAnswer?.(recorded.call, body) : null;
+  return describeEvidence({ ...seen, body, ...(says ? { says } : {}) }, { store: evidence, known: secrets });
+}
+
+/** Processes a replacement cluster state with the real activity, which reads it as it would read a live subject. */
+async function replaceClusterState(
+  options: ReplaceOptions,
+  { input, askedAt, run }: RecordedActivity,
+  body: string,
+): Promise<unknown> {
+  const { ticket, times, service, evidence, secrets } = options;
+  const { id } = input as { id: EvidenceId };
+  try {
+    const context = await openRecordedContext({ picture: body, times, service });
+    const { lookAtPicture } = createQueryActivities({
+      subjectContexts: new Map([[getTicketSubject(ticket), context]]),
+      evidence,
+      secrets,
+      now: () => askedAt,
+      refuses: () => 'only the cluster state is read',
+      onLook: () => {},
+    });
+    return await runInActivityContext(run, () => lookAtPicture({ ticket, id }));
+  } catch (failure) {
+    throw new MedicError(
+      'MEDIC_WHATIF_EVIDENCE',
+      `${id} is a cluster state, and the file is none: ${(failure as Error).message}`,
+    );
+  }
+}

@@ -1,0 +1,74 @@
+import { toCanonicalJson } from '../../../src/domain/canonical.js';
+import type { ReasonerResult } from '../../../src/domain/diagnosis/next-step.js';
+import type { ReasonerInput } from '../../../src/domain/diagnosis/reasoner-input.js';
+import { getStepKey, isSameStep, type StepKey } from '../../../src/domain/ticket/step-key.js';
+import type { EvidenceStore } from '../../../src/evidence/store.js';
+import type { Reasoner } from '../../../src/reasoner/reasoner.js';
+import { type RerunResult, rerunReasoner } from '../rerun-reasoner.js';
+
+export interface TurnReasonerOptions {
+  /**
+   * Checks whether the reasoner would return this recorded result again for identical input. If so, the result is
+   * reused at no cost.
+   */
+  readonly stands: (recorded: ReasonerResult) => boolean;
+  /** `null` if no reasoner may be called. */
+  readonly reasoner: Reasoner | null;
+  readonly tries: number;
+  readonly evidence: Pick<EvidenceStore, 'get'>;
+  readonly run: string;
+}
+
+/**
+ * Produces reasoner results for the turns of a what-if run. `recorded` is the recorded result for the same input, if
+ * there is one.
+ */
+export interface TurnReasoner {
+  think(digest: ReasonerInput, recorded: ReasonerResult | null): Promise<TurnReasonerResult>;
+  /** Total cost so far, in USD. */
+  readonly spent: number;
+}
+
+export type TurnReasonerResult =
+  | { readonly thought: ReasonerResult }
+  | { readonly thought: null; readonly why: string };
+
+export function createTurnReasoner({ stands, reasoner, ...deps }: TurnReasonerOptions): TurnReasoner {
+  let spent = 0;
+  return {
+    get spent() {
+      return spent;
+    },
+    async think(digest, recorded) {
+      if (recorded && stands(recorded)) return { thought: recorded };
+      if (!reasoner) return { thought: null, why: 'a thought of the model (say who thinks with --reasoner)' };
+      const again = await rerunReasoner(digest, { reasoner, ...deps }).catch(handleOutdatedState);
+      spent += again.usd;
+      return again.thought ? { thought: again.thought } : { thought: null, why: `a thought: ${again.why}` };
+    },
+  };
+}
+
+/** Handles a cluster state recorded by an older version, which lacks fields that the current code reads. */
+function handleOutdatedState(error: unknown): RerunResult {
+  if (!(error instanceof TypeError)) throw error;
+  return { thought: null, usd: 0, why: `what was recorded is of an older version (${error.message})` };
+}
+
+/** Compares only the next step and the hypotheses of two reasoner results, ignoring how they were produced. */
+export const isSameReasonerResult = (a: ReasonerResult, b: ReasonerResult): boolean =>
+  toCanonicalJson([a.nextStep, a.hypotheses]) === toCanonicalJson([b.nextStep, b.hypotheses]);
+
+/**
+ * Checks whether two reasoner results lead to the same next step. Queries in a different order count as different,
+ * because their evidence gets different IDs.
+ */
+export function hasSameNextStep(a: ReasonerResult, b: ReasonerResult): boolean {
+  if (!isSameStep(getStepKey(a.nextStep), getStepKey(b.nextStep))) return false;
+  if (a.nextStep.kind !== 'look' || b.nextStep.kind !== 'look') return true;
+  return toCanonicalJson(a.nextStep.calls) === toCanonicalJson(b.nextStep.calls);
+}
+
+export const describeNextStep = ({ nextStep }: ReasonerResult): string => formatStepKey(getStepKey(nextStep));
+
+const formatStepKey = ({ kind, target }: StepKey): string => `${kind} ${target}`;

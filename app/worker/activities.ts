@@ -1,0 +1,220 @@
+import { join } from 'node:path';
+import type { Client } from '@temporalio/client';
+import type { Logger } from 'pino';
+import { createActActivities } from '../../activities/act.js';
+import { createAuthoriseActivities } from '../../activities/authorise.js';
+import { createBookkeepingActivities } from '../../activities/bookkeeping.js';
+import { createBudgetActivities } from '../../activities/budget.js';
+import { createDeliverActivities } from '../../activities/deliver.js';
+import { createPolicyActivities } from '../../activities/evaluate-proposal.js';
+import { createExamineActivities } from '../../activities/examine.js';
+import { withHeartbeats } from '../../activities/heartbeats.js';
+import { createMeasureActivities } from '../../activities/measure.js';
+import { createMemoryActivities } from '../../activities/memory.js';
+import { createPlaybookActivities } from '../../activities/playbook.js';
+import type { PolicyDecisionDeps } from '../../activities/policy-decision.js';
+import { createQueryActivities } from '../../activities/query.js';
+import { createReasoningActivities } from '../../activities/reasoning.js';
+import { createSampleActivities } from '../../activities/sample.js';
+import { createSettleActivities } from '../../activities/settle.js';
+import { getSubjectContext, type SubjectContext, type SubjectContexts } from '../../activities/subject-context.js';
+import { createTargetsActivities } from '../../activities/targets.js';
+import { createWatchActivities, type WatchShare } from '../../activities/watch.js';
+import { getAgentAnalyzer } from '../../src/agents/tools.js';
+import { loadAgent } from '../../src/config/agent.js';
+import { readSecret } from '../../src/config/secret-source.js';
+import { instant } from '../../src/domain/ids.js';
+import type { Coverage } from '../../src/domain/monitor/unknown-checks.js';
+import type { Archive } from '../../src/evidence/archive.js';
+import { openHomeStore } from '../../src/evidence/home.js';
+import type { EvidenceStore } from '../../src/evidence/store.js';
+import { createHttpJournal } from '../../src/host/http-journal.js';
+import { createKnowledgeBase } from '../../src/knowledge/knowledge.js';
+import type { Metrics } from '../../src/telemetry/metrics.js';
+import type {
+  ActionActivities,
+  AuthoriseActivities,
+  BookkeepingActivities,
+  BudgetActivities,
+  DeliverActivities,
+  ExamineActivities,
+  MeasureActivities,
+  MemoryActivities,
+  PlaybookActivities,
+  PolicyActivities,
+  QueryActivities,
+  ReasonerActivities,
+  WatchActivities,
+} from '../../workflows/activity-contract.js';
+import type { DispatcherPort } from '../../workflows/contract.js';
+import { examineInThread } from '../agents/examine-in-thread.js';
+import { hasEnded } from '../client/has-ended.js';
+import { fetchHistoryText } from '../client/history.js';
+import type { Outbox } from '../client/outbox.js';
+import { agentsFolder } from '../config/content.js';
+import { knownNames } from '../config/known-names.js';
+import { loadMedicConfig, type MedicConfig } from '../config/medic.js';
+import { capturePromptInputs } from './prompt-inputs.js';
+import type { SelfMonitor } from './self-monitor.js';
+import { buildSelfScope, createReadOnlyCheck } from './self-scope.js';
+import type { WorkerSettings } from './settings.js';
+import type { SettingsTracker } from './settings-tracker.js';
+import { loadSubjectPolicy } from './subject-policy.js';
+
+export interface ActivityDeps {
+  readonly settings: WorkerSettings;
+  readonly client: Client;
+  readonly desk: DispatcherPort;
+  readonly outbox: Outbox;
+  readonly subjectContexts: SubjectContexts;
+  /** Reasoners that explain agents' findings, keyed by agent name. */
+  readonly agents: ReadonlyMap<string, Pick<SubjectContext, 'reasoner'>>;
+  readonly evidence: EvidenceStore;
+  readonly archive: Archive;
+  readonly metrics: Metrics;
+  readonly oversight: SelfMonitor;
+  readonly share: WatchShare;
+  /** Returns the current medic.yaml, which sets the notification targets and how long to wait for operators. */
+  readonly medic: () => Promise<MedicConfig>;
+  /** Returns the current folder for runbooks and post-mortems. */
+  readonly knowledgeFolder: () => Promise<string>;
+  readonly diary: SettingsTracker;
+  readonly secrets: readonly string[];
+  readonly log: Logger;
+  readonly now: () => number;
+}
+
+export type MainActivities = BookkeepingActivities &
+  BudgetActivities &
+  DeliverActivities &
+  QueryActivities &
+  ExamineActivities &
+  MeasureActivities &
+  PlaybookActivities &
+  MemoryActivities &
+  ReasonerActivities &
+  PolicyActivities &
+  AuthoriseActivities &
+  ActionActivities;
+
+/** Creates all activities of the main queue, wired to their real dependencies. */
+export function createMainActivities(deps: ActivityDeps): MainActivities {
+  const { settings, client, desk, outbox, oversight, subjectContexts, evidence, archive, metrics, log, now } = deps;
+  const self = buildSelfScope(settings);
+  const ruling: PolicyDecisionDeps = {
+    desk,
+    self,
+    now,
+    policy: (subject) => loadSubjectPolicy(subject, settings),
+    agent: (name) => loadAgent(getAgentAnalyzer(name) ? join(agentsFolder(), `${name}.md`) : settings.agentFile),
+    authority: async () => (await loadMedicConfig(settings.configFile, await knownNames())).authority,
+  };
+  const journalDir = join(settings.home, 'journal');
+  const httpJournal = createHttpJournal({ objects: openHomeStore(settings.home), now });
+  return {
+    ...createBookkeepingActivities({
+      subjectContexts,
+      desk,
+      archive,
+      now,
+      admission: async (subject) => {
+        const [policy, agent] = await Promise.all([
+          loadSubjectPolicy(subject, settings),
+          loadAgent(settings.agentFile),
+        ]);
+        const type = settings.subjects.find(({ name }) => name === subject)?.type;
+        const context = getSubjectContext(subjectContexts, subject);
+        const promptInputs = await capturePromptInputs({
+          subject: context.subject,
+          hosts: [...context.hosts.keys()],
+          type: type ?? subject,
+        });
+        return {
+          ...(type && { type }),
+          environment: policy.environment,
+          agent: agent.name,
+          limits: agent.limits,
+          promptInputs,
+        };
+      },
+      waits: async () => (await deps.medic()).waits,
+      history: (workflowId, run) => fetchHistoryText(client, workflowId, run),
+      tell: async ({ severity = 'medium', ...notice }) => {
+        log.info({ ticket: notice.ticket, kind: notice.kind }, notice.text);
+        await outbox.leave({ ...notice, severity, at: instant(now()) });
+      },
+    }),
+    ...createMemoryActivities({
+      subjectContexts,
+      now,
+      settings: deps.diary.odd,
+      knowledge: createKnowledgeBase(deps.knowledgeFolder),
+    }),
+    ...createBudgetActivities({
+      tell: async ({ kind, text, event }) => {
+        log.warn({ budget: kind }, text);
+        const severity = kind === 'warning' ? 'medium' : 'high';
+        await oversight.toldBudget();
+        await outbox.leave({ event, kind: 'budget', at: instant(now()), ticket: null, severity, text });
+      },
+    }),
+    // Do not use the cached config. Queued notifications wait until the file is readable again.
+    ...createDeliverActivities({
+      targets: async () => (await loadMedicConfig(settings.configFile)).notify,
+      secret: (source) => readSecret(source, process.env),
+      isOver: async (notice) => (notice.ticket ? hasEnded(client, notice.ticket) : oversight.isOver(notice)),
+      now,
+    }),
+    ...withHeartbeats({
+      ...createQueryActivities({
+        subjectContexts,
+        evidence,
+        secrets: deps.secrets,
+        now,
+        refuses: createReadOnlyCheck(self),
+        onLook: () => metrics.looked(),
+      }),
+      ...createSampleActivities({ subjectContexts, now }),
+      ...createPolicyActivities({ ...ruling, subjectContexts, onRuling: metrics.ruled, secrets: deps.secrets }),
+      ...createTargetsActivities({ subjectContexts }),
+      ...createPlaybookActivities({ subjectContexts, policy: ruling.policy }),
+      ...createExamineActivities({ run: examineInThread, evidence, secrets: deps.secrets, now }),
+      ...createMeasureActivities({
+        ...{ medic: deps.medic, env: process.env, now },
+        evidence: { store: evidence, known: deps.secrets },
+      }),
+      ...createSettleActivities({ subjectContexts, journalDir, httpJournal }),
+    }),
+    ...createReasoningActivities({
+      subjectContexts: new Map([...deps.agents, ...subjectContexts]),
+      evidence,
+      onFailure: metrics.modelFailed,
+    }),
+    ...createAuthoriseActivities(ruling),
+    ...createActActivities({
+      ...ruling,
+      subjectContexts,
+      journalDir,
+      httpJournal,
+      evidence: { store: evidence, known: deps.secrets },
+    }),
+  };
+}
+
+export const createWatchQueueActivities = (
+  { subjectContexts, desk, share, metrics, oversight, log, now }: ActivityDeps,
+  coverage: Map<string, Coverage>,
+): WatchActivities =>
+  createWatchActivities({
+    subjectContexts,
+    desk,
+    share,
+    now,
+    onSample: (subject, at, reported, gaps) => {
+      metrics.observed({ subject, at, unknown: gaps.unknown });
+      coverage.set(subject, gaps.coverage);
+      oversight.observed(subject);
+      if (reported) metrics.reported();
+    },
+    warn: (message, fields) => log.warn(fields, message),
+  });

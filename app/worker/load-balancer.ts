@@ -1,0 +1,73 @@
+import { setTimeout as pause } from 'node:timers/promises';
+import type { WatchShare } from '../../activities/watch.js';
+
+export interface LoadBalancerOptions {
+  /** Number of managed subjects across all workers. */
+  readonly subjects: number;
+  /** Returns the number of workers currently accepting monitoring activities. */
+  readonly workers: () => Promise<number>;
+  /** Called when this worker starts or stops monitoring a subject. */
+  readonly onChange: (subject: string, isWatched: boolean) => void;
+  readonly now: () => number;
+  /**
+   * Interval between checks.
+   *
+   * @default 15000
+   */
+  readonly everyMs?: number;
+}
+
+/** Tracks the subjects that this worker monitors and whether they exceed its fair share. */
+export interface WatchLoadBalancer extends WatchShare {
+  has(subject: string): boolean;
+  /** Compares the worker's load with its share until the signal is aborted. */
+  run(signal: AbortSignal): Promise<void>;
+}
+
+const POLL_INTERVAL_MS = 15_000;
+/**
+ * Time to wait after taking on a subject before giving any up. A lost worker is still counted for this long, so the
+ * workers that took over would otherwise release what they just received.
+ */
+const REBALANCE_DELAY_MS = 90_000;
+
+/**
+ * Balances monitoring across workers. The first worker to start takes every subject, and a worker with more than its
+ * share releases some. Temporal chooses which worker gets them, so balancing may take a few rounds.
+ */
+export function createWatchLoadBalancer({
+  subjects,
+  workers,
+  onChange,
+  now,
+  everyMs = POLL_INTERVAL_MS,
+}: LoadBalancerOptions): WatchLoadBalancer {
+  const watched = new Set<string>();
+  let tooMany = 0;
+  let lastBegunMs = 0;
+  return {
+    begin(subject) {
+      watched.add(subject);
+      lastBegunMs = now();
+      onChange(subject, true);
+      return () => {
+        watched.delete(subject);
+        onChange(subject, false);
+      };
+    },
+    has: (subject) => watched.has(subject),
+    isOneTooMany() {
+      if (tooMany <= 0) return false;
+      tooMany -= 1;
+      return true;
+    },
+    async run(signal) {
+      while (!signal.aborted) {
+        const count = await workers().catch(() => 1);
+        tooMany =
+          now() - lastBegunMs < REBALANCE_DELAY_MS ? 0 : watched.size - Math.ceil(subjects / Math.max(1, count));
+        await pause(everyMs, undefined, { signal }).catch(() => {});
+      }
+    },
+  };
+}

@@ -1,0 +1,207 @@
+import { setTimeout as pause } from 'node:timers/promises';
+import type { Logger } from 'pino';
+import type { BudgetView } from '../../src/domain/budget/budget-view.js';
+import { instant } from '../../src/domain/ids.js';
+import {
+  buildUnmonitoredProblem,
+  detectUnmonitored,
+  diffSelfProblems,
+  type SelfProblem,
+} from '../../src/domain/monitor/self-monitor.js';
+import type { Notification } from '../../src/domain/ticket/notification.js';
+import type { SubjectStateStore } from '../../src/subject/type.js';
+import type { Outbox } from '../client/outbox.js';
+import type { StoreWatch } from './store-watch.js';
+
+export interface SelfMonitorOptions {
+  readonly subjects: Iterable<string>;
+  /** Returns the number of workflow tasks that have failed since the worker started. */
+  readonly failures: () => Promise<number>;
+  readonly stuck: () => Promise<SelfProblem | null>;
+  /** Omitted if this is the only worker. */
+  readonly fleet?: FleetView;
+  /** Omitted if the worker does not use a shared store. */
+  readonly store?: Pick<StoreWatch, 'trouble'>;
+  readonly budget: () => Promise<BudgetView>;
+  readonly outbox: Outbox;
+  /**
+   * Stores which notifications were sent, so that a restart neither repeats them nor misses the recovery notification.
+   */
+  readonly memory: SubjectStateStore;
+  readonly log: Logger;
+  readonly now: () => number;
+  /**
+   * Interval between checks.
+   *
+   * @default 10000
+   */
+  readonly everyMs?: number;
+}
+
+/** One worker's view of the whole worker fleet. */
+export interface FleetView {
+  /** Checks whether this worker is currently responsible for checking the whole fleet. */
+  isMine(): Promise<boolean>;
+  /** Returns the subjects that have gone unmonitored for too long. */
+  unwatched(): Promise<readonly string[]>;
+}
+
+/** Monitors Medic itself. Problems and recoveries are notified in the same way as tickets. */
+export interface SelfMonitor {
+  /** Records that a subject was sampled. */
+  observed(subject: string): void;
+  /** Records that a budget notification was sent. */
+  toldBudget(): Promise<void>;
+  /** Checks whether the problem behind a notification that has no ticket is resolved. */
+  isOver(notice: Pick<Notification, 'about'>): boolean;
+  /** Runs the checks until the signal is aborted. */
+  run(signal: AbortSignal): Promise<void>;
+}
+
+/** The problems that operators have been notified about. */
+interface NotifiedProblems {
+  readonly troubles: readonly SelfProblem[];
+  /** Time of the last budget notification, or `null` if that problem is resolved. */
+  readonly budgetMs: number | null;
+}
+
+const CHECK_INTERVAL_MS = 10_000;
+/** A longer gap than this between two checks means that the machine was asleep. */
+const SLEEP_THRESHOLD_MS = 30_000;
+/** Minimum time for which a budget notification stays active. */
+const MIN_BUDGET_NOTICE_MS = 3_600_000;
+
+export function createSelfMonitor(options: SelfMonitorOptions): SelfMonitor {
+  const { subjects, store, outbox, memory, log, now, everyMs = CHECK_INTERVAL_MS } = options;
+  const lastMs = new Map([...subjects].map((subject) => [subject, now()]));
+  const stuck = createStuckWorkflowCheck(options);
+  let told: NotifiedProblems | null = null;
+  let troubles: readonly SelfProblem[] | null = null;
+  let toldStore: SelfProblem | null = null;
+
+  const isMine = async () => options.fleet?.isMine() ?? true;
+  const notSeen = async (): Promise<SelfProblem | null> =>
+    options.fleet
+      ? buildUnmonitoredProblem(await options.fleet.unwatched(), lastMs.size)
+      : detectUnmonitored(lastMs, now());
+  const known = async (): Promise<NotifiedProblems> => {
+    told ??= ((await memory.read()) as NotifiedProblems | null) ?? { troubles: [], budgetMs: null };
+    return told;
+  };
+  const keep = async (part: Partial<NotifiedProblems>): Promise<void> => {
+    told = { ...(await known()), ...part };
+    await memory.write(told);
+  };
+  const leave = (notice: Pick<Notification, 'kind' | 'about' | 'over' | 'text'>) => {
+    const at = instant(now());
+    return outbox.leave({
+      event: `${notice.about ?? notice.kind}-${at}`,
+      at,
+      ticket: null,
+      severity: 'high',
+      ...notice,
+    });
+  };
+
+  async function tellBegun({ about, text }: SelfProblem): Promise<void> {
+    log.error({ about }, text);
+    await leave({ kind: 'trouble', about, text });
+  }
+  async function tellOver({ about, text }: SelfProblem): Promise<void> {
+    log.info({ about }, 'over');
+    await leave({ kind: 'trouble', about, over: true, text: `over: ${text.split('\n')[0]}` });
+  }
+
+  async function lookAtTroubles(): Promise<void> {
+    const before = (await known()).troubles;
+    troubles = [await notSeen(), await stuck()].filter((trouble) => trouble !== null);
+    const { begun, over } = diffSelfProblems(before, troubles);
+    for (const trouble of begun) await tellBegun(trouble);
+    for (const trouble of over) await tellOver(trouble);
+    if (before.length + troubles.length > 0) await keep({ troubles });
+  }
+
+  /**
+   * Checks the shared store. A notification about the store cannot be recorded in the store, so the worker that sent it
+   * also announces the recovery.
+   */
+  async function lookAtStore(): Promise<void> {
+    const trouble = store?.trouble() ?? null;
+    if (trouble && !toldStore && (await isMine())) await tellBegun(trouble);
+    else if (toldStore && !trouble) await tellOver(toldStore);
+    else return;
+    toldStore = trouble;
+  }
+
+  /**
+   * Reloads the notification state while another worker does the checking, because this worker may have to take over.
+   */
+  async function standBy(): Promise<void> {
+    told = null;
+    troubles = (await known()).troubles;
+  }
+
+  async function lookAtBudget(): Promise<void> {
+    const { budgetMs } = await known();
+    if (budgetMs === null || now() - budgetMs < MIN_BUDGET_NOTICE_MS || !isBudgetOpen(await options.budget())) return;
+    await leave({
+      kind: 'budget',
+      over: true,
+      text: 'over: paid calls are granted, and no ceiling of the month is near',
+    });
+    await keep({ budgetMs: null });
+  }
+
+  const warn = (error: unknown) => log.warn({ error: String(error) }, 'Medic cannot look after itself');
+  async function lookAround(): Promise<void> {
+    for (const look of (await isMine()) ? [lookAtTroubles, lookAtBudget] : [standBy]) await look().catch(warn);
+  }
+
+  return {
+    observed: (subject) => void lastMs.set(subject, now()),
+    toldBudget: () => keep({ budgetMs: now() }),
+    isOver({ about }) {
+      if (about === undefined) return told !== null && told.budgetMs === null;
+      if (about === 'store') return store?.trouble() === null;
+      return troubles !== null && !troubles.some((trouble) => trouble.about === about);
+    },
+    async run(signal) {
+      const nextLook = () => pause(everyMs, undefined, { signal }).catch(() => {});
+      const lookingAtStore = async () => {
+        while (!signal.aborted) await lookAtStore().catch(warn).then(nextLook);
+      };
+      const lookingAround = async () => {
+        for (let at = now(), before = at; !signal.aborted; before = at) {
+          await nextLook();
+          at = now();
+          // No subject could be monitored while the machine was asleep.
+          if (at - before > SLEEP_THRESHOLD_MS) for (const subject of lastMs.keys()) lastMs.set(subject, now());
+          if (!signal.aborted) await lookAround();
+        }
+      };
+      // Run the loops separately, because the other checks are slow while the store is down.
+      await Promise.all([lookingAtStore(), lookingAround()]);
+    },
+  };
+}
+
+/**
+ * Checks whether the total and per-agent budgets are open. Ticket budgets are ignored, because only monthly and agent
+ * budgets reset or get a higher limit.
+ */
+const isBudgetOpen = ({ total, agents }: BudgetView): boolean =>
+  [total, ...agents].every(({ state }) => state === 'open');
+
+/** Queries for stuck workflows only after a new task failure, and then keeps querying until there are none. */
+function createStuckWorkflowCheck({ failures, stuck }: SelfMonitorOptions): () => Promise<SelfProblem | null> {
+  let seen = 0;
+  let isStuck = false;
+  return async () => {
+    const failed = await failures();
+    if (failed === seen && !isStuck) return null;
+    const found = await stuck();
+    isStuck = found !== null;
+    seen = failed;
+    return found;
+  };
+}

@@ -1,0 +1,108 @@
+import { setTimeout as pause } from 'node:timers/promises';
+import { getSubjectContext, type SubjectContext, type SubjectContexts } from '../../activities/subject-context.js';
+import type { NonDefaultSetting } from '../../src/domain/diagnosis/memory.js';
+import { type Instant, instant } from '../../src/domain/ids.js';
+import type { SubjectStateStore } from '../../src/subject/type.js';
+
+export interface SettingsTrackerOptions {
+  readonly subjectContexts: SubjectContexts;
+  /** Returns the storage for a subject, which persists across restarts. */
+  readonly memory: (subject: string) => SubjectStateStore;
+  /** Describes who changed a setting, or returns `null` if that is unknown. */
+  readonly whoChanged: (setting: string) => Promise<string | null>;
+  readonly now: () => number;
+}
+
+/** Tracks non-default settings and when they changed, because the services do not record that themselves. */
+export interface SettingsTracker {
+  /**
+   * Returns the subject's non-default settings. Returns an empty list instead of throwing if the subject is not
+   * responding.
+   */
+  odd(subject: string): Promise<readonly NonDefaultSetting[]>;
+  /** Polls periodically, so that the time of a change can be reported. */
+  run(signal: AbortSignal): Promise<void>;
+}
+
+/**
+ * The settings seen at the last poll. `since` holds the two poll times between which the value changed. The first is
+ * `null` if the value was already set at the first poll.
+ */
+interface SettingsSnapshot {
+  readonly at: Instant;
+  readonly settings: Readonly<
+    Record<string, { readonly value: string; readonly since: readonly [Instant | null, Instant] }>
+  >;
+}
+
+const POLL_INTERVAL_MS = 600_000;
+const MAX_SETTINGS = 8;
+
+export function createSettingsTracker({
+  subjectContexts,
+  memory,
+  whoChanged,
+  now,
+}: SettingsTrackerOptions): SettingsTracker {
+  async function look(subject: string): Promise<readonly NonDefaultSetting[]> {
+    const odd = await readNonDefaultSettings(getSubjectContext(subjectContexts, subject));
+    if (odd === null) return [];
+    const kept = memory(subject);
+    const before = (await kept.read()) as SettingsSnapshot | null;
+    const noted = updateSnapshot(before, odd, instant(now()));
+    await kept.write(noted);
+    const newest = [...odd]
+      .sort((a, b) => getChangeTime(noted, b).localeCompare(getChangeTime(noted, a)))
+      .slice(0, MAX_SETTINGS);
+    return Promise.all(
+      newest.map(async (one) => ({ ...one, history: describeChange(noted, one, await whoChanged(one.name)) })),
+    );
+  }
+
+  return {
+    odd: (subject) => look(subject).catch(() => []),
+    async run(signal) {
+      while (!signal.aborted) {
+        for (const subject of subjectContexts.keys()) await look(subject).catch(() => []);
+        await pause(POLL_INTERVAL_MS, undefined, { signal }).catch(() => {});
+      }
+    },
+  };
+}
+
+/** Reads the current non-default settings. Returns `null` if the service does not report them or cannot right now. */
+async function readNonDefaultSettings({
+  subject,
+  observer,
+}: SubjectContext): Promise<readonly Omit<NonDefaultSetting, 'history'>[] | null> {
+  const { shippedSettings } = subject;
+  if (!shippedSettings) return null;
+  const answers = await Promise.all(shippedSettings.asks.map((ask) => observer.http(ask)));
+  if (answers.some(({ status }) => status !== 200)) return null;
+  return shippedSettings.compare(answers.map(({ body }) => JSON.parse(body)));
+}
+
+function updateSnapshot(
+  before: SettingsSnapshot | null,
+  odd: readonly Omit<NonDefaultSetting, 'history'>[],
+  at: Instant,
+): SettingsSnapshot {
+  const settings = odd.map(({ name, value }) => {
+    const known = before?.settings[name];
+    return [name, known?.value === value ? known : { value, since: [before?.at ?? null, at] as const }] as const;
+  });
+  return { at, settings: Object.fromEntries(settings) };
+}
+
+const getChangeTime = ({ settings }: SettingsSnapshot, { name }: Pick<NonDefaultSetting, 'name'>): string =>
+  settings[name]?.since[0] ?? '';
+
+function describeChange(
+  { settings }: SettingsSnapshot,
+  { name }: Pick<NonDefaultSetting, 'name'>,
+  who: string | null,
+): string {
+  const [after, before] = settings[name]?.since ?? [null, ''];
+  const when = after === null ? `since ${before} or earlier` : `changed between ${after} and ${before}`;
+  return who === null ? when : `${when}; in the repository by ${who}`;
+}

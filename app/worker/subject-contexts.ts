@@ -1,0 +1,104 @@
+import { join } from 'node:path';
+import type { SubjectContext } from '../../activities/subject-context.js';
+import { detectLabType } from '../../chaos/labs.js';
+import type { WatchTimings } from '../../src/domain/profile.js';
+import { openSource } from '../../src/source/open.js';
+import type { SourceSettings } from '../../src/subject/settings.js';
+import type { OpenSubject } from '../../src/subject/type.js';
+import { openTools } from '../../src/tools/open.js';
+import { withTools } from '../../src/tools/with-tools.js';
+import { getSubjectType } from '../../subjects/registry.js';
+import type { TicketTimes } from '../../workflows/contract.js';
+import { openHosts } from '../config/hosts.js';
+import { attachPlaybooks } from '../config/playbooks.js';
+import type { FleetSubject } from '../config/subject.js';
+import { openJsonStore } from './json-store.js';
+import { chooseReasoner, type ReasonerDeps } from './reasoner.js';
+import type { WorkerSettings } from './settings.js';
+
+/** A worker's subject contexts, keyed by subject name. */
+export interface OpenSubjectContexts {
+  readonly subjectContexts: ReadonlyMap<string, SubjectContext>;
+  close(): Promise<void>;
+}
+
+type Deps = Omit<ReasonerDeps, 'subject' | 'hosts'> & {
+  readonly env: Readonly<Record<string, string | undefined>>;
+  readonly warn: (why: string) => void;
+  /** See `OpenDeps`. */
+  readonly isAsked?: true;
+};
+
+/**
+ * Opens a subject context for the lab, if there is one, and for each configured subject. Throws the same errors as
+ * `chooseReasoner`.
+ */
+export async function openSubjectContexts(settings: WorkerSettings, deps: Deps): Promise<OpenSubjectContexts> {
+  const opened = await Promise.all([
+    ...(settings.labDir === null ? [] : [openLab(settings.labDir, settings, deps)]),
+    ...settings.subjects.map((of) => openSubject(of, settings, deps)),
+  ]);
+  const subjectContexts = opened.map(async ({ open, watch }): Promise<SubjectContext> => {
+    const { subject, hosts } = open;
+    const reasoner = await chooseReasoner(settings.reasoner, { ...deps, subject, hosts: [...hosts.keys()] });
+    return { ...open, reasoner, watch, times: getTimings(watch, settings.waits) };
+  });
+  return {
+    subjectContexts: new Map((await Promise.all(subjectContexts)).map((context) => [context.subject.name, context])),
+    close: async () => void (await Promise.all(opened.map(({ open }) => open.observer.close()))),
+  };
+}
+
+interface OpenedSubject {
+  readonly open: OpenSubject;
+  readonly watch: WatchTimings;
+}
+
+async function openLab(dir: string, { profile, stateDir }: WorkerSettings, deps: Deps): Promise<OpenedSubject> {
+  const type = await detectLabType(dir);
+  const watch = type.watch[profile];
+  const found = await type.openLab(dir, { ...deps, profile });
+  const open = await attachSource(found, found.source, { ...deps, stateDir, watch });
+  return { open: await attachPlaybooks(open, { type: type.name, folder: undefined }, { ...deps, hosts: [] }), watch };
+}
+
+async function openSubject(
+  of: FleetSubject,
+  { stateDir, profile, subjects }: WorkerSettings,
+  deps: Deps,
+): Promise<OpenedSubject> {
+  const type = getSubjectType(of.type);
+  const memory = openJsonStore(stateDir, `subjects/${of.name}.json`);
+  const hosts = openHosts(of.hosts, deps.env);
+  const watch = type.watch[profile];
+  const found = await type.open(of, { ...deps, profile, memory, watched: subjects.length, hosts });
+  const open = await attachSource(found, of.source, { ...deps, stateDir, watch });
+  const equipped = await attachPlaybooks(open, { type: of.type, folder: of.playbooks }, { ...deps, hosts: of.hosts });
+  return { open: withTools(equipped, openTools(of.tools ?? {}, deps.env)), watch };
+}
+
+/** Attaches the subject's source repository, if one is configured. */
+async function attachSource(
+  open: OpenSubject,
+  source: SourceSettings | undefined,
+  { stateDir, ...deps }: Deps & Pick<WorkerSettings, 'stateDir'> & Pick<OpenedSubject, 'watch'>,
+): Promise<OpenSubject> {
+  if (!source) return open;
+  const place = `source/${open.subject.name}`;
+  return openSource(open, source, {
+    ...deps,
+    dir: join(stateDir, place),
+    memory: openJsonStore(stateDir, `${place}.json`),
+  });
+}
+
+export const getTimings = (watch: WatchTimings, waits: WorkerSettings['waits']): TicketTimes => ({
+  proof: {
+    samples: watch.proofSamples,
+    windowMs: watch.proofWindowMs,
+    sampleMs: watch.sampleMs,
+    deadlineMs: watch.proofDeadlineMs,
+  },
+  stabilityMs: watch.stabilityMs,
+  ...waits,
+});

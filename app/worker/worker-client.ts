@@ -1,0 +1,44 @@
+import { readFile } from 'node:fs/promises';
+import { get, type IncomingMessage, type OutgoingHttpHeaders } from 'node:http';
+import { json } from 'node:stream/consumers';
+import type { HealthyWorker } from '../../src/telemetry/server.js';
+import { getHomeLockHolder } from '../instance/process/instance.js';
+import { type ListsAccess, listsFile, type WorkerLists } from './lists.js';
+
+const TIMEOUT_MS = 1_000;
+
+/**
+ * Fetches the health report that a worker serves on its metrics port. Returns `null` if the worker is not responding or
+ * is unhealthy.
+ */
+export const fetchWorkerHealth = (metricsUrl: string): Promise<HealthyWorker | null> =>
+  getJson<HealthyWorker>('/healthz', metricsUrl).catch(() => null);
+
+/**
+ * Fetches the named lists from the worker that uses this home directory. Returns `null` if they are not available in
+ * time, in which case the caller must query Temporal.
+ */
+export async function fetchWorkerLists<Name extends keyof WorkerLists>(
+  home: string,
+  names: readonly Name[],
+): Promise<Pick<WorkerLists, Name> | null> {
+  try {
+    if (!getHomeLockHolder(home)) return null;
+    const { port, token } = JSON.parse(await readFile(listsFile(home), 'utf8')) as ListsAccess;
+    return await getJson(`/${names.join()}`, `http://127.0.0.1:${port}`, { authorization: `Bearer ${token}` });
+  } catch {
+    return null;
+  }
+}
+
+/** Avoids `fetch`, whose first call in a process takes about 100 ms. */
+async function getJson<T>(path: string, base: string, headers: OutgoingHttpHeaders = {}): Promise<T | null> {
+  const answer = await new Promise<IncomingMessage>((resolve, reject) => {
+    get(new URL(path, base), { headers, agent: false, signal: AbortSignal.timeout(TIMEOUT_MS) }, resolve).on(
+      'error',
+      reject,
+    );
+  });
+  const said = (await json(answer)) as T;
+  return answer.statusCode === 200 ? said : null;
+}

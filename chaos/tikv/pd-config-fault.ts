@@ -1,0 +1,113 @@
+import { randomUUID } from 'node:crypto';
+import type { LabTopology } from '../../lab/labd/topology.js';
+import { MedicError } from '../../src/domain/errors.js';
+import { pollUntil } from '../poll-until.js';
+import type { Fault, Injection, TargetSelector } from '../protocol.js';
+import { openTikvLab, type TikvFault, type TikvLab } from './own-lab.js';
+import { type PdRequest, sendPdChange } from './pd-api.js';
+
+/**
+ * JSON record of the PD requests that apply a fault and those that roll it back. It has everything needed to heal the
+ * fault later.
+ */
+export interface PdConfigDetail {
+  readonly orders: readonly PdRequest[];
+  readonly undo: readonly PdRequest[];
+  /** PD's ID of the affected store, or `null` for the whole cluster. */
+  readonly storeId: number | null;
+}
+
+/** State of the configuration changes as reported by PD. */
+export interface PdConfigObservation {
+  /** True if the changes are still in place. */
+  readonly stands: boolean;
+  /** True if the intended effect is visible. For most faults, the effect is the change itself. */
+  readonly hasEffect: boolean;
+  readonly words: string;
+}
+
+/** A fault that only changes PD's configuration and touches no process. */
+export interface PdConfigFaultSpec extends Pick<Fault, 'name' | 'describe' | 'targets' | 'rightEnd' | 'wants'> {
+  /**
+   * If set, the fault lasts until the leaders that PD moved have left the target again. If omitted, it ends when the
+   * configuration is restored.
+   */
+  readonly moves?: 'leaders';
+  plan(lab: TikvLab, wish: TargetSelector): Promise<{ readonly target: string } & PdConfigDetail>;
+  look(topology: LabTopology, injection: Injection<PdConfigDetail>): Promise<PdConfigObservation>;
+  readonly confirmWithinMs: number;
+}
+
+const POLL_INTERVAL_MS = 200;
+
+export function pdConfigFault(harm: PdConfigFaultSpec): TikvFault<PdConfigDetail> {
+  const { name, describe, targets, rightEnd, wants } = harm;
+  return {
+    ...{ name, describe, targets, rightEnd, wants },
+    supports: async () => ({ supported: true }),
+
+    async inject({ lab, target: wish, record }) {
+      const { target, ...detail } = await harm.plan(lab, wish);
+      const injection: Injection<PdConfigDetail> = {
+        id: `${name}-${randomUUID().slice(0, 8)}`,
+        fault: name,
+        target,
+        labId: lab.labId,
+        labDir: lab.lab.dir,
+        at: new Date().toISOString(),
+        detail,
+      };
+      record(injection);
+      for (const order of detail.orders) await sendPdChange(lab.lab.topology(), order);
+      return injection;
+    },
+
+    async confirm(injection) {
+      const patience = { withinMs: harm.confirmWithinMs, everyMs: POLL_INTERVAL_MS };
+      const seen = await pollUntil(
+        () => observeFault(harm, injection),
+        (now) => now?.hasEffect ?? false,
+        patience,
+      );
+      return { confirmed: seen?.hasEffect ?? false, seen: seen?.words ?? PD_UNREACHABLE_MESSAGE };
+    },
+
+    async truth(injection) {
+      const seen = await observeFault(harm, injection);
+      if (seen === null) return 'unknown';
+      return seen.stands || (harm.moves === 'leaders' && seen.hasEffect) ? 'present' : 'gone';
+    },
+
+    async heal(injection) {
+      const seen = await observeFault(harm, injection);
+      if (seen === null) throw new MedicError('MEDIC_CHAOS_TARGET', `cannot heal: ${PD_UNREACHABLE_MESSAGE}`);
+      if (!seen.stands) return { outcome: 'nothing-to-do', seen: seen.words };
+      const { lab } = await openTikvLab(injection.labDir);
+      for (const order of injection.detail.undo) await sendPdChange(lab.topology(), order).catch(ignoreNotFound);
+      return { outcome: 'healed', seen: (await observeFault(harm, injection))?.words ?? PD_UNREACHABLE_MESSAGE };
+    },
+  };
+}
+
+const PD_UNREACHABLE_MESSAGE = 'PD of the lab in which it was injected cannot be asked';
+
+/**
+ * Ignores a 404, because one of several changes may already have been rolled back. The next query shows the actual
+ * state.
+ */
+function ignoreNotFound(error: unknown): void {
+  if (!(error instanceof MedicError) || !/ with 404 /.test(error.message)) throw error;
+}
+
+async function observeFault(
+  harm: PdConfigFaultSpec,
+  injection: Injection<PdConfigDetail>,
+): Promise<PdConfigObservation | null> {
+  try {
+    const own = await openTikvLab(injection.labDir);
+    return own.labId === injection.labId ? await harm.look(own.lab.topology(), injection) : null;
+  } catch (error) {
+    if (error instanceof MedicError) return null;
+    throw error;
+  }
+}

@@ -1,0 +1,78 @@
+import { MedicError } from '../../src/domain/errors.js';
+import type { TargetSelector } from '../protocol.js';
+import type { TikvLab } from './own-lab.js';
+import { listPdStores, type PdStoreInfo, readPd } from './pd-api.js';
+import { pdConfigFault } from './pd-config-fault.js';
+import { chooseTargetStore } from './process-fault.js';
+
+const THROTTLED_LIMIT = 0.1;
+
+/**
+ * Lab size that resembles a cluster with real data. PD lets each store take 15 full regions a minute, and TiKV's
+ * default split size was 96 MiB before 8.4. A store with a few tiny regions would become a Tombstone before it could be
+ * observed.
+ */
+const LARGE_LAB_SHAPE = { regions: 60, regionMib: 96 };
+
+/** Simulates an operator who removes the wrong store. The process is unaffected, but PD moves its regions away. */
+export const storeOfflineByMistake = pdConfigFault({
+  name: 'store_offline_by_mistake',
+  describe: 'PD is told to remove a store that is well; its regions are to be moved away.',
+  targets: 'store',
+  rightEnd: { kind: 'repaired', cause: 'store-offline' },
+  wants: LARGE_LAB_SHAPE,
+  confirmWithinMs: 3_000,
+  plan: async (lab, wish) => {
+    const { name, id } = await choosePdStore(lab, wish);
+    const state = (to: string) => ({ method: 'POST' as const, path: `/store/${id}/state?state=${to}` });
+    return { target: name, orders: [state('Offline')], undo: [state('Up')], storeId: id };
+  },
+  look: async (topology, { target }) => {
+    const state = (await listPdStores(topology)).find(({ name }) => name === target)?.state ?? 'not listed';
+    const stands = state === 'Offline' || state === 'Tombstone' || state === 'not listed';
+    return { stands, hasEffect: stands, words: `PD calls ${target} ${state}` };
+  },
+});
+
+/** Simulates an operator who throttled a store temporarily. The effect shows only when PD needs to move peers. */
+export const storeLimitStrangled = pdConfigFault({
+  name: 'store_limit_strangled',
+  describe: 'PD is told to move no more than a peer in ten minutes to or from a store.',
+  targets: 'store',
+  rightEnd: { kind: 'repaired', cause: 'scheduling-stopped/cluster' },
+  confirmWithinMs: 3_000,
+  plan: async (lab, wish) => {
+    const { name, id } = await choosePdStore(lab, wish);
+    const old = (await readStoreLimits(lab.lab.topology()))[id];
+    if (!old) throw new MedicError('MEDIC_CHAOS_TARGET', `PD shows no limit of ${name}`);
+    const set = (type: 'add-peer' | 'remove-peer', rate: number) => ({
+      method: 'POST' as const,
+      path: `/store/${id}/limit`,
+      body: { type, rate },
+    });
+    return {
+      target: name,
+      orders: [set('add-peer', THROTTLED_LIMIT), set('remove-peer', THROTTLED_LIMIT)],
+      undo: [set('add-peer', old['add-peer']), set('remove-peer', old['remove-peer'])],
+      storeId: id,
+    };
+  },
+  look: async (topology, { target, detail: { storeId } }) => {
+    const limit = (await readStoreLimits(topology))[String(storeId)];
+    const [add, remove] = [limit?.['add-peer'], limit?.['remove-peer']];
+    const stands = add === THROTTLED_LIMIT || remove === THROTTLED_LIMIT;
+    return { stands, hasEffect: stands, words: `${target} may take ${add} and give ${remove} peers a minute` };
+  },
+});
+
+type Limits = Readonly<Record<string, { readonly 'add-peer': number; readonly 'remove-peer': number }>>;
+
+const readStoreLimits = (topology: Parameters<typeof readPd>[0]): Promise<Limits> =>
+  readPd<Limits>(topology, '/stores/limit');
+
+async function choosePdStore(lab: TikvLab, wish: TargetSelector): Promise<PdStoreInfo> {
+  const { name } = await chooseTargetStore(lab, wish);
+  const found = (await listPdStores(lab.lab.topology())).find((store) => store.name === name);
+  if (found) return found;
+  throw new MedicError('MEDIC_CHAOS_TARGET', `PD does not list ${name}`);
+}

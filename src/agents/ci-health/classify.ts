@@ -1,0 +1,57 @@
+import type { TestResult, TestRun } from './run.js';
+
+/** One test result, with the run that it came from. */
+export interface ResultWithRun extends TestResult {
+  readonly run: TestRun;
+}
+
+/** Classification of one test's results over many runs. */
+export type TestClassification =
+  | { readonly kind: 'passing' }
+  /** The test both passed and failed on one commit, or fails intermittently. */
+  | { readonly kind: 'flaky'; readonly failed: readonly ResultWithRun[]; readonly why: string }
+  /** The test's most recent runs failed. `good` is the last pass before them, or `null` if there was none. */
+  | {
+      readonly kind: 'broken' | 'once';
+      readonly failed: readonly ResultWithRun[];
+      readonly good: ResultWithRun | null;
+    };
+
+/**
+ * Probability threshold. A failure streak at least this likely, given the test's flake rate, is attributed to
+ * flakiness.
+ */
+const FLAKE_PROBABILITY_THRESHOLD = 0.05;
+
+/** Classifies the results of one test, which must be ordered oldest first. */
+export function classifyTestHistory(told: readonly ResultWithRun[]): TestClassification {
+  const lastGood = told.findLastIndex(({ outcome }) => outcome !== 'failed');
+  const before = told.slice(0, lastGood + 1);
+  const failed = told.slice(lastGood + 1);
+  const flakes = before.filter(({ outcome }) => outcome !== 'passed');
+  const why = getFlakyReason(before);
+  const isChance = why !== null && (flakes.length / before.length) ** failed.length >= FLAKE_PROBABILITY_THRESHOLD;
+  if (failed.length === 0) return why === null ? { kind: 'passing' } : { kind: 'flaky', failed: flakes, why };
+  if (isChance) return { kind: 'flaky', failed: [...flakes, ...failed], why };
+  const good = told[lastGood] ?? null;
+  if (failed.length > 1) return { kind: 'broken', failed, good };
+  if (good && areOnSameCommit(good, failed[0])) return { kind: 'flaky', failed, why: SAME_COMMIT_REASON };
+  return { kind: 'once', failed, good };
+}
+
+const SAME_COMMIT_REASON = 'it passed and failed on the same commit';
+
+/**
+ * Returns the reason why a test counts as flaky, or `null` if there is no evidence. A single failure between two passes
+ * may have been a real bug that was fixed.
+ */
+function getFlakyReason(told: readonly ResultWithRun[]): string | null {
+  if (told.some(({ outcome }) => outcome === 'flaky')) return 'it failed and passed within one run';
+  const isMended = (each: ResultWithRun, at: number) => each.outcome === 'failed' && told[at + 1]?.outcome === 'passed';
+  const ends = told.flatMap((each, at) => (isMended(each, at) ? [at] : []));
+  if (ends.some((at) => areOnSameCommit(told[at], told[at + 1]))) return SAME_COMMIT_REASON;
+  return ends.length > 1 ? `it failed ${ends.length} times and passed again each time` : null;
+}
+
+const areOnSameCommit = (a: ResultWithRun | undefined, b: ResultWithRun | undefined): boolean =>
+  a !== undefined && a.run.commit !== null && a.run.commit === b?.run.commit;

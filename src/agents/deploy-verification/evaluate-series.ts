@@ -1,0 +1,80 @@
+import type { Objective } from '../../domain/agents/objective.js';
+import type { Series } from '../series/series.js';
+import type { Deploy } from './deploy.js';
+import { computeShift, type Shift } from './shift.js';
+
+/** The verdict on a deploy, based on one series. */
+export interface SeriesVerdict {
+  readonly series: string;
+  readonly says: 'worse' | 'well' | 'unknown';
+  readonly because: string;
+  /** Link to view the series. Omitted if the series came from an input file. */
+  readonly seenAt?: string;
+}
+
+/** Maximum length of the comparison window, which is the same before and after the deploy. */
+const MAX_WINDOW_MS = 60 * 60_000;
+/** Minimum number of data points on each side of the deploy. */
+const MIN_POINTS = 8;
+/** Z-score threshold for significance. Chance alone reaches it once in 700 times. */
+const Z_THRESHOLD = 3;
+/** Minimum relative change in the median. Smaller changes do not affect users, even if they are significant. */
+const MIN_RELATIVE_CHANGE = 0.1;
+
+/** Name patterns that show which direction is worse, for series that have no objective. */
+const HIGHER_IS_WORSE =
+  /err|fail|5xx|latency|duration|seconds|delay|lag|restart|crash|timeout|queue|saturation|retr(?:y|ies)/i;
+const LOWER_IS_WORSE = /success|avail|uptime|throughput|ready|healthy|hit/i;
+
+/** Compares a series before and after a deploy. */
+export function evaluateSeries({ name, points }: Series, { at, objectives }: Deploy): SeriesVerdict {
+  const say = (says: SeriesVerdict['says'], because: string): SeriesVerdict => ({ series: name, says, because });
+  const after = points.filter((point) => point.at > at && point.at <= at + MAX_WINDOW_MS);
+  const length = Math.max((after.at(-1)?.at ?? at) - at, 0);
+  const before = points.filter((point) => point.at <= at && point.at >= at - length);
+  if (before.length < MIN_POINTS || after.length < MIN_POINTS)
+    return say(
+      'unknown',
+      `${before.length} values before and ${after.length} after it; ${MIN_POINTS} of each are needed`,
+    );
+  const values = (of: typeof points) => of.map(({ value }) => value);
+  const shift = computeShift(values(before), values(after));
+  const objective = objectives.find(({ series }) => name.toLowerCase().includes(series.toLowerCase()));
+  if (objective) return say(...evaluateObjective(objective, shift));
+  const bad = HIGHER_IS_WORSE.test(name) ? 1 : LOWER_IS_WORSE.test(name) ? -1 : 0;
+  if (!isSignificant(shift)) return say('well', `as before: ${describeShift(shift)}`);
+  if (bad === 0) return say('unknown', `${describeShift(shift)}; give an objective that says which way is worse`);
+  if (bad * shift.z < 0) return say('well', `better: ${describeShift(shift)}`);
+  return hasRegressedBeforeDeploy(values(before), bad)
+    ? say('unknown', `${describeShift(shift)}, but it was getting worse before the deploy`)
+    : say('worse', `${describeShift(shift)}, more than chance gives`);
+}
+
+const isSignificant = ({ before, after, z }: Shift, sure = Z_THRESHOLD): boolean =>
+  Math.abs(z) >= sure && Math.abs(after - before) > MIN_RELATIVE_CHANGE * Math.abs(before);
+
+/**
+ * Checks whether the regression began before the deploy, by running the same test on the two halves of the earlier
+ * window.
+ */
+function hasRegressedBeforeDeploy(before: readonly number[], bad: number): boolean {
+  const half = Math.floor(before.length / 2);
+  const shift = computeShift(before.slice(0, half), before.slice(half));
+  // Half as many samples give a smaller z-score, so the threshold is lowered.
+  return isSignificant(shift, Z_THRESHOLD / Math.SQRT2) && bad * shift.z > 0;
+}
+
+function evaluateObjective(objective: Objective, shift: Shift): [SeriesVerdict['says'], string] {
+  const { below = Infinity, above = -Infinity } = objective;
+  const holds = (value: number) => value < below && value > above;
+  const bound = Number.isFinite(below) ? `below ${below}` : `above ${above}`;
+  if (holds(shift.after)) return ['well', `${describeShift(shift)}; it has to be ${bound}`];
+  if (!holds(shift.before))
+    return ['unknown', `${describeShift(shift)}; it has to be ${bound}, and was not before either`];
+  return ['worse', `${describeShift(shift)}; it has to be ${bound}`];
+}
+
+const describeShift = ({ before, after }: Shift): string =>
+  `${formatValue(before)} before, ${formatValue(after)} after`;
+
+const formatValue = (value: number): string => `${Number(value.toPrecision(3))}`;

@@ -1,0 +1,80 @@
+import { stringify } from 'yaml';
+import type { SubjectDraft } from '../subject/onboarding.js';
+
+/** Generates a commented medic.yaml that observes one subject. All other settings are commented out. */
+export function renderMedicConfig({
+  name,
+  type,
+  sketch,
+}: {
+  name: string;
+  type: string;
+  sketch: SubjectDraft;
+}): string {
+  return [
+    `# What Medic cares for, and whom it tells. Made from ${sketch.from}; it is yours now.`,
+    '# `./medic doctor` says what is in order; `./medic up` reads it. More: docs/cluster.md, docs/notifications.md',
+    'version: 1',
+    '',
+    'subjects:',
+    `  - name: ${name}`,
+    `    type: ${type}`,
+    '    environment: production',
+    '    # observe: proposals only, nothing runs · ask: runs what a person approved · playbooks: needs a `policy`',
+    '    autonomy: observe',
+    ...sketch.lines.map((line) => `    ${line}`),
+    ...formatHostLines(sketch),
+    '',
+    '# Who is told of tickets. Secrets never stand here, only where they are.',
+    '# notify:',
+    '#   - name: team-hook',
+    '#     type: webhook',
+    '#     url: https://hooks.example.com/medic',
+    '#     secret: { env: MEDIC_HOOK_SECRET }',
+    '',
+    '# Where alerts of an Alertmanager are taken.',
+    '# intake:',
+    '#   listen: 127.0.0.1:9465',
+    '#   token: { env: MEDIC_INTAKE_TOKEN }',
+    '',
+  ].join('\n');
+}
+
+function formatHostLines({ hosts }: SubjectDraft): string[] {
+  if (hosts.length === 0) return [];
+  const names = deriveHostNames(hosts.map(({ address }) => address));
+  return [
+    '    # Members are called by these names. With `transport: ssh` tickets ask a host about its processes; `./medic doctor` tells',
+    '    # what it lets Medic read. No transport is needed to observe.',
+    '    hosts:',
+    ...hosts.map(({ address, ...rest }, index) => {
+      const host = { name: names[index], address, transport: 'none', ...rest };
+      return `      - ${stringify(host, { collectionStyle: 'flow', lineWidth: 0 }).trim()}`;
+    }),
+  ];
+}
+
+const MAX_NAME_LENGTH = 32;
+
+/**
+ * Converts a name from another system to a valid medic.yaml name. For example, `Prod_East.v2` becomes `prod-east-v2`.
+ */
+export function toShortName(word: string, prefix: string): string {
+  const plain = word
+    .toLowerCase()
+    .replaceAll(/[^a-z0-9]+/g, '-')
+    .replaceAll(/^-+|-+$/g, '');
+  return (/^[a-z]/.test(plain) ? plain : `${prefix}-${plain}`).slice(0, MAX_NAME_LENGTH).replace(/-$/, '');
+}
+
+/** Derives initial host names from addresses, adding a number to duplicates. Users can rename them. */
+function deriveHostNames(addresses: readonly string[]): string[] {
+  const names = new Set<string>();
+  for (const address of addresses) {
+    const word = toShortName(`h-${address}`, 'h');
+    let name = word;
+    for (let number = 2; names.has(name); number += 1) name = `${word}-${number}`;
+    names.add(name);
+  }
+  return [...names];
+}

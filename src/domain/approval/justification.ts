@@ -1,0 +1,139 @@
+import { formatCause } from '../diagnosis/cause.js';
+import type { Evidence } from '../diagnosis/evidence.js';
+import { getLeadingHypothesis } from '../diagnosis/hypotheses.js';
+import type { Hypothesis } from '../diagnosis/hypothesis.js';
+import type { EvidenceId } from '../ids.js';
+import type { ProposalDraft } from './proposal.js';
+
+/** The facts that a proposal is checked against before policy evaluates it. */
+export interface ProposalEvidence {
+  readonly board: readonly Hypothesis[];
+  readonly evidence: readonly Evidence[];
+  /** The subject's fixed list of cause classes. If empty, the list is unknown and only `other` is refused. */
+  readonly causes: readonly string[];
+}
+
+/**
+ * Lists what a proposal lacks before policy may evaluate it, as messages for the reasoner. The list is empty if the
+ * proposal is justified.
+ */
+export function listMissingJustification(draft: ProposalDraft, foundation: ProposalEvidence): string[] {
+  const hypothesis = foundation.board.find((h) => formatCause(h.cause) === formatCause(draft.cause)) ?? null;
+  return [
+    ...checkKnownCause(draft, foundation.causes),
+    ...(hypothesis
+      ? [...checkLeading(hypothesis, foundation.board), ...checkSupported(hypothesis)]
+      : [`no hypothesis names the cause ${formatCause(draft.cause)}`]),
+    ...checkCitations(draft, foundation.evidence),
+    ...checkRefutationTest(draft, hypothesis, foundation.evidence),
+    ...checkAlternative(draft, foundation.board),
+    ...(draft.steps.length === 0 ? ['the proposal has no step'] : []),
+    ...(draft.steps.length > 1 && draft.steps.some(({ kind }) => kind === 'patch')
+      ? ['a patch is the only step of its plan, as people apply it']
+      : []),
+  ];
+}
+
+/** Requires a known cause class. `other` has no test, so its repair could never be verified. */
+function checkKnownCause({ cause }: ProposalDraft, causes: readonly string[]): string[] {
+  if (cause.class === 'other') return ['the cause `other` can never be proven gone, so nothing may be done about it'];
+  if (causes.length === 0 || causes.includes(cause.class)) return [];
+  return [`${cause.class} is no cause of this subject; it knows ${causes.join(', ')}`];
+}
+
+function checkLeading(hypothesis: Hypothesis, board: readonly Hypothesis[]): string[] {
+  const first = getLeadingHypothesis(board);
+  return first?.id === hypothesis.id
+    ? []
+    : [`${hypothesis.id} is not the leading hypothesis; ${first?.id ?? 'none'} is`];
+}
+
+const checkSupported = ({ id, status }: Hypothesis): string[] =>
+  status === 'supported' || status === 'confirmed' ? [] : [`${id} is ${status}, not supported`];
+
+function checkCitations(draft: ProposalDraft, evidence: readonly Evidence[]): string[] {
+  const known = new Set<EvidenceId>(evidence.map((e) => e.id));
+  const unknown = draft.evidence.filter((id) => !known.has(id));
+  if (draft.evidence.length === 0) return ['the proposal cites no evidence'];
+  return unknown.length > 0 ? [`the proposal cites evidence that does not exist: ${unknown.join(', ')}`] : [];
+}
+
+/**
+ * Requires the proposal to name a query, other than the cluster state, that the hypothesis cites and that could have
+ * refuted it.
+ */
+function checkRefutationTest(
+  draft: ProposalDraft,
+  hypothesis: Hypothesis | null,
+  evidence: readonly Evidence[],
+): string[] {
+  // Drafts in older histories have no test.
+  const { test }: Partial<ProposalDraft> = draft;
+  const name = hypothesis?.id ?? formatCause(draft.cause);
+  if (!test) return [`the proposal names no query that could have refuted ${name}`];
+  const look = evidence.find(({ id }) => id === test.evidence);
+  if (!look) return [`the named test ${test.evidence} does not exist`];
+  if (!isCompletedQuery(look))
+    return [`the named test ${look.id} is ${look.call ? 'a query without an answer' : 'a cluster state'}`];
+  return [
+    ...(!hypothesis || listCitations(hypothesis).includes(look.id)
+      ? []
+      : [`the named test ${look.id} is not cited by ${name}`]),
+    ...(isBlank(test.wouldHaveRefuted) ? [`what in ${look.id} would have refuted ${name} is not said`] : []),
+  ];
+}
+
+/** Requires the proposal to name an alternative cause that was investigated. */
+function checkAlternative(draft: ProposalDraft, board: readonly Hypothesis[]): string[] {
+  const { alternative }: Partial<ProposalDraft> = draft;
+  if (!alternative) return ['the proposal names no alternative that was considered'];
+  const name = formatCause(alternative.cause);
+  if (name === formatCause(draft.cause)) return ['the named alternative is the cause itself'];
+  const other = board.find((h) => formatCause(h.cause) === name);
+  if (!other) return [`the named alternative ${name} is no hypothesis of this ticket`];
+  return [
+    ...(listCitations(other).length > 0 ? [] : [`no evidence was weighed for the named alternative ${other.id}`]),
+    ...(isBlank(alternative.why) ? [`why ${other.id} is not the cause is not said`] : []),
+  ];
+}
+
+export interface UpstreamCheckInput extends Omit<ProposalEvidence, 'causes'> {
+  /**
+   * Cause classes that make healthy members appear short of capacity. Empty if the proposal neither adds nor moves
+   * capacity.
+   */
+  readonly upstream: readonly string[];
+  readonly cause: ProposalDraft['cause'];
+}
+
+/**
+ * Lists what is missing before capacity may be added, moved or restarted. Each upstream cause must be a hypothesis that
+ * a query result has refuted. {@link listMissingJustification} checks the proposal's own cause.
+ *
+ * Correlated symptoms often suggest adding capacity when the real cause is a dead or partitioned member.
+ */
+export function listUnrefutedUpstream({ upstream, cause, board, evidence }: UpstreamCheckInput): string[] {
+  const looks = new Set(evidence.filter(isCompletedQuery).map(({ id }) => id));
+  return upstream
+    .filter((name) => name !== cause.class)
+    .flatMap((name) => {
+      const candidates = board.filter((h) => h.cause.class === name);
+      if (candidates.length === 0) return [`${UPSTREAM_MESSAGE} ${name}, which is no hypothesis of this ticket yet`];
+      return candidates.flatMap((h) => checkRefutedByQuery(h, looks)).map((words) => `${UPSTREAM_MESSAGE} ${words}`);
+    });
+}
+
+const UPSTREAM_MESSAGE = 'what is healthy is not restarted, moved or added to before a query refutes';
+
+function checkRefutedByQuery(h: Hypothesis, looks: ReadonlySet<EvidenceId>): string[] {
+  if (h.status !== 'refuted') return [`${formatCause(h.cause)}: ${h.id} is ${h.status}`];
+  return h.against.some((id) => looks.has(id))
+    ? []
+    : [`${formatCause(h.cause)}: ${h.id} is refuted by no answered query`];
+}
+
+const isCompletedQuery = ({ call, exit }: Evidence): boolean => call !== null && exit !== null;
+
+const listCitations = (h: Hypothesis): readonly EvidenceId[] => [...h.for, ...h.against];
+
+const isBlank = (text: string): boolean => text.trim() === '';

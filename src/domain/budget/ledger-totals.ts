@@ -1,0 +1,224 @@
+import type { Instant } from '../ids.js';
+import type { Micros } from './money.js';
+
+/** The amounts that one month, agent or ticket has spent and reserved. */
+export interface Account {
+  readonly spent: Micros;
+  readonly reserved: Micros;
+  /** The ceiling for which a warning was sent. Another is sent only for a higher ceiling. */
+  readonly warned?: Micros;
+  /** The ceiling for which a notice of refused calls was sent. */
+  readonly reached?: Micros;
+  /** The ceiling that refused the most recent call. Cleared when a call is granted. */
+  readonly refusing?: Micros;
+}
+
+export interface MonthAccount extends Account {
+  /**
+   * Call counts, in field order: granted, refused, unsettled or settled as `unknown`, settled later after all, and over
+   * their reservation.
+   */
+  readonly calls: number;
+  readonly refused: number;
+  readonly lost: number;
+  readonly found: number;
+  readonly overruns: number;
+  /** Per-agent accounts, kept for the current and previous months. */
+  readonly agents: Readonly<Record<string, Account>>;
+}
+
+export interface TicketAccount extends Account {
+  /** Time of the ticket's last reservation request. */
+  readonly at: Instant;
+}
+
+/** All accounts. Months have keys like `2026-11` and days like `2026-11-30`, both in UTC. */
+export interface LedgerTotals {
+  /** The last twelve months. */
+  readonly months: Readonly<Record<string, MonthAccount>>;
+  /** Lifetime totals for the most recently active tickets. */
+  readonly tickets: Readonly<Record<string, TicketAccount>>;
+  /** Spending by day of reservation, for the current and previous months. */
+  readonly days: Readonly<Record<string, Micros>>;
+}
+
+export const EMPTY_TOTALS: LedgerTotals = { months: {}, tickets: {}, days: {} };
+export const EMPTY_ACCOUNT: Account = { spent: 0, reserved: 0 };
+const EMPTY_MONTH: MonthAccount = {
+  ...EMPTY_ACCOUNT,
+  calls: 0,
+  refused: 0,
+  lost: 0,
+  found: 0,
+  overruns: 0,
+  agents: {},
+};
+
+/** Identifies one account. */
+export type AccountScope =
+  | { readonly kind: 'month'; readonly month: string }
+  | { readonly kind: 'agent'; readonly month: string; readonly agent: string }
+  | { readonly kind: 'ticket'; readonly ticket: string };
+
+/** The requester and time of a call, which determine the accounts that it is charged to. */
+export interface BudgetRequester {
+  readonly ticket: string;
+  readonly agent: string;
+  readonly at: Instant;
+}
+
+/** A granted reservation. It always counts towards the month in which it was made. */
+export interface GrantedReservation extends BudgetRequester {
+  readonly id: string;
+  readonly micros: Micros;
+}
+
+const RETENTION_MONTHS = 12;
+/** Maximum number of agent accounts per month, which bounds the ledger's size. Further agents get no paid calls. */
+export const MAX_AGENTS = 16;
+/**
+ * Maximum number of ticket accounts. It exceeds the combined limit on open and unknown reservations, so an account can
+ * always be evicted.
+ */
+export const MAX_TICKETS = 100;
+
+/**
+ * Looks up an externally supplied key as an own property, because `constructor` is a valid
+ * agent name.
+ */
+export const getOwnProperty = <T>(of: Readonly<Record<string, T>>, key: string): T | undefined =>
+  Object.hasOwn(of, key) ? of[key] : undefined;
+
+export const getMonthKey = (at: Instant): string => at.slice(0, 7);
+export const getDayKey = (at: Instant): string => at.slice(0, 10);
+
+export function getPreviousMonth(month: string): string {
+  const [year = 0, number = 0] = month.split('-').map(Number);
+  return getMonthKey(new Date(Date.UTC(year, number - 2, 1)).toISOString());
+}
+
+/** Returns the accounts that a call is charged to, from the broadest to the narrowest. */
+export const listAccountScopes = ({ ticket, agent, at }: BudgetRequester): readonly AccountScope[] => [
+  { kind: 'month', month: getMonthKey(at) },
+  { kind: 'agent', month: getMonthKey(at), agent },
+  { kind: 'ticket', ticket },
+];
+
+/** Returns an account, or `undefined` if it was never used or has been pruned. */
+export function getAccount({ months, tickets }: LedgerTotals, scope: AccountScope): Account | undefined {
+  switch (scope.kind) {
+    case 'month':
+      return months[scope.month];
+    case 'agent':
+      return getOwnProperty(months[scope.month]?.agents ?? {}, scope.agent);
+    case 'ticket':
+      return tickets[scope.ticket];
+  }
+}
+
+/** Updates an existing account. Does nothing if the account does not exist. */
+export function updateAccount(
+  books: LedgerTotals,
+  scope: AccountScope,
+  change: (account: Account) => Account,
+): LedgerTotals {
+  switch (scope.kind) {
+    case 'month':
+      return updateMonth(books, scope.month, (month) => ({ ...month, ...change(month) }));
+    case 'agent':
+      return updateMonth(books, scope.month, (month) => ({
+        ...month,
+        agents: updateEntry(month.agents, scope.agent, change),
+      }));
+    case 'ticket':
+      return {
+        ...books,
+        tickets: updateEntry(books.tickets, scope.ticket, (account) => ({ ...account, ...change(account) })),
+      };
+  }
+}
+
+export const updateMonth = (
+  books: LedgerTotals,
+  month: string,
+  change: (month: MonthAccount) => MonthAccount,
+): LedgerTotals => ({
+  ...books,
+  months: updateEntry(books.months, month, change),
+});
+
+function updateEntry<T>(
+  of: Readonly<Record<string, T>>,
+  key: string,
+  change: (value: T) => T,
+): Readonly<Record<string, T>> {
+  const value = getOwnProperty(of, key);
+  return value === undefined ? of : { ...of, [key]: change(value) };
+}
+
+/** Checks whether the agent has an account, or there is room to create one. */
+export function canOpenAgentAccount({ months }: LedgerTotals, { agent, at }: BudgetRequester): boolean {
+  const agents = months[getMonthKey(at)]?.agents ?? {};
+  return getOwnProperty(agents, agent) !== undefined || Object.keys(agents).length < MAX_AGENTS;
+}
+
+/** Creates the accounts that a call needs, and records the time of the ticket's request. */
+export function openAccounts(books: LedgerTotals, asker: BudgetRequester): LedgerTotals {
+  const { ticket, agent, at } = asker;
+  const month = books.months[getMonthKey(at)] ?? EMPTY_MONTH;
+  const agents = canOpenAgentAccount(books, asker)
+    ? { ...month.agents, [agent]: getOwnProperty(month.agents, agent) ?? EMPTY_ACCOUNT }
+    : month.agents;
+  return {
+    ...books,
+    months: { ...books.months, [getMonthKey(at)]: { ...month, agents } },
+    tickets: { ...books.tickets, [ticket]: { ...(books.tickets[ticket] ?? EMPTY_ACCOUNT), at } },
+  };
+}
+
+/** Adds amounts to all accounts of a reservation. */
+export function addToAccounts(
+  books: LedgerTotals,
+  held: GrantedReservation,
+  by: { readonly spent: Micros; readonly reserved: Micros },
+): LedgerTotals {
+  const add = (account: Account): Account => ({
+    ...account,
+    spent: account.spent + by.spent,
+    reserved: account.reserved + by.reserved,
+  });
+  const booked = listAccountScopes(held).reduce((sum, scope) => updateAccount(sum, scope, add), books);
+  if (by.spent === 0) return booked;
+  const day = getDayKey(held.at);
+  return { ...booked, days: { ...booked.days, [day]: (booked.days[day] ?? 0) + by.spent } };
+}
+
+/**
+ * Prunes old entries. If there are too many tickets, evicts the least recently active, but never one with an open or
+ * unknown call (`pinned`). An evicted ticket starts a new account on its next request.
+ */
+export function pruneLedgerTotals(
+  books: LedgerTotals,
+  { now, pinned }: { now: Instant; pinned: ReadonlySet<string> },
+): LedgerTotals {
+  const last = getPreviousMonth(getMonthKey(now));
+  const kept = Object.keys(books.months).sort().slice(-RETENTION_MONTHS);
+  const months = kept.flatMap((key) => {
+    const month = books.months[key];
+    return month ? [[key, key < last ? { ...month, agents: {} } : month] as const] : [];
+  });
+  return {
+    months: Object.fromEntries(months),
+    days: Object.fromEntries(Object.entries(books.days).filter(([day]) => getMonthKey(day) >= last)),
+    tickets: pruneTickets(books.tickets, pinned),
+  };
+}
+
+function pruneTickets(tickets: LedgerTotals['tickets'], pinned: ReadonlySet<string>): LedgerTotals['tickets'] {
+  const all = Object.entries(tickets);
+  const excess = all.length - MAX_TICKETS;
+  if (excess <= 0) return tickets;
+  const idle = all.filter(([ticket]) => !pinned.has(ticket)).sort(([, a], [, b]) => (a.at < b.at ? -1 : 1));
+  const dropped = new Set(idle.slice(0, excess).map(([ticket]) => ticket));
+  return Object.fromEntries(all.filter(([ticket]) => !dropped.has(ticket)));
+}

@@ -1,0 +1,137 @@
+import type { EvidenceId } from '../ids.js';
+import { hypothesisId } from '../ids.js';
+import { type Cause, formatCause } from './cause.js';
+import type { Hypothesis, HypothesisStatus, HypothesisUpdate } from './hypothesis.js';
+
+/**
+ * Maximum number of hypotheses. More would be an unfocused investigation, and every reasoner input includes them all.
+ */
+export const MAX_HYPOTHESES = 20;
+
+export interface HypothesesContext {
+  readonly turn: number;
+  /** IDs of the ticket's evidence. */
+  readonly known: ReadonlySet<EvidenceId>;
+}
+
+/** The result of applying one reasoner result's hypothesis updates. */
+export interface HypothesesChange {
+  readonly board: readonly Hypothesis[];
+  /**
+   * Messages for the reasoner about rejected updates, one per distinct reason. The affected hypotheses are unchanged.
+   */
+  readonly refused: readonly string[];
+}
+
+/**
+ * Applies a reasoner's hypothesis updates. Confidence history is append-only.
+ *
+ * An update is rejected if it cites evidence that the ticket does not have, or gives a verdict without supporting
+ * evidence. No hypothesis can therefore rest on something that was never observed. Only verification can set
+ * `confirmed` ({@link confirmCause}). From a reasoner, it counts as `supported`.
+ */
+export function updateHypotheses(
+  board: readonly Hypothesis[],
+  updates: readonly HypothesisUpdate[],
+  context: HypothesesContext,
+): HypothesesChange {
+  const change = updates.reduce<UpdateAccumulator>((current, update) => applyUpdate(current, update, context), {
+    board,
+    refused: new Map(),
+  });
+  const refused = [...change.refused].map(([reason, names]) =>
+    names.length === 1 ? `${names[0]} stands as before: ${reason}` : `${names.join(', ')} stand as before: ${reason}`,
+  );
+  return { board: change.board, refused };
+}
+
+/** `refused` groups the rejected cause names by reason. */
+interface UpdateAccumulator {
+  readonly board: readonly Hypothesis[];
+  readonly refused: ReadonlyMap<string, readonly string[]>;
+}
+
+function applyUpdate(
+  { board, refused }: UpdateAccumulator,
+  update: HypothesisUpdate,
+  { turn, known }: HypothesesContext,
+): UpdateAccumulator {
+  const name = formatCause(update.cause);
+  const old = board.find((hypothesis) => formatCause(hypothesis.cause) === name);
+  const reason =
+    getRejectionReason(update, known) ?? (old || board.length < MAX_HYPOTHESES ? null : LIMIT_REACHED_MESSAGE);
+  if (reason) return { board, refused: new Map([...refused, [reason, [...(refused.get(reason) ?? []), name]]]) };
+  const next: Hypothesis = {
+    id: old?.id ?? hypothesisId(board.length + 1),
+    claim: update.claim,
+    cause: update.cause,
+    status: toClaimableStatus(update.status),
+    confidence: [...(old?.confidence ?? []), { turn, value: clamp(update.confidence) }],
+    for: distinct(update.for),
+    against: distinct(update.against),
+    because: update.because,
+    ...(update.returnsWithinMs !== undefined && { returnsWithinMs: update.returnsWithinMs }),
+  };
+  return { board: old ? board.map((h) => (h.id === old.id ? next : h)) : [...board, next], refused };
+}
+
+const LIMIT_REACHED_MESSAGE = `there are ${MAX_HYPOTHESES} hypotheses already`;
+
+/**
+ * Returns the reason to reject an update, or `null`. Opening or reopening a hypothesis needs no evidence, but
+ * supporting or refuting it does.
+ */
+function getRejectionReason(update: HypothesisUpdate, known: ReadonlySet<EvidenceId>): string | null {
+  const unknown = distinct([...update.for, ...update.against]).filter((id) => !known.has(id));
+  if (unknown.length > 0) return `it cites evidence that does not exist: ${unknown.join(', ')}`;
+  switch (toClaimableStatus(update.status)) {
+    case 'open':
+      return null;
+    case 'refuted':
+      return update.against.length > 0 ? null : 'it is called refuted, but no evidence against it is cited';
+    case 'supported':
+    case 'confirmed':
+      return update.for.length > 0 ? null : 'it is called supported, but no evidence for it is cited';
+  }
+}
+
+const toClaimableStatus = (status: HypothesisStatus): HypothesisStatus =>
+  status === 'confirmed' ? 'supported' : status;
+
+const distinct = (ids: readonly EvidenceId[]): EvidenceId[] => [...new Set(ids)];
+
+const clamp = (value: number): number => Math.min(1, Math.max(0, Number.isFinite(value) ? value : 0));
+
+/** Marks the repaired cause as confirmed after successful verification. The reasoner's confidence is left unchanged. */
+export function confirmCause(
+  board: readonly Hypothesis[],
+  cause: Cause,
+  { evidence, because }: { readonly evidence: readonly EvidenceId[]; readonly because: string },
+): Hypothesis[] {
+  return board.map((h) =>
+    formatCause(h.cause) === formatCause(cause)
+      ? { ...h, status: 'confirmed', for: distinct([...h.for, ...evidence]), because }
+      : h,
+  );
+}
+
+export const getConfidence = (hypothesis: Hypothesis): number => hypothesis.confidence.at(-1)?.value ?? 0;
+
+/**
+ * Checks for a possible intermittent cause, in which case having no violations now does not mean that the problem is
+ * over.
+ */
+export const hasIntermittentCause = (board: readonly Hypothesis[]): boolean =>
+  board.some(({ status, returnsWithinMs }) => status !== 'refuted' && returnsWithinMs !== undefined);
+
+/**
+ * Returns the leading hypothesis, ranked by status (confirmed, supported, open) and then by confidence. Never returns a
+ * refuted one.
+ */
+export function getLeadingHypothesis(board: readonly Hypothesis[]): Hypothesis | null {
+  const rank = { confirmed: 0, supported: 1, open: 2, refuted: 3 } as const;
+  const [first] = [...board].sort(
+    (a, b) => rank[a.status] - rank[b.status] || getConfidence(b) - getConfidence(a) || a.id.localeCompare(b.id),
+  );
+  return first && first.status !== 'refuted' ? first : null;
+}

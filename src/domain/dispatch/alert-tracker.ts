@@ -1,0 +1,131 @@
+import type { Target } from '../ids.js';
+import { fingerprint, type Severity, type Violation } from '../monitor/violation.js';
+import type { AlertReport } from './alert.js';
+
+/**
+ * Alerts with the same name and node, which form one violation. The violation clears when the last of them resolves.
+ */
+export interface FiringGroup {
+  readonly violation: Violation;
+  readonly keys: readonly string[];
+}
+
+/**
+ * All firing alerts of one subject, keyed by fingerprint, oldest first. An alert storm can bring thousands, more than
+ * the dispatcher or a ticket can store. They receive only the first ones and a count of the rest.
+ */
+export interface AlertTracker {
+  readonly firing: ReadonlyMap<string, FiringGroup>;
+  /** Fingerprints already reported to the dispatcher. */
+  readonly told: ReadonlySet<string>;
+}
+
+/** An update for the dispatcher. */
+export interface AlertUpdate {
+  readonly active: readonly Violation[];
+  readonly cleared: readonly string[];
+}
+
+export const NO_ALERTS: AlertTracker = { firing: new Map(), told: new Set() };
+
+/** Maximum number of tracked alerts. Further alerts are dropped, but the sender repeats them while they fire. */
+export const MAX_FIRING = 20_000;
+/** Limits on individually reported alerts: per severity and node (or no node), and in total. */
+const MAX_REPORTED_PER_GROUP = 10;
+const MAX_REPORTED = 100;
+/** Maximum number of alert names in the summary of the remaining alerts. */
+const MAX_NAMES = 5;
+
+/** Applies one report to the set of firing alerts. */
+export function applyAlertReport(book: AlertTracker, { firing, over }: AlertReport): AlertTracker {
+  const next = new Map(book.firing);
+  for (const { key, violation } of firing) {
+    const known = next.get(violation.fingerprint);
+    if (!known && next.size >= MAX_FIRING) continue;
+    const keys = known?.keys ?? [];
+    next.set(violation.fingerprint, {
+      violation: known?.violation ?? violation,
+      keys: keys.includes(key) ? keys : [...keys, key],
+    });
+  }
+  for (const { key, fingerprint: print } of over) {
+    const known = next.get(print);
+    const keys = known?.keys.filter((other) => other !== key) ?? [];
+    if (known && keys.length > 0) next.set(print, { ...known, keys });
+    else next.delete(print);
+  }
+  return { ...book, firing: next };
+}
+
+/** A batch of reports, with the alert state before and after it. */
+export interface AlertBatch {
+  readonly before: AlertTracker;
+  readonly after: AlertTracker;
+  readonly reports: readonly AlertReport[];
+}
+
+/**
+ * Returns the update for the dispatcher, and the alert state after sending it. A firing alert is re-sent with each
+ * report of it, in case the dispatcher lost it. A resolved alert is sent even if it was never seen firing.
+ */
+export function buildAlertUpdate({ before, after, reports }: AlertBatch): {
+  readonly news: AlertUpdate;
+  readonly told: AlertTracker;
+} {
+  const shown = selectReportedAlerts(after);
+  const repeated = new Set(reports.flatMap(({ firing }) => firing.map(({ violation }) => violation.fingerprint)));
+  const active = [...shown.values()].filter((one) => repeated.has(one.fingerprint) || !after.told.has(one.fingerprint));
+  const over = reports.flatMap((report) => report.over.map((one) => one.fingerprint));
+  const known = [...after.told, ...over.filter((print) => !before.firing.has(print))];
+  const cleared = [...new Set(known)].filter((print) => !shown.has(print) && !after.firing.has(print));
+  return { news: { active, cleared }, told: { ...after, told: new Set(shown.keys()) } };
+}
+
+/**
+ * Selects the first alerts of each kind, plus a summary of the rest. The oldest come first, so an alert that was
+ * already reported is never withdrawn.
+ */
+function selectReportedAlerts({ firing }: AlertTracker): Map<string, Violation> {
+  const alike = new Map<string, number>();
+  const shown = new Map<string, Violation>();
+  const others: Violation[] = [];
+  for (const { violation } of firing.values()) {
+    const kind = `${violation.severity} ${violation.target}`;
+    const count = alike.get(kind) ?? 0;
+    alike.set(kind, count + 1);
+    if (count < MAX_REPORTED_PER_GROUP && shown.size < MAX_REPORTED) shown.set(violation.fingerprint, violation);
+    else others.push(violation);
+  }
+  const line = buildSummaryViolation(others);
+  return line ? shown.set(line.fingerprint, line) : shown;
+}
+
+const SEVERITIES: readonly Severity[] = ['critical', 'high', 'medium', 'info'];
+
+/** Builds the summary violation. A reported message never changes, so a new summary is issued at each power of ten. */
+function buildSummaryViolation(others: readonly Violation[]): Violation | null {
+  const [first] = others;
+  if (!first) return null;
+  const names = new Map<string, number>();
+  for (const { invariant } of others) names.set(invariant, (names.get(invariant) ?? 0) + 1);
+  const most = [...names].sort(([, a], [, b]) => b - a);
+  const listed = most.slice(0, MAX_NAMES).map(([name, count]) => `${name.replace(/^alert:/, '')} (${count})`);
+  const more = most.length > MAX_NAMES ? [`${most.length - MAX_NAMES} more names`] : [];
+  const invariant = `alert:${10 ** Math.floor(Math.log10(others.length))}-more`;
+  const subject = first.fingerprint.slice(0, first.fingerprint.indexOf(':'));
+  return {
+    invariant,
+    target: getCommonTarget(others),
+    severity: SEVERITIES.find((severity) => others.some((one) => one.severity === severity)) ?? 'medium',
+    message: `${others.length} more alerts fire: ${[...listed, ...more].join(', ')}`,
+    fingerprint: fingerprint(subject, invariant, null),
+    since: first.since,
+  };
+}
+
+const getCommonTarget = ([first, ...others]: readonly Violation[]): Target | null =>
+  others.every(({ target }) => target === first?.target) ? (first?.target ?? null) : null;
+
+/** Checks whether a violation is the summary of other alerts. */
+export const isAlertSummary = ({ invariant }: Pick<Violation, 'invariant'>): boolean =>
+  /^alert:1\d*0?-more$/.test(invariant);

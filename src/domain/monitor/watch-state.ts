@@ -1,0 +1,159 @@
+import type { Instant } from '../ids.js';
+import {
+  type CheckFailure,
+  type CheckResult,
+  fingerprint,
+  isFullyEvaluated,
+  type Report,
+  type Violation,
+} from './violation.js';
+
+/**
+ * State that a watch carries between samples. It is plain JSON. Its size is bounded by the number of health checks and
+ * of current or recent violations.
+ */
+export interface WatchState {
+  /** Violations that are failing or have not yet passed for long enough, by fingerprint. */
+  readonly tracks: Readonly<Record<string, TrackedViolation>>;
+  /** Number of consecutive known samples up to the current one, by health check. */
+  readonly knownRuns: Readonly<Record<string, number>>;
+  /**
+   * Timestamp of the facts behind the last evaluation, by health check. Only checks that use cached observations have
+   * an entry.
+   */
+  readonly toldAt?: Readonly<Record<string, Instant>>;
+}
+
+/** Tracking state of one current or recent violation. */
+export interface TrackedViolation {
+  readonly violation: Violation;
+  /** Number of failing samples since the last passing one. Unknown samples neither count nor reset it. */
+  readonly bad: number;
+  /** Number of consecutive passing samples since the last failing one. An unknown sample resets it. */
+  readonly good: number;
+  /** True if the violation outlasted its grace period and has not been cleared since. */
+  readonly filed: boolean;
+}
+
+export interface SamplingOptions {
+  readonly subject: string;
+  readonly at: Instant;
+  /** Number of failing samples before a violation becomes active. */
+  readonly graceSamples: number;
+  /** Number of consecutive passing samples before a violation is cleared. */
+  readonly clearSamples: number;
+}
+
+/** The part of a report that is derived from the samples. */
+export type WatchFindings = Pick<Report, 'active' | 'suspect' | 'judged'>;
+
+/** Initial state before the first sample, in which no health check has been evaluated. */
+export const INITIAL_WATCH_STATE: WatchState = { tracks: {}, knownRuns: {} };
+
+/**
+ * Updates the watch state with one sample. Unknown results never count, and a cached response counts only once. A
+ * cleared violation that returns gets a full grace period again. An active violation that flaps stays active.
+ *
+ * @param checks - The results of this sample. A health check without a result counts as unknown.
+ */
+export function advanceWatchState(
+  state: WatchState,
+  checks: readonly CheckResult[],
+  sampling: SamplingOptions,
+): { readonly state: WatchState; readonly findings: WatchFindings } {
+  const isRepeated = ({ invariant, asOf }: CheckResult) => asOf !== undefined && asOf === state.toldAt?.[invariant];
+  const fresh = checks.filter((check) => !isRepeated(check));
+  const repeated = new Set(checks.filter(isRepeated).map(({ invariant }) => invariant));
+  const told = checks.flatMap(({ invariant, asOf }) => (asOf === undefined ? [] : [[invariant, asOf] as const]));
+  const next = {
+    tracks: nextTracks(state, { checks: fresh, repeated }, sampling),
+    knownRuns: nextKnownRuns(state, { checks: fresh, repeated }),
+    toldAt: Object.fromEntries(told),
+  };
+  return { state: next, findings: buildFindings(next, sampling) };
+}
+
+/** Lists what was broken when it was last checked, including violations that are still within their grace period. */
+export const listCurrentViolations = ({ tracks }: WatchState): readonly Violation[] =>
+  Object.values(tracks).flatMap(({ bad, violation }) => (bad > 0 ? [violation] : []));
+
+/** The new results in a sample, and the health checks for which it only repeats an earlier result. */
+interface SampleResults {
+  readonly checks: readonly CheckResult[];
+  readonly repeated: ReadonlySet<string>;
+}
+
+function nextTracks(
+  state: WatchState,
+  { checks, repeated }: SampleResults,
+  sampling: SamplingOptions,
+): Record<string, TrackedViolation> {
+  const byInvariant = new Map(checks.map((check) => [check.invariant, check]));
+  const broken = new Map(checks.flatMap((check) => listFailures(check, sampling.subject)));
+  const kept = Object.entries(state.tracks).flatMap(([id, track]): [string, TrackedViolation][] => {
+    if (repeated.has(track.violation.invariant)) return [[id, track]];
+    const now = broken.get(id);
+    broken.delete(id);
+    if (now) return [[id, recordBadSample(track, now, sampling)]];
+    const next = isUnknown(byInvariant.get(track.violation.invariant), track)
+      ? { ...track, good: 0 }
+      : recordGoodSample(track);
+    return next.good >= (next.filed ? sampling.clearSamples : 1) ? [] : [[id, next]];
+  });
+  const fresh = [...broken].map(([id, now]): [string, TrackedViolation] => [id, recordBadSample(null, now, sampling)]);
+  return Object.fromEntries([...kept, ...fresh]);
+}
+
+interface CurrentFailure extends CheckFailure {
+  readonly invariant: string;
+  readonly fingerprint: string;
+}
+
+function listFailures(check: CheckResult, subject: string): [string, CurrentFailure][] {
+  if (!check.known) return [];
+  return check.broken.map((broken) => {
+    const id = fingerprint(subject, check.invariant, broken.target);
+    return [id, { ...broken, invariant: check.invariant, fingerprint: id }];
+  });
+}
+
+function isUnknown(check: CheckResult | undefined, { violation: { target } }: TrackedViolation): boolean {
+  if (!check?.known) return true;
+  return target !== null && (check.unjudged ?? []).includes(target);
+}
+
+function recordBadSample(
+  track: TrackedViolation | null,
+  now: CurrentFailure,
+  { at, graceSamples }: SamplingOptions,
+): TrackedViolation {
+  const bad = (track?.bad ?? 0) + 1;
+  const violation = { ...now, since: track?.violation.since ?? at };
+  return { violation, bad, good: 0, filed: track?.filed === true || bad >= graceSamples };
+}
+
+const recordGoodSample = (track: TrackedViolation): TrackedViolation => ({ ...track, bad: 0, good: track.good + 1 });
+
+function nextKnownRuns({ knownRuns }: WatchState, { checks, repeated }: SampleResults): Record<string, number> {
+  const runOf = (invariant: string) => knownRuns[invariant] ?? 0;
+  return Object.fromEntries([
+    ...[...repeated].map((invariant) => [invariant, runOf(invariant)]),
+    ...checks.map((check) => [check.invariant, isFullyEvaluated(check) ? runOf(check.invariant) + 1 : 0]),
+  ]);
+}
+
+function buildFindings({ tracks, knownRuns }: WatchState, { clearSamples }: SamplingOptions): WatchFindings {
+  const all = Object.values(tracks);
+  const active = all.filter((track) => track.filed && track.bad > 0);
+  const candidate = all.filter((track) => !track.filed || track.bad === 0);
+  return {
+    active: active.map(({ violation }) => violation).sort(bySince),
+    suspect: candidate.map(({ violation }) => violation.fingerprint).sort(),
+    judged: Object.keys(knownRuns).filter((name) => (knownRuns[name] ?? 0) >= clearSamples),
+  };
+}
+
+/** Sorts oldest first, then by fingerprint, so that equal states produce equal reports. */
+function bySince(a: Violation, b: Violation): number {
+  return a.since.localeCompare(b.since) || a.fingerprint.localeCompare(b.fingerprint);
+}

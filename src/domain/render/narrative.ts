@@ -1,0 +1,352 @@
+import { formatReportLines } from '../agents/agent-report.js';
+import type { PolicyDecision, Proposal, Step } from '../approval/proposal.js';
+import { formatCause } from '../diagnosis/cause.js';
+import type { Evidence } from '../diagnosis/evidence.js';
+import { formatRecalledKnowledge } from '../diagnosis/memory.js';
+import { describeCall } from '../diagnosis/query.js';
+import { type Instant, msBetween } from '../ids.js';
+import { formatViolationName } from '../monitor/violation.js';
+import type { TicketUsage } from '../ticket/limits.js';
+import type { Transition } from '../ticket/phases.js';
+import type { TimelineEvent, TimelineEventData } from '../ticket/timeline.js';
+import type { VerificationSample } from '../ticket/verification.js';
+import { formatTurnHypotheses } from './hypothesis-lines.js';
+
+/** One paragraph of the rendered timeline. The CLI wraps and colours it, and reports render it as a list. */
+export interface Paragraph {
+  readonly tag: string;
+  /** The essential lines for following a ticket live. Empty if other paragraphs already cover them. */
+  readonly lines: readonly string[];
+  /** Additional lines for the full record. */
+  readonly details: readonly string[];
+}
+
+/** Renders one timeline event. The demo, `watch`, `trail`, `replay` and the report all use it. */
+export function renderTimelineEvent(event: TimelineEvent): Paragraph {
+  const { tag, lines, details = [] } = describeEventData(event);
+  return { tag, lines, details };
+}
+
+type PartialParagraph = Pick<Paragraph, 'tag' | 'lines'> & Partial<Paragraph>;
+
+function describeEventData(event: TimelineEventData): PartialParagraph {
+  switch (event.type) {
+    case 'filed':
+      return {
+        tag: 'ticket',
+        lines: [
+          `${event.ticket} filed: ${event.violations.map((v) => v.message).join('; ')}`,
+          ...(event.recurrenceOf ? [`a recurrence of ${event.recurrenceOf}`] : []),
+        ],
+      };
+    case 'recalled':
+      return {
+        tag: 'known',
+        lines: event.failure ? [`not looked up: ${event.failure}`] : formatRecalledKnowledge(event.memory),
+      };
+    case 'moved':
+      return describeTransition(event);
+    case 'sighted':
+      return { tag: 'also', lines: event.violations.map((v) => `${v.invariant}: ${v.message}`) };
+    case 'cleared':
+      return { tag: 'clear', lines: [`recovered: ${event.violations.map(formatViolationName).join(', ')}`] };
+    case 'turn':
+      return { tag: `turn ${event.turn}`, lines: [], details: [`run ${event.run}`] };
+    case 'reset':
+      return { tag: 'reset', lines: [`turn ${event.turn} again, on what holds now`], details: [`run ${event.run}`] };
+    case 'picture':
+      return {
+        tag: 'state',
+        lines: [`${event.evidence} ${event.lines[0] ?? 'empty'}`],
+        details: event.lines.slice(1),
+      };
+    case 'examined':
+      return { tag: 'found', lines: [event.report.summary], details: formatReportLines(event.report) };
+    case 'looked':
+      return { tag: 'queries', lines: event.evidence.map(formatEvidenceLine), details: [`why: ${event.why}`] };
+    case 'waited':
+      return { tag: 'waits', lines: [`until ${event.until}: ${event.why}`] };
+    case 'thought':
+      return {
+        tag: 'causes',
+        lines: [...formatTurnHypotheses(event.board), ...(event.notes ?? [])],
+        details: [
+          `${formatReasoner(event)}, ${event.model === null ? '0' : event.usd.toFixed(4)} $, next: ${event.next}`,
+        ],
+      };
+    case 'returned':
+      return {
+        tag: 'back',
+        lines: event.missing.map((missing) => `${OBJECTION_LABELS[event.about ?? 'proposal']}: ${missing}`),
+      };
+    case 'proposed':
+      return { tag: `plan #${event.proposal.number}`, ...describeProposal(event.proposal) };
+    case 'ruled':
+      return {
+        tag: 'policy',
+        lines: [formatPolicyDecision(event.ruling), ...(event.margin ? [`quorum: ${event.margin}`] : [])],
+        details: [`checked facts ${event.basisHash}`],
+      };
+    case 'asked':
+      return {
+        tag: 'waits',
+        lines: [
+          `for your answer to ${event.question}`,
+          ...(event.needs ? [`who may approve: ${event.needs}`] : []),
+          ...(event.changes ?? []).map((change) => `changed: ${change}`),
+          ...(event.expiresAt ? [`until ${event.expiresAt}; no answer runs nothing`] : []),
+        ],
+      };
+    case 'decided':
+      return { tag: 'answer', lines: [formatProposalResponse(event)] };
+    case 'unauthorised':
+      return {
+        tag: 'answer',
+        lines: [`#${event.proposal} ${event.answer} by ${event.by} does not count: ${event.reason}`],
+        details: [event.code],
+      };
+    case 'amended':
+      return {
+        tag: 'amended',
+        lines: [`#${event.proposal} by ${formatAuthor(event)}, as #${event.to}${formatNoteSuffix(event.note)}`],
+      };
+    case 'taken':
+      return { tag: 'taken', lines: [`by ${event.by}: ${event.reason}; Medic only watches`] };
+    case 'told':
+      return { tag: 'told', lines: [`${event.who.join(', ')}: still waiting for ${event.waitingFor}`] };
+    case 'stale':
+      return { tag: 'stale', lines: [`${event.message} ignored: ${event.reason}`] };
+    case 'hint':
+      return { tag: 'hint', lines: [`${event.by}: ${event.text}`] };
+    case 'gate':
+      return event.granted
+        ? { tag: 'gate', lines: [], details: [`open: ${event.reason}`] }
+        : { tag: 'gate', lines: [`shut: ${event.reason}`] };
+    case 'acted':
+      return describeAction(event);
+    case 'settled':
+      return {
+        tag: 'settled',
+        lines: [`${event.reason}; the effect is ${event.done ? 'there' : 'not there'}`],
+        details: [`journal ${event.journal}`],
+      };
+    case 'sampled':
+      return describeSampleEvent(event);
+    case 'confirmed':
+      return {
+        tag: 'causes',
+        lines: [],
+        details: [
+          `${event.hypothesis} ${formatCause(event.cause)} confirmed by the proof (${event.evidence.join(' ')})`,
+        ],
+      };
+    case 'proof':
+      return { tag: 'proof', lines: [describeVerification(event)] };
+    case 'undid':
+      return describeUndo(event);
+    case 'concluded':
+      return { tag: 'end', lines: [`${event.conclusion}: ${event.why} (${event.evidence.join(' ')})`] };
+    case 'reminded':
+      return { tag: 'remind', lines: [`still waiting for ${event.waitingFor}`] };
+    case 'escalated':
+      return { tag: 'person', lines: [`needed: ${event.reason}`] };
+    case 'closed':
+      return { tag: 'closed', lines: [`${event.phase} by ${event.by}${formatNoteSuffix(event.note)}`] };
+    case 'archived':
+      return { tag: 'report', lines: [event.report] };
+    case 'drafted':
+      return { tag: 'learned', lines: [event.file === null ? event.note : `${event.file}: ${event.note}`] };
+  }
+}
+
+/** `claude (claude-sonnet-5-5, system@1 on-call-triage@2)`, `rules` */
+function formatReasoner({ reasoner, model, prompt }: Extract<TimelineEventData, { type: 'thought' }>): string {
+  const by = [model, prompt].filter((part) => part !== null && part !== undefined);
+  return by.length === 0 ? reasoner : `${reasoner} (${by.join(', ')})`;
+}
+
+const OBJECTION_LABELS = {
+  proposal: 'not well founded',
+  hypothesis: 'hypothesis not taken',
+  conclusion: 'not concluded',
+  repetition: 'no progress',
+} as const;
+
+/** Phase transitions that no other timeline event explains. */
+const UNEXPLAINED_TRANSITIONS: ReadonlySet<Transition> = new Set([
+  'expired',
+  'basisChanged',
+  'notRun',
+  'notBetter',
+  'worse',
+  'interrupted',
+  'undone',
+  'selfCleared',
+  'askedAgain',
+  'reopened',
+]);
+
+function describeTransition({
+  from,
+  to,
+  why,
+  because,
+}: Extract<TimelineEventData, { type: 'moved' }>): PartialParagraph {
+  const line = `${from} -> ${to}: ${because}`;
+  return UNEXPLAINED_TRANSITIONS.has(why)
+    ? { tag: 'phase', lines: [line] }
+    : { tag: 'phase', lines: [], details: [line] };
+}
+
+function describeAction(event: Extract<TimelineEventData, { type: 'acted' }>): PartialParagraph {
+  const exit = event.exit === null ? '' : ` (exit ${event.exit})`;
+  const reason = event.reason === '' || event.reason === `exit ${event.exit}` ? [] : [event.reason];
+  return {
+    tag: 'act',
+    lines: [`${event.command} -> ${event.outcome}${exit}`, ...reason],
+    details: [`journal ${event.journal}`],
+  };
+}
+
+function describeUndo({
+  proposal,
+  step,
+  command,
+  outcome,
+  journal,
+}: Extract<TimelineEventData, { type: 'undid' }>): PartialParagraph {
+  const place = proposal === undefined ? '' : `#${proposal} `;
+  return {
+    tag: 'undo',
+    lines: [`${place}step ${step}: ${command} -> ${outcome}`],
+    details: journal === undefined ? [] : [`journal ${journal}`],
+  };
+}
+
+/**
+ * Formats a verification result. For a healthy one, the reason is enough: `healthy 6 of 6; cause gone (after 11.4 s)`.
+ */
+function describeVerification({ result, reason, overMs }: Extract<TimelineEventData, { type: 'proof' }>): string {
+  return result === 'healthy'
+    ? `${reason} (after ${formatMsAsSeconds(overMs)})`
+    : `${result} after ${formatMsAsSeconds(overMs)}: ${reason}`;
+}
+
+/** Formats a sample. Client health is shown with the last sample, and is in the details of the others. */
+function describeSampleEvent({
+  sample,
+  inRow,
+  needed,
+}: Extract<TimelineEventData, { type: 'sampled' }>): PartialParagraph {
+  const { lines, details = [] } = describeSample(sample, dots(inRow, needed));
+  const clients = sample.clients === undefined ? [] : [sample.clients];
+  return inRow < needed
+    ? { tag: 'proof', lines, details: [...details, ...clients] }
+    : { tag: 'proof', lines: [...lines, ...clients], details };
+}
+
+/** Lists a bad sample's violations by name, and puts the full reason in the details. */
+function describeSample(
+  { broken, causeGone, reason }: VerificationSample,
+  row: string,
+): Pick<PartialParagraph, 'lines' | 'details'> {
+  if (broken.length === 0) return { lines: [`${row} ${reason}`] };
+  const cause = causeGone === 'no' ? '; the cause is not gone' : '';
+  return { lines: [`${row} broken: ${broken.map(formatFingerprint).join(', ')}${cause}`], details: [reason] };
+}
+
+/** Converts a fingerprint such as `prod:store-up:kv-1:20160` to `store-up kv-1:20160`. */
+function formatFingerprint(print: string): string {
+  const [, invariant = print, ...rest] = print.split(':');
+  const target = rest.join(':');
+  return formatViolationName({ invariant, target: target === '-' || target === '' ? null : target });
+}
+
+/** `e2 lab$ labctl inspect tikv-2 -> tikv-2 exited 137, died` */
+export function formatEvidenceLine(evidence: Evidence): string {
+  const { id, call, host, failure, line, seenAt } = evidence;
+  return `${id} ${call ? describeCall(call) : host} -> ${failure ?? line}${seenAt ? ` (see ${seenAt})` : ''}`;
+}
+
+function describeProposal({
+  title,
+  steps,
+  effect,
+  risk,
+  by,
+  signed,
+  ...grounds
+}: Proposal): Pick<PartialParagraph, 'lines'> {
+  return {
+    lines: [
+      by === undefined ? title : `${title} (by ${formatAuthor({ by, signed })})`,
+      ...describeJustification(grounds).map(({ name, words }) => `${name}: ${words}`),
+      ...steps.map((step, i) => `step ${i + 1}: ${describeCall(step.call)} (undo: ${describeRollback(step)})`),
+      `effect: ${effect}`,
+      `risk: ${risk}`,
+    ],
+  };
+}
+
+/** Returns `ana`, or `ana, unsigned` if the name is unverified. */
+export const formatAuthor = ({ by, signed }: { readonly by?: string; readonly signed?: boolean }): string =>
+  signed === false ? `${by}, unsigned` : `${by}`;
+
+/** Returns one line for the proposal's test and one for its alternative, omitting those that it does not have. */
+export function describeJustification({
+  test,
+  alternative,
+}: Pick<Proposal, 'test' | 'alternative'>): { readonly name: string; readonly words: string }[] {
+  return [
+    ...(test ? [{ name: 'test', words: `${test.evidence}; would have refuted it: ${test.wouldHaveRefuted}` }] : []),
+    ...(alternative ? [{ name: 'weighed', words: `${formatCause(alternative.cause)}: ${alternative.why}` }] : []),
+  ];
+}
+
+/** Describes a step's rollback or why it has none, such as `none, restorative: it takes nothing away`. */
+export const describeRollback = ({ inverse }: Step): string =>
+  inverse.kind === 'restore' ? inverse.describe : `${inverse.kind}, ${inverse.why}`;
+
+/**
+ * Formats a policy decision, such as `forbidden MEDIC_POLICY_QUORUM: ...`. A refusal's code identifies its
+ * documentation page.
+ */
+export const formatPolicyDecision = ({ kind, code, reason }: PolicyDecision): string =>
+  `${kind}${code ? ` ${code}` : ''}: ${reason}`;
+
+/** `#2 approve by ana (signed, 1 of 2): go` */
+function formatProposalResponse({
+  proposal,
+  answer,
+  by,
+  note,
+  signed,
+  count,
+}: Extract<TimelineEventData, { type: 'decided' }>): string {
+  const how = [
+    ...(signed === undefined ? [] : [signed ? 'signed' : 'unsigned']),
+    ...(count && count.need > 1 ? [`${count.have} of ${count.need}`] : []),
+  ];
+  return `#${proposal} ${answer} by ${by}${how.length > 0 ? ` (${how.join(', ')})` : ''}${formatNoteSuffix(note)}`;
+}
+
+const formatNoteSuffix = (note: string): string => (note === '' ? '' : `: ${note}`);
+
+/** Shows verification progress, such as `●●○○○○`: the consecutive good samples so far, out of those needed. */
+export const dots = (filled: number, of: number): string =>
+  '●'.repeat(Math.min(filled, of)) + '○'.repeat(Math.max(0, of - filled));
+
+/** `2 turns · 5 queries · 1 act · 0.00 $` */
+export const formatTicketUsage = ({ turns, looks, acts, usd }: TicketUsage): string =>
+  `${formatCountWithNoun(turns, 'turn')} · ${formatCountWithNoun(looks, 'query')} · ${formatCountWithNoun(acts, 'act')} · ${usd.toFixed(2)} $`;
+
+/** `1 act`, `5 queries` */
+export const formatCountWithNoun = (count: number, noun: string): string =>
+  `${count} ${count === 1 ? noun : `${noun}s`.replace(/([^aeiou])ys$/, '$1ies')}`;
+
+/** `3.2 s` */
+export const formatMsAsSeconds = (ms: number): string => `${(ms / 1000).toFixed(1)} s`;
+
+/** Time since a start, as screens show it: `t+3.2`. */
+export const formatTimeSinceStart = (at: Instant, start: Instant): string =>
+  `t+${(msBetween(start, at) / 1000).toFixed(1)}`;

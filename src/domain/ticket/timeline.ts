@@ -1,0 +1,223 @@
+import type { AgentReport } from '../agents/agent-report.js';
+import type { PolicyDecision, Proposal } from '../approval/proposal.js';
+import type { Cause } from '../diagnosis/cause.js';
+import type { Evidence } from '../diagnosis/evidence.js';
+import type { Hypothesis } from '../diagnosis/hypothesis.js';
+import type { RecalledKnowledge } from '../diagnosis/memory.js';
+import type { Conclusion } from '../diagnosis/next-step.js';
+import type { EvidenceId, HypothesisId, Instant, TicketId } from '../ids.js';
+import type { Violation } from '../monitor/violation.js';
+import type { Phase, Transition } from './phases.js';
+import type { VerificationResult, VerificationSample } from './verification.js';
+
+/** One event in a ticket's chronological timeline. The timeline is the only record that the CLI and reports read. */
+export type TimelineEvent = { readonly seq: number; readonly at: Instant } & TimelineEventData;
+
+export type TimelineEventData =
+  | {
+      readonly type: 'filed';
+      readonly ticket: TicketId;
+      readonly violations: readonly Violation[];
+      readonly recurrenceOf: TicketId | null;
+    }
+  /** Related incidents and runbooks were looked up. */
+  | {
+      readonly type: 'recalled';
+      readonly memory: RecalledKnowledge;
+      /** The reason that the lookup failed. Omitted on success. */
+      readonly failure?: string;
+    }
+  | {
+      readonly type: 'moved';
+      readonly from: Phase;
+      readonly to: Phase;
+      readonly why: Transition;
+      readonly because: string;
+    }
+  | { readonly type: 'sighted'; readonly violations: readonly Violation[] }
+  | { readonly type: 'cleared'; readonly violations: readonly Violation[] }
+  | { readonly type: 'turn'; readonly turn: number; readonly run: string }
+  /** The turn is being redone in this run. */
+  | { readonly type: 'reset'; readonly turn: number; readonly run: string }
+  | {
+      readonly type: 'picture';
+      readonly evidence: EvidenceId;
+      readonly lines: readonly string[];
+      /** A summary of how clients were served. Omitted if there is no such data. */
+      readonly clients?: string;
+    }
+  /** An agent examined its input. */
+  | { readonly type: 'examined'; readonly evidence: Evidence; readonly report: AgentReport }
+  | { readonly type: 'looked'; readonly why: string; readonly evidence: readonly Evidence[] }
+  /** The reasoner chose to wait. */
+  | { readonly type: 'waited'; readonly why: string; readonly until: Instant }
+  | {
+      readonly type: 'thought';
+      readonly reasoner: string;
+      readonly model: string | null;
+      readonly board: readonly Hypothesis[];
+      readonly next: string;
+      readonly usd: number;
+      /** Notes for the user on how the result was produced. */
+      readonly notes?: readonly string[];
+      /** Versions of the prompt's parts, such as `system@1 on-call-triage@2`. */
+      readonly prompt?: string;
+    }
+  | {
+      readonly type: 'returned';
+      /** The kind of result that was returned to the reasoner. Omitted for a proposal. */
+      readonly about?: 'hypothesis' | 'conclusion' | 'repetition';
+      readonly missing: readonly string[];
+    }
+  | { readonly type: 'proposed'; readonly proposal: Proposal }
+  | {
+      readonly type: 'ruled';
+      readonly proposal: number;
+      readonly ruling: PolicyDecision;
+      readonly steps: readonly { readonly commands: readonly string[]; readonly ruling: PolicyDecision }[];
+      readonly basisHash: string;
+      readonly margin: string;
+    }
+  | {
+      readonly type: 'asked';
+      readonly proposal: number;
+      readonly question: string;
+      readonly expiresAt: Instant | null;
+      /** Description of the required approvers. */
+      readonly needs?: string;
+      /** Changes since a user last saw this plan, one per line. Omitted if it has not been seen before. */
+      readonly changes?: readonly string[];
+    }
+  | {
+      readonly type: 'decided';
+      readonly proposal: number;
+      readonly answer: 'approve' | 'deny';
+      readonly by: string;
+      readonly note: string;
+      /** Missing in histories from before decisions were signed. */
+      readonly signed?: boolean;
+      /** The approvals given and needed, if more than one is needed. */
+      readonly count?: { readonly have: number; readonly need: number };
+    }
+  /** A decision was rejected, for the given reason. */
+  | {
+      readonly type: 'unauthorised';
+      readonly proposal: number;
+      readonly answer: string;
+      readonly by: string;
+      readonly code: string;
+      readonly reason: string;
+    }
+  /** A user supplied different steps, which became a new proposal. */
+  | {
+      readonly type: 'amended';
+      readonly proposal: number;
+      readonly to: number;
+      readonly by: string;
+      readonly note: string;
+      /** Absent in histories from before amendments were signed. */
+      readonly signed?: boolean;
+    }
+  /** A user took over the ticket. Medic only monitors, and neither proposes nor acts. */
+  | { readonly type: 'taken'; readonly by: string; readonly reason: string }
+  /** More people were notified, because there was no response for too long. */
+  | { readonly type: 'told'; readonly who: readonly string[]; readonly waitingFor: string }
+  | { readonly type: 'stale'; readonly message: string; readonly reason: string }
+  | { readonly type: 'hint'; readonly by: string; readonly text: string }
+  | { readonly type: 'gate'; readonly granted: boolean; readonly reason: string }
+  | {
+      readonly type: 'acted';
+      readonly proposal: number;
+      readonly step: number;
+      readonly command: string;
+      readonly outcome: 'ok' | 'failed' | 'refused' | 'unknown';
+      readonly exit: number | null;
+      readonly journal: string;
+      readonly reason: string;
+    }
+  | { readonly type: 'settled'; readonly journal: string; readonly done: boolean; readonly reason: string }
+  | { readonly type: 'sampled'; readonly sample: VerificationSample; readonly inRow: number; readonly needed: number }
+  | {
+      readonly type: 'confirmed';
+      readonly hypothesis: HypothesisId;
+      readonly cause: Cause;
+      readonly evidence: readonly EvidenceId[];
+    }
+  | { readonly type: 'proof'; readonly result: VerificationResult; readonly reason: string; readonly overMs: number }
+  /** A rollback of a completed step was performed or attempted. */
+  | {
+      readonly type: 'undid';
+      /** Missing in histories from version 0.1. */
+      readonly proposal?: number;
+      readonly step: number;
+      readonly command: string;
+      readonly outcome: string;
+      /** Omitted if no command was run. */
+      readonly journal?: string;
+    }
+  | {
+      readonly type: 'concluded';
+      readonly conclusion: Conclusion;
+      readonly why: string;
+      readonly evidence: readonly EvidenceId[];
+    }
+  | { readonly type: 'reminded'; readonly waitingFor: string }
+  | { readonly type: 'escalated'; readonly reason: string; readonly brief: string }
+  | { readonly type: 'closed'; readonly phase: Phase; readonly by: string; readonly note: string }
+  | { readonly type: 'archived'; readonly report: string }
+  /** A post-mortem was drafted, or `note` explains why not. */
+  | { readonly type: 'drafted'; readonly file: string | null; readonly note: string };
+
+/**
+ * Maximum number of events in workflow state and query results. The archive and the workflow history contain all
+ * events.
+ */
+export const MAX_TIMELINE_EVENTS = 600;
+/**
+ * Maximum size of the timeline, in JSON characters. Temporal limits payloads to 2 MiB, and the timeline is only part of
+ * a ticket.
+ */
+const MAX_CHARACTERS = 600_000;
+
+/** The size-bounded timeline of one ticket. */
+export interface Timeline {
+  readonly events: readonly TimelineEvent[];
+  /** Sequence number of the next event, starting at 1. */
+  readonly nextSeq: number;
+}
+
+export const EMPTY_TIMELINE: Timeline = { events: [], nextSeq: 1 };
+
+/** Appends an event, and drops the oldest ones if the timeline is full. */
+export function appendTimelineEvent(
+  trail: Timeline,
+  at: Instant,
+  happening: TimelineEventData,
+): { trail: Timeline; event: TimelineEvent } {
+  const event: TimelineEvent = { seq: trail.nextSeq, at, ...happening };
+  const before = isRepeatedReminder(trail, happening) ? trail.events.slice(0, -1) : trail.events;
+  return { trail: { events: trimOldEvents([...before, event]), nextSeq: trail.nextSeq + 1 }, event };
+}
+
+/**
+ * Checks whether a reminder should replace the previous one. Only the first and last of a series are kept, because a
+ * year of reminders would crowd out other events.
+ */
+const isRepeatedReminder = ({ events }: Timeline, { type }: TimelineEventData): boolean =>
+  type === 'reminded' && events.length > 1 && events.slice(-2).every((event) => event.type === type);
+
+function trimOldEvents(events: readonly TimelineEvent[]): readonly TimelineEvent[] {
+  let from = Math.max(0, events.length - MAX_TIMELINE_EVENTS);
+  let excess = events.slice(from).reduce((sum, event) => sum + getJsonLength(event), -MAX_CHARACTERS);
+  for (; excess > 0 && from < events.length - 1; from += 1) excess -= getJsonLength(events[from] as TimelineEvent);
+  return from === 0 ? events : events.slice(from);
+}
+
+const lengthCache = new WeakMap<TimelineEvent, number>();
+
+/** Returns an event's JSON length. It is cached, because events never change. */
+function getJsonLength(event: TimelineEvent): number {
+  const known = lengthCache.get(event) ?? JSON.stringify(event).length;
+  lengthCache.set(event, known);
+  return known;
+}

@@ -1,0 +1,96 @@
+import type { Instant } from '../ids.js';
+import { msBetween } from '../ids.js';
+import type { Verdict } from '../monitor/reading.js';
+
+/**
+ * One verification sample after an action. It comes from Medic's own client and the host's process status, not from the
+ * reasoner.
+ */
+export interface VerificationSample {
+  readonly at: Instant;
+  /** `yes` if every health check that opens tickets had a result and passed. */
+  readonly healthy: Verdict;
+  /** Fingerprints of the violations in this sample. */
+  readonly broken: readonly string[];
+  /** Whether the named cause is gone. It is `unknown` for the cause `other`. */
+  readonly causeGone: Verdict;
+  /** The reason for a negative or unknown result, in one line. */
+  readonly reason: string;
+  /** A one-line summary of how the service's clients were served. Omitted if there is no such data. */
+  readonly clients?: string;
+  /**
+   * True if the only problems are delays, and Medic's machine is too busy to attribute them to the service. The sample
+   * counts neither for nor against the repair.
+   */
+  readonly late?: true;
+}
+
+export interface VerificationRule {
+  /** Required number of consecutive healthy samples. */
+  readonly samples: number;
+  /** Minimum time that they must span, with each sample counting as `sampleMs`. */
+  readonly windowMs: number;
+  readonly sampleMs: number;
+  /** Time after which sampling stops. */
+  readonly deadlineMs: number;
+  /**
+   * Lets a healthy streak that is in progress at the deadline run until it succeeds or fails. Missing in older tickets.
+   */
+  readonly letsRowEnd?: boolean;
+}
+
+export type VerificationResult = 'healthy' | 'unhealthy' | 'unknown';
+
+/** The state of a verification. `open` means that sampling continues. */
+export interface VerificationState {
+  readonly result: VerificationResult | 'open';
+  /** Number of consecutive healthy samples so far. */
+  readonly inRow: number;
+  readonly reason: string;
+}
+
+/**
+ * Evaluates the samples so far. A healthy result needs enough consecutive good samples to span the window, with the
+ * cause gone in each. At the deadline, the result is unhealthy if the last sample shows a known failure, and otherwise
+ * unknown.
+ */
+export function evaluateVerification(
+  samples: readonly VerificationSample[],
+  rule: VerificationRule,
+  elapsedMs: number,
+): VerificationState {
+  const row = getHealthyStreak(samples);
+  const first = row[0];
+  const last = row.at(-1);
+  const spanMs = first && last ? msBetween(first.at, last.at) + rule.sampleMs : 0;
+  if (row.length >= rule.samples && spanMs >= rule.windowMs)
+    return { result: 'healthy', inRow: row.length, reason: `healthy ${row.length} of ${rule.samples}; cause gone` };
+  const latest = samples.at(-1);
+  const reason = latest?.reason ?? 'no sample yet';
+  const goesOn = rule.letsRowEnd === true && row.length > 0 && elapsedMs < MAX_DEADLINE_FACTOR * rule.deadlineMs;
+  if (elapsedMs < rule.deadlineMs || goesOn) return { result: 'open', inRow: row.length, reason };
+  return { result: getResultAtDeadline(latest), inRow: row.length, reason };
+}
+
+/** Hard limit, as a multiple of the deadline, so that late samples cannot extend a streak forever. */
+const MAX_DEADLINE_FACTOR = 2;
+
+function getHealthyStreak(samples: readonly VerificationSample[]): readonly VerificationSample[] {
+  const told = samples.filter(({ late }) => !late);
+  const lastBad = told.findLastIndex((sample) => sample.healthy !== 'yes' || sample.causeGone !== 'yes');
+  return told.slice(lastBad + 1);
+}
+
+function getResultAtDeadline(latest: VerificationSample | undefined): VerificationResult {
+  if (!latest) return 'unknown';
+  return latest.healthy === 'no' || latest.causeGone === 'no' ? 'unhealthy' : 'unknown';
+}
+
+/**
+ * Returns the violations in the last sample that were not active just before the first action. They mean that the
+ * repair made things worse.
+ */
+export function listNewViolations(before: readonly string[], samples: readonly VerificationSample[]): string[] {
+  const known = new Set(before);
+  return (samples.at(-1)?.broken ?? []).filter((name) => !known.has(name));
+}

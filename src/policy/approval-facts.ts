@@ -1,0 +1,67 @@
+import type { ApprovalFact, ApprovalFacts, Inverse, Step } from '../domain/approval/proposal.js';
+import { toCanonicalJson } from '../domain/canonical.js';
+import { serializeCall } from '../domain/diagnosis/query.js';
+import type { Instant, Target } from '../domain/ids.js';
+import type { Influence } from './classifier.js';
+import { listAffectedMembers, listOtherImpairedMembers } from './impaired.js';
+import { findTightestMargin, getUnlistedReason, getUnreliableStateReason, type Margin } from './quorum.js';
+import type { QuorumState } from './quorum-state.js';
+
+export interface ApprovalFactsInput {
+  readonly step: Step;
+  readonly influence: Influence;
+  readonly quorum: QuorumState;
+  readonly precondition: { readonly verdict: string } | null;
+  readonly targetFacts: readonly ApprovalFact[];
+  readonly now: Instant;
+  readonly maxPictureAgeMs: number;
+}
+
+/**
+ * Returns the facts that a policy decision is based on. They are always in the same order and exclude times, ages and
+ * leaders, so they stay stable on a busy cluster until something relevant changes.
+ */
+export function buildApprovalFacts({
+  step,
+  influence,
+  quorum,
+  precondition,
+  targetFacts,
+  ...clock
+}: ApprovalFactsInput): ApprovalFacts {
+  const member = quorum.members.find(({ id }) => id === step.target);
+  const elsewhere = listOtherImpairedMembers(quorum, [...listAffectedMembers(quorum, influence), step.target]);
+  const margin = findTightestMargin(quorum, influence.takesAway);
+  const unreadable =
+    getUnreliableStateReason({ picture: quorum, ...clock }) ?? getUnlistedReason(quorum, influence.takesAway);
+  return [
+    ...[...targetFacts].sort((a, b) => (a.fact < b.fact ? -1 : 1)),
+    ...(member ? [createEqualityFact(`${step.target} alive`, member.alive)] : []),
+    { fact: 'impaired elsewhere', value: elsewhere.map(({ id }) => id).join(', ') || 'none', compare: 'fewer' },
+    { fact: 'gaps in the picture', value: unreadable ? 'it cannot be relied on' : 'none', compare: 'fewer' },
+    ...(margin && !unreadable ? [createMarginFact(margin)] : []),
+    createEqualityFact('precondition', precondition?.verdict ?? 'none'),
+    createEqualityFact('command', serializeCall(step.call)),
+    createEqualityFact('undo', serializeRollback(step.inverse)),
+  ];
+}
+
+/** Describes the group with the smallest quorum margin, for display. */
+export function describeQuorumMargin(quorum: QuorumState, victims: readonly Target[]): string {
+  const margin = findTightestMargin(quorum, victims);
+  if (!margin) return 'no group';
+  const unknown = margin.unknown > 0 ? `, ${margin.unknown} unknown` : '';
+  return `tightest group ${margin.group}: ${margin.live} of ${margin.voters} live${unknown}, ${margin.need} needed`;
+}
+
+const createEqualityFact = (fact: string, value: string): ApprovalFact => ({ fact, value, compare: 'equal' });
+
+const createMarginFact = ({ spare: value }: Margin): ApprovalFact => ({
+  fact: 'tightest quorum margin',
+  value,
+  compare: 'margin',
+});
+
+/** Serializes a step's rollback for the approval facts. */
+export const serializeRollback = (inverse: Inverse): string =>
+  toCanonicalJson(inverse.kind === 'restore' ? { kind: inverse.kind, call: inverse.call } : { kind: inverse.kind });

@@ -1,0 +1,41 @@
+import type { Target } from '../domain/ids.js';
+import type { Influence } from './classifier.js';
+import type { Classification } from './classify.js';
+import type { Member, QuorumState } from './quorum-state.js';
+
+/**
+ * Returns everything that a step may act on. If no classifier knows this for certain, it assumes the worst: the target
+ * and every member named in the command stop serving. If the names are decided at run time, it assumes all members.
+ */
+export function getBlastRadius(
+  { worst: verdict, parts }: Classification,
+  target: Target,
+  quorum: QuorumState,
+): Influence {
+  if (verdict.kind !== 'mutate') return { touches: [], takesAway: [] };
+  const { influence } = verdict;
+  if (!influence.unknown) return influence;
+  const texts = parts.map(({ text }) => text);
+  const isMeant = (member: Member) => influence.anything || member.id === target || isNamedIn(texts, member);
+  const members = quorum.members.filter(isMeant).map(({ id }) => id);
+  return {
+    ...influence,
+    touches: distinct([...influence.touches, target, ...members]),
+    takesAway: distinct([...influence.takesAway, ...members]),
+  };
+}
+
+const distinct = (targets: readonly Target[]): Target[] => [...new Set(targets)];
+
+/**
+ * Checks whether a member is named as a whole word. `tikv-1` is named in `docker restart tikv-1`, but not in `docker
+ * restart tikv-10`.
+ */
+const isNamedIn = (texts: readonly string[], { id, aka = [] }: Member): boolean =>
+  [id, ...aka].some((name) => texts.some((text) => containsWholeWord(text, name)));
+
+function containsWholeWord(text: string, name: string): boolean {
+  for (let at = text.indexOf(name); at >= 0; at = text.indexOf(name, at + 1))
+    if (!/[\w-]/.test(`${text.charAt(at - 1)}${text.charAt(at + name.length)}`)) return true;
+  return false;
+}

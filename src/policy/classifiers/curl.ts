@@ -1,0 +1,146 @@
+import type { HttpCall } from '../../domain/diagnosis/query.js';
+import {
+  ANY_MUTATION,
+  type Argv,
+  type CommandClass,
+  type CommandClassifier,
+  type HttpClassifier,
+  restrictedQuery,
+  UNKNOWN_MUTATION,
+} from '../classifier.js';
+import { findApiAtEndpoint, type Inventory } from '../inventory.js';
+import { type ParsedOption, readOptions } from '../shell/options.js';
+import { isLiteral, literal } from '../shell/words.js';
+import { classifyHttp } from './http.js';
+
+/** The rules for classifying HTTP requests that a program sends, based on the API that listens on the endpoint. */
+export interface HttpClientRules extends Inventory {
+  readonly httpClassifiers: readonly HttpClassifier[];
+}
+
+/**
+ * Classifies `curl` and `wget` as the single HTTP call that they send. An unrecognized option makes the command
+ * unknown. If it may also modify something, it could modify anything, because URLs can contain their own glob patterns.
+ */
+export const buildHttpClientClassifiers = (senders: HttpClientRules): readonly CommandClassifier[] => [
+  { program: 'curl', classify: (argv) => classifyRequest(argv, parseCurl(argv), senders) },
+  { program: 'wget', classify: (argv) => classifyRequest(argv, parseWget(argv), senders) },
+];
+
+/** An HTTP request to an endpoint whose API has not been determined yet. */
+interface ParsedRequest extends Omit<HttpCall, 'api'> {
+  readonly endpoint: string;
+}
+
+function classifyRequest({ words }: Argv, sent: ParsedRequest | null, senders: HttpClientRules): CommandClass | null {
+  if (!sent) return words.some(({ text }) => NON_GET_OPTION.test(text)) ? ANY_MUTATION : null;
+  const { endpoint, ...call } = sent;
+  const { httpClassifiers } = senders;
+  const api = findApiAtEndpoint(endpoint, senders);
+  if (api !== undefined) return classifyHttp({ ...call, api }, httpClassifiers);
+  // A name that is not in the inventory may still resolve to a member.
+  const verdicts = httpClassifiers.map((row) => classifyHttp({ ...call, api: row.api }, [row]));
+  const worse = verdicts.find((verdict) => verdict.kind !== 'read' && verdict !== UNKNOWN_MUTATION);
+  return worse ?? (call.method === 'GET' ? restrictedQuery(`${endpoint} is not in the inventory`) : null);
+}
+
+/** Matches options that can make a request something other than a GET. */
+const NON_GET_OPTION = /^-[a-zA-Z]*[XdFTK]|^--(request|data|json|form|upload|config|method|post|body)/;
+
+/**
+ * Recognized curl options: those that only affect the output or connection, and those that build the request. `-L`,
+ * `-K`, `-T`, `-x` and `-u` are not recognized.
+ */
+const CURL = {
+  flags: 'sSfikvgN46GI',
+  valued: 'XmdHowE',
+  longs: [
+    ...[
+      'silent',
+      'show-error',
+      'fail',
+      'fail-with-body',
+      'include',
+      'insecure',
+      'verbose',
+      'globoff',
+      'no-buffer',
+      'get',
+      'head',
+    ],
+    ...['compressed', 'http1.1', 'http2', 'no-progress-meter', 'tlsv1.2', 'ipv4'],
+  ],
+  longValued: [
+    ...[
+      'request',
+      'max-time',
+      'connect-timeout',
+      'retry',
+      'retry-delay',
+      'data',
+      'data-raw',
+      'data-urlencode',
+      'header',
+      'output',
+    ],
+    ...['write-out', 'cacert', 'capath', 'cert', 'key', 'cert-type', 'key-type', 'url'],
+  ],
+  order: 'mixed',
+} as const;
+
+function parseCurl({ words }: Argv): ParsedRequest | null {
+  const options = readOptions(words.slice(1), CURL);
+  const urls = [...(options?.operands ?? []), ...getOptionValues(options?.given ?? [], ['url']).map(literal)];
+  const [url, second] = urls;
+  if (!options || !url || second || !isLiteral(url) || !options.given.every(isHarmless)) return null;
+  const data = getOptionValues(options.given, ['d', 'data', 'data-raw', 'data-urlencode']);
+  const asks = options.given.some(({ name }) => /^(G|get|I|head)$/.test(name));
+  const method = getLastOptionValue(options.given, ['X', 'request']) ?? (data.length === 0 || asks ? 'GET' : 'POST');
+  const more = asks && data.length > 0 ? `${url.text.includes('?') ? '&' : '?'}${data.map(encodeURI).join('&')}` : '';
+  return toParsedRequest({ url: url.text + more, method, body: asks ? null : (data.at(-1) ?? null) });
+}
+
+/**
+ * Rejects unsafe option values. `@` makes curl read a file, `%output` makes it write one, and a header may override the
+ * method.
+ */
+function isHarmless({ name, value }: ParsedOption): boolean {
+  if (name === 'o' || name === 'output') return value === '/dev/null' || value === '-';
+  if (name === 'H' || name === 'header') return /^(Accept|Content-Type):/i.test(value ?? '');
+  if (name === 'w' || name === 'write-out') return !/^@|%output/.test(value ?? '');
+  if (name === 'retry') return /^\d$/.test(value ?? '');
+  if (name === 'data-urlencode') return !value?.includes('@');
+  return name !== 'd' && name !== 'data' ? true : !value?.startsWith('@');
+}
+
+function parseWget({ words }: Argv): ParsedRequest | null {
+  const options = readOptions(words.slice(1), { flags: 'qS', valued: 'OTt', order: 'mixed' });
+  const [url, second] = options?.operands ?? [];
+  if (!options || !url || second || !isLiteral(url)) return null;
+  const output = getLastOptionValue(options.given, ['O']);
+  return output === '-' || output === '/dev/null'
+    ? toParsedRequest({ url: url.text, method: 'GET', body: null })
+    : null;
+}
+
+function toParsedRequest({
+  url,
+  method,
+  body,
+}: {
+  url: string;
+  method: string;
+  body: string | null;
+}): ParsedRequest | null {
+  const [, endpoint, path = '/'] = /^(?:https?:\/\/)?([A-Za-z0-9.-]+(?::\d+)?)(\/[^{}[\]]*)?$/.exec(url) ?? [];
+  if (!endpoint || !isMethod(method)) return null;
+  return { kind: 'http', endpoint, method, path, ...(body === null ? {} : { body }) };
+}
+
+const isMethod = (text: string): text is HttpCall['method'] => /^(GET|POST|PUT|DELETE)$/.test(text);
+
+const getOptionValues = (given: readonly ParsedOption[], names: readonly string[]): readonly string[] =>
+  given.flatMap(({ name, value }) => (value !== null && names.includes(name) ? [value] : []));
+
+const getLastOptionValue = (given: readonly ParsedOption[], names: readonly string[]): string | null =>
+  getOptionValues(given, names).at(-1) ?? null;

@@ -1,0 +1,101 @@
+import {
+  type Argv,
+  type CommandClass,
+  type CommandClassifier,
+  READ,
+  restrictedQuery,
+  type Word,
+} from '../classifier.js';
+import type { Inventory } from '../inventory.js';
+import { LOG_READERS } from '../readers/files.js';
+import { NETWORK_CLASSIFIERS, NETWORK_READERS } from '../readers/network.js';
+import { buildProgramClassifiers } from '../readers/reader.js';
+import { SERVICE_CLASSIFIERS } from '../readers/services.js';
+import { SYSTEM_READERS } from '../readers/system.js';
+import { readOptions } from '../shell/options.js';
+import { isFormattingVariable, isPublicVariable } from '../shell/variables.js';
+import { isLiteral, literal } from '../shell/words.js';
+import { XARGS } from '../shell/wrappers.js';
+import { isReadable } from './restricted-paths.js';
+
+/** Builtins that are harmless with any arguments. Dangerous builtins are refused during flattening. */
+const BUILTINS = ['echo', 'true', 'false', ':', 'test', '[', 'read', 'exit', 'return', 'break', 'continue'];
+const QUIET_BUILTINS = ['shift', 'pwd', 'wait', 'unset', 'command', 'type', 'trap', 'times', 'jobs'];
+
+const SHOWS_ENV_QUERY = restrictedQuery('it shows the environment, where secrets may stand');
+
+/** Programs that shut down or restart a whole host, whether Medic's own or another. */
+const SHUTDOWN_PROGRAMS = ['reboot', 'shutdown', 'poweroff', 'halt', 'kexec', 'telinit'];
+const SHUTDOWN_SUBCOMMANDS =
+  /^(reboot|soft-reboot|poweroff|halt|kexec|exit|isolate|rescue|emergency|suspend|hibernate|hybrid-sleep|switch-root)$/;
+const KILL_BY_NAME_PROGRAMS = ['pkill', 'killall', 'skill', 'fuser'];
+
+/**
+ * Classifiers for everything that is not a plain reader: builtins, commands such as `sudo` and `kill`, and commands
+ * that are always forbidden.
+ */
+export const OTHER_CLASSIFIERS: readonly CommandClassifier[] = [
+  ...[...BUILTINS, ...QUIET_BUILTINS].map((program) => createClassifier(program, () => READ)),
+  createClassifier('printf', ({ words }) =>
+    words.some(({ text }) => /%[-+ 0#]*\d{5}/.test(text)) ? restrictedQuery('it fills all memory') : READ,
+  ),
+  createClassifier('env', () => SHOWS_ENV_QUERY),
+  createClassifier('printenv', ({ words }) =>
+    hasSpecificArguments(words) && words.slice(1).every(({ text }) => isPublicVariable(text)) ? READ : SHOWS_ENV_QUERY,
+  ),
+  createClassifier('set', ({ words }) => (hasSpecificArguments(words) ? READ : SHOWS_ENV_QUERY)),
+  createClassifier('export', ({ words }) =>
+    hasSpecificArguments(words) ? (words.slice(1).every(isFormattingExport) ? READ : null) : SHOWS_ENV_QUERY,
+  ),
+  createClassifier('kill', classifyKill),
+  createClassifier('tee', ({ words }) => (words.slice(1).every(({ text }) => text === '/dev/null') ? READ : null)),
+  { program: 'sudo', classify: classifySudo },
+  createClassifier('xargs', ({ words }) => (isArgFileReadable(words.slice(1)) ? READ : null)),
+  createClassifier('cd', ({ words }) => (words.length === 2 && words.slice(1).every(isReadable) ? READ : null)),
+  createClassifier('systemctl', ({ words }) =>
+    words.some(({ text }) => SHUTDOWN_SUBCOMMANDS.test(text)) ? forbid('it takes the whole host away') : null,
+  ),
+  ...SHUTDOWN_PROGRAMS.map((program) => createClassifier(program, () => forbid('it takes the whole host away'))),
+  ...KILL_BY_NAME_PROGRAMS.map((program) =>
+    createClassifier(program, () => forbid('it ends processes by a pattern, and may hit others; name one pid')),
+  ),
+];
+
+function createClassifier(program: string, classify: (argv: Argv) => CommandClass | null): CommandClassifier {
+  return { program, classify };
+}
+
+const forbid = (reason: string): CommandClass => ({ kind: 'forbidden', reason });
+
+/** Checks whether the command has specific arguments. With none, or with `-p`, it prints all variables. */
+const hasSpecificArguments = ([, first]: readonly Word[]): boolean => first !== undefined && first.text !== '-p';
+
+/** Allows exporting only variables that affect output formatting. Any other could change what later programs do. */
+const isFormattingExport = ({ text }: Word): boolean => isFormattingVariable(text.replace(/=.*$/s, ''));
+
+/**
+ * Classifies `kill`. A PID decided at run time is forbidden, because the policy cannot tell which process it would hit.
+ */
+function classifyKill({ words }: Argv): CommandClass | null {
+  const args = words.slice(1).map(({ text }) => text);
+  if (words.every(isLiteral)) return /^(-l( \w+)?|-0( [1-9]\d*)+)$/.test(args.join(' ')) ? READ : null;
+  return forbid('which process it would signal is decided at run time; name its pid');
+}
+
+const isArgFileReadable = (args: readonly Word[]): boolean =>
+  (readOptions(args, XARGS)?.given ?? []).every(
+    ({ name, value }) => !/^(a|arg-file)$/.test(name) || isReadable(literal(value ?? '')),
+  );
+
+/** Programs that are safe to run as root, because the only file contents that they show are logs. */
+const ROOT_SAFE_CLASSIFIERS: readonly CommandClassifier[] = [
+  ...buildProgramClassifiers({ ...SYSTEM_READERS, ...NETWORK_READERS, ...LOG_READERS }),
+  ...NETWORK_CLASSIFIERS,
+  ...SERVICE_CLASSIFIERS,
+];
+
+function classifySudo(argv: Argv, host: string | null, inventory: Inventory): CommandClass | null {
+  const words = readOptions(argv.words.slice(1), { flags: 'n' })?.operands ?? [];
+  const rows = ROOT_SAFE_CLASSIFIERS.filter(({ program }) => program === words[0]?.text);
+  return rows.some((one) => one.classify({ ...argv, words }, host, inventory)?.kind === 'read') ? READ : null;
+}

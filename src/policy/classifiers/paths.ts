@@ -1,0 +1,30 @@
+import type { Word } from '../classifier.js';
+import { isLiteral } from '../shell/words.js';
+
+/**
+ * Normalizes a path by resolving `//`, `/./` and `/x/..`, so that equivalent paths compare equal. Symlinks are not
+ * followed, because the policy does no I/O.
+ */
+export function normalisePath(path: string): string {
+  const kept: string[] = [];
+  for (const segment of path.split('/')) {
+    if (segment === '' || segment === '.') continue;
+    if (segment === '..' && kept.length > 0 && kept.at(-1) !== '..') kept.pop();
+    else if (segment !== '..' || !path.startsWith('/')) kept.push(segment);
+  }
+  return (path.startsWith('/') ? '/' : '') + kept.join('/');
+}
+
+/** Checks whether `inner` equals `outer` or is under it. Both paths must be normalized. */
+export const isWithin = (inner: string, outer: string): boolean =>
+  inner === outer || inner.startsWith(outer === '/' ? '/' : `${outer}/`);
+
+/** Returns the folder that contains every expansion of a word, or the path itself if it has no expansions. */
+export function getStaticPathPrefix(word: Word): string {
+  const special = isLiteral(word) ? -1 : word.text.search(/[*?[@+!{$`~]/);
+  if (special < 0) return normalisePath(word.text);
+  return normalisePath(word.text.slice(0, word.text.lastIndexOf('/', special) + 1));
+}
+
+/** Path segment that means every file under the preceding folder. Bash itself never gives `**` that meaning here. */
+export const RECURSIVE_GLOB = '**';

@@ -1,0 +1,126 @@
+import type { Word } from '../classifier.js';
+import { normalisePath, RECURSIVE_GLOB } from './paths.js';
+
+/**
+ * Restricted paths: secrets, process internals, raw devices and endless files. `*` matches any name. Everything under
+ * these paths is also restricted.
+ */
+const RESTRICTED_PATHS = [
+  ...['root', 'cwd', 'exe', 'fd', 'fdinfo', 'mem', 'environ', 'map_files', 'task'].map((name) => `/proc/*/${name}`),
+  ...['/proc/kcore', '/proc/kmem', '/proc/kmsg', '/proc/kallsyms', '/proc/sysrq-trigger', '/proc/keys'],
+  ...['/sys/kernel/debug', '/sys/kernel/tracing', '/sys/kernel/security', '/dev/*'],
+  ...['/etc/shadow', '/etc/shadow-', '/etc/gshadow', '/etc/gshadow-', '/etc/sudoers', '/etc/sudoers.d'],
+  ...['/etc/ssl/private', '/etc/krb5.keytab', '/etc/kubernetes/admin.conf', '/etc/security/opasswd'],
+  ...[
+    '/run/initctl',
+    '/run/secrets',
+    '/var/run/secrets',
+    '/run/credentials',
+    '/var/lib/kubelet',
+    '/etc/letsencrypt',
+    '/etc/wireguard',
+  ],
+].map((path) => path.slice(1).split('/'));
+
+/** Paths under `/dev` that are treated like standard input, and so are allowed. */
+const STDIN_ALIASES: Readonly<Record<string, string>> = { '/dev/stdin': '-', '/dev/null': '-' };
+
+/** File and folder names that indicate secrets in any location. */
+const SECRET_NAME =
+  /^\.(ssh|aws|azure|gnupg|kube|docker|config|netrc|pgpass|my\.cnf|mylogin\.cnf|\w*history|git-credentials|env(\..+)?|vault-token)$|^id_(rsa|dsa|ecdsa|ed25519)$|_key$|[-_.]?key\.pem$|\.(key|p12|pfx|jks|keystore|keytab|kdbx|ovpn)$|^(credentials?|secrets?|passwords?|passwd-s3fs|tokens?)(\.\w+)?$/i;
+
+/** One example of each kind of secret name, used to test whether a glob could match it. */
+const SECRET_NAME_EXAMPLES = [
+  ...[
+    '.ssh',
+    '.aws',
+    '.azure',
+    '.gnupg',
+    '.kube',
+    '.docker',
+    '.config',
+    '.netrc',
+    '.pgpass',
+    '.my.cnf',
+    '.bash_history',
+  ],
+  ...['.git-credentials', '.env', '.vault-token', 'id_rsa', 'id_ecdsa', 'id_ed25519', 'ssh_host_rsa_key', 'key.pem'],
+  ...['server.key', 'client-key.pem', 'server.p12', 'server.pfx', 'server.jks', 'server.keystore', 'user.keytab'],
+  ...[
+    'credentials',
+    'credentials.json',
+    'secrets',
+    'secret.yaml',
+    'secrets.yaml',
+    'passwords',
+    'password.txt',
+    'token',
+  ],
+];
+
+/** Folders that are not used for keys, so globs and recursive searches may read everything in them. */
+const UNRESTRICTED_FOLDERS =
+  /^\/(var\/log|etc\/(systemd|sysctl\.d|logrotate\.d|cron\.d)|usr\/(share|lib)|lib\/systemd)(\/|$)|\/(logs?|conf)(\/|$)/;
+
+/**
+ * Access level of a path. `open` may be read, `secret` may reveal sensitive data, and `unknown` is decided at run time.
+ */
+export type PathAccess = 'open' | 'secret' | 'unknown';
+
+/**
+ * Determines whether a query may read this path. The path must be absolute, because the working directory is not part
+ * of the command. It must also be unable to match any restricted path.
+ */
+export function getPathAccess(word: Word): PathAccess {
+  if (word.pipe || word.text === '-' || STDIN_ALIASES[word.text] === '-') return 'open';
+  if (word.dynamic || !word.text.startsWith('/')) return 'unknown';
+  const path = normalisePath(word.text);
+  const segments = path.slice(1).split('/');
+  const names = segments.map((segment) =>
+    word.multi ? createGlobMatcher(segment) : (name: string) => name === segment,
+  );
+  const tree = segments.indexOf(RECURSIVE_GLOB);
+  if (isRestricted(tree < 0 ? names : names.slice(0, tree)) || segments.some((segment) => SECRET_NAME.test(segment)))
+    return 'secret';
+  if (tree >= 0) return canReadRecursively(path, names.at(-1) ?? matchNothing) ? 'open' : 'secret';
+  if (!word.multi || UNRESTRICTED_FOLDERS.test(path) || /^\/(proc|sys)\//.test(path)) return 'open';
+  const couldBeSecret = segments.some(
+    (segment, at) => /[*?[(]/.test(segment) && SECRET_NAME_EXAMPLES.some((name) => names[at]?.(name)),
+  );
+  return couldBeSecret ? 'secret' : 'open';
+}
+
+type NameMatcher = (name: string) => boolean;
+
+const isRestricted = (names: readonly NameMatcher[]): boolean =>
+  RESTRICTED_PATHS.some((closed) => closed.every((name, at) => (name === '*' ? at in names : names[at]?.(name))));
+
+export const isReadable = (word: Word): boolean => getPathAccess(word) === 'open';
+
+const matchNothing: NameMatcher = () => false;
+
+/**
+ * Checks whether a folder may be read recursively. Either it contains nothing restricted, or the file name pattern
+ * cannot match a secret.
+ */
+function canReadRecursively(path: string, last: NameMatcher): boolean {
+  if (UNRESTRICTED_FOLDERS.test(path)) return true;
+  if (/^\/(proc|sys|dev|run|\*)/.test(path) || path.endsWith(RECURSIVE_GLOB)) return false;
+  return ![...SECRET_NAME_EXAMPLES, ...RESTRICTED_PATHS.map((closed) => closed.at(-1) ?? '')].some(
+    (name) => name !== '*' && last(name),
+  );
+}
+
+/**
+ * Returns a function that tests whether a glob could match a name. Character classes and extended globs are assumed to
+ * match anything.
+ */
+function createGlobMatcher(segment: string): NameMatcher {
+  const rough = segment.replace(/(\[|[@+!?*]\().*$/s, '*');
+  const source = rough
+    .replace(/[.+^${}()|\\\]]/g, String.raw`\$&`)
+    .replace(/\*+/g, '.*')
+    .replace(/\?/g, '.');
+  const pattern = new RegExp(`^${source}$`, 's');
+  return (name) => (name.startsWith('.') && /^[*?]/.test(segment) ? false : pattern.test(name));
+}

@@ -1,0 +1,249 @@
+import {
+  type ApprovalFact,
+  type ApprovalFacts,
+  getPolicyActionName,
+  getStrictestDecision,
+  type PolicyDecision,
+  type PolicyDecisionKind,
+  type Step,
+} from '../domain/approval/proposal.js';
+import type { Cause } from '../domain/diagnosis/cause.js';
+import type { Call } from '../domain/diagnosis/query.js';
+import type { ErrorCode } from '../domain/errors.js';
+import type { Instant } from '../domain/ids.js';
+import type { Verdict } from '../domain/monitor/reading.js';
+import type { Phase } from '../domain/ticket/phases.js';
+import { prefixStepFacts } from '../domain/ticket/rest-of-plan.js';
+import { buildApprovalFacts, describeQuorumMargin } from './approval-facts.js';
+import { decideApproval } from './approve.js';
+import { getBlastRadius } from './blast-radius.js';
+import { type CommandClass, type Influence, UNKNOWN_MUTATION } from './classifier.js';
+import { type Classification, type ClassificationRules, classify } from './classify.js';
+import { describePart } from './display.js';
+import { isTargetWithin } from './impaired.js';
+import { resolveMemberAliases } from './member-aliases.js';
+import type { Autonomy, PolicyFile, Rate } from './policy-file.js';
+import { checkQuorum, getUnreliableStateReason } from './quorum.js';
+import type { QuorumState } from './quorum-state.js';
+
+/** The actions that the ticket's agent may propose to run without approval. */
+export interface AgentScope {
+  readonly agent: string;
+  readonly actions: readonly string[];
+}
+
+export interface StepPolicyInput {
+  readonly step: Step;
+  /** Hash of the playbook that the step belongs to. Omitted if it belongs to none. */
+  readonly playbook?: string;
+  readonly phase: Phase;
+  readonly cause: Cause;
+  readonly scope: AgentScope;
+  readonly autonomy: Autonomy;
+  readonly policy: PolicyFile;
+  readonly rules: ClassificationRules;
+  readonly quorum: QuorumState;
+  /** The action's precondition, evaluated on the same facts. `null` if the step is not a catalogue action. */
+  readonly precondition: { readonly verdict: Verdict; readonly reason: string } | null;
+  /** Number of runs of this action on this target within its pre-approval window, across all tickets. */
+  readonly recentActs: number;
+  /** Reason that the action needs approval this time, even if the policy pre-approves it. */
+  readonly askFirst: string | null;
+  readonly now: Instant;
+  readonly maxPictureAgeMs: number;
+  /** The target's identity: name, ID, address and start time. */
+  readonly targetFacts: readonly ApprovalFact[];
+}
+
+export interface StepEvaluation {
+  readonly ruling: PolicyDecision;
+  readonly basis: ApprovalFacts;
+  /** Every command that would run, flattened for the approver. */
+  readonly commands: readonly string[];
+  /** Description of the group with the smallest quorum margin. */
+  readonly margin: string;
+  /** Rate limit of the applicable pre-approval, for the gate to enforce. `null` if there is none. */
+  readonly rate: Rate | null;
+}
+
+/**
+ * Makes the policy decision for one step. It is pure, so the same input gives the same result when proposing and again
+ * just before acting.
+ */
+export function evaluateStepPolicy(input: StepPolicyInput): StepEvaluation {
+  if (input.step.patch) return evaluatePatchPolicy(input);
+  const found = resolveMemberAliases(classify(input.step.call, input.rules), input.quorum);
+  const influence = getBlastRadius(found, input.step.target, input.quorum);
+  return {
+    ruling: applyObserveOnly(runChecks(found, influence, input), input),
+    basis: buildApprovalFacts({ ...input, influence }),
+    commands: found.parts.map(describePart),
+    margin: describeQuorumMargin(input.quorum, influence.takesAway),
+    rate: findPreApproval(input)?.max ?? null,
+  };
+}
+
+/**
+ * Makes the policy decision for a code patch, which Medic never runs. A person is asked to apply it, and to approve
+ * once it is deployed.
+ */
+function evaluatePatchPolicy(input: StepPolicyInput): StepEvaluation {
+  const nothing: Influence = { touches: [], takesAway: [] };
+  const asks: PolicyDecision = {
+    kind: 'needs-approval',
+    reason: 'a person applies it and deploys it, and approves then: Medic changes no code',
+  };
+  return {
+    ruling: applyObserveOnly(checkPhase(input) ?? checkPrecondition(UNKNOWN_MUTATION, input) ?? asks, input),
+    basis: buildApprovalFacts({ ...input, influence: nothing }),
+    ...{ commands: [], margin: '', rate: null },
+  };
+}
+
+/** Makes the policy decision for a plan, which is that of its worst step. */
+export function evaluatePlanPolicy(inputs: readonly StepPolicyInput[]): {
+  readonly ruling: PolicyDecision;
+  /** Approval facts of all steps. Those of step N are prefixed with `step N: `. */
+  readonly basis: ApprovalFacts;
+  readonly steps: readonly StepEvaluation[];
+} {
+  const steps = inputs.map(evaluateStepPolicy);
+  return {
+    ruling: getStrictestDecision(steps.map((step) => step.ruling)),
+    basis: steps.flatMap((step, index) => prefixStepFacts(index + 1, step.basis)),
+    steps,
+  };
+}
+
+/** Makes the policy decision for a query, which may run only if every part is read-only. */
+export function evaluateQueryPolicy(call: Call, rules: ClassificationRules): PolicyDecision {
+  const found = classify(call, rules);
+  return (
+    checkForbidden(found) ??
+    checkReadOnly(found) ??
+    createDecision('forbidden', 'MEDIC_POLICY_PHASE', explainNotReadOnly(found))
+  );
+}
+
+const ACTION_PHASES: readonly Phase[] = ['proposing', 'awaiting-approval', 'remediating', 'undoing'];
+
+/**
+ * Runs the checks in order, and the first one that returns a decision wins. Each check may rely on the earlier ones.
+ */
+function runChecks(found: Classification, influence: Influence, input: StepPolicyInput): PolicyDecision {
+  return (
+    checkForbidden(found) ??
+    checkReadOnly(found) ??
+    checkPhase(input) ??
+    checkRestrictedQuery(found.worst) ??
+    checkPrecondition(found.worst, input) ??
+    (isRestorative(found.worst) ? null : checkStepQuorum(found.worst, influence, input)) ??
+    checkBlastRadius(influence, input) ??
+    decideApproval({ ...input, preApproval: findPreApproval(input), unreadable: getStateProblem(input) })
+  );
+}
+
+/**
+ * Applies observe-only mode. Proposals are still shown, but running a step is forbidden regardless of who approved it.
+ */
+function applyObserveOnly(ruling: PolicyDecision, { autonomy, phase }: StepPolicyInput): PolicyDecision {
+  if (autonomy !== 'observe' || ruling.kind === 'read' || ruling.kind === 'forbidden') return ruling;
+  const kind = phase === 'remediating' || phase === 'undoing' ? 'forbidden' : ruling.kind;
+  return createDecision(
+    kind,
+    'MEDIC_POLICY_OBSERVE',
+    `this subject is only observed, nothing runs; else: ${ruling.reason}`,
+  );
+}
+
+function checkForbidden({ worst: verdict, code }: Classification): PolicyDecision | null {
+  if (verdict.kind !== 'self' && verdict.kind !== 'forbidden') return null;
+  return createDecision('forbidden', code ?? 'MEDIC_POLICY_FORBIDDEN', verdict.reason);
+}
+
+const checkReadOnly = ({ worst: verdict }: Classification): PolicyDecision | null =>
+  verdict.kind === 'read' ? { kind: 'read', reason: 'it only reads' } : null;
+
+/** Explains why a call is not read-only. A query that needs approval can still be proposed as a step. */
+const explainNotReadOnly = (found: Classification): string =>
+  found.worst.kind === 'mutate' && found.worst.query
+    ? `it is a query that needs approval (${found.worst.query}): propose it as a step`
+    : `it is no read: ${formatMutatingParts(found)}`;
+
+const formatMutatingParts = ({ parts }: Classification): string =>
+  parts.flatMap((part) => (part.class.kind === 'read' ? [] : [`\`${part.text}\``])).join(', ');
+
+function checkPhase({ phase }: StepPolicyInput): PolicyDecision | null {
+  return ACTION_PHASES.includes(phase)
+    ? null
+    : createDecision('forbidden', 'MEDIC_POLICY_PHASE', `while ${phase} only reads run`);
+}
+
+/** Requires approval for a restricted query. A query changes nothing, so the cluster state is irrelevant to it. */
+const checkRestrictedQuery = (verdict: CommandClass): PolicyDecision | null =>
+  verdict.kind === 'mutate' && verdict.query
+    ? { kind: 'needs-approval', reason: `a query that needs approval: ${verdict.query}` }
+    : null;
+
+/**
+ * Checks the action's precondition. A restorative step must have one, because it relies on the process status that the
+ * host reports.
+ */
+function checkPrecondition(verdict: CommandClass, { precondition: judged }: StepPolicyInput): PolicyDecision | null {
+  const code = 'MEDIC_POLICY_PRECONDITION';
+  if (judged?.verdict === 'no') return createDecision('forbidden', code, judged.reason);
+  if (judged?.verdict === 'unknown') return createDecision('unproven', code, judged.reason);
+  if (judged || !isRestorative(verdict)) return null;
+  return createDecision('unproven', code, 'the host does not say that its target is dead or frozen');
+}
+
+const isRestorative = (verdict: CommandClass): boolean =>
+  verdict.kind === 'mutate' && verdict.restorative && verdict.influence.takesAway.length === 0;
+
+/**
+ * Checks quorum against the members that the classifiers say are taken out of service, and against those assumed for a
+ * part of unknown reach. Only the former can forbid the step.
+ */
+function checkStepQuorum(verdict: CommandClass, assumed: Influence, input: StepPolicyInput): PolicyDecision | null {
+  const declared = verdict.kind === 'mutate' ? verdict.influence : assumed;
+  const answer = checkInfluenceQuorum(declared, input);
+  if (answer.kind === 'broken') return createDecision('forbidden', 'MEDIC_POLICY_QUORUM', answer.reason);
+  const wide = declared.takesAway.find((target) => !isTargetWithin(target, input.cause.target, input.quorum));
+  if (wide) {
+    const reason = `it takes away ${wide}, which does not lie within ${input.cause.target}`;
+    return createDecision('forbidden', 'MEDIC_POLICY_SCOPE', reason);
+  }
+  const worse = answer.kind === 'holds' ? checkInfluenceQuorum(assumed, input) : answer;
+  if (worse.kind === 'holds') return null;
+  const why = assumed.anything
+    ? `only the run decides what it acts on, so it may be any member: ${worse.reason}`
+    : worse.reason;
+  return createDecision('unproven', 'MEDIC_POLICY_UNPROVEN', why);
+}
+
+const checkInfluenceQuorum = (influence: Influence, { quorum: picture, now, maxPictureAgeMs }: StepPolicyInput) =>
+  checkQuorum({ picture, influence, now, maxPictureAgeMs });
+
+function checkBlastRadius({ touches }: Influence, { cause, quorum: state }: StepPolicyInput): PolicyDecision | null {
+  const wide = touches.find((target) => !isTargetWithin(target, cause.target, state));
+  if (!wide) return null;
+  return createDecision(
+    'needs-approval',
+    'MEDIC_POLICY_SCOPE',
+    `it touches ${wide}, which does not lie within ${cause.target}`,
+  );
+}
+
+const findPreApproval = ({ step, scope, policy }: StepPolicyInput) =>
+  policy.preApproved.find(
+    ({ action, agent }) => action === getPolicyActionName(step.action) && agent === scope.agent,
+  ) ?? null;
+
+const getStateProblem = ({ quorum: picture, now, maxPictureAgeMs }: StepPolicyInput): string | null =>
+  getUnreliableStateReason({ picture, now, maxPictureAgeMs });
+
+const createDecision = (kind: PolicyDecisionKind, code: ErrorCode, reason: string): PolicyDecision => ({
+  kind,
+  code,
+  reason,
+});

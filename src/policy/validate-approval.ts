@@ -1,0 +1,132 @@
+import type { Approval, ProposalResponse, SignaturePurpose, UserMessage } from '../domain/approval/approval.js';
+import type { ErrorCode } from '../domain/errors.js';
+import type { Instant } from '../domain/ids.js';
+import {
+  type ApprovalRequest,
+  type Authority,
+  getApprovalRequirement,
+  getTwoApproverReason,
+  listAuthorizedPeople,
+} from './authority.js';
+import { isSignedBy } from './signature.js';
+
+/** The context for validating an answer: the approval request, and the identifiers that the answer must match. */
+export interface ApprovalContext {
+  readonly authority: Authority;
+  readonly matter: ApprovalRequest;
+  /** The ticket's workflow run in which approval was requested. */
+  readonly run: string;
+  readonly proposal: string;
+  readonly basisHash: string;
+  readonly now: Instant;
+}
+
+export type ApprovalValidation =
+  | { readonly ok: true }
+  | { readonly ok: false; readonly code: ErrorCode; readonly reason: string };
+
+/** Maximum validity of an approval. A cluster's state cannot be predicted for longer than this. */
+const MAX_APPROVAL_VALIDITY_MS = 24 * 3_600_000;
+
+/** Validates an answer. Anyone may reject a proposal, provided that they do not impersonate someone else. */
+export function validateApproval(scales: ApprovalContext, answer: ProposalResponse): ApprovalValidation {
+  return (
+    checkNotStale(scales, answer) ??
+    checkSignature(scales, answer) ??
+    (answer.answer === 'approve' ? (checkExpiry(scales, answer) ?? checkAuthorisation(scales, answer)) : null) ?? {
+      ok: true,
+    }
+  );
+}
+
+/** The context for validating a request that permits more activity but is not an approval. */
+export interface SignedRequestContext extends Pick<ApprovalContext, 'authority' | 'run' | 'now'> {
+  readonly purpose: Exclude<SignaturePurpose, 'decision'>;
+  readonly subject: string;
+}
+
+/**
+ * Validates a request. If medic.yaml lists people, the request must be signed by one who has a role for the subject.
+ */
+export function validateSignedRequest(scales: SignedRequestContext, request: UserMessage): ApprovalValidation {
+  const { authority, purpose, subject } = scales;
+  if (authority.people.length === 0) return { ok: true };
+  if (request.signature === undefined)
+    return no('MEDIC_DECIDE_UNSIGNED', `medic.yaml names people, so an ${purpose} on ${subject} has to be signed`);
+  return checkSignature(scales, request) ?? checkExpiry(scales, request) ?? checkRole(scales, request) ?? { ok: true };
+}
+
+function checkRole(
+  { authority, purpose, subject }: SignedRequestContext,
+  { by }: UserMessage,
+): ApprovalValidation | null {
+  if (listAuthorizedPeople(authority, subject).includes(by)) return null;
+  return no('MEDIC_DECIDE_NOT_ALLOWED', `no role of ${by} is for ${subject}, so the ${purpose} does not count`);
+}
+
+/** Returns the currently valid approvals, keeping the latest from each person. */
+export function listValidApprovals(scales: ApprovalContext, approvals: readonly Approval[]): Approval[] {
+  const counting = approvals.filter((each) => each.answer === 'approve' && validateApproval(scales, each).ok);
+  return counting.filter(
+    (each, i) => !counting.slice(i + 1).some((later) => getApproverKey(later) === getApproverKey(each)),
+  );
+}
+
+/**
+ * Identifies who gave an answer. All unsigned answers count as one approver, because their authors cannot be verified.
+ */
+const getApproverKey = ({ by, signature }: ProposalResponse): string =>
+  signature === undefined ? 'anonymous' : `person ${by}`;
+
+/**
+ * Checks whether the valid approvals meet the required number of approvers. An accepted unsigned approval counts as
+ * one.
+ */
+export const hasEnoughApprovals = ({ authority, matter }: ApprovalContext, stand: readonly Approval[]): boolean =>
+  stand.length >= getApprovalRequirement(authority, matter).people;
+
+function checkNotStale({ proposal, basisHash }: ApprovalContext, answer: ProposalResponse): ApprovalValidation | null {
+  if (answer.proposal === proposal && answer.basisHash === basisHash) return null;
+  return no('MEDIC_DECIDE_STALE', 'it names another proposal, or facts that have changed');
+}
+
+function checkSignature(
+  { authority, run, purpose }: Pick<ApprovalContext, 'authority' | 'run'> & { readonly purpose?: SignaturePurpose },
+  answer: UserMessage,
+): ApprovalValidation | null {
+  if (answer.signature === undefined) return null;
+  const person = authority.people.find(({ name }) => name === answer.by);
+  if (!person) return no('MEDIC_DECIDE_UNKNOWN_PERSON', `medic.yaml names nobody called ${answer.by}`);
+  if (isSignedBy({ purpose, run, answer, key: person.key })) return null;
+  return no('MEDIC_DECIDE_FORGED', `the signature is not ${answer.by}'s over this answer in this run`);
+}
+
+function checkExpiry(
+  { now }: Pick<ApprovalContext, 'now'>,
+  { expiresAt, signature }: UserMessage,
+): ApprovalValidation | null {
+  if (expiresAt === undefined && signature === undefined) return null;
+  const leftMs = Date.parse(expiresAt ?? '') - Date.parse(now);
+  if (Number.isNaN(leftMs)) return no('MEDIC_DECIDE_EXPIRED', 'it does not say until when it holds');
+  if (leftMs <= 0) return no('MEDIC_DECIDE_EXPIRED', `it held until ${expiresAt}`);
+  return leftMs > MAX_APPROVAL_VALIDITY_MS ? no('MEDIC_DECIDE_EXPIRED', 'it would hold for more than 24 h') : null;
+}
+
+function checkAuthorisation(
+  { authority, matter }: ApprovalContext,
+  answer: ProposalResponse,
+): ApprovalValidation | null {
+  if (matter.autonomy === 'observe')
+    return no('MEDIC_POLICY_OBSERVE', `${matter.subject} is only observed, so nothing can be approved`);
+  const { unsigned, who } = getApprovalRequirement(authority, matter);
+  if (unsigned || (answer.signature !== undefined && who.includes(answer.by))) return null;
+  const why = getTwoApproverReason(matter);
+  const what = `${matter.steps.map(getStepName).join(', ')} on ${matter.subject}${why ? `: ${why}, so two people have to approve` : ''}`;
+  return answer.signature === undefined
+    ? no('MEDIC_DECIDE_UNSIGNED', `in environment ${matter.environment} an unsigned answer is not enough for ${what}`)
+    : no('MEDIC_DECIDE_NOT_ALLOWED', `no role of ${answer.by} allows ${what}`);
+}
+
+const getStepName = ({ action }: ApprovalRequest['steps'][number]): string => action ?? 'a command of its own';
+
+const no = (code: ErrorCode, reason: string): ApprovalValidation => ({ ok: false, code, reason });

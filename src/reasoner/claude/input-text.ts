@@ -1,0 +1,132 @@
+import { formatCause } from '../../domain/diagnosis/cause.js';
+import type { Evidence } from '../../domain/diagnosis/evidence.js';
+import type { Hypothesis } from '../../domain/diagnosis/hypothesis.js';
+import { describeRecurrence, formatHit, formatSetting } from '../../domain/diagnosis/memory.js';
+import { describeCall, serializeCall } from '../../domain/diagnosis/query.js';
+import type { ReasonerInput } from '../../domain/diagnosis/reasoner-input.js';
+import { markUntrusted, markUntrustedLine } from './untrusted.js';
+
+/**
+ * The level of detail for evidence.
+ *
+ * - `excerpts`: one line per item, plus the start and end of items that are new since the last turn.
+ * - `lines`: one line per item.
+ * - `cited`: lines only for items that a hypothesis cites and for the newest response to each call. The rest are
+ *   counted.
+ */
+export type DetailLevel = 'excerpts' | 'lines' | 'cited';
+
+/** Detail levels, from most to least. All of them include the hypotheses in full. */
+export const DETAIL_LEVELS: readonly DetailLevel[] = ['excerpts', 'lines', 'cited'];
+
+export interface RenderOptions {
+  readonly detail: DetailLevel;
+  /** Highest evidence number whose excerpt the model has already seen. */
+  readonly seenUpTo: number;
+}
+
+/**
+ * Renders one turn's reasoner input as text. Medic's own text is plain, and output from other machines is marked as
+ * untrusted.
+ */
+export function renderReasonerInput(digest: ReasonerInput, { detail, seenUpTo }: RenderOptions): string {
+  const { left } = digest;
+  return [
+    `TURN ${digest.turn} of ticket ${digest.ticket}, subject ${digest.subject}, environment ${digest.environment}, ${digest.at}`,
+    digest.reopenedAt === undefined ? '' : `REOPENED at ${digest.reopenedAt} ${REOPENED_NOTE}`,
+    formatSection('VIOLATED NOW', formatViolations(digest)),
+    formatSection(
+      'CLEARED',
+      digest.cleared.map(({ violation, at }) => `${violation.message} (${at})`),
+    ),
+    formatSection(`CLUSTER STATE ${digest.picture.evidence}`, digest.picture.lines),
+    formatSection(
+      'EXPECTED by what the cluster state shows',
+      digest.expected.map(({ kind, target, reason }) => `${kind}${target === null ? '' : ` ${target}`}: ${reason}`),
+    ),
+    formatSection(
+      'OTHER OPEN TICKETS',
+      digest.others.map(({ ticket, target }) => `${ticket} about ${target ?? 'no target'}`),
+    ),
+    formatSection(KNOWLEDGE_HEADING, formatKnowledge(digest)),
+    formatSection('HYPOTHESES', digest.board.map(formatHypothesis)),
+    formatSection('EVIDENCE', formatEvidenceLines(digest, detail)),
+    detail === 'excerpts' ? formatExcerpts(digest.evidence.filter((one) => getEvidenceNumber(one) > seenUpTo)) : '',
+    formatSection('PROPOSALS SO FAR', digest.proposals.map(formatProposal)),
+    formatSection('NOT CARRIED OUT', digest.refusals),
+    formatSection(
+      'HINTS',
+      digest.hints.map(({ by, text, at }) => `${at} ${by}: ${text}`),
+    ),
+    `LEFT ${left.turns} turns, ${left.looks} queries, ${left.acts} acts, ${left.tokens} tokens, ${left.usd.toFixed(2)} $, ${Math.round(left.wallMs / 1000)} s`,
+  ]
+    .filter((part) => part !== '')
+    .join('\n\n');
+}
+
+const formatSection = (title: string, lines: readonly string[]): string =>
+  lines.length === 0 ? '' : [title, ...lines.map((line) => `- ${line}`)].join('\n');
+
+const formatViolations = ({ violations: list }: ReasonerInput): string[] =>
+  list.length === 0
+    ? ['nothing']
+    : list.map(({ severity, invariant, message, since }) => `${severity} ${invariant}: ${message} (since ${since})`);
+
+const REOPENED_NOTE =
+  'for a new or worse symptom. Earlier hypotheses were discarded, and earlier evidence may be outdated.';
+
+const KNOWLEDGE_HEADING =
+  'REMEMBERED by people and earlier tickets: no evidence. Ask first what could refute it; a cure that did not last needs another one';
+
+function formatKnowledge({ memory }: ReasonerInput): string[] {
+  if (!memory) return [];
+  const { hits, recurring, settings } = memory;
+  return [
+    ...recurring.map(describeRecurrence),
+    ...hits.map((hit) => markUntrustedLine(`${formatHit(hit)}: ${hit.excerpt}`)),
+    ...settings.map((setting) => `not as shipped: ${markUntrustedLine(formatSetting(setting))}`),
+  ];
+}
+
+function formatHypothesis(hypothesis: Hypothesis): string {
+  const { id, cause, status, confidence, claim, because } = hypothesis;
+  const course = confidence.map(({ value }) => value.toFixed(2)).join(' > ');
+  return `${id} ${formatCause(cause)} ${status} ${course} | ${claim} | for ${formatIds(hypothesis.for)} against ${formatIds(hypothesis.against)} | ${because}`;
+}
+
+const formatIds = (ids: readonly string[]): string => (ids.length === 0 ? '-' : ids.join(' '));
+
+const formatProposal = ({ number, title, cause, ruling, end, note }: ReasonerInput['proposals'][number]): string =>
+  `#${number} ${title} (${formatCause(cause)}): policy decision ${ruling ?? 'none yet'}, ${end ?? 'open'}${note ? `, ${note}` : ''}${end === 'expired' ? '; it may be proposed again' : ''}`;
+
+function formatEvidenceLines(digest: ReasonerInput, detail: DetailLevel): string[] {
+  const looks = digest.evidence.filter(({ call }) => call !== null);
+  if (detail !== 'cited') return looks.map(formatEvidence);
+  const cited = new Set(digest.board.flatMap((h) => [...h.for, ...h.against]));
+  const newest = new Map(looks.map((one) => [one.call ? serializeCall(one.call) : one.id, one.id]));
+  const kept = looks.filter(({ id }) => cited.has(id) || [...newest.values()].includes(id));
+  const dropped = looks.length - kept.length;
+  return [...kept.map(formatEvidence), ...(dropped > 0 ? [`${dropped} older answers to the same questions`] : [])];
+}
+
+function formatEvidence({ id, at, call, line, failure }: Evidence): string {
+  const asked = call ? describeCall(call) : 'cluster state';
+  return `${id} ${at.slice(11, 19)} ${asked} -> ${markUntrustedLine(failure ?? line)}`;
+}
+
+/** Renders new evidence, in full or as excerpts. */
+function formatExcerpts(evidence: readonly Evidence[]): string {
+  const parts = evidence.filter(({ call, head }) => call !== null && head.trim() !== '').map(formatExcerpt);
+  return parts.length === 0 ? '' : ['NEW', ...parts].join('\n');
+}
+
+function formatExcerpt({ id, head, tail, bytes }: Evidence): string {
+  const shown = tail === '' ? head.trimEnd() : `${head.trimEnd()}\n[...]\n${tail.trimEnd()}`;
+  // Control characters are escaped, so a complete response is never shorter than the original, apart from trailing
+  // newlines.
+  const isWhole = tail === '' && Buffer.byteLength(head) >= bytes;
+  return `${markUntrusted(shown, id)}${isWhole ? '' : `\n(in part; read_evidence has all ${bytes} bytes of ${id})`}`;
+}
+
+/** Returns the number of an evidence ID, such as 12 for `e12`. */
+export const getEvidenceNumber = ({ id }: Pick<Evidence, 'id'>): number => Number(id.slice(1));

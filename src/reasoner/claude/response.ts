@@ -1,0 +1,126 @@
+import type { ContentBlock, ContentBlockParam, Message } from '@anthropic-ai/sdk/resources/messages';
+import type { HypothesisUpdate } from '../../domain/diagnosis/hypothesis.js';
+import { MAX_CALLS_PER_QUERY, type NextStep } from '../../domain/diagnosis/next-step.js';
+import type { EvidenceRead, Toolbox } from './tools.js';
+
+/** The interpretation of one model response. `updates` contains any hypothesis updates that came with it. */
+export type ParsedResponse =
+  | { readonly kind: 'decided'; readonly step: NextStep; readonly updates: readonly HypothesisUpdate[] }
+  | {
+      readonly kind: 'reads';
+      readonly reads: readonly { readonly toolUse: string; readonly read: EvidenceRead }[];
+      readonly updates: readonly HypothesisUpdate[];
+      /** Results for the other tool calls in the same response. */
+      readonly results: readonly ContentBlockParam[];
+    }
+  /** The response only updated hypotheses and gave no next step yet. */
+  | {
+      readonly kind: 'undecided';
+      readonly updates: readonly HypothesisUpdate[];
+      readonly results: readonly ContentBlockParam[];
+    }
+  /**
+   * The response hit the token limit before giving a next step. Complete updates are accepted, and the rest is
+   * requested again.
+   */
+  | {
+      readonly kind: 'cut';
+      readonly updates: readonly HypothesisUpdate[];
+      readonly results: readonly ContentBlockParam[];
+    }
+  /** The whole response is rejected. `words` explains why to the user, and `results` explains it to the model. */
+  | { readonly kind: 'invalid'; readonly words: string; readonly results: readonly ContentBlockParam[] };
+
+/** Parses one response and validates it against the offered tools. */
+export function parseModelResponse(message: Message, toolbox: Toolbox): ParsedResponse {
+  const uses = message.content.filter((block) => block.type === 'tool_use');
+  const isCut = message.stop_reason === 'max_tokens';
+  if (isCut && (uses.length === 0 || message.content.at(-1)?.type === 'tool_use'))
+    return handleTruncatedResponse(message, uses, toolbox);
+  if (uses.length === 0)
+    return rejectResponse(uses, {
+      wrong: [],
+      also: 'no tool was called: answer with tools only, and end in one next step',
+    });
+  const asked = uses.map((use) => ({ use, asked: toolbox.read(use.name, use.input) }));
+  const wrong = asked.flatMap((one) =>
+    one.asked.kind === 'wrong' ? [{ id: one.use.id, words: one.asked.words }] : [],
+  );
+  const steps = mergeQuerySteps(asked.flatMap((one) => (one.asked.kind === 'next' ? [one.asked.step] : [])));
+  const tooMany = steps.length > 1 ? `${steps.length} next steps in one answer: give exactly one` : null;
+  if (wrong.length > 0) return rejectResponse(uses, { wrong, also: tooMany });
+
+  const reads = asked.flatMap((one) =>
+    one.asked.kind === 'read' ? [{ toolUse: one.use.id, read: one.asked.read }] : [],
+  );
+  const updates = asked.flatMap((one) => (one.asked.kind === 'update' ? one.asked.updates : []));
+  const others = asked
+    .filter((one) => one.asked.kind !== 'read')
+    .map((one) => buildAcknowledgement(one.use.id, one.asked.kind));
+  if (reads.length > 0) return { kind: 'reads', reads, updates, results: others };
+  if (tooMany) return rejectResponse(uses, { wrong: [], also: tooMany });
+  const [step] = steps;
+  if (step) return { kind: 'decided', step, updates };
+  return { kind: 'undecided', updates, results: others };
+}
+
+/** Merges several `look` steps into one if they fit, because models often call tools in parallel. */
+function mergeQuerySteps(steps: readonly NextStep[]): readonly NextStep[] {
+  const looks = steps.filter((step) => step.kind === 'look');
+  const calls = looks.flatMap((look) => look.calls);
+  if (looks.length < 2 || looks.length < steps.length || calls.length > MAX_CALLS_PER_QUERY) return steps;
+  return [{ kind: 'look', why: looks.map(({ why }) => why).join('; '), calls }];
+}
+
+type ToolUse = Extract<ContentBlock, { type: 'tool_use' }>;
+
+/**
+ * Handles a truncated response. The last tool call may be incomplete, so it is requested again. So is any earlier step,
+ * which may depend on it.
+ */
+function handleTruncatedResponse({ usage }: Message, uses: readonly ToolUse[], toolbox: Toolbox): ParsedResponse {
+  const words = `Your answer was cut at ${usage.output_tokens} tokens.`;
+  if (uses.length === 0) {
+    const goOn = `${words} What you thought stands: go on from there, and end in one next step.`;
+    return { kind: 'cut', updates: [], results: [{ type: 'text', text: goOn }] };
+  }
+  const read = uses.slice(0, -1).map((use) => ({ use, asked: toolbox.read(use.name, use.input) }));
+  const whole = new Set(read.flatMap(({ use, asked }) => (asked.kind === 'update' ? [use.id] : [])));
+  const results = uses.map((use) =>
+    whole.has(use.id)
+      ? buildAcknowledgement(use.id, 'update')
+      : buildErrorResult(use.id, `${words} Not taken: send this one again, whole.`),
+  );
+  return { kind: 'cut', updates: read.flatMap(({ asked }) => (asked.kind === 'update' ? asked.updates : [])), results };
+}
+
+interface ResponseErrors {
+  /** Errors in individual tool calls. */
+  readonly wrong: readonly { readonly id: string; readonly words: string }[];
+  /** An error in the response as a whole. */
+  readonly also: string | null;
+}
+
+/**
+ * Rejects a response. Every tool call needs a result, so the valid calls are told that they were not accepted either.
+ */
+function rejectResponse(uses: readonly ToolUse[], { wrong, also }: ResponseErrors): ParsedResponse {
+  const own = new Map(wrong.map((one) => [one.id, one.words]));
+  const words = [...own.values(), ...(also ? [also] : [])].join('; ');
+  const others = own.size > 0 ? `Not taken: this answer was wrong (${words}). Send all again.` : words;
+  const results = uses.map((use) => buildErrorResult(use.id, own.get(use.id) ?? others));
+  return { kind: 'invalid', words, results: results.length > 0 ? results : [{ type: 'text', text: words }] };
+}
+
+const buildErrorResult = (id: string, words: string): ContentBlockParam => ({
+  type: 'tool_result',
+  tool_use_id: id,
+  is_error: true,
+  content: words,
+});
+
+const buildAcknowledgement = (id: string, kind: string): ContentBlockParam => ({
+  type: 'tool_result',
+  tool_use_id: id,
+  content: kind === 'update' ? 'Noted.' : 'Not taken: you asked to read in the same answer. Decide when you have read.',
+});

@@ -1,0 +1,39 @@
+import type { HypothesisUpdate } from '../../domain/diagnosis/hypothesis.js';
+import type { ReasonerInput } from '../../domain/diagnosis/reasoner-input.js';
+import type { EvidenceId } from '../../domain/ids.js';
+import type { Assessment, CandidateCause, Facts } from '../../subject/protocol.js';
+
+/** A candidate cause and its assessment. */
+export interface ScoredCause<P> {
+  readonly suspect: CandidateCause<P>;
+  readonly assessment: Assessment;
+}
+
+/** All candidate causes of a rule, in the rule's order. */
+export type Hypotheses<P> = readonly ScoredCause<P>[];
+
+export function assessCandidates<P>(candidates: readonly CandidateCause<P>[], facts: Facts<P>): Hypotheses<P> {
+  return candidates.map((suspect) => ({ suspect, assessment: suspect.assess(facts) }));
+}
+
+/**
+ * Converts assessments into hypothesis updates for the ticket. Citations of evidence that is not in the reasoner input
+ * are dropped.
+ */
+export function toHypothesisUpdates<P>(
+  board: Hypotheses<P>,
+  { evidence, picture }: ReasonerInput,
+): readonly HypothesisUpdate[] {
+  const real = new Set<EvidenceId>([picture.evidence, ...evidence.map(({ id }) => id)]);
+  const cited = (ids: readonly EvidenceId[]) => ids.filter((id) => real.has(id));
+  return board.map(({ suspect: { cause, claim }, assessment }) => ({
+    cause,
+    claim,
+    status: assessment.status,
+    confidence: assessment.confidence,
+    because: assessment.because,
+    for: cited(assessment.for),
+    against: cited(assessment.against),
+    ...(assessment.returnsWithinMs !== undefined && { returnsWithinMs: assessment.returnsWithinMs }),
+  }));
+}

@@ -1,0 +1,71 @@
+import { hasIntermittentCause } from '../../domain/diagnosis/hypotheses.js';
+import type { NextStep } from '../../domain/diagnosis/next-step.js';
+import type { ReasonerInput } from '../../domain/diagnosis/reasoner-input.js';
+import { isFullyEvaluated } from '../../domain/monitor/violation.js';
+import type { HealthCheck } from '../../subject/protocol.js';
+import { hasActed } from './has-acted.js';
+import type { Hypotheses } from './hypotheses.js';
+import { requeryCandidate } from './queries.js';
+
+export interface RecoveryInput<P> {
+  readonly digest: ReasonerInput;
+  readonly checks: readonly HealthCheck<P>[];
+  readonly picture: P;
+}
+
+/**
+ * Concludes that the problem was transient only if nothing is violated, every ticket-opening check passes on the fresh
+ * cluster state, and no action ran. After an action, verification decides instead of the reasoner. It also does not
+ * conclude while an intermittent cause may return.
+ */
+export function concludeIfHealthy<P>({ digest, checks, picture }: RecoveryInput<P>): NextStep | null {
+  if (digest.violations.length > 0 || hasActed(digest) || hasIntermittentCause(digest.board)) return null;
+  const filing = checks.filter(({ use }) => use === 'files').map((invariant) => invariant.check(picture));
+  const isCalm = filing.every((check) => isFullyEvaluated(check) && check.broken.length === 0);
+  if (!isCalm) return null;
+  const gone = digest.cleared.map(({ violation }) => violation.message).join('; ');
+  const { evidence, lines } = digest.picture;
+  return {
+    kind: 'conclude',
+    conclusion: 'transient',
+    why: `everything holds in the fresh cluster state (${lines[0] ?? evidence}) and nothing was done${gone && `; gone: ${gone}`}`,
+    evidence: [evidence],
+  };
+}
+
+/**
+ * Keeps observing instead of escalating if the symptoms have gone or are receding and no action ran, until they clear
+ * or return. Does not apply if a cause explains them or too few turns remain.
+ */
+export function waitForClear<P>({
+  digest,
+  checks,
+  picture,
+  board,
+}: RecoveryInput<P> & { readonly board: Hypotheses<P> }) {
+  const about = new Set(digest.violations.map(({ invariant }) => invariant));
+  const counts = checks.filter(({ name, use }) => use === 'files' || about.has(name));
+  const isBroken = counts.some((invariant) => invariant.check(picture).broken.length > 0);
+  const isExplained = board.some(({ assessment }) => assessment.status === 'supported');
+  if (isExplained || hasActed(digest) || (isBroken && !isReceding({ digest, checks, picture }))) return null;
+  const [first] = board;
+  const why = isBroken
+    ? 'some of it holds again: does the rest follow?'
+    : 'nothing is violated in the fresh cluster state: does it stay so?';
+  return first ? requeryCandidate(digest, first.suspect, why) : null;
+}
+
+/** Last turn in which Medic waits for receding symptoms, so that a flapping symptom cannot prevent escalation. */
+const MAX_RECEDING_TURNS = 6;
+
+/**
+ * Checks whether some symptoms have cleared. They clear one by one, because scores and time windows lag recovery by
+ * several seconds.
+ */
+function isReceding<P>({ digest, checks, picture }: RecoveryInput<P>): boolean {
+  const about = new Set(digest.violations.map(({ invariant }) => invariant));
+  const found = checks.filter(({ name }) => about.has(name)).map((invariant) => invariant.check(picture));
+  return (
+    digest.turn <= MAX_RECEDING_TURNS && found.some((check) => isFullyEvaluated(check) && check.broken.length === 0)
+  );
+}

@@ -1,0 +1,81 @@
+import { isNotAvailable } from '../../domain/diagnosis/evidence.js';
+import { MAX_CALLS_PER_QUERY, type NextStep } from '../../domain/diagnosis/next-step.js';
+import { type Call, serializeCall } from '../../domain/diagnosis/query.js';
+import type { ReasonerInput } from '../../domain/diagnosis/reasoner-input.js';
+import type { CandidateCause } from '../../subject/protocol.js';
+import { listFreshEvidence } from './facts.js';
+import { hasActed } from './has-acted.js';
+import type { Hypotheses } from './hypotheses.js';
+
+/** Returns the queries of all candidate causes, without duplicates. */
+export function listCandidateQueries<P>(candidates: readonly CandidateCause<P>[]): readonly Call[] {
+  return [...new Map(candidates.flatMap(({ looks }) => looks).map((call) => [serializeCall(call), call])).values()];
+}
+
+/** Attempts per shell query. A host that fails to run a command may only be busy, so one failure is not final. */
+const MAX_ATTEMPTS = 2;
+/** Turns reserved for finishing the ticket, which are not spent on waiting. */
+const TURNS_IN_RESERVE = 3;
+
+export const hasTurnsToSpare = ({ left }: ReasonerInput): boolean => left.turns > TURNS_IN_RESERVE;
+
+/** Returns the queries to run now or a wait, or `null` if there is nothing more to observe. */
+export function planNextQueries<P>({
+  digest,
+  board,
+}: {
+  digest: ReasonerInput;
+  board: Hypotheses<P>;
+}): NextStep | null {
+  const calls = listCandidateQueries(board.map(({ suspect }) => suspect));
+  const missing = calls.filter((call) => isMissing(digest, call));
+  if (missing.length > 0) return buildQueryStep(missing, `to tell apart: ${formatClaims(board)}`);
+  if (!hasTurnsToSpare(digest)) return null;
+  return waitForRecurrence(board) ?? requeryIfUnknown(digest, calls) ?? waitIfTooEarly(board);
+}
+
+/** Number of times that an intermittent cause is checked within its expected recurrence time. */
+const CHECKS_PER_RECURRENCE = 4;
+
+/** Waits for an intermittent symptom to return. No query is needed, because each turn gets a fresh cluster state. */
+function waitForRecurrence<P>(board: Hypotheses<P>): NextStep | null {
+  if (hasSupportedCause(board)) return null;
+  for (const { assessment } of board)
+    if (assessment.status === 'open' && assessment.returnsWithinMs !== undefined)
+      return { kind: 'wait', why: assessment.because, forMs: assessment.returnsWithinMs / CHECKS_PER_RECURRENCE };
+  return null;
+}
+
+/** Reruns the queries if nothing is violated any more but some checks are still unknown. */
+function requeryIfUnknown(digest: ReasonerInput, calls: readonly Call[]): NextStep | null {
+  if (digest.violations.length > 0 || hasActed(digest) || calls.length === 0) return null;
+  return buildQueryStep(calls, 'nothing is violated in the cluster state, but not everything could be judged');
+}
+
+/** Reruns one candidate's queries. Returns `null` if the remaining turns are reserved for finishing the ticket. */
+export function requeryCandidate<P>(digest: ReasonerInput, candidate: CandidateCause<P>, why: string): NextStep | null {
+  return hasTurnsToSpare(digest) && candidate.looks.length > 0 ? buildQueryStep(candidate.looks, why) : null;
+}
+
+function waitIfTooEarly<P>(board: Hypotheses<P>): NextStep | null {
+  const early = board.filter(({ assessment }) => assessment.tooEarly);
+  if (early.length === 0 || hasSupportedCause(board)) return null;
+  const why = early.map(({ assessment }) => assessment.because).join('; ');
+  return buildQueryStep(listCandidateQueries(early.map(({ suspect }) => suspect)), `too early to tell: ${why}`);
+}
+
+function isMissing(digest: ReasonerInput, call: Call): boolean {
+  const answers = listFreshEvidence(digest, call);
+  if (answers.some(({ failure }) => isNotAvailable(failure))) return false;
+  if (call.kind === 'shell' && answers.length < MAX_ATTEMPTS) return answers.every(({ exit }) => exit === null);
+  return answers.length === 0;
+}
+
+const hasSupportedCause = <P>(board: Hypotheses<P>): boolean =>
+  board.some(({ assessment }) => assessment.status === 'supported');
+
+const formatClaims = <P>(board: Hypotheses<P>): string => board.map(({ suspect }) => suspect.claim).join(' | ');
+
+function buildQueryStep(calls: readonly Call[], why: string): NextStep {
+  return { kind: 'look', why, calls: calls.slice(0, MAX_CALLS_PER_QUERY) };
+}

@@ -1,0 +1,170 @@
+import { BAD_DEPLOY } from '../domain/diagnosis/cause.js';
+import type { ShellCall } from '../domain/diagnosis/query.js';
+import { SOURCE_HOST } from '../policy/readers/git.js';
+import type { Assessment, CandidateCause, DiagnosisRule, Facts } from '../subject/protocol.js';
+import {
+  type DeploymentState,
+  getPreDeployFailureTime,
+  getRevisionChange,
+  type RevisionChange,
+  shortenRevision,
+  type WithDeploymentState,
+} from './deployed.js';
+import { formatPathArguments } from './revisions.js';
+import { ROLL_BACK } from './roll-back.js';
+
+type Rule = DiagnosisRule<WithDeploymentState>;
+
+/**
+ * Adds the latest deploy as a candidate cause to each of a subject's rules. Also adds a fallback rule for violations
+ * that no other rule explains.
+ */
+export const withDeployCandidates = (rules: readonly Rule[]): readonly Rule[] => [
+  ...rules.map((rule) => ({
+    ...rule,
+    suspects: (target: string, state: WithDeploymentState) => addDeployCandidates(rule.suspects(target, state), state),
+  })),
+  {
+    name: 'since-a-deploy',
+    matches: (violations) => (violations.length > 0 ? 'cluster' : null),
+    suspects: (_, state) => addDeployCandidates([], state),
+  },
+];
+
+function addDeployCandidates(
+  others: readonly CandidateCause<WithDeploymentState>[],
+  { deployed }: WithDeploymentState,
+): readonly CandidateCause<WithDeploymentState>[] {
+  const change = deployed && getRevisionChange(deployed);
+  return change
+    ? [
+        ...others,
+        buildNewRevisionCandidate({ deployed, change }, others),
+        buildOldRevisionCandidate({ deployed, change }),
+      ]
+    : others;
+}
+
+interface DeployContext {
+  readonly deployed: DeploymentState;
+  readonly change: RevisionChange;
+}
+
+/**
+ * The candidate cause that the new revision broke the service. It is supported only if nothing else explains the
+ * problem.
+ */
+function buildNewRevisionCandidate(
+  of: DeployContext,
+  others: readonly CandidateCause<WithDeploymentState>[],
+): CandidateCause<WithDeploymentState> {
+  const { deployed, change } = of;
+  const [now, good] = [shortenRevision(change.now.revision), shortenRevision(change.good.revision)];
+  const commits = buildCommitsQuery(deployed, change);
+  const cause = { class: BAD_DEPLOY, target: now };
+  const assess = (facts: Facts<WithDeploymentState>): Assessment => {
+    const { answer, pictureId } = facts;
+    const log = answer(commits);
+    if (log?.evidence.exit !== 0) return buildOpenAssessment('what was deployed is not known');
+    const id = log.evidence.id;
+    if (log.body.trim() === '')
+      return { ...REFUTED_ASSESSMENT, against: [id], because: `${now} changes nothing of this service` };
+    const since = getPreDeployFailureTime(change, deployed.provenMs);
+    if (since)
+      return {
+        ...REFUTED_ASSESSMENT,
+        against: [pictureId],
+        because: `it was so since ${since}, while ${good} still ran`,
+      };
+    const other = others.find((one) => one.assess(facts).status === 'supported');
+    if (other) return { ...buildOpenAssessment(`${other.cause.class} explains it`), confidence: 0.2, for: [id] };
+    const because = `it began after ${now} was deployed, and nothing else explains it; ${good} was good`;
+    return {
+      status: 'supported',
+      confidence: 0.7,
+      for: [id, pictureId],
+      against: [],
+      because: because + describeSchemaChange(deployed),
+    };
+  };
+  return {
+    cause,
+    claim: `${now}, which was deployed last, does not work`,
+    looks: [commits],
+    assess,
+    ...buildRollbackRepair(of),
+  };
+}
+
+/**
+ * The competing hypothesis that the problem predates the deploy, so a rollback would not help. It must be refuted
+ * before rolling back.
+ */
+function buildOldRevisionCandidate({ deployed, change }: DeployContext): CandidateCause<WithDeploymentState> {
+  const good = shortenRevision(change.good.revision);
+  return {
+    cause: { class: 'other', target: good },
+    claim: `it was already so with ${good}`,
+    looks: [],
+    assess: ({ pictureId }) => {
+      const since = getPreDeployFailureTime(change, deployed.provenMs);
+      if (since) return { ...buildOpenAssessment(`something was broken since ${since}`), for: [pictureId] };
+      return {
+        ...REFUTED_ASSESSMENT,
+        against: [pictureId],
+        because: `with ${good} all was well until ${change.good.wellAt}`,
+      };
+    },
+  };
+}
+
+const describeSchemaChange = ({ changed }: DeploymentState): string =>
+  changed && changed.schema.length > 0
+    ? `. The schema changed with it (${changed.schema.join(', ')}), and whether the older revision can read the data is for a person to say`
+    : '';
+
+const REFUTED_ASSESSMENT = { status: 'refuted', confidence: 0.05, for: [], against: [] } as const;
+const buildOpenAssessment = (because: string): Assessment => ({
+  status: 'open',
+  confidence: 0.3,
+  for: [],
+  against: [],
+  because,
+});
+
+/**
+ * Returns the rollback repair. There is none if the older revision might be unable to read the newer one's data, or if
+ * no deploy command is configured.
+ */
+function buildRollbackRepair({ deployed, change }: DeployContext): Pick<CandidateCause<WithDeploymentState>, 'cure'> {
+  const { source, changed } = deployed;
+  if (!source.deploy || !changed || changed.schema.length > 0) return {};
+  const [now, good] = [shortenRevision(change.now.revision), shortenRevision(change.good.revision)];
+  return {
+    cure: {
+      title: `roll back to ${good}`,
+      wouldHaveRefuted: `no commit between ${good} and ${now} that touches this service`,
+      effect: `${good} runs again, in the place of ${now}`,
+      risk: 'what came with the newer revision is gone until it is mended; the schema is the same in both',
+      steps: [{ kind: 'action', action: ROLL_BACK, target: now }],
+    },
+  };
+}
+
+/** Builds the query that lists the commits deployed since the last good revision. */
+export const buildCommitsQuery = ({ source }: DeploymentState, { good, now }: RevisionChange): ShellCall =>
+  buildSourceHostCall(
+    `git log --no-decorate --date=iso --format='%h %ad %an: %s' -n 20 ${shortenRevision(good.revision)}...${shortenRevision(now.revision)} -- ${formatPathArguments(source)}`,
+  );
+
+/** Builds the query that shows how the deploy changed the given files of the service. */
+export const buildDiffQuery = (
+  { source }: DeploymentState,
+  { good, now }: RevisionChange,
+  paths: readonly string[],
+): ShellCall =>
+  buildSourceHostCall(
+    `git diff ${shortenRevision(good.revision)} ${shortenRevision(now.revision)} -- ${formatPathArguments(source, paths)}`,
+  );
+
+const buildSourceHostCall = (command: string): ShellCall => ({ kind: 'shell', host: SOURCE_HOST, command });

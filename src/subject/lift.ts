@@ -1,0 +1,51 @@
+import type { Action, CandidateCause, CauseClass, DiagnosisRule, HealthCheck } from './protocol.js';
+
+/*
+ * One service may be part of another, like the store behind a rate limiter. What is known of it then holds for its part of the whole
+ * picture: each function here carries one piece of that knowledge over.
+ */
+
+/** Where the part stands in a picture of the whole. */
+export type PartSelector<Whole, Part> = (whole: Whole) => Part;
+
+export const liftHealthCheck = <Whole, Part>(
+  invariant: HealthCheck<Part>,
+  partOf: PartSelector<Whole, Part>,
+): HealthCheck<Whole> => ({ ...invariant, check: (whole) => invariant.check(partOf(whole)) });
+
+export const liftCause = <Whole, Part>(
+  cause: CauseClass<Part>,
+  partOf: PartSelector<Whole, Part>,
+): CauseClass<Whole> => ({
+  ...cause,
+  isGone: (whole, target) => cause.isGone(partOf(whole), target),
+});
+
+export function liftAction<Whole, Part>(action: Action<Part>, partOf: PartSelector<Whole, Part>): Action<Whole> {
+  const { askFirst, ofPlaybook: _, ...rest } = action;
+  return {
+    ...rest,
+    precondition: (whole, target) => action.precondition(partOf(whole), target),
+    call: (target, whole) => action.call(target, partOf(whole)),
+    inverse: (whole, target) => action.inverse(partOf(whole), target),
+    isDone: (whole, target) => action.isDone(partOf(whole), target),
+    ...(askFirst && { askFirst: (whole: Whole, target, runs) => askFirst(partOf(whole), target, runs) }),
+  };
+}
+
+export const liftRule = <Whole, Part>(
+  rule: DiagnosisRule<Part>,
+  partOf: PartSelector<Whole, Part>,
+): DiagnosisRule<Whole> => ({
+  ...rule,
+  suspects: (target, whole) =>
+    rule.suspects(target, partOf(whole)).map((candidate) => liftCandidate(candidate, partOf)),
+});
+
+const liftCandidate = <Whole, Part>(
+  candidate: CandidateCause<Part>,
+  partOf: PartSelector<Whole, Part>,
+): CandidateCause<Whole> => ({
+  ...candidate,
+  assess: (facts) => candidate.assess({ ...facts, picture: partOf(facts.picture) }),
+});

@@ -1,0 +1,132 @@
+import type { HttpCall } from '../domain/diagnosis/query.js';
+import { parseAddress } from '../subject/address.js';
+import type {
+  Assessment,
+  CandidateCause,
+  DiagnosisRule,
+  Facts,
+  MetricSignal,
+  QueryResponse,
+  Subject,
+} from '../subject/protocol.js';
+import { ALERTMANAGER, ALERTS_QUERY, parseAlerts } from './alertmanager.js';
+import { buildPromQuery, PROMETHEUS, parsePromValues } from './prometheus.js';
+
+type TargetParameters = Readonly<Record<string, string>>;
+
+/** Names of the tools that can be queried for signals. */
+export type AvailableTools = ReadonlySet<string>;
+
+/**
+ * Extends a subject's rules so that signals from Prometheus and Alertmanager decide candidate causes that are still
+ * open. Evidence from the service and its hosts takes precedence.
+ */
+export function withSignals<P>(
+  { rules, signs = [], parametersOf }: Pick<Subject<P>, 'rules' | 'signs' | 'parametersOf'>,
+  tools: AvailableTools,
+): readonly DiagnosisRule<P>[] {
+  const usable = signs.filter(
+    ({ alerts, query }) => (alerts && tools.has(ALERTMANAGER)) || (query && tools.has(PROMETHEUS)),
+  );
+  if (usable.length === 0) return rules;
+  return rules.map((rule) => ({
+    ...rule,
+    suspects: (target, state) =>
+      rule.suspects(target, state).map((candidate) => {
+        const own = usable.filter(({ cause }) => cause === candidate.cause.class);
+        const known = parametersOf?.(state, candidate.cause.target) ?? {};
+        const looked = own.flatMap((sign) => buildSignalQueries(sign, known, tools));
+        return looked.length > 0 ? attachSignals(candidate, looked) : candidate;
+      }),
+  }));
+}
+
+/** One query for one signal, and how to interpret its response. */
+interface SignalQuery {
+  readonly call: HttpCall;
+  /** Interprets the response. Returns `null` if it is inconclusive. */
+  read(answer: QueryResponse): { readonly isThere: boolean; readonly words: string } | null;
+}
+
+/** Builds the queries for a signal. Returns none if the target's address is unknown. */
+function buildSignalQueries(
+  { query, above, alerts, says, refutes }: MetricSignal,
+  { address }: TargetParameters,
+  tools: AvailableTools,
+): readonly SignalQuery[] {
+  if (!address) return [];
+  const { host } = parseAddress(address);
+  const byAlert: SignalQuery = {
+    call: ALERTS_QUERY,
+    read({ body }) {
+      const found = parseAlerts(body)?.find(
+        ({ labels }) => alerts?.includes(labels.alertname ?? '') && parseAddress(labels.instance ?? '').host === host,
+      );
+      return found
+        ? { isThere: true, words: `the alert ${found.labels.alertname} fires since ${found.startsAt}` }
+        : null;
+    },
+  };
+  const byQuery = (expression: string): SignalQuery => ({
+    call: buildPromQuery(expression.replaceAll('{{host}}', escapePromRegex(host))),
+    read({ body }) {
+      const values = parsePromValues(body);
+      if (values === null) return null;
+      const worst = Math.max(...values);
+      const isThere = worst > (above ?? 0);
+      return isThere || refutes ? { isThere, words: `${says} ${Number(worst.toPrecision(3))}` } : null;
+    },
+  });
+  return [
+    ...(query && tools.has(PROMETHEUS) ? [byQuery(query)] : []),
+    ...(alerts && tools.has(ALERTMANAGER) ? [byAlert] : []),
+  ];
+}
+
+/** Escapes text for use in a regular expression inside a PromQL string. */
+const escapePromRegex = (text: string): string => text.replaceAll(/[.[\]]/g, '\\\\$&');
+
+const attachSignals = <P>(candidate: CandidateCause<P>, looked: readonly SignalQuery[]): CandidateCause<P> => ({
+  ...candidate,
+  looks: [...candidate.looks, ...looked.map(({ call }) => call)],
+  assess: (facts) => {
+    const assessed = candidate.assess(facts);
+    return assessed.status === 'open' ? (assessBySignals(assessed, looked, facts) ?? assessed) : assessed;
+  },
+});
+
+/**
+ * Confidence in a cause that a signal supports. It is lower than for direct evidence from the service, and higher than
+ * for a mere possibility.
+ */
+const SIGNAL_CONFIDENCE = 0.7;
+const REFUTED_CONFIDENCE = 0.05;
+
+/**
+ * Assesses a cause from its signals, or returns `null` if all are inconclusive. One signal that is present outweighs
+ * any that are absent.
+ */
+function assessBySignals<P>(
+  assessed: Assessment,
+  looked: readonly SignalQuery[],
+  { answer }: Facts<P>,
+): Assessment | null {
+  const told = looked.flatMap(({ call, read }) => {
+    const found = answer(call);
+    const said = found && found.evidence.exit === 200 ? read(found) : null;
+    return said && found ? [{ ...said, id: found.evidence.id }] : [];
+  });
+  const sign = told.find(({ isThere }) => isThere) ?? told[0];
+  if (!sign) return null;
+  const { decidedBy: _, tooEarly: __, ...rest } = assessed;
+  const ids = [...new Set([...(sign.isThere ? assessed.for : assessed.against), sign.id])];
+  return sign.isThere
+    ? {
+        ...rest,
+        status: 'supported',
+        confidence: SIGNAL_CONFIDENCE,
+        for: ids,
+        because: `${sign.words}; ${assessed.because}`,
+      }
+    : { ...rest, status: 'refuted', confidence: REFUTED_CONFIDENCE, against: ids, because: sign.words };
+}

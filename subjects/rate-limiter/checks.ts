@@ -1,0 +1,116 @@
+import type { Reading } from '../../src/domain/monitor/reading.js';
+import type { Severity } from '../../src/domain/monitor/violation.js';
+import { liftHealthCheck } from '../../src/subject/lift.js';
+import type { HealthCheck } from '../../src/subject/protocol.js';
+import { REDIS_HEALTH_CHECKS as OF_REDIS } from '../redis/checks.js';
+import { listPrimaries, listReplicaSets } from '../redis/state/lookup.js';
+import { broken, buildCheck, checkEach, type Finding, LATE, PASSED, UNKNOWN } from '../shared/verdicts/check.js';
+import { MAX_P95_MS } from './profiles.js';
+import type { ClientReport, LimiterNode, LimiterState, Tenant } from './state.js';
+
+type LimiterHealthCheck = HealthCheck<LimiterState>;
+
+const nodeRespondsCheck: LimiterHealthCheck = {
+  name: 'node-answers',
+  title: 'each node answers',
+  use: 'files',
+  check: ({ nodes }) => checkEach('node-answers', nodes.filter(isExpectedToRun), checkNodeResponds),
+};
+
+/** Checks whether a node is expected to be running. A spare that has not been started is not a failure. */
+const isExpectedToRun = ({ isSpare, witness }: LimiterNode): boolean =>
+  !isSpare || (witness.known && witness.value.state !== 'exited');
+
+function checkNodeResponds({ name, status }: LimiterNode): Finding {
+  if (!status.known) return UNKNOWN;
+  return 'silent' in status.value ? broken('high', `${name} does not answer (${status.value.silent})`) : PASSED;
+}
+
+/** Builds a health check for a client-visible symptom, whichever component causes it. */
+const buildClientCheck = (
+  { name, title, severity }: { readonly name: string; readonly title: string; readonly severity: Severity },
+  /** Returns `null` if the check passes. */
+  judge: (clients: ClientReport, state: LimiterState) => string | Finding | null,
+): LimiterHealthCheck => ({
+  ...{ name, title, use: 'files' },
+  check(state) {
+    const { clients }: { readonly clients: Reading<ClientReport> } = state;
+    const found = clients.known ? (judge(clients.value, state) ?? PASSED) : UNKNOWN;
+    return buildCheck(name, null, typeof found === 'string' ? broken(severity, found) : found);
+  },
+});
+
+/** Lists the affected tenants, for example `acme (12 calls), birch (3 calls)`. Returns `null` if there are none. */
+function describeAffectedTenants(
+  { tenants }: ClientReport,
+  count: 'failed' | 'over' | 'wronglyRefused',
+): string | null {
+  const hit = tenants.filter((tenant: Tenant) => tenant[count] > 0);
+  return hit.length === 0 ? null : hit.map((tenant) => `${tenant.key} (${tenant[count]} calls)`).join(', ');
+}
+
+const limitsEnforcedCheck = buildClientCheck(
+  { name: 'limits-kept', title: 'nobody gets more than the limit allows', severity: 'high' },
+  (clients) => {
+    const words = describeAffectedTenants(clients, 'over');
+    return words && `let through above the limit: ${words}`;
+  },
+);
+
+const callsAdmittedCheck = buildClientCheck(
+  { name: 'calls-admitted', title: 'nobody is refused below the limit', severity: 'high' },
+  (clients) => {
+    const words = describeAffectedTenants(clients, 'wronglyRefused');
+    return words && `refused below the limit: ${words}`;
+  },
+);
+
+const callsDecidedCheck = buildClientCheck(
+  { name: 'calls-decided', title: 'each call is decided', severity: 'critical' },
+  (clients) => {
+    const words = describeAffectedTenants(clients, 'failed');
+    return words && `not decided: ${words}`;
+  },
+);
+
+const decisionLatencyCheck = buildClientCheck(
+  { name: 'decides-quickly', title: `95 of 100 calls are decided within ${MAX_P95_MS} ms`, severity: 'medium' },
+  ({ p95Ms }, { redis }) => {
+    if (p95Ms === null) return UNKNOWN;
+    if (p95Ms <= MAX_P95_MS) return null;
+    return redis.busy === undefined ? `95 of 100 calls are decided within ${p95Ms} ms, not ${MAX_P95_MS} ms` : LATE;
+  },
+);
+
+/** Maximum number of keys without an expiry that is tolerated. A few may have been written by hand. */
+const MAX_KEYS_WITHOUT_EXPIRY = 100;
+
+/** Checks for keys without an expiry, which are never cleaned up. The service itself writes none. */
+const keysExpireCheck: LimiterHealthCheck = {
+  name: 'keys-expire',
+  title: 'what is counted expires',
+  use: 'files',
+  check: ({ redis }) =>
+    checkEach(
+      'keys-expire',
+      listReplicaSets(redis).flatMap((set) => listPrimaries(redis, set)),
+      ({ name, info }) => {
+        if (!info.known) return UNKNOWN;
+        const immortal = info.value.keys - info.value.expiring;
+        return immortal <= MAX_KEYS_WITHOUT_EXPIRY
+          ? PASSED
+          : broken('medium', `${immortal} keys of ${name} never expire`);
+      },
+    ),
+};
+
+/** Health checks for a rate limiter and the Redis that stores its counters. */
+export const HEALTH_CHECKS: readonly LimiterHealthCheck[] = [
+  nodeRespondsCheck,
+  limitsEnforcedCheck,
+  callsAdmittedCheck,
+  callsDecidedCheck,
+  decisionLatencyCheck,
+  keysExpireCheck,
+  ...OF_REDIS.map((invariant) => liftHealthCheck(invariant, ({ redis }: LimiterState) => redis)),
+];

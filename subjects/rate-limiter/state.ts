@@ -1,0 +1,73 @@
+import type { Instant, Target } from '../../src/domain/ids.js';
+import type { Reading } from '../../src/domain/monitor/reading.js';
+import type { ProfileName } from '../../src/domain/profile.js';
+import type { RedisState } from '../redis/state.js';
+import type { ProcessStatus } from '../shared/processes/status.js';
+
+/**
+ * The state of a rate limiter at one moment: its nodes, its clients' results and the Redis that stores its counters.
+ */
+export interface LimiterState {
+  readonly at: Instant;
+  readonly profile: ProfileName;
+  readonly nodes: readonly LimiterNode[];
+  readonly clients: Reading<ClientReport>;
+  readonly redis: RedisState;
+}
+
+export interface LimiterNode {
+  readonly name: Target;
+  readonly address: string;
+  /** True for a standby node that can be added. It is not expected to be running. */
+  readonly isSpare: boolean;
+  /** The node's self-reported status. */
+  readonly status: Reading<NodeStatus | NoResponse>;
+  readonly witness: Reading<ProcessStatus>;
+}
+
+export interface NoResponse {
+  /** The reason there was no response, such as `connection refused` or `no answer within 900 ms`. */
+  readonly silent: string;
+}
+
+export interface NodeStatus {
+  /** The deployed revision. */
+  readonly revision: string;
+  /**
+   * Offset of the node's clock ahead of Medic's, in milliseconds. This is a lower bound, because the round trip is not
+   * counted as skew.
+   */
+  readonly clockAheadMs: number;
+  /** Counts of decisions and Redis calls in the last few seconds. */
+  readonly lately: Readonly<Record<'allowed' | 'refused' | 'failed' | 'redisCalls', number>>;
+  /** Cache of refusals that stay valid for a while, which avoids repeated Redis calls. */
+  readonly cache: { readonly entries: number; readonly capacity: number };
+  /** Limits that were changed since the deploy. */
+  readonly changedLimits: readonly LimitChange[];
+}
+
+/** A changed limit. Values look like `10/1000ms`, and `-` means that the key has no limit of its own. */
+export interface LimitChange {
+  readonly key: string;
+  readonly was: string;
+  readonly now: string;
+}
+
+/** Results reported by the clients, which know the agreed limits. */
+export interface ClientReport {
+  readonly tenants: readonly Tenant[];
+  /** The p95 latency of calls from clients that stay within their limits, or `null` if there were none. */
+  readonly p95Ms: number | null;
+}
+
+/** One tenant's call counts for the last few seconds. */
+export interface Tenant {
+  readonly key: string;
+  readonly calls: number;
+  /** Calls that no node could decide. */
+  readonly failed: number;
+  /** Calls that were allowed although the limit was reached. */
+  readonly over: number;
+  /** Calls that were refused although the limit was not reached. */
+  readonly wronglyRefused: number;
+}

@@ -1,0 +1,43 @@
+import type { Target } from '../../../src/domain/ids.js';
+import type { LimitChange, LimiterNode, LimiterState, NodeStatus } from '../state.js';
+
+export const findNode = ({ nodes }: LimiterState, name: Target): LimiterNode | null =>
+  nodes.find((node) => node.name === name) ?? null;
+
+/** Returns a node's self-reported status, or `null` if there is none. */
+export const getNodeStatus = ({ status }: LimiterNode): NodeStatus | null =>
+  status.known && !('silent' in status.value) ? status.value : null;
+
+/** Lists the responding nodes with their statuses. */
+export const listRespondingNodes = ({
+  nodes,
+}: LimiterState): readonly { readonly name: Target; readonly said: NodeStatus }[] =>
+  nodes.flatMap((node) => {
+    const said = getNodeStatus(node);
+    return said ? [{ name: node.name, said }] : [];
+  });
+
+/** Returns the limits changed since the deploy, or `null` if no node is responding. All nodes use the same limits. */
+export const getChangedLimits = (state: LimiterState): readonly LimitChange[] | null =>
+  listRespondingNodes(state)[0]?.said.changedLimits ?? null;
+
+/** Describes limit changes, for example `acme: 1/1000ms, was 10/1000ms`. */
+export const describeLimitChanges = (changes: readonly LimitChange[]): string =>
+  changes.map(({ key, was, now }) => `${key}: ${now}, was ${was}`).join('; ');
+
+/**
+ * Fill ratio at which a cache counts as full. It is below 1 because an entry sometimes expires before another replaces
+ * it.
+ */
+const CACHE_FULL_RATIO = 0.95;
+
+/**
+ * Checks whether a node's cache is full. A full cache cannot store short-lived refusals, so every repeated refusal
+ * needs a Redis call.
+ */
+export const isCacheFull = ({ cache }: NodeStatus): boolean => cache.entries >= CACHE_FULL_RATIO * cache.capacity;
+
+/** Maximum tolerated clock skew. Synchronised hosts differ by less. */
+const MAX_CLOCK_SKEW_MS = 500;
+
+export const hasClockSkew = ({ clockAheadMs }: NodeStatus): boolean => Math.abs(clockAheadMs) > MAX_CLOCK_SKEW_MS;

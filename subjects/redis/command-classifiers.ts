@@ -1,0 +1,53 @@
+import {
+  type Argv,
+  type CommandClass,
+  type CommandClassifier,
+  restrictedQuery,
+  UNKNOWN_MUTATION,
+} from '../../src/policy/classifier.js';
+import type { Inventory } from '../../src/policy/inventory.js';
+import { checkHost } from '../../src/policy/readers/reader.js';
+import { type OptionSpec, readOptions } from '../../src/policy/shell/options.js';
+import { isLiteral } from '../../src/policy/shell/words.js';
+import { classifyRedisCommand } from './commands.js';
+
+/** Classifiers for the tools that come with a server, under both their Redis and Valkey names. */
+export const TOOL_CLASSIFIERS: readonly CommandClassifier[] = ['redis', 'valkey'].flatMap((software) => [
+  { program: `${software}-cli`, classify: (argv, _, inventory) => classifyCli(argv, inventory) },
+  forbidProgram(`${software}-server`, 'a server that is started by hand can come up without its data'),
+  forbidProgram(`${software}-sentinel`, 'it belongs to its service manager'),
+  forbidProgram(`${software}-benchmark`, 'it writes keys and takes the place of clients'),
+]);
+
+/**
+ * Options that do not change the meaning of the command. Password options are excluded, because any user on the host
+ * can read a command line.
+ */
+const OPTIONS: OptionSpec = {
+  flags: '23',
+  valued: 'hpsnt',
+  longs: ['tls', 'insecure', 'raw', 'no-raw', 'csv', 'json', 'quoted-json', 'no-auth-warning'],
+  longValued: ['user', 'cacert', 'cacertdir', 'cert', 'key', 'sni'],
+};
+
+/** Options that scan all keys and print some of them. */
+const KEY_SCAN_OPTIONS = /^--(scan|bigkeys|memkeys|memkeys-samples|hotkeys|keystats|pattern|quoted-pattern)$/;
+
+function classifyCli({ words }: Argv, inventory: Inventory): CommandClass {
+  if (words.some(({ text }) => KEY_SCAN_OPTIONS.test(text)))
+    return { kind: 'forbidden', reason: 'it shows keys of clients: a person does that, by hand' };
+  const options = readOptions(words.slice(1), OPTIONS);
+  if (!options || options.operands.length === 0 || !options.operands.every(isLiteral)) return UNKNOWN_MUTATION;
+  const found = classifyRedisCommand(
+    options.operands.map(({ text }) => text),
+    null,
+  );
+  const host = options.given.findLast(({ name }) => name === 'h')?.value;
+  const finding = host ? checkHost(host, inventory) : 'reads';
+  if (found.kind !== 'read' || finding === 'reads') return found;
+  return typeof finding === 'object' ? restrictedQuery(finding.ask) : UNKNOWN_MUTATION;
+}
+
+function forbidProgram(program: string, why: string): CommandClassifier {
+  return { program, classify: () => ({ kind: 'forbidden', reason: `${why}: a person does that, by hand` }) };
+}

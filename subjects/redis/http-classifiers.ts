@@ -1,0 +1,19 @@
+import type { HttpCall } from '../../src/domain/diagnosis/query.js';
+import type { CommandClass, HttpClassifier } from '../../src/policy/classifier.js';
+import { classifyRedisCommand, parseCommandPath } from './commands.js';
+
+/** Classifiers for calls from Medic's own client. The command's words determine the class, not the HTTP method. */
+export const REDIS_HTTP_CLASSIFIERS: readonly HttpClassifier[] = (['GET', 'POST', 'PUT', 'DELETE'] as const).map(
+  (method) => ({
+    ...{ api: 'redis', method, path: /^\// },
+    classify,
+  }),
+);
+
+function classify({ path, node }: HttpCall): CommandClass {
+  try {
+    return classifyRedisCommand(parseCommandPath(path), node ?? null);
+  } catch {
+    return { kind: 'forbidden', reason: `${path} is no command` };
+  }
+}

@@ -1,0 +1,34 @@
+import type { HttpCall } from '../../../src/domain/diagnosis/query.js';
+import type { HttpResult } from '../../../src/subject/protocol.js';
+import { parseCommandPath } from '../commands.js';
+import type { RedisState } from '../state.js';
+import type { Connection } from './connection.js';
+
+export interface CommandClientOptions {
+  /** Returns the latest cluster state, or `null` if there is none yet. */
+  readonly picture: () => RedisState | null;
+  readonly connectionAt: (address: string) => Connection | undefined;
+}
+
+/**
+ * Creates a client that runs query and repair commands on the named server, or on any responding server if none is
+ * named. The client never throws.
+ */
+export function createCommandClient({ picture, connectionAt }: CommandClientOptions) {
+  return async ({ api, node, path }: HttpCall, signal?: AbortSignal): Promise<HttpResult> => {
+    if (api !== 'redis') return buildFailureResult(`there is no API ${api}; there is redis`);
+    const seen = picture();
+    const all = seen ? [...seen.servers, ...seen.sentinels] : [];
+    const asked = all.find(({ name, reach }) => (node ? name === node : reach.known && reach.value.kind === 'answers'));
+    const connection = asked && connectionAt(asked.address);
+    if (!connection) return buildFailureResult(node ? `${node} is no server of this Redis` : 'no server answers');
+    const reply = await connection.ask(parseCommandPath(path), { signal });
+    if (reply.kind === 'value') return { status: 200, body: formatReply(reply.value), node: asked.name };
+    if (reply.kind === 'error') return { status: 400, body: reply.text, node: asked.name };
+    return { ...buildFailureResult(reply.why), node: asked.name, ...(reply.sent ? {} : { sent: false }) };
+  };
+}
+
+const formatReply = (value: unknown): string => (typeof value === 'string' ? value : JSON.stringify(value));
+
+const buildFailureResult = (failure: string): HttpResult => ({ status: null, body: '', failure, node: null });

@@ -1,0 +1,38 @@
+import type { Counts, RecentCounters } from '../state.js';
+import { REFUSALS } from '../state.js';
+
+/**
+ * Time windows over which counter increases are measured. Full syncs need a longer window, because each takes a while
+ * and a loop is slow to show.
+ */
+export interface CounterWindows {
+  readonly countsMs: number;
+  readonly syncsMs: number;
+}
+
+interface Sample {
+  readonly atMs: number;
+  readonly counts: Counts;
+}
+
+/** Tracks how much one server's counters have increased. The counters reset when its process restarts. */
+export function createCounterTracker({ countsMs, syncsMs }: CounterWindows) {
+  let samples: readonly Sample[] = [];
+  let process = '';
+  return (runId: string, { atMs, counts }: Sample): RecentCounters | null => {
+    if (runId !== process) samples = [];
+    process = runId;
+    const before = (ms: number) => (samples.findLast((sample) => sample.atMs <= atMs - ms) ?? samples[0])?.counts;
+    const [short, long] = [before(countsMs), before(syncsMs)];
+    samples = [...samples.filter((sample) => sample.atMs >= atMs - syncsMs), { atMs, counts }];
+    return short && long ? { ...subtractCounts(short, counts), fullSyncs: counts.fullSyncs - long.fullSyncs } : null;
+  };
+}
+
+const subtractCounts = (before: Counts, now: Counts): Omit<RecentCounters, 'fullSyncs'> => ({
+  evictedKeys: now.evictedKeys - before.evictedKeys,
+  rejectedClients: now.rejectedClients - before.rejectedClients,
+  refused: Object.fromEntries(
+    REFUSALS.map((word) => [word, now.refused[word] - before.refused[word]]),
+  ) as RecentCounters['refused'],
+});

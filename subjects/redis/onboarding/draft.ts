@@ -1,0 +1,62 @@
+import { stringify } from 'yaml';
+import { formatCountWithNoun } from '../../../src/domain/render/narrative.js';
+import { parseAddress } from '../../../src/subject/address.js';
+import type { HostDraft, SubjectDraft } from '../../../src/subject/onboarding.js';
+import { getLastInfo } from '../state/lookup.js';
+import type { RedisState } from '../state.js';
+
+/**
+ * Drafts the medic.yaml entry for a Redis.
+ *
+ * @param given - The settings from the command line, which are known to work.
+ */
+export function draftRedisConfig(
+  state: RedisState,
+  given: { readonly endpoints: readonly string[] } & Record<string, unknown>,
+): SubjectDraft {
+  const { servers, sentinels } = state;
+  const { endpoints, password, ...rest } = given;
+  // Include the Sentinels, because Medic waits for a failover only if a Sentinel reports it.
+  const all = [...new Set([...endpoints, ...sentinels.map(({ address }) => `redis://${address}`)])];
+  return {
+    from: `the Redis at ${all[0]}`,
+    lines: [
+      'redis:',
+      '  # Servers or Sentinels; some are enough: the others are asked of them.',
+      '  endpoints:',
+      ...all.map((endpoint) => `    - ${endpoint}`),
+      ...(Object.keys(rest).length > 0 ? toYamlLines(rest) : []),
+      '  # A user who may only ask; `medic doctor` prints the line that makes it:',
+      `  ${password ? '' : '# '}password: { env: REDISCLI_AUTH }`,
+    ],
+    hosts: draftHosts(state),
+    words: [
+      formatCountWithNoun(servers.length, 'server'),
+      ...(sentinels.length > 0 ? [formatCountWithNoun(sentinels.length, 'Sentinel')] : []),
+    ].join(', '),
+  };
+}
+
+const toYamlLines = (settings: object): readonly string[] =>
+  stringify(settings, { lineWidth: 0 })
+    .trimEnd()
+    .split('\n')
+    .map((line) => `  ${line}`);
+
+/** Drafts the host entries, using Debian's unit names. */
+function draftHosts({ servers, sentinels }: RedisState): HostDraft[] {
+  const units = [
+    ...servers.map((server) => ({
+      ...parseAddress(server.address),
+      unit: `${getLastInfo(server)?.software ?? 'redis'}-server`,
+      usual: '6379',
+    })),
+    ...sentinels.map(({ address }) => ({ ...parseAddress(address), unit: 'redis-sentinel', usual: '26379' })),
+  ];
+  return [...new Set(units.map(({ host }) => host))].map((address) => ({
+    address,
+    services: units
+      .filter(({ host }) => host === address)
+      .map(({ unit, port, usual }) => (port === usual ? unit : `${unit}@${port}`)),
+  }));
+}

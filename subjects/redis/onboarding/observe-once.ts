@@ -1,0 +1,62 @@
+import { instant } from '../../../src/domain/ids.js';
+import { gap, known, type Reading } from '../../../src/domain/monitor/reading.js';
+import { formatCountWithNoun } from '../../../src/domain/render/narrative.js';
+import type { DiscoveryDeps } from '../../../src/subject/onboarding.js';
+import { createRedisObserver } from '../observe/observer.js';
+import { readAccess } from '../open/access.js';
+import { createNodeNamer } from '../open/names.js';
+import type { RedisSettings } from '../settings.js';
+import { getLastInfo, listReplicaSets } from '../state/lookup.js';
+import type { RedisState } from '../state.js';
+
+/**
+ * Observes the Redis once to discover its nodes.
+ *
+ * @throws `MEDIC_SECRET_MISSING` or `MEDIC_TLS_UNUSABLE`.
+ */
+export async function observeRedisOnce(
+  { redis, hosts }: Pick<RedisSettings, 'redis' | 'hosts'>,
+  { env, now }: DiscoveryDeps,
+): Promise<Reading<RedisState>> {
+  const access = await readAccess(redis, env);
+  const silent = gap('nobody asked the hosts', { at: instant(now()), source: 'hosts' });
+  const observer = createRedisObserver({
+    ...{
+      addresses: redis.endpoints,
+      access: () => access,
+      nameOf: createNodeNamer(hosts),
+      profile: 'real',
+      clock: now,
+    },
+    askHosts: async () => () => silent,
+  });
+  try {
+    const state = await observer.observe('placement');
+    const seen = { at: state.at, source: redis.endpoints.join(', ') };
+    return state.servers.some(({ info }) => info.known) ? known(state, seen) : gap(describeNodeFailures(state), seen);
+  } finally {
+    await observer.close();
+  }
+}
+
+const describeNodeFailures = ({ servers, sentinels }: RedisState): string =>
+  [...servers, ...sentinels]
+    .map(({ name, reach }) => {
+      if (!reach.known) return reach.reason;
+      return `${name}: ${reach.value.kind === 'answers' ? 'it knows no server that answers' : reach.value.why}`;
+    })
+    .join('; ');
+
+/** Describes a deployment, for example `redis 7.4.7, 2 servers, 3 Sentinels`. */
+export function describeDeployment(state: RedisState): string {
+  const { servers, sentinels, cluster } = state;
+  const versions = servers
+    .flatMap((server) => getLastInfo(server) ?? [])
+    .map((info) => `${info.software} ${info.version}`);
+  return [
+    [...new Set(versions)].join(' and '),
+    formatCountWithNoun(servers.length, 'server'),
+    ...(sentinels.length > 0 ? [formatCountWithNoun(sentinels.length, 'Sentinel')] : []),
+    ...(cluster ? [`a cluster of ${formatCountWithNoun(listReplicaSets(state).length, 'shard')}`] : []),
+  ].join(', ');
+}

@@ -1,0 +1,73 @@
+import { type Finding, fix, ok } from '../../../src/domain/finding.js';
+import type { Connection, Reply } from '../observe/connection.js';
+
+/**
+ * The commands that Medic runs on a server, each with its ACL permission and the information that is lost without it.
+ */
+const REQUIRED_COMMANDS: readonly {
+  readonly right: string;
+  readonly words: readonly string[];
+  readonly for: string;
+}[] = [
+  { right: 'ping', words: ['PING'], for: 'whether it answers' },
+  { right: 'info', words: ['INFO'], for: 'nearly everything' },
+  {
+    right: 'config|get',
+    words: ['CONFIG', 'GET', 'maxmemory'],
+    for: 'settings that somebody changed, and what a restart brings back',
+  },
+  { right: 'slowlog|get', words: ['SLOWLOG', 'GET', '1'], for: 'which commands are slow' },
+  { right: 'latency|latest', words: ['LATENCY', 'LATEST'], for: 'what else made it wait' },
+  { right: 'client|list', words: ['CLIENT', 'LIST', 'TYPE', 'replica'], for: 'who is connected' },
+  { right: 'cluster|info', words: ['CLUSTER', 'INFO'], for: 'uncovered slots' },
+  { right: 'cluster|nodes', words: ['CLUSTER', 'NODES'], for: 'the nodes of a cluster' },
+];
+
+/** The permission needed for approved or pre-approved repairs. */
+const REPAIR_PERMISSION = '+config|set';
+
+const REQUIRED_PERMISSIONS = REQUIRED_COMMANDS.map(({ right }) => `+${right}`).join(' ');
+
+/**
+ * Checks whether the login may run Medic's queries. If not, the finding includes the exact ACL command that grants
+ * them.
+ */
+export async function checkPermissions(check: string, server: string, connection: Connection): Promise<Finding> {
+  const replies = await Promise.all(
+    REQUIRED_COMMANDS.map(async (asked) => ({ ...asked, reply: await connection.ask(asked.words) })),
+  );
+  const refused = replies.filter(({ reply }) => isRefused(reply, /^NOPERM/));
+  const user = await fetchUserName(connection);
+  if (refused.length > 0) {
+    const missing = refused.map(({ right }) => `+${right}`).join(' ');
+    const what = refused.map((one) => one.for).join(', ');
+    return fix(
+      check,
+      `${server} does not tell ${user ?? 'Medic'} ${what}. Let it: ACL SETUSER ${user ?? 'medic'} ${missing}`,
+    );
+  }
+  const absent = replies.filter(({ reply }) => isRefused(reply, /unknown (sub)?command/i));
+  const without = absent.map(
+    ({ right, for: what }) =>
+      `${right.replace('|', ' ').toUpperCase()} is closed or renamed on ${server}, so Medic does not know ${what}`,
+  );
+  const own = `a user for Medic needs no more than: ACL SETUSER medic on >PASSWORD ${REQUIRED_PERMISSIONS}, and to act ${REPAIR_PERMISSION}`;
+  return ok(
+    check,
+    [
+      `it may ask all that is needed${user === null ? '' : ` as ${user}`}`,
+      ...without,
+      ...(user === 'default' ? [own] : []),
+    ].join('; '),
+  );
+}
+
+const isRefused = (reply: Reply, why: RegExp): boolean => reply.kind === 'error' && why.test(reply.text);
+
+/** Returns the connection's user name, or `null` if the server does not reveal it. */
+async function fetchUserName(connection: Connection): Promise<string | null> {
+  const whoami = await connection.ask(['ACL', 'WHOAMI']);
+  if (whoami.kind === 'value') return String(whoami.value);
+  // From version 7, the error message itself names the user.
+  return whoami.kind === 'error' ? (/\bUser (\S+) has no permissions/.exec(whoami.text)?.[1] ?? null) : null;
+}

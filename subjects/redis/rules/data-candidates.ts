@@ -1,0 +1,214 @@
+import type { HttpCall } from '../../../src/domain/diagnosis/query.js';
+import type { Target } from '../../../src/domain/ids.js';
+import type { Assessment, CandidateCause } from '../../../src/subject/protocol.js';
+import { open, refuted, supported, undecided } from '../../shared/verdicts/assessment.js';
+import type { CauseName } from '../causes.js';
+import { buildRedisCall } from '../commands.js';
+import { getProcessCommands } from '../processes.js';
+import { buildSettingTarget, findSettingChange } from '../state/changes.js';
+import { formatBytes } from '../state/format.js';
+import { findServer, getLastInfo, listPrimaries } from '../state/lookup.js';
+import { getWriteRefusal } from '../state/refusals.js';
+import type { RedisState, Server, SettingName } from '../state.js';
+import { buildRestoreSettingRepair } from './repairs.js';
+import { getEvidenceId, getNodeLog, type RedisFacts } from './responses.js';
+
+type RedisCandidate = CandidateCause<RedisState>;
+
+/** Lists the candidate causes for a server that rejects writes or evicts keys unintentionally. */
+export const listWriteCandidates = (name: Target, state: RedisState): readonly RedisCandidate[] => [
+  ...listChangedSettingCandidates(name, state, [
+    'maxmemory',
+    'maxmemory-policy',
+    'min-replicas-to-write',
+    'min-replicas-max-lag',
+    'stop-writes-on-bgsave-error',
+  ]),
+  buildServerCandidate({ cause: 'memory-full', target: name, section: 'memory' }, (server) => {
+    const { usedBytes, maxBytes } = getLastInfo(server)?.memory ?? { usedBytes: 0, maxBytes: 0 };
+    const isFull = getWriteRefusal(server)?.kind === 'memory' || (server.lately?.evictedKeys ?? 0) > 0;
+    return { isSo: isFull, words: `${formatBytes(usedBytes)} of ${formatBytes(maxBytes)} are used` };
+  }),
+  buildServerCandidate({ cause: 'replicas-missing', target: name, section: 'replication' }, (server) => ({
+    isSo: getWriteRefusal(server)?.kind === 'replicas',
+    words: `${getLastInfo(server)?.replicas.length ?? 0} replicas follow`,
+  })),
+  buildDiskFailureCandidate(name),
+];
+
+export const listDiskCandidates = (name: Target): readonly RedisCandidate[] => [buildDiskFailureCandidate(name)];
+
+const buildDiskFailureCandidate = (name: Target): RedisCandidate =>
+  buildServerCandidate({ cause: 'disk-refuses', target: name, section: 'persistence' }, (server) => {
+    const { isRdbFailing = false, isAofFailing = false } = getLastInfo(server)?.persistence ?? {};
+    const what = isRdbFailing ? 'its last snapshot failed' : 'it cannot write its log of changes';
+    return { isSo: isRdbFailing || isAofFailing, words: isRdbFailing || isAofFailing ? what : 'it can save' };
+  });
+
+/** Lists the candidate causes for a server that rejects new clients. */
+export const listClientCandidates = (name: Target, state: RedisState): readonly RedisCandidate[] => [
+  ...listChangedSettingCandidates(name, state, ['maxclients']),
+  buildServerCandidate({ cause: 'clients-full', target: name, section: 'clients' }, (server) => {
+    const { connected = 0, max = null } = getLastInfo(server)?.clients ?? {};
+    return { isSo: true, words: `${connected} of ${max ?? 'its'} clients are connected` };
+  }),
+];
+
+/**
+ * Lists the candidate causes for a replica that is not replicating or keeps repeating full syncs. The sync counts and
+ * the relevant settings come from its primary.
+ */
+export function listReplicationCandidates(name: Target, state: RedisState): readonly RedisCandidate[] {
+  const primary = listPrimaries(state, findServer(state, name)?.set ?? name)[0]?.name ?? name;
+  const { log } = getProcessCommands(state, name);
+  const resyncs = buildServerCandidate(
+    { cause: 'resync-loop', target: name, by: primary, section: 'stats' },
+    (server) => {
+      const times = server.lately?.fullSyncs ?? 0;
+      return { isSo: times > 1, words: `${primary} sent everything ${times} times lately` };
+    },
+  );
+  return [
+    ...listChangedSettingCandidates(primary, state, ['client-output-buffer-limit', 'repl-backlog-size']),
+    {
+      ...resyncs,
+      looks: [...resyncs.looks, log],
+      assess(facts) {
+        const assessed = resyncs.assess(facts);
+        const said = getNodeLog(facts, name).value?.lines.findLast((line) => /can't|error|fail|closed/i.test(line));
+        return said
+          ? { ...assessed, because: `${assessed.because}; its log: ${said.slice(0, MAX_MESSAGE_CHARS)}` }
+          : assessed;
+      },
+    },
+    buildServerCandidate({ cause: 'replica-cut-off', target: name, section: 'replication' }, ({ info, lately }) => {
+      const link = info.known ? info.value.primary : null;
+      const isCopying = (findServer(state, primary)?.lately ?? lately)?.fullSyncs ?? 0;
+      const words = link ? `its link to ${link.address} is ${link.isUp ? 'up' : 'down'}` : 'it follows nobody';
+      return { isSo: link !== null && !link.isUp && isCopying <= 1, words };
+    }),
+  ];
+}
+
+const MAX_MESSAGE_CHARS = 200;
+
+interface ServerSignal {
+  readonly isSo: boolean;
+  readonly words: string;
+}
+
+interface ServerCandidateOptions {
+  readonly cause: CauseName;
+  readonly target: Target;
+  /** The server that reports the data. If omitted, it is the target itself. */
+  readonly by?: Target;
+  /** The `INFO` section to query. */
+  readonly section: string;
+}
+
+/** Builds a candidate cause that is assessed from a server's own metrics. */
+function buildServerCandidate(
+  { cause: name, target, by = target, section }: ServerCandidateOptions,
+  signOf: (server: Server) => ServerSignal,
+): RedisCandidate {
+  const ask = buildRedisCall(by, 'INFO', section);
+  return {
+    cause: { class: name, target },
+    claim: `${target}: ${CLAIMS[name] ?? name}`,
+    looks: [ask],
+    assess(facts): Assessment {
+      const server = findServer(facts.picture, by);
+      if (!server?.info.known) return open(0.2, `${by} says nothing`);
+      const { isSo, words } = signOf(server);
+      const grounds = [getEvidenceId(facts, ask), facts.pictureId];
+      if (!isSo) return refuted(words, { against: grounds });
+      return hasRelatedSettingChange(facts, name, by)
+        ? open(0.5, `${words}, since a setting was changed`, { for: grounds })
+        : supported(0.85, words, { for: grounds });
+    },
+  };
+}
+
+const CLAIMS: Partial<Record<CauseName, string>> = {
+  'memory-full': 'its data has outgrown its memory',
+  'clients-full': 'clients hold all its connections',
+  'replicas-missing': 'too few replicas follow it',
+  'replica-cut-off': 'it does not reach its primary',
+  'resync-loop': 'everything is copied again and again',
+  'disk-refuses': 'its disk refuses what it saves',
+};
+
+/** For each cause, the settings whose change would be a better explanation. */
+const RELATED_SETTINGS: Partial<Record<CauseName, readonly SettingName[]>> = {
+  'memory-full': ['maxmemory', 'maxmemory-policy'],
+  'clients-full': ['maxclients'],
+  'replicas-missing': ['min-replicas-to-write', 'min-replicas-max-lag'],
+  'resync-loop': ['client-output-buffer-limit', 'repl-backlog-size'],
+};
+
+const hasRelatedSettingChange = ({ picture }: RedisFacts, name: CauseName, target: Target): boolean =>
+  (RELATED_SETTINGS[name] ?? []).some(
+    (setting) => findSettingChange(picture, buildSettingTarget({ name: target }, setting)) !== null,
+  );
+
+/** Returns a candidate cause for each of the given settings that was changed. */
+const listChangedSettingCandidates = (
+  name: Target,
+  state: RedisState,
+  settings: readonly SettingName[],
+): readonly RedisCandidate[] =>
+  (findServer(state, name)?.changes ?? [])
+    .filter((change) => settings.includes(change.name))
+    .map((change): RedisCandidate => {
+      const target = buildSettingTarget({ name }, change.name);
+      const ask = buildRedisCall(name, 'CONFIG', 'GET', change.name);
+      return {
+        cause: { class: 'setting-changed', target },
+        claim: `somebody changed ${change.name} of ${name}`,
+        looks: [ask],
+        assess(facts) {
+          const grounds = [getEvidenceId(facts, ask), facts.pictureId];
+          const now = findSettingChange(facts.picture, target);
+          if (!now) return refuted(`${change.name} is what it was`, { against: grounds });
+          return supported(0.9, `${change.name} is \`${now.now}\` since ${now.at}, and was \`${now.was}\``, {
+            for: grounds,
+          });
+        },
+        cure: buildRestoreSettingRepair(target, change),
+      };
+    });
+
+/** Duration from which a command counts as slow. One slow command blocks all others. */
+const SLOW_COMMAND_MICROS = 50_000;
+const RECENT_WINDOW_SECONDS = 600;
+
+export function listSlowCommandCandidates(name: Target): readonly RedisCandidate[] {
+  const ask: HttpCall = buildRedisCall(name, 'SLOWLOG', 'GET', '32');
+  return [
+    {
+      cause: { class: 'slow-commands', target: name },
+      claim: `slow commands keep the clients of ${name} waiting`,
+      looks: [ask],
+      assess(facts) {
+        const told = facts.answer(ask);
+        if (told?.evidence.exit !== 200) return open(0.3, `${name} does not show its slow commands`);
+        const slow = parseSlowCommands(told.body, Date.parse(facts.picture.at) / 1_000);
+        const grounds = [told.evidence.id, facts.pictureId];
+        if (slow.length === 0)
+          return undecided('no command was slow lately', `the way to ${name}, and the processors of its host`, {
+            for: grounds,
+          });
+        return supported(0.85, slow.slice(0, 3).join(', '), { for: grounds });
+      },
+    },
+  ];
+}
+
+/** Lists the recent slow commands, slowest first, for example `EVALSHA took 2300 ms`. */
+function parseSlowCommands(body: string, nowS: number): readonly string[] {
+  const entries = JSON.parse(body) as readonly (readonly [number, number, number, readonly string[]])[];
+  return entries
+    .filter(([, at, micros]) => micros >= SLOW_COMMAND_MICROS && nowS - at < RECENT_WINDOW_SECONDS)
+    .sort((a, b) => b[2] - a[2])
+    .map(([, , micros, [command]]) => `${command} took ${Math.round(micros / 1_000)} ms`);
+}

@@ -1,0 +1,161 @@
+import { NOT_AVAILABLE } from '../../../src/domain/diagnosis/evidence.js';
+import type { Target } from '../../../src/domain/ids.js';
+import type { Assessment, CandidateCause } from '../../../src/subject/protocol.js';
+import { assessDead, assessFrozen, assessStopped, assessUnreachable } from '../../shared/processes/assess.js';
+import { describeCrashLoop } from '../../shared/processes/crash-loop.js';
+import { describeProcessStatus } from '../../shared/processes/status.js';
+import { open, refuted, supported, tooEarly, undecided } from '../../shared/verdicts/assessment.js';
+import type { CauseName } from '../causes.js';
+import { buildRedisCall } from '../commands.js';
+import { getProcessCommands } from '../processes.js';
+import { findBestReplica, getFailoverStatus } from '../state/failover.js';
+import { findNode, findServer, listSentinelViews } from '../state/lookup.js';
+import { explainUnsafeStart } from '../state/persistence.js';
+import type { Reachability, RedisState } from '../state.js';
+import { buildFailoverRepair, buildResumeRepair, buildStartRepair } from './repairs.js';
+import { getEvidenceId, getNodeFacts, getNodeLog, type RedisFacts } from './responses.js';
+
+type RedisCandidate = CandidateCause<RedisState>;
+
+/** Lists the mutually exclusive reasons why a server or Sentinel may not be responding, most likely first. */
+export function listNodeCandidates(node: Target, state: RedisState): readonly RedisCandidate[] {
+  const { status, log } = getProcessCommands(state, node);
+  const candidate = (name: CauseName, claim: string, assess: RedisCandidate['assess']): RedisCandidate => ({
+    ...{ cause: { class: name, target: node }, claim, looks: [status, buildRedisCall(node, 'PING')] },
+    assess: (facts) => assessWithoutHost(facts, node, name, assess(facts)),
+  });
+  return [
+    {
+      ...candidate('process-dead', `the process of ${node} died`, (facts) =>
+        adjustForFailover(facts, node, assessDead(getNodeFacts(facts, node))),
+      ),
+      cure: buildStartRepair(node),
+    },
+    ...(findServer(state, node) ? [buildPrimaryLostCandidate(node, state)] : []),
+    {
+      ...candidate('stopped-by-request', `somebody stopped ${node} on purpose`, (facts) =>
+        assessStopped(getNodeFacts(facts, node)),
+      ),
+      ending: {
+        conclusion: 'expected',
+        expectation: 'planned-stop',
+        why: `${node} was stopped by request; whoever stopped it starts it again`,
+      },
+    },
+    {
+      ...candidate('process-frozen', `the process of ${node} is there but does not run`, (facts) =>
+        adjustForFailover(facts, node, assessFrozen(getNodeFacts(facts, node))),
+      ),
+      cure: buildResumeRepair(node),
+    },
+    {
+      ...candidate('crash-loop', `${node} ends by itself soon after each start`, (facts) =>
+        assessCrashLoop(facts, node),
+      ),
+      looks: [status, log],
+    },
+    candidate('cut-off', `${node} runs, but does not answer here`, (facts) =>
+      assessUnreachable(getNodeFacts(facts, node), facts.picture.at),
+    ),
+    candidate('access-refused', `${node} does not let Medic in`, (facts) => assessAccess(facts, node)),
+    candidate('slow-commands', `a script keeps the clients of ${node} waiting`, (facts) => assessBusy(facts, node)),
+  ];
+}
+
+/**
+ * Defers a diagnosis while a failover is in progress, because acting would interfere with it. Lowers the confidence if
+ * a start would destroy data that only replicas hold.
+ */
+function adjustForFailover({ picture }: RedisFacts, node: Target, assessed: Assessment): Assessment {
+  const server = findServer(picture, node);
+  if (assessed.status !== 'supported' || !server) return assessed;
+  const grounds = { for: assessed.for };
+  const failover = getFailoverStatus(picture, server.set);
+  if (failover.kind === 'awaited') return tooEarly(0.6, `${assessed.because}; ${failover.why}`, grounds);
+  const why = assessed.because.includes('paused') ? null : explainUnsafeStart(picture, server);
+  return why ? supported(0.7, `${assessed.because}; ${why}`, grounds) : assessed;
+}
+
+function buildPrimaryLostCandidate(node: Target, state: RedisState): RedisCandidate {
+  const set = findServer(state, node)?.set ?? node;
+  const sentinel = state.sentinels.find(
+    (one) => one.watched.known && one.watched.value.some((seen) => seen.set === set),
+  );
+  const ask = sentinel ? buildRedisCall(sentinel.name, 'SENTINEL', 'MASTERS') : buildRedisCall(node, 'PING');
+  const replica = findBestReplica(state, set);
+  return {
+    cause: { class: 'primary-lost', target: node },
+    claim: `${node} was the primary, and no replica took over`,
+    looks: [ask],
+    assess: (facts) => {
+      const grounds = [facts.pictureId, getEvidenceId(facts, ask)];
+      const failover = getFailoverStatus(facts.picture, set);
+      if (failover.kind === 'none') return refuted('a server takes writes', { against: grounds });
+      if (failover.kind === 'awaited') return tooEarly(0.5, failover.why, { for: grounds });
+      const holder = findBestReplica(facts.picture, set);
+      if (!holder) return refuted('no replica holds its data', { against: grounds });
+      const server = findServer(facts.picture, node);
+      const mayStart = failover.kind === 'by-hand' && server && explainUnsafeStart(facts.picture, server) === null;
+      if (mayStart) return open(0.3, `${failover.why}, and ${node} comes back with its data`, { for: grounds });
+      return supported(0.97, `no server takes writes, ${holder.name} holds the data; ${failover.why}`, {
+        for: grounds,
+      });
+    },
+    ...(replica && listSentinelViews(state, set).length > 0 ? { cure: buildFailoverRepair(node, replica.name) } : {}),
+  };
+}
+
+function assessCrashLoop(facts: RedisFacts, node: Target): Assessment {
+  const { host } = getNodeFacts(facts, node);
+  if (!host.value) return open(0.2, host.why);
+  const words = `the host shows ${node} ${describeProcessStatus(host.value)}`;
+  const log = getNodeLog(facts, node);
+  const crash = describeCrashLoop(host.value, host.value.starts ?? 1 + (log.value?.restarts ?? 0));
+  if (crash === null) return refuted(words, { against: [host.id] });
+  return supported(0.95, `${words}, ${crash}; its log: ${log.value?.lines.at(-1)?.slice(0, 200) ?? log.why}`, {
+    for: [host.id, log.id],
+  });
+}
+
+function assessAccess({ picture, pictureId }: RedisFacts, node: Target): Assessment {
+  const reach = findNode(picture, node)?.reach;
+  if (!reach?.known) return open(0.1, 'it was not asked');
+  if (reach.value.kind !== 'refuses' || getBusyError(reach.value))
+    return refuted('it refuses nobody who asks', { against: [pictureId] });
+  return supported(0.97, `it answers: ${reach.value.why}`, { for: [pictureId] });
+}
+
+function assessBusy({ picture, pictureId }: RedisFacts, node: Target): Assessment {
+  const reach = findNode(picture, node)?.reach;
+  if (!reach?.known) return open(0.1, 'it was not asked');
+  const words = getBusyError(reach.value);
+  if (!words) return refuted('it does not say that it is busy', { against: [pictureId] });
+  return supported(0.97, `it answers: ${words}`, { for: [pictureId] });
+}
+
+/**
+ * Returns the `BUSY` error, which a server sends to all clients once a script has run for 5 s (`busy-reply-threshold`).
+ */
+const getBusyError = (reach: Reachability): string | null =>
+  reach.kind === 'refuses' && reach.why.startsWith('BUSY ') ? reach.why : null;
+
+/** Causes that are possible only while a process is listening. */
+const CAUSES_WHILE_LISTENING: readonly CauseName[] = ['process-frozen', 'cut-off'];
+
+/**
+ * Assesses a cause when the host is not accessible. A refused connection rules out some causes, and a person has to
+ * check the rest.
+ */
+function assessWithoutHost(
+  { picture, pictureId }: RedisFacts,
+  node: Target,
+  name: CauseName,
+  assessed: Assessment,
+): Assessment {
+  if (assessed.status !== 'open' || !assessed.because.includes(NOT_AVAILABLE)) return assessed;
+  const reach = findNode(picture, node)?.reach;
+  const isRefused = reach?.known && reach.value.kind === 'silent' && reach.value.why === 'connection refused';
+  if (isRefused && CAUSES_WHILE_LISTENING.includes(name))
+    return refuted(`${node} refuses connections, so no process of it listens`, { against: [pictureId] });
+  return undecided('only its host can tell', `the host of ${node}, its process and its log`);
+}

@@ -1,0 +1,34 @@
+import type { HttpCall } from '../../../src/domain/diagnosis/query.js';
+import type { EvidenceId, Target } from '../../../src/domain/ids.js';
+import type { Facts } from '../../../src/subject/protocol.js';
+import type { NodeFacts } from '../../shared/processes/assess.js';
+import { getReportedLog, getReportedStatus } from '../../shared/processes/reported.js';
+import { getProcessCommands, getProcessManager } from '../processes.js';
+import { findNode, isResponding } from '../state/lookup.js';
+import type { RedisState } from '../state.js';
+
+export type RedisFacts = Facts<RedisState>;
+
+/** Collects the host's process status and the result from Medic's client for one server or Sentinel. */
+export function getNodeFacts(facts: RedisFacts, node: Target): NodeFacts {
+  const { picture, pictureId } = facts;
+  const found = findNode(picture, node);
+  return {
+    ...{ node, pictureId },
+    host: getReportedStatus(facts, getProcessManager(picture), getProcessCommands(picture, node).status),
+    doesAnswer: found !== null && isResponding(found),
+  };
+}
+
+/** Returns the last lines of a node's log. */
+export const getNodeLog = (facts: RedisFacts, node: Target) =>
+  getReportedLog(facts, getProcessManager(facts.picture), getProcessCommands(facts.picture, node).log);
+
+/**
+ * Returns the evidence ID of a server's response, to cite alongside the cluster state that shows the same. Returns
+ * `null` if the query did not succeed.
+ */
+export function getEvidenceId(facts: RedisFacts, call: HttpCall): EvidenceId | null {
+  const answer = facts.answer(call);
+  return answer && answer.evidence.exit === 200 ? answer.evidence.id : null;
+}

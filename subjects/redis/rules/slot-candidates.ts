@@ -1,0 +1,30 @@
+import type { Target } from '../../../src/domain/ids.js';
+import type { CandidateCause } from '../../../src/subject/protocol.js';
+import { open, refuted, supported } from '../../shared/verdicts/assessment.js';
+import { buildRedisCall } from '../commands.js';
+import { isResponding, isUnresponsive } from '../state/lookup.js';
+import type { RedisState } from '../state.js';
+import { listNodeCandidates } from './node-candidates.js';
+import { getEvidenceId } from './responses.js';
+
+/** Lists the candidate causes for slots without an owner. Usually their server and all its replicas are down. */
+export function listSlotCandidates(target: Target, state: RedisState): readonly CandidateCause<RedisState>[] {
+  const asked = state.servers.find(isResponding)?.name ?? target;
+  const ask = buildRedisCall(asked, 'CLUSTER', 'INFO');
+  const lost: CandidateCause<RedisState> = {
+    cause: { class: 'slots-lost', target },
+    claim: 'slots of the cluster have no owner, although nobody is gone',
+    looks: [ask],
+    assess(facts) {
+      const { cluster, servers } = facts.picture;
+      const grounds = [getEvidenceId(facts, ask), facts.pictureId];
+      if (!cluster?.known) return open(0.2, 'no node tells of the cluster');
+      const { uncoveredSlots } = cluster.value;
+      if (uncoveredSlots === 0) return refuted('each slot has an owner', { against: grounds });
+      if (servers.some(isUnresponsive)) return refuted('their server is gone', { against: grounds });
+      if (!servers.every(isResponding)) return open(0.4, 'not every server could be checked', { for: grounds });
+      return supported(0.85, `nobody was given ${uncoveredSlots} slots`, { for: grounds });
+    },
+  };
+  return target === 'cluster' ? [lost] : [...listNodeCandidates(target, state), lost];
+}

@@ -1,0 +1,28 @@
+import type { ApprovalFact } from '../../../src/domain/approval/proposal.js';
+import type { Target } from '../../../src/domain/ids.js';
+import type { RedisState } from '../state.js';
+import { findSettingChange, getTargetServer } from './changes.js';
+import { findServer, getLastInfo, getProcessStatus } from './lookup.js';
+
+/**
+ * Identifies a server by its role and its process. The process is identified by the host's status, or otherwise by the
+ * server's run ID.
+ */
+export function getIdentityFacts(state: RedisState, target: Target): readonly ApprovalFact[] {
+  const name = getTargetServer(target);
+  const server = findServer(state, name);
+  const info = server && getLastInfo(server);
+  const witness = getProcessStatus(state, name);
+  const change = findSettingChange(state, target);
+  const process = witness.known
+    ? `${witness.value.state}, started ${witness.value.startedAt}`
+    : (info?.runId ?? 'unknown');
+  return [
+    buildEqualityFact('target', `${name} (${info?.role ?? 'no server of data'})`),
+    buildEqualityFact('process', process),
+    ...(witness.known ? [buildEqualityFact('stopped by request', String(witness.value.stoppedByRequest))] : []),
+    ...(change ? [buildEqualityFact(change.name, change.now)] : []),
+  ];
+}
+
+const buildEqualityFact = (fact: string, value: string): ApprovalFact => ({ fact, value, compare: 'equal' });

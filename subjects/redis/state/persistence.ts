@@ -1,0 +1,39 @@
+import type { RedisState, Server } from '../state.js';
+import { getLastInfo, listServersInSet } from './lookup.js';
+
+/** The data that a server recovers when it restarts. */
+export type DataAfterRestart = 'all' | 'older' | 'nothing' | 'unknown';
+
+/**
+ * Determines which data survives a restart. The AOF has everything but the last second. A snapshot has the data from
+ * when it was taken.
+ */
+export function getDataAfterRestart(server: Server): DataAfterRestart {
+  const info = getLastInfo(server);
+  if (!info) return 'unknown';
+  const { isAofOn, isAofFailing } = info.persistence;
+  if (isAofOn) return isAofFailing ? 'older' : 'all';
+  const save = server.settings.known ? server.settings.value.save : undefined;
+  if (save === undefined) return 'unknown';
+  return save === '' ? 'nothing' : 'older';
+}
+
+const RESTART_DESCRIPTIONS: Readonly<Record<DataAfterRestart, string>> = {
+  all: 'with its data',
+  older: 'with older data',
+  nothing: 'empty, as it saves nothing',
+  unknown: 'empty, as nobody knows what it saves',
+};
+
+/**
+ * Returns the reason a server must not be started, or `null` if starting it is safe. Its replicas would discard their
+ * own data and copy whatever it comes back with.
+ */
+export function explainUnsafeStart(state: RedisState, server: Server): string | null {
+  if (getLastInfo(server)?.role === 'replica' || getDataAfterRestart(server) === 'all') return null;
+  const others = listServersInSet(state, server.set).filter(({ name }) => name !== server.name);
+  if (others.some(({ info }) => info.known && info.value.role === 'primary')) return null;
+  const holder = others.find((other) => (getLastInfo(other)?.keys ?? 1) > 0);
+  if (!holder) return null;
+  return `${server.name} would come back ${RESTART_DESCRIPTIONS[getDataAfterRestart(server)]}, and ${holder.name} would follow it and lose what it holds: fail over first`;
+}

@@ -1,0 +1,78 @@
+import type { Target } from '../../../src/domain/ids.js';
+import type { Verdict } from '../../../src/domain/monitor/reading.js';
+import type { Group, Member, QuorumState } from '../../../src/policy/quorum-state.js';
+import { describeProcessStatus } from '../../shared/processes/status.js';
+import type { RedisState, Sentinel, Server } from '../state.js';
+import { getLastInfo, isResponding, isUnresponsive, listReplicaSets, listServersInSet } from './lookup.js';
+
+/**
+ * Builds the groups and members for the quorum check. Each replica set must keep one server. The Sentinels need a
+ * majority to fail over, and so do the primaries of a cluster.
+ */
+export function buildQuorumState(state: RedisState): QuorumState {
+  const { at, servers, sentinels } = state;
+  return {
+    observedAt: at,
+    groups: [
+      ...listReplicaSets(state).map((set) => buildReplicaSetGroup(state, set)),
+      ...buildMajorityGroup(
+        'sentinels',
+        sentinels.map(({ name }) => name),
+      ),
+      ...buildMajorityGroup('primaries', listClusterPrimaries(state)),
+    ],
+    members: [...servers, ...sentinels].map(toQuorumMember),
+    gap: servers.length === 0 ? 'no server is known' : null,
+  };
+}
+
+/** Builds the group for a replica set. A replica that is in a full sync or has lost its link is not a reliable copy. */
+function buildReplicaSetGroup(state: RedisState, set: Target): Group {
+  const servers = listServersInSet(state, set);
+  return {
+    id: `copies of ${set}`,
+    voters: servers.map(({ name }) => name),
+    need: 1,
+    behind: servers.filter(isBehind).map(({ name }) => name),
+  };
+}
+
+function isBehind(server: Server): boolean {
+  const info = getLastInfo(server);
+  return info === null || info.isLoading || info.primary?.isSyncing === true || info.primary?.isUp === false;
+}
+
+const buildMajorityGroup = (id: string, voters: readonly Target[]): readonly Group[] =>
+  voters.length === 0 ? [] : [{ id, voters, need: Math.floor(voters.length / 2) + 1, behind: [] }];
+
+function listClusterPrimaries({ cluster, servers }: RedisState): readonly Target[] {
+  if (!cluster?.known) return [];
+  const owners = cluster.value.nodes.filter(({ role, slots }) => role === 'primary' && slots > 0);
+  return owners.map(({ address }) => servers.find((server) => server.address === address)?.name ?? address);
+}
+
+const toQuorumMember = (node: Server | Sentinel): Member => ({
+  id: node.name,
+  aka: [node.address].filter((address) => address !== node.name),
+  alive: isAlive(node),
+  impaired: describeImpairment(node),
+});
+
+/**
+ * Determines whether a node is alive. A node that responds to Medic is alive, whatever its host reports. No response
+ * alone is inconclusive, because it may be a network problem.
+ */
+function isAlive(node: Server | Sentinel): Verdict {
+  if (isResponding(node)) return 'yes';
+  return isUnresponsive(node) && node.witness.known && node.witness.value.state !== 'running' ? 'no' : 'unknown';
+}
+
+function describeImpairment(node: Server | Sentinel): string | null {
+  const { name, reach, witness } = node;
+  if (witness.known && witness.value.state !== 'running') return `${name} ${describeProcessStatus(witness.value)}`;
+  if (reach.known && reach.value.kind !== 'answers') return `${name} does not answer (${reach.value.why})`;
+  if (!('info' in node)) return null;
+  const link = node.info.known ? node.info.value.primary : null;
+  if (link?.isSyncing) return `${name} still copies the data of its primary`;
+  return link && !link.isUp ? `${name} has no link to its primary` : null;
+}

@@ -1,0 +1,36 @@
+import type { Server } from '../state.js';
+import { formatBytes } from './format.js';
+
+export type WriteRefusalReason = 'memory' | 'snapshot' | 'replicas';
+
+export interface RefusedWrites {
+  readonly kind: WriteRefusalReason;
+  readonly words: string;
+}
+
+/**
+ * Returns the reason a primary is rejecting writes, based on its own state or on recent client errors. Returns `null`
+ * if it accepts writes.
+ */
+export function getWriteRefusal(server: Server): RefusedWrites | null {
+  const { info, lately, settings } = server;
+  if (!info.known || info.value.role !== 'primary') return null;
+  const { memory, persistence, goodReplicas } = info.value;
+  const got = lately?.refused;
+  const set = settings.known ? settings.value : {};
+  const isFull = memory.maxBytes > 0 && memory.usedBytes >= memory.maxBytes && memory.policy === 'noeviction';
+  if (isFull || (got && got.OOM > 0))
+    return {
+      kind: 'memory',
+      words: `${formatBytes(memory.usedBytes)} of ${formatBytes(memory.maxBytes)} are used (OOM)`,
+    };
+  const isStopped = persistence.isRdbFailing && set['stop-writes-on-bgsave-error'] === 'yes' && set.save !== '';
+  if (isStopped || (got && got.MISCONF > 0)) return { kind: 'snapshot', words: 'it cannot write snapshots (MISCONF)' };
+  const needed = Number(set['min-replicas-to-write'] ?? 0);
+  if ((goodReplicas !== null && goodReplicas < needed) || (got && got.NOREPLICAS > 0))
+    return {
+      kind: 'replicas',
+      words: `${goodReplicas ?? 'too few'} of ${needed || 'the needed'} replicas follow (NOREPLICAS)`,
+    };
+  return null;
+}

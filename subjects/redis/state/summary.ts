@@ -1,0 +1,102 @@
+import { isNotAvailable } from '../../../src/domain/diagnosis/evidence.js';
+import type { Target } from '../../../src/domain/ids.js';
+import { formatCountWithNoun } from '../../../src/domain/render/narrative.js';
+import { describeProcessStatus } from '../../shared/processes/status.js';
+import { formatAge } from '../../shared/verdicts/age.js';
+import type { RedisState, Sentinel, Server } from '../state.js';
+import { formatBytes } from './format.js';
+import {
+  getLastInfo,
+  isResponding,
+  isUnresponsive,
+  listPrimaries,
+  listReplicaSets,
+  listSentinelViews,
+  listServersInSet,
+} from './lookup.js';
+import { getWriteRefusal } from './refusals.js';
+
+const MAX_LINES = 12;
+
+/** Summarises the state in at most 12 lines: how many nodes respond, any problems, then each set's roles and data. */
+export function summarizeRedisState(state: RedisState): readonly string[] {
+  const { servers, sentinels } = state;
+  const amiss = [...servers, ...sentinels].filter((node) => !isResponding(node)).map(describeUnresponsiveNode);
+  const lines = [
+    formatHeadline(state),
+    ...amiss,
+    ...describeCluster(state),
+    ...listReplicaSets(state)
+      .filter((set) => listServersInSet(state, set).some(getLastInfo))
+      .map((set) => describeReplicaSet(state, set)),
+  ];
+  const changes = servers.flatMap(({ name, changes: all }) =>
+    all.map((change) => `${name}: ${change.name} is \`${change.now}\` since ${change.at}, and was \`${change.was}\``),
+  );
+  const all = [...lines, ...changes];
+  return all.length <= MAX_LINES ? all : [...all.slice(0, MAX_LINES - 1), `and ${all.length - MAX_LINES + 1} more`];
+}
+
+/** Builds the first summary line, for example `2 of 3 servers answer, 3 of 3 Sentinels; redis 7.4.7`. */
+function formatHeadline({ servers, sentinels }: RedisState): string {
+  const unchecked = (nodes: readonly (Server | Sentinel)[]) => {
+    const count = nodes.filter(({ reach }) => !reach.known).length;
+    return count > 0 ? ` (${count} not checked)` : '';
+  };
+  const of = (nodes: readonly (Server | Sentinel)[]) => `${nodes.filter(isResponding).length} of ${nodes.length}`;
+  const versions = servers
+    .flatMap((server) => getLastInfo(server) ?? [])
+    .map((info) => `${info.software} ${info.version}`);
+  const others = sentinels.length > 0 ? `, ${of(sentinels)} Sentinels${unchecked(sentinels)}` : '';
+  return `${of(servers)} servers answer${unchecked(servers)}${others}; ${[...new Set(versions)].join(', ') || 'of unknown version'}`;
+}
+
+function describeUnresponsiveNode({ name, reach, witness }: Server | Sentinel): string {
+  const host = witness.known ? `; its host: ${describeProcessStatus(witness.value)}` : '';
+  if (!reach.known)
+    return isNotAvailable(reach.reason) ? `${name} cannot be asked from here` : `${name}: ${reach.reason}`;
+  return reach.value.kind === 'answers' ? name : `${name} does not answer (${reach.value.why})${host}`;
+}
+
+function describeCluster({ cluster }: RedisState): readonly string[] {
+  if (cluster === null) return [];
+  if (!cluster.known) return [`the cluster cannot be read: ${cluster.reason}`];
+  const { isOk, uncoveredSlots } = cluster.value;
+  return [`the cluster is ${isOk ? 'ok' : 'down'}, ${uncoveredSlots} slots have no owner`];
+}
+
+/** Describes a set's primary with its key count and memory, its replicas, and its Sentinel name. */
+function describeReplicaSet(state: RedisState, set: Target): string {
+  const primaries = listPrimaries(state, set).map(
+    (server) => `${server.name} takes writes (${describeServerData(server)})`,
+  );
+  const replicas = listServersInSet(state, set).filter(({ info }) => info.known && info.value.role === 'replica');
+  const [watched] = listSentinelViews(state, set);
+  const isAnyUnread = listServersInSet(state, set).some((server) => !server.info.known && !isUnresponsive(server));
+  const noPrimary = isAnyUnread ? `the primary of ${set} is unknown` : `nobody of ${set} takes writes`;
+  return [
+    ...(primaries.length > 0 ? primaries : [noPrimary]),
+    ...replicas.map(describeReplica),
+    ...(watched ? [`Sentinel calls it ${watched.name} (${watched.flags.join(', ')})`] : []),
+  ].join(', ');
+}
+
+function describeServerData(server: Server): string {
+  const info = getLastInfo(server);
+  if (!info) return 'it says nothing';
+  const { usedBytes, maxBytes } = info.memory;
+  const memory = `${formatBytes(usedBytes)}${maxBytes > 0 ? ` of ${formatBytes(maxBytes)}` : ''}`;
+  const refusal = getWriteRefusal(server);
+  return [
+    `${formatCountWithNoun(info.keys, 'key')}`,
+    memory,
+    ...(refusal ? [`refuses them: ${refusal.words}`] : []),
+  ].join(', ');
+}
+
+function describeReplica(server: Server): string {
+  const link = getLastInfo(server)?.primary;
+  if (!link || link.isUp) return `${server.name} follows`;
+  const since = link.silentS === null ? '' : ` for ${formatAge(link.silentS * 1_000)}`;
+  return link.isSyncing ? `${server.name} copies everything` : `${server.name} has no link to ${link.address}${since}`;
+}

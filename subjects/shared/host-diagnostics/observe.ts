@@ -1,0 +1,147 @@
+import { instant } from '../../../src/domain/ids.js';
+import { gap, known, type Reading } from '../../../src/domain/monitor/reading.js';
+import { explainMissingExitCode, runAndCollect } from '../../../src/host/collect.js';
+import type { Host } from '../../../src/host/host.js';
+import type { Service } from '../processes/manager.js';
+import { NFT } from './firewall/nftables.js';
+import { measureTraffic } from './measure-traffic.js';
+import { END_OF_READING, hasNft, parseNetworkReading } from './network-reading.js';
+import { LIST_QUEUES } from './queue.js';
+import { buildRoutesCommand } from './routes.js';
+import {
+  buildHostStateQuery,
+  buildIptablesSaveCommand,
+  buildNftQuery,
+  buildStrayFilesQuery,
+  findFullVolume,
+  type HostState,
+  parseHostState,
+} from './state.js';
+import type { Connection, Member, NetworkReading } from './traffic.js';
+import { parseStrayFiles } from './volume.js';
+
+export interface HostStateQuery {
+  readonly services: readonly Service[];
+  /** The programs that the services run, as `ps` names them. */
+  readonly programs: readonly string[];
+  readonly members: readonly Member[];
+  /** The connections that the cluster needs. */
+  readonly connections: readonly Connection[];
+  /**
+   * The commands that `sudo` has refused, by host. The caller keeps this between calls: each refusal is logged on the host, so Medic does
+   * not ask again.
+   */
+  readonly refused: Set<string>;
+  /** Hosts, keyed by name. */
+  readonly hosts: ReadonlyMap<string, Host>;
+  readonly clock: () => number;
+  readonly timeoutMs: number;
+  readonly signal?: AbortSignal;
+}
+
+/** A node of a large Kubernetes cluster has tens of thousands of rules. */
+const MAX_BYTES = 8 * 1024 * 1024;
+const SUDO_REFUSAL = /^(sudo: (a password|a terminal)|Sorry, user |\S+ is not (in the sudoers|allowed to))/m;
+
+interface HostReading {
+  readonly state: HostState;
+  readonly network: NetworkReading;
+}
+
+/** Reads the state of each host, all at the same time, and measures traffic between members. Returns the states by host name. */
+export async function observeHostStates(look: HostStateQuery): Promise<Readonly<Record<string, Reading<HostState>>>> {
+  const services = new Map(look.services.map((service) => [service.host, service]));
+  const read = await Promise.all(
+    [...services].map(async ([host, service]) => [host, await readHost(look, service)] as const),
+  );
+  const traffic = await measureTraffic({
+    members: look.members,
+    connections: orderByTrouble(look.connections, read),
+    readings: new Map(read.flatMap(([host, reading]) => (reading.known ? [[host, reading.value.network]] : []))),
+    run: async (host, command) => {
+      const answer = await runOnHost(look, host, command);
+      return answer.ok ? answer.output : null;
+    },
+    readAgain: async (host) => {
+      const service = services.get(host);
+      return service ? readCounters(look, service) : null;
+    },
+  });
+  return Object.fromEntries(
+    read.map(([host, reading]) => [
+      host,
+      reading.known ? { ...reading, value: { ...reading.value.state, traffic: traffic.get(host) } } : reading,
+    ]),
+  );
+}
+
+async function readHost(look: HostStateQuery, service: Service): Promise<Reading<HostReading>> {
+  const { host } = service;
+  const seen = { at: instant(look.clock()), source: host };
+  const state = buildHostStateQuery(withSudoIfAllowed(look, service), look.programs).command;
+  const routes = buildRoutesCommand(look.members.map(({ address }) => address));
+  const answer = await runOnHost(look, host, `${state}; ${routes}; ${LIST_QUEUES}; echo ${END_OF_READING}`);
+  if (!answer.ok) return gap(answer.failure, seen);
+  if (SUDO_REFUSAL.test(answer.output)) look.refused.add(host);
+  const network = parseNetworkReading(answer.output, await readNft(look, service, answer.output));
+  const parsed = parseHostState(answer.output);
+  const full = findFullVolume(parsed);
+  const found = full && (await runOnHost(look, host, buildStrayFilesQuery(host, full).command));
+  return known(
+    { state: { ...parsed, ...(found?.ok && full && { strays: parseStrayFiles(found.output, full) }) }, network },
+    seen,
+  );
+}
+
+async function readCounters(look: HostStateQuery, service: Service): Promise<NetworkReading | null> {
+  const iptables = buildIptablesSaveCommand(withSudoIfAllowed(look, service));
+  const answer = await runOnHost(
+    look,
+    service.host,
+    `sleep 0.5; ${iptables}; ls ${NFT}; ${LIST_QUEUES}; echo ${END_OF_READING}`,
+  );
+  return answer.ok ? parseNetworkReading(answer.output, await readNft(look, service, answer.output)) : null;
+}
+
+/** Returns the nftables listing; `null` if the host has no `nft`, or if the listing failed or was cut. */
+async function readNft(look: HostStateQuery, service: Service, output: string): Promise<string | null> {
+  const key = `${service.host} nft`;
+  if (!hasNft(output) || look.refused.has(key)) return null;
+  const answer = await runOnHost(look, service.host, `${buildNftQuery(service).command} && echo ${END_OF_READING}`);
+  if (answer.ok && SUDO_REFUSAL.test(answer.output)) look.refused.add(key);
+  return answer.ok && answer.output.trimEnd().endsWith(END_OF_READING) ? answer.output : null;
+}
+
+const withSudoIfAllowed = ({ refused }: HostStateQuery, { host, sudo }: Service) => ({
+  host,
+  sudo: sudo && !refused.has(host),
+});
+
+type CommandResult = { readonly ok: true; readonly output: string } | { readonly ok: false; readonly failure: string };
+
+async function runOnHost(
+  { hosts, timeoutMs, signal }: HostStateQuery,
+  name: string,
+  command: string,
+): Promise<CommandResult> {
+  const host = hosts.get(name);
+  if (!host) return { ok: false, failure: 'there is no way to this host' };
+  // Merging stderr into stdout keeps their lines in order.
+  const request = { command: `exec 2>&1; ${command}`, timeoutMs, maxBytes: MAX_BYTES };
+  const { outcome, output } = await runAndCollect(host, request, signal);
+  const failure = explainMissingExitCode(outcome);
+  return failure === null ? { ok: true, output } : { ok: false, failure };
+}
+
+/** Sorts connections so that the members that most hosts have trouble reaching come first. */
+function orderByTrouble(
+  connections: readonly Connection[],
+  read: readonly (readonly [string, Reading<HostReading>])[],
+): readonly Connection[] {
+  const complaints = new Map<string, number>();
+  for (const [, reading] of read)
+    for (const { address } of (reading.known && reading.value.state.roundTrips?.worst) || [])
+      complaints.set(address, (complaints.get(address) ?? 0) + 1);
+  const trouble = ({ from, to }: Connection) => (complaints.get(from.address) ?? 0) + (complaints.get(to.address) ?? 0);
+  return [...connections].sort((a, b) => trouble(b) - trouble(a));
+}

@@ -1,0 +1,63 @@
+import {
+  type CommandClass,
+  type CommandClassifier,
+  UNKNOWN_MUTATION,
+  type Word,
+} from '../../../../src/policy/classifier.js';
+import { classifyNodeStart, classifyNodeStop } from '../effects.js';
+import type { Service } from '../manager.js';
+
+/**
+ * Classifies `docker` and `podman` commands that change a node's container on its host, with or without `sudo -n`.
+ * Read-only and other commands fall through to later classifiers.
+ */
+export const buildContainerClassifiers = (services: () => readonly Service[]): readonly CommandClassifier[] => {
+  const on = (host: string | null) => services().filter((service) => host === null || service.host === host);
+  return [
+    ...ENGINES.map(
+      (program): CommandClassifier => ({
+        program,
+        classify: ({ words }, host) => classifyEngine(words, on(host)),
+      }),
+    ),
+    {
+      program: 'sudo',
+      classify: ({ words }, host) =>
+        words[1]?.text === '-n' && ENGINES.includes(words[2]?.text ?? '')
+          ? classifyEngine(words.slice(2), on(host))
+          : null,
+    },
+    {
+      program: 'kill',
+      classify: ({ words, carried }) => {
+        if (!carried || words.map(({ text }) => text).join(' ') !== RESUME_COMMAND) return null;
+        const service = on(carried.from).find(({ name }) => name === carried.into);
+        return service ? classifyNodeStart(service.node) : null;
+      },
+    },
+  ];
+};
+
+/** Resumes the main process when it runs inside a container. */
+export const RESUME_COMMAND = 'kill -CONT 1';
+
+const ENGINES: readonly string[] = ['docker', 'podman'];
+
+function classifyEngine(words: readonly Word[], services: readonly Service[]): CommandClass | null {
+  if (words.some((word) => word.dynamic || word.multi)) return null;
+  const [engine, ...texts] = words.map(({ text }) => text);
+  const named = services.filter((service) => service.engine === engine && texts.includes(service.name));
+  const [service] = named;
+  if (service && texts.join('\n') === ['exec', service.name, 'sh', '-c', RESUME_COMMAND].join('\n'))
+    return classifyNodeStart(service.node);
+  if (!service || !MUTATING_SUBCOMMANDS.test(texts[0] ?? '')) return null;
+  const verb = texts.slice(0, -1).join(' ');
+  if (named.length === 1 && texts.at(-1) === service.name) {
+    if (/^(start|unpause)$/.test(verb)) return classifyNodeStart(service.node);
+    if (/^(stop|restart)$/.test(verb)) return classifyNodeStop(service.node);
+  }
+  const nodes = named.map(({ node }) => node);
+  return { ...UNKNOWN_MUTATION, influence: { touches: nodes, takesAway: nodes, unknown: true } };
+}
+
+const MUTATING_SUBCOMMANDS = /^(start|stop|restart|kill|pause|unpause|rm|update|rename|checkpoint|restore)$/;

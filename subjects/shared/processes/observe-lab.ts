@@ -1,0 +1,29 @@
+import { instant } from '../../../src/domain/ids.js';
+import { gap, known } from '../../../src/domain/monitor/reading.js';
+import { parseNodeStatuses } from './labctl.js';
+import type { ProcessStatusLookup } from './observe.js';
+
+export interface LabHostQuery {
+  /**
+   * Lists all nodes on the host in the format of `labctl ps --json`. Rejects if there is no response. Called for every
+   * sample, so it must not spawn a process. Starting Node.js every second would cost more than all other monitoring.
+   */
+  readonly nodes: () => Promise<unknown>;
+  /** Name of the responding source. */
+  readonly source: string;
+  readonly clock: () => number;
+}
+
+/** Queries a lab's host for the status of all its nodes at once. */
+export async function observeLabHost({ nodes, source, clock }: LabHostQuery): Promise<ProcessStatusLookup> {
+  const answer = await nodes().then(
+    (listed) => parseNodeStatuses(listed) ?? 'it lists no nodes',
+    (error: Error) => error.message,
+  );
+  const seen = { at: instant(clock()), source };
+  if (typeof answer === 'string') return () => gap(answer, seen);
+  return (name) => {
+    const status = answer.get(name);
+    return status ? known(status, seen) : gap(`the host knows no node ${name}`, seen);
+  };
+}

@@ -1,0 +1,66 @@
+import type { ShellCall } from '../../../src/domain/diagnosis/query.js';
+import { instant, type Target } from '../../../src/domain/ids.js';
+import { gap, known, type Reading } from '../../../src/domain/monitor/reading.js';
+import { explainMissingExitCode, runAndCollect } from '../../../src/host/collect.js';
+import type { Host } from '../../../src/host/host.js';
+import type { ProcessManager, ProcessQueryResult } from './manager.js';
+import type { ProcessStatus } from './status.js';
+
+/** Returns a node's process status as reported by its host. */
+export type ProcessStatusLookup = (node: Target) => Reading<ProcessStatus>;
+
+export interface ProcessQuery {
+  readonly manager: ProcessManager;
+  /** Hosts, keyed by name. */
+  readonly hosts: ReadonlyMap<string, Host>;
+  /** Reason given for the missing status of a node that the manager does not run. */
+  readonly otherwise: string;
+  readonly clock: () => number;
+  readonly timeoutMs: number;
+  readonly signal?: AbortSignal;
+}
+
+/** Maximum output size. Status output is small and never comes close to 512 KiB. */
+const MAX_BYTES = 512 * 1024;
+
+/** Queries all hosts concurrently for the status of their nodes. */
+export async function observeProcesses(look: ProcessQuery): Promise<ProcessStatusLookup> {
+  const { manager, otherwise, clock } = look;
+  const told = new Map(
+    await Promise.all(
+      manager.everyNode().map(async (question) => [question.host, await queryHost(look, question)] as const),
+    ),
+  );
+  const seen = { at: instant(clock()), source: 'hosts' };
+  return (node) => told.get(manager.commands(node)?.status.host ?? '')?.(node) ?? gap(otherwise, seen);
+}
+
+/**
+ * Queries one host. The output is parsed even after a non-zero exit, because some systemd versions print the properties
+ * that they know and exit with 1 for the rest.
+ */
+async function queryHost(look: ProcessQuery, question: ShellCall): Promise<ProcessStatusLookup> {
+  const { manager, hosts, timeoutMs, signal, clock } = look;
+  const { host, command } = question;
+  const { outcome, output } = await runAndCollect(
+    hosts.get(host) as Host,
+    { command, timeoutMs, maxBytes: MAX_BYTES },
+    signal,
+  );
+  const seen = { at: instant(clock()), source: host };
+  const failure = explainMissingExitCode(outcome);
+  if (failure !== null) return () => gap(failure, seen);
+  const answer = manager.read(question, output);
+  return (node) => {
+    const status = extractStatus(answer, node);
+    if (status !== undefined && typeof status !== 'string') return known(status, seen);
+    const ended = `exit ${outcome.exitCode}: ${output.trim().slice(0, 120)}`;
+    return gap(outcome.exitCode === 0 ? (status ?? 'the answer of the host is not understood') : ended, seen);
+  };
+}
+
+/** Extracts a node's status. On a host with one node, the all-nodes query may be identical to the single-node query. */
+function extractStatus(answer: ProcessQueryResult | null, node: Target): ProcessStatus | string | undefined {
+  if (answer?.kind === 'statuses') return answer.statuses.get(node);
+  return answer?.kind === 'status' && answer.node === node ? answer.status : undefined;
+}

@@ -1,0 +1,73 @@
+import type { ShellCall } from '../../../src/domain/diagnosis/query.js';
+import type { EvidenceId, Target } from '../../../src/domain/ids.js';
+import type { Facts } from '../../../src/subject/protocol.js';
+import type { LogTail, ProcessManager, ProcessQueryResult } from './manager.js';
+import type { ProcessStatus } from './status.js';
+
+/**
+ * A fact from a query, with the evidence to cite. `value` is `null` if the query was not run or its response lacked the
+ * fact.
+ */
+export interface ReportedFact<T> {
+  readonly value: T | null;
+  readonly id: EvidenceId | null;
+  /** Human-readable reason for a missing value. */
+  readonly why: string;
+}
+
+/** Returns one node's process status as reported by its host. */
+export function getReportedStatus<P>(
+  facts: Facts<P>,
+  manager: ProcessManager,
+  question: ShellCall,
+): ReportedFact<ProcessStatus> {
+  const { value, ...asked } = parseHostResponse(facts, manager, question);
+  if (value?.kind !== 'status') return { ...asked, value: null };
+  const { status } = value;
+  if (typeof status === 'string') return { ...asked, value: null, why: `the host gave no answer (${status})` };
+  return { ...asked, value: status };
+}
+
+/** Returns the process statuses of all nodes, as reported by the single host that runs them. */
+export function getReportedStatuses<P>(
+  facts: Facts<P>,
+  manager: ProcessManager,
+  question: ShellCall,
+): ReportedFact<ReadonlyMap<Target, ProcessStatus>> {
+  const { value, ...asked } = parseHostResponse(facts, manager, question);
+  if (value?.kind !== 'statuses') return { ...asked, value: null };
+  const known = [...value.statuses].flatMap(([node, status]) =>
+    typeof status === 'string' ? [] : [[node, status] as const],
+  );
+  return { ...asked, value: new Map(known) };
+}
+
+/** Returns the tail of a node's log. */
+export function getReportedLog<P>(
+  facts: Facts<P>,
+  manager: ProcessManager,
+  question: ShellCall,
+): ReportedFact<LogTail> {
+  const { value, id } = parseHostResponse(facts, manager, question);
+  return value?.kind === 'log' ? { value: value.end, id, why: '' } : { value: null, id: null, why: 'there is no log' };
+}
+
+/**
+ * Parses a host's response. A status is accepted even after a non-zero exit, because some systemd versions print the
+ * properties that they know and exit with 1 for the rest.
+ */
+function parseHostResponse<P>(
+  facts: Facts<P>,
+  manager: ProcessManager,
+  question: ShellCall,
+): ReportedFact<ProcessQueryResult> {
+  const answer = facts.answer(question);
+  if (!answer) return { value: null, id: null, why: 'the host was not asked yet' };
+  const { id, exit, failure } = answer.evidence;
+  const value = exit === null ? null : manager.read(question, answer.body);
+  const isTold = value !== null && (exit === 0 || value.kind !== 'log');
+  if (isTold) return { value, id, why: '' };
+  const why =
+    exit === 0 ? 'the answer of the host is not understood' : `the host gave no answer (${failure ?? `exit ${exit}`})`;
+  return { value: null, id, why };
+}

@@ -1,0 +1,65 @@
+import type { Target } from '../../../../src/domain/ids.js';
+import {
+  type CommandClass,
+  type CommandClassifier,
+  UNKNOWN_MUTATION,
+  type Word,
+} from '../../../../src/policy/classifier.js';
+import { classifyNodeStart, classifyNodeStop } from '../effects.js';
+import type { Service } from '../manager.js';
+
+/**
+ * Classifies `systemctl` commands that change a node's unit on its host, with or without `sudo -n`. Other `systemctl`
+ * commands fall through to later classifiers.
+ */
+export const buildSystemctlClassifiers = (units: () => readonly Service[]): readonly CommandClassifier[] => {
+  const classify = (words: readonly Word[], host: string | null) =>
+    classifySystemctl(words, listUnitsOnHost(units(), host));
+  return [
+    { program: 'systemctl', classify: ({ words }, host) => classify(words, host) },
+    {
+      program: 'sudo',
+      classify: ({ words }, host) =>
+        words[1]?.text === '-n' && words[2]?.text === 'systemctl' && words[3]?.text !== '--user'
+          ? classify(words.slice(2), host)
+          : null,
+    },
+  ];
+};
+
+/** Returns the units on a host, or all units if the host is unknown. A wrapper such as `ssh` may lead to any host. */
+const listUnitsOnHost = (units: readonly Service[], host: string | null): readonly Service[] =>
+  host === null ? units : units.filter((unit) => unit.host === host);
+
+function classifySystemctl(words: readonly Word[], units: readonly Service[]): CommandClass | null {
+  if (words.some((word) => word.dynamic || word.multi)) return null;
+  const isOfUser = words[1]?.text === '--user';
+  const texts = words.slice(isOfUser ? 2 : 1).map(({ text }) => text);
+  const named = units.filter(({ name }) => texts.some((text) => canMatchUnit(text, name)));
+  const [unit, second] = named;
+  if (!unit || texts.some((text) => READ_ONLY_SUBCOMMANDS.test(text))) return null;
+  const isAsked = isOfUser === (unit.systemd === 'user');
+  const isOne = isAsked && second === undefined && canMatchUnit(texts.at(-1) ?? '', unit.name);
+  const verb = texts.slice(0, isOne ? -1 : 1).join(' ');
+  if (isOne && /^(start|kill --signal=CONT)$/.test(verb)) return classifyNodeStart(unit.node);
+  if (isOne && /^(stop|restart)$/.test(verb)) return classifyNodeStop(unit.node);
+  return classifyBroadChange(
+    named.map(({ node }) => node),
+    verb,
+  );
+}
+
+const READ_ONLY_SUBCOMMANDS = /^(status|show|cat|is-[a-z]+|list-[a-z-]+)$/;
+
+/**
+ * Checks whether a `systemctl` argument may refer to a unit. A pattern may match any unit, and a slice or target may
+ * contain any unit.
+ */
+const canMatchUnit = (text: string, unit: string): boolean =>
+  text.replace(/\.service$/, '') === unit || /[*?[]|\.(slice|target)$/.test(text);
+
+/** Classifies a command with several units or an unknown subcommand as affecting at least these nodes. */
+function classifyBroadChange(nodes: readonly Target[], verb: string): CommandClass {
+  const influence = { touches: nodes, takesAway: verb === 'start' ? [] : nodes, unknown: true } as const;
+  return { ...UNKNOWN_MUTATION, influence };
+}

@@ -1,0 +1,100 @@
+import type { Target } from '../../../src/domain/ids.js';
+import type { CheckVerdict } from '../../../src/subject/protocol.js';
+import { describeProcessStatus } from '../../shared/processes/status.js';
+import { formatAge } from '../../shared/verdicts/age.js';
+import { no, unknown, yes } from '../../shared/verdicts/verdict.js';
+import { describeClusterIdChange } from '../state/cluster-id.js';
+import { describeReachability } from '../state/format.js';
+import {
+  findPdMember,
+  findStore,
+  getProcessStatus,
+  getReachability,
+  getTimings,
+  isResponding,
+} from '../state/lookup.js';
+import { describePdMember, getPdMajority, isUnchecked, listMembersInQuorum } from '../state/pd-quorum.js';
+import { explainNewPdLeader, getPdStoreView, isUpWithFreshHeartbeat } from '../state/pd-store-view.js';
+import type { TikvState } from '../state.js';
+
+/** Checks that the host reports the process as running, not exited or frozen. */
+export function checkHostReportsRunning(state: TikvState, node: Target): CheckVerdict {
+  const witness = getProcessStatus(state, node);
+  if (!witness.known) return unknown(`no host status of ${node}: ${witness.reason}`);
+  const words = `the host shows ${node} ${describeProcessStatus(witness.value)}`;
+  return witness.value.state === 'running' ? yes(words) : no(words);
+}
+
+/** Checks that the node's port responds to Medic's own client. */
+export function checkPortResponds(state: TikvState, node: Target): CheckVerdict {
+  const reach = getReachability(state, node);
+  if (!reach.known) return unknown(`our client did not ask ${node}: ${reach.reason}`);
+  return isResponding(reach.value)
+    ? yes(`${node} answers our client`)
+    : no(`${node}: ${describeReachability(reach.value)}`);
+}
+
+/** Checks that PD reports the store as Up and that its heartbeat is fresh. */
+export function checkPdReportsUp(state: TikvState, name: Target): CheckVerdict {
+  const store = findStore(state, name);
+  if (!store) return unknown(`${name} is not in the cluster state`);
+  const opinion = getPdStoreView(state, store);
+  if (opinion.kind === 'unknown') return unknown(`${name}: ${opinion.why}`);
+  if (opinion.kind === 'unlisted') return no(`PD does not list ${name}`);
+  const age = opinion.silentMs === null ? 'without any heartbeat' : `heartbeat ${formatAge(opinion.silentMs)} ago`;
+  const words = `PD calls ${name} ${opinion.store.state}, ${age}`;
+  return isUpWithFreshHeartbeat(state, opinion) ? yes(words) : no(words);
+}
+
+/** Checks that the store's last heartbeat in PD is newer than the start of its current process. */
+export function checkHeartbeatSinceStart(state: TikvState, name: Target): CheckVerdict {
+  const store = findStore(state, name);
+  if (!store?.pd.known || !store.witness.known) return unknown(`start or heartbeat of ${name} is not known`);
+  const heartbeat = store.pd.value?.lastHeartbeat ?? null;
+  const isNewer = heartbeat !== null && heartbeat > store.witness.value.startedAt;
+  const words = `heartbeat of the process that started at ${store.witness.value.startedAt}`;
+  return isNewer ? yes(`PD had a ${words}`) : no(`PD had no ${words} yet`);
+}
+
+/** Checks that a majority of PD members report a quorum and that the PD leader can be read. */
+export function checkPdServing(state: TikvState): CheckVerdict {
+  const changed = describeClusterIdChange(state);
+  if (changed !== null) return no(changed);
+  const { leadership } = state.vitals;
+  const { voters, need } = getPdMajority(state);
+  const count = listMembersInQuorum(state).length;
+  const unchecked = state.vitals.pd.filter(isUnchecked).length;
+  if (count < need && count + unchecked >= need)
+    return unknown(`${unchecked} of ${voters.length} PD members could not be checked`);
+  if (!leadership.known) return no(`PD cannot be read: ${leadership.reason}`);
+  const words = `${count} of ${voters.length} PD members see a quorum, led by ${leadership.value.leader ?? 'nobody'}`;
+  return count >= need && leadership.value.leader !== null ? yes(words) : no(words);
+}
+
+/** Checks that the hosts report enough running PD processes for a quorum. */
+export function checkPdMajorityRunning(state: TikvState): CheckVerdict {
+  const { voters, need } = getPdMajority(state);
+  const verdicts = voters.map((voter) => checkHostReportsRunning(state, voter).verdict);
+  const count = verdicts.filter((verdict) => verdict === 'yes').length;
+  const words = `the host shows ${count} of ${voters.length} PD processes running`;
+  if (count >= need) return yes(words);
+  const unchecked = verdicts.filter((verdict) => verdict === 'unknown').length;
+  if (count + unchecked >= need)
+    return unknown(`the hosts of ${unchecked} of ${voters.length} PD members could not be checked`);
+  return no(`the host shows ${voters.length - count - unchecked} of ${voters.length} PD processes not running`);
+}
+
+/** Checks that this PD member responds and that its etcd reports a quorum. */
+export function checkMemberInQuorum(state: TikvState, name: Target): CheckVerdict {
+  const member = findPdMember(state, name);
+  if (!member) return unknown(`${name} is not in the cluster state`);
+  const words = describePdMember(member);
+  if (isUnchecked(member)) return unknown(words);
+  return member.quorum.known && member.quorum.value.healthy ? yes(words) : no(words);
+}
+
+/** Checks that the PD leader has led long enough to have received a heartbeat from every store. */
+export function checkLeaderKnowsStores(state: TikvState): CheckVerdict {
+  const youth = explainNewPdLeader(state, getTimings(state).disconnectedMs);
+  return youth === null ? yes('the PD leader has led long enough to know the stores') : unknown(youth);
+}

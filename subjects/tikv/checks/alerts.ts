@@ -1,0 +1,24 @@
+import type { Target } from '../../../src/domain/ids.js';
+import type { Violation } from '../../../src/domain/monitor/violation.js';
+import type { TikvState } from '../state.js';
+import { storeReachableCheck, storeUpCheck } from './stores.js';
+
+/**
+ * TiDB's default alert rules in which `instance` is the PD that counted the stores or peers. That PD is itself healthy.
+ */
+const PD_REPORTED_ALERTS = /^alert:PD_(cluster_\w+|no_store\w*|\w+_peer_region\w*)$/;
+/** The subset of those alerts that indicate lost stores. */
+const LOST_STORE_ALERTS = /tikv_nums$|_peer_region/;
+
+/**
+ * Returns the real target of an alert. For an alert in which PD counts lost stores, that is the lost store.
+ *
+ * @param state - The latest cluster state, or `null` if there is none yet.
+ * @returns `null` if the symptom applies to the whole cluster.
+ */
+export function resolveAlertTarget({ invariant, target }: Violation, state: TikvState | null): Target | null {
+  if (!PD_REPORTED_ALERTS.test(invariant)) return target;
+  if (state === null || !LOST_STORE_ALERTS.test(invariant)) return null;
+  const [lost] = [storeUpCheck, storeReachableCheck].flatMap(({ check }) => check(state).broken);
+  return lost?.target ?? null;
+}

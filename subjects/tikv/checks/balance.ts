@@ -1,0 +1,50 @@
+import type { HealthCheck } from '../../../src/subject/protocol.js';
+import { broken, buildCheck, checkEach, type Finding, PASSED, UNKNOWN } from '../../shared/verdicts/check.js';
+import { PROFILES } from '../profiles.js';
+import { isTiFlashStore } from '../state/engine.js';
+import { getFreeRatio } from '../state/free-space.js';
+import { getPdStoreView } from '../state/pd-store-view.js';
+import type { PdStore, TikvState } from '../state.js';
+
+/** Evidence only. After a repair PD can leave leader counts uneven, which is harmless. */
+export const leadersBalancedCheck: HealthCheck<TikvState> = {
+  name: 'leaders-balanced',
+  title: 'leaders are spread over the stores',
+  use: 'evidence',
+  check: (state) => buildCheck('leaders-balanced', null, checkLeaderBalance(state)),
+};
+
+/**
+ * Checks each store's free space. Below the threshold PD moves no more regions to the store, and TiKV stops writing
+ * well before the disk is full.
+ */
+export const storeHasSpaceCheck: HealthCheck<TikvState> = {
+  name: 'store-has-space',
+  title: 'each store has free space',
+  use: 'evidence',
+  optional: true,
+  check: (state) =>
+    checkEach('store-has-space', state.vitals.stores, (store) => {
+      const opinion = getPdStoreView(state, store);
+      if (opinion.kind === 'unlisted') return PASSED;
+      return opinion.kind === 'listed' ? checkFreeSpace(store.name, opinion.store, state) : UNKNOWN;
+    }),
+};
+
+function checkLeaderBalance(state: TikvState): Finding {
+  const opinions = state.vitals.stores
+    .filter((store) => !isTiFlashStore(store))
+    .map((store) => getPdStoreView(state, store));
+  const counts = opinions.flatMap((opinion) => (opinion.kind === 'listed' ? [opinion.store.leaders] : []));
+  if (counts.length < opinions.length || counts.length === 0) return UNKNOWN;
+  const [most, least] = [Math.max(...counts), Math.min(...counts)];
+  if (most - least <= PROFILES[state.profile].remark.leaderSpread) return PASSED;
+  return broken('info', `leaders per store range from ${least} to ${most}`);
+}
+
+function checkFreeSpace(name: string, store: PdStore, { profile }: TikvState): Finding {
+  const ratio = getFreeRatio(store);
+  if (ratio === null) return UNKNOWN;
+  if (ratio >= PROFILES[profile].remark.freeRatio) return PASSED;
+  return broken('medium', `${name} has ${store.available} of ${store.capacity} left`);
+}

@@ -1,0 +1,89 @@
+import type { HealthCheck } from '../../../src/subject/protocol.js';
+import { broken, buildCheck, type Finding, PASSED, UNKNOWN } from '../../shared/verdicts/check.js';
+import { isTiFlashStore } from '../state/engine.js';
+import { getTimings } from '../state/lookup.js';
+import { explainNewPdLeader, getPdStoreView, isUpWithFreshHeartbeat } from '../state/pd-store-view.js';
+import type { LabelConstraint, PdStore, TikvState } from '../state.js';
+
+/**
+ * A store that leads this fraction of its regions has taken nearly all the leaders it can. The usual fraction is a
+ * third.
+ */
+const OWN_REGIONS_LED_RATIO = 0.9;
+/** Minimum share of the total leader score. Below it, the other stores lead at least as much. */
+const LEADER_SCORE_SHARE = 0.5;
+/** Minimum number of leaders per store. With fewer, an imbalance is normal. */
+const MIN_LEADERS_PER_STORE = 2;
+/**
+ * Minimum number of other stores that must be Up. With fewer, the remaining stores have simply taken over from the lost
+ * ones.
+ */
+const MIN_OTHER_STORES_UP = 2;
+
+/**
+ * Fails if one store leads nearly every region it can while other stores are Up. Leaders can only move to stores that
+ * hold a peer. The check compares leader scores, which is what PD balances, so different weights can give equal scores
+ * for unequal counts. The target is the cluster, because the store itself is healthy.
+ */
+export const leadersSpreadCheck: HealthCheck<TikvState> = {
+  name: 'leaders-spread',
+  title: 'no store leads everything',
+  use: 'files',
+  optional: true,
+  check: (state) => buildCheck('leaders-spread', 'cluster', checkLeaderSpread(state)),
+};
+
+function checkLeaderSpread(state: TikvState): Finding {
+  const stores = state.vitals.stores.filter((store) => !isTiFlashStore(store));
+  const opinions = stores.map((store) => ({ name: store.name, opinion: getPdStoreView(state, store) }));
+  const listed = opinions.flatMap(({ name, opinion }) => (opinion.kind === 'listed' ? [{ name, opinion }] : []));
+  // A newly elected PD leader starts its leader counts at zero.
+  if (
+    opinions.some(({ opinion }) => opinion.kind === 'unknown') ||
+    explainNewPdLeader(state, getTimings(state).regionHeartbeatMs) !== null
+  )
+    return UNKNOWN;
+  const up = listed.filter(({ opinion }) => isUpWithFreshHeartbeat(state, opinion));
+  const leaders = sum(listed.map(({ opinion }) => opinion.store.leaders));
+  if (up.length <= MIN_OTHER_STORES_UP || leaders < MIN_LEADERS_PER_STORE * up.length) return PASSED;
+  const scores = listed.map(({ opinion }) => opinion.store.leaderScore);
+  const alone = up.find(
+    ({ opinion: { store } }) =>
+      store.leaders >= OWN_REGIONS_LED_RATIO * store.regions && store.leaderScore >= LEADER_SCORE_SHARE * sum(scores),
+  );
+  if (
+    !alone ||
+    isConcentrationIntended(
+      state,
+      up.map(({ opinion }) => opinion.store),
+    )
+  )
+    return PASSED;
+  const { store } = alone.opinion;
+  const share = `${store.leaders} of its ${store.regions} regions, ${leaders} are led in all`;
+  return broken('medium', `${alone.name} leads ${share}, while ${up.length - 1} others are Up`);
+}
+
+/**
+ * Checks whether the configuration explains the concentration. With one replica, each store leads every region it
+ * holds. Placement rules may also allow only one store to lead.
+ */
+function isConcentrationIntended({ vitals }: TikvState, up: readonly PdStore[]): boolean {
+  const copies = vitals.scheduling.copies;
+  if (!copies?.known) return false;
+  const { mostVoters, leadersOn } = copies.value;
+  return (
+    mostVoters === 1 || up.filter((store) => leadersOn.some((labels) => matchesConstraints(store, labels))).length === 1
+  );
+}
+
+/** Matches a store against the label constraints of a placement rule, as PD does. */
+const matchesConstraints = ({ labels = {} }: PdStore, constraints: readonly LabelConstraint[]): boolean =>
+  constraints.every(({ key, op, values }) => {
+    const value = labels[key];
+    if (op === 'exists' || op === 'notExists') return (value !== undefined) === (op === 'exists');
+    const isAmong = value !== undefined && values.includes(value);
+    return op === 'notIn' ? !isAmong : isAmong;
+  });
+
+const sum = (values: readonly number[]): number => values.reduce((total, value) => total + value, 0);

@@ -1,0 +1,31 @@
+import type { CheckResult, Severity } from '../../../src/domain/monitor/violation.js';
+import type { Store } from '../state.js';
+
+interface MergeOptions {
+  readonly isHit: (store: Store) => boolean;
+  readonly words: (count: number) => string;
+  /** @default 'critical' */
+  readonly severity?: Severity;
+}
+
+/** Minimum number of affected stores that counts as one event. Fewer may have failed independently. */
+const MIN_STORES_TO_MERGE = 3;
+
+/**
+ * Merges violations that affect most stores at once into one cluster-wide violation, since no single store is the
+ * cause.
+ */
+export function mergeWidespreadFailures(
+  check: CheckResult,
+  stores: readonly Store[],
+  { isHit, words, severity = 'critical' }: MergeOptions,
+): CheckResult {
+  const hit = stores.filter(isHit).map(({ name }) => name);
+  if (hit.length < MIN_STORES_TO_MERGE || 2 * hit.length <= stores.length) return check;
+  const whole = { target: 'cluster', severity, message: words(hit.length) };
+  return {
+    ...check,
+    broken: [whole, ...check.broken.filter(({ target }) => target === null || !hit.includes(target))],
+    unjudged: [...new Set([...(check.unjudged ?? []), ...hit])],
+  };
+}

@@ -1,0 +1,22 @@
+import type { Gap } from '../../../src/domain/monitor/reading.js';
+import { isFullyEvaluated } from '../../../src/domain/monitor/violation.js';
+import type { HealthCheck } from '../../../src/subject/protocol.js';
+import { type Finding, LATE, unknownWithout } from '../../shared/verdicts/check.js';
+import type { TikvState } from '../state.js';
+
+/** Returns the finding for a reading that is missing, or that is distrusted because this machine is overloaded. */
+export const gapToFinding = (gap: Gap, { late }: TikvState): Finding =>
+  gap.reason === late ? LATE : unknownWithout(gap);
+
+/**
+ * Wraps a health check that depends on heartbeats, elections or timeouts. A failure counts as unknown while the cluster
+ * lags because its machine is overloaded. A pass still counts.
+ */
+export const ignoreWhenOverloaded = (invariant: HealthCheck<TikvState>): HealthCheck<TikvState> => ({
+  ...invariant,
+  check(state) {
+    const check = invariant.check(state);
+    if (state.late === undefined || check.broken.length === 0) return check;
+    return { ...check, known: false, broken: [], ...(isFullyEvaluated(check) && { late: true }) };
+  },
+});

@@ -1,0 +1,108 @@
+import { isUnavailable } from '../../../src/domain/monitor/reading.js';
+import type { HealthCheck } from '../../../src/subject/protocol.js';
+import { broken, buildCheck, checkEach, type Finding, PASSED, UNKNOWN } from '../../shared/verdicts/check.js';
+import { describeClusterIdChange } from '../state/cluster-id.js';
+import { describeReachability } from '../state/format.js';
+import { getAgeMs, getTimings, isResponding } from '../state/lookup.js';
+import { describePdMember, getPdMajority, isUnchecked, listMembersInQuorum } from '../state/pd-quorum.js';
+import type { PdMember, TikvState } from '../state.js';
+import { gapToFinding } from './overload.js';
+
+/** Checks that each PD member responds. A lost member reduces fault tolerance even though clients do not notice. */
+export const pdMembersCheck: HealthCheck<TikvState> = {
+  name: 'pd-members',
+  title: 'each PD answers',
+  use: 'files',
+  optional: true,
+  check: (state) =>
+    checkEach('pd-members', state.vitals.pd, (member) => (isGroupDown(state) ? UNKNOWN : checkMember(member, state))),
+};
+
+/**
+ * An unreadable PD is a violation in itself. Meanwhile, everything derived from PD is unknown, so it clears no other
+ * violation.
+ */
+export const pdQuorumCheck: HealthCheck<TikvState> = {
+  name: 'pd-quorum',
+  title: 'PD has a quorum and can be read',
+  use: 'files',
+  check: (state) => buildCheck('pd-quorum', 'pd', checkPdQuorum(state)),
+};
+
+/** Checks that PD has a leader and that etcd agrees on it. Otherwise PD cannot serve requests, even with a quorum. */
+export const pdLeaderCheck: HealthCheck<TikvState> = {
+  name: 'pd-leader',
+  title: 'PD has one leader',
+  use: 'files',
+  check: (state) => buildCheck('pd-leader', 'pd', checkPdLeader(state)),
+};
+
+/** A PD that restarts on empty data directories has a quorum and a leader, but no store can join it. */
+export const pdClusterIdCheck: HealthCheck<TikvState> = {
+  name: 'pd-cluster-id',
+  title: 'PD keeps its cluster ID',
+  use: 'files',
+  check: (state) => buildCheck('pd-cluster-id', 'pd', checkClusterId(state)),
+};
+
+function checkClusterId(state: TikvState): Finding {
+  if (!state.vitals.leadership.known) return UNKNOWN;
+  const changed = describeClusterIdChange(state);
+  return changed === null ? PASSED : broken('critical', changed);
+}
+
+/**
+ * Checks whether too few members respond to form a quorum. In that case the quorum violation names the members, and
+ * they are not reported individually.
+ */
+function isGroupDown(state: TikvState): boolean {
+  const deaf = state.vitals.pd.filter(({ reach }) => reach.known && !isResponding(reach.value));
+  const { voters, need } = getPdMajority(state);
+  return voters.length - deaf.length < need;
+}
+
+function checkMember({ name, reach, quorum }: PdMember, state: TikvState): Finding {
+  if (isUnavailable(reach) && quorum.known)
+    return quorum.value.healthy ? PASSED : broken('high', `${name} is ${quorum.value.reason}`);
+  if (!reach.known) return gapToFinding(reach, state);
+  if (isResponding(reach.value)) return PASSED;
+  return broken('high', `${name} does not answer (${describeReachability(reach.value)})`);
+}
+
+function checkPdQuorum(state: TikvState): Finding {
+  const { leadership, pd } = state.vitals;
+  const { voters, need } = getPdMajority(state);
+  const inQuorum = listMembersInQuorum(state).length;
+  if (inQuorum >= need && leadership.known) return PASSED;
+  // A member that Medic may have failed to query counts neither for nor against the quorum.
+  const unasked = pd.filter(isUnchecked);
+  const isBlind = unasked.every(({ reach }) => isUnavailable(reach)) && !leadership.known;
+  if (unasked.length > 0 && inQuorum + unasked.length >= need)
+    return isBlind
+      ? broken('critical', `PD cannot be read: nothing is known of this cluster (${leadership.reason})`)
+      : UNKNOWN;
+  if (!leadership.known && inQuorum >= need)
+    return isElecting(state)
+      ? UNKNOWN
+      : broken('critical', `PD has a quorum but cannot be read (${leadership.reason})`);
+  return broken(
+    'critical',
+    `PD has no quorum: ${inQuorum} of ${voters.length} see one, ${need} are needed (${pd.map(describePdMember).join(', ')})`,
+  );
+}
+
+/** Checks whether a leader election may still be in progress. PD cannot be read until the new leader takes over. */
+function isElecting(state: TikvState): boolean {
+  const { leaderlessSince } = state.vitals.trends;
+  return leaderlessSince !== undefined && getAgeMs(state, leaderlessSince) <= getTimings(state).pdTakeoverMs;
+}
+
+function checkPdLeader(state: TikvState): Finding {
+  const { leadership } = state.vitals;
+  if (!leadership.known) return UNKNOWN;
+  const { leader, etcdLeader } = leadership.value;
+  if (leader === null && isElecting(state)) return UNKNOWN;
+  if (leader === null) return broken('critical', 'PD has no leader');
+  if (leader === etcdLeader) return PASSED;
+  return broken('critical', `${leader} leads PD, but etcd follows ${etcdLeader ?? 'nobody'}`);
+}

@@ -1,0 +1,130 @@
+import { getValueOrNull, type Reading } from '../../../src/domain/monitor/reading.js';
+import type { CheckResult, Severity } from '../../../src/domain/monitor/violation.js';
+import type { HealthCheck } from '../../../src/subject/protocol.js';
+import {
+  broken,
+  buildCheck,
+  type Finding,
+  PASSED,
+  UNKNOWN,
+  unknownWithout,
+  withOldestReadingTime,
+} from '../../shared/verdicts/check.js';
+import { formatRegionsHave } from '../state/format.js';
+import { findPdMember, getAgeMs, getTimings } from '../state/lookup.js';
+import { explainNewPdLeader, isStoreLost } from '../state/pd-store-view.js';
+import type { TikvState } from '../state.js';
+
+/*
+ * Region symptoms are consequences of store problems. Symptoms of a lost store target that store, so they join its
+ * ticket however late they appear (a peer is reported down only after minutes). Other symptoms have no target, and the
+ * dispatcher attaches them to the ticket from the same minute.
+ *
+ * PD learns a region's peers from the region leader's last heartbeat, so a newly elected PD leader knows none of them.
+ * A count of zero is then treated as unknown, but a nonzero count is reliable.
+ */
+
+/** Fails if there are regions whose leader PD does not know. */
+export const regionsHaveLeaderCheck: HealthCheck<TikvState> = {
+  name: 'regions-have-leader',
+  title: 'each region has a leader',
+  use: 'files',
+  check: (state) =>
+    withOldestReadingTime(
+      buildCheck('regions-have-leader', null, checkRegionLeaders(state)),
+      state.vitals.regions.total,
+    ),
+};
+
+/**
+ * Counts regions whose new leader cannot reach a lost peer, which is the earliest signal. Learners that PD adds do not
+ * count.
+ */
+export const noPendingPeerCheck: HealthCheck<TikvState> = {
+  name: 'regions-no-pending-peer',
+  title: 'no region has a pending peer',
+  use: 'files',
+  optional: true,
+  check: (state) => {
+    const whole = buildCheck('regions-no-pending-peer', null, checkPeerCount(state, 'pendingPeer', 'medium'));
+    return withOldestReadingTime(attributeToLostStores(state, whole, 'pendingPeer'), state.vitals.regions.pendingPeer);
+  },
+};
+
+/** Region leaders report a peer as down only after it has been silent for minutes. */
+export const noDownPeerCheck: HealthCheck<TikvState> = {
+  name: 'regions-no-down-peer',
+  title: 'no region has a down peer',
+  use: 'files',
+  optional: true,
+  check: (state) => {
+    const whole = buildCheck('regions-no-down-peer', null, checkPeerCount(state, 'downPeer', 'high'));
+    return withOldestReadingTime(attributeToLostStores(state, whole, 'downPeer'), state.vitals.regions.downPeer);
+  },
+};
+
+/** Detects regions with fewer peers than the placement rules require. Evidence only, because PD repairs this itself. */
+export const noMissingPeerCheck: HealthCheck<TikvState> = {
+  name: 'regions-no-missing-peer',
+  title: 'no region misses a peer',
+  use: 'evidence',
+  check: (state) => buildCheck('regions-no-missing-peer', null, checkPeerCount(state, 'missingPeer', 'medium')),
+};
+
+const PEER_PROBLEM_LABELS = {
+  pendingPeer: 'a pending peer',
+  downPeer: 'a down peer',
+  missingPeer: 'too few peers',
+} as const;
+
+function checkPeerCount(state: TikvState, kind: keyof typeof PEER_PROBLEM_LABELS, severity: Severity): Finding {
+  const count: Reading<number> = state.vitals.regions[kind];
+  if (!count.known) return unknownWithout(count);
+  if (count.value > 0) return broken(severity, `${formatRegionsHave(count.value)} ${PEER_PROBLEM_LABELS[kind]}`);
+  return explainNewPdLeader(state, getTimings(state).regionHeartbeatMs) === null ? PASSED : UNKNOWN;
+}
+
+/**
+ * Reports a violation for each lost store that has such peers. Keeps the cluster-wide violation only if other stores
+ * have some too.
+ */
+function attributeToLostStores(state: TikvState, whole: CheckResult, kind: 'pendingPeer' | 'downPeer'): CheckResult {
+  const [found] = whole.broken;
+  const on = state.vitals.regions[kind === 'downPeer' ? 'downOn' : 'pendingOn'];
+  if (!found || !on?.known) return whole;
+  const lost = state.vitals.stores.flatMap((store) => {
+    const count = on.value[getValueOrNull(store.pd)?.id ?? ''];
+    if (count === undefined || !isStoreLost(state, store)) return [];
+    return [
+      {
+        ...found,
+        target: store.name,
+        message: `${formatRegionsHave(count)} ${PEER_PROBLEM_LABELS[kind]} on ${store.name}`,
+      },
+    ];
+  });
+  return { ...whole, broken: lost.length === Object.keys(on.value).length ? lost : [...lost, found] };
+}
+
+function checkRegionLeaders(state: TikvState): Finding {
+  const { total, withLeader } = state.vitals.regions;
+  if (!total.known || !withLeader.known) return UNKNOWN;
+  const without = total.value - withLeader.value;
+  if (without <= 0) return PASSED;
+  // After a cold start, PD counts a region as leaderless until its first heartbeat, even though it has a leader.
+  if (explainNewPdLeader(state, getTimings(state).regionHeartbeatMs) !== null || mayHaveJustStarted(state))
+    return UNKNOWN;
+  return broken('critical', `${formatRegionsHave(without)} no leader`);
+}
+
+/**
+ * Checks whether the PD leader may have just started. Medic may have started later than PD, so this uses the start time
+ * of the leader's process if known, and otherwise the time Medic first saw that leader.
+ */
+function mayHaveJustStarted(state: TikvState): boolean {
+  const { leadership } = state.vitals;
+  if (!leadership.known || leadership.value.leader === null) return false;
+  const startedAt = findPdMember(state, leadership.value.leader)?.startedAt;
+  const since = startedAt?.known ? startedAt.value : leadership.value.seenSince;
+  return getAgeMs(state, since) <= getTimings(state).regionHeartbeatMs;
+}

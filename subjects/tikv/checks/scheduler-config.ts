@@ -1,0 +1,49 @@
+import type { Reading } from '../../../src/domain/monitor/reading.js';
+import type { HealthCheck } from '../../../src/subject/protocol.js';
+import {
+  broken,
+  buildCheck,
+  type Finding,
+  PASSED,
+  UNKNOWN,
+  unknownWithout,
+  withOldestReadingTime,
+} from '../../shared/verdicts/check.js';
+import { IMPORT_PAUSE_NOTE, isLikelyImporting } from '../state/maintenance.js';
+import {
+  describeSchedulingBlocker,
+  listLeftoverSchedulers,
+  listSchedulingBlockers,
+} from '../state/scheduler-config.js';
+import type { TikvState } from '../state.js';
+
+/**
+ * Checks for non-default scheduler configuration. Evictions and pauses are also used for maintenance, in which case an
+ * operator must confirm or end them. The check reads PD's own configuration, so load and latency cannot make it fail.
+ */
+export const defaultSchedulingCheck: HealthCheck<TikvState> = {
+  name: 'orders-as-shipped',
+  title: 'PD schedules as it does by itself',
+  use: 'files',
+  optional: true,
+  ordered: true,
+  check: (state) => {
+    const { schedulers, paused, limits } = state.vitals.scheduling;
+    const foreign = listLeftoverSchedulers(state);
+    const brakes = listSchedulingBlockers(state);
+    const words = [
+      ...(foreign ?? []).map((name) => `${name} was added`),
+      ...(brakes ?? []).map(describeSchedulingBlocker),
+    ];
+    if (isLikelyImporting(state)) words.push(IMPORT_PAUSE_NOTE);
+    const finding = buildFinding(words, foreign !== null && brakes !== null, [schedulers, limits, paused]);
+    return withOldestReadingTime(buildCheck('orders-as-shipped', 'cluster', finding), schedulers, paused, limits);
+  },
+};
+
+function buildFinding(words: readonly string[], isKnown: boolean, facts: readonly Reading<unknown>[]): Finding {
+  if (words.length > 0) return broken('medium', `PD is told otherwise: ${words.join(', ')}`);
+  if (isKnown) return PASSED;
+  const missing = facts.find(({ known }) => !known);
+  return missing ? unknownWithout(missing) : UNKNOWN;
+}

@@ -1,0 +1,67 @@
+import type { HealthCheck } from '../../../src/subject/protocol.js';
+import { broken, buildCheck, checkEach, type Finding, PASSED, UNKNOWN } from '../../shared/verdicts/check.js';
+import { PROFILES } from '../profiles.js';
+import { describeClientProblem, isFailing } from '../state/clients.js';
+import type { TikvState } from '../state.js';
+import { gapToFinding } from './overload.js';
+
+/** Checks what a client experiences, which no status from PD can substitute for. */
+export const probeOkCheck: HealthCheck<TikvState> = {
+  name: 'probe-ok',
+  title: 'a key of each region can be written and read',
+  use: 'files',
+  optional: true,
+  check: (state) => buildCheck('probe-ok', null, checkProbe(state)),
+};
+
+/** Evidence only. On a loaded machine, latency says little about the cluster. */
+export const probeLatencyCheck: HealthCheck<TikvState> = {
+  name: 'probe-fast',
+  title: 'the probe is served quickly',
+  use: 'evidence',
+  check: (state) => buildCheck('probe-fast', null, checkProbeLatency(state)),
+};
+
+/** Checks that each store serves its clients as usual. Applies to clusters with client metrics. */
+export const clientsServedCheck: HealthCheck<TikvState> = {
+  name: 'clients-served',
+  title: 'each store serves its clients as usual',
+  use: 'files',
+  optional: true,
+  check: (state) => {
+    const { clients } = state.vitals;
+    if (!clients?.known) return buildCheck('clients-served', null, clients ? gapToFinding(clients, state) : UNKNOWN);
+    const stores = Object.entries(clients.value).map(([name, served]) => ({ name, served }));
+    const areMost = (some: typeof stores) => some.length > 1 && 2 * some.length > stores.length;
+    const failing = stores.filter(({ served: { now } }) => isFailing(now));
+    if (areMost(failing))
+      return buildCheck('clients-served', null, broken('high', `clients of ${failing.length} stores get errors`));
+    // If most stores are slow at once, the cause may be on the client side.
+    const slowEverywhere = areMost(stores.filter(({ served }) => (describeClientProblem(served) ?? 'ok') !== 'ok'));
+    return checkEach('clients-served', stores, ({ name, served }) => {
+      if (slowEverywhere && !isFailing(served.now)) return PASSED;
+      const words = describeClientProblem(served);
+      // A store without leaders serves no requests, which is harmless.
+      return words === null || words === 'ok' ? PASSED : broken('high', `clients of ${name}: ${words}`);
+    });
+  },
+};
+
+function checkProbe(state: TikvState): Finding {
+  const { probe } = state.vitals;
+  if (!probe.known) return gapToFinding(probe, state);
+  const { regionsOk, regionsFailed, errors } = probe.value;
+  if (regionsFailed === 0) return PASSED;
+  const kinds = Object.entries(errors).map(([kind, count]) => `${count} ${kind}`);
+  return broken(
+    'high',
+    `the probe fails on ${regionsFailed} of ${regionsOk + regionsFailed} regions (${kinds.join(', ')})`,
+  );
+}
+
+function checkProbeLatency({ profile, vitals: { probe } }: TikvState): Finding {
+  if (!probe.known || probe.value.p99Ms === null) return UNKNOWN;
+  const { p99Ms } = probe.value;
+  if (p99Ms <= PROFILES[profile].remark.probeP99Ms) return PASSED;
+  return broken('info', `the slowest region took ${p99Ms} ms to write and read a key`);
+}

@@ -1,0 +1,115 @@
+import { getValueOrNull } from '../../../src/domain/monitor/reading.js';
+import type { HealthCheck } from '../../../src/subject/protocol.js';
+import { broken, checkEach, type Finding, PASSED, UNKNOWN } from '../../shared/verdicts/check.js';
+import { PROFILES } from '../profiles.js';
+import { getPdStoreView } from '../state/pd-store-view.js';
+import {
+  getLeaderLoss,
+  getSlowResponseTimes,
+  getSlowScoreRise,
+  getStoreLatency,
+  isDrained,
+  listSlowLinks,
+} from '../state/trends.js';
+import type { Store, TikvState } from '../state.js';
+import { mergeWidespreadFailures } from './merge-failures.js';
+
+/*
+ * Detects degradation of one store before requests start failing. A score counts only while it is rising or steady,
+ * because scores stay high for minutes after the cause is gone.
+ */
+
+export const peerNetworkCheck: HealthCheck<TikvState> = {
+  name: 'peers-fast',
+  title: 'no store finds the network to another one slow',
+  use: 'evidence',
+  optional: true,
+  check: (state) => {
+    const slow = listSlowLinks(state);
+    return checkEach('peers-fast', state.vitals.stores, ({ name }) => {
+      if (!slow.known) return UNKNOWN;
+      const links = slow.value.find(({ store }) => store === name);
+      if (!links || links.worst < PROFILES[state.profile].remark.filedScore) return PASSED;
+      const only = links.to.length === 1 && state.vitals.stores.length > 2 ? ', and no other of its links' : '';
+      return broken(
+        'medium',
+        `the network between ${name} and ${links.to.join(', ')} is slow (TiKV's score ${links.worst} of 100)${only}`,
+      );
+    });
+  },
+};
+
+/**
+ * Detects higher response times. A link with latency below one second and no packet loss does not raise TiKV's scores.
+ */
+export const responseLatencyCheck: HealthCheck<TikvState> = {
+  name: 'answers-quick',
+  title: 'no store answers much later than it used to',
+  use: 'evidence',
+  check: (state) =>
+    checkEach('answers-quick', state.vitals.stores, ({ name }) => {
+      const slow = getSlowResponseTimes(state, name);
+      if (!slow) return PASSED;
+      const { quickestMs, usualMs } = slow;
+      return broken(
+        'medium',
+        `${name} takes ${formatMs(quickestMs)} at least to answer, and used to take ${formatMs(usualMs)}`,
+      );
+    }),
+};
+
+export const storeNotSlowCheck: HealthCheck<TikvState> = {
+  name: 'store-not-slow',
+  title: 'no store reports itself slow',
+  use: 'evidence',
+  optional: true,
+  check: (state) => {
+    const { stores } = state.vitals;
+    const check = checkEach('store-not-slow', stores, ({ name }) => {
+      const rise = getSlowScoreRise(state, name);
+      if (!rise.known) return UNKNOWN;
+      return rise.value && rise.value.to >= PROFILES[state.profile].remark.filedScore
+        ? broken('medium', `slow_score of ${name} rose from ${rise.value.from} to ${rise.value.to}`)
+        : PASSED;
+    });
+    const isHit = ({ name }: Store) => getValueOrNull(getSlowScoreRise(state, name)) !== null;
+    const words = (count: number) => `${count} of ${stores.length} stores are slow at once, by their slow_score`;
+    return check.broken.length === 0
+      ? check
+      : mergeWidespreadFailures(check, stores, { isHit, words, severity: 'high' });
+  },
+};
+
+export const leaderLatencyCheck: HealthCheck<TikvState> = {
+  name: 'leaders-fast',
+  title: 'no store serves much slower than the others',
+  use: 'evidence',
+  check: (state) =>
+    checkEach('leaders-fast', state.vitals.stores, ({ name }) => {
+      const service = getStoreLatency(state, name);
+      if (!service) return UNKNOWN;
+      if (!service.isSlow) return PASSED;
+      return broken(
+        'medium',
+        `${name} serves in ${formatMs(service.p50Ms)}, the others in ${formatMs(service.othersMs)}`,
+      );
+    }),
+};
+
+export const leaderRetentionCheck: HealthCheck<TikvState> = {
+  name: 'leaders-stay',
+  title: 'no store that runs loses its leaders',
+  use: 'evidence',
+  check: (state) =>
+    checkEach('leaders-stay', state.vitals.stores, (store): Finding => {
+      const loss = getLeaderLoss(state, store.name);
+      if (!loss?.known || getPdStoreView(state, store).kind !== 'listed') return UNKNOWN;
+      if (!isDrained(state, store.name)) return PASSED;
+      return broken(
+        'medium',
+        `${store.name} runs and lost its leaders: ${loss.value.most} a while ago, ${loss.value.now} now`,
+      );
+    }),
+};
+
+const formatMs = (value: number): string => `${Math.round(value)} ms`;

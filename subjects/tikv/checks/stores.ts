@@ -1,0 +1,125 @@
+import type { Severity } from '../../../src/domain/monitor/violation.js';
+import type { HealthCheck } from '../../../src/subject/protocol.js';
+import { formatAge } from '../../shared/verdicts/age.js';
+import { broken, checkEach, type Finding, PASSED, UNKNOWN, unknownWithout } from '../../shared/verdicts/check.js';
+import { isTiFlashStore, TIFLASH_LOSS } from '../state/engine.js';
+import { describeClientPort, describeReachability } from '../state/format.js';
+import { isResponding } from '../state/lookup.js';
+import { findStoreBeingRestarted } from '../state/maintenance.js';
+import { getPdStoreView } from '../state/pd-store-view.js';
+import { formatStoreDeleteCommand, hasRecentHeartbeat, isAbandonedStore } from '../state/removal.js';
+import type { Store, TikvState } from '../state.js';
+import { mergeWidespreadFailures } from './merge-failures.js';
+import { gapToFinding } from './overload.js';
+
+/**
+ * Checks each store's status port. A dead process refuses Medic's client at once and a frozen one does not respond,
+ * long before PD notices.
+ */
+export const storeReachableCheck: HealthCheck<TikvState> = {
+  name: 'store-reachable',
+  title: 'each store answers on its status port',
+  use: 'files',
+  optional: true,
+  check: (state) => {
+    const isDeaf = ({ reach }: Store) => reach.known && !isResponding(reach.value);
+    const words = (count: number) => `none of ${count} stores answers on its status port`;
+    return mergeWidespreadFailures(
+      checkEach('store-reachable', state.vitals.stores, (store) => checkReachable(state, store)),
+      state.vitals.stores,
+      { isHit: isDeaf, words },
+    );
+  },
+};
+
+/**
+ * Checks the port that clients and other stores use, which is separate from the status port. PD keeps reporting a store
+ * as Up while this port is closed.
+ */
+export const storeServesCheck: HealthCheck<TikvState> = {
+  name: 'store-serves',
+  title: 'each store takes connections of clients',
+  use: 'evidence',
+  optional: true,
+  check: (state) =>
+    checkEach('store-serves', state.vitals.stores, (store): Finding => {
+      const { name, clientPort, reach } = store;
+      if (!clientPort.known) return unknownWithout(clientPort);
+      // A store that is not responding at all is reported by `store-reachable`.
+      if (clientPort.value.kind === 'open' || (reach.known && !isResponding(reach.value))) return PASSED;
+      if (findStoreBeingRestarted(state) === name) return PASSED;
+      const words = `${name} takes no connections of clients and other stores (${describeClientPort(clientPort.value)})`;
+      return buildStoreLossFinding(store, 'high', words);
+    }),
+};
+
+/** Checks that PD has fresh heartbeats from each store and that no store is being removed. */
+export const storeUpCheck: HealthCheck<TikvState> = {
+  name: 'store-up',
+  title: 'PD calls each store Up',
+  use: 'files',
+  check: (state) =>
+    mergeWidespreadFailures(
+      checkEach('store-up', state.vitals.stores, (store) => checkStoreUp(state, store)),
+      state.vitals.stores,
+      {
+        isHit: (store) => isMissingHeartbeats(state, store),
+        words: (count) => describeDisconnectedStores(state, count),
+      },
+    ),
+};
+
+const isMissingHeartbeats = (state: TikvState, store: Store): boolean => {
+  const opinion = getPdStoreView(state, store);
+  return opinion.kind === 'listed' && ['Disconnected', 'Down'].includes(opinion.store.state);
+};
+
+function describeDisconnectedStores(state: TikvState, count: number): string {
+  const answers = ({ reach }: Store) => reach.known && isResponding(reach.value);
+  const answering = state.vitals.stores.filter((store) => isMissingHeartbeats(state, store) && answers(store)).length;
+  const words = `PD has no heartbeat of ${count} stores at once`;
+  return answering === 0 ? words : `${words}, and ${answering} of them answer: it is PD itself, or the way to PD`;
+}
+
+function checkReachable(state: TikvState, store: Store): Finding {
+  const { name, reach } = store;
+  if (!reach.known) return gapToFinding(reach, state);
+  if (isResponding(reach.value)) return PASSED;
+  // The store is being restarted on purpose. If it does not come back, PD stops reporting it as Up.
+  if (findStoreBeingRestarted(state) === name && !isMissingHeartbeats(state, store)) return PASSED;
+  return buildStoreLossFinding(
+    store,
+    'high',
+    `${name} does not answer on its status port (${describeReachability(reach.value)})`,
+  );
+}
+
+function checkStoreUp(clusterState: TikvState, store: Store): Finding {
+  const { name } = store;
+  const opinion = getPdStoreView(clusterState, store);
+  if (opinion.kind === 'unknown') return UNKNOWN;
+  // In an external cluster PD decides membership, and it drops a store only once the store is empty.
+  if (opinion.kind === 'unlisted') return clusterState.units ? PASSED : broken('high', `PD does not list ${name}`);
+  const { state, id, regions } = opinion.store;
+  const silence = describeLastHeartbeat(opinion.silentMs);
+  if (state === 'Up') return PASSED;
+  if (state === 'Offline' && hasRecentHeartbeat(clusterState, opinion))
+    return broken('medium', `${name} is Offline: it is being removed`);
+  if (state === 'Offline')
+    return broken(
+      'medium',
+      `${name} is Offline: it is being removed, is silent (${silence}) and still has ${regions} regions`,
+    );
+  if (isAbandonedStore(clusterState, store)) {
+    const todo = `if its host is gone, it only has to be taken out of PD (${formatStoreDeleteCommand(id)})`;
+    return broken('medium', `${name} is ${state} (${silence}) and holds nothing: ${todo}`);
+  }
+  return buildStoreLossFinding(store, 'high', `${name} is ${state} (${silence})`);
+}
+
+const buildStoreLossFinding = (store: Store, severity: Severity, message: string): Finding =>
+  isTiFlashStore(store) ? broken('medium', `${message}; ${TIFLASH_LOSS}`) : broken(severity, message);
+
+function describeLastHeartbeat(silentMs: number | null): string {
+  return silentMs === null ? 'no heartbeat ever' : `last heartbeat ${formatAge(silentMs)} ago`;
+}

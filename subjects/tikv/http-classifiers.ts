@@ -1,0 +1,219 @@
+import type { HttpCall } from '../../src/domain/diagnosis/query.js';
+import type { CommandClass, HttpClassifier, Influence } from '../../src/policy/classifier.js';
+
+/*
+ * Classifiers for the PD and TiKV HTTP APIs, by method and path. The first match wins. An unmatched request counts as a
+ * mutation of unknown scope. Paths are not normalized, so ambiguous paths are refused first.
+ */
+
+const PD_API_PREFIX = '^/pd/api/v1';
+const READ: CommandClass = { kind: 'read' };
+
+/** Affects the whole cluster, because there is no way to predict what PD will move. */
+const CLUSTER_INFLUENCE: Influence = { touches: ['cluster'], takesAway: [] };
+
+/**
+ * Names the store in the path by its ID. PD's API does not use Medic's store names, so the target is outside the scope
+ * of any cause and the call needs approval.
+ */
+const getStoreTarget = ({ path }: HttpCall): string => `store-${/\/store\/(\d+)/.exec(path)?.[1] ?? 'unknown'}`;
+
+export const HTTP_CLASSIFIERS: readonly HttpClassifier[] = [
+  ...(['GET', 'POST', 'PUT', 'DELETE'] as const).flatMap((method) => [
+    ...['pd', 'tikv-status'].map((api) =>
+      forbidRequest(api, method, /%2e|%2f|\/\/|\/\.\.?(\/|$)|\\/i, 'the path is ambiguous'),
+    ),
+    forbidRequest('pd', method, /^\/v3(alpha|beta)?(\/|$)/, "it writes PD's own storage"),
+    forbidRequest('pd', method, /debug\/pprof/, 'a profile costs PD seconds of its time'),
+    forbidRequest(
+      'tikv-status',
+      method,
+      /^\/debug\/(?!pprof\/cmdline)/,
+      'a profile costs the store seconds of its time',
+    ),
+    forbidRequest('tikv-status', method, /^\/fail(\/|$)/, 'it injects failures'),
+  ]),
+  {
+    api: 'pd',
+    method: 'GET',
+    path: /^\/(pd|health|metrics|version|livez|readyz|ready|ping)?(\/|$)/,
+    classify: () => READ,
+  },
+  { api: 'tikv-status', method: 'GET', path: /^\//, classify: () => READ },
+
+  // Last-resort operations. A wrong call loses data or the PD group's identity.
+  forbidRequest('pd', 'POST', buildPdPathPattern('/admin/'), 'it changes what PD knows of regions, ids or time'),
+  forbidRequest('pd', 'DELETE', buildPdPathPattern('/admin/'), 'it makes PD forget regions'),
+  forbidRequest(
+    'pd',
+    'DELETE',
+    buildPdPathPattern('/members/'),
+    'a removed PD member refuses to come back on its data',
+  ),
+  forbidRequest('pd', 'DELETE', buildPdPathPattern('/gc/safepoint/'), 'it can delete data that a reader still needs'),
+  forbidRequest(
+    'pd',
+    'DELETE',
+    buildPdPathPattern('/stores/remove-tombstone$'),
+    'it removes the record of removed stores',
+  ),
+  forbidRequest('pd', 'POST', buildPdPathPattern('/config/cluster-version$'), 'it cannot be taken back'),
+  { api: 'pd', method: 'DELETE', path: buildPdPathPattern('/store/\\d+$'), classify: classifyRemoveStore },
+
+  markAsMovingData(
+    defineMutation('POST', '/leader/(transfer/[^/]+|resign)$', 'reversible', { touches: ['pd'], takesAway: [] }),
+  ),
+  markAsMovingData(defineMutation('POST', '/members/name/[^/]+$', 'reversible', { touches: ['pd'], takesAway: [] })),
+  { api: 'pd', method: 'POST', path: buildPdPathPattern('/store/\\d+/state$'), classify: classifySetState },
+  {
+    api: 'pd',
+    method: 'POST',
+    path: buildPdPathPattern('/store/\\d+/(label|weight|limit)$'),
+    classify: classifyChangeStore,
+  },
+  { api: 'pd', method: 'DELETE', path: buildPdPathPattern('/store/\\d+/label$'), classify: classifyChangeStore },
+  defineMutation('DELETE', '/operators(/\\d+)?$', 'irreversible', CLUSTER_INFLUENCE),
+  markAsMovingData(
+    defineMutation('POST', '/config/(rule|rules|placement-rule)(/.*)?$', 'irreversible', CLUSTER_INFLUENCE),
+  ),
+  markAsMovingData(
+    defineMutation('DELETE', '/config/(rule|rules|placement-rule)(/.*)?$', 'irreversible', CLUSTER_INFLUENCE),
+  ),
+  { api: 'pd', method: 'POST', path: buildPdPathPattern('/config$'), classify: classifySetConfig },
+  markAsMovingData(
+    defineMutation(
+      'POST',
+      '/(config/schedule|config/replicate|schedulers|schedulers/[^/]+)$',
+      'reversible',
+      CLUSTER_INFLUENCE,
+    ),
+  ),
+  markAsMovingData(defineMutation('POST', '/scheduler-config/[^/]+/config$', 'reversible', CLUSTER_INFLUENCE)),
+  markAsMovingData(defineMutation('DELETE', '/scheduler-config/[^/]+/delete/\\d+$', 'reversible', CLUSTER_INFLUENCE)),
+  markAsMovingData(defineMutation('POST', '/(checker/[^/]+|stores/limit|operators)$', 'reversible', CLUSTER_INFLUENCE)),
+  markAsMovingData(defineMutation('DELETE', '/schedulers/[^/]+$', 'reversible', CLUSTER_INFLUENCE)),
+
+  { api: 'tikv-status', method: 'PUT', path: /^\/pause_grpc$/, classify: classifyPauseStore },
+  {
+    api: 'tikv-status',
+    method: 'PUT',
+    path: /^\/resume_grpc$/,
+    classify: (call) => classifyStoreRequest(call, 'restorative'),
+  },
+  { api: 'tikv-status', method: 'POST', path: /^\/config$/, classify: (call) => classifyStoreRequest(call, 'plain') },
+  { api: 'tikv-status', method: 'PUT', path: /^\/log-level$/, classify: (call) => classifyStoreRequest(call, 'plain') },
+];
+
+function buildPdPathPattern(rest: string): RegExp {
+  return new RegExp(PD_API_PREFIX + rest);
+}
+
+function forbidRequest(api: string, method: HttpCall['method'], path: RegExp, why: string): HttpClassifier {
+  return { api, method, path, classify: () => ({ kind: 'forbidden', reason: `${why}: a person does that, by hand` }) };
+}
+
+function defineMutation(
+  method: HttpCall['method'],
+  path: string,
+  back: 'reversible' | 'irreversible',
+  influence: Influence,
+): HttpClassifier {
+  const answer: CommandClass = { kind: 'mutate', influence, reversible: back === 'reversible', restorative: false };
+  return { api: 'pd', method, path: buildPdPathPattern(path), classify: () => answer };
+}
+
+/** Marks a call as affecting capacity, because it makes PD start or stop moving leaders or replicas. */
+function markAsMovingData(row: HttpClassifier): HttpClassifier {
+  const classify: HttpClassifier['classify'] = (call) => {
+    const verdict = row.classify(call);
+    return verdict.kind === 'mutate' ? { ...verdict, capacity: 'always' } : verdict;
+  };
+  return { ...row, classify };
+}
+
+/**
+ * Classifies a store removal as irreversible. It can be cancelled only until the data has moved, which takes seconds on
+ * a small store.
+ */
+function classifyRemoveStore(call: HttpCall): CommandClass {
+  if (call.path.includes('?'))
+    return { kind: 'forbidden', reason: 'a forced removal is final: a person does that, by hand' };
+  const store = getStoreTarget(call);
+  return {
+    kind: 'mutate',
+    influence: { touches: [store], takesAway: [store] },
+    reversible: false,
+    restorative: false,
+    capacity: 'always',
+  };
+}
+
+/**
+ * Classifies a store state change. `Up` cancels a removal and takes nothing out of service. Any other state starts a
+ * removal.
+ */
+function classifySetState(call: HttpCall): CommandClass {
+  const store = getStoreTarget(call);
+  const cancels = call.path.endsWith('?state=Up');
+  const influence = { touches: [store], takesAway: cancels ? [] : [store] };
+  return {
+    kind: 'mutate',
+    influence,
+    reversible: cancels,
+    restorative: cancels,
+    ...(cancels ? {} : { capacity: 'always' }),
+  };
+}
+
+/**
+ * Classifies a change to any named setting. Setting the cluster version is forbidden because it cannot be rolled back.
+ * An unparsable body might set it, so it counts as irreversible.
+ */
+function classifySetConfig({ body }: HttpCall): CommandClass {
+  const names = parseSettingNames(body);
+  if (names?.includes('cluster-version')) {
+    return { kind: 'forbidden', reason: 'it cannot be taken back: a person does that, by hand' };
+  }
+  return {
+    kind: 'mutate',
+    influence: CLUSTER_INFLUENCE,
+    reversible: names !== null,
+    restorative: false,
+    capacity: 'always',
+  };
+}
+
+function parseSettingNames(body: string | undefined): readonly string[] | null {
+  try {
+    const settings: unknown = JSON.parse(body ?? '');
+    return typeof settings === 'object' && settings !== null ? Object.keys(settings) : null;
+  } catch {
+    return null;
+  }
+}
+
+function classifyChangeStore(call: HttpCall): CommandClass {
+  return {
+    kind: 'mutate',
+    influence: { touches: [getStoreTarget(call)], takesAway: [] },
+    reversible: true,
+    restorative: false,
+    capacity: 'always',
+  };
+}
+
+/** Classifies a gRPC pause. `/status` keeps responding, but the store is unavailable to its clients. */
+function classifyPauseStore({ node = 'cluster' }: HttpCall): CommandClass {
+  return {
+    kind: 'mutate',
+    influence: { touches: [node], takesAway: [node] },
+    reversible: true,
+    restorative: false,
+    capacity: 'when-healthy',
+  };
+}
+
+function classifyStoreRequest({ node = 'cluster' }: HttpCall, kind: 'restorative' | 'plain'): CommandClass {
+  const influence = { touches: [node], takesAway: [] };
+  return { kind: 'mutate', influence, reversible: true, restorative: kind === 'restorative' };
+}

@@ -1,0 +1,63 @@
+import type { HttpCall } from '../../../src/domain/diagnosis/query.js';
+import type { HttpResult } from '../../../src/subject/protocol.js';
+import type { TikvInventory } from '../inventory.js';
+import { describeReachability } from '../state/format.js';
+import { getStatusEndpoint, type HttpAccess, type HttpOutcome, sendHttpRequest } from './http.js';
+import type { PdClient } from './pd-client.js';
+import { toReachability } from './pd-members.js';
+
+export interface ApiClientOptions {
+  readonly inventory: TikvInventory;
+  readonly pd: PdClient;
+  readonly requestMs: number;
+  readonly access?: () => HttpAccess;
+}
+
+/** Creates the HTTP client for queries and repair steps. Addresses come from the inventory. The client never throws. */
+export function createApiClient({ inventory, pd, requestMs, access }: ApiClientOptions) {
+  return async function http(call: HttpCall, signal?: AbortSignal): Promise<HttpResult> {
+    if (call.api === 'pd') return requestPd(pd, call, signal);
+    if (call.api === 'tikv-status') return requestStore({ inventory, requestMs, access }, call, signal);
+    return buildFailureResult(`there is no API ${call.api}; tikv has pd and tikv-status`);
+  };
+}
+
+async function requestPd(
+  pd: PdClient,
+  { node, method, path, body }: HttpCall,
+  signal?: AbortSignal,
+): Promise<HttpResult> {
+  const question = { method, path, body, signal };
+  if (node !== undefined) return toHttpResult(node, await pd.askMember(node, question));
+  const answer = await pd.ask(question);
+  if (answer.kind === 'answered') return { status: answer.status, body: answer.body, node: answer.node };
+  const last = answer.attempts.findLast(({ outcome }) => outcome.kind === 'answered');
+  if (last) return toHttpResult(last.node, last.outcome);
+  const isUnsent = answer.attempts.every(({ outcome }) => outcome.kind === 'refused');
+  return { ...buildFailureResult(answer.reason), ...(isUnsent ? UNSENT : {}) };
+}
+
+async function requestStore(
+  { inventory, requestMs, access }: Omit<ApiClientOptions, 'pd'>,
+  { node, method, path, body }: HttpCall,
+  signal?: AbortSignal,
+): Promise<HttpResult> {
+  const store = inventory.stores.find(({ name }) => name === node);
+  if (!store)
+    return buildFailureResult(node ? `${node} is no store of the inventory` : 'tikv-status needs the name of a store');
+  const endpoint = getStatusEndpoint(store.statusAddress, access?.());
+  return toHttpResult(
+    store.name,
+    await sendHttpRequest({ ...endpoint, method, path, body, deadlineMs: requestMs, signal }),
+  );
+}
+
+function toHttpResult(node: string, outcome: HttpOutcome): HttpResult {
+  if (outcome.kind === 'answered') return { status: outcome.status, body: outcome.body, node };
+  const failure = describeReachability(toReachability(outcome));
+  return { status: null, body: '', failure, node, ...(outcome.kind === 'refused' ? UNSENT : {}) };
+}
+
+const UNSENT = { sent: false } as const;
+
+const buildFailureResult = (failure: string): HttpResult => ({ status: null, body: '', failure, node: null });

@@ -1,0 +1,99 @@
+import type { Reading } from '../../../src/domain/monitor/reading.js';
+import type { SubjectObserver } from '../../../src/subject/protocol.js';
+import type { TikvInventory } from '../inventory.js';
+import type { TikvState } from '../state.js';
+import type { DiscoveredCluster } from './discover.js';
+import { createPortMemory, type PortMemory } from './port-memory.js';
+
+/** The discovered identity and members of a cluster. `clusterId` is `null` until the first discovery. */
+export interface KnownCluster {
+  readonly clusterId: string | null;
+  readonly inventory: TikvInventory;
+}
+
+export interface FleetObserverOptions {
+  readonly first: KnownCluster;
+  /** Discovers the current members. `before` is the previous inventory. */
+  readonly discover: (before: TikvInventory) => Promise<Reading<DiscoveredCluster>>;
+  /** Opens an observer for an inventory. `ports` is kept for as long as the cluster is monitored. */
+  readonly openObserver: (
+    inventory: TikvInventory,
+    ports: PortMemory,
+    clusterId: string | null,
+  ) => SubjectObserver<TikvState>;
+  /** Called with each new inventory. */
+  readonly onFound: (found: KnownCluster) => Promise<void>;
+  /** Called with an explanation when a different cluster responds at the old address and is not adopted. */
+  readonly warn: (why: string) => void;
+  /** Returns the current time in epoch milliseconds. */
+  readonly clock: () => number;
+  /** Minimum time between discoveries. */
+  readonly everyMs: number;
+}
+
+/** Observer for a cluster whose membership changes. */
+export interface FleetObserver extends SubjectObserver<TikvState> {
+  inventory(): TikvInventory;
+  /** Returns the latest cluster state, or `null` if there is none yet. */
+  last(): TikvState | null;
+}
+
+/**
+ * Creates an observer that rediscovers the members from PD when the cluster state shows an unknown node or lacks a
+ * known one. A membership change resets the history of scores and leaders.
+ */
+export function createFleetObserver(options: FleetObserverOptions): FleetObserver {
+  const { first, discover, openObserver, onFound, warn, clock, everyMs } = options;
+  let found = first;
+  const ports = createPortMemory(clock);
+  let observer = openObserver(found.inventory, ports, found.clusterId);
+  let askedAt = Number.NEGATIVE_INFINITY;
+  let last: TikvState | null = null;
+  let isStrange = found.clusterId === null;
+
+  async function lookAround(): Promise<void> {
+    if (!isStrange || clock() - askedAt < everyMs) return;
+    askedAt = clock();
+    const seen = await discover(found.inventory);
+    if (!seen.known) return;
+    const { clusterId, inventory } = seen.value;
+    if (found.clusterId !== null && found.clusterId !== clusterId)
+      return warn(`PD is of cluster ${clusterId}, not of ${found.clusterId} as before: its members are not taken over`);
+    const isSame = clusterId === found.clusterId && JSON.stringify(inventory) === JSON.stringify(found.inventory);
+    if (isSame) return;
+    found = { clusterId, inventory };
+    const old = observer;
+    observer = openObserver(inventory, ports, clusterId);
+    await old.close();
+    await onFound(found);
+  }
+
+  return {
+    inventory: () => found.inventory,
+    last: () => last,
+    async observe(tier, signal, proving) {
+      await lookAround();
+      const state = await observer.observe(tier, signal, proving);
+      last = state;
+      isStrange = found.clusterId === null || hasMembershipChanged(state, found.inventory);
+      return state;
+    },
+    http: (call, signal) => observer.http(call, signal),
+    close: () => observer.close(),
+  };
+}
+
+/**
+ * Checks whether PD disagrees with the inventory. It does if it lists an unknown store, omits a known one, reports a
+ * different store address, or has different members.
+ */
+function hasMembershipChanged({ vitals }: TikvState, { pd, stores }: TikvInventory): boolean {
+  const ours = new Map(stores.map(({ name, address }) => [name, address]));
+  const isOther = vitals.stores.some(({ name, pd: told }) => {
+    if (!ours.has(name) || (told.known && told.value === null)) return true;
+    return told.known && told.value?.address !== undefined && told.value.address !== ours.get(name);
+  });
+  if (isOther || !vitals.leadership.known) return isOther;
+  const names = (members: readonly string[]) => [...members].sort().join();
+  return names(vitals.leadership.value.members) !== names(pd.map(({ name }) => name));
+}

@@ -1,0 +1,69 @@
+import { gap, type Reading } from '../../../src/domain/monitor/reading.js';
+import type { ProcessStatus } from '../../shared/processes/status.js';
+import { describeClientProblem, isFailing } from '../state/clients.js';
+import type { ClientStatsByStore, Vitals } from '../state.js';
+
+/** If Medic stalls for at least this fraction of the request timeout, a timeout is no longer a reliable signal. */
+const STALL_DEADLINE_RATIO = 0.25;
+
+export interface LocalStall {
+  readonly lostMs: number;
+  readonly requestMs: number;
+  /** Description of the overload that delays everything on this machine. Omitted if there is none. */
+  readonly busy?: string;
+}
+
+type ObservedVitals = Omit<Vitals, 'trends'>;
+
+/**
+ * Discards failures that Medic may have caused itself. Port timeouts and probe failures become missing readings if
+ * Medic's event loop stalled for much of the time, or if the machine is overloaded. Refused connections are kept, as
+ * are timeouts of a process that its host reports as not running.
+ */
+export function discountLocalStall<T extends ObservedVitals>(vitals: T, { lostMs, requestMs, busy }: LocalStall): T {
+  const stood =
+    lostMs < STALL_DEADLINE_RATIO * requestMs ? undefined : `Medic itself stood still for ${lostMs} ms meanwhile`;
+  const reason = busy ?? stood;
+  if (reason === undefined) return vitals;
+  const doubted = <T>(reading: Reading<T>, isDoubtful: (value: T) => boolean): Reading<T> =>
+    reading.known && isDoubtful(reading.value)
+      ? gap(reason, { at: reading.observedAt, source: reading.source })
+      : reading;
+  const isSilent = ({ kind }: { readonly kind: string }) => kind === 'silent';
+  // The leader's response may just have been late. If the members see a quorum, do not conclude that the leader is
+  // unresponsive.
+  const isUnheard = !vitals.leadership.known;
+  return {
+    ...vitals,
+    pd: vitals.pd.map((member) => {
+      if (isDown(member.witness)) return member;
+      const isHalfHeard = isUnheard && member.quorum.known && member.quorum.value.healthy;
+      return {
+        ...member,
+        reach: doubted(member.reach, (value) => isHalfHeard || isSilent(value)),
+        quorum: doubted(member.quorum, () => isHalfHeard),
+      };
+    }),
+    stores: vitals.stores.map((store) =>
+      isDown(store.witness)
+        ? store
+        : { ...store, reach: doubted(store.reach, isSilent), clientPort: doubted(store.clientPort, isSilent) },
+    ),
+    probe: doubted(vitals.probe, ({ regionsFailed }) => regionsFailed > 0),
+    ...(busy !== undefined && vitals.clients ? { clients: doubted(vitals.clients, hasClientProblems) } : {}),
+  };
+}
+
+/**
+ * Checks whether any store's clients have problems. A store that just started has no leaders and serves no requests,
+ * which is not a problem.
+ */
+const hasClientProblems = (clients: ClientStatsByStore): boolean =>
+  Object.values(clients).some((served) => isFailing(served.now) || (describeClientProblem(served) ?? 'ok') !== 'ok');
+
+/** Checks whether the host reports the process as frozen or exited, which load cannot explain. */
+const isDown = (witness: Reading<ProcessStatus>): boolean => witness.known && witness.value.state !== 'running';
+
+/** Checks whether any node is definitely down, and so may be the cause of all the delays. */
+export const isSomethingDown = ({ pd, stores }: Pick<ObservedVitals, 'pd' | 'stores'>): boolean =>
+  [...pd, ...stores].some(({ witness, reach }) => isDown(witness) || (reach.known && reach.value.kind === 'refused'));

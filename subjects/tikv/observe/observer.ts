@@ -1,0 +1,186 @@
+import type { Cause } from '../../../src/domain/diagnosis/cause.js';
+import { instant } from '../../../src/domain/ids.js';
+import {
+  gap,
+  getValueOrNull,
+  mapReading,
+  type Reading,
+  type ReadingOrigin,
+} from '../../../src/domain/monitor/reading.js';
+import { totalStallMs } from '../../../src/host/responsive-clock.js';
+import { describeSlowdown, isTooSlowFor, type SlowdownWatch, startSlowdownWatch } from '../../../src/host/slowdown.js';
+import type { ObservationTier, SubjectObserver } from '../../../src/subject/protocol.js';
+import type { Service } from '../../shared/processes/manager.js';
+import type { ProcessStatusLookup } from '../../shared/processes/observe.js';
+import type { TikvInventory } from '../inventory.js';
+import type { Profile } from '../profiles.js';
+import type { ClientStatsByStore, Placement, Probe, TikvState, Vitals } from '../state.js';
+import { createApiClient } from './api-client.js';
+import type { HttpAccess } from './http.js';
+import { createLeaderWatch } from './leader-memory.js';
+import { discountLocalStall, isSomethingDown } from './local-stall.js';
+import { createPdClient } from './pd-client.js';
+import { listPdEndpoints } from './pd-endpoints.js';
+import { createMemberQuery, fillMemberHealthFromPd, observePdMember, withProcessStatus } from './pd-members.js';
+import { createPdQuery } from './pd-query.js';
+import type { PdReader } from './pd-readings.js';
+import type { PdMembers } from './pd-schemas.js';
+import { nameStores, type StoreNames } from './pd-stores.js';
+import { buildPlacement } from './placement.js';
+import type { PollingBudget } from './polling-budget.js';
+import { EVERY_PORT_IS_OPEN, type PortMemory } from './port-memory.js';
+import type { RegionListing } from './region-listing.js';
+import { buildStores, observeStorePorts } from './store-queries.js';
+import { createTrendWatch } from './trend-watch.js';
+import { selectVerificationUnits } from './verification-units.js';
+
+export interface TikvObserverOptions {
+  readonly inventory: TikvInventory;
+  /** The cluster ID that PD is expected to report. If omitted, any ID is accepted. */
+  readonly clusterId?: string;
+  readonly profile: Profile;
+  /**
+   * Fetches the process status of the nodes in `units` from their hosts, or of all nodes if `units` is omitted. `tier`
+   * is the tier of the cluster state being collected.
+   */
+  readonly askHosts: (
+    tier: ObservationTier,
+    signal?: AbortSignal,
+    units?: readonly Service[],
+  ) => Promise<ProcessStatusLookup>;
+  /**
+   * Inspects the hosts for faults, for use in tickets. See `TikvState.hosts`. If omitted, hosts are not inspected.
+   */
+  readonly lookOnHosts?: (units: readonly Service[], signal?: AbortSignal) => Promise<TikvState['hosts']>;
+  /** The services that run the nodes. See `TikvState.units`. */
+  readonly units?: readonly Service[];
+  /** Probe that runs in the background. Its owner starts and closes it. */
+  readonly probe: { reading(): Reading<Probe> };
+  /** Source of client metrics, which also runs in the background. Omitted if there is none. */
+  readonly clients?: { reading(): Reading<ClientStatsByStore> };
+  /** Returns the current time in epoch milliseconds. */
+  readonly clock: () => number;
+  /** Returns the credentials for PD and the status ports. If omitted, plain HTTP is used. */
+  readonly access?: () => HttpAccess;
+  /** Polling limits for a production cluster. See `computePollingBudget`. If omitted, the cluster is polled like a lab. */
+  readonly gently?: PollingBudget;
+  /** Tracks which ports have responded before. If omitted, every port is assumed to be reachable. */
+  readonly ports?: PortMemory;
+  /** Set if the cluster runs on the same machine as Medic, so load that delays Medic also delays the cluster. */
+  readonly isBeside?: true;
+  /** See `OpenDeps`. */
+  readonly isAsked?: true;
+  /** Measures how overloaded this machine is. Closed together with the observer. If omitted, a new one is started. */
+  readonly slowdown?: SlowdownWatch;
+}
+
+/**
+ * Creates the observer for a TiKV cluster. Queries run in parallel, so an observation takes at most one timeout. The
+ * observer remembers the PD leader and the history of scores and leader counts, so it should live as long as its
+ * process.
+ */
+export function createTikvObserver(options: TikvObserverOptions): SubjectObserver<TikvState> {
+  const {
+    inventory,
+    profile,
+    askHosts,
+    units,
+    probe,
+    clients,
+    clock,
+    access,
+    gently,
+    ports = EVERY_PORT_IS_OPEN,
+  } = options;
+  const { isBeside, isAsked, lookOnHosts, slowdown = startSlowdownWatch() } = options;
+  const { requestMs } = profile.watch;
+  const given = gently?.endpoints ?? [];
+  const endpoints = gently ? listPdEndpoints(inventory.pd, given) : inventory.pd;
+  const pd = createPdClient({ endpoints: endpoints, requestMs, access });
+  const reader: PdReader = { pd, clock };
+  const leadershipOf = createLeaderWatch();
+  const trendsOf = createTrendWatch(profile.cluster.regionHeartbeatMs, { isAsked });
+  const lookAtPd = createPdQuery({
+    reader,
+    everyMs: profile.cluster.storeHeartbeatMs,
+    gently,
+    doors: endpoints.map(({ name }) => name),
+  });
+  const memberLooks = inventory.pd.map((member) =>
+    gently
+      ? createMemberQuery(reader, member, { ...gently, ports, isGiven: given.includes(member.clientUrl) })
+      : (_: ObservationTier, signal?: AbortSignal) => observePdMember(reader, member, signal),
+  );
+  const lookAtMembers = async (tier: ObservationTier, signal?: AbortSignal) =>
+    fillMemberHealthFromPd(reader, await Promise.all(memberLooks.map((look) => look(tier, signal))), signal);
+
+  let answering: ReadonlySet<string> = new Set();
+
+  async function observe(tier: ObservationTier, signal?: AbortSignal, proving?: Cause): Promise<TikvState> {
+    const few = proving && units && selectVerificationUnits(proving, { units, inventory, answering });
+    const at = instant(clock());
+    const stalledBeforeMs = totalStallMs();
+    const [witnessOf, members, told, met, hosts] = await Promise.all([
+      askHosts(tier, signal, few?.processes ?? units),
+      lookAtMembers(tier, signal),
+      lookAtPd(tier, signal),
+      observeStorePorts(
+        { inventory, requestMs, clock, access, ports, goodForMs: tier === 'vitals' ? gently?.portsMs : 0 },
+        signal,
+      ),
+      tier === 'placement' ? lookOnHosts?.(few?.hosts ?? units ?? [], signal) : undefined,
+    ]);
+    const { listed, stores, regions, scheduling, held } = told;
+    const entries = mapReading(stores, (list) => list.stores);
+    const names = nameStores(getValueOrNull(entries) ?? [], inventory);
+    const seen = {
+      pd: members.map((member) => withProcessStatus(member, witnessOf)),
+      leadership: leadershipOf(listed, members),
+      ...compareClusterId(options.clusterId, listed),
+      stores: buildStores({ inventory, entries, names, ports: met, witnessOf }),
+      regions,
+      probe: probe.reading(),
+      ...(clients && { clients: clients.reading() }),
+      scheduling,
+    };
+    const nodes = [...seen.pd, ...seen.stores];
+    answering = new Set(nodes.flatMap(({ name, reach }) => (getValueOrNull(reach)?.kind === 'answers' ? [name] : [])));
+    const slower = slowdown.worst();
+    const busy = isTooSlowFor(profile.name, slower) ? describeSlowdown(slower) : undefined;
+    const lostMs = Math.round(totalStallMs() - stalledBeforeMs);
+    const vitals = discountLocalStall(seen, { lostMs, requestMs, busy });
+    return {
+      at,
+      profile: profile.name,
+      vitals: { ...vitals, trends: trendsOf({ at, ...vitals }) },
+      placement: buildPlacementReading({ held, stores, names, seen: { at, source: 'pd' } }),
+      ...(units && { units }),
+      ...(hosts && { hosts }),
+      ...(busy && isBeside && !isSomethingDown(seen) && { late: busy }),
+    };
+  }
+
+  const http = createApiClient({ inventory, pd, requestMs, access });
+  return { observe, http, close: async () => slowdown.close() };
+}
+
+function compareClusterId(expected: string | undefined, members: Reading<PdMembers>): Pick<Vitals, 'clusterIdChange'> {
+  const found = getValueOrNull(members)?.header?.cluster_id;
+  // A member that is still starting reports 0.
+  if (expected === undefined || found === undefined || found === '0' || found === expected) return {};
+  return { clusterIdChange: { expected, found } };
+}
+
+interface PlacementFacts {
+  readonly held: Reading<RegionListing> | null;
+  readonly stores: Reading<unknown>;
+  readonly names: StoreNames;
+  readonly seen: ReadingOrigin;
+}
+
+/** Builds the region placement. Regions refer to stores by ID, so the result is unknown without the store list. */
+function buildPlacementReading({ held, stores, names, seen }: PlacementFacts): Reading<Placement> {
+  if (held === null) return gap('not asked for', seen);
+  if (!stores.known) return stores;
+  return mapReading(held, (regions) => buildPlacement(regions, names));
+}

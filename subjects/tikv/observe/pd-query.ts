@@ -1,0 +1,90 @@
+import { NOT_AVAILABLE } from '../../../src/domain/diagnosis/evidence.js';
+import { type Gap, gap, mapReading, type Reading } from '../../../src/domain/monitor/reading.js';
+import type { ObservationTier } from '../../../src/subject/protocol.js';
+import { isVersionAtLeast } from '../state/version.js';
+import type { Regions, Scheduling } from '../state.js';
+import { type PdReader, readPd } from './pd-readings.js';
+import { membersSchema, type PdMembers, type PdStores, regionsSchema, storesSchema } from './pd-schemas.js';
+import type { PollingBudget } from './polling-budget.js';
+import { createRegionCounts } from './region-counts.js';
+import { observeRegionListing, type RegionListing } from './region-listing.js';
+import { createRegionTotals } from './region-totals.js';
+import { createSchedulingQuery } from './scheduling.js';
+
+/** Everything fetched from the PD leader for one cluster state. */
+export interface PdObservation {
+  readonly listed: Reading<PdMembers>;
+  readonly stores: Reading<PdStores>;
+  readonly regions: Regions;
+  readonly scheduling: Scheduling;
+  /** Region placement, or `null` if it was not requested. */
+  readonly held: Reading<RegionListing> | null;
+}
+
+export interface PdQueryOptions {
+  readonly reader: PdReader;
+  /** Cache lifetime of the scheduler configuration. */
+  readonly everyMs: number;
+  readonly gently: PollingBudget | undefined;
+  /** Names of the PD endpoints. */
+  readonly doors: readonly string[];
+}
+
+/**
+ * Creates the PD query, which sends all its requests in parallel. With rate-limited polling it first checks that PD
+ * responds, to avoid adding load to a struggling PD.
+ */
+export function createPdQuery({ reader, everyMs, gently, doors }: PdQueryOptions) {
+  const lookAtScheduling = createSchedulingQuery(reader, gently?.everyMs ?? everyMs);
+  const countRegions = createRegionCounts(reader, 0);
+  const countGently = createRegionTotals({ reader, everyMs: gently?.everyMs ?? 0, doors });
+  const members = (signal?: AbortSignal) =>
+    readPd(reader, { path: '/pd/api/v1/members', schema: membersSchema, signal });
+  const stores = (signal?: AbortSignal) => readPd(reader, { path: '/pd/api/v1/stores', schema: storesSchema, signal });
+
+  async function lookAtOnce(tier: ObservationTier, signal?: AbortSignal): Promise<PdObservation> {
+    const [listed, stored, regions, scheduling, all] = await Promise.all([
+      members(signal),
+      stores(signal),
+      countRegions(tier, signal),
+      lookAtScheduling(tier, signal),
+      tier === 'placement' ? readPd(reader, { path: '/pd/api/v1/regions', schema: regionsSchema, signal }) : null,
+    ]);
+    return { listed, stores: stored, regions, scheduling, held: all && mapReading(all, (list) => ({ list })) };
+  }
+
+  async function lookGently(tier: ObservationTier, signal?: AbortSignal): Promise<PdObservation> {
+    const listed = await members(signal);
+    if (!listed.known) return buildUnreadableObservation(listed);
+    const leader = listed.value.leader ?? null;
+    const [counted, scheduling] = await Promise.all([
+      countGently(tier, { leader: leader?.name ?? null, stores: () => stores(signal) }, signal),
+      lookAtScheduling(tier, signal),
+    ]);
+    const version = leader?.binary_version ?? null;
+    const told = { listed, ...counted, scheduling: dropUnsupportedPaused(scheduling, version) };
+    return {
+      ...told,
+      held: tier === 'placement' ? await observeRegionListing({ ...told, reader, version, signal }) : null,
+    };
+  }
+
+  return gently ? lookGently : lookAtOnce;
+}
+
+/** PD before v4.0.8 ignores `?status=paused` and returns every scheduler. */
+function dropUnsupportedPaused(scheduling: Scheduling, version: string | null): Scheduling {
+  if (isVersionAtLeast(version, 4, 0, 8)) return scheduling;
+  const { observedAt: at, source } = scheduling.paused;
+  return { ...scheduling, paused: gap(`${NOT_AVAILABLE}PD ${version} does not tell what is paused`, { at, source }) };
+}
+
+function buildUnreadableObservation(listed: Gap): PdObservation {
+  return {
+    listed,
+    stores: listed,
+    regions: { total: listed, withLeader: listed, pendingPeer: listed, downPeer: listed, missingPeer: listed },
+    scheduling: { schedulers: listed, paused: listed, limits: listed, held: listed },
+    held: listed,
+  };
+}

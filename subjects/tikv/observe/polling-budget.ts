@@ -1,0 +1,73 @@
+import { PROFILES, type Profile } from '../profiles.js';
+
+/** Polling limits for production clusters. They keep the load on PD low, whatever state it is in. */
+export interface PollingBudget {
+  /** Cache lifetime for data that changes slowly: region counts, scheduler configuration and PD member start times. */
+  readonly everyMs: number;
+  /** Origins that an operator configured as reachable. A lack of response from them is a signal from the first poll. */
+  readonly endpoints: readonly string[];
+  /** Time for which samples reuse a successful response from a store's port. */
+  readonly portsMs: number;
+}
+
+/** Maximum requests per second that samples may send to PD, across all its members. */
+export const PD_REQUESTS_PER_SECOND = 2;
+
+/**
+ * Maximum requests per second across all clusters that one Medic monitors. Each cluster still gets the requests that
+ * every sample needs.
+ */
+const TOTAL_REQUESTS_PER_SECOND = 200;
+
+/**
+ * Leaves headroom for once-a-minute requests, and for repeats when a member does not respond within its share of the
+ * timeout.
+ */
+const SAMPLE_BUDGET_RATIO = 0.93;
+const MAX_INTERVAL_MS = 300_000;
+
+/** Requests in every sample: the health of each member, the member list and the store list. */
+const countPerSampleRequests = (members: number): number => members + 2;
+/** Occasional requests: each member's start time, the region count and three for the scheduler configuration. */
+const countPeriodicRequests = (members: number): number => members + 4;
+
+/**
+ * Number of stores whose ports are checked in one sample. PD reports a dead store as quickly as checking the rest in
+ * rotation would.
+ */
+const STORES_PER_SAMPLE = 60;
+/** Number of stores checked per sample across all clusters that one Medic monitors. */
+const TOTAL_STORES_PER_SAMPLE = 750;
+
+export interface GroupSize {
+  readonly members: number;
+  /** If omitted, the cluster is assumed to have few stores. */
+  readonly stores?: number;
+  /**
+   * Number of clusters that the same process monitors.
+   *
+   * @default 1
+   */
+  readonly clusters?: number;
+  readonly endpoints: readonly string[];
+}
+
+/**
+ * Computes polling limits that keep samples below {@link PD_REQUESTS_PER_SECOND}, which is possible for up to seven PD
+ * members. With many clusters, slowly changing data is fetched less often and stores are checked in rotation, so that
+ * polling does not starve the rest of the process.
+ */
+export function computePollingBudget(
+  { watch: { sampleMs } }: Profile,
+  { members, stores = 0, clusters = 1, endpoints }: GroupSize,
+): PollingBudget {
+  const perSecond = Math.min(PD_REQUESTS_PER_SECOND, TOTAL_REQUESTS_PER_SECOND / clusters);
+  // A faster profile makes the same requests per sample, because its cluster also runs faster.
+  const left =
+    (SAMPLE_BUDGET_RATIO * perSecond * PROFILES.real.watch.sampleMs) / 1_000 - countPerSampleRequests(members);
+  const samples = left <= 0 ? Number.POSITIVE_INFINITY : Math.ceil(countPeriodicRequests(members) / left);
+  // Subtract half a sample so that a sample that arrives slightly early still refreshes the data.
+  const everyMs = Math.min(MAX_INTERVAL_MS, (samples - 0.5) * sampleMs);
+  const turns = Math.max(stores / STORES_PER_SAMPLE, (clusters * stores) / TOTAL_STORES_PER_SAMPLE);
+  return { everyMs, endpoints, portsMs: Math.floor(turns) * sampleMs };
+}

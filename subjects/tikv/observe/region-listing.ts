@@ -1,0 +1,143 @@
+import { NOT_AVAILABLE } from '../../../src/domain/diagnosis/evidence.js';
+import { instant } from '../../../src/domain/ids.js';
+import { gap, getValueOrNull, mapReading, type Reading } from '../../../src/domain/monitor/reading.js';
+import type { Regions, Scheduling } from '../state.js';
+import { type PdReader, readPd } from './pd-readings.js';
+import { type PdRegions, type PdStoreEntry, type PdStores, regionsSchema } from './pd-schemas.js';
+import { listRegions } from './region-pages.js';
+
+/**
+ * The regions that were listed, and the reason why the rest did not need to be. `others` is omitted if all were listed.
+ */
+export interface RegionListing {
+  readonly list: PdRegions;
+  readonly others?:
+    | { readonly kind: 'at-full-strength'; readonly count: number; readonly voters: number }
+    /** `store` is the store ID. */
+    | { readonly kind: 'elsewhere'; readonly store: string };
+}
+
+export interface RegionListingQuery {
+  readonly reader: PdReader;
+  /** Version of the PD leader, or `null` if it reported none. */
+  readonly version: string | null;
+  readonly stores: Reading<PdStores>;
+  readonly regions: Regions;
+  readonly scheduling: Scheduling;
+  readonly signal?: AbortSignal;
+}
+
+/** Up to this many regions, all are listed regardless of store state. */
+const MAX_REGIONS_ALWAYS_LISTED = 5_000;
+const LIST_TIMEOUT_MS = 3_000;
+/**
+ * Maximum number of regions in one response. PD does not paginate region checks or the regions of a store. Transferring
+ * 10,000 regions (5 MB) takes 0.3 s, so at this limit a policy decision still takes under a second.
+ */
+const MAX_REGIONS_PER_RESPONSE = 20_000;
+
+/**
+ * Fetches as much region placement as a policy decision needs. A large cluster is not listed in full:
+ * - If every voting store is Up, only regions with an unhealthy peer are listed, and counts verify the rest.
+ * - If one store is not Up, counts suffice while nothing else is unhealthy. Otherwise that store's regions are listed.
+ * - If two or more are not Up, placement is unknown and no store may be taken out of service.
+ */
+export async function observeRegionListing(look: RegionListingQuery): Promise<Reading<RegionListing>> {
+  const { reader, version, stores, regions, signal } = look;
+  const { total } = regions;
+  if (!total.known) return total;
+  if (!stores.known) return stores;
+  if (total.value <= MAX_REGIONS_ALWAYS_LISTED) {
+    const all = await listRegions({ reader, version, withinMs: LIST_TIMEOUT_MS, signal });
+    return mapReading(all, (list) => ({ list }));
+  }
+  const down = stores.value.stores.filter(
+    ({ store }) => isVotingStore(store) && !['Up', 'Tombstone'].includes(store.state_name),
+  );
+  const [lost, ...further] = down;
+  if (!lost) return fetchUnhealthyRegions(look, stores.value);
+  if (further.length === 0)
+    return explainsAllUnhealthyPeers(lost, look, stores.value)
+      ? buildFullyReplicatedListing(look)
+      : fetchStoreRegions(lost, look);
+  const seen = { at: total.observedAt, source: total.source };
+  return gap(`${NOT_AVAILABLE}${down.length} stores are not Up, among ${total.value} regions`, seen);
+}
+
+const isVotingStore = ({ labels }: PdStoreEntry['store']): boolean =>
+  !(labels ?? []).some(({ key, value }) => key === 'engine' && value.startsWith('tiflash'));
+
+/**
+ * Checks whether all replicas are present and up to date, apart from those on the store that is not Up. PD counts those
+ * as unhealthy only after ten minutes, and until then no list is needed.
+ */
+function explainsAllUnhealthyPeers(
+  { store: lost }: PdStoreEntry,
+  { regions }: RegionListingQuery,
+  { stores }: PdStores,
+): boolean {
+  const isNone = (count: Reading<number>) => getValueOrNull(count) === 0;
+  const isCurrent = stores.every(({ store, status }) => store.id === lost.id || status.pending_peer_count === 0);
+  return isCurrent && isNone(regions.downPeer) && isNone(regions.missingPeer);
+}
+
+/** Reports every region that is not in `list` as fully replicated. */
+function buildFullyReplicatedListing(
+  { regions: { total }, scheduling }: RegionListingQuery,
+  list: readonly PdRegions['regions'][number][] = [],
+): Reading<RegionListing> {
+  const voters = scheduling.copies && getValueOrNull(scheduling.copies)?.fewestVoters;
+  const why = 'regions are too many to be listed, and how many copies each has is unknown';
+  if (!voters) return gap(`${getValueOrNull(total)} ${why}`, { at: total.observedAt, source: total.source });
+  return mapReading(total, (all) => ({
+    list: { regions: [...list] },
+    others: { kind: 'at-full-strength', count: all - list.length, voters },
+  }));
+}
+
+/** Maps each count of unhealthy regions to the PD check that lists them. */
+const REGION_CHECKS = { pendingPeer: 'pending-peer', downPeer: 'down-peer', missingPeer: 'miss-peer' } as const;
+
+/** Lists the regions with an unhealthy peer and reports all others as fully replicated. */
+async function fetchUnhealthyRegions(look: RegionListingQuery, { stores }: PdStores): Promise<Reading<RegionListing>> {
+  const { reader, regions, signal } = look;
+  const { total } = regions;
+  const amiss = new Map<string, PdRegions['regions'][number]>();
+  for (const kind of ['pendingPeer', 'downPeer', 'missingPeer'] as const) {
+    const found = regions[kind];
+    if (!found.known) return found;
+    if (found.value === 0) continue;
+    // PD's pending-peer list also includes replicas that are being moved.
+    const pending = stores.reduce((sum, { status }) => sum + status.pending_peer_count, 0);
+    const length = Math.max(found.value, kind === 'pendingPeer' ? pending : 0);
+    if (length > MAX_REGIONS_PER_RESPONSE)
+      return gap(
+        `${NOT_AVAILABLE}${length} of ${getValueOrNull(total)} regions have a peer amiss: too many to be listed`,
+        {
+          at: total.observedAt,
+          source: total.source,
+        },
+      );
+    const list = await readPd(reader, {
+      path: `/pd/api/v1/regions/check/${REGION_CHECKS[kind]}`,
+      schema: regionsSchema,
+      signal,
+    });
+    if (!list.known) return list;
+    for (const region of list.value.regions) amiss.set(region.id, region);
+  }
+  return buildFullyReplicatedListing(look, [...amiss.values()]);
+}
+
+/** Lists the regions of the one store that is not Up. Taking that store out of service affects no other regions. */
+async function fetchStoreRegions(
+  { store, status }: PdStoreEntry,
+  { reader, signal }: RegionListingQuery,
+): Promise<Reading<RegionListing>> {
+  if (status.region_count > MAX_REGIONS_PER_RESPONSE) {
+    const why = `the ${status.region_count} regions of store ${store.id}, which is ${store.state_name}, are too many`;
+    return gap(`${NOT_AVAILABLE}${why}`, { at: instant(reader.clock()), source: 'pd' });
+  }
+  const list = await readPd(reader, { path: `/pd/api/v1/regions/store/${store.id}`, schema: regionsSchema, signal });
+  return mapReading(list, (found) => ({ list: found, others: { kind: 'elsewhere', store: store.id } }));
+}

@@ -1,0 +1,112 @@
+import { instant } from '../../../src/domain/ids.js';
+import { gap, known, mapReading, type Reading } from '../../../src/domain/monitor/reading.js';
+import { resolveReachableAddress } from '../../../src/subject/address.js';
+import type { ProcessStatusLookup } from '../../shared/processes/observe.js';
+import type { InventoryStore, TikvInventory } from '../inventory.js';
+import { isResponding } from '../state/lookup.js';
+import type { ClientPort, Reachability, Store } from '../state.js';
+import { probeClientPort } from './client-port.js';
+import { getStatusEndpoint, type HttpAccess, sendHttpRequest } from './http.js';
+import { toReachability, withProcessStatus } from './pd-members.js';
+import type { PdStoreEntry } from './pd-schemas.js';
+import { readStores, type StoreNames } from './pd-stores.js';
+import type { PortMemory } from './port-memory.js';
+
+export interface StorePortOptions {
+  readonly inventory: TikvInventory;
+  readonly requestMs: number;
+  readonly clock: () => number;
+  readonly access?: () => HttpAccess;
+  readonly ports: PortMemory;
+  /** Cache lifetime of a port's successful response. If omitted, nothing is cached. */
+  readonly goodForMs?: number;
+}
+
+/** Results of checking a store's two ports from Medic's own client. */
+export interface StorePorts {
+  readonly reach: Reading<Reachability>;
+  readonly clientPort: Reading<ClientPort>;
+}
+
+/**
+ * Sends `GET /status` to each store in the inventory and opens a TCP connection to its client port. Returns the results
+ * by store name.
+ */
+export async function observeStorePorts(
+  options: StorePortOptions,
+  signal?: AbortSignal,
+): Promise<ReadonlyMap<string, StorePorts>> {
+  const looks = options.inventory.stores.map(async (store): Promise<[string, StorePorts]> => {
+    const [reach, clientPort] = await Promise.all([
+      queryStatusPort(options, store, signal),
+      queryClientPort(options, store, signal),
+    ]);
+    return [store.name, { reach, clientPort }];
+  });
+  return new Map(await Promise.all(looks));
+}
+
+function queryStatusPort(
+  { requestMs, clock, access, ports, goodForMs }: StorePortOptions,
+  { name, statusAddress }: InventoryStore,
+  signal?: AbortSignal,
+): Promise<Reading<Reachability>> {
+  const look = async () => {
+    const endpoint = getStatusEndpoint(statusAddress, access?.());
+    const outcome = await sendHttpRequest({
+      ...endpoint,
+      method: 'GET',
+      path: '/status',
+      deadlineMs: requestMs,
+      signal,
+    });
+    return known(toReachability(outcome), { at: instant(clock()), source: `${name} GET /status` });
+  };
+  return ports.ask({ port: `status ${statusAddress}`, look, isOpen: isResponding, goodForMs });
+}
+
+function queryClientPort(
+  { requestMs, clock, ports, goodForMs }: StorePortOptions,
+  { name, address, statusAddress }: InventoryStore,
+  signal?: AbortSignal,
+): Promise<Reading<ClientPort>> {
+  const look = async () => {
+    const endpoint = await probeClientPort({
+      address: resolveReachableAddress(address, statusAddress),
+      deadlineMs: requestMs,
+      signal,
+    });
+    return known(endpoint, { at: instant(clock()), source: `${name} client port` });
+  };
+  return ports.ask({ port: `client ${address}`, look, isOpen: ({ kind }) => kind === 'open', goodForMs });
+}
+
+export interface StoreFacts {
+  readonly inventory: TikvInventory;
+  readonly entries: Reading<readonly PdStoreEntry[]>;
+  readonly names: StoreNames;
+  readonly ports: ReadonlyMap<string, StorePorts>;
+  readonly witnessOf: ProcessStatusLookup;
+}
+
+/** Combines everything known about each store in the inventory, and about stores that only PD knows. */
+export function buildStores({ inventory, entries, names, ports, witnessOf }: StoreFacts): Store[] {
+  const ours = inventory.stores.map(({ name }) => name);
+  const listed = mapReading(entries, (list) => new Map(readStores(list, names).map((one) => [one.name, one.store])));
+  const strangers = [...names.values()].filter((name) => !ours.includes(name));
+  return [...ours, ...strangers].map((name) =>
+    withProcessStatus(
+      { name, pd: mapReading(listed, (list) => list.get(name) ?? null), ...getStorePorts(ports, name) },
+      witnessOf,
+    ),
+  );
+}
+
+function getStorePorts(ports: ReadonlyMap<string, StorePorts>, name: string): StorePorts {
+  const [any] = ports.values();
+  const stranger = gap(`${name} is not in the inventory`, {
+    at: any?.reach.observedAt ?? instant(0),
+    source: 'inventory',
+  });
+  return ports.get(name) ?? { reach: stranger, clientPort: stranger };
+}

@@ -1,0 +1,90 @@
+import { stringify } from 'yaml';
+import { formatCountWithNoun } from '../../../src/domain/render/narrative.js';
+import { parseAddress } from '../../../src/subject/address.js';
+import type { HostDraft, SubjectDraft } from '../../../src/subject/onboarding.js';
+import type { TikvInventory } from '../inventory.js';
+import type { DiscoveredCluster } from '../observe/discover.js';
+import type { PdSettings } from '../settings.js';
+import { TIFLASH_PORT, type TiupCluster } from './tiup.js';
+
+/** Paths of PEM files. `null` marks a required file that the operator has to fill in. */
+export type PemFiles = Readonly<Partial<Record<'ca' | 'cert' | 'key', string | null>>>;
+
+/** Drafts a configuration from a TiUP cluster. The `pem` files from the command line take precedence over TiUP's. */
+export const draftFromTiup = (
+  { endpoints, tls, hosts }: TiupCluster,
+  { from, pem }: { readonly from: string; readonly pem: PemFiles },
+): SubjectDraft => ({
+  from,
+  lines: formatPdSettings(endpoints, tls && { ...tls, ...pem }),
+  hosts,
+  words: formatCountWithNoun(endpoints.length, 'PD endpoint'),
+});
+
+/**
+ * Drafts a configuration from a discovered cluster. `given` holds the PD settings from the command line, which are
+ * known to work.
+ */
+export function draftFromPd(
+  { clusterId, inventory }: DiscoveredCluster,
+  { given, pem }: { readonly given: PdSettings; readonly pem: PemFiles },
+): SubjectDraft {
+  // Advertised addresses may use a different scheme or network from the given ones, which are known to work.
+  const isHttps = given.endpoints.some((url) => url.startsWith('https:'));
+  const told = inventory.pd.map(({ clientUrl }) => clientUrl).filter((url) => url.startsWith('https:') === isHttps);
+  const endpoints = [...new Set([...given.endpoints, ...told])];
+  return {
+    from: `the PD of cluster ${clusterId}`,
+    lines: formatPdSettings(endpoints, given.tls && pem, given.tls?.serverName),
+    hosts: draftHosts(inventory),
+    words: formatCountWithNoun(endpoints.length, 'PD endpoint'),
+  };
+}
+
+const TLS_EXAMPLE = [
+  '  # With https endpoints; without `ca` those of the system are trusted:',
+  '  # tls: { ca: { file: ca.crt }, cert: { file: client.crt }, key: { file: client.pem } }',
+];
+
+function formatPdSettings(endpoints: readonly string[], pem: PemFiles | undefined, serverName?: string): string[] {
+  const place = (part: keyof PemFiles, example: string) =>
+    pem?.[part] === undefined ? [] : [`    ${part}: { file: ${toYamlScalar(pem[part] ?? `/etc/medic/${example}`)} }`];
+  const tls = pem && [
+    '  # PEM. A certificate of the CA of the cluster for Medic, which needs no more than to read.',
+    '  tls:',
+    ...place('ca', 'ca.pem'),
+    ...place('cert', 'medic.pem'),
+    ...place('key', 'medic.key'),
+    ...(serverName === undefined ? [] : [`    serverName: ${toYamlScalar(serverName)}`]),
+  ];
+  return [
+    'pd:',
+    '  # Some members are enough: the others are asked of them.',
+    '  endpoints:',
+    ...endpoints.map((endpoint) => `    - ${toYamlScalar(endpoint)}`),
+    ...(tls ?? TLS_EXAMPLE),
+    '  # Where a proxy in front of PD asks for one (only with https):',
+    '  # token: { env: MEDIC_PD_TOKEN }',
+  ];
+}
+
+const toYamlScalar = (text: string): string => stringify(text, { lineWidth: 0 }).trim();
+
+/**
+ * Lists hosts with their units, named by port as TiUP does. PD does not report the port that a TiFlash unit is named
+ * after, so the default is assumed.
+ */
+function draftHosts({ pd, stores }: TikvInventory): HostDraft[] {
+  const units = [
+    ...pd.map(({ clientUrl }) => ({ ...parseAddress(new URL(clientUrl).host), kind: 'pd' })),
+    ...stores.map(({ address, engine }) =>
+      engine === 'tiflash'
+        ? { ...parseAddress(address), kind: engine, port: TIFLASH_PORT }
+        : { ...parseAddress(address), kind: 'tikv' },
+    ),
+  ];
+  return [...new Set(units.map(({ host }) => host))].map((address) => ({
+    address,
+    services: units.filter(({ host }) => host === address).map(({ kind, port }) => `${kind}-${port}`),
+  }));
+}

@@ -1,0 +1,77 @@
+import type { Assessment, CandidateCause, Facts } from '../../../src/subject/protocol.js';
+import { open, refuted, supported, undecided } from '../../shared/verdicts/assessment.js';
+import { buildStoresQuery } from '../services.js';
+import { isResponding } from '../state/lookup.js';
+import { getPdStoreView } from '../state/pd-store-view.js';
+import type { TikvState } from '../state.js';
+import { buildPdStaleCandidate } from './pd-candidates.js';
+import { getEvidenceId } from './responses.js';
+
+type TikvFacts = Facts<TikvState>;
+
+/** Most stores at once: no store is the cause, but what they share. */
+export const listClusterWideCandidates = (): readonly CandidateCause<TikvState>[] => [
+  {
+    cause: { class: 'pd-stale', target: 'cluster' },
+    claim: 'PD does not take the heartbeats of its stores',
+    looks: [buildStoresQuery()],
+    assess: assessPdMissingHeartbeats,
+  },
+  {
+    cause: { class: 'link-loss', target: 'cluster' },
+    claim: 'what all stores share is gone: a network, or power',
+    looks: [buildStoresQuery()],
+    assess: assessSharedFailure,
+  },
+  buildPdStaleCandidate(),
+];
+
+interface DisconnectedCounts {
+  readonly silent: number;
+  readonly answering: number;
+  readonly leaders: number;
+}
+
+function countDisconnectedStores(state: TikvState): DisconnectedCounts {
+  const silent = state.vitals.stores.flatMap((store) => {
+    const opinion = getPdStoreView(state, store);
+    return opinion.kind === 'listed' && ['Disconnected', 'Down'].includes(opinion.store.state)
+      ? [{ store, leaders: opinion.store.leaders }]
+      : [];
+  });
+  return {
+    silent: silent.length,
+    answering: silent.filter(({ store: { reach } }) => reach.known && isResponding(reach.value)).length,
+    leaders: silent.reduce((sum, { leaders }) => sum + leaders, 0),
+  };
+}
+
+const knowsAllStores = (state: TikvState): boolean =>
+  state.vitals.stores.every((store) => getPdStoreView(state, store).kind !== 'unknown');
+
+const getEvidenceIds = (facts: TikvFacts) => [facts.pictureId, getEvidenceId(facts, buildStoresQuery())];
+
+function assessPdMissingHeartbeats(facts: TikvFacts): Assessment {
+  const { silent, answering, leaders } = countDisconnectedStores(facts.picture);
+  const ids = getEvidenceIds(facts);
+  if (silent === 0 && !knowsAllStores(facts.picture)) return open(0.2, 'the state of the stores in PD is unknown');
+  if (silent === 0) return refuted('PD hears of its stores', { against: ids });
+  if (answering < silent)
+    return answering === 0
+      ? open(0.2, `none of the ${silent} silent stores is known to answer`)
+      : open(0.4, `${answering} of ${silent} silent stores answer`, { for: ids });
+  const words = `all ${silent} stores are silent to PD at once, yet all of them answer our client`;
+  const led = leaders > 0 ? ` and lead ${leaders} regions` : '';
+  return supported(0.85, `${words}${led}: it is PD itself, or the way from them to PD`, { for: ids });
+}
+
+function assessSharedFailure(facts: TikvFacts): Assessment {
+  const { silent, answering } = countDisconnectedStores(facts.picture);
+  if (answering > 0) return refuted(`${answering} of the stores answer our client`, { against: getEvidenceIds(facts) });
+  const heard = knowsAllStores(facts.picture) ? ', and PD hears of them' : '';
+  return undecided(
+    silent > 0 ? `${silent} stores are silent at once` : `the stores do not answer our client${heard}`,
+    'the network and the power that the stores share',
+    { for: getEvidenceIds(facts) },
+  );
+}

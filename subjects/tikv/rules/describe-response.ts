@@ -1,0 +1,125 @@
+import type { Call } from '../../../src/domain/diagnosis/query.js';
+import type { Target } from '../../../src/domain/ids.js';
+import { formatCountWithNoun } from '../../../src/domain/render/narrative.js';
+import { parseIptables } from '../../shared/host-diagnostics/firewall/iptables.js';
+import { LIST_NFT, parseNftables } from '../../shared/host-diagnostics/firewall/nftables.js';
+import { isDropRule, listRules, type Ruleset } from '../../shared/host-diagnostics/firewall/ruleset.js';
+import type { ProcessManager } from '../../shared/processes/manager.js';
+import { describeProcessStatus, type ProcessStatus } from '../../shared/processes/status.js';
+
+type Json = Readonly<Record<string, unknown>>;
+
+/** `Subject.describeAnswer` for the looks that the rules ask for; anything else speaks for itself. */
+export const createResponseDescriber =
+  (manager: ProcessManager) =>
+  (call: Call, body: string): string | null => {
+    if (call.kind === 'http') return call.method === 'GET' ? describeHttp(call.api, call.path, body) : null;
+    const iptables = call.command.includes('iptables-save') ? parseIptables(body) : null;
+    if (iptables) return describeDropRules('iptables', iptables);
+    const nftables = call.command.endsWith(LIST_NFT) ? parseNftables(body) : null;
+    if (nftables?.size) return describeDropRules('nftables', nftables);
+    const answer = manager.read(call, body);
+    switch (answer?.kind) {
+      case 'status':
+        return describeNode(answer.node, answer.status);
+      case 'statuses':
+        return describeNodes([...answer.statuses]);
+      case 'log':
+        return describeLog(answer.end.lines);
+      case undefined:
+        return null;
+    }
+  };
+
+function describeHttp(api: string, path: string, body: string): string | null {
+  if (api === 'tikv-status') return path === '/status' ? 'answers' : null;
+  if (path === '/pd/api/v1/members') return describeMembers(tryParseJson(body));
+  if (path === '/pd/api/v1/stores') return describeStores(tryParseJson(body));
+  return path.startsWith('/pd/api/v1/store/') ? describeStore(tryParseJson(body)) : null;
+}
+
+const MAX_RULES_SHOWN = 3;
+
+/** `iptables has 1 drop rule: INPUT -s 10.0.1.4/32 -j DROP (312 packets)`. Those that have dropped the most come first. */
+function describeDropRules(firewall: string, ruleset: Ruleset): string {
+  const rules = listRules(ruleset)
+    .filter(isDropRule)
+    .sort((a, b) => (b.packets ?? 0) - (a.packets ?? 0));
+  if (rules.length === 0) return `${firewall} lists no drop rule`;
+  const shown = rules
+    .slice(0, MAX_RULES_SHOWN)
+    .map(({ name, packets }) => name + (packets === null ? '' : ` (${packets} packets)`));
+  return `${firewall} has ${formatCountWithNoun(rules.length, 'drop rule')}: ${shown.join('; ')}${rules.length > shown.length ? '; ...' : ''}`;
+}
+
+/** `tikv-2 exited 137, died` */
+const describeNode = (node: Target, status: ProcessStatus | string): string =>
+  typeof status === 'string' ? status : `${node} ${describeProcessStatus(status)}`;
+
+/** `7 nodes, 6 running; tikv-2 exited 137, died` */
+function describeNodes(nodes: readonly (readonly [Target, ProcessStatus | string])[]): string {
+  const others = nodes.filter(([, status]) => typeof status === 'string' || status.state !== 'running');
+  return [
+    `${formatCountWithNoun(nodes.length, 'node')}, ${nodes.length - others.length} running`,
+    ...others.map(([node, status]) => describeNode(node, status)),
+  ].join('; ');
+}
+
+/** `20 lines, the last at 15:47:05: "became leader at term 1"` */
+function describeLog(lines: readonly string[]): string {
+  const last = lines.at(-1);
+  if (last === undefined) return 'no line';
+  const [, time, message] = /^\[\S+ ([\d:]+)\S* \S+\] \[\w+\] \[[^\]]*\] \[("[^"]*"|[^\]]*)\]/.exec(last) ?? [];
+  const words = time && message ? ` at ${time}: ${message}` : `: ${last.trim()}`;
+  return `${formatCountWithNoun(lines.length, 'line')}, the last${words}`;
+}
+
+/** `store 1 Disconnected, last heartbeat 15:47:13, 0 leaders, 18 regions, 6 pending peers` */
+function describeStore(answer: unknown): string | null {
+  const store = isRecord(answer) ? answer.store : null;
+  const status = isRecord(answer) ? answer.status : null;
+  if (!isRecord(store) || !isRecord(status)) return null;
+  const heartbeat = /T([\d:]+)/.exec(getString(status, 'last_heartbeat_ts'))?.[1];
+  const counts = [
+    `${getNumber(status, 'leader_count')} leaders`,
+    `${getNumber(status, 'region_count')} regions`,
+    `${getNumber(status, 'pending_peer_count')} pending peers`,
+  ];
+  const heard = heartbeat ? `last heartbeat ${heartbeat}` : 'no heartbeat ever';
+  return [`store ${String(store.id)} ${getString(store, 'state_name')}`, heard, ...counts].join(', ');
+}
+
+/** `4 stores: 3 Up, 1 Disconnected` */
+function describeStores(answer: unknown): string | null {
+  const stores = isRecord(answer) ? answer.stores : null;
+  if (!Array.isArray(stores)) return null;
+  const states = stores.map((entry) =>
+    isRecord(entry) && isRecord(entry.store) ? getString(entry.store, 'state_name') : '?',
+  );
+  const kinds = [...new Set(states)].map((state) => `${states.filter((one) => one === state).length} ${state}`);
+  return `${formatCountWithNoun(stores.length, 'store')}: ${kinds.join(', ')}`;
+}
+
+/** `pd-0 leads pd-0, pd-1, pd-2` */
+function describeMembers(answer: unknown): string | null {
+  if (!isRecord(answer) || !Array.isArray(answer.members)) return null;
+  const names = answer.members.map((member) => (isRecord(member) ? getString(member, 'name') : '?')).sort();
+  const { leader } = answer;
+  return `${isRecord(leader) ? getString(leader, 'name') : 'nobody'} leads ${names.join(', ')}`;
+}
+
+function tryParseJson(body: string): unknown {
+  try {
+    return JSON.parse(body);
+  } catch {
+    return null;
+  }
+}
+
+const isRecord = (value: unknown): value is Json =>
+  value !== null && typeof value === 'object' && !Array.isArray(value);
+
+const getString = (record: Json, key: string): string => (typeof record[key] === 'string' ? record[key] : '?');
+
+/** PD leaves zeros out. */
+const getNumber = (record: Json, key: string): number => (typeof record[key] === 'number' ? record[key] : 0);

@@ -1,0 +1,190 @@
+import type { ShellCall } from '../../../src/domain/diagnosis/query.js';
+import type { Target } from '../../../src/domain/ids.js';
+import type { CandidateCause, RepairPlan } from '../../../src/subject/protocol.js';
+import { buildFirewallJobsQuery, buildHostStateQuery, buildNftQuery } from '../../shared/host-diagnostics/state.js';
+import { open, refuted, supported, undecided } from '../../shared/verdicts/assessment.js';
+import { buildHostFaultTarget } from '../actions/host-faults.js';
+import type { CauseName } from '../causes.js';
+import { PROGRAMS } from '../processes.js';
+import {
+  checkHostFaults,
+  HOST_FAULT_KINDS,
+  type HostFault,
+  type HostFaultKind,
+  listHostFaultsAffecting,
+  locateHostFault,
+} from '../state/host-faults.js';
+import { findStore, isResponding } from '../state/lookup.js';
+import { getHostState } from '../state/volumes.js';
+import type { TikvState } from '../state.js';
+import { buildLinkFlappingCandidate, findFlappingLink, isPossiblyFlapping } from './flapping-candidate.js';
+
+type TikvCandidate = CandidateCause<TikvState>;
+
+/** What such an obstacle looks like from outside. */
+const HOST_FAULT_LOOKALIKES: readonly CauseName[] = [
+  'link-loss',
+  'peer-link-loss',
+  'link-slow',
+  'cpu-starved',
+  'grpc-paused',
+];
+
+/** Where the hosts can be asked, what stands in the way there is suspected; what is found explains what only looks like it. */
+export function withHostFaultCandidates(
+  store: Target,
+  picture: TikvState,
+  candidates: readonly TikvCandidate[],
+): readonly TikvCandidate[] {
+  const node = locateHostFault(picture, store);
+  const unit = picture.units?.find((one) => one.node === node);
+  if (!unit || !picture.hosts) return candidates;
+  const look = buildHostStateQuery(unit, PROGRAMS);
+  const { obstacles } = checkHostFaults(picture, node, 'packet-filter');
+  const isOfNft = obstacles.some(({ removal }) => removal?.remove.startsWith('nft '));
+  return [
+    buildHostFaultCandidate('packet-filter', { store, node, picture, look: isOfNft ? buildNftQuery(unit) : look }),
+    buildHostFaultCandidate('slow-queue', { store, node, picture, look }),
+    buildLinkFlappingCandidate(unit, picture),
+    ...candidates.map((suspect) =>
+      HOST_FAULT_LOOKALIKES.some((name) => name === suspect.cause.class)
+        ? refuteIfHostFault(look, { store, node, suspect })
+        : suspect,
+    ),
+  ];
+}
+
+/** What a link that comes and goes looks like, too. */
+const FLAPPING_LOOKALIKES: readonly CauseName[] = HOST_FAULT_LOOKALIKES.filter((name) => name !== 'cpu-starved');
+
+/** Refuted while something on that host explains it, and open while its link may go again. */
+const refuteIfHostFault = (
+  look: ShellCall,
+  { store, node, suspect }: { readonly store: Target; readonly node: Target; readonly suspect: TikvCandidate },
+): TikvCandidate => ({
+  ...suspect,
+  assess(facts) {
+    const assessed = suspect.assess(facts);
+    const isObstructed = HOST_FAULT_KINDS.some(
+      (kind) => listHostFaultsAffecting(facts.picture, store, kind).length > 0,
+    );
+    const found = isObstructed || findFlappingLink(facts.picture, node);
+    if (assessed.status === 'refuted') return assessed;
+    const isFlappingToo = FLAPPING_LOOKALIKES.some((name) => name === suspect.cause.class);
+    if (!found && isFlappingToo && isPossiblyFlapping(facts.picture, node))
+      return open(0.3, `the host of ${node} may have lost its link for a moment`);
+    if (!found) return assessed;
+    const told = facts.answer(look)?.evidence.id ?? null;
+    return refuted(`what stands on the host of ${node} explains it`, { against: [told, facts.pictureId] });
+  },
+});
+
+const HOST_FAULT_LABELS: Readonly<
+  Record<
+    HostFaultKind,
+    { readonly what: string; readonly action: string; readonly decides: string; readonly byHand: string }
+  >
+> = {
+  'packet-filter': {
+    what: 'packet-filter rule',
+    action: 'delete-filter-rule',
+    decides: '`iptables-save -c` and `nft -a list ruleset` as root',
+    byHand: 'Medic does not delete a rule that also keeps others out: add a rule before it that accepts the member',
+  },
+  'slow-queue': {
+    what: 'queue',
+    action: 'delete-queue',
+    decides: '`tc -s qdisc show`',
+    byHand: 'Medic could not restore this queue, so it does not delete it: raise its rate, or delete it with `tc`',
+  },
+};
+
+const MAX_FILES_SHOWN = 3;
+const MAX_HOST_FAULTS_SHOWN = 3;
+
+interface HostFaultContext {
+  /** The store that the ticket is about. */
+  readonly store: Target;
+  /** The node on whose host the obstacle is suspected. */
+  readonly node: Target;
+  readonly picture: TikvState;
+  readonly look: ShellCall;
+}
+
+function buildHostFaultCandidate(kind: HostFaultKind, { store, node, picture, look }: HostFaultContext): TikvCandidate {
+  const { what, decides } = HOST_FAULT_LABELS[kind];
+  const found = listForRepair(picture, { store, node, kind });
+  const isRule = kind === 'packet-filter' && found.length > 0;
+  const origin = isRule ? buildFirewallJobsQuery(look.host) : null;
+  return {
+    cause: { class: kind, target: node },
+    claim: `a ${what} on ${node} stands between it and others`,
+    looks: [look, ...(origin ? [origin] : [])],
+    assess(facts) {
+      const answer = facts.answer(look);
+      if (!answer) return open(0.3, 'its host was not queried yet');
+      const now = listForRepair(facts.picture, { store, node, kind });
+      const ids = [answer.evidence.id, facts.pictureId];
+      if (now.length === 0) {
+        const doubt =
+          checkHostFaults(facts.picture, node, kind).doubt ?? explainPossibleExternalBlock(facts.picture, store, kind);
+        if (doubt !== null) return undecided(`not checked: ${doubt}`, `${decides} on ${node}`);
+        return refuted(`no ${what} on ${node} harms its traffic with other members`, { against: ids });
+      }
+      const owner = origin && facts.answer(origin);
+      const files = owner?.evidence.exit === 0 ? owner.body.trim().split('\n').slice(0, MAX_FILES_SHOWN) : [];
+      const by = files.length > 0 ? `; ${files.join(', ')} may put it back` : '';
+      const because = describeHostFaults(kind, now) + by;
+      return supported(0.97, because, { for: [...ids, by === '' ? null : (owner?.evidence.id ?? null)] });
+    },
+    ...(found.length > 0 && found.every(({ removal }) => removal) ? { cure: planRemoval(kind, found) } : {}),
+  };
+}
+
+/** One plan removes all that harms the store, and all that harms the node whose host is blamed. */
+function listForRepair(
+  state: TikvState,
+  { store, node, kind }: Pick<HostFaultContext, 'store' | 'node'> & { readonly kind: HostFaultKind },
+): readonly HostFault[] {
+  const against = listHostFaultsAffecting(state, store, kind);
+  if (!against.some((one) => one.node === node)) return [];
+  return [...checkHostFaults(state, node, kind).obstacles, ...against.filter((one) => one.node !== node)];
+}
+
+/** Only connections between members are measured. A firewall may still be why Medic itself cannot reach a running store. */
+function explainPossibleExternalBlock(state: TikvState, name: Target, kind: HostFaultKind): string | null {
+  const store = findStore(state, name);
+  if (kind !== 'packet-filter' || !store || !getHostState(state, name)?.traffic?.mayBlockOutsiders) return null;
+  if (store.witness.known && store.witness.value.state !== 'running') return null;
+  const isStatusShut = store.reach.known && !isResponding(store.reach.value);
+  const isClientShut = store.clientPort.known && store.clientPort.value.kind !== 'open';
+  return isStatusShut || isClientShut
+    ? `Medic cannot reach a port of ${name}, and its firewall drops some connections from outside the cluster`
+    : null;
+}
+
+function describeHostFaults(kind: HostFaultKind, found: readonly HostFault[]): string {
+  const { what, byHand } = HOST_FAULT_LABELS[kind];
+  const kept = found.filter(({ removal }) => !removal);
+  const shown = [...kept, ...found.filter(({ removal }) => removal)].slice(0, MAX_HOST_FAULTS_SHOWN);
+  return [
+    ...shown.map(({ node, name, evidence }) => `the ${what} \`${name}\` on ${node} harms traffic: ${evidence}`),
+    ...(found.length > shown.length ? [`${found.length - shown.length} more do the same`] : []),
+    ...(kept.length > 0 ? [byHand] : []),
+  ].join('; ');
+}
+
+function planRemoval(kind: HostFaultKind, found: readonly HostFault[]): RepairPlan {
+  const { what, action } = HOST_FAULT_LABELS[kind];
+  const nodes = [...new Set(found.map(({ node }) => node))].join(', ');
+  const opening = found.some(({ opensPort }) => opensPort)
+    ? 'the port opens to addresses outside the cluster too; '
+    : '';
+  return {
+    title: `delete ${found.length === 1 ? `the ${what}` : `${found.length} ${what}s`} on ${nodes}`,
+    wouldHaveRefuted: `traffic between members that is unharmed, or no ${what} on ${nodes} that applies to it`,
+    effect: `traffic between ${nodes} and the other nodes flows again`,
+    risk: `${opening}the ${what} may be deliberate, and can be restored as it was`,
+    steps: found.map((one) => ({ kind: 'action', action, target: buildHostFaultTarget(one) })),
+  };
+}

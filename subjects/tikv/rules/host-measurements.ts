@@ -1,0 +1,109 @@
+import type { Target } from '../../../src/domain/ids.js';
+import type { Assessment, CandidateCause, Facts } from '../../../src/subject/protocol.js';
+import { refuted, supported, tooEarly } from '../../shared/verdicts/assessment.js';
+import type { CauseName } from '../causes.js';
+import { getProcessStatus } from '../state/lookup.js';
+import {
+  type CpuPressure,
+  describeCpuPressure,
+  describeNetworkQuality,
+  getCpuPressure,
+  getNetworkQuality,
+  listBrokenLinks,
+} from '../state/round-trips.js';
+import type { TikvState } from '../state.js';
+
+type TikvFacts = Facts<TikvState>;
+type TikvCandidate = CandidateCause<TikvState>;
+
+/** All of them make a store late or silent while its process runs. */
+const LOOKALIKE_CAUSES: readonly CauseName[] = [
+  'process-frozen',
+  'link-loss',
+  'peer-link-loss',
+  'link-slow',
+  'cpu-starved',
+  'disk-slow',
+  'grpc-paused',
+];
+
+/**
+ * What the kernels of the hosts measured decides between causes that look alike from outside: who waits for a processor, whose packets
+ * are late, lost or sent in vain. Where they do not tell, the signs from outside have to do.
+ */
+export const withHostMeasurements = (store: Target, candidates: readonly TikvCandidate[]): readonly TikvCandidate[] =>
+  candidates.map((suspect) =>
+    LOOKALIKE_CAUSES.some((name) => name === suspect.cause.class)
+      ? { ...suspect, assess: (facts) => assessByHosts({ facts, store, suspect }) }
+      : suspect,
+  );
+
+interface AssessmentInput {
+  readonly facts: TikvFacts;
+  readonly store: Target;
+  readonly suspect: TikvCandidate;
+}
+
+function assessByHosts({ facts, store, suspect }: AssessmentInput): Assessment {
+  const fromOutside = suspect.assess(facts);
+  const witness = getProcessStatus(facts.picture, store);
+  if (!witness.known || witness.value.state !== 'running') return fromOutside;
+  const found = diagnoseFromHosts(facts.picture, store);
+  if (found?.cause === suspect.cause.class) return supported(0.9, found.because, { for: [facts.pictureId] });
+  const rising = found ? null : assessRisingCpuPressure({ facts, store, suspect }, fromOutside);
+  if (rising) return rising;
+  if (fromOutside.status === 'refuted') return fromOutside;
+  const against = found?.because ?? explainRuledOut(facts.picture, store, fromOutside, suspect.cause.class);
+  return against ? refuted(against, { against: [facts.pictureId] }) : fromOutside;
+}
+
+interface HostDiagnosis {
+  readonly cause: CauseName;
+  readonly because: string;
+}
+
+function diagnoseFromHosts(state: TikvState, store: Target): HostDiagnosis | null {
+  const waiting = getCpuPressure(state, store);
+  if (waiting?.isStarved) return { cause: 'cpu-starved', because: describeCpuPressure(store, waiting) };
+  const cuts = listBrokenLinks(state, store);
+  if (cuts.length > 0)
+    return {
+      cause: cuts.length === 1 ? 'peer-link-loss' : 'link-loss',
+      because: cuts.map(({ words }) => words).join('; '),
+    };
+  const way = getNetworkQuality(state, store);
+  if (way?.isSlow || way?.isLossy) return { cause: 'link-slow', because: describeNetworkQuality(store, way) };
+  return way && isOnlyNodeWaitingForCpu(waiting) && waiting.percent >= SOLE_STARVED_PERCENT
+    ? { cause: 'cpu-starved', because: describeCpuPressure(store, waiting) }
+    : null;
+}
+
+/** Percent, where its network is well and the others do not wait: twice what hosts leave untold as everyday business. */
+const SOLE_STARVED_PERCENT = 40;
+
+const isOnlyNodeWaitingForCpu = (waiting: CpuPressure | null): waiting is CpuPressure =>
+  waiting !== null && waiting.percent > 0 && waiting.othersPercent === 0;
+
+/** The kernel tells a mean of ten seconds, which is still low when a ticket is young. To its peers such a store looks like a slow link. */
+function assessRisingCpuPressure(
+  { facts, store, suspect }: AssessmentInput,
+  fromOutside: Assessment,
+): Assessment | null {
+  const [way, waiting] = [getNetworkQuality(facts.picture, store), getCpuPressure(facts.picture, store)];
+  if (!way || !isOnlyNodeWaitingForCpu(waiting)) return null;
+  if (suspect.cause.class === 'link-slow')
+    return refuted(describeNetworkQuality(store, way), { against: [facts.pictureId] });
+  if (suspect.cause.class !== 'cpu-starved' || fromOutside.status === 'supported') return null;
+  return {
+    ...tooEarly(0.5, `${describeCpuPressure(store, waiting)}, which may be rising`, { for: [facts.pictureId] }),
+    decidedBy: `\`top\` on the host of ${store}, and the limits of the machine beneath it`,
+  };
+}
+
+/** What was only possible is not, by the measure that would have shown it. */
+function explainRuledOut(state: TikvState, store: Target, { status }: Assessment, cause: string): string | null {
+  if (status !== 'open') return null;
+  const [way, waiting] = [getNetworkQuality(state, store), getCpuPressure(state, store)];
+  if (cause === 'link-slow' && way) return describeNetworkQuality(store, way);
+  return cause === 'cpu-starved' && waiting ? describeCpuPressure(store, waiting) : null;
+}

@@ -1,0 +1,23 @@
+import { type Call, serializeCall } from '../../../src/domain/diagnosis/query.js';
+import type { Violation } from '../../../src/domain/monitor/violation.js';
+import { RULES } from '../rules.js';
+import { buildPdMembersQuery, buildSchedulersQuery } from '../services.js';
+import type { TikvState } from '../state.js';
+
+/**
+ * `Subject.firstLooks`: what tells the suspects of the first rule that matches apart, then who leads PD and what it is told to
+ * schedule, each once.
+ */
+export function getInitialQueries(violations: readonly Violation[], state: TikvState): readonly Call[] {
+  for (const rule of RULES) {
+    const target = rule.matches(violations);
+    if (target === null) continue;
+    const looks = rule.suspects(target, state).flatMap((candidate) => candidate.looks);
+    return [
+      ...new Map(
+        [...looks, buildPdMembersQuery(), buildSchedulersQuery()].map((call) => [serializeCall(call), call]),
+      ).values(),
+    ];
+  }
+  return [];
+}

@@ -1,0 +1,107 @@
+import type { Target } from '../../../src/domain/ids.js';
+import type { Assessment, CandidateCause, Facts } from '../../../src/subject/protocol.js';
+import {
+  assessDead,
+  assessFrozen,
+  assessStarting,
+  assessStopped,
+  type NodeFacts,
+} from '../../shared/processes/assess.js';
+import { open, refuted, supported, tooEarly } from '../../shared/verdicts/assessment.js';
+import { getProcessCommands } from '../processes.js';
+import { buildEtcdHealthQuery, buildPdMembersQuery } from '../services.js';
+import { describeClusterIdChange } from '../state/cluster-id.js';
+import { findPdMember, getTimings, isResponding } from '../state/lookup.js';
+import { explainNewPdLeader } from '../state/pd-store-view.js';
+import type { TikvState } from '../state.js';
+import { buildCrashLoopCandidate } from './crash-loop.js';
+import { buildResumeRepair, buildStartMemberRepair } from './repairs.js';
+import { getEvidenceId, getHostReport } from './responses.js';
+
+type TikvFacts = Facts<TikvState>;
+type TikvCandidate = CandidateCause<TikvState>;
+
+/** PD's own memory as the culprit: a new leader knows no store. Time cures it. */
+export function buildPdStaleCandidate(): TikvCandidate {
+  return {
+    cause: { class: 'pd-stale', target: 'pd' },
+    claim: 'a new PD leader does not know the stores yet',
+    looks: [buildPdMembersQuery()],
+    assess: (facts) => assessStale(facts),
+  };
+}
+
+function assessStale(facts: TikvFacts): Assessment {
+  const { leadership } = facts.picture.vitals;
+  const grounds = [facts.pictureId, getEvidenceId(facts, buildPdMembersQuery())];
+  if (!leadership.known) return open(0.2, `PD unreadable: ${leadership.reason}`);
+  const youth = explainNewPdLeader(facts.picture, getTimings(facts.picture).disconnectedMs);
+  if (youth !== null) return tooEarly(0.5, youth, { for: grounds });
+  return refuted(`${leadership.value.leader ?? 'nobody'} leads PD and no change of leader was seen lately`, {
+    against: grounds,
+  });
+}
+
+/** There is no automatic repair: only a person can tell lost data from a cluster that was replaced on purpose. */
+export const buildPdDataLostCandidate = (): TikvCandidate => ({
+  cause: { class: 'pd-data-lost', target: 'pd' },
+  claim: 'PD has lost its data, or belongs to another cluster',
+  looks: [buildPdMembersQuery()],
+  assess(facts) {
+    const grounds = [facts.pictureId, getEvidenceId(facts, buildPdMembersQuery())];
+    const changed = describeClusterIdChange(facts.picture);
+    if (changed === null) return open(0.2, 'PD no longer reports another cluster ID');
+    return supported(0.95, `${changed}. ${RECOVERY_ADVICE}`, { for: grounds });
+  },
+});
+
+const RECOVERY_ADVICE =
+  "Do not delete the stores' data. Restore PD's data directory, or run pd-recover with the old cluster ID. " +
+  "If the cluster was replaced on purpose, delete its file in subjects/ under Medic's home and restart Medic";
+
+/** One member is gone while the others serve. */
+export function listMemberCandidates(member: Target, state: TikvState): readonly TikvCandidate[] {
+  const { status } = getProcessCommands(state, member);
+  return [
+    {
+      cause: { class: 'pd-member-dead', target: member },
+      claim: `the process of ${member} died`,
+      looks: [status, buildEtcdHealthQuery(member)],
+      assess: (facts) => assessDead(getMemberFacts(facts, member)),
+      cure: buildStartMemberRepair(member),
+    },
+    {
+      cause: { class: 'process-frozen', target: member },
+      claim: `the process of ${member} is there but does not run`,
+      looks: [status],
+      assess: (facts) =>
+        assessStarting(getMemberFacts(facts, member), facts.picture.at) ?? assessFrozen(getMemberFacts(facts, member)),
+      cure: buildResumeRepair(member, 'an answer of its client port'),
+    },
+    buildCrashLoopCandidate(member, state),
+    buildMemberStoppedCandidate(member, state),
+  ];
+}
+
+export function buildMemberStoppedCandidate(member: Target, state: TikvState): TikvCandidate {
+  return {
+    cause: { class: 'stopped-by-request', target: member },
+    claim: `somebody stopped ${member} on purpose`,
+    looks: [getProcessCommands(state, member).status],
+    assess: (facts) => assessStopped(getMemberFacts(facts, member)),
+    ending: {
+      conclusion: 'expected',
+      expectation: 'planned-stop',
+      why: `${member} was stopped by request; whoever stopped it starts it again`,
+    },
+  };
+}
+
+/** What its host and our own client say of a member. */
+function getMemberFacts(facts: TikvFacts, member: Target): NodeFacts {
+  const seen = findPdMember(facts.picture, member);
+  return {
+    ...{ node: member, host: getHostReport(facts, member), pictureId: facts.pictureId },
+    doesAnswer: seen?.reach.known === true && isResponding(seen.reach.value),
+  };
+}

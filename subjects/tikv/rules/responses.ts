@@ -1,0 +1,58 @@
+import type { Call, ShellCall } from '../../../src/domain/diagnosis/query.js';
+import type { EvidenceId, Target } from '../../../src/domain/ids.js';
+import type { Facts } from '../../../src/subject/protocol.js';
+import type { LogTail } from '../../shared/processes/manager.js';
+import {
+  getReportedLog,
+  getReportedStatus,
+  getReportedStatuses,
+  type ReportedFact,
+} from '../../shared/processes/reported.js';
+import type { ProcessStatus } from '../../shared/processes/status.js';
+import { getProcessCommands, getProcessManager } from '../processes.js';
+import { buildStatusPortQuery } from '../services.js';
+import { parseReachability } from '../state/format.js';
+import type { Reachability, TikvState } from '../state.js';
+
+type TikvFacts = Facts<TikvState>;
+
+/** Returns one node's process status as reported by its host. */
+export const getHostReport = (facts: TikvFacts, node: Target): ReportedFact<ProcessStatus> =>
+  getReportedStatus(facts, getProcessManager(facts.picture), getProcessCommands(facts.picture, node).status);
+
+/** Returns the process statuses of all nodes, as reported by the single host that runs them. */
+export const getSingleHostReport = (
+  facts: TikvFacts,
+  question: ShellCall,
+): ReportedFact<ReadonlyMap<Target, ProcessStatus>> =>
+  getReportedStatuses(facts, getProcessManager(facts.picture), question);
+
+/** Returns the tail of a node's log. */
+export const getNodeLog = (facts: TikvFacts, node: Target): ReportedFact<LogTail> =>
+  getReportedLog(facts, getProcessManager(facts.picture), getProcessCommands(facts.picture, node).log);
+
+/** How the status port met the look. */
+export function getStatusPortReport(facts: TikvFacts, node: Target): ReportedFact<Reachability> {
+  const answer = facts.answer(buildStatusPortQuery(node));
+  if (!answer) return { value: null, id: null, why: 'the status port was not asked yet' };
+  const { id, exit, durationMs, failure } = answer.evidence;
+  const value: Reachability =
+    exit === null ? parseReachability(failure ?? 'no answer') : { kind: 'answers', status: exit, ms: durationMs };
+  return { value, id, why: '' };
+}
+
+/** Does the log end without a word of farewell? Only as an aside: a log is what the process chose to write. */
+export function classifyLogEnding(facts: TikvFacts, node: Target): ReportedFact<'ends abruptly' | 'says farewell'> {
+  const { value, id } = getNodeLog(facts, node);
+  if (!value || value.lines.length === 0) return { value: null, id: null, why: 'there is no log' };
+  const bidsFarewell = value.lines.some((line) =>
+    /\b(SIGTERM|SIGINT|shutting down|stopped gracefully|exiting)\b/i.test(line),
+  );
+  return { value: bidsFarewell ? 'says farewell' : 'ends abruptly', id, why: '' };
+}
+
+/** The id of an answered look, to be cited beside the picture that says the same. */
+export function getEvidenceId(facts: TikvFacts, call: Call): EvidenceId | null {
+  const answer = facts.answer(call);
+  return answer && answer.evidence.exit === 200 ? answer.evidence.id : null;
+}

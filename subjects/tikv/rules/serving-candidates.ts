@@ -1,0 +1,136 @@
+import type { Target } from '../../../src/domain/ids.js';
+import type { Assessment, CandidateCause, Facts } from '../../../src/subject/protocol.js';
+import { buildStrayFilesQuery } from '../../shared/host-diagnostics/state.js';
+import { formatAge } from '../../shared/verdicts/age.js';
+import { open, refuted, supported, tooEarly, undecided } from '../../shared/verdicts/assessment.js';
+import { getProcessCommands } from '../processes.js';
+import { PROFILES } from '../profiles.js';
+import { buildStatusPortQuery, buildStoreQuery, getPdStoreId } from '../services.js';
+import { describeClientPort, describeReachability } from '../state/format.js';
+import { getFreeRatio } from '../state/free-space.js';
+import { findStore, getTimings, isResponding } from '../state/lookup.js';
+import { getPdStoreView, type PdStoreView } from '../state/pd-store-view.js';
+import { formatStoreDeleteCommand, hasRecentHeartbeat, isAbandonedStore } from '../state/removal.js';
+import { getClientPortClosedMs, getLeaderLoss, isDrained } from '../state/trends.js';
+import { findHostWithFullVolume, listStrayFiles } from '../state/volumes.js';
+import type { TikvState } from '../state.js';
+import { buildCancelRemovalRepair, buildMoveFilesRepair } from './repairs.js';
+import { getEvidenceId, getHostReport, getStatusPortReport } from './responses.js';
+import { describeStartupGrace, isInStartupGrace } from './startup-grace.js';
+
+type TikvFacts = Facts<TikvState>;
+type TikvCandidate = CandidateCause<TikvState>;
+
+/** A store runs and answers, but not those whom it is there for. PD goes on calling it Up. */
+export function buildGrpcPausedCandidate(store: Target, state: TikvState): TikvCandidate {
+  return {
+    cause: { class: 'grpc-paused', target: store },
+    claim: `${store} takes no connections of clients and peers`,
+    looks: [getProcessCommands(state, store).status, buildStatusPortQuery(store)],
+    assess: (facts) => assessPaused(facts, store),
+  };
+}
+
+function assessPaused(facts: TikvFacts, store: Target): Assessment {
+  const host = getHostReport(facts, store);
+  const port = getStatusPortReport(facts, store);
+  const endpoint = findStore(facts.picture, store)?.clientPort;
+  if (!host.value || !port.value || !endpoint)
+    return open(0.2, host.why || port.why || `${store} is not in the cluster state`);
+  if (host.value.state !== 'running')
+    return refuted(`the host shows ${store} ${host.value.state}`, { against: [host.id] });
+  const against = [host.id, port.id, facts.pictureId];
+  if (!isResponding(port.value))
+    return refuted(`its status port, too: ${describeReachability(port.value)}`, { against });
+  if (endpoint.known && endpoint.value.kind === 'open')
+    return refuted('its client port takes connections', { against });
+  if (endpoint.known && isInStartupGrace(facts.picture, host.value))
+    return tooEarly(0.3, describeStartupGrace(facts.picture, store, host.value));
+  if (endpoint.known && getClientPortClosedMs(facts.picture, store) < getTimings(facts.picture).storeHeartbeatMs / 2)
+    return tooEarly(
+      0.3,
+      `its client port does not take connections: ${describeClientPort(endpoint.value)}; it may just start or end`,
+    );
+  if (endpoint.known) {
+    const words = `its client port: ${describeClientPort(endpoint.value)}, while its status port answers`;
+    return supported(endpoint.value.kind === 'refused' ? 0.9 : 0.7, words, { for: against });
+  }
+  const words = `its client port was not tried (${endpoint.reason})`;
+  if (!getLeaderLoss(facts.picture, store)?.known) return open(0.2, `${words}, and its leader count is unknown`);
+  if (!isDrained(facts.picture, store))
+    return refuted(`${words}, and it lost no leaders while PD hears of it`, { against });
+  return undecided(`${words}, and it lost its leaders while it runs`, `a connection to the client port of ${store}`);
+}
+
+/**
+ * Somebody takes it out. Whether that is a mistake only a person knows, so bringing it back is for policy to allow; once
+ * its last region has left it is too late.
+ */
+export function buildStoreOfflineCandidate(store: Target, clusterState: TikvState): TikvCandidate {
+  const look = buildStoreQuery(getPdStoreId(clusterState, store));
+  const pd = findStore(clusterState, store)?.pd;
+  // Who is dead stays away: the removal is what gives its regions their copies back.
+  const before = findStore(clusterState, store);
+  const lives = before !== null && hasRecentHeartbeat(clusterState, getPdStoreView(clusterState, before));
+  const isLeaving = lives && pd?.known && pd.value?.state === 'Offline';
+  return {
+    ...(isLeaving ? { cure: buildCancelRemovalRepair(store) } : {}),
+    cause: { class: 'store-offline', target: store },
+    claim: `somebody removes ${store} from the cluster`,
+    looks: [getProcessCommands(clusterState, store).status, look],
+    assess: (facts) => {
+      const found = findStore(facts.picture, store);
+      const opinion = found ? getPdStoreView(facts.picture, found) : null;
+      if (!opinion || opinion.kind === 'unknown')
+        return open(0.2, opinion?.why ?? `${store} is not in the cluster state`);
+      const ids = [facts.pictureId, getEvidenceId(facts, look)];
+      if (opinion.kind === 'unlisted')
+        return supported(0.9, `PD does not list ${store} any more: it is removed for good`, { for: ids });
+      const { state, regions } = opinion.store;
+      if (found && isAbandonedStore(facts.picture, found))
+        return supported(0.85, describeAbandonedStore(opinion, store), { for: ids });
+      if (state !== 'Offline' && state !== 'Tombstone') return refuted(`PD calls ${store} ${state}`, { against: ids });
+      const left = `PD calls ${store} ${state}, with ${regions} regions left to move`;
+      if (hasRecentHeartbeat(facts.picture, opinion)) return supported(0.9, left, { for: ids });
+      const silence = opinion.silentMs === null ? 'it was never heard of' : `silent for ${formatAge(opinion.silentMs)}`;
+      return supported(0.9, `${left}, and it is dead (${silence}): let the removal go on, and look at those regions`, {
+        for: ids,
+      });
+    },
+  };
+}
+
+const describeAbandonedStore = (
+  { store: { id, state }, silentMs }: Extract<PdStoreView, { kind: 'listed' }>,
+  store: Target,
+): string =>
+  `PD calls ${store} ${state}, silent for ${formatAge(silentMs ?? 0)}, and it holds nothing: its host was taken away and PD was not ` +
+  `told. Once nobody wants it back, take it out of PD (${formatStoreDeleteCommand(id)})`;
+
+export function buildDiskFullCandidate(store: Target, state: TikvState): TikvCandidate {
+  const look = buildStoreQuery(getPdStoreId(state, store));
+  const host = findHostWithFullVolume(state, store);
+  const strays = listStrayFiles(state, store);
+  const hostLook = host && buildStrayFilesQuery(host.name, host.volume);
+  return {
+    cause: { class: 'disk-full', target: store },
+    claim: `the disk of ${store} is nearly full`,
+    looks: [look, ...(hostLook ? [hostLook] : [])],
+    ...(strays.length > 0 ? { cure: buildMoveFilesRepair(store, strays) } : {}),
+    assess: (facts) => {
+      const pd = findStore(facts.picture, store)?.pd;
+      const told = pd?.known ? pd.value : null;
+      const ratio = told ? getFreeRatio(told) : null;
+      if (!told || ratio === null) return undecided('PD tells no free space', `\`df\` on the host of ${store}`);
+      const words = `${told.available} of ${told.capacity} are left on ${store}`;
+      const ids = [facts.pictureId, getEvidenceId(facts, look)];
+      if (ratio >= PROFILES[facts.picture.profile].remark.freeRatio) return refuted(words, { against: ids });
+      const found = listStrayFiles(facts.picture, store).map(
+        ({ path, bytes }) => `${path} (${Math.round(bytes / 2 ** 20)} MiB)`,
+      );
+      const who = found.length > 0 ? `; in the last hour it took ${found.join(', ')}, which is no data` : '';
+      const grew = hostLook ? (facts.answer(hostLook)?.evidence.id ?? null) : null;
+      return supported(0.9, `${words}${who}`, { for: [...ids, grew] });
+    },
+  };
+}

@@ -1,0 +1,196 @@
+import type { Target } from '../../../src/domain/ids.js';
+import type { Assessment, CandidateCause, Facts } from '../../../src/subject/protocol.js';
+import { formatAge } from '../../shared/verdicts/age.js';
+import { open, refuted, supported, tooEarly, undecided } from '../../shared/verdicts/assessment.js';
+import { getProcessCommands } from '../processes.js';
+import { buildStatusPortQuery, buildStoreQuery } from '../services.js';
+import { describeReachability } from '../state/format.js';
+import { findStore, getAgeMs, getTimings, isResponding } from '../state/lookup.js';
+import { getPdStoreView, isUpWithFreshHeartbeat } from '../state/pd-store-view.js';
+import {
+  getLeaderLoss,
+  getNetworkProblems,
+  getSlowResponseTimes,
+  getSlowScoreRise,
+  getStoreLatency,
+  getUnresponsiveMs,
+  type NetworkProblems,
+} from '../state/trends.js';
+import type { Reachability, ScoreRise, TikvState } from '../state.js';
+import { getHostReport, getStatusPortReport } from './responses.js';
+
+type TikvFacts = Facts<TikvState>;
+type TikvCandidate = CandidateCause<TikvState>;
+
+/** What decides between kinds of network trouble. */
+export const HOST_NETWORK_HINT = 'on the host: `ss -ti` (rtt, retransmits, Send-Q), `iptables -S`, `tc -s qdisc`';
+const HOST_CPU_HINT = 'on the host: nr_throttled of `cpu.stat`, the load of the machine';
+const HOST_DISK_HINT = 'on the host: the latency of the disk (`iostat -x`)';
+
+/** What makes a store slow without ending it. PD's and the peers' scores come with heartbeats, so they need a while. */
+export function listSlowStoreCandidates(store: Target, state: TikvState): readonly TikvCandidate[] {
+  const pd = findStore(state, store)?.pd;
+  const id = pd?.known ? (pd.value?.id ?? null) : null;
+  const looks = [getProcessCommands(state, store).status, buildStatusPortQuery(store), buildStoreQuery(id)];
+  const candidate = (name: string, claim: string, assess: (sight: SlownessFacts) => Assessment): TikvCandidate => ({
+    cause: { class: name, target: store },
+    claim,
+    looks,
+    assess: (facts) => assessRunning(facts, store, assess),
+  });
+  return [
+    candidate('cpu-starved', `${store} gets too little processor time`, assessCpu),
+    candidate('disk-slow', `the disk of ${store} is slow`, assessDisk),
+    candidate('link-slow', `all links of ${store} are slow, lossy or narrow`, assessLinks),
+    candidate('peer-link-loss', `one link of ${store} to another store is cut`, assessPeerLink),
+  ];
+}
+
+/** What the assessments below judge by. */
+interface SlownessFacts {
+  readonly facts: TikvFacts;
+  readonly store: Target;
+  readonly port: Reachability;
+  readonly slow: ScoreRise | null;
+  readonly network: NetworkProblems;
+  /** Everything asked, to be cited. */
+  readonly all: readonly Assessment['for'][number][];
+}
+
+/** Only a process that runs can be slow, and only one who watched knows which scores rose. */
+function assessRunning(facts: TikvFacts, store: Target, assess: (sight: SlownessFacts) => Assessment): Assessment {
+  const host = getHostReport(facts, store);
+  if (!host.value) return open(0.2, host.why);
+  if (host.value.state !== 'running')
+    return refuted(`the host shows ${store} ${host.value.state}: nothing that runs slowly`, { against: [host.id] });
+  const port = getStatusPortReport(facts, store);
+  if (!port.value) return open(0.2, port.why);
+  const slow = getSlowScoreRise(facts.picture, store);
+  const network = getNetworkProblems(facts.picture, store);
+  if (!slow.known || !network.known) return open(0.2, `scores: ${slow.known ? '' : slow.reason}`);
+  const all = [host.id, port.id, facts.pictureId].filter((id) => id !== null);
+  return assess({ facts, store, port: port.value, slow: slow.value, network: network.value, all });
+}
+
+/** TiKV raises slow_score only for its own delays: 2, 8, 16, 64, 100 at steps of 10 s, before any peer complains. */
+function assessCpu(sight: SlownessFacts): Assessment {
+  const { port, slow, network, store, all } = sight;
+  if (slow && isSlowToRespond(port))
+    return supported(0.8, `${describeSlowScoreRise(slow)}, and ${describeStatusPort(port)}, which touches no disk`, {
+      for: all,
+    });
+  if (slow)
+    return undecided(`${describeSlowScoreRise(slow)}, yet ${describeStatusPort(port)}`, HOST_CPU_HINT, { for: all });
+  if (network.about.length > 1)
+    return refuted(`${describeNetworkScores(network)}, and slow_score of ${store} has not risen before that`, {
+      against: all,
+    });
+  return assessUnexplained(sight, HOST_CPU_HINT) ?? refuted(`slow_score of ${store} has not risen`, { against: all });
+}
+
+function assessDisk({ port, slow, store, all }: SlownessFacts): Assessment {
+  if (!slow) return refuted(`slow_score of ${store} has not risen`, { against: all });
+  if (isSlowToRespond(port)) return refuted(`${describeStatusPort(port)}, and that touches no disk`, { against: all });
+  return undecided(`${describeSlowScoreRise(slow)} while ${describeStatusPort(port)}`, HOST_DISK_HINT, { for: all });
+}
+
+/** Slow to all and cut from none: it keeps its leaders, as Raft's heartbeats get through. */
+function assessLinks(sight: SlownessFacts): Assessment {
+  const { facts, slow, network, store, all } = sight;
+  if (slow) return refuted(`${describeSlowScoreRise(slow)}, which no network does`, { against: all });
+  if (!hasFreshHeartbeat(facts.picture, store))
+    return refuted(`PD does not hear of ${store}`, { against: [facts.pictureId] });
+  const loss = getLeaderLoss(facts.picture, store);
+  const reporters = new Set([...network.about.map(({ reporter }) => reporter), ...network.lately]);
+  if (reporters.size > 1 && network.about.length > 0) {
+    if (!hasHeartbeatSinceRise(sight)) return tooEarly(0.4, `no heartbeat of ${store} came since others find it slow`);
+    if (loss?.known && loss.value.isLoss)
+      return refuted(`${store} lost its leaders, which a slow link does not cost it`, { against: all });
+    if (network.isSlow)
+      return supported(0.8, `${describeNetworkScores(network)}, while its heartbeats come and it keeps its leaders`, {
+        for: all,
+      });
+  }
+  if (network.with.size > 0 && isRiseRecent(sight))
+    return tooEarly(0.4, 'other stores report with their next heartbeats');
+  if (network.with.size > 0)
+    return refuted(`only ${[...network.with].join(', ')} and ${store} are slow to each other`, { against: all });
+  const words = `no store finds ${store} slow and it serves no slower than the others`;
+  return assessUnexplained(sight, HOST_NETWORK_HINT) ?? refuted(words, { against: all });
+}
+
+/** One pair, both ways: acknowledgements are lost with the data, so the direction cannot be seen from here. */
+function assessPeerLink(sight: SlownessFacts): Assessment {
+  const { facts, network, store, all } = sight;
+  const [other] = network.with;
+  if (other === undefined) return refuted(`no network score of ${store} has risen`, { against: all });
+  if (network.with.size > 1)
+    return refuted(`it is slow with ${[...network.with].join(', ')}, not with one store`, { against: all });
+  const others = [...network.lately].filter((name) => name !== other);
+  if (others.length > 0) return refuted(`${others.join(', ')} found it slow within the last minute`, { against: all });
+  const theirs = getNetworkProblems(facts.picture, other);
+  if (theirs.known && theirs.value.with.size > 1)
+    return refuted(`${other} is slow with others, too: the trouble is there`, { against: all });
+  if (isRiseRecent(sight)) return tooEarly(0.4, 'other stores report with their next heartbeats');
+  return supported(0.8, `only ${store} and ${other} find their network slow, all heartbeats come`, { for: all });
+}
+
+/** Slow by our own clients or deaf, with no score to say why: at first the scores are waited for. */
+function assessUnexplained({ facts, store, port, network, all }: SlownessFacts, decidedBy: string): Assessment | null {
+  const { picture } = facts;
+  const isDeaf = !isResponding(port);
+  const late = describeSlowness(picture, store);
+  if (!isDeaf && late === null) return null;
+  const words = isDeaf
+    ? `its port: ${describeReachability(port)}, yet no score of it has risen`
+    : `${late}; no score has risen`;
+  const waitedMs = getUnresponsiveMs(picture, store);
+  if (isDeaf && network.with.size === 0 && waitedMs <= HEARTBEATS_UNTIL_SCORES * getTimings(picture).storeHeartbeatMs)
+    return tooEarly(0.4, `${words} in ${formatAge(waitedMs)}`);
+  return undecided(words, decidedBy, { for: all });
+}
+
+/** By our own client, or by its status port where nothing is written. `null`: it is not late. */
+function describeSlowness(state: TikvState, store: Target): string | null {
+  const service = getStoreLatency(state, store);
+  if (service?.isSlow)
+    return `${store} serves in ${Math.round(service.p50Ms)} ms, the others in ${Math.round(service.othersMs)} ms`;
+  const answers = getSlowResponseTimes(state, store);
+  return (
+    answers && `${store} takes ${answers.quickestMs} ms at least to answer, and used to take ${answers.usualMs} ms`
+  );
+}
+
+/** Heartbeats after which each peer has told how it finds a store. */
+const HEARTBEATS_UNTIL_SCORES = 3;
+
+/** The newest rise is so young that other reporters may follow. */
+function isRiseRecent({ facts, network }: SlownessFacts): boolean {
+  const ages = [...network.about, ...network.by].map(({ since }) => getAgeMs(facts.picture, since));
+  return Math.min(...ages) <= 1.5 * getTimings(facts.picture).storeHeartbeatMs;
+}
+
+/** PD had a heartbeat after the first complaint that stands: it is not cut off. */
+function hasHeartbeatSinceRise({ facts, store, network }: SlownessFacts): boolean {
+  const pd = findStore(facts.picture, store)?.pd;
+  const heartbeat = pd?.known ? (pd.value?.lastHeartbeat ?? null) : null;
+  const first = network.about.map(({ since }) => since).sort()[0];
+  return heartbeat !== null && first !== undefined && heartbeat > first;
+}
+
+/** Far longer than a status port takes to respond, even on a busy machine. */
+const SLOW_RESPONSE_MS = 300;
+
+const isSlowToRespond = (port: Reachability): boolean =>
+  !isResponding(port) || (port.kind === 'answers' && port.ms >= SLOW_RESPONSE_MS);
+
+function hasFreshHeartbeat(state: TikvState, name: Target): boolean {
+  const store = findStore(state, name);
+  return store !== null && isUpWithFreshHeartbeat(state, getPdStoreView(state, store));
+}
+
+const describeSlowScoreRise = ({ about, from, to }: ScoreRise): string =>
+  `slow_score of ${about} rose from ${from} to ${to}`;
+const describeStatusPort = (port: Reachability): string => `its status port: ${describeReachability(port)}`;
+const describeNetworkScores = ({ about }: NetworkProblems): string =>
+  `network scores rose: ${about.map(({ reporter, to }) => `${reporter} ${to}`).join(', ')}`;

@@ -1,0 +1,14 @@
+import type { Target } from '../../../src/domain/ids.js';
+import type { ProcessStatus } from '../../shared/processes/status.js';
+import { formatAge } from '../../shared/verdicts/age.js';
+import { getAgeMs, getTimings } from '../state/lookup.js';
+import type { TikvState } from '../state.js';
+
+/** It started so lately that it need not do all its work yet, or even after the picture was taken. */
+export function isInStartupGrace(state: TikvState, { startedAt }: ProcessStatus): boolean {
+  return getAgeMs(state, startedAt) <= 2 * getTimings(state).storeHeartbeatMs;
+}
+
+export function describeStartupGrace(state: TikvState, store: Target, { startedAt }: ProcessStatus): string {
+  return `${store} started ${formatAge(getAgeMs(state, startedAt))} ago and its first heartbeat is not due yet`;
+}

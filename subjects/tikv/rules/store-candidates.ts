@@ -1,0 +1,268 @@
+import type { Target } from '../../../src/domain/ids.js';
+import { isUnavailable } from '../../../src/domain/monitor/reading.js';
+import type { Assessment, CandidateCause, Facts } from '../../../src/subject/protocol.js';
+import { describeCrashLoop } from '../../shared/processes/crash-loop.js';
+import type { ReportedFact } from '../../shared/processes/reported.js';
+import { describeProcessStatus, type ProcessStatus } from '../../shared/processes/status.js';
+import { formatAge } from '../../shared/verdicts/age.js';
+import { open, refuted, supported, tooEarly, undecided } from '../../shared/verdicts/assessment.js';
+import type { CauseName } from '../causes.js';
+import { getProcessCommands } from '../processes.js';
+import { buildStatusPortQuery, buildStoreQuery } from '../services.js';
+import { isFailing } from '../state/clients.js';
+import { describeReachability } from '../state/format.js';
+import { findStore, getTimings, isResponding } from '../state/lookup.js';
+import { getPdStoreView, isUpWithFreshHeartbeat, type PdStoreView } from '../state/pd-store-view.js';
+import { hasRecentHeartbeat, isAbandonedStore } from '../state/removal.js';
+import { getLeaderLoss, getNetworkProblems, getUnresponsiveMs } from '../state/trends.js';
+import type { Store, TikvState } from '../state.js';
+import { buildCrashLoopCandidate } from './crash-loop.js';
+import { withHostFaultCandidates } from './host-fault-candidates.js';
+import { withHostMeasurements } from './host-measurements.js';
+import { buildResumeRepair } from './repairs.js';
+import { classifyLogEnding, getEvidenceId, getHostReport, getStatusPortReport } from './responses.js';
+import { buildGrpcPausedCandidate, buildStoreOfflineCandidate } from './serving-candidates.js';
+import { HOST_NETWORK_HINT, listSlowStoreCandidates } from './slow-candidates.js';
+import { describeStartupGrace, isInStartupGrace } from './startup-grace.js';
+
+type TikvFacts = Facts<TikvState>;
+type TikvCandidate = CandidateCause<TikvState>;
+
+const buildCause = (name: CauseName, target: Target) => ({ class: name, target });
+
+/**
+ * Everything that keeps one store from serving, the likeliest first. They exclude each other. A process that the host
+ * shows ended or stopped cannot be slow, so then nothing else is asked.
+ */
+export function listStoreCandidates(store: Target, state: TikvState): readonly TikvCandidate[] {
+  const found = findStore(state, store);
+  if (found && isPermanentlyGone(state, found)) return [buildStoreOfflineCandidate(store, state)];
+  const witness = findStore(state, store)?.witness;
+  const isOver = witness?.known && witness.value.state !== 'running';
+  const candidates = [
+    buildProcessDeadCandidate(store, state),
+    buildCrashLoopCandidate(store, state),
+    buildStoppedCandidate(store, state),
+    buildProcessFrozenCandidate(store, state),
+    buildLinkLossCandidate(store, state),
+    ...(isOver
+      ? []
+      : [
+          buildStoreOfflineCandidate(store, state),
+          buildGrpcPausedCandidate(store, state),
+          ...listSlowStoreCandidates(store, state),
+        ]),
+  ];
+  return withHostFaultCandidates(store, state, withHostMeasurements(store, candidates));
+}
+
+/** A host that is not there any more is not searched: PD alone says what is left to do. */
+function isPermanentlyGone(state: TikvState, store: Store): boolean {
+  const opinion = getPdStoreView(state, store);
+  const isRemoved =
+    opinion.kind === 'listed' && opinion.store.state === 'Offline' && !hasRecentHeartbeat(state, opinion);
+  return isUnavailable(store.witness) && (isRemoved || isAbandonedStore(state, store));
+}
+
+function buildProcessDeadCandidate(store: Target, state: TikvState): TikvCandidate {
+  const { status, log } = getProcessCommands(state, store);
+  return {
+    cause: buildCause('process-dead', store),
+    claim: `the process of ${store} died`,
+    looks: [status, log, buildStatusPortQuery(store), buildStoreQuery(getStoreId(state, store))],
+    assess: (facts) => assessDead(facts, store),
+    cure: {
+      title: `start the store ${store}`,
+      wouldHaveRefuted: `a process of ${store} that runs, or that was stopped by request`,
+      effect: `${store} runs again, its regions get their third copy back, and PD calls it Up with its first heartbeat`,
+      risk: 'none for the others: starting takes nothing away; if it dies again, nothing is worse than before',
+      steps: [{ kind: 'action', action: 'start-store', target: store }],
+    },
+  };
+}
+
+function assessDead(facts: TikvFacts, store: Target): Assessment {
+  const host = getHostReport(facts, store);
+  if (!host.value) return open(0.4, host.why);
+  if (host.value.state !== 'exited') return refuted(describeHostStatus(store, host.value), { against: [host.id] });
+  if (host.value.stoppedByRequest) return refuted(`${store} was stopped by request`, { against: [host.id] });
+  const crash = describeCrashLoop(host.value);
+  if (crash !== null) return refuted(`no start helps: ${crash}`, { against: [host.id] });
+  if (host.value.startsAgain)
+    return tooEarly(0.6, `${describeHostStatus(store, host.value)}, and is about to start it again`, {
+      for: [host.id],
+    });
+  const port = getStatusPortReport(facts, store);
+  if (port.value && isResponding(port.value))
+    return open(0.4, `the host says that ${store} ended, yet its port answers`, { for: [host.id], against: [port.id] });
+  const log = classifyLogEnding(facts, store);
+  const aside = log.value === 'ends abruptly' ? ', its log ends abruptly' : '';
+  const reach = port.value ? `, its port: ${describeReachability(port.value)}` : '';
+  return supported(port.value ? 0.95 : 0.85, `${describeHostStatus(store, host.value)}${reach}${aside}`, {
+    for: [host.id, port.id, log.value === 'ends abruptly' ? log.id : null],
+  });
+}
+
+function buildStoppedCandidate(store: Target, state: TikvState): TikvCandidate {
+  return {
+    cause: buildCause('stopped-by-request', store),
+    claim: `somebody stopped ${store} on purpose`,
+    looks: [getProcessCommands(state, store).status],
+    assess: (facts) => {
+      const host = getHostReport(facts, store);
+      if (!host.value) return open(0.2, host.why);
+      const words = describeHostStatus(store, host.value);
+      const isStopped = host.value.state === 'exited' && host.value.stoppedByRequest;
+      return isStopped ? supported(0.97, words, { for: [host.id] }) : refuted(words, { against: [host.id] });
+    },
+    ending: {
+      conclusion: 'expected',
+      expectation: 'planned-stop',
+      why: `${store} was stopped by request; whoever stopped it starts it again`,
+    },
+  };
+}
+
+function buildProcessFrozenCandidate(store: Target, state: TikvState): TikvCandidate {
+  return {
+    cause: buildCause('process-frozen', store),
+    claim: `the process of ${store} is there but does not run`,
+    looks: [getProcessCommands(state, store).status, buildStatusPortQuery(store)],
+    assess: (facts) => assessFrozen(facts, store),
+    cure: buildResumeRepair(store, 'the status port of a process that runs'),
+  };
+}
+
+/** Heartbeats for which a frozen process is left alone: a debugger or a snapshot lets it go on by itself. */
+const FROZEN_GRACE_HEARTBEATS = 4;
+
+function assessFrozen(facts: TikvFacts, store: Target): Assessment {
+  const host = getHostReport(facts, store);
+  if (!host.value) return open(0.3, host.why);
+  const words = describeHostStatus(store, host.value);
+  if (host.value.state === 'exited')
+    return refuted(`${words}: there is no process to be frozen`, { against: [host.id] });
+  const port = getStatusPortReport(facts, store);
+  if (!port.value) return open(0.3, port.why, { for: [host.id] });
+  const both = [host.id, port.id];
+  const reach = `its port: ${describeReachability(port.value)}`;
+  if (isResponding(port.value)) return refuted(`${words} and ${reach}`, { against: both });
+  if (host.value.state === 'paused') {
+    const waitedMs = getUnresponsiveMs(facts.picture, store);
+    if (waitedMs < FROZEN_GRACE_HEARTBEATS * getTimings(facts.picture).storeHeartbeatMs)
+      return tooEarly(0.6, `${words}, silent for ${formatAge(waitedMs)}: it may go on by itself`, { for: both });
+    return supported(0.95, `${words}, ${reach}`, { for: both });
+  }
+  if (isInStartupGrace(facts.picture, host.value))
+    return tooEarly(0.2, `${describeStartupGrace(facts.picture, store, host.value)}, ${reach}`);
+  const beat = getRecentHeartbeatAgeMs(facts.picture, store, getTimings(facts.picture).storeHeartbeatMs);
+  if (beat !== null && beat < getUnresponsiveMs(facts.picture, store))
+    return refuted(`${words}, and it sent a heartbeat ${formatAge(beat)} ago while its port was silent: it runs`, {
+      against: [host.id, facts.pictureId],
+    });
+  return open(0.4, `${words}, but ${reach}: starved, or frozen in a way that the host does not show`, {
+    for: [port.id],
+  });
+}
+
+function buildLinkLossCandidate(store: Target, state: TikvState): TikvCandidate {
+  return {
+    cause: buildCause('link-loss', store),
+    claim: `${store} runs but is cut off`,
+    looks: [
+      getProcessCommands(state, store).status,
+      buildStatusPortQuery(store),
+      buildStoreQuery(getStoreId(state, store)),
+    ],
+    assess: (facts) => assessLink(facts, store),
+  };
+}
+
+function assessLink(facts: TikvFacts, store: Target): Assessment {
+  const host = getHostReport(facts, store);
+  if (!host.value) return open(0.3, host.why);
+  const words = describeHostStatus(store, host.value);
+  if (host.value.state !== 'running') return refuted(`${words}: the links are not to blame`, { against: [host.id] });
+  const port = getStatusPortReport(facts, store);
+  if (!port.value) return open(0.3, port.why);
+  const opinion = getPdViewByName(facts.picture, store);
+  if (opinion.kind === 'unknown') return open(0.3, opinion.why);
+  if (isUpWithFreshHeartbeat(facts.picture, opinion)) return assessWithHeartbeats(facts, store, port);
+  if (isInStartupGrace(facts.picture, host.value))
+    return tooEarly(0.2, describeStartupGrace(facts.picture, store, host.value));
+  const silence = describeMissingHeartbeats(opinion);
+  if (silence === null)
+    return refuted(`PD does not wait for ${store}: it is removed or being removed`, {
+      against: [facts.pictureId, getPdStoreEvidenceId(facts, store)],
+    });
+  const grounds = { for: [host.id, port.id, facts.pictureId, getPdStoreEvidenceId(facts, store)] };
+  if (isResponding(port.value))
+    return (
+      assessRecentlyRecovered(facts.picture, store) ??
+      supported(0.85, `${words} and its port answers, yet ${silence}`, grounds)
+    );
+  if (port.value.kind === 'silent' && !port.value.connected)
+    return supported(0.7, `${words}, yet neither our client gets a connection nor ${silence}`, grounds);
+  return open(0.3, `${words}, its port: ${describeReachability(port.value)}, and ${silence}`, grounds);
+}
+
+/** PD hears of it. Peers that find it slow may mean a cut that PD does not know of yet, or no cut at all. */
+function assessWithHeartbeats(facts: TikvFacts, store: Target, port: ReportedFact<unknown>): Assessment {
+  const { picture } = facts;
+  const trouble = getNetworkProblems(picture, store);
+  const grounds = { against: [facts.pictureId, port.id, getPdStoreEvidenceId(facts, store)] };
+  const heard = `PD has fresh heartbeats of ${store}`;
+  if (!trouble.known) return open(0.2, `${heard}; how its peers find it: ${trouble.reason}`);
+  const others = [...trouble.value.with];
+  if (others.length === 0) return refuted(`${heard} and no store finds its network slow lately`, grounds);
+  if (others.length === 1) return refuted(`${heard} and only ${others[0]} and it find their network slow`, grounds);
+  const beat = getRecentHeartbeatAgeMs(picture, store, getTimings(picture).storeHeartbeatMs);
+  if (beat === null) return tooEarly(0.4, `its peers find ${store} slow and its heartbeat is due`);
+  const loss = getLeaderLoss(picture, store);
+  if (loss?.known && !loss.value.isLoss && loss.value.now > 0)
+    return refuted(`${heard} and it keeps its ${loss.value.now} leaders, so it is not cut off`, grounds);
+  const words = `${heard}, yet its peers find it slow and it leads nothing`;
+  return assessRecentlyRecovered(picture, store) ?? undecided(words, HOST_NETWORK_HINT, { for: [facts.pictureId] });
+}
+
+/** Of a store that answers and has lost leaders. Clients soon ask it no more, so their failures leave the window whatever the cause is. */
+function assessRecentlyRecovered({ vitals: { clients } }: TikvState, store: Target): Assessment | null {
+  const served = clients?.known ? clients.value[store] : undefined;
+  if (!served || !isFailing(served.now)) return null;
+  return tooEarly(0.4, `${store} answers, and its clients failed a moment ago: it may just have come back`);
+}
+
+/** Age of the last heartbeat; `null` when it is older than that, or not known. */
+function getRecentHeartbeatAgeMs(state: TikvState, store: Target, withinMs: number): number | null {
+  const opinion = getPdViewByName(state, store);
+  if (opinion.kind !== 'listed' || opinion.silentMs === null) return null;
+  return opinion.silentMs <= withinMs ? opinion.silentMs : null;
+}
+
+/** What PD says of a store that should be heard of; `null` when PD has another reason not to call it Up. */
+function describeMissingHeartbeats(opinion: PdStoreView): string | null {
+  if (opinion.kind !== 'listed' || opinion.store.state === 'Offline' || opinion.store.state === 'Tombstone')
+    return null;
+  const { state, leaders, pendingPeers } = opinion.store;
+  const age = opinion.silentMs === null ? 'ever' : `for ${formatAge(opinion.silentMs)}`;
+  const kept = leaders > 0 && pendingPeers === 0;
+  const reach = kept ? `it keeps its ${leaders} leaders, so only its way to PD is cut` : 'its leaders went elsewhere';
+  return `PD calls it ${state}, without a heartbeat ${age}; ${reach}`;
+}
+
+const describeHostStatus = (store: Target, witness: ProcessStatus): string =>
+  `the host shows ${store} ${describeProcessStatus(witness)}`;
+
+function getPdViewByName(state: TikvState, name: Target): PdStoreView {
+  const store = findStore(state, name);
+  return store ? getPdStoreView(state, store) : { kind: 'unknown', why: `${name} is not in the cluster state` };
+}
+
+function getStoreId(state: TikvState, name: Target): string | null {
+  const pd = findStore(state, name)?.pd;
+  return pd?.known ? (pd.value?.id ?? null) : null;
+}
+
+function getPdStoreEvidenceId(facts: TikvFacts, store: Target) {
+  return getEvidenceId(facts, buildStoreQuery(getStoreId(facts.picture, store)));
+}

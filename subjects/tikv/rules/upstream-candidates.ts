@@ -1,0 +1,82 @@
+import type { Assessment, CandidateCause, Facts } from '../../../src/subject/protocol.js';
+import type { ReportedFact } from '../../shared/processes/reported.js';
+import { describeProcessStatus, type ProcessStatus } from '../../shared/processes/status.js';
+import { open, refuted } from '../../shared/verdicts/assessment.js';
+import type { CauseName } from '../causes.js';
+import { getProcessManager } from '../processes.js';
+import { buildStoresQuery } from '../services.js';
+import { getPdStoreView, isUpWithFreshHeartbeat } from '../state/pd-store-view.js';
+import type { TikvState } from '../state.js';
+import { getEvidenceId, getSingleHostReport } from './responses.js';
+
+type TikvFacts = Facts<TikvState>;
+
+/**
+ * What makes leaders and replicas uneven or few anywhere: looked into for the whole cluster, by one question to PD and, where
+ * one host has all nodes, one to it, before an order to PD is changed. A store that turns out to be hit has a ticket of its own.
+ */
+export function listUpstreamCandidates(state: TikvState): readonly CandidateCause<TikvState>[] {
+  const host = buildSingleHostQuery(state);
+  const looks = [...(host ? [host] : []), buildStoresQuery()];
+  const candidate = (name: CauseName, claim: string, assess: (facts: TikvFacts) => Assessment) => ({
+    cause: { class: name, target: 'cluster' },
+    claim,
+    looks,
+    assess,
+  });
+  return [
+    candidate('process-dead', 'a store died', (facts) => assessProcesses(facts, 'exited')),
+    candidate('process-frozen', 'a store is frozen', (facts) => assessProcesses(facts, 'paused')),
+    candidate('link-loss', 'a store is cut off', assessLinks),
+  ];
+}
+
+function buildSingleHostQuery(state: TikvState) {
+  const [question, ...others] = getProcessManager(state).everyNode();
+  return question && others.length === 0 ? question : null;
+}
+
+function assessProcesses(facts: TikvFacts, wrong: ProcessStatus['state']): Assessment {
+  const host = buildSingleHostQuery(facts.picture);
+  const hosts = host ? getSingleHostReport(facts, host) : getStatusesFromState(facts);
+  if (!hosts.value) return assessByHeartbeats(facts) ?? open(0.2, hosts.why);
+  const hit = [...hosts.value].filter(([, { state }]) => state === wrong);
+  if (hit.length === 0)
+    return refuted(`the host shows none of ${hosts.value.size} nodes ${wrong}`, {
+      against: [hosts.id, ...(host ? [] : [getEvidenceId(facts, buildStoresQuery())])],
+    });
+  return open(0.4, hit.map(([node, status]) => `${node} ${describeProcessStatus(status)}`).join(', '), {
+    for: [hosts.id],
+  });
+}
+
+/** For the picture each host was asked about its nodes. */
+function getStatusesFromState({ picture, pictureId: id }: TikvFacts): ReportedFact<ReadonlyMap<string, ProcessStatus>> {
+  const nodes = [...picture.vitals.pd, ...picture.vitals.stores];
+  const hidden = nodes.map(({ witness }) => witness).find(({ known }) => !known);
+  if (hidden && !hidden.known) return { value: null, id, why: hidden.reason };
+  const known = nodes.flatMap(({ name, witness }) => (witness.known ? [[name, witness.value] as const] : []));
+  return { value: new Map(known), id, why: '' };
+}
+
+/** Where no host tells: a process that has just sent a heartbeat runs. */
+function assessByHeartbeats(facts: TikvFacts): Assessment | null {
+  const asked = getEvidenceId(facts, buildStoresQuery());
+  const { picture, pictureId } = facts;
+  const isHeard = picture.vitals.stores.every((store) =>
+    isUpWithFreshHeartbeat(picture, getPdStoreView(picture, store)),
+  );
+  if (asked === null || !isHeard) return null;
+  return refuted('PD has fresh heartbeats of every store, so each of them runs', { against: [asked, pictureId] });
+}
+
+function assessLinks(facts: TikvFacts): Assessment {
+  const { picture, pictureId } = facts;
+  const asked = getEvidenceId(facts, buildStoresQuery());
+  const unheard = picture.vitals.stores.filter(
+    (store) => !isUpWithFreshHeartbeat(picture, getPdStoreView(picture, store)),
+  );
+  if (asked === null) return open(0.2, 'PD was not asked for its stores yet');
+  if (unheard.length === 0) return refuted('PD has fresh heartbeats of every store', { against: [asked, pictureId] });
+  return open(0.4, `PD does not call ${unheard.map(({ name }) => name).join(', ')} Up`, { for: [pictureId] });
+}

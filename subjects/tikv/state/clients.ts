@@ -1,0 +1,54 @@
+import type { RequestStats, StoreClientStats, TikvState } from '../state.js';
+
+/** Minimum number of requests needed to assess a store. */
+const MIN_REQUESTS = 20;
+/** Fraction of failed requests at which a store counts as failing. A leader transfer causes fewer failures. */
+const FAILING_RATIO = 0.1;
+/** Latency below this does not matter to any client. */
+const SLOW_P50_MS = 30;
+const SLOW_P99_MS = 250;
+const SLOW_FACTOR = 5;
+
+/**
+ * Compares a store's client metrics with their usual values.
+ *
+ * @returns `ok`, a description of the problem, or `null` if there is too little data.
+ */
+export function describeClientProblem({ now, usual }: StoreClientStats): string | 'ok' | null {
+  const asked = now.served + now.failed;
+  if (asked < MIN_REQUESTS || usual === null) return null;
+  if (isFailing(now)) return `${now.failed} of ${asked} requests fail`;
+  if (isSlow(now.p50Ms, usual.p50Ms, SLOW_P50_MS)) return `half of the requests take ${now.p50Ms} ms or more`;
+  if (isSlow(now.p99Ms, usual.p99Ms, SLOW_P99_MS)) return `one request in a hundred takes ${now.p99Ms} ms or more`;
+  return 'ok';
+}
+
+export const isFailing = ({ served, failed }: RequestStats): boolean =>
+  failed > 0 && failed >= FAILING_RATIO * (served + failed);
+
+const isSlow = (now: number | null, usual: number | null, fromMs: number): boolean =>
+  now !== null && now >= fromMs && now >= SLOW_FACTOR * (usual ?? now);
+
+const MAX_STORES_SHOWN = 6;
+
+/**
+ * Summarizes the client metrics, for example `clients: tikv-2 4 of 50 fail, p99 900 ms (usually 0, 14 ms); other stores
+ * 0 fail, p99 15 ms`. Returns `null` if there is no source of client metrics.
+ */
+export function summarizeClients({ vitals: { clients } }: TikvState): string | null {
+  if (!clients) return null;
+  if (!clients.known) return clients.reason;
+  const stores = Object.entries(clients.value);
+  const troubled = stores.filter(([, served]) => (describeClientProblem(served) ?? 'ok') !== 'ok');
+  const others = stores.filter((store) => !troubled.includes(store));
+  const p99 = Math.max(...others.flatMap(([, { now }]) => now.p99Ms ?? []), 0);
+  const failed = others.reduce((sum, [, { now }]) => sum + now.failed, 0);
+  const rest =
+    others.length === 0 ? [] : [`${troubled.length > 0 ? 'other' : 'all'} stores ${failed} fail, p99 ${p99} ms`];
+  return `clients: ${[...troubled.slice(0, MAX_STORES_SHOWN).map(([name, served]) => describeStoreClients(name, served)), ...rest].join('; ')}`;
+}
+
+function describeStoreClients(name: string, { now, usual }: StoreClientStats): string {
+  const before = usual ? ` (usually ${usual.failed}, ${usual.p99Ms ?? '-'} ms)` : '';
+  return `${name} ${now.failed} of ${now.served + now.failed} fail, p99 ${now.p99Ms ?? '-'} ms${before}`;
+}

@@ -1,0 +1,11 @@
+import type { TikvState } from '../state.js';
+
+/**
+ * Describes a PD that reports another cluster ID than the one Medic first saw, or returns `null`. PD generates a new ID when it starts
+ * on empty data directories, and the stores refuse to join it.
+ */
+export function describeClusterIdChange({ vitals: { clusterIdChange } }: TikvState): string | null {
+  if (!clusterIdChange) return null;
+  const { expected, found } = clusterIdChange;
+  return `PD reports cluster ID ${found} instead of ${expected}: it has lost its data, or it belongs to another cluster`;
+}

@@ -1,0 +1,77 @@
+import type { Expectation } from '../../../src/domain/diagnosis/expectation.js';
+import { describeProcessStatus } from '../../shared/processes/status.js';
+import { formatAge } from '../../shared/verdicts/age.js';
+import { PROFILES } from '../profiles.js';
+import type { PdStore, TikvState } from '../state.js';
+import { isTiFlashStore } from './engine.js';
+import { findPdMember, getAgeMs, getTimings } from './lookup.js';
+import { getPdStoreView } from './pd-store-view.js';
+
+/** Lists the conditions in a TiKV cluster state that look wrong but are expected. */
+export const listExpectations = (state: TikvState): readonly Expectation[] => [
+  ...listPlannedStops(state),
+  ...listColdStartExpectations(state),
+  ...listEqualScoreExpectations(state),
+];
+
+/** Finds processes that the host reports as stopped on request. */
+function listPlannedStops({ vitals }: TikvState): Expectation[] {
+  return [...vitals.stores, ...vitals.pd].flatMap(({ name, witness }) =>
+    witness.known && witness.value.state === 'exited' && witness.value.stoppedByRequest
+      ? [{ kind: 'planned-stop', target: name, reason: `${name} ${describeProcessStatus(witness.value)}` }]
+      : [],
+  );
+}
+
+/**
+ * Detects a PD cold start. A newly started leader schedules nothing until 80% of all regions, and of each store's
+ * regions, have reported, or for at most five minutes (the PD coordinator waits for its prepare checker). The
+ * expectation has no target, because it explains only a lack of scheduling and never an unavailable PD.
+ */
+function listColdStartExpectations(state: TikvState): Expectation[] {
+  const { leadership } = state.vitals;
+  if (!leadership.known || leadership.value.leader === null) return [];
+  const { leader } = leadership.value;
+  const startedAt = findPdMember(state, leader)?.startedAt;
+  if (!startedAt?.known) return [];
+  const ageMs = getAgeMs(state, startedAt.value);
+  const { coldStartMs } = getTimings(state);
+  if (ageMs > coldStartMs) return [];
+  const reason = `PD's leader ${leader} started ${formatAge(ageMs)} ago; PD schedules nothing for up to ${formatAge(coldStartMs)}`;
+  return [{ kind: 'cold-start', target: null, reason }];
+}
+
+/** PD balances scores, not counts. With different weights or sizes, equal scores mean uneven counts. */
+function listEqualScoreExpectations(clusterState: TikvState): Expectation[] {
+  const opinions = clusterState.vitals.stores
+    .filter((store) => !isTiFlashStore(store))
+    .map((store) => getPdStoreView(clusterState, store));
+  const stores = opinions.flatMap((opinion) => (opinion.kind === 'listed' ? [opinion.store] : []));
+  if (stores.length < opinions.length || stores.some(({ state }) => state !== 'Up')) return [];
+  const { leaderSpread } = PROFILES[clusterState.profile].remark;
+  return BALANCED_RESOURCES.flatMap(({ what, count, score }) => {
+    const [least, most] = getMinMax(stores.map(count));
+    if (most - least <= leaderSpread || !areEqual(stores.map(score))) return [];
+    const reason = `${what} per store range from ${least} to ${most}, and PD's scores of them are equal`;
+    return [{ kind: 'even-by-score' as const, target: null, reason }];
+  });
+}
+
+const BALANCED_RESOURCES: readonly {
+  readonly what: string;
+  readonly count: (store: PdStore) => number;
+  readonly score: (store: PdStore) => number;
+}[] = [
+  { what: 'leaders', count: (store) => store.leaders, score: (store) => store.leaderScore },
+  { what: 'regions', count: (store) => store.regions, score: (store) => store.regionScore },
+];
+
+/** Scores within this fraction of each other count as equal. PD moves nothing for a difference below its tolerance. */
+const SCORE_TOLERANCE = 0.1;
+
+function areEqual(scores: readonly number[]): boolean {
+  const [least, most] = getMinMax(scores);
+  return most > 0 && most - least <= SCORE_TOLERANCE * most;
+}
+
+const getMinMax = (values: readonly number[]): readonly [number, number] => [Math.min(...values), Math.max(...values)];

@@ -1,0 +1,41 @@
+import type { ClientPort, Reachability } from '../state.js';
+
+/** `connection refused`, `connected, but no answer within 900 ms`. */
+export function describeReachability(reach: Reachability): string {
+  switch (reach.kind) {
+    case 'answers':
+      return reach.status === 200 ? `answers in ${reach.ms} ms` : `answers ${reach.status}`;
+    case 'refused':
+      return 'connection refused';
+    case 'silent':
+      return `${reach.connected ? 'connected, but no answer' : 'no connection'} within ${reach.afterMs} ms`;
+    case 'broken':
+      return reach.why;
+  }
+}
+
+/** `open`, `connection refused`, `no connection within 900 ms`. */
+export function describeClientPort(port: ClientPort): string {
+  switch (port.kind) {
+    case 'open':
+      return 'open';
+    case 'refused':
+      return 'connection refused';
+    case 'silent':
+      return `no connection within ${port.afterMs} ms`;
+    case 'broken':
+      return port.why;
+  }
+}
+
+/** Back from {@link describeReachability}, for evidence that kept only the words. */
+export function parseReachability(words: string): Reachability {
+  const silent = /^(connected, but no answer|no connection) within (\d+) ms$/.exec(words);
+  if (silent) return { kind: 'silent', afterMs: Number(silent[2]), connected: silent[1] !== 'no connection' };
+  return words === 'connection refused' ? { kind: 'refused' } : { kind: 'broken', why: words };
+}
+
+/** `1 region has`, `7 regions have`. */
+export function formatRegionsHave(count: number): string {
+  return count === 1 ? '1 region has' : `${count} regions have`;
+}

@@ -1,0 +1,148 @@
+import type { Target } from '../../../src/domain/ids.js';
+import type { Removal } from '../../shared/host-diagnostics/firewall/ruleset.js';
+import type { HostTraffic, RuleFinding } from '../../shared/host-diagnostics/traffic.js';
+import type { TikvState } from '../state.js';
+import { describeNetworkQuality, getNetworkQuality } from './round-trips.js';
+import { getHostState } from './volumes.js';
+
+/**
+ * `packet-filter` is a firewall rule that blocks connections between members. `slow-queue` is a traffic shaper that
+ * delays a host's traffic.
+ */
+export type HostFaultKind = 'packet-filter' | 'slow-queue';
+
+export const HOST_FAULT_KINDS: readonly HostFaultKind[] = ['packet-filter', 'slow-queue'];
+
+/** A firewall rule or a queue that is shown to harm traffic between members. */
+export interface HostFault {
+  /** A node on the host that has the rule or queue. */
+  readonly node: Target;
+  /** `INPUT -s 10.0.1.4/32 -j DROP`, `host0 tbf rate 256Kbit burst 1600b lat 262ms` */
+  readonly name: string;
+  /** The measurement that shows the harm. */
+  readonly evidence: string;
+  /** The nodes whose connections it harms. */
+  readonly affects: readonly Target[];
+  /** `null` if Medic must not delete it, or could not restore it. */
+  readonly removal: Removal | null;
+  /** True if deleting it also lets in addresses outside the cluster. */
+  readonly opensPort: boolean;
+}
+
+/**
+ * The result of checking a node's host for one kind of host fault. That kind is ruled out if `obstacles` is empty and
+ * `doubt` is `null`.
+ */
+export interface HostFaultCheck {
+  /** Listed in deletion order. */
+  readonly obstacles: readonly HostFault[];
+  /** The reason why there may be another fault, or `null` if there is no such reason. */
+  readonly doubt: string | null;
+}
+
+export function checkHostFaults(state: TikvState, node: Target, kind: HostFaultKind): HostFaultCheck {
+  const traffic = getHostState(state, node)?.traffic;
+  if (!traffic) return { obstacles: [], doubt: `the host of ${node} could not be queried` };
+  return kind === 'packet-filter' ? checkRules(state, node, traffic) : checkQueues(state, node, traffic);
+}
+
+/** Rules are deleted from the last to the first, so that a rollback finds each recorded position valid. */
+function checkRules(state: TikvState, node: Target, { rules, rulesGap }: HostTraffic): HostFaultCheck {
+  const blocking = rules.filter(({ status }) => status === 'blocks').sort((a, b) => b.position - a.position);
+  const unclear =
+    rules.find(({ status }) => status === 'suspected') ?? rules.find(({ status }) => status === 'unverified');
+  return {
+    obstacles: blocking.map((rule) => ({
+      node,
+      name: rule.name,
+      evidence: rule.evidence,
+      affects: rule.connections.flatMap(({ from, to }) => [from, to]),
+      removal: rule.scope === 'other' || isAllowlist(state, rule) ? null : rule.removal,
+      opensPort: rule.scope === 'ports',
+    })),
+    doubt: rulesGap ?? (unclear ? `the rule \`${unclear.name}\` may apply: ${unclear.evidence}` : null),
+  };
+}
+
+/**
+ * Checks whether a rule is the final deny of an allowlist, meaning that it closes a port but some stores still get
+ * through.
+ */
+function isAllowlist({ units = [], vitals }: TikvState, { scope, connections }: RuleFinding): boolean {
+  const hostOf = (name: Target) => units.find((unit) => unit.node === name)?.host;
+  const targets = new Set(connections.map(({ to }) => hostOf(to)));
+  const sources = new Set(connections.map(({ from }) => hostOf(from)));
+  const getsPast = (host?: string) => host !== undefined && !targets.has(host) && !sources.has(host);
+  return scope === 'ports' && targets.size === 1 && vitals.stores.some(({ name }) => getsPast(hostOf(name)));
+}
+
+/** Blames a queue only while it is delaying packets and the host's round trips are worse than those of other hosts. */
+function checkQueues(state: TikvState, node: Target, { queues, rulesGap }: HostTraffic): HostFaultCheck {
+  if (queues === null) return { obstacles: [], doubt: `the queues on the host of ${node} could not be read` };
+  const way = getNetworkQuality(state, node);
+  const isHarmed = way !== null && (way.isSlow || way.isLossy);
+  const obstacles = queues.flatMap(({ name, activity, removal }): HostFault[] =>
+    activity !== null && isHarmed
+      ? [
+          {
+            node,
+            name,
+            evidence: `it ${activity}, and ${describeNetworkQuality(node, way)}`,
+            affects: [node],
+            removal,
+            opensPort: false,
+          },
+        ]
+      : [],
+  );
+  if (obstacles.length > 0) return { obstacles, doubt: null };
+  if (way !== null && !isHarmed) return { obstacles, doubt: null };
+  const [queue] = queues;
+  const unclear =
+    queue && `\`${queue.name}\` is on the route to other members, and is not shown to delay their traffic`;
+  return { obstacles, doubt: unclear ?? (isHarmed ? rulesGap : null) };
+}
+
+/** Returns the host faults of one kind, on any host, that affect a node. Those on its own host come first. */
+export function listHostFaultsAffecting(state: TikvState, node: Target, kind: HostFaultKind): readonly HostFault[] {
+  const { units = [] } = state;
+  const ownHost = units.find((unit) => unit.node === node)?.host;
+  const otherHosts = new Map(units.flatMap((unit) => (unit.host === ownHost ? [] : [[unit.host, unit.node] as const])));
+  return [node, ...otherHosts.values()]
+    .flatMap((at) => checkHostFaults(state, at, kind).obstacles)
+    .filter(({ affects }) => affects.includes(node));
+}
+
+/**
+ * Returns the node whose host to inspect for faults that affect this node. Prefers a host with a confirmed fault, then
+ * one with a rule that may apply.
+ */
+export function locateHostFault(state: TikvState, node: Target): Target {
+  const [shown] = HOST_FAULT_KINDS.flatMap((kind) => listHostFaultsAffecting(state, node, kind));
+  if (shown) return shown.node;
+  const mayApply = (at: Target) =>
+    getHostState(state, at)?.traffic?.rules.some(({ connections }) =>
+      connections.some(({ from, to }) => from === node || to === node),
+    );
+  const others = (state.units ?? []).map((unit) => unit.node);
+  return [node, ...others].find(mayApply) ?? node;
+}
+
+const MAX_LISTED = 40;
+
+/** Returns one line about the rules and queues that harm or may harm traffic, or no line if there are none. */
+export function summarizeHostFaults(state: TikvState): readonly string[] {
+  const nodes = [...new Map(state.units?.map(({ host, node }) => [host, node])).values()];
+  const parts = nodes.flatMap((node) => {
+    const found = HOST_FAULT_KINDS.flatMap((kind) => checkHostFaults(state, node, kind).obstacles);
+    const doubtful = getHostState(state, node)?.traffic?.rules.find(({ status }) => status === 'suspected');
+    return [
+      ...found.map(
+        ({ name, removal }) => `\`${node} ${name}\` harms traffic${removal ? '' : ' and must not be deleted'}`,
+      ),
+      ...(doubtful ? [`\`${node} ${doubtful.name}\` is not checked`] : []),
+    ];
+  });
+  const more = parts.length > MAX_LISTED ? `; and ${parts.length - MAX_LISTED} more` : '';
+  return parts.length === 0 ? [] : [`firewalls and shapers: ${parts.slice(0, MAX_LISTED).join('; ')}${more}`];
+}

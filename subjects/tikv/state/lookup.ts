@@ -1,0 +1,34 @@
+import type { Instant, Target } from '../../../src/domain/ids.js';
+import { type Gap, gap, type Reading } from '../../../src/domain/monitor/reading.js';
+import type { ProcessStatus } from '../../shared/processes/status.js';
+import { type ClusterTimes, PROFILES } from '../profiles.js';
+import type { PdMember, Reachability, Store, TikvState } from '../state.js';
+
+/** Returns the time thresholds that apply to this cluster state. */
+export const getTimings = ({ profile }: TikvState): ClusterTimes => PROFILES[profile].cluster;
+
+export const findStore = ({ vitals }: TikvState, name: Target): Store | null =>
+  vitals.stores.find((store) => store.name === name) ?? null;
+
+export const findPdMember = ({ vitals }: TikvState, name: Target): PdMember | null =>
+  vitals.pd.find((member) => member.name === name) ?? null;
+
+/** Returns the process status of a store or PD member, as reported by its host. */
+export function getProcessStatus(state: TikvState, node: Target): Reading<ProcessStatus> {
+  const found = findStore(state, node) ?? findPdMember(state, node);
+  return found?.witness ?? buildUnknownNodeGap(state, node);
+}
+
+/** Returns the result of Medic's own request to a store or PD member. */
+export function getReachability(state: TikvState, node: Target): Reading<Reachability> {
+  const found = findStore(state, node) ?? findPdMember(state, node);
+  return found?.reach ?? buildUnknownNodeGap(state, node);
+}
+
+export const isResponding = (reach: Reachability): boolean => reach.kind === 'answers' && reach.status === 200;
+
+/** Returns the milliseconds from `then` to the time of the cluster state. Negative if `then` is later. */
+export const getAgeMs = ({ at }: TikvState, then: Instant): number => Date.parse(at) - Date.parse(then);
+
+const buildUnknownNodeGap = ({ at }: TikvState, node: Target): Gap =>
+  gap(`${node} is not in the cluster state`, { at, source: 'picture' });

@@ -1,0 +1,22 @@
+import type { PdMember, TikvState } from '../state.js';
+import { describeReachability } from './format.js';
+
+/** Returns the voters of the PD group and the number needed for a majority. */
+export function getPdMajority({ vitals }: TikvState): { readonly voters: readonly string[]; readonly need: number } {
+  const { leadership, pd } = vitals;
+  const voters = leadership.known ? leadership.value.members : pd.map(({ name }) => name);
+  return { voters, need: Math.floor(voters.length / 2) + 1 };
+}
+
+/** Members whose etcd sees a quorum. */
+export const listMembersInQuorum = ({ vitals }: TikvState): readonly PdMember[] =>
+  vitals.pd.filter(({ quorum }) => quorum.known && quorum.value.healthy);
+
+/** Describes a member's state, for example `pd-0 connection refused` or `pd-2 RAFT NO LEADER`. */
+export function describePdMember({ name, reach, quorum }: PdMember): string {
+  if (quorum.known) return quorum.value.healthy ? `${name} in quorum` : `${name} ${quorum.value.reason || 'unhealthy'}`;
+  return `${name} ${reach.known && reach.value.kind !== 'answers' ? describeReachability(reach.value) : quorum.reason}`;
+}
+
+/** Checks whether nothing is known about a member. One that refused a connection or timed out was checked. */
+export const isUnchecked = ({ reach, quorum }: PdMember): boolean => !reach.known && !quorum.known;

@@ -1,0 +1,83 @@
+import { formatAge } from '../../shared/verdicts/age.js';
+import type { PdLeadership, PdStore, Store, TikvState } from '../state.js';
+import { getAgeMs, getTimings, isResponding } from './lookup.js';
+
+/** PD's view of a store, corrected for what PD cannot know yet. */
+export type PdStoreView =
+  /** No conclusion is possible, because PD is unreadable or its leader is too new. */
+  | { readonly kind: 'unknown'; readonly why: string }
+  /** PD does not list the store. It never joined or was removed. */
+  | { readonly kind: 'unlisted' }
+  /** `silentMs` is the time since the last heartbeat, or `null` if there never was one. */
+  | { readonly kind: 'listed'; readonly store: PdStore; readonly silentMs: number | null };
+
+/**
+ * Returns PD's view of a store. A PD leader keeps heartbeats in memory. A new leader shows every store as Disconnected,
+ * with heartbeats minutes old, until it hears from each. Silence is therefore counted from the takeover, and the result
+ * is unknown until a store could have become Disconnected under this leader.
+ */
+export function getPdStoreView(state: TikvState, { pd }: Store): PdStoreView {
+  if (!pd.known) return { kind: 'unknown', why: `PD unreadable: ${pd.reason}` };
+  if (pd.value === null) return { kind: 'unlisted' };
+  const blindness = isDisconnectedOrDown(pd.value) ? explainStalePdView(state, pd.value) : null;
+  if (blindness !== null) return { kind: 'unknown', why: blindness };
+  const { lastHeartbeat } = pd.value;
+  return { kind: 'listed', store: pd.value, silentMs: lastHeartbeat === null ? null : getAgeMs(state, lastHeartbeat) };
+}
+
+/** Checks that the store is `Up` and that its last heartbeat is within PD's Disconnected threshold. */
+export function isUpWithFreshHeartbeat(state: TikvState, opinion: PdStoreView): boolean {
+  if (opinion.kind !== 'listed' || opinion.store.state !== 'Up') return false;
+  return opinion.silentMs !== null && opinion.silentMs <= getTimings(state).disconnectedMs;
+}
+
+/**
+ * Checks whether the store is not responding to Medic's own client, or PD has had no heartbeat from it for a long time.
+ */
+export function isStoreLost(state: TikvState, store: Store): boolean {
+  if (store.reach.known && !isResponding(store.reach.value)) return true;
+  const opinion = getPdStoreView(state, store);
+  if (opinion.kind !== 'listed') return false;
+  // A store that dies while it is being removed stays Offline.
+  const isOverdue = opinion.silentMs === null || opinion.silentMs > getTimings(state).disconnectedMs;
+  return isDisconnectedOrDown(opinion.store) || (opinion.store.state === 'Offline' && isOverdue);
+}
+
+/** Returns the reason why the PD leader's information may still be incomplete, or `null` if it can be trusted. */
+export function explainNewPdLeader(state: TikvState, withinMs: number): string | null {
+  const { leadership } = state.vitals;
+  if (!leadership.known) return `PD unreadable: ${leadership.reason}`;
+  const { leader, etcdLeader, seenBy, seenSince } = leadership.value;
+  if (leader !== etcdLeader) return `PD is changing its leader (${leader ?? 'none'}, etcd ${etcdLeader ?? 'none'})`;
+  const ledMs = getAgeMs(state, seenSince);
+  return seenBy === 'change' && ledMs <= withinMs ? `${leader} has led PD for ${formatAge(ledMs)} only` : null;
+}
+
+const isDisconnectedOrDown = ({ state }: PdStore): boolean => state === 'Disconnected' || state === 'Down';
+
+function explainStalePdView(state: TikvState, store: PdStore): string | null {
+  const { leadership } = state.vitals;
+  if (!leadership.known) return `PD unreadable: ${leadership.reason}`;
+  if (store.lastHeartbeat === null) return explainFirstHeartbeatWait(state, store);
+  if (hasReceivedHeartbeat(leadership.value, store)) return null;
+  const ledMs = getAgeMs(state, leadership.value.seenSince);
+  if (ledMs > getTimings(state).disconnectedMs) return null;
+  return `PD's leader ${leadership.value.leader ?? '-'} is known for ${formatAge(ledMs)} and had no heartbeat of it yet`;
+}
+
+/**
+ * Checks whether the current leader has had a heartbeat from the store. Scores exist only in the leader's memory, so a
+ * score proves that it has.
+ */
+function hasReceivedHeartbeat({ seenSince, seenBy }: PdLeadership, { lastHeartbeat, slowScore }: PdStore): boolean {
+  if (lastHeartbeat !== null && lastHeartbeat >= seenSince) return true;
+  return seenBy === 'first-look' && slowScore !== null;
+}
+
+/** A store sends its first heartbeat one interval after it registers. Until then PD reports it as Down. */
+function explainFirstHeartbeatWait(state: TikvState, { startedAt }: PdStore): string | null {
+  if (startedAt === null) return null;
+  const sinceStart = getAgeMs(state, startedAt);
+  if (sinceStart > 2 * getTimings(state).storeHeartbeatMs) return null;
+  return `it started ${formatAge(sinceStart)} ago and its first heartbeat is not due yet`;
+}

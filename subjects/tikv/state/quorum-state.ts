@@ -1,0 +1,136 @@
+import { NOT_AVAILABLE } from '../../../src/domain/diagnosis/evidence.js';
+import type { Instant } from '../../../src/domain/ids.js';
+import type { Verdict } from '../../../src/domain/monitor/reading.js';
+import type { Group, Member, QuorumState } from '../../../src/policy/quorum-state.js';
+import { describeProcessStatus } from '../../shared/processes/status.js';
+import { formatAge } from '../../shared/verdicts/age.js';
+import type { PdMember, PlacedRegion, Store, TikvState } from '../state.js';
+import { isTiFlashStore } from './engine.js';
+import { describeReachability } from './format.js';
+import { getTimings, isResponding } from './lookup.js';
+import { describePdMember, getPdMajority } from './pd-quorum.js';
+import { explainNewPdLeader, getPdStoreView, type PdStoreView } from './pd-store-view.js';
+
+/** Builds the groups and members for the quorum check. There is one group per region and one for PD itself. */
+export function buildQuorumState(state: TikvState): QuorumState {
+  const { placement, vitals } = state;
+  const regions = placement.known ? placement.value.regions : [];
+  return {
+    observedAt: getOldestReadingTime(state),
+    groups: [buildPdGroup(state), ...regions.map(buildRegionGroup)],
+    ...buildUnlistedGroups(state),
+    members: [
+      ...vitals.stores.map((store) => storeToQuorumMember(state, store)),
+      ...vitals.pd.map((member) => pdToQuorumMember(member)),
+    ],
+    gap: explainIncompleteData(state),
+  };
+}
+
+/** Describes the regions that were not listed, which are either verified by counts or unknown. */
+function buildUnlistedGroups(state: TikvState): Pick<QuorumState, 'alike' | 'unlisted'> {
+  const { placement, vitals } = state;
+  const stores = vitals.stores.filter((store) => !isTiFlashStore(store)).map(({ name }) => name);
+  const unlisted = (why: string, of = stores) => ({ unlisted: { of, why } });
+  if (!placement.known) return unlisted(`who holds which region is unknown: ${placement.reason}`);
+  const { others, regions } = placement.value;
+  if (!others) return regions.length === 0 ? unlisted('PD lists no region') : {};
+  if (others.kind === 'at-full-strength') {
+    const { count, voters } = others;
+    return { alike: { id: `each of ${count} regions`, of: stores, voters, need: Math.floor(voters / 2) + 1 } };
+  }
+  const why = `${NOT_AVAILABLE}of so many regions only those of ${others.store} were listed, which is not Up`;
+  return unlisted(
+    why,
+    stores.filter((name) => name !== others.store),
+  );
+}
+
+function buildPdGroup(state: TikvState): Group {
+  return { id: 'pd', ...getPdMajority(state), behind: [] };
+}
+
+/** A pending or down peer has no usable replica, even if its process is running. */
+function buildRegionGroup({ id, voters, pending, down }: PlacedRegion): Group {
+  return {
+    id: `region-${id}`,
+    voters,
+    need: Math.floor(voters.length / 2) + 1,
+    behind: voters.filter((voter) => pending.includes(voter) || down.includes(voter)),
+  };
+}
+
+function storeToQuorumMember(state: TikvState, store: Store): Member {
+  const opinion = getPdStoreView(state, store);
+  return {
+    id: store.name,
+    ...(store.pd.known && store.pd.value ? { aka: [`store-${store.pd.value.id}`] } : {}),
+    alive: isStoreAlive(state, store, opinion),
+    impaired: describeStoreImpairment(state, store, opinion),
+    ...(isTiFlashStore(store) ? { votes: false as const } : {}),
+  };
+}
+
+/**
+ * Decides whether a store is alive. `yes` requires a fresh heartbeat in PD and a running process. PD reports a dead
+ * store as Up for a while, so `no` requires agreement from any two of PD, Medic's own client and the host. Anything
+ * else is unknown.
+ */
+function isStoreAlive(state: TikvState, { reach, witness }: Store, opinion: PdStoreView): Verdict {
+  if (opinion.kind === 'unknown' || !witness.known) return 'unknown';
+  const runs = witness.value.state === 'running';
+  const isHeard = opinion.kind === 'listed' && opinion.store.state === 'Up' && !isHeartbeatOverdue(state, opinion);
+  if (runs && isHeard) return 'yes';
+  const isDeaf = reach.known && !isResponding(reach.value);
+  return [!runs, !isHeard, isDeaf].filter(Boolean).length >= 2 ? 'no' : 'unknown';
+}
+
+function describeStoreImpairment(
+  state: TikvState,
+  { name, reach, witness }: Store,
+  opinion: PdStoreView,
+): string | null {
+  if (witness.known && witness.value.state !== 'running') return `${name} ${describeProcessStatus(witness.value)}`;
+  if (reach.known && !isResponding(reach.value))
+    return `${name} does not answer (${describeReachability(reach.value)})`;
+  if (opinion.kind === 'unknown') return null;
+  if (opinion.kind === 'unlisted') return `PD does not list ${name}`;
+  const silence = opinion.silentMs === null ? 'no heartbeat ever' : formatAge(opinion.silentMs);
+  if (opinion.store.state !== 'Up') return `${name} is ${opinion.store.state} (${silence})`;
+  return isHeartbeatOverdue(state, opinion) ? `${name} has sent no heartbeat for ${silence}` : null;
+}
+
+/** Checks whether a heartbeat has been missed, allowing half an interval for delays. */
+function isHeartbeatOverdue(state: TikvState, { silentMs }: Extract<PdStoreView, { kind: 'listed' }>): boolean {
+  return silentMs === null || silentMs > 1.5 * getTimings(state).storeHeartbeatMs;
+}
+
+function pdToQuorumMember(member: PdMember): Member {
+  return { id: member.name, alive: isPdAlive(member), impaired: describePdImpairment(member) };
+}
+
+function isPdAlive({ reach, quorum, witness }: PdMember): Verdict {
+  if (!witness.known) return 'unknown';
+  const runs = witness.value.state === 'running';
+  if (runs && quorum.known) return quorum.value.healthy ? 'yes' : 'unknown';
+  const isDeaf = reach.known && !isResponding(reach.value);
+  return !runs && isDeaf ? 'no' : 'unknown';
+}
+
+function describePdImpairment(member: PdMember): string | null {
+  const { name, quorum, witness } = member;
+  if (witness.known && witness.value.state !== 'running') return `${name} ${describeProcessStatus(witness.value)}`;
+  return quorum.known && quorum.value.healthy ? null : describePdMember(member);
+}
+
+/**
+ * Returns the reason why PD's data is unreliable: its leader is too new to know about pending peers, or no member
+ * responds.
+ */
+const explainIncompleteData = (state: TikvState): string | null =>
+  explainNewPdLeader(state, getTimings(state).regionHeartbeatMs);
+
+function getOldestReadingTime({ at, placement, vitals }: TikvState): Instant {
+  const facts = [placement, vitals.leadership, ...vitals.stores.flatMap(({ pd, witness }) => [pd, witness])];
+  return [at, ...facts.map(({ observedAt }) => observedAt)].sort()[0] ?? at;
+}

@@ -1,0 +1,198 @@
+import { getValueOrNull, isUnavailable, type Reading } from '../../../src/domain/monitor/reading.js';
+import { describeProcessStatus } from '../../shared/processes/status.js';
+import { formatAge } from '../../shared/verdicts/age.js';
+import type { ScoreRise, Store, TikvState } from '../state.js';
+import { summarizeClients } from './clients.js';
+import { describeReachability, formatRegionsHave } from './format.js';
+import { summarizeHostFaults } from './host-faults.js';
+import { isResponding } from './lookup.js';
+import { describeMixedVersions } from './maintenance.js';
+import { describePdMember, getPdMajority, isUnchecked, listMembersInQuorum } from './pd-quorum.js';
+import { getPdStoreView } from './pd-store-view.js';
+import { describeSchedulingBlocker, listForeignSchedulers, listSchedulingBlockers } from './scheduler-config.js';
+import { isDrained } from './trends.js';
+
+/** Stores that are spelled out; a cluster with more troubles has one trouble above them. */
+const MAX_STORES_SHOWN = 6;
+
+/** Summarises the cluster state in a few lines. The first is the headline. */
+export function summarizeTikvState(state: TikvState): readonly string[] {
+  const troubled = state.vitals.stores.filter(
+    (store) => !isStoreHealthy(state, store) && !isOnlyMissingPdData(state, store),
+  );
+  return [
+    formatHeadline(state),
+    ...troubled.slice(0, MAX_STORES_SHOWN).map((store) => formatStoreLine(state, store)),
+    formatPdLine(state),
+    formatRegionsLine(state),
+    formatLeadersLine(state),
+    formatProbeLine(state),
+    ...formatSignalsLine(state),
+    ...formatUnavailableLine(state),
+    ...summarizeHostFaults(state),
+  ];
+}
+
+function formatHeadline(state: TikvState): string {
+  const { pendingPeer } = state.vitals.regions;
+  const pending = pendingPeer.known ? pendingPeer.value : 0;
+  const extra = pending > 0 ? `, ${formatRegionsHave(pending)} a pending peer` : '';
+  return `${describeStoreCounts(state)}, ${describePdStatus(state)}${extra}`;
+}
+
+/** What PD does not tell is not known to be down: `2 of 4 stores Up, 2 unknown`. */
+function describeStoreCounts(state: TikvState): string {
+  const { stores } = state.vitals;
+  const unknown = stores.filter((store) => getStoreState(state, store) === 'unknown').length;
+  if (unknown > 0 && unknown === stores.length) return `state of ${unknown} stores unknown`;
+  const up = stores.filter((store) => getStoreState(state, store) === 'Up');
+  // PD calls a dead store Up until its heartbeat is overdue.
+  const doubted = up.filter((store) => !isStoreHealthy(state, store)).map(({ name }) => name);
+  const doubt = doubted.length > 0 ? ` (${doubted.join(', ')} by PD's word only)` : '';
+  return `${up.length} of ${stores.length} stores Up${doubt}${unknown > 0 ? `, ${unknown} unknown` : ''}`;
+}
+
+function describePdStatus(state: TikvState): string {
+  if (state.vitals.clusterIdChange) return 'PD has another cluster ID';
+  const { leadership } = state.vitals;
+  const { voters, need } = getPdMajority(state);
+  const count = listMembersInQuorum(state).length;
+  const unchecked = state.vitals.pd.filter(isUnchecked).length;
+  if (leadership.known && unchecked > 0) return `PD ${count} of ${voters.length} (${unchecked} not checked)`;
+  if (count < need || !leadership.known) return 'PD unreadable';
+  return count === voters.length ? 'PD ok' : `PD ${count} of ${voters.length}`;
+}
+
+const isStoreHealthy = (state: TikvState, store: Store): boolean =>
+  isRunningAndResponding(store) && getStoreState(state, store) === 'Up';
+
+/** As far as we may look. */
+function isRunningAndResponding(store: Store): boolean {
+  const runs = isUnavailable(store.witness) || (store.witness.known && store.witness.value.state === 'running');
+  return runs && (isUnavailable(store.reach) || (store.reach.known && isResponding(store.reach.value)));
+}
+
+/** It runs and answers, and PD tells nothing of any store: one line says so of all. */
+function isOnlyMissingPdData(state: TikvState, store: Store): boolean {
+  return !state.vitals.leadership.known && !store.pd.known && isRunningAndResponding(store);
+}
+
+function getStoreState(state: TikvState, store: Store): string {
+  const opinion = getPdStoreView(state, store);
+  if (opinion.kind !== 'listed') return opinion.kind;
+  return opinion.store.state;
+}
+
+function formatStoreLine(state: TikvState, store: Store): string {
+  const port = formatReading(store.reach, describeReachability);
+  const host = formatReading(store.witness, describeProcessStatus);
+  return `${store.name}: ${describePdStoreView(state, store)}; status port: ${port}; host: ${host}`;
+}
+
+function describePdStoreView(clusterState: TikvState, store: Store): string {
+  const opinion = getPdStoreView(clusterState, store);
+  // Why PD cannot be read stands in its own line.
+  if (opinion.kind === 'unknown') return `PD's opinion unknown${store.pd.known ? ` (${opinion.why})` : ''}`;
+  if (opinion.kind === 'unlisted') return 'not listed by PD';
+  const { state, leaders, pendingPeers } = opinion.store;
+  const age = opinion.silentMs === null ? 'no heartbeat ever' : `heartbeat ${formatAge(opinion.silentMs)} ago`;
+  return `PD says ${state}, ${age}, ${leaders} leaders, ${pendingPeers} pending peers`;
+}
+
+function formatPdLine(state: TikvState): string {
+  const { leadership, pd } = state.vitals;
+  const leader = leadership.known ? `leader ${leadership.value.leader ?? 'none'}` : `unreadable: ${leadership.reason}`;
+  return `PD: ${leader}; ${pd.map(describePdMember).join(', ')}`;
+}
+
+function formatRegionsLine({ vitals: { regions, leadership } }: TikvState): string {
+  const { total, withLeader, pendingPeer, downPeer, missingPeer } = regions;
+  if (![total, withLeader, pendingPeer, downPeer, missingPeer].some(({ known }) => known))
+    return `regions: unknown${leadership.known ? ` (${total.known ? '' : total.reason})` : ''}`;
+  const count = (reading: Reading<number>) => formatReading(reading, String);
+  return (
+    `regions: ${count(regions.total)}, with leader ${count(regions.withLeader)}, pending peer ` +
+    `${count(regions.pendingPeer)}, down peer ${count(regions.downPeer)}, missing peer ${count(regions.missingPeer)}`
+  );
+}
+
+/** So many stores with as many leaders need no names. */
+const MIN_STORES_TO_GROUP = 3;
+
+/** `leaders: tikv-2 0, 6 each on 3 others` */
+function formatLeadersLine(state: TikvState): string {
+  const { stores, leadership } = state.vitals;
+  if (!leadership.known && stores.every(({ pd }) => !pd.known)) {
+    const answering = stores.filter((store) => store.reach.known && isRunningAndResponding(store)).length;
+    const unchecked = stores.filter(({ reach }) => !reach.known).length;
+    const rest = unchecked > 0 ? `, ${unchecked} not checked` : '';
+    return `leaders: unknown; ${answering} of ${stores.length} stores run and answer by themselves${rest}`;
+  }
+  const counts = state.vitals.stores.map((store) => {
+    const opinion = getPdStoreView(state, store);
+    return { name: store.name, count: opinion.kind === 'listed' ? String(opinion.store.leaders) : '?' };
+  });
+  const sharing = (count: string) => counts.filter((one) => one.count === count).length;
+  const usual = counts.map(({ count }) => count).reduce((a, b) => (sharing(b) > sharing(a) ? b : a), '');
+  const alike = sharing(usual) >= MIN_STORES_TO_GROUP ? usual : null;
+  const named = counts.filter(({ count }) => count !== alike).map(({ name, count }) => `${name} ${count}`);
+  const rest = `${alike} each on ${sharing(usual)} ${named.length === 0 ? 'stores' : 'others'}`;
+  return `leaders: ${[...named.slice(0, 2 * MAX_STORES_SHOWN), ...(alike === null ? [] : [rest])].join(', ')}`;
+}
+
+function formatProbeLine(state: TikvState): string {
+  const { probe } = state.vitals;
+  const clients = summarizeClients(state);
+  if (clients !== null) return clients;
+  if (!probe.known) return `probe: ${probe.reason}`;
+  const { regionsOk, regionsFailed, errors, p99Ms } = probe.value;
+  const kinds = Object.keys(errors).join(', ');
+  const trouble = regionsFailed > 0 ? `, ${regionsFailed} fail (${kinds})` : '';
+  return `probe: ${regionsOk} of ${regionsOk + regionsFailed} regions served, p99 ${p99Ms ?? '-'} ms${trouble}`;
+}
+
+/** What cannot be looked at, whatever happens: a reasoner must not wait for it. */
+function formatUnavailableLine({ vitals: { stores } }: TikvState): readonly string[] {
+  const closed = stores.filter(({ reach }) => isUnavailable(reach)).length;
+  const hidden = stores.filter(({ witness }) => isUnavailable(witness)).map(({ name }) => name);
+  const some = hidden.length < stores.length ? ` of ${hidden.slice(0, 2 * MAX_STORES_SHOWN).join(', ')}` : '';
+  const words = [
+    ...(hidden.length > 0 ? [`hosts: not available, nobody can be asked about processes${some}`] : []),
+    ...(closed > 0 ? [`status ports not available: ${closed} of ${stores.length}`] : []),
+  ];
+  return words.length === 0 ? [] : [words.join('; ')];
+}
+
+/** What only watching tells, and what PD was told; no line when there is nothing of it. */
+function formatSignalsLine(state: TikvState): readonly string[] {
+  const { scheduling, stores, trends } = state.vitals;
+  const rises = (getValueOrNull(trends.rises) ?? []).filter(({ fellAt }) => fellAt === null);
+  const drained = stores.filter(({ name }) => isDrained(state, name)).map(({ name }) => `leaders left ${name}`);
+  const held = getValueOrNull(scheduling.held) ?? {};
+  const added = (listForeignSchedulers(scheduling) ?? []).flatMap(
+    (name) => held[name]?.map((id) => `${name}-${id}`) ?? name,
+  );
+  const orders = [...added, ...(listSchedulingBlockers(state) ?? []).map(describeSchedulingBlocker)];
+  const versions = describeMixedVersions(state);
+  const words = [
+    ...(rises.length > 0
+      ? [`scores that rose: ${rises.slice(0, MAX_RISES_SHOWN).map(describeScoreRise).join(', ')}`]
+      : []),
+    ...drained,
+    ...(orders.length > 0 ? [`PD is told: ${orders.join(', ')}`] : []),
+    ...(versions.length > 0
+      ? [`versions ${versions.join(' and ')}: an upgrade is under way, or stopped half-way`]
+      : []),
+  ];
+  return words.length === 0 ? [] : [`signs: ${words.join('; ')}`];
+}
+
+/** A pair of stores has two, one store and all others a few more. */
+const MAX_RISES_SHOWN = 6;
+
+const describeScoreRise = ({ kind, reporter, about, from, to }: ScoreRise): string =>
+  kind === 'store' ? `slow_score of ${about} ${from} to ${to}` : `${reporter} about ${about} ${from} to ${to}`;
+
+function formatReading<T>(reading: Reading<T>, words: (value: T) => string): string {
+  return reading.known ? words(reading.value) : `unknown (${reading.reason})`;
+}

@@ -1,0 +1,50 @@
+import { describe, expect, it } from '@jest/globals';
+import { decideOnFreshState } from '../../activities/policy-decision.js';
+import type { SubjectContext } from '../../activities/subject-context.js';
+import type { PolicyDecisionKind } from '../../src/domain/approval/proposal.js';
+import { gap } from '../../src/domain/monitor/reading.js';
+import type { TikvState } from '../../subjects/tikv/state.js';
+import { TIKV } from '../../subjects/tikv/subject.js';
+import { AT, healthy } from '../subjects/tikv/pictures.js';
+
+const WHOLE = healthy();
+const WITH_GAP: TikvState = { ...WHOLE, placement: gap('no answer within 900 ms', { at: AT, source: 'pd' }) };
+
+/** Rules `kind` on what the eyes see, a picture each two seconds; tells the pictures that it ruled on. */
+async function ruledOn(kind: PolicyDecisionKind, pictures: readonly TikvState[]): Promise<unknown[]> {
+  const left = [...pictures];
+  let now = 0;
+  const observe = async () => {
+    now += 2_000;
+    return left.shift();
+  };
+  const context = { subject: TIKV, observer: { observe } } as unknown as SubjectContext;
+  const seen: unknown[] = [];
+  const last = await decideOnFreshState(context, { now: () => now }, async ({ picture }) => {
+    seen.push(picture);
+    return { ruling: { kind, reason: 'the test' }, picture };
+  });
+  expect(last.picture).toBe(seen.at(-1));
+  return seen;
+}
+
+describe('a ruling on fresh facts', () => {
+  it.each(['needs-approval', 'unproven'] as const)(
+    'is made again when a late answer left a gap and people would be asked (%s)',
+    async (kind) => {
+      expect(await ruledOn(kind, [WITH_GAP, WHOLE])).toEqual([WITH_GAP, WHOLE]);
+    },
+  );
+
+  it('stands when the gap is still there after some seconds', async () => {
+    expect(await ruledOn('unproven', [WITH_GAP, WITH_GAP, WHOLE])).toEqual([WITH_GAP, WITH_GAP]);
+  });
+
+  it.each([
+    ['nothing is missing', 'needs-approval', WHOLE],
+    ['it runs without people', 'pre-approved', WITH_GAP],
+    ['it is refused anyhow', 'forbidden', WITH_GAP],
+  ] as const)('takes one look when %s', async (_, kind, state) => {
+    expect(await ruledOn(kind, [state, WHOLE])).toEqual([state]);
+  });
+});

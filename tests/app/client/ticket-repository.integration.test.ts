@@ -1,0 +1,32 @@
+import { describe, expect, it } from '@jest/globals';
+import { startAgentRun } from '../../../app/agents/agent-run.js';
+import { createTicketRepository } from '../../../app/client/ticket-repository.js';
+import { DEFAULT_WAITS } from '../../../app/worker/settings.js';
+import { createArchive } from '../../../src/evidence/archive.js';
+import { createFileStore } from '../../../src/evidence/file-store.js';
+import { withHome } from '../../src/evidence/home.js';
+import { withTemporalServer } from '../../support/temporal-server.js';
+import { until } from '../../support/until.js';
+
+const server = withTemporalServer();
+const NOTHING = { turns: 0, looks: 0, acts: 0, tokens: 0, usd: 0, wallMs: 0 };
+
+describe('the list of open tickets', () => {
+  it('shows one that no worker has begun yet, without asking any', () =>
+    withHome(async (home) => {
+      const { client } = server.connected;
+      const archive = createArchive({ home });
+      const deps = { client, evidence: createFileStore({ home }), secrets: [], now: Date.now };
+      const id = await startAgentRun(
+        { ...deps, nextNumber: archive.nextNumber, waits: async () => DEFAULT_WAITS },
+        { agent: { name: 'router', limits: NOTHING }, material: [], title: 'a red build', askedBy: null },
+      );
+      const book = createTicketRepository({ client, archive });
+      const listed = async () => {
+        const open = await book.listOpen();
+        return open.length > 0 ? open : undefined;
+      };
+      const [row] = await until('the ticket is listed', listed, { deadlineMs: 5_000, everyMs: 100 });
+      expect(row).toMatchObject({ ticket: id, phase: 'filed', symptom: 'a red build', waitsFor: 'the reasoner' });
+    }));
+});

@@ -1,0 +1,35 @@
+import { createServer } from 'node:net';
+import { describe, expect, it } from '@jest/globals';
+import { type InstanceHandle, withInstanceHandle } from '../../../app/instance/instance-handle.js';
+import { MedicError } from '../../../src/domain/errors.js';
+import { freePort } from '../../support/free-port.js';
+import { temporaryFolder } from './process/temporary.js';
+
+const getOptions = () => ({ home: temporaryFolder(), report: () => {} });
+
+const choosePort = (preferred: number) => async (foundation: InstanceHandle) => {
+  const port = await foundation.port('--metrics-port', preferred);
+  await foundation.close();
+  return port;
+};
+
+describe('the choice of ports', () => {
+  it('skips the default intake port and the configured one', async () => {
+    expect(await withInstanceHandle(getOptions(), choosePort(9465))).toBeGreaterThan(9465);
+    const port = await freePort();
+    const intake = { listen: { host: '127.0.0.1', port }, token: { env: 'TOKEN' } };
+    expect(await withInstanceHandle({ ...getOptions(), intake }, choosePort(port))).toBeGreaterThan(port);
+  });
+
+  it('is repeated when another program takes the port first', async () => {
+    const preferred = await freePort();
+    const other = createServer();
+    const start = async (foundation: InstanceHandle) => {
+      if (other.listening) return choosePort(preferred)(foundation);
+      const port = await foundation.port('--metrics-port', preferred);
+      await new Promise<void>((resolve) => other.listen(port, '127.0.0.1', resolve));
+      throw new MedicError('MEDIC_PORT_TAKEN', `port ${port} is in use`);
+    };
+    expect(await withInstanceHandle(getOptions(), start).finally(() => other.close())).toBeGreaterThan(preferred);
+  });
+});

@@ -1,0 +1,40 @@
+import { describe, expect, it } from '@jest/globals';
+import type { Command, Job, Sandbox } from '../../../../app/replay/whatif/sandbox.js';
+import { SimulatedServer, signalJob } from '../../../../app/replay/whatif/simulated-server.js';
+
+const MOMENT = { at: 0, historyLength: 3, isReplaying: true };
+const ASKS: Command = { scheduleActivity: { seq: 1, activityType: 'archive' } };
+const CANCELS: Command = { requestCancelActivity: { seq: 1 } };
+
+/** A workflow that answers each activation with the next commands; keeps what it was told. */
+function workflow(...answers: readonly (readonly Command[])[]) {
+  const left = [...answers];
+  const told: (readonly Job[])[] = [];
+  const sandbox: Sandbox = {
+    activate: async (jobs) => {
+      told.push(jobs);
+      return { commands: left.shift() ?? [], events: [] };
+    },
+    query: () => Promise.reject(new Error('not asked here')),
+    close: async () => {},
+  };
+  return { stage: new SimulatedServer(sandbox), told };
+}
+
+describe('an activity that the workflow cancels', () => {
+  it('is told to be cancelled within the same task', async () => {
+    const { stage, told } = workflow([ASKS], [CANCELS]);
+    await stage.perform([], MOMENT, null);
+    await stage.perform([signalJob('abort', [])], MOMENT, null);
+    expect(told.slice(2)).toEqual([[{ resolveActivity: { seq: 1, result: { cancelled: expect.anything() } } }]]);
+  });
+
+  it('is told to have ended only once when its end came in the same moment', async () => {
+    const { stage, told } = workflow([ASKS], [CANCELS]);
+    await stage.perform([], MOMENT, null);
+    const [archive] = stage.activities.values();
+    const ended = stage.resolveActivity(archive!, { kind: 'completed', result: null });
+    await stage.perform([signalJob('abort', []), ended], MOMENT, null);
+    expect(told).toHaveLength(2);
+  });
+});

@@ -1,0 +1,42 @@
+import { describe, expect, it } from '@jest/globals';
+import { createWatchLoadBalancer, type WatchLoadBalancer } from '../../../app/worker/load-balancer.js';
+import { until } from '../../support/until.js';
+
+/** A worker that watches six subjects, and knows of so many workers. */
+async function watchingSix(
+  { workers }: { readonly workers: () => Promise<number> },
+  use: (share: WatchLoadBalancer, clock: { now: number }) => Promise<void>,
+): Promise<void> {
+  const clock = { now: 1_000_000 };
+  const share = createWatchLoadBalancer({ subjects: 6, workers, onChange: () => {}, now: () => clock.now, everyMs: 1 });
+  for (const subject of ['a', 'b', 'c', 'd', 'e', 'f']) share.begin(subject);
+  const end = new AbortController();
+  const running = share.run(end.signal);
+  try {
+    await use(share, clock);
+  } finally {
+    end.abort();
+    await running;
+  }
+}
+
+describe('the share of a worker', () => {
+  it('is what it has too many of, once the workers are settled', () =>
+    watchingSix({ workers: async () => 3 }, async (share, clock) => {
+      await until('some looks', () => (share.isOneTooMany() ? undefined : true));
+      clock.now += 91_000;
+      const ends: (() => void)[] = ['a', 'b', 'c', 'd'].map((subject) => () => share.begin(subject)());
+      await until('a watch may end', () => share.isOneTooMany() || undefined);
+      for (const end of ends) end();
+      clock.now += 91_000;
+      await until('two of six are its share', () => (share.isOneTooMany() ? undefined : true));
+      expect(['a', 'b', 'c', 'd', 'e', 'f'].filter((subject) => share.has(subject))).toEqual(['e', 'f']);
+    }));
+
+  it('is everything while nobody says how many workers there are', () =>
+    watchingSix({ workers: () => Promise.reject(new Error('no answer')) }, async (share, clock) => {
+      clock.now += 91_000;
+      await new Promise((later) => setTimeout(later, 20));
+      expect(share.isOneTooMany()).toBe(false);
+    }));
+});

@@ -1,0 +1,129 @@
+import { describe, expect, it } from '@jest/globals';
+import { pino } from 'pino';
+import { createSelfMonitor } from '../../../app/worker/self-monitor.js';
+import type { BudgetView } from '../../../src/domain/budget/budget-view.js';
+import type { SelfProblem } from '../../../src/domain/monitor/self-monitor.js';
+import type { Notification } from '../../../src/domain/ticket/notification.js';
+import { until } from '../../support/until.js';
+
+const HOUR = 3_600_000;
+const STUCK: SelfProblem = { about: 'workflows', of: ['desk/tikv'], text: '1 workflow cannot go on' };
+
+/** A worker's oversight that looks every 5 ms, on a clock of our own. */
+async function overseen(
+  work: (room: Awaited<ReturnType<typeof room>>) => Promise<void>,
+  kept: { value: unknown } = { value: null },
+): Promise<void> {
+  const it = await room(kept);
+  const end = new AbortController();
+  const running = it.oversight.run(end.signal);
+  try {
+    await work(it);
+  } finally {
+    end.abort();
+    await running;
+  }
+}
+
+async function room(kept: { value: unknown }) {
+  const none = null as SelfProblem | null;
+  const it = { now: 1_000 * HOUR, failures: 0, stuck: none, store: none, state: 'open', looks: 0, each: () => {} };
+  const told: Partial<Notification>[] = [];
+  const oversight = createSelfMonitor({
+    subjects: ['east', 'west'],
+    failures: async () => {
+      it.looks += 1;
+      it.each();
+      return it.failures;
+    },
+    stuck: async () => it.stuck,
+    store: { trouble: () => it.store },
+    budget: async () => ({ total: { state: it.state }, agents: [] }) as unknown as BudgetView,
+    outbox: {
+      leave: async ({ kind, about, over, text }) => {
+        told.push({ kind, text: text.split('\n')[0], ...(about && { about }), ...(over && { over }) });
+      },
+    },
+    memory: {
+      read: async () => {
+        if (it.store) throw new Error('it is away');
+        return kept.value;
+      },
+      write: async (value) => {
+        kept.value = value;
+      },
+    },
+    log: pino({ level: 'silent' }),
+    now: () => it.now,
+    everyMs: 5,
+  });
+  const heard = (count: number) =>
+    until(`${count} notices`, () => (told.length >= count ? told : undefined), { deadlineMs: 5_000 });
+  return Object.assign(it, { told, oversight, heard });
+}
+
+describe('a worker that looks after itself', () => {
+  it('tells of a subject that nobody samples, and that it is sampled again', () =>
+    overseen(async (it) => {
+      it.each = () => {
+        it.now += 20_000;
+        it.oversight.observed('west');
+      };
+      expect(await it.heard(1)).toEqual([
+        { kind: 'trouble', about: 'watch', text: '1 of 2 subjects not watched: east' },
+      ]);
+      it.each = () => it.oversight.observed('east');
+      expect(await it.heard(2)).toMatchObject([{}, { about: 'watch', over: true }]);
+    }));
+
+  it('does not take the sleep of the machine for a subject that nobody samples', () =>
+    overseen(async (it) => {
+      it.now += HOUR;
+      await until('some looks', () => (it.looks > 5 ? true : undefined), { deadlineMs: 5_000 });
+      expect(it.told).toEqual([]);
+    }));
+
+  it('tells that the store takes nothing, where it keeps what people were told, and when it does again', () =>
+    overseen(async (it) => {
+      it.store = { about: 'store', of: ['s3://medic'], text: 'the store takes nothing' };
+      await it.heard(1);
+      expect(it.oversight.isOver({ about: 'store' })).toBe(false);
+      it.store = null;
+      expect(await it.heard(2)).toEqual([
+        { kind: 'trouble', about: 'store', text: 'the store takes nothing' },
+        { kind: 'trouble', about: 'store', over: true, text: 'over: the store takes nothing' },
+      ]);
+      expect(it.oversight.isOver({ about: 'store' })).toBe(true);
+    }));
+
+  it('tells of a workflow that cannot go on once a task has failed, once, and when it goes on', () =>
+    overseen(async (it) => {
+      it.stuck = STUCK;
+      it.failures = 3;
+      await it.heard(1);
+      expect(it.oversight.isOver({ about: 'workflows' })).toBe(false);
+      it.stuck = null;
+      expect(await it.heard(2)).toEqual([
+        { kind: 'trouble', about: 'workflows', text: '1 workflow cannot go on' },
+        { kind: 'trouble', about: 'workflows', over: true, text: 'over: 1 workflow cannot go on' },
+      ]);
+      expect(it.oversight.isOver({ about: 'workflows' })).toBe(true);
+    }));
+
+  it('says after a restart that what it told before is over', () =>
+    overseen(
+      async ({ heard }) => {
+        expect(await heard(1)).toMatchObject([{ about: 'workflows', over: true }]);
+      },
+      { value: { troubles: [STUCK], budgetMs: null } },
+    ));
+
+  it('says that what was told of the budget is over, an hour later at the earliest, when paid calls are free again', () => {
+    const kept = { value: { troubles: [], budgetMs: 998 * HOUR } };
+    return overseen(async ({ heard, oversight }) => {
+      expect(await heard(1)).toMatchObject([{ kind: 'budget', over: true }]);
+      await oversight.toldBudget();
+      expect(oversight.isOver({})).toBe(false);
+    }, kept);
+  });
+});

@@ -1,0 +1,55 @@
+import { describe, expect, it } from '@jest/globals';
+import type { SubjectContext } from '../../../activities/subject-context.js';
+import { createSettingsTracker } from '../../../app/worker/settings-tracker.js';
+import { lampRoom } from '../../activities/toy-room.js';
+
+/** A lamp whose dimmer is shipped at 100. */
+function dimmed(dimmer: { value: string | null }): SubjectContext {
+  const context = lampRoom({ on: true, serial: 's1' }, '/nowhere') as SubjectContext;
+  const ask = { kind: 'http', api: 'house', method: 'GET', path: '/dimmer' } as const;
+  return {
+    ...context,
+    subject: {
+      ...context.subject,
+      shippedSettings: {
+        asks: [ask],
+        compare: ([value]) => (value === 100 ? [] : [{ name: 'dimmer', value: `${value}`, shipped: '100' }]),
+      },
+    },
+    observer: {
+      ...context.observer,
+      http: async () => ({ status: dimmer.value === null ? null : 200, body: dimmer.value ?? '', node: null }),
+    },
+  };
+}
+
+describe('the diary of settings', () => {
+  it('tells between which looks a setting was changed, and by whom if the repository says so', async () => {
+    const dimmer: { value: string | null } = { value: '100' };
+    const kept = new Map<string, unknown>();
+    let now = Date.parse('2026-12-24T09:00:00.000Z');
+    const open = () =>
+      createSettingsTracker({
+        subjectContexts: new Map([['lamp', dimmed(dimmer)]]),
+        memory: (subject) => ({
+          read: async () => kept.get(subject) ?? null,
+          write: async (value) => void kept.set(subject, structuredClone(value)),
+        }),
+        whoChanged: async (setting) => (setting === 'dimmer' ? 'Ana on 2026-12-24: save power' : null),
+        now: () => now,
+      });
+    expect(await open().odd('lamp')).toEqual([]);
+    dimmer.value = '20';
+    now += 3_600_000;
+    const changed = {
+      ...{ name: 'dimmer', value: '20', shipped: '100' },
+      history:
+        'changed between 2026-12-24T09:00:00.000Z and 2026-12-24T10:00:00.000Z; in the repository by Ana on 2026-12-24: save power',
+    };
+    expect(await open().odd('lamp')).toEqual([changed]);
+    now += 3_600_000;
+    expect(await open().odd('lamp')).toEqual([changed]);
+    dimmer.value = null;
+    expect(await open().odd('lamp')).toEqual([]);
+  });
+});

@@ -1,0 +1,53 @@
+import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { afterAll, beforeAll, describe, expect, it } from '@jest/globals';
+import { examineRuns } from '../../../src/agents/ci-health/examine.js';
+import { packInputFiles, unpackInputFiles } from '../../../src/agents/input-file.js';
+import { readInputFiles } from '../../../src/agents/read-input-files.js';
+import { truncateReport } from '../../../src/domain/agents/agent-report.js';
+
+const folder = mkdtempSync(join(tmpdir(), 'medic-material-'));
+afterAll(() => rmSync(folder, { recursive: true }));
+
+/** Ten times the tests of a large project, over ten builds. */
+const TESTS = 5_000;
+beforeAll(() => {
+  for (let build = 0; build < 10; build += 1) {
+    const cases = Array.from({ length: TESTS }, (_, at) => {
+      const fails =
+        build > 7 && at % 10 === 0
+          ? `<failure message="it broke in a way of its own: ${'x'.repeat((at / 10) % 150)}"/>`
+          : '';
+      return `<testcase classname="suite${at % 50}" name="test ${at}">${fails}</testcase>`;
+    });
+    writeFileSync(join(folder, `${build}.xml`), `<testsuite>${cases.join('\n')}</testsuite>`);
+  }
+});
+
+describe('what an agent is given', () => {
+  it('is told in as much as a ticket carries, however much it is', async () => {
+    const { material } = await readInputFiles([folder]);
+    const report = truncateReport(examineRuns(material));
+    expect(report.summary).toBe(`broken: ${TESTS / 10} tests fail in each of the last runs`);
+    expect(JSON.stringify(report).length).toBeLessThan(60_000);
+    expect(report.findings.at(-1)?.about).toMatch(/^\d+ more findings$/);
+  });
+
+  it('is kept line by line, and read again as it was', () => {
+    const material = [{ name: 'a', text: 'one\n"two"\n' }];
+    expect(packInputFiles(material).split('\n').length).toBeGreaterThan(4);
+    expect(unpackInputFiles(packInputFiles(material))).toEqual(material);
+  });
+
+  it('is no program and no packages of the project', async () => {
+    const project = join(folder, 'project');
+    mkdirSync(join(project, 'node_modules', 'x'), { recursive: true });
+    writeFileSync(join(project, 'node_modules', 'x', 'junit.xml'), '<testcase/>');
+    writeFileSync(join(project, 'report.xml.gz'), Buffer.from([0x1f, 0x8b, 8, 0, 0, 0, 0]));
+    expect(await readInputFiles([project])).toEqual({
+      material: [],
+      gaps: ['report.xml.gz: it is no text; unpack what is compressed'],
+    });
+  });
+});

@@ -1,0 +1,131 @@
+import { describe, expect, it } from '@jest/globals';
+import fc from 'fast-check';
+import { toCanonicalJson } from '../../../../src/domain/canonical.js';
+import { type Alert, groupAlertsBySubject } from '../../../../src/domain/dispatch/alert.js';
+import {
+  type AlertTracker,
+  applyAlertReport,
+  buildAlertUpdate,
+  isAlertSummary,
+  MAX_FIRING,
+  NO_ALERTS,
+} from '../../../../src/domain/dispatch/alert-tracker.js';
+import { correlate } from '../../../../src/domain/dispatch/correlation.js';
+import { ticketId } from '../../../../src/domain/ids.js';
+
+const AT = '2026-12-01T00:00:00.000Z';
+const ONE = new Map([['tikv', (address: string) => (address.startsWith('10.0.1.4') ? 'kv-1:20160' : null)]]);
+
+const alert = (labels: Record<string, string>, status: Alert['status'] = 'firing'): Alert => {
+  const all = { alertname: 'Disk', severity: 'critical', ...labels };
+  return { key: toCanonicalJson(all), status, labels: all, text: `alert ${all.alertname}`, since: AT };
+};
+
+/** What the desk is told when these alerts come together, and the book then. */
+function told(book: AlertTracker, alerts: readonly Alert[]) {
+  const { reports } = groupAlertsBySubject(alerts, ONE);
+  const after = reports.reduce(applyAlertReport, book);
+  return buildAlertUpdate({ before: book, after, reports });
+}
+
+const storm = (count: number, status?: Alert['status']): Alert[] =>
+  Array.from({ length: count }, (_, i) =>
+    alert({ alertname: `Alert${i % 7}`, instance: `10.9.${i >> 8}.${i & 255}:1` }, status),
+  );
+
+describe('the book of alerts', () => {
+  it('tells alerts apart by all of their labels: a violation is over when the last of them is, whenever that is told', () => {
+    const disk = (device: string, status?: Alert['status']) => alert({ instance: '10.0.1.4:9100', device }, status);
+    const both = told(NO_ALERTS, [disk('sda'), disk('sdb')]);
+    expect(both.news.active).toMatchObject([{ target: 'kv-1:20160', message: 'alert Disk' }]);
+    const one = told(both.told, [disk('sda', 'resolved')]);
+    expect(one.news).toEqual({ active: [], cleared: [] });
+    expect(told(one.told, [disk('sdb', 'resolved')]).news.cleared).toEqual(['tikv:alert:Disk:kv-1:20160']);
+  });
+
+  it('says that over is what it never knew to fire, as the desk may know it from before', () => {
+    expect(told(NO_ALERTS, [alert({}, 'resolved')]).news).toEqual({ active: [], cleared: ['tikv:alert:Disk:-'] });
+  });
+
+  it('tells the first of a storm and counts the rest, anew when there are ten times as many', () => {
+    const first = told(NO_ALERTS, storm(60));
+    expect(first.news.active).toHaveLength(11);
+    expect(first.news.active.at(-1)?.message).toMatch(/^50 more alerts fire: Alert\d \(8\), .*, 2 more names$/);
+    expect(told(first.told, storm(90)).news.active).toHaveLength(10);
+    const larger = told(first.told, storm(9_000)).news;
+    expect(larger.active.filter(isAlertSummary)).toMatchObject([
+      { message: expect.stringMatching(/^8990 more alerts fire/) },
+    ]);
+    expect(larger.cleared).toEqual(['tikv:alert:10-more:-']);
+  });
+
+  it('has room for a critical one, and for one about another node, however many others fire', () => {
+    const late = [alert({ severity: 'high' }), alert({ instance: '10.0.1.4:9100' })];
+    const { news } = told(told(NO_ALERTS, storm(5_000)).told, late);
+    expect(news.active.map(({ severity, target }) => [severity, target])).toEqual([
+      ['high', null],
+      ['critical', 'kv-1:20160'],
+    ]);
+  });
+
+  it('is bounded, and empty when all is over', () => {
+    const full = told(NO_ALERTS, storm(MAX_FIRING + 5_000));
+    expect(full.told.firing.size).toBe(MAX_FIRING);
+    const { news, told: empty } = told(full.told, storm(MAX_FIRING + 5_000, 'resolved'));
+    expect([empty.firing.size, empty.told.size]).toEqual([0, 0]);
+    expect(news.active).toEqual([]);
+  });
+
+  it('leaves a desk with exactly what fires, in whatever order it comes, and repeats change nothing', () => {
+    const some = fc.array(
+      fc.record({
+        status: fc.constantFrom('firing' as const, 'resolved' as const),
+        alertname: fc.constantFrom('A', 'B'),
+        instance: fc.constantFrom('10.0.1.4:1', '10.0.9.9:1'),
+        device: fc.constantFrom('sda', 'sdb'),
+      }),
+      { maxLength: 12 },
+    );
+    fc.assert(
+      fc.property(some, (steps) => {
+        let book = NO_ALERTS;
+        const desk = new Set<string>();
+        const firing = new Map<string, string>();
+        for (const { status, ...labels } of steps) {
+          const next = told(book, [alert(labels, status)]);
+          book = next.told;
+          for (const { fingerprint } of next.news.active) desk.add(fingerprint);
+          for (const print of next.news.cleared) desk.delete(print);
+          const key = `${labels.alertname}${labels.instance}${labels.device}`;
+          const print = `tikv:alert:${labels.alertname}:${labels.instance === '10.0.1.4:1' ? 'kv-1:20160' : '10.0.9.9:1'}`;
+          if (status === 'firing') firing.set(key, print);
+          else firing.delete(key);
+          expect([...desk].sort()).toEqual([...new Set(firing.values())].sort());
+        }
+      }),
+      { seed: 7 },
+    );
+  });
+});
+
+describe('a storm on the desk', () => {
+  const dead = {
+    ...{ invariant: 'store-up', target: 'tikv-2', severity: 'critical', message: 'tikv-2 is down', since: AT },
+    fingerprint: 'tikv:store-up:tikv-2',
+  } as const;
+  const report = { subject: 'tikv', watch: 'w', seq: 1, at: AT, active: [dead], suspect: [], judged: [] };
+  const ticketWith = (count: number) => {
+    const { active } = told(NO_ALERTS, storm(count)).news;
+    return { id: ticketId('tikv', 1), openedAt: AT, target: null, active };
+  };
+
+  it('does not take a dead store in, which gets a ticket of its own', () => {
+    const { open, attach } = correlate([ticketWith(1_000)], report);
+    expect(open).toEqual([{ target: 'tikv-2', violations: [dead] }]);
+    expect(attach).toEqual([]);
+  });
+
+  it('is none when there are a few symptoms: they are of one event', () => {
+    expect(correlate([ticketWith(3)], report).attach).toEqual([{ ticket: 'tikv/1', violations: [dead] }]);
+  });
+});

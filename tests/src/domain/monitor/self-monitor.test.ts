@@ -1,0 +1,34 @@
+import { describe, expect, it } from '@jest/globals';
+import { detectUnmonitored, diffSelfProblems, type SelfProblem } from '../../../../src/domain/monitor/self-monitor.js';
+
+const NOW = 1_000_000;
+const watch = (...of: string[]): SelfProblem => ({ about: 'watch', of, text: 'not watched' });
+
+describe('what is not watched', () => {
+  it('is told by name once there is no sample for too long, and nobody else is', () => {
+    const last = new Map([
+      ['east', NOW - 41_000],
+      ['west', NOW - 39_000],
+    ]);
+    expect(detectUnmonitored(last, NOW)).toMatchObject({
+      about: 'watch',
+      of: ['east'],
+      text: expect.stringMatching(/^1 of 2 subjects not watched: east\n/),
+    });
+    expect(detectUnmonitored(last, NOW - 10_000)).toBeNull();
+  });
+
+  it('is told in one line however much it is', () => {
+    const last = new Map(Array.from({ length: 150 }, (_, i) => [`c${i}`, 0] as const));
+    expect(detectUnmonitored(last, NOW)?.text).toMatch(/^150 of 150 .* c19, 130 more\n/);
+  });
+});
+
+describe('people', () => {
+  it('hear of a trouble once, again when there is more of it, and that it is over', () => {
+    expect(diffSelfProblems([], [watch('east')]).begun).toHaveLength(1);
+    expect(diffSelfProblems([watch('east', 'west')], [watch('east')])).toEqual({ begun: [], over: [] });
+    expect(diffSelfProblems([watch('east')], [watch('east', 'west')]).begun).toHaveLength(1);
+    expect(diffSelfProblems([watch('east')], [])).toEqual({ begun: [], over: [watch('east')] });
+  });
+});

@@ -1,0 +1,32 @@
+import { describe, expect, it } from '@jest/globals';
+import { describeWaitReason } from '../../../../src/domain/render/wait-reason.js';
+import type { Ticket } from '../../../../src/domain/ticket/ticket.js';
+import { appendTimelineEvent, EMPTY_TIMELINE, type TimelineEventData } from '../../../../src/domain/ticket/timeline.js';
+import { archivedKill, KILLED_STORE } from '../../../support/killed-store.js';
+
+/** The ticket while it carries out its plan, after these events. */
+function acting(...happenings: readonly TimelineEventData[]): Ticket {
+  const trail = happenings.reduce(
+    (sum, next) => appendTimelineEvent(sum, KILLED_STORE.filedAt, next).trail,
+    EMPTY_TIMELINE,
+  );
+  return { ...archivedKill().ticket, phase: 'remediating', trail };
+}
+
+const shut: TimelineEventData = { type: 'gate', granted: false, reason: 'frozen by ana: new racks' };
+const open: TimelineEventData = { type: 'gate', granted: true, reason: 'lease on tikv-0' };
+const permitted: TimelineEventData = {
+  ...{ type: 'moved', from: 'proposing', to: 'remediating', why: 'permitted', because: 'pre-approved' },
+};
+
+describe('a ticket that carries out its plan', () => {
+  it('waits for the gate while that holds its next step, and says why', () => {
+    expect(describeWaitReason(acting(permitted, shut))).toBe('the gate: frozen by ana: new racks');
+    expect(describeWaitReason(acting(permitted, open, shut))).toBe('the gate: frozen by ana: new racks');
+  });
+
+  it('waits for a command once it is let through, and when it comes again after the gate stayed shut', () => {
+    expect(describeWaitReason(acting(permitted, shut, open))).toBe('a command');
+    expect(describeWaitReason(acting(permitted, shut, permitted))).toBe('a command');
+  });
+});

@@ -1,0 +1,148 @@
+import { writeFileSync } from 'node:fs';
+import { mkdtemp, rm, stat } from 'node:fs/promises';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { afterAll, beforeAll, describe, expect, it } from '@jest/globals';
+import type { ArchivedTicket } from '../../../src/evidence/archive.js';
+import { createArchive } from '../../../src/evidence/archive.js';
+import { createFileStore } from '../../../src/evidence/file-store.js';
+import { openStore, STORE_FILE } from '../../../src/evidence/home.js';
+import type { ObjectStore } from '../../../src/evidence/object-store.js';
+import { type Bucket, openBucket, parseBucketUrl } from '../../../src/evidence/s3.js';
+import { createSpendingJournal, type SpendingEntry } from '../../../src/evidence/spending-journal.js';
+import { refusingServer } from '../../support/http-server.js';
+import { KILLED_STORE } from '../../support/killed-store.js';
+import { type S3Server, startSeaweedFs } from '../../support/seaweedfs.js';
+import { withHome } from './home.js';
+
+let server: S3Server;
+let folder: string;
+const before = { ...process.env };
+beforeAll(async () => {
+  server = await startSeaweedFs();
+  folder = await mkdtemp(join(tmpdir(), 'medic-objects-'));
+  Object.assign(process.env, server.keys);
+}, 240_000);
+afterAll(async () => {
+  process.env = before;
+  await server.stop();
+  await rm(folder, { recursive: true, force: true });
+});
+
+const PLACES = {
+  'a folder': () => folder,
+  'a bucket': () => `s3://medic/a%20team?endpoint=${server.endpoint}`,
+};
+
+describe.each(Object.entries(PLACES))('objects in %s', (_, placeOf) => {
+  let objects: ObjectStore;
+  beforeAll(() => {
+    objects = openStore(placeOf());
+  });
+
+  it('are read as they were written last', async () => {
+    await objects.write('tickets/tikv-1.md', 'first');
+    await objects.write('tickets/tikv-1.md', Buffer.from([0, 255, 10]));
+    expect(await objects.read('tickets/tikv-1.md')).toEqual(Buffer.from([0, 255, 10]));
+    expect(await objects.has('tickets/tikv-1.md')).toBe(true);
+  });
+
+  it('are `null` where there is none', async () => {
+    expect(await objects.read('tickets/tikv-9.md')).toBeNull();
+    expect(await objects.has('tickets/tikv-9.md')).toBe(false);
+    expect(await objects.list('nothing')).toEqual([]);
+  });
+
+  it('are created by one of several who try', async () => {
+    const tries = await Promise.all(['a', 'b', 'c', 'd'].map((who) => objects.create('journal/key/started', who)));
+    expect(tries.filter((isFirst) => isFirst)).toHaveLength(1);
+    const winner = 'abcd'[tries.indexOf(true)];
+    expect(String(await objects.read('journal/key/started'))).toBe(winner);
+    expect(await objects.create('journal/key/started', 'later')).toBe(false);
+  });
+
+  it('are listed without those of folders below, with names as they are', async () => {
+    for (const name of ['list/a+b & c.json', 'list/tikv-1.json', 'list/earlier/tikv-1.json'])
+      await objects.write(name, 'x');
+    expect((await objects.list('list')).filter((name) => name !== 'earlier').sort()).toEqual([
+      'a+b & c.json',
+      'tikv-1.json',
+    ]);
+  });
+
+  it('get a second name, which stays when the first is written anew', async () => {
+    await objects.write('second/now', 'before');
+    await objects.link('second/now', 'second/earlier/then');
+    await objects.write('second/now', 'after');
+    await objects.link('second/now', 'second/earlier/then');
+    await objects.link('second/missing', 'second/earlier/missing');
+    expect(String(await objects.read('second/earlier/then'))).toBe('before');
+    expect(await objects.has('second/earlier/missing')).toBe(false);
+  });
+});
+
+describe('a home that shares its store', () => {
+  const sharing = (use: (first: string, second: string) => Promise<void>): Promise<void> =>
+    withHome((first) =>
+      withHome(async (second) => {
+        for (const home of [first, second])
+          writeFileSync(join(home, STORE_FILE), `s3://medic/shared?endpoint=${server.endpoint}\n`);
+        await use(first, second);
+      }),
+    );
+
+  it('has the evidence, the tickets and the spendings of the other one, and none of its own', async () => {
+    await sharing(async (first, second) => {
+      const { sha256 } = await createFileStore({ home: first }).put('exit 137');
+      expect(await createFileStore({ home: second }).get(sha256)).toBe('exit 137');
+      const archived = { ticket: { id: KILLED_STORE.id }, closedAt: KILLED_STORE.filedAt, phase: 'resolved' };
+      await createArchive({ home: first }).save({ ...archived, trail: [], report: '#', history: '{}' } as never);
+      expect((await createArchive({ home: second }).load(KILLED_STORE.id)) as ArchivedTicket).toMatchObject(archived);
+      expect(await createArchive({ home: second }).nextNumber('tikv')).toBe(8);
+      const spent: SpendingEntry = { at: KILLED_STORE.filedAt, reserved: { id: 'r1' } as never };
+      await createSpendingJournal({ home: first }).write(spent);
+      expect(await createSpendingJournal({ home: second }).read(KILLED_STORE.filedAt)).toEqual([spent]);
+      await expect(stat(join(first, 'evidence'))).rejects.toMatchObject({ code: 'ENOENT' });
+    });
+  });
+});
+
+describe('a bucket', () => {
+  it('lists more objects than it names at once', async () => {
+    const bucket = parseBucketUrl(`s3://medic/many?endpoint=${server.endpoint}`, {});
+    const objects = openBucket({ ...bucket, pageSize: 2 } as Bucket, server.keys);
+    const names = ['a', 'b', 'c', 'd', 'e'];
+    for (const name of names) await objects.write(`list/${name}`, 'x');
+    expect(await objects.list('list')).toEqual(names);
+  });
+
+  it('that does not answer, or refuses, says why', async () => {
+    const at = (endpoint: string, env = {}) =>
+      openBucket(parseBucketUrl(`s3://medic?endpoint=${endpoint}`, {}) as Bucket, { ...server.keys, ...env }).read('a');
+    const { address: nobody } = await refusingServer();
+    await expect(at(`http://${nobody}`)).rejects.toMatchObject({
+      code: 'MEDIC_STORE_UNREACHABLE',
+      message: `s3://medic/a: connect ECONNREFUSED ${nobody}`,
+    });
+    await expect(at(server.endpoint, { AWS_SECRET_ACCESS_KEY: 'wrong' })).rejects.toMatchObject({
+      code: 'MEDIC_STORE_UNREACHABLE',
+      message: expect.stringMatching(/^s3:\/\/medic\/a: HTTP 403, SignatureDoesNotMatch, /),
+    });
+    await expect(at(server.endpoint, { AWS_ACCESS_KEY_ID: '' })).rejects.toMatchObject({
+      code: 'MEDIC_SECRET_MISSING',
+      message: 'the variable AWS_ACCESS_KEY_ID',
+    });
+  });
+
+  it('is named by an address; what that leaves out, the variables of other programs say', () => {
+    const env = { AWS_REGION: 'eu-west-1', AWS_ENDPOINT_URL: 'http://10.0.1.7:8333/' };
+    expect(parseBucketUrl('s3://medic', {})).toEqual({
+      ...{ bucket: 'medic', prefix: '', region: 'us-east-1', endpoint: 'https://s3.us-east-1.amazonaws.com' },
+    });
+    expect(parseBucketUrl('s3://medic/team/a/?region=x', env)).toEqual({
+      ...{ bucket: 'medic', prefix: 'team/a/', region: 'x', endpoint: 'http://10.0.1.7:8333' },
+    });
+    expect(['medic', 'http://medic', 's3:///x'].map((text) => parseBucketUrl(text, env))).toEqual([null, null, null]);
+    expect(() => openStore('medic')).toThrow('`medic` is neither an absolute folder nor `s3://bucket/prefix`');
+  });
+});

@@ -1,0 +1,57 @@
+import { createServer, type Server } from 'node:http';
+import { type AddressInfo, connect } from 'node:net';
+import { afterAll, beforeAll, describe, expect, it } from '@jest/globals';
+import { fetchExternal, getNoProxyHosts, isLoopback } from '../../../src/host/proxy-fetch.js';
+import { type Receiver, receiver } from '../../support/receiver.js';
+
+/** Addresses that the proxy was asked for; it leads all of them to one receiver. */
+const asked: string[] = [];
+let outside: Receiver;
+let proxy: Server;
+const before = { ...process.env };
+
+beforeAll(async () => {
+  outside = await receiver();
+  proxy = createServer();
+  proxy.on('connect', ({ url = '' }, socket) => {
+    asked.push(url);
+    const there = connect(Number(new URL(outside.url).port), '127.0.0.1', () => {
+      socket.write('HTTP/1.1 200 OK\r\n\r\n');
+      there.pipe(socket).pipe(there);
+    });
+    for (const end of [there, socket]) end.on('error', () => {});
+  });
+  await new Promise<void>((listening) => proxy.listen(0, '127.0.0.1', listening));
+  process.env.http_proxy = `http://127.0.0.1:${(proxy.address() as AddressInfo).port}`;
+  process.env.no_proxy = 'inside.example';
+});
+afterAll(async () => {
+  process.env = before;
+  proxy.closeAllConnections();
+  await new Promise((closed) => proxy.close(closed));
+  await outside.close();
+});
+
+describe('what is sent outside', () => {
+  it('goes through the proxy of the environment', async () => {
+    const { status } = await fetchExternal('http://hooks.example/secret', { method: 'POST', body: 'hello' });
+    expect([status, asked]).toEqual([202, ['hooks.example:80']]);
+    expect(outside.received).toMatchObject([{ path: '/secret', body: 'hello' }]);
+  });
+
+  it('goes through none on this machine', async () => {
+    const { status } = await fetchExternal(`${outside.url}/here`, { method: 'POST', body: '' });
+    expect([status, asked]).toEqual([202, ['hooks.example:80']]);
+  });
+});
+
+it('no proxy is asked for what NO_PROXY names, nor for this machine; `*` stays alone, as it counts only so', () => {
+  expect(getNoProxyHosts({ NO_PROXY: '.corp,10.0.0.1' })).toBe('.corp,10.0.0.1,localhost,127.0.0.1,[::1]');
+  expect(getNoProxyHosts({})).toBe('localhost,127.0.0.1,[::1]');
+  expect(getNoProxyHosts({ no_proxy: '*' })).toBe('*');
+});
+
+it('this machine is known by its names', () => {
+  expect(['127.0.0.1:7233', 'localhost:7233', '[::1]:7233', '127.1.2.3'].every(isLoopback)).toBe(true);
+  expect(['10.0.0.1:7233', 'localhost.example:1', 'ns.tmprl.cloud:7233'].some(isLoopback)).toBe(false);
+});

@@ -1,0 +1,50 @@
+import { describe, expect, it } from '@jest/globals';
+import { HEALTH_CHECKS } from '../../../subjects/rate-limiter/checks.js';
+import type { LimiterState } from '../../../subjects/rate-limiter/state.js';
+import { DIED, node, picture, redis, served, server, silent, tenant } from './pictures.js';
+
+const checked = (seen: LimiterState) => HEALTH_CHECKS.map((invariant) => invariant.check(seen));
+const brokenIn = (seen: LimiterState) =>
+  checked(seen).flatMap(({ invariant, broken }) =>
+    broken.map(({ target, message }) => `${invariant} ${target}: ${message}`),
+  );
+
+describe('what has to hold of a rate limiter', () => {
+  it('holds, and is known to, while all is well and a spare does not run', () => {
+    expect(brokenIn(picture())).toEqual([]);
+    expect(checked(picture()).filter(({ known }) => !known)).toEqual([]);
+  });
+
+  it.each([
+    ['let through', { over: 3 }, 'limits-kept null: let through above the limit: acme (3 calls)'],
+    ['refused', { wronglyRefused: 2 }, 'calls-admitted null: refused below the limit: acme (2 calls)'],
+    ['left without a decision', { failed: 1 }, 'calls-decided null: not decided: acme (1 calls)'],
+  ])('is broken when a client was wrongly %s, and names him', (_, troubles, words) => {
+    expect(brokenIn(picture(served([tenant('acme', troubles), tenant('birch')])))).toEqual([words]);
+  });
+
+  it('is broken by a node that is silent, and by one that was added', () => {
+    const nodes = [node('limiter-0'), silent('limiter-1', DIED), { ...silent('limiter-3', DIED), isSpare: true }];
+    expect(brokenIn(picture({ nodes }))).toEqual([
+      'node-answers limiter-1: limiter-1 does not answer (connection refused)',
+    ]);
+  });
+
+  it('is broken by slow decisions, but not on a machine that is too busy to tell', () => {
+    const slow = served([tenant('acme')], 480);
+    expect(brokenIn(picture(slow))).toEqual([
+      'decides-quickly null: 95 of 100 calls are decided within 480 ms, not 200 ms',
+    ]);
+    const unknown = checked(picture({ ...slow, redis: redis({ busy: 'this machine is too busy' }) }));
+    expect(unknown.filter(({ known }) => !known).map(({ invariant }) => invariant)).toEqual(['decides-quickly']);
+  });
+
+  it('is broken by keys that never expire, and by whatever is broken in its Redis', () => {
+    const full = server('redis-0', { keys: 1_009, expiring: 9 });
+    const refuses = { ...full, lately: { ...full.lately!, rejectedClients: 4 } };
+    expect(brokenIn(picture({ redis: redis({ servers: [refuses] }) }))).toEqual([
+      'keys-expire redis-0: 1000 keys of redis-0 never expire',
+      'takes-clients redis-0: redis-0 refused 4 clients: 9 of 200 are connected',
+    ]);
+  });
+});

@@ -1,0 +1,62 @@
+import { describe, expect, it } from '@jest/globals';
+import { type CommandOutcome, EMPTY_OUTCOME, type Host } from '../../../../src/host/host.js';
+import { observeProcesses } from '../../../../subjects/shared/processes/observe.js';
+import { createServicesManager } from '../../../../subjects/tikv/processes.js';
+
+const SERVICES = ['kv-1', 'kv-2'].map((host) => ({ node: `${host}:20160`, host, name: 'tikv-20160', sudo: false }));
+const RUNS = [
+  '  149 Ss',
+  'MainPID=149',
+  'ExecMainStartTimestamp=Thu 2026-12-24 02:37:51 UTC',
+  'Id=tikv-20160.service',
+  'LoadState=loaded',
+  'ActiveState=active',
+].join('\n');
+
+interface Printed extends Partial<CommandOutcome> {
+  readonly output?: string;
+}
+
+async function look(answers: Readonly<Record<string, Printed>>) {
+  const asked: string[] = [];
+  const hostThat = (name: string, { output = '', ...outcome }: Printed): Host => ({
+    name,
+    run: async ({ sink }) => {
+      asked.push(name);
+      sink?.(Buffer.from(output));
+      return { ...EMPTY_OUTCOME, exitCode: 0, ...outcome };
+    },
+  });
+  const statusOf = await observeProcesses({
+    manager: createServicesManager(() => SERVICES),
+    hosts: new Map(Object.entries(answers).map(([name, printed]) => [name, hostThat(name, printed)])),
+    otherwise: 'nobody can be asked',
+    clock: () => 0,
+    timeoutMs: 1_000,
+  });
+  return { asked, statusOf };
+}
+
+describe('a look at the processes of all hosts', () => {
+  it('asks each host once, and tells what none could say', async () => {
+    const failure = 'ssh: connection refused';
+    const { asked, statusOf } = await look({ 'kv-1': { output: RUNS }, 'kv-2': { exitCode: null, failure } });
+    expect(asked).toEqual(['kv-1', 'kv-2']);
+    expect(statusOf('kv-1:20160')).toMatchObject({
+      known: true,
+      value: { state: 'running', pid: 149 },
+      source: 'kv-1',
+    });
+    expect(statusOf('kv-2:20160')).toMatchObject({ known: false, reason: failure });
+    expect(statusOf('kv-3:20160')).toMatchObject({ known: false, reason: 'nobody can be asked' });
+  });
+
+  it('takes an answer from systemd 231 and 232, which fail because they do not count restarts', async () => {
+    const { statusOf } = await look({
+      'kv-1': { output: RUNS, exitCode: 1 },
+      'kv-2': { exitCode: 1, output: 'denied' },
+    });
+    expect(statusOf('kv-1:20160')).toMatchObject({ known: true });
+    expect(statusOf('kv-2:20160')).toMatchObject({ known: false, reason: 'exit 1: denied' });
+  });
+});

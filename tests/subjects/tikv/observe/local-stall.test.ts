@@ -1,0 +1,137 @@
+import { describe, expect, it } from '@jest/globals';
+import { totalStallMs } from '../../../../src/host/responsive-clock.js';
+import { HEALTH_CHECKS } from '../../../../subjects/tikv/checks.js';
+import { discountLocalStall, isSomethingDown } from '../../../../subjects/tikv/observe/local-stall.js';
+import type { TikvState } from '../../../../subjects/tikv/state.js';
+import { until } from '../../../support/until.js';
+import {
+  died,
+  fact,
+  healthy,
+  justKilled,
+  nothing,
+  pdUnreadable,
+  reach,
+  withPd,
+  withStore,
+  witness,
+} from '../pictures.js';
+
+const SILENT = reach({ kind: 'silent', afterMs: 900, connected: true });
+
+const seenAfter = (state: TikvState, lostMs: number): TikvState => ({
+  ...state,
+  vitals: discountLocalStall(state.vitals, { lostMs, requestMs: 900 }),
+});
+
+const broken = (state: TikvState) =>
+  HEALTH_CHECKS.map((invariant) => invariant.check(state)).flatMap((check) =>
+    check.broken.map(({ target }) => `${check.invariant} ${target ?? '-'}`),
+  );
+
+describe('a process that stood still itself', () => {
+  const frozen = withStore(healthy(), 'tikv-1', { reach: SILENT });
+
+  it('does not take its own delay for the silence of a store', () => {
+    expect(broken(seenAfter(frozen, 100))).toEqual(['store-reachable tikv-1']);
+    expect(broken(seenAfter(frozen, 400))).toEqual([]);
+    expect(seenAfter(frozen, 400).vitals.stores[1]!.reach).toMatchObject({
+      known: false,
+      reason: 'Medic itself stood still for 400 ms meanwhile',
+    });
+  });
+
+  it('still believes a refused connection', () => {
+    expect(broken(seenAfter(justKilled(), 400))).toEqual(['store-reachable tikv-2']);
+  });
+
+  it('does not conclude that PD has no quorum from members that it may have failed to ask', () => {
+    const blind = ['pd-0', 'pd-1', 'pd-2'].reduce(
+      (state, name) => withPd(state, name, { reach: SILENT, quorum: nothing }),
+      healthy({ leadership: nothing }),
+    );
+    expect(broken(seenAfter(blind, 100))).toContain('pd-quorum pd');
+    expect(broken(seenAfter(blind, 400))).toEqual([]);
+    expect(broken(seenAfter(pdUnreadable(), 400))).toEqual(['pd-quorum pd']);
+  });
+
+  it('does not count what its own probe gave up meanwhile', () => {
+    const probe = fact({ regionsOk: 20, regionsFailed: 4, errors: {}, p50Ms: 2, p99Ms: 9, byStore: {} });
+    expect(broken(seenAfter(healthy({ probe }), 400))).toEqual([]);
+  });
+});
+
+describe('a machine that is too busy', () => {
+  const busy = 'this machine is too busy: everything takes 4.2 times as long';
+  const late = (state: TikvState): TikvState => ({
+    ...state,
+    vitals: discountLocalStall(state.vitals, { lostMs: 0, requestMs: 900, busy }),
+    ...(isSomethingDown(state.vitals) ? {} : { late: busy }),
+  });
+  const noLeader = fact({ healthy: false, reason: 'RAFT NO LEADER' });
+  const quorumLost = (process = witness()) =>
+    ['pd-0', 'pd-1'].reduce(
+      (state, name) => withPd(state, name, { quorum: noLeader, witness: process }),
+      healthy({ leadership: nothing }),
+    );
+
+  it('does not say that PD of a lab beside it has no quorum', () => {
+    expect(broken(quorumLost())).toContain('pd-quorum pd');
+    expect(broken(late(quorumLost()))).toEqual([]);
+    const quorum = HEALTH_CHECKS.find(({ name }) => name === 'pd-quorum')!;
+    expect(quorum.check(late(quorumLost()))).toEqual({ invariant: 'pd-quorum', known: false, broken: [], late: true });
+  });
+
+  it('says it when the processes have ended by the word of their host', () => {
+    expect(broken(late(quorumLost(died())))).toContain('pd-quorum pd');
+  });
+
+  it('says of what it cannot tell that it is late, and of nothing else', () => {
+    const reachable = HEALTH_CHECKS.find(({ name }) => name === 'store-reachable')!;
+    const told = (state: TikvState) => reachable.check(late(state));
+    expect(told(withStore(healthy(), 'tikv-1', { reach: SILENT }))).toMatchObject({ unjudged: ['tikv-1'], late: true });
+    expect(told(withStore(healthy(), 'tikv-1', { reach: nothing }))).not.toHaveProperty('late');
+  });
+
+  it('believes the silence of a store that its host calls frozen, and no other', () => {
+    const silent = withStore(healthy(), 'tikv-1', { reach: SILENT });
+    expect(broken(late(silent))).toEqual([]);
+    const frozen = withStore(healthy(), 'tikv-1', { reach: SILENT, witness: witness({ state: 'paused' }) });
+    expect(broken(late(frozen))).toEqual(['store-reachable tikv-1']);
+  });
+
+  it('does not blame a leader of PD that it could not ask in time', () => {
+    const unheard = healthy({ leadership: nothing });
+    expect(broken(unheard)).toContain('pd-quorum pd');
+    expect(broken({ ...unheard, vitals: late(unheard).vitals })).toEqual([]);
+  });
+
+  it('still says that all is well', () => {
+    expect(HEALTH_CHECKS.map((invariant) => invariant.check(late(healthy())))).toEqual(
+      HEALTH_CHECKS.map((invariant) => invariant.check(healthy())),
+    );
+  });
+});
+
+describe('the stall counter', () => {
+  it('includes a stall both before and after the next tick', async () => {
+    const beforeMs = totalStallMs();
+    const blockedAt = performance.now();
+    while (performance.now() - blockedAt < 300);
+    expect(totalStallMs() - beforeMs).toBeGreaterThan(200);
+    await until('the late tick came', () => (performance.now() - blockedAt > 360 ? true : undefined));
+    expect(totalStallMs() - beforeMs).toBeGreaterThan(200);
+  });
+});
+
+describe('what clients tell on a busy machine', () => {
+  const usual = { served: 50, failed: 0, p50Ms: 3, p99Ms: 9 };
+  it.each([
+    ['is believed of a store that serves nobody', { served: 0, failed: 0, p50Ms: null, p99Ms: null }, true],
+    ['is doubted of a slow one', { ...usual, p50Ms: 90 }, false],
+    ['is doubted of one whose few requests fail', { ...usual, served: 2, failed: 2 }, false],
+  ])('%s', (_, now, isKnown) => {
+    const vitals = { ...healthy().vitals, clients: fact({ 'tikv-0': { now, usual } }) };
+    expect(discountLocalStall(vitals, { lostMs: 0, requestMs: 900, busy: 'too busy' }).clients.known).toBe(isKnown);
+  });
+});

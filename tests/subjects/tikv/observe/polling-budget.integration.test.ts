@@ -1,0 +1,158 @@
+import { afterEach, describe, expect, it } from '@jest/globals';
+import { gap } from '../../../../src/domain/monitor/reading.js';
+import type { SubjectObserver } from '../../../../src/subject/protocol.js';
+import { createTikvObserver } from '../../../../subjects/tikv/observe/observer.js';
+import { computePollingBudget, PD_REQUESTS_PER_SECOND } from '../../../../subjects/tikv/observe/polling-budget.js';
+import { createPortMemory } from '../../../../subjects/tikv/observe/port-memory.js';
+import { PROFILES } from '../../../../subjects/tikv/profiles.js';
+import { findStore } from '../../../../subjects/tikv/state/lookup.js';
+import type { TikvState } from '../../../../subjects/tikv/state.js';
+import { refusingServer } from '../../../support/http-server.js';
+import { type RecordedPd, startRecordedPd } from '../../../support/recorded-pd.js';
+
+const { sampleMs } = PROFILES.real.watch;
+const open: { close(): Promise<void> }[] = [];
+
+afterEach(async () => {
+  for (const one of open.splice(0)) await one.close();
+});
+
+interface Watched {
+  readonly pd: RecordedPd;
+  readonly observer: SubjectObserver<TikvState>;
+  /** Looks as the patrol does, without its waiting; the time is counted, not spent. */
+  samples(count: number): Promise<TikvState>;
+}
+
+async function watched({ members = 3, dead = 0 }: { members?: number; dead?: number } = {}): Promise<Watched> {
+  const names = Array.from({ length: members }, (_, index) => `pd${index}`);
+  const pd = await startRecordedPd(names);
+  const refusing = await refusingServer();
+  let now = Date.parse('2026-11-30T12:02:30.000Z');
+  const observer = createTikvObserver({
+    inventory: {
+      subject: 'tikv',
+      pd: pd.members.map((member, index) => (index < dead ? { ...member, clientUrl: refusing.origin } : member)),
+      stores: pd.stores.map(({ address }, index) => ({
+        name: `tikv${index}`,
+        address: refusing.address,
+        statusAddress: index === 3 ? refusing.address : address,
+      })),
+    },
+    profile: PROFILES.real,
+    askHosts: async () => () => gap('not available', { at: '', source: 'test' }),
+    probe: { reading: () => gap('no probe here', { at: '', source: 'test' }) },
+    clock: () => now,
+    ports: createPortMemory(() => now),
+    gently: computePollingBudget(PROFILES.real, { members, endpoints: pd.members.map(({ clientUrl }) => clientUrl) }),
+  });
+  open.push(observer, pd);
+  return {
+    pd,
+    observer,
+    samples: async (count) => {
+      for (let left = count; left > 1; left -= 1) {
+        await observer.observe('vitals');
+        now += sampleMs;
+      }
+      const state = await observer.observe('vitals');
+      now += sampleMs;
+      return state;
+    },
+  };
+}
+
+const THREE_MINUTES = 180_000 / sampleMs;
+const A_MINUTE = THREE_MINUTES / 3;
+const MOST = (PD_REQUESTS_PER_SECOND * THREE_MINUTES * sampleMs) / 1_000;
+
+describe('a cluster that others live from', () => {
+  it.each([3, 7])('with %d members of PD is asked at most two things a second', async (members) => {
+    const { pd, samples } = await watched({ members });
+    await samples(THREE_MINUTES);
+    expect(pd.requests()).toBeGreaterThan(THREE_MINUTES * members);
+    expect(pd.requests()).toBeLessThanOrEqual(MOST);
+  });
+
+  it('is asked no more often when PD has no leader, or when a member is dead', async () => {
+    const leaderless = await watched();
+    await leaderless.samples(2);
+    leaderless.pd.mood = 'leaderless';
+    const before = leaderless.pd.requests();
+    const state = await leaderless.samples(A_MINUTE);
+    expect(leaderless.pd.requests() - before).toBeLessThanOrEqual(MOST / 3);
+    expect(state.vitals.leadership.known).toBe(false);
+    expect(state.vitals.pd[0]).toMatchObject({
+      reach: { value: { kind: 'answers', status: 200 } },
+      quorum: { value: { healthy: false, reason: 'RAFT NO LEADER' } },
+    });
+
+    const lame = await watched({ dead: 1 });
+    await lame.samples(A_MINUTE);
+    expect(lame.pd.requests()).toBeLessThanOrEqual(MOST / 3);
+  });
+
+  it('has its stores looked at in turns when there are hundreds of clusters, as when it has hundreds of stores', () => {
+    const portsMs = (stores: number, clusters: number) =>
+      computePollingBudget(PROFILES.real, { members: 3, stores, clusters, endpoints: [] }).portsMs / sampleMs;
+    expect([portsMs(3, 1), portsMs(3, 200), portsMs(3, 500), portsMs(300, 1)]).toEqual([0, 0, 2, 5]);
+  });
+
+  it('is asked for its orders in every second sample, whatever the profile', () => {
+    const everyMs = (name: 'real' | 'fast') =>
+      computePollingBudget(PROFILES[name], { members: 3, endpoints: [] }).everyMs;
+    expect([everyMs('real'), everyMs('fast')]).toEqual([7_500, 1_500]);
+  });
+
+  it('is known as well as a lab, with the time of each answer', async () => {
+    const { observer, pd, samples } = await watched();
+    const first = await samples(1);
+    expect(first.vitals.leadership).toMatchObject({ value: { leader: 'pd1', members: ['pd0', 'pd2', 'pd1'] } });
+    const { regions, scheduling } = (await samples(1)).vitals;
+    expect([regions.total, scheduling.schedulers].map(({ observedAt }) => observedAt)).toEqual(
+      [first.vitals.regions.total, first.vitals.scheduling.schedulers].map(({ observedAt }) => observedAt),
+    );
+    expect((await samples(2)).vitals.regions.total.observedAt > first.vitals.regions.total.observedAt).toBe(true);
+    expect((await observer.observe('placement')).placement.known).toBe(true);
+    expect(pd.paths()['/pd/api/v1/regions']).toBeUndefined();
+  });
+
+  it('is asked anew for a ticket, as something is about to rest on the answer', async () => {
+    const { observer, pd, samples } = await watched();
+    const first = await samples(1);
+    pd.instead.set('/pd/api/v1/schedulers', ['shuffle-leader-scheduler']);
+    pd.instead.set('/pd/api/v1/regions/count', { count: 7, regions: null });
+    expect((await samples(1)).vitals.scheduling.schedulers).toEqual(first.vitals.scheduling.schedulers);
+    const { regions, scheduling, pd: members } = (await observer.observe('placement')).vitals;
+    expect(scheduling.schedulers).toMatchObject({ value: ['shuffle-leader-scheduler'] });
+    expect(regions.total).toMatchObject({ value: 7 });
+    expect(members[0]!.startedAt.observedAt > first.vitals.pd[0]!.startedAt.observedAt).toBe(true);
+  });
+
+  it('is never asked for a list of regions to count them, and for the metrics of its leader once a minute', async () => {
+    const { pd, samples } = await watched();
+    const { regions } = (await samples(THREE_MINUTES)).vitals;
+    expect(regions).toMatchObject({
+      total: { value: 28 },
+      withLeader: { value: 28 },
+      pendingPeer: { value: 0, source: 'pd1 GET /metrics' },
+      downPeer: { value: 0 },
+      missingPeer: { value: 0 },
+    });
+    expect(Object.keys(pd.paths()).filter((path) => /regions(\/check|$)/.test(path))).toEqual([]);
+    expect(pd.paths()['/metrics']).toBe(3);
+  });
+
+  it('is not said to be broken where a port was never open to us', async () => {
+    const { samples, pd } = await watched();
+    const reach = (state: TikvState, name: string) => findStore(state, name)?.reach;
+    const state = await samples(1);
+    expect(reach(state, 'tikv3')).toMatchObject({
+      known: false,
+      reason: 'not available: it has never answered from where Medic runs',
+    });
+    expect(reach(state, 'tikv0')).toMatchObject({ known: true });
+    await pd.stores[0]!.close();
+    expect(reach(await samples(1), 'tikv0')).toMatchObject({ known: true, value: { kind: 'refused' } });
+  });
+});

@@ -1,0 +1,37 @@
+import { describe, expect, it } from '@jest/globals';
+import { selectVerificationUnits } from '../../../../subjects/tikv/observe/verification-units.js';
+
+const PD = ['pd-0', 'pd-1', 'pd-2'];
+const NODES = [...PD, ...Array.from({ length: 300 }, (_, at) => `tikv-${at}`)];
+
+function asked(cause: string, silent: readonly string[] = []) {
+  const [kind = '', target = ''] = cause.split('/');
+  const { processes, hosts } = selectVerificationUnits(
+    { class: kind, target },
+    {
+      units: NODES.map((node) => ({ node, host: node, name: 'unit', sudo: true })),
+      inventory: { pd: PD.map((name) => ({ name, clientUrl: '' })) },
+      answering: new Set(NODES.filter((node) => !silent.includes(node))),
+    },
+  );
+  return [processes, hosts].map((units) => units.map(({ node }) => node));
+}
+
+describe('a proof in a cluster of 300 stores', () => {
+  it.each([
+    ['process-dead/tikv-7', ['tikv-7'], []],
+    ['pd-quorum-lost/pd', PD, []],
+    ['foreign-scheduler/tikv-7', [...PD, 'tikv-7'], []],
+    ['link-flapping/tikv-7', ['tikv-7'], ['tikv-7']],
+    ['slow-queue/tikv-7', ['tikv-7'], ['tikv-7', ...PD]],
+  ])('of %s asks about the processes of %j and the hosts of %j', (cause, ...both) => {
+    expect(asked(cause)).toEqual(both);
+  });
+
+  it('asks about a process that does not answer, and compares round trips with others', () => {
+    expect(asked('packet-filter/tikv-7', ['pd-0'])).toEqual([
+      ['pd-0', 'tikv-7'],
+      ['tikv-7', 'pd-1', 'pd-2', 'tikv-0'],
+    ]);
+  });
+});

@@ -1,0 +1,20 @@
+import { describe, expect, it } from '@jest/globals';
+import { describeMixedVersions } from '../../../../subjects/tikv/state/maintenance.js';
+import { healthy, leadership, pdStore, withStore } from '../pictures.js';
+
+const versions = (ofPd: string, ...ofStores: string[]) =>
+  ofStores.reduce(
+    (state, version, i) => withStore(state, `tikv-${i}`, { pd: pdStore(`${i + 1}`, { version }) }),
+    healthy({ leadership: leadership({ version: ofPd }) }),
+  );
+
+describe('an upgrade that is not finished', () => {
+  it('shows in stores that differ among themselves, or from PD by more than a patch', () => {
+    expect(describeMixedVersions(versions('v8.5.5', '8.5.5', '8.5.8', '8.5.8', '8.5.8'))).toEqual(['8.5.5', '8.5.8']);
+    expect(describeMixedVersions(versions('v8.5.5', '7.5.1', '7.5.1', '7.5.1', '7.5.1'))).toEqual(['7.5.1', '8.5.5']);
+  });
+
+  it('does not show in another patch of PD, with which clusters run for good', () => {
+    expect(describeMixedVersions(versions('v8.5.5', '8.5.8', '8.5.8', '8.5.8', '8.5.8'))).toEqual([]);
+  });
+});

@@ -1,0 +1,10 @@
+import type { DispatcherState } from '../src/domain/dispatch/dispatcher.js';
+import type { Instant } from '../src/domain/ids.js';
+
+/** The desk as its parts see it. */
+export interface DispatcherContext {
+  readonly subject: string;
+  readonly get: () => DispatcherState;
+  readonly update: (change: (desk: DispatcherState) => DispatcherState) => void;
+  readonly now: () => Instant;
+}

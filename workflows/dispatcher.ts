@@ -1,0 +1,269 @@
+import {
+  allHandlersFinished,
+  condition,
+  continueAsNew,
+  defineQuery,
+  defineSignal,
+  defineUpdate,
+  ParentClosePolicy,
+  setCurrentDetails,
+  setHandler,
+  startChild,
+  workflowInfo,
+} from '@temporalio/workflow';
+import {
+  correlate,
+  type Dispatch,
+  type OpenTicket,
+  withoutViolations,
+  withViolations,
+} from '../src/domain/dispatch/correlation.js';
+import {
+  closeTicket,
+  createDispatcherState,
+  type DispatcherState,
+  type Freeze,
+  findRecurredTicket,
+  getMaintenanceState,
+  grantLease,
+  isFlapping,
+  isOutdated,
+  type LeaseRelease,
+  type LeaseRequest,
+  type LeaseResponse,
+  listOpenTickets,
+  pruneDispatcherState,
+  releaseLease,
+  reopenTicket,
+  summarizeReport,
+  type Unfreeze,
+} from '../src/domain/dispatch/dispatcher.js';
+import type {
+  EndMaintenanceRequest,
+  MaintenanceRequest,
+  MaintenanceWindow,
+} from '../src/domain/dispatch/maintenance.js';
+import { type Instant, instant, type TicketId, ticketId, ticketWorkflowId } from '../src/domain/ids.js';
+import type { Report, Violation } from '../src/domain/monitor/violation.js';
+import { escapeMarkdown } from '../src/domain/text/markdown.js';
+import type { NewTicketInput } from '../src/domain/ticket/ticket.js';
+import { bookkeepingActivities } from './activity-options.js';
+import {
+  type DispatcherHolds,
+  type DispatcherInput,
+  MEMO_KEYS,
+  MESSAGES,
+  QUERIES,
+  type TicketClosed,
+  type TicketInput,
+  type TicketReopened,
+  type ViolationUpdate,
+} from './contract.js';
+import type { DispatcherContext } from './dispatcher-context.js';
+import { handleUnfreezeSignal, unfreeze } from './freeze.js';
+import {
+  closeExpiredWindows,
+  endMaintenanceWindow,
+  filterSuppressedViolations,
+  getCorrelationRules,
+  openMaintenanceWindow,
+  refuseMisshapen,
+  validateWindowEnd,
+  waitUntilWokenOrWindowEnds,
+} from './maintenance.js';
+import { createMemoWriter } from './memo.js';
+import { signalWorkflow } from './signal-workflow.js';
+import { buildTicketStartOptions } from './ticket-start.js';
+
+const reportSignal = defineSignal<[Report]>(MESSAGES.report);
+const closedSignal = defineSignal<[TicketClosed]>(MESSAGES.closed);
+const reopenedSignal = defineSignal<[TicketReopened]>(MESSAGES.reopened);
+const freezeSignal = defineSignal<[Omit<Freeze, 'at'>]>(MESSAGES.freeze);
+const unfreezeSignal = defineSignal<[Unfreeze]>(MESSAGES.unfreeze);
+const unfreezeUpdate = defineUpdate<string, [Unfreeze]>(MESSAGES.unfreeze);
+const releaseSignal = defineSignal<[LeaseRelease]>(MESSAGES.release);
+const leaseUpdate = defineUpdate<LeaseResponse, [LeaseRequest]>(MESSAGES.lease);
+const maintainUpdate = defineUpdate<MaintenanceWindow, [MaintenanceRequest]>(MESSAGES.maintain);
+const endMaintenanceUpdate = defineUpdate<MaintenanceWindow, [EndMaintenanceRequest]>(MESSAGES.endMaintenance);
+const dispatcherQuery = defineQuery<DispatcherState>(QUERIES.desk);
+
+const now = (): Instant => instant(Date.now());
+
+/**
+ * The dispatcher of one subject. Single-threaded, so the only place that dedupes: it numbers tickets, starts them,
+ * gives them what belongs to them, and grants the right to act. Reports are handled one after the other; a repeated
+ * or late one of the same watch changes nothing, because each tells the whole truth.
+ */
+export async function desk(input: DispatcherInput): Promise<void> {
+  let state = input.carried?.state ?? createDispatcherState(input.firstNumber);
+  const waiting: (Report | TicketClosed)[] = [];
+  const list = createMemoWriter(MEMO_KEYS.desk);
+  const show = () => {
+    setCurrentDetails(describeDispatcher(state));
+    const holds: DispatcherHolds = { back: state.frozen !== null || getMaintenanceState(state).open.length > 0 };
+    list(holds);
+  };
+  const update = (change: (desk: DispatcherState) => DispatcherState) => {
+    state = change(state);
+    show();
+  };
+
+  setHandler(reportSignal, (message) => void waiting.push(message));
+  setHandler(closedSignal, (message) => void waiting.push(message));
+  setHandler(reopenedSignal, (message) => update((desk) => reopenTicket(desk, message)));
+  setHandler(freezeSignal, ({ by, reason }) => update((desk) => ({ ...desk, frozen: { by, reason, at: now() } })));
+  setHandler(releaseSignal, (given) => update((desk) => releaseLease(desk, given)));
+  setHandler(leaseUpdate, (request) => {
+    const granted = grantLease(state, request, now());
+    update(() => granted.desk);
+    return granted.answer;
+  });
+  const books: DispatcherContext = { subject: input.subject, get: () => state, update, now };
+  setHandler(unfreezeSignal, (request) => handleUnfreezeSignal(books, request), {
+    description: 'The same for tools that can only signal; what does not count stands in the details.',
+  });
+  setHandler(unfreezeUpdate, (request) => unfreeze(books, request), { description: 'Let it be acted on again.' });
+  setHandler(maintainUpdate, (request) => openMaintenanceWindow(books, request), {
+    validator: (request) => refuseMisshapen(books, request),
+    description: 'A time in which what is violated is recorded, not filed, and nothing acts.',
+  });
+  setHandler(endMaintenanceUpdate, (end) => endMaintenanceWindow(books, end), {
+    validator: (end) => validateWindowEnd(books, end),
+    description: 'End a maintenance window; what is still violated is filed.',
+  });
+  setHandler(dispatcherQuery, () => state, {
+    description: 'Open tickets, lease, freeze and recent acts of this subject.',
+  });
+
+  show();
+  while (!workflowInfo().continueAsNewSuggested || waiting.length > 0) {
+    await waitUntilWokenOrWindowEnds(books, () => waiting.length > 0 || workflowInfo().continueAsNewSuggested);
+    const left = closeExpiredWindows(books);
+    if (left) await applyDispatch({ input, books }, { dispatch: left, at: now() });
+    for (const message of waiting.splice(0)) {
+      if ('watch' in message) await handleReport({ input, books }, message);
+      else update((desk) => closeTicket(desk, message));
+    }
+  }
+  await condition(allHandlersFinished);
+  await continueAsNew<typeof desk>({ ...input, carried: { v: 1, state } });
+}
+
+/** The desk as one report's handling sees it; leases may change it in between. */
+interface ReportContext {
+  readonly input: DispatcherInput;
+  readonly books: DispatcherContext;
+}
+
+async function handleReport(handling: ReportContext, message: Report): Promise<void> {
+  const { books } = handling;
+  if (isDuplicateReport(books, message)) return;
+  const dispatch = correlate(books.get().tickets, filterSuppressedViolations(books, message), getCorrelationRules());
+  await applyDispatch(handling, { dispatch, at: message.at });
+  books.update((desk) => pruneDispatcherState(desk, now()));
+}
+
+async function applyDispatch(
+  handling: ReportContext,
+  { dispatch, at }: { readonly dispatch: Dispatch; readonly at: Instant },
+): Promise<void> {
+  const { update } = handling.books;
+  for (const { ticket, violations } of dispatch.attach) {
+    update((desk) => updateTicket(desk, ticket, (open) => withViolations(open, violations)));
+    await reportViolations(handling, ticket, { at, added: violations, cleared: [] });
+  }
+  for (const { ticket, violations } of dispatch.clear) {
+    update((desk) => updateTicket(desk, ticket, (open) => withoutViolations(open, violations)));
+    await reportViolations(handling, ticket, { at, added: [], cleared: violations });
+  }
+  for (const { target, violations } of dispatch.open) await openNewTicket(handling, target, violations);
+}
+
+/** A repeated or late report of the patrol; each other one is noted. What other sources tell has no order: each is taken as it comes. */
+function isDuplicateReport({ get, update }: DispatcherContext, message: Report): boolean {
+  if (message.cleared !== undefined) return false;
+  if (isOutdated(get().lastReport, message)) return true;
+  update((desk) => ({ ...desk, lastReport: summarizeReport(message) }));
+  return false;
+}
+
+/**
+ * A quiet ticket no longer hears. One that cannot be reached has ended: by itself, and its `closed` is on the way, or
+ * somebody terminated it, which is a decision too.
+ */
+async function reportViolations({ books }: ReportContext, ticket: TicketId, sighting: ViolationUpdate): Promise<void> {
+  const { get, update } = books;
+  if (!listOpenTickets(get()).some((open) => open.id === ticket)) return;
+  if (await signalWorkflow(ticketWorkflowId(ticket), MESSAGES.sighting, sighting)) return;
+  const gone = { ticket, phase: 'gone', at: now(), fingerprints: [], target: null };
+  update((desk) => closeTicket(desk, gone));
+}
+
+async function openNewTicket({ input, books }: ReportContext, target: string | null, violations: readonly Violation[]) {
+  const { get, update } = books;
+  const desk = get();
+  const at = now();
+  const id = ticketId(input.subject, desk.nextNumber);
+  const fingerprints = violations.map((v) => v.fingerprint);
+  const filing: NewTicketInput = {
+    id,
+    subject: input.subject,
+    at,
+    violations,
+    recurrenceOf: findRecurredTicket(desk, fingerprints, { now: at, withinMs: input.recurrenceMs }),
+    flapping: isFlapping(desk, target, at),
+  };
+  const open: OpenTicket = { id, openedAt: at, target, active: violations };
+  update((now_) => ({
+    ...now_,
+    nextNumber: now_.nextNumber + 1,
+    tickets: [...now_.tickets, open],
+    filed: [...now_.filed, { target, at }],
+  }));
+  const { times, ...admission } = await bookkeepingActivities.admit.executeWithOptions({ summary: `admit ${id}` }, [
+    { subject: input.subject, ticket: id },
+  ]);
+  const ticket: TicketInput = { filing, admission, times };
+  await startChild('ticket', {
+    workflowId: ticketWorkflowId(id),
+    args: [ticket],
+    parentClosePolicy: ParentClosePolicy.ABANDON,
+    ...buildTicketStartOptions(ticket),
+  });
+}
+
+const updateTicket = (
+  desk: DispatcherState,
+  id: TicketId,
+  change: (ticket: OpenTicket) => OpenTicket,
+): DispatcherState => ({
+  ...desk,
+  tickets: desk.tickets.map((ticket) => (ticket.id === id ? change(ticket) : ticket)),
+});
+
+function describeDispatcher(desk: DispatcherState): string {
+  const { frozen, lease: held, lastReport, refused } = desk;
+  const opened = desk.pastFreezes?.at(-1);
+  return [
+    frozen ? `**Frozen** by ${escapeMarkdown(`${frozen.by}: ${frozen.reason}`)}` : 'Open for repairs.',
+    ...(opened
+      ? [
+          escapeMarkdown(
+            `Last opened by ${opened.endedBy} at ${opened.endedAt}, frozen by ${opened.by}: ${opened.reason}`,
+          ),
+        ]
+      : []),
+    ...(refused ? [escapeMarkdown(refused)] : []),
+    ...getMaintenanceState(desk).open.map(
+      ({ id, target, until, by, reason, recorded }) =>
+        `**Maintenance** ${escapeMarkdown(`${id} of ${target ?? 'all'} by ${by} until ${until}: ${reason}`)} (${recorded.length} recorded)`,
+    ),
+    held ? `Acting lease: ${held.ticket} on ${escapeMarkdown(held.target)} until ${held.until}` : 'Nobody acts.',
+    `Open tickets: ${
+      listOpenTickets(desk)
+        .map((t) => t.id)
+        .join(', ') || 'none'
+    }`,
+    `Last report: ${lastReport?.at ?? 'none yet'}`,
+  ].join('\n\n');
+}

@@ -1,0 +1,26 @@
+import { patched } from '@temporalio/workflow';
+import { getPolicyActionName, type Step } from '../../src/domain/approval/proposal.js';
+import type { TicketRun } from './run.js';
+
+/**
+ * Checks whether a step uses up one of the ticket's acts. A catalogued action or a playbook is one act, however many steps of the plan
+ * it takes. Each free-form command is an act of its own.
+ *
+ * @param earlier - The steps that come before it in its plan.
+ */
+export function isNewAction(step: Step, earlier: readonly Step[]): boolean {
+  if (step.isCheck) return false;
+  const action = getPolicyActionName(step.action);
+  const isRepeat =
+    action !== null && earlier.some((other) => !other.isCheck && getPolicyActionName(other.action) === action);
+  return !(isRepeat && patched('one-repair-is-one-act'));
+}
+
+/** Explains why the ticket's limit of acts keeps a plan from running; `null` if the plan fits. */
+export function checkActionLimit({ ticket: { spent, limits } }: TicketRun, steps: readonly Step[]): string | null {
+  const acts = steps.filter((step, at) => isNewAction(step, steps.slice(0, at))).length;
+  if (spent.acts + acts <= limits.acts) return null;
+  return spent.acts >= limits.acts
+    ? `the limit of ${limits.acts} acts is reached`
+    : `the plan takes ${acts} acts, and ${limits.acts - spent.acts} are left of the ticket's limit of ${limits.acts} acts`;
+}

@@ -1,0 +1,144 @@
+import type { Evidence } from '../../src/domain/diagnosis/evidence.js';
+import type { NextStep } from '../../src/domain/diagnosis/next-step.js';
+import type { ReasonerInput } from '../../src/domain/diagnosis/reasoner-input.js';
+import { escapeMarkdown } from '../../src/domain/text/markdown.js';
+import { getRemainingLimits } from '../../src/domain/ticket/limits.js';
+import type { ExaminationResult } from '../activity-contract.js';
+import {
+  bookkeepingActivities,
+  catchActivityFailure,
+  examineActivities,
+  reasonerActivities,
+} from '../activity-options.js';
+import { escalate } from './escalate.js';
+import { type Measurement, measure } from './measure.js';
+import type { Inbox } from './messages.js';
+import { proposeRemedy, recordManualRemedy, recordRemedyOutcome, verifyRemedy } from './remedy.js';
+import type { TicketRun } from './run.js';
+import { applyReasonerResult, updateSpentWallTime } from './turn.js';
+
+/** What a run of an agent does in place of looking at a service; all else is as in any ticket. */
+export const AGENT_RUN_STAGES = {
+  filed: accept,
+  investigating: examine,
+  'awaiting-approval': handOverPlan,
+  verifying: verifyRemedy,
+};
+
+async function accept(run: TicketRun): Promise<void> {
+  const { id: ticket, severity, symptom: text, errand } = run.ticket;
+  if (!errand?.askedBy)
+    await bookkeepingActivities.notify.executeWithOptions({ summary: 'filed' }, [
+      { ticket, kind: 'filed', text, severity },
+    ]);
+  run.move('dispatched', text);
+}
+
+/** Its tools examine what it was given, a reasoner explains that, and whoever has to act on it is told. */
+async function examine(run: TicketRun, inbox: Inbox): Promise<void> {
+  inbox.hinted = false;
+  const { unrouted } = run.ticket.errand ?? {};
+  if (unrouted !== undefined) return escalate(run, unrouted);
+  if (run.ticket.errand?.actsOn) return handleFailedRemedy(run);
+  const measurement = await measure(run, getInputEvidence(run).sha256);
+  if (run.wish) return;
+  const found = await runAgentTools(run, measurement);
+  if (typeof found === 'string') return escalate(run, `it could not be examined: ${found}`);
+  run.change({ report: found.report, evidence: [...run.ticket.evidence, found.evidence] });
+  run.happen({ type: 'examined', evidence: found.evidence, report: found.report });
+  while (run.wish === null && hasTurnsLeft(run)) if (await requestExplanation(run)) break;
+  if (run.wish === null && !(await proposeRemedy(run, found, measurement.subject))) await handOver(run);
+}
+
+/** An agent asks nobody for an approval. */
+async function handOverPlan(run: TicketRun): Promise<void> {
+  recordManualRemedy(run);
+  await handOver(run);
+}
+
+/** What was to be done for the plan did not run, or did not help. */
+async function handleFailedRemedy(run: TicketRun): Promise<void> {
+  recordRemedyOutcome(run, run.ticket.refusals.at(-1) ?? 'it did not run');
+  await handOver(run);
+}
+
+const hasTurnsLeft = ({ ticket: { limits, spent } }: TicketRun): boolean =>
+  spent.turns < limits.turns && spent.wallMs < limits.wallMs;
+
+async function runAgentTools(run: TicketRun, { measured }: Measurement): Promise<ExaminationResult | string> {
+  const { agent } = run.ticket;
+  const material = getInputEvidence(run).sha256;
+  return catchActivityFailure(
+    examineActivities.examine.executeWithOptions({ summary: `${agent} examines what it was given` }, [
+      { agent, id: run.allot(), material, ...(measured.length > 0 && { measured }) },
+    ]),
+  );
+}
+
+/** @returns whether that is all there is to say; else the reasoner was told what is missing */
+async function requestExplanation(run: TicketRun): Promise<boolean> {
+  updateSpentWallTime(run);
+  const turn = run.ticket.turn + 1;
+  run.change({ turn, spent: { ...run.ticket.spent, turns: run.ticket.spent.turns + 1 } });
+  const opened = await bookkeepingActivities.openTurn.executeWithOptions({ summary: `turn ${turn}: open` }, [
+    { ticket: run.ticket.id, turn },
+  ]);
+  run.happen({ type: 'turn', turn, run: opened.run });
+  const thought = await catchActivityFailure(
+    reasonerActivities.think.executeWithOptions({ summary: `turn ${turn}: think` }, [
+      { digest: buildReasonerInput(run), pictureSha: getInputEvidence(run).sha256 },
+    ]),
+  );
+  // The report stands without it.
+  if (typeof thought === 'string') return true;
+  applyReasonerResult(run, thought);
+  const words = getStepText(thought.nextStep);
+  if (words === null) run.sendBack('conclusion', NO_QUERIES_MESSAGE);
+  else if (thought.model !== null) run.change({ explained: words });
+  return words !== null;
+}
+
+const NO_QUERIES_MESSAGE =
+  'this agent queries and changes nothing: end with `escalate`, in which you explain what was found';
+
+function getStepText(step: NextStep): string | null {
+  switch (step.kind) {
+    case 'ask':
+      return step.question;
+    case 'conclude':
+    case 'escalate':
+      return step.why;
+    case 'look':
+    case 'wait':
+    case 'propose':
+      return null;
+  }
+}
+
+/** What needs somebody goes to whoever asked, else to people on call. A model's word does not change whether it does. */
+async function handOver(run: TicketRun): Promise<void> {
+  const { report, errand: { askedBy } = { askedBy: null } } = run.ticket;
+  if (!report) throw new Error(`${run.ticket.id} has found nothing to hand over`);
+  if (report.needs === 'nobody') return run.move('noFault', report.summary);
+  if (askedBy === null) return escalate(run, report.summary);
+  run.wish = { kind: 'close', by: askedBy, reason: `the answer went to ${escapeMarkdown(askedBy)}, who asked` };
+}
+
+/** Whoever starts a run puts that into its filing. */
+function getInputEvidence({ ticket }: TicketRun): Evidence {
+  const [given] = ticket.evidence;
+  if (!given) throw new Error(`${ticket.id} was given nothing`);
+  return given;
+}
+
+function buildReasonerInput(run: TicketRun): ReasonerInput {
+  const { ticket } = run;
+  const { subject, environment, turn, board, evidence, hints, refusals, agent, transcript } = ticket;
+  return {
+    ...{ ticket: ticket.id, subject, environment, turn, at: run.now(), agent, transcript },
+    // Names in what was given are anybody's words: they are told as evidence only.
+    ...{ violations: [], cleared: [], expected: [], others: [], proposals: [] },
+    ...{ picture: { evidence: getInputEvidence(run).id, lines: [] }, board, evidence, hints },
+    ...{ refusals, sentBack: refusals.length, left: getRemainingLimits(ticket.limits, ticket.spent) },
+  };
+}

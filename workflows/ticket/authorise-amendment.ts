@@ -1,0 +1,31 @@
+import type { ErrorCode } from '../../src/domain/errors.js';
+import { escapeMarkdown } from '../../src/domain/text/markdown.js';
+import { authoriseActivities } from '../activity-options.js';
+import type { ApprovalWaitResult } from './authorise-decision.js';
+import { recordIgnoredDecision } from './decisions.js';
+import type { Inbox } from './messages.js';
+import type { TicketRun } from './run.js';
+
+/** Lets the configuration of this moment say whether whoever amends a plan may. If not, the plan waits on as it was. */
+export async function authoriseAmendment(run: TicketRun, inbox: Inbox): Promise<Exclude<ApprovalWaitResult, 'left'>> {
+  const { amendment } = inbox;
+  const { pending } = run.ticket;
+  if (!amendment?.isWeighed || !pending || run.wish) return 'answered';
+  const { asked } = amendment;
+  const said = await authoriseActivities.authoriseRequest.executeWithOptions(
+    { summary: `may ${escapeMarkdown(asked.by)} amend it?` },
+    [{ purpose: 'amendment', subject: run.ticket.subject, run: pending.run ?? '', request: asked }],
+  );
+  if (said.kind === 'counts') {
+    amendment.signed = said.signed;
+    return 'answered';
+  }
+  const { code, reason } = said;
+  recordIgnoredDecision(run, inbox, {
+    ...{ type: 'unauthorised', proposal: pending.proposal.number, answer: 'amend' },
+    ...{ by: asked.by, code, reason },
+  });
+  amendment.answer = { code: code as ErrorCode, message: reason };
+  inbox.amendment = null;
+  return 'waiting';
+}

@@ -1,0 +1,131 @@
+import type { ErrorCode } from '../../src/domain/errors.js';
+import { escapeMarkdown } from '../../src/domain/text/markdown.js';
+import type { PendingProposal } from '../../src/domain/ticket/ticket.js';
+import type { Authorisation } from '../activity-contract.js';
+import { authoriseActivities } from '../activity-options.js';
+import type { Decision } from '../contract.js';
+import { type DecisionState, formatAccepted, recordIgnoredDecision } from './decisions.js';
+import type { TicketRun } from './run.js';
+
+/** What became of the wait: it goes on, it has its answer (or ends without one), or the ticket has moved on. */
+export type ApprovalWaitResult = 'waiting' | 'answered' | 'left';
+
+/**
+ * Lets the configuration of this moment say whether the answer that arrived counts. One that does not is recorded and
+ * told to whoever gave it; the ticket waits on, and so it does for the second of two people.
+ */
+export async function authoriseDecision(run: TicketRun, answers: DecisionState): Promise<ApprovalWaitResult> {
+  const { decision } = answers;
+  const { pending } = run.ticket;
+  if (!decision || !pending || !answers.isWeighed || run.wish) return 'answered';
+  if (decision.signature && pending.usedSignatures?.includes(decision.signature))
+    return rejectDecision(run, answers, { kind: 'refused', code: 'MEDIC_DECIDE_STALE', reason: 'it was used before' });
+  const said = await requestAuthorisation(run, pending, decision);
+  if (run.wish) return 'answered';
+  switch (said.kind) {
+    case 'counts':
+      return acceptDecision(run, answers, { decision, said });
+    case 'more':
+      return awaitMoreApprovals(run, answers, { decision, said });
+    case 'refused':
+      return rejectDecision(run, answers, said);
+    case 'reset':
+      return requestApprovalAgain(run, answers, said.reason);
+  }
+}
+
+const requestAuthorisation = (run: TicketRun, pending: PendingProposal, decision: Decision): Promise<Authorisation> =>
+  authoriseActivities.authorise.executeWithOptions(
+    { summary: `does ${decision.answer} by ${escapeMarkdown(decision.by)} count?` },
+    [
+      {
+        ticket: run.ticket.id,
+        proposal: pending.proposal,
+        ruling: pending.ruling?.kind ?? 'needs-approval',
+        basisHash: pending.basisHash,
+        basis: pending.basis,
+        run: pending.run,
+        decision,
+        approvals: pending.approvals ?? [],
+      },
+    ],
+  );
+
+interface CheckedDecision<K extends Authorisation['kind']> {
+  readonly decision: Decision;
+  readonly said: Extract<Authorisation, { kind: K }>;
+}
+
+function acceptDecision(
+  run: TicketRun,
+  answers: DecisionState,
+  { decision, said }: CheckedDecision<'counts'>,
+): ApprovalWaitResult {
+  storeApprovals(run, decision, said.approvals);
+  answers.replies.set(decision, formatAccepted(run, decision));
+  return 'answered';
+}
+
+/** The first of two is kept, and shown, while the second is waited for. */
+function awaitMoreApprovals(
+  run: TicketRun,
+  answers: DecisionState,
+  { decision, said }: CheckedDecision<'more'>,
+): ApprovalWaitResult {
+  const before = run.ticket.pending?.approvals ?? [];
+  const isNew = !before.some(({ by }) => by === decision.by);
+  const count = { have: said.approvals.length, need: said.need.people };
+  storeApprovals(run, decision, said.approvals);
+  const number = run.ticket.pending?.proposal.number ?? 0;
+  const { answer, by, note } = decision;
+  if (isNew) run.happen({ type: 'decided', proposal: number, answer, by, note, signed: isSigned(decision), count });
+  const words = `#${number} ${answer}: ${count.have} of ${count.need}, another person has to approve it too`;
+  answers.replies.set(decision, isNew ? words : `${words}; ${by} counts once`);
+  answers.decision = null;
+  run.show(`waiting for a second person: #${number}`);
+  return 'waiting';
+}
+
+function storeApprovals(run: TicketRun, { signature }: Decision, approvals: PendingProposal['approvals']): void {
+  const { pending } = run.ticket;
+  if (!pending) return;
+  const used = pending.usedSignatures ?? [];
+  run.change({ pending: { ...pending, approvals, usedSignatures: signature ? [...used, signature] : used } });
+}
+
+function rejectDecision(
+  run: TicketRun,
+  answers: DecisionState,
+  { code, reason }: Extract<Authorisation, { kind: 'refused' }>,
+): ApprovalWaitResult {
+  const { decision } = answers;
+  if (!decision) return 'waiting';
+  const { answer, by } = decision;
+  const proposal = run.ticket.pending?.proposal.number ?? 0;
+  recordIgnoredDecision(run, answers, { type: 'unauthorised', proposal, answer, by, code, reason });
+  answers.replies.set(decision, { code: code as ErrorCode, message: reason });
+  answers.decision = null;
+  return 'waiting';
+}
+
+/** Judging again, in this run, gives the proposal an id that no earlier answer names. */
+function requestApprovalAgain(run: TicketRun, answers: DecisionState, reason: string): ApprovalWaitResult {
+  rejectDecision(run, answers, { kind: 'refused', code: 'MEDIC_DECIDE_STALE', reason });
+  const { pending } = run.ticket;
+  if (pending) run.change({ pending: { ...pending, approvals: [] } });
+  run.move('basisChanged', reason);
+  return 'left';
+}
+
+const isSigned = ({ signature }: Decision): boolean => signature !== undefined;
+
+/** For the trail: whose answer it is, and how many count with it. */
+export function getDecisionDetails(run: TicketRun, decision: Decision) {
+  const { approvals = [], need } = run.ticket.pending ?? {};
+  const count = need && decision.answer === 'approve' ? { have: approvals.length, need: need.people } : undefined;
+  return { signed: isSigned(decision), ...(count ? { count } : {}) };
+}
+
+/** Names of all whose approvals count. */
+export const formatApprovers = ({ ticket }: TicketRun): string =>
+  (ticket.pending?.approvals ?? []).map(({ by }) => by).join(' and ');

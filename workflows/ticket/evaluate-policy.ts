@@ -1,0 +1,166 @@
+import { patched, uuid4 } from '@temporalio/workflow';
+import { hasEnoughApprovers } from '../../src/domain/approval/approval.js';
+import { listPlanChanges } from '../../src/domain/approval/changes.js';
+import { listUnrefutedUpstream } from '../../src/domain/approval/justification.js';
+import { basisChanges, hasCardFact, type Proposal } from '../../src/domain/approval/proposal.js';
+import { toCanonicalJson } from '../../src/domain/canonical.js';
+import { explainRepeatedRepair } from '../../src/domain/diagnosis/memory.js';
+import { proposalId } from '../../src/domain/ids.js';
+import { buildRationaleSections } from '../../src/domain/render/card.js';
+import { escapeMarkdown } from '../../src/domain/text/markdown.js';
+import type { PendingProposal } from '../../src/domain/ticket/ticket.js';
+import type { PolicyEvaluation } from '../activity-contract.js';
+import { selectPolicyActivities } from '../activity-options.js';
+import { checkActionLimit } from './action-limit.js';
+import { resolveAmendment } from './amend.js';
+import { escalate } from './escalate.js';
+import type { Inbox } from './messages.js';
+import { dropProposal, updateProposalRecord } from './pending.js';
+import type { TicketRun } from './run.js';
+import { waitWithinLimits } from './wait.js';
+
+/** Three refusals of policy in one ticket, and a person looks at it. */
+const MAX_REFUSALS = 3;
+
+/** Rules on the pending proposal with current policy and fresh facts, and moves accordingly. */
+export async function evaluateProposal(run: TicketRun, inbox: Inbox): Promise<void> {
+  const { pending } = run.ticket;
+  if (!pending) return run.move('notFounded', 'nothing is proposed');
+  const ruled = await evaluateWithRetries(run, inbox, pending);
+  if (!ruled) return;
+  const judged = reuseApprovalRequest(pending, ruled);
+  const first = pending.ruling === null;
+  run.change({
+    pending: {
+      ...{ ...pending, ...judged, proposal: getProposalForRun(pending, judged) },
+      ...{ expiresAt: null, approvedBy: null, approvals: [], changes: listChanges(pending, judged) },
+    },
+    brokenBefore: run.ticket.firstActAt ? run.ticket.brokenBefore : judged.broken,
+  });
+  updateProposalRecord(run, { ruling: judged.ruling.kind });
+  if (first) run.happen({ type: 'proposed', proposal: judged.proposal });
+  const overLimit = findOverLimit(run, judged);
+  const missing = [...listUpstreamObjections(run, judged), ...overLimit];
+  if (resolveAmendment(run, inbox, { judged, missing })) return recordPolicyDecision(run, judged);
+  if (overLimit.length > 0 && run.ticket.spent.acts >= run.ticket.limits.acts) {
+    dropProposal(run, { end: 'not-run', note: overLimit.join() });
+    return escalate(run, `#${pending.proposal.number} cannot run: ${overLimit.join()}`);
+  }
+  if (missing.length > 0) return returnToReasoner(run, missing);
+  recordPolicyDecision(run, judged);
+  const words = `${judged.ruling.kind}: ${judged.ruling.reason}`;
+  switch (judged.ruling.kind) {
+    case 'read':
+    case 'pre-approved':
+      return run.move('permitted', words);
+    case 'needs-approval':
+      return run.move('needsPerson', words);
+    case 'unproven':
+      if (judged.need && hasEnoughApprovers(judged.need)) return run.move('needsPerson', words);
+      dropProposal(run, { end: 'refused', note: words });
+      return escalate(run, `#${pending.proposal.number} cannot be decided on: ${judged.ruling.reason}`);
+    case 'forbidden':
+      return rejectProposal(run, words);
+  }
+}
+
+/** Nobody is asked to approve a plan that the limit of acts would stop. */
+function findOverLimit(run: TicketRun, { ruling, proposal }: PolicyEvaluation): readonly string[] {
+  const why = ruling.kind === 'forbidden' ? null : checkActionLimit(run, proposal.steps);
+  return why !== null && patched('act-limit-before-approval') ? [why] : [];
+}
+
+/** Judged in another run, it was reset since: whatever was answered to it before names an id that is no more. */
+const getProposalForRun = (pending: PendingProposal, { proposal, run }: PolicyEvaluation): Proposal =>
+  pending.run === undefined || pending.run === run ? proposal : { ...proposal, id: proposalId(uuid4()) };
+
+/** So often it is decided again on what could not be proven: an election or a missed answer is over by then. */
+const MAX_RETRIES = 3;
+
+/** Within the time that a proof looks at the service, before anybody is asked; `null`: a person wants something else meanwhile. */
+async function evaluateWithRetries(
+  run: TicketRun,
+  inbox: Inbox,
+  pending: PendingProposal,
+): Promise<PolicyEvaluation | null> {
+  let ruled = await requestPolicyEvaluation(run, pending);
+  const isNew = pending.ruling === null;
+  for (let tries = 0; isNew && tries < MAX_RETRIES && ruled.ruling.kind === 'unproven'; tries += 1) {
+    if (!patched('unproven-is-decided-again')) break;
+    const forMs = run.times.proof.windowMs / MAX_RETRIES;
+    await waitWithinLimits(run, inbox, { why: `not to be decided on yet: ${ruled.ruling.reason}`, forMs });
+    if (run.wish) return null;
+    ruled = await requestPolicyEvaluation(run, pending);
+  }
+  return ruled;
+}
+
+function requestPolicyEvaluation(
+  { ticket: state, place }: TicketRun,
+  { proposal: pending, drafts }: PendingProposal,
+): Promise<PolicyEvaluation> {
+  const { steps: _, ...proposal } = pending;
+  const { id: ticket, agent, phase } = state;
+  const why = buildRationaleSections({ ...state, proposal });
+  const askFirst = explainRepeatedRepair(state.memory, {
+    cause: proposal.cause,
+    actions: drafts.map((draft) => (draft.kind === 'action' ? draft.action : null)),
+  });
+  return selectPolicyActivities(drafts).judge.executeWithOptions(
+    { summary: `policy decision on #${proposal.number}: ${escapeMarkdown(proposal.title)}` },
+    [{ ticket, ...place, agent, phase, proposal, drafts, why, ...(askFirst !== null && { askFirst }) }],
+  );
+}
+
+/**
+ * Where nothing got worse it is the question that was asked before, with the facts of then: so an answer to a card that somebody
+ * has before them still counts.
+ */
+function reuseApprovalRequest(
+  { proposal, ruling, steps, basis, basisHash, margin = '', run }: PendingProposal,
+  now: PolicyEvaluation,
+): PolicyEvaluation {
+  const isSame = hasCardFact(basis) && run === now.run && toCanonicalJson(steps) === toCanonicalJson(now.steps);
+  if (!isSame || !ruling || !steps || basisChanges(basis, now.basis).length > 0) return now;
+  return { ...now, proposal, ruling, steps, basis, basisHash, margin };
+}
+
+function recordPolicyDecision(run: TicketRun, { proposal, ruling, steps, basisHash, margin }: PolicyEvaluation): void {
+  run.happen({ type: 'ruled', proposal: proposal.number, ruling, steps, basisHash, margin });
+}
+
+/** Of a plan that was ruled on before: what is different now; `undefined`: it is new. */
+function listChanges(
+  { ruling, basis, changes: told = [] }: PendingProposal,
+  judged: PolicyEvaluation,
+): readonly string[] | undefined {
+  if (!ruling) return undefined;
+  return listPlanChanges({ before: { ruling, basis }, now: judged, told });
+}
+
+/** What policy forbids is refused as such; anything else must first be founded. */
+export function listUpstreamObjections(
+  run: TicketRun,
+  { ruling, proposal, upstream = [] }: PolicyEvaluation,
+): readonly string[] {
+  if (ruling.kind === 'forbidden') return [];
+  const { board, evidence } = run.ticket;
+  return listUnrefutedUpstream({ upstream, cause: proposal.cause, board, evidence });
+}
+
+function returnToReasoner(run: TicketRun, missing: readonly string[]): void {
+  const words = missing.join('; ');
+  run.happen({ type: 'returned', missing });
+  dropProposal(run, { end: 'returned', note: words });
+  run.object('proposal', ...missing);
+  run.move('notFounded', words);
+}
+
+async function rejectProposal(run: TicketRun, words: string): Promise<void> {
+  const number = run.ticket.pending?.proposal.number;
+  dropProposal(run, { end: 'refused', note: words });
+  run.object('proposal', `#${number} ${words}`);
+  const refused = run.ticket.proposals.filter((p) => p.end === 'refused' && p.by === undefined).length;
+  if (refused >= MAX_REFUSALS) return escalate(run, `policy refused ${refused} proposals, the last: ${words}`);
+  run.move('refused', words);
+}

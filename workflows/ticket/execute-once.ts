@@ -1,0 +1,134 @@
+import { ActivityFailure, CancellationScope, isCancellation, patched, sleep } from '@temporalio/workflow';
+import type { Step } from '../../src/domain/approval/proposal.js';
+import { describeCall } from '../../src/domain/diagnosis/query.js';
+import type { Lease } from '../../src/domain/dispatch/dispatcher.js';
+import type { Instant } from '../../src/domain/ids.js';
+import { escapeMarkdown, formatInlineCode } from '../../src/domain/text/markdown.js';
+import type { StepAuthorization } from '../../src/domain/ticket/ticket.js';
+import type { TimelineEventData } from '../../src/domain/ticket/timeline.js';
+import type { ActionOutcome, StepReconciliation, StepRef } from '../activity-contract.js';
+import { createActionActivities, queryActivities } from '../activity-options.js';
+import type { TicketRun } from './run.js';
+
+interface UnusedStep {
+  /** The step, when it had the lease and nothing of it ran for certain: it was no act. */
+  readonly unused?: StepRef;
+}
+
+/** What became of one step. */
+export type StepResult =
+  | { readonly kind: 'applied' }
+  | ({ readonly kind: 'not-run'; readonly reason: string } & UnusedStep)
+  | ({ readonly kind: 'changed'; readonly reason: string; readonly changes: readonly string[] } & UnusedStep)
+  | { readonly kind: 'shut'; readonly reason: string };
+
+/** A step that is carried out, and what permits it. */
+export interface StepContext {
+  readonly permit: StepAuthorization;
+  readonly ref: StepRef;
+  readonly step: Step;
+  /** Set when it takes back what ran at its place: when that was. */
+  readonly undoes?: Instant;
+}
+
+/** Has the step carried out, and looks at what became of it where that is not known. */
+export async function executeStepOnce(run: TicketRun, at: StepContext, lease: Lease): Promise<StepResult> {
+  const outcome = await executeStep(run, at, lease);
+  return outcome ? handleOutcome(run, at, outcome) : reconcileStep(run, at);
+}
+
+/** `null`: whether and how it ran is not known. */
+async function executeStep(
+  run: TicketRun,
+  { permit, ref, step, undoes }: StepContext,
+  lease: Lease,
+): Promise<ActionOutcome | null> {
+  const { proposal, basis, approvedBy, approvals } = permit;
+  const command = describeCall(step.call);
+  run.show(`${undoes ? 'taking back' : 'running'}: ${command}`);
+  try {
+    return await createActionActivities(step.timeoutMs).act.executeWithOptions(
+      { summary: `${undoes ? 'undo' : 'act'}: ${formatInlineCode(command)}` },
+      [
+        {
+          ...ref,
+          agent: run.ticket.agent,
+          cause: proposal.cause,
+          plan: step,
+          lease,
+          basis,
+          approvedBy,
+          approvals,
+          run: permit.run,
+          undoes,
+        },
+      ],
+    );
+  } catch (error) {
+    if (!isCancellation(error) && !(error instanceof ActivityFailure)) throw error;
+    return null;
+  }
+}
+
+type Outcome = Pick<Extract<TimelineEventData, { type: 'acted' }>, 'outcome' | 'exit' | 'journal' | 'reason'>;
+
+function recordOutcome(run: TicketRun, { permit, ref, step, undoes }: StepContext, outcome: Outcome): void {
+  const place = { proposal: permit.proposal.number, step: ref.step, command: describeCall(step.call) };
+  if (!undoes) return run.happen({ type: 'acted', ...place, ...outcome });
+  const words = `${outcome.outcome} (${outcome.reason})`;
+  run.happen({ type: 'undid', ...place, outcome: words, journal: outcome.journal });
+}
+
+function handleOutcome(run: TicketRun, at: StepContext, outcome: ActionOutcome): StepResult {
+  const { step, ref } = at;
+  const { journal, reason } = outcome;
+  recordOutcome(run, at, {
+    ...{ outcome: outcome.outcome, journal, reason },
+    exit: outcome.outcome === 'refused' ? null : outcome.exit,
+  });
+  if (outcome.outcome !== 'refused' && outcome.printed) run.keep('what it printed', [outcome.printed]);
+  switch (outcome.outcome) {
+    case 'ok':
+      return { kind: 'applied' };
+    case 'failed':
+      // What somebody wanted to know is told by any end.
+      if (step.isCheck && step.action === null) return { kind: 'applied' };
+      return { kind: 'not-run', reason: `${step.describe} failed: ${outcome.reason} ${outcome.tail}`.trim() };
+    case 'refused':
+      return {
+        kind: 'changed',
+        reason: [outcome.reason, ...outcome.changes].join('; '),
+        changes: outcome.changes.length > 0 ? outcome.changes : [outcome.reason],
+        unused: ref,
+      };
+  }
+}
+
+/** Distance of two looks at a command whose worker was lost while it runs on. */
+const RECONCILE_POLL_MS = 1_000;
+
+async function reconcileStep(run: TicketRun, at: StepContext): Promise<StepResult> {
+  const { ref, step } = at;
+  const reason =
+    'the worker was lost or the step was interrupted: its journal and effect are read, nothing is repeated';
+  recordOutcome(run, at, { outcome: 'unknown', exit: null, journal: '-', reason });
+  const settled = await CancellationScope.nonCancellable(() => pollUntilFinished(ref, step));
+  const done = settled.done === 'yes';
+  run.happen({ type: 'settled', journal: settled.journal, done, reason: settled.reason });
+  if (done) return { kind: 'applied' };
+  const neverBegan = settled.entry === 'none' && patched('what-never-began-is-no-act');
+  return { kind: 'not-run', reason: settled.reason, ...(neverBegan && { unused: ref }) };
+}
+
+async function pollUntilFinished(ref: StepRef, step: Step): Promise<StepReconciliation> {
+  const until = Date.now() + step.timeoutMs;
+  for (;;) {
+    const settled = await queryActivities.settle.executeWithOptions(
+      { summary: `what became of: ${escapeMarkdown(step.describe)}` },
+      [{ ...ref, plan: step, isGivenUp: true }],
+    );
+    const waiting = settled.entry === 'running' || (settled.entry === 'finished' && settled.done !== 'yes');
+    if (!waiting || Date.now() >= until) return settled;
+    await sleep(RECONCILE_POLL_MS, { summary: 'the command may still be running' });
+  }
+}

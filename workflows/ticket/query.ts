@@ -1,0 +1,58 @@
+import { condition } from '@temporalio/workflow';
+import type { Evidence } from '../../src/domain/diagnosis/evidence.js';
+import { MAX_CALLS_PER_QUERY } from '../../src/domain/diagnosis/next-step.js';
+import { trackQueryResults } from '../../src/domain/diagnosis/progress.js';
+import { type Call, describeCall, serializeCall } from '../../src/domain/diagnosis/query.js';
+import { formatInlineCode } from '../../src/domain/text/markdown.js';
+import { getRemainingLimits } from '../../src/domain/ticket/limits.js';
+import { catchActivityFailure, queryActivities } from '../activity-options.js';
+import type { TicketRun } from './run.js';
+
+/** Up to eight looks in parallel; what is over the limit of the ticket is told back. */
+export async function runQueries(run: TicketRun, calls: readonly Call[], why: string): Promise<void> {
+  const left = getRemainingLimits(run.ticket.limits, run.ticket.spent).looks;
+  const asked = calls.slice(0, Math.min(MAX_CALLS_PER_QUERY, left));
+  if (asked.length < calls.length) run.object('look', `${calls.length - asked.length} queries were over the limit`);
+  if (asked.length === 0) return rejectEmptyQuery(run);
+  if (isRepeatedQuery(run, asked))
+    await condition(() => run.wish !== null, run.times.proof.sampleMs, {
+      summary: 'the same queries again: giving it time',
+    });
+  const looks = await Promise.all(asked.map(async (call) => ({ call, found: await runQuery(run, call) })));
+  const evidence = looks.flatMap(({ found }) => (found ? [found] : []));
+  const { ticket } = run;
+  run.change({
+    evidence: [...ticket.evidence, ...evidence],
+    spent: { ...ticket.spent, looks: ticket.spent.looks + asked.length },
+  });
+  run.happen({ type: 'looked', why, evidence: evidence.map(withoutExcerpt) });
+  run.account(trackQueryResults(ticket.progress, looks));
+}
+
+function rejectEmptyQuery(run: TicketRun): void {
+  run.object('look', 'a query step names no call');
+  run.account(trackQueryResults(run.ticket.progress, []));
+}
+
+/** The trail holds one line for each; head and tail stand in the ticket's list of evidence, the body in the store. */
+const withoutExcerpt = (evidence: Evidence): Evidence => ({ ...evidence, head: '', tail: '' });
+
+/** The very calls of the last look: only time can change the answer, and turns are few. */
+function isRepeatedQuery(run: TicketRun, calls: readonly Call[]): boolean {
+  const last = run.ticket.trail.events.findLast((event) => event.type === 'looked');
+  if (last?.type !== 'looked') return false;
+  const before = new Set(last.evidence.flatMap(({ call }) => (call ? [serializeCall(call)] : [])));
+  return calls.every((call) => before.has(serializeCall(call)));
+}
+
+async function runQuery(run: TicketRun, call: Call): Promise<Evidence | null> {
+  const id = run.allot();
+  const found = await catchActivityFailure(
+    queryActivities.look.executeWithOptions({ summary: `${id}: ${formatInlineCode(describeCall(call))}` }, [
+      { ticket: run.ticket.id, id, call },
+    ]),
+  );
+  if (typeof found !== 'string') return found;
+  run.object('look', `${describeCall(call)} could not be asked: ${found}`);
+  return null;
+}
