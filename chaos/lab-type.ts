@@ -5,10 +5,10 @@ import type { KnownType, OpenDeps, OpenSubject } from '../src/subject/type.js';
 import type { Decoys, Lab, LabClients, LabOptions, LaunchedLab, LoadPattern } from './lab.js';
 import type { Fault, Symptoms } from './protocol.js';
 
-/** One of which Medic makes services itself, to practise on. */
+/** A service type for which Medic can create labs to practise on. */
 export interface LabSubjectType extends KnownType {
   lab(): Promise<LabType>;
-  /** One of them, ready to be cared for, with a client of its own that writes and reads. */
+  /** Opens a lab, ready for monitoring and repair, with its own client that writes and reads. */
   openLab(dir: string, deps: Pick<OpenDeps, 'profile' | 'now' | 'isAsked'>): Promise<OpenSubject>;
 }
 

@@ -28,15 +28,21 @@ import type { TicketScope } from '../src/domain/ticket/ticket-scope.js';
 import type { VerificationRule, VerificationSample } from '../src/domain/ticket/verification.js';
 import type { CampaignTally, Decision, TicketTimes } from './contract.js';
 
-/** What workflows ask of activities. Types only, for workflows, activities and their assembly. */
+/**
+ * The activity interfaces that workflows call. This file contains only types, shared by workflows, activities and the
+ * code that wires them up.
+ */
 
 /** `watch`: one long heartbeating activity, on its own task queue. */
 export interface WatchActivities {
-  /** Samples until it is cancelled or `rounds` samples were taken; reports to the desk on change and each minute. */
+  /**
+   * Samples until it is cancelled or has taken `rounds` samples. Reports to the dispatcher on every change and once a
+   * minute.
+   */
   watch(input: { readonly subject: string }): Promise<void>;
 }
 
-/** Short, retried: configuration and bookkeeping. */
+/** Short, retried activities for configuration and bookkeeping. */
 export interface BookkeepingActivities {
   admit(input: {
     readonly subject: string;
@@ -44,23 +50,23 @@ export interface BookkeepingActivities {
   }): Promise<TicketSettings & { readonly times: TicketTimes }>;
   openTurn(input: { readonly ticket: TicketId; readonly turn: number }): Promise<TurnOpened>;
   gate(input: Omit<LeaseRequest, 'run' | 'key'> & StepRef): Promise<LeaseResponse>;
-  /** `unused`: the step that the lease was for, when nothing of it ran for certain. */
+  /** Releases the lease. `unused` names the step that the lease was for, if it is certain that none of the step ran. */
   release(input: ActionScope & { readonly unused?: StepRef }): Promise<void>;
   archive(input: { readonly ticket: Ticket; readonly report: string }): Promise<{ readonly path: string }>;
-  /** Leaves word for everybody who is to be told; they are told beside the ticket, which does not wait for it. */
+  /** Queues a notification for every recipient. Delivery runs separately, and the ticket does not wait for it. */
   notify(input: TicketNotice): Promise<void>;
 }
 
-/** The knowledge of the people: tried a few times, as no ticket waits for a folder. */
+/** Access to the team's knowledge files. Retried only a few times, because a ticket must not wait for a folder. */
 export interface MemoryActivities {
   recall(input: { readonly ticket: TicketId; readonly violations: readonly Violation[] }): Promise<RecalledKnowledge>;
-  /** Drafts the post-mortem of a ticket that ended. What people wrote into an earlier draft stays. */
+  /** Drafts the post-mortem for a finished ticket. Manual edits to an earlier draft are preserved. */
   learn(input: { readonly ticket: Ticket }): Promise<PostMortemDraftResult>;
 }
 
-/** A service made, broken and mended; for as long as that takes. */
+/** Long-running activities that create a service, inject a fault and have it repaired. */
 export interface TrialActivities {
-  /** What is recorded of a trial stays: it is run once, however often it is asked for. `number`: from 1 on. */
+  /** Runs a trial. A recorded result is reused, so repeated calls run the trial only once. `number` starts at 1. */
   runTrial(input: { readonly campaign: string; readonly number: number }): Promise<keyof CampaignTally>;
 }
 
@@ -70,21 +76,28 @@ export interface TicketNotice {
   readonly text: string;
   /** Missing in histories from version 0.1. */
   readonly severity?: Severity;
-  /** Names of targets that are told whatever they listen to, and nobody else. Absent: whoever listens to the kind. */
+  /**
+   * Names of the only targets to notify, regardless of their subscriptions. If omitted, every subscriber to this kind
+   * is notified.
+   */
   readonly to?: readonly string[];
 }
 
 export interface TurnOpened {
   readonly run: string;
-  /** The other open tickets of the subject; none when the desk does not answer. */
+  /** The subject's other open tickets. Empty if the dispatcher does not respond. */
   readonly others: readonly OtherTicket[];
 }
 
-/** Read-only: retried while nothing answers. */
+/** Read-only activities, retried while there is no response. */
 export interface QueryActivities {
   /**
-   * `about`: targets of the ticket; what is broken elsewhere is left out. Absent, as older versions ask: all is told. `expects`: the
-   * class of cause that is looked into first; absent: none is.
+   * Collects the cluster state.
+   *
+   * `about` lists the ticket's targets, and violations elsewhere are left out. Older versions omit it and get all
+   * violations.
+   *
+   * `expects` is the cause class to investigate first, if any.
    */
   lookAtPicture(input: {
     readonly ticket: TicketId;
@@ -93,18 +106,21 @@ export interface QueryActivities {
     readonly expects?: string;
   }): Promise<StateObservation>;
   look(input: { readonly ticket: TicketId; readonly id: EvidenceId; readonly call: Call }): Promise<Evidence>;
-  /** One proof sample. */
+  /** Takes one verification sample. */
   sample(
     input: ActionScope & {
       readonly cause: Proposal['cause'];
       readonly since: Instant;
-      /** Absent, as older versions ask: everything speaks against a repair. */
+      /** Older versions omit this, in which case every violation counts against the repair. */
       readonly concern?: TicketScope;
     },
   ): Promise<VerificationSample>;
-  /** Names that a maintenance window may be on; empty when they cannot be told now. */
+  /** Returns the names that a maintenance window can apply to. Empty if they cannot be determined now. */
   targets(input: { readonly subject: string }): Promise<readonly string[]>;
-  /** What became of an act whose outcome is unknown. `isGivenUp`: its worker was lost, and what has not begun by now never will. */
+  /**
+   * Finds out what happened to an action whose outcome is unknown. `isGivenUp` means that its worker was lost, so an
+   * action that has not started by now never will.
+   */
   settle(input: StepRef & { readonly plan: Step; readonly isGivenUp?: true }): Promise<StepReconciliation>;
 }
 
@@ -112,40 +128,43 @@ export interface StateObservation {
   readonly run: string;
   readonly evidence: Evidence;
   readonly lines: readonly string[];
-  /** How clients of the service are served, in a line; absent: nobody tells. */
+  /** One-line summary of the client metrics. Omitted if there is no source for them. */
   readonly clients?: string;
-  /** Violations that hold in this very picture, without any grace. */
+  /** Violations present in this cluster state, with no grace period applied. */
   readonly broken: readonly Violation[];
-  /** Invariants that could not be judged. */
+  /** Health checks that could not be evaluated. */
   readonly unknown: readonly string[];
-  /** What code recognised in it as being as it should be. */
+  /** Conditions in the cluster state that code recognized as expected. */
   readonly expected: readonly Expectation[];
-  /** What is asked first about what is broken in it. Absent in histories of 0.1. */
+  /** The first queries to run for these violations. Omitted in histories from version 0.1. */
   readonly firstLooks?: readonly Call[];
 }
 
-/** Pure code on what is kept: harmless to repeat. */
+/** Pure computation on stored data, which is safe to retry. */
 export interface ExamineActivities {
-  /** Has the tools of an agent examine what it was given. `material`: hash of that evidence. */
+  /** Runs an agent's tools on its input. `material` is the hash of that evidence. */
   examine(input: {
     readonly agent: string;
     readonly id: EvidenceId;
     readonly material: string;
-    /** What was measured for it. Absent: nothing was. */
+    /** Measurements taken for this input, if any. */
     readonly measured?: readonly MeasuredEvidence[];
   }): Promise<ExaminationResult>;
 }
 
-/** An answer of Prometheus, by the hash under which it is kept. */
+/** A Prometheus response, referenced by the hash under which it is stored. */
 export interface MeasuredEvidence extends Omit<ObjectiveMeasurement, 'answer'> {
   readonly sha256?: string;
 }
 
-/** Read-only: retried while nothing answers. */
+/** Read-only activities, retried while there is no response. */
 export interface MeasureActivities {
-  /** What the deploy is held against of which the material tells; `null`: nothing is to be measured. */
+  /**
+   * Returns the objectives that the deploy described in the material is measured against, or `null` if there is nothing
+   * to measure.
+   */
   yardstick(input: { readonly material: string }): Promise<DeployCriteria | null>;
-  /** How one objective was kept within that time. */
+  /** Measures how well one objective was met in the given period. */
   measure(
     input: Omit<DeployCriteria, 'objectives'> & { readonly id: EvidenceId; readonly objective: Objective },
   ): Promise<Evidence>;
@@ -153,7 +172,7 @@ export interface MeasureActivities {
 
 export interface ExaminationResult {
   readonly run: string;
-  /** The whole report. */
+  /** The full report. */
   readonly evidence: Evidence;
   readonly report: AgentReport;
 }
@@ -163,12 +182,12 @@ export interface ReasonerActivities {
 }
 
 export interface PolicyActivities {
-  /** Expands a draft into steps and rules on it with current policy and fresh facts. */
+  /** Expands a draft into steps and makes a policy decision using the current policy and fresh facts. */
   judge(input: PolicyEvaluationInput): Promise<PolicyEvaluation>;
 }
 
 export interface PlaybookActivities {
-  /** The playbook of a service that an agent may have run for this cause; `null`: there is none. */
+  /** Returns the service's playbook that an agent may run for this cause, or `null` if there is none. */
   playbookFor(input: {
     readonly subject: string;
     readonly agent: string;
@@ -179,7 +198,7 @@ export interface PlaybookActivities {
 export interface PlaybookMatch extends Pick<ProposalDraft, 'title' | 'effect' | 'risk'> {
   readonly name: string;
   readonly wouldHaveRefuted: string;
-  /** How a repair of this service is proven. */
+  /** The rule for verifying a repair of this service. */
   readonly proof: VerificationRule;
 }
 
@@ -188,9 +207,11 @@ export interface PolicyEvaluationInput extends ActionScope {
   readonly phase: string;
   readonly proposal: Omit<Proposal, 'steps'>;
   readonly drafts: ProposalDraft['steps'];
-  /** What the decision card says before the plan. Absent: asked by 0.1. */
+  /** Sections that the approval card shows before the plan. Omitted by version 0.1. */
   readonly why?: readonly Section[];
-  /** Why a person has to decide this time, whatever policy pre-approves. Absent: nothing speaks for that. */
+  /**
+   * Reason why an operator must approve this time, even if policy pre-approves the action. Omitted if there is none.
+   */
   readonly askFirst?: string;
 }
 
@@ -202,36 +223,41 @@ export interface PolicyEvaluation {
   readonly basisHash: string;
   /** Describes the group with the smallest quorum margin, for display. */
   readonly margin: string;
-  /** Fingerprints that were broken in the facts it was ruled on. */
+  /** Fingerprints of the violations that were present when the decision was made. */
   readonly broken: readonly string[];
   readonly rate: { readonly times: number; readonly withinMs: number } | null;
-  /** Classes of causes that must have been refuted first: it adds, moves or restarts capacity. Else empty. */
+  /**
+   * Cause classes that must be refuted first, because the plan adds, moves or restarts capacity. Empty for other plans.
+   */
   readonly upstream: readonly string[];
-  /** The run in which it was judged: it tells a reset. Absent in histories of 0.1, as is the next. */
+  /**
+   * The workflow run that made the decision, used to detect a reset. This field and `need` are omitted in histories
+   * from version 0.1.
+   */
   readonly run?: string;
-  /** Who has to approve it. */
+  /** The approvals that are required. */
   readonly need?: ApprovalRequirement;
-  /** The steps one by one, where a playbook was asked for. Absent: they are as they were asked for. */
+  /** The individual steps, if the request named a playbook. If omitted, the steps are as requested. */
   readonly drafts?: ProposalDraft['steps'];
 }
 
-/** Whose answers count, with the configuration of this moment. Retried until there is an answer. */
+/** Validates approvals and requests against the current configuration. Retried until it returns a result. */
 export interface AuthoriseActivities {
   authorise(input: AuthoriseInput): Promise<Authorisation>;
   authoriseRequest(input: RequestInput): Promise<RequestAuthorisation>;
 }
 
-/** An amendment, or a wish to open what was frozen or maintained. */
+/** An amendment, or a request to lift a freeze or a maintenance window. */
 export interface RequestInput {
   readonly purpose: Exclude<SignaturePurpose, 'decision'>;
   readonly subject: string;
-  /** What it is about, as it was signed. */
+  /** The run that the request refers to, as it was signed. */
   readonly run: string;
   readonly request: UserMessage;
 }
 
 export type RequestAuthorisation =
-  /** `signed`: by the person whom it names. */
+  /** `signed` is true if the request was signed by the person it names. */
   { readonly kind: 'counts'; readonly signed: boolean } | Extract<Authorisation, { kind: 'refused' }>;
 
 export interface AuthoriseInput {
@@ -239,42 +265,42 @@ export interface AuthoriseInput {
   readonly proposal: Proposal;
   readonly ruling: PolicyDecision['kind'];
   readonly basisHash: string;
-  /** Absent: asked by an older version. */
+  /** Omitted by older versions. */
   readonly basis?: ApprovalFacts;
-  /** The run in which it was judged; absent: by an older version. */
+  /** The workflow run that made the policy decision. Omitted by older versions. */
   readonly run?: string;
   readonly decision: Decision;
-  /** Those that counted so far. */
+  /** The approvals accepted so far. */
   readonly approvals: readonly Approval[];
 }
 
 export type Authorisation =
-  /** A no, or enough approvals: those that count now. */
+  /** A rejection, or enough approvals. `approvals` lists those that are currently valid. */
   | { readonly kind: 'counts'; readonly approvals: readonly Approval[] }
-  /** A yes that counts, and is not enough. */
+  /** A valid approval, but more are needed. */
   | { readonly kind: 'more'; readonly approvals: readonly Approval[]; readonly need: ApprovalRequirement }
-  /** It does not count. `code` is of the error registry. */
+  /** The response is not accepted. `code` comes from the error registry. */
   | { readonly kind: 'refused'; readonly code: string; readonly reason: string }
-  /** The ticket was reset since it asked: it has to ask again. */
+  /** The ticket was reset after it requested approval, so it must request approval again. */
   | { readonly kind: 'reset'; readonly reason: string };
 
-/** Mutating: one attempt, ever. */
+/** Mutating activities, which are never retried. */
 export interface ActionActivities {
   act(input: ActionInput): Promise<ActionOutcome>;
 }
 
-/** Who acts, and where. */
+/** Identifies the ticket that acts and the service that it acts on. */
 export interface ActionScope {
   readonly ticket: TicketId;
-  /** The service that an agent acts on. Absent: that of the ticket. */
+  /** The service that an agent acts on. Defaults to the ticket's subject. */
   readonly subject?: string;
 }
 
-/** Names one step of one proposal in one try; the journal key is made of it and of the run. */
+/** Identifies one attempt at one step of a proposal. The journal key is built from this and the run. */
 export interface StepRef extends ActionScope {
   readonly proposal: ProposalId;
   readonly step: number;
-  /** `undo`: the step that takes it back. */
+  /** The attempt number, or `undo` for the rollback of the step. */
   readonly try: number | 'undo';
 }
 
@@ -284,13 +310,19 @@ export interface ActionInput extends StepRef {
   readonly plan: Step;
   readonly lease: Lease;
   readonly basis: ApprovalFacts;
-  /** `null`: it rests on a pre-approval. */
+  /** `null` if the action is pre-approved. */
   readonly approvedBy: string | null;
-  /** The answers it rests on, weighed again before it runs. Absent in histories of 0.1: one anonymous answer then. */
+  /**
+   * The approvals for the action, which are validated again before it runs. Omitted in histories from version 0.1,
+   * which count as one anonymous approval.
+   */
   readonly approvals?: readonly Approval[];
-  /** The run in which it was approved. Absent in histories of 0.1. */
+  /** The workflow run in which the action was approved. Omitted in histories from version 0.1. */
   readonly run?: string;
-  /** Of a step that takes another one back: when that one ran. The approvals that held then cover this one, too. */
+  /**
+   * For a rollback step, the time at which the original step ran. Approvals that were valid then also cover the
+   * rollback.
+   */
   readonly undoes?: Instant;
 }
 
@@ -301,10 +333,10 @@ export type ActionOutcome =
       readonly journal: string;
       readonly reason: string;
       readonly tail: string;
-      /** What it printed, when that is more than `tail`. */
+      /** The full output, if it is longer than `tail`. */
       readonly printed?: Omit<Evidence, 'id'>;
     }
-  /** Nothing ran: policy, basis, lease or precondition forbade it. */
+  /** Nothing ran, because the policy, approval facts, lease or precondition did not allow it. */
   | {
       readonly outcome: 'refused';
       readonly journal: string;
@@ -314,17 +346,17 @@ export type ActionOutcome =
 
 export interface StepReconciliation {
   readonly journal: string;
-  /** What the host's journal says. */
+  /** State of the entry in the host's journal. */
   readonly entry: 'none' | 'running' | 'finished';
   readonly exit: number | null;
-  /** Is the step's effect there? */
+  /** Whether the step's effect is present. */
   readonly done: Verdict;
   readonly reason: string;
 }
 
-/** Bookkeeping of the budget: short, retried. */
+/** Short, retried activities for budget bookkeeping. */
 export interface BudgetActivities {
-  /** Tells a person. Each notice is told once, unless the worker dies right after it. */
+  /** Notifies an operator. Each notice is sent once, unless the worker dies right after sending it. */
   tellBudget(notice: BudgetNotice): Promise<void>;
 }
 
@@ -334,8 +366,8 @@ export interface NoticeInput {
   readonly target: string;
 }
 
-/** Over the network, to systems that are not ours. */
+/** Activities that send notifications to external systems. */
 export interface DeliverActivities {
-  /** @returns what became of it, in words */
+  /** @returns A description of the delivery result. */
   deliver(input: NoticeInput): Promise<string>;
 }

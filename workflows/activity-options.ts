@@ -18,36 +18,38 @@ import type {
 } from './activity-contract.js';
 
 /**
- * Activities by their failure contract; the only place that sets their time-outs and retries. The server's own default
- * is to retry for ever.
+ * Activity proxies, grouped by how they handle failure. This is the only place that sets activity timeouts and retries.
+ * Temporal's default is to retry forever.
  */
 
-/** Configuration and bookkeeping: short, harmless to repeat, and nothing goes on without them. */
+/** Configuration and bookkeeping. These activities are short and idempotent, and nothing can proceed without them. */
 export const bookkeepingActivities = proxyActivities<BookkeepingActivities>({
   startToCloseTimeout: '20s',
   retry: { initialInterval: '500ms', maximumInterval: '10s' },
 });
 
-/** Whose answer counts: the person waits for it, and so does the ticket. */
+/** Validation of approvals. Both the approver and the ticket are waiting for the result. */
 export const authoriseActivities = proxyActivities<AuthoriseActivities>({
   startToCloseTimeout: '10s',
   retry: { initialInterval: '200ms', maximumInterval: '5s' },
 });
 
-/** What people know, in files of theirs: it helps, and nothing waits for it long. */
+/** Access to the team's knowledge files. It is helpful but optional, so nothing waits long for it. */
 export const memoryActivities = proxyActivities<MemoryActivities>({
   startToCloseTimeout: '10s',
   retry: { initialInterval: '500ms', maximumInterval: '2s', maximumAttempts: 3 },
 });
 
-/** Telling people of the budget: retried for a while, and then again after a pause, so that money is never held up. */
+/**
+ * Budget notifications. They are retried for a while and then again after a pause, so that they never block spending.
+ */
 export const budgetActivities = proxyActivities<BudgetActivities>({
   startToCloseTimeout: '20s',
   scheduleToCloseTimeout: '2m',
   retry: { initialInterval: '500ms', maximumInterval: '10s' },
 });
 
-/** To systems of others: tried for a day, seldom at the end. Nothing waits for it. */
+/** Delivery to external systems. Retried with backoff for up to a day. Nothing waits for it. */
 export const deliveryActivities = proxyActivities<DeliverActivities>({
   startToCloseTimeout: '40s',
   scheduleToCloseTimeout: '24h',
@@ -55,9 +57,9 @@ export const deliveryActivities = proxyActivities<DeliverActivities>({
 });
 
 /**
- * About a minute of failures. Tries are counted, not time: a time limit would run out while no worker or no server runs, or
- * the machine sleeps, and a ticket would then be a person's because of an outage of Medic's own. A worker that dies in the
- * middle is noticed by its beats, rather than by the longest that a try may take.
+ * Retries for about a minute of failures. The limit is on attempts, not time. A time limit could expire while the
+ * worker or server is down or the machine sleeps, and Medic's own outage would then escalate a ticket. Heartbeats
+ * detect a dead worker sooner than the attempt timeout would.
  */
 const READ_ACTIVITY_OPTIONS = {
   startToCloseTimeout: '20s',
@@ -65,28 +67,31 @@ const READ_ACTIVITY_OPTIONS = {
   retry: { initialInterval: '500ms', maximumInterval: '5s', maximumAttempts: 15 },
 } as const;
 
-/** Read-only. What cannot be had by then is itself an answer. */
+/** Read-only queries. A failure after all retries is itself a result. */
 export const queryActivities = proxyActivities<QueryActivities>(READ_ACTIVITY_OPTIONS);
 
-/** The same of the team's own monitoring. */
+/** Read-only queries to the team's own monitoring. */
 export const measureActivities = proxyActivities<MeasureActivities>(READ_ACTIVITY_OPTIONS);
 
-/** What could be run, before anything is proposed. */
+/** Playbook lookup, which happens before anything is proposed. */
 export const playbookActivities = proxyActivities<PlaybookActivities>(READ_ACTIVITY_OPTIONS);
 
-/** Thousands of files take a while. */
+/** Uses a longer timeout, because examining thousands of files takes a while. */
 export const examineActivities = proxyActivities<ExamineActivities>({
   ...READ_ACTIVITY_OPTIONS,
   startToCloseTimeout: '5m',
 });
 
-/** Harmless to repeat, too. What can be tried without a change is tried on its host, which takes longer than a look. */
+/**
+ * Policy decisions, which are also safe to retry. They include dry runs on the host where possible, which take longer
+ * than a query.
+ */
 export const policyActivities = proxyActivities<PolicyActivities>({
   ...READ_ACTIVITY_OPTIONS,
   startToCloseTimeout: '1m',
 });
 
-/** The same with a patch in it, whose test runs meanwhile. */
+/** Policy decisions for a plan with a patch, whose tests run during the activity. */
 const patchPolicyActivities = proxyActivities<PolicyActivities>({
   ...READ_ACTIVITY_OPTIONS,
   startToCloseTimeout: '10m',
@@ -96,8 +101,8 @@ export const selectPolicyActivities = (drafts: readonly StepDraft[]): typeof pol
   drafts.some(({ kind }) => kind === 'patch') ? patchPolicyActivities : policyActivities;
 
 /**
- * A model may take minutes, and up to twelve calls of it make one thought; an outage becomes a state of the ticket, not
- * an endless retry.
+ * Reasoner calls. A model call can take minutes, and one reasoner result can need up to twelve calls. Retries are
+ * limited so that an outage becomes a ticket state.
  */
 export const reasonerActivities = proxyActivities<ReasonerActivities>({
   startToCloseTimeout: '30m',
@@ -105,13 +110,16 @@ export const reasonerActivities = proxyActivities<ReasonerActivities>({
   retry: { initialInterval: '2s', maximumInterval: '1m', maximumAttempts: 6 },
 });
 
-/** Room for looking and judging before, and for killing the command's process group after, its own deadline. */
+/**
+ * Extra time beyond the command's own timeout, for queries and the policy check before it and for killing its process
+ * group after it.
+ */
 const ACTION_MARGIN_MS = 30_000;
 
 /**
- * Mutating: one attempt, ever. The heartbeat time-out is also the latency of an abort (temporal-verified: a cancel is
- * delivered with a heartbeat's answer). The default cancellation type would let the workflow go on while the command
- * still runs.
+ * Mutating activities, which are never retried. The heartbeat timeout also sets the latency of an abort, because
+ * Temporal delivers cancellation in the response to a heartbeat. The default cancellation type would let the workflow
+ * continue while the command is still running.
  */
 export const createActionActivities = (timeoutMs: number) =>
   proxyActivities<ActionActivities>({
@@ -121,7 +129,7 @@ export const createActionActivities = (timeoutMs: number) =>
     retry: { maximumAttempts: 1 },
   });
 
-/** Runs for as long as the patrol does; a dead worker is noticed within seconds. */
+/** Runs for as long as the monitor workflow does. A dead worker is detected within seconds. */
 export const createWatchActivities = (taskQueue: string, heartbeatMs = 5_000) =>
   proxyActivities<WatchActivities>({
     taskQueue,
@@ -130,14 +138,14 @@ export const createWatchActivities = (taskQueue: string, heartbeatMs = 5_000) =>
     retry: { initialInterval: '500ms', maximumInterval: '2s' },
   });
 
-/** Begun anew, on a new service, when whoever ran it died; a trial that kills its runner each time is given up. */
+/** If the runner dies, the trial restarts on a new service. A trial that kills its runner every time is abandoned. */
 export const trialActivities = proxyActivities<TrialActivities>({
   startToCloseTimeout: '2h',
   heartbeatTimeout: '20s',
   retry: { initialInterval: '1s', maximumInterval: '10s', maximumAttempts: 5 },
 });
 
-/** The result, or the words of why an activity failed for good. Cancellation passes through. */
+/** Returns the activity's result, or its error message if it failed permanently. Cancellation is rethrown. */
 export async function catchActivityFailure<T>(promise: Promise<T>): Promise<T | string> {
   try {
     return await promise;

@@ -10,10 +10,10 @@ const STATE_LABELS: Readonly<Record<BudgetState, string>> = {
   reached: '**ceiling reached: paid calls are refused**',
 };
 
-/** Of tickets and of calls in flight. */
+/** Maximum number of tickets and of in-flight calls to show. */
 const MAX_ITEMS_SHOWN = 5;
 
-/** The budget in Markdown, for the Temporal UI. */
+/** Renders the budget as Markdown for the Temporal UI. */
 export function describeBudget(ledger: Ledger, now: Instant): string {
   if (!ledger.ceilings) return 'No paid call was asked for yet.';
   const { month, total, agents, tickets } = buildBudgetView(ledger, ledger.ceilings, now);

@@ -30,16 +30,16 @@ const reserveUpdate = defineUpdate<ReserveResult, [ReserveRequest]>(MESSAGES.res
 const settleUpdate = defineUpdate<void, [Settlement]>(MESSAGES.settle);
 const ledgerQuery = defineQuery<Ledger>(QUERIES.ledger);
 
-/** Notices that wait to be told; with more, the oldest are dropped, as carried state is bounded. */
+/** Maximum number of queued notices. The oldest are dropped, which keeps the carried state bounded. */
 const MAX_PENDING_NOTICES = 16;
 const NOTICE_RETRY_MS = 60_000;
 
 const now = (): Instant => instant(Date.now());
 
 /**
- * The money of one instance. Single-threaded, so the only place that decides on it: reservations of all workers come
- * here one after the other. Updates decide at once; the loop tells people, lets calls expire that nobody settles, and
- * begins a new history when this one is long. No prompt and no answer of a model ever comes here.
+ * Budget workflow for one Medic instance. It is single-threaded and makes all spending decisions, so reservations from
+ * all workers are serialized. Updates are decided immediately. The main loop sends notices, expires unsettled
+ * reservations, and continues as new when the history is long. Prompts and model responses never reach this workflow.
  */
 export async function budget(input: BudgetInput): Promise<void> {
   let ledger = input.carried?.ledger ?? EMPTY_LEDGER;
@@ -78,17 +78,21 @@ export async function budget(input: BudgetInput): Promise<void> {
   await continueAsNew<typeof budget>({ carried: { v: 1, ledger, untold } });
 }
 
-/** Returns when somebody is to be told, a call may have expired, or the history is long. */
+/** Waits until a notice is queued, a reservation may have expired, or the history is long. */
 async function waitForNextEvent({ ledger, untold }: { ledger: () => Ledger; untold: () => readonly BudgetNotice[] }) {
   const isUp = () => untold().length > 0 || workflowInfo().continueAsNewSuggested;
   const expiry = getNextExpiry(ledger());
   if (expiry === null) return condition(() => isUp() || getNextExpiry(ledger()) !== null);
-  // One timer for all that is open: calls that are reserved later expire later.
+  // One timer covers all open reservations, because later ones expire later.
   const waitMs = Math.max(1, Date.parse(expiry) - Date.now());
   return condition(isUp, waitMs, { summary: 'until the oldest reservation expires' });
 }
 
-/** @returns whether it was told; a worker that cannot tell it must not hold up the money */
+/**
+ * Sends a notice. A delivery failure must not block spending.
+ *
+ * @returns Whether the notice was sent.
+ */
 async function sendNotice(notice: BudgetNotice): Promise<boolean> {
   try {
     await budgetActivities.tellBudget.executeWithOptions({ summary: `tell: ${notice.kind}` }, [notice]);

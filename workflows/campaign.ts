@@ -4,7 +4,7 @@ import type { CampaignInput, CampaignTally } from './contract.js';
 
 const EMPTY_TALLY: CampaignTally = { won: 0, lost: 0, void: 0 };
 
-/** Runs the trials of an evaluation, each to its end, whoever is killed meanwhile. */
+/** Runs every trial of an evaluation to completion, even if processes are killed along the way. */
 export async function campaign(input: CampaignInput): Promise<CampaignTally> {
   const { name, trials, parallel = 1 } = input;
   let tally = input.ended ?? EMPTY_TALLY;

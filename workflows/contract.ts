@@ -30,20 +30,20 @@ import type { VerificationRule } from '../src/domain/ticket/verification.js';
 import type { EscalationLevel, ScheduledWaitEvent } from '../src/domain/ticket/waits.js';
 
 /**
- * What workflows and clients say to each other, and the names of all; what workflows ask of activities is in
- * activity-contract.ts. Types and names only: this file is imported by workflows, activities and clients, and must stay free of
- * code that a workflow may not run.
+ * Messages and names shared by workflows and clients. The activity interfaces are in activity-contract.ts. Workflows,
+ * activities and clients all import this file, so it must contain only types, names and code that is safe to run in a
+ * workflow.
  */
 
 // ---- workflow ids and types ----
 
 export const getMonitorId = (subject: string): string => `patrol/${subject}`;
 export const getDispatcherId = (subject: string): string => `desk/${subject}`;
-/** One ledger for each instance. */
+/** ID of the budget workflow. Each instance has one ledger. */
 export const BUDGET_ID = 'budget/instance';
-/** One notification to one target. */
+/** Returns the ID of the workflow that delivers one notification to one target. */
 export const getNoticeId = ({ event }: Notification, target: string): string => `notice/${event}/${target}`;
-/** Trials of an evaluation, one after the other. */
+/** Returns the ID of the workflow that runs an evaluation's trials. */
 export const getCampaignId = (name: string): string => `campaign/${name}`;
 export const WORKFLOWS = {
   patrol: 'patrol',
@@ -54,10 +54,13 @@ export const WORKFLOWS = {
   campaign: 'campaign',
 } as const;
 
-/** Task queues below the instance's prefix. `watch` has its own, so that a busy worker never blinds the patrol. */
+/**
+ * Returns the task queue names for an instance's prefix. `watch` has its own queue, so that a busy worker never blocks
+ * monitoring.
+ */
 export const getTaskQueues = (prefix: string) => ({ main: prefix, watch: `${prefix}-watch` });
 
-/** Search attributes, all Keyword. */
+/** Search attributes, all of type Keyword. */
 export const SEARCH_ATTRIBUTES = ['MedicPhase', 'MedicSubject', 'MedicSeverity', 'MedicCause', 'MedicTarget'] as const;
 
 // ---- workflow inputs ----
@@ -66,15 +69,19 @@ export interface MonitorInput {
   readonly subject: string;
   /** Task queue of the `watch` activity. */
   readonly watchQueue: string;
-  /** After so long without a beat its worker counts as dead. Absent: 5 s. */
+  /**
+   * Heartbeat timeout after which the worker is considered dead.
+   *
+   * @default 5_000
+   */
   readonly heartbeatMs?: number;
 }
 
 export interface DispatcherInput {
   readonly subject: string;
-  /** First number to give out when the desk is new: one above what the archive holds. */
+  /** First ticket number for a new dispatcher. It is one above the highest number in the archive. */
   readonly firstNumber: number;
-  /** How long a resolved ticket is watched for its recurrence. */
+  /** Time for which a resolved ticket is monitored for recurrence. */
   readonly recurrenceMs: number;
   /** State carried through continue-as-new. */
   readonly carried?: { readonly v: 1; readonly state: DispatcherState };
@@ -84,13 +91,13 @@ export interface TicketInput {
   readonly filing: NewTicketInput;
   readonly admission: TicketSettings;
   readonly times: TicketTimes;
-  /** An agent examines what it was given. Absent: this is an incident of a service. */
+  /** Set for an agent run, in which an agent examines its input. If omitted, the ticket is a service incident. */
   readonly errand?: AgentRun;
   /** State carried through continue-as-new. */
   readonly carried?: { readonly v: 1; readonly ticket: CarriedTicket };
 }
 
-/** The budget of an instance begins empty; ceilings come with each reservation. */
+/** Input of the budget workflow. The ledger starts empty, and ceilings arrive with each reservation. */
 export interface BudgetInput {
   /** State carried through continue-as-new. */
   readonly carried?: { readonly v: 1; readonly ledger: Ledger; readonly untold: readonly BudgetNotice[] };
@@ -98,23 +105,27 @@ export interface BudgetInput {
 
 export interface CampaignInput {
   readonly name: string;
-  /** Each trial in words, in their order. What it is stands in the files of the campaign. */
+  /** Description of each trial, in order. The full definitions are in the campaign's files. */
   readonly trials: readonly string[];
-  /** So many at once; absent: one after the other. */
+  /**
+   * Number of trials to run concurrently.
+   *
+   * @default 1
+   */
   readonly parallel?: number;
-  /** Carried through continue-as-new. */
+  /** Tally so far, carried through continue-as-new. */
   readonly ended?: CampaignTally;
 }
 
-/** Trials that have ended, by what they came to. */
+/** Counts of finished trials by outcome. */
 export interface CampaignTally {
   readonly won: number;
   readonly lost: number;
-  /** They say nothing about anybody. */
+  /** Invalid trials, which count as neither passed nor failed. */
   readonly void: number;
 }
 
-/** What a ticket workflow returns. */
+/** Result of a ticket workflow. */
 export interface TicketResult {
   readonly ticket: TicketId;
   readonly phase: string;
@@ -122,36 +133,44 @@ export interface TicketResult {
   readonly report: string;
 }
 
-/** The waits of one ticket; from the profile and the configuration, recorded at its start. */
+/**
+ * Timeouts and intervals for one ticket. They come from the profile and the configuration, and are recorded when the
+ * ticket starts.
+ */
 export interface TicketTimes {
   readonly proof: VerificationRule;
   readonly stabilityMs: number;
-  /** A reminder while a person is awaited. */
+  /** Interval between reminders while waiting for an operator. */
   readonly remindMs: number;
-  /** An unanswered proposal expires. */
+  /** Time after which an unanswered proposal expires. */
   readonly expireMs: number;
-  /** A frozen or held subject is asked again. */
+  /** Interval between lease requests while the subject is frozen or otherwise on hold. */
   readonly gateRetryMs: number;
-  /** How long a gate may stay shut before a person is told. */
+  /** Time that the gate may stay closed before the ticket is escalated. */
   readonly gateGiveUpMs: number;
-  /** Who is told in addition while nobody answers, the earliest first. Absent: nobody. */
+  /**
+   * Additional recipients to notify while there is no response, earliest first. If omitted, there is no escalation
+   * chain.
+   */
   readonly escalation?: readonly EscalationLevel[];
-  /** The first turn begins so much later, as many tickets were filed at the same time. Absent: at once. */
+  /** Delay before the first turn, used when many tickets open at once. If omitted, there is no delay. */
   readonly beginAfterMs?: number;
 }
 
 // ---- messages ----
 
-/** Update `decide` (and the signal of the same name for tools that can only signal). */
+/** Payload of the `decide` update, and of the signal of the same name for tools that can only send signals. */
 export interface Decision {
   readonly proposal: ProposalId;
   readonly answer: 'approve' | 'deny';
   readonly by: string;
   readonly note: string;
   readonly basisHash: string;
-  /** Until when it may be acted on; a signed answer always says so. */
+  /** Time until which the decision may be acted on. Always set on a signed decision. */
   readonly expiresAt?: Instant;
-  /** Over all of the above, and whatever else is said here (`src/domain/approval/approval.ts`). Absent: anonymous. */
+  /**
+   * Signature over all the other fields (see `src/domain/approval/approval.ts`). If omitted, the decision is anonymous.
+   */
   readonly signature?: string;
 }
 
@@ -160,24 +179,27 @@ export interface Hint {
   readonly text: string;
 }
 
-/** Signals `abort`, `close` and `take`. */
+/** Payload of the `abort`, `close` and `take` signals. */
 export interface StopSignal {
   readonly by: string;
   readonly reason: string;
-  /** Of `abort`: a running command is ended at once. Absent: it is let to end, and nothing begins after it. */
+  /** For `abort`, kills a running command immediately. If omitted, the command finishes and no further step starts. */
   readonly kill?: boolean;
-  /** Of `abort`: what was done is taken back first. Absent: it stays as it is. */
+  /** For `abort`, rolls back the applied steps first. If omitted, they stay in effect. */
   readonly undo?: boolean;
 }
 
-/** Signal `sighting` from the desk: symptoms that are new or more severe, and those that cleared. */
+/**
+ * Payload of the dispatcher's `sighting` signal. Lists the symptoms that are new or more severe, and those that
+ * cleared.
+ */
 export interface ViolationUpdate {
   readonly at: Instant;
   readonly added: readonly Violation[];
   readonly cleared: readonly Violation[];
 }
 
-/** Signal `closed` from a ticket to its desk. */
+/** Payload of the `closed` signal from a ticket to its dispatcher. */
 export type TicketClosed = TicketClosure;
 
 export const MESSAGES = {
@@ -201,7 +223,7 @@ export const MESSAGES = {
   settle: 'settle',
 } as const;
 
-/** Signal to the desk: a closed ticket was reset and runs again. */
+/** Signals to the dispatcher that a closed ticket was reset and is running again. */
 export type TicketReopened = TicketReopening;
 
 export const QUERIES = {
@@ -213,7 +235,7 @@ export const QUERIES = {
   ledger: 'ledger',
 } as const;
 
-/** Query `status`: one row of `medic tickets`, and what `show` begins with. */
+/** Result of the `status` query. Used for a row of `medic tickets` and the header of `medic show`. */
 export interface TicketStatus {
   readonly ticket: TicketId;
   readonly subject: string;
@@ -222,7 +244,7 @@ export interface TicketStatus {
   readonly symptom: string;
   /** Set when `symptom` has recovered on an open ticket: the worst active symptom, or `recovered: ...` if none is left. */
   readonly current?: string;
-  /** What earlier incidents and runbooks tell of it, a line each; absent: nothing. */
+  /** Relevant notes from earlier incidents and runbooks, one per line. Omitted if there are none. */
   readonly known?: readonly string[];
   readonly openedAt: Instant;
   readonly belief: { readonly cause: string; readonly confidence: number } | null;
@@ -233,68 +255,77 @@ export interface TicketStatus {
     readonly basis: ApprovalFacts;
     readonly basisHash: string;
     readonly expiresAt: Instant | null;
-    /** The run that a signed answer has to name. */
+    /** The workflow run that a signed decision must name. */
     readonly run: string;
-    /** Who has to say yes. */
+    /** The approvals that are required. */
     readonly need: ApprovalRequirement | null;
-    /** Approvals that count so far, where more than one is needed. */
+    /** Approvals accepted so far, if more than one is needed. */
     readonly approvals: readonly Approval[];
-    /** What each step would run, flattened. */
+    /** The commands that each step would run, flattened. */
     readonly steps?: readonly StepPolicyDecision[];
     /** Description of the group with the smallest quorum margin. */
     readonly margin?: string;
-    /** What changed since a person last saw it. */
+    /** Changes since an operator last saw the proposal. */
     readonly changes?: readonly string[];
   } | null;
-  /** What happens, and when, if nobody answers. Absent: nobody is awaited. */
+  /**
+   * Events that will occur if there is no response, with their times. Omitted if the ticket is not waiting for an
+   * operator.
+   */
   readonly ahead?: readonly ScheduledWaitEvent[];
-  /** The person who has it. */
+  /** The operator who has taken over the ticket. */
   readonly taken?: Takeover;
   readonly violations: readonly Violation[];
   readonly spent: Ticket['spent'];
   readonly proof: Ticket['proof'];
   readonly brief: string | null;
-  /** It is the run of an agent, and of no subject. */
+  /** Set if the ticket is an agent run rather than an incident of a subject. */
   readonly isErrand?: true;
 }
 
-/** One row of `medic tickets`, which stands with the workflow as memo `row`. */
+/** One row of `medic tickets`, stored in the workflow's `row` memo. */
 export interface TicketRow
   extends Pick<TicketStatus, 'ticket' | 'phase' | 'symptom' | 'openedAt' | 'belief' | 'waitsFor' | 'current'> {
   readonly pending: { readonly expiresAt: Instant | null } | null;
 }
 
-/** What lists show of a desk, as memo `holds`: whether somebody holds anything back, so that it is worth asking. */
+/**
+ * The dispatcher's `holds` memo. It shows whether a freeze or maintenance window is active, so lists query the
+ * dispatcher only when needed.
+ */
 export interface DispatcherHolds {
   readonly back: boolean;
 }
 
-/** Names of memos. */
+/** Memo names. */
 export const MEMO_KEYS = { ticket: 'row', desk: 'holds' } as const;
 
-/** Query `trail(after)`: the events with a higher sequence number. */
+/** Result of the `trail(after)` query, which is the events with a higher sequence number. */
 export type TimelineQueryResult = readonly TimelineEvent[];
 
 /**
- * Sinks: the story as it happens. Registered as no-ops where nobody listens. `began`: when the trouble did, as whoever listens may
- * have come in the middle of it.
+ * Sinks that stream timeline events as they happen. Registered as no-ops if there is no listener. `began` is the start
+ * time of the incident, because a listener may join partway through.
  */
 export type NarrativeSinks = {
   story: { event(ticket: TicketId, event: TimelineEvent, began: Instant): void };
 };
 
-/** What activities ask of a desk; carried out by a Temporal client. */
+/** The dispatcher operations that activities use, implemented with a Temporal client. */
 export interface DispatcherPort {
   report(report: Report): Promise<void>;
   lease(request: LeaseRequest): Promise<LeaseResponse>;
   release(input: { readonly subject: string } & LeaseRelease): Promise<void>;
-  /** Runs of an action on a target within the time, over all tickets. */
+  /** Counts the runs of an action on a target within a time window, across all tickets. */
   recentRuns(of: ActionRunFilter & { readonly subject: string }): Promise<number>;
-  /** Tickets of the subject whose workflow runs; none when the desk does not answer. */
+  /** Returns the subject's tickets whose workflows are running. Empty if the dispatcher does not respond. */
   openTickets(subject: string): Promise<readonly OtherTicket[]>;
 }
 
-/** Update `reserve`: what is asked for, and the ceilings of the present configuration, which are in force at once. */
+/**
+ * Payload of the `reserve` update. It includes the ceilings from the current configuration, which take effect
+ * immediately.
+ */
 export interface ReserveRequest {
   readonly reservation: Reservation;
   readonly ceilings: Ceilings;

@@ -1,7 +1,7 @@
 import type { DispatcherState } from '../src/domain/dispatch/dispatcher.js';
 import type { Instant } from '../src/domain/ids.js';
 
-/** The desk as its parts see it. */
+/** The dispatcher's state and clock, shared by its modules. */
 export interface DispatcherContext {
   readonly subject: string;
   readonly get: () => DispatcherState;

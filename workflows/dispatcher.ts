@@ -90,9 +90,9 @@ const dispatcherQuery = defineQuery<DispatcherState>(QUERIES.desk);
 const now = (): Instant => instant(Date.now());
 
 /**
- * The dispatcher of one subject. Single-threaded, so the only place that dedupes: it numbers tickets, starts them,
- * gives them what belongs to them, and grants the right to act. Reports are handled one after the other; a repeated
- * or late one of the same watch changes nothing, because each tells the whole truth.
+ * Dispatcher workflow for one subject. It is single-threaded and does all deduplication. It numbers and starts tickets,
+ * routes violations to them, and grants the lease to act. Reports are handled sequentially. A repeated or late report
+ * from the same monitor has no effect, because each report contains the full state.
  */
 export async function desk(input: DispatcherInput): Promise<void> {
   let state = input.carried?.state ?? createDispatcherState(input.firstNumber);
@@ -149,7 +149,7 @@ export async function desk(input: DispatcherInput): Promise<void> {
   await continueAsNew<typeof desk>({ ...input, carried: { v: 1, state } });
 }
 
-/** The desk as one report's handling sees it; leases may change it in between. */
+/** Context for handling one report. Lease requests may change the dispatcher's state in the meantime. */
 interface ReportContext {
   readonly input: DispatcherInput;
   readonly books: DispatcherContext;
@@ -179,7 +179,10 @@ async function applyDispatch(
   for (const { target, violations } of dispatch.open) await openNewTicket(handling, target, violations);
 }
 
-/** A repeated or late report of the patrol; each other one is noted. What other sources tell has no order: each is taken as it comes. */
+/**
+ * Checks whether a monitor report is repeated or late, and records it if it is new. Reports from other sources are
+ * unordered and are always accepted.
+ */
 function isDuplicateReport({ get, update }: DispatcherContext, message: Report): boolean {
   if (message.cleared !== undefined) return false;
   if (isOutdated(get().lastReport, message)) return true;
@@ -188,8 +191,8 @@ function isDuplicateReport({ get, update }: DispatcherContext, message: Report):
 }
 
 /**
- * A quiet ticket no longer hears. One that cannot be reached has ended: by itself, and its `closed` is on the way, or
- * somebody terminated it, which is a decision too.
+ * Sends a violation update to a ticket that is still open. A ticket that cannot be signalled is marked closed. Either
+ * it ended and its `closed` signal is on the way, or an operator terminated it on purpose.
  */
 async function reportViolations({ books }: ReportContext, ticket: TicketId, sighting: ViolationUpdate): Promise<void> {
   const { get, update } = books;

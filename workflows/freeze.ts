@@ -5,9 +5,10 @@ import { authoriseActivities } from './activity-options.js';
 import type { DispatcherContext } from './dispatcher-context.js';
 
 /**
- * Update `unfreeze`: lets the subject be acted on again, if whoever asks may. Who did is kept.
+ * Handles the `unfreeze` update. Allows actions on the subject again if the requester is authorized, and records who
+ * unfroze it.
  *
- * @returns what is so now, in words
+ * @returns A description of the new state.
  */
 export async function unfreeze(books: DispatcherContext, request: Unfreeze): Promise<string> {
   const { frozen } = books.get();
@@ -23,7 +24,7 @@ export async function unfreeze(books: DispatcherContext, request: Unfreeze): Pro
   return open;
 }
 
-/** The signal of the same name. Nobody hears a reply, so what does not count stands in the details of the desk. */
+/** Handles the `unfreeze` signal. A signal has no reply, so a refusal is shown in the dispatcher's details. */
 export async function handleUnfreezeSignal(books: DispatcherContext, request: Unfreeze): Promise<void> {
   if (!isAuthorisationRequired())
     return books.update((desk) => liftFreeze(desk, { endedBy: request.by, endedAt: books.now() }));
@@ -36,14 +37,14 @@ export async function handleUnfreezeSignal(books: DispatcherContext, request: Un
   }
 }
 
-/** Older desks opened for whoever asked. */
+/** Dispatchers started by older versions did not authorize these requests. */
 export const isAuthorisationRequired = (): boolean => patched('opening-is-weighed');
 
 /**
- * Whether what was shut may be opened by whoever asks, by the configuration of this moment.
+ * Checks against the current configuration that the requester may lift a freeze or end a maintenance window.
  *
- * @returns whether that person signed it
- * @throws ApplicationFailure with a code of the error registry if not
+ * @returns Whether the requester signed the request.
+ * @throws ApplicationFailure with a code from the error registry if the requester is not authorized.
  */
 export async function authoriseReopening(
   { subject }: DispatcherContext,

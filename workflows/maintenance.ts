@@ -19,13 +19,15 @@ import { catchActivityFailure, queryActivities } from './activity-options.js';
 import type { DispatcherContext } from './dispatcher-context.js';
 import { authoriseReopening, isAuthorisationRequired } from './freeze.js';
 
-/** Validator of update `maintain`. */
+/** Validates the `openMaintenanceWindow` update. */
 export function refuseMisshapen({ get }: DispatcherContext, request: MaintenanceRequest): void {
   const fault = validateMaintenanceRequest(request, getMaintenanceState(get()));
   if (fault) throw createRefusal('MEDIC_MAINTENANCE_SHAPE', fault);
 }
 
-/** Opens a window. A target that the subject does not have is refused; while it cannot tell them, it is believed. */
+/**
+ * Opens a maintenance window. An unknown target is refused, unless the subject's targets cannot be listed right now.
+ */
 export async function openMaintenanceWindow(
   books: DispatcherContext,
   request: MaintenanceRequest,
@@ -47,11 +49,16 @@ async function validateTarget({ subject, get }: DispatcherContext, target: strin
   throw createRefusal('MEDIC_MAINTENANCE_TARGET', `${subject} has no ${target}; it has ${members.join(', ')}`);
 }
 
-/** Validator of update `endMaintenance`. */
+/** Validates the `endMaintenanceUpdate` update. */
 export const validateWindowEnd = (books: DispatcherContext, end: EndMaintenanceRequest): void =>
   void requireOpenWindow(books, end);
 
-/** Ends a window now, if whoever asks may; what is left of it is filed by the main loop. @returns its time as it was */
+/**
+ * Ends a maintenance window now, if the requester is authorized. The main loop then opens tickets for the remaining
+ * violations.
+ *
+ * @returns The window with its actual end time.
+ */
 export async function endMaintenanceWindow(
   books: DispatcherContext,
   end: EndMaintenanceRequest,
@@ -67,20 +74,26 @@ export async function endMaintenanceWindow(
   return ended;
 }
 
-/** It may have ended while whoever asks was looked up. */
+/** Returns the open window or throws. The window may have ended while the requester was being authorized. */
 function requireOpenWindow({ get }: DispatcherContext, { id }: EndMaintenanceRequest): MaintenanceWindow {
   const window = getMaintenanceState(get()).open.find((each) => each.id === id);
   if (!window) throw createRefusal('MEDIC_MAINTENANCE_UNKNOWN', `no window ${id} is open`);
   return window;
 }
 
-/** Older histories put a fault into the ticket of a storm, and ignored symptoms that got worse. */
+/**
+ * Returns the correlation rules for this history. Older histories added faults to a storm's ticket and ignored symptoms
+ * that got worse.
+ */
 export const getCorrelationRules = (): CorrelationRules => ({
   storms: patched('storms-stay-apart') ? 'apart' : 'together',
   routesWorseSymptoms: patched('worse-symptoms-are-routed'),
 });
 
-/** What of a report the desk has to see; the rest is written down in its windows. */
+/**
+ * Returns the part of a report that the dispatcher must handle. The rest is recorded in the maintenance windows that
+ * cover it.
+ */
 export function filterSuppressedViolations({ get, update }: DispatcherContext, report: Report): Report {
   const desk = get();
   const known = new Set(desk.tickets.flatMap(({ active }) => active.map(({ fingerprint }) => fingerprint)));
@@ -90,9 +103,9 @@ export function filterSuppressedViolations({ get, update }: DispatcherContext, r
 }
 
 /**
- * Closes the windows whose time is over.
+ * Closes expired maintenance windows.
  *
- * @returns what is still violated and in no other window, as work for the desk; `null`: nothing
+ * @returns Dispatch work for the violations that remain and are in no other window, or `null` if no window expired.
  */
 export function closeExpiredWindows(books: DispatcherContext): Dispatch | null {
   const at = books.now();
@@ -109,7 +122,10 @@ export function closeExpiredWindows(books: DispatcherContext): Dispatch | null {
   return correlate(books.get().tickets, filterSuppressedViolations(books, report), getCorrelationRules());
 }
 
-/** Waits for `woken`, at most until the next window ends. Without a window it is a plain wait, as it always was. */
+/**
+ * Waits for `woken`, but no longer than until the next maintenance window ends. Without a window it sets no timer,
+ * which matches older histories.
+ */
 export async function waitUntilWokenOrWindowEnds({ get, now }: DispatcherContext, woken: () => boolean): Promise<void> {
   const leftMs = getMsUntilNextWindowEnd(getMaintenanceState(get()), now());
   const changed = getMaintenanceState(get()).open;

@@ -1,8 +1,8 @@
 import { patched, upsertMemo } from '@temporalio/workflow';
 
 /**
- * What lists show of a workflow without asking it, as asking hundreds takes their worker from what they are about. Written only when
- * it is another one.
+ * Creates a writer for a memo that lists can show without querying the workflow. Querying hundreds of workflows would
+ * distract their worker from real work. The memo is written only when its value changes.
  */
 export function createMemoWriter(name: string): (value: object) => void {
   let written = '';

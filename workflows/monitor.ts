@@ -3,8 +3,8 @@ import { createWatchActivities } from './activity-options.js';
 import type { MonitorInput } from './contract.js';
 
 /**
- * Watches one subject for ever: one long heartbeating activity after the other. Heartbeats leave no events behind, so
- * a round costs nine of them whatever its length.
+ * Monitors one subject indefinitely, by running one long heartbeating activity after another. Heartbeats add no history
+ * events, so a round costs nine events regardless of its length.
  */
 export async function patrol(input: MonitorInput): Promise<void> {
   setCurrentDetails(`Watching **${input.subject}**. Violations go to its dispatcher.`);

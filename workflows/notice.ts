@@ -1,7 +1,10 @@
 import type { NoticeInput } from './activity-contract.js';
 import { deliveryActivities } from './activity-options.js';
 
-/** Tells one target one thing, for as long as that takes: a ticket goes on whether or not anybody can be told. */
+/**
+ * Delivers one notification to one target, with retries. It is a separate workflow so that a ticket continues even if
+ * delivery fails.
+ */
 export async function notice(input: NoticeInput): Promise<string> {
   const { notification, target } = input;
   return deliveryActivities.deliver.executeWithOptions({ summary: `tell ${target}: ${notification.kind}` }, [input]);

@@ -1,6 +1,10 @@
 import { getExternalWorkflowHandle, log } from '@temporalio/workflow';
 
-/** Signals another workflow. @returns whether it is there to hear it */
+/**
+ * Signals another workflow.
+ *
+ * @returns Whether the workflow could be signalled.
+ */
 export async function signalWorkflow(workflowId: string, name: string, message: unknown): Promise<boolean> {
   try {
     await getExternalWorkflowHandle(workflowId).signal(name, message);

@@ -5,7 +5,7 @@ import { describeWaitReason } from '../src/domain/render/wait-reason.js';
 import type { Ticket } from '../src/domain/ticket/ticket.js';
 import type { TicketRow } from './contract.js';
 
-/** What lists show of a ticket. */
+/** Builds a ticket's row for lists. */
 export function buildTicketRow(ticket: Ticket): TicketRow {
   const { id, phase, symptom, openedAt, pending } = ticket;
   return {
@@ -15,7 +15,7 @@ export function buildTicketRow(ticket: Ticket): TicketRow {
   };
 }
 
-/** `process-dead/tikv-2 (0.95)` or null. */
+/** Returns the leading hypothesis, such as `process-dead/tikv-2` with confidence 0.95, or `null` if there is none. */
 export function getLeadingCause({ board }: Pick<Ticket, 'board'>): TicketRow['belief'] {
   const first = getLeadingHypothesis(board);
   return first ? { cause: formatCause(first.cause), confidence: getConfidence(first) } : null;

@@ -15,13 +15,16 @@ export const ATTRIBUTES = {
   target: defineSearchAttributeKey('MedicTarget', SearchAttributeType.KEYWORD),
 };
 
-/** The server refuses longer ones, and the workflow with them. */
+/** Maximum length of a search attribute. The server rejects longer values, and the workflow with them. */
 const MAX_KEYWORD_CHARS = 200;
 
-/** A search attribute. Unlike payloads it passes nothing on its way that would free it of secrets. */
+/**
+ * Prepares text for use as a search attribute. Unlike payloads, search attributes get no redaction on their way to the
+ * server.
+ */
 export const toSearchKeyword = (text: string): string => toOneLine(sanitizeForDisplay(text), MAX_KEYWORD_CHARS);
 
-/** What the Temporal UI and lists show of a ticket before its first line of code has run. */
+/** Returns the start options that describe a ticket in the Temporal UI and in lists before its workflow code runs. */
 export function buildTicketStartOptions({ filing, admission }: Pick<TicketInput, 'filing' | 'admission'>) {
   const first = filing.violations[0];
   const target = filing.violations.find((v) => v.target !== null)?.target;

@@ -5,7 +5,7 @@ import type { Action, CandidateCause, CauseClass, DiagnosisRule, HealthCheck } f
  * picture: each function here carries one piece of that knowledge over.
  */
 
-/** Where the part stands in a picture of the whole. */
+/** Selects the inner service's state from the state of the whole. */
 export type PartSelector<Whole, Part> = (whole: Whole) => Part;
 
 export const liftHealthCheck = <Whole, Part>(

@@ -10,99 +10,113 @@ import type { CheckVerdict, Subject, SubjectObserver } from './protocol.js';
 import type { SourceSettings, SubjectSettings } from './settings.js';
 
 /**
- * A kind of service that Medic knows. The core knows a service only by this, from `subjects/registry.ts`; a new one needs its own folder and
- * a line there.
- *
- * Members that are functions load their code when they are called, so that `./medic --help` waits for none of it.
+ * A kind of service that Medic supports. The core sees a service only through this interface, via
+ * `subjects/registry.ts`. A new type needs its own folder and one line in that file. Function members load their code
+ * lazily, which keeps `./medic --help` fast.
  */
 export interface KnownType {
-  /** `tikv`: the `type` of medic.yaml, and the name of a subject that was given none. */
+  /** The `type` value in medic.yaml, such as `tikv`. Also the default name of a subject. */
   readonly name: string;
-  /** `TiKV`: as people write it. */
+  /** Display name, such as `TiKV`. */
   readonly title: string;
   readonly watch: Readonly<Record<ProfileName, WatchTimings>>;
-  /** What is known about this service wherever it runs, as it is in a lab. */
+  /** Returns the knowledge about this service that applies wherever it runs, in the form used for a lab. */
   knowledge(): Promise<Subject<unknown>>;
-  /** A subject of which one picture is left, for a what-if. `picture`: as its eyes returned it. */
+  /**
+   * Opens a subject from one recorded cluster state, for a what-if run. `replaceClusterState` is the value that its
+   * observer returned.
+   */
   openRecorded(state: unknown): Promise<OpenSubject>;
 }
 
-/** One that others run, too: what stands behind `type: tikv` in medic.yaml. */
+/** A service type that also runs outside the lab, such as `type: tikv` in medic.yaml. */
 export interface SubjectType<Settings extends SubjectSettings = SubjectSettings> extends KnownType {
-  /** Its own keys of a subject in medic.yaml, beside those that all types have. */
+  /** Returns the schema of this type's own subject settings in medic.yaml, in addition to the common ones. */
   settings?(): Promise<z.ZodRawShape>;
-  /** What `observe` and `init` can begin from, one of them at a time: `--pd URLS`, `--tiup FILE`. */
+  /** Mutually exclusive options that `observe` and `init` can start from, such as `--pd URLS` or `--tiup FILE`. */
   readonly entrances?: readonly DiscoveryOption[];
   onboarding?(): Promise<Onboarding<Settings>>;
-  /** A service that Medic did not make, ready to be cared for. Never throws for one that is silent. */
+  /**
+   * Opens a service that Medic did not create, ready for monitoring and repair. Never throws because the service is not
+   * responding.
+   */
   open(settings: Settings, deps: OpenDeps): Promise<OpenSubject>;
-  /** By what commands about it are classified, as far as that is known without asking anybody. */
+  /** Returns the rules that classify commands for the service, as far as they are known without contacting it. */
   rules(settings: Settings, memory: SubjectStateStore): Promise<SubjectRules>;
 }
 
-/** `endpoints`: see `OpenSubject`. */
+/** The rules for classifying commands. For `endpoints`, see `OpenSubject`. */
 export interface SubjectRules extends Pick<Subject<unknown>, 'commandClassifiers' | 'httpClassifiers'> {
   readonly endpoints: Readonly<Record<string, string>>;
 }
 
 export interface OpenDeps {
   readonly profile: ProfileName;
-  /** Those of its hosts that medic.yaml gives a way to, by name. */
+  /** The subject's hosts that medic.yaml gives access to, by name. */
   readonly hosts: ReadonlyMap<string, Host>;
-  /** Secrets are named in the settings and read from here or from files. */
+  /** Environment variables. The settings name secrets, which are read from here or from files. */
   readonly env: Readonly<Record<string, string | undefined>>;
-  /** Kept from one start to the next. */
+  /** Storage that persists across restarts. */
   readonly memory: SubjectStateStore;
   readonly warn: (why: string) => void;
-  /** Epoch ms. */
+  /** Returns the current time in epoch milliseconds. */
   readonly now: () => number;
-  /** Subjects that this process watches. Absent: this one alone. */
+  /**
+   * Number of subjects that this process monitors.
+   *
+   * @default 1
+   */
   readonly watched?: number;
-  /** Somebody asks how it is now, and nobody has watched it here: what is high counts as risen. */
+  /**
+   * Set for an on-demand investigation with no monitoring history. Values that are already high then count as having
+   * risen.
+   */
   readonly isAsked?: true;
 }
 
-/** One JSON value that a subject may keep. */
+/** Persistent storage for one JSON value per subject. */
 export interface SubjectStateStore {
-  /** `null`: nothing is kept, or it cannot be read. */
+  /** Returns `null` if nothing is stored or the value cannot be read. */
   read(): Promise<unknown>;
   write(value: unknown): Promise<void>;
 }
 
-/** One subject and the ways to it. */
+/** A subject together with its observer, hosts and endpoints. */
 export interface OpenSubject<P = unknown> {
   readonly subject: Subject<P>;
-  /** `close` ends everything that was opened. */
+  /** The observer. Its `close` releases everything that was opened. */
   readonly observer: SubjectObserver<P>;
   /** Hosts by the name that shell calls use. */
   readonly hosts: ReadonlyMap<string, Host>;
-  /** Why a host that is not among `hosts` cannot be asked, in words; absent: there is no such host. */
+  /** Explains why a host that is not in `hosts` cannot be queried. If omitted, such a host does not exist. */
   readonly hostless?: string;
-  /** `host:port` to API name, as known now: how HTTP sent by a command line is recognised. */
+  /**
+   * Returns the current mapping from `host:port` to API name. It is used to recognize HTTP requests in command lines.
+   */
   endpoints(): Readonly<Record<string, string>>;
-  /** Where a person sees the answer to a query; absent or `null`: nowhere. */
+  /** Returns where an operator can view the result of a query, or `null` if there is no such place. */
   seenAt?(call: Call): string | null;
-  /** Where its code is, of a lab; that of a subject of medic.yaml stands there. */
+  /** Location of a lab's source code. For other subjects, the location is in medic.yaml. */
   readonly source?: SourceSettings;
-  /** Changes of its source; absent: that is not in reach. */
+  /** Support for patching the source code. Omitted if the source is not accessible. */
   readonly patches?: PatchVerifier;
-  /** The node that others know by an address; `null`: none, or several could be meant. */
+  /** Finds the node that an external address refers to. Returns `null` if no node or several nodes match. */
   nodeAt?(address: string): Target | null;
   /**
-   * What an alert of somebody else is about, where the node that it names only counted what it tells of. Absent: always that
-   * node.
+   * Returns the real target of an external alert whose named node only reported the problem. If omitted, the named node
+   * is always the target.
    */
   aboutOf?(alert: Violation): Target | null;
 }
 
-/** Tries changes of a service's source, and sees whether people made them. */
+/** Tests patches to a service's source code, and detects whether they have been deployed. */
 export interface PatchVerifier {
-  /** Applies it to a copy and has it tested there. */
+  /** Applies the patch to a copy of the source and runs the tests there. */
   try(patch: Patch, signal?: AbortSignal): Promise<PatchTrial>;
-  /** Whether something newer runs than what it was made for. */
+  /** Checks whether the running version is newer than the one that the patch was made for. */
   isDeployed(state: unknown, patch: Patch): CheckVerdict;
 }
 
 export type PatchTrial =
-  /** `says`: how it was tested, in one line. */
+  /** `says` describes in one line how the patch was tested. */
   { readonly isGood: true; readonly says: string } | { readonly isGood: false; readonly fault: string };

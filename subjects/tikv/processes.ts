@@ -13,17 +13,20 @@ import { getProcessStatus } from './state/lookup.js';
 import { findHostWithFullVolume } from './state/volumes.js';
 import type { TikvState } from './state.js';
 
-/** What to type on the host of a node, or what one would type there if it could be reached. */
+/**
+ * Returns the commands for a node's process. If its host is inaccessible, returns the commands that an operator would
+ * run there.
+ */
 export const getProcessCommands = (state: TikvState, node: Target): ProcessCommands =>
   getProcessManager(state).commands(node) ?? buildPlaceholderCommands(node);
 
-/** What runs the nodes of this picture. */
+/** Returns the process manager for the nodes in this cluster state. */
 export function getProcessManager(state: TikvState): ProcessManager {
   const { units } = state;
   return units ? createServicesManager(() => units.map((unit) => withLogFile(state, unit))) : LABCTL;
 }
 
-/** What runs the nodes of a cluster that Medic did not make. */
+/** Creates the process manager for a cluster that Medic did not create. */
 export const createServicesManager = (services: () => readonly Service[]): ProcessManager =>
   combineManagers([
     createSystemdManager({
@@ -35,10 +38,13 @@ export const createServicesManager = (services: () => readonly Service[]): Proce
   ]);
 
 export const PROGRAMS = ['tikv-server', 'pd-server'] as const;
-/** Its later versions give their process the second name. */
+/** TiFlash process names. Later versions use the second one. */
 const TIFLASH_PROGRAMS = ['tiflash', 'TiFlashMain'] as const;
 
-/** TiFlash is looked for only where there is one: archived tickets hold answers to the very bytes of the question. */
+/**
+ * Includes TiFlash only if the cluster has it, because archived tickets match stored responses to the exact bytes of
+ * the query.
+ */
 const listPrograms = (units: readonly Service[]): readonly string[] =>
   units.some(({ name }) => name.startsWith('tiflash')) ? [...PROGRAMS, ...TIFLASH_PROGRAMS] : PROGRAMS;
 
@@ -48,7 +54,10 @@ function withLogFile(state: TikvState, unit: Service): Service {
   return logFile ? { ...unit, logFile } : unit;
 }
 
-/** As its command line says; else as TiUP lays out a deployment: what starts it in `scripts`, what it writes in `log`. */
+/**
+ * Returns the log file named on the command line. Falls back to TiUP's layout, with start scripts in `scripts` and logs
+ * in `log`.
+ */
 function resolveLogFile({ command, folder }: { readonly command: string; readonly folder: string }): string | null {
   const [, named] = /\s--?log-file[= ]["']?([^\s"']+)/.exec(command) ?? [];
   if (named) return named.startsWith('/') ? named : `${folder}/${named}`;
@@ -56,11 +65,13 @@ function resolveLogFile({ command, folder }: { readonly command: string; readonl
   return deployment ? `${deployment}/log/${program}.log` : null;
 }
 
-/** What a playbook may be told of a node: where it runs and as what, where it serves, and the volume that its data fills. */
+/**
+ * Returns the playbook parameters for a node: its host, unit and address, and its data volume if that is nearly full.
+ */
 export function getPlaybookParameters(state: TikvState, target: Target): Readonly<Record<string, string>> {
   const { pd, stores, leadership } = state.vitals;
   const isNode = [...pd, ...stores].some(({ name }) => name === target);
-  // What is about the cluster is told to the leader of PD.
+  // A cluster-wide target resolves to the PD leader.
   const node = isNode ? target : (leadership.known && leadership.value.leader) || target;
   const unit = state.units?.find((one) => one.node === node);
   const address = getNodeAddress(state, node);

@@ -1,60 +1,78 @@
 import type { ProfileName, WatchTimings } from '../../src/domain/profile.js';
 
-/** Thresholds of the cluster itself, in ms unless the name says otherwise. */
+/** The cluster's own timing thresholds, in milliseconds unless the name says otherwise. */
 export interface ClusterTimes {
   /** etcd tick inside PD (PD: `tick-interval` 500 ms). */
   readonly pdTickMs: number;
   /** etcd election timeout inside PD (PD: `election-interval` 3 s). */
   readonly pdElectionMs: number;
-  /** Life of the PD leader's key (PD: `lease` 5 s). */
+  /** Lifetime of the PD leader's key (PD: `lease` 5 s). */
   readonly pdLeaseMs: number;
-  /** A follower without a known leader waits this long before it answers 503 (PD: 3 s). */
+  /** Time that a follower without a known leader waits before it responds with 503 (PD: 3 s). */
   readonly pdRedirectWaitMs: number;
-  /** From the end of PD's leader to the first answer of the next: its lease, an election, and what a new leader loads first. */
+  /**
+   * Time from the loss of the PD leader to the first response from its successor. Covers the lease, an election and the
+   * new leader's initial loading.
+   */
   readonly pdTakeoverMs: number;
-  /** Distance of two looks whether a member with a higher priority should lead (PD: `leader-priority-check-interval`). */
+  /** Interval between checks of whether a higher-priority member should lead (PD: `leader-priority-check-interval`). */
   readonly pdPriorityCheckMs: number;
-  /** Store to PD (TiKV: `pd-store-heartbeat-tick-interval` 10 s). */
+  /** Interval between store heartbeats to PD (TiKV: `pd-store-heartbeat-tick-interval` 10 s). */
   readonly storeHeartbeatMs: number;
-  /** Led region to PD when nothing changes (TiKV: `pd-heartbeat-tick-interval` 60 s). */
+  /**
+   * Interval between a region leader's heartbeats to PD when nothing changes (TiKV: `pd-heartbeat-tick-interval` 60 s).
+   */
   readonly regionHeartbeatMs: number;
-  /** Silence after which PD calls a store Disconnected (PD: hard-coded 20 s). */
+  /** Time without a heartbeat after which PD marks a store Disconnected (PD: hard-coded 20 s). */
   readonly disconnectedMs: number;
-  /** Silence after which PD calls a store Down (PD: `max-store-down-time` 30 min). */
+  /** Time without a heartbeat after which PD marks a store Down (PD: `max-store-down-time` 30 min). */
   readonly storeDownMs: number;
-  /** A PD that starts cold schedules nothing until its regions have reported, at most so long (PD: 5 min). */
+  /** Maximum time that PD waits after a cold start for regions to report before it schedules anything (PD: 5 min). */
   readonly coldStartMs: number;
-  /** Silence after which a region leader reports a peer down (TiKV: `max-peer-down-duration` 10 min). */
+  /**
+   * Time without contact after which a region leader reports a peer as down (TiKV: `max-peer-down-duration` 10 min).
+   */
   readonly peerDownMs: number;
-  /** A store that is told to end waits so long for its leaders to be moved away (TiKV: `graceful-shutdown-timeout` 20 s). */
+  /** Time that a stopping store waits for its leaders to be moved away (TiKV: `graceful-shutdown-timeout` 20 s). */
   readonly gracefulShutdownMs: number;
   /** Raft tick of a region (TiKV: `raft-base-tick-interval` 1 s). */
   readonly raftTickMs: number;
-  /** Ticks without a leader before an election, randomised up to twice (TiKV: 10). */
+  /** Ticks without a leader before an election, randomised up to twice this value (TiKV: 10). */
   readonly raftElectionTicks: number;
   /** Ticks between heartbeats of a region leader (TiKV: 2). */
   readonly raftHeartbeatTicks: number;
 }
 
-/** Beyond these a picture is shown as remarkable; nothing is filed for them yet. */
+/** Thresholds beyond which a reading is considered abnormal. Health checks and diagnosis rules use them. */
 export interface WarningThresholds {
   /** 99th percentile of the probe's write and read of one key. */
   readonly probeP99Ms: number;
-  /** Most leaders of a store minus fewest: PD leaves differences up to about 10 alone (tolerance 5 x 2 by count). */
+  /**
+   * Maximum difference between the stores' leader counts. PD ignores differences up to about 10 (tolerance 5 x 2 when
+   * balancing by count).
+   */
   readonly leaderSpread: number;
-  /** Available to capacity (PD: `low-space-ratio` 0.8 used). */
+  /** Minimum ratio of available space to capacity (PD: `low-space-ratio`, 0.8 used). */
   readonly freeRatio: number;
-  /** A network_slow_score that rose so far says something (TiKV: 99 or 100 for a link that is cut, 80 is slow to PD). */
+  /**
+   * A `network_slow_score` that rises to this value is significant. TiKV reports 99 or 100 for a broken link, and PD
+   * treats 80 as slow.
+   */
   readonly networkScore: number;
-  /** A slow_score that rose so far is no wobble (TiKV: 2, 8, 16, 64, 100 at steps of 10 s; 80 is slow to PD). */
+  /**
+   * A `slow_score` that rises to this value is not noise. TiKV raises it through 2, 8, 16, 64 and 100 in steps of 10 s,
+   * and PD treats 80 as slow.
+   */
   readonly slowScore: number;
-  /** So high either score is more than a sign: PD takes the leaders away from a store whose slow_score says 80. */
+  /**
+   * Value at which either score fails a health check. PD evicts the leaders of a store whose `slow_score` reaches 80.
+   */
   readonly filedScore: number;
-  /** Fewer lost leaders than this are everyday balancing (PD moves up to 4 at a time). */
+  /** Losing fewer leaders than this is normal balancing. PD moves up to 4 at a time. */
   readonly leaderLoss: number;
-  /** A store whose median is below this is not slow, whatever the others do. */
+  /** A store whose median latency is below this is never slow, however fast the others are. */
   readonly storeP50Ms: number;
-  /** So many times the others' median is not load. */
+  /** Multiple of the other stores' median latency that general load cannot explain. */
   readonly slowerThanOthers: number;
 }
 
@@ -67,7 +85,7 @@ export interface Profile {
 
 const minutes = (n: number) => n * 60_000;
 
-/** Not times of the cluster, so the same in both. */
+/** These limits do not depend on cluster timing, so both profiles share them. */
 const WARNING_THRESHOLDS: WarningThresholds = {
   probeP99Ms: 500,
   leaderSpread: 10,
@@ -115,7 +133,7 @@ const REAL: Profile = {
   remark: WARNING_THRESHOLDS,
 };
 
-/** Raft keeps its tick counts: only the length of a tick shrinks. */
+/** Raft tick counts are unchanged. Only the length of a tick is shorter. */
 const FAST: Profile = {
   name: 'fast',
   cluster: {
@@ -152,9 +170,7 @@ const FAST: Profile = {
 };
 
 /**
- * The time tables, and the only place where a TiKV threshold is written down.
- *
- * `real` is what PD v8.5 and TiKV v8.5 do by default; `fast` divides every threshold of the cluster by five and is
- * possible only on the stand-in. Every published number names its profile.
+ * Timing profiles and the main TiKV thresholds. `real` matches the defaults of PD v8.5 and TiKV v8.5. `fast` divides
+ * every cluster time threshold by five and works only with the simulator. Every published result names its profile.
  */
 export const PROFILES: Readonly<Record<ProfileName, Profile>> = { real: REAL, fast: FAST };

@@ -1,4 +1,4 @@
-/** What one has to know of TiKV to reason about a picture of it. */
+/** Background on TiKV that a model needs to reason about the cluster state. */
 export const PROMPT_CONTEXT = `TiKV keeps data in regions, each a Raft group with (by default) three voters on three stores. PD is a
 group of its own: it holds the membership, hears a heartbeat of every store and of every region's leader, and its answers
 are opinions drawn from those heartbeats.

@@ -23,7 +23,7 @@ import type { TikvState } from './state.js';
 
 type Rule = DiagnosisRule<TikvState>;
 
-/** Most stores are silent at once. */
+/** Matches when most stores are unresponsive at once. */
 const manyStoresDownRule: Rule = {
   name: 'together',
   matches: (violations) =>
@@ -35,7 +35,7 @@ const manyStoresDownRule: Rule = {
   suspects: listClusterWideCandidates,
 };
 
-/** One store does not serve. What PD alone says of a store is not believed while PD itself is in trouble. */
+/** Matches when one store is not serving. A problem that only PD reports is ignored while PD itself is unhealthy. */
 const storeFailureRule: Rule = {
   name: 'store-trouble',
   matches: (violations) => {
@@ -47,7 +47,7 @@ const storeFailureRule: Rule = {
   suspects: (store, state) => [...listStoreCandidates(store, state), buildPdStaleCandidate()],
 };
 
-/** PD itself is in trouble. */
+/** Matches when PD itself is unhealthy. */
 const pdFailureRule: Rule = {
   name: 'pd-trouble',
   matches: (violations) =>
@@ -59,8 +59,8 @@ const pdFailureRule: Rule = {
 };
 
 /**
- * A store serves, but slowly, or others find it slow. In the trouble of one store others look slow to it, too, so the
- * one that most complain about is looked at.
+ * Matches when a store serves slowly or other stores rate it as slow. A store with a problem also sees the others as
+ * slow, so the rule investigates the store with the most reports against it.
  */
 const slowStoreRule: Rule = {
   name: 'slow-store',
@@ -79,19 +79,22 @@ const slowStoreRule: Rule = {
   ],
 };
 
-/** PD empties a store whose disk is full, and its clients fail while their regions leave: that is for the rule of full disks. */
+/**
+ * Returns the store whose clients are failing, unless its disk is full. PD drains a full store and its clients fail
+ * while the regions move, which the full-disk rule handles.
+ */
 function findFailingStoreWithSpace(violations: readonly Violation[]): Target | null {
   const failing = findViolationTarget(violations, 'clients-served');
   return failing === findViolationTarget(violations, 'store-has-space') ? null : failing;
 }
 
-/** Of several that are slow together; what slows it slows them. */
+/** Returns the slowest of several stores that are slow together. They are assumed to share its cause. */
 function findSlowestStore(state: TikvState): Target | null {
   const rises = state.vitals.stores.flatMap(({ name }) => getValueOrNull(getSlowScoreRise(state, name)) ?? []);
   return rises.sort((a, b) => b.to - a.to)[0]?.about ?? null;
 }
 
-/** The leaders of a store that runs went away, or PD is told something unusual. */
+/** Matches when a running store lost its leaders, or PD has non-default scheduler configuration. */
 const movedLeadersRule: Rule = {
   name: 'moved-leaders',
   matches: (violations) =>
@@ -111,7 +114,7 @@ const fullDiskRule: Rule = {
   suspects: (store, state) => [buildDiskFullCandidate(store, state), buildPdStaleCandidate()],
 };
 
-/** All that is left to see of a lost store is what its regions miss. */
+/** Matches when down or pending peers are the only remaining sign of a lost store. */
 const lostPeersRule: Rule = {
   name: 'lost-peers',
   matches: (violations) =>
@@ -120,7 +123,7 @@ const lostPeersRule: Rule = {
   suspects: storeFailureRule.suspects,
 };
 
-/** Only symptoms: the store that stands out in the picture is looked at. */
+/** Matches when no violation has a target, and investigates the store that stands out in the cluster state. */
 const symptomsOnlyRule: Rule = {
   name: 'symptoms-only',
   matches: (violations) =>
@@ -137,7 +140,7 @@ const symptomsOnlyRule: Rule = {
   },
 };
 
-/** The first rule that matches is followed. */
+/** Diagnosis rules in priority order. The first match wins. */
 export const RULES: readonly Rule[] = [
   storeFailureRule,
   manyStoresDownRule,
@@ -149,14 +152,17 @@ export const RULES: readonly Rule[] = [
   symptomsOnlyRule,
 ].map(withNoHostFallback);
 
-/** Changes whenever a rule, a look or a confidence changes: it is the rules' part of every thought's hash. */
+/** Change this whenever a rule, query or confidence changes. It is part of the hash of every reasoner result. */
 export const RULES_VERSION = 'tikv-rules-15';
 
 function findViolationTarget(violations: readonly Violation[], invariant: string): Target | null {
   return violations.find((violation) => violation.invariant === invariant && violation.target !== null)?.target ?? null;
 }
 
-/** Without a quorum the members' ends are its reason, not rivals of it. */
+/**
+ * Lists the candidate causes for the PD group. If quorum is lost, the dead members are the reason for it rather than
+ * competing causes.
+ */
 function listPdGroupCandidates(state: TikvState): readonly CandidateCause<TikvState>[] {
   if (state.vitals.clusterIdChange) return [buildPdDataLostCandidate()];
   const hasQuorum = listMembersInQuorum(state).length >= getPdMajority(state).need;
@@ -165,7 +171,10 @@ function listPdGroupCandidates(state: TikvState): readonly CandidateCause<TikvSt
   return [buildQuorumLostCandidate(state), ...deaf.flatMap(({ name }) => listMemberCandidates(name, state))];
 }
 
-/** In the order in which signs are worth something: who ended, whose port is deaf, who is blamed, who waits for whom. */
+/**
+ * Picks the most suspicious store. The strongest signals come first: a stopped process, an unresponsive port, reports
+ * of slowness, then pending peers.
+ */
 function findOutlierStore(state: TikvState): Target | null {
   const names = state.vitals.stores.map(({ name }) => name);
   const first = (holds: (name: Target) => boolean) => names.find(holds) ?? null;
@@ -181,7 +190,7 @@ function findOutlierStore(state: TikvState): Target | null {
   );
 }
 
-/** The host shows its process ended or stopped. */
+/** Checks whether the host reports the process as exited or frozen. */
 function isExitedOrPaused(state: TikvState, name: Target): boolean {
   const witness = findStore(state, name)?.witness;
   return witness?.known === true && witness.value.state !== 'running';

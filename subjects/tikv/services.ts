@@ -2,42 +2,45 @@ import type { HttpCall } from '../../src/domain/diagnosis/query.js';
 import type { Target } from '../../src/domain/ids.js';
 import type { PdStore, TikvState } from './state.js';
 
-/** TiKV answers 200 with an empty body as soon as its process serves; it says nothing of Raft or disk. */
+/**
+ * Queries a store's status port. TiKV responds with 200 and an empty body as soon as its process is serving, which says
+ * nothing about Raft or the disk.
+ */
 export const buildStatusPortQuery = (node: Target): HttpCall =>
   buildGetCall({ api: 'tikv-status', node, path: '/status' });
 
-/** PD's opinion of one store, or of all when its id is not known. */
+/** Queries PD's view of one store, or of all stores if the ID is unknown. */
 export const buildStoreQuery = (id: string | null): HttpCall =>
   buildGetCall({ api: 'pd', path: id === null ? '/pd/api/v1/stores' : `/pd/api/v1/store/${id}` });
 
-/** etcd's word on the quorum, as this member sees it. */
+/** Queries etcd for whether this member sees a quorum. */
 export const buildEtcdHealthQuery = (node: Target): HttpCall => buildGetCall({ api: 'pd', node, path: '/health' });
 
 export const buildPdMembersQuery = (): HttpCall => buildGetCall({ api: 'pd', path: '/pd/api/v1/members' });
 
-/** Schedulers that exist, paused ones included. */
+/** Queries the existing schedulers, including paused ones. */
 export const buildSchedulersQuery = (): HttpCall => buildGetCall({ api: 'pd', path: '/pd/api/v1/schedulers' });
 export const buildPausedSchedulersQuery = (): HttpCall =>
   buildGetCall({ api: 'pd', path: '/pd/api/v1/schedulers?status=paused' });
-/** The stores of an evict or grant scheduler. */
+/** Queries the stores that an evict or grant scheduler applies to. */
 export const buildSchedulerStoresQuery = (scheduler: string): HttpCall =>
   buildGetCall({ api: 'pd', path: `/pd/api/v1/scheduler-config/${scheduler}/list` });
-/** Limits and switches of scheduling. */
+/** Queries the scheduling limits and flags. */
 export const buildScheduleConfigQuery = (): HttpCall => buildGetCall({ api: 'pd', path: '/pd/api/v1/config/schedule' });
 
-/** All stores as PD sees them. */
+/** Queries PD's view of all stores. */
 export const buildStoresQuery = (): HttpCall => buildGetCall({ api: 'pd', path: '/pd/api/v1/stores' });
 
-/** The id by which PD's API knows a store; `null`: PD did not tell. */
+/** Returns a store's ID in PD's API, or `null` if PD did not report it. */
 export const getPdStoreId = (state: TikvState, store: Target): string | null => findPdStore(state, store)?.id ?? null;
 
-/** `null`: PD does not list it, or was not heard. */
+/** Returns PD's entry for a store, or `null` if PD does not list it or could not be read. */
 export function findPdStore({ vitals }: TikvState, store: Target): PdStore | null {
   const pd = vitals.stores.find(({ name }) => name === store)?.pd;
   return pd?.known ? pd.value : null;
 }
 
-/** A change through whichever member of PD answers. `path` below `/pd/api/v1`. */
+/** Builds a change request for any PD member that responds. `path` is relative to `/pd/api/v1`. */
 export const buildPdMutation = (method: 'POST' | 'DELETE', path: string, body?: string): HttpCall => ({
   kind: 'http',
   api: 'pd',

@@ -4,7 +4,7 @@ import { tlsSettingsSchema } from '../../src/config/tls-settings.js';
 import type { SubjectSettings } from '../../src/subject/settings.js';
 
 const ENDPOINT_ERROR = 'must be an address like `https://10.0.1.4:2379`';
-/** Origin only: paths are ours to choose, and a user name in an address would be a secret in the file. */
+/** An origin only. Medic chooses the paths, and credentials in the URL would put a secret in the file. */
 const EndpointSchema = z.string().refine((text) => isOrigin(withScheme(text, 'http')), { error: ENDPOINT_ERROR });
 
 const PdSchema = z
@@ -23,12 +23,12 @@ const PdSchema = z
 
 const CLIENTS_ERROR = 'must be an address like `http://10.0.1.9:9180`';
 
-/** What a subject of type `tikv` says in medic.yaml beside what all say. */
+/** The medic.yaml settings specific to a subject of type `tikv`. */
 export const TIKV_SETTINGS = {
   pd: PdSchema,
-  /** Whoever tells how clients of the cluster are served; see `watchClients`. */
+  /** Origin of the client metrics endpoint. See `watchClients`. */
   clients: z.string().refine(isOrigin, { error: CLIENTS_ERROR }).optional(),
-  /** The cluster runs on the machine of Medic: what makes Medic late makes it late. */
+  /** True if the cluster runs on the same machine as Medic, so load that delays Medic also delays the cluster. */
   sharesMachine: z.boolean().optional(),
 };
 
@@ -39,7 +39,7 @@ export interface TikvSettings extends SubjectSettings {
   readonly sharesMachine?: boolean;
 }
 
-/** As `pd-ctl` takes addresses, `10.0.1.4:2379` is enough. */
+/** Adds a scheme to a bare address such as `10.0.1.4:2379`, which `pd-ctl` also accepts. */
 const withScheme = (endpoint: string, scheme: 'http' | 'https'): string =>
   /^(?:[\w.-]+|\[[\da-f:.]+\]):\d+\/?$/i.test(endpoint) ? `${scheme}://${endpoint}` : endpoint;
 

@@ -2,8 +2,8 @@ import type { MetricSignal } from '../../src/subject/protocol.js';
 import type { CauseName } from './causes.js';
 
 /**
- * What a Prometheus that scrapes the node exporters of the hosts knows, as TiUP sets one up, and the alerts that come with TiDB. The bounds
- * are theirs.
+ * Signals from a Prometheus that scrapes the hosts' node exporters, as set up by TiUP, and from TiDB's default alerts.
+ * The thresholds come from those alerts.
  */
 export const METRIC_SIGNALS: readonly (MetricSignal & { readonly cause: CauseName })[] = [
   {

@@ -8,7 +8,8 @@ import {
 } from '../../src/policy/readers/reader.js';
 
 /*
- * The tools of TiKV, PD and etcd as far as they only ask. Everything else of them is left to the rows behind.
+ * Classifiers for the read-only commands of the TiKV, PD and etcd tools. All their other commands fall through to later
+ * classifiers.
  */
 
 const ID = /^\d+$/;
@@ -20,7 +21,7 @@ const PD_CTL: ReadOnlySpec = {
   values: { 'u pd': 'host', 'cacert cert key': 'place', jq: checkJqFilter },
 };
 
-/** Without an id `region` is a list of all there are, which is as much as the cluster holds. */
+/** Read-only `pd-ctl` commands. `region` requires an ID, because without one it lists every region in the cluster. */
 const PD_SUBCOMMANDS: Readonly<Record<string, ReadOnlySpec>> = {
   'cluster|health|member|ping|label|service-gc-safepoint|min-resolved-ts|store|stores': {},
   'member leader show, cluster status, store limit, stores show, stores show limit, scheduler show, operator show': {},
@@ -35,7 +36,7 @@ const PD_SUBCOMMANDS: Readonly<Record<string, ReadOnlySpec>> = {
 
 const TIKV_CTL: ReadOnlySpec = {
   values: { 'host pd': 'host', 'ca-path cert-path key-path': 'place', 'log-level': WORD },
-  // Without one of them it opens the files of a store.
+  // Without `--host` or `--pd`, the tool opens a store's files directly.
   only: ({ given }): Finding => (given.some(({ name }) => name === 'host' || name === 'pd') ? 'reads' : 'unknown'),
 };
 
@@ -50,7 +51,7 @@ const ETCD: ReadOnlySpec = {
   values: { endpoints: 'host', 'cacert cert key': 'place', 'w write-out dial-timeout command-timeout': 'text' },
 };
 
-/** They install nothing that a cluster was not deployed with. */
+/** These TiUP commands install no component beyond those that the cluster was deployed with. */
 const TIUP: ReadOnlySpec = { values: { 'R role N node format': /^[\w.:,-]+$/ }, longs: ['version', 'uptime'] };
 
 export const READ_ONLY_TOOL_CLASSIFIERS: readonly CommandClassifier[] = [
@@ -80,7 +81,7 @@ export const READ_ONLY_TOOL_CLASSIFIERS: readonly CommandClassifier[] = [
   ),
 ];
 
-/** The same verbs behind further words. */
+/** Returns the same commands with a prefix added. */
 function prefixSubcommands(
   words: string,
   verbs: Readonly<Record<string, ReadOnlySpec>>,

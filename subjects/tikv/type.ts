@@ -3,7 +3,7 @@ import { PROFILES } from './profiles.js';
 import type { TikvSettings } from './settings.js';
 import type { TikvState } from './state.js';
 
-/** TiKV as the core knows it. */
+/** The TiKV subject type, as registered with the core. */
 export const TIKV_TYPE: SubjectType<TikvSettings> = {
   name: 'tikv',
   title: 'TiKV',

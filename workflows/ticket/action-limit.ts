@@ -3,10 +3,10 @@ import { getPolicyActionName, type Step } from '../../src/domain/approval/propos
 import type { TicketRun } from './run.js';
 
 /**
- * Checks whether a step uses up one of the ticket's acts. A catalogued action or a playbook is one act, however many steps of the plan
- * it takes. Each free-form command is an act of its own.
+ * Checks whether a step counts towards the ticket's action limit. A catalogued action or a playbook counts once,
+ * however many plan steps it takes. Each free-form command counts separately.
  *
- * @param earlier - The steps that come before it in its plan.
+ * @param earlier - The steps that precede it in its plan.
  */
 export function isNewAction(step: Step, earlier: readonly Step[]): boolean {
   if (step.isCheck) return false;
@@ -16,7 +16,7 @@ export function isNewAction(step: Step, earlier: readonly Step[]): boolean {
   return !(isRepeat && patched('one-repair-is-one-act'));
 }
 
-/** Explains why the ticket's limit of acts keeps a plan from running; `null` if the plan fits. */
+/** Returns the reason why a plan exceeds the ticket's action limit, or `null` if the plan fits. */
 export function checkActionLimit({ ticket: { spent, limits } }: TicketRun, steps: readonly Step[]): string | null {
   const acts = steps.filter((step, at) => isNewAction(step, steps.slice(0, at))).length;
   if (spent.acts + acts <= limits.acts) return null;

@@ -17,7 +17,9 @@ import { proposeRemedy, recordManualRemedy, recordRemedyOutcome, verifyRemedy } 
 import type { TicketRun } from './run.js';
 import { applyReasonerResult, updateSpentWallTime } from './turn.js';
 
-/** What a run of an agent does in place of looking at a service; all else is as in any ticket. */
+/**
+ * Stages that an agent run uses instead of investigating a service. Its other stages are the same as for any ticket.
+ */
 export const AGENT_RUN_STAGES = {
   filed: accept,
   investigating: examine,
@@ -34,7 +36,9 @@ async function accept(run: TicketRun): Promise<void> {
   run.move('dispatched', text);
 }
 
-/** Its tools examine what it was given, a reasoner explains that, and whoever has to act on it is told. */
+/**
+ * Runs the agent's tools on its input, has a reasoner explain the findings, and notifies the people who need to act.
+ */
 async function examine(run: TicketRun, inbox: Inbox): Promise<void> {
   inbox.hinted = false;
   const { unrouted } = run.ticket.errand ?? {};
@@ -50,13 +54,13 @@ async function examine(run: TicketRun, inbox: Inbox): Promise<void> {
   if (run.wish === null && !(await proposeRemedy(run, found, measurement.subject))) await handOver(run);
 }
 
-/** An agent asks nobody for an approval. */
+/** Reports the plan without running it, because an agent never requests approval. */
 async function handOverPlan(run: TicketRun): Promise<void> {
   recordManualRemedy(run);
   await handOver(run);
 }
 
-/** What was to be done for the plan did not run, or did not help. */
+/** Hands over after the plan's repair did not run or did not help. */
 async function handleFailedRemedy(run: TicketRun): Promise<void> {
   recordRemedyOutcome(run, run.ticket.refusals.at(-1) ?? 'it did not run');
   await handOver(run);
@@ -75,7 +79,11 @@ async function runAgentTools(run: TicketRun, { measured }: Measurement): Promise
   );
 }
 
-/** @returns whether that is all there is to say; else the reasoner was told what is missing */
+/**
+ * Runs one reasoner turn to explain the report.
+ *
+ * @returns Whether the explanation is finished. If not, the reasoner has been told what is missing.
+ */
 async function requestExplanation(run: TicketRun): Promise<boolean> {
   updateSpentWallTime(run);
   const turn = run.ticket.turn + 1;
@@ -89,7 +97,7 @@ async function requestExplanation(run: TicketRun): Promise<boolean> {
       { digest: buildReasonerInput(run), pictureSha: getInputEvidence(run).sha256 },
     ]),
   );
-  // The report stands without it.
+  // The report is valid without an explanation.
   if (typeof thought === 'string') return true;
   applyReasonerResult(run, thought);
   const words = getStepText(thought.nextStep);
@@ -115,7 +123,10 @@ function getStepText(step: NextStep): string | null {
   }
 }
 
-/** What needs somebody goes to whoever asked, else to people on call. A model's word does not change whether it does. */
+/**
+ * Sends a report that needs attention to the requester, or to on-call if there is none. The model's output does not
+ * affect whether it needs attention.
+ */
 async function handOver(run: TicketRun): Promise<void> {
   const { report, errand: { askedBy } = { askedBy: null } } = run.ticket;
   if (!report) throw new Error(`${run.ticket.id} has found nothing to hand over`);
@@ -124,7 +135,7 @@ async function handOver(run: TicketRun): Promise<void> {
   run.wish = { kind: 'close', by: askedBy, reason: `the answer went to ${escapeMarkdown(askedBy)}, who asked` };
 }
 
-/** Whoever starts a run puts that into its filing. */
+/** Returns the agent's input, which the caller supplies as evidence when it opens the ticket. */
 function getInputEvidence({ ticket }: TicketRun): Evidence {
   const [given] = ticket.evidence;
   if (!given) throw new Error(`${ticket.id} was given nothing`);
@@ -136,7 +147,7 @@ function buildReasonerInput(run: TicketRun): ReasonerInput {
   const { subject, environment, turn, board, evidence, hints, refusals, agent, transcript } = ticket;
   return {
     ...{ ticket: ticket.id, subject, environment, turn, at: run.now(), agent, transcript },
-    // Names in what was given are anybody's words: they are told as evidence only.
+    // Names in the input are untrusted, so they are passed only as evidence.
     ...{ violations: [], cleared: [], expected: [], others: [], proposals: [] },
     ...{ picture: { evidence: getInputEvidence(run).id, lines: [] }, board, evidence, hints },
     ...{ refusals, sentBack: refusals.length, left: getRemainingLimits(ticket.limits, ticket.spent) },

@@ -9,8 +9,8 @@ import type { Inbox, PendingAmendment } from './messages.js';
 import type { TicketRun } from './run.js';
 
 /**
- * A person's steps in place of those that wait: a proposal of its own, with a number and an id of its own, to be judged from
- * scratch. The plan that it amends is kept until the kernel has ruled.
+ * Replaces the pending steps with an operator's steps. The amendment is a new proposal with its own number and ID, and
+ * gets a fresh policy decision. The original plan is kept until the policy engine has decided.
  */
 export function amendPending(run: TicketRun, { asked, signed }: PendingAmendment): void {
   const { pending, proposals } = run.ticket;
@@ -40,10 +40,11 @@ const clearApprovalRequest = (pending: PendingProposal): PendingProposal => ({
 });
 
 /**
- * Tells the person what the kernel says of an amendment. One that must not run, or cannot be ruled on, is refused: the
- * plan that it amended is pending again and is judged anew, with the refusal beside it. One that stands replaces it.
+ * Reports the policy decision on an amendment to the operator. An amendment that is forbidden or cannot be decided is
+ * refused. The original plan then becomes pending again and is re-evaluated, with the refusal shown next to it. An
+ * accepted amendment replaces the original plan.
  *
- * @returns whether it was refused
+ * @returns Whether the amendment was refused.
  */
 export function resolveAmendment(
   run: TicketRun,

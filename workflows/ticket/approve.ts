@@ -16,8 +16,8 @@ import type { TicketRun } from './run.js';
 import { waitForPerson } from './wait-for-person.js';
 
 /**
- * Waits for a person, with reminders, until the proposal expires. No answer is never a yes. A signalled hint wakes the
- * reasoner: the proposal is withdrawn.
+ * Waits for an operator's decision, with reminders, until the proposal expires. A timeout never counts as approval. A
+ * hint withdraws the proposal and wakes the reasoner.
  */
 export async function awaitApproval(run: TicketRun, inbox: Inbox): Promise<void> {
   const { pending } = run.ticket;
@@ -59,18 +59,18 @@ export async function awaitApproval(run: TicketRun, inbox: Inbox): Promise<void>
   run.change({ waitedMs: run.ticket.waitedMs + msBetween(started, run.now()) });
   if (run.wish || hasLeft || (hasNewSymptoms(run.ticket) && !hasResponse(inbox))) return;
   const isOpen = !hasResponse(inbox) && !inbox.hinted && !canAutoClose(run) && msBetween(run.now(), expiresAt) > 0;
-  // Approvals belong to the run in which it was asked.
+  // Approvals are bound to the workflow run that requested them.
   if (isOpen) return run.move('basisChanged', 'it is asked again, as the ticket goes on in a new run');
   handleResponse(run, inbox);
 }
 
-/** The question names the plan already. */
+/** Returns the ticket overview without the plan, which the approval request already names. */
 const formatOverview = ({ ticket }: TicketRun): string[] =>
   formatSectionsAsText(buildOverview(ticket).filter(([name]) => name !== 'proposed' && name !== 'changed'));
 
 const countApprovals = (pending: PendingProposal | null): number => pending?.approvals?.length ?? 0;
 
-/** Whoever else may approve it hears that it now hangs on them. */
+/** Notifies the other approvers that a further approval is needed. */
 async function notifyNextApprover(run: TicketRun, had: number): Promise<void> {
   const { pending } = run.ticket;
   if (!pending || countApprovals(pending) <= had || !patched('next-approver-is-told')) return;
@@ -87,7 +87,7 @@ const hasResponse = ({ decision, amendment }: Inbox): boolean => decision !== nu
 
 const getPendingChanges = ({ changes }: PendingProposal) => (changes && changes.length > 0 ? { changes } : {});
 
-/** What changed stands with the question: it is asked again because of it. */
+/** Formats the approval request. A repeated request lists the changes that caused it. */
 function formatApprovalRequest({ proposal, changes = [] }: PendingProposal): string {
   const question = `#${proposal.number} ${proposal.title}`;
   if (changes.length === 0) return question;

@@ -4,9 +4,9 @@ import { bookkeepingActivities } from '../activity-options.js';
 import type { TicketRun } from './run.js';
 
 /**
- * Puts the ticket as it stands into the archive: history, trail and report.
+ * Archives the ticket's current history, timeline and report.
  *
- * @returns path of the report
+ * @returns The path of the report.
  */
 export async function archiveTicket({ ticket }: TicketRun): Promise<string> {
   const { path } = await bookkeepingActivities.archive.executeWithOptions(
@@ -17,8 +17,9 @@ export async function archiveTicket({ ticket }: TicketRun): Promise<string> {
 }
 
 /**
- * Waits for a person, who may take days, and by then the server may be gone: what is known is archived beside the wait, for
- * as long as that takes. A full disk keeps nobody from being heard, and the end of the ticket archives it again.
+ * Archives the ticket in the background while waiting for an operator, who may take days, by which time the server may
+ * be gone. Archiving retries for as long as the wait lasts, so a full disk does not block the operator. The ticket is
+ * archived again when it ends.
  */
 export async function archiveWhileWaiting(run: TicketRun, wait: () => Promise<void>): Promise<void> {
   if (!patched('archived-when-handed-over')) return wait();

@@ -6,7 +6,9 @@ import { recordIgnoredDecision } from './decisions.js';
 import type { Inbox } from './messages.js';
 import type { TicketRun } from './run.js';
 
-/** Lets the configuration of this moment say whether whoever amends a plan may. If not, the plan waits on as it was. */
+/**
+ * Checks against the current configuration that the sender may amend the plan. If not, the original plan stays pending.
+ */
 export async function authoriseAmendment(run: TicketRun, inbox: Inbox): Promise<Exclude<ApprovalWaitResult, 'left'>> {
   const { amendment } = inbox;
   const { pending } = run.ticket;

@@ -7,12 +7,12 @@ import type { Decision } from '../contract.js';
 import { type DecisionState, formatAccepted, recordIgnoredDecision } from './decisions.js';
 import type { TicketRun } from './run.js';
 
-/** What became of the wait: it goes on, it has its answer (or ends without one), or the ticket has moved on. */
+/** The outcome for a wait: it continues, it is over (with or without a decision), or the ticket has changed phase. */
 export type ApprovalWaitResult = 'waiting' | 'answered' | 'left';
 
 /**
- * Lets the configuration of this moment say whether the answer that arrived counts. One that does not is recorded and
- * told to whoever gave it; the ticket waits on, and so it does for the second of two people.
+ * Validates the incoming decision against the current configuration. An invalid decision is recorded and reported to
+ * its sender, and the ticket keeps waiting. The ticket also keeps waiting if a second approver is required.
  */
 export async function authoriseDecision(run: TicketRun, answers: DecisionState): Promise<ApprovalWaitResult> {
   const { decision } = answers;
@@ -66,7 +66,7 @@ function acceptDecision(
   return 'answered';
 }
 
-/** The first of two is kept, and shown, while the second is waited for. */
+/** Stores and displays the first approval while the ticket waits for the second. */
 function awaitMoreApprovals(
   run: TicketRun,
   answers: DecisionState,
@@ -108,7 +108,10 @@ function rejectDecision(
   return 'waiting';
 }
 
-/** Judging again, in this run, gives the proposal an id that no earlier answer names. */
+/**
+ * Refuses the decision after a reset and re-evaluates the proposal in this run. That gives it a new ID that no earlier
+ * decision matches.
+ */
 function requestApprovalAgain(run: TicketRun, answers: DecisionState, reason: string): ApprovalWaitResult {
   rejectDecision(run, answers, { kind: 'refused', code: 'MEDIC_DECIDE_STALE', reason });
   const { pending } = run.ticket;
@@ -119,13 +122,13 @@ function requestApprovalAgain(run: TicketRun, answers: DecisionState, reason: st
 
 const isSigned = ({ signature }: Decision): boolean => signature !== undefined;
 
-/** For the trail: whose answer it is, and how many count with it. */
+/** Returns the timeline fields for a decision: whether it was signed, and the approval count including it. */
 export function getDecisionDetails(run: TicketRun, decision: Decision) {
   const { approvals = [], need } = run.ticket.pending ?? {};
   const count = need && decision.answer === 'approve' ? { have: approvals.length, need: need.people } : undefined;
   return { signed: isSigned(decision), ...(count ? { count } : {}) };
 }
 
-/** Names of all whose approvals count. */
+/** Returns the names of everyone whose approval was accepted. */
 export const formatApprovers = ({ ticket }: TicketRun): string =>
   (ticket.pending?.approvals ?? []).map(({ by }) => by).join(' and ');

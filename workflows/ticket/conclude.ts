@@ -6,13 +6,16 @@ import { getTicketTarget } from '../../src/domain/ticket/ticket.js';
 import type { StateObservation } from '../activity-contract.js';
 import type { TicketRun } from './run.js';
 
-/** What one turn knows of the world before it thinks. */
+/** The observations that a turn has before it calls the reasoner. */
 export interface TurnObservation {
   readonly picture: StateObservation;
   readonly others: readonly OtherTicket[];
 }
 
-/** Ends a ticket without a repair, if code sees for itself what the reasoner claims; else the claim goes back in words. */
+/**
+ * Ends a ticket without a repair if code can confirm the reasoner's conclusion. Otherwise returns the conclusion to the
+ * reasoner with the reason.
+ */
 export function conclude(
   run: TicketRun,
   step: Extract<NextStep, { kind: 'conclude' }>,

@@ -4,19 +4,19 @@ import type { TimelineEventData } from '../../src/domain/ticket/timeline.js';
 import type { Decision } from '../contract.js';
 import type { TicketRun } from './run.js';
 
-/** Why an answer is not looked at, or does not count. */
+/** The reason why a decision was ignored or not accepted. */
 export interface Refusal {
   readonly code: ErrorCode;
   readonly message: string;
 }
 
-/** The answer that is being looked at, and what those are told who wait for a reply. */
+/** The decision being validated, and the replies for callers that are waiting for one. */
 export interface DecisionState {
   decision: Decision | null;
-  /** `false`: an older version took it, and such answers counted as they came. */
+  /** `false` if an older version received the decision. Those versions accepted decisions without validation. */
   isWeighed: boolean;
   readonly replies: Map<Decision, string | Refusal>;
-  /** Answers without effect since the ticket asked. */
+  /** Number of decisions ignored since the ticket requested approval. */
   ignored: number;
 }
 
@@ -27,17 +27,17 @@ export const createDecisionState = (): DecisionState => ({
   ignored: 0,
 });
 
-/** An answer and what speaks against it now; asked again after each wait. */
+/** An incoming decision, with a staleness check that is repeated after each wait. */
 interface IncomingDecision {
   readonly decision: Decision;
   readonly whyStale: () => Refusal | null;
 }
 
 /**
- * An answer by update. It waits for its turn, and then until it is weighed, so that whoever gave it hears whether it
- * counts.
+ * Handles a decision sent as an update. Waits for its turn and then for validation, so that the caller learns whether
+ * it was accepted.
  *
- * @throws ApplicationFailure with a code of the error registry when it does not
+ * @throws ApplicationFailure with a code from the error registry if the decision is not accepted.
  */
 export function handleDecisionUpdate(
   run: TicketRun,
@@ -50,7 +50,10 @@ export function handleDecisionUpdate(
   return formatAccepted(run, arrived.decision);
 }
 
-/** An answer by signal: nobody hears a reply, so what does not count is told in the trail. Nothing is kept for later. */
+/**
+ * Handles a decision sent as a signal. A signal has no reply, so a refusal is recorded in the timeline. Decisions are
+ * never queued for later.
+ */
 export function handleDecisionSignal(
   run: TicketRun,
   answers: DecisionState,
@@ -62,7 +65,7 @@ export function handleDecisionSignal(
   answers.decision = decision;
 }
 
-/** One answer after the other. */
+/** Refusal for a decision that arrives while another is being validated. */
 export const BUSY: Refusal = { code: 'MEDIC_DECIDE_STALE', message: 'another answer is being weighed' };
 
 async function waitForReply(
@@ -72,7 +75,7 @@ async function waitForReply(
 ): Promise<string> {
   const isOver = () => run.wish !== null || run.ticket.phase !== 'awaiting-approval';
   const isFree = () => answers.decision === null || isOver();
-  // Several may wake at once, and the first of them takes the place.
+  // Several handlers may wake at once, and the first one takes the slot.
   while (!isFree()) await condition(isFree);
   const why = whyStale();
   if (why) throw toApplicationFailure(why);
@@ -90,17 +93,17 @@ const buildMovedOnRefusal = ({ ticket, wish }: TicketRun): Refusal => ({
   message: `the ticket went on without it (${wish ? `${wish.kind} by ${wish.by}` : `phase ${ticket.phase}`})`,
 });
 
-/** Words for an answer that counts. */
+/** Returns the reply for an accepted decision. */
 export const formatAccepted = ({ ticket }: TicketRun, { answer }: Decision): string =>
   `#${ticket.pending?.proposal.number} ${answer}: accepted`;
 
 export const toApplicationFailure = ({ code, message }: Refusal): ApplicationFailure =>
   ApplicationFailure.create({ type: code, message, nonRetryable: true });
 
-/** More of them would push what matters out of the trail, which is bounded. */
+/** Number of ignored decisions recorded in full. More would push important events out of the bounded timeline. */
 const MAX_IGNORED_RECORDED = 10;
 
-/** Records an answer without effect: the first ten, then only every power of ten, with its number. */
+/** Records an ignored decision. After the first ten, only every power of ten is recorded, with the count. */
 export function recordIgnoredDecision(
   run: TicketRun,
   answers: DecisionState,

@@ -3,7 +3,10 @@ import { formatSectionsAsMarkdown } from '../../src/domain/render/report.js';
 import { escapeMarkdown } from '../../src/domain/text/markdown.js';
 import type { PendingProposal, Ticket } from '../../src/domain/ticket/ticket.js';
 
-/** Markdown for the Temporal UI: the ticket on one screen, and what an update from there has to name. */
+/**
+ * Renders Markdown for the Temporal UI: a one-screen summary of the ticket, and the values that a `decide` update must
+ * include.
+ */
 export function formatTicketDetails(ticket: Ticket, awaiting: string): string {
   return [
     `**${ticket.phase}** (${ticket.severity}): ${escapeMarkdown(awaiting)}`,

@@ -3,7 +3,9 @@ import { escapeMarkdown } from '../../src/domain/text/markdown.js';
 import { bookkeepingActivities } from '../activity-options.js';
 import type { TicketRun } from './run.js';
 
-/** Hands the ticket to a person with everything needed to take over. It holds no lease while it waits. */
+/**
+ * Escalates the ticket to an operator with everything needed to take over. The ticket holds no lease while it waits.
+ */
 export async function escalate(run: TicketRun, reason: string): Promise<void> {
   const brief = renderHandoffSummary(run.ticket, reason);
   run.change({ brief });

@@ -19,10 +19,13 @@ import { dropProposal, updateProposalRecord } from './pending.js';
 import type { TicketRun } from './run.js';
 import { waitWithinLimits } from './wait.js';
 
-/** Three refusals of policy in one ticket, and a person looks at it. */
+/** Number of policy refusals in one ticket after which the ticket is escalated. */
 const MAX_REFUSALS = 3;
 
-/** Rules on the pending proposal with current policy and fresh facts, and moves accordingly. */
+/**
+ * Evaluates the pending proposal against the current policy and fresh facts, and moves the ticket to the resulting
+ * phase.
+ */
 export async function evaluateProposal(run: TicketRun, inbox: Inbox): Promise<void> {
   const { pending } = run.ticket;
   if (!pending) return run.move('notFounded', 'nothing is proposed');
@@ -64,20 +67,26 @@ export async function evaluateProposal(run: TicketRun, inbox: Inbox): Promise<vo
   }
 }
 
-/** Nobody is asked to approve a plan that the limit of acts would stop. */
+/** Checks the action limit early, so that no operator is asked to approve a plan that the limit would stop. */
 function findOverLimit(run: TicketRun, { ruling, proposal }: PolicyEvaluation): readonly string[] {
   const why = ruling.kind === 'forbidden' ? null : checkActionLimit(run, proposal.steps);
   return why !== null && patched('act-limit-before-approval') ? [why] : [];
 }
 
-/** Judged in another run, it was reset since: whatever was answered to it before names an id that is no more. */
+/**
+ * Issues a new proposal ID after a reset, so that earlier approvals no longer match. A reset shows as a different
+ * workflow run.
+ */
 const getProposalForRun = (pending: PendingProposal, { proposal, run }: PolicyEvaluation): Proposal =>
   pending.run === undefined || pending.run === run ? proposal : { ...proposal, id: proposalId(uuid4()) };
 
-/** So often it is decided again on what could not be proven: an election or a missed answer is over by then. */
+/** Number of retries for an `unproven` decision. Enough to outlast a leader election or one missed response. */
 const MAX_RETRIES = 3;
 
-/** Within the time that a proof looks at the service, before anybody is asked; `null`: a person wants something else meanwhile. */
+/**
+ * Gets the policy decision, retrying an `unproven` one for up to one verification window before involving an operator.
+ * Returns `null` if a stop request arrives in the meantime.
+ */
 async function evaluateWithRetries(
   run: TicketRun,
   inbox: Inbox,
@@ -113,8 +122,8 @@ function requestPolicyEvaluation(
 }
 
 /**
- * Where nothing got worse it is the question that was asked before, with the facts of then: so an answer to a card that somebody
- * has before them still counts.
+ * Keeps the earlier approval request and its facts if nothing got worse, so that an approval of a card that is already
+ * on screen stays valid.
  */
 function reuseApprovalRequest(
   { proposal, ruling, steps, basis, basisHash, margin = '', run }: PendingProposal,
@@ -129,7 +138,7 @@ function recordPolicyDecision(run: TicketRun, { proposal, ruling, steps, basisHa
   run.happen({ type: 'ruled', proposal: proposal.number, ruling, steps, basisHash, margin });
 }
 
-/** Of a plan that was ruled on before: what is different now; `undefined`: it is new. */
+/** Lists the changes since the plan's previous policy decision. Returns `undefined` for a new plan. */
 function listChanges(
   { ruling, basis, changes: told = [] }: PendingProposal,
   judged: PolicyEvaluation,
@@ -138,7 +147,10 @@ function listChanges(
   return listPlanChanges({ before: { ruling, basis }, now: judged, told });
 }
 
-/** What policy forbids is refused as such; anything else must first be founded. */
+/**
+ * Lists the upstream causes that must be refuted before the plan may run. Empty for a forbidden plan, which is refused
+ * for that reason instead.
+ */
 export function listUpstreamObjections(
   run: TicketRun,
   { ruling, proposal, upstream = [] }: PolicyEvaluation,

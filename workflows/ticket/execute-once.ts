@@ -11,33 +11,33 @@ import { createActionActivities, queryActivities } from '../activity-options.js'
 import type { TicketRun } from './run.js';
 
 interface UnusedStep {
-  /** The step, when it had the lease and nothing of it ran for certain: it was no act. */
+  /** The step, if it held the lease but definitely did not run. It then does not count as an action. */
   readonly unused?: StepRef;
 }
 
-/** What became of one step. */
+/** The outcome of one step. */
 export type StepResult =
   | { readonly kind: 'applied' }
   | ({ readonly kind: 'not-run'; readonly reason: string } & UnusedStep)
   | ({ readonly kind: 'changed'; readonly reason: string; readonly changes: readonly string[] } & UnusedStep)
   | { readonly kind: 'shut'; readonly reason: string };
 
-/** A step that is carried out, and what permits it. */
+/** A step to run, and the permit that allows it. */
 export interface StepContext {
   readonly permit: StepAuthorization;
   readonly ref: StepRef;
   readonly step: Step;
-  /** Set when it takes back what ran at its place: when that was. */
+  /** For a rollback step, the time at which the original step ran. */
   readonly undoes?: Instant;
 }
 
-/** Has the step carried out, and looks at what became of it where that is not known. */
+/** Runs the step once. If the outcome is unknown, checks what happened instead of retrying. */
 export async function executeStepOnce(run: TicketRun, at: StepContext, lease: Lease): Promise<StepResult> {
   const outcome = await executeStep(run, at, lease);
   return outcome ? handleOutcome(run, at, outcome) : reconcileStep(run, at);
 }
 
-/** `null`: whether and how it ran is not known. */
+/** Runs the step's activity. Returns `null` if it is unknown whether or how the step ran. */
 async function executeStep(
   run: TicketRun,
   { permit, ref, step, undoes }: StepContext,
@@ -91,7 +91,7 @@ function handleOutcome(run: TicketRun, at: StepContext, outcome: ActionOutcome):
     case 'ok':
       return { kind: 'applied' };
     case 'failed':
-      // What somebody wanted to know is told by any end.
+      // A free-form check provides its answer whatever its exit status.
       if (step.isCheck && step.action === null) return { kind: 'applied' };
       return { kind: 'not-run', reason: `${step.describe} failed: ${outcome.reason} ${outcome.tail}`.trim() };
     case 'refused':
@@ -104,7 +104,7 @@ function handleOutcome(run: TicketRun, at: StepContext, outcome: ActionOutcome):
   }
 }
 
-/** Distance of two looks at a command whose worker was lost while it runs on. */
+/** Polling interval for a command that is still running after its worker was lost. */
 const RECONCILE_POLL_MS = 1_000;
 
 async function reconcileStep(run: TicketRun, at: StepContext): Promise<StepResult> {

@@ -7,7 +7,7 @@ import { archiveTicket } from './archive.js';
 import { draftTicketPostMortem } from './recall.js';
 import type { TicketRun } from './run.js';
 
-/** Closes the books: report, archive, notice, and the desk is told. */
+/** Closes the ticket by notifying the dispatcher, archiving the report and sending the closing notification. */
 export async function finish(run: TicketRun): Promise<TicketResult> {
   const { ticket } = run;
   const wish = run.wish;
@@ -20,7 +20,7 @@ export async function finish(run: TicketRun): Promise<TicketResult> {
     fingerprints: listAllViolations(ticket).map((v) => v.fingerprint),
     target: getTicketTarget(ticket),
   };
-  // An errand has no dispatcher, and leaves nothing to learn of a service.
+  // An agent run has no dispatcher and produces no post-mortem.
   if (!ticket.errand) {
     await signalWorkflow(getDispatcherId(ticket.subject), MESSAGES.closed, closed);
     await draftTicketPostMortem(run);
@@ -34,7 +34,7 @@ export async function finish(run: TicketRun): Promise<TicketResult> {
   return { ticket: ticket.id, phase: ticket.phase, proof: run.ticket.proof, report };
 }
 
-/** Whoever aborts has to know what stays. */
+/** Builds the closing note. After an abort, it lists the steps that are still in effect. */
 function buildClosingNote({ wish, ticket }: TicketRun): string {
   const rest = ticket.phase === 'aborted' ? formatManualRollback(ticket.applied) : '';
   return [wish?.reason ?? '', rest && `still in effect, taken back by: ${rest}`]

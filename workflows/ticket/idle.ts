@@ -5,15 +5,18 @@ import type { Inbox } from './messages.js';
 import type { TicketRun } from './run.js';
 import { waitForPerson } from './wait-for-person.js';
 
-/** Nothing is violated, nothing was done, and nothing is known that comes and goes: it may be over by itself. */
+/**
+ * Checks whether the incident may have resolved itself: there are no violations, no action was taken, and no
+ * intermittent cause is known.
+ */
 export const canAutoClose = ({ ticket }: TicketRun): boolean =>
   ticket.violations.length === 0 && ticket.firstActAt === null && !hasIntermittentCause(ticket.board);
 
 /**
- * A ticket whose violations all cleared before any act was started waits for the stability window; if they stay away
- * it closes by itself.
+ * Closes a ticket whose violations all cleared before any action started, provided that they stay clear for the
+ * stability window.
  *
- * @returns whether it closed
+ * @returns Whether the ticket closed.
  */
 export async function tryAutoClose(run: TicketRun, inbox: Inbox): Promise<boolean> {
   if (!canAutoClose(run)) return false;
@@ -25,7 +28,7 @@ export async function tryAutoClose(run: TicketRun, inbox: Inbox): Promise<boolea
   return true;
 }
 
-/** Escalated: waits for a hint, a close or an abort, with reminders, as long as it takes. Holds no lease. */
+/** Waits indefinitely on an escalated ticket for a hint, close or abort, and sends reminders. Holds no lease. */
 export async function waitWhileEscalated(run: TicketRun, inbox: Inbox, remind: () => Promise<void>): Promise<void> {
   const started = Date.now();
   await waitForPerson(run, {

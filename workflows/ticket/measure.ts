@@ -7,16 +7,19 @@ import type { MeasuredEvidence } from '../activity-contract.js';
 import { catchActivityFailure, measureActivities } from '../activity-options.js';
 import type { TicketRun } from './run.js';
 
-/** What is to be judged by more than the files that were given. */
+/** Measurements that an agent evaluates in addition to its input files. */
 export interface Measurement {
   readonly measured: readonly MeasuredEvidence[];
-  /** The service that it is about. Absent: none of ours. */
+  /** The subject that was measured. Omitted if the service is not one of Medic's subjects. */
   readonly subject?: string;
 }
 
 const EMPTY_MEASUREMENT: Measurement = { measured: [] };
 
-/** Has measured what the deploy of these files is held against, once enough time has passed since. Only an agent that may query does. */
+/**
+ * Measures the objectives of the deploy that the input describes, once enough time has passed since the deploy. Does
+ * nothing for an agent that may not run queries.
+ */
 export async function measure(run: TicketRun, material: string): Promise<Measurement> {
   if (run.ticket.limits.looks === 0) return EMPTY_MEASUREMENT;
   const yardstick = await measureActivities.yardstick.executeWithOptions(

@@ -40,27 +40,29 @@ const hypothesesQuery = defineQuery<readonly Hypothesis[]>(QUERIES.board);
 const ticketQuery = defineQuery<Ticket>(QUERIES.ticket);
 const timelineQuery = defineQuery<readonly TimelineEvent[], [number?]>(QUERIES.trail);
 
-/** An amendment that is being looked at. */
+/** An amendment that is being evaluated. */
 export interface PendingAmendment {
   readonly asked: Amendment;
-  /** `false`: an older version took it, and such amendments counted as they came. */
+  /** `false` if an older version received the amendment. Those versions accepted amendments without validation. */
   readonly isWeighed: boolean;
-  /** By the person whom it names; absent: it is not weighed yet, or an older version took it. */
+  /**
+   * Whether the person it names signed it. Omitted if it has not been validated yet or an older version received it.
+   */
   signed?: boolean;
-  /** What the kernel said of it, or why it does not count. */
+  /** The policy engine's decision, or the reason why the amendment was not accepted. */
   answer: AmendmentResult | Refusal | null;
 }
 
-/** Answers to proposals as they arrive; the main loop takes them from here. */
+/** Incoming responses to proposals, which the main loop consumes. */
 export interface Inbox extends DecisionState {
-  /** Other steps for the pending proposal; `answer` is what the kernel said of them. */
+  /** Replacement steps for the pending proposal. `answer` holds the policy engine's decision on them. */
   amendment: PendingAmendment | null;
   hinted: boolean;
 }
 
 /**
- * Handlers only change state; the main loop acts. They are set before the first await, because messages that arrived
- * early run at once.
+ * Registers the message handlers. Handlers only change state, and the main loop acts on it. They must be registered
+ * before the first await, because messages that arrived early are handled immediately.
  */
 export function registerHandlers(run: TicketRun): Inbox {
   const inbox: Inbox = { ...createDecisionState(), amendment: null, hinted: false };
@@ -97,7 +99,10 @@ export function registerHandlers(run: TicketRun): Inbox {
   return inbox;
 }
 
-/** Synchronous and free of authority: only what is pending and the shape. */
+/**
+ * Validates a decision synchronously. Checks only its shape and that it matches the pending proposal, not the sender's
+ * authority.
+ */
 function validateDecision(run: TicketRun, inbox: Inbox, decision: Decision): void {
   const reason = checkDecisionStale(run, inbox, decision);
   if (reason) throw toApplicationFailure(reason);
@@ -109,7 +114,7 @@ function checkDecisionStale(run: TicketRun, inbox: Inbox, decision: Decision): R
   return checkProposalPending(run, decision);
 }
 
-/** Does an answer name what waits for one? */
+/** Checks that a response names the pending proposal and its current facts. Returns the refusal if it does not. */
 function checkProposalPending(run: TicketRun, decision: Pick<Decision, 'proposal' | 'basisHash'>): Refusal | null {
   const { pending, phase } = run.ticket;
   if (!pending || phase !== 'awaiting-approval' || run.wish)
@@ -143,7 +148,10 @@ function refuseUnlessAmendable(run: TicketRun, inbox: Inbox, asked: Amendment): 
   if (fault) throw toApplicationFailure(fault);
 }
 
-/** Ends when the main loop has had it judged, so that the person hears at once whether it stands. */
+/**
+ * Waits until the main loop has a policy decision, so that the operator learns immediately whether the amendment was
+ * accepted.
+ */
 async function handleAmendment(run: TicketRun, inbox: Inbox, asked: Amendment): Promise<AmendmentResult> {
   const mine: PendingAmendment = { asked, isWeighed: patched('amendments-are-weighed'), answer: null };
   inbox.amendment = mine;
@@ -153,7 +161,7 @@ async function handleAmendment(run: TicketRun, inbox: Inbox, asked: Amendment): 
   return mine.answer ?? { kind: 'overtaken', phase: run.ticket.phase };
 }
 
-/** Five hints a minute from one sender are read; more are dropped, so that a loop cannot fill the history. */
+/** Maximum hints per minute from one sender. Further hints are dropped, so that a loop cannot fill the history. */
 const MAX_HINTS_PER_MINUTE = 5;
 
 function handleHint(run: TicketRun, inbox: Inbox, hint: Hint): void {
@@ -167,24 +175,27 @@ function handleHint(run: TicketRun, inbox: Inbox, hint: Hint): void {
     progress: resetIdleTurns(progress),
   });
   run.happen({ type: 'hint', by: hint.by, text: hint.text });
-  // Of a taken ticket only a hint of the person who has it is more than a note: it gives the ticket back.
+  // On a ticket that was taken over, a hint from the owner hands the ticket back. Other hints are only notes.
   const owner = run.wish?.kind === 'take' ? run.wish : run.ticket.taken;
   if (!owner || owner.by === hint.by) inbox.hinted = true;
 }
 
-/** Versions that knew no `kill` ended a running command on every abort. */
+/** Records an abort. Versions without the `kill` option killed a running command on every abort. */
 function handleAbort(run: TicketRun, ending: StopSignal): void {
   const kills = ending.kill === true || !patched('abort-lets-a-step-end');
   setStopRequest(run, { ...ending, kind: 'abort', kill: kills, ...(kills ? {} : { stopsPlan: true }) });
 }
 
-/** A hint from before it is no giving back. */
+/** Records a takeover. An earlier hint must not count as handing the ticket back. */
 function handleTakeOver(run: TicketRun, inbox: Inbox, { by, reason }: StopSignal): void {
   inbox.hinted = false;
   setStopRequest(run, { kind: 'take', stopsPlan: true, by, reason });
 }
 
-/** What stops more replaces what stops less; a command that runs is interrupted only by an abort that says so. */
+/**
+ * Records a stop request. A stronger request replaces a weaker one. A running command is interrupted only by an abort
+ * with `kill`.
+ */
 function setStopRequest(run: TicketRun, wish: StopRequest): void {
   if (run.wish && getStopPriority(run.wish) >= getStopPriority(wish)) return;
   run.wish = wish;

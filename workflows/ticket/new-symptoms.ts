@@ -18,8 +18,8 @@ export function mustReopen(ticket: Ticket): boolean {
 }
 
 /**
- * Investigates again after a new or worse symptom. If a person has taken the ticket, or the node has had too many tickets,
- * Medic must not act, so it only notifies.
+ * Restarts the investigation after a new or worse symptom. If an operator has taken over the ticket or the node has had
+ * too many tickets, Medic must not act, so it only notifies.
  */
 export async function reopen(run: TicketRun, allowance: Limits): Promise<void> {
   const { taken, flapping, turn, pending } = run.ticket;

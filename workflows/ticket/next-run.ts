@@ -4,16 +4,20 @@ import type { Inbox } from './messages.js';
 import type { TicketRun } from './run.js';
 
 /**
- * The history is so long that a wait is better continued in a new one: the server ends a workflow whose history grows on. A ticket
- * may wait for a person for a year. Tickets of 0.1 went on in a new run only between two turns.
+ * Checks whether the history is long enough that a wait should continue in a new run. The server terminates a workflow
+ * whose history keeps growing, and a ticket may wait a year for an operator. Tickets from version 0.1 continued as new
+ * only between turns.
  */
 export const isHistoryTooLong = (): boolean =>
   workflowInfo().continueAsNewSuggested && patched('waits-go-on-in-a-new-run');
 
-/** Phases between two steps: all that matters is in the state. */
+/** Phases in which no step is running, so the state holds everything needed to continue. */
 const RESUMABLE_PHASES: readonly string[] = ['investigating', 'proposing', 'escalated'];
 
-/** May the ticket go on in a new run now? What somebody said and was not heard yet would be lost with this one. */
+/**
+ * Checks whether the ticket may continue as new now. An operator's message that has not been handled yet would be lost
+ * with this run.
+ */
 export function canContinueAsNew(run: TicketRun, inbox: Inbox): boolean {
   if (!workflowInfo().continueAsNewSuggested || !RESUMABLE_PHASES.includes(run.ticket.phase)) return false;
   return isHistoryTooLong() ? !hasUnhandledMessage(run, inbox) : run.ticket.phase === 'investigating';
@@ -22,13 +26,14 @@ export function canContinueAsNew(run: TicketRun, inbox: Inbox): boolean {
 const hasUnhandledMessage = (run: TicketRun, inbox: Inbox): boolean =>
   run.wish !== null || inbox.decision !== null || inbox.amendment !== null || (inbox.hinted && isEscalated(run));
 
-/** While it investigates a hint is read from the state. */
+/** Only an escalated ticket has to wait for a hint to be handled. An investigation reads hints from the state. */
 const isEscalated = ({ ticket }: TicketRun): boolean => ticket.phase === 'escalated';
 
 /**
- * Puts this run into the archive, where the next one finds it; a full disk keeps nobody from being heard.
+ * Archives this run so that the next one can find it. An incoming message interrupts archiving, so a full disk does not
+ * block operators.
  *
- * @returns whether the next run may begin
+ * @returns Whether the next run may start.
  */
 export async function archiveBeforeNextRun(run: TicketRun, inbox: Inbox): Promise<boolean> {
   if (!patched('archived-before-the-next-run')) return true;

@@ -4,13 +4,13 @@ import { prependStepsRun } from '../../src/domain/ticket/rest-of-plan.js';
 import type { PendingProposal } from '../../src/domain/ticket/ticket.js';
 import type { TicketRun } from './run.js';
 
-/** Writes what became of the pending proposal into the list of past ones. */
+/** Updates the pending proposal's entry in the list of past proposals. */
 export function updateProposalRecord(run: TicketRun, part: Partial<PastProposal>): void {
   const number = run.ticket.pending?.proposal.number;
   run.change({ proposals: run.ticket.proposals.map((p) => (p.number === number ? { ...p, ...part } : p)) });
 }
 
-/** The pending proposal is over. */
+/** Records how the pending proposal ended and clears it. */
 export function dropProposal(run: TicketRun, part: Pick<PastProposal, 'end' | 'note'>): void {
   const { pending } = run.ticket;
   const isCutShort = pending !== null && part.end !== 'ran';
@@ -23,7 +23,10 @@ export function dropProposal(run: TicketRun, part: Pick<PastProposal, 'end' | 'n
     run.account(part.end === 'ran' ? resetIdleTurns(run.ticket.progress) : recordFailedProposal(run, pending, part));
 }
 
-/** Notes hold ages and keys; how it ended, and the code of a refusal, are what can be the same again. */
+/**
+ * Records a failed proposal for repeat detection. Notes contain ages and keys that vary, so this uses the outcome and
+ * the refusal code instead.
+ */
 function recordFailedProposal(
   run: TicketRun,
   { proposal, drafts, ruling }: PendingProposal,

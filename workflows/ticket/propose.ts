@@ -10,7 +10,10 @@ import { catchActivityFailure, selectPolicyActivities } from '../activity-option
 import { listUpstreamObjections } from './evaluate-policy.js';
 import type { TicketRun } from './run.js';
 
-/** A draft that is not well founded goes back with all that speaks against it; a founded one gets a number and a fresh id. */
+/**
+ * Turns a well-supported draft into a proposal with a number and a new ID. Any other draft goes back to the reasoner
+ * with all the objections.
+ */
 export async function draftProposal(run: TicketRun, draft: ProposalDraft): Promise<void> {
   run.move('proposed', draft.title);
   const { ticket } = run;
@@ -49,7 +52,7 @@ function buildNumberedProposal(run: TicketRun, draft: ProposalDraft): Proposal {
 
 interface DraftObjections {
   readonly missing: readonly string[];
-  /** May hold ages and counts, so it does not tell a repeat. */
+  /** Further objections. They may contain ages and counts, so they are not used to detect repeats. */
   readonly also: readonly string[];
 }
 
@@ -61,7 +64,10 @@ function returnDraft(run: TicketRun, draft: ProposalDraft, { missing, also }: Dr
   run.move('notFounded', all.join('; '));
 }
 
-/** What would be said of its steps once it is founded: better now than after another turn. */
+/**
+ * Returns the objections that policy would raise to the draft's steps once it is well supported. Reporting them now
+ * saves a turn.
+ */
 async function listStepObjections(run: TicketRun, draft: ProposalDraft): Promise<readonly string[]> {
   if (draft.steps.length === 0 || !patched('all-objections-at-once')) return [];
   const { id: ticket, agent, phase } = run.ticket;

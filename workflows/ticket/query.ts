@@ -8,7 +8,7 @@ import { getRemainingLimits } from '../../src/domain/ticket/limits.js';
 import { catchActivityFailure, queryActivities } from '../activity-options.js';
 import type { TicketRun } from './run.js';
 
-/** Up to eight looks in parallel; what is over the limit of the ticket is told back. */
+/** Runs up to eight queries in parallel. Queries over the ticket's limit are reported back to the reasoner. */
 export async function runQueries(run: TicketRun, calls: readonly Call[], why: string): Promise<void> {
   const left = getRemainingLimits(run.ticket.limits, run.ticket.spent).looks;
   const asked = calls.slice(0, Math.min(MAX_CALLS_PER_QUERY, left));
@@ -34,10 +34,15 @@ function rejectEmptyQuery(run: TicketRun): void {
   run.account(trackQueryResults(run.ticket.progress, []));
 }
 
-/** The trail holds one line for each; head and tail stand in the ticket's list of evidence, the body in the store. */
+/**
+ * The timeline keeps one line per query. The head and tail are in the ticket's evidence list, and the full body is in
+ * the evidence store.
+ */
 const withoutExcerpt = (evidence: Evidence): Evidence => ({ ...evidence, head: '', tail: '' });
 
-/** The very calls of the last look: only time can change the answer, and turns are few. */
+/**
+ * Checks whether the calls repeat the previous queries. Only time can then change the results, and turns are limited.
+ */
 function isRepeatedQuery(run: TicketRun, calls: readonly Call[]): boolean {
   const last = run.ticket.trail.events.findLast((event) => event.type === 'looked');
   if (last?.type !== 'looked') return false;

@@ -3,7 +3,7 @@ import { EMPTY_KNOWLEDGE, isKnowledgeEmpty, type PostMortemDraftResult } from '.
 import { catchActivityFailure, memoryActivities } from '../activity-options.js';
 import type { TicketRun } from './run.js';
 
-/** Looks up what earlier incidents and runbooks tell of this one. A folder that cannot be read holds no ticket up. */
+/** Looks up relevant earlier incidents and runbooks. An unreadable folder does not block the ticket. */
 export async function recallPastIncidents(run: TicketRun): Promise<void> {
   if (!patched('remembers')) return;
   const { id: ticket, violations } = run.ticket;
@@ -16,7 +16,7 @@ export async function recallPastIncidents(run: TicketRun): Promise<void> {
   run.happen({ type: 'recalled', memory });
 }
 
-/** Drafts the post-mortem of a ticket that ended; a person edits it, and the next ticket reads it. */
+/** Drafts the post-mortem for a finished ticket. An operator edits it, and later tickets read it. */
 export async function draftTicketPostMortem(run: TicketRun): Promise<void> {
   if (!patched('learns')) return;
   const drafted = await catchActivityFailure<PostMortemDraftResult>(

@@ -11,12 +11,12 @@ import { dropProposal } from './pending.js';
 import type { StopRequest, TicketRun } from './run.js';
 import { runStep } from './run-step.js';
 
-/** A plan whose facts keep changing under it is a person's. */
+/** Maximum number of re-evaluations. A plan whose facts keep changing is escalated. */
 const MAX_REEVALUATIONS = 5;
 
 /**
- * Runs the permitted plan step by step: gate, then act, once. An outcome that is not known for certain is never
- * repeated: the host's journal and the step's effect are looked at instead.
+ * Runs the permitted plan one step at a time. Each step passes the gate and then runs once. A step with an unknown
+ * outcome is never repeated. Medic checks the host's journal and the step's effect instead.
  */
 export async function remediate(run: TicketRun): Promise<void> {
   const { pending } = run.ticket;
@@ -45,7 +45,10 @@ const buildStoppedResult = ({ kind, by }: StopRequest, next: number, of: number)
   reason: `${kind} by ${by} before step ${next} of ${of}`,
 });
 
-/** `done` steps ran. What is left is judged anew when the facts changed, else the plan is over. */
+/**
+ * Stops the plan after `done` steps. If the facts changed, the remaining steps are re-evaluated. Otherwise the plan
+ * ends.
+ */
 async function stopPlan(run: TicketRun, done: number, end: Exclude<StepResult, { kind: 'applied' }>): Promise<void> {
   await releaseTicketLease(run, 'unused' in end ? end.unused : undefined);
   const pending = run.ticket.pending && getRemainingPlan(run.ticket.pending, { done, id: proposalId(uuid4()) });
@@ -67,11 +70,13 @@ async function stopPlan(run: TicketRun, done: number, end: Exclude<StepResult, {
   run.move('notRun', end.reason);
 }
 
-/** Whoever approved a plan approved the whole of it. */
+/**
+ * Checks whether any completed step of the plan left an effect. The approval covered the whole plan, not part of it.
+ */
 const isPartiallyApplied = ({ ticket: { applied } }: TicketRun, done: number): boolean =>
   applied.slice(applied.length - done).some(({ inverse }) => inverse.kind !== 'none');
 
-/** Nobody keeps the right to act while nothing runs. */
+/** Releases the lease, which a ticket must not hold while nothing is running. */
 export const releaseTicketLease = (run: TicketRun, unused?: StepRef): Promise<void> =>
   CancellationScope.nonCancellable(() =>
     bookkeepingActivities.release.executeWithOptions({ summary: 'give the lease back' }, [

@@ -11,10 +11,10 @@ import type { TicketRun } from './run.js';
 import { verify } from './verify.js';
 
 /**
- * Proposes the playbook of a service that carries out a step of the agent's plan. From there on it goes the way of any repair: policy
- * decides, and what it does not pre-approve for this agent is only told.
+ * Proposes the service's playbook for a step of the agent's plan. The proposal is then handled like any repair, except
+ * that anything policy does not pre-approve for this agent is only reported.
  *
- * @returns whether there is one
+ * @returns Whether there is such a playbook.
  */
 export async function proposeRemedy(
   run: TicketRun,
@@ -44,7 +44,7 @@ interface CauseWithEvidence {
   readonly grounds: readonly EvidenceId[];
 }
 
-/** What was there before cannot be the fault of the deploy: the tools have told the two apart. */
+/** The alternative cause that the problem existed before the deploy. The agent's tools have already ruled it out. */
 const PREEXISTING_CAUSE: Cause = { class: 'other', target: 'before' };
 
 function recordSupportedCause(
@@ -74,7 +74,7 @@ function buildPlaybookDraft(
   };
 }
 
-/** Policy lets nobody but a person run it, and an agent asks for no approvals: its plan says what would run. */
+/** Records in the plan what would have run. Policy requires approval for it, and an agent never requests approval. */
 export function recordManualRemedy(run: TicketRun): void {
   const { pending } = run.ticket;
   if (!pending) return;
@@ -85,13 +85,13 @@ export function recordManualRemedy(run: TicketRun): void {
   recordRemedyOutcome(run, `would run ${words} to ${title}, but ${reason}`);
 }
 
-/** The proof of a repair, as of any. */
+/** Verifies the agent's repair in the same way as any other. */
 export async function verifyRemedy(run: TicketRun): Promise<void> {
   await verify(run);
   if (run.ticket.phase === 'resolved') recordRemedyOutcome(run, 'done, and proven');
 }
 
-/** Beside the step of the plan that it carries out. */
+/** Appends a note to the plan step that the repair carries out. */
 export function recordRemedyOutcome(run: TicketRun, words: string): void {
   const { report } = run.ticket;
   if (report?.remedy) run.change({ report: annotatePlanStep(report, report.remedy, words) });

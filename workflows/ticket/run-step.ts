@@ -11,15 +11,15 @@ import { executeStepOnce, type StepContext, type StepResult } from './execute-on
 import { createSymptomNotifier } from './new-symptoms.js';
 import type { TicketRun } from './run.js';
 
-/** A step whose turn it is. */
+/** The next step to run. */
 export interface DueStep extends Pick<StepContext, 'step' | 'undoes'> {
-  /** Its place in the plan, from 1. */
+  /** Position of the step in the plan, starting at 1. */
   readonly number: number;
-  /** The steps before it in its plan. Omitted for a rollback, where each step is an act. */
+  /** The steps that precede it in its plan. Omitted for a rollback, where each step counts as an action. */
   readonly earlier?: readonly Step[];
 }
 
-/** Gate and act for one step, under what the plan was permitted by. */
+/** Passes the gate and runs one step under the plan's permit. */
 export async function runStep(run: TicketRun, permit: StepAuthorization, due: DueStep): Promise<StepResult> {
   const { step, number, undoes, earlier = [] } = due;
   const attempt = undoes ? 'undo' : 1;
@@ -50,7 +50,10 @@ export async function runStep(run: TicketRun, permit: StepAuthorization, due: Du
   }
 }
 
-/** Asks the desk for the acting lease. A frozen or held subject is asked again for a while, then a person is told. */
+/**
+ * Requests the lease from the dispatcher. If the subject is frozen or otherwise on hold, retries for a while and then
+ * gives up so that the ticket is escalated.
+ */
 async function acquireLease(run: TicketRun, { permit, ref, step, undoes }: StepContext): Promise<Lease | StepResult> {
   const started = run.now();
   const action = step.action ?? 'call';

@@ -19,27 +19,27 @@ import { formatTicketDetails } from './details.js';
 
 const { story } = proxySinks<NarrativeSinks>();
 
-/** How a person wants it to go on: ended, or theirs. */
+/** An operator's request to abort, close or take over the ticket. */
 export interface StopRequest extends StopSignal {
   readonly kind: 'abort' | 'close' | 'take';
-  /** No further step of a plan begins; the one that runs is let to end. */
+  /** If set, the running step finishes and no further step starts. */
   readonly stopsPlan?: true;
 }
 
 /**
- * One ticket while it runs. Holds the only mutable reference to its state; every change goes through these few verbs,
- * and everything that happens is told through `happen`.
+ * A running ticket. Holds the only mutable reference to the ticket's state. Every change goes through these methods,
+ * and every event is recorded through `happen`.
  */
 export class TicketRun {
-  /** An abort, a close or a take that has arrived and is not carried out yet. */
+  /** An abort, close or takeover request that has not been handled yet. */
   wish: StopRequest | null = null;
-  /** It waited for a person already in the run before: everybody whom a long silence calls was told. */
+  /** True if the ticket was escalated before continue-as-new, so the escalation chain has already been notified. */
   waitsOn: boolean;
-  /** A command may be running. */
+  /** True while a command may be running. */
   isActing = false;
-  /** What happens next if nobody answers; empty while nobody is awaited. */
+  /** Events that will occur if there is no response. Empty unless the ticket is waiting for an operator. */
   ahead: readonly ScheduledWaitEvent[] = [];
-  /** Cancels the step that is being carried out; set by the main loop. */
+  /** Cancels the current stage. Set by the main loop. */
   interrupt: () => void = () => {};
   private allotted: number;
   private awaiting = '';
@@ -50,7 +50,7 @@ export class TicketRun {
     private readonly given: TicketTimes,
   ) {
     this.waitsOn = state.phase === 'escalated';
-    // Not the number of them: an id whose look failed for good is never given out again.
+    // Use the highest ID rather than the count, because the ID of a query that failed permanently is never reused.
     this.allotted = Math.max(0, ...state.evidence.map(({ id }) => Number(id.slice(1))));
   }
 
@@ -58,19 +58,19 @@ export class TicketRun {
     return this.state;
   }
 
-  /** An agent that acts on a service proves it as that has to be proven. */
+  /** The ticket's timings. An agent that acts on a service uses that service's verification rule. */
   get times(): TicketTimes {
     const { actsOn } = this.state.errand ?? {};
     return actsOn ? { ...this.given, proof: actsOn.proof } : this.given;
   }
 
-  /** Where it acts, for activities that go by the ticket otherwise. */
+  /** The subject that an agent acts on. Empty for other tickets, whose activities use the ticket's own subject. */
   get place(): Pick<StepRef, 'subject'> {
     const { actsOn } = this.state.errand ?? {};
     return actsOn ? { subject: actsOn.subject } : {};
   }
 
-  /** The present phase of a ticket that is not closed; the main loop asks only then. */
+  /** The current phase, or `null` if the ticket is closed. */
   get openPhase(): OpenPhase | null {
     return isClosed(this.state.phase) ? null : this.state.phase;
   }
@@ -79,7 +79,7 @@ export class TicketRun {
     return instant(Date.now());
   }
 
-  /** Records one event and tells it to whoever listens. */
+  /** Records a timeline event and sends it to any listeners. */
   happen(happening: TimelineEventData): void {
     const { trail, event } = appendTimelineEvent(this.state.trail, this.now(), happening);
     this.state = { ...this.state, trail };
@@ -90,7 +90,7 @@ export class TicketRun {
     this.state = { ...this.state, ...part };
   }
 
-  /** The only writer of the phase. */
+  /** Moves the ticket to its next phase. This is the only method that changes the phase. */
   move(why: Transition, because: string): void {
     const from = this.state.phase;
     const to = nextPhase(from, why);
@@ -100,7 +100,7 @@ export class TicketRun {
     this.show(because);
   }
 
-  /** Makes the Temporal UI tell the present state. */
+  /** Updates the Temporal UI with the current state. */
   show(awaiting: string): void {
     this.awaiting = awaiting;
     const belief = getLeadingHypothesis(this.state.board);
@@ -123,26 +123,26 @@ export class TicketRun {
     this.show(this.awaiting);
   }
 
-  /** Violations that only count what they are about bring the whole of it along, which becomes evidence. */
+  /** Stores any payloads attached to these violations as evidence. */
   takeKept(violations: readonly Violation[]): void {
     const kept = violations.flatMap((violation) => violation.kept ?? []);
     if (kept.length > 0) this.keep('what was told along with it', kept);
   }
 
-  /** Evidence that came without being asked for. */
+  /** Stores evidence that arrived without a query. */
   keep(why: string, found: readonly Omit<Evidence, 'id'>[]): void {
     const evidence = found.map((each): Evidence => ({ id: this.allot(), ...each }));
     this.change({ evidence: [...this.state.evidence, ...evidence] });
     this.happen({ type: 'looked', why, evidence });
   }
 
-  /** The next evidence id of this ticket. */
+  /** Allocates the ticket's next evidence ID. */
   allot(): EvidenceId {
     this.allotted += 1;
     return evidenceId(this.allotted);
   }
 
-  /** Tells the reasoner why something was not carried out. */
+  /** Records for the reasoner why something was not carried out. */
   object(about: Objection['about'], ...reasons: readonly string[]): void {
     const { refusals, objections = [] } = this.state;
     const added = reasons.map((words) => ({ about, words }));
@@ -152,13 +152,13 @@ export class TicketRun {
     });
   }
 
-  /** The same, for what the trail has to tell, too. */
+  /** Records an objection for the reasoner and also adds it to the timeline. */
   sendBack(about: 'hypothesis' | 'conclusion' | 'repetition', ...reasons: readonly string[]): void {
     this.happen({ type: 'returned', about, missing: reasons });
     this.object(about, ...reasons);
   }
 
-  /** Takes what a turn brought; one that goes round in circles is told so. */
+  /** Records a turn's progress, and warns the reasoner if it is repeating itself. */
   account(progress: Progress): void {
     const warning = getNoProgressWarning(this.state.progress, progress);
     const { objections } = this.state;

@@ -6,7 +6,7 @@ import type { TicketStatus } from '../contract.js';
 import { getLeadingCause } from '../ticket-row.js';
 import type { TicketRun } from './run.js';
 
-/** One row of `medic tickets`, and the head of `medic show`. */
+/** Builds the status for a row of `medic tickets` and the header of `medic show`. */
 export function buildTicketStatus(run: TicketRun): TicketStatus {
   const { ticket } = run;
   return {
@@ -26,7 +26,7 @@ export function buildTicketStatus(run: TicketRun): TicketStatus {
       basis: ticket.pending.basis,
       basisHash: ticket.pending.basisHash,
       expiresAt: ticket.pending.expiresAt,
-      // A ticket that an older version judged is bound to the run that answers here.
+      // A policy decision made by an older version has no run ID, so it is bound to the current run.
       run: ticket.pending.run ?? workflowInfo().runId,
       need: ticket.pending.need ?? null,
       approvals: ticket.pending.approvals ?? [],

@@ -11,11 +11,11 @@ import { dropProposal } from './pending.js';
 import { releaseTicketLease } from './remediate.js';
 import type { StopRequest, TicketRun } from './run.js';
 
-/** Gives the ticket to a person: no proposal is left, no lease is held, and everybody is told who has it. */
+/** Hands the ticket to an operator. Drops any pending proposal, releases the lease and announces the new owner. */
 export async function assignToPerson(run: TicketRun, { by, reason }: StopRequest): Promise<void> {
   if (run.ticket.firstActAt) await releaseTicketLease(run);
   if (run.ticket.pending) dropProposal(run, { end: 'not-run', note: `taken over by ${by}` });
-  // An abort that came meanwhile stays.
+  // Keep an abort that arrived in the meantime.
   if (run.wish?.kind === 'take') run.wish = null;
   const words = [`taken over by ${by}: ${reason}`, ...describeAppliedSteps(run)].join('; done so far: ');
   run.change({ taken: { by, reason, at: run.now() }, brief: renderHandoffSummary(run.ticket, words) });
@@ -28,8 +28,9 @@ const describeAppliedSteps = ({ ticket }: TicketRun): string[] =>
   ticket.applied.length > 0 ? [ticket.applied.map(({ describe }) => describe).join(', ')] : [];
 
 /**
- * Watches while a person has it, as long as it takes: what is sighted and what clears is told, nothing else is done. It is
- * given back by a hint of the same person. It does not close by itself, as whoever works on it knows best when that is done.
+ * Waits indefinitely while an operator owns the ticket, and only reports violations that appear or clear. A hint from
+ * the owner hands the ticket back. The ticket never closes automatically, because the owner knows best when the work is
+ * done.
  */
 export async function monitorWhileTaken(run: TicketRun, inbox: Inbox, { by }: Takeover): Promise<void> {
   const started = run.now();

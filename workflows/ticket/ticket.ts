@@ -33,7 +33,7 @@ import { shouldStopUndo, undo } from './undo.js';
 import { verify } from './verify.js';
 import { waitWithinLimits } from './wait.js';
 
-/** What happens in each open phase; every stage ends by moving the ticket or because a person wishes an end. */
+/** The handler for each open phase. Every stage ends by changing the phase or because of an operator's stop request. */
 const STAGES: Record<OpenPhase, (run: TicketRun, inbox: Inbox) => Promise<void>> = {
   filed: dispatch,
   investigating: investigate,
@@ -45,7 +45,7 @@ const STAGES: Record<OpenPhase, (run: TicketRun, inbox: Inbox) => Promise<void>>
   escalated: waitAfterHandover,
 };
 
-/** One incident, from its filing to its end. */
+/** Workflow for one incident, from opening the ticket to closing it. */
 export async function ticket(input: TicketInput): Promise<TicketResult> {
   const state = input.carried ? resumeTicket(input.carried.ticket) : openTicket(input.filing, input.admission);
   const run = new TicketRun(input.errand ? { ...state, errand: input.errand } : state, input.times);
@@ -64,7 +64,10 @@ export async function ticket(input: TicketInput): Promise<TicketResult> {
   return result;
 }
 
-/** A plan that runs ends by itself for a wish; an undo does so for one that stops it. */
+/**
+ * Checks whether the main loop should handle a stop request now. Remediation handles stop requests itself. During a
+ * rollback, only requests that stop the rollback are handled.
+ */
 const shouldStopNow = (wish: StopRequest | null, phase: OpenPhase): boolean =>
   phase === 'undoing' ? shouldStopUndo(wish) : wish !== null && phase !== 'remediating';
 
@@ -74,7 +77,7 @@ function recordTicketOpened(run: TicketRun, { filing }: TicketInput): void {
   run.show('filed');
 }
 
-/** Runs one stage so that an abort, or a cancellation of the workflow itself, stops what it is doing. */
+/** Runs one stage in a scope that an abort, or cancellation of the workflow itself, can interrupt. */
 async function runStage(run: TicketRun, stage: () => Promise<void>): Promise<void> {
   const scope = new CancellationScope();
   run.interrupt = () => scope.cancel();
@@ -87,7 +90,10 @@ async function runStage(run: TicketRun, stage: () => Promise<void>): Promise<voi
   }
 }
 
-/** A cancellation is an abort; an activity that failed for good is a person's; anything else is a bug and is thrown. */
+/**
+ * Treats a cancellation as an abort and escalates a permanent activity failure. Any other error is a bug and is
+ * rethrown.
+ */
 async function handleStageFailure(run: TicketRun, error: unknown): Promise<void> {
   if (isCancellation(error)) {
     run.wish ??= { kind: 'abort', by: 'temporal', reason: 'the workflow was cancelled' };
@@ -98,8 +104,8 @@ async function handleStageFailure(run: TicketRun, error: unknown): Promise<void>
 }
 
 /**
- * Carries out an abort, a close or a take. After an abort nothing of ours may run on and no lease is kept; one that wants what was
- * done to be taken back comes here again when it is.
+ * Handles an abort, close or takeover. After an abort, no command of Medic's may keep running and no lease is held. An
+ * abort that requests a rollback comes back here once the rollback is complete.
  */
 async function handleStopRequest(run: TicketRun): Promise<void> {
   const wish = run.wish;
@@ -130,7 +136,7 @@ async function investigate(run: TicketRun, inbox: Inbox): Promise<void> {
   if (!run.wish) await runTurn(run, inbox);
 }
 
-/** Of a person: to be taken, or taken. */
+/** Handles the escalated phase. Waits for an operator to take the ticket, or for its owner to finish. */
 function waitAfterHandover(run: TicketRun, inbox: Inbox): Promise<void> {
   const { taken } = run.ticket;
   return archiveWhileWaiting(run, () =>
@@ -150,7 +156,7 @@ async function sendReminder(run: TicketRun): Promise<void> {
   ]);
 }
 
-/** Between two steps, with everything that is remembered. */
+/** Continues as new between steps, carrying over the full ticket state. */
 async function continueInNewRun(run: TicketRun, inbox: Inbox, input: TicketInput): Promise<void> {
   if (!(await archiveBeforeNextRun(run, inbox))) return;
   await condition(allHandlersFinished);

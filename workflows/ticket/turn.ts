@@ -27,8 +27,8 @@ import type { TicketRun } from './run.js';
 import { runWaitStep } from './wait.js';
 
 /**
- * One pass of look, think, carry out. It opens with a cheap activity and then looks at the picture afresh, always: so
- * a reset or a replay never acts on old facts, and the reset point keeps the previous decision.
+ * Runs one turn: observe, reason, act. A turn starts with a cheap activity and then always collects a fresh cluster
+ * state. A reset or replay therefore never acts on stale facts, and the reset point preserves the previous decision.
  */
 export async function runTurn(run: TicketRun, inbox: Inbox): Promise<void> {
   updateSpentWallTime(run);
@@ -45,7 +45,7 @@ export async function runTurn(run: TicketRun, inbox: Inbox): Promise<void> {
   if (typeof picture === 'string') return escalate(run, `the cluster state could not be read: ${picture}`);
   if (patched('first-looks')) await runInitialQueries(run, picture.firstLooks ?? []);
   const seen: TurnObservation = { picture, others };
-  // What the reasoner is about to read must not withdraw what it then proposes.
+  // A hint that the reasoner is about to read must not withdraw the proposal that it then makes.
   if (patched('hint-read-by-the-turn')) inbox.hinted = false;
   if (run.ticket.board.length === 0)
     run.change({ symptomLog: markHandled(run.ticket, [...run.ticket.violations, ...picture.broken]) });
@@ -55,7 +55,7 @@ export async function runTurn(run: TicketRun, inbox: Inbox): Promise<void> {
   await runNextStep(run, inbox, { step: thought.nextStep, seen });
 }
 
-/** Of a turn that an older version opened. */
+/** Default for a turn that an older version opened. */
 const NO_OTHER_TICKETS: readonly OtherTicket[] = [];
 
 export function updateSpentWallTime(run: TicketRun): void {
@@ -63,7 +63,10 @@ export function updateSpentWallTime(run: TicketRun): void {
   run.change({ spent: { ...run.ticket.spent, wallMs } });
 }
 
-/** A reset keeps the opening of the turn and looks again in a new run; only recorded results may tell that. */
+/**
+ * Collects the cluster state and detects a reset. A reset keeps the start of the turn and repeats this query in a new
+ * run. Only recorded activity results may be used to detect that.
+ */
 async function observeState(
   run: TicketRun,
   { number, openedBy }: { number: number; openedBy: string },
@@ -82,11 +85,14 @@ async function observeState(
   run.happen({ type: 'picture', evidence: id, lines: seen.lines, ...(clients === undefined ? {} : { clients }) });
   const { broken, unknown } = seen;
   run.account(trackClusterState(run.ticket.progress, { broken: broken.map((v) => v.fingerprint), unknown }));
-  // A picture that an older version took recognises nothing.
+  // A cluster state collected by an older version has no list of expected conditions.
   return { ...seen, expected: seen.expected ?? [] };
 }
 
-/** Asked before anybody has to think of it; an answer from before the last act or reopening is none any more. */
+/**
+ * Runs the standard first queries before the reasoner has to request them. Results from before the last action or
+ * reopening are stale and are fetched again.
+ */
 async function runInitialQueries(run: TicketRun, calls: readonly Call[]): Promise<void> {
   const { evidence, lastActAt, symptomLog } = run.ticket;
   const changes = [lastActAt, symptomLog?.reopenedAt].filter((at) => typeof at === 'string');

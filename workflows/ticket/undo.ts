@@ -15,9 +15,9 @@ import type { StopRequest, TicketRun } from './run.js';
 import { runStep } from './run-step.js';
 
 /**
- * Takes the applied steps back, the last first, by the inverses that stood in their plans. Each runs like any other
- * step: through the gate, policy and the journal. Where one cannot be taken back, all that is left is a person's, as what
- * ran earlier may be needed by it.
+ * Rolls back the applied steps in reverse order, using the inverses from their plans. Each inverse goes through the
+ * gate, policy and the journal like any other step. If a step cannot be rolled back, the rest is escalated, because
+ * that step may depend on the earlier ones.
  */
 export async function undo(run: TicketRun): Promise<void> {
   const because = getRollbackReason(run.ticket);
@@ -27,7 +27,7 @@ export async function undo(run: TicketRun): Promise<void> {
     const obstacle = await rollBackStep(run, last);
     if (obstacle !== null) {
       const rest = formatManualRollback(run.ticket.applied);
-      // It cannot end as it was to.
+      // The requested abort with rollback can no longer be completed.
       if (run.wish?.undo) run.wish = null;
       return escalate(run, `${because}; ${obstacle}; to be taken back by hand: ${rest}`);
     }
@@ -38,11 +38,18 @@ export async function undo(run: TicketRun): Promise<void> {
   run.move('undone', 'every applied step was taken back or took nothing away');
 }
 
-/** Whoever takes or aborts the ticket wants no more steps, unless it is these; whoever closes it can wait for them. */
+/**
+ * Checks whether a stop request interrupts a rollback. A takeover or abort does, unless the abort requested the
+ * rollback. A close waits for it to finish.
+ */
 export const shouldStopUndo = (wish: StopRequest | null): boolean =>
   wish !== null && wish.kind !== 'close' && !wish.undo;
 
-/** @returns why it could not be taken back; `null`: nothing of it is left */
+/**
+ * Rolls back one step.
+ *
+ * @returns The reason why it could not be rolled back, or `null` if none of its effect remains.
+ */
 async function rollBackStep(run: TicketRun, applied: AppliedStep): Promise<string | null> {
   const { inverse, describe, ran } = applied;
   if (inverse.kind === 'none') return recordNothingToUndo(run, applied, inverse.why);

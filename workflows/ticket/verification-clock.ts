@@ -2,17 +2,16 @@ import { patched } from '@temporalio/workflow';
 import { msBetween } from '../../src/domain/ids.js';
 import type { TicketRun } from './run.js';
 
-/** What counts against the deadline of a proof. */
+/** Measures the time that counts towards the verification deadline. */
 export interface VerificationClock {
-  /** ms */
   elapsedMs(): number;
-  /** Counts the time that `work` takes, but no more than it can take while all of Medic is up. */
+  /** Runs `work` and counts its duration, capped at the longest it can take while Medic is fully up. */
   counting<T>(mostMs: number, work: () => Promise<T>): Promise<T>;
 }
 
 /**
- * Only time in which samples could be taken counts. While no worker or no server ran, or the machine slept, nobody looked,
- * and that must not leave a repair unproven.
+ * Creates a clock that counts only time in which samples could be taken. A worker or server outage, or a sleeping
+ * machine, must not leave a repair unverified.
  */
 export const createVerificationClock = (run: TicketRun): VerificationClock =>
   patched('proof-waits-out-an-outage') ? createSamplingClock(run) : createWallClock(run);
@@ -30,7 +29,7 @@ function createSamplingClock(run: TicketRun): VerificationClock {
   };
 }
 
-/** Of tickets that an older version began to prove. */
+/** Wall clock for tickets whose verification was started by an older version. */
 function createWallClock(run: TicketRun): VerificationClock {
   const started = run.ticket.lastActAt ?? run.now();
   return { elapsedMs: () => msBetween(started, run.now()), counting: (_mostMs, work) => work() };

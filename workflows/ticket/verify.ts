@@ -16,8 +16,9 @@ import type { TicketRun } from './run.js';
 import { createVerificationClock } from './verification-clock.js';
 
 /**
- * Repeated samples, outside the reasoner, decide. Only a full row of healthy samples with the cause gone resolves; what
- * is newly broken at the end means worse and is taken back; unknown goes to a person.
+ * Verifies a repair from repeated samples, without the reasoner. The ticket resolves only after the required number of
+ * consecutive healthy samples with the cause gone. New violations at the end trigger a rollback. An unknown result is
+ * escalated.
  */
 export async function verify(run: TicketRun): Promise<void> {
   const started = run.ticket.lastActAt ?? run.now();
@@ -39,7 +40,7 @@ export async function verify(run: TicketRun): Promise<void> {
     await applyVerificationResult(run, state, { samples, overMs: msBetween(started, run.now()) });
 }
 
-/** What one sample takes at most while a worker runs. */
+/** Maximum duration of one sample while a worker is running. */
 const MAX_SAMPLE_MS = 20_000;
 
 const waitForNextSample = (run: TicketRun): Promise<boolean> =>
@@ -54,7 +55,7 @@ function takeSample(run: TicketRun, number: number): Promise<VerificationSample>
   ]);
 }
 
-/** The cause of the last proposal that ran. */
+/** Returns the cause of the last proposal that ran. */
 function getCauseBeingVerified(run: TicketRun): { class: string; target: string } {
   return run.ticket.proposals.findLast((p) => p.end === 'ran')?.cause ?? { class: 'other', target: run.ticket.subject };
 }
@@ -80,7 +81,10 @@ async function applyVerificationResult(
   }
 }
 
-/** Samples are no evidence of the ticket, so its last piece stands beside the proof's own words. */
+/**
+ * Marks the cause as confirmed. Samples are not stored as evidence, so this cites the ticket's latest evidence together
+ * with the verification result.
+ */
 function confirm(run: TicketRun, reason: string): void {
   const cause = getCauseBeingVerified(run);
   const evidence = run.ticket.evidence.slice(-1).map(({ id }) => id);

@@ -7,21 +7,21 @@ import { isHistoryTooLong } from './next-run.js';
 import type { TicketRun } from './run.js';
 
 export interface WaitForPersonOptions {
-  /** `an answer to #2`, for timers and screens. */
+  /** Description of what is awaited, such as `an answer to #2`. Used in timer summaries and displays. */
   readonly what: string;
-  /** `null`: as long as it takes. */
+  /** Expiry time, or `null` to wait indefinitely. */
   readonly expiresAt: Instant | null;
   readonly woken: () => boolean;
-  /** Whether it is waited on although it was woken. Default: it is not. */
+  /** Decides whether to keep waiting after being woken. If omitted, the wait ends. */
   readonly goesOn?: () => Promise<boolean>;
   readonly remind: () => Promise<void>;
-  /** How those of the escalation chain are told. */
+  /** The notification to send to the escalation chain. */
   readonly telling: { readonly kind: NoticeKind; readonly text: string };
 }
 
 /**
- * Waits until it is woken or expires, or until the history is long, with reminders, and with the escalation chain that was recorded at its
- * start.
+ * Waits until woken, until the expiry, or until the history is long. Sends reminders and follows the escalation chain
+ * that was recorded when the ticket started.
  */
 export async function waitForPerson(run: TicketRun, awaited: WaitForPersonOptions): Promise<void> {
   try {
@@ -48,7 +48,7 @@ async function waitWithReminders(run: TicketRun, awaited: WaitForPersonOptions):
     if (!next || hasExpired(next, run.now())) return;
     const waitMs = Math.max(1, msBetween(run.now(), next.at));
     const woke = await condition(woken, waitMs, { summary: `awaiting ${what}` });
-    // An answer and the expiry may be there at once, after a time without workers: it is weighed like any other.
+    // After a worker outage, a decision and the expiry may arrive together. The decision is then validated as usual.
     if (woke || woken()) continue;
     if (expiresAt && msBetween(run.now(), expiresAt) <= 0) return;
     if (next.what === 'tell') {

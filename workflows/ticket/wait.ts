@@ -9,13 +9,15 @@ import type { TicketRun } from './run.js';
 
 type Wait = Pick<Extract<NextStep, { kind: 'wait' }>, 'why' | 'forMs'>;
 
-/** As the reasoner wants it. */
+/** Waits as the reasoner requested, and records the wait. */
 export async function runWaitStep(run: TicketRun, inbox: Inbox, wait: Wait): Promise<void> {
   await waitWithinLimits(run, inbox, wait);
   run.account(trackWait(run.ticket.progress));
 }
 
-/** Within the time that the ticket has; a person, or a change of what is violated, ends it early. */
+/**
+ * Waits within the ticket's remaining time. An operator's message or a change in the violations ends the wait early.
+ */
 export async function waitWithinLimits(run: TicketRun, inbox: Inbox, { why, forMs }: Wait): Promise<void> {
   const { violations, limits, spent } = run.ticket;
   const waitMs = Math.max(1, Math.min(forMs, MAX_WAIT_MS, getRemainingLimits(limits, spent).wallMs));

@@ -1,37 +1,39 @@
 import type { LabClients, LoadPattern } from '../../lab.js';
 
-/** A store with keys: is it served, and is what it was told is written still there? */
+/** A key-value store, used to check availability and that acknowledged writes survive. */
 export interface Registers {
-  /** A key in each of a few places that can fail apart; others for another name. */
+  /**
+   * Returns one key in each of several locations that can fail independently. Each name gives a different set of keys.
+   */
   keys(name: string): readonly string[];
-  /** `false`: nobody said that it is written. It may be all the same. */
+  /** Returns `false` if the write was not acknowledged. It may still have been applied. */
   write(key: string, value: string): Promise<boolean>;
-  /** `null`: it was never written. Throws when nobody answers. */
+  /** Returns `null` if the key was never written. Throws if there is no response. */
   read(key: string): Promise<string | null>;
   close(): void;
 }
 
-/** Requests go out in bunches: to wake every store for each takes twice the processor time. */
+/** Requests are sent in batches, because waking every store for each request takes twice the CPU time. */
 const TICK_MS = 500;
 const MAX_IN_FLIGHT = 200;
 const MAX_READ_ATTEMPTS = 5;
 
-/** Requests a second after so many seconds. */
+/** Requests per second for each demand pattern, as a function of elapsed seconds. */
 const RATES: Readonly<Record<LoadPattern, (seconds: number) => number>> = {
   steady: () => 20,
   'hot-key': () => 50,
   growing: (seconds) => 20 + 180 * Math.min(1, seconds / 60),
 };
 
-/** A key with one writer, whose values only rise. */
+/** A key with one writer, whose value only increases. */
 interface RegisterState {
   key: string;
   isWriting: boolean;
-  /** The last value that was said to be written; 0: none was. */
+  /** The last acknowledged value, or 0 if there is none. */
   kept: number;
 }
 
-/** Applications that write and read, and at their end read back all that was ever acknowledged. */
+/** Starts clients that write and read keys. When they end, they read back every key that had an acknowledged write. */
 export function startRegisterClients(registers: Registers, demand: LoadPattern): LabClients {
   const places: RegisterState[] = registers.keys('0').map((key) => ({ key, isWriting: false, kept: 0 }));
   const given: { readonly key: string; readonly kept: number }[] = [];
@@ -45,7 +47,7 @@ export function startRegisterClients(registers: Registers, demand: LoadPattern):
     for (; started < due; started += 1) {
       window.asked += 1;
       const place = places[demand === 'hot-key' && started % 4 > 0 ? 0 : started % places.length];
-      // Each place is written in one round and read in the next.
+      // Each key is written in one round and read in the next.
       const isRead = Math.floor(started / places.length) % 2 === 1;
       if (!place || underWay.size >= MAX_IN_FLIGHT) window.failed += 1;
       else follow(place.isWriting || isRead ? read(place) : write(place));
@@ -75,7 +77,7 @@ export function startRegisterClients(registers: Registers, demand: LoadPattern):
     const ok = await registers.write(place.key, String(value));
     place.isWriting = false;
     if (ok) place.kept = value;
-    // Nobody knows when a write without an answer arrives: no later one may go to the same key.
+    // An unacknowledged write may still arrive at any time, so later writes must use another key.
     else moveOn(place);
     return ok;
   }

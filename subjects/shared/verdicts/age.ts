@@ -1,4 +1,4 @@
-/** `11 s`, `0.8 s`, `3 min`, `24 h`, `3 days`: ages as a person says them. */
+/** Formats an age for display, such as `11 s`, `0.8 s`, `3 min`, `24 h` or `3 days`. */
 export function formatAge(ms: number): string {
   if (ms < 1_000) return `${(Math.max(0, ms) / 1_000).toFixed(1)} s`;
   if (ms < 120_000) return `${Math.round(ms / 1_000)} s`;

@@ -1,7 +1,7 @@
 import type { EvidenceId } from '../../../src/domain/ids.js';
 import type { Assessment } from '../../../src/subject/protocol.js';
 
-/** Evidence on both sides; a look that was not made yet has no id and drops out. */
+/** Evidence for and against a cause. A query that has not run yet has a `null` ID and is dropped. */
 export interface CitedEvidence {
   readonly for?: readonly (EvidenceId | null)[];
   readonly against?: readonly (EvidenceId | null)[];
@@ -16,13 +16,13 @@ export const refuted = (because: string, grounds: CitedEvidence): Assessment =>
 export const open = (confidence: number, because: string, grounds: CitedEvidence = {}): Assessment =>
   buildAssessment('open', confidence, because, grounds);
 
-/** Open, and time alone will tell. */
+/** Creates an open assessment that only waiting can resolve. */
 export const tooEarly = (confidence: number, because: string, grounds: CitedEvidence = {}): Assessment => ({
   ...buildAssessment('open', confidence, because, grounds),
   tooEarly: true,
 });
 
-/** Open, and nothing that Medic can look at decides it; `decidedBy` names what would. */
+/** Creates an open assessment that no query available to Medic can resolve. `decidedBy` names what would resolve it. */
 export const undecided = (because: string, decidedBy: string, grounds: CitedEvidence = {}): Assessment => ({
   ...buildAssessment('open', UNDECIDED_CONFIDENCE, because, grounds),
   decidedBy,
@@ -30,7 +30,7 @@ export const undecided = (because: string, decidedBy: string, grounds: CitedEvid
 
 const UNDECIDED_CONFIDENCE = 0.45;
 
-/** What is left for a fact that our own looks may have got wrong. */
+/** Residual confidence in a refuted cause, since Medic's own queries can be wrong. */
 const REFUTED_CONFIDENCE = 0.02;
 
 function buildAssessment(

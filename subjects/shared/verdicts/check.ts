@@ -2,7 +2,7 @@ import type { Target } from '../../../src/domain/ids.js';
 import { isUnavailable, type Reading } from '../../../src/domain/monitor/reading.js';
 import type { CheckFailure, CheckResult, Severity } from '../../../src/domain/monitor/violation.js';
 
-/** What one target says to an invariant. */
+/** The result of a health check for one target. */
 export type Finding =
   | { readonly kind: 'holds' }
   | { readonly kind: 'unknown'; readonly late?: true; readonly unavailable?: true }
@@ -10,21 +10,21 @@ export type Finding =
 
 export const PASSED: Finding = { kind: 'holds' };
 export const UNKNOWN: Finding = { kind: 'unknown' };
-/** It takes too long, and this machine is too busy to blame anybody else. */
+/** The finding for a slow response while this machine is too overloaded to blame the service. */
 export const LATE: Finding = { kind: 'unknown', late: true };
 /** Returns the finding for a check that lacks this fact. */
 export const unknownWithout = (fact: Reading<unknown>): Finding =>
   isUnavailable(fact) ? { kind: 'unknown', unavailable: true } : UNKNOWN;
 export const broken = (severity: Severity, message: string): Finding => ({ kind: 'broken', severity, message });
 
-/** One finding about the whole, or about the declared target. */
+/** Builds a check result from one finding about the whole subject or the given target. */
 export function buildCheck(invariant: string, target: Target | null, finding: Finding): CheckResult {
   const known = finding.kind !== 'unknown';
   const broken = finding.kind === 'broken' ? [toCheckFailure(target, finding)] : [];
   return { invariant, known, broken, ...getUnknownReason([finding]) };
 }
 
-/** The same check, resting on answers that a look may remember: it is as old as the oldest of them. */
+/** Dates a check that depends on readings that may be cached. The check is as old as its oldest reading. */
 export function withOldestReadingTime(
   check: CheckResult,
   ...facts: readonly (Reading<unknown> | undefined)[]
@@ -33,7 +33,10 @@ export function withOldestReadingTime(
   return oldest === undefined ? check : { ...check, asOf: oldest };
 }
 
-/** One finding per target. Known as soon as one of them could be judged; the others are named. */
+/**
+ * Builds a check result from one finding per target. The result is known if at least one target could be evaluated, and
+ * it lists those that could not.
+ */
 export function checkEach<T extends { readonly name: Target }>(
   invariant: string,
   targets: readonly T[],

@@ -5,7 +5,10 @@ export const yes = (reason: string): CheckVerdict => ({ verdict: 'yes', reason }
 export const no = (reason: string): CheckVerdict => ({ verdict: 'no', reason });
 export const unknown = (reason: string): CheckVerdict => ({ verdict: 'unknown', reason });
 
-/** All of them: one `no` makes it `no`, one `unknown` makes a yes unknown. The reasons are those that decided. */
+/**
+ * Combines verdicts with AND. Any `no` gives `no`, and otherwise any `unknown` gives `unknown`. The result keeps the
+ * reasons of the deciding verdicts.
+ */
 export function allOf(...parts: readonly CheckVerdict[]): CheckVerdict {
   const decides = (['no', 'unknown', 'yes'] as const).find((verdict) => parts.some((part) => part.verdict === verdict));
   const verdict = decides ?? 'unknown';

@@ -9,7 +9,7 @@ import { getEvidenceId } from './responses.js';
 
 type TikvFacts = Facts<TikvState>;
 
-/** Most stores at once: no store is the cause, but what they share. */
+/** Candidate causes when most stores fail at once. The cause is something they share rather than any one store. */
 export const listClusterWideCandidates = (): readonly CandidateCause<TikvState>[] => [
   {
     cause: { class: 'pd-stale', target: 'cluster' },

@@ -1,8 +1,11 @@
 import type { Call } from '../../../src/domain/diagnosis/query.js';
 
 /**
- * `Subject.condenseAnswer`: PD's list of stores in a line each, those that are not Up first; PD's members by name; of a log its
- * end; of what a host says about a node all but how it was started.
+ * Implements `Subject.condenseAnswer`.
+ * - PD's store list becomes one line per store, with stores that are not Up first.
+ * - PD's member list becomes a list of names.
+ * - A log is cut to its tail.
+ * - A node's status from its host drops the start arguments.
  */
 export function condenseResponse(call: Call, body: string): string | null {
   if (call.kind === 'shell') {
@@ -33,7 +36,7 @@ function formatMembers(body: string): string | null {
 }
 
 const LOG_COMMAND = /^\s*(labctl logs|(sudo -n )?journalctl|tail)\b/;
-/** Of 1 KiB, with room for characters of more than one byte. */
+/** Slightly under 1 KiB, to leave room for multi-byte characters. */
 const MAX_LOG_CHARS = 1_000;
 
 function getLastLines(body: string): string {
@@ -41,7 +44,7 @@ function getLastLines(body: string): string {
   return end.length < MAX_LOG_CHARS ? end : end.slice(end.indexOf('\n') + 1);
 }
 
-/** `null`: it is no list of stores. */
+/** Formats one line per store. Returns `null` if the body is not a store list. */
 function formatStores(body: string): string | null {
   const answer = tryParseJson(body);
   if (!isRecord(answer) || !Array.isArray(answer.stores)) return null;
@@ -52,7 +55,7 @@ function formatStores(body: string): string | null {
   return [...lines.filter(({ isUp }) => !isUp), ...lines.filter(({ isUp }) => isUp)].map(({ line }) => line).join('\n');
 }
 
-/** PD leaves zeros out. */
+/** PD omits zero values. */
 function formatStore(store: Json, status: Json): { readonly isUp: boolean; readonly line: string } {
   const count = (name: string) => String(status[name] ?? 0);
   const heard = status.last_heartbeat_ts;

@@ -12,7 +12,7 @@ import { getHostReport, getNodeLog } from './responses.js';
 
 type TikvFacts = Facts<TikvState>;
 
-/** The last line of its log that is an error, with what it says. */
+/** Returns the message of the last error line in a node's log. */
 export function findLastLogError(facts: TikvFacts, node: Target): ReportedFact<string> {
   const log = getNodeLog(facts, node);
   if (!log.value) return { ...log, value: null };
@@ -23,12 +23,17 @@ export function findLastLogError(facts: TikvFacts, node: Target): ReportedFact<s
     : { value: said.slice(0, MAX_MESSAGE_CHARS), id: log.id, why: '' };
 }
 
-/** `[time] [LEVEL] [source] ["message"] ...`; PD and TiKV leave the quotes of a single word out. */
+/**
+ * Matches the message in `[time] [LEVEL] [source] ["message"] ...`. PD and TiKV omit the quotes around a single word.
+ */
 const ERROR_LOG_LINE = /\[(?:FATAL|ERROR)\] \[[^\]]*\] \[("(?:[^"\\]|\\.)*"|[^\]]*)\]/;
 
 const MAX_MESSAGE_CHARS = 200;
 
-/** Started again it would only die again: a person has to change what ends it. */
+/**
+ * Candidate cause for a process that crashes after every start. Another start would not help, so an operator has to
+ * change whatever makes it crash.
+ */
 export function buildCrashLoopCandidate(node: Target, state: TikvState): CandidateCause<TikvState> {
   const { status, log } = getProcessCommands(state, node);
   const settings = listChangedSettings(state, node);

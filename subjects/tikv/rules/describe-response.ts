@@ -9,7 +9,7 @@ import { describeProcessStatus, type ProcessStatus } from '../../shared/processe
 
 type Json = Readonly<Record<string, unknown>>;
 
-/** `Subject.describeAnswer` for the looks that the rules ask for; anything else speaks for itself. */
+/** Implements `Subject.describeAnswer` for the queries that the rules make. Other responses get no summary. */
 export const createResponseDescriber =
   (manager: ProcessManager) =>
   (call: Call, body: string): string | null => {
@@ -40,7 +40,10 @@ function describeHttp(api: string, path: string, body: string): string | null {
 
 const MAX_RULES_SHOWN = 3;
 
-/** `iptables has 1 drop rule: INPUT -s 10.0.1.4/32 -j DROP (312 packets)`. Those that have dropped the most come first. */
+/**
+ * Summarizes drop rules, with the highest packet counts first. For example, `iptables has 1 drop rule: INPUT -s
+ * 10.0.1.4/32 -j DROP (312 packets)`.
+ */
 function describeDropRules(firewall: string, ruleset: Ruleset): string {
   const rules = listRules(ruleset)
     .filter(isDropRule)
@@ -121,5 +124,5 @@ const isRecord = (value: unknown): value is Json =>
 
 const getString = (record: Json, key: string): string => (typeof record[key] === 'string' ? record[key] : '?');
 
-/** PD leaves zeros out. */
+/** PD omits zero values. */
 const getNumber = (record: Json, key: string): number => (typeof record[key] === 'number' ? record[key] : 0);

@@ -17,11 +17,14 @@ import { getUnresponsiveMs } from '../state/trends.js';
 import { getHostState } from '../state/volumes.js';
 import type { TikvState } from '../state.js';
 
-/** The link that goes on flapping at the host of this node; `undefined`: none does, or nobody can tell. */
+/** Returns the flapping link on this node's host, or `undefined` if there is none or the host state is unknown. */
 export const findFlappingLink = (state: TikvState, node: Target): UnstableLink | undefined =>
   getHostState(state, node)?.links.find(isFlapping);
 
-/** The host of a node loses its network again and again. What takes the interface down there is looked for only then. */
+/**
+ * Candidate cause for a host that repeatedly loses its network link. Medic searches for what takes the interface down
+ * only after it has seen flapping.
+ */
 export function buildLinkFlappingCandidate({ node, host, sudo }: Service, state: TikvState): CandidateCause<TikvState> {
   const look = buildHostStateQuery({ host, sudo }, PROGRAMS);
   const origin = buildLinkResetsQuery(host);
@@ -49,16 +52,21 @@ export function buildLinkFlappingCandidate({ node, host, sudo }: Service, state:
   };
 }
 
-/** Heartbeat limits of PD for which a host that cannot be asked is waited for: a link that flaps comes back. */
+/** Time to wait for an unreachable host, in multiples of PD's Disconnected threshold. A flapping link comes back. */
 const HOST_WAIT_FACTOR = 2;
-/** And for which a link that was lost has to hold before it counts as steady. */
+/** Time that a link must stay up after a drop to count as stable, in multiples of PD's Disconnected threshold. */
 const STABLE_LINK_FACTOR = 5;
 
-/** A link of that host that was lost so lately that it may go again; `undefined`: none was, or nobody can tell. */
+/**
+ * Returns a link on the node's host that dropped so recently that it may drop again. Returns `undefined` if there is
+ * none or the host state is unknown.
+ */
 const findUnstableLink = (state: TikvState, node: Target): UnstableLink | undefined =>
   getHostState(state, node)?.links.find((link) => link.steadyS * 1_000 < getStableAfterMs(state, link));
 
-/** Its link went lately, or may have gone just now: the host does not answer since a moment ago. */
+/**
+ * Checks whether the link dropped recently, or may have just dropped because the host has only just stopped responding.
+ */
 export const isPossiblyFlapping = (state: TikvState, node: Target): boolean =>
   getHostState(state, node) === null
     ? getUnresponsiveMs(state, node) < HOST_WAIT_FACTOR * getTimings(state).disconnectedMs

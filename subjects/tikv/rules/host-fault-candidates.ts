@@ -21,7 +21,7 @@ import { buildLinkFlappingCandidate, findFlappingLink, isPossiblyFlapping } from
 
 type TikvCandidate = CandidateCause<TikvState>;
 
-/** What such an obstacle looks like from outside. */
+/** Causes that a firewall rule or shaper resembles from outside. */
 const HOST_FAULT_LOOKALIKES: readonly CauseName[] = [
   'link-loss',
   'peer-link-loss',
@@ -30,7 +30,10 @@ const HOST_FAULT_LOOKALIKES: readonly CauseName[] = [
   'grpc-paused',
 ];
 
-/** Where the hosts can be asked, what stands in the way there is suspected; what is found explains what only looks like it. */
+/**
+ * Adds host faults as candidate causes if the hosts can be queried. A fault that is found refutes the causes that only
+ * resemble it.
+ */
 export function withHostFaultCandidates(
   store: Target,
   picture: TikvState,
@@ -54,10 +57,13 @@ export function withHostFaultCandidates(
   ];
 }
 
-/** What a link that comes and goes looks like, too. */
+/** Causes that a flapping link also resembles. */
 const FLAPPING_LOOKALIKES: readonly CauseName[] = HOST_FAULT_LOOKALIKES.filter((name) => name !== 'cpu-starved');
 
-/** Refuted while something on that host explains it, and open while its link may go again. */
+/**
+ * Wraps a candidate cause so that it is refuted while a fault on that host explains the symptoms, and stays open while
+ * the link may drop again.
+ */
 const refuteIfHostFault = (
   look: ShellCall,
   { store, node, suspect }: { readonly store: Target; readonly node: Target; readonly suspect: TikvCandidate },
@@ -105,7 +111,7 @@ const MAX_HOST_FAULTS_SHOWN = 3;
 interface HostFaultContext {
   /** The store that the ticket is about. */
   readonly store: Target;
-  /** The node on whose host the obstacle is suspected. */
+  /** The node whose host is suspected of having the fault. */
   readonly node: Target;
   readonly picture: TikvState;
   readonly look: ShellCall;
@@ -141,7 +147,7 @@ function buildHostFaultCandidate(kind: HostFaultKind, { store, node, picture, lo
   };
 }
 
-/** One plan removes all that harms the store, and all that harms the node whose host is blamed. */
+/** Lists the faults for one repair plan: all that affect the store, and all on the blamed host. */
 function listForRepair(
   state: TikvState,
   { store, node, kind }: Pick<HostFaultContext, 'store' | 'node'> & { readonly kind: HostFaultKind },

@@ -16,7 +16,7 @@ import type { TikvState } from '../state.js';
 type TikvFacts = Facts<TikvState>;
 type TikvCandidate = CandidateCause<TikvState>;
 
-/** All of them make a store late or silent while its process runs. */
+/** Causes that all make a store slow or unresponsive while its process is running. */
 const LOOKALIKE_CAUSES: readonly CauseName[] = [
   'process-frozen',
   'link-loss',
@@ -28,8 +28,8 @@ const LOOKALIKE_CAUSES: readonly CauseName[] = [
 ];
 
 /**
- * What the kernels of the hosts measured decides between causes that look alike from outside: who waits for a processor, whose packets
- * are late, lost or sent in vain. Where they do not tell, the signs from outside have to do.
+ * Uses the hosts' kernel metrics to distinguish causes that look alike from outside. The metrics show CPU wait and
+ * delayed, lost or blocked packets. Without them, the assessment from external signals applies.
  */
 export const withHostMeasurements = (store: Target, candidates: readonly TikvCandidate[]): readonly TikvCandidate[] =>
   candidates.map((suspect) =>
@@ -78,13 +78,19 @@ function diagnoseFromHosts(state: TikvState, store: Target): HostDiagnosis | nul
     : null;
 }
 
-/** Percent, where its network is well and the others do not wait: twice what hosts leave untold as everyday business. */
+/**
+ * CPU wait percentage that counts as starvation if the network is healthy and no other node is waiting. It is twice the
+ * level that hosts treat as normal and do not report.
+ */
 const SOLE_STARVED_PERCENT = 40;
 
 const isOnlyNodeWaitingForCpu = (waiting: CpuPressure | null): waiting is CpuPressure =>
   waiting !== null && waiting.percent > 0 && waiting.othersPercent === 0;
 
-/** The kernel tells a mean of ten seconds, which is still low when a ticket is young. To its peers such a store looks like a slow link. */
+/**
+ * Handles CPU wait that may still be rising. The kernel reports a 10-second average, which is still low just after a
+ * ticket opens. To its peers, such a store looks like a slow link.
+ */
 function assessRisingCpuPressure(
   { facts, store, suspect }: AssessmentInput,
   fromOutside: Assessment,
@@ -100,7 +106,7 @@ function assessRisingCpuPressure(
   };
 }
 
-/** What was only possible is not, by the measure that would have shown it. */
+/** Returns the measurement that rules out an open cause, if the metric that would have shown it is available. */
 function explainRuledOut(state: TikvState, store: Target, { status }: Assessment, cause: string): string | null {
   if (status !== 'open') return null;
   const [way, waiting] = [getNetworkQuality(state, store), getCpuPressure(state, store)];

@@ -5,8 +5,8 @@ import { buildPdMembersQuery, buildSchedulersQuery } from '../services.js';
 import type { TikvState } from '../state.js';
 
 /**
- * `Subject.firstLooks`: what tells the suspects of the first rule that matches apart, then who leads PD and what it is told to
- * schedule, each once.
+ * Implements `Subject.firstLooks`. Returns the queries that distinguish the candidate causes of the first matching
+ * rule, followed by queries for the PD leader and its schedulers. Duplicates are removed.
  */
 export function getInitialQueries(violations: readonly Violation[], state: TikvState): readonly Call[] {
   for (const rule of RULES) {

@@ -21,7 +21,7 @@ import { getEvidenceId, getHostReport } from './responses.js';
 type TikvFacts = Facts<TikvState>;
 type TikvCandidate = CandidateCause<TikvState>;
 
-/** PD's own memory as the culprit: a new leader knows no store. Time cures it. */
+/** Candidate cause for a new PD leader that does not know the stores yet. It resolves by itself. */
 export function buildPdStaleCandidate(): TikvCandidate {
   return {
     cause: { class: 'pd-stale', target: 'pd' },
@@ -42,7 +42,10 @@ function assessStale(facts: TikvFacts): Assessment {
   });
 }
 
-/** There is no automatic repair: only a person can tell lost data from a cluster that was replaced on purpose. */
+/**
+ * Candidate cause with no automatic repair. Only an operator can distinguish lost data from a cluster that was replaced
+ * on purpose.
+ */
 export const buildPdDataLostCandidate = (): TikvCandidate => ({
   cause: { class: 'pd-data-lost', target: 'pd' },
   claim: 'PD has lost its data, or belongs to another cluster',
@@ -59,7 +62,7 @@ const RECOVERY_ADVICE =
   "Do not delete the stores' data. Restore PD's data directory, or run pd-recover with the old cluster ID. " +
   "If the cluster was replaced on purpose, delete its file in subjects/ under Medic's home and restart Medic";
 
-/** One member is gone while the others serve. */
+/** Candidate causes for one PD member that is down while the others serve. */
 export function listMemberCandidates(member: Target, state: TikvState): readonly TikvCandidate[] {
   const { status } = getProcessCommands(state, member);
   return [
@@ -97,7 +100,7 @@ export function buildMemberStoppedCandidate(member: Target, state: TikvState): T
   };
 }
 
-/** What its host and our own client say of a member. */
+/** Collects what the member's host and Medic's own client report about it. */
 function getMemberFacts(facts: TikvFacts, member: Target): NodeFacts {
   const seen = findPdMember(facts.picture, member);
   return {

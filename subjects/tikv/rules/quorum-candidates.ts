@@ -16,8 +16,8 @@ import { getHostReport } from './responses.js';
 type TikvCandidate = CandidateCause<TikvState>;
 
 /**
- * Too few members are left to agree: everything that PD says is old, and nothing can be changed through it. Its only
- * rival is that somebody took the members away on purpose, which the host knows.
+ * Candidate causes for a PD without quorum, whose data is stale and which accepts no changes. The only alternative
+ * cause is that the members were stopped on purpose, which their hosts can confirm.
  */
 export const listQuorumCandidates = (state: TikvState): readonly TikvCandidate[] => [
   buildQuorumLostCandidate(state),
@@ -64,7 +64,10 @@ function describeLostMember(facts: Facts<TikvState>, member: Target, witness: Pr
   return crash ? `${end} (${crash}; ${findLastLogError(facts, member).value ?? 'its log tells no error'})` : end;
 }
 
-/** Every member that died or was frozen; none when that would not be enough: then a person has to bring back others. */
+/**
+ * Plans to restore every member that crashed or is frozen. Returns `null` if that would not restore quorum, in which
+ * case an operator has to bring back other members.
+ */
 function planQuorumRepair(state: TikvState): RepairPlan | null {
   const back = listRecoverableMembers(state);
   const running = state.vitals.pd.filter(({ witness }) => witness.known && witness.value.state === 'running');
@@ -74,7 +77,7 @@ function planQuorumRepair(state: TikvState): RepairPlan | null {
   );
 }
 
-/** Members that nobody took away on purpose, and that a start may bring back. */
+/** Returns the members that were not stopped on purpose and that starting or resuming may restore. */
 function listRecoverableMembers(state: TikvState): readonly Target[] {
   return state.vitals.pd.map(({ name }) => name).filter((name) => isRecoverable(getMemberProcessStatus(state, name)));
 }

@@ -4,7 +4,11 @@ import type { RepairPlan } from '../../../src/subject/protocol.js';
 import type { ChangedSetting } from '../../shared/host-diagnostics/setting.js';
 import type { StrayFile } from '../../shared/host-diagnostics/volume.js';
 
-/** For a process that the host shows stopped. `otherwise`: what else would have shown it to run. */
+/**
+ * Repair for a process that the host reports as frozen.
+ *
+ * @param otherwise - Other evidence that would have shown the process to be running.
+ */
 export const buildResumeRepair = (node: Target, otherwise: string): RepairPlan => ({
   title: `let the process of ${node} go on`,
   wouldHaveRefuted: `a process of ${node} that the host shows running, or ${otherwise}`,
@@ -21,7 +25,7 @@ export const buildStartMemberRepair = (member: Target): RepairPlan => ({
   steps: [buildStartStep(member)],
 });
 
-/** For a store that somebody removes and that has not left yet. */
+/** Repair for a store whose removal has started but not finished. */
 export const buildCancelRemovalRepair = (store: Target): RepairPlan => ({
   title: `take the removal of ${store} back`,
   wouldHaveRefuted: `PD calling ${store} Up, or a process of it that does not run`,
@@ -30,7 +34,7 @@ export const buildCancelRemovalRepair = (store: Target): RepairPlan => ({
   steps: [{ kind: 'action', action: 'cancel-removal', target: store }],
 });
 
-/** For a disk that something else than the store has filled. */
+/** Repair for a disk that was filled by something other than the store. */
 export const buildMoveFilesRepair = (store: Target, files: readonly StrayFile[]): RepairPlan => ({
   title: `move ${files.map(({ path }) => path).join(' and ')} off the disk of ${store}`,
   wouldHaveRefuted: `a disk of ${store} that only its own data fills`,
@@ -39,7 +43,7 @@ export const buildMoveFilesRepair = (store: Target, files: readonly StrayFile[])
   steps: files.map(({ path }) => ({ kind: 'action', action: 'move-file-aside', target: `${store} ${path}` })),
 });
 
-/** For a process that ends at each start since somebody changed how it is run. */
+/** Repair for a process that has crashed on every start since its unit settings changed. */
 export const buildRevertSettingsRepair = (node: Target, settings: readonly ChangedSetting[]): RepairPlan => ({
   title: `run ${node} as before ${settings.map(({ path }) => path).join(' and ')}`,
   wouldHaveRefuted: `a process of ${node} that stays, or no setting of its unit that changed lately`,
@@ -48,14 +52,14 @@ export const buildRevertSettingsRepair = (node: Target, settings: readonly Chang
   steps: settings.map(({ path }) => ({ kind: 'action', action: 'put-back-setting', target: `${node} ${path}` })),
 });
 
-/** A PD member without which there is no quorum. */
+/** A PD member that is needed to restore quorum. */
 export interface MissingMember {
   readonly member: Target;
-  /** Frozen, not ended. */
+  /** True if the process is frozen rather than exited. */
   readonly isFrozen: boolean;
 }
 
-/** For a PD without a quorum: one member after the other. */
+/** Repair for a PD without quorum. Restores the members one at a time. */
 export function buildRestoreQuorumRepair(missing: readonly MissingMember[]): RepairPlan {
   const names = missing.map(({ member }) => member).join(' and ');
   return {

@@ -31,7 +31,7 @@ export const getSingleHostReport = (
 export const getNodeLog = (facts: TikvFacts, node: Target): ReportedFact<LogTail> =>
   getReportedLog(facts, getProcessManager(facts.picture), getProcessCommands(facts.picture, node).log);
 
-/** How the status port met the look. */
+/** Returns the result of the query to a node's status port. */
 export function getStatusPortReport(facts: TikvFacts, node: Target): ReportedFact<Reachability> {
   const answer = facts.answer(buildStatusPortQuery(node));
   if (!answer) return { value: null, id: null, why: 'the status port was not asked yet' };
@@ -41,7 +41,10 @@ export function getStatusPortReport(facts: TikvFacts, node: Target): ReportedFac
   return { value, id, why: '' };
 }
 
-/** Does the log end without a word of farewell? Only as an aside: a log is what the process chose to write. */
+/**
+ * Checks whether the log ends without a shutdown message. This is only supporting evidence, because a log shows only
+ * what the process chose to write.
+ */
 export function classifyLogEnding(facts: TikvFacts, node: Target): ReportedFact<'ends abruptly' | 'says farewell'> {
   const { value, id } = getNodeLog(facts, node);
   if (!value || value.lines.length === 0) return { value: null, id: null, why: 'there is no log' };
@@ -51,7 +54,7 @@ export function classifyLogEnding(facts: TikvFacts, node: Target): ReportedFact<
   return { value: bidsFarewell ? 'says farewell' : 'ends abruptly', id, why: '' };
 }
 
-/** The id of an answered look, to be cited beside the picture that says the same. */
+/** Returns the evidence ID of a successful query, to cite alongside the cluster state that shows the same fact. */
 export function getEvidenceId(facts: TikvFacts, call: Call): EvidenceId | null {
   const answer = facts.answer(call);
   return answer && answer.evidence.exit === 200 ? answer.evidence.id : null;

@@ -16,7 +16,10 @@ import { buildSchedulerRemovalSteps, buildUnblockSteps } from './scheduling-repa
 type TikvFacts = Facts<TikvState>;
 type TikvCandidate = CandidateCause<TikvState>;
 
-/** What somebody told PD to do or not to do; nothing is broken then, and PD's own answer says so. */
+/**
+ * Candidate causes in PD's scheduler configuration. Nothing is broken in these cases, and PD's own API shows the
+ * setting.
+ */
 export function listSchedulingCandidates(state: TikvState): readonly TikvCandidate[] {
   const [foreign, brakes] = [buildForeignSchedulerRepair(state), buildUnblockRepair(state)];
   return [
@@ -38,7 +41,10 @@ export function listSchedulingCandidates(state: TikvState): readonly TikvCandida
   ];
 }
 
-/** What is paused or strangled beside it belongs to the same order: leaders would not come back. */
+/**
+ * Plans the removal of added schedulers. Pauses and low limits are treated as part of the same change and reverted too,
+ * or the leaders would not return.
+ */
 function buildForeignSchedulerRepair(state: TikvState): RepairPlan | null {
   const steps = buildSchedulerRemovalSteps(state);
   const brakes = buildUnblockSteps(state);
@@ -54,7 +60,7 @@ function buildForeignSchedulerRepair(state: TikvState): RepairPlan | null {
 
 function buildUnblockRepair(state: TikvState): RepairPlan | null {
   const steps = buildUnblockSteps(state);
-  // To resume them in the middle of a restore breaks it.
+  // Resuming the schedulers during a restore would break the restore.
   if (steps === null || steps.length === 0 || isLikelyImporting(state)) return null;
   return {
     title: 'let PD schedule again',
@@ -96,10 +102,12 @@ function assessSchedulingStopped(facts: TikvFacts): Assessment {
   return deferWhileStoresDown(facts, words) ?? supported(isBesides ? SECONDARY_CONFIDENCE : 0.9, words, { for: ids });
 }
 
-/** A pause beside an added scheduler is no rival of it. */
+/** Lower confidence for a pause that accompanies an added scheduler, so that the two do not compete. */
 const SECONDARY_CONFIDENCE = 0.6;
 
-/** What is dead or silent comes first: replicas and leaders are moved only among stores that are well. */
+/**
+ * Defers the assessment while any store is dead or unresponsive. Replicas and leaders move only among healthy stores.
+ */
 function deferWhileStoresDown({ picture }: TikvFacts, words: string): Assessment | null {
   const missing = picture.vitals.stores.filter((store) => {
     const isOver = store.witness.known && store.witness.value.state !== 'running';
@@ -109,7 +117,7 @@ function deferWhileStoresDown({ picture }: TikvFacts, words: string): Assessment
   return tooEarly(0.5, `${words}; first ${missing.map(({ name }) => name).join(', ')} must be well`);
 }
 
-/** Without PD's word an order is suspected only where leaders went away. */
+/** Assesses the cause when PD did not return its configuration. It is suspected only if a store lost leaders. */
 function assessWithoutPdData(facts: TikvFacts, because: string, decidedBy: string): Assessment {
   const moved = facts.picture.vitals.stores.filter(({ name }) => {
     const loss = getLeaderLoss(facts.picture, name);

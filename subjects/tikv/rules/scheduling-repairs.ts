@@ -5,8 +5,8 @@ import { listLeftoverSchedulers, listSchedulingBlockers, type SchedulingBlocker 
 import type { TikvState } from '../state.js';
 
 /**
- * One step for each scheduler that somebody added, or for each store of it, so that each can be taken back by itself.
- * `null`: one of them could not be put back, or what it holds is not known.
+ * Returns one step per manually added scheduler, or per store of such a scheduler, so that each can be rolled back
+ * separately. Returns `null` if a scheduler could not be restored or its stores are unknown.
  */
 export function buildSchedulerRemovalSteps(state: TikvState): readonly StepDraft[] | null {
   const { scheduling } = state.vitals;
@@ -17,10 +17,13 @@ export function buildSchedulerRemovalSteps(state: TikvState): readonly StepDraft
   return targets.every(isRestorable) ? targets.map((target) => buildActionStep('remove-scheduler', target)) : null;
 }
 
-/** More pauses than this are ended by one call. */
+/** If more schedulers than this are paused, one call resumes them all. */
 const MAX_INDIVIDUAL_RESUMES = 2;
 
-/** Steps that let PD schedule again. `null`: it is not known what stops it, or only a person may end that. */
+/**
+ * Returns the steps that let PD schedule again. Returns `null` if the blockers are unknown or one of them may only be
+ * lifted by an operator.
+ */
 export function buildUnblockSteps(state: TikvState): readonly StepDraft[] | null {
   const brakes = listSchedulingBlockers(state);
   if (brakes === null || brakes.some(({ kind }) => kind === 'halt')) return null;

@@ -21,7 +21,10 @@ import { describeStartupGrace, isInStartupGrace } from './startup-grace.js';
 type TikvFacts = Facts<TikvState>;
 type TikvCandidate = CandidateCause<TikvState>;
 
-/** A store runs and answers, but not those whom it is there for. PD goes on calling it Up. */
+/**
+ * Candidate cause for a store that runs and responds on its status port but accepts no clients or peers. PD keeps
+ * reporting it as Up.
+ */
 export function buildGrpcPausedCandidate(store: Target, state: TikvState): TikvCandidate {
   return {
     cause: { class: 'grpc-paused', target: store },
@@ -63,13 +66,13 @@ function assessPaused(facts: TikvFacts, store: Target): Assessment {
 }
 
 /**
- * Somebody takes it out. Whether that is a mistake only a person knows, so bringing it back is for policy to allow; once
- * its last region has left it is too late.
+ * Candidate cause for a store that is being removed. Only an operator knows whether that is a mistake, so policy must
+ * allow the cancellation. It is too late once the last region has left.
  */
 export function buildStoreOfflineCandidate(store: Target, clusterState: TikvState): TikvCandidate {
   const look = buildStoreQuery(getPdStoreId(clusterState, store));
   const pd = findStore(clusterState, store)?.pd;
-  // Who is dead stays away: the removal is what gives its regions their copies back.
+  // Never cancel the removal of a dead store, because the removal is what restores its regions' replicas.
   const before = findStore(clusterState, store);
   const lives = before !== null && hasRecentHeartbeat(clusterState, getPdStoreView(clusterState, before));
   const isLeaving = lives && pd?.known && pd.value?.state === 'Offline';

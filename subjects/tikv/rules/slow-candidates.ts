@@ -22,12 +22,15 @@ import { getHostReport, getStatusPortReport } from './responses.js';
 type TikvFacts = Facts<TikvState>;
 type TikvCandidate = CandidateCause<TikvState>;
 
-/** What decides between kinds of network trouble. */
+/** Commands that distinguish between kinds of network problem. */
 export const HOST_NETWORK_HINT = 'on the host: `ss -ti` (rtt, retransmits, Send-Q), `iptables -S`, `tc -s qdisc`';
 const HOST_CPU_HINT = 'on the host: nr_throttled of `cpu.stat`, the load of the machine';
 const HOST_DISK_HINT = 'on the host: the latency of the disk (`iostat -x`)';
 
-/** What makes a store slow without ending it. PD's and the peers' scores come with heartbeats, so they need a while. */
+/**
+ * Candidate causes that slow a store without stopping it. The scores from PD and from peers arrive with heartbeats, so
+ * they lag.
+ */
 export function listSlowStoreCandidates(store: Target, state: TikvState): readonly TikvCandidate[] {
   const pd = findStore(state, store)?.pd;
   const id = pd?.known ? (pd.value?.id ?? null) : null;
@@ -46,18 +49,21 @@ export function listSlowStoreCandidates(store: Target, state: TikvState): readon
   ];
 }
 
-/** What the assessments below judge by. */
+/** Inputs to the assessments below. */
 interface SlownessFacts {
   readonly facts: TikvFacts;
   readonly store: Target;
   readonly port: Reachability;
   readonly slow: ScoreRise | null;
   readonly network: NetworkProblems;
-  /** Everything asked, to be cited. */
+  /** Evidence IDs of all the queries, for citation. */
   readonly all: readonly Assessment['for'][number][];
 }
 
-/** Only a process that runs can be slow, and only one who watched knows which scores rose. */
+/**
+ * Runs an assessment only if the process is running and the score history is available, which requires continuous
+ * monitoring.
+ */
 function assessRunning(facts: TikvFacts, store: Target, assess: (sight: SlownessFacts) => Assessment): Assessment {
   const host = getHostReport(facts, store);
   if (!host.value) return open(0.2, host.why);
@@ -72,7 +78,10 @@ function assessRunning(facts: TikvFacts, store: Target, assess: (sight: Slowness
   return assess({ facts, store, port: port.value, slow: slow.value, network: network.value, all });
 }
 
-/** TiKV raises slow_score only for its own delays: 2, 8, 16, 64, 100 at steps of 10 s, before any peer complains. */
+/**
+ * TiKV raises `slow_score` only for its own delays. It goes 2, 8, 16, 64, 100 in steps of 10 s, before any peer reports
+ * slowness.
+ */
 function assessCpu(sight: SlownessFacts): Assessment {
   const { port, slow, network, store, all } = sight;
   if (slow && isSlowToRespond(port))
@@ -94,7 +103,10 @@ function assessDisk({ port, slow, store, all }: SlownessFacts): Assessment {
   return undecided(`${describeSlowScoreRise(slow)} while ${describeStatusPort(port)}`, HOST_DISK_HINT, { for: all });
 }
 
-/** Slow to all and cut from none: it keeps its leaders, as Raft's heartbeats get through. */
+/**
+ * Assesses whether all of a store's links are slow but none is cut. Such a store keeps its leaders, because Raft
+ * heartbeats still get through.
+ */
 function assessLinks(sight: SlownessFacts): Assessment {
   const { facts, slow, network, store, all } = sight;
   if (slow) return refuted(`${describeSlowScoreRise(slow)}, which no network does`, { against: all });
@@ -119,7 +131,10 @@ function assessLinks(sight: SlownessFacts): Assessment {
   return assessUnexplained(sight, HOST_NETWORK_HINT) ?? refuted(words, { against: all });
 }
 
-/** One pair, both ways: acknowledgements are lost with the data, so the direction cannot be seen from here. */
+/**
+ * Assesses whether the link between one pair of stores is cut. Both sides report it, because acknowledgements are lost
+ * with the data, so the scores do not show the direction.
+ */
 function assessPeerLink(sight: SlownessFacts): Assessment {
   const { facts, network, store, all } = sight;
   const [other] = network.with;
@@ -135,7 +150,10 @@ function assessPeerLink(sight: SlownessFacts): Assessment {
   return supported(0.8, `only ${store} and ${other} find their network slow, all heartbeats come`, { for: all });
 }
 
-/** Slow by our own clients or deaf, with no score to say why: at first the scores are waited for. */
+/**
+ * Assesses a store that is slow or unresponsive to Medic's clients with no score to explain it. Waits for the scores
+ * first.
+ */
 function assessUnexplained({ facts, store, port, network, all }: SlownessFacts, decidedBy: string): Assessment | null {
   const { picture } = facts;
   const isDeaf = !isResponding(port);
@@ -150,7 +168,10 @@ function assessUnexplained({ facts, store, port, network, all }: SlownessFacts, 
   return undecided(words, decidedBy, { for: all });
 }
 
-/** By our own client, or by its status port where nothing is written. `null`: it is not late. */
+/**
+ * Describes the store's slowness as measured by Medic's probe, or on its status port if there is no probe. Returns
+ * `null` if it is not slow.
+ */
 function describeSlowness(state: TikvState, store: Target): string | null {
   const service = getStoreLatency(state, store);
   if (service?.isSlow)
@@ -161,16 +182,19 @@ function describeSlowness(state: TikvState, store: Target): string | null {
   );
 }
 
-/** Heartbeats after which each peer has told how it finds a store. */
+/** Number of heartbeats after which every peer has reported its score for a store. */
 const HEARTBEATS_UNTIL_SCORES = 3;
 
-/** The newest rise is so young that other reporters may follow. */
+/** Checks whether the latest rise is so recent that other stores may still report one. */
 function isRiseRecent({ facts, network }: SlownessFacts): boolean {
   const ages = [...network.about, ...network.by].map(({ since }) => getAgeMs(facts.picture, since));
   return Math.min(...ages) <= 1.5 * getTimings(facts.picture).storeHeartbeatMs;
 }
 
-/** PD had a heartbeat after the first complaint that stands: it is not cut off. */
+/**
+ * Checks whether PD received a heartbeat after the earliest current report of slowness, which shows that the store is
+ * not cut off.
+ */
 function hasHeartbeatSinceRise({ facts, store, network }: SlownessFacts): boolean {
   const pd = findStore(facts.picture, store)?.pd;
   const heartbeat = pd?.known ? (pd.value?.lastHeartbeat ?? null) : null;

@@ -4,7 +4,9 @@ import { formatAge } from '../../shared/verdicts/age.js';
 import { getAgeMs, getTimings } from '../state/lookup.js';
 import type { TikvState } from '../state.js';
 
-/** It started so lately that it need not do all its work yet, or even after the picture was taken. */
+/**
+ * Checks whether the process is in its start-up grace period, or even started after the cluster state was collected.
+ */
 export function isInStartupGrace(state: TikvState, { startedAt }: ProcessStatus): boolean {
   return getAgeMs(state, startedAt) <= 2 * getTimings(state).storeHeartbeatMs;
 }

@@ -31,8 +31,8 @@ type TikvCandidate = CandidateCause<TikvState>;
 const buildCause = (name: CauseName, target: Target) => ({ class: name, target });
 
 /**
- * Everything that keeps one store from serving, the likeliest first. They exclude each other. A process that the host
- * shows ended or stopped cannot be slow, so then nothing else is asked.
+ * Lists the mutually exclusive causes that can keep one store from serving, most likely first. Slowness causes are
+ * skipped if the host reports the process as exited or frozen.
  */
 export function listStoreCandidates(store: Target, state: TikvState): readonly TikvCandidate[] {
   const found = findStore(state, store);
@@ -56,7 +56,7 @@ export function listStoreCandidates(store: Target, state: TikvState): readonly T
   return withHostFaultCandidates(store, state, withHostMeasurements(store, candidates));
 }
 
-/** A host that is not there any more is not searched: PD alone says what is left to do. */
+/** Checks whether the store's host no longer exists. If so, Medic does not query the host and relies on PD alone. */
 function isPermanentlyGone(state: TikvState, store: Store): boolean {
   const opinion = getPdStoreView(state, store);
   const isRemoved =
@@ -133,7 +133,7 @@ function buildProcessFrozenCandidate(store: Target, state: TikvState): TikvCandi
   };
 }
 
-/** Heartbeats for which a frozen process is left alone: a debugger or a snapshot lets it go on by itself. */
+/** Number of heartbeat intervals to leave a frozen process alone. A debugger or snapshot may resume it without help. */
 const FROZEN_GRACE_HEARTBEATS = 4;
 
 function assessFrozen(facts: TikvFacts, store: Target): Assessment {
@@ -206,7 +206,10 @@ function assessLink(facts: TikvFacts, store: Target): Assessment {
   return open(0.3, `${words}, its port: ${describeReachability(port.value)}, and ${silence}`, grounds);
 }
 
-/** PD hears of it. Peers that find it slow may mean a cut that PD does not know of yet, or no cut at all. */
+/**
+ * Assesses link loss for a store whose heartbeats reach PD. Peers that rate it as slow may indicate a cut that PD has
+ * not noticed yet, or no cut at all.
+ */
 function assessWithHeartbeats(facts: TikvFacts, store: Target, port: ReportedFact<unknown>): Assessment {
   const { picture } = facts;
   const trouble = getNetworkProblems(picture, store);
@@ -225,21 +228,27 @@ function assessWithHeartbeats(facts: TikvFacts, store: Target, port: ReportedFac
   return assessRecentlyRecovered(picture, store) ?? undecided(words, HOST_NETWORK_HINT, { for: [facts.pictureId] });
 }
 
-/** Of a store that answers and has lost leaders. Clients soon ask it no more, so their failures leave the window whatever the cause is. */
+/**
+ * Defers the assessment if a store that responds but lost its leaders may have just recovered. Clients soon stop
+ * sending it requests, so their failures leave the window whatever the cause.
+ */
 function assessRecentlyRecovered({ vitals: { clients } }: TikvState, store: Target): Assessment | null {
   const served = clients?.known ? clients.value[store] : undefined;
   if (!served || !isFailing(served.now)) return null;
   return tooEarly(0.4, `${store} answers, and its clients failed a moment ago: it may just have come back`);
 }
 
-/** Age of the last heartbeat; `null` when it is older than that, or not known. */
+/** Returns the age of the last heartbeat, or `null` if it is unknown or older than `withinMs`. */
 function getRecentHeartbeatAgeMs(state: TikvState, store: Target, withinMs: number): number | null {
   const opinion = getPdViewByName(state, store);
   if (opinion.kind !== 'listed' || opinion.silentMs === null) return null;
   return opinion.silentMs <= withinMs ? opinion.silentMs : null;
 }
 
-/** What PD says of a store that should be heard of; `null` when PD has another reason not to call it Up. */
+/**
+ * Describes PD's view of a store whose heartbeats are missing. Returns `null` if PD has another reason not to report it
+ * as Up.
+ */
 function describeMissingHeartbeats(opinion: PdStoreView): string | null {
   if (opinion.kind !== 'listed' || opinion.store.state === 'Offline' || opinion.store.state === 'Tombstone')
     return null;

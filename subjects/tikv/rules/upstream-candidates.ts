@@ -12,8 +12,9 @@ import { getEvidenceId, getSingleHostReport } from './responses.js';
 type TikvFacts = Facts<TikvState>;
 
 /**
- * What makes leaders and replicas uneven or few anywhere: looked into for the whole cluster, by one question to PD and, where
- * one host has all nodes, one to it, before an order to PD is changed. A store that turns out to be hit has a ticket of its own.
+ * Cluster-wide causes of uneven or missing leaders and replicas, which are checked before PD's scheduler configuration
+ * is changed. This takes one query to PD, plus one to the host if a single host runs all nodes. A store that turns out
+ * to be affected gets its own ticket.
  */
 export function listUpstreamCandidates(state: TikvState): readonly CandidateCause<TikvState>[] {
   const host = buildSingleHostQuery(state);
@@ -50,7 +51,7 @@ function assessProcesses(facts: TikvFacts, wrong: ProcessStatus['state']): Asses
   });
 }
 
-/** For the picture each host was asked about its nodes. */
+/** Returns the process statuses from the cluster state, for which each host was already queried. */
 function getStatusesFromState({ picture, pictureId: id }: TikvFacts): ReportedFact<ReadonlyMap<string, ProcessStatus>> {
   const nodes = [...picture.vitals.pd, ...picture.vitals.stores];
   const hidden = nodes.map(({ witness }) => witness).find(({ known }) => !known);
@@ -59,7 +60,7 @@ function getStatusesFromState({ picture, pictureId: id }: TikvFacts): ReportedFa
   return { value: new Map(known), id, why: '' };
 }
 
-/** Where no host tells: a process that has just sent a heartbeat runs. */
+/** Fallback for when no host data is available. A process that just sent a heartbeat is running. */
 function assessByHeartbeats(facts: TikvFacts): Assessment | null {
   const asked = getEvidenceId(facts, buildStoresQuery());
   const { picture, pictureId } = facts;

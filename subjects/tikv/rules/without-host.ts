@@ -6,13 +6,16 @@ import { getReachability } from '../state/lookup.js';
 import type { TikvState } from '../state.js';
 import { getStatusPortReport } from './responses.js';
 
-/** A rule that says, where a host would have decided and cannot be asked, what the port alone decides or who has to look. */
+/**
+ * Wraps a rule for inaccessible hosts. If a host query would have been decisive, the assessment uses the port alone
+ * where it can, and otherwise says what an operator must check.
+ */
 export const withNoHostFallback = (rule: DiagnosisRule<TikvState>): DiagnosisRule<TikvState> => ({
   ...rule,
   suspects: (target, state) => rule.suspects(target, state).map(adaptCandidateWithoutHost),
 });
 
-/** What can only be so while a process of the node listens on its ports. */
+/** Causes that are possible only while the node's process is listening on its ports. */
 const CAUSES_WHILE_LISTENING: readonly CauseName[] = [
   'process-frozen',
   'link-loss',
@@ -30,7 +33,7 @@ const adaptCandidateWithoutHost = (candidate: CandidateCause<TikvState>): Candid
     if (assessed.status !== 'open' || !assessed.because.includes(NOT_AVAILABLE)) return assessed;
     const { class: name, target } = candidate.cause;
     const port = getStatusPortReport(facts, target);
-    // A port that was never open to us may be bound to loopback: that it refuses us then says nothing.
+    // A port that Medic has never reached may be bound to loopback, so a refused connection proves nothing.
     const isOpenToUs = getReachability(facts.picture, target).known;
     if (port.value?.kind === 'refused' && isOpenToUs && CAUSES_WHILE_LISTENING.some((one) => one === name))
       return refuted(`${target} refuses connections, so no process of it listens`, { against: [port.id] });

@@ -3,13 +3,15 @@ import type { DefaultSettingsCheck } from '../../../src/subject/protocol.js';
 
 const buildPdQuery = (path: string): HttpCall => ({ kind: 'http', api: 'pd', method: 'GET', path });
 
-/** What decides how PD treats a cluster. The rest of its settings name this very process. */
+/** Config sections that determine how PD manages a cluster. The other settings are specific to one PD process. */
 const SECTIONS = ['schedule', 'replication', 'pd-server'] as const;
 
-/** Limits and schedulers have invariants of their own; an address is where PD put its dashboard. */
+/**
+ * Limits and schedulers have their own health checks. The dashboard address only records where PD placed its dashboard.
+ */
 const NOT_COMPARED = /^(store-limit|schedulers-|max-merge-region-keys$|dashboard-address$)/;
 
-/** PD tells both: its settings, and those of a PD that was started without any. */
+/** Compares PD's current settings with its defaults, both of which PD serves. */
 export const DEFAULT_SETTINGS_CHECK: DefaultSettingsCheck = {
   asks: [buildPdQuery('/pd/api/v1/config'), buildPdQuery('/pd/api/v1/config/default')],
   compare: ([now, shipped]) =>
@@ -30,7 +32,7 @@ function getSection(config: unknown, section: string): Readonly<Record<string, u
   return typeof found === 'object' && found !== null ? (found as Record<string, unknown>) : {};
 }
 
-/** PD writes some switches as text, and an empty list as `null` or `""`. */
+/** PD encodes some booleans as strings, and an empty list as `null` or `""`. */
 const formatValue = (value: unknown): string => {
   if (value === null || value === undefined || value === '') return 'empty';
   return typeof value === 'object' ? JSON.stringify(value) : String(value);

@@ -1,6 +1,6 @@
 import type { ClientPort, Reachability } from '../state.js';
 
-/** `connection refused`, `connected, but no answer within 900 ms`. */
+/** Describes a port's reachability, for example `connection refused` or `connected, but no answer within 900 ms`. */
 export function describeReachability(reach: Reachability): string {
   switch (reach.kind) {
     case 'answers':
@@ -14,7 +14,7 @@ export function describeReachability(reach: Reachability): string {
   }
 }
 
-/** `open`, `connection refused`, `no connection within 900 ms`. */
+/** Describes a client port, for example `open`, `connection refused` or `no connection within 900 ms`. */
 export function describeClientPort(port: ClientPort): string {
   switch (port.kind) {
     case 'open':
@@ -28,14 +28,14 @@ export function describeClientPort(port: ClientPort): string {
   }
 }
 
-/** Back from {@link describeReachability}, for evidence that kept only the words. */
+/** Parses the output of {@link describeReachability}, for evidence that stored only the text. */
 export function parseReachability(words: string): Reachability {
   const silent = /^(connected, but no answer|no connection) within (\d+) ms$/.exec(words);
   if (silent) return { kind: 'silent', afterMs: Number(silent[2]), connected: silent[1] !== 'no connection' };
   return words === 'connection refused' ? { kind: 'refused' } : { kind: 'broken', why: words };
 }
 
-/** `1 region has`, `7 regions have`. */
+/** Formats a count as `1 region has` or `7 regions have`. */
 export function formatRegionsHave(count: number): string {
   return count === 1 ? '1 region has' : `${count} regions have`;
 }

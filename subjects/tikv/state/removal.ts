@@ -2,13 +2,13 @@ import type { Store, TikvState } from '../state.js';
 import { getTimings } from './lookup.js';
 import { getPdStoreView, type PdStoreView } from './pd-store-view.js';
 
-/** PD has heard of it lately, whatever state it calls it. */
+/** Checks whether PD has a recent heartbeat from the store, whatever state it reports. */
 export const hasRecentHeartbeat = (state: TikvState, opinion: PdStoreView): boolean =>
   opinion.kind === 'listed' && opinion.silentMs !== null && opinion.silentMs <= getTimings(state).disconnectedMs;
 
 /**
- * A host that was taken away without a word to PD: silent for longer than a store may be, without a region, and no process of it
- * known to run. PD lists it until somebody deletes it.
+ * Detects a store whose host was removed without informing PD. The store is Down, has no regions, and has no process
+ * known to be running. PD lists it until an operator deletes it.
  */
 export function isAbandonedStore(state: TikvState, store: Store): boolean {
   const opinion = getPdStoreView(state, store);
@@ -17,5 +17,5 @@ export function isAbandonedStore(state: TikvState, store: Store): boolean {
   return !mayRun && (!store.reach.known || store.reach.value.kind !== 'answers');
 }
 
-/** How a store is taken out of PD by hand. */
+/** Returns the command that removes a store from PD manually. */
 export const formatStoreDeleteCommand = (id: string): string => `\`pd-ctl store delete ${id}\``;

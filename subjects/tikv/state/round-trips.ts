@@ -4,20 +4,26 @@ import type { TikvState } from '../state.js';
 import { listMembers } from './members.js';
 import { getHostState } from './volumes.js';
 
-/** The way from the host of a node to others and back, beside that of other hosts. */
+/** Round-trip time from a node's host to the other hosts, compared with theirs. */
 export interface NetworkQuality {
   readonly ms: number;
   readonly othersMs: number;
-  /** Far behind them, whatever runs there: something holds back what it sends or gets. */
+  /**
+   * True if round trips are far slower than on other hosts. Something is delaying this host's traffic, regardless of
+   * what runs on it.
+   */
   readonly isSlow: boolean;
-  /** Much of what is sent has to be sent again, which elsewhere it has not. */
+  /** True if much of this host's traffic is retransmitted, unlike on other hosts. */
   readonly isLossy: boolean;
 }
 
 const LOSSY_RATIO = 0.4;
 const SLOW_FACTOR = 3;
 
-/** By the kernels of the hosts, which a busy process does not delay; `null`: too few of them tell. */
+/**
+ * Compares round trips using the hosts' kernel statistics, which a busy process does not affect. Returns `null` if too
+ * few hosts report them.
+ */
 export function getNetworkQuality(clusterState: TikvState, node: Target): NetworkQuality | null {
   const host = clusterState.units?.find((unit) => unit.node === node)?.host;
   const own = getHostState(clusterState, node)?.roundTrips;
@@ -38,7 +44,7 @@ export function getNetworkQuality(clusterState: TikvState, node: Target): Networ
 const getMedian = (values: readonly number[]): number =>
   [...values].sort((a, b) => a - b)[Math.floor((values.length - 1) / 2)] ?? 0;
 
-/** `round trips of tikv-1 take 102 ms, those of other hosts 0.1 ms` */
+/** Describes a host's round-trip time next to that of the other hosts. */
 export const describeNetworkQuality = (node: Target, { ms, othersMs, isLossy }: NetworkQuality): string =>
   `round trips of the host of ${node} take ${formatMs(ms)} ms, those of others ${formatMs(othersMs)} ms${
     isLossy ? ', and much of it is lost on the way' : ''
@@ -46,16 +52,17 @@ export const describeNetworkQuality = (node: Target, { ms, othersMs, isLossy }: 
 
 const formatMs = (ms: number): string => (ms < 10 ? ms.toFixed(1) : ms.toFixed(0));
 
-/** What is lost between a node and another one. */
+/** Traffic loss between a node and one other node. */
 export interface BrokenLink {
   readonly other: Target;
-  /** `what tikv-2 sends to tikv-0 is lost` */
+  /** Description of the loss, such as `what tikv-2 sends to tikv-0 is lost`. */
   readonly words: string;
 }
 
 /**
- * With whom a node cannot talk, and in which direction: who is called and whose answer does not arrive there sends in vain; where
- * neither hears a call, nothing gets through at all.
+ * Lists the nodes that a node cannot reach, with the direction of the loss. If a host receives connection attempts but
+ * its replies never arrive, its outbound traffic is lost. If neither side receives anything, both directions are
+ * blocked.
  */
 export function listBrokenLinks(state: TikvState, node: Target): readonly BrokenLink[] {
   const members = listMembers(state);
@@ -71,7 +78,7 @@ export function listBrokenLinks(state: TikvState, node: Target): readonly Broken
   });
 }
 
-/** How much of its time a node is ready to run and gets no processor, in percent, beside the nodes of other hosts. */
+/** Percentage of time that a node is runnable but waiting for CPU, compared with the nodes on other hosts. */
 export interface CpuPressure {
   readonly percent: number;
   readonly othersPercent: number;
@@ -80,7 +87,7 @@ export interface CpuPressure {
 
 const STARVED_PERCENT = 60;
 
-/** `null`: the host does not count it. */
+/** Returns a node's CPU wait, or `null` if its host does not measure it. */
 export function getCpuPressure(state: TikvState, node: Target): CpuPressure | null {
   const shares = (state.units ?? []).flatMap((unit) => {
     const waiting = getHostState(state, unit.node)?.waiting;
@@ -93,6 +100,6 @@ export function getCpuPressure(state: TikvState, node: Target): CpuPressure | nu
   return { percent: own.percent, othersPercent, isStarved };
 }
 
-/** `tikv-1 waits for a processor 72 % of the time, other nodes 3 %` */
+/** Describes a node's CPU wait next to that of the other nodes. */
 export const describeCpuPressure = (node: Target, { percent, othersPercent }: CpuPressure): string =>
   `${node} waits for a processor ${Math.round(percent)} % of the time, other nodes ${Math.round(othersPercent)} %`;

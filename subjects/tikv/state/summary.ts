@@ -12,7 +12,7 @@ import { getPdStoreView } from './pd-store-view.js';
 import { describeSchedulingBlocker, listForeignSchedulers, listSchedulingBlockers } from './scheduler-config.js';
 import { isDrained } from './trends.js';
 
-/** Stores that are spelled out; a cluster with more troubles has one trouble above them. */
+/** Maximum number of stores described individually. More unhealthy stores than this point to a common cause. */
 const MAX_STORES_SHOWN = 6;
 
 /** Summarises the cluster state in a few lines. The first is the headline. */
@@ -40,13 +40,16 @@ function formatHeadline(state: TikvState): string {
   return `${describeStoreCounts(state)}, ${describePdStatus(state)}${extra}`;
 }
 
-/** What PD does not tell is not known to be down: `2 of 4 stores Up, 2 unknown`. */
+/**
+ * Summarizes store states. A store that PD does not report counts as unknown rather than down, as in `2 of 4 stores Up,
+ * 2 unknown`.
+ */
 function describeStoreCounts(state: TikvState): string {
   const { stores } = state.vitals;
   const unknown = stores.filter((store) => getStoreState(state, store) === 'unknown').length;
   if (unknown > 0 && unknown === stores.length) return `state of ${unknown} stores unknown`;
   const up = stores.filter((store) => getStoreState(state, store) === 'Up');
-  // PD calls a dead store Up until its heartbeat is overdue.
+  // PD reports a dead store as Up until its heartbeat is overdue.
   const doubted = up.filter((store) => !isStoreHealthy(state, store)).map(({ name }) => name);
   const doubt = doubted.length > 0 ? ` (${doubted.join(', ')} by PD's word only)` : '';
   return `${up.length} of ${stores.length} stores Up${doubt}${unknown > 0 ? `, ${unknown} unknown` : ''}`;
@@ -66,13 +69,16 @@ function describePdStatus(state: TikvState): string {
 const isStoreHealthy = (state: TikvState, store: Store): boolean =>
   isRunningAndResponding(store) && getStoreState(state, store) === 'Up';
 
-/** As far as we may look. */
+/** Checks that the store is running and responding. Sources that Medic cannot access are ignored. */
 function isRunningAndResponding(store: Store): boolean {
   const runs = isUnavailable(store.witness) || (store.witness.known && store.witness.value.state === 'running');
   return runs && (isUnavailable(store.reach) || (store.reach.known && isResponding(store.reach.value)));
 }
 
-/** It runs and answers, and PD tells nothing of any store: one line says so of all. */
+/**
+ * Checks whether the store is running and responding while PD reports nothing about any store. One summary line covers
+ * all such stores.
+ */
 function isOnlyMissingPdData(state: TikvState, store: Store): boolean {
   return !state.vitals.leadership.known && !store.pd.known && isRunningAndResponding(store);
 }
@@ -91,7 +97,7 @@ function formatStoreLine(state: TikvState, store: Store): string {
 
 function describePdStoreView(clusterState: TikvState, store: Store): string {
   const opinion = getPdStoreView(clusterState, store);
-  // Why PD cannot be read stands in its own line.
+  // The reason why PD is unreadable has its own line.
   if (opinion.kind === 'unknown') return `PD's opinion unknown${store.pd.known ? ` (${opinion.why})` : ''}`;
   if (opinion.kind === 'unlisted') return 'not listed by PD';
   const { state, leaders, pendingPeers } = opinion.store;
@@ -116,10 +122,10 @@ function formatRegionsLine({ vitals: { regions, leadership } }: TikvState): stri
   );
 }
 
-/** So many stores with as many leaders need no names. */
+/** When at least this many stores have the same leader count, they are grouped instead of named. */
 const MIN_STORES_TO_GROUP = 3;
 
-/** `leaders: tikv-2 0, 6 each on 3 others` */
+/** Summarizes leader counts, for example `leaders: tikv-2 0, 6 each on 3 others`. */
 function formatLeadersLine(state: TikvState): string {
   const { stores, leadership } = state.vitals;
   if (!leadership.known && stores.every(({ pd }) => !pd.known)) {
@@ -151,7 +157,7 @@ function formatProbeLine(state: TikvState): string {
   return `probe: ${regionsOk} of ${regionsOk + regionsFailed} regions served, p99 ${p99Ms ?? '-'} ms${trouble}`;
 }
 
-/** What cannot be looked at, whatever happens: a reasoner must not wait for it. */
+/** Lists the sources that are permanently inaccessible, so that a reasoner does not wait for them. */
 function formatUnavailableLine({ vitals: { stores } }: TikvState): readonly string[] {
   const closed = stores.filter(({ reach }) => isUnavailable(reach)).length;
   const hidden = stores.filter(({ witness }) => isUnavailable(witness)).map(({ name }) => name);
@@ -163,7 +169,7 @@ function formatUnavailableLine({ vitals: { stores } }: TikvState): readonly stri
   return words.length === 0 ? [] : [words.join('; ')];
 }
 
-/** What only watching tells, and what PD was told; no line when there is nothing of it. */
+/** Summarizes trends and non-default scheduler configuration. Returns no line if there is nothing to report. */
 function formatSignalsLine(state: TikvState): readonly string[] {
   const { scheduling, stores, trends } = state.vitals;
   const rises = (getValueOrNull(trends.rises) ?? []).filter(({ fellAt }) => fellAt === null);
@@ -187,7 +193,10 @@ function formatSignalsLine(state: TikvState): readonly string[] {
   return words.length === 0 ? [] : [`signs: ${words.join('; ')}`];
 }
 
-/** A pair of stores has two, one store and all others a few more. */
+/**
+ * Maximum number of score rises shown. A slow pair of stores produces two, and one store that is slow to all others a
+ * few more.
+ */
 const MAX_RISES_SHOWN = 6;
 
 const describeScoreRise = ({ kind, reporter, about, from, to }: ScoreRise): string =>

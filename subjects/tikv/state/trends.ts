@@ -5,17 +5,20 @@ import type { ResponseTimes, ScoreRise, TikvState } from '../state.js';
 import { findStore, getAgeMs, getTimings } from './lookup.js';
 import { getPdStoreView, isUpWithFreshHeartbeat } from './pd-store-view.js';
 
-/** Whom a store's network trouble is with, by the scores that rose. */
+/** A store's network problems with other stores, based on the scores that rose. */
 export interface NetworkProblems {
-  /** Rises of others about it that stand. */
+  /** Elevated scores that other stores report about this one. */
   readonly about: readonly ScoreRise[];
-  /** Its own rises about others that stand. */
+  /** Elevated scores that this store reports about others. */
   readonly by: readonly ScoreRise[];
-  /** The stores on the other side of either. */
+  /** The other stores involved in either list. */
   readonly with: ReadonlySet<string>;
-  /** Stores whose rise about it fell within the last region heartbeat: under loss scores climb and fall. */
+  /**
+   * Stores whose score for this one fell within the last region heartbeat interval. Under packet loss, scores rise and
+   * fall repeatedly.
+   */
   readonly lately: ReadonlySet<string>;
-  /** Somebody finds it really slow; a lossy link begins with small rises of the others. */
+  /** True if at least one store rates this one as clearly slow. A lossy link starts with only small rises. */
   readonly isSlow: boolean;
 }
 
@@ -38,8 +41,9 @@ export function getNetworkProblems(state: TikvState, store: Target): Reading<Net
 }
 
 /**
- * The rise of PD's slow_score of this store, which its own disk and processor raise and no network does. It grows by up to
- * the double per round, so that one bad moment lifts a high leftover by a quarter: less than the double means nothing.
+ * Returns the rise in this store's `slow_score`, which responds to its own disk and CPU but not to the network. The
+ * score can double per round, so one brief spike can add 25% to a score that is still high from earlier. A rise of less
+ * than double is therefore ignored.
  */
 export function getSlowScoreRise(state: TikvState, store: Target): Reading<ScoreRise | null> {
   const { slowScore } = PROFILES[state.profile].remark;
@@ -53,17 +57,18 @@ export function getSlowScoreRise(state: TikvState, store: Target): Reading<Score
   );
 }
 
-/** Links between two stores that somebody finds slow, by the store that explains most of them. */
+/** Slow links between stores, grouped by the store that explains most of them. */
 export interface SlowLinks {
   readonly store: Target;
-  /** The stores on the other side. */
+  /** The stores at the other end of the links. */
   readonly to: readonly Target[];
   readonly worst: number;
 }
 
 /**
- * In the trouble of one store the others look slow to it, too, so the one with the most slow links is named, and what it explains
- * is no trouble of the others. Of a pair it is the one that was complained about first, which does not change.
+ * Attributes slow links to stores. A store with a problem also sees the others as slow, so the store with the most slow
+ * links is named, and those links are not counted against the others. For a pair, the store that was reported first is
+ * named, which keeps the choice stable.
  */
 export function listSlowLinks({ profile, vitals: { trends } }: TikvState): Reading<readonly SlowLinks[]> {
   const { networkScore } = PROFILES[profile].remark;
@@ -86,9 +91,9 @@ function getStoreLinks(store: Target, rises: readonly ScoreRise[]) {
   return {
     store,
     to: [...new Set(own.map(({ reporter, about }) => (reporter === store ? about : reporter)))].sort(),
-    // One bad moment lifts what is left of earlier trouble to the top.
+    // One brief spike can push a score that is still high from an earlier problem to the maximum.
     worst: Math.max(0, ...own.flatMap(({ from, to }) => (to >= 2 * from ? [to] : []))),
-    /** Epoch ms of the first complaint about it. */
+    /** Time of the first report about this store, in epoch milliseconds. */
     blamedAt: Math.min(...own.flatMap(({ about, since }) => (about === store ? [Date.parse(since)] : []))),
   };
 }
@@ -97,7 +102,10 @@ type StoreLinks = ReturnType<typeof getStoreLinks>;
 const compareBySlowLinks = (a: StoreLinks, b: StoreLinks): number =>
   b.to.length - a.to.length || Number(a.blamedAt > b.blamedAt) - Number(a.blamedAt < b.blamedAt);
 
-/** The store that most others find slow, when at least two do: in its trouble they look slow to it, too. */
+/**
+ * Returns the store that the most other stores rate as slow, if at least two do. A store with a problem also sees the
+ * others as slow.
+ */
 export function findMostBlamedStore(state: TikvState): Target | null {
   const blamed = state.vitals.stores.map(({ name }) => {
     const trouble = getNetworkProblems(state, name);
@@ -107,11 +115,11 @@ export function findMostBlamedStore(state: TikvState): Target | null {
   return most.count >= 2 ? most.name : null;
 }
 
-/** Leaders that a store had within the last region heartbeat, and has. */
+/** A store's highest leader count within the last region heartbeat interval, and its current count. */
 export interface LeaderLoss {
   readonly most: number;
   readonly now: number;
-  /** It lost at least half of them, and not just one or two. */
+  /** True if the store lost at least half of its leaders, and more than one or two. */
   readonly isLoss: boolean;
 }
 
@@ -126,7 +134,10 @@ export function getLeaderLoss(state: TikvState, name: Target): Reading<LeaderLos
   });
 }
 
-/** Lost its leaders although PD hears of it and its process runs. A restart in that time explains the loss. */
+/**
+ * Checks whether a store lost its leaders although it is running and PD has its heartbeats. Returns false if a recent
+ * restart explains the loss.
+ */
 export function isDrained(state: TikvState, name: Target): boolean {
   const store = findStore(state, name);
   const loss = getLeaderLoss(state, name);
@@ -135,21 +146,22 @@ export function isDrained(state: TikvState, name: Target): boolean {
   return loss.value.isLoss && isUpWithFreshHeartbeat(state, getPdStoreView(state, store));
 }
 
-/** How long the status port has answered nothing; 0 when it answers. */
+/** Returns how long the status port has been unresponsive, or 0 if it responds. */
 export function getUnresponsiveMs(state: TikvState, name: Target): number {
   const since = state.vitals.trends.deafSince[name];
   return since === undefined ? 0 : getAgeMs(state, since);
 }
 
-/** How long the client port has been known not to take connections; 0 when it does or was not tried. */
+/** Returns how long the client port has not accepted connections, or 0 if it accepts them or was not checked. */
 export function getClientPortClosedMs(state: TikvState, name: Target): number {
   const since = state.vitals.trends.shutSince[name];
   return since === undefined ? 0 : getAgeMs(state, since);
 }
 
 /**
- * Even its quickest answer takes much longer than it used to, and than those of most others: else it is the way from here, or all are
- * busy. A store that is far away always was.
+ * Returns a store's response times if even its fastest response is much slower than usual. The increase must also far
+ * exceed that of most other stores, or the cause is Medic's own connectivity or general load. A distant store that was
+ * always slow does not count.
  */
 export function getSlowResponseTimes({ profile, vitals: { trends } }: TikvState, name: Target): ResponseTimes | null {
   const { storeP50Ms, slowerThanOthers } = PROFILES[profile].remark;
@@ -162,14 +174,14 @@ export function getSlowResponseTimes({ profile, vitals: { trends } }: TikvState,
   return isSlow && rise >= slowerThanOthers * middle ? own : null;
 }
 
-/** How a store serves beside the others. */
+/** A store's median latency compared with that of the other stores. */
 export interface StoreLatency {
   readonly p50Ms: number;
   readonly othersMs: number;
   readonly isSlow: boolean;
 }
 
-/** `null`: too few stores served anything lately to compare. */
+/** Compares a store's latency with the others. Returns `null` if too few stores served requests recently. */
 export function getStoreLatency({ profile, vitals: { probe } }: TikvState, name: Target): StoreLatency | null {
   if (!probe.known) return null;
   const { [name]: p50Ms, ...others } = probe.value.byStore;

@@ -1,4 +1,7 @@
-/** Is a version of PD or TiKV (`v8.5.5`, `8.5.5-alpha`) this one or a later one? One that is not told is taken for a present one. */
+/**
+ * Checks whether a PD or TiKV version (`v8.5.5`, `8.5.5-alpha`) is at least the given one. An unknown version is
+ * assumed to be current.
+ */
 export function isVersionAtLeast(version: string | null, major: number, minor: number, patch = 0): boolean {
   const [, ...told] = /^v?(\d+)\.(\d+)\.?(\d+)?/.exec(version ?? '') ?? [];
   if (told.length === 0) return true;

@@ -1,8 +1,8 @@
 /**
- * Do these versions of one cluster show an upgrade that is not finished? Patches of PD and TiKV may differ for good; within one of
- * them, or by more than a patch, they may not.
+ * Checks whether a cluster's versions indicate an unfinished upgrade. PD and TiKV may permanently run different patch
+ * versions. Any difference among the PD members or among the stores counts, as does a different minor version.
  *
- * @param versions - each one once, `v8.5.5` or `8.5.5`
+ * @param versions - Distinct versions, such as `v8.5.5` or `8.5.5`.
  */
 export function hasMixedVersions({
   pd,

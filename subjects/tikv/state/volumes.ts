@@ -3,14 +3,17 @@ import { findFullVolume, type HostState } from '../../shared/host-diagnostics/st
 import { HOLDING_DIR, type StrayFile, type Volume } from '../../shared/host-diagnostics/volume.js';
 import type { TikvState } from '../state.js';
 
-/** What the host of a node tells; `null`: it cannot be asked. */
+/** Returns the state of a node's host, or `null` if the host cannot be queried. */
 export function getHostState(clusterState: TikvState, node: Target): HostState | null {
   const unit = clusterState.units?.find((one) => one.node === node);
   const state = unit && clusterState.hosts?.[unit.host];
   return state?.known ? state.value : null;
 }
 
-/** The host of a node whose data fills a volume nearly; `null`: it does not, or nobody tells. */
+/**
+ * Returns a node's host and its nearly full data volume, or `null` if there is no such volume or the host state is
+ * unknown.
+ */
 export function findHostWithFullVolume(
   clusterState: TikvState,
   node: Target,
@@ -21,13 +24,13 @@ export function findHostWithFullVolume(
   return name !== undefined && volume ? { name, volume } : null;
 }
 
-/** Files that filled it and are no data, and for which there is space elsewhere on the host. */
+/** Returns the non-data files that filled the volume and would fit on another volume of the same host. */
 export function listStrayFiles(clusterState: TikvState, node: Target): readonly StrayFile[] {
   const state = getHostState(clusterState, node);
   const full = state && findFullVolume(state);
   if (!state || !full) return [];
   const home = state.volumes.filter(({ mount }) => mount === '/' || HOLDING_DIR.startsWith(mount)).at(-1);
   if (!home || home.mount === full.mount) return [];
-  // Half of what is free there stays free.
+  // Leave at least half of the destination's free space.
   return (state.strays ?? []).filter(({ bytes }) => 2 * bytes < home.free);
 }
