@@ -64,7 +64,7 @@ function recorded(temporal: ReturnType<typeof withTemporal>, { times }: TicketIn
   };
 }
 
-const typed = verbs(['backtest', 'bundle', 'replay', 'reset', 'show', 'tickets', 'trail', 'whatif']);
+const typed = verbs(['backtest', 'bundle', 'replay', 'reset', 'show', 'tickets', 'timeline', 'whatif']);
 
 async function medic(...argv: string[]) {
   const { code, out, err } = await typed(...argv, '--home', home);

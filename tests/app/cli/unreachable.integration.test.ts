@@ -11,7 +11,7 @@ import { silentServer } from '../../support/silent-server.js';
 import { temporaryFolder } from '../instance/process/temporary.js';
 import { verbs } from './verbs.js';
 
-const typed = verbs(['budget', 'bundle', 'doctor', 'messages', 'replay', 'show', 'tickets', 'trail']);
+const typed = verbs(['budget', 'bundle', 'doctor', 'messages', 'replay', 'show', 'tickets', 'timeline']);
 const HISTORY = join(packageRoot(), 'tests', 'histories', 'worker-killed-while-investigating.json');
 /** 5 s until it is given up, and what a loaded machine takes on top. */
 const FEW_SECONDS_MS = 15_000;
