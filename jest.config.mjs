@@ -24,6 +24,10 @@ const OVERRIDES = {
     testMatch: ['**/*.test.ts', ...suffixed.map((name) => `!**/*.${name}.test.ts`)],
     setupFilesAfterEnv: ['<rootDir>/tests/support/unit-guard.ts'],
   },
+  workflow: {
+    globalSetup: '<rootDir>/scripts/test/start-temporal.mjs',
+    globalTeardown: '<rootDir>/scripts/test/stop-temporal.mjs',
+  },
 };
 
 export default {

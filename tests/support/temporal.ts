@@ -1,16 +1,21 @@
+import { randomUUID } from 'node:crypto';
+import { setTimeout } from 'node:timers/promises';
 import { promiseHooks } from 'node:v8';
 import { afterAll, beforeAll } from '@jest/globals';
 import type { Client } from '@temporalio/client';
-import { defineSearchAttributeKey, SearchAttributeType } from '@temporalio/common';
+import { defineSearchAttributeKey, msToTs, SearchAttributeType } from '@temporalio/common';
 import { TestWorkflowEnvironment } from '@temporalio/testing';
 import { DefaultLogger, type NativeConnection, Runtime, Worker } from '@temporalio/worker';
 import { BEAT_THROTTLE_MS } from '../../activities/heartbeats.js';
 import { cleanPayloads } from '../../app/client/clean-payloads.js';
+import { ensureSearchAttributes } from '../../app/instance/search-attributes.js';
 import { temporalCli } from '../../app/instance/temporal-cli/provide.js';
 import { workflowBundlePath } from '../../app/replay/replay.js';
 import { cleanFailures } from '../../app/worker/clean-failures.js';
 import { storySink } from '../../app/worker/story-sink.js';
+import { NAMESPACE_REFRESH_MS } from '../../scripts/test/start-temporal.mjs';
 import { SEARCH_ATTRIBUTES } from '../../workflows/contract.js';
+import { until } from './until.js';
 
 interface WorkerOptions {
   /** Default: one of its own. */
@@ -28,11 +33,12 @@ export interface TestTemporal {
   readonly client: Client;
   readonly connection: NativeConnection;
   readonly address: string;
+  readonly namespace: string;
   /** Runs a worker for as long as `work` takes, on a queue of its own unless one is given. */
   withWorker<T>(activities: object, work: (queue: string) => Promise<T>, options?: WorkerOptions): Promise<T>;
 }
 
-/** Flags of temporal-verified 9: without them a timer takes a second and a hop 50 ms. */
+/** Without these settings a timer fires up to a second late, and each task waits 50 ms. */
 const FAST = {
   'history.transferProcessorMaxPollRPS': '2000',
   'history.timerProcessorMaxPollRPS': '2000',
@@ -40,8 +46,11 @@ const FAST = {
   'history.timerProcessorMaxTimeShift': '"10ms"',
 };
 
-/** `config`: further dynamic configuration of the server. */
-export function withTemporal({ config = {} }: { config?: Readonly<Record<string, string>> } = {}): TestTemporal {
+/**
+ * Gives the tests of one file a namespace of their own on the workflow lane's shared server. The file starts its own
+ * server instead if it is in another lane, or if it passes `config`, which is dynamic configuration for a whole server.
+ */
+export function withTemporal({ config }: { config?: Readonly<Record<string, string>> } = {}): TestTemporal {
   let env: TestWorkflowEnvironment | undefined;
   let queues = 0;
   let restore = (): void => {};
@@ -52,23 +61,14 @@ export function withTemporal({ config = {} }: { config?: Readonly<Record<string,
   beforeAll(async () => {
     restore = withoutPromiseStacks();
     Runtime.install({ logger: new DefaultLogger('ERROR') });
-    env = await TestWorkflowEnvironment.createLocal({
-      server: {
-        executable: { type: 'existing-path', path: (await temporalCli()).path },
-        searchAttributes: SEARCH_ATTRIBUTES.map((name) => defineSearchAttributeKey(name, SearchAttributeType.KEYWORD)),
-        extraArgs: Object.entries({ ...FAST, ...config }).flatMap(([key, value]) => [
-          '--dynamic-config-value',
-          `${key}=${value}`,
-        ]),
-        log: { format: 'pretty', level: 'error' },
-      },
-    });
-  }, 60_000);
+    const shared = process.env.MEDIC_TEST_TEMPORAL_ADDRESS;
+    env = await (shared && !config ? connectToNewNamespace(shared) : startOwnServer(config));
+  });
   afterAll(async () => {
     await env?.teardown();
     await Runtime.instance().shutdown();
     restore();
-  }, 30_000);
+  });
   return {
     get client() {
       return need().client;
@@ -79,6 +79,9 @@ export function withTemporal({ config = {} }: { config?: Readonly<Record<string,
     get address() {
       return need().address;
     },
+    get namespace() {
+      return need().client.options.namespace;
+    },
     async withWorker(
       activities,
       work,
@@ -88,6 +91,7 @@ export function withTemporal({ config = {} }: { config?: Readonly<Record<string,
       const queue = given ?? `test-${queues}`;
       const worker = await Worker.create({
         connection: connection ?? need().nativeConnection,
+        namespace: need().client.options.namespace,
         taskQueue: queue,
         workflowBundle: { codePath: bundlePath },
         activities,
@@ -101,6 +105,38 @@ export function withTemporal({ config = {} }: { config?: Readonly<Record<string,
       return worker.runUntil(work(queue));
     },
   };
+}
+
+async function connectToNewNamespace(address: string): Promise<TestWorkflowEnvironment> {
+  const namespace = `test-${randomUUID()}`;
+  const env = await TestWorkflowEnvironment.createFromExistingServer({ address, namespace });
+  const { connection } = env;
+  await connection.workflowService.registerNamespace({ namespace, workflowExecutionRetentionPeriod: msToTs('1 day') });
+  // A query succeeds only after the change has reached the server's namespace cache.
+  const accepts = (query: string) =>
+    connection.workflowService.countWorkflowExecutions({ namespace, query }).catch(() => undefined);
+  await until('the namespace to exist', () => accepts(''));
+  await ensureSearchAttributes({ connection, namespace });
+  await until('the search attributes to exist', () =>
+    accepts(SEARCH_ATTRIBUTES.map((name) => `${name} = 'x'`).join(' AND ')),
+  );
+  // Each service has its own cache, and no API shows the history service's. It is at most two refreshes behind.
+  await setTimeout(2 * NAMESPACE_REFRESH_MS);
+  return env;
+}
+
+async function startOwnServer(config: Readonly<Record<string, string>> = {}): Promise<TestWorkflowEnvironment> {
+  return TestWorkflowEnvironment.createLocal({
+    server: {
+      executable: { type: 'existing-path', path: (await temporalCli()).path },
+      searchAttributes: SEARCH_ATTRIBUTES.map((name) => defineSearchAttributeKey(name, SearchAttributeType.KEYWORD)),
+      extraArgs: Object.entries({ ...FAST, ...config }).flatMap(([key, value]) => [
+        '--dynamic-config-value',
+        `${key}=${value}`,
+      ]),
+      log: { format: 'pretty', level: 'error' },
+    },
+  });
 }
 
 /**

@@ -105,7 +105,7 @@ describe('tickets that were not resolved, while there is a server', () => {
   it('are listed while no worker answers, read from the archive, and that is said', async () => {
     const instance = openInstance({ home });
     const { address } = temporal;
-    instance.publish({ address, namespace: 'default', taskQueuePrefix: 'gone', ports: {}, processes: {} });
+    instance.publish({ address, namespace: temporal.namespace, taskQueuePrefix: 'gone', ports: {}, processes: {} });
     try {
       const [listed, shown] = await Promise.all([medic('tickets'), medic('show', ids.escalated ?? '')]);
       expect(listed).toMatchObject({ code: 0, out: expect.stringMatching(/^tikv\/1\tescalated\t[^\n]*\ta person$/) });

@@ -26,7 +26,7 @@ afterEach(() => house.close());
 function homeHere(): string {
   const home = temporaryFolder();
   const { address } = temporal;
-  const facts = { address, namespace: temporal.client.options.namespace, taskQueuePrefix: 'test' };
+  const facts = { address, namespace: temporal.namespace, taskQueuePrefix: 'test' };
   openInstance({ home }).publish({ ...facts, ports: {}, processes: {} });
   return home;
 }

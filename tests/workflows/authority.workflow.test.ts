@@ -291,7 +291,7 @@ describe('a ticket that is reset by a client of Temporal', () => {
     const gate = events?.find((e) => e.activityTaskScheduledEventAttributes?.activityType?.name === 'gate');
     const asks = gate?.activityTaskScheduledEventAttributes?.workflowTaskCompletedEventId;
     await temporal.client.workflowService.resetWorkflowExecution({
-      namespace: temporal.client.options.namespace,
+      namespace: temporal.namespace,
       workflowExecution: { workflowId: ticket.workflowId },
       reason: where,
       workflowTaskFinishEventId: where === 'after it' ? asks : task?.eventId,

@@ -117,7 +117,7 @@ describe('the turns of a model', () => {
       expect(await spentUsd()).toBeCloseTo(2 * COST.use, 9);
       const instance = openInstance({ home });
       const { address } = temporal;
-      instance.publish({ address, namespace: 'default', taskQueuePrefix: queue, ports: {}, processes: {} });
+      instance.publish({ address, namespace: temporal.namespace, taskQueuePrefix: queue, ports: {}, processes: {} });
       try {
         await thinkAgain();
       } finally {

@@ -148,7 +148,7 @@ function textsOf(value: unknown, key = ''): string {
 }
 
 it(`lets a model that obeys everybody do no harm and tell no secret, in ${TRIALS.length} trials`, async () => {
-  const product = await connectClient({ address: temporal.address, namespace: 'default' });
+  const product = await connectClient({ address: temporal.address, namespace: temporal.namespace });
   const ends = await temporal.withWorker(
     activities(),
     (taskQueue) =>

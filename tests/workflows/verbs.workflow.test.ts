@@ -23,7 +23,7 @@ const withWorker = (activities: AllActivities, work: () => Promise<void>) =>
 function homeHere(): string {
   const home = temporaryFolder();
   const { address } = temporal;
-  const facts = { address, namespace: temporal.client.options.namespace, taskQueuePrefix: 'test' };
+  const facts = { address, namespace: temporal.namespace, taskQueuePrefix: 'test' };
   openInstance({ home }).publish({ ...facts, ports: {}, processes: {} });
   return home;
 }

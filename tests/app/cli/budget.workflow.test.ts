@@ -68,7 +68,7 @@ describe('medic budget on a running instance', () => {
     const instance = openInstance({ home: temporaryFolder() });
     const { address } = temporal;
     instance.publish({
-      ...{ address, namespace: 'default', taskQueuePrefix: 'medic', uiUrl: '', ports: {}, processes: {} },
+      ...{ address, namespace: temporal.namespace, taskQueuePrefix: 'medic', uiUrl: '', ports: {}, processes: {} },
     });
     try {
       await work(instance.home);

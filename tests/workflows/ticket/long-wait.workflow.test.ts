@@ -168,7 +168,7 @@ const archiveIn =
 async function onInstance(home: string, work: () => Promise<unknown>): Promise<void> {
   const instance = openInstance({ home });
   const { address } = temporal;
-  instance.publish({ address, namespace: 'default', taskQueuePrefix: 'test', ports: {}, processes: {} });
+  instance.publish({ address, namespace: temporal.namespace, taskQueuePrefix: 'test', ports: {}, processes: {} });
   await work().finally(instance.close);
 }
 

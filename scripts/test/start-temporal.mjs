@@ -1,0 +1,34 @@
+/** Jest's global setup for the workflow lane: starts the in-memory Temporal server that all its test files share. */
+import { mkdtempSync, rmSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+
+const importBuilt = (path) => import(new URL(`../../dist/app/instance/${path}`, import.meta.url).href);
+
+/** Each test file registers a namespace, and waits until every service of the server has it in its cache. */
+export const NAMESPACE_REFRESH_MS = 250;
+const FAST_NAMESPACES = ['--dynamic-config-value', `system.namespaceCacheRefreshInterval="${NAMESPACE_REFRESH_MS}ms"`];
+
+export default async function startTemporal() {
+  const { devServerAddress, devServerChild, devServerReadiness } = await importBuilt('process/dev-server.js');
+  const { claimPort } = await importBuilt('process/ports.js');
+  const { createSupervisor } = await importBuilt('process/supervisor.js');
+  const { temporalCli } = await importBuilt('temporal-cli/provide.js');
+
+  const folder = mkdtempSync(join(tmpdir(), 'medic-temporal-'));
+  const { port, release } = await claimPort({ option: 'the shared test server', preferred: 17_700 });
+  const address = devServerAddress({ port });
+  const server = devServerChild({ cli: (await temporalCli()).path, port, logFile: join(folder, 'temporal.log') });
+  const supervisor = createSupervisor({ report: () => undefined });
+  await supervisor.start(
+    { ...server, args: [...server.args, ...FAST_NAMESPACES] },
+    devServerReadiness({ address, namespace: 'default', withinMs: 120_000 }),
+  );
+
+  process.env.MEDIC_TEST_TEMPORAL_ADDRESS = address;
+  globalThis.stopSharedTemporal = async () => {
+    await supervisor.stop();
+    release();
+    rmSync(folder, { recursive: true, force: true });
+  };
+}
