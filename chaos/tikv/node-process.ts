@@ -54,8 +54,24 @@ export interface Seen {
   readonly port: 'answers' | 'refused' | 'silent';
 }
 
+const EXIT_NOTICED_MS = 2_000;
+
+/** Checks whether labd still reports a process as running although it has exited. */
+function isStale(node: NodeReport | undefined): boolean {
+  if (node?.state !== 'running' || node.pid === null || node.processStart === null) return false;
+  return !isAlive(processOf(node));
+}
+
 export async function lookAtNode(injection: OnNode): Promise<Seen> {
-  const node = await nodeOf(injection);
+  // labd notices an exit slightly after the kernel does. Until then it would ignore a request to start the node.
+  const node = await lastLook(
+    () => nodeOf(injection),
+    (report) => !isStale(report),
+    {
+      withinMs: EXIT_NOTICED_MS,
+      everyMs: LOOK_EVERY_MS,
+    },
+  );
   const port = await portOf(node ? probeUrlOf(node) : injection.detail.probeUrl);
   if (node === undefined) return { process: 'unknown', port };
   // In a crash loop, the process may exit between systemd's report and the process lookup.
