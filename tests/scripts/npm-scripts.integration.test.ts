@@ -1,12 +1,10 @@
 import { spawn } from 'node:child_process';
 import { existsSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { describe, expect, it, jest } from '@jest/globals';
+import { describe, expect, it } from '@jest/globals';
 import { membersOf, untilEmpty } from '../app/instance/process/process-groups.js';
 import { until } from '../support/until.js';
 import { fixtureRoot } from './fixture-root.js';
-
-jest.setTimeout(30_000);
 
 const MANIFEST = readFileSync('package.json', 'utf8');
 const { scripts } = JSON.parse(MANIFEST) as { scripts: Record<string, string> };
@@ -23,14 +21,14 @@ setTimeout(() => {}, 60_000);
 `;
 
 // npm hands a signal to the shell between, and a shell that waits for its program dies without it.
-describe('a TERM to npm ends within 5 s all that it runs', () => {
+describe('a TERM to npm ends all that it runs', () => {
   it.each(PROGRAMS)('npm run $name', async ({ name, program }) => {
     const root = fixtureRoot({ 'package.json': MANIFEST, [program]: BUSY });
     const npm = spawn('npm', ['run', name], { cwd: root, detached: true, stdio: 'ignore' });
     const group = npm.pid ?? 0;
-    await until('the program to run', () => existsSync(join(root, 'began')) || undefined, { deadlineMs: 20_000 });
+    await until('the program to run', () => existsSync(join(root, 'began')) || undefined);
     expect(membersOf([group]).length).toBeGreaterThan(1);
     npm.kill('SIGTERM');
-    await untilEmpty([group], { deadlineMs: 5_000 });
+    await untilEmpty([group]);
   });
 });

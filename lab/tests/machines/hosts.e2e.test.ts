@@ -186,10 +186,10 @@ describeMachines('a way to a host', () => {
       { deadlineMs: 20_000 },
     );
     root(silenced);
-    const { failure, durationMs } = await look;
+    const { failure, timedOut } = await look;
     root(silenced.replace('-A', '-D'));
     expect(failure).toContain('was cut while it ran');
-    expect(durationMs).toBeLessThan(50_000);
+    expect(timedOut).toBe(false);
   }, 90_000);
 
   it('lets an act go on whose connection was lost, and its result is there afterwards', async () => {

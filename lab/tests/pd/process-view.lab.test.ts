@@ -9,11 +9,10 @@ describe("PD's wall clock", () => {
   });
 
   it('goes with that of the machine, also after it slept and after it was set back', () => {
-    expect(Math.abs(ms() - Date.now())).toBeLessThanOrEqual(20);
-    const { now } = Date;
-    for (const jumpMs of [10_000, -5_000]) {
-      jest.spyOn(Date, 'now').mockImplementation(() => now() + jumpMs);
-      expect(Math.abs(ms() - Date.now())).toBeLessThanOrEqual(20);
+    const start = Date.now();
+    for (const now of [start + 60_000, start + 70_000, start + 55_000]) {
+      jest.spyOn(Date, 'now').mockReturnValue(now);
+      expect(Math.abs(ms() - now)).toBeLessThanOrEqual(1);
     }
   });
 });

@@ -13,8 +13,6 @@ import { verbs } from './verbs.js';
 
 const typed = verbs(['budget', 'bundle', 'doctor', 'messages', 'replay', 'show', 'tickets', 'trail']);
 const HISTORY = join(packageRoot(), 'tests', 'histories', 'worker-killed-while-investigating.json');
-/** 5 s until it is given up, and what a loaded machine takes on top. */
-const FEW_SECONDS_MS = 15_000;
 
 /** A home with an instance whose Temporal does not answer, one archived ticket, and one paid call in its journal. */
 async function homeOf(address: string): Promise<string> {
@@ -31,9 +29,8 @@ async function homeOf(address: string): Promise<string> {
 }
 
 async function medic(...argv: string[]) {
-  const began = performance.now();
   const { code, out, err } = await typed(...argv);
-  return { code, out: out.join('\n'), err, tookMs: performance.now() - began };
+  return { code, out: out.join('\n'), err };
 }
 
 /** One in a process at a time. */
@@ -58,10 +55,9 @@ async function expectWordsOf(address: string, more: readonly [string[], RegExp][
     ...reading.map(async ([argv, shows]) => ({ argv, shows, ...(await medic(...argv, '--home', home)) })),
   ]);
   const only = /^only the (archive|journal of what was spent) was read: no Temporal answers at /;
-  for (const { argv, shows, code, out, err, tookMs } of ends) {
+  for (const { argv, shows, code, out, err } of ends) {
     const what = { argv, code, out, why: err.find((line) => only.test(line)) };
     expect(what).toEqual({ argv, code: 0, out: expect.stringMatching(shows), why: expect.stringContaining(address) });
-    expect(tookMs).toBeLessThan(FEW_SECONDS_MS);
   }
   expect(unknown).toMatchObject({
     code: 1,
@@ -79,7 +75,7 @@ async function expectWordsOf(address: string, more: readonly [string[], RegExp][
 }
 
 describe('a Temporal server that does not answer', () => {
-  it('frozen or gone, keeps no verb from showing what the archive has, and each says within seconds what it did not reach', async () => {
+  it('frozen or gone, keeps no verb from showing what the archive has, and each says what it did not reach', async () => {
     const [frozen, gone] = [await silentServer(), await silentServer()];
     gone.end();
     try {

@@ -1,11 +1,8 @@
 import { cpSync, existsSync, readFileSync, rmSync } from 'node:fs';
 import { join } from 'node:path';
-import { beforeAll, describe, expect, it, jest } from '@jest/globals';
+import { beforeAll, describe, expect, it } from '@jest/globals';
 import { checkBoundaries } from '../../../scripts/check/boundaries.mjs';
 import { fixtureRoot, linkPackages } from '../fixture-root.js';
-
-// A tool runs for real in every case, and the machine may be busy.
-jest.setTimeout(120_000);
 
 const type = (path: string) => `import type { Noun } from '${path}';\nexport type Mine = Noun;\n`;
 const value = (path: string) => `import { noun } from '${path}';\nexport const mine = noun;\n`;

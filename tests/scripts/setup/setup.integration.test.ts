@@ -1,12 +1,10 @@
-import { readFileSync, writeFileSync } from 'node:fs';
+import { readFileSync, statSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { describe, expect, it, jest } from '@jest/globals';
+import { describe, expect, it } from '@jest/globals';
 import { execa } from 'execa';
 import { fixtureRoot, linkPackages, node } from '../fixture-root.js';
 
 const CLI = (version: string) => `#!/bin/sh\necho "temporal version ${version} (Server 1.0.0, UI 1.0.0)"\n`;
-// The compiler and the bundler run for real, and the machine may be busy.
-jest.setTimeout(120_000);
 
 const SOURCE = { 'src/hello.ts': 'export const hello: string = "hello";\n' };
 
@@ -19,7 +17,7 @@ const WORKFLOW = {
 const BARE_PATH = '/usr/bin:/bin';
 
 describe('setup in a fresh checkout', () => {
-  it('builds, bundles the workflows, finds the Temporal CLI on PATH, and the second time does nothing within a second', async () => {
+  it('builds, bundles the workflows, finds the Temporal CLI on PATH, and the second time does nothing', async () => {
     const root = fixtureRoot({ ...SOURCE, ...WORKFLOW, 'bin/temporal': CLI('1.9.2') });
     linkPackages(root);
     takePackagesAsInstalled(root);
@@ -28,9 +26,12 @@ describe('setup in a fresh checkout', () => {
     expect(code).toBe(0);
     expect(readFileSync(join(root, 'dist/src/hello.js'), 'utf8')).toContain('hello');
     expect(readFileSync(join(root, 'dist/workflow-bundle.js'), 'utf8')).toContain('this very workflow');
-    const again = [await timed(root), await timed(root), await timed(root)];
-    expect(again.map(({ lines }) => lines)).toEqual([1, 1, 1]);
-    expect(Math.min(...again.map(({ ms }) => ms))).toBeLessThan(1000);
+    const builtAt = () =>
+      ['dist/src/hello.js', 'dist/workflow-bundle.js'].map((file) => statSync(join(root, file)).mtimeMs);
+    const before = builtAt();
+    const again = await setup(root, { PATH: `${root}/bin:${BARE_PATH}` });
+    expect(again.stdout.trim().split('\n')).toHaveLength(1);
+    expect(builtAt()).toEqual(before);
   });
 
   it('goes on with a built module in the same process, as if Node had been started with it', async () => {
@@ -110,12 +111,6 @@ describe('setup that cannot go on says in one line why and what to do', () => {
     expect(code).toBe(1);
   });
 });
-
-async function timed(root: string): Promise<{ lines: number; ms: number }> {
-  const startedMs = performance.now();
-  const { stdout } = await setup(root, { PATH: `${root}/bin:${BARE_PATH}` });
-  return { lines: stdout.trim().split('\n').length, ms: performance.now() - startedMs };
-}
 
 function setup(root: string, env: NodeJS.ProcessEnv) {
   return node(['scripts/setup.mjs', '--offline'], { cwd: root, env });

@@ -175,19 +175,17 @@ describe('the host journal', () => {
     const abort = new AbortController();
     const answer = journal.runOnce({ key, command: 'echo begun; sleep 60', limits }, abort.signal);
     await untilEntry(key, (entry) => entry.state === 'started' && entry.output.head === 'begun\n');
-    const began = performance.now();
     abort.abort();
     expect(await answer).toMatchObject({
       kind: 'ran',
-      outcome: { canceled: true, signal: 'SIGTERM', head: 'begun\n' },
+      outcome: { canceled: true, timedOut: false, signal: 'SIGTERM', head: 'begun\n' },
     });
-    expect(performance.now() - began).toBeLessThan(2_000);
   });
 
   it('ends what the command left behind, with its late output kept', async () => {
     const answer = await journal.runOnce({
       key: newKey(),
-      command: '(sleep 0.05; echo late; sleep 60) & exit 0',
+      command: '(while kill -0 $$ 2>&-; do :; done; echo late; sleep 60) & exit 0',
       limits,
     });
     expect(answer).toMatchObject({

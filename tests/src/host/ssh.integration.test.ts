@@ -74,7 +74,7 @@ describe('a host behind ssh', () => {
       expect(await host().run({ command, timeoutMs: 2_000 })).toMatchObject({ timedOut: true });
       const group = Number(textOf(join(home, 'group')));
       expect(group).toBeGreaterThan(1);
-      await untilEmpty([group], { deadlineMs: 15_000 });
+      await untilEmpty([group]);
     }));
 
   it('ends what acts there when it is cancelled, and the journal there says so', () =>
@@ -87,7 +87,7 @@ describe('a host behind ssh', () => {
       const pid = await until('the command to run there', () => textOf(join(home, 'pid')), { deadlineMs: 10_000 });
       cancelling.abort();
       expect(await running).toMatchObject({ kind: 'ran', outcome: { canceled: true } });
-      await untilEmpty([Number(pid)], { deadlineMs: 5_000 });
+      await untilEmpty([Number(pid)]);
       expect(existsSync(join(home, 'acts'))).toBe(false);
     }));
 

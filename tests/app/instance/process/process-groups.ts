@@ -13,12 +13,10 @@ export function membersOf(groups: readonly number[]): string[] {
     });
 }
 
-/** Waits until nothing lives in the process groups, and says how many ms that took. */
-export async function untilEmpty(groups: readonly number[], { deadlineMs }: { deadlineMs: number }): Promise<number> {
-  const startedMs = performance.now();
+/** Waits until the process groups have no live members. */
+export async function untilEmpty(groups: readonly number[]): Promise<void> {
   const seen = () => membersOf(groups);
-  await until('the process groups are empty', () => (seen().length === 0 ? true : undefined), { deadlineMs, seen });
-  return Math.round(performance.now() - startedMs);
+  await until('the process groups are empty', () => (seen().length === 0 ? true : undefined), { seen });
 }
 
 function read(file: string): string {

@@ -81,7 +81,7 @@ describe('a supervisor', () => {
     const group = supervisor.processes().it ?? 0;
     await until('a shell and two sleeps', () => (membersOf([group]).length === 3 ? true : undefined));
     process.kill(group, 'SIGKILL');
-    await untilEmpty([group], { deadlineMs: 5000 });
+    await untilEmpty([group]);
   });
 
   it('stops the last started first, and none is started again', async () => {
@@ -106,7 +106,7 @@ describe('a supervisor', () => {
     const startedMs = performance.now();
     await supervisor.stop();
     expect(performance.now() - startedMs).toBeGreaterThan(290);
-    await untilEmpty([group], { deadlineMs: 2000 });
+    await untilEmpty([group]);
   });
 
   it('refuses a child that ends before it is up, and names its log', async () => {

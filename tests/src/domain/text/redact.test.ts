@@ -251,9 +251,10 @@ describe('redaction of any text', () => {
       ':',
     ]) {
       const text = piece.repeat(Math.ceil(500_000 / piece.length));
-      const startedMs = performance.now();
+      const before = process.cpuUsage();
       redact(text, { known: ['not in there at all'] });
-      expect({ piece, slow: performance.now() - startedMs > 5_000 }).toEqual({ piece, slow: false });
+      const cpuMs = process.cpuUsage(before).user / 1000;
+      expect({ piece, slow: cpuMs > 5_000 }).toEqual({ piece, slow: false });
     }
   });
 });

@@ -36,11 +36,6 @@ function client(...servers: readonly TestServer[]): PdClient {
 
 const GET = { method: 'GET', path: '/pd/api/v1/stores' } as const;
 
-async function timed<T>(work: Promise<T>): Promise<{ result: T; ms: number }> {
-  const startedAt = performance.now();
-  return { result: await work, ms: performance.now() - startedAt };
-}
-
 describe('a read of PD', () => {
   it('goes on to the next member when one refuses the connection', async () => {
     const pd = client(await refusingServer(), await serving(says(200, '{}')));
@@ -63,9 +58,8 @@ describe('a read of PD', () => {
 
   it('asks the next member beside one that takes the connection and says nothing', async () => {
     const pd = client(await silent(), await serving(says(200, '{}')));
-    const { result, ms } = await timed(pd.ask(GET));
+    const result = await pd.ask(GET);
     expect(result).toMatchObject({ kind: 'answered', node: 'pd-1' });
-    expect(ms).toBeLessThan(REQUEST_MS);
   });
 
   it('asks the next member beside one that stalls in the middle of its answer', async () => {
@@ -88,25 +82,28 @@ describe('a read of PD', () => {
   });
 
   it('says what each member did when none could answer, within its one deadline', async () => {
-    const pd = client(await refusingServer(), await serving(says(500, 'redirect failed\n')), await silent());
-    const { result, ms } = await timed(pd.ask(GET));
+    const failsLate: Answer = (request, response) =>
+      void setTimeout(says(500, 'redirect failed\n'), 100, request, response);
+    const pd = client(await refusingServer(), await serving(failsLate), await silent());
+    const result = await pd.ask(GET);
     expect(result).toMatchObject({
       kind: 'unanswered',
       reason: expect.stringMatching(
         /^pd-0: connection refused; pd-1: 500 redirect failed; pd-2: connected, but no answer within \d+ ms$/,
       ),
     });
-    expect(ms).toBeLessThan(REQUEST_MS + 250);
+    // The last member gets only the time that the others left.
+    const [, lastTimeoutMs] = /within (\d+) ms/.exec(JSON.stringify(result)) ?? [];
+    expect(Number(lastTimeoutMs)).toBeLessThan(REQUEST_MS);
   });
 
   it('ends when the caller gives up', async () => {
-    const pd = client(await silent());
+    const endpoints = [{ name: 'pd-0', clientUrl: (await silent()).origin }];
+    const pd = createPdClient({ endpoints, requestMs: 3_600_000 });
     const giveUp = new AbortController();
     const asked = pd.ask({ ...GET, signal: giveUp.signal });
     giveUp.abort();
-    const { result, ms } = await timed(asked);
-    expect(result).toMatchObject({ kind: 'unanswered' });
-    expect(ms).toBeLessThan(REQUEST_MS / 2);
+    expect(await asked).toMatchObject({ kind: 'unanswered' });
   });
 });
 
