@@ -1,6 +1,4 @@
-import { readFileSync } from 'node:fs';
 import { describe, expect, it } from '@jest/globals';
-import { execa } from 'execa';
 import { countsLine, countTests, isGreen } from '../../scripts/test/counts.mjs';
 import { fixtureRoot, linkPackages, node } from './fixture-root.js';
 
@@ -47,17 +45,6 @@ describe('the last line when no test could be run', () => {
     const { code, stdout, stderr } = await node(['scripts/test.mjs'], { cwd: root });
     expect({ code, stdout }).toEqual({ code: 1, stdout: NONE });
     expect(stderr).toContain('a bug');
-  });
-
-  it('is the last of the whole check of a commit, too', async () => {
-    const root = fixtureRoot({
-      '.ci/run': readFileSync('.ci/run', 'utf8'),
-      'bin/npm': '#!/bin/sh\necho "npm $*"\nexit 7\n',
-    });
-    const ended = await execa('bash', ['.ci/run'], {
-      ...{ cwd: root, reject: false, env: { PATH: `${root}/bin:${process.env.PATH}` } },
-    });
-    expect(ended).toMatchObject({ exitCode: 1, stdout: `npm run --silent setup\n${NONE.trim()}` });
   });
 });
 

@@ -1,0 +1,51 @@
+import { readFileSync, symlinkSync } from 'node:fs';
+import { join } from 'node:path';
+import { describe, expect, it } from '@jest/globals';
+import { execa } from 'execa';
+import { fixtureRoot } from './fixture-root.js';
+
+// The script appends the system's sbin folders to PATH, which would expose programs that are installed here.
+const SCRIPT = readFileSync('.ci/run', 'utf8').replace(/^export PATH=.*$/m, '');
+const PROGRAMS = /^programs=\((.*)\)$/m.exec(SCRIPT)?.[1]?.split(' ') ?? [];
+const UTILITIES = ['dirname', 'id', 'mktemp', 'rm', 'tail', 'tee'];
+
+/** Runs the script with a mock npm, which behaves as the shell `case` branches in `npmCases` say and otherwise succeeds. */
+async function runCi(npmCases: string, programs = PROGRAMS) {
+  const root = fixtureRoot({
+    '.ci/run': SCRIPT,
+    'bin/npm': `#!/bin/sh\ncase "$*" in\n${npmCases}\n*test*) echo '2 passed, 0 failed, 1 skipped';;\nesac\n`,
+    ...Object.fromEntries(programs.map((name) => [`bin/${name}`, '#!/bin/sh\n'])),
+  });
+  for (const name of UTILITIES) symlinkSync(`/usr/bin/${name}`, join(root, 'bin', name));
+  const env = { PATH: join(root, 'bin') };
+  const { exitCode, stdout, stderr } = await execa('/bin/bash', ['.ci/run'], { cwd: root, reject: false, env });
+  return { exitCode, lastLine: stdout.split('\n').at(-1), stderr };
+}
+
+describe('.ci/run', () => {
+  it('ends with the total of npm test, the e2e lane and the lab lane', async () => {
+    expect(await runCi('')).toMatchObject({ exitCode: 0, lastLine: '6 passed, 0 failed, 3 skipped' });
+  });
+
+  it('runs the remaining lanes after a lane fails', async () => {
+    const result = await runCi("*e2e) echo '1 passed, 3 failed, 0 skipped'; exit 1;;");
+    expect(result).toMatchObject({ exitCode: 1, lastLine: '5 passed, 3 failed, 2 skipped' });
+  });
+
+  it.each([
+    ['setup', '0 passed, 1 failed, 0 skipped'],
+    ['check', '6 passed, 1 failed, 3 skipped'],
+    ['test:lab', '4 passed, 1 failed, 2 skipped'],
+  ])('counts one failure if %s fails without printing counts', async (script, lastLine) => {
+    expect(await runCi(`*${script}) exit 7;;`)).toMatchObject({ exitCode: 1, lastLine });
+  });
+
+  it('fails if a required program is missing', async () => {
+    const result = await runCi(
+      '',
+      PROGRAMS.filter((name) => name !== 'podman'),
+    );
+    expect(result).toMatchObject({ exitCode: 1, lastLine: '0 passed, 1 failed, 0 skipped' });
+    expect(result.stderr).toContain('Missing programs: podman.');
+  });
+});
