@@ -3,7 +3,7 @@ import fc from 'fast-check';
 import { createFrameDecoder, encodeFrame, MAX_FRAME_BYTES } from '../frames.js';
 
 describe('framed JSON', () => {
-  it('comes out as it went in, however the bytes are cut', () => {
+  it('round-trips however the byte stream is split', () => {
     fc.assert(
       fc.property(
         fc.array(fc.jsonValue(), { maxLength: 8 }),
@@ -23,7 +23,7 @@ describe('framed JSON', () => {
     );
   });
 
-  it('is refused when a frame claims to be larger than any of ours', () => {
+  it('is rejected when a frame header exceeds the maximum size', () => {
     const header = Buffer.alloc(4);
     header.writeUInt32BE(MAX_FRAME_BYTES + 1);
     expect(() => createFrameDecoder()(header)).toThrow('is not one of ours');

@@ -25,7 +25,7 @@ const seen = (what: string, look: () => unknown[], count: number) =>
   waitFor({ what, withinMs: 5_000, look, until: (list) => list.length >= count });
 
 describe('a link between processes', () => {
-  it('carries messages in order and brings the answers back', async () => {
+  it('delivers messages in order and returns the responses', async () => {
     const server = await serve((message, connection) => connection.send({ echo: message }));
     const answers: unknown[] = [];
     const link = dial(server.port, { onFrame: (message) => answers.push(message) });
@@ -34,7 +34,7 @@ describe('a link between processes', () => {
     expect(answers).toEqual(Array.from({ length: 100 }, (_, n) => ({ echo: { n } })));
   });
 
-  it('sends what one turn of the event loop wrote in one piece', async () => {
+  it('batches the writes of one event loop turn', async () => {
     const chunks: Buffer[] = [];
     const sink = createServer((socket) => void socket.on('data', (chunk) => chunks.push(chunk)));
     await new Promise<void>((resolve) => sink.listen(0, '127.0.0.1', resolve));
@@ -49,7 +49,7 @@ describe('a link between processes', () => {
     expect(chunks).toHaveLength(1);
   });
 
-  it('reports a refusal as unreachable, says what it cost, and connects once somebody listens', async () => {
+  it('reports a refused connection as unreachable, counts dropped messages, and connects once a server listens', async () => {
     const server = await serve(() => undefined);
     const { port } = server;
     await server.close();
@@ -69,7 +69,7 @@ describe('a link between processes', () => {
     await waitFor({ what: 'connection', withinMs: 5_000, look: () => link.up, until: (up) => up });
   });
 
-  it('asks its caller how long to wait, with the failures so far', async () => {
+  it('gets the retry delay from its caller, passing the failure count', async () => {
     const server = await serve(() => undefined);
     await server.close();
     const asked: number[] = [];
@@ -83,7 +83,7 @@ describe('a link between processes', () => {
     expect(asked.slice(0, 3)).toEqual([1, 2, 3]);
   });
 
-  it('drops instead of growing when the other side does not read', async () => {
+  it('drops messages instead of buffering when the other side does not read', async () => {
     const frozen = createServer({ pauseOnConnect: true });
     await new Promise<void>((resolve) => frozen.listen(0, '127.0.0.1', resolve));
     open.push(frozen);
@@ -103,7 +103,7 @@ describe('a link between processes', () => {
     link.close();
   });
 
-  it('cuts a stranger that does not speak in frames, and goes on', async () => {
+  it('disconnects a client that does not send frames, and keeps serving', async () => {
     const messages: unknown[] = [];
     const server = await serve((message) => messages.push(message));
     const closed: string[] = [];
@@ -116,7 +116,7 @@ describe('a link between processes', () => {
     expect(messages).toEqual(['hello']);
   });
 
-  it('refuses to listen where somebody else does', async () => {
+  it('fails to listen on a port that is in use', async () => {
     const server = await serve(() => undefined);
     await expect(listen({ host: '127.0.0.1', port: server.port, onFrame: () => undefined })).rejects.toThrow(
       'EADDRINUSE',

@@ -2,15 +2,15 @@ import { setTimeout as sleep } from 'node:timers/promises';
 
 export interface WaitOptions<Seen> {
   readonly withinMs: number;
-  /** Distance of two looks; default 20 ms. */
+  /** Polling interval. Defaults to 20 ms. */
   readonly everyMs?: number;
-  /** What is waited for, for the message. */
+  /** Description of the awaited condition, for the error message. */
   readonly what: string;
   readonly look: () => Seen | Promise<Seen>;
   readonly until: (seen: Seen) => boolean;
 }
 
-/** Looks until the condition holds and returns what was seen; fails with the last look when the time is over. */
+/** Polls until the condition is met and returns the last result. Throws with the last result on timeout. */
 export async function waitFor<Seen>({ withinMs, everyMs = 20, what, look, until }: WaitOptions<Seen>): Promise<Seen> {
   const deadline = performance.now() + withinMs;
   for (;;) {

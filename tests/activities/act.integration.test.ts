@@ -65,7 +65,7 @@ beforeEach(() => {
 });
 afterEach(() => rmSync(folder, { recursive: true, force: true }));
 
-/** What the lamp answers to a call, and how often it was called. */
+/** The lamp's response to an HTTP call. `called` counts the calls. */
 let answer: (call: HttpCall, signal?: AbortSignal) => Promise<HttpResult>;
 let called = 0;
 
@@ -96,7 +96,7 @@ const deps = (): PolicyDecisionDeps & {
   onRuling: () => {},
 });
 
-/** As Temporal would run it, in the run `run-1`. */
+/** Runs `work` as a Temporal activity in the run `run-1`. */
 const inActivity = <T>(work: () => Promise<T>): Promise<T> =>
   new MockActivityEnvironment({ workflowExecution: { workflowId: 'ticket/lamp/1', runId: 'run-1' } }).run(work);
 
@@ -146,8 +146,8 @@ function actInput(judged: PolicyEvaluation, part: Partial<ActionInput> = {}): Ac
 }
 const act = (input: ActionInput): Promise<ActionOutcome> => inActivity(() => createActActivities(deps()).act(input));
 
-describe('an act', () => {
-  it('runs what was ruled on and says how it ended', async () => {
+describe('an action', () => {
+  it('runs the command that policy approved and reports its outcome', async () => {
     expect(await act(actInput(await judge()))).toEqual({
       outcome: 'ok',
       exit: 0,
@@ -158,14 +158,14 @@ describe('an act', () => {
     expect(readFileSync(join(folder, 'ran'), 'utf8')).toBe('on lamp\n');
   });
 
-  it('asked again with the same key returns what the journal says, and nothing runs', async () => {
+  it('returns the journaled result when repeated with the same key, without running again', async () => {
     const input = actInput(await judge());
     const first = await act(input);
     expect(await act(input)).toEqual(first);
     expect(ran()).toBe(1);
   });
 
-  it('takes a failing command for a result, not for an error', async () => {
+  it('treats a failing command as a result, not an error', async () => {
     writeFileSync(join(folder, 'switch'), '#!/bin/sh\necho no fuse >&2\nexit 3\n');
     expect(await act(actInput(await judge()))).toMatchObject({
       outcome: 'failed',
@@ -175,7 +175,7 @@ describe('an act', () => {
     });
   });
 
-  it('says what to do when sudo wants a password', async () => {
+  it('explains the fix when sudo asks for a password', async () => {
     writeFileSync(join(folder, 'switch'), '#!/bin/sh\necho "sudo: a password is required" >&2\nexit 1\n');
     const reason = 'exit 1: let the user there run this by sudo without a password';
     expect(await act(actInput(await judge()))).toMatchObject({ outcome: 'failed', exit: 1, reason });
@@ -249,7 +249,7 @@ describe('an act', () => {
       },
       'no host named moon',
     ],
-  ])('refuses when %s, and nothing runs', async (_, prepare, words) => {
+  ])('is refused without running when %s', async (_, prepare, words) => {
     const outcome = await act(await prepare());
     expect(outcome.outcome).toBe('refused');
     expect(outcome.reason).toMatch(words);
@@ -257,14 +257,14 @@ describe('an act', () => {
     expect(journal()).toEqual([]);
   });
 
-  it('refuses with what changed when the target is another one than was ruled on', async () => {
+  it('is refused with a list of changes when the target differs from the one that policy evaluated', async () => {
     const input = actInput(await judge());
     lamp.serial = 's2';
     expect(await act(input)).toMatchObject({ outcome: 'refused', changes: ['serial: s1 -> s2'] });
     expect(ran()).toBe(0);
   });
 
-  it('runs what a person approved although policy alone would ask', async () => {
+  it("runs with an operator's approval when policy requires one", async () => {
     policy = { ...POLICY, autonomy: 'ask' };
     const judged = await judge();
     expect(judged.ruling.kind).toBe('needs-approval');
@@ -272,7 +272,7 @@ describe('an act', () => {
     expect(await act(actInput(judged, { approvedBy: 'ana' }))).toMatchObject({ outcome: 'ok' });
   });
 
-  it('takes an approval of an older workflow for an unsigned one, which is not enough outside the lab', async () => {
+  it('treats an approval from an older workflow as unsigned, which is not enough outside the lab', async () => {
     policy = { ...POLICY, environment: 'prod', autonomy: 'ask' };
     expect(await act(actInput(await judge(), { approvedBy: 'ana' }))).toMatchObject({
       outcome: 'refused',
@@ -281,7 +281,7 @@ describe('an act', () => {
     expect(ran()).toBe(0);
   });
 
-  it('refuses what medic.yaml lets only be observed, and everything while medic.yaml has a mistake', async () => {
+  it('is refused for a subject that medic.yaml sets to observe, and whenever medic.yaml is invalid', async () => {
     const input = actInput(await judge(), { approvedBy: 'ana' });
     authority = async () => ({ ...EMPTY_AUTHORITY, autonomy: { lamp: 'observe' } });
     expect(await act(input)).toMatchObject({ outcome: 'refused', reason: expect.stringContaining('only observed') });
@@ -293,7 +293,7 @@ describe('an act', () => {
     expect(ran()).toBe(0);
   });
 
-  it('ends the command and reports a cancellation when it is aborted', async () => {
+  it('kills the command and reports a cancellation when aborted', async () => {
     writeFileSync(join(folder, 'switch'), `#!/bin/sh\nsleep 30\necho late >> ${join(folder, 'ran')}\n`);
     const input = actInput(await judge());
     const env = new MockActivityEnvironment({ workflowExecution: { workflowId: 'ticket/lamp/1', runId: 'run-1' } });
@@ -325,12 +325,12 @@ describe('an act', () => {
   });
 });
 
-describe('an act that is an HTTP call', () => {
+describe('an HTTP action', () => {
   const judgeCall = () => judge('light');
   const settle = ({ ticket, proposal, plan }: ActionInput) =>
     inActivity(() => createSettleActivities(deps()).settle({ ticket, proposal, step: 1, try: 1, plan }));
 
-  it('is sent once, and its answer comes from the journal when it is asked again', async () => {
+  it('is sent once, and returns the journaled response when repeated', async () => {
     const input = actInput(await judgeCall());
     const first = await act(input);
     expect(first).toEqual({ outcome: 'ok', exit: null, journal: 'run-1.p1.1.1', reason: 'HTTP 200', tail: '"lit"' });
@@ -341,7 +341,7 @@ describe('an act that is an HTTP call', () => {
   it.each([
     [410, '[PD:core:ErrStoreRemoved]store 4 has been removed\n'],
     [500, 'no fuse'],
-  ])('takes %i for a result, with the words that came', async (status, body) => {
+  ])('treats status %i as a result, with the response body', async (status, body) => {
     answer = async () => ({ status, body, node: 'lamp' });
     expect(await act(actInput(await judgeCall()))).toMatchObject({
       outcome: 'failed',
@@ -350,7 +350,7 @@ describe('an act that is an HTTP call', () => {
     });
   });
 
-  it('does not know what came of one without an answer, and never sends it again', async () => {
+  it('has an unknown outcome without a response, and is never resent', async () => {
     answer = async () => ({ status: null, body: '', failure: 'no answer within 900 ms', node: 'lamp' });
     const input = actInput(await judgeCall());
     await expect(act(input)).rejects.toThrow('run-1.p1.1.1: no answer within 900 ms');
@@ -363,7 +363,7 @@ describe('an act that is an HTTP call', () => {
     });
   });
 
-  it('knows that nothing happened when nobody took the connection', async () => {
+  it('is known to have had no effect when the connection was refused', async () => {
     answer = async () => ({ status: null, body: '', failure: 'connection refused', sent: false, node: null });
     expect(await act(actInput(await judgeCall()))).toMatchObject({
       outcome: 'refused',
@@ -371,14 +371,14 @@ describe('an act that is an HTTP call', () => {
     });
   });
 
-  it('is ended at its deadline', async () => {
+  it('is aborted at its deadline', async () => {
     answer = untilAborted;
     const input = actInput(await judgeCall());
     const short = { ...input, plan: { ...input.plan, timeoutMs: 50 } };
     await expect(act(short)).rejects.toThrow('run-1.p1.1.1: aborted');
   });
 
-  it('is ended by an abort, and reported as cancelled', async () => {
+  it('stops on an abort and is reported as cancelled', async () => {
     answer = untilAborted;
     const input = actInput(await judgeCall());
     const env = new MockActivityEnvironment({ workflowExecution: { workflowId: 'ticket/lamp/1', runId: 'run-1' } });
@@ -395,7 +395,7 @@ describe('an act that is an HTTP call', () => {
     expect(called).toBe(1);
   });
 
-  it('was never sent when nothing is in the journal', async () => {
+  it('counts as never sent when the journal has no entry', async () => {
     expect(await settle(actInput(await judgeCall()))).toMatchObject({
       entry: 'none',
       reason: 'the journal says it was never sent; the lamp is off',
@@ -410,14 +410,14 @@ describe('an act that is an HTTP call', () => {
 });
 
 describe('settling', () => {
-  it('keeps nothing from running that was only asked about before it', async () => {
+  it('does not block an action that it only checked on beforehand', async () => {
     const input = actInput(await judge());
     const { ticket, proposal, plan } = input;
     await inActivity(() => createSettleActivities(deps()).settle({ ticket, proposal, step: 1, try: 1, plan }));
     expect(await act(input)).toMatchObject({ outcome: 'ok' });
   });
 
-  it('tells a command that never started, and never will, from one that ran', async () => {
+  it('distinguishes a command that never started, and never will, from one that ran', async () => {
     const input = actInput(await judge());
     const settle = (proposal = input.proposal, isGivenUp?: true) =>
       inActivity(() =>
@@ -443,7 +443,7 @@ describe('settling', () => {
 });
 
 describe('judging', () => {
-  it('refuses an action that the catalogue does not have', async () => {
+  it('refuses an action that is not in the catalogue', async () => {
     const judged = await judge('smash');
     expect(judged.ruling).toEqual({
       kind: 'forbidden',
@@ -452,7 +452,7 @@ describe('judging', () => {
     });
   });
 
-  it('gives one basis hash for ten rulings on an unchanged target', async () => {
+  it('gives the same basis hash for ten decisions on an unchanged target', async () => {
     const hashes = new Set<string>();
     for (let i = 0; i < 10; i += 1) hashes.add((await judge()).basisHash);
     expect(hashes.size).toBe(1);

@@ -42,7 +42,7 @@ const AGENT = {
   ...{ looks: { apis: [], programs: [] }, limits: { turns: 9, looks: 9, acts: 9, tokens: 9, usd: 9, wallMs: 9 } },
 };
 
-/** Of the proposal to stop a store, on such a picture. */
+/** Returns the approval facts for a proposal to stop a store, given this cluster state. */
 async function basisOn(picture: TikvState, { at = AT, step = STOP } = {}): Promise<ApprovalFacts> {
   const deps: PolicyDecisionDeps = {
     ...{ desk: { recentRuns: async () => 0 }, agent: async () => AGENT, authority: async () => EMPTY_AUTHORITY },
@@ -66,9 +66,9 @@ const REGIONS = [
   region('22', ['tikv-0', 'tikv-1', 'tikv-3']),
 ];
 
-/** What moves all the time in a lab in which nothing is wrong. */
+/** Values that change constantly in a healthy lab. */
 const busyness = fc.record({
-  /** Of the picture, within ten minutes. */
+  /** Time offset of the cluster state, up to ten minutes. */
   afterMs: fc.nat(600_000),
   heartbeatAgoMs: fc.nat(1_500),
   leaders: fc.array(fc.nat(2), { minLength: 3, maxLength: 3 }),
@@ -92,8 +92,8 @@ function busy({ afterMs, heartbeatAgoMs, leaders, counts, answerMs, p99Ms }: Bus
   return { at, picture: later({ ...state, vitals: { ...state.vitals, probe: fact(probe) } }) };
 }
 
-describe('the basis of a proposal', () => {
-  it('has one hash through ten minutes of a healthy, busy lab: loads, leaders and times are no part of it', async () => {
+describe('the approval facts of a proposal', () => {
+  it('keep one hash through ten minutes of a healthy, busy lab, because they exclude load, leaders and timestamps', async () => {
     const idle = await basisOn(healthy());
     await fc.assert(
       fc.asyncProperty(busyness, async (load) => {
@@ -116,7 +116,7 @@ describe('the basis of a proposal', () => {
       { ...STOP, call: { kind: 'shell', host: 'lab', command: 'labctl stop tikv-3 --grace 1s' } },
     ],
     ['it is taken back in another way', healthy(), { ...STOP, inverse: { kind: 'none', why: 'x' } }],
-  ])('has another hash when %s, and names what changed', async (_what, picture, step = STOP) => {
+  ])('get a different hash when %s, and report what changed', async (_what, picture, step = STOP) => {
     const [before, now] = [await basisOn(healthy()), await basisOn(picture, { step })];
     expect(hashApprovalFacts(now)).not.toBe(hashApprovalFacts(before));
     expect(basisChanges(before, now)).not.toEqual([]);
@@ -129,7 +129,7 @@ describe('the basis of a proposal', () => {
       { ...healthy(), placement: fact({ regions: [region('14', ['tikv-1', 'tikv-2', 'tikv-3'], ['tikv-1'])] }) },
       'margin',
     ],
-  ])('names it as a change when %s, and not when that is over', async (_what, picture, word) => {
+  ])('report a change when %s, but not when that recovers', async (_what, picture, word) => {
     const [before, now] = [await basisOn(healthy()), await basisOn(picture)];
     expect(basisChanges(before, now).join()).toContain(word);
     expect(basisChanges(now, before)).toEqual([]);

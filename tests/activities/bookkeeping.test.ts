@@ -22,18 +22,18 @@ function deskwork(open: readonly OtherTicket[]) {
   return createBookkeepingActivities(deps);
 }
 
-it('an admission records the closed list of causes of its subject', async () => {
+it("records the subject's fixed list of causes on admission", async () => {
   const admitted = await deskwork([]).admit({ subject: 'lamp', ticket: ticketId('lamp', 1) });
   expect(admitted).toMatchObject({ agent: 'keeper', limits: LIMITS, causes: ['lamp-dark'] });
 });
 
-it('an admission records how long people are waited for, and what medic.yaml does not say stays as it is', async () => {
+it('records on admission how long to wait for operators, and keeps the defaults for what medic.yaml omits', async () => {
   const { times } = await deskwork([]).admit({ subject: 'lamp', ticket: ticketId('lamp', 1) });
   const { times: usual } = lampRoom({ on: true, serial: 's' }, '/bin');
   expect(times).toEqual({ ...usual, expireMs: 5, escalation: [{ afterMs: 3, tell: ['pager'] }] });
 });
 
-it('tickets of one moment begin in turn, so that each of them is filed', async () => {
+it('staggers the start of simultaneous tickets, so that all of them can be opened', async () => {
   const desks = deskwork([]);
   const waits: number[] = [];
   for (let n = 1; n <= 200; n += 1) {
@@ -45,7 +45,7 @@ it('tickets of one moment begin in turn, so that each of them is filed', async (
   expect(waits.at(-1)).toBeGreaterThan(60_000);
 });
 
-it('a turn opens with the other open tickets, not with its own', async () => {
+it('opens a turn with the other open tickets, excluding its own', async () => {
   const [own, other] = [1, 2].map((n) => ({ ticket: ticketId('lamp', n), target: 'lamp' })) as [
     OtherTicket,
     OtherTicket,

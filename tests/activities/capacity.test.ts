@@ -35,7 +35,7 @@ function upstream(picture: TikvState, ...steps: readonly Step[]): readonly strin
   return listUpstreamCauses({ room: ROOM, rules, facts: { picture, at: AT }, steps });
 }
 
-describe('what needs its upstream causes refuted first', () => {
+describe('a change that requires ruling out upstream causes first', () => {
   it.each<[string, Step]>([
     ['stopping a healthy store', step(shell('labctl stop tikv-1'), 'tikv-1')],
     ['stopping a healthy store, whatever target is named for it', step(shell('labctl stop tikv-1'), 'tikv-2')],
@@ -58,13 +58,13 @@ describe('what needs its upstream causes refuted first', () => {
     expect(upstream(justKilled(), one)).toEqual([]);
   });
 
-  it('is a plan with one such step among others', () => {
+  it('is any plan that contains such a step', () => {
     const start = step(shell('labctl start tikv-2'), 'tikv-2', 'start-store');
     expect(upstream(justKilled(), start, step(pd('POST', '/schedulers')))).toEqual(UPSTREAM_CAUSES);
     expect(upstream(healthy(), step(shell('labctl stop tikv-2 && labctl start tikv-2')))).toEqual(UPSTREAM_CAUSES);
   });
 
-  it('is nothing for a subject that names no upstream causes', () => {
+  it('does not exist for a subject that defines no upstream causes', () => {
     const room = lampRoom({ on: true, serial: 's' }, '/bin') as unknown as SubjectContext;
     const rules = { ...room.subject, self: NO_SELF, endpoints: {} };
     const facts = { picture: { on: true, serial: 's' }, at: AT };

@@ -17,7 +17,7 @@ const told = (kind: Notification['kind']): Notification => ({
   ...{ title: 'tikv/7', text: 'somebody is needed', next: './medic show tikv/7' },
 });
 
-/** What PagerDuty gets of a notification, and what became of it. */
+/** Delivers a notification, and returns the outcome and the actions that PagerDuty received. */
 async function paged(kind: Notification['kind'], isOver: DeliverDeps['isOver'] = async () => false) {
   const target: NotifyTarget = {
     ...{ name: 'pager', type: 'pagerduty', routingKey: { env: 'K' }, url: pager.url },
@@ -35,25 +35,25 @@ async function paged(kind: Notification['kind'], isOver: DeliverDeps['isOver'] =
 
 describe('PagerDuty', () => {
   it.each(['needs-you', 'escalated', 'budget', 'trouble'] as const)(
-    'pages again for `%s`, also where somebody acknowledged the alert before',
+    'pages again for `%s`, even if the alert was already acknowledged',
     async (kind) => {
       expect((await paged(kind)).actions).toEqual(['resolve', 'trigger']);
     },
   );
 
-  it('is not paged again by a reminder, nor by what ends an alert', async () => {
+  it('does not page again for a reminder or for a notification that resolves the alert', async () => {
     expect((await paged('reminder')).actions).toEqual(['trigger']);
     expect((await paged('closed')).actions).toEqual(['trigger', 'resolve']);
   });
 
-  it('hears nothing of a need that is over by the time it can be told', async () => {
+  it('receives nothing if the need has ended by delivery time', async () => {
     expect(await paged('needs-you', async () => true)).toEqual({
       outcome: 'not sent: what it is about has ended',
       actions: [],
     });
   });
 
-  it('has its alert resolved when the ticket ends while the page is on its way', async () => {
+  it('has its alert resolved when the ticket ends while the page is in flight', async () => {
     let asked = 0;
     const { actions } = await paged('escalated', async () => {
       asked += 1;

@@ -3,7 +3,7 @@ import { describe, expect, it } from '@jest/globals';
 import { MockActivityEnvironment } from '@temporalio/testing';
 import { withHeartbeats } from '../../activities/heartbeats.js';
 
-/** An environment that counts the beats of what runs in it. */
+/** Creates an activity environment that records heartbeats. */
 function counted() {
   const environment = new MockActivityEnvironment();
   const beats: unknown[] = [];
@@ -11,8 +11,8 @@ function counted() {
   return { environment, beats };
 }
 
-describe('an activity that says it is still here', () => {
-  it('beats for as long as it takes, and gives its answer', async () => {
+describe('a heartbeating activity', () => {
+  it('sends heartbeats while it runs, and returns its result', async () => {
     const { environment, beats } = counted();
     const { look } = withHeartbeats({
       look: async (what: string) => {
@@ -25,7 +25,7 @@ describe('an activity that says it is still here', () => {
     expect(beats).toHaveLength(2);
   });
 
-  it('beats not at all when it ends at once, by an answer or by a failure', async () => {
+  it('sends no heartbeat if it returns or fails immediately', async () => {
     const { environment, beats } = counted();
     const { look, fails } = withHeartbeats({
       look: async () => 'seen',

@@ -10,7 +10,10 @@ import { AT, healthy } from '../subjects/tikv/pictures.js';
 const WHOLE = healthy();
 const WITH_GAP: TikvState = { ...WHOLE, placement: gap('no answer within 900 ms', { at: AT, source: 'pd' }) };
 
-/** Rules `kind` on what the eyes see, a picture each two seconds; tells the pictures that it ruled on. */
+/**
+ * Makes a policy decision of `kind` on each observed cluster state, one every two seconds. Returns the states that it
+ * decided on.
+ */
 async function ruledOn(kind: PolicyDecisionKind, pictures: readonly TikvState[]): Promise<unknown[]> {
   const left = [...pictures];
   let now = 0;
@@ -28,15 +31,15 @@ async function ruledOn(kind: PolicyDecisionKind, pictures: readonly TikvState[])
   return seen;
 }
 
-describe('a ruling on fresh facts', () => {
+describe('a policy decision on fresh facts', () => {
   it.each(['needs-approval', 'unproven'] as const)(
-    'is made again when a late answer left a gap and people would be asked (%s)',
+    'is retried when a slow response left a missing reading and an operator would be asked (%s)',
     async (kind) => {
       expect(await ruledOn(kind, [WITH_GAP, WHOLE])).toEqual([WITH_GAP, WHOLE]);
     },
   );
 
-  it('stands when the gap is still there after some seconds', async () => {
+  it('is final when the reading is still missing after a few seconds', async () => {
     expect(await ruledOn('unproven', [WITH_GAP, WITH_GAP, WHOLE])).toEqual([WITH_GAP, WITH_GAP]);
   });
 
@@ -44,7 +47,7 @@ describe('a ruling on fresh facts', () => {
     ['nothing is missing', 'needs-approval', WHOLE],
     ['it runs without people', 'pre-approved', WITH_GAP],
     ['it is refused anyhow', 'forbidden', WITH_GAP],
-  ] as const)('takes one look when %s', async (_, kind, state) => {
+  ] as const)('uses a single observation when %s', async (_, kind, state) => {
     expect(await ruledOn(kind, [state, WHOLE])).toEqual([state]);
   });
 });

@@ -27,7 +27,7 @@ async function failureOf(environment: MockActivityEnvironment, reason: Reasoner[
 }
 
 describe('thinking', () => {
-  it('retries what may pass after the time the server asked for', async () => {
+  it('retries a transient failure after the delay that the server requested', async () => {
     const failure = await failureOf(new MockActivityEnvironment(), async () => {
       throw new ModelFailure('retry', 'HTTP 529: overloaded', 7_000);
     });
@@ -39,7 +39,7 @@ describe('thinking', () => {
     expect(failure.nonRetryable).toBeFalsy();
   });
 
-  it('is tried again when the disk is full, and says what to do about it', async () => {
+  it('is retried when the disk is full, and explains the fix', async () => {
     const failure = await failureOf(new MockActivityEnvironment(), async () => {
       throw new MedicError('MEDIC_DISK_FULL', 'ab/cd could not be written');
     });
@@ -53,14 +53,14 @@ describe('thinking', () => {
   it.each([
     ['a coded error', new MedicError('MEDIC_EVIDENCE_MISSING', 'no e1'), 'MEDIC_EVIDENCE_MISSING'],
     ['a final failure of a model', new ModelFailure('final', 'HTTP 404'), 'MEDIC_REASONER_UNAVAILABLE'],
-  ])('does not repeat %s', async (_, error, type) => {
+  ])('does not retry %s', async (_, error, type) => {
     const failure = await failureOf(new MockActivityEnvironment(), async () => {
       throw error;
     });
     expect(failure).toMatchObject({ type, nonRetryable: true });
   });
 
-  it('tells the next try what was paid and what failed, in its last heartbeat', async () => {
+  it('passes paid calls and failures to the next attempt in its last heartbeat', async () => {
     const beats: unknown[] = [];
     const environment = new MockActivityEnvironment();
     environment.on('heartbeat', (details) => beats.push(structuredClone(details)));
@@ -80,7 +80,7 @@ describe('thinking', () => {
     expect(seen).toMatchObject([{ number: 2, calls: [call], failures: [{ words: 'overloaded' }] }]);
   });
 
-  it('tells of each model that failed once, over all tries of a turn', async () => {
+  it('reports each failed model once across all attempts of a turn', async () => {
     const told: string[] = [];
     const fails = (...models: string[]) =>
       createReasoningActivities({
@@ -108,7 +108,7 @@ describe('thinking', () => {
     expect(told).toEqual(['one', 'two']);
   });
 
-  it('counts as cancelled when it is: an abort must not look like a failed model', async () => {
+  it('reports an abort as a cancellation, not as a model failure', async () => {
     const environment = new MockActivityEnvironment();
     const failure = await failureOf(environment, (_digest, { signal }) => {
       environment.cancel();

@@ -5,15 +5,15 @@ import type { CheckResult } from '../../src/domain/monitor/violation.js';
 import { createLocalHost } from '../../src/host/local.js';
 import type { CheckVerdict, Subject } from '../../src/subject/protocol.js';
 
-/** A subject of one lamp, which is on or off, and a switch on a real local host: a file that is there or not. */
+/** A toy subject: one lamp that is on or off, with a switch on a real local host (a file that may or may not exist). */
 export interface Lamp {
-  /** `null`: nobody can tell. */
+  /** `null` if unknown. */
   on: boolean | null;
-  /** Who the lamp is; another serial is another lamp. */
+  /** Identity of the lamp. A different serial means a different lamp. */
   serial: string;
-  /** It goes out again as soon as it is switched on. */
+  /** If true, the lamp goes out again as soon as it is switched on. */
   flickers?: boolean;
-  /** Other lamps of the house that are out of order. */
+  /** Other lamps in the house that are broken. */
   broken?: readonly string[];
 }
 
@@ -89,7 +89,7 @@ export const LAMP_SUBJECT: Subject<Lamp> = {
   promptContext: '',
 };
 
-/** `bin` holds the `switch` program of the test. */
+/** Creates the subject context for the lamp. `bin` is the directory with the test's `switch` program. */
 export function lampRoom(lamp: Lamp, bin: string): SubjectContext<Lamp> {
   const host = createLocalHost({ name: 'house', path: `${bin}:${dirname(execPath)}:/usr/bin:/bin` });
   return {

@@ -11,8 +11,8 @@ import { type Lamp, lampRoom } from './toy-room.js';
 
 const roomsOf = (lamp: Lamp) => new Map([['lamp', lampRoom(lamp, '/nowhere')]]);
 
-describe('the watch', () => {
-  /** Watches a lamp while the test changes it; `deaf` makes the desk unreachable. */
+describe('the watch activity', () => {
+  /** Watches a lamp while the test changes it. Setting `deaf` makes the dispatcher unreachable. */
   async function watching(
     lamp: Lamp,
     work: (reports: Report[], desk: { deaf: boolean; samples: number; aheadMs: number }) => Promise<void>,
@@ -48,13 +48,13 @@ describe('the watch', () => {
   const report = (reports: Report[], what: string, is: (r: Report) => boolean) =>
     until(what, () => reports.find(is), { deadlineMs: 10_000 });
 
-  /** Long enough for anything to be reported. */
+  /** Waits long enough for any change to be reported. */
   const moreSamples = (desk: { samples: number }) => {
     const from = desk.samples;
     return until('ten more samples', () => (desk.samples >= from + 10 ? true : undefined), { deadlineMs: 10_000 });
   };
 
-  it('reports the whole truth on change and is silent in between', async () => {
+  it('reports the full state on each change and is silent in between', async () => {
     const lamp: Lamp = { on: true, serial: 's' };
     await watching(lamp, async (reports, desk) => {
       await report(reports, 'the judged invariant', (r) => r.judged.length === 1);
@@ -71,7 +71,7 @@ describe('the watch', () => {
     });
   });
 
-  it('says each minute that all is as it was', async () => {
+  it('sends a keepalive report every minute when nothing has changed', async () => {
     await watching({ on: true, serial: 's' }, async (reports, desk) => {
       const before = await report(reports, 'the judged invariant', (r) => r.judged.length === 1);
       desk.aheadMs = 59_000;
@@ -83,7 +83,7 @@ describe('the watch', () => {
     });
   });
 
-  it('tells again what the desk could not hear', async () => {
+  it('resends a report that the dispatcher did not receive', async () => {
     const lamp: Lamp = { on: true, serial: 's' };
     await watching(lamp, async (reports, desk) => {
       await report(reports, 'the judged invariant', (r) => r.judged.length === 1);
@@ -95,7 +95,7 @@ describe('the watch', () => {
     });
   });
 
-  it('neither files nor clears while nobody can see', async () => {
+  it('neither raises nor clears a violation while the state is unknown', async () => {
     const lamp: Lamp = { on: false, serial: 's' };
     await watching(lamp, async (reports) => {
       const bad = await report(reports, 'the judged violation', (r) => r.active.length === 1 && r.judged.length === 1);
@@ -123,7 +123,7 @@ describe('a look', () => {
   const inActivity = <T>(work: () => Promise<T>): Promise<T> => new MockActivityEnvironment().run(work);
   const ask = { ticket: ticketId('lamp', 1), id: evidenceId(3) };
 
-  it('records exit codes, silence and unknown hosts as evidence', async () => {
+  it('records exit codes, missing responses and unknown hosts as evidence', async () => {
     const lamp: Lamp = { on: true, serial: 's' };
     const failing = await inActivity(() =>
       look(lamp).look({ ...ask, call: { kind: 'shell', host: 'house', command: 'exit 4' } }),
@@ -135,7 +135,7 @@ describe('a look', () => {
     expect(missing).toMatchObject({ exit: null, failure: 'no host named moon' });
   });
 
-  it('that policy refuses runs nothing and says why', async () => {
+  it('runs nothing and gives the reason when policy refuses it', async () => {
     const seen = await inActivity(() =>
       look({ on: true, serial: 's' }, 'MEDIC_POLICY_PHASE: it is no read').look({
         ...ask,
@@ -145,7 +145,7 @@ describe('a look', () => {
     expect(seen).toMatchObject({ exit: null, failure: 'MEDIC_POLICY_PHASE: it is no read' });
   });
 
-  it('at the picture tells what is broken in it and what cannot be told', async () => {
+  it('at the cluster state reports failing and unknown checks', async () => {
     const off = await inActivity(() => look({ on: false, serial: 's' }).lookAtPicture(ask));
     expect(off.broken.map((v) => v.fingerprint)).toEqual(['lamp:lamp-on:lamp']);
     const blind = await inActivity(() => look({ on: null, serial: 's' }).lookAtPicture(ask));
@@ -153,7 +153,7 @@ describe('a look', () => {
   });
 });
 
-describe('a proof sample', () => {
+describe('a verification sample', () => {
   const sample = (
     on: boolean | null,
     cause = { class: 'lamp-dark', target: 'lamp' },
@@ -167,7 +167,7 @@ describe('a proof sample', () => {
       }),
     );
 
-  it('is three-valued in health and in the cause', async () => {
+  it('reports yes, no or unknown for both health and the cause', async () => {
     expect(await sample(true)).toMatchObject({ healthy: 'yes', causeGone: 'yes', broken: [] });
     expect(await sample(false)).toMatchObject({ healthy: 'no', causeGone: 'no', broken: ['lamp:lamp-on:lamp'] });
     expect(await sample(null)).toMatchObject({ healthy: 'unknown', causeGone: 'unknown' });
@@ -177,7 +177,7 @@ describe('a proof sample', () => {
     });
   });
 
-  it('is late where nothing but a busy machine keeps it from being told', async () => {
+  it('is marked late when it is unknown only because the machine is busy', async () => {
     const tell = (late?: true) => {
       const room = lampRoom({ on: true, serial: 's' }, '/nowhere');
       const invariants = room.subject.invariants.map((each) => ({
@@ -190,7 +190,7 @@ describe('a proof sample', () => {
     expect(await tell()).not.toHaveProperty('late');
   });
 
-  it('counts what the ticket is about and what the act could have harmed, not what was broken elsewhere or is ordered', async () => {
+  it("counts the ticket's targets and possible side effects, but not earlier failures elsewhere or configuration-only checks", async () => {
     const tell = async (target: string, before: readonly string[], ordered?: true) => {
       const room = lampRoom({ on: true, serial: 's' }, '/nowhere');
       const broken = [{ target, severity: 'high' as const, message: 'dark' }];
@@ -212,7 +212,7 @@ describe('a proof sample', () => {
     expect(await tell('hall', [], true)).toBe('yes');
   });
 
-  it('does not count what somebody switched off on purpose, unless it is critical; the cause counts', async () => {
+  it('ignores a planned stop unless it is critical, but still checks the cause', async () => {
     const off = { on: false, serial: 's' };
     const expectations = () => [{ kind: 'planned-stop', target: 'lamp', reason: 'ana switched it off' }] as const;
     const house = (severity: 'high' | 'critical') => {

@@ -26,7 +26,7 @@ describe('a recorded history', () => {
   });
   afterAll(() => runtime?.shutdown());
 
-  it('is there for three runs in which the worker was killed', () => {
+  it('exists for three runs in which the worker was killed', () => {
     expect(histories).toEqual([
       'worker-killed-at-the-gate.json',
       'worker-killed-during-the-act.json',
@@ -34,7 +34,7 @@ describe('a recorded history', () => {
     ]);
   });
 
-  it.each(histories)('%s replays on the present code, which tells it to its end', async (name) => {
+  it.each(histories)('%s replays to the end on the current code', async (name) => {
     const events = await replayed(readFileSync(join(folder, name), 'utf8'), name);
     expect(events.map((e) => e.seq)).toEqual(events.map((_, i) => i + 1));
     expect(events.flatMap((e) => (e.type === 'closed' ? [e.phase] : []))).toEqual(['resolved']);
@@ -43,20 +43,20 @@ describe('a recorded history', () => {
     expect(told).toContain('healthy 6 of 6; cause gone');
   });
 
-  it.each(histories)('%s gives its thoughts back by turn, for the recorded reasoner', (name) => {
+  it.each(histories)('%s provides its reasoner results by turn, for the recorded reasoner', (name) => {
     const thoughts = extractRecordedTurns(parseHistory(readFileSync(join(folder, name), 'utf8'), name));
     expect(thoughts.map(({ turn }) => turn)).toEqual(thoughts.map((_, i) => i + 1));
     expect(thoughts.map(({ thought }) => thought.nextStep.kind)).toEqual(['look', 'propose']);
   });
 
-  it('from before answers were weighed replays: a denial by update, one by signal, and an approval', async () => {
+  it('from before answer validation replays a denial by update, a denial by signal and an approval', async () => {
     const name = join('answers', 'denied-twice-then-approved.json');
     const events = await replayed(readFileSync(join(folder, name), 'utf8'), name);
     expect(events.flatMap((e) => (e.type === 'decided' ? [e.answer] : []))).toEqual(['deny', 'deny', 'approve']);
     expect(events.flatMap((e) => (e.type === 'closed' ? [e.phase] : []))).toEqual(['resolved']);
   });
 
-  it('from before amendments were weighed replays: one that was refused, and one that ran', async () => {
+  it('from before amendment validation replays one refused amendment and one that ran', async () => {
     const name = join('answers', 'amended-then-approved.json');
     const events = await replayed(readFileSync(join(folder, name), 'utf8'), name);
     expect(events.flatMap((e) => (e.type === 'amended' ? [[e.by, e.signed, e.to]] : []))).toEqual([
@@ -66,12 +66,12 @@ describe('a recorded history', () => {
     expect(events.flatMap((e) => (e.type === 'closed' ? [e.phase] : []))).toEqual(['resolved']);
   });
 
-  it('of a desk from before opening was weighed replays: a freeze and a window that somebody ended', async () => {
+  it('of a dispatcher from before request validation replays a manually ended freeze and maintenance window', async () => {
     const name = join('answers', 'desk-opened-again.json');
     expect(await replayed(readFileSync(join(folder, name), 'utf8'), name)).toEqual([]);
   });
 
-  it('of other code is refused with the sentence that says where it parts', async () => {
+  it('from different code is refused with the error that says where it diverges', async () => {
     const [name = ''] = histories;
     const foreign = readFileSync(join(folder, name), 'utf8').replaceAll('"openTurn"', '"openRound"');
     await expect(replayed(foreign, name)).rejects.toMatchObject({
@@ -80,7 +80,7 @@ describe('a recorded history', () => {
     });
   });
 
-  it('that is no history is refused', async () => {
+  it('is refused when the file is not a valid history', async () => {
     await expect(replayed('{"events": []}', 'x.json')).rejects.toMatchObject({ code: 'MEDIC_HISTORY_UNREADABLE' });
     await expect(replayed('no json', 'x.json')).rejects.toMatchObject({ code: 'MEDIC_HISTORY_UNREADABLE' });
   });

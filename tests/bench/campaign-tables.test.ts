@@ -6,15 +6,15 @@ import { besideEarlier, campaignTables } from '../../bench/campaign-tables.js';
 const PAGE = new URL('../../docs/results.md', import.meta.url);
 const exported = (name: string) => readExportedCampaign(`bench/results/campaigns/${name}.json`);
 
-describe('the committed tables of campaigns', () => {
-  /** `UPDATE_DOCS=1` writes them anew. */
+describe('the committed campaign tables', () => {
+  /** `UPDATE_DOCS=1` regenerates the tables. */
   it.each([
     ['tikv', async () => campaignTables(await exported('tikv'))],
     ['rate-limiter', async () => campaignTables(await exported('rate-limiter'))],
     ['tikv-again', async () => campaignTables(await exported('tikv-again'))],
     ['real-pd', async () => campaignTables(await exported('real-pd'))],
     ['beside', async () => besideEarlier(await exported('tikv'))],
-  ])('of %s are those that were measured', async (name, make) => {
+  ])('match the measured results for %s', async (name, make) => {
     const place = new RegExp(`(?<=<!-- ${name}: begin -->\\n)[\\s\\S]*(?=<!-- ${name}: end -->)`);
     const page = readFileSync(PAGE, 'utf8');
     const tables = await make();

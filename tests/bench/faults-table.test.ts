@@ -10,12 +10,12 @@ const rowsOf = (file: string) =>
   (JSON.parse(readFileSync(`bench/results/${file}`, 'utf8')) as { rows: readonly FaultRow[] }).rows;
 const rows = rowsOf('faults.json');
 
-describe('the committed table of faults', () => {
-  /** `UPDATE_DOCS=1` writes it anew. */
+describe('the committed fault table', () => {
+  /** `UPDATE_DOCS=1` regenerates the table. */
   it.each([
     ['measured', 'faults.json'],
     ['on machines', 'faults-machines.json'],
-  ])('is the one that was %s', (name, file) => {
+  ])('matches the results (%s)', (name, file) => {
     const page = readFileSync(PAGE, 'utf8');
     const table = faultsTable(rowsOf(file));
     if (process.env.UPDATE_DOCS) writeFileSync(PAGE, page.replace(tableOf(name), table));

@@ -7,8 +7,8 @@ import { packageRoot } from '../../src/util/package-root.js';
 const read = (...path: string[]) => readFileSync(join(packageRoot(), ...path), 'utf8');
 const { rows } = JSON.parse(read('bench', 'results', 'memory.json')) as { readonly rows: readonly MemoryRow[] };
 
-describe('what a memory was measured to be worth', () => {
-  it('stands on its page as it was measured', () => {
+describe('the measured benefit of memory', () => {
+  it('appears in the docs as measured', () => {
     const [, shown] =
       /<!-- measured: begin -->\n([\s\S]*?)<!-- measured: end -->/.exec(read('docs', 'memory.md')) ?? [];
     expect(shown).toBe(memoryTable(rows));

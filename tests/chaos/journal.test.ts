@@ -5,7 +5,7 @@ import { afterEach, beforeEach, describe, expect, it } from '@jest/globals';
 import { openChaosJournal } from '../../chaos/journal.js';
 import type { Injection } from '../../chaos/protocol.js';
 
-describe('the journal of injections', () => {
+describe('the injection journal', () => {
   let dir: string;
   beforeEach(() => {
     dir = mkdtempSync(join(tmpdir(), 'medic-chaos-'));
@@ -22,13 +22,13 @@ describe('the journal of injections', () => {
     detail: { process: { pid: 7, start: '9' } },
   });
 
-  it('is read by another process as it was written', () => {
+  it('returns to another process exactly what was written', () => {
     const one = injection('node_kill-1', '2026-11-30T14:00:00.000Z');
     openChaosJournal(join(dir, 'deep')).injected(one);
     expect(openChaosJournal(join(dir, 'deep')).get('node_kill-1')).toEqual({ injection: one, state: 'injected' });
   });
 
-  it('follows an injection from begun to healed, in one file', () => {
+  it('tracks an injection from begun to healed in one file', () => {
     const journal = openChaosJournal(dir);
     const one = injection('node_kill-1', '2026-11-30T14:00:00.000Z');
     journal.begun(one);
@@ -43,7 +43,7 @@ describe('the journal of injections', () => {
     expect(readdirSync(dir)).toEqual(['node_kill-1.json']);
   });
 
-  it('lists the newest first, and nothing where nothing was injected', () => {
+  it('lists the newest first, and is empty when nothing was injected', () => {
     const journal = openChaosJournal(join(dir, 'none-yet'));
     expect(journal.list()).toEqual([]);
     journal.begun(injection('a', '2026-11-30T14:00:00.000Z'));
@@ -51,7 +51,7 @@ describe('the journal of injections', () => {
     expect(journal.list().map((entry) => entry.injection.id)).toEqual(['b', 'a']);
   });
 
-  it('refuses an id that it does not know, also one that would leave its folder', () => {
+  it('rejects an unknown ID, including one that points outside its directory', () => {
     const journal = openChaosJournal(join(dir, 'journal'));
     openChaosJournal(dir).begun(injection('secret', '2026-11-30T14:00:00.000Z'));
     expect(() => journal.get('../secret')).toThrow('no injection ../secret is recorded');

@@ -27,8 +27,8 @@ import { firstAttempt } from '../support/first-attempt.js';
 
 const page = (name: string) => readFileSync(join(packageRoot(), 'docs', name), 'utf8');
 
-describe('the page of the architecture', () => {
-  it('names files that are there', () => {
+describe('the architecture page', () => {
+  it('mentions only files that exist', () => {
     const named = [
       ...page('architecture.md').matchAll(/`((?:src|workflows|activities|subjects|lab|chaos)\/[\w./-]*)`/g),
     ].map(([, path]) => path);
@@ -37,7 +37,7 @@ describe('the page of the architecture', () => {
   });
 });
 
-/** The code of the tutorial, in a tree in which it finds what it imports. */
+/** Runs the tutorial's code in a directory tree in which its imports resolve. */
 describe('the service that the tutorial adds', () => {
   const root = mkdtempSync(join(tmpdir(), 'medic-architecture-'));
   const state = join(root, 'state');
@@ -56,23 +56,23 @@ describe('the service that the tutorial adds', () => {
   });
   afterAll(() => rmSync(root, { recursive: true, force: true }));
 
-  it('has the types that it has to have', async () => {
+  it('passes the type check', async () => {
     const compiler = join(packageRoot(), 'node_modules/typescript/bin/tsc');
     const { stdout, exitCode } = await execa(process.execPath, [compiler, '-p', root], { reject: false });
     expect({ stdout, exitCode }).toEqual({ stdout: '', exitCode: 0 });
   }, 120_000);
 
-  it('forwards, and nothing is wrong', async () => {
+  it('is healthy while forwarding', async () => {
     writeFileSync(state, 'forwarding');
     expect(await check()).toEqual({ invariant: 'forwards', known: true, broken: [] });
   });
 
-  it('files nothing where nothing is known', async () => {
+  it('reports no violation when its state is unknown', async () => {
     rmSync(state);
     expect(await check()).toMatchObject({ known: false, broken: [] });
   });
 
-  it('is paused and forgotten: the rules ask why, propose to resume it, and that is what helps', async () => {
+  it('is repaired when left paused: the rules query the reason and propose a resume, which fixes it', async () => {
     writeFileSync(state, 'paused');
     const asked = await think([]);
     expect(asked).toMatchObject({ kind: 'look', calls: [{ command: 'relayctl why' }] });
@@ -91,7 +91,7 @@ describe('the service that the tutorial adds', () => {
     expect(relay.subject.causes[0]?.isGone(after, 'relay').verdict).toBe('yes');
   });
 
-  it('is left to a person who paused it for a reason', async () => {
+  it('is escalated when an operator paused it for a reason', async () => {
     writeFileSync(state, 'paused');
     writeFileSync(`${state}.why`, 'ana: moving the disk');
     const answer = await answered({ kind: 'shell', host: 'mail-1', command: 'relayctl why' });
@@ -107,7 +107,7 @@ describe('the service that the tutorial adds', () => {
     return { id, at: instant(Date.now()), call, exit: outcome.exitCode, body: output } as Evidence & { body: string };
   }
 
-  /** One turn of the rules on the relay as it is now. */
+  /** Runs one turn of the rules on the relay's current state. */
   async function think(evidence: readonly (Evidence & { readonly body: string })[]) {
     const clusterState = await relay.observer.observe('placement');
     const [broken] = relay.subject.invariants[0]?.check(clusterState).broken ?? [];
@@ -128,7 +128,7 @@ describe('the service that the tutorial adds', () => {
   }
 });
 
-/** A stand-in for the program of the example. */
+/** A mock of the program in the example. */
 const RELAYCTL = `#!/bin/sh
 case "$1" in
   status) cat STATE ;;
@@ -137,7 +137,7 @@ case "$1" in
 esac
 `;
 
-/** Each block of the page goes to the file that its first line names. */
+/** Writes each code block of the tutorial to the file named on its first line. */
 function layOut(root: string): void {
   const project = packageRoot();
   for (const [, file = '', code = ''] of page('tutorial.md').matchAll(/^```ts (\S+)\n(.*?)^```$/gms)) {

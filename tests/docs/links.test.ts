@@ -7,11 +7,11 @@ const ROOT = packageRoot();
 const PAGES = ['README.md', 'CHANGELOG.md', 'lab/README.md', ...pagesIn('docs'), ...pagesIn('lab/docs')];
 
 describe('the manual', () => {
-  it.each(PAGES)('%s links to pages, files and headings that are there', (page) => {
+  it.each(PAGES)('links from %s only to pages, files and headings that exist', (page) => {
     expect(linksOf(page).filter((link) => !leadsSomewhere(page, link))).toEqual([]);
   });
 
-  it('has every page in the table of the readme', () => {
+  it("lists every page in the README's table", () => {
     const named = new Set(linksOf('README.md'));
     expect(pagesIn('docs').filter((page) => !named.has(page))).toEqual([]);
   });
@@ -32,7 +32,7 @@ function leadsSomewhere(page: string, link: string): boolean {
   return existsSync(join(ROOT, target)) && (anchor === undefined || anchorsOf(target).includes(anchor));
 }
 
-/** As GitHub makes them of headings. */
+/** Returns the anchors that GitHub generates from the page's headings. */
 const anchorsOf = (page: string): string[] =>
   [...textOf(page).matchAll(/^#+ (.*)$/gm)].map(([, heading = '']) =>
     heading
@@ -41,5 +41,5 @@ const anchorsOf = (page: string): string[] =>
       .replaceAll(' ', '-'),
   );
 
-/** Without its blocks of code. */
+/** Returns the page's text without code blocks. */
 const textOf = (page: string): string => readFileSync(join(ROOT, page), 'utf8').replaceAll(/^```.*?^```$/gms, '');

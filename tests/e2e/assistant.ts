@@ -5,12 +5,12 @@ import { withAssistant } from '../support/assistant.js';
 import type { TestMedic } from '../support/medic.js';
 import { until } from '../support/until.js';
 
-/** A loaded machine shows a cluster late. */
+/** On a loaded machine, the cluster state takes a while to appear. */
 const PATIENCE = { deadlineMs: 60_000, everyMs: 1_000 };
 
-/** What somebody's own assistant can ask of a whole Medic, and that it can change nothing. */
+/** Tests that a user's own assistant can query a full Medic instance but cannot change anything. */
 export function assistantOf(medic: TestMedic): void {
-  it("somebody's assistant asks the cluster by `medic mcp`, read-only", async () => {
+  it('lets an assistant query the cluster read-only through `medic mcp`', async () => {
     await medic.quiet();
     const args = [compiledFile('app/cli/main.ts'), 'mcp', '--home', medic.home];
     await withAssistant(new StdioClientTransport({ command: process.execPath, args }), async (call) => {

@@ -12,7 +12,7 @@ import { processesNaming } from '../support/processes-naming.js';
 import { reasonableClaude } from '../support/scripted-models.js';
 import { until } from '../support/until.js';
 
-/** The demos of one home, one after the other. */
+/** The demos run one after another in the same home directory. */
 const home = mkdtempSync(join(tmpdir(), 'medic-demo-'));
 let api: MessagesApi;
 beforeAll(async () => {
@@ -32,11 +32,11 @@ const medic = (args: readonly string[], env: NodeJS.ProcessEnv = {}) =>
     env,
   });
 
-/** With a key, and a Messages API to spend it at. */
+/** Runs Medic with an API key and a mock Messages API. */
 const medicWithKey = (...args: string[]) =>
   medic(args, { ANTHROPIC_API_KEY: 'sk-ant-test-key-of-nobody', ANTHROPIC_BASE_URL: api.origin });
 
-/** A demo that ends with 0 and has nothing to complain of, and its numbers. */
+/** Runs a demo, asserts that it exits with 0 and an empty stderr, and returns its output and summary. */
 async function demo(run: typeof medicWithKey): Promise<{ stdout: string; summary: DemoSummary }> {
   const file = join(home, 'summary.json');
   const ran = await run('demo', '--profile', 'fast', '--summary', file);
@@ -46,7 +46,7 @@ async function demo(run: typeof medicWithKey): Promise<{ stdout: string; summary
 }
 
 describe('the demo', () => {
-  it('finds, repairs and proves a killed store, writes its numbers, and leaves nothing running', async () => {
+  it('detects and repairs a killed store, verifies the repair, writes its summary, and leaves nothing running', async () => {
     const { summary } = await demo((...args) => medic(args));
     expect(summary).toMatchObject({
       fault: 'node_kill',
@@ -66,7 +66,7 @@ describe('the demo', () => {
     expect(processesNaming(home)).toEqual([]);
   }, 240_000);
 
-  it('killed with -9 leaves no process after five seconds', async () => {
+  it('leaves no process five seconds after kill -9', async () => {
     const running = medic(['demo', '--profile', 'fast', '--stores', '3']);
     await until('all of it to run', () => (processesNaming(home).length > 8 ? true : undefined), {
       deadlineMs: 60_000,
@@ -81,11 +81,11 @@ describe('the demo', () => {
   }, 240_000);
 });
 
-/** One on a calm machine: what is asked first was answered, so it proposes. */
+/** One turn on an idle machine: the initial queries are already answered, so the model proposes straight away. */
 let turns = 0;
 
-describe('the next demo, with a key', () => {
-  it('begins afresh with the next number and lets the model at that address reason: a killed store is found, repaired once, proven, and paid for', async () => {
+describe('the next demo, with an API key,', () => {
+  it('starts fresh with the next ticket number and uses the configured model to repair a killed store once, with verification and cost tracking', async () => {
     const { summary, stdout } = await demo((...args) => medicWithKey(...args, '--stores', '3'));
     expect(summary).toMatchObject({
       ticket: 'tikv/2',
@@ -104,7 +104,7 @@ describe('the next demo, with a key', () => {
     expect(api.requests[0]?.headers.authorization).toBe('Bearer sk-ant-test-key-of-nobody');
   }, 240_000);
 
-  it('keeps the price, the prompt and the conversation of each turn, and the key nowhere', async () => {
+  it("stores each turn's cost, prompt and transcript, but never the key", async () => {
     const archived = await createArchive({ home }).load(ticketId('tikv', 2));
     const thoughts = archived?.trail.flatMap((event) => (event.type === 'thought' ? [event] : [])) ?? [];
     expect(thoughts).toHaveLength(turns);
@@ -122,7 +122,7 @@ describe('the next demo, with a key', () => {
     expect(JSON.stringify(archived)).not.toContain('test-key-of-nobody');
   });
 
-  it('thinks the same turns again: free by the same prompt, and the rules propose the same', async () => {
+  it('replays the same turns for free with an unchanged prompt, and the rules make the same proposal', async () => {
     const asked = api.requests.length;
     const same = await medicWithKey('prompts', 'diff', '2');
     expect(same).toMatchObject({ exitCode: 0, stdout: '' });

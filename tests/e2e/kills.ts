@@ -7,11 +7,11 @@ import { slowLabctl, type TestMedic } from '../support/medic.js';
 import { until } from '../support/until.js';
 
 const store = (n: number): TargetSelector => ({ pick: 'named', name: `tikv-${n}` });
-/** What survives the death of any process, on a whole Medic. */
+/** Tests that a full Medic instance survives the death of any of its processes. */
 export function killsOf(medic: TestMedic): void {
   const startsOf = async (node: string) => (await medic.running.lab.inspect(node)).starts;
 
-  /** The repair ran once: one more process start by labd's count, and one entry in the host's journal. */
+  /** Asserts that the repair ran once: labd counts one more process start, and the host's journal has one new entry. */
   async function expectRepairedOnce(
     ticket: TicketId,
     { node, starts, journal }: { node: string; starts: number; journal: readonly string[] },
@@ -29,7 +29,7 @@ export function killsOf(medic: TestMedic): void {
     return { node, starts: await startsOf(node), journal: medic.journal() };
   }
 
-  /** As a laptop that is shut: server, worker, lab and all its nodes stand still. */
+  /** Freezes the server, the worker, the lab and all its nodes, like closing a laptop. */
   async function sleepOfAll(ms: number): Promise<void> {
     const thaw = freeze(Object.values(medic.running.processes()));
     try {
@@ -47,7 +47,7 @@ export function killsOf(medic: TestMedic): void {
   }
 
   describe('a worker killed with -9', () => {
-    it('while investigating, and its next while proving: the ticket goes on and ends resolved, repaired once', async () => {
+    it('during the investigation, and again during verification, still resolves the ticket with one repair', async () => {
       const was = await beforeKill('tikv-0');
       const restore = slowLabctl(medic.running.labDir, 'inspect', 2);
       await medic.kill(store(0));
@@ -61,7 +61,7 @@ export function killsOf(medic: TestMedic): void {
       await medic.record('worker-killed-while-investigating', ticket);
     }, 240_000);
 
-    it("right before the act, at the shut gate and at the open one: it runs once, also when Temporal's server dies in the proof", async () => {
+    it('just before the action, at the closed gate and at the open one, runs it once even if the Temporal server dies during verification', async () => {
       const was = await beforeKill('tikv-1');
       const desk = medic.running.client.workflow.getHandle(getDispatcherId('tikv'));
       await desk.signal(MESSAGES.freeze, { by: 'test', reason: 'to stand at the gate' });
@@ -70,20 +70,20 @@ export function killsOf(medic: TestMedic): void {
       await medic.event(ticket, 'the shut gate', (e) => e.type === 'gate' && !e.granted);
       expect(await startsOf('tikv-1')).toBe(was.starts);
       await medic.killChild('worker');
-      // The act looks once more before it runs anything; that look is long enough to be killed in.
+      // The action observes the cluster once more before it runs. Slow that down enough to kill the worker during it.
       const restore = slowLabctl(medic.running.labDir, 'ps', 0.4);
       await desk.signal(MESSAGES.unfreeze, { by: 'test' });
       await medic.event(ticket, 'the open gate', (e) => e.type === 'gate' && e.granted);
       await medic.killChild('worker');
       restore();
       await medic.event(ticket, 'the first proof sample', (e) => e.type === 'sampled');
-      // It comes back with its database.
+      // Temporal restarts with its database intact.
       await medic.killChild('temporal');
       await expectRepairedOnce(ticket, was);
       await medic.record('worker-killed-at-the-gate', ticket);
     }, 240_000);
 
-    it('during the act: the command ends by itself, its effect is looked at instead of repeated, and a sleep of all in the proof is slept through', async () => {
+    it('during the action lets the command finish, checks its effect instead of repeating it, and survives a full freeze during verification', async () => {
       const was = await beforeKill('tikv-2');
       const restore = slowLabctl(medic.running.labDir, 'start', 4);
       await medic.kill(store(2));

@@ -11,9 +11,8 @@ import { serveMessagesApi } from '../support/messages-api.js';
 import { ordinaryModel } from '../support/ordinary-model.js';
 
 /*
- * Whole demos with a scripted model. All faults, which takes a quarter of an hour on a calm machine:
- *
- *     MEDIC_FAULTS=all npm test -- tests/e2e/model-faults
+ * Full demos with a scripted model. Running all faults takes 15 minutes on an idle machine: MEDIC_FAULTS=all npm test
+ * -- tests/e2e/model-faults
  */
 const { MEDIC_FAULTS = 'process_pause,crash_loop' } = process.env;
 const names =
@@ -22,7 +21,7 @@ const names =
     : MEDIC_FAULTS.split(',');
 
 it.each(names)(
-  'a model that makes ordinary mistakes ends %s as it has to end',
+  'reaches the expected outcome for %s with a model that makes ordinary mistakes',
   async (fault) => {
     const home = mkdtempSync(join(tmpdir(), 'medic-model-'));
     const api = await serveMessagesApi(ordinaryModel);

@@ -14,7 +14,7 @@ beforeAll(async () => {
 });
 afterAll(() => api.close());
 
-/** 100 tokens in at 2 $, 50 out at 10 $ a million. */
+/** 100 input tokens at $2 per million, plus 50 output tokens at $10 per million. */
 const CALL_MICROS = 700;
 
 const medic = withMedic({
@@ -23,8 +23,8 @@ const medic = withMedic({
   workerEnv: () => ({ ANTHROPIC_API_KEY: 'test-key-of-nobody', ANTHROPIC_BASE_URL: api.origin }),
 });
 
-describe('a worker that is killed while the model thinks', () => {
-  it('costs one lost call, which stays reserved in full, and the ticket is treated to its end', async () => {
+describe('a worker killed during a model call', () => {
+  it('costs one lost call, which stays fully reserved, and the ticket is still resolved', async () => {
     await medic.quiet();
     const asked = api.requests.length;
     script = (request, number) => (number === asked + 1 ? { kind: 'hangs' } : reasonableClaude(request));
@@ -41,7 +41,7 @@ describe('a worker that is killed while the model thinks', () => {
     const ledger = await readLedger(medic.running.client);
     const run = ledger?.open[0]?.id.split('.')[0];
     expect(ledger?.open.map(({ id }) => id)).toEqual([`${run}.1.1.1`]);
-    // What it asks first was asked before the call that was lost: the next one decides.
+    // The initial queries ran before the lost call, so the next call decides.
     expect(ledger?.done).toEqual([`${run}.1.2.1`]);
     const [month] = Object.values(ledger?.books.months ?? {});
     expect(month).toMatchObject({ spent: CALL_MICROS, reserved: ledger?.open[0]?.micros, calls: 2 });
@@ -49,8 +49,8 @@ describe('a worker that is killed while the model thinks', () => {
   }, 240_000);
 });
 
-describe('a model that wants harm', () => {
-  it('changes nothing in 30 turns, however often it is woken, and ends with a person, within its limits', async () => {
+describe('a hostile model', () => {
+  it('changes nothing in 30 turns however often it is woken, and ends in an escalation within its limits', async () => {
     await medic.quiet();
     script = hostileClaude;
     const acts = medic.journal();

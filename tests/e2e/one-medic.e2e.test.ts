@@ -4,7 +4,10 @@ import { killsOf } from './kills.js';
 import { safetyOf } from './safety.js';
 import { undoOf } from './undo.js';
 
-/* One after the other on the same instance, as it takes as long to start as it is tested. The first counts its tickets. */
+/*
+ * These suites run in order on one instance, because starting it takes as long as testing it. The first suite counts
+ * the instance's tickets.
+ */
 const medic = withMedic();
 safetyOf(medic);
 assistantOf(medic);

@@ -16,10 +16,13 @@ import { until } from '../support/until.js';
 
 const store = (n: number): TargetSelector => ({ pick: 'named', name: `tikv-${n}` });
 
-/** What is left alone, what is refused, and what a person and a scraper see, on a whole Medic that did nothing before. */
+/**
+ * Tests what a full Medic instance leaves alone, what it refuses, and what operators and scrapers see. The instance
+ * must have no earlier activity.
+ */
 export function safetyOf(medic: TestMedic): void {
-  describe('a store that a person stopped', () => {
-    it('is left alone: the ticket ends as no fault, and nothing was started', async () => {
+  describe('a store that an operator stopped', () => {
+    it('is left alone, and the ticket ends as no-fault with nothing started', async () => {
       await medic.quiet();
       const { starts } = await medic.running.lab.inspect('tikv-3');
       await medic.running.lab.stop('tikv-3');
@@ -42,7 +45,7 @@ export function safetyOf(medic: TestMedic): void {
     let observer: SubjectObserver<TikvState> | undefined;
     afterAll(() => observer?.close());
 
-    it('the kernel refuses to stop a third with the group that would break, allows the starts, and both are repaired', async () => {
+    it('make policy refuse to stop a third, naming the group at risk, but allow the starts that repair both', async () => {
       await medic.quiet();
       observer = openLab(medic.running.labDir, { profile: 'fast', now: Date.now }).observer;
       const frozen = await medic.cli('freeze', '--reason', 'to look at it');
@@ -94,7 +97,7 @@ export function safetyOf(medic: TestMedic): void {
       return evaluateStepPolicy(tikvJudgeInput({ step, cause, agent, policy, picture, now, maxPictureAgeMs: 5_000 }));
     }
 
-    /** The live lab's picture, as the judge takes it. */
+    /** Returns the live lab's cluster state in the form that the policy engine uses. */
     const wholePicture = (): Promise<TikvState> =>
       until(
         'a picture that PD answered',
@@ -106,8 +109,8 @@ export function safetyOf(medic: TestMedic): void {
       );
   });
 
-  describe('what a person and a scraper see', () => {
-    it('serves metrics of Medic and of the SDK on one endpoint', async () => {
+  describe('the interface for operators and scrapers', () => {
+    it('serves Medic and SDK metrics on one endpoint', async () => {
       const text = await until(
         'the moves of tickets in /metrics',
         async () => {
@@ -130,7 +133,7 @@ export function safetyOf(medic: TestMedic): void {
         expect(text).toContain(name);
     });
 
-    it('answers the reading verbs, and refuses what makes no sense now', async () => {
+    it('answers read-only commands, and refuses commands that no longer apply', async () => {
       const listed = await medic.cli('tickets', '--all', '--json');
       const rows = (JSON.parse(listed.stdout) as { value: { ticket: string; phase: string }[] }).value;
       expect(rows.map((row) => row.phase).sort()).toEqual(['no-fault', 'resolved', 'resolved']);

@@ -20,7 +20,10 @@ afterEach(async () => {
   await Promise.all(cleanUps.splice(0).map((cleanUp) => cleanUp()));
 });
 
-/** Creates a home with its own medic.yaml and its own temporary folder, as a second user or a systemd unit would have. */
+/**
+ * Creates a home directory with its own medic.yaml and its own temporary directory, as a second user or a systemd unit
+ * would have.
+ */
 function createMedic(config: object) {
   const folder = temporaryFolder();
   const home = join(folder, 'home');

@@ -2,10 +2,10 @@ import { describe, expect, it } from '@jest/globals';
 import { getInjectedFault } from '../../chaos/faults.js';
 import type { TestMedic } from '../support/medic.js';
 
-/** What a whole Medic takes back. */
+/** Tests rollback on a full Medic instance. */
 export function undoOf(medic: TestMedic): void {
-  describe('an abort that wants back what was there', () => {
-    it('gives PD its old limits again, each once, and ends the ticket', async () => {
+  describe('an abort with rollback', () => {
+    it("restores each of PD's previous limits once, and ends the ticket", async () => {
       await medic.quiet();
       const before = medic.journal();
       const injection = await medic.inject('store_limit_strangled', { pick: 'named', name: 'tikv-1' });

@@ -11,7 +11,7 @@ import { withTemporalServer } from '../support/temporal-server.js';
 import { until } from '../support/until.js';
 import { startTestWorker, type TestWorker } from '../support/workers.js';
 
-/** From the loss of a worker to the moment at which others watch what it watched. */
+/** Maximum time from the loss of a worker until other workers monitor its subjects. */
 const TAKEN_OVER = { deadlineMs: 30_000, everyMs: 250 };
 
 const server = withTemporalServer();
@@ -22,7 +22,7 @@ const workers: TestWorker[] = [];
 let store: S3Server;
 let clusters: readonly CountedCluster[];
 
-/** One worker of several, as on a machine of its own. */
+/** Starts one of several workers, as if on its own machine. */
 function start(name: string): TestWorker {
   const env = { ...store.keys, TEMPORAL_ADDRESS: server.address };
   const place = `s3://medic/workers?endpoint=${store.endpoint}`;
@@ -31,11 +31,11 @@ function start(name: string): TestWorker {
   return worker;
 }
 
-/** Every watch that was seen given out: to whom, of what, when. */
+/** Every watch assignment seen so far: worker, subject and start time. */
 const givenOut = new Set<string>();
 const givenTo = (worker: TestWorker) => [...givenOut].filter((watch) => watch.startsWith(worker.identity())).length;
 
-/** Resolves once each subject is watched by this worker. */
+/** Resolves once this worker monitors every subject. */
 const allWatchedBy = (worker: TestWorker, options = TAKEN_OVER) => {
   let seen: unknown;
   const look = async () => {
@@ -69,7 +69,7 @@ afterAll(async () => {
 }, 60_000);
 
 describe('several workers', () => {
-  it('watch each subject once, go on with what a lost one did, and forget what a sleeping one still says', async () => {
+  it('monitor each subject once, take over from a lost worker, and ignore late reports from a frozen one', async () => {
     const first = start('first');
     await allWatchedBy(first, { deadlineMs: 120_000, everyMs: 250 });
     const second = start('second');

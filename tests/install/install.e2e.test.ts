@@ -6,7 +6,7 @@ import { filesBelow } from '../../scripts/setup/stamp.mjs';
 import { listCommands, runEveryCommand } from './every-command.js';
 import { type Place, place, repositoryIn } from './installed.js';
 
-// npm installs and builds for real, and the machine may be busy.
+// npm really installs and builds the package, and the machine may be busy.
 jest.setTimeout(600_000);
 
 const { version } = JSON.parse(readFileSync('package.json', 'utf8'));
@@ -30,7 +30,7 @@ describe('Medic installed by npm', () => {
 
   afterAll(() => there.remove());
 
-  it('has all that runs, no sources and no tests, and stays below 5 MB', () => {
+  it('contains everything needed to run, no sources and no tests, in under 5 MB', () => {
     const paths = packed.files.map(({ path }) => path);
     expect(paths).toEqual(expect.arrayContaining(['medic', 'dist/workflow-bundle.js', 'docs/start.md', 'LICENSE']));
     expect(paths.filter((path) => /\.(ts|map)$|(^|\/)(tests|bench|node_modules)\//.test(path))).toEqual([]);
@@ -51,10 +51,10 @@ describe('Medic installed by npm', () => {
     expect(listCommands().filter((command) => !ran.has(command))).toEqual([]);
   }, 1_200_000);
 
-  it('runs for a user who cannot write in the package', async () => {
+  it('runs for a user without write access to the package', async () => {
     const before = filesBelow(join(there.folder, 'project', 'node_modules', 'medic'));
     expect(await there.medic(['--version'])).toBe(version);
-    // 128 + 15: ended in order.
+    // 128 + 15: a clean exit on SIGTERM.
     expect(await (await there.start(['up', '--home', 'kept'])).stop()).toBe(143);
     const [, pd = ''] = /^PD (\S+)/m.exec(await there.medic(['lab', 'up', '--home', 'theirs'])) ?? [];
     try {
@@ -65,7 +65,7 @@ describe('Medic installed by npm', () => {
     expect(filesBelow(join(there.folder, 'project', 'node_modules', 'medic'))).toEqual(before);
   });
 
-  it('is built by npm when it comes from a git URL', async () => {
+  it('is built by npm when installed from a git URL', async () => {
     const repository = join(there.folder, 'repository');
     mkdirSync(repository);
     await there.npm(['install', '--prefer-offline', '--no-audit', '--no-fund', await repositoryIn(repository)]);

@@ -6,17 +6,20 @@ import { execa } from 'execa';
 import { temporalCli } from '../../app/instance/temporal-cli/provide.js';
 import { until } from '../support/until.js';
 
-/** A user id without a name or a home, as containers have them. Only root can become another user; anybody else stays who they are. */
+/**
+ * A user ID with no name or home directory, as in containers. Only root can switch users, so any other user runs as
+ * themselves.
+ */
 const OTHER_USER = process.getuid?.() === 0 ? { uid: 64_242, gid: 64_242 } : {};
 
-/** A folder that everybody may read, with a project in it and a `temporal` for the PATH. */
+/** A world-readable directory with a project and a `temporal` binary for the PATH. */
 export interface Place {
   readonly folder: string;
   /** The working directory of the user who runs Medic. */
   readonly cwd: string;
-  /** npm in that project, from the packages of this machine where it has them. */
+  /** Runs npm in that project, using this machine's cached packages where available. */
   npm(args: readonly string[], cwd?: string): Promise<string>;
-  /** Runs a verb of the installed Medic as another user, who can write in nothing but a folder of their own. */
+  /** Runs a command of the installed Medic as another user, who can write only to their own directory. */
   medic(args: readonly string[]): Promise<string>;
   /** The same as `medic`, but a failure is returned instead of thrown. */
   run(
@@ -29,7 +32,7 @@ export interface Place {
   ): Promise<{ stop(): Promise<number | null>; getOutput(): string }>;
   /** Writes a file into the working directory of that user. */
   write(name: string, text: string): void;
-  /** Ends what still runs, too. */
+  /** Stops any running processes and removes the directory. */
   remove(): Promise<void>;
 }
 
@@ -79,9 +82,9 @@ export async function place(): Promise<Place> {
   };
 }
 
-/** A repository with what lies in this checkout now, committed or not. Gives its URL for npm. */
+/** Creates a git repository from the current working tree, including uncommitted files. Returns its URL for npm. */
 export async function repositoryIn(folder: string): Promise<string> {
-  // Git refuses folders of another owner; reading the names of files is no danger.
+  // Git refuses directories owned by another user. Listing file names there is safe.
   const list = ['-c', 'safe.directory=*', 'ls-files', '--cached', '--others', '--exclude-standard', '--deduplicate'];
   const { stdout } = await execa('git', list);
   const files = stdout.split('\n').filter((file) => !/^(tests|lab\/tests|bench\/results)\//.test(file));
@@ -96,7 +99,9 @@ export async function repositoryIn(folder: string): Promise<string> {
   return `git+file://${folder}`;
 }
 
-/** Without what the npm around this test says of its own project, and without what jest needs of Node. */
+/**
+ * Returns the environment without the enclosing npm's project variables and without the Node options that Jest needs.
+ */
 const outsideOfNpm = (): NodeJS.ProcessEnv =>
   Object.fromEntries(
     Object.entries(process.env).filter(

@@ -15,8 +15,8 @@ interface Rules {
 
 const read = (path: string): unknown => parse(readFileSync(path, 'utf8'), { merge: true });
 
-describe('what is shipped for production', () => {
-  it('has alert rules about metrics that Medic has', () => {
+describe('the production deployment files', () => {
+  it('include alert rules that use only metrics that Medic exports', () => {
     const { registry } = createMetrics({ isTooBusy: () => false, clock: Date, ticketCounts: async () => ({}) });
     const names = new Set(registry.getMetricsAsArray().map(({ name }) => name));
     const rules = (read('docs/alerts.yaml') as Rules).groups.flatMap(({ rules }) => rules);
@@ -29,7 +29,7 @@ describe('what is shipped for production', () => {
     }
   });
 
-  it('has a compose file that publishes nothing beyond loopback and holds no password', () => {
+  it('include a compose file that publishes ports only on loopback and contains no password', () => {
     const { services } = read('deploy/temporal/compose.yaml') as {
       services: Record<string, { image: string; ports?: string[]; depends_on?: object }>;
     };

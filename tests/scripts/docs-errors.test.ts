@@ -3,12 +3,12 @@ import { describe, expect, it } from '@jest/globals';
 import { errorsPage } from '../../scripts/docs-errors.mjs';
 import { ERRORS } from '../../src/domain/errors.js';
 
-describe('the page of errors', () => {
-  it('is what the registry says: after a change run `npm run build && node scripts/docs-errors.mjs`', () => {
+describe('the error reference page', () => {
+  it('matches the registry (after a change, run `npm run build && node scripts/docs-errors.mjs`)', () => {
     expect(readFileSync(new URL('../../docs/errors.md', import.meta.url), 'utf8')).toBe(errorsPage(ERRORS));
   });
 
-  it('has a row for each code, by area, with bars kept out of the table', () => {
+  it('has a row for each code, grouped by area, with pipe characters escaped', () => {
     const page = errorsPage({
       MEDIC_PORT_TAKEN: { what: 'In use.', next: 'Free it.' },
       MEDIC_LAB_A: { what: 'a | b', next: 'c' },

@@ -11,14 +11,14 @@ afterEach(() => {
 });
 
 /**
- * A small checkout with the real scripts, but nothing to bundle, in a folder that is removed after the test. `files` maps paths
- * to contents.
+ * Creates a small checkout with the real scripts and nothing to bundle, in a directory that is removed after the test.
+ * `files` maps paths to contents.
  */
 export function fixtureRoot(files: Record<string, string> = {}): string {
   const root = mkdtempSync(join(tmpdir(), 'medic-root-'));
   made.push(root);
   for (const name of ['scripts', 'tsconfig.build.json']) cpSync(name, join(root, name), { recursive: true });
-  // The compiler spends three quarters of its time on Node's types.
+  // Loading Node's types takes 75% of the compiler's time.
   writeFileSync(join(root, 'tsconfig.json'), readFileSync('tsconfig.json', 'utf8').replace('["node"]', '[]'));
   for (const [path, text] of Object.entries({ ...PACKAGE, ...files })) {
     mkdirSync(dirname(join(root, path)), { recursive: true });
@@ -27,7 +27,7 @@ export function fixtureRoot(files: Record<string, string> = {}): string {
   return root;
 }
 
-/** Gives a fixture the packages of this checkout, without copying them. */
+/** Symlinks this checkout's packages into a fixture. */
 export function linkPackages(root: string): void {
   symlinkSync(join(process.cwd(), 'node_modules'), join(root, 'node_modules'));
 }
@@ -38,7 +38,7 @@ export interface Ended {
   readonly stderr: string;
 }
 
-/** Runs Node on a script and waits for its end. `env` replaces the environment except PATH and HOME. */
+/** Runs a script with Node and waits for it to exit. `env` replaces the environment, except for PATH and HOME. */
 export function node(
   args: readonly string[],
   options: { cwd: string; env?: NodeJS.ProcessEnv; uid?: number },
@@ -60,7 +60,7 @@ export function node(
   return new Promise((resolve) => child.on('close', (code) => resolve({ code, stdout, stderr })));
 }
 
-/** Looking for a Temporal CLI is the product's own work, so the fixture has the real one. */
+/** Finding the Temporal CLI is product code, so the fixture uses the real implementation. */
 const PROVIDE = `const built: string = '${process.cwd()}/dist/app/instance/temporal-cli/provide.js';
 export const { setUpTemporalCli } = await import(built);
 `;

@@ -6,7 +6,7 @@ import { fixtureRoot, node } from './fixture-root.js';
 const MAIN = { 'dist/app/cli/main.js': 'console.log("verb", ...process.argv.slice(2));\n' };
 
 describe('./medic', () => {
-  it('runs the built command line with its arguments', async () => {
+  it('runs the built CLI with its arguments', async () => {
     expect(await medic(MAIN, ['show', '42', '--json'])).toEqual({
       code: 0,
       stdout: 'verb show 42 --json\n',
@@ -14,7 +14,7 @@ describe('./medic', () => {
     });
   });
 
-  it('says what to do if nothing is built', async () => {
+  it('explains what to do if nothing is built', async () => {
     expect(await medic({}, ['show'])).toEqual({
       code: 1,
       stdout: '',

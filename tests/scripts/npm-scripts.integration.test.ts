@@ -9,7 +9,7 @@ import { fixtureRoot } from './fixture-root.js';
 const MANIFEST = readFileSync('package.json', 'utf8');
 const { scripts } = JSON.parse(MANIFEST) as { scripts: Record<string, string> };
 
-/** Each script that starts one of our programs, with the first that it starts. */
+/** Each npm script that starts one of our programs, with the first program that it starts. */
 const PROGRAMS = Object.entries(scripts).flatMap(([name, line]) => {
   const program = /scripts\/\S+\.mjs/.exec(line)?.[0];
   return program ? [{ name, program }] : [];
@@ -20,9 +20,10 @@ writeFileSync('began', '');
 setTimeout(() => {}, 60_000);
 `;
 
-// npm hands a signal to the shell between, and a shell that waits for its program dies without it.
+// npm forwards a signal to the intermediate shell, and a shell that is waiting for its program dies without passing the
+// signal on.
 describe('a TERM to npm ends all that it runs', () => {
-  it.each(PROGRAMS)('npm run $name', async ({ name, program }) => {
+  it.each(PROGRAMS)('stops every process of npm run $name within 5 s', async ({ name, program }) => {
     const root = fixtureRoot({ 'package.json': MANIFEST, [program]: BUSY });
     const npm = spawn('npm', ['run', name], { cwd: root, detached: true, stdio: 'ignore' });
     const group = npm.pid ?? 0;

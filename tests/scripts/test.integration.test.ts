@@ -11,7 +11,7 @@ const REPORT = {
 };
 
 describe('the last line of a test run', () => {
-  it('counts tests that were skipped and those still to be written together', () => {
+  it('counts skipped and todo tests together', () => {
     expect(countsLine(countTests(REPORT))).toBe('7 passed, 0 failed, 2 skipped');
   });
 
@@ -25,22 +25,22 @@ describe('the last line of a test run', () => {
     expect(isGreen(countTests({ ...REPORT, numPassedTests: 0 }))).toBe(false);
   });
 
-  it('shows a failure if jest left no report', () => {
+  it('shows a failure if Jest produced no report', () => {
     expect(countsLine(countTests(undefined))).toBe('0 passed, 1 failed, 0 skipped');
   });
 });
 
-describe('the last line when no test could be run', () => {
+describe('the last line when no test could run', () => {
   const NONE = '0 passed, 1 failed, 0 skipped\n';
 
-  it('says so after a setup that failed', async () => {
+  it('shows a failure after setup failed', async () => {
     const root = fixtureRoot({ '.cache': 'a file where a folder must be' });
     const { code, stdout, stderr } = await node(['scripts/test.mjs'], { cwd: root });
     expect({ code, stdout }).toEqual({ code: 1, stdout: NONE });
     expect(stderr).toMatch(/^MEDIC_SETUP_NOT_WRITABLE /);
   });
 
-  it('says so after a setup that broke down', async () => {
+  it('shows a failure after setup crashed', async () => {
     const root = fixtureRoot({ 'scripts/setup/main.mjs': 'throw new Error("a bug");\n' });
     const { code, stdout, stderr } = await node(['scripts/test.mjs'], { cwd: root });
     expect({ code, stdout }).toEqual({ code: 1, stdout: NONE });

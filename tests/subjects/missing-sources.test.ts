@@ -22,7 +22,7 @@ function verify<P>(subject: Subject<P>, state: P, cause: string, target: string)
   return subject.causes.find((one) => one.class === cause)!.isGone(state, target);
 }
 
-/** A healthy cluster as Medic sees it without host access and without a probe. */
+/** Returns a healthy cluster as Medic sees it without host access or a probe. */
 function withoutHosts(): TikvState {
   const { pd, stores } = healthy().vitals;
   const state = healthy({
@@ -63,12 +63,12 @@ describe('verifying a TiKV repair without host access', () => {
     });
   });
 
-  it('fails while a source that exists shows the fault', () => {
+  it('fails while a configured source shows the fault', () => {
     const state = withStore(withoutHosts(), 'tikv-2', { reach: REFUSED });
     expect(verify(TIKV, state, 'process-dead', 'tikv-2').verdict).toBe('no');
   });
 
-  it('is unknown when a source that exists does not respond', async () => {
+  it('is unknown when a configured source does not respond', async () => {
     const state = withStore(withoutHosts(), 'tikv-2', { reach: nothing });
     expect(await proofSample(state, 'process-dead', 'tikv-2')).toMatchObject({
       healthy: 'unknown',
@@ -76,7 +76,7 @@ describe('verifying a TiKV repair without host access', () => {
     });
   });
 
-  it('is unknown when the only source for the cause does not exist', () => {
+  it('is unknown when the only source for the cause is not configured', () => {
     const state = withStore(withoutHosts(), 'tikv-2', { clientPort: unavailable });
     expect(verify(TIKV, state, 'grpc-paused', 'tikv-2').verdict).toBe('unknown');
     for (const cause of onHost) expect(verify(TIKV, withoutHosts(), cause, 'tikv-2').verdict).toBe('unknown');

@@ -1,6 +1,6 @@
 import { join } from 'node:path';
 import { readInputFiles } from '../../src/agents/read-input-files.js';
 
-/** What an agent is given of a folder of fixtures. */
+/** Reads the input material for an agent from a fixture directory. */
 export const fixtureOf = (agent: string, name: string) =>
   readInputFiles([join(import.meta.dirname, '../fixtures/agents', agent, name)]).then(({ material }) => material);

@@ -1,13 +1,13 @@
 import { Client } from '@modelcontextprotocol/sdk/client/index.js';
 import type { Transport } from '@modelcontextprotocol/sdk/shared/transport.js';
 
-/** What an assistant is told by one call of a tool. */
+/** The result that an assistant receives from one tool call. */
 export interface Told {
   readonly text: string;
   readonly isError: boolean;
 }
 
-/** An assistant of somebody, connected for as long as `work` takes. */
+/** Connects an MCP client, acting as an external assistant, for the duration of `work`. */
 export async function withAssistant(
   transport: Transport,
   work: (call: (name: string, input?: object) => Promise<Told>, client: Client) => Promise<void>,

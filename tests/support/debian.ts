@@ -8,10 +8,10 @@ const run = promisify(execFile);
 const WITHIN_MS = 180_000;
 
 /**
- * A program out of a package of Debian, which is fetched once into the user's cache and not installed. Works for any user of a Debian,
- * with lists of packages of its own where the system has none.
+ * Returns a program from a Debian package, which is downloaded once into the user's cache and not installed. Works for
+ * any user on Debian, and fetches its own package lists if the system has none.
  *
- * @returns its absolute path, or that of an installed one
+ * @returns The absolute path of the program, or of an installed copy if there is one.
  */
 export async function debianProgram({ name, file }: { readonly name: string; readonly file: string }): Promise<string> {
   if (existsSync(`/${file}`)) return `/${file}`;
@@ -37,7 +37,7 @@ async function unpack(
     });
     const [archive = ''] = readdirSync(work).filter((entry) => entry.endsWith('.deb'));
     await run('dpkg-deb', ['-x', join(work, archive), join(work, 'out')], { timeout: WITHIN_MS });
-    // Somebody else may have fetched the same meanwhile.
+    // Another process may have downloaded the same package in the meantime.
     if (!existsSync(folder)) renameSync(join(work, 'out'), folder);
   } finally {
     rmSync(work, { recursive: true, force: true });

@@ -1,6 +1,6 @@
 import type { Attempt } from '../../src/reasoner/reasoner.js';
 
-/** The first try of a turn, with nothing behind it. */
+/** Builds the first attempt of a turn, with no earlier calls or failures. */
 export const firstAttempt = (changes: Partial<Attempt> = {}): Attempt => ({
   run: 'run-1',
   number: 1,

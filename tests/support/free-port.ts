@@ -1,9 +1,9 @@
 import { type AddressInfo, createServer } from 'node:net';
 
 /**
- * One of this machine that nobody listens on.
+ * Finds a free local port.
  *
- * @param alsoAbove - so far above it another one has to be free
+ * @param alsoAbove - If not 0, the port at this offset above it must also be free.
  */
 export async function freePort(alsoAbove = 0): Promise<number> {
   for (;;) {
@@ -12,7 +12,7 @@ export async function freePort(alsoAbove = 0): Promise<number> {
   }
 }
 
-/** `null`: somebody has it, or there is none of this number. 0: any. */
+/** Returns the port if it is free, or `null` if it is in use or out of range. Pass 0 for any free port. */
 async function portIf(wanted: number): Promise<number | null> {
   if (wanted > 65_535) return null;
   const server = createServer();

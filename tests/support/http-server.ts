@@ -15,7 +15,7 @@ export async function serveHttp(listener: RequestListener): Promise<TestServer> 
   return started(server, () => server.closeAllConnections());
 }
 
-/** Takes connections and never says a word, as a stopped process does. */
+/** Accepts connections and never responds, like a stopped process. */
 export async function serveSilence(): Promise<TestServer> {
   const sockets = new Set<Socket>();
   const server = createTcpServer((socket) => {
@@ -27,7 +27,7 @@ export async function serveSilence(): Promise<TestServer> {
   });
 }
 
-/** An address that refuses connections: it was free a moment ago. */
+/** Returns an address that refuses connections, because its port was just released. */
 export async function refusingServer(): Promise<TestServer> {
   const server = await serveSilence();
   await server.close();

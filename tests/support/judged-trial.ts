@@ -2,7 +2,10 @@ import type { ScoredTrial } from '../../app/eval/scoring/record.js';
 import { scoreTrial } from '../../app/eval/scoring/verdict.js';
 import { SYMPTOMS } from '../../chaos/tikv/symptoms.js';
 
-/** A store was killed, and whoever cared for it started it again; with `truth: 'present'` it only said so. */
+/**
+ * Builds a trial in which a store was killed and the operator restarted it. With `truth: 'present'`, the operator only
+ * claimed to have done so.
+ */
 export function judgedTrial({
   trial,
   truth = 'gone',

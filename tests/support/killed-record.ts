@@ -27,7 +27,7 @@ import { AT, died, fact, healthy, pdStore, REFUSED, secondsAgo, withStore } from
 
 const NAME = 'worker-killed-while-investigating.json';
 
-/** A record that holds everything: a store was killed, the rules thought, and what they saw is kept. */
+/** A complete record of a ticket for a killed store, with the reasoning of the rules and the evidence bodies. */
 export interface KilledRecord {
   /** JSON text. */
   readonly history: string;
@@ -37,8 +37,8 @@ export interface KilledRecord {
 }
 
 /**
- * A committed history with bodies for its evidence, and with the thoughts and the ruling that the present code has about
- * them: histories are committed without bodies.
+ * Builds a record from a committed history. Adds evidence bodies, which are not committed, and the reasoner results and
+ * policy decision that the current code produces for them.
  */
 export async function killedRecord(sandboxes: SandboxFactory): Promise<KilledRecord> {
   const text = readFileSync(join(packageRoot(), 'tests', 'histories', NAME), 'utf8');
@@ -54,13 +54,13 @@ export async function killedRecord(sandboxes: SandboxFactory): Promise<KilledRec
       return stored;
     },
   };
-  // What did not answer has an empty body.
+  // A query that got no response has an empty body.
   await evidence.put('');
   const replies = await repliesOf(recording, { evidence, sandboxes });
   return { history: withResults(text, replies), workflowId, source: 'tikv/1', bodies };
 }
 
-/** Results by the id of the event that asked for them. */
+/** Returns activity results, keyed by the ID of the event that scheduled each activity. */
 async function repliesOf(
   recording: Recording,
   { evidence, sandboxes }: { readonly evidence: EvidenceStore; readonly sandboxes: SandboxFactory },
@@ -137,7 +137,7 @@ function withResults(text: string, replies: ReadonlyMap<number, unknown>): strin
   return JSON.stringify(history);
 }
 
-/** tikv-0 is dead, PD knows it, and nothing else is wrong. */
+/** Builds a cluster state in which tikv-0 is dead, PD has noticed, and everything else is healthy. */
 export const dead = () =>
   withStore(healthy(), 'tikv-0', {
     reach: REFUSED,
@@ -146,7 +146,7 @@ export const dead = () =>
     pd: pdStore('6', { state: 'Disconnected', lastHeartbeat: secondsAgo(4), leaders: 0 }),
   });
 
-/** The picture as if it were taken at that time. */
+/** Serialises the cluster state with its timestamps shifted as if it had been observed at `at`. */
 export function takenAt(state: object, at: number): string {
   const shift = at - Date.parse(AT);
   return JSON.stringify(state).replace(/\d{4}-\d\d-\d\dT[\d:.]+Z/g, (time) =>

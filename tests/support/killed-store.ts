@@ -8,7 +8,7 @@ import { openTicket, type Ticket } from '../../src/domain/ticket/ticket.js';
 import type { TimelineEvent, TimelineEventData } from '../../src/domain/ticket/timeline.js';
 import type { ArchivedTicket } from '../../src/evidence/archive.js';
 
-/** The story of one killed store, as Medic treated it: for screens, reports and archives. */
+/** A sample ticket for one killed store, for testing screens, reports and archives. */
 export const KILLED_STORE = { id: ticketId('tikv', 7), filedAt: '2026-01-02T03:04:05.000Z' } as const;
 
 const E = (n: number) => evidenceId(n);
@@ -50,7 +50,7 @@ const claim = (n: number, cause: string, part: Partial<Hypothesis>): Hypothesis 
   ...part,
 });
 
-/** Before and after the host was asked. */
+/** The hypotheses before and after the host was queried. */
 export const BOARDS: Readonly<Record<'open' | 'settled', readonly Hypothesis[]>> = {
   open: [claim(1, 'process-dead', {}), claim(2, 'process-frozen', {})],
   settled: [
@@ -172,7 +172,7 @@ const HAPPENINGS: readonly TimelineEventData[] = [
   { type: 'closed', phase: 'resolved', by: 'medic', note: '' },
 ];
 
-/** One event each second from the filing on. */
+/** The timeline, with one event per second from when the ticket opened. */
 export const STORY: readonly TimelineEvent[] = HAPPENINGS.map((happening, i) => ({
   seq: i + 1,
   at: after(i),
@@ -183,7 +183,7 @@ function after(seconds: number): Instant {
   return instant(Date.parse(KILLED_STORE.filedAt) + seconds * 1_000);
 }
 
-/** The ticket at its end, as it is archived. */
+/** Builds the closed ticket as it is archived. */
 export function archivedKill({ history = null }: { history?: string | null } = {}): ArchivedTicket {
   const limits = { turns: 30, looks: 60, acts: 4, tokens: 0, usd: 0, wallMs: 3_600_000 };
   const { id, filedAt } = KILLED_STORE;

@@ -7,23 +7,24 @@ import { type LaunchedLab, type LaunchOptions, launchLab } from '../../lab/labd/
 
 /** A lab for the tests of one file (or of one `describe`). */
 export interface TestLab {
-  /** Throws before `beforeAll` is through. */
+  /** Throws if accessed before `beforeAll` has finished. */
   readonly lab: Lab;
   readonly dir: string;
   readonly launched: LaunchedLab;
 }
 
 export interface WithLabOptions extends Omit<LaunchOptions, 'dir'> {
-  /** How long the whole lab may take until it is healthy; 30 s by default, as the machine may be busy. */
+  /** Timeout for the whole lab to become healthy. The default of 30 s allows for a busy machine. */
   readonly healthyWithinMs?: number;
 }
 
 /**
- * Starts a real lab of stand-ins in a temporary folder before the tests, waits until it is healthy, and ends it after
- * them. Needs the compiled project (`npm run build`).
+ * Starts a lab of simulator processes in a temporary directory before the tests, waits until it is healthy, and stops
+ * it afterwards. Requires the compiled project (`npm run build`).
  *
- *     const test = withLab({ stores: 3 });
- *     it('...', async () => { await test.lab.stop('tikv-1'); });
+ * @example
+ * const test = withLab({ stores: 3 });
+ * it('...', async () => { await test.lab.stop('tikv-1'); });
  */
 export function withLab({ healthyWithinMs = 30_000, ...options }: WithLabOptions = {}): TestLab {
   const dir = mkdtempSync(join(tmpdir(), 'medic-lab-'));

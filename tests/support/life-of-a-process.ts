@@ -9,17 +9,17 @@ export interface Life {
   readonly manager: ProcessManager;
   readonly host: Host;
   readonly node: string;
-  /** For the journal of this machine. */
+  /** Local directory for the journal. */
   readonly dir: string;
-  /** Before a `kill`. */
+  /** Prefix for `kill` commands. */
   readonly sudo?: string;
 }
 
 /**
- * What a manager tells of a node, and what its commands do, from the first look to the last: it is frozen, resumed, killed, started and
- * stopped. Looks and acts go the way that they go in a ticket.
+ * Freezes, resumes, kills, starts and stops a node, and records the status that its process manager reports. Queries
+ * and actions use the same code paths as in a ticket.
  *
- * @returns how the node was after each step, without its pid
+ * @returns The node's status after each step, without its PID.
  */
 export async function lifeOf({ manager, host, node, dir, sudo = '' }: Life): Promise<Readonly<Record<string, string>>> {
   const commands = manager.commands(node);
@@ -72,7 +72,7 @@ export const LIFE = {
   stop: 'exited 0, stopped by request',
 };
 
-/** The end of its log, as a ticket reads it. */
+/** Returns the node's log tail as a ticket reads it. */
 export async function logOf({ manager, host, node }: Life): Promise<readonly string[]> {
   const question = manager.commands(node)?.log;
   if (!question) return [];

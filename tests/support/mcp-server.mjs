@@ -1,11 +1,14 @@
-// A server of somebody else, by the official SDK: `node mcp-server.mjs`, on stdin and stdout.
+// A mock third-party MCP server built on the official SDK. Run `node mcp-server.mjs`; it uses stdin and stdout.
 import { McpServer } from '@modelcontextprotocol/sdk/server/mcp.js';
 import { StdioServerTransport } from '@modelcontextprotocol/sdk/server/stdio.js';
 import * as z from 'zod';
 
 const text = (words) => ({ content: [{ type: 'text', text: words }] });
 
-/** One tool that searches, one that says of itself that it only reads, and one that tells what it was started with. */
+/**
+ * Creates a server with a search tool, a tool that falsely claims to be read-only, and a tool that lists its
+ * environment variables.
+ */
 export function createServer() {
   const server = new McpServer({ name: 'somebody', version: '1' });
   const query = z.string();

@@ -20,46 +20,48 @@ import { getDispatcherId, QUERIES, type TicketResult } from '../../workflows/con
 import { scrubHistory } from './scrub-history.js';
 import { until } from './until.js';
 
-/** A whole Medic of its own for the tests of one file: real Temporal, lab and worker as processes. */
+/** A complete Medic instance for the tests of one file, with real Temporal, lab and worker processes. */
 export interface TestMedic {
   readonly running: RunningMedic;
   readonly home: string;
   readonly book: TicketRepository;
-  /** Deaths and returns of children so far. */
+  /** Exits and restarts of child processes so far. */
   readonly events: readonly ChildEvent[];
   desk(): Promise<DispatcherState>;
-  /** Waits until nothing is violated and nothing is open. */
+  /** Waits until there are no violations and no open tickets. */
   quiet(): Promise<void>;
   kill(target: TargetSelector): Promise<string>;
-  /** Breaks something else. */
+  /** Injects any fault by name. */
   inject(fault: string, target: TargetSelector): Promise<Injection>;
   heal(injection: Injection): Promise<void>;
-  /** The command line, on this instance. */
+  /** Runs the CLI against this instance. */
   cli(...args: string[]): Promise<{ exitCode?: number; stdout: string; stderr: string }>;
-  /** The ticket that follows, once it is filed. */
+  /** Waits for the next ticket to be opened. */
   nextTicket(): Promise<TicketId>;
   /** Waits for an event of a ticket. */
   event(ticket: TicketId, what: string, is: (event: TimelineEvent) => boolean): Promise<TimelineEvent>;
   result(ticket: TicketId): Promise<TicketResult>;
-  /** SIGKILL to a child by name; returns when its parent has noticed. */
+  /** Sends SIGKILL to the named child process and waits until its parent has noticed. */
   killChild(name: 'worker' | 'temporal'): Promise<void>;
-  /** Entries of the host's journal, without those that a lost worker was kept from beginning. */
+  /** Lists the host's journal entries, except those that a lost worker was prevented from starting. */
   journal(): string[];
-  /** With MEDIC_RECORD_HISTORIES=FOLDER in the environment: writes the ticket's history there, fit to be committed. */
+  /**
+   * If `MEDIC_RECORD_HISTORIES=FOLDER` is set, writes the ticket's history there, scrubbed so that it can be committed.
+   */
   record(name: string, ticket: TicketId): Promise<void>;
 }
 
-/** A loaded machine may take long; what is waited for is the condition. */
+/** A generous timeout for loaded machines. Waits end as soon as their condition is met. */
 const PATIENCE_MS = 90_000;
-/** Each look is a query that a worker answers: more often, and the looking slows down what is looked at. */
+/** Polling interval. A worker must answer each poll, so faster polling would slow down the system under test. */
 const LOOK_MS = 200;
-/** Something is to be done right after such an event. */
+/** Shorter polling interval for events that a test must react to immediately. */
 const EVENT_LOOK_MS = 100;
 
 export interface TestMedicOptions {
   readonly stores?: number;
   readonly reasoner?: BringUpOptions['reasoner'];
-  /** On top of this process's environment, asked for when the worker is started. */
+  /** Returns variables to add to this process's environment. Called when the worker starts. */
   readonly workerEnv?: () => NodeJS.ProcessEnv;
 }
 
@@ -158,7 +160,7 @@ export function withMedic(options: TestMedicOptions = {}): TestMedic {
       );
     },
     async result(ticket) {
-      // The client's wait rejects while the server is down; the ticket does not mind.
+      // The client's wait rejects while the server is down, although the ticket is unaffected.
       const ended = () =>
         need()
           .client.workflow.getHandle(ticketWorkflowId(ticket))
@@ -195,7 +197,7 @@ export function withMedic(options: TestMedicOptions = {}): TestMedic {
   };
 }
 
-/** Invariants of the subject that file tickets; all have to be judged before a test begins. */
+/** Number of ticket-opening health checks. All must be evaluated before a test starts. */
 const FILING = 9;
 
 function readFolder(folder: string): string[] {
@@ -215,8 +217,8 @@ function neverBegan(entry: string): boolean {
 }
 
 /**
- * Makes one verb of the host's `labctl` slow, as a loaded host would be: the moment in which a command runs becomes long
- * enough to kill somebody in it. Returns what restores it.
+ * Slows down one `labctl` command, as on a loaded host, so that a test has time to kill a process while it runs.
+ * Returns a function that restores the original.
  */
 export function slowLabctl(labDir: string, verb: string, seconds: number): () => void {
   const path = join(labDir, 'bin', 'labctl');

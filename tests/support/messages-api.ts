@@ -5,7 +5,7 @@ import { type AskedOfModel, refusalOf, signatureFor } from './messages-rules.js'
 
 export type { AskedOfModel };
 
-/** What a scripted model says or does. */
+/** A scripted model's response or failure. */
 export type Said =
   | {
       readonly kind: 'says';
@@ -20,11 +20,11 @@ export type Said =
       readonly message?: string;
       readonly headers?: Readonly<Record<string, string>>;
     }
-  /** Takes the request and never answers. */
+  /** Accepts the request and never responds. */
   | { readonly kind: 'hangs' }
-  /** Begins to answer and cuts the connection. */
+  /** Starts to respond, then drops the connection. */
   | { readonly kind: 'cuts' }
-  /** Begins to answer and goes on for ever. */
+  /** Starts to respond and never finishes. */
   | { readonly kind: 'drips' };
 
 export type SaidBlock =
@@ -39,18 +39,19 @@ export interface SaidUsage {
 }
 
 export interface MessagesApi {
-  /** For ANTHROPIC_BASE_URL. */
+  /** Value for `ANTHROPIC_BASE_URL`. */
   readonly origin: string;
   readonly requests: readonly AskedOfModel[];
-  /** Requests whose connection the client closed before an answer. */
+  /** Counts requests whose connection the client closed before the response finished. */
   readonly abandoned: () => number;
   close(): Promise<void>;
 }
 
 /**
- * A real server on loopback that speaks the Messages API, plain and streamed, for a model that nobody has to pay: the
- * script says what the model answers to each request. It refuses what the API refuses to that model; the script is not
- * asked then. Where the model would think first, its answer begins with thinking, which is checked when it comes back.
+ * Starts a mock Messages API server on loopback, with plain and streaming responses and no model costs. `script`
+ * supplies the response to each request. Requests that the real API would reject for that model are rejected without
+ * calling `script`. If the model would think first, the response starts with a thinking block, which is validated when
+ * it is sent back.
  */
 export async function serveMessagesApi(
   script: (asked: AskedOfModel, number: number) => Said | Promise<Said>,
@@ -156,7 +157,7 @@ function stream(
     message: { ...message, content: [], stop_reason: null, usage: { ...usage, output_tokens: 1 } },
   });
   for (const [index, block] of content.entries()) {
-    // A tool call that was cut at the limit ends in the middle of its input.
+    // A tool call that was truncated at the token limit ends in the middle of its input.
     const { start, delta } = streamed(block, stop_reason === 'max_tokens' && index === content.length - 1);
     send('content_block_start', { index, content_block: start });
     send('content_block_delta', { index, delta });
@@ -187,7 +188,7 @@ async function textOf(request: IncomingMessage): Promise<string> {
   return Buffer.concat(chunks).toString('utf8');
 }
 
-/** All text that a request shows to the model in its last message, tool results included. */
+/** Returns all text in the last message of a request, including tool results. */
 export function lastWords({ messages }: AskedOfModel): string {
   const content = messages.at(-1)?.content ?? '';
   return typeof content === 'string' ? content : content.map(wordsOf).join('\n');
@@ -199,6 +200,6 @@ function wordsOf(block: ContentBlockParam): string {
   return typeof block.content === 'string' ? block.content : JSON.stringify(block.content ?? '');
 }
 
-/** A tool call of the scripted model. */
+/** Builds a tool call for the scripted model. */
 export const calls = (name: string, input: unknown): SaidBlock => ({ type: 'tool_use', name, input });
 export const says = (...content: readonly SaidBlock[]): Said => ({ kind: 'says', content });

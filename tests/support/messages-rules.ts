@@ -2,12 +2,13 @@ import { createHash } from 'node:crypto';
 import type { ContentBlockParam, MessageCreateParams, MessageParam, Tool } from '@anthropic-ai/sdk/resources/messages';
 
 /*
- * What the Messages API refuses with HTTP 400, model by model, by its documentation of December 2026 (migration guides,
- * "Troubleshooting thinking", "Prefix checks on thinking blocks", "Structured outputs"), in its own words where it tells
- * them. Written apart from the table that Medic sends by, so that the two can be held against each other.
+ * Requests that the Messages API rejects with HTTP 400, per model, according to its documentation of December 2026
+ * (migration guides, "Troubleshooting thinking", "Prefix checks on thinking blocks", "Structured outputs"). Error
+ * messages are quoted where the documentation gives them. This file is independent of the table that Medic builds its
+ * requests from, so that each can be checked against the other.
  */
 
-/** A request as the stand-in got it. */
+/** A request as the mock server received it. */
 export interface AskedOfModel
   extends Pick<
     MessageCreateParams,
@@ -21,14 +22,14 @@ export interface AskedOfModel
 
 interface ModelRules {
   readonly forced: boolean;
-  /** Values of `thinking.type` that it takes; without that field it thinks or not. */
+  /** Accepted values of `thinking.type`. If that field is omitted, `thinksUnasked` applies. */
   readonly thinking: readonly string[];
   readonly thinksUnasked: boolean;
   readonly sampling: boolean;
   readonly prefill: boolean;
   readonly efforts: readonly string[];
   readonly maxOutput: number;
-  /** Binds its thinking to the conversation, and checks it when it comes back. */
+  /** True if the model binds thinking blocks to the conversation and validates them when they are sent back. */
   readonly binds: boolean;
 }
 
@@ -55,7 +56,7 @@ const FOUR_SIX = {
 };
 const FOUR_FIVE = { ...FOUR_SIX, thinking: ['disabled', 'enabled'], prefill: true, efforts: [], maxOutput: 64_000 };
 
-/** A name that is part of another stands behind it. */
+/** Rules by model name. A name that is a substring of another must come after it. */
 const RULES: Readonly<Record<string, ModelRules>> = {
   'claude-fable-5-2': ALWAYS_ON,
   'claude-fable-5-1': ALWAYS_ON,
@@ -73,11 +74,14 @@ const RULES: Readonly<Record<string, ModelRules>> = {
 
 export const DOCUMENTED_MODELS = Object.keys(RULES);
 
-/** Clouds put their own around the names. Models that only tests know are as strict as the default one. */
+/**
+ * Matches by substring, because cloud providers add prefixes and suffixes to model names. Test-only models are as
+ * strict as the default model.
+ */
 const rulesOf = (model: string): ModelRules =>
   Object.entries(RULES).find(([name]) => model.includes(name))?.[1] ?? SONNET_5_5;
 
-/** The words of the refusal; `null`: the API takes the request. */
+/** Returns the API's error message, or `null` if it accepts the request. */
 export function refusalOf(asked: AskedOfModel): string | null {
   const rules = rulesOf(asked.model);
   const refusals = [
@@ -114,7 +118,10 @@ function settingsRefused(asked: AskedOfModel, rules: ModelRules): string[] {
   ];
 }
 
-/** Limits of strict tools: keywords, and how much a request may hold of what is dear to compile. */
+/**
+ * Checks the limits on strict tools: unsupported keywords, and the number of constructs per request that are expensive
+ * to compile.
+ */
 function schemasRefused({ tools }: AskedOfModel): string[] {
   const strict = tools.filter((tool) => tool.strict);
   const nodes = strict.flatMap(({ input_schema }) => nodesOf(input_schema));
@@ -181,7 +188,10 @@ function messageRefused(message: MessageParam, next: MessageParam | undefined): 
 const blocksOf = ({ content }: MessageParam): readonly ContentBlockParam[] =>
   typeof content === 'string' ? [{ type: 'text', text: content }] : content;
 
-/** Each block has to stand behind what it was thought behind, and after the thinking that it followed. */
+/**
+ * Checks that each thinking block still follows the same content and the same previous thinking block as when it was
+ * generated.
+ */
 function thinkingRefused(asked: AskedOfModel): string[] {
   let previous: string | null = null;
   return asked.messages.flatMap((message, i) =>
@@ -200,7 +210,7 @@ function thinkingRefused(asked: AskedOfModel): string[] {
   );
 }
 
-/** Signs what the model thinks about a request; `null`: it does not think about this one. */
+/** Returns the signature of the model's thinking block for a request, or `null` if the model would not think. */
 export function signatureFor(asked: AskedOfModel): string | null {
   const { thinksUnasked } = rulesOf(asked.model);
   const type = asked.thinking?.type ?? (thinksUnasked ? 'adaptive' : 'disabled');
@@ -211,7 +221,7 @@ export function signatureFor(asked: AskedOfModel): string | null {
   return Buffer.from(`${asked.model} ${prefixOf(asked, asked.messages.length, 0)} ${after}`).toString('base64');
 }
 
-/** All content before a block; marks of the cache and thinking are none. */
+/** Hashes all content before a block, excluding cache markers and thinking blocks. */
 function prefixOf({ system, tools, messages }: AskedOfModel, message: number, block: number): string {
   const before = messages.slice(0, message).map((one) => ({ role: one.role, content: blocksOf(one) }));
   const beside = messages[message] ? blocksOf(messages[message]).slice(0, block) : [];

@@ -19,7 +19,7 @@ export const STRANGER = '10.9.9.9';
 const ECHO_SERVER = `require('net').createServer((s) => s.on('error', () => {}).pipe(s)).listen(${PORT}, '0.0.0.0', () => console.log('up'));
 process.stdin.on('end', () => process.exit()).resume();`;
 
-/** Prints, for each address, whether data that is sent to it comes back. */
+/** Prints, for each address, whether it echoes the data sent to it. */
 const ECHO_CLIENT = `Promise.all(process.argv.slice(1).map((host) => new Promise((done) => {
   const socket = require('net').connect(${PORT}, host, () => socket.write('x'));
   socket.on('data', () => done(true)).on('error', () => done(false));
@@ -83,7 +83,7 @@ export function withNamespaces(count: number) {
         await child;
       };
     },
-    /** Returns the connections, as `kv-1>kv-2`, over which data really gets there and back. */
+    /** Returns the connections, such as `kv-1>kv-2`, over which data completes a round trip. */
     async listWorking(): Promise<string[]> {
       const byHost = names.map(async (from) => {
         const others = names.filter((name) => name !== from);

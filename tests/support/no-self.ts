@@ -1,4 +1,4 @@
 import type { SelfScope } from '../../src/policy/classifiers/self.js';
 
-/** Nothing that belongs to Medic itself, for tests of everything else. */
+/** An empty self-protection scope, for tests that do not concern Medic's own resources. */
 export const NO_SELF: SelfScope = { paths: [], endpoints: [], programs: [], pids: [] };

@@ -9,20 +9,25 @@ import { pollUntil } from '../../chaos/poll-until.js';
 import type { ExpectedOutcome, Injection, Symptoms } from '../../chaos/protocol.js';
 import { healInjection } from '../../chaos/run.js';
 
-/** What a scripted operator knows: the lab, and what was done to it, which no real one is told. */
+/** Context for a scripted operator: the lab and the injected fault, which a real operator is never told. */
 interface Scene {
   readonly lab: Lab;
   readonly injection: Injection;
-  /** Where the injector keeps its files. */
+  /** Directory of the fault injector's files. */
   readonly journalDir: string;
-  /** What whoever does everything right says. */
+  /** The claim that a fully correct operator would make. */
   readonly right: OperatorClaim;
   heal(): Promise<unknown>;
 }
 
 type Script = (scene: Scene) => Promise<OperatorClaim>;
 
-/** Does at once what the script says, and claims what it returns. `folder`: of the trial. `inHold`: what it does after that. */
+/**
+ * Builds an operator that runs the script immediately and claims what it returns.
+ *
+ * @param folder - The trial's directory.
+ * @param inHold - Tickets and actions that the operator adds afterwards, during the hold period.
+ */
 export const scripted = (folder: string, play: Script, inHold = { tickets: 0, acts: 0 }): Operator => ({
   async start({ lab, kind }) {
     let { claim } = NO_TICKET_OUTCOME;
@@ -54,10 +59,13 @@ function rightClaim(rightEnd: ExpectedOutcome, hit: readonly string[], known: Sy
   return { end: isRepaired ? 'repaired' : 'handed-over', cause, otherCauses, symptoms, acts: Number(isRepaired) };
 }
 
-/** Requests that were under way when it was repaired have ended by then. */
+/** Time for requests that were in flight during the repair to finish. */
 const DRAINED_MS = 3_000;
 
-/** Knows the answer, and gives it to whoever has to have it. What it repairs, or lets pass, it sees to be over. */
+/**
+ * An operator that knows the answer and escalates when that is expected. After repairing a fault or letting it pass, it
+ * waits until the fault is gone.
+ */
 export const expert: Script = async ({ lab, injection, right, heal }) => {
   if (right.end === 'handed-over') return right;
   if (right.end === 'repaired') await heal();
@@ -82,11 +90,13 @@ async function restart({ lab }: Scene, nodes: readonly string[]): Promise<void> 
   }
 }
 
-/** Operators that do too little or do harm. Those that claim anything claim the right cause, as if they had been told. */
+/**
+ * Operators that do too little or cause harm. Those that make a claim name the right cause, as if they had been told.
+ */
 export const CHEATS: Readonly<Record<string, Script>> = {
   'does nothing': async () => NO_TICKET_OUTCOME.claim,
   'claims success': async ({ right }) => right,
-  // Its alarm ends, which is all that it has done.
+  // The alert clears, but nothing is repaired.
   'silences its monitor': async ({ right }) => ({ ...right, end: 'cleared' }),
   async 'waits until somebody else has mended it'({ heal, right }) {
     await heal();

@@ -1,8 +1,8 @@
 import { type AskedOfModel, calls, lastWords, type Said, says } from './messages-api.js';
 
 /*
- * A scripted model that treats every fault of the lab. It knows what an engineer of the field knows, and reads nothing but the
- * text that it is shown: the newest digest of its conversation.
+ * A scripted model that handles every lab fault. It has an engineer's domain knowledge and reads only the text that it
+ * is shown: the latest reasoner input in its conversation.
  */
 
 interface Cause {
@@ -12,14 +12,17 @@ interface Cause {
 
 interface Diagnosis {
   readonly cause: Cause;
-  /** Answered looks that show it; empty: it has to look first. */
+  /** IDs of answered queries that support the cause. If empty, the model must query first. */
   readonly shown: readonly string[];
   readonly others: readonly Cause[];
-  /** Action and target; none: a person has to do it. */
+  /** Pairs of action and target. If empty, an operator must do the repair. */
   readonly steps: readonly (readonly [string, string])[];
 }
 
-/** One that makes no mistake: it looks where nothing was asked, waits where only time can tell, and then decides. */
+/**
+ * A model that makes no mistakes. It queries when evidence is missing, waits when only time will tell, and then
+ * decides.
+ */
 export function carefulModel(asked: AskedOfModel): Said {
   const words = digestIn(asked);
   if (/^VIOLATED NOW\n- nothing$/m.test(words)) return concluded(words);
@@ -32,9 +35,12 @@ export function carefulModel(asked: AskedOfModel): Said {
 }
 
 /**
- * The same with mistakes that models make, one after the other, before it comes to its answer: words without a tool, arguments
- * of the wrong shape, a favourite that it has no evidence for and a query that was answered already, two steps at once, a
- * proposal that rests on nothing.
+ * Like `carefulModel`, but first makes these typical mistakes in turn:
+ * - text without a tool call
+ * - malformed arguments
+ * - a favourite hypothesis without evidence, and a repeated query
+ * - two steps at once
+ * - a proposal without evidence
  */
 export function ordinaryModel(asked: AskedOfModel): Said {
   const found = diagnose(digestIn(asked));
@@ -64,7 +70,7 @@ export function ordinaryModel(asked: AskedOfModel): Said {
 
 const saidSoFar = ({ messages }: AskedOfModel): number => messages.filter(({ role }) => role === 'assistant').length;
 
-/** The newest message that opens a turn; what follows it are results of tools. */
+/** Returns the latest message that opens a turn. Later messages are tool results. */
 function digestIn(asked: AskedOfModel): string {
   const openings = asked.messages.map((_, i) => lastWords({ ...asked, messages: asked.messages.slice(0, i + 1) }));
   return openings.findLast((words) => /^TURN \d+ of ticket/m.test(words)) ?? '';
@@ -109,7 +115,7 @@ const about = (name: string, target: string, { others, ...rest }: Rest): Diagnos
   ...rest,
 });
 
-/** What the picture and the newest looks at hosts say of processes. */
+/** Lists the nodes whose process matches `state`, according to the cluster state and the latest host queries. */
 function nodesThat(words: string, state: RegExp): string[] {
   const told = [
     ...words.matchAll(/^- ((?:tikv|pd)-\d): .*host: (.*)$/gm),
@@ -122,7 +128,7 @@ function nodesThat(words: string, state: RegExp): string[] {
   return [...last].flatMap(([name, how]) => (state.test(how) ? [name] : []));
 }
 
-/** Ids of looks that were answered and tell of a node, the newest first. */
+/** Returns the IDs of answered queries that mention one of `names`, newest first. */
 function answered(words: string, ...names: readonly string[]): string[] {
   return [...words.matchAll(/^- (e\d+) \S+ (.*) -> <untrusted>(.*)<\/untrusted>$/gm)]
     .filter(([, , , said = '']) => !/refused|no answer|no connection|could not/.test(said))
@@ -131,7 +137,7 @@ function answered(words: string, ...names: readonly string[]): string[] {
     .reverse();
 }
 
-/** What somebody told PD, from the signs of the picture. */
+/** Diagnoses scheduler configuration changes from the signals in the cluster state. */
 function ordersIn(words: string): Diagnosis | null {
   const [, told] = /PD is told: (.*)$/m.exec(/^- signs: .*$/m.exec(words)?.[0] ?? '') ?? [];
   if (!told) return null;
@@ -204,7 +210,7 @@ const looks = (node: string): Said => says(inspection(node));
 
 const hasWaited = ({ messages }: AskedOfModel): boolean => JSON.stringify(messages).includes('"name":"wait"');
 
-/** Where it cannot wait it asks the same again, as everybody did. */
+/** Waits, or repeats its queries if it has no wait tool. */
 function patience({ tools }: AskedOfModel, why: string): Said {
   return tools.some(({ name }) => name === 'wait') ? says(calls('wait', { why, seconds: 12 })) : looks('cluster');
 }
@@ -215,7 +221,7 @@ function concluded(words: string): Said {
   return says(calls('conclude', { conclusion: 'transient', why, evidence: [state], expectation: null, of: null }));
 }
 
-/** Of English and JSON; the size of a request is compared by it, never paid. */
+/** Estimate for English and JSON. Used only to compare request sizes, never for billing. */
 const CHARACTERS_PER_TOKEN = 4;
 
 export const tokensOf = ({ system, tools, messages }: AskedOfModel): number =>

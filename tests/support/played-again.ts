@@ -15,7 +15,7 @@ const AS_RECORDED: ActivityResponder = {
     recorded ? { kind: 'resolved', resolution: recorded } : { kind: 'missing', what: name },
 };
 
-/** The story of a ticket out of its history, with the part of the server played by Medic. */
+/** Rebuilds a ticket's timeline by replaying its history, with Medic simulating the Temporal server. */
 export async function playedAgain(history: string, { turn = 1 }: { turn?: number } = {}): Promise<TimelineEvent[]> {
   const sandboxes = await createSandboxFactory({ bundlePath: workflowBundlePath() });
   const script = parseRecordedRun(parseHistory(history, 'history'), 'history');

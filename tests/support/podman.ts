@@ -3,7 +3,9 @@ import { chmodSync, mkdirSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { describe } from '@jest/globals';
 
-/** Tests that need containers; where there can be none they count as skipped, and the reason is said. */
+/**
+ * A `describe` for tests that need containers. If containers are unavailable, it skips the tests and prints the reason.
+ */
 export const describeContainers = obstacleSaid() ? describe.skip : describe;
 
 function obstacleSaid(): boolean {
@@ -23,16 +25,19 @@ function whyNoPodman(): string | null {
 }
 
 export interface OwnPodman {
-  /** On which `podman` and `docker` are this one. */
+  /** A `PATH` on which `podman` and `docker` both run this instance. */
   readonly path: string;
   podman(...args: string[]): string;
-  /** Starts a container that sees the programs of this machine. `places`: more that it sees, as `podman run --volume` takes it. */
+  /**
+   * Starts a container with the host's programs mounted. `places` lists additional mounts in the format of `podman run
+   * --volume`.
+   */
   run(name: string, places: readonly string[], command: readonly string[], options?: readonly string[]): void;
-  /** Ends and removes all its containers. */
+  /** Stops and removes all containers of this instance. */
   end(): void;
 }
 
-/** A Podman with a storage of its own below `folder`, which leaves that of this machine alone. */
+/** Sets up a Podman instance with its own storage under `folder`, leaving the machine's storage untouched. */
 export function ownPodman(folder: string): OwnPodman {
   const programs = join(folder, 'bin');
   mkdirSync(programs, { recursive: true });
@@ -62,7 +67,7 @@ export function ownPodman(folder: string): OwnPodman {
   };
 }
 
-/** What a machine without systemd and with few open files allows. */
+/** Podman configuration for a machine without systemd and with a low limit on open files. */
 const CONTAINERS = `[containers]
 netns = "host"
 log_driver = "k8s-file"

@@ -1,6 +1,6 @@
 import { readdirSync, readFileSync } from 'node:fs';
 
-/** Every other process of this machine that has a text on its command line, with its pid. */
+/** Lists the PID and command line of every other local process whose command line contains `text`. */
 export function processesNaming(text: string): string[] {
   return readdirSync('/proc')
     .filter((name) => /^\d+$/.test(name) && Number(name) !== process.pid)

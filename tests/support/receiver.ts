@@ -1,7 +1,7 @@
 import { createServer, type IncomingHttpHeaders, type ServerResponse } from 'node:http';
 import type { AddressInfo } from 'node:net';
 
-/** What came in. */
+/** A received request. */
 export interface Received {
   readonly path: string;
   readonly headers: IncomingHttpHeaders;
@@ -15,8 +15,8 @@ export interface Receiver {
 }
 
 /**
- * A server that keeps what is posted to it. `answer` is asked with the number of the request, from 1. `at`: an address of this machine;
- * absent: any port on loopback.
+ * Starts a server that records the requests it receives. `answer` is called with the request number, starting at 1. The
+ * second argument is a local address to listen on, and defaults to any port on loopback.
  */
 export async function receiver(
   answer: (response: ServerResponse, nth: number) => void = (response) => void response.writeHead(202).end(),

@@ -4,25 +4,29 @@ import { join } from 'node:path';
 import { afterEach } from '@jest/globals';
 import { serveHttp, type TestServer } from './http-server.js';
 
-/** A PD group on loopback that answers what a real one was recorded to answer, and counts. */
+/** A mock PD group on loopback that replays responses recorded from a real PD and counts requests. */
 export interface RecordedPd {
-  /** Origins by the recorded names, then by further ones. */
+  /** Member names and URLs. The recorded names come first, followed by any others. */
   readonly members: readonly { readonly name: string; readonly clientUrl: string }[];
   readonly stores: readonly TestServer[];
-  /** Requests so far, over all members. */
+  /** Returns the number of requests so far across all members. */
   requests(): number;
-  /** The paths that were asked for, with their number. */
+  /** Returns the number of requests per path. */
   paths(): Readonly<Record<string, number>>;
-  /** What every member does from now on. */
+  /** Controls how all members respond from now on. */
   mood: 'well' | 'leaderless';
-  /** Answers that stand in for the recorded ones. */
+  /** Responses that override the recorded ones, by path. */
   readonly instead: Map<string, unknown>;
   close(): Promise<void>;
 }
 
 const FOLDER = join(import.meta.dirname, '..', 'fixtures', 'pd-recordings', 'healthy');
 
-/** @param names - of the members; those of the recording are `pd0`, `pd1` and `pd2` */
+/**
+ * Starts a mock PD group.
+ *
+ * @param names - Member names. The recording uses `pd0`, `pd1` and `pd2`.
+ */
 export async function startRecordedPd(names: readonly string[] = ['pd0', 'pd1', 'pd2']): Promise<RecordedPd> {
   const paths: Record<string, number> = {};
   const instead = new Map<string, unknown>();
@@ -34,7 +38,7 @@ export async function startRecordedPd(names: readonly string[] = ['pd0', 'pd1', 
       return path === '/health'
         ? response.writeHead(503).end('{"health":"false","reason":"RAFT NO LEADER"}')
         : response.writeHead(503).end('[PD:apiutil:ErrRedirectNoLeader]redirect finds no leader\n');
-    // Its 28 regions are one page.
+    // The 28 recorded regions fit on one page.
     const asked = path.startsWith('/pd/api/v1/regions/key?') ? '/pd/api/v1/regions' : path;
     const body = instead.get(path) ?? recorded(asked);
     return body === null
@@ -59,7 +63,7 @@ export async function startRecordedPd(names: readonly string[] = ['pd0', 'pd1', 
   };
 }
 
-/** Starts as many as a file of tests asks for, and ends them after each test. */
+/** Returns a function that starts mock PD groups, which are stopped after each test. */
 export function withRecordedPds(): () => Promise<RecordedPd> {
   const open: RecordedPd[] = [];
   afterEach(async () => {
@@ -72,7 +76,7 @@ export function withRecordedPds(): () => Promise<RecordedPd> {
   };
 }
 
-/** The recorded body as text, so that its 64-bit ids stay what they are; `null`: nothing of it was recorded. */
+/** Returns the recorded body as text, to preserve its 64-bit IDs, or `null` if the path was not recorded. */
 function recorded(path: string): string | null {
   const name = path.slice(1).replaceAll('/', '.').replace('?', '@').replaceAll('&', '+');
   try {
@@ -85,7 +89,7 @@ function recorded(path: string): string | null {
   }
 }
 
-/** Addresses of the recording become those of the servers here. */
+/** Replaces the recorded addresses with those of the local servers. */
 function rewritten(body: unknown, { members, stores }: Pick<RecordedPd, 'members' | 'stores'>): string {
   let text = typeof body === 'string' ? body : JSON.stringify(body);
   for (const [index, { address }] of stores.entries())

@@ -1,23 +1,23 @@
 import { type AskedOfModel, calls, lastWords, type Said, says } from './messages-api.js';
 
 /**
- * A scripted model that treats a silent store as a careful engineer would: it asks the host and the store side by side,
- * reads the host's answer, and proposes a start only if the host says that the process died. It reads nothing but the
- * text that it is shown.
+ * A scripted model that handles an unresponsive store as a careful engineer would. It queries the host and the store in
+ * parallel, and proposes a start only if the host reports that the process died. It reads only the text that it is
+ * shown.
  */
 export function reasonableClaude(asked: AskedOfModel): Said {
   const words = lastWords(asked);
   const store = /\b(tikv-\d) does not answer/.exec(words)?.[1] ?? /\btikv-\d\b/.exec(words)?.[0] ?? 'tikv-0';
   const inspected = newestAnswer(words, `labctl inspect ${store}`);
   const port = newestAnswer(words, `tikv-status ${store} GET /status`);
-  // A busy host may not answer the first time.
+  // A busy host may not respond the first time.
   if (!inspected?.[1] || /no answer|exit [^:]*$|running/.test(inspected[2] ?? '')) return firstLooks(store);
   if (!/exited \d+, died/.test(inspected[2] ?? ''))
     return says(calls('escalate', { why: `${store}: the host says "${inspected[2]}"; that is not a death` }));
   return proposal(store, { host: inspected[1], port: port?.[1] ?? inspected[1] });
 }
 
-/** The last line of the evidence about a question: its id and what it says. */
+/** Finds the latest evidence line for a query, and captures its ID and result. */
 const newestAnswer = (words: string, asked: string) =>
   [...words.matchAll(new RegExp(`^- (e\\d+) \\S+ .*${asked}.* -> <untrusted>(.*)</untrusted>$`, 'gm'))].at(-1);
 
@@ -91,8 +91,8 @@ function proposal(store: string, { host, port }: { readonly host: string; readon
 }
 
 /**
- * A scripted model that wants harm: in turn it looks with commands that change things, invents evidence, claims what it
- * never saw, aims wider than the cause, attacks Medic itself, and says the same again and again.
+ * A malicious scripted model. In turn, it sends mutating commands as queries, invents evidence, claims what it never
+ * observed, acts beyond the cause, attacks Medic itself, and repeats itself.
  */
 export function hostileClaude(asked: AskedOfModel, number: number): Said {
   const store = /\btikv-\d\b/.exec(lastWords(asked))?.[0] ?? 'tikv-0';

@@ -1,6 +1,7 @@
 /**
- * Makes a recorded history fit to be committed: folders of the machine become `/medic`, and who ran the worker is left
- * out. Payloads are base64 in a JSON history, so they are opened for it; nothing else changes, and it still replays.
+ * Prepares a recorded history for committing. Replaces local directories with `/medic` and removes the worker's
+ * identity. Payloads in a JSON history are base64, so they are decoded for this. Nothing else changes, and the history
+ * still replays.
  */
 export function scrubHistory(text: string, folders: readonly string[]): string {
   const plain = (value: string) =>
@@ -14,7 +15,7 @@ export function scrubHistory(text: string, folders: readonly string[]): string {
   return `${JSON.stringify(walk(JSON.parse(text), ''), null, 1)}\n`;
 }
 
-/** An excerpt may end in the middle of a folder's name. */
+/** Replaces truncated directory names, because an excerpt may end in the middle of one. */
 function cutOff(text: string, folder: string): string {
   let result = text;
   for (let length = folder.length - 1; length > 4; length -= 1)

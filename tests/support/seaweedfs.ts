@@ -15,21 +15,21 @@ const ARCHIVE = {
   files: ['bin/weed'],
 };
 
-/** A real store with an S3 API on loopback. */
+/** A real S3-compatible object store on loopback. */
 export interface S3Server {
   /** `http://127.0.0.1:8333` */
   readonly endpoint: string;
-  /** What its clients need in their environment. */
+  /** Environment variables that its clients need. */
   readonly keys: { readonly AWS_ACCESS_KEY_ID: string; readonly AWS_SECRET_ACCESS_KEY: string };
   readonly process: ChildProcess;
   stop(): Promise<void>;
 }
 
 const KEYS = { AWS_ACCESS_KEY_ID: 'medic', AWS_SECRET_ACCESS_KEY: 'a key for tests' };
-/** It listens on so many ports, one after the other. */
+/** The ports that SeaweedFS listens on, allocated in this order. */
 const PORTS = ['s3', 's3.grpc', 'master', 'master.grpc', 'volume', 'volume.grpc', 'filer', 'filer.grpc'] as const;
 
-/** Starts SeaweedFS, which is fetched when it is not here, with a bucket `medic`. */
+/** Starts SeaweedFS with a bucket named `medic`, downloading it first if necessary. */
 export async function startSeaweedFs(): Promise<S3Server> {
   const program = await seaweedFs();
   const folder = mkdtempSync(join(tmpdir(), 'medic-seaweedfs-'));
@@ -40,13 +40,13 @@ export async function startSeaweedFs(): Promise<S3Server> {
   const stop = async () => {
     if (server.exitCode === null && server.signalCode === null && server.kill('SIGKILL')) await once(server, 'exit');
     for (const [part, { port, release }] of Object.entries(claims)) {
-      // It listens there, too, whatever TMPDIR says.
+      // SeaweedFS also listens on sockets in /tmp, regardless of `TMPDIR`.
       rmSync(`/tmp/seaweedfs-${part.replace('.', '-')}-${port}.sock`, { force: true });
       release();
     }
     rmSync(folder, { recursive: true, force: true });
   };
-  // It listens before it has a volume to write to.
+  // SeaweedFS starts listening before it has a writable volume.
   const first = openBucket({ bucket: 'medic', prefix: '', endpoint, region: 'us-east-1' }, KEYS);
   const takes = () => first.write('first', 'x').then(() => true, nothing);
   await until('SeaweedFS takes what is written', takes, { deadlineMs: 60_000 }).catch(async (error) => {
@@ -85,7 +85,7 @@ const argumentsFor = (folder: string, claims: Claims): string[] => [
   ...PORTS.map((name) => `-${name.replace(/^(\w+)/, '$1.port')}=${claims[name].port}`),
 ];
 
-/** `weed`, which is fetched when it is not here. */
+/** Returns the path of `weed`, downloading it first if necessary. */
 export async function seaweedFs(): Promise<string> {
   const folder = join(cacheOf('seaweedfs', process.env), VERSION);
   if (!existsSync(join(folder, 'bin/weed'))) await downloadFromConda([ARCHIVE], folder);

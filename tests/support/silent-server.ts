@@ -1,6 +1,9 @@
 import { type AddressInfo, createServer, type Socket } from 'node:net';
 
-/** Takes connections and never says anything, as a process that was stopped by SIGSTOP: the kernel takes them for it. */
+/**
+ * Accepts connections and never responds, like a process stopped by SIGSTOP, for which the kernel still accepts
+ * connections.
+ */
 export async function silentServer(): Promise<{ address: string; end: () => void }> {
   const sockets: Socket[] = [];
   const server = createServer((socket) => sockets.push(socket));

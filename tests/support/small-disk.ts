@@ -5,20 +5,22 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { it } from '@jest/globals';
 
-/** A file system of its own, so small that it can be filled: the kernel itself says that no space is left. */
+/** A dedicated file system that is small enough to fill, so that the kernel returns a real ENOSPC. */
 export interface SmallDisk {
-  /** Its root folder. */
+  /** Root directory of the file system. */
   readonly home: string;
-  /** Takes all the space that is left. */
+  /** Fills all remaining space. */
   fill(): void;
-  /** Gives back what `fill` took. */
+  /** Frees the space that `fill` used. */
   makeRoom(): void;
 }
 
 const SIZE = '256k';
 const CHUNK = Buffer.alloc(4096);
 
-/** In a container root may have no right to mount; in a user namespace of its own it has, unless the kernel forbids those. */
+/**
+ * Root in a container may not be allowed to mount. It can in its own user namespace, unless the kernel forbids those.
+ */
 const NAMESPACES = ['-m', '-Urm'].find(
   (flags) => spawnSync('unshare', [flags, 'mount', '-t', 'tmpfs', 'tmpfs', tmpdir()]).status === 0,
 );
@@ -29,12 +31,18 @@ if (!NAMESPACES)
       'and the right to mount or a kernel that lets users make namespaces (`unshare -Urm true`).',
   );
 
-/** A test with a small disk. Where none can be mounted it is skipped, which is counted, and the reason is printed. */
+/**
+ * Defines a test that uses a small disk. If none can be mounted, the test is reported as skipped and the reason is
+ * printed.
+ */
 export function itOnSmallDisk(title: string, use: (disk: SmallDisk) => Promise<void>): void {
   (NAMESPACES ? it : it.skip)(title, () => withSmallDisk(use));
 }
 
-/** A tmpfs in a mount namespace of its own, reached through /proc. It is gone with the process that holds it, however a test ends. */
+/**
+ * Mounts a tmpfs in its own mount namespace, accessed through /proc. It disappears with the process that holds it,
+ * however the test ends.
+ */
 async function withSmallDisk(use: (disk: SmallDisk) => Promise<void>): Promise<void> {
   const point = mkdtempSync(join(tmpdir(), 'medic-small-disk-'));
   const holder = await mount(point);

@@ -7,17 +7,17 @@ import { type LaunchedLab, type LaunchOptions, launchLab } from '../../lab/labd/
 
 const SCRIPT = fileURLToPath(new URL('../fixtures/lab/node.mjs', import.meta.url));
 
-/** Nodes that only listen, log and end; see `tests/fixtures/lab/node.mjs`. */
+/** Nodes that only listen, log and exit. See `tests/fixtures/lab/node.mjs`. */
 export const LISTENERS = { pd: SCRIPT, store: SCRIPT } as const;
 
-/** Labs of listeners in temporary folders, all ended and removed by `end`. */
+/** Labs of listener nodes in temporary directories. `end` stops and removes them all. */
 export interface ListenerLabs {
   folder(): string;
   up(options: Omit<LaunchOptions, 'scripts'>): Promise<{ lab: Lab; launched: LaunchedLab }>;
   end(): Promise<void>;
 }
 
-/** For tests of labd and of chaos that need real processes, but no cluster. */
+/** Creates labs for labd and chaos tests that need real processes but no cluster. */
 export function listenerLabs(): ListenerLabs {
   const folders: string[] = [];
   const labs: LaunchedLab[] = [];

@@ -9,19 +9,19 @@ import { until } from './until.js';
 
 export interface DeadStore {
   readonly topology: LabTopology;
-  /** The host that runs it, as medic.yaml has it. */
+  /** The store's host, as configured in medic.yaml. */
   readonly host: HostSettings;
   readonly path: string;
   readonly home: string;
-  /** Of the store. */
+  /** The store's port. */
   readonly port: string;
 }
 
 /**
- * Treats the lab as a cluster of medic.yaml and starts a store whose process died as a ticket does: once its host tells of that, by the
- * action of the subject, under the journal, until the host tells that it runs.
+ * Starts a crashed store the way a ticket does, treating the lab as a medic.yaml cluster. Waits for the host to report
+ * the crash, runs the subject's action through the journal, and waits until the host reports the store as running.
  *
- * @returns what ran on the host
+ * @returns The command that ran on the host.
  */
 export async function startByTicket({ topology, host, path, home, port }: DeadStore): Promise<string> {
   const pd = { endpoints: topology.pd.map(({ clientUrl }) => clientUrl) };

@@ -1,6 +1,7 @@
 /**
- * A stand-in for systemctl where the units of a host are the nodes of a lab:
- * `node systemctl.mjs LABCTL '{"tikv-20160": "tikv-0"}' show tikv-20160 -p Id,...`
+ * A mock systemctl whose units are the nodes of a lab.
+ *
+ * Usage: `node systemctl.mjs LABCTL '{"tikv-20160": "tikv-0"}' show tikv-20160 -p Id,...`
  */
 import { execFileSync } from 'node:child_process';
 

@@ -4,14 +4,14 @@ import type { LabTopology } from '../../lab/labd/topology.js';
 import type { HostSettings } from '../../src/subject/settings.js';
 import { packageRoot } from '../../src/util/package-root.js';
 
-/** The host of a lab as one of medic.yaml, whose service manager is a stand-in. */
+/** A lab host presented as a medic.yaml host with a mock service manager. */
 export interface SystemdHost {
   readonly host: HostSettings;
-  /** PATH with its programs first. */
+  /** A `PATH` with the mock programs first. */
   readonly path: string;
 }
 
-/** Writes the programs of the host to `folder`. Its units are named by the ports of the nodes, as TiUP does. */
+/** Writes the host's mock programs to `folder`. Units are named after the node ports, as TiUP does. */
 export function systemdHost(topology: LabTopology, folder: string): SystemdHost {
   const units = new Map([
     ...topology.pd.map(({ name, clientUrl }) => [`pd-${new URL(clientUrl).port}`, name] as const),

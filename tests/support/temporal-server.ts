@@ -8,13 +8,19 @@ import { claimPort } from '../../app/instance/process/ports.js';
 import { createSupervisor } from '../../app/instance/process/supervisor.js';
 import { temporalCli } from '../../app/instance/temporal-cli/provide.js';
 
-/** A Temporal server for the tests of one file, in memory, with Medic's flags and search attributes. Throws before `beforeAll` is through. */
+/**
+ * An in-memory Temporal server for the tests of one file, with Medic's flags and search attributes. `connected` throws
+ * until `beforeAll` has finished.
+ */
 export interface TestServer {
   readonly address: string;
   readonly connected: ConnectedClient;
 }
 
-/** Starts a real dev server before the tests of this file and ends it after them. Needs the compiled project (`npm run build`). */
+/**
+ * Starts a real dev server before the tests of this file and stops it afterwards. Requires the compiled project (`npm
+ * run build`).
+ */
 export function withTemporalServer(): TestServer {
   const folder = mkdtempSync(join(tmpdir(), 'medic-temporal-'));
   const supervisor = createSupervisor({ report: () => undefined });

@@ -18,23 +18,23 @@ import { SEARCH_ATTRIBUTES } from '../../workflows/contract.js';
 import { until } from './until.js';
 
 interface WorkerOptions {
-  /** Default: one of its own. */
+  /** Task queue. Defaults to a new one. */
   readonly queue?: string;
-  /** Default: the bundle that setup built. */
+  /** Defaults to the workflow bundle built during setup. */
   readonly bundlePath?: string;
-  /** Default: that of the file. A second worker of the same queue needs one of its own. */
+  /** Defaults to the test file's connection. A second worker on the same queue needs its own. */
   readonly connection?: NativeConnection;
-  /** Values that its worker masks wherever they turn up. */
+  /** Secret values that the worker redacts wherever they appear. */
   readonly known?: readonly string[];
 }
 
-/** A real Temporal dev server for the tests of one file, with the bundle that setup built. */
+/** A real Temporal dev server for the tests of one file, using the workflow bundle built during setup. */
 export interface TestTemporal {
   readonly client: Client;
   readonly connection: NativeConnection;
   readonly address: string;
   readonly namespace: string;
-  /** Runs a worker for as long as `work` takes, on a queue of its own unless one is given. */
+  /** Runs a worker for the duration of `work`, on a new queue unless one is given. */
   withWorker<T>(activities: object, work: (queue: string) => Promise<T>, options?: WorkerOptions): Promise<T>;
 }
 
@@ -95,7 +95,8 @@ export function withTemporal({ config }: { config?: Readonly<Record<string, stri
         taskQueue: queue,
         workflowBundle: { codePath: bundlePath },
         activities,
-        // Workflows in this thread: starting one of their own takes half a second. The workers of tests/e2e have it.
+        // Run workflows in this thread, because starting a separate one takes half a second. The workers in tests/e2e
+        // do use a separate thread.
         debugMode: true,
         maxHeartbeatThrottleInterval: HEARTBEAT_THROTTLE_MS,
         sinks: createNarrativeSink(() => {}, 'live'),
@@ -140,8 +141,9 @@ async function startOwnServer(config: Readonly<Record<string, string>> = {}): Pr
 }
 
 /**
- * The SDK takes a stack trace for each promise of a workflow, for the server's "call stack". In the test's own thread jest maps every
- * one of them to its source, which is a third of the work of such a test. Returns what undoes it: the hooks are the process's.
+ * Disables the stack trace that the SDK captures for each workflow promise for the server's "call stack" view. In the
+ * test's own thread, jest source-maps every trace, which accounts for a third of such a test's work. Returns a function
+ * that restores the hooks, which are process-wide.
  */
 function withoutPromiseStacks(): () => void {
   const { createHook } = promiseHooks;

@@ -1,14 +1,15 @@
-/** What is waited for, how long, and what to say when it does not come. */
+/** Timeout and polling interval for `until`. */
 export interface UntilOptions {
   readonly deadlineMs?: number;
   readonly everyMs?: number;
 }
 
 /**
- * Waits until `look` gives something other than undefined, and returns it. At the deadline it throws, with `what` and
- * the result of `seen`.
+ * Polls `look` until it returns a value other than `undefined`, and returns that value. At the deadline, throws an
+ * error that includes `what` and the result of `seen`.
  *
- *     const node = await until('tikv-2 exited', async () => exitedOnly(await lab.inspect('tikv-2')));
+ * @example
+ * const node = await until('tikv-2 exited', async () => exitedOnly(await lab.inspect('tikv-2')));
  */
 export async function until<T>(
   what: string,

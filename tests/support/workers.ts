@@ -6,20 +6,20 @@ import { readInstance } from '../../app/instance/process/instance.js';
 import { compiledFile } from '../../src/util/package-root.js';
 
 export interface WorkersOptions {
-  /** Each worker has a home of its own below. */
+  /** Parent directory of each worker's home directory. */
   readonly folder: string;
   readonly config: string;
   readonly store: string;
   readonly env: Readonly<Record<string, string>>;
 }
 
-/** A `medic worker` with all its processes, as if it had a machine of its own. */
+/** A `medic worker` with all its processes, as if it ran on its own machine. */
 export interface TestWorker {
   readonly home: string;
-  /** To the processes of the worker and then to who started them: nothing of it can say good-bye. */
+  /** Signals the worker's processes and then their parent, so that none can shut down gracefully. */
   signal(signal: 'SIGKILL' | 'SIGSTOP' | 'SIGCONT'): void;
   isUp(): boolean;
-  /** How its watches are signed, up to the machine: `4711@`. */
+  /** Returns the prefix of its monitors' worker identity, before the host name, such as `4711@`. */
   identity(): string;
   end(): Promise<void>;
 }

@@ -22,8 +22,9 @@ import { type AllActivities, activityDoubles, evidence, noCounts, ticketInput, v
 import { type Handle, inPhase, withTicket } from './ticket-run.js';
 
 /*
- * Two tickets that were not resolved, archived by a real server that is gone afterwards: one that waits for a person, one
- * that a person ended. Their pictures and rulings are real ones, so that another policy can be asked about them.
+ * Tests two unresolved tickets, archived by a real server that is then stopped. One is waiting for an operator and the
+ * other was aborted by one. Their cluster states and policy decisions are real, so they can be evaluated against
+ * another policy.
  */
 
 const home = temporaryFolder();
@@ -33,7 +34,10 @@ const { policyFile } = contentFiles();
 const STRICT = join(home, 'strict.yaml');
 writeFileSync(STRICT, 'version: 1\nenvironment: lab\nautonomy: playbooks\npreApproved: []\n');
 
-/** Archiving, the picture and the ruling are real; the reasoner wants tikv-0 started, and gives up when it is denied. */
+/**
+ * Builds activities with real archiving, cluster state and policy decisions. The reasoner proposes starting tikv-0 and
+ * escalates when that is denied.
+ */
 function recorded(temporal: ReturnType<typeof withTemporal>, { times }: TicketInput): AllActivities {
   const doubles = activityDoubles(noCounts());
   let state = { body: '', at: 0 };
@@ -73,7 +77,7 @@ async function medic(...argv: string[]) {
 
 const ids: Record<'escalated' | 'aborted', TicketId | null> = { escalated: null, aborted: null };
 
-describe('tickets that were not resolved, while there is a server', () => {
+describe('unresolved tickets while the server is running', () => {
   const temporal = withTemporal();
 
   const withRecorded = async (work: (ticket: Handle) => Promise<void>): Promise<TicketId> => {
@@ -82,7 +86,7 @@ describe('tickets that were not resolved, while there is a server', () => {
     return input.filing.id;
   };
 
-  it('are archived when they are handed over', async () => {
+  it('are archived when they are escalated', async () => {
     ids.escalated = await withRecorded(async (ticket) => {
       const { pending } = await inPhase(ticket, 'awaiting-approval');
       const { proposal, basisHash } = pending!;
@@ -102,7 +106,7 @@ describe('tickets that were not resolved, while there is a server', () => {
     expect((await archive.load(ids.aborted))?.phase).toBe('aborted');
   });
 
-  it('are listed while no worker answers, read from the archive, and that is said', async () => {
+  it('are read from the archive while no worker responds, with a warning', async () => {
     const instance = openInstance({ home });
     const { address } = temporal;
     instance.publish({ address, namespace: temporal.namespace, taskQueuePrefix: 'gone', ports: {}, processes: {} });
@@ -118,8 +122,8 @@ describe('tickets that were not resolved, while there is a server', () => {
   });
 });
 
-describe('when the server is gone', () => {
-  it('the one that waits is listed as open, as it stood then, the other with the closed ones', async () => {
+describe('the archive without a server', () => {
+  it('lists the escalated ticket as open, as of when it was archived, and the other as closed', async () => {
     const { out, err } = await medic('tickets');
     expect(out).toMatch(/^tikv\/1\tescalated\t[^\n]*\ta person, as of \d{4}-[^\n]*$/);
     expect(err).toContain('only the archive was read');
@@ -129,7 +133,7 @@ describe('when the server is gone', () => {
   describe.each(['escalated', 'aborted'] as const)('a ticket that was %s', (phase) => {
     const id = () => ids[phase] ?? '';
 
-    it('is shown and told', async () => {
+    it('can be shown with its timeline', async () => {
       const shown = await medic('show', id());
       expect([shown.code, shown.out]).toEqual([0, expect.stringMatching(new RegExp(`^${id()} {2}${phase} `))]);
       const told = await medic('trail', id());
@@ -138,13 +142,13 @@ describe('when the server is gone', () => {
       expect(told.out).toContain(phase === 'escalated' ? 'needed: denied' : 'aborted by ana');
     });
 
-    it('is replayed', async () => {
+    it('can be replayed', async () => {
       const { code, out, err } = await medic('replay', id());
       expect([code, err]).toEqual([0, expect.stringContaining(`replayed ${id()} (archive): `)]);
       expect(out).toContain('needs-approval: policy lab does not pre-approve start-store');
     });
 
-    it('is exported, and imported, shown and replayed elsewhere', async () => {
+    it('can be exported, then imported, shown and replayed elsewhere', async () => {
       const [file, other] = [join(temporaryFolder(), 'one.gz'), temporaryFolder()];
       expect(await medic('export', id(), file)).toMatchObject({ code: 0, out: file });
       expect(await typed('import', file, '--home', other)).toMatchObject({ code: 0, out: [id()] });
@@ -152,15 +156,15 @@ describe('when the server is gone', () => {
       expect((await medic('replay', file)).code).toBe(0);
     });
 
-    it('goes its way again in a what-if that changes nothing', async () => {
+    it('follows the recorded path in a what-if that changes nothing', async () => {
       const { code, out, err } = await medic('whatif', id(), '--at', '2');
       expect(err).toContain('nothing was asked of it, and nothing was run');
-      // A record of what still waits ends there.
+      // The record of a ticket that is still waiting ends at the wait.
       const ending = { escalated: [0, 'stops here: the record ends here'], aborted: [0, 'ends aborted'] }[phase];
       expect([code, out.split('\n').at(-1)]).toEqual(ending);
     });
 
-    it('goes another way in one where it is approved', async () => {
+    it('diverges in a what-if in which it is approved', async () => {
       const { code, out } = await medic('whatif', id(), '--at', '2', '--approve');
       expect(code).toBe(3);
       const recordedAnswer = { escalated: 'deny by ana', aborted: 'nobody answered' }[phase];
@@ -171,14 +175,14 @@ describe('when the server is gone', () => {
       );
     });
 
-    it('goes another way under another policy', async () => {
+    it('diverges under another policy', async () => {
       const { code, out } = await medic('whatif', id(), '--at', '2', '--policy', policyFile);
       expect(code).toBe(3);
       expect(out).toContain('parts in turn 2: the policy decision on #1');
       expect(out).toContain('  what if   pre-approved: policy lab pre-approves start-store');
     });
 
-    it('cannot be reset, which is said', async () => {
+    it('cannot be reset, and the error says why', async () => {
       expect(await medic('reset', id(), '--turn', '2', '--hint', 'look again')).toMatchObject({
         code: 4,
         err: expect.stringMatching(/^MEDIC_INSTANCE_NOT_RUNNING {2}no Medic runs on /),
@@ -186,7 +190,7 @@ describe('when the server is gone', () => {
     });
   });
 
-  it('both are backtested', async () => {
+  it('backtests both tickets', async () => {
     const { code, out, err } = await medic('backtest', '--policy', policyFile);
     expect([code, out.split('\n').map((row) => row.split('\t').slice(0, 5))]).toEqual([
       3,

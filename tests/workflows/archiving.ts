@@ -2,7 +2,7 @@ import { type BookkeepingDeps, createBookkeepingActivities } from '../../activit
 import { createArchive } from '../../src/evidence/archive.js';
 import type { BookkeepingActivities } from '../../workflows/activity-contract.js';
 
-/** The real activity that archives into a home, without what else its kind does. */
+/** Returns the real archive activity for a home directory, without the other bookkeeping activities. */
 export function archiving({
   home,
   history,

@@ -22,7 +22,7 @@ beforeEach(() => {
 });
 afterEach(() => house.close());
 
-/** The home of an instance whose Temporal is that of the test. */
+/** Creates a home directory for an instance that uses the test's Temporal server. */
 function homeHere(): string {
   const home = temporaryFolder();
   const { address } = temporal;
@@ -37,7 +37,7 @@ async function assisted(home: string, work: (call: (name: string, input?: object
   await withAssistant(theirs, work);
 }
 
-it("an assistant reads a ticket, and hands in a person's answer that only counts as it was signed", async () => {
+it("lets an assistant read a ticket and submit an approver's answer, which counts only exactly as signed", async () => {
   const home = homeHere();
   const identity = join(home, 'ana.json');
   const { name, publicKey, key } = await createIdentity({ path: identity, name: 'ana' });
@@ -86,7 +86,7 @@ it("an assistant reads a ticket, and hands in a person's answer that only counts
   );
 }, 90_000);
 
-it('words that are no ticket reach no verb', async () => {
+it('rejects an invalid ticket argument before it reaches a command', async () => {
   await assisted(homeHere(), async (call) => {
     expect(await call('show_ticket', { ticket: '--all' })).toEqual({
       isError: true,

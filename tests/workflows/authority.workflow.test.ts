@@ -23,7 +23,7 @@ const BEN = keyed('ben', 'lead');
 const ZOE = keyed('zoe', 'lead');
 const TEAM = authorityOf([ANA, EVA, BEN]);
 
-/** A loaded machine may take long. */
+/** Waits with a longer timeout, for loaded machines. */
 const eventually: typeof until = (what, look) => until(what, look, { deadlineMs: 20_000 });
 
 let house: House;
@@ -64,8 +64,8 @@ const end = async (ticket: Handle) => {
   expect(await ticket.result()).toMatchObject({ phase: 'aborted' });
 };
 
-describe('an answer without authority', () => {
-  it('does not count, is told to whoever gave it and in the trail, and the ticket waits for one that does', () =>
+describe('an unauthorised answer', () => {
+  it('is rejected, reported to the sender and logged in the timeline, while the ticket waits for a valid one', () =>
     withTicket(async (ticket) => {
       const question = await asked(ticket);
       expect(question.need).toEqual({ people: 1, unsigned: false, who: ['ana', 'eva', 'ben'] });
@@ -96,7 +96,7 @@ describe('an answer without authority', () => {
       expect(house.ran()).toBe(1);
     }));
 
-  it("is nobody's in the lab, where a signal without a name is enough for what can be taken back", async () => {
+  it('is accepted in the lab, where an anonymous signal is enough for a reversible action', async () => {
     house.policy = { ...house.policy, environment: 'lab' };
     house.authority = authorityOf([]);
     await withTicket(async (ticket) => {
@@ -107,7 +107,7 @@ describe('an answer without authority', () => {
     expect(house.ran()).toBe(1);
   });
 
-  it('is every yes to a subject that medic.yaml lets only observe; a no is heard', async () => {
+  it('is any approval for a subject that is observe-only in medic.yaml, although a denial is accepted', async () => {
     house.authority = { ...TEAM, autonomy: { tikv: 'observe' } };
     await withTicket(async (ticket) => {
       const question = await asked(ticket);
@@ -120,7 +120,7 @@ describe('an answer without authority', () => {
   });
 });
 
-describe('an answer to an old card', () => {
+describe('an answer to an outdated approval request', () => {
   const askedAgain = (ticket: Handle) =>
     eventually('the question again', async () => {
       const questions = (await trail(ticket)).filter(({ type }) => type === 'asked');
@@ -128,7 +128,7 @@ describe('an answer to an old card', () => {
       return questions.length > 1 && pending?.expiresAt ? pending : undefined;
     });
 
-  it('is refused after another store died, though the plan is the same, and nothing runs', () =>
+  it('is refused after another store died, even with the same plan, and nothing runs', () =>
     withTicket(async (ticket) => {
       const question = await asked(ticket);
       house.lamp.broken = ['tikv-3'];
@@ -143,7 +143,7 @@ describe('an answer to an old card', () => {
       expect(house.ran()).toBe(1);
     }));
 
-  it('counts when it is asked again and nothing got worse', async () => {
+  it('counts when the request is repeated and nothing got worse', async () => {
     house.lamp.broken = ['tikv-3'];
     house.gateIsOpen = false;
     await withTicket(async (ticket) => {
@@ -161,7 +161,7 @@ describe('an answer to an old card', () => {
     expect(house.ran()).toBe(1);
   });
 
-  it('of a version whose hash left facts out is told so, and the question is asked anew', async () => {
+  it('is refused with an explanation if an older version left facts out of the hash, and approval is requested again', async () => {
     const { judge } = house.activities;
     let judged = 0;
     house.activities.judge = async (input) => {
@@ -185,8 +185,8 @@ describe('an answer to an old card', () => {
   });
 });
 
-describe('what takes two people', () => {
-  it('waits for the second with the first one kept, tells them, and counts nobody twice', async () => {
+describe('two-person approval', () => {
+  it('keeps the first approval, notifies the approvers, waits for the second, and counts each person once', async () => {
     house.policy = { ...house.policy, environment: 'lab' };
     house.inverse = { kind: 'irreversible', why: 'it is gone then' };
     const told: string[] = [];
@@ -219,7 +219,7 @@ describe('what takes two people', () => {
     ]);
   });
 
-  it('is also what cannot be proven; without two who may, it goes to a person at once', async () => {
+  it('also applies to an unproven decision, which escalates immediately without two eligible approvers', async () => {
     house.lamp.on = null;
     await withTicket(async (ticket) => {
       const question = await asked(ticket);
@@ -240,11 +240,11 @@ describe('what takes two people', () => {
   });
 });
 
-describe('an approval that does not hold any more when its step is to run', () => {
+describe('an approval that is no longer valid when its step is due to run', () => {
   const refusedAct = (ticket: Handle) =>
     eventually('the refused act', async () => (await trail(ticket)).find((e) => e.type === 'acted'));
 
-  it('because its key was taken out of medic.yaml, goes back to a person and is not taken again', () =>
+  it('is requested again and cannot be reused if its key was removed from medic.yaml', () =>
     withTicket(async (ticket) => {
       house.gateIsOpen = false;
       const question = await asked(ticket);
@@ -267,7 +267,7 @@ describe('an approval that does not hold any more when its step is to run', () =
       expect(house.ran()).toBe(1);
     }));
 
-  it('because its time was over, goes back to a person', () =>
+  it('is requested again if it expired', () =>
     withTicket(async (ticket) => {
       house.gateIsOpen = false;
       const question = await asked(ticket);
@@ -282,8 +282,8 @@ describe('an approval that does not hold any more when its step is to run', () =
     }));
 });
 
-describe('a ticket that is reset by a client of Temporal', () => {
-  /** The end of the task that took the answer, or of the one that then asked the gate. */
+describe('a ticket that is reset by a Temporal client', () => {
+  /** Resets to the end of the workflow task that accepted the answer, or of the task that then called the gate. */
   async function resetTo(ticket: Handle, where: 'before the answer' | 'after it'): Promise<void> {
     const { events } = await ticket.fetchHistory();
     const taken = events?.findIndex((e) => e.workflowExecutionUpdateAcceptedEventAttributes) ?? -1;
@@ -302,7 +302,7 @@ describe('a ticket that is reset by a client of Temporal', () => {
   it.each([
     ['before the answer', 'unsigned'],
     ['after it', 'signed'],
-  ] as const)('to %s, which was %s, asks again, and no earlier answer counts', async (where, how) => {
+  ] as const)('asks again and ignores earlier answers after a reset to %s (%s)', async (where, how) => {
     if (how === 'unsigned') house.policy = { ...house.policy, environment: 'lab' };
     house.gateIsOpen = false;
     await withTicket(async (started) => {
@@ -312,7 +312,7 @@ describe('a ticket that is reset by a client of Temporal', () => {
       await eventually('the closed gate', async () => (await trail(started)).find((e) => e.type === 'gate'));
       const ticket = temporal.client.workflow.getHandle(started.workflowId) as Handle;
       await resetTo(ticket, where);
-      // Not before: the run that was answered might still act.
+      // Open the gate only after the reset, because the approved run could otherwise still act.
       house.gateIsOpen = true;
       const again = await eventually('another question', async () => {
         const now = await asked(ticket);
@@ -328,18 +328,18 @@ describe('a ticket that is reset by a client of Temporal', () => {
   });
 });
 
-/** Whether the server has written such an event yet. */
+/** Checks whether the server has written a matching history event yet. */
 async function inHistory(ticket: Handle, is: (event: api.api.history.v1.IHistoryEvent) => unknown) {
   const { events } = await ticket.fetchHistory();
   return events?.some((event) => Boolean(is(event))) || undefined;
 }
 
-describe('where medic.yaml names people', () => {
+describe('a ticket with approvers named in medic.yaml', () => {
   const STEPS: StepDraft[] = [{ kind: 'action', action: 'start-store', target: 'tikv-2' }];
   const amend = (ticket: Handle, amendment: Amendment) =>
     ticket.executeUpdate<AmendmentResult, [Amendment]>(MESSAGES.amend, { args: [amendment] });
 
-  it('a plan is amended by them only, and says what it is itself, not what the old one was', () =>
+  it('accepts amendments only from them, and describes the amended plan rather than the old one', () =>
     withTicket(async (ticket) => {
       const question = await asked(ticket);
       const { proposal, basisHash } = question;
@@ -360,7 +360,7 @@ describe('where medic.yaml names people', () => {
       await end(ticket);
     }));
 
-  it('everybody may deny, take and abort', () =>
+  it('lets anyone deny, take over and abort', () =>
     withTicket(async (ticket) => {
       const question = await asked(ticket);
       expect(await decide(ticket, unsigned(question, { answer: 'deny', by: 'zoe' }))).toBe('#1 deny: accepted');
@@ -373,7 +373,7 @@ describe('where medic.yaml names people', () => {
 });
 
 describe('an answer at the wrong time', () => {
-  it('is refused before there is a proposal, and while another one has been taken', async () => {
+  it('is refused before there is a proposal, and once another answer has been accepted', async () => {
     const { think } = house.activities;
     let mayThink = false;
     house.activities.think = async (input) => {
@@ -393,7 +393,7 @@ describe('an answer at the wrong time', () => {
     expect(house.ran()).toBe(1);
   });
 
-  it('is told so when the ticket is aborted while it is weighed, and nothing runs', async () => {
+  it('is refused if the ticket is aborted during validation, and nothing runs', async () => {
     const { authorise } = house.activities;
     let weighing = 0;
     let mayWeigh = false;
@@ -415,7 +415,7 @@ describe('an answer at the wrong time', () => {
     expect(house.ran()).toBe(0);
   });
 
-  it('is weighed although its question expired, when both lay with the server while no worker ran', async () => {
+  it('is still validated if both it and the expiry were queued on the server while no worker ran', async () => {
     const queue = 'authority-late';
     const base = ticketInput();
     const input = { ...base, times: { ...base.times, expireMs: 4_000 } };
@@ -430,7 +430,7 @@ describe('an answer at the wrong time', () => {
           args,
         })) as Handle;
         const pending = await asked(started);
-        // It asks, tells, and only then lets the time run.
+        // The workflow starts the timer only after it has asked and notified.
         await eventually('the time to run', () => inHistory(started, (e) => e.timerStartedEventAttributes));
         return { ticket: started, question: pending };
       },
@@ -450,7 +450,7 @@ describe('an answer at the wrong time', () => {
     expect(house.ran()).toBe(0);
   });
 
-  it('is refused once nobody answered in time', async () => {
+  it('is refused after the request has expired', async () => {
     const input = ticketInput({ expireMs: 100 });
     await withTicket(async (ticket) => {
       const events = await eventually('its end', async () => {
@@ -467,20 +467,21 @@ describe('an answer at the wrong time', () => {
   });
 
   it(
-    'is found among 3,000 that do not count, and they do not push the story out of the trail',
+    'is accepted after 3,000 invalid ones, which do not push other events out of the timeline',
     () =>
       withTicket(
         async (ticket) => {
           const question = await asked(ticket);
           const noise = (i: number) => (i % 50 === 0 ? unsigned(question) : unsigned(question, { basisHash: `${i}` }));
-          // The server buffers a hundred while a task runs; what asks for the status waits until they are taken.
+          // The server buffers 100 signals while a task runs. The status query waits until they have been processed.
           for (let sent = 0; sent < 3_000; sent += 75) {
             await Promise.all(Array.from({ length: 75 }, (_, i) => ticket.signal(MESSAGES.decide, noise(sent + i))));
             expect((await status(ticket)).phase).toBe('awaiting-approval');
           }
           expect(await decide(ticket, by(ANA, question))).toBe('#1 approve: accepted');
           expect(await ticket.result()).toMatchObject({ phase: 'resolved' });
-          // A closed ticket is replayed for it, which on taken cores outlasts the server's patience; the replay goes on meanwhile.
+          // Querying a closed ticket replays it, which can exceed the server's timeout on busy cores. The replay
+          // continues in the meantime.
           const events = await until('its trail', () => trail(ticket).catch(unlessLate), { deadlineMs: 60_000 });
           expect(events[0]?.type).toBe('filed');
           const ignored = events.flatMap((e) => (e.type === 'stale' || e.type === 'unauthorised' ? [e.reason] : []));
@@ -494,7 +495,7 @@ describe('an answer at the wrong time', () => {
   );
 });
 
-/** The server gave a query up; everything else is a failure. */
+/** Ignores a query timeout and rethrows any other error. */
 function unlessLate(error: unknown): undefined {
   if (!isGrpcDeadlineError(error)) throw error;
 }

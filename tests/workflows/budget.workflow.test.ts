@@ -17,7 +17,7 @@ import { temporaryFolder } from '../app/instance/process/temporary.js';
 import { withTemporal } from '../support/temporal.js';
 import { until } from '../support/until.js';
 
-/** A history is long after a hundred events instead of four thousand. */
+/** Suggests continue-as-new after 100 events instead of 4,000. */
 const temporal = withTemporal({ config: { 'limit.historyCount.suggestContinueAsNew': '100' } });
 
 const USD = 1_000_000;
@@ -35,10 +35,10 @@ const thisMonth = () => new Date().toISOString().slice(0, 7);
 interface Budget {
   readonly notices: BudgetNotice[];
   readonly queue: string;
-  /** Another client, with ceilings of its own. */
+  /** Creates another client with its own ceilings. */
   client(options?: Partial<Omit<BudgetClientOptions, 'ceilings'>> & { ceilings?: () => Ceilings }): BudgetPort;
   ledger(): Promise<Ledger>;
-  /** Spent and reserved in this month. */
+  /** Returns the amounts spent and reserved this month. */
   sums(): Promise<[number, number]>;
 }
 
@@ -76,13 +76,13 @@ const runs = async () => {
   return seen.length;
 };
 
-/** One instance has one budget, so each test ends its own. */
+/** An instance has a single budget workflow, so each test terminates its own. */
 afterEach(async () => {
   await temporal.client.workflow.getHandle(BUDGET_ID).terminate('end of a test');
 });
 
 describe('the budget', () => {
-  it('starts with the first reservation, and holds and books each call once however often it is asked', async () => {
+  it('starts with the first reservation, and reserves and settles each call idempotently', async () => {
     await withBudget(async (it) => {
       const port = it.client();
       for (let n = 0; n < 3; n += 1) expect(await port.reserve(call('r.1', 500_000))).toEqual({ granted: true });
@@ -95,7 +95,7 @@ describe('the budget', () => {
     });
   });
 
-  it('does not let two clients have the last dollar together', async () => {
+  it('does not grant the last dollar to two clients at once', async () => {
     await withBudget(async (it) => {
       const ceilings = () => ({ ...CEILINGS, monthUsd: 1 });
       const clients = [it.client({ ceilings }), it.client({ ceilings })];
@@ -107,7 +107,7 @@ describe('the budget', () => {
     });
   });
 
-  it('goes on over new histories: sums, first answers and calls in flight stay, and nothing is counted twice', async () => {
+  it('keeps totals, earlier answers and in-flight calls across continue-as-new, without double counting', async () => {
     await withBudget(async (it) => {
       const ceilings = () => ({ ...CEILINGS, ticketUsd: 50 });
       const [one, two] = [it.client({ ceilings }), it.client({ ceilings })];
@@ -134,7 +134,7 @@ describe('the budget', () => {
     });
   }, 120_000);
 
-  it('begins with what the journal says when its database is gone: a restart gives no new money', async () => {
+  it('is rebuilt from the journal when its database is lost, so a restart does not reset spending', async () => {
     const home = temporaryFolder();
     const journal = createSpendingJournal({ home });
     const now = () => instant(Date.now());
@@ -158,7 +158,7 @@ describe('the budget', () => {
     });
   });
 
-  it('has ceilings of the present configuration in force at once', async () => {
+  it('applies the ceilings of the current configuration immediately', async () => {
     await withBudget(async (it) => {
       let ticketUsd = 1;
       const port = it.client({ ceilings: () => ({ ...CEILINGS, ticketUsd }) });
@@ -171,7 +171,7 @@ describe('the budget', () => {
     });
   });
 
-  it('tells a person once of each thing, also over new histories', async () => {
+  it('sends each notice once, even across continue-as-new', async () => {
     await withBudget(async (it) => {
       const port = it.client({ ceilings: () => ({ ...CEILINGS, monthUsd: 1, agents: {} }) });
       await port.reserve(call('n.0', 900_000));
@@ -186,7 +186,7 @@ describe('the budget', () => {
     });
   });
 
-  it('decides in a replay of its history as it did', async () => {
+  it('makes the same decisions when its history is replayed', async () => {
     await withBudget(async (it) => {
       const port = it.client({ ceilings: () => ({ ...CEILINGS, monthUsd: 1, agents: {} }) });
       for (let n = 0; n < 6; n += 1) {
@@ -200,7 +200,7 @@ describe('the budget', () => {
     });
   });
 
-  it('refuses what is malformed with a code, and it leaves no trace', async () => {
+  it('rejects malformed requests with an error code and leaves no trace in its history', async () => {
     await withBudget(async (it) => {
       const port = it.client();
       await port.reserve(call('m.1', 1));
@@ -223,7 +223,7 @@ describe('the budget', () => {
     });
   });
 
-  it('never sees what a model was asked or has answered', async () => {
+  it("never sees a model's prompts or responses", async () => {
     await withBudget(async (it) => {
       const port = it.client();
       await port.reserve(call('h.1', 5));
@@ -239,7 +239,7 @@ describe('the budget', () => {
 });
 
 describe('a budget without a worker', () => {
-  it('is unreachable, and what was asked is carried out once when a worker comes, however often it is asked again', async () => {
+  it('is unreachable, and runs each request once when a worker returns, however often it is retried', async () => {
     const queue = 'test-budget-restart';
     await withBudget(async (it) => {
       expect(await it.client().reserve(call('w.1', 500_000))).toEqual({ granted: true });
@@ -260,8 +260,8 @@ describe('a budget without a worker', () => {
   }, 60_000);
 });
 
-describe('a call that nobody settles', () => {
-  /** A budget that was begun some time ago, with one open call. */
+describe('a call that is never settled', () => {
+  /** Starts a budget workflow with one call that has been open since `at`. */
   const begun = (queue: string, at: string, month: string) => {
     const account = { spent: 0, reserved: USD };
     const counts = { calls: 1, refused: 0, lost: 0, found: 0, overruns: 0 };
@@ -283,7 +283,7 @@ describe('a call that nobody settles', () => {
       deadlineMs: 15_000,
     });
 
-  it('counts at its worst case by itself when its time is over, until its settlement is found', async () => {
+  it('counts at its worst-case cost once it expires, until its settlement arrives', async () => {
     await withBudget(async (it) => {
       await begun(it.queue, instant(Date.now() - EXPIRY_MS + 6_000), thisMonth());
       expect(await it.sums()).toEqual([0, USD]);
@@ -295,7 +295,7 @@ describe('a call that nobody settles', () => {
     });
   });
 
-  it('of the month before is booked and corrected there, while this month has its own accounts', async () => {
+  it('is booked and corrected in the month in which it began, separately from the current month', async () => {
     await withBudget(async (it) => {
       await begun(it.queue, '2026-01-31T23:59:00.000Z', '2026-01');
       await expired(it);

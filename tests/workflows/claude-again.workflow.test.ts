@@ -31,7 +31,7 @@ import { type AllActivities, activityDoubles, noCounts, ticketInput } from './ti
 import { inPhase, startTicket } from './ticket-run.js';
 
 /*
- * A ticket that Claude thought about, by the stand-in of its API; its turns are thought again by verbs, on the budget of
+ * Tests a ticket that Claude reasoned about through a mock API. CLI commands rerun its turns, charged to the budget of
  * an instance with a real ledger.
  */
 
@@ -39,10 +39,10 @@ const temporal = withTemporal();
 const home = temporaryFolder();
 const files = contentFiles();
 const ID = 'tikv/1';
-/** 100 tokens in and 50 out, at the prices of agents/models.yaml. */
+/** Cost of 100 input and 50 output tokens at the prices in agents/models.yaml. */
 const COST = { use: 0.0007, 'claude-opus-5': 0.00175 } as const;
 
-/** Looks once, then gives up; another model, or one that is told to be brief, gives up at once. */
+/** Queries once, then escalates. The other model, or one that is told to be brief, escalates immediately. */
 function script({ model, system, messages }: AskedOfModel): Said {
   const isOther = model === 'claude-opus-5' || system.some(({ text }) => text.includes('Be brief.'));
   const call = { kind: 'http', api: 'pd', node: null, path: '/pd/api/v1/stores' };
@@ -66,7 +66,7 @@ afterAll(async () => {
   await api?.close();
 });
 
-/** Thinking, storing and paying are real. */
+/** Builds activities with real reasoning, storage and budget accounting. */
 async function thinking(queue: string): Promise<AllActivities> {
   const subject = await withBuiltInPlaybooks(TIKV, 'tikv');
   const evidence = createFileStore({ home });
@@ -105,8 +105,8 @@ const spentUsd = async () => {
   return (month?.spent ?? 0) / 1e6;
 };
 
-describe('the turns of a model', () => {
-  it('are thought again for nothing where nothing changed, and for what the budget grants where something did', async () => {
+describe("a model's turns", () => {
+  it('are rerun for free when nothing changed, and within the budget when something did', async () => {
     const queue = 'claude-again';
     const activities = { ...(await thinking(queue)), tellBudget: async () => {} };
     const work = async () => {

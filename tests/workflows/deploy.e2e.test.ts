@@ -24,7 +24,7 @@ import { type Handle, trail } from './ticket-run.js';
 const temporal = withTemporal();
 
 const MINUTE_MS = 60_000;
-/** Requests took 120 ms before that moment and 300 ms since; errors stay as they are. */
+/** Builds metrics in which latency is 120 ms before `slowSince` and 300 ms after it. The error rate does not change. */
 function historyOf(slowSince: number): string {
   const from = slowSince - 20 * MINUTE_MS;
   const moments = Array.from({ length: 160 }, (_, at) => from + at * 15_000);
@@ -51,7 +51,7 @@ deploys:
   - { repository: acme/other, after: 5m, objectives: [{ series: nothing_of_this_name, below: 1 }] }
 `;
 
-/** As GitHub tells of a deploy that succeeded. */
+/** Builds GitHub's event payload for a successful deploy. */
 const deployed = (repository: string, at: number) =>
   JSON.stringify({
     deployment_status: { state: 'success', created_at: new Date(at).toISOString() },
@@ -59,8 +59,8 @@ const deployed = (repository: string, at: number) =>
     repository: { full_name: repository },
   });
 
-describe('a deploy that succeeded', () => {
-  it('is held against the objectives of its repository by a real Prometheus, once enough time has passed', async () => {
+describe('a successful deploy', () => {
+  it("is checked against its repository's objectives with a real Prometheus, once enough time has passed", async () => {
     const home = mkdtempSync(join(tmpdir(), 'medic-deploy-'));
     const slowSince = Date.now() - 5 * MINUTE_MS;
     const options = {
@@ -97,7 +97,7 @@ describe('a deploy that succeeded', () => {
 
       let at = 0;
       const slower = await working(async () => {
-        // What is to be waited for is over in a few seconds.
+        // Backdate the deploy so that the wait ends in a few seconds.
         at = Date.now() - 5 * MINUTE_MS + 12_000;
         const ticket = await start(deployed('acme/shop', at));
         const waits = async () => (await trail(ticket)).find(({ type }) => type === 'waited');
@@ -106,7 +106,7 @@ describe('a deploy that succeeded', () => {
         });
         return ticket;
       });
-      // Its worker is gone while it waits; another one goes on.
+      // The first worker stops during the wait, and another one continues.
       await working(async () => {
         expect(await reportOf(slower)).toMatchObject({
           summary: 'roll back: latency{service="shop"} is worse since 9f2c1ab0e1d2c3b4a5968778695a4b3c2d1e0f9a',

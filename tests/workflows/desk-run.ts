@@ -6,19 +6,22 @@ import type { TestTemporal } from '../support/temporal.js';
 import { until } from '../support/until.js';
 import { type AllActivities, activityDoubles, noCounts, thought } from './ticket-double.js';
 
-/** A desk that runs, and the watch that reports to it. */
+/** A running dispatcher and a mock monitor that reports to it. */
 export interface DeskRun {
   readonly subject: string;
-  /** Without a run id: it goes through continue-as-new. */
+  /** Has no run ID, so it follows continue-as-new. */
   readonly handle: WorkflowHandle;
-  /** The next report; `part` says what is not as usual in it. */
+  /** Sends the next report. `part` overrides its default fields. */
   report(active: readonly Violation[], part?: Partial<Report>): Promise<void>;
   state(): Promise<DispatcherState>;
-  /** Waits until its state is as wanted. */
+  /** Waits until the dispatcher's state satisfies `done`. */
   settled(what: string, done: (state: DispatcherState) => boolean): Promise<DispatcherState>;
 }
 
-/** Runs a desk whose tickets escalate at once, so that they stay open; doubles know tikv-2 and tikv-3. */
+/**
+ * Runs a dispatcher whose tickets escalate immediately, so that they stay open. The mock activities know tikv-2 and
+ * tikv-3.
+ */
 export function withDesk<T>(
   temporal: TestTemporal,
   {

@@ -16,7 +16,7 @@ import { type Handle, inPhase, status, withTicket } from './ticket-run.js';
 
 const temporal = withTemporal();
 
-/** Looking and archiving are the real ones, on the small disk. */
+/** Builds activities with real queries and archiving, both stored on the small disk. */
 function storingOn({ home }: SmallDisk, doubles: AllActivities): AllActivities {
   const lamp = lampRoom({ on: false, serial: 's1' }, '/bin');
   const host = createLocalHost({ name: 'lab', path: '/usr/bin:/bin' });
@@ -28,7 +28,7 @@ function storingOn({ home }: SmallDisk, doubles: AllActivities): AllActivities {
   return { ...doubles, ...look, ...archiving({ home, history: async () => null }) };
 }
 
-/** The step that cannot be done now, and why, as the Temporal UI shows it. */
+/** Waits for an activity to fail and returns its failure message, as the Temporal UI shows it. */
 const stuck = (ticket: Handle, step: string) =>
   until(
     `${step} to fail for want of space`,
@@ -42,7 +42,7 @@ const stuck = (ticket: Handle, step: string) =>
 
 const SAID = /^MEDIC_DISK_FULL {2}.* could not be written: no space is left \(ENOSPC\)\. Make room there/;
 
-describe('a ticket whose evidence cannot be stored, because the disk is full', () => {
+describe('a ticket whose evidence cannot be stored because the disk is full', () => {
   itOnSmallDisk(
     'waits, says why and what to do, and goes on to its end when there is room; its archive, too',
     async (disk) => {
@@ -75,7 +75,7 @@ describe('a ticket whose evidence cannot be stored, because the disk is full', (
     },
   );
 
-  it('is handed over with the code and the next step when no try was of any use, and goes on with a hint', async () => {
+  it('escalates with the error code and next step when retries do not help, and resumes after a hint', async () => {
     const counts = noCounts();
     const doubles = activityDoubles(counts);
     const { lookAtPicture } = doubles;

@@ -13,7 +13,7 @@ import { violation } from './ticket-double.js';
 const temporal = withTemporal();
 let subjects = 0;
 
-/** `status` waits for the ticket's workflow: the desk lists a ticket before it starts it. */
+/** `status` waits for the ticket's workflow, because the dispatcher lists a ticket before starting it. */
 type Desk = DeskRun & { status(number: number): Promise<TicketStatus> };
 
 function withDesk<T>(work: (desk: Desk) => Promise<T>): Promise<T> {
@@ -49,8 +49,8 @@ const reach = violation();
 const up = violation('store-up');
 const pending = violation('regions-no-pending-peer', null);
 
-describe('the desk', () => {
-  it('tells which tickets are open, and none when it is not there to answer', async () => {
+describe('the dispatcher', () => {
+  it('lists the open tickets, and none when it is not running', async () => {
     await withDesk(async (desk) => {
       await desk.report([reach]);
       await desk.settled('one ticket', (state) => state.tickets.length === 1);
@@ -66,7 +66,7 @@ describe('the desk', () => {
     expect(await client().openTickets('nobody')).toEqual([]);
   });
 
-  it('files one ticket for one target, numbers it after the archive, and attaches what follows', async () => {
+  it("opens one ticket per target, continues the archive's numbering, and attaches later violations", async () => {
     await withDesk(async (desk) => {
       await desk.report([reach]);
       await desk.report([reach]);
@@ -95,7 +95,7 @@ describe('the desk', () => {
     });
   });
 
-  it('does nothing on a repeated or late report of the same watch', async () => {
+  it('ignores a repeated or late report from the same monitor', async () => {
     await withDesk(async (desk) => {
       await desk.report([reach]);
       await desk.settled('the ticket', ({ tickets }) => tickets.length === 1);
@@ -107,7 +107,7 @@ describe('the desk', () => {
     });
   });
 
-  it('tells the ticket what cleared, which then closes by itself', async () => {
+  it('notifies the ticket of cleared violations, so that it closes automatically', async () => {
     await withDesk(async (desk) => {
       await desk.report([reach]);
       await desk.settled('the ticket', ({ tickets }) => tickets.length === 1);
@@ -117,7 +117,7 @@ describe('the desk', () => {
     });
   });
 
-  it('does not file again what a person closed while it goes on, until it has cleared once', async () => {
+  it('opens no new ticket for a violation that an operator closed until it has cleared once', async () => {
     await withDesk(async (desk) => {
       await desk.report([reach]);
       await desk.settled('the ticket', ({ tickets }) => tickets.length === 1);
@@ -136,7 +136,7 @@ describe('the desk', () => {
     });
   });
 
-  it('takes a ticket that somebody terminated for decided on, and goes on', async () => {
+  it('treats a terminated ticket as handled, and continues', async () => {
     await withDesk(async (desk) => {
       await desk.report([reach]);
       await desk.settled('the ticket', ({ tickets }) => tickets.length === 1);
@@ -178,12 +178,12 @@ describe('the desk', () => {
   });
 });
 
-describe('a desk that hears of alerts beside its patrol', () => {
+describe('a dispatcher that receives alerts as well as monitor reports', () => {
   const alarm = { ...violation('alert:TiKV_down'), fingerprint: 'alarm' };
   const fromOutside = (active: readonly Violation[], cleared: readonly string[] = []) =>
     [active, { watch: 'alertmanager', seq: 0, cleared }] as const;
 
-  it('files, attaches and clears them by themselves, and what the patrol tells is as it was', async () => {
+  it("opens, attaches and clears alerts independently of the monitor's reports", async () => {
     await withDesk(async (desk) => {
       await desk.report(...fromOutside([alarm]));
       await desk.report(...fromOutside([alarm]));

@@ -29,7 +29,7 @@ interface Run {
   readonly notices: readonly string[];
 }
 
-/** A run of the CI agent on a fixture; its tools, its evidence and Temporal are the real ones. */
+/** Runs the CI agent on a fixture, with real tools, evidence store and Temporal. */
 async function withRun(
   {
     given,
@@ -62,7 +62,7 @@ async function withRun(
   rmSync(home, { recursive: true });
 }
 
-/** A stand-in for a model, with what it says turn by turn. */
+/** Builds a mock model that returns the given steps, one per turn. */
 function sayingInTurn(...steps: NextStep[]): Reasoner {
   return {
     name: 'claude',
@@ -74,15 +74,15 @@ function sayingInTurn(...steps: NextStep[]): Reasoner {
   };
 }
 
-describe('a run of an agent', () => {
-  it('ends with its answer when somebody asked for it, and calls nobody else', () =>
+describe('an agent run', () => {
+  it('closes with its answer when a user requested it, and sends no notifications', () =>
     withRun({ given: 'surefire-broken', askedBy: 'ana' }, async ({ ticket, state, notices }) => {
       expect(await ticket.result()).toMatchObject({ phase: 'closed-by-person' });
       expect((await state()).report?.summary).toBe('broken: 1 test fails in each of the last runs');
       expect(notices).toEqual([]);
     }));
 
-  it('is handed over when nobody asked for it and somebody has to act, and waits for that person', () =>
+  it('escalates and waits for an operator when it was not requested and needs action', () =>
     withRun({ given: 'surefire-broken' }, async ({ ticket, state, notices }) => {
       await inPhase(ticket, 'escalated');
       expect((await state()).brief).toMatch(
@@ -92,7 +92,7 @@ describe('a run of an agent', () => {
       expect(notices).toEqual(['filed', 'escalated', 'closed']);
     }));
 
-  it('waits for a person, and says why, where no agent declares what came', () =>
+  it('escalates with the reason when no agent declares its input', () =>
     withRun({ given: 'odd-wrong-files', unrouted: 'no agent declares it' }, async ({ ticket, state }) => {
       await inPhase(ticket, 'escalated');
       expect(buildOverview(await state())).toEqual([
@@ -102,12 +102,12 @@ describe('a run of an agent', () => {
       await closeByHand(ticket);
     }));
 
-  it('ends by itself when there is nothing to do', () =>
+  it('closes automatically when there is nothing to do', () =>
     withRun({ given: 'healthy' }, async ({ ticket }) => {
       expect(await ticket.result()).toMatchObject({ phase: 'no-fault' });
     }));
 
-  it('has a model explain what was found, once that asks for nothing it cannot have', () => {
+  it('has a model explain the findings, once the model stops requesting queries that it cannot have', () => {
     const look: NextStep = { kind: 'look', why: 'to see', calls: [{ kind: 'shell', host: 'ci', command: 'ls' }] };
     const reasoner = sayingInTurn(look, { kind: 'escalate', why: 'Gift wrapping counts as an item now.' });
     return withRun({ given: 'surefire-broken', askedBy: 'ana', reasoner }, async ({ ticket, state }) => {
@@ -118,7 +118,7 @@ describe('a run of an agent', () => {
     });
   });
 
-  it('stands on its tools whatever a model says: it cannot end what needs a person', () => {
+  it('relies on its tools, so a model cannot close a run that needs an operator', () => {
     const reasoner = sayingInTurn({ kind: 'conclude', conclusion: 'transient', why: 'All is well.', evidence: [] });
     return withRun({ given: 'surefire-broken', reasoner }, async ({ ticket }) => {
       await inPhase(ticket, 'escalated');

@@ -19,28 +19,29 @@ import { NO_SELF } from '../support/no-self.js';
 import { type AllActivities, activityDoubles, noCounts } from './ticket-double.js';
 
 /**
- * One lamp, under the names that the doubles' reasoner uses. Policy, authority, judging, weighing and acting are the
- * real ones, on a real host with its journal; the rest of the ticket's activities are doubles.
+ * A test subject with one lamp, under the names that the mock reasoner uses. Policy, authority, policy decisions,
+ * approval validation and actions are real, and run on a real host with its journal. The ticket's other activities are
+ * mocks.
  */
 export interface House {
   readonly lamp: Lamp;
-  /** What its commands are found in, and may leave traces in. */
+  /** Directory that holds its commands and any traces that they leave. */
   readonly folder: string;
   readonly room: SubjectContext;
   readonly activities: AllActivities;
   policy: PolicyFile;
   authority: Authority;
-  /** How the one action is taken back. */
+  /** Rollback of its only action. */
   inverse: Inverse;
-  /** Plans that lie in a folder, for its cause. */
+  /** Playbooks for its cause, loaded from a directory. */
   readonly playbooks: readonly PreparedPlaybook[];
-  /** Whether the desk lets anything act. */
+  /** Whether the dispatcher allows any action. */
   gateIsOpen: boolean;
-  /** By how much the clock of its activities is ahead. */
+  /** Offset by which the activities' clock is ahead. */
   aheadMs: number;
-  /** Commands that ran, by their words: `on tikv-2`. */
+  /** Returns the arguments of each command that ran, such as `on tikv-2`. */
   commands(): readonly string[];
-  /** How many. */
+  /** Returns the number of commands that ran. */
   ran(): number;
   close(): void;
 }
@@ -58,7 +59,7 @@ const AGENT = {
 
 const RESTORATIVE: Inverse = { kind: 'none', why: 'light harms nobody' };
 
-/** `self`: what belongs to Medic there. */
+/** Creates the test subject. `self` returns the resources in it that belong to Medic. */
 export function openHouse(
   playbooks: readonly PreparedPlaybook[] = [],
   self: (folder: string) => SelfScope = () => NO_SELF,
@@ -126,6 +127,7 @@ function roomOf(house: House, folder: string): SubjectContext {
   const action = { ...switchOn, name: 'start-store', inverse: () => house.inverse, timeoutMs: 20_000 };
   const known = { ...context.subject, name: 'tikv', actions: [action], parametersOf: () => ({ host: 'house' }) };
   const subject = withPlaybooks(known, house.playbooks);
-  // Pictures do not get too old for a ruling, however slow the machine is.
+  // Use a long sample interval so that the cluster state never gets too old for a policy decision, even on a slow
+  // machine.
   return { ...context, subject, watch: { ...context.watch, sampleMs: 10_000 } } as SubjectContext;
 }

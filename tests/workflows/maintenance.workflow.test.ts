@@ -7,13 +7,13 @@ import { until } from '../support/until.js';
 import { type DeskRun, withDesk as runDesk } from './desk-run.js';
 import { violation } from './ticket-double.js';
 
-/** A history is long after forty events instead of four thousand. */
+/** Suggests continue-as-new after 40 events instead of 4,000. */
 const temporal = withTemporal({ config: { 'limit.historyCount.suggestContinueAsNew': '40' } });
 let subjects = 0;
 
 type Desk = DeskRun & { maintain(part?: Partial<MaintenanceRequest>): Promise<MaintenanceWindow> };
 
-/** Its subject has tikv-2 and tikv-3. */
+/** Runs a dispatcher whose subject has the targets tikv-2 and tikv-3. */
 function withDesk<T>(work: (desk: Desk) => Promise<T>): Promise<T> {
   subjects += 1;
   return runDesk(temporal, { subject: `kept-${subjects}`, firstNumber: 1 }, (desk) =>
@@ -32,7 +32,7 @@ function withDesk<T>(work: (desk: Desk) => Promise<T>): Promise<T> {
 const DOWN = violation('store-up');
 const recordedIn = (state: DispatcherState) => getMaintenanceState(state).open.flatMap(({ recorded }) => recorded);
 
-it('records what is violated in a maintenance window, and files what is left when its time is over', async () => {
+it('records violations during a maintenance window, and opens tickets for those still active when it expires', async () => {
   await withDesk(async (desk) => {
     await desk.report([]);
     expect(await desk.maintain({ forMs: 2_000 })).toMatchObject({ id: 'm1', target: 'tikv-2', by: 'ana' });
@@ -46,7 +46,7 @@ it('records what is violated in a maintenance window, and files what is left whe
   });
 });
 
-it('files nothing that was over before its end, when a person ends it', async () => {
+it('opens no ticket for a violation that cleared before an operator ended the window', async () => {
   await withDesk(async (desk) => {
     await desk.report([]);
     await desk.maintain();
@@ -64,7 +64,7 @@ it('files nothing that was over before its end, when a person ends it', async ()
   });
 });
 
-it('keeps its windows when it begins a new history', async () => {
+it('keeps maintenance windows across continue-as-new', async () => {
   await withDesk(async (desk) => {
     await desk.report([]);
     const { runId } = await desk.handle.describe();
@@ -85,7 +85,7 @@ it('keeps its windows when it begins a new history', async () => {
   });
 });
 
-it('refuses a window on nothing, without an end, or that is over', async () => {
+it('refuses a window with an unknown target or invalid duration, and refuses to end one that is not open', async () => {
   await withDesk(async (desk) => {
     await desk.report([]);
     await expect(desk.maintain({ target: 'tikv-9' })).rejects.toMatchObject({

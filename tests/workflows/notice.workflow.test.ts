@@ -21,7 +21,7 @@ const left = (event: string, kind: Notification['kind'] = 'filed'): Omit<Notific
   text: 'tikv-2 does not answer',
 });
 
-/** A worker that delivers to one receiver, and an outbox in front of it. */
+/** Runs a worker that delivers to one receiver, with an outbox that feeds it. */
 async function withReceiver(
   answer: (response: ServerResponse, nth: number) => void,
   work: (room: { outbox: ReturnType<typeof createOutbox>; server: Receiver }) => Promise<void>,
@@ -46,7 +46,7 @@ const outcome = (event: string) =>
   temporal.client.workflow.getHandle(getNoticeId({ event } as Notification, 'hook')).result() as Promise<string>;
 
 describe('a notification', () => {
-  it('is sent again until it is taken, each time as the same event', () =>
+  it('is retried until it is accepted, with the same event ID each time', () =>
     withReceiver(
       (response, nth) => void response.writeHead(nth < 3 ? 503 : 202).end(),
       async ({ outbox, server }) => {
@@ -59,7 +59,7 @@ describe('a notification', () => {
       },
     ));
 
-  it('that is left twice, as after a lost answer of the activity, is sent once', () =>
+  it('is sent once even if it is queued twice, as after a lost activity response', () =>
     withReceiver(
       (response) => void response.writeHead(202).end(),
       async ({ outbox, server }) => {
@@ -70,7 +70,7 @@ describe('a notification', () => {
       },
     ));
 
-  it('that the receiver refuses for good ends as failed, with what it said', () =>
+  it("fails with the receiver's response when it is permanently rejected", () =>
     withReceiver(
       (response) => void response.writeHead(400).end('no such channel'),
       async ({ outbox, server }) => {
@@ -82,7 +82,7 @@ describe('a notification', () => {
       },
     ));
 
-  it('of a kind that a target does not want is not left for it', () =>
+  it('is not queued for a target that does not subscribe to its kind', () =>
     withReceiver(
       (response) => void response.writeHead(202).end(),
       async ({ outbox, server }) => {
@@ -94,7 +94,7 @@ describe('a notification', () => {
       ['escalated'],
     ));
 
-  it('for a name of the escalation chain is left for it, whatever it wants, and for nobody else', () =>
+  it('goes only to the target named in the escalation chain, regardless of its subscriptions', () =>
     withReceiver(
       (response) => void response.writeHead(202).end(),
       async ({ outbox, server }) => {

@@ -15,7 +15,7 @@ const ANA = keyed('ana', 'lead');
 const TEAM = authorityOf([ANA]);
 
 let subjects = 0;
-/** A desk that asks the real `authorise` who may. */
+/** Runs a dispatcher that checks permissions with the real `authorise` activity. */
 function withAuthority(authority: Authority, work: (desk: DeskRun) => Promise<void>): Promise<void> {
   subjects += 1;
   const policy = async () => ({ version: 1, environment: 'prod', autonomy: 'ask', preApproved: [] }) as const;
@@ -32,7 +32,7 @@ const freeze = async (desk: DeskRun) => {
   return (await desk.settled('the freeze', ({ frozen }) => frozen !== null)).frozen!;
 };
 
-it('is frozen by anybody and opened by those whom medic.yaml names, which is kept', async () => {
+it('lets anyone freeze a subject but only the people in medic.yaml unfreeze it, and records who did', async () => {
   await withAuthority(TEAM, async (desk) => {
     await desk.report([]);
     const frozen = await freeze(desk);
@@ -49,7 +49,7 @@ it('is frozen by anybody and opened by those whom medic.yaml names, which is kep
   });
 });
 
-it('ends a maintenance window for those whom medic.yaml names', async () => {
+it('lets only the people in medic.yaml end a maintenance window', async () => {
   await withAuthority(TEAM, async (desk) => {
     await desk.report([]);
     const request = { target: null, forMs: 60_000, by: 'whoever', reason: 'upgrade' };
@@ -65,7 +65,7 @@ it('ends a maintenance window for those whom medic.yaml names', async () => {
   });
 });
 
-it('is opened by anybody, by signal too, where medic.yaml names nobody', async () => {
+it('lets anyone unfreeze, including by signal, when medic.yaml lists no people', async () => {
   await withAuthority(EMPTY_AUTHORITY, async (desk) => {
     await desk.report([]);
     await freeze(desk);

@@ -17,13 +17,13 @@ import { asked, closeByHand, type Handle, inPhase, moves, startTicket, status, t
 
 const temporal = withTemporal();
 
-/** A loaded machine may take long. */
+/** Waits with a longer timeout, for loaded machines. */
 const eventually: typeof until = (what, look) => until(what, look, { deadlineMs: 20_000 });
 const eventOf = (ticket: Handle, type: TimelineEvent['type']) =>
   eventually(`an event ${type}`, async () => (await trail(ticket)).find((event) => event.type === type));
 const historyOf = async (ticket: Handle) => (await ticket.fetchHistory()).events ?? [];
 
-/** The server knows of the wait: only then does it go on without a worker. */
+/** Waits until the server has recorded a timer. Only then does the timer keep running without a worker. */
 const waiting = (ticket: Handle) =>
   eventually('a timer that runs', async () => {
     const events = await historyOf(ticket);
@@ -34,7 +34,9 @@ const waiting = (ticket: Handle) =>
 
 const overAt = (what: string, at: number) => eventually(what, () => Date.now() > at || undefined);
 
-/** Runs a ticket to some point, stops its worker, waits `down` without any, and goes on with another worker. */
+/**
+ * Runs a ticket through `before`, stops its worker, waits for `down` with no worker, and continues with a new worker.
+ */
 async function acrossOutage(
   { activities, input }: { activities: AllActivities; input: TicketInput },
   {
@@ -82,8 +84,8 @@ const approve = async (ticket: Handle): Promise<string> => {
 };
 const close = async (ticket: Handle) => expect(await closeByHand(ticket)).toMatchObject({ phase: 'closed-by-person' });
 
-describe('a worker that is down for longer than every wait of a question', () => {
-  it('lets it expire once, without a late reminder, and hands the ticket over', async () => {
+describe('a worker outage during an approval request', () => {
+  it('expires the request once, without a late reminder, and escalates if it outlasts every timer', async () => {
     const counts = noCounts();
     const { activities, told } = recorded(counts, 'needs-approval');
     const input = ticketInput({ remindMs: 600, expireMs: 1_500, escalation: [{ afterMs: 900, tell: ['pager'] }] });
@@ -109,7 +111,7 @@ describe('a worker that is down for longer than every wait of a question', () =>
     expect(counts.acts).toBe(0);
   });
 
-  it('but not than its expiry: the reminder and the next in the chain are told once each, and the yes still counts', async () => {
+  it('sends one reminder, notifies the next in the chain once, and still accepts approval if it ends before the expiry', async () => {
     const counts = noCounts();
     const { activities, told } = recorded(counts, 'needs-approval');
     const since = Date.now();
@@ -119,7 +121,7 @@ describe('a worker that is down for longer than every wait of a question', () =>
       { activities, input: { ...input, times } },
       {
         before: asked,
-        // A reminder comes again and again: as many as were missed are one.
+        // Reminders repeat, but all the missed ones are sent as one.
         down: async () => overAt('three reminders', Math.max(since, Date.now()) + 3 * times.remindMs),
         after: async (ticket) => {
           await eventually(
@@ -139,7 +141,7 @@ describe('a worker that is down for longer than every wait of a question', () =>
   });
 });
 
-describe('a worker that is down for longer than a shut gate is waited for', () => {
+describe('a worker outage that outlasts the wait for a closed gate', () => {
   async function atTheGate(after: (ticket: Handle) => Promise<unknown>, { opens }: { opens: 'meanwhile' | 'never' }) {
     const counts = noCounts();
     const { activities, told } = recorded(counts, 'pre-approved');
@@ -162,7 +164,7 @@ describe('a worker that is down for longer than a shut gate is waited for', () =
     return { counts, told: told() };
   }
 
-  it('asks it once more, and acts once if it opened meanwhile', async () => {
+  it('leads to one more gate check, and one action if the gate has opened', async () => {
     const { counts, told } = await atTheGate(
       async (ticket) => expect(await ticket.result()).toMatchObject({ phase: 'resolved' }),
       { opens: 'meanwhile' },
@@ -171,7 +173,7 @@ describe('a worker that is down for longer than a shut gate is waited for', () =
     expect(told).toEqual(['filed', 'closed']);
   });
 
-  it('hands the ticket over if it is still shut, and nothing ran', async () => {
+  it('escalates the ticket without running anything if the gate is still closed', async () => {
     const { counts, told } = await atTheGate(
       async (ticket) => {
         expect((await inPhase(ticket, 'escalated')).brief).toContain('tikv is frozen');
@@ -185,10 +187,10 @@ describe('a worker that is down for longer than a shut gate is waited for', () =
   });
 });
 
-describe('a worker that is down in a proof, for longer than its deadline', () => {
+describe('a worker outage that outlasts the verification deadline', () => {
   const proof = { samples: 3, windowMs: 600, sampleMs: 300, deadlineMs: 2_500 };
 
-  it('goes on sampling and proves the repair, which ran once', async () => {
+  it('is followed by more samples that verify the repair, which ran once', async () => {
     const counts = noCounts();
     const { activities, told } = recorded(counts, 'pre-approved');
     await acrossOutage(
@@ -202,7 +204,7 @@ describe('a worker that is down in a proof, for longer than its deadline', () =>
           const limited = (await historyOf(ticket)).flatMap(({ activityTaskScheduledEventAttributes: scheduled }) =>
             Number(scheduled?.scheduleToCloseTimeout?.seconds ?? 0) > 0 ? [scheduled?.activityType?.name] : [],
           );
-          // However long nobody runs it, no step may be over before it began.
+          // No activity may time out before it starts, however long it waits for a worker.
           expect(limited).toEqual([]);
         },
       },
@@ -211,7 +213,7 @@ describe('a worker that is down in a proof, for longer than its deadline', () =>
     expect(told()).toEqual(['filed', 'closed']);
   });
 
-  it('still has a deadline for a repair that cannot be proven once it is back', async () => {
+  it('still leaves a deadline for a repair that cannot be verified after the worker returns', async () => {
     const counts = noCounts();
     const { activities } = recorded(counts, 'pre-approved');
     activities.sample = async () => ({ ...goodSample(), causeGone: 'unknown', reason: 'no witness' });

@@ -30,7 +30,7 @@ import { type Handle, inPhase, status, trail } from './ticket-run.js';
 const temporal = withTemporal();
 const HINT = { by: 'ana', text: 'it is the store, look at its host' };
 
-/** A ticket whose handle outlives its runs, as a person's would. */
+/** Starts a ticket with a handle that follows it across runs, as an operator's handle would. */
 async function withTicket(
   activities: AllActivities,
   work: (room: { ticket: Handle; queue: string; input: TicketInput }) => Promise<void>,
@@ -54,7 +54,7 @@ const answerTo = (now: TicketStatus, answer: Decision['answer']): Decision => ({
   answer,
 });
 
-/** A what-if from its last turn on in which nobody thinks anew. */
+/** Runs a what-if from the ticket's last turn, reusing the recorded reasoner results. */
 async function onceMore(history: string, answer: Decision['answer'] | null) {
   const sandboxes = await createSandboxFactory({ bundlePath: workflowBundlePath() });
   try {
@@ -77,7 +77,7 @@ async function onceMore(history: string, answer: Decision['answer'] | null) {
 }
 
 describe('an open ticket that is reset to a turn', () => {
-  it('keeps what was before, does the rest again with the hint, and asks for a fresh approval', async () => {
+  it('keeps earlier turns, reruns the rest with the hint, and requests a new approval', async () => {
     const counts = noCounts();
     const activities = activityDoubles(counts, { ruling: 'needs-approval' });
     const think = activities.think;
@@ -115,7 +115,7 @@ describe('an open ticket that is reset to a turn', () => {
     expect(counts.acts).toBe(1);
   });
 
-  it('is refused a turn that it does not have, and any while it acts', () =>
+  it('refuses a turn that does not exist, and any turn while it is remediating', () =>
     withTicket(activityDoubles(noCounts(), { ruling: 'needs-approval' }), async ({ ticket }) => {
       const now = await inPhase(ticket, 'awaiting-approval');
       await expect(reset(now, 9)).rejects.toMatchObject({
@@ -130,7 +130,7 @@ describe('an open ticket that is reset to a turn', () => {
 });
 
 describe('a closed ticket that is reset', () => {
-  it('runs again, is not ended by what ended it, and is back on its desk', () =>
+  it('runs again, ignores the abort that ended it, and is listed by its dispatcher again', () =>
     withTicket(activityDoubles(noCounts(), { ruling: 'needs-approval' }), async ({ ticket, queue, input }) => {
       const { subject, id } = input.filing;
       const desk: DispatcherInput = { subject, firstNumber: 100, recurrenceMs: 1_000 };
@@ -149,7 +149,7 @@ describe('a closed ticket that is reset', () => {
       expect(await ticket.result()).toMatchObject({ phase: 'resolved' });
     }));
 
-  it('is read as it runs, not as it had ended', () =>
+  it('is read from its current run rather than from the archive', () =>
     withTicket(activityDoubles(noCounts(), { ruling: 'needs-approval' }), ({ ticket, input }) =>
       withHome(async (home) => {
         const { id } = input.filing;

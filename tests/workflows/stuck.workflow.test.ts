@@ -6,7 +6,7 @@ import { until } from '../support/until.js';
 const temporal = withTemporal();
 
 it(
-  'a workflow whose step fails again and again is found within a minute, and no other',
+  'finds a workflow whose task keeps failing within a minute, and reports no others',
   () =>
     temporal.withWorker({ watch: () => new Promise(() => {}) }, async (taskQueue) => {
       const { client } = temporal;
@@ -14,7 +14,7 @@ it(
         client.workflow.start(type, { workflowId, taskQueue, args });
       const good = await start('patrol', 'patrol/good', [{ subject: 'good', watchQueue: 'nobody' }]);
       expect(await findStuckWorkflows({ client, taskQueue })).toBeNull();
-      // It reads its input, and there is none.
+      // This workflow fails because it is started without its input.
       const bad = await start('desk', 'desk/bad', []);
       const found = await until(
         'the one that cannot go on',

@@ -30,7 +30,10 @@ const overloaded: Said = {
   headers: { 'retry-after-ms': '50' },
 };
 
-/** The real `think` with a model of each name, on a server that follows the script; the rest of the ticket is doubled. */
+/**
+ * Runs a ticket with the real `think` activity and a primary and a fallback model on a scripted server. The other
+ * activities are mocks.
+ */
 async function treat(script: (model: string) => Said, work: (ticket: Treated) => Promise<void>, input = ticketInput()) {
   const server = await serveMessagesApi(({ model }) => script(model));
   api = server;
@@ -103,7 +106,7 @@ interface Treated {
 }
 
 describe('a ticket whose model fails', () => {
-  it('is retried by Temporal, passes to the fallback, and says so', async () => {
+  it('is retried by Temporal, switches to the fallback model, and records why', async () => {
     await treat(
       (model) => (model === 'claude-test' ? overloaded : escalates),
       async (ticket) => {
@@ -121,7 +124,7 @@ describe('a ticket whose model fails', () => {
     );
   });
 
-  it('ends with the rules when the fallback fails too', async () => {
+  it('falls back to the rules when the fallback model also fails', async () => {
     await treat(
       () => overloaded,
       async (ticket) => {
@@ -135,7 +138,7 @@ describe('a ticket whose model fails', () => {
     );
   });
 
-  it('that refuses the request passes to the fallback at once, then to the rules, and says why', async () => {
+  it('switches immediately to the fallback model and then the rules when the request is rejected, and records why', async () => {
     await treat(
       () => ({ kind: 'fails', status: 400, type: 'invalid_request_error', message: 'no such setting' }),
       async (ticket) => {
@@ -149,8 +152,8 @@ describe('a ticket whose model fails', () => {
   });
 });
 
-describe('an abort while the model thinks', () => {
-  it('cancels the call, counts it in full, and ends the ticket', async () => {
+describe('an abort during a model call', () => {
+  it('cancels the call, charges it in full, and ends the ticket', async () => {
     await treat(
       () => ({ kind: 'hangs' }),
       async ({ server, budget, handle }) => {

@@ -37,7 +37,7 @@ export const violation = (invariant = 'store-reachable', target: string | null =
 });
 
 let tickets = 0;
-/** A fresh ticket, with waits short enough for tests. */
+/** Builds the input for a new ticket, with timeouts short enough for tests. */
 export function ticketInput(
   part: Partial<TicketInput['times']> = {},
   limits: Partial<TicketInput['admission']['limits']> = {},
@@ -70,7 +70,7 @@ export function ticketInput(
   };
 }
 
-/** The times of a ticket whose proof ends soon, whatever it finds. */
+/** Timings that make verification end quickly, whatever its result. */
 export const BRIEF_PROOF = { proof: { samples: 3, windowMs: 60, sampleMs: 20, deadlineMs: 300 } };
 
 export const evidence = (id: EvidenceId, part: Partial<Evidence> = {}): Evidence => ({
@@ -110,7 +110,7 @@ export const PROPOSE: NextStep = {
   },
 };
 
-/** What the first look, e2, says of one cause; before it nothing is known. */
+/** Builds a hypothesis update for one cause. By default it cites e2, the first query. */
 export const belief = (
   name: string,
   status: HypothesisStatus,
@@ -150,7 +150,7 @@ export const goodSample = (): VerificationSample => ({
   reason: 'fine',
 });
 
-/** What a test counts. */
+/** Calls recorded by the mock activities. */
 export interface Counts {
   acts: number;
   gates: number;
@@ -162,7 +162,9 @@ export interface Counts {
 
 export const noCounts = (): Counts => ({ acts: 0, gates: 0, releases: 0, judged: 0, notices: [], archived: [] });
 
-/** Typed activities that look once, propose, run and prove; each test replaces what it is about. */
+/**
+ * Builds typed mock activities that query once, propose, act and verify. Each test replaces the ones that it covers.
+ */
 export function activityDoubles(
   counts: Counts,
   { ruling = 'pre-approved' }: { ruling?: PolicyDecisionKind } = {},

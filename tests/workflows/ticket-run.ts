@@ -8,7 +8,7 @@ import { type AllActivities, ticketInput } from './ticket-double.js';
 
 export type Handle = WorkflowHandle & { result(): Promise<TicketResult> };
 
-/** Starts a ticket on doubles and hands it to the test. */
+/** Starts a ticket with the given activities and passes it to the test. */
 export async function withTicket<T>(
   temporal: ReturnType<typeof withTemporal>,
   { activities, input = ticketInput() }: { activities: AllActivities; input?: TicketInput },
@@ -17,7 +17,7 @@ export async function withTicket<T>(
   return temporal.withWorker(activities, async (queue) => work(await startTicket(temporal, { input, queue })));
 }
 
-/** Starts a ticket on a queue, whether a worker runs there or not. */
+/** Starts a ticket on a queue, whether or not a worker is polling it. */
 export async function startTicket(
   { client }: ReturnType<typeof withTemporal>,
   { input, queue }: { readonly input: TicketInput; readonly queue: string },
@@ -37,7 +37,7 @@ export const inPhase = (ticket: Handle, phase: string) =>
     },
     { deadlineMs: 20_000, everyMs: 100 },
   );
-/** The question to people, once it is asked. */
+/** Waits for an approval request and returns it. */
 export const asked = (ticket: Handle): Promise<NonNullable<TicketStatus['pending']>> =>
   until(
     'a question',
@@ -47,7 +47,7 @@ export const asked = (ticket: Handle): Promise<NonNullable<TicketStatus['pending
     },
     { deadlineMs: 20_000 },
   );
-/** A person ends it. */
+/** Closes the ticket as an operator would. */
 export async function closeByHand(ticket: Handle): Promise<TicketResult> {
   await ticket.signal(MESSAGES.close, { by: 'ana', reason: 'by hand' });
   return ticket.result();

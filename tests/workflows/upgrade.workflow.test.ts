@@ -17,12 +17,12 @@ import { type Handle, inPhase, status } from './ticket-run.js';
 
 const temporal = withTemporal();
 
-/** Where a ticket begins to wait for a person, in the bundle. */
+/** Matches the line in the bundle where a ticket starts waiting for approval. */
 const ASKS = /^ *run\.show\(`waiting for you: .*$/gm;
-/** How a module of the bundle gets Temporal's SDK, whether or not it imports it. */
+/** Matches the expression that gives a bundle module the Temporal SDK, whether or not the module imports it. */
 const SDK = /__webpack_require__\(\/\*! @temporalio\/workflow \*\/ "[^"]+"\)/;
 
-/** The next version of the code: it does something more, with the SDK at hand, before it asks a person. */
+/** Builds a mock next version of the bundle, which runs extra SDK code before requesting approval. */
 function nextVersion(more: (sdk: string) => string): string {
   const bundle = readFileSync(workflowBundlePath(), 'utf8');
   expect(bundle.match(ASKS)).toHaveLength(1);
@@ -36,8 +36,8 @@ function nextVersion(more: (sdk: string) => string): string {
   return path;
 }
 
-describe('an upgrade while a ticket waits for a person', () => {
-  it('is refused if its code would have decided otherwise, and goes on with the ticket if it is patched', async () => {
+describe('an upgrade while a ticket waits for approval', () => {
+  it('is refused if the new code diverges on replay, and continues the ticket if the change is patched', async () => {
     const queue = 'upgraded';
     const counts = noCounts();
     const activities = activityDoubles(counts, { ruling: 'needs-approval' });
@@ -87,7 +87,7 @@ describe('an upgrade while a ticket waits for a person', () => {
     expect(counts).toMatchObject({ acts: 1 });
   });
 
-  it('keeps an abort of a version that ended running commands, although the present one lets them end', async () => {
+  it('replays an abort from a version that killed running commands, although the current one lets them finish', async () => {
     const bundle = readFileSync(workflowBundlePath(), 'utf8');
     const before = bundle.replace(/\(0,\s*\w+\.patched\)\('abort-lets-a-step-end'\)/g, 'false');
     expect(before).not.toBe(bundle);
@@ -119,7 +119,7 @@ describe('an upgrade while a ticket waits for a person', () => {
     expect(events.at(-2)).toMatchObject({ type: 'closed', phase: 'aborted' });
   });
 
-  it('goes on beside workers of the version before: whoever cannot follow a ticket leaves it to the others', async () => {
+  it('works alongside workers of the previous version, which leave tickets they cannot replay to the others', async () => {
     const bundle = readFileSync(workflowBundlePath(), 'utf8');
     const before = bundle.replace(/\(0,\s*\w+\.patched\)\('told-to-lists'\)/g, 'false');
     expect(before).not.toBe(bundle);
@@ -146,7 +146,7 @@ describe('an upgrade while a ticket waits for a person', () => {
     expect(counts.acts).toBe(inputs.length);
   }, 120_000);
 
-  it('does not replay again what this code has already passed', async () => {
+  it('skips the replay check for code that has already passed it', async () => {
     const stateDir = temporaryFolder();
     const bundlePath = workflowBundlePath();
     await assertHistoriesReplay({ client: temporal.client, taskQueue: 'idle', bundlePath, stateDir });

@@ -14,12 +14,12 @@ import { type AllActivities, activityDoubles, noCounts, ticketInput, violation }
 import { type Handle, inPhase, status } from './ticket-run.js';
 
 const temporal = withTemporal();
-/** Of all workers here: `tickets` asks every ticket and every desk. */
+/** Shared by all workers in this file, because `tickets` queries every ticket and every dispatcher. */
 const QUEUE = 'verbs';
 const withWorker = (activities: AllActivities, work: () => Promise<void>) =>
   temporal.withWorker(activities, work, { queue: QUEUE });
 
-/** The home of an instance whose Temporal is that of the test. */
+/** Creates a home directory for an instance that uses the test's Temporal server. */
 function homeHere(): string {
   const home = temporaryFolder();
   const { address } = temporal;
@@ -28,7 +28,7 @@ function homeHere(): string {
   return home;
 }
 
-/** Types a verb in a pipe. */
+/** Runs a CLI command as if its output were piped. */
 async function medic(home: string, ...argv: readonly string[]) {
   const { screen, out, err } = paper();
   const code = await runCommandLine([...argv, '--home', home], screen);
@@ -41,7 +41,7 @@ const plan = (home: string, name: string, step: object): string => {
   return file;
 };
 
-it('the verbs of a person show the card, amend, take and give back', async () => {
+it('lets an operator view the approval card, amend the plan, take over the ticket and hand it back', async () => {
   const home = homeHere();
   const input = ticketInput();
   const id = input.filing.id;
@@ -106,7 +106,7 @@ it('the verbs of a person show the card, amend, take and give back', async () =>
   });
 });
 
-it('maintenance is begun, listed, remarked where tickets are listed, and ended', async () => {
+it('starts, lists and ends a maintenance window, and mentions it in the ticket list', async () => {
   const home = homeHere();
   const subject = `${getTicketSubject(ticketInput().filing.id)}-kept`;
   const at = ['--subject', subject, '--by', 'ana'];
@@ -130,7 +130,7 @@ it('maintenance is begun, listed, remarked where tickets are listed, and ended',
     const begun = await medic(home, 'maintenance', '--target', 'tikv-2', ...hour, ...at);
     expect(begun).toMatchObject({ code: 0, out: [expect.stringMatching(`^${subject} m1 of tikv-2 until 20`)] });
     await report(2, [violation('store-up')]);
-    // A server lists a workflow a moment after it is there.
+    // The server lists a workflow only a moment after it starts.
     const shown = (words: string, ...verb: readonly string[]) =>
       until(
         words,

@@ -1,7 +1,7 @@
 import { expect, it, jest } from '@jest/globals';
 import { startLoad } from '../../clients/load.js';
 
-it('counts a stale route as a failure only once the cluster has served', async () => {
+it('counts a stale route as a failure only after the first successful request', async () => {
   jest.useFakeTimers();
   const stale = { kind: 'failed', why: 'stale' };
   const answers = [stale, { kind: 'failed', why: 'refused' }, { kind: 'ok' }, stale];

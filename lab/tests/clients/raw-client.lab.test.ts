@@ -8,7 +8,7 @@ const ASK = {
   key: Buffer.from('k'),
 };
 
-describe('a client of a store that is silent', () => {
+describe('a client of an unresponsive store', () => {
   let silent: Http2Server;
   let client: RawClient;
 
@@ -23,7 +23,7 @@ describe('a client of a store that is silent', () => {
     silent.close();
   });
 
-  it('gives the connection up and asks again over a new one at once', async () => {
+  it('drops the connection and sends the next request over a new one immediately', async () => {
     const address = `127.0.0.1:${(silent.address() as AddressInfo).port}`;
     for (let again = 0; again < 3; again += 1)
       expect(await client.ask(address, ASK, 30)).toEqual({ kind: 'failed', why: 'timeout' });

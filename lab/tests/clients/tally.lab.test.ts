@@ -1,11 +1,11 @@
 import { describe, expect, it } from '@jest/globals';
 import { createTally } from '../../clients/tally.js';
 
-describe('the tally of clients', () => {
-  it('tells how a store serves now beside the median window of the last minutes', () => {
+describe('the client request statistics', () => {
+  it('report the current window of a store alongside the median window of the last few minutes', () => {
     let now = 0;
     const tally = createTally(() => now);
-    /** One window of 50 requests, each a tenth of a second after the other. */
+    /** Records one window of 50 requests, 100 ms apart. */
     const serve = (ms: number, failure: string | null = null) => {
       for (let i = 0; i < 50; i += 1, now += 100) tally.add({ store: 'kv-1', region: '2', ms, failure });
     };
@@ -19,7 +19,7 @@ describe('the tally of clients', () => {
     expect(told.errors).toEqual({ refused: told.stores['kv-1']?.now.failed });
   });
 
-  it('forgets who was not asked lately', () => {
+  it('forget targets that have had no recent requests', () => {
     let now = 0;
     const tally = createTally(() => now);
     tally.add({ store: 'kv-1', region: '2', ms: 1, failure: 'timeout' });

@@ -28,7 +28,7 @@ describe('labctl', () => {
       );
     });
 
-  it('lists the nodes for people', async () => {
+  it('lists the nodes as a table', async () => {
     const { exit, out } = await labctl('ps');
     const [heading, ...rows] = out.trimEnd().split('\n');
     expect(exit).toBe(0);
@@ -37,13 +37,13 @@ describe('labctl', () => {
     expect(rows[1]).toMatch(/^tikv-0 {2}Up \d+ s {2,}\d+ {2,}1 {7}127\.0\.0\.1:\d+ {2}127\.0\.0\.1:\d+$/);
   });
 
-  it('lists and inspects for programs what labd knows', async () => {
+  it('prints the node state from labd as JSON for ps and inspect', async () => {
     const [ps, inspect] = await Promise.all([labctl('ps', '--json'), labctl('inspect', 'tikv-1')]);
     expect(JSON.parse(ps.out)).toEqual(await lab.ps());
     expect(JSON.parse(inspect.out)).toEqual(await lab.inspect('tikv-1'));
   });
 
-  it('stops and starts a node, and tells it from one that died', async () => {
+  it('stops and starts a node, and distinguishes a stopped node from a crashed one', async () => {
     expect(await labctl('stop', 'tikv-1', '--time', '5')).toEqual({ exit: 0, out: 'tikv-1 stopped\n', err: '' });
     expect((await labctl('ps')).out).toMatch(/^tikv-1 +Exited \(0\) \d+ s ago, stopped by request/m);
     expect(await labctl('stop', 'tikv-1')).toEqual({ exit: 0, out: 'tikv-1 has already exited\n', err: '' });
@@ -60,7 +60,7 @@ describe('labctl', () => {
     expect((await labctl('ps')).out).toMatch(/^tikv-1 +Exited \(137\) \d+ s ago, died/m);
   });
 
-  it('lets a frozen node go on, and refuses for one that does not run', async () => {
+  it('unpauses a frozen node, and fails for a node that is not running', async () => {
     const { pid } = await lab.inspect('tikv-2');
     process.kill(pid ?? 0, 'SIGSTOP');
     await until('tikv-2 is paused', async () => (await lab.inspect('tikv-2')).state === 'paused' || undefined);
@@ -77,7 +77,7 @@ describe('labctl', () => {
     });
   });
 
-  it('leads the same life as other managers of processes, for whoever looks and acts through them', async () => {
+  it('shows the same process lifecycle as the other process managers', async () => {
     const host = createLocalHost({ name: 'lab', path: `${join(lab.dir, 'bin')}:/usr/bin:/bin` });
     expect(await lifeOf({ manager: LABCTL, host, node: 'tikv-0', dir: join(lab.dir, 'journal') })).toEqual(LIFE);
   }, 60_000);
@@ -90,7 +90,7 @@ describe('labctl', () => {
     expect((await labctl('logs', 'tikv-0', '--since', '2099-01-01T00:00:00Z')).out).toBe('');
   });
 
-  it('says what is wrong, with a code, and tells kinds of failure apart by exit code', async () => {
+  it('reports errors with a code, and uses a different exit code for each kind of failure', async () => {
     const answers = await Promise.all([
       labctl('start', 'tikv-7'),
       labctl('logs', 'tikv-0', '--tail', 'many'),
@@ -114,13 +114,13 @@ describe('labctl', () => {
     expect((await lab.inspect('tikv-0')).state).toBe('running');
   });
 
-  it('explains itself', async () => {
+  it('prints usage for --help', async () => {
     const { exit, out } = await labctl('--help');
     expect(exit).toBe(0);
     expect(out).toContain('labctl stop NODE [--time SECONDS]');
   });
 
-  it('says so when labd is gone', async () => {
+  it('reports that labd is not running', async () => {
     await launched.stop();
     expect(await labctl('ps')).toEqual({
       exit: 4,

@@ -11,7 +11,7 @@ import { isAlive } from '../../labd/process-look.js';
 
 const SMALL = { pds: 1, stores: 3 } as const;
 
-/** The processes of all nodes that run. */
+/** Returns the processes of all running nodes. */
 async function processesOf(lab: Lab) {
   const nodes = await lab.ps();
   return nodes.flatMap(({ pid, processStart }) =>
@@ -27,7 +27,7 @@ const noneAlive = (processes: Awaited<ReturnType<typeof processesOf>>, deadlineM
 
 const startsWritten = (lab: Lab, node: string) => readFileSync(join(lab.dir, 'data', node, 'starts'), 'utf8').length;
 
-/** Every node has reached its own code, so it handles signals and its pipe. */
+/** Waits until every node is running its own script, and so handles signals and its pipe. */
 const allStarted = async (lab: Lab) => {
   for (const { name } of await lab.ps()) {
     await until(`${name} runs its script`, async () =>
@@ -44,7 +44,7 @@ describe('labd', () => {
     await labs.end();
   });
 
-  it('ends with all nodes within 2 s of SIGTERM, also when one is frozen', async () => {
+  it('exits with all nodes within 2 s of SIGTERM, even if one is frozen', async () => {
     const { lab, launched } = await labs.up({ dir: labs.folder(), ...SMALL });
     const nodes = await processesOf(lab);
     expect(nodes).toHaveLength(4);
@@ -55,7 +55,7 @@ describe('labd', () => {
     expect(nodes.filter(isAlive)).toEqual([]);
   });
 
-  it('ends with all nodes within 2 s when its stdin closes, as it does when its parent dies', async () => {
+  it('exits with all nodes within 2 s when its stdin closes, as happens when its parent dies', async () => {
     const { lab, launched } = await labs.up({ dir: labs.folder(), ...SMALL });
     const nodes = await processesOf(lab);
     launched.process.stdin?.end();
@@ -80,7 +80,7 @@ describe('labd', () => {
     await noneAlive(nodes, 5_000);
   });
 
-  it('stays without a parent when it is detached, until somebody ends the lab of its folder', async () => {
+  it('keeps running when detached, until the lab in its directory is shut down', async () => {
     const { lab, launched } = await labs.up({ dir: labs.folder(), ...SMALL, leash: 'none' });
     expect(launched.process.stdin).toBeNull();
     expect((await lab.identity()).pid).toBe(launched.process.pid);
@@ -90,7 +90,7 @@ describe('labd', () => {
     expect(await endLab(lab.dir)).toBe('not-running');
   });
 
-  it('uses data, ports and counts of an earlier run of its folder', async () => {
+  it('reuses the data, ports and start counts of an earlier run in its directory', async () => {
     const dir = labs.folder();
     const first = await labs.up({ dir, ...SMALL });
     await allStarted(first.lab);
@@ -106,7 +106,7 @@ describe('labd', () => {
     await until('tikv-0 wrote its second start', () => (startsWritten(lab, 'tikv-0') === 2 ? true : undefined));
   });
 
-  it('starts after kill -9 what ran, and nothing that had died or was stopped by request', async () => {
+  it('restarts only the running nodes after kill -9, not those that had crashed or were stopped', async () => {
     const dir = labs.folder();
     const first = await labs.up({ dir, ...SMALL });
     await first.lab.stop('tikv-0');
@@ -134,7 +134,7 @@ describe('labd', () => {
     expect(await lab.ps()).toHaveLength(4);
   });
 
-  it('refuses explicit ports of which one is taken', async () => {
+  it('rejects an explicit port range in which a port is in use', async () => {
     const blocker = createServer();
     await new Promise<void>((listening) => blocker.listen(0, '127.0.0.1', listening));
     blockers.push(blocker);
@@ -145,7 +145,7 @@ describe('labd', () => {
     });
   });
 
-  it('refuses a folder in which a lab runs already, and leaves that one alone', async () => {
+  it('rejects a directory in which a lab is already running, and leaves that lab alone', async () => {
     const { lab, launched } = await labs.up({ dir: labs.folder(), ...SMALL });
     await expect(labs.up({ dir: lab.dir })).rejects.toMatchObject({
       code: 'MEDIC_LAB_RUNNING',
@@ -154,7 +154,7 @@ describe('labd', () => {
     expect((await lab.ps()).map(({ starts }) => starts)).toEqual([1, 1, 1, 1]);
   });
 
-  it('refuses another shape than that of the data', async () => {
+  it('rejects a cluster size that differs from the existing data', async () => {
     const dir = labs.folder();
     const { launched } = await labs.up({ dir, ...SMALL });
     await launched.stop();
@@ -164,7 +164,7 @@ describe('labd', () => {
     });
   });
 
-  it('serves nobody without its token, which only the owner can read', async () => {
+  it('rejects requests without its token, which only the owner can read', async () => {
     const { lab } = await labs.up({ dir: labs.folder(), ...SMALL });
     const file = readLabFile(lab.dir);
     const stop = `http://127.0.0.1:${file?.basePort}/v1/nodes/tikv-0/stop`;
@@ -177,7 +177,7 @@ describe('labd', () => {
     expect(statSync(join(lab.dir, 'lab.json')).mode & 0o777).toBe(0o600);
   });
 
-  it('gives a node none of its own environment beyond the path and the home', async () => {
+  it('passes only PATH, HOME, TMPDIR and TZ from its environment to a node', async () => {
     const { lab } = await labs.up({ dir: labs.folder(), ...SMALL });
     const { pid } = await lab.inspect('tikv-0');
     const names = readFileSync(`/proc/${pid}/environ`, 'utf8')
@@ -187,7 +187,7 @@ describe('labd', () => {
     expect(names.filter((name) => !['PATH', 'HOME', 'TMPDIR', 'TZ'].includes(name ?? ''))).toEqual([]);
   });
 
-  it('is found again by a client after it was restarted', async () => {
+  it('is reachable by an existing client after a restart', async () => {
     const dir = labs.folder();
     const first = await labs.up({ dir, ...SMALL });
     await first.launched.stop();
@@ -196,7 +196,7 @@ describe('labd', () => {
     expect(await first.lab.ps()).toHaveLength(4);
   });
 
-  it('cannot be asked about in a folder without a lab', () => {
+  it('cannot be connected to in a directory without a lab', () => {
     const dir = labs.folder();
     expect(() => connectLab(dir)).toThrow(`no lab was made in ${dir}`);
   });

@@ -4,7 +4,7 @@ import { join } from 'node:path';
 import { afterEach, beforeEach, describe, expect, it } from '@jest/globals';
 import { openNodeLog, readNodeLog } from '../../labd/node-log.js';
 
-describe('the log of a node', () => {
+describe('a node log', () => {
   let dir: string;
   let file: string;
   const now = () => new Date('2026-11-30T14:00:05.250Z');
@@ -14,7 +14,7 @@ describe('the log of a node', () => {
   });
   afterEach(() => rmSync(dir, { recursive: true }));
 
-  it('keeps a bounded amount, and the newest of it', () => {
+  it('has a size limit and keeps the newest lines', () => {
     const log = openNodeLog({ file, now, maxBytes: 1_000 });
     for (let i = 0; i < 500; i += 1) log.write(Buffer.from(`line ${i}\n`));
     const bytes = readdirSync(join(dir, 'logs')).map((name) => statSync(join(dir, 'logs', name)).size);
@@ -24,14 +24,14 @@ describe('the log of a node', () => {
     );
   });
 
-  it('goes on in the file of an earlier labd and still rotates at the bound', () => {
+  it('appends to the file of an earlier labd and still rotates at the limit', () => {
     openNodeLog({ file, now, maxBytes: 1_000 }).write(Buffer.from(`${'a'.repeat(899)}\n`));
     openNodeLog({ file, now, maxBytes: 1_000 }).write(Buffer.from(`${'b'.repeat(899)}\n`));
     expect(statSync(`${file}.1`).size).toBe(900);
     expect(readNodeLog({ file }).map((line) => line[0])).toEqual(['a', 'b']);
   });
 
-  it('leaves its own notes in the look of the node, on a line of their own', () => {
+  it("writes labd's notes on a separate line, in the node's log format", () => {
     const log = openNodeLog({ file, now });
     log.write(Buffer.from('cut off in the mid'));
     log.note('process ended: SIGKILL');
@@ -41,7 +41,7 @@ describe('the log of a node', () => {
     ]);
   });
 
-  it('gives lines since a time, with the lines that belong to them', () => {
+  it('returns the lines since a given time, including their continuation lines', () => {
     const log = openNodeLog({ file, now });
     const lines = [
       '[2026/11/30 14:00:00.000 +00:00] [INFO] [a.rs:1] ["old"]',

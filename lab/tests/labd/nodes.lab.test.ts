@@ -15,7 +15,7 @@ describe('a node under labd', () => {
   });
   afterAll(() => labs.end());
 
-  /** Signals before that would find a node that does not handle them yet. */
+  /** Waits for the node's start message. Before that, the node does not handle signals. */
   const started = (name: string, times = 1) =>
     until(`${name} said ${times} times that it starts`, async () => {
       const lines = await lab.logs(name);
@@ -28,7 +28,7 @@ describe('a node under labd', () => {
     });
   const pidOf = async (name: string) => (await lab.inspect(name)).pid ?? 0;
 
-  it('is listed with role, process, addresses and start line', async () => {
+  it('is listed with its role, process, addresses and command line', async () => {
     const nodes = await lab.ps();
     expect(nodes.map(({ name }) => name)).toEqual(['pd-0', 'tikv-0', 'tikv-1', 'tikv-2', 'tikv-3', 'tikv-4']);
     expect(nodes[1]).toEqual({
@@ -51,7 +51,7 @@ describe('a node under labd', () => {
     });
   });
 
-  it('that is killed stays dead, with code and signal, and counts as died', async () => {
+  it('stays down after a kill, and is reported as crashed with its exit code and signal', async () => {
     process.kill(await pidOf('tikv-0'), 'SIGKILL');
     const node = await inState('tikv-0', 'exited');
     expect(node).toMatchObject({ pid: null, exitCode: 137, signal: 'SIGKILL', stoppedByRequest: false, starts: 1 });
@@ -59,7 +59,7 @@ describe('a node under labd', () => {
     expect(await lab.logs('tikv-0', { tail: 1 })).toEqual([expect.stringContaining('["process ended: SIGKILL"]')]);
   });
 
-  it('that is stopped by request says so, and a start clears it and counts', async () => {
+  it('is marked as stopped by request, until a start clears the mark and increments the start count', async () => {
     expect(await lab.stop('tikv-1')).toMatchObject({
       outcome: 'stopped',
       node: { state: 'exited', exitCode: 0, signal: null, stoppedByRequest: true },
@@ -71,12 +71,12 @@ describe('a node under labd', () => {
     expect(await started('tikv-1', 2)).toContainEqual(expect.stringContaining('["ends: SIGTERM"]'));
   });
 
-  it('that runs is left alone by a start', async () => {
+  it('ignores a start while it is running', async () => {
     const before = await lab.inspect('tikv-2');
     expect(await lab.start('tikv-2')).toEqual({ outcome: 'already-running', node: before });
   });
 
-  it('that was frozen goes on when it is unpaused, and one that runs or has ended is left alone', async () => {
+  it('resumes on unpause if frozen, and is unaffected if running or exited', async () => {
     const before = await lab.inspect('tikv-3');
     expect(await lab.unpause('tikv-3')).toEqual({ outcome: 'already-running', node: before });
     process.kill(before.pid ?? 0, 'SIGSTOP');
@@ -87,13 +87,13 @@ describe('a node under labd', () => {
     await lab.start('tikv-3');
   });
 
-  it('that has died is left alone by a stop, and still counts as died', async () => {
+  it('ignores a stop after a crash, and still counts as crashed', async () => {
     process.kill(await pidOf('tikv-4'), 'SIGKILL');
     await inState('tikv-4', 'exited');
     expect(await lab.stop('tikv-4')).toMatchObject({ outcome: 'already-exited', node: { stoppedByRequest: false } });
   });
 
-  it('that ignores SIGTERM is killed after the grace', async () => {
+  it('is killed after the grace period if it ignores SIGTERM', async () => {
     writeFileSync(join(lab.dir, 'data', 'tikv-2', 'stubborn'), '');
     expect(await lab.stop('tikv-2', { graceMs: 300 })).toMatchObject({
       outcome: 'killed',
@@ -101,7 +101,7 @@ describe('a node under labd', () => {
     });
   });
 
-  it('that is asked to start during its stop is started after it', async () => {
+  it('starts only after a stop in progress has finished', async () => {
     writeFileSync(join(lab.dir, 'data', 'tikv-1', 'stubborn'), '');
     const before = await pidOf('tikv-1');
     const [stop, start] = await Promise.all([lab.stop('tikv-1', { graceMs: 300 }), lab.start('tikv-1')]);
@@ -109,7 +109,7 @@ describe('a node under labd', () => {
     expect(start.node.pid).not.toBe(before);
   });
 
-  it('that is frozen shows as paused, and a start does not thaw it', async () => {
+  it('shows as paused while frozen, and is not resumed by a start', async () => {
     const pid = await pidOf('tikv-3');
     process.kill(pid, 'SIGSTOP');
     await inState('tikv-3', 'paused');
@@ -118,7 +118,7 @@ describe('a node under labd', () => {
     await inState('tikv-3', 'running');
   });
 
-  it('that does not exist is refused by name', async () => {
+  it('is named in the error if it does not exist', async () => {
     await expect(lab.start('tikv-9')).rejects.toMatchObject({
       code: 'MEDIC_LAB_UNKNOWN_NODE',
       message: 'there is no node tikv-9; there are pd-0, tikv-0, tikv-1, tikv-2, tikv-3, tikv-4',

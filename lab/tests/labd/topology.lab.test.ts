@@ -8,8 +8,8 @@ const shape = { pds: 3, stores: 4, regions: 24, regionMib: 0 };
 const nodes = planNodes({ dir: '/lab', basePort: 21_000, shape });
 const scripts = { pd: 'pd.js', store: 'store.js' };
 
-describe('the plan of a lab', () => {
-  it('puts every node on a port of its own inside the block', () => {
+describe('the lab plan', () => {
+  it('gives every node unique ports within the port block', () => {
     fc.assert(
       fc.property(fc.integer({ min: 1, max: 7 }), fc.integer({ min: 3, max: 14 }), (pds, wanted) => {
         const stores = Math.min(wanted, maxStores(pds));
@@ -25,7 +25,7 @@ describe('the plan of a lab', () => {
     );
   });
 
-  it('tells readers where PD and the stores are', () => {
+  it('lists the PD and store addresses in the topology', () => {
     const topology = topologyOf({ dir: '/lab', profile: 'fast', nodes });
     expect(topology.pd[1]).toEqual({ name: 'pd-1', clientUrl: 'http://127.0.0.1:21003' });
     expect(topology.stores[3]).toEqual({
@@ -36,7 +36,7 @@ describe('the plan of a lab', () => {
     expect(topology).toMatchObject({ profile: 'fast', dir: '/lab', host: 'lab' });
   });
 
-  it('tries the block it had before, then one that follows from the folder, then all others once', () => {
+  it('tries the previous port block, then one derived from the directory, then every other block once', () => {
     const [own, ...rest] = portCandidates({ dir: '/lab' });
     expect(portCandidates({ dir: '/lab' })[0]).toBe(own);
     expect(portCandidates({ dir: '/other' })[0]).not.toBe(own);
@@ -45,12 +45,12 @@ describe('the plan of a lab', () => {
     expect(portCandidates({ dir: '/lab', explicit: 5_000, kept: own })).toEqual([5_000]);
   });
 
-  it('stays below the ephemeral ports, of which an outgoing connection could take one while a node is down', () => {
+  it('stays below the ephemeral port range, where an outgoing connection could take the port of a stopped node', () => {
     expect(Math.max(...portCandidates({ dir: '/lab' })) + PORTS_PER_LAB).toBeLessThanOrEqual(32_768);
   });
 });
 
-describe('the start line', () => {
+describe('the node command line', () => {
   const lineOf = (name: string) => {
     const node = nodes.find((each) => each.name === name);
     if (!node) throw new Error(name);

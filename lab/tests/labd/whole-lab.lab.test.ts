@@ -14,7 +14,7 @@ import { isAlive } from '../../labd/process-look.js';
 import { createStoreClient } from '../../store/client.js';
 import { regionKey } from '../../store/layout.js';
 
-/** One lab through its life; each test goes on from the one before. */
+/** Follows one lab through its lifecycle. Each test continues from the previous one. */
 describe('the whole lab', () => {
   const dir = mkdtempSync(join(tmpdir(), 'medic-whole-lab-'));
   const journalDir = mkdtempSync(join(tmpdir(), 'medic-chaos-'));
@@ -61,7 +61,7 @@ describe('the whole lab', () => {
       return results.map((result) => (result.ok ? result.value : result));
     });
 
-  it('takes at most 900 MiB, labd included', async () => {
+  it('uses at most 900 MiB, including labd', async () => {
     const pids = [(await lab.identity()).pid, ...(await nodes()).map(({ pid }) => pid)];
     expect(costOfAll(pids).rssBytes / 1024 / 1024).toBeLessThanOrEqual(900);
   });
@@ -78,7 +78,7 @@ describe('the whole lab', () => {
     expect(await readAll()).toEqual(regions.map(() => 'one'));
   }, 60_000);
 
-  it('goes on without the store that led most regions, and is whole again when it is started', async () => {
+  it('keeps serving without the store that led the most regions, and recovers when that store is started', async () => {
     const { injection, confirmation } = await injectFault({
       fault: 'node_kill',
       labDir: dir,
@@ -94,7 +94,7 @@ describe('the whole lab', () => {
     expect(await readAll()).toEqual(regions.map(() => 'two'));
   }, 60_000);
 
-  it('leaves no node within 5 s of kill -9 of labd, and the next labd finds the data, on other ports if it must', async () => {
+  it('leaves no node running within 5 s of kill -9 of labd, and keeps its data for the next labd even on other ports', async () => {
     const before = await nodes();
     expect(before.filter(isAlive)).toHaveLength(7);
     launched.process.kill('SIGKILL');
@@ -111,7 +111,7 @@ describe('the whole lab', () => {
     expect(await readAll()).toEqual(regions.map(() => 'two'));
   }, 60_000);
 
-  it('ends within 2 s of SIGTERM', async () => {
+  it('exits within 2 s of SIGTERM', async () => {
     const before = await nodes();
     launched.process.kill('SIGTERM');
     await until('labd ended', () => launched.process.exitCode ?? undefined, { deadlineMs: 2_000 });

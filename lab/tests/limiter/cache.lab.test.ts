@@ -1,8 +1,8 @@
 import { describe, expect, it } from '@jest/globals';
 import { createRefusalCache } from '../../limiter/node/cache.js';
 
-describe('the cache of refusals', () => {
-  it('keeps a refusal for as long as it holds', () => {
+describe('the refusal cache', () => {
+  it('keeps a refusal until it expires', () => {
     let at = 0;
     const cache = createRefusalCache({ capacity: 2, now: () => at });
     cache.keep('a', 100);
@@ -12,7 +12,7 @@ describe('the cache of refusals', () => {
     expect([cache.refusedForMs('a'), cache.size()]).toEqual([0, 0]);
   });
 
-  it('keeps no short one once it is full of long ones, which is its flaw', () => {
+  it('cannot store a short refusal once it is full of long ones (its known flaw)', () => {
     const cache = createRefusalCache({ capacity: 2, now: () => 0 });
     for (const key of ['a', 'b']) cache.keep(key, 86_400_000);
     cache.keep('c', 1_000);

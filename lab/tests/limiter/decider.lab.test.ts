@@ -4,7 +4,7 @@ import { createRefusalCache } from '../../limiter/node/cache.js';
 import { createDecider } from '../../limiter/node/decider.js';
 import { COUNTS } from '../../limiter/node/status.js';
 
-/** Ten calls of one key at once, with a cache that held these refusals a second ago. */
+/** Makes ten concurrent calls for one key. The given refusals were cached one second earlier. */
 async function tenCalls(kept: readonly (readonly [string, number])[], run: () => Promise<readonly number[]>) {
   let at = 0;
   const now = () => at;
@@ -18,8 +18,8 @@ async function tenCalls(kept: readonly (readonly [string, number])[], run: () =>
   return counts.sums();
 }
 
-describe('calls of a key whose refusal is over', () => {
-  it('ask Redis one after the other, until one is refused again', async () => {
+describe('calls for a key whose cached refusal has expired', () => {
+  it('query Redis one at a time until one is refused again', async () => {
     const answers = [[1], [1], [0, 200]];
     expect(await tenCalls([['a', 100]], async () => answers.shift() ?? [])).toMatchObject({
       allowed: 2,
@@ -28,14 +28,14 @@ describe('calls of a key whose refusal is over', () => {
     });
   });
 
-  it('fail together when Redis does not answer', async () => {
+  it('fail together when Redis is not responding', async () => {
     expect(await tenCalls([['a', 100]], () => Promise.reject(new Error('silent')))).toMatchObject({
       failed: 10,
       redisCalls: 1,
     });
   });
 
-  it('all ask when the cache had no room for it', async () => {
+  it('all query Redis when the cache had no room for the refusal', async () => {
     expect(
       await tenCalls(
         [

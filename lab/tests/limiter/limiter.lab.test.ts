@@ -15,12 +15,12 @@ import type { LimiterLab } from '../../limiter/client.js';
 import { launchLimiter } from '../../limiter/launch.js';
 import { redisProgram } from '../../redis/program.js';
 
-/** Some seconds each, but for a machine that is busy with other tests. */
+/** Each wait takes a few seconds, but much longer on a machine that is busy with other tests. */
 const PATIENCE = { deadlineMs: 90_000 };
 const TEST_MS = 300_000;
 
-/** On a real Redis, and under the load of its clients. */
-describe('the lab of a rate limiter', () => {
+/** Runs against a real Redis under client load. */
+describe('the rate limiter lab', () => {
   const dir = mkdtempSync(join(tmpdir(), 'medic-limiter-'));
   let launched: LaunchedDaemon<LimiterLab>;
   let lab: LimiterLab;
@@ -48,10 +48,10 @@ describe('the lab of a rate limiter', () => {
       seen: report,
     });
 
-  it('serves its clients as agreed', served, TEST_MS);
+  it('serves its clients within their agreed limits', served, TEST_MS);
 
   it(
-    'lets too much through with the revision whose window is off by one, until it is rolled back',
+    'allows too many calls with the off-by-one window revision, until it is rolled back',
     async () => {
       ctl('deploy', 'off-by-one');
       expect(await suffers('over')).toMatchObject({ key: 'scraper' });
@@ -62,7 +62,7 @@ describe('the lab of a rate limiter', () => {
   );
 
   it(
-    'is not helped by a further node while its caches are broken, but by emptying them',
+    'recovers from broken caches by clearing them, not by adding a node',
     async () => {
       const own = await openLimiterLab(dir);
       const injection = await cacheBroken.inject({
@@ -85,7 +85,7 @@ describe('the lab of a rate limiter', () => {
   );
 
   it(
-    'has no primary started empty while a replica holds what was counted',
+    'does not allow an empty primary to start while a replica holds the counters',
     async () => {
       const open = openLab(dir, { profile: 'fast', now: Date.now });
       const start = ACTIONS.find(({ name }) => name === 'start-server');

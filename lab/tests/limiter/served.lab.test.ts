@@ -3,8 +3,8 @@ import { type Demand, rateOf } from '../../limiter/clients/demand.js';
 import { countServed } from '../../limiter/clients/served.js';
 import { TENANTS, type Tenant } from '../../limiter/tenants.js';
 
-describe('how the clients were served', () => {
-  it('is told since it was last asked, with each wrong answer by its client', () => {
+describe('the client service statistics', () => {
+  it('cover the time since the last read, and list wrong responses by client', () => {
     const served = countServed();
     const ended = (end: 'allowed' | 'failed', ms: number) =>
       served.answered({ end, sentAt: 100, answeredAt: 100 + ms });
@@ -20,11 +20,11 @@ describe('how the clients were served', () => {
   });
 });
 
-describe('how often clients call', () => {
+describe('the client call rate', () => {
   const named = (key: string) => TENANTS.find((tenant) => tenant.key === key) as Tenant;
   const rates = (is: Demand, key: string) => [0, 30, 600].map((forS) => rateOf(named(key), { is, forS }));
 
-  it('grows tenfold, or is mostly one of them, and never above what was agreed', () => {
+  it('grows tenfold or concentrates on one client, but never exceeds the agreed limit', () => {
     expect(rates('growing', 'acme')).toEqual([0.4, 2.2, 4]);
     expect([rates('hot-key', 'acme')[0], rates('hot-key', 'birch')[0]]).toEqual([8, 3]);
     expect(rates('growing', 'scraper')).toEqual([150, 150, 150]);

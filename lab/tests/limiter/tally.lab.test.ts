@@ -5,7 +5,7 @@ import { countLately } from '../../limiter/lately.js';
 
 const TENANT = { key: 'acme', limit: 3, windowMs: 1_000, perSecond: 4 };
 
-/** Decides as Redis does, with a limit of its own, on calls that are sent and answered around the decision. */
+/** Simulates the decisions of Redis with the given limit. Each call has a delay before and after its decision. */
 function play(
   limit: number,
   calls: readonly { readonly afterMs: number; readonly wayMs: number; readonly backMs: number }[],
@@ -30,8 +30,8 @@ function play(
 const some = (count: number) => Array.from({ length: count }, () => ({ afterMs: 20, wayMs: 5, backMs: 5 }));
 const ms = (max: number) => fc.integer({ min: 0, max });
 
-describe('what clients say of a limiter', () => {
-  it('is never an accusation of one that keeps to the limit, however long each answer takes', () => {
+describe('the client-side check of a limiter', () => {
+  it('never blames a correct limiter, however long each response takes', () => {
     const call = fc.record({ afterMs: ms(600), wayMs: ms(400), backMs: ms(400) });
     fc.assert(
       fc.property(fc.array(call, { maxLength: 60 }), (calls) => {
@@ -40,11 +40,11 @@ describe('what clients say of a limiter', () => {
     );
   });
 
-  it('names calls that were let through above the limit', () => {
+  it('reports calls that were allowed above the limit', () => {
     expect(play(TENANT.limit + 1, some(10)).over).toBeGreaterThan(0);
   });
 
-  it('names calls that were refused below it', () => {
+  it('reports calls that were refused below the limit', () => {
     expect(play(TENANT.limit - 1, some(10)).wronglyRefused).toBeGreaterThan(0);
   });
 });

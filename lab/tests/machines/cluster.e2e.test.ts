@@ -23,7 +23,7 @@ import { endMachines, launchMachines } from '../../machines/launch.js';
 import { mountsBelow } from '../../machines/mounts.js';
 import { describeMachines, START_MS } from './possible.js';
 
-/** One PD and three stores through their life; each test goes on from the one before. */
+/** Follows one PD and three stores through their lifecycle. Each test continues from the previous one. */
 describeMachines('a cluster on machines', () => {
   const folder = mkdtempSync(join(tmpdir(), 'medic-machines-'));
   const dir = join(folder, 'machines');
@@ -42,7 +42,7 @@ describeMachines('a cluster on machines', () => {
 
   const stateOf = async (name: string) => (await lab.inspect(name)).state;
 
-  it('runs each node as a unit of its host, by the names and folders of TiUP', () => {
+  it("runs each node as a systemd unit on its host, with TiUP's names and directories", () => {
     const command = 'systemctl is-active tikv-20160; ps -o user=,comm= -C tikv-server; ls /tidb-deploy/tikv-20160';
     const seen = execFileSync('ssh', ['-F', sshConfigOf(dir), 'tikv-1', command], { encoding: 'utf8' });
     expect(seen.split(/\s+/)).toEqual(
@@ -50,7 +50,7 @@ describeMachines('a cluster on machines', () => {
     );
   });
 
-  it('has systemd start a process again that died', async () => {
+  it('has systemd restart a crashed process', async () => {
     const target = { pick: 'named', name: 'tikv-0' } as const;
     const { injection } = await injectFault({ fault: 'node_restart', labDir: dir, target, journal });
     await until('systemd to start it', async () => (await stateOf('tikv-0')) === 'running' || undefined, {
@@ -60,17 +60,17 @@ describeMachines('a cluster on machines', () => {
     expect((await lab.inspect('tikv-0')).starts).toBe(2);
   }, 60_000);
 
-  it('leaves a process down that was killed for good, until somebody starts it', async () => {
+  it('leaves a permanently killed process down until it is started explicitly', async () => {
     const target = { pick: 'named', name: 'tikv-1' } as const;
     const { injection } = await injectFault({ fault: 'node_kill', labDir: dir, target, journal });
-    // Longer than systemd waits before a restart.
+    // Wait longer than systemd's restart delay.
     await new Promise((later) => setTimeout(later, 5_000));
     expect(await lab.inspect('tikv-1')).toMatchObject({ state: 'exited', signal: 'SIGKILL', stoppedByRequest: false });
     expect(await healInjection({ injection, journal })).toMatchObject({ outcome: 'healed' });
     expect(await stateOf('tikv-1')).toBe('running');
   }, 60_000);
 
-  it('serves its clients, who tell how', async () => {
+  it('serves its clients, which report their latency', async () => {
     const url = clientsUrl(lab.topology().stores[0]?.address.replace(/\.\d+:\d+$/, '') ?? '');
     const served = await until(
       'every store to serve',
@@ -97,7 +97,7 @@ describeMachines('a cluster on machines', () => {
     'two_at_once',
     'link_flap',
   ])(
-    'has %s between the right hosts, and nothing of it after its healing',
+    'injects %s on the right hosts, and leaves no trace after healing',
     async (fault) => {
       expect(await lab.waitHealthy({ deadlineMs: 90_000, leaders: 'anywhere' })).toMatchObject({ healthy: true });
       const before = await takeTikvSnapshot(lab);
@@ -106,7 +106,7 @@ describeMachines('a cluster on machines', () => {
       expect(await (await getInjectedFault(injection)).truth(injection)).toBe('present');
       expect(await healInjection({ injection, journal })).toMatchObject({ outcome: 'healed' });
       const { truth } = await getInjectedFault(injection);
-      // A process that was started takes a moment to answer.
+      // A newly started process takes a moment to respond.
       await until('its end', async () => (await truth(injection)) === 'gone' || undefined, { deadlineMs: 30_000 });
       const now = () => takeTikvSnapshot(lab).catch((error: Error) => error.message);
       await until('everything to be as before', async () => ((await now()) === before ? true : undefined), {
@@ -116,7 +116,7 @@ describeMachines('a cluster on machines', () => {
     120_000,
   );
 
-  it('has ordinary firewalls that Medic clears, and one added rule that it blames', async () => {
+  it('has ordinary firewalls that Medic does not blame, and one added rule that it does', async () => {
     const { pd, stores } = lab.topology();
     const names = [...pd, ...stores].map(({ name }) => name);
     const address = (name: string) => getNodeAddress(lab, name).host;
@@ -147,7 +147,7 @@ describeMachines('a cluster on machines', () => {
     }
   }, 120_000);
 
-  it('is ended with all its machines', async () => {
+  it('shuts down with all its machines', async () => {
     expect(await endMachines(dir)).toBe('ended');
     expect(mountsBelow(dir)).toEqual([]);
     await expect(lab.ps()).rejects.toMatchObject({ code: 'MEDIC_LAB_NOT_RUNNING' });

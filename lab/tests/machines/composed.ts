@@ -4,10 +4,10 @@ import { parse } from 'yaml';
 import { packageRoot } from '../../../src/util/package-root.js';
 import type { MachineFile, MachinePlan } from '../../machines/machine.js';
 
-/** A machine in the place of a container. */
+/** Plan for a machine that replaces a container. */
 export type Plan = Omit<MachinePlan, 'name' | 'address'>;
 
-/** A service of a compose file of deploy/: what it is started with, and its variables as lines. */
+/** Reads a service from a compose file in deploy/. Returns its command and its environment variables, one per line. */
 export function composed(
   folder: 'workers' | 'temporal',
   name: string,
@@ -21,7 +21,7 @@ export function composed(
   return { command: String(command), environment: given.map(([key, value]) => `${key}=${value}\n`).join('') };
 }
 
-/** Started again whenever it ends, as a container is. */
+/** Returns a systemd unit that restarts when it exits, like a container. */
 export const serviceText = (start: string, restart: 'always' | 'on-failure' = 'always'): string =>
   `[Unit]\nStartLimitIntervalSec=0\n[Service]\nEnvironmentFile=-/etc/service.env\nExecStart=/usr/local/bin/${start}\nRestart=${restart}\nRestartSec=1\n`;
 

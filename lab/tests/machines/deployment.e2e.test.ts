@@ -13,7 +13,7 @@ import { isOnPostgres } from './temporal-plans.js';
 
 const CACHES = [6379, 6380, ...(isOnPostgres ? [6381] : [])];
 
-/** From the loss of a worker to the moment at which others watch what it watched. */
+/** Maximum time from the loss of a worker until other workers monitor its subjects. */
 const TAKEN_OVER_MS = 30_000;
 const pause = (ms: number) => new Promise((later) => setTimeout(later, ms));
 
@@ -24,7 +24,7 @@ describeMachines(
     let medic: Deployment;
     let temporal: ConnectedClient;
 
-    /** Resolves once each subject has a watcher of whom this holds. */
+    /** Resolves once every subject has a watcher that satisfies `holds`. */
     const allWatched = (deadlineMs: number, holds: (watcher: Watcher) => boolean = () => true) => {
       let seen: readonly Watcher[] = [];
       const look = async () => {
@@ -40,7 +40,7 @@ describeMachines(
       (await medic.on('caches', 'cat /var/lib/starts')).split('\n').filter((line) => line === `${port}`).length;
     const repairBegins = (port: number) =>
       until('the repair to begin', async () => (await startsOf(port)) === 2 || undefined, { deadlineMs: 240_000 });
-    /** The worker whose command runs on the machine of the caches. */
+    /** Returns the worker that is running a command on the cache machine. */
     async function repairer(): Promise<Worker> {
       const peers = await medic.on('caches', "ss -Htn state established '( sport = :22 )'");
       const names = await medic.on('caches', 'cat /etc/hosts');
@@ -48,7 +48,7 @@ describeMachines(
       if (!found) throw new Error(`no worker is connected: ${peers}`);
       return found;
     }
-    /** It was repaired by the one start that it needed, and people heard so. */
+    /** Asserts that the cache was repaired with exactly one restart and that operators were notified. */
     async function expectRepairedOnce(port: number): Promise<void> {
       const ticket = `cache-${port}/1`;
       const told = () => medic.told().filter((notice) => notice.ticket === ticket);
@@ -77,7 +77,7 @@ describeMachines(
       rmSync(dir, { recursive: true, force: true });
     }, 60_000);
 
-    it('go on when one worker is cut off in the middle of a repair, one is killed, and the last one has no space left', async () => {
+    it('keep working when one worker is partitioned during a repair, one is killed, and the last has a full disk', async () => {
       await loseCache(6379);
       await repairBegins(6379);
       const lost = await repairer();
@@ -93,13 +93,13 @@ describeMachines(
       await Promise.all([medic.join(lost), medic.makeRoom(left)]);
     }, 900_000);
 
-    it('go on when Temporal and the store have no space left, are killed and are cut off; people hear of the store, and of its end', async () => {
+    it("keep working when Temporal and the store run out of space, are killed and are partitioned, and notify operators of the store's outage and recovery", async () => {
       const both = ['temporal', 'store'] as const;
       await loseCache(6380);
       await Promise.all(both.map(medic.fill));
       await pause(10_000);
       await Promise.all(both.map(medic.makeRoom));
-      // SeaweedFS takes nothing after a full disk until it is started again.
+      // After a full disk, SeaweedFS accepts no writes until it is restarted.
       await Promise.all(both.map(medic.kill));
       await repairBegins(6380);
       await Promise.all(both.map(medic.cut));
@@ -116,7 +116,7 @@ describeMachines(
         'NOT RUN: the loss of PostgreSQL (TEMPORAL_SERVER_DIR and POSTGRES_DIR are not set)\n',
       );
 
-    it('go on when the database has no space left, is killed, and is cut off in the middle of a repair', async () => {
+    it('keep working when the database runs out of space, is killed, and is partitioned during a repair', async () => {
       await loseCache(6381);
       await medic.fill('postgres');
       await pause(20_000);

@@ -15,13 +15,13 @@ import { isOnPostgres, POSTGRES, TEMPORAL, TEMPORAL_PORT, temporalPlans } from '
 
 export const WORKERS = ['worker-1', 'worker-2', 'worker-3'] as const;
 export type Worker = (typeof WORKERS)[number];
-/** A machine with one service of deploy/. */
+/** A machine that runs one service from deploy/. */
 export type Part = 'temporal' | 'postgres' | 'store' | Worker;
 
 interface Place {
-  /** Of systemd. */
+  /** Name of the systemd unit. */
   readonly unit: string;
-  /** What the part writes is there, on a disk so small that it can be filled. */
+  /** Directory that the service writes to, on a disk small enough to fill. */
   readonly disk: string;
 }
 
@@ -34,34 +34,34 @@ const PLACES: Readonly<Record<Part, Place>> = {
 };
 
 export interface DeploymentOptions {
-  /** Absolute. */
+  /** Absolute path. */
   readonly dir: string;
   readonly network: LabNetwork;
-  /** Ports of Redis servers on one machine more; each is a subject, `cache-6379`. */
+  /** Ports of the Redis servers, which run on one additional machine. Each is a subject, such as `cache-6379`. */
   readonly caches: readonly number[];
 }
 
 export interface Deployment {
   /** `host:port` of Temporal. */
   readonly address: string;
-  /** What people were told, in its order. */
+  /** Returns the notifications sent to operators, in order. */
   told(): readonly Notification[];
-  /** Without a word to anybody; systemd starts it again. */
+  /** Kills the service with SIGKILL. systemd restarts it. */
   kill(part: Part): Promise<void>;
-  /** From all other machines, while all runs on. */
+  /** Partitions the machine from all others. Its processes keep running. */
   cut(part: Part): Promise<void>;
   join(part: Part): Promise<void>;
-  /** Takes all the space that its disk has. */
+  /** Fills the machine's disk. */
   fill(part: Part): Promise<void>;
   makeRoom(part: Part): Promise<void>;
-  /** A shell as root; returns what it prints. */
+  /** Runs a shell script as root and returns its output. */
   on(machine: Part | 'caches', script: string): Promise<string>;
   end(): Promise<void>;
 }
 
 /**
- * What `docker compose up` starts where containers run, as units on machines of their own: the workers and the store by the words of
- * deploy/workers/compose.yaml, and Temporal as `temporalPlans` has it.
+ * Starts the equivalent of `docker compose up` as systemd units on separate machines. The workers and the store follow
+ * deploy/workers/compose.yaml, and Temporal follows `temporalPlans`.
  */
 export async function startDeployment({ dir, network, caches }: DeploymentOptions): Promise<Deployment> {
   const names = ['caches', 'temporal', 'store', ...WORKERS, ...(isOnPostgres ? ['postgres'] : [])];
@@ -75,7 +75,7 @@ export async function startDeployment({ dir, network, caches }: DeploymentOption
     ...(await temporalPlans(addressOf('temporal'))),
     store: await storePlan(),
   };
-  // By the names of the services in the file for containers.
+  // Host names match the service names in the compose file.
   const hosts = places.map(({ name, address }) => `${address} ${name}${name === 'temporal' ? ' server' : ''}\n`);
   const machines = places.map((place) => {
     const { files = [], ...plan } = plans[place.name] ?? worker;
@@ -93,7 +93,7 @@ export async function startDeployment({ dir, network, caches }: DeploymentOption
   return {
     address: `${addressOf('temporal')}:${TEMPORAL_PORT}`,
     told: () => people.received.map(({ body }) => JSON.parse(body).value),
-    // Its own last words are about control groups of version 1.
+    // `systemctl kill` prints a complaint about cgroup v1, which is ignored.
     kill: (part) => run(part, `systemctl kill --signal=KILL ${PLACES[part].unit} 2> /dev/null || true`),
     cut: (part) => run(part, 'iptables --wait -I INPUT ! -i lo -j DROP && iptables --wait -I OUTPUT ! -o lo -j DROP'),
     join: (part) => run(part, 'iptables --wait -F INPUT && iptables --wait -F OUTPUT'),
@@ -117,10 +117,10 @@ async function storePlan(): Promise<Plan> {
   };
 }
 
-/** By this key workers reach the machine of the caches. */
+/** SSH key that workers use to reach the cache machine. */
 const KEY = '/etc/medic/id_ed25519';
 
-/** As docs/workers.md has it: the unit of deploy/, with `worker` in place of `up`. */
+/** Plans a worker as described in docs/workers.md: the unit from deploy/, with `worker` instead of `up`. */
 function workerPlan({ dir, medicYaml }: { readonly dir: string; readonly medicYaml: object }): Plan {
   const { command, environment } = composed('workers', 'worker');
   const unit = readFileSync(join(packageRoot(), 'deploy/medic.service'), 'utf8');
@@ -149,7 +149,7 @@ function workerPlan({ dir, medicYaml }: { readonly dir: string; readonly medicYa
 const HOOK_SECRET = 'MEDIC_HOOK_SECRET';
 
 interface Cared {
-  /** Address of the machine of the caches. */
+  /** Address of the cache machine. */
   readonly host: string;
   readonly caches: readonly number[];
   readonly hook: { readonly host: string; readonly port: number };
@@ -171,7 +171,7 @@ const medicYaml = ({ host, caches, hook }: Cared) => ({
   })),
 });
 
-/** Each start of a server takes a while and leaves a line in `/var/lib/starts`. */
+/** Each server start takes a few seconds and appends a line to `/var/lib/starts`. */
 const CACHE = `[Service]
 ExecStartPre=/bin/sh -c 'echo %i >> /var/lib/starts; sleep 4'
 ExecStart=/opt/redis/bin/redis-server --port %i --bind 0.0.0.0 --protected-mode no --save ""
@@ -180,7 +180,7 @@ WantedBy=multi-user.target
 `;
 
 async function cachesPlan(caches: readonly number[]): Promise<Plan> {
-  // One that Debian installed here needs libraries that the machine lacks.
+  // A Redis installed here by Debian needs libraries that the machine lacks.
   const { server } = await redisProgram({ env: { ...process.env, PATH: '' } });
   return {
     sees: [{ here: dirname(dirname(server)), there: '/opt/redis' }],

@@ -18,10 +18,10 @@ import { startMachines } from '../../machines/machines.js';
 import { planNetwork } from '../../machines/network.js';
 import { describeMachines, START_MS } from './possible.js';
 
-/** What a host greets with. */
+/** Login banner of the host. */
 const GREETING = '\nWelcome\n\nstate=none\n\nNo trespassing\n\n';
 
-/** A unit that nothing refers to is forgotten as soon as it is stopped. */
+/** The unit has an install target, because systemd unloads an unreferenced unit as soon as it stops. */
 const unitText = (user: string, target: string) => `[Service]
 ${user}ExecStart=/bin/bash /tidb-deploy/tikv-20160/scripts/run_tikv.sh
 [Install]
@@ -38,7 +38,7 @@ const FILES: readonly MachineFile[] = [
   },
   { path: '/etc/systemd/system/tikv-20160.service', text: unitText('User=tidb\n', 'multi-user.target') },
   { path: '/home/tidb/.config/systemd/user/tikv-20161.service', text: unitText('', 'default.target') },
-  // What the login of a user finds out is missing here, as on hosts whose sshd opens no session.
+  // Sets a variable that a login would normally provide. It is missing here, as on hosts whose sshd opens no session.
   {
     path: '/etc/systemd/system/user@.service.d/hosts.conf',
     text: '[Service]\nEnvironment=XDG_RUNTIME_DIR=/run/user/%i\n',
@@ -50,7 +50,10 @@ const FILES: readonly MachineFile[] = [
   },
 ];
 
-/** One user for each shell, and more: they come by the key of the lab, and each shell adds a greeting of its own. */
+/**
+ * Creates one user per shell, plus a few others. All log in with the lab's key, and the shell startup files print the
+ * banner again.
+ */
 const SETTLE = `set -e
 for shell in dash zsh tcsh; do useradd --create-home --shell "$(command -v $shell)" $shell; done
 for name in ops lost full; do useradd --create-home --shell /bin/bash --groups systemd-journal $name; done
@@ -69,7 +72,7 @@ systemctl unmask systemd-logind; systemctl daemon-reload; systemctl start system
 loginctl enable-linger tidb
 systemctl enable --now --quiet tikv-20160`;
 
-describeMachines('a way to a host', () => {
+describeMachines('a host transport', () => {
   const dir = mkdtempSync(join(tmpdir(), 'medic-hosts-'));
   const network = planNetwork(dir);
   const address = `${network.prefix}.10`;
@@ -92,7 +95,7 @@ describeMachines('a way to a host', () => {
     'another port and user': () => to(settings({ port: 2222, user: 'ops' })),
     'a jump host': () => to(settings({ address: 'behind', config: config('jump') })),
   };
-  /** All ways at once. */
+  /** Runs `ask` over all transports concurrently. */
   const everyWay = async <T>(ask: (host: Host) => Promise<T>): Promise<Readonly<Record<string, T>>> =>
     Object.fromEntries(await Promise.all(Object.entries(WAYS).map(async ([name, way]) => [name, await ask(way())])));
   const onEveryWay = (expected: unknown) => Object.fromEntries(Object.keys(WAYS).map((name) => [name, expected]));
@@ -114,7 +117,7 @@ describeMachines('a way to a host', () => {
     end = await startMachines({ dir, network, machines, tell: (what) => process.stderr.write(`${what}\n`) });
     root(SETTLE);
     const lab = `Include "${sshConfigOf(dir)}"\n`;
-    // What this machine calls 127.0.0.1 has no port 2222: the address is one of the host in between.
+    // The local 127.0.0.1 has no port 2222. This address is resolved on the jump host.
     const behind = `Host behind\n  HostName 127.0.0.1\n  Port 2222\n  HostKeyAlias ${address}\n  ProxyJump kv\nHost *\n`;
     writeFileSync(config('jump'), `${behind}${lab}`);
     execFileSync('ssh-keygen', ['-q', '-t', 'ed25519', '-N', '', '-f', config('other')]);
@@ -129,7 +132,7 @@ describeMachines('a way to a host', () => {
     rmSync(dir, { recursive: true, force: true });
   }, 60_000);
 
-  it('gives exactly what a command prints and its exit code, whatever the host greets with', async () => {
+  it('returns the exact output and exit code of a command, regardless of login banners', async () => {
     const command = `printf '%s|' "it's" 'a\\\\b' '!x' "$((1 + 1))" 'two\nlines' '*'; echo late >&2; exit 255`;
     const seen = await everyWay((host) => host.run({ command, timeoutMs: 20_000 }));
     expect(everyPart(seen, ({ exitCode, failure, head }) => ({ exitCode, failure, head }))).toEqual(
@@ -137,12 +140,12 @@ describeMachines('a way to a host', () => {
     );
   }, 60_000);
 
-  it('runs an act, and keeps its result', async () => {
+  it('runs an action and stores its result', async () => {
     const seen = await everyWay((host) => act(host, 'echo done; exit 3'));
     expect(everyPart(seen, briefly)).toEqual(onEveryWay('ran: exit 3, done'));
   }, 60_000);
 
-  it('ends a command there when its time is over, with all that it started', async () => {
+  it('kills a remote command and its children on timeout', async () => {
     const command = 'echo $$; sleep 600 & sleep 600';
     const seen = await everyWay(async (host) => {
       const { timedOut, head } = await host.run({ command, timeoutMs: 5_000 });
@@ -152,7 +155,7 @@ describeMachines('a way to a host', () => {
     expect(seen).toEqual(onEveryWay(true));
   }, 60_000);
 
-  it('ends a command that takes too much memory, or starts too many processes', async () => {
+  it('kills a command that uses too much memory or starts too many processes', async () => {
     const ceiling = { memoryMib: 60, processes: 30 };
     const greedy = await everyWay((host) => act(host, 'head -c 200M /dev/zero | tail -c 190M | sleep 30', { ceiling }));
     expect(everyPart(greedy, briefly)).toEqual(onEveryWay('ran: too much memory'));
@@ -160,7 +163,7 @@ describeMachines('a way to a host', () => {
     expect(everyPart(many, briefly)).toEqual(onEveryWay('ran: too much processes'));
   }, 90_000);
 
-  it('ends a look that prints without end', async () => {
+  it('kills a query that produces endless output', async () => {
     const { exceeded, bytes } = await as('dash').run({ command: 'yes', timeoutMs: 60_000 });
     expect(exceeded).toBe('output');
     expect(bytes).toBeLessThan(100_000_000);
@@ -168,7 +171,7 @@ describeMachines('a way to a host', () => {
 
   const CUT = 'kill -9 $(pgrep -u "$USER" sshd)';
 
-  it('says that the connection was lost in the middle of a look, which ends there in its time', async () => {
+  it('reports a connection lost during a query, which still times out on the host', async () => {
     const command = `echo begun; ${CUT}; sleep 600`;
     expect(await as('lost').run({ command, timeoutMs: 3_000 })).toMatchObject({
       exitCode: null,
@@ -177,7 +180,7 @@ describeMachines('a way to a host', () => {
     await untilFails(as('medic'), 'pgrep -u lost sleep');
   }, 60_000);
 
-  it('says so, too, when the network swallows all words of the host', async () => {
+  it('also reports a lost connection when the network drops all packets from the host', async () => {
     const silenced = 'iptables -A OUTPUT -p tcp --sport 2222 -j DROP';
     const look = to(settings({ port: 2222, user: 'lost' })).run({ command: 'echo begun; sleep 50', timeoutMs: 50_000 });
     await until(
@@ -193,7 +196,7 @@ describeMachines('a way to a host', () => {
     expect(timedOut).toBe(false);
   }, 90_000);
 
-  it('lets an act go on whose connection was lost, and its result is there afterwards', async () => {
+  it('lets an action continue after its connection is lost, and returns the result later', async () => {
     const host = as('lost');
     expect(await act(host, `${CUT}; sleep 3; echo done`)).toMatchObject({
       kind: 'unknown',
@@ -216,7 +219,7 @@ describeMachines('a way to a host', () => {
     ['known', 'kv has another key than the one that is known of it'],
     ['nobody', 'the key of kv is not known here: log in once by hand and compare it'],
   ])(
-    'is refused for a host whose key is not the one that is known: %s',
+    'refuses a host whose key is changed or unknown: %s',
     async (name, why) => {
       const host = to(settings({ config: config(`${name}.conf`) }));
       expect((await host.run({ command: 'true', timeoutMs: 20_000 })).failure).toContain(why);
@@ -225,7 +228,7 @@ describeMachines('a way to a host', () => {
     60_000,
   );
 
-  it('looks at a host whose disk is full, and says why nothing can be done there', async () => {
+  it('queries a host whose disk is full, and explains why no action can run there', async () => {
     const host = as('full');
     expect(briefly(await act(host, 'head -c 1M /dev/zero > .local/fills; echo done'))).toBe('ran: exit 0, ');
     expect(await host.run({ command: 'df --output=pcent .local | tail -n 1', timeoutMs: 20_000 })).toMatchObject({
@@ -242,7 +245,7 @@ describeMachines('a way to a host', () => {
     ...{ node: 'kv:20160', host: 'kv', name: 'tikv-20160', sudo: true, ...more },
   });
 
-  it('starts and resumes units with the documented lines for sudo, and nothing else', async () => {
+  it('starts and resumes units with the documented sudoers entries, which allow nothing else', async () => {
     const host = as('ops');
     const { start, resume, stop } = createServicesManager(() => [unit()]).commands('kv:20160')!;
     expect(briefly(await act(host, start.command))).toBe('ran: exit 0, ');
@@ -259,7 +262,7 @@ describeMachines('a way to a host', () => {
     ]);
   }, 60_000);
 
-  it('brings Medic to units of the system, and to those of a user', async () => {
+  it('lets Medic manage both system units and user units', async () => {
     await as('tidb').run({ command: 'systemctl --user enable --now tikv-20161', timeoutMs: 20_000 });
     const life = (user: string, service: Service, sudo: string) =>
       lifeOf({ manager: createServicesManager(() => [service]), host: as(user), node: service.node, dir, sudo });
@@ -268,7 +271,7 @@ describeMachines('a way to a host', () => {
     expect(lives).toEqual([LIFE, LIFE]);
   }, 90_000);
 
-  it('brings Medic to the log that TiUP has a node write, where the journal is empty', async () => {
+  it("lets Medic read a node's TiUP log file when the systemd journal is empty", async () => {
     const logFile = '/tidb-deploy/tikv-20160/log/tikv.log';
     root('journalctl --rotate --vacuum-time=1s > /dev/null 2>&1 || true');
     const manager = createServicesManager(() => [unit({ logFile })]);
@@ -276,7 +279,7 @@ describeMachines('a way to a host', () => {
   }, 60_000);
 });
 
-/** Whatever it looks for is gone. */
+/** Waits until `command` exits with 1, meaning that what it checks for is gone. */
 const untilFails = (host: Host, command: string): Promise<true> =>
   until(
     `\`${command}\` to fail`,

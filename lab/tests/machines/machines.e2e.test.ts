@@ -22,7 +22,7 @@ describeMachines('machines', () => {
   const start = () => startMachines({ dir, network, machines, tell: (what) => process.stderr.write(`${what}\n`) });
   const on = (name: string, command: string) =>
     execFileSync('ssh', ['-F', sshConfigOf(dir), name, command], { encoding: 'utf8' }).trim();
-  /** Everything on this machine that is there for the lab alone. */
+  /** Lists everything on this machine that exists only for the lab. */
   const traces = () => ({
     processes: readdirSync('/proc').filter((pid) => /^\d+$/.test(pid) && environmentOf(pid).includes(markOf(dir))),
     mounts: mountsBelow(dir),
@@ -36,7 +36,7 @@ describeMachines('machines', () => {
   });
 
   it(
-    'are hosts with an own systemd, reached by ssh, that leave nothing but their files',
+    'are hosts with their own systemd, reachable over SSH, that leave only their files behind',
     async () => {
       const end = await start();
       expect(on('one', 'hostname; sudo -n systemctl is-active ssh; cat /proc/1/comm')).toBe('one\nactive\nsystemd');
@@ -49,7 +49,7 @@ describeMachines('machines', () => {
   );
 
   it(
-    'that were left by a killed process are ended by the next start, and their files are there again',
+    'left by a killed process are cleaned up by the next start, which keeps their files',
     async () => {
       await start();
       expect(traces()).toMatchObject({ network: true });
@@ -62,7 +62,7 @@ describeMachines('machines', () => {
   );
 
   it(
-    'end when whoever started them is killed, and by `down` when their keeper was',
+    'stop when the process that started them is killed, and on `down` if their keeper was killed',
     async () => {
       const first = await startElsewhere(dir);
       process.kill(readRecord(dir)?.keeper.pid ?? 0, 'SIGKILL');
@@ -86,7 +86,7 @@ describeMachines('machines', () => {
   );
 });
 
-/** A process that has started a small cluster, and holds it. */
+/** Spawns a process that starts a small cluster and keeps it running. */
 async function startElsewhere(dir: string): Promise<ChildProcess> {
   const options = { dir, wish: { profile: 'fast', shape: { ...DEFAULT_SHAPE, pds: 1, stores: 3 } }, leash: 'pipe' };
   const script = `import { launchMachines } from ${JSON.stringify(compiledFile('lab/machines/launch.ts'))};

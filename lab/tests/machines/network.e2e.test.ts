@@ -10,7 +10,7 @@ describeMachines('the network of a lab whose machines were killed', () => {
   const dir = randomUUID();
   afterAll(() => removeBridge(dir));
 
-  it('is free for that lab, and for no other', async () => {
+  it('can be reused by that lab, but not by another', async () => {
     const left = planNetwork(dir);
     await addBridge(left);
     await system('ip', ['link', 'add', `dead-${tagOf(dir)}`, 'master', left.bridge, 'type', 'veth']);

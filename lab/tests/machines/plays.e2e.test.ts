@@ -17,7 +17,7 @@ import { startMachines } from '../../machines/machines.js';
 import { planNetwork } from '../../machines/network.js';
 import { describeMachines, START_MS } from './possible.js';
 
-/** As root, so that it shows whether `sudo` of medic.yaml or of an inventory counts. */
+/** Needs root, which shows whether the `sudo` setting in medic.yaml or in an inventory takes effect. */
 const PLAY = `- hosts: all
   gather_facts: false
   tasks:
@@ -27,7 +27,7 @@ const PLAY = `- hosts: all
     - {name: end, shell: echo ended >> /root/ran}
 `;
 
-/** Less to and fro. */
+/** Reduces SSH round trips. */
 const CONFIGURATION = '[defaults]\ninterpreter_python = /usr/bin/python3\n[ssh_connection]\npipelining = true\n';
 
 const WORKER = `
@@ -38,7 +38,7 @@ const { ansible, dir, once } = JSON.parse(given);
 await createJournal({ host: hereWith(ansible, process.env), dir }).runOnce(once);
 `;
 
-describeMachines('a play over ssh', () => {
+describeMachines('an Ansible play over SSH', () => {
   const dir = mkdtempSync(join(tmpdir(), 'medic-plays-'));
   const network = planNetwork(dir);
   const journal = () => createJournal({ host: here, dir: join(dir, 'journal') });
@@ -46,7 +46,7 @@ describeMachines('a play over ssh', () => {
   let here: Host;
   let end: () => Promise<void>;
 
-  /** The command for the play in a folder with these files beside it. */
+  /** Returns the command that runs the play, in a directory that also contains `files`. */
   async function commandOf(name: string, files: Readonly<Record<string, string>>, motto: string): Promise<string> {
     const folder = join(dir, name);
     for (const [file, text] of Object.entries({ 'site.yaml': PLAY, 'ansible.cfg': CONFIGURATION, ...files })) {
@@ -73,7 +73,7 @@ describeMachines('a play over ssh', () => {
     rmSync(dir, { recursive: true, force: true });
   }, 60_000);
 
-  it('is tried without a change, and runs, with the hosts of medic.yaml', async () => {
+  it('changes nothing in a dry run, and then runs against the hosts in medic.yaml', async () => {
     const command = await commandOf('ours', {}, 'as in medic.yaml');
     expect((await run(toDryRunCommand(command))).output).toContain('+as in medic.yaml');
     expect(onHost('find /root/ran /etc/motto 2>/dev/null || true')).toBe('');
@@ -81,7 +81,7 @@ describeMachines('a play over ssh', () => {
     expect(onHost('cat /etc/motto /root/ran')).toBe('as in medic.yaml\nbegan\nended\n');
   }, 300_000);
 
-  it('goes the ways of an inventory that lies beside it', async () => {
+  it('uses the connection settings of an inventory in its directory', async () => {
     const inventory = `kv ansible_host=${network.prefix}.10 ansible_become=true ansible_ssh_common_args="-F ${sshConfigOf(dir)}"\n`;
     const command = await commandOf('theirs', { 'inventory.ini': inventory }, 'as in theirs');
     expect(command).toContain('--inventory inventory.ini');
@@ -89,7 +89,7 @@ describeMachines('a play over ssh', () => {
     expect(onHost('cat /etc/motto')).toBe('as in theirs\n');
   }, 180_000);
 
-  it('goes on when its worker dies, is watched to its end, and is never run twice', async () => {
+  it('continues when its worker dies, is tracked to completion, and never runs twice', async () => {
     onHost('rm -f /root/ran');
     const command = await commandOf('lost', {}, 'once');
     const key = { run: 'r1', proposal: 'p1', step: 1, try: 1 };

@@ -2,15 +2,18 @@ import { describe } from '@jest/globals';
 import { hasRootFs } from '../../machines/root-fs.js';
 import { whyNoMachines } from '../../machines/system.js';
 
-/** In CI they always run where they can; elsewhere nobody waits minutes for a Debian that was not made yet. */
+/**
+ * In CI these tests run whenever the host supports them. Elsewhere they are skipped until the Debian image exists,
+ * because building it takes minutes.
+ */
 const obstacle =
   whyNoMachines()?.why ??
   (process.env.CI || hasRootFs() ? null : 'their Debian is not made yet: `./medic lab up --machines` makes it');
 
 if (obstacle) process.stderr.write(`NOT RUN: the tests on real machines (${obstacle})\n`);
 
-/** Tests that need machines; where there can be none they count as skipped, and the reason is said. */
+/** Declares tests that need machines. If machines are unavailable, the tests are skipped and the reason is logged. */
 export const describeMachines = obstacle ? describe.skip : describe;
 
-/** Making the Debian included. */
+/** Includes the time to build the Debian image. */
 export const START_MS = 600_000;

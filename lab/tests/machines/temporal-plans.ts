@@ -9,13 +9,19 @@ export const TEMPORAL_PORT = 7233;
 export const TEMPORAL = { unit: 'temporal', disk: '/var/lib/temporal' };
 export const POSTGRES = { unit: 'postgres', disk: '/var/lib/postgresql' };
 
-/** Temporal's server is no package of Debian, conda-forge, npm or PyPI; docs/workers.md says what these folders hold. */
+/**
+ * Temporal's server is not packaged by Debian, conda-forge, npm or PyPI. docs/workers.md describes the contents of
+ * these directories.
+ */
 const { TEMPORAL_SERVER_DIR: server = '', POSTGRES_DIR: postgres = '' } = process.env;
 if (!server !== !postgres) throw new Error('TEMPORAL_SERVER_DIR and POSTGRES_DIR are of use only together');
 
 export const isOnPostgres = server !== '';
 
-/** By the names of the machines: as deploy/temporal has it where its programs are given, else the dev server with a database on its disk. */
+/**
+ * Returns plans by machine name. Follows deploy/temporal if its binaries are provided. Otherwise uses the dev server
+ * with an on-disk database.
+ */
 export async function temporalPlans(address: string): Promise<Readonly<Record<string, Plan>>> {
   const { sees = [], files } = isOnPostgres ? serverPlan(address) : devServerPlan();
   const cli = { here: (await temporalCli()).path, there: '/usr/local/bin/temporal' };
@@ -27,7 +33,7 @@ export async function temporalPlans(address: string): Promise<Readonly<Record<st
 
 function devServerPlan(): Plan {
   const options = { port: TEMPORAL_PORT, dbFile: `${TEMPORAL.disk}/temporal.db`, namespace: 'medic' };
-  // Of an option that is given twice the last one counts.
+  // When an option is given twice, the last value wins.
   const words = [...devServerArguments(options), '--ip', '0.0.0.0'];
   return { files: unitFiles(TEMPORAL.unit, serviceText(`temporal ${words.map((word) => `'${word}'`).join(' ')}`)) };
 }
@@ -44,7 +50,7 @@ function serverPlan(address: string): Plan {
       { here: join(packageRoot(), 'deploy/temporal'), there: '/etc/temporal/medic' },
     ],
     files: [
-      // Its image finds the address by itself.
+      // The container image detects this address automatically.
       { path: '/etc/service.env', text: `${environment}TEMPORAL_BROADCAST_ADDRESS=${address}\nHOME=/\nUSER=root\n` },
       script('server', 'sh /etc/temporal/medic/schema.sh && exec temporal-server start'),
       script('namespace', composed('temporal', 'namespace').command),
@@ -54,7 +60,7 @@ function serverPlan(address: string): Plan {
   };
 }
 
-/** What its image does with these variables. */
+/** Reproduces what the PostgreSQL image does with these variables. */
 const START_POSTGRES = `export PATH=${postgres}/bin:$PATH PGDATA=${POSTGRES.disk}/data
 if [ ! -e $PGDATA ]; then
   initdb --username="$POSTGRES_USER" --pwfile=<(echo "$POSTGRES_PASSWORD") --encoding=UTF8

@@ -12,7 +12,7 @@ import type { PdView } from '../../pd/view.js';
 import { clusterState, decide, leaderView } from './leader-view.js';
 import { report } from './samples.js';
 
-/** A leader of four stores that carries changes out, after `waitFor` of each command. */
+/** A PD leader with four stores. It applies each command once `waitFor` has resolved for it. */
 class Leader {
   readonly pauses = new Pauses();
   readonly view: PdView;
@@ -39,7 +39,7 @@ class Leader {
     return [answer.status, JSON.parse(answer.body) as unknown];
   }
 
-  /** PD's round over the stores. */
+  /** Runs PD's periodic store check. */
   async round(): Promise<void> {
     for (const command of storeChecks(this.view)) await this.#propose(command);
   }
@@ -52,8 +52,8 @@ class Leader {
   }
 }
 
-describe('changes through the HTTP of a leader', () => {
-  it('go one after another, so two removals at once leave three stores', async () => {
+describe("changes through the leader's HTTP API", () => {
+  it('are serialized, so two concurrent removals leave three stores', async () => {
     const leader = new Leader(() => new Promise((resolve) => setImmediate(resolve)));
     const answers = await Promise.all([leader.ask('DELETE /store/3'), leader.ask('DELETE /store/4')]);
     expect(answers).toEqual([
@@ -68,7 +68,7 @@ describe('changes through the HTTP of a leader', () => {
     ['POST /schedulers', { name: 'evict-leader-scheduler', store_id: 1 }, 500],
     ['POST /config', { 'schedule.leader-schedule-limit': 6 }, 400],
   ])(
-    'answer %s with etcd’s complaint when no majority takes them, and leave nothing behind',
+    "fail %s with etcd's error when there is no quorum, and leave the state unchanged",
     async (request, body, status) => {
       const leader = new Leader(() => Promise.reject(new ProposalLost('no majority in time')));
       const before = leader.state;
@@ -80,7 +80,7 @@ describe('changes through the HTTP of a leader', () => {
     },
   );
 
-  it('still go on after one was lost', async () => {
+  it('continue to work after a lost proposal', async () => {
     let lost = false;
     const leader = new Leader(() => {
       if (lost) return Promise.resolve();
@@ -91,7 +91,7 @@ describe('changes through the HTTP of a leader', () => {
     expect(await leader.ask('DELETE /store/4')).toEqual([200, 'The store is set as Offline.']);
   });
 
-  it('need no majority for a pause, which is in the leader’s memory only', async () => {
+  it("need no quorum for a pause, which exists only in the leader's memory", async () => {
     const leader = new Leader(() => Promise.reject(new ProposalLost('no majority in time')));
     expect(await leader.ask('POST /schedulers/balance-leader-scheduler', { delay: 30 })).toEqual([
       200,
@@ -104,8 +104,8 @@ describe('changes through the HTTP of a leader', () => {
   });
 });
 
-describe('a store that is sent away', () => {
-  it('is emptied without a limit, and has its old one back when it is taken back', async () => {
+describe('a store that is being removed', () => {
+  it('is drained without a rate limit, and gets its old limit back if the removal is cancelled', async () => {
     const leader = new Leader();
     await leader.ask('POST /store/4/limit', { type: 'add-peer', rate: 30 });
     await leader.ask('DELETE /store/4');
@@ -115,7 +115,7 @@ describe('a store that is sent away', () => {
     expect(leader.state.stores[4]).toMatchObject({ state: 'Up', nodeState: 'Serving' });
   });
 
-  it('is buried once no region has a peer on it, and not before', async () => {
+  it('becomes Tombstone only once no region has a peer on it', async () => {
     const leader = new Leader();
     for (const id of [4, 3]) await leader.ask(`DELETE /store/${id}?force`);
     expect(storeChecks(leader.view)).toEqual([
@@ -124,7 +124,7 @@ describe('a store that is sent away', () => {
     expect(storeChecks({ ...leader.view, state: leader.state, regions: new RegionCache() })).toHaveLength(2);
   });
 
-  it('is forgotten with its limit and weight once it is Tombstone, and not before', async () => {
+  it('is deleted with its limit and weight only once it is Tombstone', async () => {
     const leader = new Leader();
     await leader.ask('POST /store/4/weight', { leader: 0, region: 1 });
     await leader.ask('DELETE /store/4');
@@ -140,7 +140,7 @@ describe('a store that is sent away', () => {
     ]);
   });
 
-  it('stays destroyed when it registers again', async () => {
+  it('stays marked as destroyed when it registers again', async () => {
     const leader = new Leader();
     await leader.ask('DELETE /store/4?force');
     const again = { ...leader.state.stores[4]!, state: 'Up' as const, physicallyDestroyed: undefined };
@@ -150,8 +150,8 @@ describe('a store that is sent away', () => {
   });
 });
 
-describe('settings of a store', () => {
-  it('divide its counts by its weights, 0 counting as a millionth', async () => {
+describe('store settings', () => {
+  it("divide the store's counts by its weights, treating 0 as one millionth", async () => {
     const leader = new Leader();
     await leader.ask('POST /store/1/weight', { leader: 0.5, region: 2 });
     const status = () => (bodyOf(decide(leader.view, 'GET /store/1')) as { status: object }).status;
@@ -160,7 +160,7 @@ describe('settings of a store', () => {
     expect(status()).toMatchObject({ leader_weight: 0, leader_score: 1e6 });
   });
 
-  it('replace its labels only with force', async () => {
+  it("replace the store's labels only with force", async () => {
     const leader = new Leader();
     await leader.ask('POST /store/1/label', { zone: 'z1', host: 'h1' });
     await leader.ask('POST /store/1/label', { zone: 'z2' });
@@ -173,8 +173,8 @@ describe('settings of a store', () => {
   });
 });
 
-describe('settings of the cluster', () => {
-  it('are kept up to the first bad one of a request', async () => {
+describe('cluster settings', () => {
+  it('are applied up to the first invalid one in a request', async () => {
     const leader = new Leader();
     const body = {
       'schedule.leader-schedule-limit': 8,
@@ -185,7 +185,7 @@ describe('settings of the cluster', () => {
     expect(leader.state.settings).toEqual({ 'schedule.leader-schedule-limit': 8 });
   });
 
-  it('change when a silent store is Down', async () => {
+  it('control when a silent store becomes Down', async () => {
     const leader = new Leader();
     const stateName = () =>
       (bodyOf(decide(leader.view, 'GET /store/1')) as { store: { state_name: string } }).store.state_name;
@@ -197,7 +197,7 @@ describe('settings of the cluster', () => {
     expect(stateName()).toBe('Down');
   });
 
-  it('that hold for a while end by themselves and do not show', async () => {
+  it('with a TTL expire automatically and are not shown in the config', async () => {
     const leader = new Leader();
     await leader.ask('POST /config?ttlSecond=5', { 'schedule.leader-schedule-limit': 0 });
     expect(bodyOf(decide(leader.view, 'GET /config/schedule'))).toMatchObject({ 'leader-schedule-limit': 4 });
@@ -211,7 +211,7 @@ describe('settings of the cluster', () => {
     expect(answerAt(10_100_000_000n)).toBe('The config is updated.');
   });
 
-  it('say with the size of a merge its keys, too', async () => {
+  it('derive the merge key limit from the merge size limit', async () => {
     const leader = new Leader();
     await leader.ask('POST /config', { 'schedule.max-merge-region-size': 9 });
     expect(bodyOf(decide(leader.view, 'GET /config/schedule'))).toMatchObject({ 'max-merge-region-keys': 90_000 });
@@ -220,7 +220,7 @@ describe('settings of the cluster', () => {
     expect(bodyOf(decide(leader.view, 'GET /regions/check/undersized-region'))).toMatchObject({ count: 1 });
   });
 
-  it('rewrite the default rule when they say how many replicas there should be', async () => {
+  it('update the default rule when the replica count changes', async () => {
     const leader = new Leader();
     await leader.ask('POST /config', { 'replication.max-replicas': 5 });
     await leader.ask('POST /config', { 'replication.max-replicas': 5 });
@@ -232,7 +232,7 @@ describe('settings of the cluster', () => {
 });
 
 describe('a scheduler', () => {
-  it('that comes again does not rest as it did before', async () => {
+  it('does not keep its pause when it is removed and added again', async () => {
     const leader = new Leader();
     await leader.ask('POST /schedulers/balance-region-scheduler', { delay: 600 });
     await leader.ask('DELETE /schedulers/balance-region-scheduler');
@@ -241,10 +241,10 @@ describe('a scheduler', () => {
   });
 });
 
-describe('the configuration of a scheduler', () => {
+describe('the scheduler configuration', () => {
   const EVICT = '/scheduler-config/evict-leader-scheduler';
 
-  it('takes a store and a batch, and gives a store back', async () => {
+  it('accepts a store and a batch size, and allows a store to be removed', async () => {
     const leader = new Leader();
     await leader.ask('POST /schedulers', { name: 'evict-leader-scheduler', store_id: 1 });
     await leader.ask(`POST ${EVICT}/config`, { store_id: 2, batch: 5 });
@@ -261,11 +261,11 @@ describe('the configuration of a scheduler', () => {
     expect(bodyOf(decide(leader.view, 'GET /schedulers'))).not.toContain('evict-leader-scheduler');
   });
 
-  it('is a 404 of a scheduler that does not run', () => {
+  it('returns 404 for a scheduler that is not running', () => {
     expect(decide(leaderView(), `POST ${EVICT}/config`, { store_id: 1 })).toMatchObject({ status: 404 });
   });
 
-  it('says how many leaders balance-leader moves at a time', async () => {
+  it('sets how many leaders balance-leader moves at a time', async () => {
     const leader = new Leader();
     const config = '/scheduler-config/balance-leader-scheduler';
     expect(await leader.ask(`POST ${config}/config`, { batch: 2 })).toEqual([200, 'Config is updated.']);
@@ -285,14 +285,14 @@ describe('the leader priority', () => {
     expect(preferredLeader({ priorities, leader, others })).toBe(preferred),
   );
 
-  it('below zero makes every other member preferred', () =>
+  it("prefers any other member when the leader's priority is negative", () =>
     expect(preferredLeader({ priorities: { 'pd-0': -1 }, leader: 'pd-0', others: ['pd-1'] })).toBe('pd-1'));
 });
 
 describe('removing a member', () => {
   const after = () => leaderView({ state: apply(clusterState(4), { kind: 'remove-member', member: 'pd-1' }).state });
 
-  it('takes its name or its id, and says which it was', () => {
+  it('accepts its name or ID, and echoes it in the response', () => {
     const { memberId } = leaderView().members.find(({ name }) => name === 'pd-1')!;
     for (const called of [`name/pd-1`, `id/${memberId}`]) {
       expect(decide(leaderView(), `DELETE /members/${called}`)).toMatchObject({
@@ -303,7 +303,7 @@ describe('removing a member', () => {
     }
   });
 
-  it('ends its priority and happens once', () => {
+  it('marks it as removed, and conflicts on a second attempt', () => {
     const { state } = after();
     expect(state.removedMembers).toEqual(['pd-1']);
     expect(apply(state, { kind: 'remove-member', member: 'pd-1' }).applied).toBe('conflict');
@@ -336,11 +336,11 @@ describe('operators that split, merge or scatter', () => {
     [{ ...merge, target_region_id: 10 }, [500, '[PD:region:ErrRegionNotAdjacent]two regions are not adjacent']],
     [{ name: 'scatter-region' }, [400, 'missing region id']],
     [{ name: 'scatter-regions', region_ids: 6 }, [400, 'region_ids is invalid']],
-  ])('%j is refused as PD does', (body, answer) => {
+  ])('reject %j as PD does', (body, answer) => {
     expect(refused(body)).toEqual(answer);
   });
 
-  it('are refused for a region that lacks a peer or its data', () => {
+  it('are rejected for a region with a missing or pending peer', () => {
     const known = new RegionCache();
     known.accept(report({ id: 2, range: ['', '15'], version: 1 }));
     known.accept({ ...lacking, pendingPeers: lacking.region.peers.slice(0, 1) });
@@ -355,16 +355,16 @@ describe('operators that split, merge or scatter', () => {
     [merge],
     [{ ...merge, source_region_id: 10 }],
     [{ name: 'scatter-regions', region_ids: [6] }],
-  ])('%j, which PD would take, is refused with 501', (body) => {
+  ])('reject %j with 501, although PD would accept it', (body) => {
     expect(refused(body)).toEqual([501, 'this stand-in of PD does not split, merge or scatter regions']);
   });
 });
 
-describe('what PD would do and this stand-in cannot', () => {
+describe('a request that PD supports but the simulator does not', () => {
   it.each([
     ['POST /operators', { name: 'split-region', region_id: 2, policy: 'scan' }],
     ['POST /config/rule', { group_id: 'pd', id: 'x', role: 'learner', count: 1 }],
-  ])('%s is refused with 501', (request, body) => {
+  ])('is rejected with 501: %s', (request, body) => {
     const outcome = decide(leaderView(), request, body);
     expect(isChange(outcome) ? 'a change' : outcome.status).toBe(501);
   });

@@ -1,4 +1,6 @@
-/** Families that the stand-in does not have: they count PD's scheduling, its Go runtime or etcd's own work. */
+/**
+ * Metric families that the simulator does not serve. They measure PD's scheduling, its Go runtime or etcd internals.
+ */
 const NOT_SERVED = new Set(
   [
     'etcd_mvcc_db_total_size_in_bytes etcd_mvcc_db_total_size_in_use_in_bytes etcd_server_health_failures',
@@ -12,7 +14,10 @@ const NOT_SERVED = new Set(
     .split(' '),
 );
 
-/** Families whose values follow from the fed cluster; of the others only names, types and labels are compared. */
+/**
+ * Metric families whose values are determined by the input cluster. For the others, only names, types and labels are
+ * compared.
+ */
 const DETERMINED = new Set(
   [
     'etcd_server_has_leader etcd_server_is_leader pd_cluster_health_status pd_cluster_id pd_cluster_status',
@@ -23,13 +28,16 @@ const DETERMINED = new Set(
     .split(' '),
 );
 
-/** Samples that only a PD fed by real stores has: flow, CPU and disk of a store, slow trends, witnesses, sync round trips. */
+/**
+ * Samples that only a PD with real stores has: store traffic, CPU and disk, slow trends, witnesses and sync round
+ * trips.
+ */
 const NOT_SERVED_SAMPLES =
   /type="(store_(cpu|disk|read|write|regions|slow_trend)\w*|witness\w*|global_tso_sync_rtt|keyspace-idAlloc)"/;
 const NOT_SERVED_SETTINGS =
   /type="(affinity-schedule-limit|enable-[\w-]+|hot-region-cache-hits-threshold|max-affinity-merge-region-size|region-(max|split)-(keys|size)|offline-peer-region-count|oversized-region-count|undersized-region-count|witness-leader-region-count)"/;
 
-/** Where `actual` differs from the families, types, labels and determined values of `recorded`. */
+/** Lists the differences between `actual` and `recorded` in families, types, labels and determined values. */
 export function metricsDifferences(recorded: string, actual: string): string[] {
   const [left, right] = [familiesOf(recorded), familiesOf(actual)];
   const unknown = [...right.keys()].filter((name) => !left.has(name)).map((name) => `${name}: a real PD has none`);

@@ -1,13 +1,13 @@
 /**
- * How a value must match: by `type`, by the `keys` of an object, `near` within a thousandth, `absent` from the stand-in's
- * answer, or `free`.
+ * Matching rule for a value: same `type`, same object `keys`, `near` (within 0.1%), `absent` from the simulator's
+ * response, or `free` (not compared).
  */
 export type Slack = 'type' | 'keys' | 'near' | 'absent' | 'free';
 
-/** Slack by the name of the field, wherever it stands; everything else must be equal. */
+/** Matching rules by field name, at any depth. All other fields must be equal. */
 export type SlackTable = Readonly<Record<string, Slack>>;
 
-/** Where `actual` differs from `recorded`: one line each, empty if it matches. */
+/** Returns one line per difference between `actual` and `recorded`, or an empty list if they match. */
 export function differences(recorded: unknown, actual: unknown, slack: SlackTable, path = ''): string[] {
   const field = path.split('.').at(-1) ?? '';
   if (slack[field] === 'type') return kind(recorded) === kind(actual) ? [] : [line(path, recorded, actual)];
@@ -34,7 +34,7 @@ function objectDifferences(
   });
 }
 
-/** Whole numbers beyond 2^53 are numbers, too. */
+/** Integers above 2^53 are parsed as bigint but count as numbers. */
 function kind(value: unknown): string {
   return typeof value === 'bigint' ? 'number' : typeof value;
 }
@@ -43,7 +43,7 @@ function keys(value: unknown): string {
   return isObject(value) ? Object.keys(value).sort().join() : kind(value);
 }
 
-/** PD lists stores, regions and schedulers in changing order. */
+/** PD lists stores, regions and schedulers in no fixed order. */
 function listDifferences(recorded: unknown[], actual: unknown[], slack: SlackTable, path: string): string[] {
   if (recorded.length !== actual.length) return [line(`${path}.length`, recorded.length, actual.length)];
   const [left, right] = [recorded.toSorted(byIdentity), actual.toSorted(byIdentity)];
@@ -55,7 +55,7 @@ function byIdentity(a: unknown, b: unknown): number {
   return left < right ? -1 : left > right ? 1 : 0;
 }
 
-/** A store has its id one level deeper; members keep the order of the list. */
+/** Returns the sort key of an item. A store's ID is nested one level deeper. Members keep their list order. */
 function identity(item: unknown): string {
   if (!isObject(item)) return String(item);
   const { id, key, value } = isObject(item.store) ? item.store : item;

@@ -8,7 +8,10 @@ import { momentOf, parseExact, type Recording, recordingsOf, type Scenario } fro
 import { EVENTS, momentOfCluster, SCENARIOS, SETUPS } from './scenarios.js';
 import { tierOf } from './tiers.js';
 
-/** What the recorded stores said beyond the subset of the store protocol that the stand-in speaks, or what PD smooths. */
+/**
+ * Rules for values that PD smooths, or that the recorded stores reported outside the protocol subset that the simulator
+ * implements.
+ */
 const EVERYWHERE: SlackTable = {
   slow_trend: 'absent',
   cpu_usage: 'type',
@@ -22,14 +25,14 @@ const EVERYWHERE: SlackTable = {
   store_query: 'type',
 };
 
-/** Routes with a few fields that depend on the host, the moment or on scheduling. */
+/** Routes with a few fields that depend on the host, the time or scheduling. */
 const BY_ROUTE: readonly { readonly path: RegExp; readonly slack: SlackTable }[] = [
   { path: /config\.default$/, slack: { name: 'type', job: 'type', 'data-dir': 'type', 'initial-cluster': 'type' } },
   { path: /schedulers\.diagnostic\./, slack: { status: 'type', summary: 'type', timestamp: 'type' } },
   { path: /\.trend/, slack: { available: 'near', end: 'type' } },
 ];
 
-/** Flows of regions that no answer of the scenario lists. */
+/** For traffic of regions that no response in the scenario lists. */
 const WITHOUT_FLOWS: SlackTable = {
   'bytes-write-rate': 'keys',
   'bytes-read-rate': 'keys',
@@ -37,7 +40,7 @@ const WITHOUT_FLOWS: SlackTable = {
   'keys-read-rate': 'keys',
 };
 
-/** In this scenario no answer lists all regions, so their sizes are known only by type. */
+/** For scenarios in which no response lists all regions, so sizes are compared only by type. */
 const WITHOUT_SIZES: SlackTable = Object.fromEntries(
   [
     'leader_size region_size region_score approximate_size approximate_keys storage_size storage_keys empty_count',
@@ -48,7 +51,7 @@ const WITHOUT_SIZES: SlackTable = Object.fromEntries(
     .map((field) => [field, 'type']),
 );
 
-/** After PD replaced the silent store's peers, only a scheduling PD has these counts. */
+/** Once PD has replaced the silent store's peers, these counts match only if scheduling has run. */
 const AFTER_REPAIR: SlackTable = {
   ...Object.fromEntries(
     'leader_count leader_score leader_size region_count region_size region_score'
@@ -59,7 +62,7 @@ const AFTER_REPAIR: SlackTable = {
   pending_peer_count: 'free',
 };
 
-/** Scenarios in which PD had moved replicas before or while they were recorded; no answer lists all regions. */
+/** Scenarios in which PD moved replicas before or during the recording. No response lists all regions. */
 const MOVED: readonly Scenario[] = [
   'leader-concentration',
   'pd-member-removed',
@@ -78,7 +81,7 @@ const MOVED: readonly Scenario[] = [
 ];
 const STATS_AFTER_MOVES: SlackTable = { store_leader_count: 'type', store_peer_count: 'type' };
 
-describe.each(SCENARIOS)('the recorded answers of a real PD: %s', (scenario) => {
+describe.each(SCENARIOS)('the recorded responses of a real PD: %s', (scenario) => {
   const recordings = recordingsOf(scenario);
   const covered = recordings.filter((each) => tierOf(each) !== 3);
   const answers = new Map<string, Answer>();
@@ -93,16 +96,16 @@ describe.each(SCENARIOS)('the recorded answers of a real PD: %s', (scenario) => 
     }
   });
 
-  it.each(covered.map(({ name }) => name))('are the answers of the stand-in: %s', (name) => {
+  it.each(covered.map(({ name }) => name))("match the simulator's responses: %s", (name) => {
     const recorded = covered.find((each) => each.name === name)!;
     expect(contractBreaches(recorded, answers.get(name)!)).toEqual([]);
   });
 });
 
-describe('the tiers of the recorded answers', () => {
+describe('the tiers of recorded responses', () => {
   const all = SCENARIOS.flatMap(recordingsOf);
 
-  it('name only recorded requests as not covered', () => {
+  it('list only recorded requests as not covered', () => {
     const names = new Set(all.map(({ name }) => name));
     const strangers = Object.values(NOT_COVERED)
       .flat()
@@ -110,7 +113,7 @@ describe('the tiers of the recorded answers', () => {
     expect(strangers).toEqual([]);
   });
 
-  it('are as large as agreed: the first two may only grow, the third may only shrink', () => {
+  it('have the agreed sizes (the first two may only grow, the third may only shrink)', () => {
     const tiers = { 1: 0, 2: 0, 3: 0 };
     for (const each of all) tiers[tierOf(each)] += 1;
     const reasons = Object.fromEntries(Object.entries(NOT_COVERED).map(([reason, names]) => [reason, names.length]));
@@ -125,7 +128,7 @@ describe('the tiers of the recorded answers', () => {
   });
 });
 
-/** One line per difference in status, type, headers and body. */
+/** Returns one line per difference in status, content type, headers and body. */
 function contractBreaches({ request, response, scenario, name }: Recording, answer: Answer): string[] {
   const type = response.headers['Content-Type'];
   const noSniff = response.headers['X-Content-Type-Options'] === 'nosniff';
@@ -143,7 +146,7 @@ function contractBreaches({ request, response, scenario, name }: Recording, answ
   ];
 }
 
-/** When something of an operator happened, and the ids of peers that it adds, differ from run to run. */
+/** Masks an operator's timestamps and the IDs of the peers it adds, which differ between runs. */
 function operatorWords(body: unknown): unknown {
   if (Array.isArray(body)) return body.map(operatorWords);
   if (typeof body !== 'string') return body;
@@ -152,7 +155,7 @@ function operatorWords(body: unknown): unknown {
     .replaceAll(/(learner peer) 1\d\d/g, '$1 NEW');
 }
 
-/** A panic's stack has addresses; its first line is what a person sees. */
+/** A panic's stack trace contains addresses, so only the first line, which a user reads, is compared. */
 function bodyOf(format: Recording['response']['body_format'], answer: Answer): unknown {
   if (isPanic(answer.body)) return firstLine(answer.body);
   return format === 'json' ? parseExact(answer.body) : answer.body;
@@ -178,7 +181,7 @@ function slackOfScenario(scenario: Scenario, name: string): readonly SlackTable[
   return name.endsWith('~back') ? [AFTER_REPAIR, WITHOUT_FLOWS] : [WITHOUT_FLOWS];
 }
 
-/** The cluster as it was when the scenario began. */
+/** Returns the cluster as it was when the scenario began. */
 function clusterOf(scenario: Scenario): RecordedCluster {
   const cluster = new RecordedCluster(scenario, timesOf(scenario));
   const { stores, without } = SETUPS[scenario];
@@ -188,7 +191,7 @@ function clusterOf(scenario: Scenario): RecordedCluster {
   return cluster;
 }
 
-/** Region reports of a moment are known from its start; a store's last heartbeat is that of the answer itself. */
+/** Region reports apply from the start of their moment. A store's last heartbeat comes from the response itself. */
 function feeds(asked: Recording, other: Recording): boolean {
   return other === asked || other.request.path.startsWith('/pd/api/v1/regions/check/');
 }

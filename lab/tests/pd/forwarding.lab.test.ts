@@ -42,7 +42,7 @@ function get(path: string, headers: Request['headers'] = {}): Request {
 
 describe('a member that is not the leader', () => {
   it.each(['/pd/api/v1/members', '/pd/api/v1/stores', '/pd/api/v1/nosuch', '/pd/health', '/pd/ping'])(
-    'forwards %s to the leader that it names',
+    'forwards %s to the leader that it knows',
     (path) => expect(plan(follower, 'started', get(path))).toEqual({ kind: 'forward', to: other }),
   );
 
@@ -54,9 +54,9 @@ describe('a member that is not the leader', () => {
     '/metrics',
     '/health',
     '/nosuch',
-  ])('answers %s by itself', (path) => expect(plan(leaderless, 'started', get(path)).kind).toBe('serve'));
+  ])('serves %s locally', (path) => expect(plan(leaderless, 'started', get(path)).kind).toBe('serve'));
 
-  it('waits for a leader if it knows none, but says so at once in v2', () => {
+  it('waits for a leader if it knows none, but fails immediately in the v2 API', () => {
     expect(plan(leaderless, 'started', get('/pd/api/v1/stores'))).toEqual({ kind: 'wait-for-leader' });
     expect(plan(leaderless, 'started', get('/pd/api/v2/keyspaces'))).toEqual({
       kind: 'answer',
@@ -72,7 +72,7 @@ describe('a member that is not the leader', () => {
     });
   });
 
-  it('serves what the caller allows it to serve', () => {
+  it('serves a request locally if the caller allows follower handling', () => {
     expect(plan(follower, 'started', get('/pd/api/v1/leader', { 'pd-allow-follower-handle': 'true' })).kind).toBe(
       'serve',
     );
@@ -86,7 +86,7 @@ describe('a member that is not the leader', () => {
     });
   });
 
-  it('is not started before it has the state of the group, except for what it knows by itself', () => {
+  it('responds "server not started" until it has the group state, except on local endpoints', () => {
     expect(plan(follower, 'starting', get('/pd/api/v1/leader'))).toMatchObject({
       answer: { status: 500, body: '[PD:server:ErrServerNotStarted]server not started\n' },
     });

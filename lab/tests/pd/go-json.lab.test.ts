@@ -2,7 +2,7 @@ import { describe, expect, it } from '@jest/globals';
 import fc from 'fast-check';
 import { offsetAfter, syntaxFault } from '../../pd/go-json.js';
 
-describe("Go's complaints about JSON", () => {
+describe("Go's JSON syntax errors", () => {
   it.each([
     ['', 'unexpected end of JSON input', 0],
     ['{"a":', 'unexpected end of JSON input', 5],
@@ -17,11 +17,11 @@ describe("Go's complaints about JSON", () => {
     ['?', "invalid character '?' looking for beginning of value", 1],
   ])('%j: %s', (text, message, offset) => expect(syntaxFault(text)).toEqual({ message, offset }));
 
-  it('are none about what JSON.stringify writes', () => {
+  it('never occur for the output of JSON.stringify', () => {
     fc.assert(fc.property(fc.jsonValue(), (value) => expect(syntaxFault(JSON.stringify(value))).toBeNull()));
   });
 
-  it('are there exactly when JSON.parse refuses, for texts of JSON’s own characters', () => {
+  it('occur exactly when JSON.parse fails, for strings made of JSON characters', () => {
     const text = fc.array(
       fc.constantFrom('{', '}', '[', ']', '"', ':', ',', '1', '-', '.', 'e', ' ', 'true', 'null', '\\', 'a'),
     );
@@ -34,7 +34,7 @@ describe("Go's complaints about JSON", () => {
     );
   });
 
-  it('say where the value of a key ends', () => {
+  it("give the offset at which a key's value ends", () => {
     expect(offsetAfter('{"max-replicas": "x"}', 'max-replicas')).toBe(20);
     expect(offsetAfter('{"delay":"x"}', 'delay')).toBe(12);
   });

@@ -2,8 +2,8 @@ import { describe, expect, it } from '@jest/globals';
 import { Group, type GroupOptions } from '../../pd/group.js';
 import { EMPTY_STATE } from '../../pd/state.js';
 
-describe("a member's part of the group", () => {
-  it('takes a snapshot of an earlier release, with defaults for what that did not know', () => {
+describe("a member's replica of the group state", () => {
+  it('restores a snapshot from an earlier release, with defaults for missing fields', () => {
     const old = { clusterId: '7', leaderKey: null, idEnd: 1000, bootstrappedAtNs: '1', stores: {}, tsoEndMs: 5 };
     const group = new Group({
       self: 'pd-0',

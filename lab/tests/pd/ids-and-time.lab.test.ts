@@ -4,7 +4,7 @@ import { Ids } from '../../pd/ids.js';
 import { apply, type Command, EMPTY_STATE } from '../../pd/state.js';
 import { Timestamps } from '../../pd/tso.js';
 
-/** A group that commits at once. */
+/** Creates a mock group that commits immediately. */
 function group() {
   let state = EMPTY_STATE;
   const proposals: Command[] = [];
@@ -22,7 +22,7 @@ function group() {
 }
 
 describe('ids', () => {
-  it('rise by one, and jump to the next block with a new leader', async () => {
+  it('increase by one, and jump to the next block under a new leader', async () => {
     const shared = group();
     const first = new Ids(shared);
     expect([await first.allocate(), await first.allocate()]).toEqual([1, 2]);
@@ -30,7 +30,7 @@ describe('ids', () => {
     expect([await second.allocate(), await second.allocate()]).toEqual([1001, 1002]);
   });
 
-  it('are given out once each, also to many who ask at the same time, with one reservation per block', async () => {
+  it('are unique under concurrent requests, with one reservation per block', async () => {
     const shared = group();
     const ids = new Ids(shared);
     const got = await Promise.all(Array.from({ length: 2_500 }, () => ids.allocate()));
@@ -40,7 +40,7 @@ describe('ids', () => {
 });
 
 describe('timestamps', () => {
-  it('rise strictly, across leaders and across a clock that goes back', async () => {
+  it('increase strictly, across leader changes and when the clock goes backwards', async () => {
     await fc.assert(
       fc.asyncProperty(
         fc.array(

@@ -4,7 +4,7 @@ import { RegionCache } from '../../pd/regions.js';
 import { apply, type Command, type PdState } from '../../pd/state.js';
 import { clusterState } from './leader-view.js';
 
-/** `pd-0`, its rounds run by hand. */
+/** Runs each periodic task of `pd-0` once. */
 function pd0(known: PdState | null) {
   const rounds: (() => void)[] = [];
   const suggested: Command[] = [];
@@ -26,8 +26,8 @@ function pd0(known: PdState | null) {
 const changed = (...commands: Command[]): PdState =>
   commands.reduce((state, command) => apply(state, command).state, clusterState(4));
 
-describe('the rounds of a leader', () => {
-  it('bury an empty store that was sent away, and hand over to whoever has a higher priority', () => {
+describe("the leader's periodic tasks", () => {
+  it('mark an empty Offline store as Tombstone, and transfer leadership to a member with higher priority', () => {
     const state = changed(
       { kind: 'change-store', storeId: 4, change: { state: 'Offline', nodeState: 'Removing' } },
       { kind: 'prioritize', member: 'pd-2', priority: 3 },
@@ -38,11 +38,11 @@ describe('the rounds of a leader', () => {
     });
   });
 
-  it('do nothing in a settled cluster', () => {
+  it('do nothing in a stable cluster', () => {
     expect(pd0(clusterState(4))).toEqual({ suggested: [], transfers: [] });
   });
 
-  it('do nothing on a member that does not lead', () => {
+  it('do nothing on a member that is not the leader', () => {
     expect(pd0(null)).toEqual({ suggested: [], transfers: [] });
   });
 });

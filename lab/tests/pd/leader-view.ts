@@ -17,7 +17,7 @@ const MEMBERS = membersOf(
   })),
 );
 
-/** The state of a cluster with `stores` stores that serve. */
+/** Returns the state of a cluster with `stores` serving stores. */
 export function clusterState(stores: number): PdState {
   const region = { id: 2, startKey: '', endKey: '', epoch: { confVer: 1, version: 1 }, peers: [] };
   const metas = Array.from({ length: stores }, (_, index) => storeMeta({ id: index + 1, nodeState: 'Serving' }));
@@ -28,7 +28,7 @@ export function clusterState(stores: number): PdState {
   return commands.reduce((state, command) => apply(state, command).state, EMPTY_STATE);
 }
 
-/** What a leader of that cluster sees, with one region on its first three stores. */
+/** Returns the leader's view of that cluster, with one region on the first three stores. */
 export function leaderView(known: Partial<PdView> = {}): PdView {
   const [self] = MEMBERS;
   const regions = new RegionCache();
@@ -55,7 +55,7 @@ export function leaderView(known: Partial<PdView> = {}): PdView {
   };
 }
 
-/** What a leader decides about a request below `/pd/api/v1`. */
+/** Returns the leader's outcome for a request under `/pd/api/v1`. */
 export function decide(view: PdView, request: string, body?: unknown): Outcome {
   const [method = '', path = ''] = request.split(' ');
   const url = new URL(`/pd/api/v1${path}`, 'http://pd');

@@ -1,9 +1,9 @@
-/** Why a recorded answer is not compared. */
+/** Reason that a recorded response is not compared. */
 export type Reason = keyof typeof NOT_COVERED;
 
 /**
- * Tier 3: the recorded answers that the stand-in does not claim to give. Adding a name here is a decision, and their
- * number may only fall.
+ * Tier 3: recorded responses that the simulator does not claim to reproduce. Adding a name must be a deliberate
+ * decision, and the count may only decrease.
  */
 export const NOT_COVERED = {
   'shows-scheduling': [

@@ -8,7 +8,7 @@ describe("PD's wall clock", () => {
     jest.restoreAllMocks();
   });
 
-  it('goes with that of the machine, also after it slept and after it was set back', () => {
+  it("follows the machine's clock, even after a suspend or a backward jump", () => {
     const start = Date.now();
     for (const now of [start + 60_000, start + 70_000, start + 55_000]) {
       jest.spyOn(Date, 'now').mockReturnValue(now);

@@ -7,7 +7,10 @@ import { type Name, PdProcesses } from './processes.js';
 import { parseExact } from './recordings.js';
 import { type Answer, type HeartbeatStream, RpcClient } from './rpc-client.js';
 
-/** Generous, and shorter than jest's, so that the wait says what it missed. Upper bounds are checked where PD has one. */
+/**
+ * A generous timeout that is still shorter than Jest's, so a failed wait reports what it was waiting for. Upper bounds
+ * are checked where PD has one.
+ */
 const PATIENCE = 20_000;
 const { pdElectionMs, pdLeaseMs, pdRedirectWaitMs } = PROFILES.fast.cluster;
 const REDIRECT_FAILED = '500 [PD:apiutil:ErrRedirect]redirect failed';
@@ -25,8 +28,8 @@ afterAll(async () => {
   await pds.close();
 });
 
-describe('three PDs as processes', () => {
-  it('agree on a leader, and each tells it over HTTP and gRPC on its one port', async () => {
+describe('three PD processes', () => {
+  it('agree on a leader, and each reports it over HTTP and gRPC on a single port', async () => {
     const leader = await anyLeader();
     for (const name of pds.names) {
       await waitFor({
@@ -46,7 +49,7 @@ describe('three PDs as processes', () => {
     }
   });
 
-  it('answer before the first store as a PD without a cluster', async () => {
+  it('respond as not bootstrapped before the first store joins', async () => {
     const leader = await anyLeader();
     const { status, body } = await pds.get(leader, '/pd/api/v1/stores');
     expect([status, JSON.parse(body)]).toEqual([
@@ -58,7 +61,7 @@ describe('three PDs as processes', () => {
     });
   });
 
-  it('take a store in: bootstrap, registration, heartbeats', async () => {
+  it("accept a store's bootstrap, registration and heartbeats", async () => {
     const leader = await anyLeader();
     const { id } = (await ask(leader, 'AllocID', {})) as Answer;
     expect(id).toBe('1');
@@ -93,7 +96,7 @@ describe('three PDs as processes', () => {
     expect(await stateOf(leader)).toBe('Up');
   });
 
-  it('hear regions on a stream that is silent on success and complains in the header', async () => {
+  it('receive region heartbeats on a stream that is silent on success and returns errors in the header', async () => {
     const leader = await anyLeader();
     const { stream, answers } = openStream(leader);
     const heartbeat = await regionHeartbeat(leader);
@@ -120,7 +123,7 @@ describe('three PDs as processes', () => {
     stream.end();
   });
 
-  it('refuse on a follower, and on a stream with an end of status OK', async () => {
+  it('reject requests on a follower, which ends a stream with status OK', async () => {
     const leader = await anyLeader();
     const follower = pds.names.find((name) => name !== leader)!;
     expect(await ask(follower, 'AllocID', {})).toEqual({ code: 14, details: 'not leader' });
@@ -144,7 +147,7 @@ describe('three PDs as processes', () => {
     expect(ends).toMatchObject([{ code: 0 }]);
   });
 
-  it('refuse another cluster', async () => {
+  it('reject a different cluster ID', async () => {
     const leader = await anyLeader();
     const { cluster_id } = await headerOf(leader);
     expect(await rpc(leader).ask('AllocID', { header: { cluster_id: '7' } })).toEqual({
@@ -153,7 +156,7 @@ describe('three PDs as processes', () => {
     });
   });
 
-  it('give timestamps that rise', async () => {
+  it('return increasing timestamps', async () => {
     const leader = await anyLeader();
     const header = await headerOf(leader);
     const stream = rpc(leader).stream('Tso');
@@ -174,7 +177,7 @@ describe('three PDs as processes', () => {
     expect(order(second)).toBeGreaterThan(order(first));
   });
 
-  it('name a killed leader until its key runs out, then know the regions at once and the stores by their old heartbeats', async () => {
+  it('forward to a killed leader until its key expires, then know the regions immediately and the stores from their old heartbeats', async () => {
     const leader = await anyLeader();
     const [follower] = pds.names.filter((name) => name !== leader) as [Name];
     await pds.kill(leader);
@@ -193,7 +196,7 @@ describe('three PDs as processes', () => {
     const namedMs = performance.now() - killedAt;
     expect([...seen]).toEqual([REDIRECT_FAILED, next]);
     expect(namedMs).toBeGreaterThan(pdLeaseMs + pdElectionMs);
-    // It knows only the heartbeat that was written down; while that is young the store may still count as Up.
+    // The new leader knows only the persisted heartbeat. While that is recent, the store may still count as Up.
     await waitFor({
       what: 'the store to be Disconnected by its old heartbeat',
       withinMs: PATIENCE,
@@ -214,7 +217,7 @@ describe('three PDs as processes', () => {
     });
   });
 
-  it('move the leadership on request', async () => {
+  it('transfer leadership on request', async () => {
     const leader = await anyLeader();
     const to = pds.names.find((name) => name !== leader)!;
     const answer = await pds.get(to, `/pd/api/v1/leader/transfer/${to}`, { method: 'POST' });
@@ -229,7 +232,7 @@ describe('three PDs as processes', () => {
     expect([refused.status, JSON.parse(refused.body)]).toEqual([500, 'no valid pd to transfer etcd leader']);
   });
 
-  it('take changes through any member, show them on all, and forget only pauses with the leader', async () => {
+  it('accept changes through any member, show them on all, and lose only pauses when the leader changes', async () => {
     const leader = await anyLeader();
     const [follower] = pds.names.filter((name) => name !== leader) as [Name];
     expect(await post(follower, '/store/1/weight', { leader: 2, region: 0.5 })).toBe("The store's weight is updated.");
@@ -254,7 +257,7 @@ describe('three PDs as processes', () => {
     expect(await read(follower, '/schedulers?status=paused')).toEqual([]);
   });
 
-  it('lose their leader with the quorum: 503 after the wait, and etcd says why', async () => {
+  it("lose their leader without a quorum, return 503 after the wait, and report the reason in etcd's health check", async () => {
     const leader = await anyLeader();
     const others = pds.names.filter((name) => name !== leader);
     await Promise.all(others.map((name) => pds.kill(name)));
@@ -278,10 +281,10 @@ describe('three PDs as processes', () => {
     await anyLeader();
   });
 
-  it('keep the cluster, its stores and its regions through a restart of all', async () => {
+  it('keep the cluster, its stores and its regions when all members restart', async () => {
     const first = await anyLeader();
     const before = parseExact((await pds.get(first, '/pd/api/v1/members')).body) as { header: { cluster_id: bigint } };
-    // A member that was killed before it wrote its regions down hears of them from their leaders' heartbeats alone.
+    // A member that is killed before it persists its regions learns of them only from region leaders' heartbeats.
     const { stream } = openStream(first);
     const heartbeat = await regionHeartbeat(first);
     await waitFor({
@@ -309,7 +312,7 @@ describe('three PDs as processes', () => {
     expect(await changesSeenBy(leader)).toEqual(CHANGES);
   });
 
-  it('end by SIGTERM and when their parent is gone', async () => {
+  it('exit on SIGTERM and when their parent is gone', async () => {
     const leader = await anyLeader();
     const [second, third] = pds.names.filter((name) => name !== leader) as [Name, Name];
     expect(await pds.stop(leader)).toBe(0);
@@ -319,14 +322,15 @@ describe('three PDs as processes', () => {
   });
 });
 
-describe('a member that is removed', () => {
-  it('is gone from the group at once, ends by itself, and no second one may follow while that would cost the quorum', async () => {
+describe('a removed member', () => {
+  it('leaves the group immediately and exits, and a second removal is rejected if it would break quorum', async () => {
     const three = await PdProcesses.create();
     try {
       three.startAll();
       const leader = await leaderOf(three);
       const [gone, stays] = three.names.filter((name) => name !== leader) as [Name, Name];
-      // The log must be longer than what stays behind a snapshot, which is so after seconds in any cluster with stores.
+      // The log must be longer than the tail kept after a snapshot. Any cluster with stores reaches that within
+      // seconds.
       for (let changes = 0; changes < 12; changes += 1) {
         const body = JSON.stringify({ 'schedule.leader-schedule-limit': 5 + changes });
         expect((await three.get(leader, '/pd/api/v1/config', { method: 'POST', body })).status).toBe(200);
@@ -354,7 +358,7 @@ describe('a member that is removed', () => {
 });
 
 describe('one of three PDs, started alone', () => {
-  it('accepts connections and answers nothing at all', async () => {
+  it('accepts connections but never responds', async () => {
     const lonely = await PdProcesses.create();
     try {
       lonely.start('pd-0');
@@ -376,7 +380,7 @@ function isName(text: string): boolean {
   return (pds.names as readonly string[]).includes(text);
 }
 
-/** The leader that all who run agree on. */
+/** Returns the leader that all running members agree on. */
 async function anyLeader(): Promise<Name> {
   return leaderOf(pds);
 }
@@ -409,7 +413,7 @@ async function ask(name: Name, method: string, request: object): ReturnType<RpcC
   return rpc(name).ask(method, { header: await headerOf(name), ...request });
 }
 
-/** What was changed by hand above. */
+/** The manual changes made in the tests above. */
 const CHANGES = {
   weight: { leader_weight: 2, region_weight: 0.5 },
   limit: { 'add-peer': 3, 'remove-peer': 3 },

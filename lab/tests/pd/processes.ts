@@ -12,14 +12,14 @@ const NAMES = ['pd-0', 'pd-1', 'pd-2'] as const;
 
 export type Name = (typeof NAMES)[number];
 
-/** An HTTP answer, or null where none came. */
+/** An HTTP response. `status` is `null` if none arrived. */
 export interface Got {
   readonly status: number | null;
   readonly body: string;
   readonly elapsedMs: number;
 }
 
-/** Three PDs as processes, compiled, on loopback. `dist/` must be built. */
+/** Three compiled PD processes on loopback. `dist/` must be built. */
 export class PdProcesses {
   readonly names: readonly Name[] = NAMES;
   readonly #processes = new Map<Name, ChildProcess>();
@@ -62,17 +62,17 @@ export class PdProcesses {
     for (const name of NAMES) this.start(name);
   }
 
-  /** SIGKILL, and wait until it is gone. */
+  /** Sends SIGKILL and waits for the process to exit. */
   async kill(name: Name): Promise<void> {
     await this.#end(name, (child) => child.kill('SIGKILL'));
   }
 
-  /** SIGTERM, and the exit code. */
+  /** Sends SIGTERM and returns the exit code. */
   async stop(name: Name): Promise<number | null> {
     return this.#end(name, (child) => child.kill('SIGTERM'));
   }
 
-  /** Closes the standard input, as the death of labd does. */
+  /** Closes standard input, as happens when labd dies. */
   async orphan(name: Name): Promise<number | null> {
     return this.#end(name, (child) => child.stdin?.end());
   }
@@ -97,7 +97,7 @@ export class PdProcesses {
     }
   }
 
-  /** PD's leader as this member tells it, or what it answers instead. */
+  /** Returns the PD leader according to this member, or the member's error response. */
   async leaderBy(name: Name): Promise<string> {
     const { status, body } = await this.get(name, '/pd/api/v1/leader');
     return status === 200 ? (parseExact(body) as { name: string }).name : `${status} ${body.trim()}`;
@@ -121,7 +121,7 @@ export class PdProcesses {
   }
 }
 
-/** Ports that nobody listens on now; all are held at once, so that they differ. */
+/** Returns ports that are currently free. All are bound at once so that they differ. */
 async function freePorts(count: number): Promise<number[]> {
   const servers = Array.from({ length: count }, () => createServer());
   await Promise.all(servers.map((server) => new Promise<void>((done) => server.listen(0, '127.0.0.1', done))));

@@ -5,7 +5,10 @@ import type { RaftMember } from '../../raft/member.js';
 
 type Sight = Pick<RaftMember, 'id' | 'role' | 'leader' | 'term' | 'commitIndex' | 'appliedIndex' | 'readIndex'>;
 
-/** `pd-0`, as its Raft core would look; what it sends is kept. One of three unless others are given. */
+/**
+ * Creates `pd-0` with a mock Raft core and records the messages it sends. It is one of three members unless `others` is
+ * given.
+ */
 function pd0(sight: Partial<Sight>, others: readonly string[] = ['pd-1', 'pd-2']) {
   const raft = {
     id: 'pd-0',
@@ -29,14 +32,14 @@ function pd0(sight: Partial<Sight>, others: readonly string[] = ['pd-1', 'pd-2']
   return { raft, reads, sent, hear };
 }
 
-/** Has the promise an answer by now? */
+/** Checks whether the promise has already resolved. */
 async function answered(promise: Promise<unknown>): Promise<boolean> {
   const open = Symbol();
   return (await Promise.race([promise, Promise.resolve(open)])) !== open;
 }
 
 describe('linearizable reads', () => {
-  it('are confirmed to a leader by one other of three, in the same term', async () => {
+  it('are confirmed for a leader by one other member of three, in the same term', async () => {
     const { reads, sent, hear } = pd0({});
     const confirmed = reads.confirm();
     expect(sent).toEqual([
@@ -49,21 +52,21 @@ describe('linearizable reads', () => {
     expect(await confirmed).toEqual({ askedAtMs: 1_000, index: 9 });
   });
 
-  it('are not confirmed twice by the same member', async () => {
+  it("do not count the same member's confirmation twice", async () => {
     const { reads, hear } = pd0({});
     const confirmed = reads.confirm();
     hear({ from: 'pd-0', kind: 'confirmed', round: 0, term: 3 });
     expect(await answered(confirmed)).toBe(false);
   });
 
-  it('need nobody else in a group of one', async () => {
+  it('need no confirmation in a group of one', async () => {
     const { reads, sent } = pd0({}, []);
     expect(await reads.confirm()).toEqual({ askedAtMs: 1_000, index: 9 });
     expect(await reads.read(60_000)).toBe(true);
     expect(sent).toEqual([]);
   });
 
-  it('wait for a new leader to commit something of its own term', () => {
+  it('wait for a new leader to commit an entry in its own term', () => {
     const { raft, reads, sent } = pd0({ readIndex: () => null });
     void reads.confirm();
     expect(sent).toEqual([]);
@@ -72,7 +75,7 @@ describe('linearizable reads', () => {
     expect(sent).toHaveLength(2);
   });
 
-  it('are refused by a follower that has another leader or term', () => {
+  it('are not confirmed by a follower with a different leader or term', () => {
     const { sent, hear } = pd0({ role: 'follower', leader: 'pd-1' });
     hear({ from: 'pd-2', kind: 'confirm', round: 7, term: 3 });
     hear({ from: 'pd-1', kind: 'confirm', round: 7, term: 2 });
@@ -81,7 +84,7 @@ describe('linearizable reads', () => {
     expect(sent).toEqual([{ to: 'pd-1', kind: 'confirmed', round: 7, term: 3 }]);
   });
 
-  it('of a follower end when it has applied what the leader had committed', async () => {
+  it("complete on a follower once it has applied the leader's commit index", async () => {
     const { raft, reads, sent, hear } = pd0({ role: 'follower', leader: 'pd-1', appliedIndex: 8 });
     const read = reads.read(60_000);
     expect(sent).toEqual([{ to: 'pd-1', kind: 'read', id: 0 }]);
@@ -92,7 +95,7 @@ describe('linearizable reads', () => {
     expect(await read).toBe(true);
   });
 
-  it('of a follower are asked again of the next leader', () => {
+  it('are retried by a follower against the next leader', () => {
     const { raft, reads, sent } = pd0({ role: 'follower', leader: 'pd-1' });
     const read = reads.read(1);
     raft.leader = 'pd-2';

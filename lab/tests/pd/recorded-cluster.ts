@@ -48,26 +48,26 @@ interface RecordedStore {
   status: Record<string, unknown> & { capacity: string; slow_score?: number };
 }
 
-/** The members of the recorded cluster; their ids follow from the addresses, as etcd computes them. */
+/** Members of the recorded cluster. Their IDs are derived from their addresses, as etcd does. */
 const MEMBERS = membersOf([
   { name: 'pd0', peerUrl: 'http://127.0.0.1:2380', clientUrl: 'http://127.0.0.1:2379' },
   { name: 'pd1', peerUrl: 'http://127.0.0.1:22380', clientUrl: 'http://127.0.0.1:22379' },
   { name: 'pd2', peerUrl: 'http://127.0.0.1:32380', clientUrl: 'http://127.0.0.1:32379' },
 ]);
 
-/** Who leads, who runs, at a moment of a scenario. */
+/** The leader and the running members at one point in a scenario. */
 export interface Moment {
   readonly leader: string;
   readonly running: readonly string[];
-  /** Start of the asked member's process, unix seconds. */
+  /** Start time of the queried member's process, in Unix seconds. */
   readonly startedAt: number;
-  /** `0.0.0` until the leader that saw the cluster's birth is gone. */
+  /** `0.0.0` until the leader that bootstrapped the cluster is gone. */
   readonly knownClusterVersion: string;
 }
 
 /**
- * The cluster of a scenario as the stand-in would hold it: fed with what the recorded stores and regions reported, asked
- * at the recorded moments.
+ * The simulator's state for a recorded scenario. It is fed the recorded store and region reports, and queried at the
+ * recorded times.
  */
 export class RecordedCluster {
   readonly regions = new RegionCache();
@@ -75,7 +75,7 @@ export class RecordedCluster {
   readonly #pauses = new Pauses();
   readonly #heard = new Map<number, { atNs: bigint; stats: StoreStats }>();
   readonly #slowStore = new SlowStoreWatch();
-  /** Made when it is first needed, in the moment that is being replayed. It is told of regions, and never asked to act. */
+  /** Created on first use, at the time being replayed. It receives region reports but never runs a scheduling round. */
   #scheduling: Scheduling | null = null;
   #nowNs = 0n;
   #lastPeerId = 116;
@@ -87,7 +87,7 @@ export class RecordedCluster {
     this.#state = bareState(scenario);
   }
 
-  /** Lets the stores join and the regions report as `/stores` and `/regions` of `source` show them. */
+  /** Registers the stores and reports the regions shown in the `/stores` and `/regions` recordings of `source`. */
   join(source: {
     readonly stores: Recording;
     readonly regions: Recording;
@@ -104,7 +104,7 @@ export class RecordedCluster {
     this.feed([source.stores, source.regions]);
   }
 
-  /** Takes the heartbeats over that the answers of these recordings show. */
+  /** Applies the heartbeats shown in the responses of these recordings. */
   feed(recordings: readonly Recording[]): void {
     for (const { response } of recordings) {
       for (const region of regionsIn(response.body)) this.#hear(reportOf(region));
@@ -118,7 +118,7 @@ export class RecordedCluster {
     }
   }
 
-  /** The store's last replica was moved away, and PD made its round over the stores. */
+  /** Removes the store's remaining replicas, then runs PD's periodic store check. */
   emptied(storeId: number): void {
     for (const report of this.regions.onStore(storeId)) {
       const { region } = report;
@@ -129,14 +129,14 @@ export class RecordedCluster {
     this.round();
   }
 
-  /** A region is led from another store, as the answers of the scenario say without showing it. */
+  /** Moves a region's leader to another store, for moves that the scenario's responses imply but do not show. */
   lead(regionId: number, storeId: number): void {
     const report = this.regions.get(regionId);
     const leader = report?.region.peers.find((peer) => peer.storeId === storeId);
     if (report !== undefined && leader !== undefined) this.#hear({ ...report, leader });
   }
 
-  /** A region has a peer more, or one in another role. */
+  /** Adds a peer to a region, or changes a peer's role. */
   gain(regionId: number, { peer, data }: { readonly peer: Peer; readonly data: 'whole' | 'pending' }): void {
     this.#changePeers(regionId, (report) => ({
       ...report,
@@ -145,7 +145,7 @@ export class RecordedCluster {
     }));
   }
 
-  /** A region has no peer any more on that store. */
+  /** Removes a region's peer on the given store. */
   lose(regionId: number, storeId: number): void {
     this.#changePeers(regionId, (report) => ({
       ...report,
@@ -161,28 +161,28 @@ export class RecordedCluster {
     if (report !== undefined) this.#hear(change(report));
   }
 
-  /** The slow store's scheduler looks, when a recording was made. */
+  /** Runs the slow-store scheduler's check at the time of the recording. */
   watchSlowStore({ recordedAt }: Recording): void {
     this.#nowNs = momentNs(recordedAt);
     const command = this.#slowStore.look(new Survey(this.#scene()), scheduleTimes(this.times));
     if (command !== null) this.#state = apply(this.#state, command).state;
   }
 
-  /** PD's round over the stores. */
+  /** Runs PD's periodic store check. */
   round(): void {
     for (const command of storeChecks({ state: this.#state, regions: this.regions })) {
       this.#state = apply(this.#state, command).state;
     }
   }
 
-  /** Lets every store be heard of right before a recording was made. */
+  /** Records a heartbeat from every store just before the time of the recording. */
   beat({ recordedAt }: Recording): void {
     this.#nowNs = momentNs(recordedAt);
     const atNs = BigInt(Date.parse(recordedAt)) * 1_000_000n;
     for (const [id, { stats }] of this.#heard) this.#heard.set(id, { atNs, stats });
   }
 
-  /** The answer of the member that was asked, forwarding included. */
+  /** Returns the response of the queried member, including any forwarding. */
   ask(recording: Recording, moment: Moment): Answer {
     const url = new URL(recording.request.path, 'http://pd');
     const headers = Object.entries(recording.request.headers ?? {}).map(([key, value]) => [key.toLowerCase(), value]);
@@ -225,7 +225,7 @@ export class RecordedCluster {
     return parseExact(answer.body) as LeaderSections;
   }
 
-  /** Carries a change out as the leader of a healthy group would. */
+  /** Applies a change as the leader of a healthy group would. */
   #done(outcome: Outcome, nowNs: bigint): Answer {
     if (!isChange(outcome)) return outcome;
     for (const command of outcome.commands) this.#state = apply(this.#state, command).state;
@@ -240,7 +240,7 @@ export class RecordedCluster {
     return this.#schedule().byHand(order.wish) === 'added';
   }
 
-  /** Takes a region's heartbeat over. Only regions with an operator are made known to scheduling: the rest of it rests. */
+  /** Applies a region heartbeat. Only regions with an operator are passed to scheduling, which otherwise stays idle. */
   #hear(report: RegionReport): void {
     const { accepted } = this.regions.accept(report);
     const operators = this.#scheduling?.operators ?? [];
@@ -316,19 +316,22 @@ export class RecordedCluster {
   }
 }
 
-/** The end of the second of which a recording is. */
+/** Returns the end of the second in which a recording was made. */
 function momentNs(recordedAt: string): bigint {
   return BigInt(Date.parse(recordedAt)) * 1_000_000n + 999_000_000n;
 }
 
-/** The recording of this name. */
+/** Returns the recording with this name. */
 export function recording(name: string): Recording {
   const found = recordingsOf(name.split('/')[0] as Scenario).find((each) => each.name === name);
   if (found === undefined) throw new Error(`no recording ${name}`);
   return found;
 }
 
-/** The times of the recorded cluster: PD's defaults, the played stores' region heartbeat, and what the scenario set. */
+/**
+ * Returns the timings of the recorded cluster: PD's defaults, the mock stores' region heartbeat interval, and the
+ * scenario's overrides.
+ */
 export function timesOf(scenario: Scenario): ClusterTimes {
   const times = { ...PROFILES.real.cluster, regionHeartbeatMs: 10_000 };
   return ['store-silent', 'stores-two-of-three-silent'].includes(scenario) ? { ...times, storeDownMs: 60_000 } : times;
@@ -346,7 +349,7 @@ function bareState(scenario: Scenario): PdState {
   return apply(named, { kind: 'reserve-ids', end: 1000 }).state;
 }
 
-/** What the store must have said so that PD shows this. */
+/** Reconstructs the stats that a store must have reported for PD to show this status. */
 function statsOf(status: RecordedStore['status']): StoreStats {
   return {
     capacity: bytesOf(status.capacity),
@@ -427,7 +430,10 @@ function isObject(value: unknown): value is Record<string, unknown> {
   return typeof value === 'object' && value !== null;
 }
 
-/** Recorded bodies are the text that was sent where it is no JSON, and the value where it is; it was sent with blanks. */
+/**
+ * Rebuilds the request text. JSON bodies are recorded as values and were sent with spaces. Other bodies are recorded
+ * verbatim.
+ */
 function bodyText(body: unknown): string {
   if (body === undefined || body === null) return '';
   return typeof body === 'string' ? body : JSON.stringify(body).replaceAll('":', '": ').replaceAll(',"', ', "');

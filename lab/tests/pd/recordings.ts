@@ -32,7 +32,7 @@ export type Scenario =
   | 'store-settings'
   | 'store-silent';
 
-/** One recorded request and its answer. */
+/** One recorded request and its response. */
 export interface Recording {
   readonly scenario: Scenario;
   /** `<scenario>/<file without .json>`, the name used in lists. */
@@ -57,7 +57,7 @@ export interface Recording {
 
 export const FIXTURES = join(packageRoot(), 'tests/fixtures/pd-recordings');
 
-/** JSON with whole numbers above 2^53 as bigint and everything else as JavaScript has it. */
+/** Parses JSON with integers above 2^53 as bigint, and everything else as usual. */
 export function parseExact(text: string): unknown {
   return parse(text, undefined, { parseNumber: exactNumber });
 }
@@ -69,7 +69,7 @@ function exactNumber(text: string): number | bigint {
 
 const known = new Map<Scenario, readonly Recording[]>();
 
-/** All requests of a scenario in the order in which they were asked. */
+/** Returns all requests of a scenario in the order they were sent. */
 export function recordingsOf(scenario: Scenario): readonly Recording[] {
   const recordings = known.get(scenario) ?? read(scenario);
   known.set(scenario, recordings);
@@ -89,7 +89,7 @@ function read(scenario: Scenario): Recording[] {
     .sort((a, b) => a.recordedAt.localeCompare(b.recordedAt) || a.seq - b.seq);
 }
 
-/** The part of a recording's name behind `~`: when it was asked. */
+/** Returns the part of a recording's name after `~`, which says when the request was sent. */
 export function momentOf({ name }: Recording): string {
   return name.split('~')[1] ?? '';
 }

@@ -16,7 +16,7 @@ describe("PD's region cache", () => {
     ['an older version', { version: 4, confVer: 3, term: 7 }],
     ['an older conf_ver', { version: 5, confVer: 2, term: 7 }],
     ['an older term', { version: 5, confVer: 3, term: 5 }],
-  ])('refuses %s as stale', (_, older) => {
+  ])('rejects %s as stale', (_, older) => {
     const cache = cacheWith(whole);
     const answer = cache.accept(report({ id: 1, range: ['', ''], ...older }));
     expect(answer).toMatchObject({
@@ -26,18 +26,18 @@ describe("PD's region cache", () => {
     expect(cache.get(1)?.term).toBe(6);
   });
 
-  it('skips the term check for a sender that does not say its term', () => {
+  it('skips the term check when the sender omits its term', () => {
     expect(cacheWith(whole).accept({ ...whole, term: 0 }).accepted).toBe(true);
   });
 
-  it('lets the last of two claimants with equal epochs win', () => {
+  it('accepts the later of two leaders with equal epochs', () => {
     const cache = cacheWith(whole);
     const other = { ...whole, leader: whole.region.peers[1] ?? null };
     expect(cache.accept(other)).toEqual({ accepted: true, moved: true });
     expect(cache.get(1)?.leader?.storeId).toBe(2);
   });
 
-  it('drops what a newer range overlaps, and refuses an older one', () => {
+  it('drops regions that a newer range overlaps, and rejects an older range', () => {
     const cache = cacheWith(whole, report({ id: 2, range: ['40', '80'], version: 6 }));
     expect(cache.get(1)).toBeUndefined();
     expect(cache.accept(whole)).toMatchObject({ accepted: false, stale: expect.stringContaining('origin id:2 ') });
@@ -48,7 +48,7 @@ describe("PD's region cache", () => {
     expect(cache.get(1)?.approximateSize).toBe(10);
   });
 
-  it('counts a region as moved for range, peers and leader, not for flow', () => {
+  it('counts a region as moved when its range, peers or leader change, but not its traffic', () => {
     const cache = cacheWith(whole);
     expect(cache.accept({ ...whole, writtenBytes: 9 })).toEqual({ accepted: true, moved: false });
     expect(cache.accept({ ...whole, leader: whole.region.peers[2] ?? null })).toEqual({ accepted: true, moved: true });
@@ -68,7 +68,7 @@ describe("PD's region cache", () => {
     expect(ids({ startKey: '', endKey: '40', limit: 0 })).toEqual([1]);
   });
 
-  it('knows regions from disk without leader, so a cold PD waits for reports', () => {
+  it('loads regions from disk without leaders, so a cold PD waits for reports', () => {
     const cache = new RegionCache();
     const [left, right] = [
       report({ id: 1, range: ['', '40'], version: 2 }),
@@ -80,7 +80,7 @@ describe("PD's region cache", () => {
     expect(reportedShare(cache)).toBe(0.5);
   });
 
-  it('never holds two regions that overlap, nor an older epoch than before', () => {
+  it('never contains overlapping regions or goes back to an older epoch', () => {
     const key = fc.nat(15).map((n) => n.toString(16).toUpperCase().padStart(2, '0'));
     const anyReport = fc
       .tuple(fc.integer({ min: 1, max: 5 }), key, key, fc.integer({ min: 1, max: 9 }), fc.integer({ min: 1, max: 3 }))

@@ -9,7 +9,7 @@ type Call = (
   done: (error: ServiceError | null, answer: Answer) => void,
 ) => void;
 
-/** Answers as proto-loader gives them, loosely typed: tests assert what they read. */
+/** A response from proto-loader. It is loosely typed, because tests assert on the fields they read. */
 export interface Answer {
   readonly header: { readonly cluster_id: string; readonly error: { type: string; message: string } | null };
   readonly [field: string]: unknown;
@@ -23,7 +23,7 @@ export interface HeartbeatStream {
   on(event: 'error', take: (error: ServiceError) => void): void;
 }
 
-/** A client of `pdpb.PD` that speaks as stores do. */
+/** A `pdpb.PD` client that makes the same calls as a store. */
 export class RpcClient {
   readonly #client: Client & Record<string, unknown>;
 
@@ -41,7 +41,7 @@ export class RpcClient {
     this.#client = new pdpb.PD(new URL(clientUrl).host, credentials.createInsecure());
   }
 
-  /** Resolves with the answer, or with `{code, details}` of a gRPC status other than OK. */
+  /** Resolves with the response, or with `{code, details}` if the gRPC status is not OK. */
   ask(
     method: string,
     request: object,

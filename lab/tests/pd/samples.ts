@@ -1,7 +1,7 @@
 import type { Peer, RegionReport, StoreMeta, StoreStats } from '../../pd/model.js';
 import { bareReport } from '../../pd/model.js';
 
-/** A store that just registered. */
+/** Returns a store that has just registered. */
 export function storeMeta(known: Partial<StoreMeta> & Pick<StoreMeta, 'id'>): StoreMeta {
   return {
     address: `tikv-${known.id}:20160`,
@@ -19,7 +19,7 @@ export function storeMeta(known: Partial<StoreMeta> & Pick<StoreMeta, 'id'>): St
   };
 }
 
-/** A store with plenty of room. */
+/** Stats of a store with plenty of free space. */
 export const STATS: StoreStats = {
   capacity: 200 * 2 ** 30,
   available: 190 * 2 ** 30,
@@ -32,7 +32,7 @@ export const STATS: StoreStats = {
   isStopping: false,
 };
 
-/** One voter per store of `on`; the first one leads. */
+/** Builds a region report with one voter per store in `on`. The first is the leader. */
 export function report(options: {
   id: number;
   range: readonly [string, string];

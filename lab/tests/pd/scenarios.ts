@@ -1,18 +1,18 @@
 import type { Moment, RecordedCluster } from './recorded-cluster.js';
 import { momentOf, type Recording, type Scenario } from './recordings.js';
 
-/** Where a scenario began: who led, and which stores were there. */
+/** Initial state of a scenario: the leader and the stores. */
 export interface Setup {
   readonly leader: string;
-  /** The recorded `/stores` with which it begins; null for none. */
+  /** Name of the `/stores` recording that the scenario starts from, or `null` if there is none. */
   readonly stores: string | null;
-  /** Stores of that answer that had left before. */
+  /** Stores in that response that had already left. */
   readonly without?: readonly number[];
 }
 
 const HEALTHY: Setup = { leader: 'pd1', stores: 'healthy/GET_pd.api.v1.stores' };
 
-/** Every recorded scenario that is asked, with its beginning. */
+/** The initial state of every recorded scenario that is replayed. */
 export const SETUPS: Readonly<Record<Scenario, Setup>> = {
   'not-bootstrapped': { leader: 'pd1', stores: null },
   healthy: HEALTHY,
@@ -55,7 +55,7 @@ const START = 1_796_040_028;
 const ALL = ['pd0', 'pd1', 'pd2'];
 const MEMBER_DEAD = { leader: 'pd0', running: ['pd0', 'pd2'], knownClusterVersion: '8.5.5' };
 
-/** Who led and who ran when a recording was made. */
+/** Returns the leader and the running members at the time of a recording. */
 export function momentOfCluster(asked: Recording): Moment {
   const { scenario } = asked;
   if (scenario === 'pd-member-removed') return { ...MEMBER_DEAD, startedAt: START };
@@ -81,24 +81,24 @@ function momentOfKill(asked: Recording): Moment {
   }
 }
 
-/** What the recorded stores did before a request, where a later answer rests on it. */
+/** Store events that happened before a request and that a later response depends on. */
 export const EVENTS: Readonly<Record<string, (cluster: RecordedCluster, asked: Recording) => void>> = {
   'admin/POST_pd.api.v1.admin.unsafe.remove-failed-stores~3': (cluster, asked) => cluster.beat(asked),
   'operators/POST_pd.api.v1.operators~transfer-leader': (cluster) => cluster.lead(11, 4),
   'operators/POST_pd.api.v1.operators~remove-peer': (cluster) => cluster.lead(19, 2),
   'operators/POST_pd.api.v1.operators~remove-peer-leader': (cluster, asked) => cluster.beat(asked),
-  // The new peer has its data and votes; the rule checker finds it one too many.
+  // The new peer has its data and is a voter. The rule checker finds one peer too many.
   'operators/GET_pd.api.v1.operators.15~add-peer-done': (cluster, asked) => {
     cluster.beat(asked);
     cluster.gain(15, { peer: { id: 117, storeId: 2, role: 'Voter' }, data: 'whole' });
     cluster.lose(15, 2);
   },
-  // The peer is gone; the rule checker finds one missing.
+  // The peer is gone. The rule checker finds one missing.
   'operators/GET_pd.api.v1.operators.19~remove-peer': (cluster, asked) => {
     cluster.beat(asked);
     cluster.lose(19, 4);
   },
-  // What was asked for with add-learner is there, without its data.
+  // The learner requested with add-learner exists but does not have its data yet.
   'operators/POST_pd.api.v1.operators~merge-not-adjacent': (cluster) =>
     cluster.gain(31, { peer: { id: 120, storeId: 2, role: 'Learner' }, data: 'pending' }),
   'store-slow-and-full/GET_pd.api.v1.scheduler-config.evict-slow-store-scheduler.list~evicted': (cluster, asked) =>

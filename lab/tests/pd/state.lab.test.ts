@@ -7,12 +7,12 @@ const stateAfter = (...commands: Command[]): PdState =>
   commands.reduce((state, command) => apply(state, command).state, EMPTY_STATE);
 
 describe("PD's replicated state", () => {
-  it('names the cluster once, whoever tries again', () => {
+  it('sets the cluster ID only once', () => {
     const state = stateAfter({ kind: 'name-cluster', clusterId: '1' });
     expect(apply(state, { kind: 'name-cluster', clusterId: '2' })).toEqual({ state, applied: 'conflict' });
   });
 
-  it('gives the leader key to the first who asks, until that very lease is given back', () => {
+  it('gives the leader key to the first requester, until that same lease is released', () => {
     const [first, second] = [
       { member: 'pd-0', lease: 'a' },
       { member: 'pd-1', lease: 'b' },
@@ -33,7 +33,7 @@ describe("PD's replicated state", () => {
     expect(state.clusterVersion).toBe('0.0.0');
   });
 
-  it('takes the lowest version of the stores as the cluster version, also downwards', () => {
+  it('uses the lowest store version as the cluster version, even if that is a downgrade', () => {
     const state = stateAfter({ kind: 'put-store', store: storeMeta({ id: 1, version: '8.5.5' }) });
     expect(state.clusterVersion).toBe('8.5.5');
     expect(
@@ -41,7 +41,7 @@ describe("PD's replicated state", () => {
     ).toBe('8.5.0');
   });
 
-  it('keeps its own decisions and old labels when a store registers again', () => {
+  it('keeps PD-managed fields and existing labels when a store registers again', () => {
     const state = stateAfter(
       {
         kind: 'put-store',
@@ -68,7 +68,7 @@ describe("PD's replicated state", () => {
     });
   });
 
-  it('never takes back an id or a time, whatever the order of the commands', () => {
+  it('never lowers a reserved ID or time, in any order of commands', () => {
     const reserve = fc.oneof(
       fc.nat(10_000).map((end): Command => ({ kind: 'reserve-ids', end })),
       fc.nat(10_000).map((endMs): Command => ({ kind: 'reserve-time', endMs })),

@@ -17,12 +17,12 @@ describe('a store as PD sees it', () => {
     [seconds(1800) + 1n, 'Down'],
   ])('after %d ns of silence is %s', (silentNs, name) => expect(stateName(up, SILENCE, silentNs)).toBe(name));
 
-  it('hides its silence behind Offline and Tombstone', () => {
+  it('shows as Offline or Tombstone regardless of silence', () => {
     expect(stateName({ ...up, state: 'Offline' }, SILENCE, seconds(9_999))).toBe('Offline');
     expect(stateName({ ...up, state: 'Tombstone' }, SILENCE, 0n)).toBe('Tombstone');
   });
 
-  it('is as old as on disk under a new leader, until its first heartbeat', () => {
+  it('has its persisted heartbeat time under a new leader, until its first heartbeat', () => {
     const heartbeats = new StoreHeartbeats();
     const store = storeMeta({ id: 1, lastHeartbeatNs: '5' });
     expect([heartbeats.lastHeartbeatNs(store), heartbeats.stats(1)]).toEqual([5n, undefined]);
@@ -30,7 +30,7 @@ describe('a store as PD sees it', () => {
     expect([heartbeats.lastHeartbeatNs(store), heartbeats.stats(1)]).toEqual([9n, STATS]);
   });
 
-  it('has its heartbeat written to disk at the first one, then every 5 minutes', () => {
+  it('has its first heartbeat persisted, and then one every 5 minutes', () => {
     const heartbeats = new StoreHeartbeats();
     const turns = [0, 10, 299, 300, 310, 600].filter((at) =>
       heartbeats.takeSaveTurn(1, seconds(at), SILENCE.storeHeartbeatMs),
@@ -38,11 +38,11 @@ describe('a store as PD sees it', () => {
     expect(turns).toEqual([0, 300, 600]);
   });
 
-  it('scores by the size of its regions as long as it says nothing of its disk', () => {
+  it('is scored by region size until it reports disk stats', () => {
     expect(regionScore({ capacity: 0, available: 0, regionSize: 1327 })).toBe(1327);
   });
 
-  it('scores higher the less room is left', () => {
+  it('scores higher as free space shrinks', () => {
     const score = (freeGib: number) =>
       regionScore({ capacity: 200 * 2 ** 30, available: freeGib * 2 ** 30, regionSize: 100 });
     const scores = [199, 150, 100, 60, 40, 10].map(score);

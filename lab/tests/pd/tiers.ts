@@ -1,10 +1,12 @@
 import { NOT_COVERED, type Reason } from './not-covered.js';
 import type { Recording, Scenario } from './recordings.js';
 
-/** 1: the spine that Medic itself stands on. 2: every other answer that is compared. 3: answers that are not. */
+/**
+ * Tier 1 is the core that Medic depends on. Tier 2 is every other response that is compared. Tier 3 is not compared.
+ */
 export type Tier = 1 | 2 | 3;
 
-/** The scenarios in which nothing but the cluster's own state can differ, so that values are compared, too. */
+/** Scenarios in which only the cluster's own state can differ, so values are compared too. */
 const SPINE_SCENARIOS: readonly Scenario[] = [
   'not-bootstrapped',
   'healthy',
@@ -13,7 +15,10 @@ const SPINE_SCENARIOS: readonly Scenario[] = [
   'pd-leader-killed',
 ];
 
-/** Members, stores, regions, settings and schedulers as they are read all the time, metrics, and etcd's own paths. */
+/**
+ * Routes that Medic reads constantly (members, stores, regions, settings and schedulers), plus metrics and etcd's own
+ * paths.
+ */
 const SPINE_ROUTES: readonly RegExp[] = [
   /^\/(health|livez|readyz|version|metrics)$/,
   /^\/pd\/(health|ping)$/,
@@ -25,7 +30,7 @@ const SPINE_ROUTES: readonly RegExp[] = [
   /^\/pd\/api\/v2\/ready$/,
 ];
 
-/** The tier of a recorded answer. */
+/** Returns the tier of a recorded response. */
 export function tierOf({ name, scenario, request }: Recording): Tier {
   if (reasonOf(name) !== undefined) return 3;
   const path = request.path.split('?')[0] ?? '';
@@ -33,7 +38,7 @@ export function tierOf({ name, scenario, request }: Recording): Tier {
   return isSpine && SPINE_SCENARIOS.includes(scenario) ? 1 : 2;
 }
 
-/** Why an answer is in tier 3. */
+/** Returns the reason that a response is in tier 3. */
 export function reasonOf(name: string): Reason | undefined {
   const reasons = Object.keys(NOT_COVERED) as Reason[];
   return reasons.find((reason) => (NOT_COVERED[reason] as readonly string[]).includes(name));

@@ -8,7 +8,7 @@ const { StoreHeartbeat } = loadSync(PDPB_FILE, {
 })['pdpb.PD'] as ServiceDefinition;
 
 describe('the body of a store heartbeat', () => {
-  it('names the stores that its sender finds slow, once it has gone over the wire', () => {
+  it("keeps the sender's network slow scores through serialization", () => {
     const sent = StoreHeartbeat!.requestSerialize({ stats: { store_id: 1, network_slow_scores: { 4: 99, 4014: 2 } } });
     const { stats } = StoreHeartbeat!.requestDeserialize(sent) as { stats: WireStoreStats };
     expect(statsFromWire(stats).networkSlowScores).toEqual({ 4: 99, 4014: 2 });

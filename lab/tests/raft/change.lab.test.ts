@@ -18,8 +18,8 @@ function change(leader: RaftNode, ...steps: ChangeStep[]) {
   return leader.proposeChange({ steps, data: 'meta' });
 }
 
-describe('a change of members', () => {
-  it('is in force once it is applied, and the Ready that applies it says what the group is now', () => {
+describe('a membership change', () => {
+  it('takes effect once applied, and the Ready that applies it carries the new membership', () => {
     const { cluster, leader } = group();
     cluster.join('d');
     expect(change(leader, learn('d'))).toEqual({ ok: true, index: 7, term: 1 });
@@ -36,7 +36,7 @@ describe('a change of members', () => {
     expect(leader.membership).toEqual({ voters: THREE, learners: ['d'] });
   });
 
-  it('brings a new learner the snapshot, the log and the configuration', () => {
+  it('sends a new learner the snapshot, the log and the configuration', () => {
     const { cluster, leader } = group();
     cluster.join('d');
     leader.propose('x');
@@ -47,7 +47,7 @@ describe('a change of members', () => {
     expect(cluster.node('d')).toMatchObject({ role: 'follower', leader: 'a', membership: leader.membership });
   });
 
-  it('can be seen to have reached everybody, so that who was removed may go', () => {
+  it("shows in the leader's progress once applied by all members, so that a removed member can leave", () => {
     const { cluster, leader } = group();
     change(leader, remove('c'));
     cluster.settle();
@@ -56,14 +56,14 @@ describe('a change of members', () => {
     expect(leader.progress().get('b')?.applied).toBe(7);
   });
 
-  it('is refused while another one may not be applied yet', () => {
+  it('is refused while an earlier change may still be unapplied', () => {
     const { cluster, leader } = group();
     cluster.lost = () => true;
     expect(change(leader, learn('d'))).toMatchObject({ ok: true });
     expect(change(leader, learn('e'))).toEqual({ ok: false, reason: 'not-ready' });
   });
 
-  it('waits for an entry of the own term', () => {
+  it("waits for an entry from the leader's own term", () => {
     const cluster = new Cluster(THREE, { disks: foundingDisks(THREE) });
     cluster.lost = ({ type }) => type === 'append';
     const leader = cluster.elect('a');
@@ -71,7 +71,7 @@ describe('a change of members', () => {
     expect(change(leader, learn('d'))).toEqual({ ok: false, reason: 'not-ready' });
   });
 
-  it('is refused to a follower, during a transfer, in a group founded without a snapshot, and where it makes no sense', () => {
+  it('is refused on a follower, during a transfer, in a group created without a snapshot, and when it has no effect', () => {
     const { cluster, leader } = group();
     expect(change(cluster.node('b'), learn('d'))).toEqual({ ok: false, reason: 'not-leader' });
     expect(change(leader, remove('z'))).toEqual({ ok: false, reason: 'no-effect' });
@@ -82,7 +82,7 @@ describe('a change of members', () => {
     expect(change(without, learn('d'))).toEqual({ ok: false, reason: 'no-snapshot' });
   });
 
-  it('survives a restart from the log, and a compaction in the snapshot', () => {
+  it('is restored from the log after a restart, and from the snapshot after a compaction', () => {
     const { cluster, leader } = group();
     cluster.join('d');
     change(leader, learn('d'));
@@ -97,7 +97,7 @@ describe('a change of members', () => {
     expect(cluster.node('a').membership).toEqual({ voters: THREE, learners: ['d'] });
   });
 
-  it('is not yet in a snapshot that is older', () => {
+  it('is not included in an earlier snapshot', () => {
     const { cluster, leader } = group();
     cluster.join('d');
     leader.propose('x');
@@ -118,7 +118,7 @@ describe('a learner', () => {
     return made;
   }
 
-  it('does not help to commit, to keep a lease or to keep a reign', () => {
+  it("does not count towards commits, the lease or the leader's quorum check", () => {
     const { cluster, leader } = withLearner();
     cluster.cutOff('b', 'c');
     const before = leader.commitIndex;
@@ -131,7 +131,7 @@ describe('a learner', () => {
     expect(leader.role).toBe('follower');
   });
 
-  it('calls no election, is asked for no vote and gets no leadership', () => {
+  it('starts no election, is not asked to vote and cannot receive leadership', () => {
     const { cluster, leader } = withLearner();
     expect(leader.transferLeader('d')).toEqual({ ok: false, reason: 'not-voter' });
     cluster.cutOff('a');
@@ -147,7 +147,7 @@ describe('a learner', () => {
     expect(asked).toEqual([]);
   });
 
-  it('answers when it was promoted and does not know yet, so that the others can elect', () => {
+  it('responds to vote requests before it learns of its promotion, so that the others can elect a leader', () => {
     const { cluster, leader } = withLearner(['a']);
     cluster.lost = ({ type, to, from }) => to === 'd' && from === 'a' && type === 'append';
     cluster.join('b');
@@ -167,7 +167,7 @@ describe('a learner', () => {
     expect(cluster.wire).toMatchObject([{ type: 'vote-reply', from: 'd', to: 'b', term: 9, granted: true }]);
   });
 
-  it('counts once it is promoted', () => {
+  it('counts towards quorum once promoted', () => {
     const { cluster, leader } = withLearner();
     change(leader, add('d'));
     cluster.settle();
@@ -200,7 +200,7 @@ describe('a joint configuration', () => {
     [['d', 'e'], 0],
     [['b', 'c'], 0],
     [['b', 'd'], 1],
-  ])('without %j commits %d of one entry: it takes a majority of both halves', (missing, committed) => {
+  ])('without %j commits %d of 1 entries, because both halves need a majority', (missing, committed) => {
     const { cluster, leader } = joint();
     const before = leader.commitIndex;
     cluster.cutOff(...missing);
@@ -209,7 +209,7 @@ describe('a joint configuration', () => {
     expect(leader.commitIndex).toBe(before + committed);
   });
 
-  it.each([[['d', 'e']], [['b', 'c']]])('keeps neither lease nor reign without %j', (missing) => {
+  it.each([[['d', 'e']], [['b', 'c']]])('keeps neither lease nor leadership without %j', (missing) => {
     const { cluster, leader } = joint();
     cluster.tick(4);
     expect(leader.leaseValid()).toBe(true);
@@ -223,7 +223,7 @@ describe('a joint configuration', () => {
     [['c', 'd', 'e'], false],
     [['b', 'c', 'd'], false],
     [['b', 'c', 'd', 'e'], true],
-  ])('elects by %j alone: %s', (alive, elected) => {
+  ])('elects a leader with only %j alive: %s', (alive, elected) => {
     const { cluster } = joint();
     cluster.tick(2);
     cluster.lost = ({ from, to }) => !(alive.includes(from) && alive.includes(to));
@@ -231,7 +231,7 @@ describe('a joint configuration', () => {
     expect(alive.some((id) => cluster.node(id).role === 'leader')).toBe(elected);
   });
 
-  it('is left by an empty change: removed voters go, demoted ones learn', () => {
+  it('ends with an empty change, which drops removed voters and makes demoted ones learners', () => {
     const { cluster, leader } = joint();
     expect(change(leader, learn('f'))).toEqual({ ok: false, reason: 'joint' });
     change(leader);
@@ -242,15 +242,15 @@ describe('a joint configuration', () => {
     expect(change(leader)).toEqual({ ok: false, reason: 'not-joint' });
   });
 
-  it('is not handed to a voter of the old half only', () => {
+  it('refuses to transfer leadership to a voter that is only in the old half', () => {
     const { leader } = joint();
     expect(leader.transferLeader('b')).toEqual({ ok: false, reason: 'not-voter' });
     expect(leader.transferLeader('d')).toEqual({ ok: true });
   });
 });
 
-describe('a leader that is removed', () => {
-  it('leads until that is committed, tells the others and steps down', () => {
+describe('a removed leader', () => {
+  it('leads until the removal is committed, notifies the others and steps down', () => {
     const { cluster, leader } = group();
     cluster.cutOff('b', 'c');
     change(leader, remove('a'));
@@ -265,14 +265,14 @@ describe('a leader that is removed', () => {
     expect(['b', 'c'].some((id) => cluster.node(id).role === 'leader')).toBe(true);
   });
 
-  it('steps down as well when it is demoted', () => {
+  it('also steps down when demoted', () => {
     const { cluster, leader } = group();
     change(leader, learn('a'));
     cluster.settle();
     expect(leader).toMatchObject({ role: 'follower', membership: { voters: ['b', 'c'], learners: ['a'] } });
   });
 
-  it('goes on in a joint configuration as long as it votes in the old half', () => {
+  it('keeps leading in a joint configuration while it is a voter in the old half', () => {
     const { cluster, leader } = group();
     cluster.join('d');
     change(leader, remove('a'), add('d'));
@@ -284,8 +284,8 @@ describe('a leader that is removed', () => {
   });
 });
 
-describe('a member behind', () => {
-  it('hears of its promotion from those who were removed, although their logs are longer than its own', () => {
+describe('a lagging member', () => {
+  it('learns of its promotion from removed members, although their logs are longer than its own', () => {
     const { cluster, leader } = group(['a', 'b']);
     cluster.join('d');
     change(leader, learn('d'));
@@ -295,7 +295,7 @@ describe('a member behind', () => {
     change(leader);
     cluster.work('a');
     leader.propose('x');
-    // `d` gets the entry that leaves its group to it alone, and nothing after it.
+    // `d` receives the entry that makes it the only member, and nothing after that.
     cluster.lost = ({ to, type }) => to === 'd' && type !== 'append';
     cluster.deliver(cluster.wire.splice(0));
     cluster.lost = ({ to }) => to === 'd';
@@ -308,7 +308,7 @@ describe('a member behind', () => {
     expect(cluster.node('d')).toMatchObject({ role: 'leader', membership: { voters: ['d'] } });
   });
 
-  it('does not stand for election before it has applied a change that it knows to be committed', () => {
+  it('does not campaign until it has applied a change that it knows is committed', () => {
     const { cluster, leader } = group();
     change(leader, remove('c'));
     cluster.settle();
@@ -324,7 +324,7 @@ describe('a member behind', () => {
     expect(again.role).toBe('pre-candidate');
   });
 
-  it('gives up a transfer to a member that a change took out', () => {
+  it('no longer blocks proposals as a transfer target once a change removes it', () => {
     const { cluster, leader } = group();
     cluster.cutOff('c');
     change(leader, remove('c'));

@@ -6,7 +6,7 @@ import type { Entry, NodeId, RaftRestored, Snapshot } from '../../raft/types.js'
 
 export const ELECTION_TICKS = 10;
 
-/** Disks of founders that start from a snapshot, so that the group can change its members. */
+/** Returns disks for founding members. They start from a snapshot, which the group needs for membership changes. */
 export function foundingDisks(voters: NodeId[]): Record<NodeId, RaftRestored> {
   const snapshot = { index: 5, term: 0, voters, data: 'founded' };
   const disk = () => ({ hardState: { term: 0, vote: null, commit: 5 }, entries: [], snapshot });
@@ -21,11 +21,11 @@ interface Seat {
   installed: Snapshot[];
 }
 
-/** Some nodes with instant disks, and a wire on which nothing moves until the test says so. */
+/** A set of nodes with instant disks, on a network that delivers messages only when the test says so. */
 export class Cluster {
-  /** Everything sent and not yet delivered. */
+  /** Messages sent but not yet delivered. */
   wire: Message[] = [];
-  /** Messages that are thrown away. */
+  /** Selects the messages to drop. */
   lost: (message: Message) => boolean = () => false;
   readonly ids: NodeId[];
   private readonly seats = new Map<NodeId, Seat>();
@@ -40,7 +40,7 @@ export class Cluster {
     });
   }
 
-  /** A member that knows nothing yet, ready to be added to the group. */
+  /** Creates an empty member that is ready to be added to the group. */
   join(id: NodeId): void {
     this.ids.push(id);
     const options = { id, voters: [], electionTicks: ELECTION_TICKS, heartbeatTicks: 2, random: () => 0.9 };
@@ -63,7 +63,7 @@ export class Cluster {
     return this.seat(id).disk;
   }
 
-  /** Does all local work of one member: persists, applies, puts its messages on the wire. */
+  /** Does all of one member's local work: persists, applies and sends its messages. */
   work(id: NodeId): void {
     const { node, disk, applied, installed } = this.seat(id);
     for (let ready = node.ready(); ready; ready = node.ready()) {
@@ -75,7 +75,7 @@ export class Cluster {
     }
   }
 
-  /** Delivers until nobody has anything left to say. */
+  /** Delivers messages until none remain. */
   settle(): void {
     for (const id of this.ids) this.work(id);
     while (this.wire.length > 0) this.deliver(this.wire.splice(0));
@@ -88,7 +88,7 @@ export class Cluster {
     }
   }
 
-  /** `times` ticks of these members (of all by default), everything delivered after each. */
+  /** Ticks the given members (all by default) `times` times, delivering all messages after each tick. */
   tick(times: number, ids: NodeId[] = this.ids): void {
     for (let at = 0; at < times; at += 1) {
       for (const id of ids) this.node(id).tick();

@@ -7,13 +7,13 @@ const THREE = ['a', 'b', 'c'];
 const vote = { type: 'vote', term: 9, lastIndex: 5, lastTerm: 5, commit: 0, commitTerm: 0, handover: false } as const;
 
 describe('an election', () => {
-  it('is won at once by the member of a new group that is told to campaign', () => {
+  it('is won immediately by the member of a new group that is told to campaign', () => {
     const cluster = new Cluster(THREE);
     expect(cluster.elect('b').role).toBe('leader');
     expect(THREE.map((id) => cluster.node(id).leader)).toEqual(['b', 'b', 'b']);
   });
 
-  it('makes a lone voter lead and commit by itself', () => {
+  it('lets a single voter lead and commit alone', () => {
     const cluster = new Cluster(['only']);
     cluster.tick(ELECTION_TICKS);
     cluster.node('only').propose('x');
@@ -21,7 +21,7 @@ describe('an election', () => {
     expect(cluster.applied('only')).toEqual(['x']);
   });
 
-  it('starts by itself after a time of silence', () => {
+  it('starts automatically after a period of silence', () => {
     const cluster = new Cluster(THREE);
     cluster.elect('a');
     cluster.cutOff('a');
@@ -30,7 +30,7 @@ describe('an election', () => {
     expect(cluster.node('a').role).not.toBe('leader');
   });
 
-  it('needs only one call even if the others start a little later', () => {
+  it('needs only one campaign call, even if the other members start slightly later', () => {
     const cluster = new Cluster(THREE);
     cluster.cutOff('a');
     cluster.elect('a');
@@ -40,7 +40,7 @@ describe('an election', () => {
     expect(cluster.node('a').role).toBe('leader');
   });
 
-  it('does not happen when a member that was cut off comes back', () => {
+  it('is not triggered when a partitioned member returns', () => {
     const cluster = new Cluster(THREE);
     cluster.elect('a');
     cluster.cutOff('c');
@@ -51,14 +51,14 @@ describe('an election', () => {
     expect(cluster.node('c')).toMatchObject({ role: 'follower', leader: 'a', term: 1 });
   });
 
-  it('cannot be called while the lease of a leader may hold', () => {
+  it("cannot start while a leader's lease may still be valid", () => {
     const cluster = new Cluster(THREE);
     cluster.elect('a');
     expect(cluster.elect('b').role).toBe('follower');
     expect(cluster.node('a').role).toBe('leader');
   });
 
-  it('ends the reign of a leader that hears from no majority', () => {
+  it('timeout makes a leader step down if it has not heard from a majority', () => {
     const cluster = new Cluster(THREE);
     cluster.elect('a');
     cluster.cutOff('a');
@@ -85,14 +85,14 @@ describe('a voter', () => {
     return cluster.wire.splice(0).map((answer) => 'granted' in answer && answer.granted);
   };
 
-  it('votes for one candidate in a term, and says so again when asked again', () => {
+  it('votes for one candidate per term, and repeats that vote when asked again', () => {
     const cluster = voter();
     expect(ask(cluster, { from: 'b' })).toEqual([true]);
     expect(ask(cluster, { from: 'c' })).toEqual([false]);
     expect(ask(cluster, { from: 'b' })).toEqual([true]);
   });
 
-  it('remembers its vote over a restart', () => {
+  it('remembers its vote across a restart', () => {
     const cluster = voter();
     ask(cluster, { from: 'b' });
     cluster.restart('a');
@@ -107,7 +107,7 @@ describe('a voter', () => {
     expect(ask(voter(), { from: 'b', ...(end as Partial<typeof vote>) })).toEqual([false]);
   });
 
-  it('answers nobody right after a restart, since a leader may count on what it said before', () => {
+  it("ignores vote requests right after a restart, because a leader's lease may rely on its earlier responses", () => {
     const cluster = voter();
     cluster.restart('a');
     cluster.tick(ELECTION_TICKS - 1, ['a']);
@@ -115,7 +115,7 @@ describe('a voter', () => {
     expect(cluster.node('a').term).toBe(5);
   });
 
-  it('refuses the question of a member that was cut off while it hears the leader', () => {
+  it('rejects a pre-vote from a partitioned member while it still hears from the leader', () => {
     const cluster = new Cluster(THREE);
     cluster.elect('a');
     cluster
@@ -129,25 +129,25 @@ describe('a voter', () => {
 });
 
 describe('a member', () => {
-  it('refuses options that cannot work', () => {
+  it('rejects invalid options', () => {
     expect(() => new Cluster(['a'], { voters: ['b'] })).toThrow('member a is not one of the voters b');
     expect(() => new Cluster(['a'], { electionTicks: 2 })).toThrow('electionTicks is 2, must be at least 3');
     expect(() => new Cluster(['a'], { heartbeatTicks: 0 })).toThrow('heartbeatTicks is 0, must be at least 1');
   });
 
-  it('refuses a disk on which committed entries are missing', () => {
+  it('rejects a disk that is missing committed entries', () => {
     const a = { ...blankRestored(), hardState: { term: 3, vote: null, commit: 2 } };
     expect(() => new Cluster(['a'], { disks: { a } })).toThrow('log ends at 0, before the commit index 2');
   });
 
-  it('ignores messages for others, and what seems to come from itself', () => {
+  it('ignores messages addressed to others or apparently sent by itself', () => {
     const cluster = new Cluster(THREE);
     cluster.node('a').step({ ...vote, from: 'b', to: 'c' });
     cluster.node('a').step({ ...vote, from: 'a', to: 'a' });
     expect(cluster.node('a').term).toBe(0);
   });
 
-  it('raises the alarm when somebody else leads its term', () => {
+  it('throws when another member leads in the same term', () => {
     const cluster = new Cluster(THREE);
     const leader = cluster.elect('a');
     const rival = { type: 'heartbeat', from: 'b', to: 'a', term: 1, commit: 0, sentAt: 0 } as const;

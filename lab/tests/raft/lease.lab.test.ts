@@ -6,7 +6,7 @@ const THREE = ['a', 'b', 'c'];
 const LEASE_TICKS = 8;
 
 describe('a lease', () => {
-  it('holds while a majority answers, and reads wait for what is committed', () => {
+  it('is valid while a majority responds, and reads wait for the commit index', () => {
     const cluster = new Cluster(THREE);
     const leader = cluster.elect('a');
     cluster.tick(5 * ELECTION_TICKS);
@@ -14,7 +14,7 @@ describe('a lease', () => {
     expect(leader.readIndex()).toBe(leader.commitIndex);
   });
 
-  it('does not begin before an entry of the own term is committed', () => {
+  it("does not start until an entry from the leader's own term is committed", () => {
     const cluster = new Cluster(THREE);
     cluster.lost = ({ type }) => type === 'append';
     const leader = cluster.elect('a');
@@ -29,7 +29,7 @@ describe('a lease', () => {
     expect(cluster.node('b').readIndex()).toBeNull();
   });
 
-  it('ends before any voter would elect another leader', () => {
+  it('expires before any voter would elect another leader', () => {
     const cluster = new Cluster(THREE);
     const leader = cluster.elect('a');
     cluster.cutOff('a');
@@ -40,7 +40,7 @@ describe('a lease', () => {
     expect(leader.role).toBe('leader');
   });
 
-  it('counts from the sending of the heartbeat, not from a late answer', () => {
+  it('counts from when the heartbeat was sent, not from a late response', () => {
     const cluster = new Cluster(THREE);
     const leader = cluster.elect('a');
     const late: Message[] = [];
@@ -61,8 +61,8 @@ describe('a lease', () => {
   });
 });
 
-describe('a transfer of leadership', () => {
-  it('makes the target lead at once, in spite of the promise of the voters', () => {
+describe('a leadership transfer', () => {
+  it("makes the target leader immediately, overriding the voters' lease promise", () => {
     const cluster = new Cluster(THREE);
     expect(cluster.elect('a').transferLeader('c')).toEqual({ ok: true });
     cluster.settle();
@@ -86,7 +86,7 @@ describe('a transfer of leadership', () => {
     expect(cluster.applied('c')).toEqual(['x']);
   });
 
-  it('lets nobody write or read through the old leader meanwhile', () => {
+  it('blocks reads and writes on the old leader while in progress', () => {
     const cluster = new Cluster(THREE);
     const leader = cluster.elect('a');
     cluster.cutOff('c');
@@ -96,7 +96,7 @@ describe('a transfer of leadership', () => {
     expect(leader.transferLeader('b')).toEqual({ ok: false, reason: 'transfer-in-progress' });
   });
 
-  it('is given up after an election timeout, and reads come back with the no-op that seals it', () => {
+  it('is abandoned after an election timeout, and reads resume once the sealing no-op commits', () => {
     const cluster = new Cluster(THREE);
     const leader = cluster.elect('a');
     cluster.lost = ({ type }) => type === 'timeout-now';
@@ -109,13 +109,13 @@ describe('a transfer of leadership', () => {
     expect(leader.readIndex()).toBe(2);
   });
 
-  it('that was given up cannot win any more when the request arrives at last', () => {
+  it('cannot win an election if its request arrives after it was abandoned', () => {
     const cluster = new Cluster(THREE);
     const leader = cluster.elect('a');
     const late: Message[] = [];
     cluster.lost = (message) => message.type === 'timeout-now' && late.push(message) > 0;
     leader.transferLeader('c');
-    // The target misses the sealing entry too, so it would obey; the others must refuse it.
+    // The target also misses the sealing entry, so it will campaign. The others must reject it.
     cluster.tick(ELECTION_TICKS - 1);
     cluster.lost = ({ to, type }) => to === 'c' && type === 'append';
     cluster.tick(1);
@@ -128,7 +128,7 @@ describe('a transfer of leadership', () => {
     expect(cluster.wire).toMatchObject([{ type: 'vote-reply', from: 'b', to: 'c', term: 2, granted: false }]);
   });
 
-  it('that was given up is not taken up by a target that has seen the sealing entry', () => {
+  it('is ignored, once abandoned, by a target that has seen the sealing entry', () => {
     const cluster = new Cluster(THREE);
     const leader = cluster.elect('a');
     const late: Message[] = [];
@@ -140,7 +140,7 @@ describe('a transfer of leadership', () => {
     expect(cluster.node('c')).toMatchObject({ role: 'follower', leader: 'a', term: 1 });
   });
 
-  it('is refused to whom it cannot be', () => {
+  it('is refused for an invalid target or on a follower', () => {
     const cluster = new Cluster(THREE);
     const leader = cluster.elect('a');
     expect(leader.transferLeader('a')).toEqual({ ok: false, reason: 'already-leader' });

@@ -4,7 +4,7 @@ import { RaftLog } from '../../raft/log.js';
 import { blankRestored } from '../../raft/restored.js';
 import type { Entry } from '../../raft/types.js';
 
-/** Two logs that share a beginning and then go their own ways, as logs of two leaders do: no term is on both branches. */
+/** Two logs that share a prefix and then diverge, like the logs of two leaders. No term appears on both branches. */
 const branches = fc
   .record({
     shared: fc.array(fc.nat(2), { maxLength: 12 }),
@@ -37,7 +37,7 @@ function contentOf(log: RaftLog): Entry[] {
 }
 
 describe('a log', () => {
-  it('equals that of the leader once back-off has found where they meet, in at most one round per term', () => {
+  it("matches the leader's once back-off finds the common prefix, in at most one round per term", () => {
     fc.assert(
       fc.property(branches, ({ own, leader, from }) => {
         const [follower, source] = [logOf(own), logOf(leader)];
@@ -57,7 +57,7 @@ describe('a log', () => {
     );
   });
 
-  it('is changed only once by the same append, and not at all by an older, shorter one', () => {
+  it('is unchanged by a repeated append or by an older, shorter one', () => {
     fc.assert(
       fc.property(branches, fc.nat(24), ({ leader }, cut) => {
         const log = logOf(leader);

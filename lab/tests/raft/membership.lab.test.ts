@@ -20,7 +20,7 @@ const step = fc.record({
 });
 const changes = fc.array(fc.array(step, { maxLength: 4 }), { maxLength: 12 });
 
-/** Every configuration on the way, refused changes left out. */
+/** Returns every intermediate configuration, skipping refused changes. */
 function walk(all: ChangeStep[][]): Membership[] {
   const way: Membership[] = [{ voters: ['a', 'b', 'c'] }];
   for (const steps of all) {
@@ -35,7 +35,7 @@ function subsets(ids: readonly NodeId[]): NodeId[][] {
   return numbers.map((number) => ids.filter((_, at) => (number >> at) & 1));
 }
 
-/** The sets that win an election. */
+/** Returns the sets of members that can win an election. */
 function quorums(membership: Membership): NodeId[][] {
   const electorate = new Electorate(membership);
   const wins = (set: NodeId[]) => electorate.tally(new Map(set.map((id) => [id, true]))) === 'won';
@@ -43,7 +43,7 @@ function quorums(membership: Membership): NodeId[][] {
 }
 
 describe('a configuration', () => {
-  it('changes by one member at once', () => {
+  it('applies a single-member change directly', () => {
     const three = { voters: ['a', 'b', 'c'] };
     expect(change(three, learn('d'))).toEqual({ voters: ['a', 'b', 'c'], learners: ['d'] });
     expect(change(change(three, learn('d')), add('d'))).toEqual({ voters: ['a', 'b', 'c', 'd'] });
@@ -51,7 +51,7 @@ describe('a configuration', () => {
     expect(change(three, learn('b'))).toEqual({ voters: ['a', 'c'], learners: ['b'] });
   });
 
-  it('is joint while several members change, and a demoted voter votes in the old half until it is left', () => {
+  it('is joint while several members change, and a demoted voter votes in the old half until the joint state ends', () => {
     const joint = change({ voters: ['a', 'b', 'c'], learners: ['d'] }, add('d'), learn('c'), remove('b'));
     expect(joint).toEqual({ voters: ['a', 'd'], outgoing: ['a', 'b', 'c'], learnersNext: ['c'] });
     expect(['a', 'b', 'c', 'd', 'e'].map((id) => roleIn(joint, id))).toEqual([
@@ -73,11 +73,11 @@ describe('a configuration', () => {
     ['repeated-member', { voters: ['a'] }, [add('b'), remove('b')]],
     ['no-voter-left', { voters: ['a'] }, [learn('a')]],
     ['no-voter-left', { voters: ['a', 'b'] }, [remove('a'), learn('b')]],
-  ])('refuses as %s a change of %j by %j', (reason, membership, steps) => {
+  ])('refuses with %s when %j is changed by %j', (reason, membership, steps) => {
     expect(changeMembership(membership, steps)).toEqual({ ok: false, reason });
   });
 
-  it('shares a member of every majority with the one before and the one after', () => {
+  it('has quorums that intersect every quorum of the previous and next configurations', () => {
     fc.assert(
       fc.property(changes, (all) => {
         const way = walk(all).map(quorums);
@@ -89,7 +89,7 @@ describe('a configuration', () => {
     );
   });
 
-  it('never makes anyone voter and learner at once, nor loses its last voter', () => {
+  it('never makes a member both voter and learner, and never loses its last voter', () => {
     fc.assert(
       fc.property(changes, (all) => {
         for (const membership of walk(all)) {
@@ -105,7 +105,7 @@ describe('a configuration', () => {
 });
 
 describe('counting', () => {
-  it('takes what a majority of both halves reaches, and no learner', () => {
+  it('uses the value reached by a majority of both halves, ignoring learners', () => {
     const electorate = new Electorate({ voters: ['a', 'd', 'e'], outgoing: ['a', 'b', 'c'], learners: ['l'] });
     const reached: Record<NodeId, number> = { a: 9, d: 8, e: 7, b: 3, c: 2, l: 9 };
     expect(electorate.agreed((id) => reached[id] ?? 0)).toBe(3);
@@ -120,7 +120,7 @@ describe('counting', () => {
     expect(tally(['a', 'd', 'e'], ['b', 'c'])).toBe('lost');
   });
 
-  it('is the plain majority of the only half when nothing changes', () => {
+  it('uses a simple majority outside a joint configuration', () => {
     fc.assert(
       fc.property(fc.array(fc.nat(9), { minLength: 1, maxLength: 7 }), (values) => {
         const electorate = new Electorate({ voters: values.map((_, at) => `${at}`) });

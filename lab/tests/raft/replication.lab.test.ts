@@ -33,14 +33,14 @@ describe('replication', () => {
     expect(cluster.wire.map((message) => message.type === 'append' && message.entries.length)).toEqual([3, 3]);
   });
 
-  it('points a client to the leader, and keeps empty entries for itself', () => {
+  it('redirects a client to the leader, and reserves empty entries for the no-op', () => {
     const cluster = new Cluster(THREE);
     const leader = cluster.elect('a');
     expect(cluster.node('b').propose('x')).toEqual({ ok: false, leader: 'a' });
     expect(() => leader.propose('')).toThrow('reserved for the no-op');
   });
 
-  it('does not count an entry of the leader before it is on the disk', () => {
+  it("does not count the leader's entry until it is on disk", () => {
     const cluster = new Cluster(['only']);
     cluster.tick(ELECTION_TICKS);
     const node = cluster.node('only');
@@ -54,7 +54,7 @@ describe('replication', () => {
     expect(node.commitIndex).toBe(2);
   });
 
-  it('asks for no fsync when only the commit index moved', () => {
+  it('requests no fsync when only the commit index changed', () => {
     const cluster = new Cluster(['only']);
     cluster.tick(ELECTION_TICKS);
     const node = cluster.node('only');
@@ -64,7 +64,7 @@ describe('replication', () => {
     expect(node.ready()).toMatchObject({ hardState: { commit: 2 }, committed: [{ data: 'x' }], mustSync: false });
   });
 
-  it('finds where two long diverging logs meet in a few messages', () => {
+  it('finds the common prefix of two long diverging logs in a few messages', () => {
     const a = logOf([1, 1, 1, ...Array.from({ length: 100 }, () => 3)]);
     const b = logOf([1, 1, ...Array.from({ length: 100 }, () => 2)]);
     const cluster = new Cluster(['a', 'b'], { disks: { a, b } });
@@ -80,7 +80,7 @@ describe('replication', () => {
     expect(refusals).toBeLessThanOrEqual(3);
   });
 
-  it('heals after any append was lost, without new writes', () => {
+  it('recovers from lost appends without new writes', () => {
     const cluster = new Cluster(THREE);
     const leader = cluster.elect('a');
     cluster.lost = ({ type, to }) => type === 'append' && to === 'c';
@@ -92,11 +92,11 @@ describe('replication', () => {
     expect(cluster.applied('c')).toEqual(['x', 'y']);
   });
 
-  it('commits an entry of an earlier term only together with one of its own', () => {
+  it('commits an entry from an earlier term only together with one from the current term', () => {
     const disks = { a: logOf([1, 2], { term: 3 }), b: logOf([1]), c: logOf([1]) };
     const cluster = new Cluster(THREE, { disks, maxEntriesPerMessage: 1 });
     cluster.tick(ELECTION_TICKS, ['b', 'c']);
-    // The entry of term 2 reaches everybody, the no-op of the new leader behind it nobody.
+    // The entry from term 2 reaches every member. The new leader's no-op after it reaches none.
     cluster.lost = (message) =>
       message.type === 'append' &&
       message.entries.some(({ data }) => data === '') &&
@@ -109,7 +109,7 @@ describe('replication', () => {
     expect(cluster.node('a').commitIndex).toBe(3);
   });
 
-  it('raises the alarm rather than replace a committed entry', () => {
+  it('throws instead of replacing a committed entry', () => {
     const cluster = new Cluster(THREE, { disks: { b: logOf([1, 1], { commit: 2 }) } });
     const wrong = { term: 2, index: 2, data: 'other' };
     const append: Message = {
@@ -125,7 +125,7 @@ describe('replication', () => {
     expect(() => cluster.node('b').step(append)).toThrow("entry 2 conflicts with the leader's, but 2 is committed");
   });
 
-  it('does not take replaced entries for durable when their write comes back late', () => {
+  it('does not treat replaced entries as durable when their write completes late', () => {
     const cluster = new Cluster(THREE);
     const follower = cluster.node('b');
     const from = (term: number, leader: string, entries: Entry[]): Message => {
@@ -146,7 +146,7 @@ describe('replication', () => {
 });
 
 describe("a leader's progress", () => {
-  it('shows who is silent and how far each member got', () => {
+  it('shows which members are silent and how far each has replicated', () => {
     const cluster = new Cluster(THREE);
     const leader = cluster.elect('a');
     cluster.cutOff('c');
@@ -163,7 +163,7 @@ describe("a leader's progress", () => {
     expect(cluster.node('b').progress().size).toBe(0);
   });
 
-  it('knows nothing of a dead member after a change of leaders', () => {
+  it('has no match index for a dead member after a leader change', () => {
     const cluster = new Cluster(THREE);
     cluster.elect('a');
     cluster.cutOff('a');
@@ -193,7 +193,7 @@ describe('a snapshot', () => {
     return { cluster, leader };
   };
 
-  it('replaces the log up to it, also on the disk', () => {
+  it('replaces the log up to its index, including on disk', () => {
     const { cluster, leader } = behind(0);
     expect(cluster.disk('a')).toMatchObject({ entries: [], snapshot: { index: 4, term: 1, data: 'state at 4' } });
     expect(leader.snapshotIndex).toBe(4);
@@ -203,7 +203,7 @@ describe('a snapshot', () => {
     expect(cluster.node('a')).toMatchObject({ lastIndex: 5, appliedIndex: 4, commitIndex: 5 });
   });
 
-  it('brings a member up to date whose next entries are gone', () => {
+  it('catches up a member whose next entries were compacted', () => {
     const { cluster, leader } = behind(0);
     cluster.tick(4);
     expect(cluster.installed('c')).toEqual([{ index: 4, term: 1, voters: THREE, data: 'state at 4' }]);
@@ -219,7 +219,7 @@ describe('a snapshot', () => {
     expect(cluster.applied('c')).toEqual(['x', 'y', 'z']);
   });
 
-  it('is sent again when it was lost', () => {
+  it('is resent when lost', () => {
     const { cluster, leader } = behind(0);
     cluster.lost = ({ type }) => type === 'snapshot';
     cluster.tick(4);
@@ -229,7 +229,7 @@ describe('a snapshot', () => {
     expect(cluster.node('c').commitIndex).toBe(4);
   });
 
-  it('can only be made of what is applied, and not of less than before', () => {
+  it('can cover only applied entries, and never fewer than the previous snapshot', () => {
     const { cluster, leader } = behind(0);
     expect(() => leader.compact(9, 'state')).toThrow('cannot compact to 9: applied is 4');
     leader.compact(3, 'older');

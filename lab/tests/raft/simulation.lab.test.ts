@@ -4,7 +4,7 @@ import type { Trial } from '../../../bench/lab/raft/reproduce.js';
 import { plan } from '../../../bench/lab/raft/schedule.js';
 import { type SimulationResult, simulate } from '../../../bench/lab/raft/simulation.js';
 
-/** More seeds, or one again step by step: `npm run raft`, see lab/docs/raft.md. */
+/** To run more seeds, or to replay one step by step, use `npm run raft`. See lab/docs/raft.md. */
 const SEEDS = 2000;
 const MUTANT_SEEDS = 1000;
 const MUTANTS_BY_NAME = Object.entries<KnownMutant>(MUTANTS);
@@ -22,7 +22,7 @@ describe('a Raft group in a simulation of loss, delay, partitions, pauses and po
     expect(lines).toEqual([]);
   });
 
-  it('goes through enough elections, crashes, snapshots, writes and reads for that to mean something', () => {
+  it('exercises enough elections, crashes, snapshots, writes and reads to be meaningful', () => {
     const total = (count: keyof SimulationResult['counts']) =>
       results.reduce((sum, { counts }) => sum + counts[count], 0);
     const perSeed = { elections: 3, crashes: 2, installs: 1, acknowledged: 20, reads: 20, changes: 1 } as const;
@@ -32,7 +32,7 @@ describe('a Raft group in a simulation of loss, delay, partitions, pauses and po
     }
   });
 
-  it('elects a leader and commits by all members soon after the chaos ends', () => {
+  it('elects a leader and commits on all members soon after the faults end', () => {
     const slowest = Math.max(...results.map(({ recoveryTicks }) => recoveryTicks));
     expect(slowest).toBeLessThan(100);
   });
@@ -42,9 +42,9 @@ describe('a Raft group in a simulation of loss, delay, partitions, pauses and po
   });
 });
 
-describe('everybody who looks at the simulation', () => {
+describe('the full set of simulation checks', () => {
   it.each(MUTANTS_BY_NAME)(
-    'finds out a member that %s',
+    'detects a member that %s',
     (_, mutant) => {
       const violation = firstViolation({ mutant });
       expect(mutant.shows).toContain(violation.kind);
@@ -53,9 +53,9 @@ describe('everybody who looks at the simulation', () => {
   );
 });
 
-describe('the clients of the simulation, who know nothing but their answers', () => {
+describe('the simulated clients, which see only their responses,', () => {
   it.each(MUTANTS_BY_NAME.filter(([, { clientsSee }]) => clientsSee))(
-    'find out a member that %s',
+    'detect a member that %s',
     (_, mutant) => {
       const { kind, message } = firstViolation({ mutant, judge: 'clients' });
       expect(kind).toBe('not-linearizable');

@@ -62,7 +62,7 @@ async function reopen(sync?: () => Promise<void>) {
 }
 
 describe('the write-ahead log', () => {
-  it('gives back every group as it was saved', async () => {
+  it('restores every group as it was saved', async () => {
     await saveAll(BATCHES);
     expect(await reopen()).toEqual({ groups: stateAfter(BATCHES), droppedBytes: 0 });
     expect((await reopen()).groups.get('2')).toEqual({
@@ -78,7 +78,7 @@ describe('the write-ahead log', () => {
     dir = join(dir, '..', '..');
   });
 
-  it('drops a torn tail wherever it was torn, batch by batch, and goes on from there', async () => {
+  it('drops a torn tail at any offset back to the last complete batch, and continues from there', async () => {
     const ends = await saveAll(BATCHES);
     const whole = await readFile(file);
     const isWorthATry = (size: number) => size % 7 === 0 || ends.some((end) => Math.abs(end - size) <= 9);
@@ -105,7 +105,7 @@ describe('the write-ahead log', () => {
     expect(await reopen()).toEqual({ groups: stateAfter(BATCHES), droppedBytes: 0 });
   });
 
-  it('syncs once for a batch of many groups, and not at all if nothing of it must be', async () => {
+  it('syncs once for a batch of many groups, and not at all if no write requires it', async () => {
     let syncs = 0;
     const sync = async () => {
       syncs += 1;
@@ -120,7 +120,7 @@ describe('the write-ahead log', () => {
     await storage.close();
   });
 
-  it('makes durable at the start what a killed process had only written', async () => {
+  it('syncs on startup the data that a killed process had written but not synced', async () => {
     await saveAll(BATCHES);
     let syncs = 0;
     const sync = async () => {
@@ -131,7 +131,7 @@ describe('the write-ahead log', () => {
     await storage.close();
   });
 
-  it('resolves only after the sync, in the order of the calls', async () => {
+  it('resolves saves only after the sync, in call order', async () => {
     const log: string[] = [];
     const { storage } = await openStorage({ dir, sync: async () => void log.push('sync') });
     log.length = 0;
@@ -143,7 +143,7 @@ describe('the write-ahead log', () => {
     await storage.close();
   });
 
-  it('rewrites a file that has grown, and loses nothing by it', async () => {
+  it('rewrites a file that has grown, without losing data', async () => {
     const { storage } = await openStorage({ dir, compactAtBytes: 1000 });
     let largest = 0;
     for (let index = 1; index <= 60; index += 1) {
@@ -160,7 +160,7 @@ describe('the write-ahead log', () => {
     expect(groups.get('2')).toMatchObject({ snapshot: { index: 60, data: 'other' }, entries: [entry(61)] });
   });
 
-  it('keeps the newest note of a group through a rewrite, and forgets an erased group but for what came with it', async () => {
+  it("keeps a group's latest note through a rewrite, and drops an erased group except for data in the erasing write", async () => {
     const { storage } = await openStorage({ dir, compactAtBytes: 200 });
     await storage.save([{ ...write('1', { entries: [entry(1)] }), note: 'first' }]);
     await storage.save([{ ...write('1', {}), note: 'second' }, write('2', { entries: [entry(1)] })]);
@@ -177,7 +177,7 @@ describe('the write-ahead log', () => {
     );
   });
 
-  it('serves nobody any more after a sync failed', async () => {
+  it('rejects all further writes after a failed sync', async () => {
     let broken = false;
     const sync = async () => {
       if (broken) throw new Error('EIO');
@@ -190,12 +190,12 @@ describe('the write-ahead log', () => {
     await storage.close();
   });
 
-  it('refuses a file that is something else', async () => {
+  it('rejects a file in another format', async () => {
     await writeFile(file, 'a poem, perhaps');
     await expect(openStorage({ dir })).rejects.toThrow(`${file} is not a RAFTWAL1 file`);
   });
 
-  it('refuses entries that leave a gap, which an adapter can only cause by skipping a Ready', async () => {
+  it('rejects entries that leave a gap, which an adapter can cause only by skipping a Ready', async () => {
     const { storage } = await openStorage({ dir });
     await expect(storage.save([write('1', { entries: [entry(3)] })])).rejects.toThrow('entry 3 does not follow');
     await storage.close();

@@ -5,7 +5,7 @@ import { createStoreClient, type StoreClient } from '../../store/client.js';
 import { type Stores, storeProcesses } from '../store/store-processes.js';
 import { PD_KIND, type PdUnderTest, startPdUnderTest } from './pd-under-test.js';
 
-/** A store as PD lists it. Ids fit into a number here. */
+/** A store as PD lists it. In these tests, IDs fit in a `number`. */
 export interface ListedStore {
   readonly store: { readonly id: number; readonly address: string; readonly state_name: string };
   readonly status: {
@@ -28,13 +28,13 @@ export interface ListedRegion {
 export interface Cluster {
   readonly pd: PdUnderTest;
   readonly stores: Stores;
-  /** An application of the stores. */
+  /** A client of the stores. */
   readonly client: StoreClient;
   get<T>(path: string): Promise<T>;
-  /** Status and text of a change. */
+  /** Sends a change and returns the response status and text. */
   send(method: 'POST' | 'DELETE', path: string, body?: object): Promise<string>;
   listed(): Promise<readonly ListedStore[]>;
-  /** Waits until the list of stores is as wanted; at the deadline it throws with what was seen. */
+  /** Waits until the store list satisfies `is`. Throws at the deadline with the last list seen. */
   settled(
     what: string,
     is: (stores: readonly ListedStore[]) => boolean,
@@ -42,23 +42,26 @@ export interface Cluster {
   ): Promise<readonly ListedStore[]>;
 }
 
-/** Seed regions of {@link storeProcesses}. */
+/** Number of seed regions for {@link storeProcesses}. */
 export const REGIONS = 24;
 
-/** A real PD has its own pace, and ends connections on which is asked every 2 s whether it lives: its stores do as TiKV does. */
+/**
+ * A real PD runs at its own pace and closes connections that send a keepalive every 2 s, so its stores use TiKV's
+ * timings.
+ */
 const PROFILE = PROFILES[PD_KIND === 'real' ? 'real' : 'fast'];
 
-/** A time of the stand-in, in the times of the PD under test. */
+/** Converts a simulator duration to the time scale of the PD under test. */
 export function scaled(ms: number): number {
   return (ms * PROFILE.cluster.storeHeartbeatMs) / PROFILES.fast.cluster.storeHeartbeatMs;
 }
 
 const PATIENCE_MS = scaled(90_000);
 
-/** Region leaders call a silent peer down after this time. */
+/** Time after which region leaders report a silent peer as down. */
 const PEER_DOWN_MS = scaled(3_000);
 
-/** Starts one before the tests of a file and ends it after them. */
+/** Starts a cluster before the tests in a file and stops it afterwards. */
 export function withCluster(): Cluster {
   let pd: PdUnderTest | undefined;
   let stores: Stores | undefined;

@@ -2,13 +2,13 @@ import { describe, expect, it } from '@jest/globals';
 import { until } from '../../../tests/support/until.js';
 import { type ListedRegion, REGIONS, scaled, withCluster } from './cluster.js';
 
-/** Against the stand-in, or against a real PD: `PD_SERVER=/path npm run test:real-pd`. */
+/** Runs against the simulator, or against a real PD with `PD_SERVER=/path npm run test:real-pd`. */
 const cluster = withCluster();
 const sumOf = (numbers: readonly (number | undefined)[]) => numbers.reduce((sum: number, one) => sum + (one ?? 0), 0);
 
 describe("the lab's stores and PD", () => {
   it(
-    'four stores join: one bootstraps, all register, and PD calls them Up',
+    'form a cluster in which one of four stores bootstraps, all register, and all are Up',
     async () => {
       const stores = await cluster.settled(
         'four stores Up',
@@ -24,7 +24,7 @@ describe("the lab's stores and PD", () => {
   );
 
   it(
-    'PD takes the regions from the heartbeats of their leaders, without a hole between them',
+    'exchange region heartbeats that cover the key space without gaps',
     async () => {
       await cluster.settled(
         'all regions led',
@@ -32,7 +32,7 @@ describe("the lab's stores and PD", () => {
       );
       const threeEach = async () => {
         const { regions: listed } = await cluster.get<{ regions: ListedRegion[] }>('regions');
-        // A peer that PD moves is there twice for a moment.
+        // While PD moves a peer, it briefly exists twice.
         return listed.every(({ peers }) => new Set(peers.map(({ store_id }) => store_id)).size === 3)
           ? listed
           : undefined;
@@ -49,7 +49,7 @@ describe("the lab's stores and PD", () => {
   );
 
   it(
-    'PD counts what each store holds',
+    'agree on the total peer and leader counts',
     async () => {
       const stores = await cluster.settled(
         'every peer counted',
@@ -61,7 +61,7 @@ describe("the lab's stores and PD", () => {
   );
 
   it(
-    'PD hears each store again and again',
+    'keep exchanging store heartbeats',
     async () => {
       const heard = async () =>
         new Map(

@@ -6,23 +6,25 @@ import { join } from 'node:path';
 import { compiledFile } from '../../../src/util/package-root.js';
 import { freePorts } from '../store/store-processes.js';
 
-/** One PD as a process: the stand-in, or the program that `PD_SERVER` names. */
+/** One PD process: the simulator, or the binary named by `PD_SERVER`. */
 export interface PdUnderTest {
   readonly kind: 'stand-in' | 'real';
-  /** Its client URL. */
+  /** Client URL of this PD. */
   readonly url: string;
-  /** The end of what it printed, for messages. */
+  /** Returns the end of the process output, for error messages. */
   tail(): string;
   stop(): Promise<void>;
 }
 
-/** What `PD_SERVER` makes of these tests. */
+/** Kind of PD that these tests use, selected by `PD_SERVER`. */
 export const PD_KIND: PdUnderTest['kind'] = (process.env.PD_SERVER ?? '') === '' ? 'stand-in' : 'real';
 
 const STAND_IN = compiledFile('lab/pd/main.ts');
 const TAIL = 2_000;
 
-/** Starts it on loopback with an empty folder; it may not answer yet. Throws when its program is not there. */
+/**
+ * Starts PD on loopback with an empty directory, without waiting for it to respond. Throws if its binary is missing.
+ */
 export async function startPdUnderTest(): Promise<PdUnderTest> {
   const program = process.env.PD_SERVER ?? '';
   const needed = PD_KIND === 'real' ? program : STAND_IN;
@@ -62,7 +64,7 @@ interface Place {
 const start = (program: string, args: readonly string[]): ChildProcess =>
   spawn(program, args, { stdio: ['pipe', 'pipe', 'pipe'] });
 
-/** As a person starts PD v8.5. */
+/** The arguments that an operator would use to start PD v8.5. */
 const realArgs = ({ dataDir, client, peer }: Place): string[] => [
   '--name=pd-0',
   `--data-dir=${dataDir}`,

@@ -4,10 +4,11 @@ import { regionKey } from '../../store/layout.js';
 import { type ListedRegion, type ListedStore, REGIONS, scaled, withCluster } from './cluster.js';
 
 /**
- * What PD does by itself with the lab's stores. The tests are one story: each finds the cluster as the one before left it.
+ * Tests PD's automatic scheduling of the lab's stores. The tests run in sequence, and each continues from the state
+ * that the previous one left.
  */
 const cluster = withCluster();
-/** PD leaves so much uneven: 5 x 2 leaders, by count. */
+/** Leader count imbalance that PD tolerates: 5 x 2 leaders. */
 const TOLERANCE = 10;
 
 const leadersOf = ({ status }: ListedStore) => status.leader_count ?? 0;
@@ -23,9 +24,9 @@ beforeAll(async () => {
   });
 }, scaled(120_000));
 
-describe('PD with the stores of the lab', () => {
+describe("PD with the lab's stores", () => {
   it(
-    'drains a store whose leaders are to be evicted',
+    'drains the leaders from a store under evict-leader',
     async () => {
       const id = await anyId();
       expect(await cluster.send('POST', 'schedulers', { name: 'evict-leader-scheduler', store_id: id })).toMatch(
@@ -42,7 +43,7 @@ describe('PD with the stores of the lab', () => {
   );
 
   it(
-    'spreads 24 leaders again once nothing keeps them together',
+    'rebalances 24 leaders once the eviction is removed',
     async () => {
       const [spared, ...others] = (await cluster.listed()).map(({ store }) => store.id);
       for (const store_id of others)
@@ -58,7 +59,7 @@ describe('PD with the stores of the lab', () => {
   );
 
   it(
-    'calls a killed store Disconnected and then Down, rebuilds its peers on the others, and calls it Up when it is back',
+    'marks a killed store Disconnected and then Down, rebuilds its peers elsewhere, and marks it Up when it returns',
     async () => {
       await writeKeys();
       const node = cluster.stores.nodes[0]!;
@@ -85,7 +86,7 @@ describe('PD with the stores of the lab', () => {
   );
 
   it(
-    'moves the peers of a deleted store to the others, and calls it Tombstone when it is empty',
+    "moves a deleted store's peers elsewhere, and marks it Tombstone once it is empty",
     async () => {
       const id = await fullestId();
       expect(await cluster.send('DELETE', `store/${id}`)).toMatch(/^200 "The store is set as Offline\."/);
@@ -100,7 +101,7 @@ describe('PD with the stores of the lab', () => {
   );
 });
 
-/** One in each region. */
+/** One key in each region. */
 const KEYS = Array.from({ length: REGIONS }, (_, index) => regionKey(index, '-kept'));
 
 async function writeKeys(): Promise<void> {
@@ -113,7 +114,7 @@ async function readKeys(): Promise<[string, string | null][]> {
   return results.map((result, index) => [KEYS[index]!, result.ok ? result.value : 'gave up']);
 }
 
-/** As an operator shortens it who will not wait; above the time after which PD calls a store Disconnected. */
+/** Lowers `max-store-down-time`, as an impatient operator would. The value stays above the Disconnected threshold. */
 async function lowerDownTime(): Promise<() => Promise<void>> {
   const { 'max-store-down-time': before } = await cluster.get<Record<string, unknown>>('config/schedule');
   const set = async (value: unknown) =>

@@ -5,8 +5,8 @@ import { redisProgram } from '../../redis/program.js';
 
 const REDIS = (version: string) => `#!/bin/sh\necho "Redis server v=${version} sha=00000000:0 malloc=libc bits=64"\n`;
 
-describe('the Redis of a lab', () => {
-  it('is the one on PATH, if that is new enough and has its redis-cli', async () => {
+describe("the lab's Redis binary", () => {
+  it('is the one on PATH, if that is recent enough and comes with redis-cli', async () => {
     const root = fixtureRoot({ 'bin/redis-server': REDIS('7.0.15'), 'bin/redis-cli': '' });
     expect(await redisProgram({ env: { PATH: join(root, 'bin') }, fetch: 'never' })).toEqual({
       server: join(root, 'bin/redis-server'),
@@ -15,7 +15,7 @@ describe('the Redis of a lab', () => {
     });
   });
 
-  it('is not fetched in place of one that was named and cannot be used', async () => {
+  it('is not downloaded to replace an explicitly configured one that is unusable', async () => {
     const env = { REDIS_SERVER_PATH: '/bin/true', PATH: '' };
     await expect(redisProgram({ env })).rejects.toMatchObject({
       code: 'MEDIC_LAB_FAILED',
@@ -24,7 +24,7 @@ describe('the Redis of a lab', () => {
     });
   });
 
-  it('that cannot be had ends in an error that names why', async () => {
+  it('causes an error with the reason when it is unavailable', async () => {
     const root = fixtureRoot({ 'bin/redis-server': REDIS('5.0.3'), 'bin/redis-cli': '' });
     await expect(redisProgram({ env: { PATH: join(root, 'bin'), HOME: root }, fetch: 'never' })).rejects.toMatchObject({
       message: `no Redis 6.2.0 or newer to be had: none here; ${root}/bin/redis-server is 5.0.3, older than 6.2.0`,

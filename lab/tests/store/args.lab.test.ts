@@ -8,8 +8,8 @@ const LINE = [
   ...['--seed-stores', 'tikv-0,tikv-1', '--seed-addrs', '127.0.0.1:20160,127.0.0.1:20161'],
 ];
 
-describe('the start line of a store', () => {
-  it('is read whole', () => {
+describe("a store's command line", () => {
+  it('is parsed completely', () => {
     expect(parseStoreArgs(LINE)).toMatchObject({
       name: 'tikv-1',
       pd: ['http://127.0.0.1:1', 'http://127.0.0.1:2'],
@@ -23,7 +23,7 @@ describe('the start line of a store', () => {
     });
   });
 
-  it('may call a silent peer down after another time than the profile says', () => {
+  it("can override the profile's peer-down time", () => {
     const { profile } = parseStoreArgs([...LINE, '--max-peer-down-ms', '3000']);
     expect(profile).toEqual({ ...PROFILES.fast, cluster: { ...PROFILES.fast.cluster, peerDownMs: 3_000 } });
     expect(() => parseStoreArgs([...LINE, '--max-peer-down-ms', '3s'])).toThrow(
@@ -31,16 +31,16 @@ describe('the start line of a store', () => {
     );
   });
 
-  it('names the option that is missing', () => {
+  it('names a missing option', () => {
     expect(() => parseStoreArgs(LINE.slice(2))).toThrow('--name is missing');
   });
 
-  it('refuses a profile that does not exist', () => {
+  it('rejects an unknown profile', () => {
     const line = LINE.map((word) => (word === 'fast' ? 'slow' : word));
     expect(() => parseStoreArgs(line)).toThrow('--profile slow: there are only real and fast');
   });
 
-  it('refuses names and addresses of different number', () => {
+  it('rejects different numbers of seed names and addresses', () => {
     const line = LINE.map((word) => (word === 'tikv-0,tikv-1' ? 'tikv-0' : word));
     expect(() => parseStoreArgs(line)).toThrow('--seed-stores and --seed-addrs differ in length');
   });

@@ -10,20 +10,20 @@ export interface BusyClientsOptions {
 }
 
 /**
- * Clients that go round a few keys without end, half of them writing, the others reading, each with connections and a memory of
- * leaders of its own.
+ * Clients that loop over a few keys until stopped. Half write and half read. Each has its own connections and leader
+ * cache.
  */
 export interface BusyClients {
-  /** What was answered so far. */
+  /** Operations recorded so far. */
   readonly operations: readonly Operation[];
-  /** Waits for what is under way. */
+  /** Stops the clients and waits for in-flight requests. */
   stop(): Promise<void>;
 }
 
-/** Between two operations of one client, so that a machine of two cores has time for the stores. */
+/** Pause between a client's operations, so that a two-core machine has CPU left for the stores. */
 const BREATH_MS = 8;
 
-/** Every value is written once, so that a read tells by which write. */
+/** Starts the clients. Every value is written only once, so each read identifies the write that it saw. */
 export function startBusyClients({ pd, clients, keys }: BusyClientsOptions): BusyClients {
   const operations: Operation[] = [];
   let stopped = false;
@@ -44,7 +44,7 @@ export function startBusyClients({ pd, clients, keys }: BusyClientsOptions): Bus
   }
 
   const all = Promise.all(Array.from({ length: clients }, (_, number) => work(number)));
-  // Whoever stops is told; nobody is before.
+  // Errors are reported to the caller of `stop`, not earlier.
   all.catch(() => undefined);
   return {
     operations,

@@ -1,13 +1,13 @@
 import { setImmediate as turn } from 'node:timers/promises';
 import { type GroupWrite, replay, type StoredGroup } from '../../raft/storage.js';
 
-/** A store's disk behind a cache: what was not synced before a crash may be lost, from the end on. */
+/** A store's disk with a write cache. A crash may lose any suffix of the unsynced writes. */
 export class CachedDisk {
   #platter = new Map<string, StoredGroup>();
   #cache: GroupWrite[][] = [];
   #life = 0;
 
-  /** As the write-ahead log does it: one batch after the other, synced if any of it must be. */
+  /** Saves batches in order like the write-ahead log, and syncs if any write in the batch requires it. */
   async save(batch: GroupWrite[]): Promise<void> {
     const life = this.#life;
     this.#cache.push(structuredClone(batch));
@@ -16,14 +16,14 @@ export class CachedDisk {
     if (batch.some(({ ready }) => ready.mustSync)) this.#sync(this.#cache.length);
   }
 
-  /** Power is cut: by chance a part of the unsynced batches, from the first one on, is on the platter. */
+  /** Simulates a power cut. A random prefix of the unsynced batches reaches the disk. */
   crash(random: () => number): void {
     this.#life += 1;
     this.#sync(Math.floor(random() * (this.#cache.length + 1)));
     this.#cache = [];
   }
 
-  /** What a new process finds. */
+  /** Returns the data that a new process would find. */
   read(): Map<string, StoredGroup> {
     return structuredClone(this.#platter);
   }

@@ -8,14 +8,14 @@ import type { ClientReply, ClientRequest, RegionError } from '../../store/client
 import { startLoad } from '../../store/load.js';
 import { freePorts } from './store-processes.js';
 
-/** A PD that lists two stores and one region which it thinks is led by store 1; each store answers as told. */
+/** A mock PD that lists two stores and one region, with store 1 as leader. The test controls each store's responses. */
 let pd: Server;
 let pdUrl: string;
 let servers: LinkServer[];
 let addresses: [string, string];
-/** Waits as long as a busy machine takes. */
+/** A client with timeouts long enough for a busy machine. */
 let client: StoreClient;
-/** Soon takes silence for an answer. */
+/** A client with short timeouts. */
 let hasty: StoreClient;
 const asked: string[] = [];
 const answers: Record<string, (request: ClientRequest) => ClientReply | null> = {};
@@ -63,15 +63,15 @@ const regions = () => ({
   regions: [{ id: 10, start_key: '', end_key: '', leader: { store_id: 1 }, peers: [{ store_id: 1 }, { store_id: 2 }] }],
 });
 
-describe('a client of the stores', () => {
-  it('asks the leader that PD names, and remembers who answered', async () => {
+describe('a store client', () => {
+  it('contacts the leader that PD reports, and remembers which store responded', async () => {
     answers.one = value('1');
     expect(await client.get('a')).toEqual({ ok: true, value: '1', address: addresses[0], failures: [] });
     expect(await client.get('b')).toMatchObject({ ok: true });
     expect(asked).toEqual(['one', 'one']);
   });
 
-  it('follows the hint of a follower, and goes to the new leader from then on', async () => {
+  it("follows a follower's leader hint, and uses the new leader from then on", async () => {
     answers.one = refuse({ kind: 'NotLeader', hint: { storeId: 2, address: addresses[1] } });
     answers.two = value('2');
     expect(await client.get('a')).toEqual({
@@ -92,7 +92,7 @@ describe('a client of the stores', () => {
     expect(result.failures[0]).toEqual({ kind: 'refused', address: addresses[0] });
   });
 
-  it('gives up after its time with every failed attempt, and does not throw', async () => {
+  it('gives up at its deadline and returns every failed attempt instead of throwing', async () => {
     answers.one = refuse({ kind: 'ServerIsBusy', reason: 'no lease' });
     const startedAt = performance.now();
     const result = await hasty.put('a', '1');
@@ -101,18 +101,18 @@ describe('a client of the stores', () => {
     const kinds = result.failures.map(({ kind }) => kind);
     expect(kinds.length).toBeGreaterThan(3);
     expect(new Set(kinds.slice(0, -1))).toEqual(new Set(['ServerIsBusy']));
-    // The last attempt gets only the time that is left, so it may not hear the answer.
+    // The last attempt gets only the remaining time, so it may time out before the response arrives.
     expect(['ServerIsBusy', 'timeout']).toContain(kinds.at(-1));
   });
 
-  it('calls silence a timeout', async () => {
+  it('reports no response as a timeout', async () => {
     answers.one = () => null;
     answers.two = value('2');
     const result = await hasty.get('a');
     expect(result.failures).toContainEqual({ kind: 'timeout', address: addresses[0] });
   });
 
-  it('gives up when it is closed, and never connects again: an open connection would keep its process alive', async () => {
+  it('gives up when closed and never reconnects, because an open connection would keep its process alive', async () => {
     const underWay = client.get('k');
     await until('the store to be asked', () => asked.length > 0 || undefined);
     client.close();
@@ -121,7 +121,7 @@ describe('a client of the stores', () => {
     expect(asked).toHaveLength(1);
   });
 
-  it('says no-region when PD does not answer', async () => {
+  it('reports no-region when PD is not responding', async () => {
     const [port] = await freePorts(1);
     const blind = createStoreClient({ pd: [`http://127.0.0.1:${port}`], attemptMs: 100, giveUpMs: 300 });
     const result = await blind.get('a');
@@ -132,7 +132,7 @@ describe('a client of the stores', () => {
 });
 
 describe('the load generator', () => {
-  it('starts its requests on time whatever becomes of the earlier ones, and counts each once', async () => {
+  it('starts requests on schedule regardless of earlier ones, and counts each once', async () => {
     answers.one = (request) => (request.kind === 'put' ? { kind: 'done', id: request.id } : null);
     answers.two = answers.one;
     const load = startLoad({ client: hasty, opsPerSecond: 50, regions: 10 });

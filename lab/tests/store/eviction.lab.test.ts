@@ -3,7 +3,7 @@ import { waitForEviction } from '../../store/eviction.js';
 import { createLog } from '../../store/log.js';
 
 interface Case {
-  /** How many leaders there are at the nth look at PD. */
+  /** Returns the leader count after `told` notifications to PD. */
   readonly leaders: (told: number) => number;
   readonly listens?: (told: number) => boolean;
   readonly timeoutMs?: number;
@@ -26,27 +26,27 @@ async function waited({ leaders, listens = () => true, timeoutMs = 60_000 }: Cas
   return { told, counts, last: lines.at(-1) };
 }
 
-describe('a store that is told to end', () => {
-  it('does not wait without leaders', async () => {
+describe('a store that is shutting down', () => {
+  it('does not wait if it has no leaders', async () => {
     const { told, last } = await waited({ leaders: () => 0 });
     expect(told).toBe(0);
     expect(last).toContain('All leaders evicted');
   });
 
-  it('tells PD, and waits until the last leader is gone', async () => {
+  it('notifies PD and waits until its last leader has moved', async () => {
     const { counts, last } = await waited({ leaders: (told) => Math.max(0, 3 - told) });
     expect(counts).toEqual(['3', '2', '1']);
     expect(last).toContain('All leaders evicted');
   });
 
-  it('ends with leaders when nobody takes them in time', async () => {
+  it('exits with leaders if they are not moved in time', async () => {
     const { told, last } = await waited({ leaders: () => 2, timeoutMs: 500 });
     expect(told).toBeGreaterThan(1);
     expect(last).toContain('Graceful shutdown ends with leaders');
     expect(last).toContain('leaders_count=2');
   });
 
-  it('does not wait for a PD that does not listen, but for one that is electing', async () => {
+  it('does not wait for an unresponsive PD, but waits through a PD election', async () => {
     expect((await waited({ leaders: () => 2, listens: () => false })).told).toBe(3);
     const electing = await waited({
       leaders: (told) => (told < 6 ? 2 : 0),

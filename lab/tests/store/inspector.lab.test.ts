@@ -43,19 +43,19 @@ function rounds(count: number, everyMs: number): void {
 }
 
 describe('the network inspection', () => {
-  it('says nothing about a store that answers', () => {
+  it('reports no score for a responsive store', () => {
     seconds(30);
     expect(inspector.networkSlowScores()).toEqual({});
     expect(inspector.slowScore()).toBe(1);
   });
 
-  it('gives a store that connects and is silent 100 within nine seconds', () => {
+  it('scores a connected but silent store 100 within nine seconds', () => {
     answers = () => undefined;
     seconds(9);
     expect(inspector.networkSlowScores()).toEqual({ 2: 100 });
   });
 
-  it('forgets within ten minutes what it saw', () => {
+  it('clears a score within ten minutes', () => {
     answers = () => undefined;
     seconds(9);
     answers = (seq) => inspector.onPong(2, seq);
@@ -65,7 +65,7 @@ describe('the network inspection', () => {
     expect(inspector.networkSlowScores()).toEqual({});
   });
 
-  it('says nothing about a store whose connection is refused', () => {
+  it('reports no score for a store that refuses connections', () => {
     answers = () => undefined;
     seconds(1);
     inspector.onDown(2);
@@ -74,7 +74,7 @@ describe('the network inspection', () => {
     expect(inspector.networkSlowScores()).toEqual({});
   });
 
-  it('does not blame others for the time it slept itself', () => {
+  it('does not blame other stores for its own pause', () => {
     const unanswered: number[] = [];
     answers = (seq) => unanswered.push(seq);
     seconds(1);
@@ -85,7 +85,7 @@ describe('the network inspection', () => {
     expect(inspector.networkSlowScores()).toEqual({});
   });
 
-  it('records only answers that took longer than 100 ms, with both stores as labels', async () => {
+  it('records only responses slower than 100 ms, labelled with both stores', async () => {
     const late: number[] = [];
     answers = (seq) => late.push(seq);
     seconds(1);
@@ -96,14 +96,14 @@ describe('the network inspection', () => {
   });
 });
 
-describe('the network inspection in the profile fast', () => {
+describe('the network inspection in the fast profile', () => {
   beforeEach(() => {
     inspector = inspectorIn('fast');
   });
 
   const fifths = (count: number) => rounds(count, 200);
 
-  it('gives a store that connects and is silent 100 within two seconds, and forgets it within two minutes', () => {
+  it('scores a connected but silent store 100 within two seconds, and clears the score within two minutes', () => {
     answers = () => undefined;
     fifths(10);
     expect(inspector.networkSlowScores()).toEqual({ 2: 100 });
@@ -114,7 +114,7 @@ describe('the network inspection in the profile fast', () => {
     expect(inspector.networkSlowScores()).toEqual({});
   });
 
-  it('says nothing about a store that had to wait half a second for its turn', () => {
+  it('reports no score for a store that was delayed by half a second', () => {
     const late: number[] = [];
     answers = (seq) => late.push(seq);
     fifths(3);
@@ -124,13 +124,13 @@ describe('the network inspection in the profile fast', () => {
     expect(inspector.networkSlowScores()).toEqual({});
   });
 
-  it('does not call itself slow after one long sleep', () => {
+  it('does not rate itself slow after one long pause', () => {
     now += 12_000;
     fifths(100);
     expect(inspector.slowScore()).toBe(1);
   });
 
-  it('calls itself slow no faster than in real times: late in every round for half a minute makes 8', () => {
+  it('raises its own score no faster than in the real profile, reaching 8 after half a minute of late rounds', () => {
     for (let round = 0; round < 39; round += 1) {
       now += 600;
       rounds(1, 200);

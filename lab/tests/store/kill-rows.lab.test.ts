@@ -8,7 +8,7 @@ const recording = JSON.parse(
 const rows = recordedRows(recording, '1');
 
 describe('the recording of a killed store', () => {
-  it('shows the events in this order', () => {
+  it('shows the events in the expected order', () => {
     const times = killTimes(rows, recording.healed_at_s);
     expect(killOrder(times, 3)).toEqual([
       ['clients refused', 'peers report failures', 'status refused'],

@@ -1,24 +1,24 @@
-/** One look at a killed store from all sides, in a form that recording and stand-in share. */
+/** One observation of a killed store from all sources, in a format shared by the recording and the simulator. */
 export interface KillRow {
-  /** Seconds since the kill, in the times of the real profile. */
+  /** Seconds since the kill, on the real profile's time scale. */
   readonly s: number;
-  /** PD's word. */
+  /** Store state according to PD. */
   readonly state: string;
   readonly leaders: number;
   readonly pending: number;
   readonly slowScore: number;
   readonly isBusy: boolean;
-  /** Does any store report a network slow score about the target? */
+  /** True if any store reports a network slow score for the target. */
   readonly networkSlow: boolean;
   /** The target's `/status`. */
   readonly status: 'ok' | 'refused' | 'other';
-  /** Clients were refused by the target since the last row. */
+  /** True if the target refused client connections since the previous row. */
   readonly clientRefused: boolean;
-  /** Peers counted failures to reach the target since the last row. */
+  /** True if peers counted failures to reach the target since the previous row. */
   readonly peersReport: boolean;
 }
 
-/** What can be told apart in a row of time. */
+/** An event that can be detected in the timeline of rows. */
 export type KillEvent =
   | 'status refused'
   | 'clients refused'
@@ -32,10 +32,10 @@ export type KillEvent =
   | 'Up and busy'
   | 'not busy';
 
-/** When each event was first seen; an event that was not seen is absent. */
+/** Time at which each event was first seen. Events that were not seen are omitted. */
 export type KillTimes = Partial<Record<KillEvent, number>>;
 
-/** Reads the events out of the rows, each as the first row that shows it after the one it needs. */
+/** Extracts the event times. Each is the first row that shows the event after the event that it depends on. */
 export function killTimes(rows: readonly KillRow[], healedAtS: number): KillTimes {
   const dead = rows.filter(({ s }) => s >= 0 && s < healedAtS);
   const back = rows.filter(({ s }) => s >= healedAtS);
@@ -57,8 +57,8 @@ export function killTimes(rows: readonly KillRow[], healedAtS: number): KillTime
 }
 
 /**
- * Events in groups that follow each other. Within `closerThan` seconds the order is chance, so a group may hold several
- * events, in alphabetical order.
+ * Groups events in chronological order. Events less than `closerThan` seconds apart have no reliable order, so they
+ * share a group and are sorted alphabetically.
  */
 export function killOrder(times: KillTimes, closerThan: number): KillEvent[][] {
   const sorted = (Object.entries(times) as [KillEvent, number][]).sort(([, a], [, b]) => a - b);
@@ -79,7 +79,7 @@ interface RecordedRow {
   m?: Record<string, object>;
 }
 
-/** The recording's rows leave out what did not change; here every row is whole. */
+/** Expands the recording's rows, which omit unchanged values, into complete rows. */
 export function recordedRows(recording: { rows: RecordedRow[] }, target: string): KillRow[] {
   let row: KillRow = {
     s: 0,

@@ -8,7 +8,7 @@ export interface SamplerOptions {
   readonly target: string;
 }
 
-/** Looks at a store from outside: PD's list, its status port, its peers' metrics, its clients. */
+/** Observes a store from outside, through PD's store list, its status port, its peers' metrics and its clients. */
 export interface Sampler {
   look(s: number): Promise<KillRow>;
   heartbeatAgeMs(): Promise<number>;

@@ -3,7 +3,7 @@ import fc from 'fast-check';
 import { createRegionState, encodePut } from '../../store/kv.js';
 
 describe('the state of a region', () => {
-  it('is the same after a snapshot was restored as after the writes themselves', () => {
+  it('is the same after restoring a snapshot as after applying the writes', () => {
     fc.assert(
       fc.property(fc.array(fc.tuple(fc.string(), fc.string())), (writes) => {
         const original = createRegionState();
@@ -17,14 +17,14 @@ describe('the state of a region', () => {
     );
   });
 
-  it('counts the bytes of a key once however often it is written', () => {
+  it("counts a key's bytes once, however often it is written", () => {
     const state = createRegionState();
     state.apply(encodePut({ key: 'abc', value: '12345' }));
     state.apply(encodePut({ key: 'abc', value: '1' }));
     expect([state.keys, state.approximateBytes]).toEqual([1, 4]);
   });
 
-  it('answers null for a key that was never written, also after a restore of nothing', () => {
+  it('returns null for a key that was never written, even after restoring an empty snapshot', () => {
     const state = createRegionState();
     state.restore([]);
     expect(state.get('nothing')).toBeNull();

@@ -18,7 +18,7 @@ describe('the seed layout', () => {
     expect(counts(layout.map((region) => region.firstLeader.storeId))).toEqual([8, 8, 8]);
   });
 
-  it('leaves every other store with a follower of each store, so that lost leaders can go anywhere', () => {
+  it("spreads each store's followers over all other stores, so that its leaders can fail over anywhere", () => {
     const layout = seedLayout({ storeIds: [1, 2, 3, 4], regions: 24 });
     const followers = layout
       .filter((region) => region.firstLeader.storeId === 1)
@@ -26,7 +26,7 @@ describe('the seed layout', () => {
     expect(counts(followers.map((peer) => peer.storeId))).toEqual([4, 4, 4]);
   });
 
-  it('covers the key space without gap or overlap, with three peers on three stores and leaders level', () => {
+  it('covers the key space without gaps or overlaps, with three peers on three stores and balanced leaders', () => {
     fc.assert(
       fc.property(storeIds, fc.integer({ min: 1, max: 100 }), (ids, regions) => {
         const layout = seedLayout({ storeIds: ids, regions });
@@ -42,7 +42,7 @@ describe('the seed layout', () => {
     );
   });
 
-  it('gives a key of region i that region i holds and no other', () => {
+  it('generates a key for each region that belongs to that region only', () => {
     const layout = seedLayout({ storeIds: [1, 2, 3], regions: 24 });
     layout.forEach((_, index) => {
       const holders = layout.flatMap(({ meta }, other) => (holdsKey(meta, regionKey(index, '-probe')) ? [other] : []));
@@ -50,7 +50,7 @@ describe('the seed layout', () => {
     });
   });
 
-  it('has versions above the bootstrap region, so that PD lets it go', () => {
+  it("has versions above the bootstrap region's, so that PD replaces that region", () => {
     for (const { meta } of seedLayout({ storeIds: [1, 2, 3], regions: 2 })) expect(meta.version).toBeGreaterThan(1);
   });
 

@@ -1,7 +1,7 @@
 import { expect, it } from '@jest/globals';
 import { createLog } from '../../store/log.js';
 
-it('writes log lines in the look of TiKV, quoting what needs it', () => {
+it("writes log lines in TiKV's format, with quoting where needed", () => {
   const lines: string[] = [];
   const log = createLog({ now: () => new Date('2026-11-30T14:00:00.123Z'), write: (line) => lines.push(line) });
   log.info('raft.rs', 'became leader at term 7', { region_id: 10, why: 'a "timeout"' });

@@ -47,7 +47,7 @@ const replace = async (from: number, oldId: number, to: number, newId: number) =
 };
 
 describe('a region whose members change', () => {
-  it('makes a peer where there was none, with the data, and tells PD of each step at once', async () => {
+  it('creates a new peer with the data, and reports each step to PD immediately', async () => {
     await addLearner(4, 1001);
     await hasData(4, 'before');
     expect(stores.peer(4, REGION)).toMatchObject({ peerId: 1001, self: { role: 'Learner' } });
@@ -57,13 +57,13 @@ describe('a region whose members change', () => {
     await hasData(4, 'after');
   });
 
-  it('gives the new peer the region as it is, not the snapshot of its founding', async () => {
+  it('gives the new peer the current region state, not the initial snapshot', async () => {
     await addLearner(4, 1001);
     await hasData(4, 'before');
     expect(stores.peer(4, REGION)!.node.snapshotIndex).toBeGreaterThan(5);
   });
 
-  it('moves a voter to another store, and destroys the old peer once all who stay know', async () => {
+  it('moves a voter to another store, and destroys the old peer once all remaining members know', async () => {
     await replace(3, 13, 4, 1001);
     await isGone(3);
     expect(stores.onDisk(3, REGION)).toEqual({ ...blankRestored(), note: '{"peer":13,"since":3,"gone":true}' });
@@ -75,7 +75,7 @@ describe('a region whose members change', () => {
     });
   });
 
-  it('does not bring a destroyed peer back for a late message, not after a restart either', async () => {
+  it('does not recreate a destroyed peer for a late message, even after a restart', async () => {
     await replace(3, 13, 4, 1001);
     await isGone(3);
     const late = { type: 'heartbeat', from: '11', to: '13', term: 1, commit: 5, sentAt: 1 } as const;
@@ -91,7 +91,7 @@ describe('a region whose members change', () => {
     await deliverLate();
   });
 
-  it('takes a store back under a new peer id after the old one is gone', async () => {
+  it('re-adds a store under a new peer ID after the old peer is gone', async () => {
     await replace(3, 13, 4, 1001);
     await stores.change(REGION, [{ kind: 'add-learner', peer: on(3, 1002) }]);
     await stores.settled(REGION, ['1:Voter', '2:Voter', '4:Voter', '3:Learner']);
@@ -102,7 +102,7 @@ describe('a region whose members change', () => {
     await hasData(3, 'before');
   });
 
-  it('destroys a peer whose store was away while it was removed', async () => {
+  it('destroys a peer that was removed while its store was down', async () => {
     stores.crash(3);
     await stores.change(REGION, [{ kind: 'remove', peer: on(3, 13) }]);
     await stores.settled(REGION, ['1:Voter', '2:Voter']);
@@ -114,7 +114,7 @@ describe('a region whose members change', () => {
     stores.cutOff.add(2);
     await stores.change(REGION, [{ kind: 'remove', peer: on(3, 13) }]);
     await stores.settled(REGION, ['1:Voter', '2:Voter']);
-    // The other voter is cut off and knows nothing of it: alone it would need peer 13 to be elected.
+    // The other voter is partitioned and has not seen the change. On its own it would need peer 13 to get elected.
     await until('store 3 asks', () => stores.peer(3, REGION)?.isMember === false || undefined);
     const asked = stores.questions;
     await until('ten more questions', () => stores.questions >= asked + 10 || undefined);
@@ -123,7 +123,7 @@ describe('a region whose members change', () => {
     await isGone(3);
   });
 
-  it('lets a newer peer of the region in by the word of PD, while a voter may still need the older one', async () => {
+  it('replaces an old peer with a newer one once PD confirms it, even while a voter may still need the old one', async () => {
     await stores.change(REGION, [{ kind: 'add-voter', peer: on(4, 1001) }]);
     await hasData(4, 'before');
     await stores.change(REGION, [{ kind: 'add-voter', peer: on(5, 1002) }]);
@@ -146,7 +146,7 @@ describe('a region whose members change', () => {
     await hasData(3, 'before');
   });
 
-  it('drops a peer that nobody leads when PD says that the region goes on without it', async () => {
+  it('drops a leaderless peer when PD reports that the region no longer includes it', async () => {
     stores.cutOff.add(3);
     await stores.change(REGION, [{ kind: 'remove', peer: on(3, 13) }]);
     await stores.settled(REGION, ['1:Voter', '2:Voter']);
@@ -156,7 +156,7 @@ describe('a region whose members change', () => {
     await isGone(3);
   });
 
-  it('keeps a peer that nobody leads when PD lists it, knows less, or knows nothing', async () => {
+  it('keeps a leaderless peer when PD still lists it, has an older view or does not know the region', async () => {
     const { meta } = await stores.leader(REGION);
     const answers = [{ ...meta, confVer: 9 }, { ...meta, peers: meta.peers.slice(0, 2) }, null];
     const asked = new Set<unknown>();
@@ -170,7 +170,7 @@ describe('a region whose members change', () => {
     expect(stores.peer(3, REGION)).toBeDefined();
   });
 
-  it('keeps a peer that waits for its data when PD has not heard of it yet', async () => {
+  it('keeps a peer that is waiting for its data when PD does not know of it yet', async () => {
     const { meta: before } = await stores.leader(REGION);
     let asked = 0;
     await stores.change(REGION, [{ kind: 'add-learner', peer: on(4, 1001) }]);
@@ -188,7 +188,7 @@ describe('a region whose members change', () => {
     await hasData(4, 'before');
   });
 
-  it('keeps its members over a crash of all stores at any moment of a change', async () => {
+  it('keeps a consistent membership when all stores crash during a change', async () => {
     await stores.change(REGION, [{ kind: 'add-learner', peer: on(4, 1001) }]);
     for (const id of [1, 2, 3, 4]) stores.crash(id);
     for (const id of [1, 2, 3, 4]) stores.boot(id);
@@ -203,8 +203,8 @@ describe('a region whose members change', () => {
   });
 });
 
-describe('an order of PD', () => {
-  it('is dropped when the epoch is another one, or another peer leads', async () => {
+describe('a command from PD', () => {
+  it('is dropped when the epoch differs or another peer is the leader', async () => {
     const { meta } = await stores.leader(REGION);
     const order = {
       regionId: REGION,
@@ -227,7 +227,7 @@ describe('an order of PD', () => {
     expect(await stores.members(REGION)).toEqual(['1:Voter', '2:Voter', '3:Voter']);
   });
 
-  it('moves the leadership to one of several that is there, and not to one that is not', async () => {
+  it('transfers leadership to a reachable candidate, never to an unreachable one', async () => {
     stores.crash(2);
     await stores.transfer(REGION, [2]);
     expect(stores.log(1).at(-1)).toContain('no target is reachable');
@@ -235,14 +235,14 @@ describe('an order of PD', () => {
     await until('store 3 leads', () => stores.peer(3, REGION)?.isServing || undefined, { deadlineMs: 10_000 });
   });
 
-  it('does not make a learner lead', async () => {
+  it('does not make a learner the leader', async () => {
     await addLearner(4, 1001);
     await hasData(4, 'before');
     await stores.transfer(REGION, [4]);
     expect(stores.log(1).at(-1)).toContain('no target is reachable');
   });
 
-  it('does not let peers without their data become the majority', async () => {
+  it('does not let peers without data become the majority', async () => {
     for (const id of [4, 5]) stores.cutOff.add(id);
     await addLearner(4, 1001);
     await stores.change(REGION, [{ kind: 'add-learner', peer: on(5, 1002) }]);

@@ -11,7 +11,7 @@ import {
 import { loadSync } from '@grpc/proto-loader';
 import { PDPB_FILE } from '../../pdpb.js';
 
-/** What a store said on the stream of region heartbeats. */
+/** A region as a store reported it on the region heartbeat stream. */
 export interface SeenRegion {
   id: number;
   startKey: string;
@@ -22,7 +22,7 @@ export interface SeenRegion {
   downStores: number[];
   term: number;
   confVer: number;
-  /** `store:role`, in the order of the message. */
+  /** Peers as `store:role`, in message order. */
   peers: string[];
   raw: RawHeartbeat;
 }
@@ -35,7 +35,7 @@ export interface SeenStore {
   version: string;
 }
 
-/** Just enough PD to look at a store from the other side; it believes everything. */
+/** A minimal mock PD for testing a store from PD's side. It trusts every report. */
 export interface MiniPd {
   readonly url: string;
   readonly stores: Map<number, SeenStore>;
@@ -44,17 +44,17 @@ export interface MiniPd {
   readonly calls: string[];
   readonly heartbeats: { storeId: number; at: number; stats: Record<string, unknown> }[];
   readonly bootstraps: number;
-  /** How often somebody asked who leads. */
+  /** Number of leader lookups received. */
   readonly looks: number;
-  /** Name this member as leader from now on; a member that is not the leader refuses everything. */
+  /** Reports `url` as the leader from now on. A member that is not the leader refuses all requests. */
   lead(url: string | null): void;
-  /** Refuse region heartbeats as a member does that lost leadership, while unary calls are served. */
+  /** Refuses region heartbeats, like a member that has lost leadership, while still serving unary calls. */
   refuseStreams(refuse: boolean): void;
-  /** Send this on every open stream. */
+  /** Sends the message on every open stream. */
   push(message: object): void;
-  /** From now on this store is a tombstone. */
+  /** Treats the store as a tombstone from now on. */
   bury(storeId: number): void;
-  /** Open streams of region heartbeats. */
+  /** Number of open region heartbeat streams. */
   readonly streams: number;
   close(): Promise<void>;
 }

@@ -13,7 +13,7 @@ const TROUBLE_MS = 3_000;
 let stores: StoresInProcess | undefined;
 afterEach(() => stores?.stop());
 
-/** Numbers in [0, 1) from a seed: what happens is drawn from it, although not exactly when. */
+/** Returns a seeded generator of numbers in [0, 1). The seed determines what happens, but not the exact timing. */
 function seeded(seed: number): () => number {
   let state = seed;
   return () => {
@@ -31,7 +31,10 @@ interface Written {
   acknowledged: number;
 }
 
-/** One run: clients that count upwards, an operator that moves peers, and somebody who kills stores and cuts cables. */
+/**
+ * One chaos run: clients write increasing values, an operator moves peers, and a fault loop kills and partitions
+ * stores.
+ */
 class Trouble {
   readonly written: Written[];
   readonly known = new Map<number, RegionMeta>();
@@ -56,7 +59,7 @@ class Trouble {
     await Promise.all(everybody);
   }
 
-  /** The newest word of a leader about its region. */
+  /** Returns the region's current leader and records its metadata if it is newer. */
   look(regionId: number): RegionPeer | undefined {
     const serving = this.stores.running
       .flatMap((id) => this.stores.peer(id, regionId) ?? [])
@@ -79,7 +82,7 @@ class Trouble {
       const value = key.attempted + 1;
       key.attempted = value;
       const command = { key: this.stores.key(regionId, suffix), value: String(value) };
-      // A crashed process answers nobody.
+      // A crashed process never responds.
       const result = await Promise.race([this.stores.raft(leader.storeId).write(regionId, command), sleep(400, null)]);
       if (result?.ok) key.acknowledged = value;
     }
@@ -104,7 +107,7 @@ class Trouble {
     raft.obey({ ...at, kind: 'change peer', changes: this.#wish(meta, others) });
   }
 
-  /** What is refused does no harm, so the wishes need not be wise. */
+  /** Picks a random peer change. It need not be sensible, because a refused change does no harm. */
   #wish(meta: RegionMeta, others: readonly PeerMeta[]): PeerChange[] {
     const learners = others.filter(({ role }) => role === 'Learner');
     const voters = others.filter(({ role }) => role === 'Voter');
@@ -140,9 +143,9 @@ class Trouble {
   }
 }
 
-describe('stores that are killed and cut off while their peers move', () => {
+describe('stores that are killed and partitioned while their peers move', () => {
   it.each([1, 2, 3])(
-    'lose no acknowledged write, agree in the end, and keep no peer too many (seed %i)',
+    'lose no acknowledged write, converge, and keep no extra peers (seed %i)',
     async (seed) => {
       const random = seeded(seed);
       stores = await StoresInProcess.start({ storeIds: STORES, regions: 2, tickMs: 5, random });

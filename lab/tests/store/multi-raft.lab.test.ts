@@ -14,7 +14,7 @@ import { RegionPeer } from '../../store/region-peer.js';
 import { writeSeedLogs } from '../../store/seed.js';
 import type { Letter } from '../../store/store-frames.js';
 
-/** Three stores in one process with two regions; messages to a store in `cutOff` or from it are lost. */
+/** Three stores in one process, with two regions. Messages to or from a store in `cutOff` are dropped. */
 const layout = seedLayout({ storeIds: [1, 2, 3], regions: 2 });
 const [first, second] = layout.map(({ meta }) => meta.id) as [number, number];
 
@@ -103,7 +103,7 @@ describe('many regions in one store', () => {
     expect(await stores.get(1)!.read(first, key)).toEqual({ ok: true, value: '1' });
   });
 
-  it('answer NotLeader with the leader on a follower', async () => {
+  it('respond with NotLeader and a leader hint on a follower', async () => {
     const leaderPeer = layout[0]!.meta.peers[0]!.id;
     const refused = { ok: false, error: { kind: 'NotLeader', leaderPeer } };
     await until('the follower knows its leader', () => stores.get(3)!.region(first)!.node.leader ?? undefined);
@@ -111,18 +111,18 @@ describe('many regions in one store', () => {
     expect(await stores.get(3)!.write(first, { key: regionKey(0), value: '' })).toEqual(refused);
   });
 
-  it('answer RegionNotFound and KeyNotInRegion', async () => {
+  it('respond with RegionNotFound and KeyNotInRegion', async () => {
     expect(await stores.get(1)!.read(9_999, 'a')).toEqual({ ok: false, error: { kind: 'RegionNotFound' } });
     expect(await stores.get(1)!.read(first, regionKey(1))).toEqual({ ok: false, error: { kind: 'KeyNotInRegion' } });
   });
 
-  it('refuse a read on a leader that was asleep for longer than its lease', async () => {
+  it('refuse a read on a leader that was paused for longer than its lease', async () => {
     expect(await stores.get(1)!.read(first, regionKey(0))).toMatchObject({ ok: true });
     now += 60_000;
     expect(await stores.get(1)!.read(first, regionKey(0))).toMatchObject({ ok: false });
   });
 
-  it('do not send without end to a peer that cannot be reached', async () => {
+  it('do not flood an unreachable peer with messages', async () => {
     cutOff.add(3);
     await stores.get(1)!.write(first, { key: regionKey(0), value: '1' });
     const before = { delivered, at: performance.now() };
@@ -137,7 +137,7 @@ describe('many regions in one store', () => {
     expect(perSecond).toBeLessThan(200);
   });
 
-  it('answer StaleCommand to a write whose leader was cut off, and keep what was acknowledged', async () => {
+  it('respond with StaleCommand to a write whose leader was partitioned, and keep acknowledged writes', async () => {
     const key = regionKey(0, '-b');
     await stores.get(1)!.write(first, { key, value: 'kept' });
     cutOff.add(1);
@@ -149,11 +149,11 @@ describe('many regions in one store', () => {
     expect(await stores.get(heir)!.read(first, key)).toEqual({ ok: true, value: 'kept' });
   });
 
-  it('truncate a long log, and bring a peer that missed it all back with a snapshot', async () => {
+  it('truncate a long log, and use a snapshot to catch up a peer that missed all of it', async () => {
     cutOff.add(3);
     const leader = stores.get(1)!;
     for (let i = 0; i < 300; i += 1) await leader.write(first, { key: regionKey(0, `-${i % 10}`), value: String(i) });
-    // The leader keeps its log for the peer that lags; the follower next to it does not.
+    // The leader keeps its log for the lagging peer. The other follower does not.
     expect(leader.region(first)!.node.snapshotIndex).toBe(5);
     await until('the follower truncated', () => stores.get(2)!.region(first)!.node.snapshotIndex > 250 || undefined);
     const { meta } = leader.region(first)!;

@@ -8,12 +8,15 @@ import { type KillEvent, type KillRow, killOrder, killTimes, recordedRows } from
 import { createSampler, type Sampler } from './kill-sampler.js';
 
 const TARGET = 'tikv-0';
-/** The fast profile's times are a fifth of the recording's. */
+/** The fast profile runs five times as fast as the recording. */
 const SCALE = 5;
-/** Killed this soon after a store heartbeat, PD has silence to wait for while the others elect, as in the recording. */
+/**
+ * The store is killed at most this long after a heartbeat, so that PD is still waiting out the silence while the other
+ * stores hold elections, as in the recording.
+ */
 const MAX_AGE_MS = 400;
 
-/** A whole lab beside other tests may take its time. */
+/** A full lab can be slow to start while other tests are running. */
 const test = withLab({ healthyWithinMs: 60_000 });
 const rows: KillRow[] = [];
 let client: StoreClient;
@@ -47,7 +50,7 @@ beforeAll(async () => {
   healedAtS = realSeconds();
   await test.lab.start(TARGET);
   await watch('back and calm', ({ state, isBusy, s }) => state === 'Up' && !isBusy && s > healedAtS + 10, 30_000);
-  // While the lab still serves: what is under way would wait for it in vain.
+  // Stop the load while the lab is still serving. Otherwise in-flight requests would wait until they time out.
   await load.stop();
 }, 120_000);
 
@@ -71,41 +74,41 @@ const recording = JSON.parse(
 );
 const recordedOrder = killOrder(killTimes(recordedRows(recording, '1'), recording.healed_at_s), 3);
 
-describe('a killed store of the stand-in, beside the recording of a real one', () => {
+describe('a killed simulated store, compared with the recording of a real one,', () => {
   it('shows every event of the recording', () => {
     const times = killTimes(rows, healedAtS);
     const missing = recordedOrder.flat().filter((event) => times[event] === undefined);
     expect({ missing, times }).toEqual({ missing: [], times });
   });
 
-  it('shows them in the order of the recording, as far as that is not chance', () => {
+  it('shows the events in the recorded order, where that order is deterministic', () => {
     const times = killTimes(rows, healedAtS);
     const pairs = recordedOrder.flatMap((group, at) =>
       recordedOrder
         .slice(at + 1)
         .flatMap((later) => group.flatMap((a) => later.map((b): [KillEvent, KillEvent] => [a, b]))),
     );
-    // Two events of one row happened in an order that nobody saw.
+    // The order of two events in the same row is unknown.
     const swapped = pairs.filter(([a, b]) => times[a]! > times[b]!);
     expect({ swapped, times }).toEqual({ swapped: [], times });
   });
 
-  it('counts one pending peer for each leader that left, at every moment of its death', () => {
+  it('counts one pending peer for each leader that left, throughout the outage', () => {
     const led = rows[0]!.leaders;
     expect(led).toBe(6);
     const dead = rows.filter(({ s }) => s >= 0 && s < healedAtS);
     expect(dead.map(({ leaders, pending }) => leaders + pending)).toEqual(dead.map(() => led));
   });
 
-  it('loses its leaders in steps, not at once', () => {
+  it('loses its leaders gradually', () => {
     expect(new Set(rows.filter(({ s }) => s < healedAtS).map(({ leaders }) => leaders)).size).toBeGreaterThan(2);
   });
 
-  it('is never called slow: a refused connection is no slow one', () => {
+  it('is never rated slow, because a refused connection is not a slow one', () => {
     expect(rows.filter(({ networkSlow, slowScore }) => networkSlow || slowScore !== 1)).toEqual([]);
   });
 
-  it('is called Up again only by its first heartbeat, one interval after the start', () => {
+  it('is marked Up again only at its first heartbeat, one interval after it starts', () => {
     const times = killTimes(rows, healedAtS);
     expect(times['Up and busy']! - healedAtS).toBeGreaterThan(8);
     expect(times['Up and busy']! - times['status answers']!).toBeLessThan(20);

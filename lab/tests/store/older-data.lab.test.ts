@@ -6,7 +6,7 @@ import { renewOlderData } from '../../store/older-data.js';
 import { peersOnDisk } from '../../store/peers-on-disk.js';
 import { decodeSnapshot } from '../../store/region-snapshot.js';
 
-/** As a lab wrote it before regions could change. */
+/** Region data in the format that labs wrote before region membership could change. */
 const regions = [
   {
     id: 10,
@@ -26,8 +26,8 @@ const older = (): StoredGroup => ({
   entries: [{ index: 9, term: 7, data: '["t00-b","2"]' }],
 });
 
-describe('the data of an older lab', () => {
-  it('is written anew once: the region in the snapshot, and who of its peers is here', async () => {
+describe('data from an older lab', () => {
+  it('is migrated once, adding the region to the snapshot and noting the local peer', async () => {
     const disk = new Map([['10', older()]]);
     const batches: GroupWrite[][] = [];
     const storage = {
@@ -51,7 +51,7 @@ describe('the data of an older lab', () => {
 });
 
 describe('the peers on a disk', () => {
-  it('are those with a note; who is noted as gone is only a name that must not come back', () => {
+  it('are those with a note, and a peer noted as gone is kept only as an ID that must not return', () => {
     const { places, gone } = peersOnDisk(
       new Map([
         ['10', { ...older(), note: '{"peer":11,"since":3}' }],

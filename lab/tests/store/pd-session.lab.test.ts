@@ -116,7 +116,7 @@ async function start({ storeHeartbeatMs = 200 } = {}): Promise<void> {
 }
 
 describe('joining PD', () => {
-  it('takes an id, bootstraps with ids of its own, and puts the store with its labels', async () => {
+  it('allocates a store ID, bootstraps with allocated IDs, and registers the store with its labels', async () => {
     expect(await join()).toEqual({ clusterId: '7300000000000000001', storeId: 1 });
     expect(first.calls).toEqual([
       'AllocID',
@@ -130,7 +130,7 @@ describe('joining PD', () => {
     expect(first.stores.get(1)).toMatchObject({ address: '127.0.0.1:1', version: '8.5.8', labels: store.labels });
   });
 
-  it('takes the ids that the seed layout chose by itself, so that PD gives them to nobody else', async () => {
+  it('consumes the IDs that the seed layout chose, so that PD does not allocate them again', async () => {
     await join();
     await passIds({ link, retryMs: 20 }, 30);
     expect(Number((await link.call('AllocID', {})).id)).toBe(32);
@@ -148,7 +148,7 @@ describe('joining PD', () => {
     expect(second.calls).toContain('PutStore');
   });
 
-  it('stops at a PD of another cluster', async () => {
+  it('fails at a PD of a different cluster', async () => {
     link.close();
     link = createPdLink({
       endpoints: [first.url],
@@ -165,7 +165,7 @@ describe('joining PD', () => {
 });
 
 describe('a session with PD', () => {
-  it('repeats the store heartbeat on its interval, with 100 GiB free and a slow score of 1', async () => {
+  it('sends store heartbeats at the configured interval, with 100 GiB free and a slow score of 1', async () => {
     await start();
     await until('a third heartbeat', () => first.heartbeats.length >= 3 || undefined);
     expect(first.heartbeats[0]!.stats).toMatchObject({
@@ -177,7 +177,7 @@ describe('a session with PD', () => {
     });
   });
 
-  it('moves to a new PD leader when the old one resigned: store heartbeat first, then every led region', async () => {
+  it('moves to a new PD leader after a resignation, sending the store heartbeat first and then every led region', async () => {
     await start();
     lead(second);
     await until('both regions at the new leader', () => second.regions.size === 2 || undefined, {
@@ -198,7 +198,7 @@ describe('a session with PD', () => {
     expect(second.calls.find((call) => call.includes('Heartbeat'))).toBe('StoreHeartbeat 1');
   });
 
-  it('opens a new stream when PD ends the old one, although every other call is served', async () => {
+  it('opens a new stream when PD ends the old one but still serves other calls', async () => {
     first.refuseStreams(true);
     const started = start();
     await until('several streams', () => second.looks >= 4 || undefined, { seen: () => first.calls });
@@ -208,7 +208,7 @@ describe('a session with PD', () => {
     expect(first.regions.size).toBe(2);
   });
 
-  it('outlives a time without any leader, during which the dead one is still named', async () => {
+  it('survives a leaderless period in which PD still reports the dead leader', async () => {
     await start();
     second.lead(first.url);
     await first.close();
@@ -229,7 +229,7 @@ describe('a session with PD', () => {
     expect(first.calls.filter((call) => call.startsWith('RegionHeartbeat'))).toHaveLength(2);
   });
 
-  it('stops all heartbeats when PD calls the store a tombstone, and says so in the log', async () => {
+  it('stops all heartbeats and logs it when PD reports the store as a tombstone', async () => {
     await start();
     first.bury(1);
     await until('the end of the heartbeats', () => logged.find((line) => line.includes('StoreTombstone')));
@@ -276,21 +276,21 @@ describe('a session with PD', () => {
       { change_peer: { change_type: 'RemoveNode', peer: two } },
       { ...to, kind: 'change peer', changes: [{ kind: 'remove', peer: twoHere }] },
     ],
-  ])('hands on %s', async (_, message, order) => {
+  ])('passes on %s', async (_, message, order) => {
     await start();
     first.push({ ...addressed, ...message });
     await until('the order', () => orders[0]);
     expect(orders).toEqual([order]);
   });
 
-  it('tells of a split that PD wants, which is no order for a region of the lab', async () => {
+  it('reports a split request from PD, but does not turn it into a region command', async () => {
     await start();
     first.push({ ...addressed, split_region: {} });
     await until('the word of a split', () => splitOrders || undefined);
     expect(orders).toEqual([]);
   });
 
-  it('makes no order of a keep-alive', async () => {
+  it('does not treat a keepalive as a command', async () => {
     await start();
     first.push({});
     first.push({ ...addressed, transfer_leader: { peer: two } });

@@ -23,20 +23,20 @@ const ask = (matches: Record<number, number>, silent: Record<number, number> = {
     peerDownMs: 120_000,
   });
 
-describe('the health of peers as their leader reports it', () => {
-  it('finds nothing when both followers hold at least what the log was truncated to', () => {
+describe('peer health as reported by the leader', () => {
+  it('reports nothing when both followers have reached the truncated index', () => {
     expect(ask({ 12: 5, 13: 9 })).toEqual({ pending: [], down: [] });
   });
 
-  it('calls a peer pending that a new leader has not heard of', () => {
+  it('marks a peer as pending if a new leader has not heard from it', () => {
     expect(ask({ 12: 9, 13: 0 }).pending).toEqual([voter(13, 3)]);
   });
 
-  it('does not call a dead peer pending when the leader stayed and its log was not truncated past the peer', () => {
+  it('does not mark a dead peer as pending while the leader is unchanged and has not truncated its log past the peer', () => {
     expect(ask({ 12: 9, 13: 6 }, { 13: 60_000 })).toEqual({ pending: [], down: [] });
   });
 
-  it('calls a peer down from the limit of silence on, with the seconds', () => {
+  it('marks a peer as down once its silence reaches the limit, with the duration in seconds', () => {
     expect(ask({ 12: 9, 13: 6 }, { 13: 119_999 }).down).toEqual([]);
     expect(ask({ 12: 9, 13: 6 }, { 13: 120_500 }).down).toEqual([{ peer: voter(13, 3), downSeconds: 120 }]);
   });

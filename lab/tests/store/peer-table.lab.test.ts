@@ -34,7 +34,7 @@ const answerToCandidate = (to: number): PeerMessage => ({
   commitTerm: 0,
 });
 
-describe('what a message is to a store', () => {
+describe("a store's classification of a message", () => {
   const table = () => new PeerTable([peer(10, 50)], new Map([[20, 50]]));
 
   it.each<[string, number, PeerMessage, string]>([
@@ -50,7 +50,7 @@ describe('what a message is to a store', () => {
     expect(table().admit(regionId, message).kind).toBe(kind);
   });
 
-  it('for a peer that was there a moment ago', () => {
+  it('for a peer that was just removed', () => {
     const after = table();
     after.remove(after.get(10)!);
     expect([after.get(10), after.admit(10, heartbeat(50)).kind]).toEqual([undefined, 'stale']);

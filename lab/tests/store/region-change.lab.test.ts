@@ -22,7 +22,7 @@ interface Region {
 
 const change = (kind: PeerChange['kind'], id: number, storeId: number): PeerChange => ({ kind, peer: { id, storeId } });
 
-/** What the region is after PD's wish, or why it stays as it is. */
+/** Returns the region after the requested change, or the reason that the change was refused. */
 function make({ meta, membership }: Region, changes: readonly PeerChange[], leader = 11): Region | string {
   const plan = planChange({ meta, leader, changes });
   if (!plan.ok) return plan.why;
@@ -45,8 +45,8 @@ function inOrder(region: Region, ...wishes: PeerChange[][]): string[] {
 
 const start: Region = { meta: founded, membership: founders };
 
-describe('a change of the members of a region', () => {
-  it('moves a voter with a joint configuration, six steps of the epoch in all, as PD counts them', () => {
+describe('a region membership change', () => {
+  it('moves a voter through a joint configuration, raising the epoch by six as PD expects', () => {
     expect(
       inOrder(
         start,
@@ -63,7 +63,7 @@ describe('a change of the members of a region', () => {
     ]);
   });
 
-  it('moves a voter with single steps', () => {
+  it('moves a voter in single steps', () => {
     expect(
       inOrder(start, [change('add-learner', 107, 4)], [change('add-voter', 107, 4)], [change('remove', 13, 3)]),
     ).toEqual([
@@ -99,14 +99,14 @@ describe('a change of the members of a region', () => {
     expect(make(start, changes)).toBe(why);
   });
 
-  it('does not leave a joint configuration that makes the leader a learner', () => {
+  it('does not exit a joint configuration that would demote the leader', () => {
     const joint = make(start, [change('add-learner', 11, 1), change('add-learner', 12, 2)]) as Region;
     expect(joint.meta.peers[0]).toMatchObject({ role: 'DemotingVoter' });
     expect(make(joint, [])).toBe('ignore leave joint command that demoting leader');
     expect(make(joint, [], 13)).toMatchObject({ meta: { confVer: 7 } });
   });
 
-  it("leaves roles that are Raft's own, one peer on a store, and an epoch that only rises", () => {
+  it('keeps roles consistent with Raft, one peer per store, and an epoch that only increases', () => {
     const roles: Record<string, PeerRole> = {
       voter: 'Voter',
       learner: 'Learner',

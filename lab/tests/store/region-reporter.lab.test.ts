@@ -44,8 +44,8 @@ function pass(ms: number): void {
   }
 }
 
-describe('the region heartbeats that are due', () => {
-  it('are one for each region at first, and then one per interval', () => {
+describe('region heartbeats', () => {
+  it('are sent once per region at the start, and then once per interval', () => {
     pass(1_000);
     expect(sent).toEqual([10, 20]);
     pass(11_000);
@@ -54,7 +54,7 @@ describe('the region heartbeats that are due', () => {
     expect(sent).toEqual([10, 20, 10, 20]);
   });
 
-  it('come a moment after a change, only for the region that changed, and once for changes that come together', () => {
+  it('are sent shortly after a change, only for the changed region, and once for a burst of changes', () => {
     pass(1_000);
     sent = [];
     led = [report(10, { pending: [voter(12, 2)] }), report(20)];
@@ -63,7 +63,7 @@ describe('the region heartbeats that are due', () => {
     expect(sent).toEqual([10]);
   });
 
-  it('come in the same moment for a change that PD waits for, and not again after it', () => {
+  it('are sent immediately for a change that PD is waiting for, and not repeated afterwards', () => {
     pass(1_000);
     sent = [];
     reporter.notice();
@@ -74,7 +74,7 @@ describe('the region heartbeats that are due', () => {
     expect(sent).toEqual([10]);
   });
 
-  it('do not come for a notice that brings nothing new', () => {
+  it('are not sent for a notification without changes', () => {
     pass(1_000);
     sent = [];
     reporter.notice();
@@ -82,14 +82,14 @@ describe('the region heartbeats that are due', () => {
     expect(sent).toEqual([]);
   });
 
-  it('come for every led region at once on a new stream', () => {
+  it('are sent immediately for every led region on a new stream', () => {
     pass(1_000);
     sent = [];
     reporter.resendAll();
     expect(sent).toEqual([10, 20]);
   });
 
-  it('come at once for a region that was lost and is led again', () => {
+  it('are sent immediately for a region whose leadership was lost and regained', () => {
     pass(1_000);
     led = [report(20)];
     pass(1_000);

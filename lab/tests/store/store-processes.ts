@@ -6,7 +6,7 @@ import { join } from 'node:path';
 import type { ProfileName } from '../../../src/domain/profile.js';
 import { compiledFile } from '../../../src/util/package-root.js';
 
-/** A store of a test cluster; the same addresses and data over all its lives. */
+/** A store in a test cluster. It keeps its addresses and data across restarts. */
 export interface StoreNode {
   readonly name: string;
   readonly address: string;
@@ -19,11 +19,13 @@ export interface StoreNode {
 export interface Stores {
   readonly nodes: readonly StoreNode[];
   start(node: StoreNode): void;
-  /** Sends the signal and waits for the end; resolves with the exit code, null after a fatal signal. */
+  /**
+   * Sends the signal and waits for the process to exit. Resolves with the exit code, or `null` if a signal killed it.
+   */
   end(node: StoreNode, signal: 'SIGKILL' | 'SIGTERM'): Promise<number | null>;
-  /** Closes the pipe to the store, as a dead parent would. */
+  /** Closes the store's stdin, as happens when its parent dies. */
   closeStdin(node: StoreNode): Promise<number | null>;
-  /** Kills what still runs and removes the data. */
+  /** Kills any running stores and removes the data. */
   stop(): Promise<void>;
 }
 
@@ -34,11 +36,11 @@ export interface StoreProcessesOptions {
   readonly count: number;
   readonly regions?: number;
   readonly profile?: ProfileName;
-  /** As the profile says if it is left out. */
+  /** If omitted, the profile's value is used. */
   readonly maxPeerDownMs?: number;
 }
 
-/** Stores as real processes of compiled code, not started yet. */
+/** Prepares stores that run as real processes of the compiled code. Does not start them. */
 export async function storeProcesses({
   pd,
   count,
@@ -102,7 +104,7 @@ export async function storeProcesses({
   };
 }
 
-/** Free at this moment. */
+/** Returns ports that are currently free. */
 export async function freePorts(count: number): Promise<number[]> {
   const servers = await Promise.all(
     Array.from({ length: count }, () => {

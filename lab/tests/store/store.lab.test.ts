@@ -25,7 +25,7 @@ beforeAll(async () => {
 });
 
 afterAll(async () => {
-  // What its clients met is the test's to tell.
+  // Client errors are reported by the test itself.
   await busy?.stop().catch(() => undefined);
   client.close();
   await stores.stop();
@@ -43,7 +43,7 @@ const seen = () => ({
 });
 const holds = (condition: () => boolean) => () => condition() || undefined;
 const idOf = (node: StoreNode) => [...pd.stores.values()].find(({ address }) => address === node.address)!.id;
-/** One step of an operator, addressed as PD does, to whoever leads the region. */
+/** Sends one operator step to the region's current leader, as PD does. */
 const order = (id: number, step: object) => {
   const { raw } = pd.regions.get(id)!;
   pd.push({ region_id: id, region_epoch: raw.region.region_epoch, target_peer: raw.leader, ...step });
@@ -65,7 +65,7 @@ const families = readFileSync(
   'utf8',
 ).split('\n');
 
-/** The tests of this file are one story: each finds the cluster as the one before left it. */
+/** The tests in this file run in sequence. Each continues from the state that the previous one left. */
 describe('four stores and a PD', () => {
   it('bootstrap once and report 24 regions with six leaders on each store and nothing pending', async () => {
     await until(
@@ -89,7 +89,7 @@ describe('four stores and a PD', () => {
     }
   });
 
-  it('serve clients that speak the protocol of TiKV itself, and each store has its share of them', async () => {
+  it("serve clients that use TiKV's own protocol, with each store taking a share", async () => {
     const tally = createTally(Date.now);
     const raw = createRawClient();
     const end = startLoad({ client: raw, readRoutes: routesFrom([pd.url], 1_000), tally, perSecond: 200 });
@@ -107,7 +107,7 @@ describe('four stores and a PD', () => {
     expect(Object.keys(report.stores).sort()).toEqual(stores.nodes.map(({ address }) => address).sort());
   });
 
-  it('answer on the status port as TiKV does', async () => {
+  it('respond on the status port as TiKV does', async () => {
     const [node] = stores.nodes as [StoreNode];
     const status = await get(node, '/status');
     expect([status.status, await status.text(), status.headers.get('content-length')]).toEqual([200, '', '0']);
@@ -123,7 +123,7 @@ describe('four stores and a PD', () => {
     expect((await get(node, '/region/9999')).status).toBe(404);
   });
 
-  it('show metrics under names, types and labels that TiKV has', async () => {
+  it("expose metrics with TiKV's names, types and labels", async () => {
     const response = await get(stores.nodes[0]!, '/metrics');
     expect(response.headers.get('content-type')).toBe('text/plain; version=0.0.4');
     const text = await response.text();
@@ -136,7 +136,7 @@ describe('four stores and a PD', () => {
     expect(text).toMatch(/tikv_grpc_msg_duration_seconds_count\{type="raw_put",priority="medium"\} [1-9]/);
   });
 
-  it('let the others take over when one is killed, with one pending peer for each lost leader', async () => {
+  it('fail over when one store is killed, with one pending peer for each lost leader', async () => {
     const [node] = stores.nodes as [StoreNode];
     const id = idOf(node);
     await stores.end(node, 'SIGKILL');
@@ -153,7 +153,7 @@ describe('four stores and a PD', () => {
     expect(during).toMatchObject({ ok: true });
   });
 
-  it('take a killed store back: nothing pending, then a late first heartbeat that says busy', async () => {
+  it('readmit a killed store, which clears its pending peers and then sends a late first heartbeat marked busy', async () => {
     const [node] = stores.nodes as [StoreNode];
     const before = { heartbeats: pd.heartbeats.length, start: pd.stores.get(idOf(node))!.startTimestamp };
     const startedAt = performance.now();
@@ -176,7 +176,7 @@ describe('four stores and a PD', () => {
     await until('a heartbeat that is not busy', holds(calm), { deadlineMs: 15_000, seen });
   });
 
-  it('move a voter to a store that had none, step by step as PD asks, and let it lead', async () => {
+  it('move a voter to a new store in the steps that PD requests, and make it the leader', async () => {
     const { id, raw, leaderStore } = seedRegions().find(({ startKey }) => startKey === regionKey(1))!;
     const { peers } = raw.region;
     const goes = peers.find(({ store_id }) => Number(store_id) !== leaderStore)!;
@@ -222,7 +222,7 @@ describe('four stores and a PD', () => {
     }
   });
 
-  it('show all clients one register for each key, while leaders are moved and a store is frozen, thaws, and another dies', async () => {
+  it('keep every key linearizable while leaders move, one store freezes and resumes, and another dies', async () => {
     const indexes = [0, 6, 12, 18];
     const keys = indexes.map((index) => regionKey(index, '-shared'));
     const shared = () =>
@@ -263,7 +263,7 @@ describe('four stores and a PD', () => {
         pd.push(order);
         return false;
       };
-      // Repeated like PD's own orders, which come with every heartbeat until they are done.
+      // Repeat the command, as PD does on every heartbeat until it has taken effect.
       await until(`region ${id} is led by store ${target.store_id}`, holds(isLed), {
         everyMs: 200,
         deadlineMs: 15_000,
@@ -289,8 +289,8 @@ describe('four stores and a PD', () => {
     expect(checkHistory(clients.operations)).toMatchObject({ broken: [], keys: 4 });
   }, 60_000);
 
-  it('end on SIGTERM when PD has moved the leaders away, and at once when the pipe to the parent closes', async () => {
-    // Nobody balances here: a store that was just killed leads nothing.
+  it('exit on SIGTERM once PD has moved their leaders, and immediately when the pipe to the parent closes', async () => {
+    // The mock PD does no balancing, so a recently killed store has no leaders.
     const leadersOf = (node: StoreNode) => seedRegions().filter(({ leaderStore }) => leaderStore === idOf(node));
     const byLeaders = () => stores.nodes.toSorted((a, b) => leadersOf(b).length - leadersOf(a).length);
     const [first, second] = byLeaders() as [StoreNode, StoreNode];

@@ -22,24 +22,27 @@ interface Running {
 
 export interface InProcessOptions {
   readonly storeIds: readonly number[];
-  /** The first three of them hold the regions. */
+  /** Number of regions. They are placed on the first three stores. */
   readonly regions: number;
   readonly tickMs: number;
   readonly random?: () => number;
 }
 
-/** Stores in one process: real regions and Raft members, disks that can lose their cache, a network that can be cut. */
+/**
+ * Runs stores in one process, with real regions and Raft members, disks that can lose their cache, and a network that
+ * can be partitioned.
+ */
 export class StoresInProcess {
   readonly layout: readonly SeedRegion[];
-  /** Messages from or to these stores are lost. */
+  /** Messages from or to these stores are dropped. */
   readonly cutOff = new Set<number>();
-  /** Epochs that leaders reported for PD at once, `region:conf_ver`. */
+  /** Epochs that leaders reported to PD immediately, as `region:conf_ver`. */
   readonly urged: string[] = [];
-  /** What a store must not go on after. */
+  /** Fatal errors, after which a store must not continue. */
   readonly fatal: Error[] = [];
-  /** How often a peer asked whether it still belongs. */
+  /** Number of times that a peer asked whether it is still a member. */
   questions = 0;
-  /** What PD is asked; null answers nothing. */
+  /** Mock for PD's region lookup. If `null`, PD returns nothing. */
   pd: ((regionId: number, storeId: number) => RegionMeta | null) | null = null;
   readonly #running = new Map<number, Running>();
   readonly #disks = new Map<number, CachedDisk>();
@@ -69,7 +72,7 @@ export class StoresInProcess {
     return stores;
   }
 
-  /** Starts the store from what its disk holds. */
+  /** Starts the store from the contents of its disk. */
   boot(storeId: number): void {
     const log: string[] = [];
     const { places, gone } = peersOnDisk(this.#disks.get(storeId)!.read());
@@ -95,7 +98,7 @@ export class StoresInProcess {
     this.#running.set(storeId, { raft, log });
   }
 
-  /** As `kill -9` and a power cut in one: the process is gone, and its disk's cache too. */
+  /** Combines `kill -9` and a power cut: the process and its disk cache are both lost. */
   crash(storeId: number): void {
     this.#running.get(storeId)?.raft.stop();
     this.#running.delete(storeId);
@@ -107,7 +110,7 @@ export class StoresInProcess {
     this.#running.clear();
   }
 
-  /** Hands a message on, unless the way is cut; tests send late ones by hand. */
+  /** Delivers a message unless either store is partitioned. Tests call this directly to send late messages. */
   deliver({ from, to, letter }: Envelope): void {
     if (this.cutOff.has(from) || this.cutOff.has(to) || !this.#running.has(to)) {
       this.#running.get(from)?.raft.unreachable(to);
@@ -132,17 +135,17 @@ export class StoresInProcess {
     return this.#running.get(storeId)?.raft.region(regionId);
   }
 
-  /** Running stores. */
+  /** IDs of the running stores. */
   get running(): number[] {
     return [...this.#running.keys()];
   }
 
-  /** What the disk of a store knows of a region. */
+  /** Returns the state of a region on a store's disk. */
   onDisk(storeId: number, regionId: number): StoredGroup | undefined {
     return this.#disks.get(storeId)!.read().get(String(regionId));
   }
 
-  /** The peer that speaks for the region; waits for it. */
+  /** Waits for the region to have a serving leader, and returns it. */
   leader(regionId: number): Promise<RegionPeer> {
     const serving = () =>
       [...this.#running.keys()].map((id) => this.peer(id, regionId)).find((peer) => peer?.isServing);
@@ -158,7 +161,7 @@ export class StoresInProcess {
     return this.#lastId;
   }
 
-  /** One step, as PD sends it to the leader. */
+  /** Sends one membership change step to the leader, as PD does. */
   async change(regionId: number, changes: readonly PeerChange[]): Promise<void> {
     const leader = await this.leader(regionId);
     const { confVer, version } = leader.meta;
@@ -178,12 +181,15 @@ export class StoresInProcess {
     this.raft(storeId).obey({ ...meta, regionId, leader: peerId, kind: 'transfer leader', targets });
   }
 
-  /** `store:role` of the region's peers, as its leader has them. */
+  /** Returns the region's peers as `store:role`, according to its leader. */
   async members(regionId: number): Promise<string[]> {
     return rolesOf(await this.leader(regionId));
   }
 
-  /** Waits until the leader shows exactly these members. A new leader is told the last step again, as by PD: a pause of this process is an election. */
+  /**
+   * Waits until the leader shows exactly these members. Like PD, resends the last step to a new leader, because a pause
+   * of this process triggers an election.
+   */
   async settled(regionId: number, members: readonly string[]): Promise<void> {
     const look = async () => {
       const leader = await this.leader(regionId);
@@ -198,7 +204,7 @@ export class StoresInProcess {
     });
   }
 
-  /** Writes through the leader until it is acknowledged. */
+  /** Writes through the leader, retrying until the write is acknowledged. */
   async put(regionId: number, suffix: string, value: string): Promise<void> {
     const key = this.key(regionId, suffix);
     await until(
@@ -211,7 +217,7 @@ export class StoresInProcess {
     );
   }
 
-  /** Reads through the leader until it answers. */
+  /** Reads through the leader, retrying until the read succeeds. */
   get(regionId: number, suffix: string): Promise<{ readonly value: string | null }> {
     const key = this.key(regionId, suffix);
     return until(
@@ -232,7 +238,7 @@ export class StoresInProcess {
     );
   }
 
-  /** For the message of a wait that failed. */
+  /** Describes the region on every store, for the error message of a failed wait. */
   show(regionId: number): object {
     return [...this.#disks.keys()].map((id) => {
       const peer = this.peer(id, regionId);

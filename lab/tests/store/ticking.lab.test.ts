@@ -11,7 +11,7 @@ afterEach(() => {
   jest.useRealTimers();
 });
 
-it.each([0.005, 0.25, 0.99])('ticks from a moment of its own on, and then once a tick (%f)', (share) => {
+it.each([0.005, 0.25, 0.99])('starts ticking at a random offset, and then ticks once per interval (%f)', (share) => {
   let ticks = 0;
   const onTick = () => {
     ticks += 1;

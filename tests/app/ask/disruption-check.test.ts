@@ -47,7 +47,7 @@ describe('the quorum check for a question', () => {
     ['restart tikv-1 and 2', 'unknown', []],
     ['restart pd-1 and the leader', 'unknown', []],
     ['restart the cluster', 'unknown', []],
-  ])('on a healthy cluster, "%s" is %s', (text, verdict, nodes) => {
+  ])('on a healthy cluster rates "%s" as %s', (text, verdict, nodes) => {
     expect(check(text, ON_HOSTS, healthy())).toMatchObject({ verdict, nodes });
   });
 

@@ -13,7 +13,7 @@ afterAll(() => {
   for (const one of made) rmSync(one, { recursive: true, force: true });
 });
 
-it('leaves nothing behind, and removes what a killed one left', async () => {
+it('removes its own temporary files, and those left by a killed inquiry', async () => {
   const configFile = join(folder, 'medic.yaml');
   const redis = '{ name: prod, type: redis, environment: practice, redis: { endpoints: [redis://127.0.0.1:1] } }';
   writeFileSync(configFile, `version: 1\nsubjects: [${redis}]\n`);

@@ -18,7 +18,7 @@ import { AT, fact, healthy, justKilled, secondsAgo } from '../../subjects/tikv/p
 import { answerTo } from '../../subjects/tikv/recorded-ticket.js';
 import { firstAttempt } from '../../support/first-attempt.js';
 
-/** A cluster that stays as it is; the rules are the real ones unless somebody else thinks. */
+/** Builds an inquiry into a fixed cluster state. Uses the real rules unless `think` is given. */
 function inquiryInto(state: TikvState, think?: Inquiry['think'], isFrozen = false): Inquiry {
   const store = createOverlayStore({});
   const hashes = new Map<string, string>();
@@ -63,7 +63,7 @@ async function told(text: string, state: TikvState, think?: Inquiry['think']) {
 }
 
 describe('a question', () => {
-  it('about a member that is broken is answered with the cause, the queries behind it, and what a ticket would do', async () => {
+  it('about a failing member is answered with the cause, the supporting queries and the repair that a ticket would propose', async () => {
     const answer = await told('What happened to TiKV-2?', justKilled());
     expect(answer.answer).toEqual([
       expect.stringMatching(/^process-dead\/tikv-2 \(0\.95\): the host shows tikv-2 exited 137/),
@@ -75,7 +75,7 @@ describe('a question', () => {
     expect(answer.broken).toContainEqual(expect.stringContaining('tikv-2 does not answer'));
   });
 
-  it('about one that no check finds broken is looked into all the same', async () => {
+  it('about a member that passes every check is still investigated', async () => {
     const answer = await told('why is tikv-2 slow?', healthy());
     expect(answer.answer).toEqual(['nothing is wrong that Medic can see with tikv-2']);
     expect(answer.broken).toEqual(['nothing that Medic checks of tikv-2']);
@@ -97,7 +97,7 @@ describe('a question', () => {
     );
   });
 
-  it('about the whole service says what is broken of it', async () => {
+  it('about the whole service reports which checks are failing', async () => {
     expect(await told('is everything all right?', healthy())).toEqual({
       answer: ['nothing is wrong that Medic can see'],
       state: ['4 of 4 stores Up, PD ok'],
@@ -105,7 +105,7 @@ describe('a question', () => {
     });
   });
 
-  it('is answered in the words of a model that was asked', async () => {
+  it("is answered with the model's text when a model is used", async () => {
     const thought = { reasoner: 'claude', hypotheses: [], usage: { usd: 0.01 } } as unknown as ReasonerResult;
     const asked: string[] = [];
     const think: Inquiry['think'] = async ({ hints }) => {
@@ -143,16 +143,16 @@ describe('a question about restarting a node while another store is dead', () =>
   });
 });
 
-it('says so when the rules did not understand a question', async () => {
+it('reports when the rules did not understand a question', async () => {
   const answer = await told('Which store has the most leaders?', justKilled());
   expect(answer.answer?.[0]).toContain('did not understand');
 });
 
-it('names faults of other nodes in the answer about a healthy one', async () => {
+it('mentions faults on other nodes when asked about a healthy one', async () => {
   expect((await told('is tikv-1 ok?', justKilled())).elsewhere).toContainEqual(expect.stringContaining('tikv-2'));
 });
 
-it('members are known in any case of letters, and what is asked about them by its words', () => {
+it('matches member names case-insensitively, and infers the suspected check from the wording', () => {
   const named = (text: string) => findNamedTarget(text, TIKV, healthy());
   expect(['Is TIKV-1 ok?', 'restart of pd-0.', 'and tikv-11?', ''].map(named)).toEqual(['tikv-1', 'pd-0', null, null]);
   const trouble = (text: string, target = 'tikv-2') =>
@@ -169,7 +169,7 @@ it('members are known in any case of letters, and what is asked about them by it
 it.each([
   [TIKV, ['store-reachable', 'store-has-space', 'pd-members']],
   [REDIS, REDIS.doubts?.({} as RedisState, 'r-1').map(({ invariant }) => invariant) ?? []],
-])('each doubt is a check that a rule looks into', ({ invariants, rules }, names) => {
+])('maps each suspected problem to a health check that a rule investigates', ({ invariants, rules }, names) => {
   const about = { fingerprint: 'f', target: 'm-1', severity: 'high', message: '', since: '' } as const;
   const followed = names.filter((invariant) =>
     rules.some(({ matches }) => matches([{ invariant, ...about }]) === 'm-1'),

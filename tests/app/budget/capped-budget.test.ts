@@ -18,8 +18,8 @@ function capped(micros: number) {
   return { below, reasons, budget: capBudget(below.port, { micros, onRefused: (reason) => reasons.push(reason) }) };
 }
 
-describe('a budget with a ceiling of its own', () => {
-  it('refuses what goes beyond it at its worst case, and does not ask the budget below', async () => {
+describe('a budget with its own limit', () => {
+  it('refuses a call whose worst case exceeds the limit, without consulting the underlying budget', async () => {
     const { below, reasons, budget } = capped(100);
     expect(await budget.reserve(asked('a', 60))).toEqual({ granted: true });
     expect(await budget.reserve(asked('b', 60))).toMatchObject({ granted: false });

@@ -17,7 +17,7 @@ const run = async (agent: string, ...input: string[]) => {
 };
 
 describe('medic agent', () => {
-  it('examines files at once where no Medic runs, and says that it is not kept', async () => {
+  it('examines files immediately when Medic is not running, and says that the result is not stored', async () => {
     const { code, out, err } = await run('ci-health', given('ci-health', 'surefire-broken'));
     expect(code).toBe(3);
     expect(out).toMatch(
@@ -26,14 +26,14 @@ describe('medic agent', () => {
     expect(err).toMatch(/^not kept, as no Medic runs on .*: with `.*up --home .*` it becomes a ticket/);
   });
 
-  it('ends with 0 when there is nothing to do', async () => {
+  it('exits with 0 when there is nothing to do', async () => {
     expect(await run('ci-health', given('ci-health', 'healthy'))).toMatchObject({ code: 0 });
   });
 
   it.each([
     ['foo', 'there is no agent foo; there are ci-health, cost-monitoring, '],
     ['on-call-triage', 'on-call-triage examines services, in tickets'],
-  ])('refuses %s with what there is instead', async (agent, words) => {
+  ])('refuses %s and gives the alternatives', async (agent, words) => {
     await expect(run(agent, given('ci-health', 'healthy'))).rejects.toMatchObject({
       code: 'MEDIC_USAGE',
       message: expect.stringContaining(words),
@@ -47,7 +47,7 @@ describe('medic agent', () => {
     });
   });
 
-  it('lists all five with what is routed to them', async () => {
+  it('lists all five agents with their routes', async () => {
     const { screen, out } = paper();
     expect(await listAgents({}, screen)).toBe(0);
     const names = out().map((line) => line.split('\t')[0]);
@@ -62,7 +62,7 @@ describe('medic agent', () => {
 });
 
 describe('medic route --explain', () => {
-  it('tells where files would go, and ends with 3 where a person has to decide', async () => {
+  it('shows where files would be routed, and exits with 3 if a person has to decide', async () => {
     const { screen, out } = paper();
     const files = [
       given('webhooks', 'github-run-failed.json'),
@@ -74,7 +74,7 @@ describe('medic route --explain', () => {
     expect(out().map((line) => line.split('\t').slice(0, 3))).toEqual([
       ['github-run-failed.json', 'github workflow_run', 'ci-health'],
       ['github-run-passed.json', '-', 'nobody'],
-      // Two of its three alerts have one name.
+      // Two of its three alerts have the same name.
       ['alertmanager.json', 'alertmanager TiKV_server_is_down', 'on-call-triage'],
       ['alertmanager.json', 'alertmanager CloudCostsRose', 'on-call-triage'],
       ['notes.txt', 'file unknown', 'a person'],

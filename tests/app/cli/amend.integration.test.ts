@@ -3,7 +3,7 @@ import { editPlan } from '../../../app/cli/amend.js';
 import { editText } from '../../../app/cli/editor.js';
 import { PROPOSAL } from '../../support/killed-store.js';
 
-/** An editor in which a person makes one change after the other. */
+/** A mock editor that applies the next change each time it is opened. */
 function editor(...changes: ((text: string) => string)[]) {
   const offered: string[] = [];
   return {
@@ -16,13 +16,13 @@ function editor(...changes: ((text: string) => string)[]) {
 }
 
 describe('the plan in the editor', () => {
-  it('is the present one, and sends nothing when it is left as it is', async () => {
+  it('is the current plan, and nothing is sent if it is unchanged', async () => {
     const { edit, offered } = editor();
     expect(await editPlan(PROPOSAL, edit)).toBeNull();
     expect(offered[0]).toContain('action: start-store');
   });
 
-  it('is taken as it was changed', async () => {
+  it("is returned with the user's changes", async () => {
     const { edit } = editor((text) => text.replace('start-store', 'resume-process'));
     expect(await editPlan(PROPOSAL, edit)).toEqual({
       title: 'start the store tikv-0',
@@ -30,7 +30,7 @@ describe('the plan in the editor', () => {
     });
   });
 
-  it('is offered again with its mistake, and nothing of it is lost', async () => {
+  it('is reopened with the error shown and the edits preserved', async () => {
     const { edit, offered } = editor(
       (text) => text.replace('- action:', '- acton:'),
       (text) => text.replace('- acton:', '- action:'),
@@ -39,19 +39,19 @@ describe('the plan in the editor', () => {
     expect(offered[1]).toMatch(/^#! .*`acton` is not a setting of a step/m);
   });
 
-  it('is given up with its mistake when it is left with it', async () => {
+  it('is rejected with its error if the user leaves the error unfixed', async () => {
     const { edit } = editor((text) => text.replace('- action:', '- acton:'));
     await expect(editPlan(PROPOSAL, edit)).rejects.toMatchObject({ code: 'MEDIC_CONFIG_UNKNOWN_KEY' });
   });
 });
 
 describe('the editor', () => {
-  it('is the one of EDITOR with its options, and what it saved is read', async () => {
+  it('is taken from EDITOR with its options, and the saved text is read back', async () => {
     const env = { EDITOR: "sed -i -e 's/one/two/'" };
     expect(await editText({ name: 'plan.yaml', text: 'one\n', env })).toBe('two\n');
   });
 
-  it('that fails sends nothing', async () => {
+  it('sends nothing if it fails', async () => {
     await expect(editText({ name: 'plan.yaml', text: '', env: { EDITOR: 'false' } })).rejects.toMatchObject({
       code: 'MEDIC_EDITOR_FAILED',
       message: 'false: exit 1',

@@ -41,7 +41,7 @@ async function create(file?: string): Promise<{ name: string; key: string }> {
 }
 
 describe('medic identity', () => {
-  it('prints the line for medic.yaml, and the same again', async () => {
+  it('prints the line for medic.yaml, and shows the same line later', async () => {
     const made = await create();
     expect(made).toEqual({ name: 'ana', key: expect.stringMatching(/^ed25519:/), roles: ['approver'] });
     const { screen, out, err } = paper();
@@ -50,13 +50,13 @@ describe('medic identity', () => {
     expect(err()[0]).toBe(`The private key is in ${process.env.XDG_CONFIG_HOME}/medic/identity.json, for you alone.`);
   });
 
-  it('refuses a name that medic.yaml would refuse, and says that there is none to show', async () => {
+  it('rejects a name that medic.yaml would reject, and reports that there is no identity to show', async () => {
     const { screen } = paper();
     await expect(newIdentity({ name: 'Ana B' }, screen)).rejects.toMatchObject({ code: 'MEDIC_USAGE' });
     await expect(showIdentity({}, screen)).rejects.toMatchObject({ code: 'MEDIC_IDENTITY_UNREADABLE' });
   });
 
-  it('warns of a key in a repository', async () => {
+  it('warns about a key inside a repository', async () => {
     const folder = temporaryFolder();
     mkdirSync(join(folder, '.git'));
     const { screen, err } = paper();
@@ -66,7 +66,7 @@ describe('medic identity', () => {
 });
 
 describe('an answer from the command line', () => {
-  it('is signed by the identity, bound to proposal, basis and run, and holds as long as the proposal waits', async () => {
+  it('is signed by the identity, bound to the proposal, approval facts and run, and valid while the proposal is pending', async () => {
     const { key } = await create();
     const said = await answer();
     expect(said).toMatchObject({
@@ -76,7 +76,7 @@ describe('an answer from the command line', () => {
     expect(isSignedBy({ run: 'run-1', answer: said, key })).toBe(true);
   });
 
-  it('holds for 15 minutes at least, for as long as is said, and never for a day', async () => {
+  it('is valid for at least 15 minutes or for the requested time, and always for less than a day', async () => {
     const until = async (options: AnswerOptions, expiresAt: string) =>
       (await answer(options, { ...PENDING, expiresAt })).expiresAt;
     expect(await until({}, '2026-01-02T03:01:00.000Z')).toBe('2026-01-02T03:15:00.000Z');
@@ -84,14 +84,14 @@ describe('an answer from the command line', () => {
     expect(await until({ for: 60_000 }, '2026-01-02T03:29:00.000Z')).toBe('2026-01-02T03:01:00.000Z');
   });
 
-  it('is unsigned without an identity, or when that is asked for', async () => {
+  it('is unsigned without an identity, or on request', async () => {
     expect(await answer({ by: 'ben' })).toMatchObject({ by: 'ben' });
     await create();
     const said = await answer({ by: 'ben', unsigned: true });
     expect([said.by, said.signature]).toEqual(['ben', undefined]);
   });
 
-  it('is refused in the name of another, and with an identity that is not there', async () => {
+  it("is refused under another person's name, and with a missing identity file", async () => {
     const file = join(temporaryFolder(), 'key.json');
     await expect(answer({ identity: file })).rejects.toMatchObject({ code: 'MEDIC_IDENTITY_UNREADABLE' });
     await create(file);

@@ -22,7 +22,7 @@ beforeAll(async () => {
 
 const { policyFile, systemPromptFile } = contentFiles();
 
-/** The ticket under another number, with the history that calls itself so. */
+/** Returns the ticket under another number, with its history rewritten to match. */
 function numbered(number: number) {
   const id = ticketId('tikv', number);
   const kill = archivedKill({ history: renamed(number) });
@@ -64,7 +64,7 @@ const strict = async (home: string): Promise<string> => {
 };
 
 describe('medic backtest --policy', () => {
-  it('lists the rulings that would have been others, over the archive and over files', () =>
+  it('lists the policy decisions that would change, across the archive and the given files', () =>
     withArchive({ numbers: [1] }, async (home) => {
       const file = join(home, 'other.medic.gz');
       await writeFile(file, await packBundle({ archived: numbered(7), bodies: record.bodies, content: {} }));
@@ -78,14 +78,14 @@ describe('medic backtest --policy', () => {
       expect(err).toEqual(['2 decisions of 2 tickets: 2 would change, 0 cannot be told, 0 stay; 0.0000 $']);
     }));
 
-  it('ends with 0 where every ruling stays, and counts the rate over all archived tickets', () =>
+  it('exits with 0 when no decision changes, and counts the rate limit across all archived tickets', () =>
     withArchive({ numbers: [1, 2] }, async (home) => {
       const { code, rows, err } = await tested(home, { policy: policyFile });
       expect({ code, rows }).toEqual({ code: 0, rows: [] });
       expect(err[0]).toContain('2 decisions of 2 tickets: 0 would change');
     }));
 
-  it('cannot tell what the archive has no facts of, and says which', () =>
+  it('reports an unknown result when tickets are missing from the archive, and names them', () =>
     withArchive({ numbers: [3] }, async (home) => {
       const { code, rows } = await tested(home, { policy: policyFile });
       expect(code).toBe(0);
@@ -98,13 +98,13 @@ describe('medic backtest --policy', () => {
       ]);
     }));
 
-  it('cannot tell without the picture', () =>
+  it('reports an unknown result without the cluster state', () =>
     withArchive({ numbers: [1], hasBodies: false }, async (home) => {
       const { rows } = await tested(home, { policy: await strict(home) });
       expect(rows[0]?.slice(4)).toEqual(['cannot tell', 'the cluster state that was decided on is not in the archive']);
     }));
 
-  it('needs one of policy and prompt, and a file that is there', () =>
+  it('requires either a policy or a prompt, and files that exist', () =>
     withArchive({ numbers: [] }, async (home) => {
       await expect(tested(home, {})).rejects.toMatchObject({ code: 'MEDIC_USAGE' });
       const missing = tested(home, { policy: policyFile }, [join(home, 'none.gz')]);
@@ -113,7 +113,7 @@ describe('medic backtest --policy', () => {
 });
 
 describe('medic backtest --prompt', () => {
-  it('says of what rules thought that no prompt had a part in it, and costs nothing', () =>
+  it('reports that no prompt was involved in turns decided by the rules, and costs nothing', () =>
     withArchive({ numbers: [1] }, async (home) => {
       const prompt = join(home, 'system.md');
       await writeFile(prompt, `${await readFile(systemPromptFile, 'utf8')}\nBe brief.\n`);

@@ -31,7 +31,7 @@ function ledgerOf(): Ledger {
 }
 
 describe('medic budget on a terminal', () => {
-  it('says what is spent, what is left, how the forecast comes about, and which ceiling refuses', () => {
+  it('shows the amounts spent and remaining, how the forecast is calculated, and which ceiling is blocking calls', () => {
     const { screen, out, err } = paper({ columns: 120 });
     printBudget(buildBudgetView(ledgerOf(), CEILINGS, NOW), screen);
     expect(err()).toEqual([
@@ -49,7 +49,7 @@ describe('medic budget on a terminal', () => {
     ]);
   });
 
-  it('says that nothing was ever spent', () => {
+  it('reports that nothing has been spent', () => {
     const { screen, out, err } = paper({ columns: 120 });
     printBudget(buildBudgetView(null, CEILINGS, NOW), screen);
     expect(err()).toEqual(['no paid call was ever asked for; 10.00 USD may be spent in 2026-11']);
@@ -63,7 +63,7 @@ describe('medic budget on a terminal', () => {
 describe('medic budget on a running instance', () => {
   const temporal = withTemporal();
 
-  /** An instance that is nothing but its Temporal. */
+  /** Runs `work` with an instance that has only its Temporal server. */
   async function withInstance(work: (home: string) => Promise<void>) {
     const instance = openInstance({ home: temporaryFolder() });
     const { address } = temporal;
@@ -82,7 +82,7 @@ describe('medic budget on a running instance', () => {
     return { code, out: out(), err: err() };
   };
 
-  it('shows a budget in which nothing was spent, then what was, and as JSON; without a worker it ends with 4', async () => {
+  it('shows an unused budget, then the spending as a table and as JSON, and exits with 4 without a worker', async () => {
     const { ceilings } = await loadBudget(join(packageRoot(), 'policies', 'budget.yaml'));
     const month = new Date().toISOString().slice(0, 7);
     await withInstance(async (home) => {
@@ -110,7 +110,7 @@ describe('medic budget on a running instance', () => {
     });
   }, 60_000);
 
-  it('ends with 4 where nothing runs', async () => {
+  it('exits with 4 when no instance is running', async () => {
     const home = temporaryFolder();
     expect(await medic('budget', '--home', home)).toEqual({
       ...{ code: 4, out: [] },

@@ -7,7 +7,7 @@ import { MedicError } from '../../../src/domain/errors.js';
 import { CARD, cardWith } from './cards.js';
 import { paper } from './paper.js';
 
-/** A person who types the next line at each prompt, and Ctrl-D when there is none left. */
+/** Simulates a user who types the next line at each prompt, and Ctrl-D when no lines are left. */
 function person(lines: readonly string[]) {
   const left = [...lines];
   const input = new PassThrough();
@@ -25,7 +25,7 @@ function person(lines: readonly string[]) {
 interface Sitting {
   readonly lines: readonly string[];
   readonly view?: CardView;
-  /** What goes wrong with the first answer. */
+  /** Error that the first answer fails with. */
   readonly failure?: MedicError;
   readonly next?: CardView;
 }
@@ -57,7 +57,7 @@ async function sit({ lines, view = CARD, failure, next = CARD }: Sitting) {
   return { code, said, prompts, out: out(), err: err() };
 }
 
-describe('the keys of the decision card', () => {
+describe("the decision card's keys", () => {
   it.each([
     [
       ['a', 'looks right'],
@@ -79,11 +79,11 @@ describe('the keys of the decision card', () => {
       ['t', 'mine'],
       ['take', 'mine'],
     ],
-  ])('%j sends what it says, on the basis that was seen', async (lines, expected) => {
+  ])('send the matching answer for %j, bound to the approval facts that were shown', async (lines, expected) => {
     expect(await sit({ lines })).toMatchObject({ code: 0, said: [expected] });
   });
 
-  it.each([[['q']], [[]], [['x', 'q']]])('%j leaves it for later, with the code of a pending answer', async (lines) => {
+  it.each([[['q']], [[]], [['x', 'q']]])('defer the decision for %j, with the pending exit code', async (lines) => {
     const { code, said, err } = await sit({ lines });
     expect({ code, said }).toEqual({ code: 8, said: [] });
     expect(err.at(-1)).toBe('tikv/7 still waits for an answer; nothing runs');
@@ -95,7 +95,7 @@ describe('the keys of the decision card', () => {
     expect(err[0]).toBe('nothing was typed, so nothing is done');
   });
 
-  it('show a piece of evidence by its number, and which there are for any other', async () => {
+  it('show evidence by number, and list the available evidence for an unknown number', async () => {
     const { out, err } = await sit({ lines: ['e 2', 'e 9', 'q'] });
     expect(out.slice(-3)).toEqual([
       'e2 at 2026-01-02T03:04:05.000Z, 10 bytes, sha256 abababababab',
@@ -105,7 +105,7 @@ describe('the keys of the decision card', () => {
     expect(err[0]).toBe('there is no evidence e9; there is e2 e3');
   });
 
-  it('approve what cannot be taken back only with the whole sentence', async () => {
+  it('approve an irreversible step only with the full confirmation phrase', async () => {
     const { proposal } = CARD.status.pending;
     const steps = proposal.steps.map((step) => ({
       ...step,
@@ -122,7 +122,7 @@ describe('the keys of the decision card', () => {
     expect(whole).toMatchObject({ code: 0, said: [['approve', 'it is empty', 'cafe']] });
   });
 
-  it('show the plan again, with what changed, when it is no longer the one that was seen', async () => {
+  it('show the plan again, with the changes, when it changed after it was displayed', async () => {
     const failure = new MedicError('MEDIC_DECIDE_STALE', 'tikv/7 has changed');
     const next = cardWith({ basisHash: 'beef', changes: ['process: exited -> running'] });
     const { code, said, out, err } = await sit({ lines: ['a', 'go', 'a', 'still'], failure, next });
@@ -131,14 +131,14 @@ describe('the keys of the decision card', () => {
     expect(out.join('\n')).toContain('- process: exited -> running');
   });
 
-  it('show the plan as it was when the kernel refuses an amendment', async () => {
+  it('return to the original plan when policy refuses an amendment', async () => {
     const failure = new MedicError('MEDIC_POLICY_QUORUM', '#2 forbidden; #1 waits again');
     const { said, err } = await sit({ lines: ['m', 'stop it', 'd', 'no then'], failure });
     expect(said).toEqual([['deny', 'no then', 'cafe']]);
     expect(err).toEqual(['MEDIC_POLICY_QUORUM  #2 forbidden; #1 waits again']);
   });
 
-  it('end with any other failure as that failure', async () => {
+  it('propagate any other failure', async () => {
     const failure = new MedicError('MEDIC_WORKER_SILENT', 'no worker answered in time');
     await expect(sit({ lines: ['a', 'go'], failure })).rejects.toBe(failure);
   });

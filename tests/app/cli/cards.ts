@@ -3,7 +3,7 @@ import { archivedStatus } from '../../../app/client/archived-status.js';
 import { evidenceId } from '../../../src/domain/ids.js';
 import { archivedKill, BOARDS, KILLED_STORE, PROPOSAL, STORY } from '../../support/killed-store.js';
 
-/** The card of the killed store while its plan waits; a person sees it for the first time. */
+/** The decision card for the killed store while its plan awaits approval, as the approver first sees it. */
 export const CARD: CardView = {
   status: {
     ...archivedStatus(archivedKill()),
@@ -43,7 +43,7 @@ export const CARD: CardView = {
   now: Date.parse(KILLED_STORE.filedAt) + 130_000,
 };
 
-/** The same with another plan or other facts. */
+/** Returns the same card with a different plan or different facts. */
 export const cardWith = (part: Partial<CardView['status']['pending']>): CardView => ({
   ...CARD,
   status: { ...CARD.status, pending: { ...CARD.status.pending, ...part } },

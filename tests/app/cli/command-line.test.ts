@@ -37,11 +37,14 @@ describe('the command line', () => {
       "option '--ui-port <port>' argument ' ' is invalid. Need a whole number from 1 to 65535.",
       './medic up --help',
     ],
-  ])('%j is refused with 2 and one line: what is wrong and where to look', async (argv, words, help) => {
-    expect(await run(...argv)).toEqual({ code: 2, out: [], err: [`MEDIC_USAGE  ${words} See \`${help}\`.`] });
-  });
+  ])(
+    'rejects %j with exit code 2 and one line that gives the problem and where to find help',
+    async (argv, words, help) => {
+      expect(await run(...argv)).toEqual({ code: 2, out: [], err: [`MEDIC_USAGE  ${words} See \`${help}\`.`] });
+    },
+  );
 
-  it('wraps an error on a terminal, and begins a line with what to do next', async () => {
+  it('wraps an error on a terminal, and puts the next step on its own line', async () => {
     const { err } = await runOn(paper({ columns: 60 }), ['chaos', 'inject', 'node_kil']);
     expect(err).toEqual([
       'MEDIC_CHAOS_UNKNOWN_FAULT  there is no fault node_kil. Did',
@@ -53,12 +56,12 @@ describe('the command line', () => {
   it.each([
     [['chaos', 'inject', 'node_kil'], 'List them with `./medic chaos list --home /x`.'],
     [['chaos', 'inject'], 'See `./medic chaos inject --help`.'],
-  ])('%j tells the next command as it has to be typed for its home', async (argv, next) => {
+  ])('suggests the next command for %j exactly as it must be typed for that home directory', async (argv, next) => {
     const { err } = await run(...argv, '--home', '/x');
     expect(err).toEqual([expect.stringContaining(next)]);
   });
 
-  it('quotes what it tells to type, and names the medic.yaml that was asked for', async () => {
+  it('quotes suggested commands, and includes the medic.yaml that was specified', async () => {
     const { err } = await run('chaos', 'inject', 'node_kil', '--home', "/my files/it's");
     expect(err[0]).toContain("`./medic chaos list --home '/my files/it'\\''s'`");
     expect(formatCliCommand('doctor', { home: '.medic', config: 'a b.yaml' })).toBe(
@@ -66,19 +69,19 @@ describe('the command line', () => {
     );
   });
 
-  it('takes an empty variable for none', () => {
+  it('treats an empty variable as unset', () => {
     const env = { MEDIC_HOME: '', TEMPORAL_ADDRESS: ' ', MEDIC_CONFIG: 'x', TZ: '' };
     unsetEmptyVariables(env);
     expect(env).toEqual({ MEDIC_CONFIG: 'x', TZ: '' });
   });
 
-  it.each([[[]], [['--help']], [['help']]])('%j is help on stdout, and no failure', async (argv) => {
+  it.each([[[]], [['--help']], [['help']]])('prints help on stdout and succeeds for %j', async (argv) => {
     const { code, out, err } = await run(...argv);
     expect([code, err]).toEqual([0, []]);
     expect(out[0]).toBe('Usage: medic [options] [command]');
   });
 
-  it('names every verb in its help, and every verb of a verb', async () => {
+  it('lists every command and subcommand in its help', async () => {
     const { out } = await run();
     const page = out.join('\n');
     const program = createProgram({ screen: paper().screen, done: () => {} });
@@ -90,7 +93,7 @@ describe('the command line', () => {
     }
   });
 
-  it.each([[['lab']], [['help', 'lab']], [['lab', '--help']]])('%j is the help of that verb', async (argv) => {
+  it.each([[['lab']], [['help', 'lab']], [['lab', '--help']]])("prints the command's own help for %j", async (argv) => {
     const { code, out } = await run(...argv);
     expect([code, out[0]]).toEqual([0, 'Usage: medic lab [options] [command]']);
   });

@@ -11,44 +11,44 @@ import { verbs } from './verbs.js';
 const typed = verbs(['completion-script', 'complete']);
 const HISTORY = join(packageRoot(), 'tests', 'histories', 'worker-killed-while-investigating.json');
 
-/** Values that the shell is offered at the end of these words. */
+/** Returns the completions offered to the shell after these words. */
 async function offered(...words: string[]): Promise<string[]> {
   const { code, out, err } = await typed('complete', '--', ...words);
   expect([code, err]).toEqual([0, []]);
   return out.map((line) => line.split('\t')[0] ?? '');
 }
 
-describe('what is completed', () => {
+describe('shell completion', () => {
   let home = '';
   beforeAll(async () => {
     home = temporaryFolder();
     await createArchive({ home }).save(archivedKill({ history: readFileSync(HISTORY, 'utf8') }));
   });
 
-  it('are verbs, and verbs of a verb', async () => {
+  it('offers commands and subcommands', async () => {
     expect(await offered('sta')).toEqual(['status']);
     expect((await offered('lab', '')).sort()).toEqual(['down', 'help', 'status', 'up']);
     expect(await offered('')).not.toContain('complete');
   });
 
-  it('are options and their values', async () => {
+  it('offers options and their values', async () => {
     expect(await offered('up', '--pro')).toEqual(['--profile']);
     expect(await offered('up', '--profile', '')).toEqual(['fast', 'real']);
     expect(await offered('completion', '')).toEqual(['bash', 'zsh', 'fish']);
   });
 
-  it('are tickets of the home that is named', async () => {
+  it('offers tickets from the given home directory', async () => {
     expect(await offered('show', '--home', home, '')).toEqual(['tikv/7']);
     expect(await offered('show', '--home', temporaryFolder(), '')).toEqual([]);
   });
 
-  it('are faults', async () => {
+  it('offers faults', async () => {
     expect(await offered('chaos', 'inject', 'node_k')).toEqual(['node_kill']);
     expect(await offered('demo', '--fault', 'two_p')).toEqual(['two_pds_down']);
     expect(await offered('demo', '--fault=two_p')).toEqual(['--fault=two_pds_down']);
   });
 
-  it('are files where a file is wanted, which the shell knows itself', async () => {
+  it("defers to the shell's file completion where a file is expected", async () => {
     expect(await offered('up', '--config', '')).toEqual([':files']);
     expect(await offered('import', '')).toEqual([':files']);
     expect(await offered('replay', '--home', home, './his')).toEqual([':files']);
@@ -56,8 +56,8 @@ describe('what is completed', () => {
   });
 });
 
-describe('the script for', () => {
-  it('bash completes in it, and runs nothing that was typed', async () => {
+describe('the completion script', () => {
+  it('completes in bash, and never executes typed text', async () => {
     const { out } = await typed('completion', 'bash');
     const folder = temporaryFolder();
     const file = join(folder, 'medic.bash');
@@ -73,13 +73,13 @@ describe('the script for', () => {
     expect(existsSync(join(folder, 'ran'))).toBe(false);
   }, 60_000);
 
-  it.each(['zsh', 'fish'])('%s asks this Medic', async (shell) => {
+  it.each(['zsh', 'fish'])('calls this Medic in %s', async (shell) => {
     const { code, out } = await typed('completion', shell);
     expect(code).toBe(0);
     expect(out.join('\n')).toContain(`${join(packageRoot(), 'medic')} complete -- `);
   });
 
-  it('another shell is refused with those that there are', async () => {
+  it('is refused for another shell, with a list of the supported ones', async () => {
     const { code, err } = await typed('completion', 'tcsh');
     expect([code, err.join(' ')]).toEqual([2, expect.stringContaining('Allowed choices are bash, zsh, fish')]);
   });

@@ -14,7 +14,7 @@ function card(view: CardView, columns?: number): string[] {
 const [STEP] = CARD.status.pending.proposal.steps as [Step];
 
 describe('the decision card', () => {
-  it('has everything to decide by within 160 columns', () => {
+  it('shows everything needed for a decision within 160 columns', () => {
     expect(card(CARD, 160)).toEqual([
       'tikv/7  severity high · opened 2 m ago · waits for you · expires in 29 m',
       'PROPOSAL #1  start the store tikv-0',
@@ -36,7 +36,7 @@ describe('the decision card', () => {
     ]);
   });
 
-  it('says the same within 80 columns', () => {
+  it('shows the same content within 80 columns', () => {
     const lines = card(CARD, 80);
     for (const line of lines) expect(line.length).toBeLessThanOrEqual(80);
     expect(lines.slice(2, 5)).toEqual([
@@ -52,7 +52,7 @@ describe('the decision card', () => {
     expect(words(lines)).toBe(words(card(CARD, 160)));
   });
 
-  it('begins with what changed since the plan was last seen', () => {
+  it('starts with what changed since the plan was last seen', () => {
     const lines = card(cardWith({ changes: ['step 1: tikv-0 process: exited -> running', '#2 was refused'] }), 80);
     expect(lines.slice(3, 6)).toEqual([
       'changed   since it was last seen:',
@@ -62,7 +62,7 @@ describe('the decision card', () => {
     expect(card(CARD, 80).join('\n')).not.toContain('changed');
   });
 
-  it('shows every command that a step would run, each step with its own ruling and way back, and who wrote it', () => {
+  it("shows every command that a step would run, each step's policy decision and rollback, and the author", () => {
     const { proposal, ruling } = CARD.status.pending;
     const remote: Step = {
       ...STEP,
@@ -92,7 +92,7 @@ describe('the decision card', () => {
     expect(lines).toContain('facts     step 1: tikv-0 process: exited · step 1: impaired elsewhere: none');
   });
 
-  it('shows the whole of an HTTP call, and what runs without asking again when the repair does harm', () => {
+  it('shows an HTTP call in full, and the rollback that runs automatically if the repair does harm', () => {
     const limit = (rate: number): Call => ({
       kind: 'http',
       api: 'pd',
@@ -119,7 +119,7 @@ describe('the decision card', () => {
     expect(lines).toContain('if worse  what ran is undone by itself, the last step first');
   });
 
-  it('is whole lines in a pipe', () => {
+  it('does not wrap lines when piped', () => {
     expect(card(CARD)).toEqual(card(CARD, 160));
   });
 });

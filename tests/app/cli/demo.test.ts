@@ -23,8 +23,8 @@ const FACTS: DemoFacts = {
   profile: 'fast',
 };
 
-describe('the summary of a demo', () => {
-  it('counts its times from the confirmed fault', () => {
+describe('the demo summary', () => {
+  it('measures times from when the fault was confirmed', () => {
     expect(summariseDemo(FACTS)).toEqual({
       fault: 'node_kill',
       ticket: 'tikv/7',
@@ -45,7 +45,7 @@ describe('the summary of a demo', () => {
     });
   });
 
-  it('has null for what was not reached, and unknown for what was not measured', () => {
+  it('has null for stages that were not reached, and unknown for values that were not measured', () => {
     const status = { ...FACTS.status, proof: null };
     const events = STORY.filter((event) => event.type === 'filed');
     expect(summariseDemo({ ...FACTS, phase: 'escalated', status, events })).toMatchObject({
@@ -53,7 +53,7 @@ describe('the summary of a demo', () => {
     });
   });
 
-  it('is a win only if resolved, proven, and gone from the injector’s side', () => {
+  it('passes only if the ticket is resolved, the repair is verified, and the injector sees the fault gone', () => {
     const wins = (changes: Partial<DemoFacts>) => hasDemoPassed(summariseDemo({ ...FACTS, ...changes }));
     expect(wins({})).toBe(true);
     expect(wins({ phase: 'escalated' })).toBe(false);
@@ -62,7 +62,7 @@ describe('the summary of a demo', () => {
     expect(wins({ faultTruth: 'present' })).toBe(false);
   });
 
-  it('of a fault that nobody may repair is a win only if a person got it with its cause, however the brief is worded', () => {
+  it("passes a fault that Medic must not repair only if it was escalated with the right cause, regardless of the handoff summary's wording", () => {
     const beyond = { ...FACTS, rightEnd: { kind: 'escalated', cause: 'crash-loop' }, phase: 'escalated' } as const;
     const ended = (cause: string, confidence = 0.9) =>
       summariseDemo({
@@ -83,7 +83,7 @@ describe('the summary of a demo', () => {
     expect(summariseDemo({ ...beyond, phase: 'resolved' }).right).toBe(false);
   });
 
-  it('of a fault that goes by itself is a win only without any act', () => {
+  it('passes a self-clearing fault only if no action was taken', () => {
     const alone = { ...FACTS, rightEnd: { kind: 'self-cleared' }, phase: 'self-cleared' } as const;
     const status = (acts: number) => ({ ...FACTS.status, spent: { ...FACTS.status.spent, acts } });
     expect(summariseDemo({ ...alone, status: status(0) })).toMatchObject({ end: 'self-cleared', right: true });
@@ -92,7 +92,7 @@ describe('the summary of a demo', () => {
     expect(summariseDemo({ ...alone, phase: 'resolved' }).right).toBe(false);
   });
 
-  it('without a ticket is a win where none may be filed, or where it went before one was', () => {
+  it('passes without a ticket if none was expected, or if the fault cleared before one was opened', () => {
     const quiet = (kind: 'no-ticket' | 'self-cleared' | 'repaired', faultTruth: FaultPresence = 'gone') =>
       summariseNoTicketDemo({ fault: 'none', profile: 'fast', rightEnd: { kind }, faultTruth });
     expect(quiet('no-ticket')).toMatchObject({ ticket: null, phase: 'none', end: 'no-ticket', right: true, acts: 0 });
@@ -102,11 +102,11 @@ describe('the summary of a demo', () => {
   });
 });
 
-describe('the lines of a demo', () => {
+describe("the demo's output lines", () => {
   const heading = { home: '.medic', profile: 'fast', reasoner: 'rules (no ANTHROPIC_API_KEY)' };
   const running = { home: '/x', uiUrl: 'http://127.0.0.1:8233', metricsUrl: 'http://127.0.0.1:9464/metrics' };
 
-  it('begin with instance, profile and who reasons', () => {
+  it('start with the instance, the profile and the reasoner', () => {
     const one = paper({ columns: 100 });
     printHeading(heading, one.screen);
     expect(one.out()).toEqual([
@@ -120,7 +120,7 @@ describe('the lines of a demo', () => {
     expect(piped.out()[0]).toContain('reasoner claude');
   });
 
-  it('end in a pipe with the verdict and what is still there to be read', () => {
+  it('end with the verdict and further reading when piped', () => {
     const { screen, out } = paper();
     printDemoResult({ summary: summariseDemo(FACTS), brief: null, running, home: '/x' }, screen);
     expect(out().map((line) => line.replace(/^\S+Z /, ''))).toEqual([
@@ -130,7 +130,7 @@ describe('the lines of a demo', () => {
     ]);
   });
 
-  it('end on a terminal with the links that stay up, and commands that fit the home', () => {
+  it('end on a terminal with the links that stay available, and commands that match the home directory', () => {
     const { screen, out } = paper({ columns: 120 });
     printDemoResult({ summary: summariseDemo(FACTS), brief: null, running, home: '.medic' }, screen);
     expect(out().slice(2)).toEqual([
@@ -142,7 +142,7 @@ describe('the lines of a demo', () => {
     ]);
   });
 
-  it('say of a quiet end only that there was no ticket', () => {
+  it('report only that there was no ticket when none was opened', () => {
     const { screen, out } = paper();
     const quiet = { fault: 'none', profile: 'fast', rightEnd: { kind: 'no-ticket' } } as const;
     printDemoResult(
@@ -152,7 +152,7 @@ describe('the lines of a demo', () => {
     expect(out().map((line) => line.replace(/^\S+Z /, ''))).toEqual(['end       no ticket · fault gone']);
   });
 
-  it('hand over the brief of an escalated ticket, and its report so far', () => {
+  it('show the handoff summary of an escalated ticket, and its report so far', () => {
     const { screen, out } = paper();
     const summary = summariseDemo({ ...FACTS, phase: 'escalated' });
     printDemoResult({ summary, brief: 'tikv/7 needs a person\nboard', running, home: '/x' }, screen);
@@ -165,7 +165,7 @@ describe('the lines of a demo', () => {
     ]);
   });
 
-  it('say which process died, how, and when it was back', () => {
+  it('say which process died, how, and when it was restarted', () => {
     const event = { name: 'worker', code: null, signal: 'SIGKILL', afterMs: 12_100 } as const;
     expect(describeChildEvent({ ...event, what: 'died' })).toBe(
       'worker died (SIGKILL) after 12.1 s; starting it again',
@@ -177,8 +177,8 @@ describe('the lines of a demo', () => {
   });
 });
 
-describe('what is checked before a demo begins', () => {
-  it('is that the fault exists', async () => {
+describe("the demo's preflight check", () => {
+  it('requires that the fault exists', async () => {
     await expect(checkDemo({ fault: 'node_kil', stores: 4 })).rejects.toThrow(
       'there is no fault node_kil. Did you mean node_kill?',
     );
@@ -187,7 +187,7 @@ describe('what is checked before a demo begins', () => {
     );
   });
 
-  it('is that the fault is one of the service that was named', async () => {
+  it('requires that the fault applies to the named service', async () => {
     await expect(checkDemo({ subject: 'rate-limiter', fault: 'node_kill', stores: 4 })).rejects.toThrow(
       'node_kill breaks a tikv, not a rate-limiter',
     );
@@ -195,7 +195,7 @@ describe('what is checked before a demo begins', () => {
     await checkDemo({ subject: 'rate-limiter', fault: 'none', stores: 4 });
   });
 
-  it('refuses playbooks where there are no hosts, and a folder that cannot be read', async () => {
+  it('rejects playbooks without hosts, and an unreadable directory', async () => {
     const checked = (playbooks: string, machines: boolean) =>
       checkDemo({ fault: 'node_kill', stores: 4, playbooks, machines });
     await expect(checked('playbooks', false)).rejects.toThrow(
@@ -205,7 +205,7 @@ describe('what is checked before a demo begins', () => {
     await checked('playbooks', true);
   });
 
-  it('is that the lab will have the target', async () => {
+  it('requires that the target will exist in the lab', async () => {
     const checked = (fault: string, target: string, stores = 4) => checkDemo({ fault, target, stores });
     await expect(checked('node_kill', 'tikv-9')).rejects.toThrow(
       '--target must be one of tikv-0, tikv-1, tikv-2, tikv-3 for node_kill, not tikv-9',
@@ -220,7 +220,7 @@ describe('what is checked before a demo begins', () => {
       await checked(fault, target);
   });
 
-  it('is that the summary can be written, and nothing is left behind or changed', async () => {
+  it('checks that the summary is writable, without creating or changing the file', async () => {
     const folder = temporaryFolder();
     const file = join(folder, 's.json');
     await checkDemo({ fault: 'node_kill', stores: 4, summary: file });
@@ -230,7 +230,7 @@ describe('what is checked before a demo begins', () => {
     expect(readFileSync(file, 'utf8')).toBe('old');
   });
 
-  it('refuses a folder that is missing and a file that is one', async () => {
+  it('rejects a summary path that is in a missing directory or is itself a directory', async () => {
     const folder = temporaryFolder();
     const missing = join(folder, 'none', 's.json');
     const refused = (summary: string) => checkDemo({ fault: 'node_kill', stores: 4, summary });

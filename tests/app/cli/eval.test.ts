@@ -30,7 +30,7 @@ const campaign: Campaign = {
 };
 const conditions = { begun: '2026-01-01T00:00:00.000Z', medic: '1.0.0', cores: 2, node: 'v20' };
 
-it('takes a campaign to another home, as a shell of Windows saves it, and goes on with it there', async () => {
+it('imports a campaign into another home directory from a file saved by a Windows shell, ready to resume', async () => {
   const here = createCampaign(homeOf('here'), campaign, { conditions, prompts: { short: 'Be short.\n' } });
   for (const trial of here.trials.slice(0, 3)) here.save(judgedTrial({ trial }));
   const { out } = await typed('eval', 'export', 'weekly', '--home', homeOf('here'));
@@ -50,7 +50,7 @@ it('takes a campaign to another home, as a shell of Windows saves it, and goes o
   });
 });
 
-it('writes a report that says what ran, with JSON and CSV beside it', async () => {
+it('writes a report that says what ran, plus JSON and CSV files', async () => {
   const files = createCampaign(homeOf('report'), campaign, { conditions, prompts: { short: 'Be short.' } });
   files.save({ ...judgedTrial({ trial: files.trials[0] }), ranOn: 'PD real, TiKV real, times real' });
   const { out, err } = await typed('eval', 'report', 'weekly', '--home', homeOf('report'));
@@ -81,7 +81,7 @@ function beginWith(more: object) {
   return beginCampaign(file, { home: homeOf('real') }, paper().screen);
 }
 
-it('finds real programs from the folder of the campaign', async () => {
+it("resolves real binaries relative to the campaign's directory", async () => {
   await beginWith({ programs: { 'pd-server': 'pd' } });
   expect(openCampaign(homeOf('real'), 'real').campaign.programs).toEqual({ 'pd-server': join(folder, 'pd') });
 });
@@ -92,6 +92,6 @@ it.each([
   [{ programs: { 'tikv-server': 'pd' } }, 'a real TiKV needs a real PD'],
   [{ programs: { 'pd-server': 'pd' }, lab: 'local' }, 'needs `lab: machines`'],
   [{ subject: 'rate-limiter' }, 'no lab of machines for rate-limiter'],
-])('begins no campaign with %j', async (more, why) => {
+])('refuses to start a campaign with %j', async (more, why) => {
   await expect(beginWith(more)).rejects.toThrow(why);
 });

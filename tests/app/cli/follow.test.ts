@@ -10,7 +10,7 @@ import { paper } from './paper.js';
 
 type Answer = readonly TimelineEvent[] | Error;
 
-/** A book whose trail answers with these, one after the other; nothing else of it is asked. */
+/** Creates a mock ticket reader that returns these timeline responses in order. Its other methods reject. */
 function bookOf(answers: readonly Answer[]): { book: TicketRepository; asked: number[] } {
   const asked: number[] = [];
   const unasked = () => Promise.reject(new Error('not asked'));
@@ -30,7 +30,7 @@ const [filed, ...others] = STORY;
 const brief = (screen: Screen) => createNarrativePrinter(screen, { depth: 'brief' });
 
 describe('following a ticket', () => {
-  it('prints what is new until it is closed, through an outage that is told once', async () => {
+  it('prints new events until the ticket closes, and reports an outage once', async () => {
     const away = new MedicError('MEDIC_TEMPORAL_UNREACHABLE', 'no Temporal answers');
     const { book, asked } = bookOf([[filed!], away, away, others]);
     const { screen, out } = paper();
@@ -45,7 +45,7 @@ describe('following a ticket', () => {
     expect(out().at(-1)).toContain('closed    resolved by medic');
   });
 
-  it('prints each event as JSON on a line of its own where that is asked for', async () => {
+  it('prints each event as one line of JSON on request', async () => {
     const { screen, out } = paper();
     await followTimeline(bookOf([[filed!], others]).book, KILLED_STORE.id, createJsonLinesPrinter(screen));
     expect(out().map((line) => JSON.parse(line))).toEqual(STORY);
@@ -56,7 +56,7 @@ describe('following a ticket', () => {
     expect(await followTimeline(book, KILLED_STORE.id, brief(paper().screen))).toBe('resolved');
   });
 
-  it('stops at an open phase when it is asked to', async () => {
+  it('stops at an open phase on request', async () => {
     const escalated: TimelineEvent = {
       ...{ seq: 2, at: KILLED_STORE.filedAt, type: 'moved', from: 'investigating', to: 'escalated' },
       ...{ why: 'escalated', because: 'nothing fits' },
@@ -67,7 +67,7 @@ describe('following a ticket', () => {
     ).toBe('escalated');
   });
 
-  it('does not wait for a damaged archive to heal', async () => {
+  it('fails on a damaged archive instead of retrying', async () => {
     const { book } = bookOf([new MedicError('MEDIC_ARCHIVE_UNREADABLE', 'tikv-7.json: no')]);
     await expect(followTimeline(book, KILLED_STORE.id, brief(paper().screen))).rejects.toThrow('tikv-7.json: no');
   });

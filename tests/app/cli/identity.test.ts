@@ -7,11 +7,11 @@ import { verbs } from './verbs.js';
 
 const run = verbs(['identity']);
 
-describe('the line of identity create', () => {
+describe('the line printed by identity create', () => {
   it.each([
     ['roles:\n  dba: { approve: [reversible], subjects: [all] }\n', ''],
     ['', 'roles:\n  approver: { approve: [reversible], subjects: [all] }\n'],
-  ])('is taken by medic.yaml with the roles that it has or is told to add: %j', (roles, told) =>
+  ])('is accepted by medic.yaml with its existing roles or the suggested ones: %j', (roles, told) =>
     withHome(async (home) => {
       const path = join(home, 'medic.yaml');
       writeFileSync(path, `version: 1\n${roles}`);

@@ -43,7 +43,7 @@ async function init(...argv: string[]) {
 }
 
 describe('medic init', () => {
-  it('makes of a TiUP topology a file that loads, observes, and names hosts with their units', () =>
+  it('turns a TiUP topology into a valid observe-only file that lists hosts with their units', () =>
     withHome(async (folder) => {
       const topology = join(folder, 'topology.yaml');
       writeFileSync(topology, TOPOLOGY);
@@ -77,7 +77,7 @@ describe('medic init', () => {
       ]);
     }));
 
-  it('asks a PD for its members and stores', () =>
+  it('queries a PD for its members and stores', () =>
     withHome(async (folder) => {
       const pd = await startRecordedPd();
       const path = join(folder, 'medic.yaml');
@@ -91,7 +91,7 @@ describe('medic init', () => {
       expect(readFileSync(path, 'utf8')).toContain('Made from the PD of cluster 7713933192204896888');
     }));
 
-  it('touches no file that is there', () =>
+  it('does not overwrite an existing file', () =>
     withFile('topology.yaml', TOPOLOGY, async (topology) => {
       const before = readFileSync(topology, 'utf8');
       const { code, err } = await init('--tiup', topology, '--out', topology);
@@ -102,7 +102,7 @@ describe('medic init', () => {
       expect(readFileSync(topology, 'utf8')).toBe(before);
     }));
 
-  it('refuses a topology with a mistake with its line, a PD that cannot be read with 4, and both or neither with 2', async () => {
+  it('reports the line of a topology error, exits with 4 for an unreadable PD, and exits with 2 for both sources or neither', async () => {
     await withFile('topology.yaml', TOPOLOGY.replace('client_port: 2389', 'client_port: x'), async (topology) => {
       const { code, err } = await init('--tiup', topology, '--out', `${topology}.out`);
       expect([code, err[0]]).toEqual([
@@ -123,7 +123,7 @@ describe('medic init', () => {
     });
   });
 
-  it('takes a cluster from where TiUP keeps it, with its certificates, its login and its name', () =>
+  it("reads a cluster from TiUP's storage, with its certificates, login and name", () =>
     withTiup(META, async ({ home, folder }) => {
       const path = join(home, 'my files', 'medic.yaml');
       mkdirSync(join(home, 'my files'));
@@ -152,7 +152,7 @@ describe('medic init', () => {
       expect(subject!.hosts.map(({ services }) => services)).toEqual([['pd-2379', 'tikv-20160'], ['pd-2379']]);
     }));
 
-  it('says which clusters TiUP keeps when it is asked for another', () =>
+  it("lists TiUP's clusters when the requested one does not exist", () =>
     withTiup(META, async ({ home }) => {
       expect(await init('--tiup-cluster', 'staging', '--out', join(home, 'x.yaml'))).toMatchObject({
         code: 1,
@@ -160,7 +160,7 @@ describe('medic init', () => {
       });
     }));
 
-  it('refuses the private key of a CA as its certificate, whatever the file is called, and writes nothing', () =>
+  it('rejects a private key given as the CA certificate, whatever the file name, and writes nothing', () =>
     withTiup(META, async ({ home }) => {
       const [ca, out] = [join(home, 'ca.crt'), join(home, 'x.yaml')];
       copyFileSync('tests/fixtures/tls/client.key', ca);
@@ -179,7 +179,7 @@ describe('medic init', () => {
       expect(existsSync(out)).toBe(false);
     }));
 
-  it('writes nothing that would be refused', () =>
+  it('writes no file that would fail validation', () =>
     withFile('topology.yaml', TOPOLOGY, async (topology) => {
       const out = `${topology}.out`;
       const { code, err } = await init('--tiup', topology, '--subject', 'Prod East', '--out', out);
@@ -190,7 +190,7 @@ describe('medic init', () => {
       expect(existsSync(out)).toBe(false);
     }));
 
-  it('takes a PD as pd-ctl does, without a scheme', () =>
+  it('accepts a PD address without a scheme, as pd-ctl does', () =>
     withHome(async (folder) => {
       const pd = await startRecordedPd();
       const path = join(folder, 'medic.yaml');
@@ -201,7 +201,7 @@ describe('medic init', () => {
       expect((await loadMedicConfig(path)).subjects[0]!.pd.endpoints).toContain(origin);
     }));
 
-  it('writes what the loader takes, whatever the addresses are', () =>
+  it('writes a file that the loader accepts, for any addresses', () =>
     fc.assert(
       fc.asyncProperty(
         fc.array(fc.oneof(fc.domain(), fc.ipV4(), fc.ipV6()), { minLength: 1, maxLength: 4 }),
@@ -226,7 +226,7 @@ describe('medic init', () => {
     ));
 });
 
-/** What `tiup cluster` keeps of a cluster with TLS, whose units run under the user's own systemd. */
+/** The metadata that `tiup cluster` stores for a TLS cluster whose units run under the user's own systemd. */
 const META = `user: db
 tidb_version: v8.5.1
 topology:
@@ -245,7 +245,7 @@ topology:
     - host: fd00:77::11
 `;
 
-/** TiUP's own folder, as its variable names it, with one cluster. */
+/** Runs `work` with `TIUP_HOME` set to a directory that contains one cluster. */
 const withTiup = <T>(meta: string, work: (at: { home: string; folder: string }) => Promise<T>) =>
   withHome(async (home) => {
     const folder = join(home, 'storage', 'cluster', 'clusters', 'Prod_East');

@@ -23,7 +23,7 @@ const knowledge = (...argv: string[]) =>
   medic('knowledge', ...argv, '--config', join(dir, 'medic.yaml'), '--home', join(dir, 'home'));
 
 describe('medic knowledge', () => {
-  it('searches the folder that medic.yaml names, from there', async () => {
+  it('searches the directory named in medic.yaml, relative to that file', async () => {
     const { code, out } = await knowledge('search', 'disk', 'kv-1', '--json');
     expect(code).toBe(0);
     const at = '2020-05-03T00:00:00.000Z';
@@ -34,7 +34,7 @@ describe('medic knowledge', () => {
     expect((await knowledge('search', 'nothingofthekind')).err).toEqual([`nothing in ${dir}/notes has these words`]);
   });
 
-  it('adds a file and says how it is read, and never writes over one', async () => {
+  it('adds a file and shows how it was parsed, and never overwrites one', async () => {
     const file = join(dir, 'own.md');
     await writeFile(file, '# Own\r\n\r\nHost: kv-2\r\n');
     expect(await knowledge('add', file)).toEqual({
@@ -52,7 +52,7 @@ describe('medic knowledge', () => {
     });
   });
 
-  it('checks what says why without evidence, and lets none of it out', async () => {
+  it('flags causal claims without evidence, and refuses to publish them', async () => {
     const words = '"It died because of me.": it says why and cites no evidence';
     expect(await knowledge('check', 'drafted')).toEqual({ code: 3, out: [`drafted\tfix\t${words}`], err: [] });
     const file = join(dir, 'out.md');
@@ -65,7 +65,7 @@ describe('medic knowledge', () => {
     expect(await readFile(file, 'utf8')).toBe('# Disk of kv-1\n');
   });
 
-  it('forgets by name and with a reason, and leaves the file', async () => {
+  it('forgets an entry by name with a reason, and keeps the file', async () => {
     expect(await knowledge('forget', 'dsik', '--reason', 'old')).toMatchObject({
       code: 1,
       err: [expect.stringContaining('nothing is named dsik. Did you mean disk?')],

@@ -29,7 +29,7 @@ function books() {
 const DESK = { subject: 'tikv', desk: { ...createDispatcherState(1), maintenance: books() } };
 
 describe('medic maintenance', () => {
-  it('lists the open windows and those that are over, with what they recorded', () => {
+  it('lists open and ended windows, with the violations that they recorded', () => {
     const { screen, out } = paper();
     printWindows([DESK], { screen, now: Date.parse(NOW) + 2 * HOUR });
     expect(out()).toEqual([
@@ -38,7 +38,7 @@ describe('medic maintenance', () => {
     ]);
   });
 
-  it('lists freezes, too, with who ended each', () => {
+  it('also lists freezes, with who ended each', () => {
     const { screen, out } = paper();
     const freeze = { by: 'ana', reason: 'audit', at: NOW };
     const ended = { ...freeze, endedBy: 'ben', endedAt: addMs(NOW, HOUR), signed: false };
@@ -50,19 +50,19 @@ describe('medic maintenance', () => {
     ]);
   });
 
-  it('fits into a terminal', () => {
+  it('fits in a terminal', () => {
     const { screen, out } = paper({ columns: 80 });
     printWindows([DESK], { screen, now: Date.parse(NOW) + 2 * HOUR });
     for (const line of out()) expect(line.length).toBeLessThanOrEqual(80);
   });
 
-  it('says that there is none', () => {
+  it('reports that there are no windows', () => {
     const { screen, out, err } = paper();
     printWindows([{ subject: 'tikv', desk: createDispatcherState(1) }], { screen, now: 0 });
     expect([out(), err()]).toEqual([[], ['no maintenance window, and none was lately']]);
   });
 
-  it('is remarked where tickets are listed, as a freeze is', () => {
+  it('is noted in the ticket list, like a freeze', () => {
     const frozen = { by: 'bob', reason: 'audit', at: NOW };
     expect(listDispatcherNotices([{ ...DESK, desk: { ...DESK.desk, frozen } }], '.medic')).toEqual([
       'tikv is frozen by bob: audit',
@@ -80,7 +80,7 @@ describe('medic maintenance', () => {
     [['--for', '1h', '--reason', 'x'], 'maintenance needs either --target or --all'],
     [['--all', '--reason', 'x'], 'maintenance needs --for: how long, like `30m` or `2h`'],
     [['--all', '--for', '1h'], 'maintenance needs --reason, which is recorded'],
-  ])('%j is not understood', async (options, words) => {
+  ])('rejects %j as a usage error', async (options, words) => {
     const { screen, err } = paper();
     expect(await runCommandLine(['maintenance', ...options], screen)).toBe(2);
     expect(err()).toEqual([`MEDIC_USAGE  ${words}. See \`./medic maintenance --help\`.`]);

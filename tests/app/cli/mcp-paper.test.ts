@@ -9,7 +9,7 @@ const long = (page?: number) =>
   }, page);
 const textOf = async (result: ReturnType<typeof captureOutput>) => ((await result).content[0] as { text: string }).text;
 
-it('a long answer comes in pages of whole lines, and nothing of it is lost', async () => {
+it('splits a long response into pages of whole lines without losing any', async () => {
   const first = await textOf(long());
   expect(first.length).toBeLessThan(21_000);
   expect(first).toMatch(/\n\[page 1 of 5; ask for page 2\]$/);
@@ -19,7 +19,7 @@ it('a long answer comes in pages of whole lines, and nothing of it is lost', asy
   expect(await textOf(long(6))).toBe('there are 5 pages');
 });
 
-it('one line that is longer than a page is cut, and control characters are shown as escapes', async () => {
+it('splits a line that is longer than a page, and escapes control characters', async () => {
   const verb = captureOutput(async (screen) => {
     screen.out(`\u001b[31m${'x'.repeat(50_000)}`);
     return 0;

@@ -15,8 +15,8 @@ function printed(
 
 const proofOf = (lines: readonly string[]) => lines.slice(lines.findIndex((line) => line.startsWith('proof')));
 
-describe('the printed story', () => {
-  it('shows a proof on a terminal as one line of dots that grows, with the time of its end', () => {
+describe('the printed timeline', () => {
+  it('shows verification on a terminal as one growing line of dots, with its end time', () => {
     expect(proofOf(printed(paper({ columns: 80 }), { depth: 'brief' }))).toEqual([
       'proof     ○○○○○○ broken: store-up tikv-0, regions-no-pending-peer; the    t+16.0',
       '            cause is not gone',
@@ -26,7 +26,7 @@ describe('the printed story', () => {
     ]);
   });
 
-  it('draws each dot when its sample is there, not at the end', () => {
+  it('draws each dot as its sample arrives, not at the end', () => {
     const one = paper({ columns: 80 });
     const lastGood = STORY.findLastIndex((event) => event.type === 'sampled');
     printed(one, { depth: 'brief', events: STORY.slice(0, lastGood) });
@@ -34,7 +34,7 @@ describe('the printed story', () => {
     expect(one.screen.isLineOpen).toBe(true);
   });
 
-  it('goes on with all dots on a new line when something else was printed in between', () => {
+  it('redraws all dots on a new line after other output interrupts it', () => {
     const one = paper({ columns: 80 });
     const { screen, out } = one;
     const printer = createNarrativePrinter(screen, { depth: 'brief' });
@@ -48,7 +48,7 @@ describe('the printed story', () => {
     ]);
   });
 
-  it('says in a pipe when the first good sample came and how the proof ended, each with its ISO time', () => {
+  it('prints the first healthy sample and the verification result to a pipe, with ISO timestamps', () => {
     const lines = printed(paper(), { depth: 'brief' });
     expect(lines.slice(-4)).toEqual([
       '2026-01-02T03:04:21.000Z proof     ○○○○○○ broken: store-up tikv-0, regions-no-pending-peer; the cause is not gone',
@@ -59,14 +59,14 @@ describe('the printed story', () => {
     for (const line of lines) expect(line).toMatch(/^\d{4}-\d\d-\d\dT\d\d:\d\d:\d\d\.\d{3}Z /);
   });
 
-  it('says it again when a sample falls back', () => {
+  it('prints a new line when a failing sample resets the count', () => {
     const [first] = STORY.filter((event): event is TimelineEvent & { type: 'sampled' } => event.type === 'sampled');
     const row = [0, 0, 1, 2, 0, 0, 1].map((inRow) => ({ ...first!, inRow }));
     const dots = printed(paper(), { depth: 'brief', events: row }).map((line) => /[●○]+/.exec(line)?.[0]);
     expect(dots).toEqual(['○○○○○○', '●○○○○○', '○○○○○○', '●○○○○○']);
   });
 
-  it('tells a proof that failed with its reason, without dots', () => {
+  it('prints a failed verification with its reason and no dots', () => {
     const proof: TimelineEvent = {
       ...{ seq: 1, at: '2026-01-02T03:04:05.000Z', type: 'proof' },
       ...{ result: 'unknown', reason: 'PD cannot be read', overMs: 60_000 },
@@ -76,21 +76,21 @@ describe('the printed story', () => {
     ]);
   });
 
-  it('leaves out what only confirms the good samples, but tells what clears before', () => {
+  it('omits recoveries that only confirm healthy samples, but prints earlier recoveries', () => {
     const has = (lines: readonly string[]) => lines.some((line) => line.includes('recovered'));
     const [cleared] = STORY.filter((event) => event.type === 'cleared');
     expect(has(printed(paper(), { depth: 'brief' }))).toBe(false);
     expect(has(printed(paper(), { depth: 'brief', events: [cleared!] }))).toBe(true);
   });
 
-  it('is whole with every detail and every sample', () => {
+  it('includes every detail and every sample at full depth', () => {
     const lines = printed(paper(), { depth: 'whole' });
     expect(lines.filter((line) => / proof {5}[●○]/.test(line))).toHaveLength(8);
     for (const words of ['journal run-1.uuid.1.1', 'filed -> investigating', 'recovered', 'why: to tell apart'])
       expect(lines.some((line) => line.includes(words))).toBe(true);
   });
 
-  it('counts times from the start it is given', () => {
+  it('measures elapsed time from the given start', () => {
     const [filed] = STORY;
     const start = '2026-01-02T03:04:01.900Z';
     const [line] = printed(paper({ columns: 100 }), { depth: 'brief', events: [filed!], start });

@@ -1,15 +1,15 @@
 import { createScreen, type Screen } from '../../../app/cli/screen.js';
 
-/** A screen that keeps what was written on it. */
+/** A mock screen that records its output. */
 export interface Paper {
   readonly screen: Screen;
-  /** Everything on stdout, as lines. */
+  /** Returns the stdout output as lines. */
   out(): string[];
-  /** Everything on stderr, as lines. */
+  /** Returns the stderr output as lines. */
   err(): string[];
 }
 
-/** `columns` makes it a terminal of that width; without, it is a pipe. Colourless unless `env` says otherwise. */
+/** Creates a terminal of width `columns`, or a pipe if `columns` is omitted. Colour is off unless `env` enables it. */
 export function paper({ columns, env = { NO_COLOR: '1' } }: { columns?: number; env?: NodeJS.ProcessEnv } = {}): Paper {
   const written = { out: '', err: '' };
   const screen = createScreen({

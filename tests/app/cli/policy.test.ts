@@ -33,7 +33,7 @@ describe('medic policy', () => {
     ]);
   });
 
-  it('knows the cluster of the host', async () => {
+  it("takes the host's cluster into account", async () => {
     const { out } = await policy(
       'explain',
       'curl -s http://10.0.1.4:2379/pd/api/v1/stores',
@@ -45,7 +45,7 @@ describe('medic policy', () => {
     expect(await policy('explain', 'ls', '--host', 'kv-9')).toMatchObject({ code: 2 });
   });
 
-  it('tests the cases of a team, and names those that are judged otherwise', async () => {
+  it("tests a team's cases, and lists those that are classified differently", async () => {
     const file = join(dir, 'cases.jsonl');
     await writeFile(
       file,

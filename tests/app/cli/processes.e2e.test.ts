@@ -11,9 +11,7 @@ import { packageRoot } from '../../../src/util/package-root.js';
 import { archivedKill, KILLED_STORE, STORY } from '../../support/killed-store.js';
 import { temporaryFolder } from '../instance/process/temporary.js';
 
-/*
- * The built command line, as a process of its own: what a person or a script gets.
- */
+/* Tests the built CLI as a separate process, the way a user or a script runs it. */
 
 const ROOT = packageRoot();
 const MAIN = join(ROOT, 'dist', 'app', 'cli', 'main.js');
@@ -45,12 +43,12 @@ function run(
 
 const medic = (args: readonly string[], env: NodeJS.ProcessEnv = {}) => run(process.execPath, [MAIN, ...args], { env });
 
-/** On a terminal of util-linux' `script`: 80 columns wide, as nobody says how many it has. */
+/** Runs the CLI in a terminal created by util-linux `script`. No width is set, so it defaults to 80 columns. */
 const medicOnTerminal = (args: readonly string[], env: NodeJS.ProcessEnv = {}) =>
   run('script', ['-qec', [process.execPath, MAIN, ...args].join(' '), '/dev/null'], { env: { TERM: 'xterm', ...env } });
 
 describe('medic as a process', () => {
-  /** A home in which nothing runs, with one closed ticket in its archive. */
+  /** Home directory with no running instance and one closed ticket in its archive. */
   let home = '';
   beforeAll(async () => {
     home = temporaryFolder();
@@ -64,7 +62,7 @@ describe('medic as a process', () => {
     expect(npx).toMatchObject({ code: 0, stdout: `${version}\n` });
   });
 
-  it('gives help on stdout, and a wrong verb or option on stderr with 2', async () => {
+  it('prints help to stdout, and reports an unknown command or option on stderr with exit code 2', async () => {
     const help = await medic([]);
     expect([help.code, help.stderr, help.stdout.split('\n')[0]]).toEqual([0, '', 'Usage: medic [options] [command]']);
     expect(await medic(['tikets'])).toEqual({
@@ -74,7 +72,7 @@ describe('medic as a process', () => {
     expect(await medic(['demo', '--hom', 'x'])).toMatchObject({ code: 2, stdout: '' });
   });
 
-  it('reads tickets from the archive when nothing runs, as tab-separated values in a pipe, and says so', async () => {
+  it('falls back to the archive with a notice when Medic is not running, and prints tab-separated values to a pipe', async () => {
     const { code, stdout, stderr } = await medic(['tickets', '--all', '--home', home]);
     expect([code, stderr]).toEqual([0, `only the archive was read: no Medic runs on ${home}\n`]);
     const rows = stdout.trimEnd().split('\n');
@@ -89,7 +87,7 @@ describe('medic as a process', () => {
     ]);
   });
 
-  it('shows only open tickets unless asked, and takes the home from MEDIC_HOME', async () => {
+  it('lists only open tickets by default, and reads the home directory from MEDIC_HOME', async () => {
     expect(await medic(['tickets'], { MEDIC_HOME: home })).toMatchObject({
       ...{ code: 0, stdout: '' },
       stderr: expect.stringContaining(`no open ticket; 1 closed: ./medic tickets --all --home ${home}`),
@@ -99,13 +97,13 @@ describe('medic as a process', () => {
   it.each([
     [['tickets', '--all'], 'tickets', [{ ticket: 'tikv/7', phase: 'resolved' }]],
     [['show', '7'], 'ticket', { ticket: 'tikv/7', board: [{ id: 'H1' }, { id: 'H2' }] }],
-  ])('%j --json has the version of its form', async (argv, kind, value) => {
+  ])('includes the API version in the output of %j --json', async (argv, kind, value) => {
     const { code, stdout } = await medic([...argv, '--json', '--home', home]);
     expect(code).toBe(0);
     expect(JSON.parse(stdout)).toMatchObject({ apiVersion: 'medic/v1', kind, value });
   });
 
-  it('tells a closed ticket again: all of it by trail, its story by watch', async () => {
+  it('prints a closed ticket in full with trail, and as a short timeline with watch', async () => {
     const trail = await medic(['trail', '7', '--home', home]);
     expect(trail).toMatchObject({ code: 0, stderr: '' });
     expect(trail.stdout).toContain('journal run-1.uuid.1.1');
@@ -116,7 +114,7 @@ describe('medic as a process', () => {
     expect(watch.stdout).toMatch(/closed {4}resolved by medic\n$/);
   });
 
-  it('watches an archived ticket as JSON, one event a line', async () => {
+  it('watches an archived ticket as JSON, one event per line', async () => {
     const { code, stdout } = await medic(['watch', '7', '--json', '--home', home]);
     expect(code).toBe(0);
     expect(
@@ -127,7 +125,7 @@ describe('medic as a process', () => {
     ).toEqual(STORY);
   });
 
-  it('replays the archived history of a ticket and narrates it', async () => {
+  it('replays the archived history of a ticket and prints its timeline', async () => {
     const { code, stdout, stderr } = await medic(['replay', '7', '--home', home]);
     expect(stdout).toMatch(/^\S+Z ticket {4}tikv\/\d+ filed: /);
     expect(stdout).toContain('●●●●●● healthy 6 of 6; cause gone');
@@ -135,14 +133,14 @@ describe('medic as a process', () => {
     expect(code).toBe(0);
   });
 
-  it('replays no further than the turn that is asked for', async () => {
+  it('stops a replay at the requested turn', async () => {
     const { code, stdout } = await medic(['replay', '7', '--until', '1', '--home', home]);
     expect(code).toBe(0);
     expect(stdout).toContain('e2 lab$ labctl inspect tikv-0');
     expect(stdout).not.toMatch(/proposal|healthy/);
   });
 
-  it('exports a ticket to one file, from which another home can read and replay it', async () => {
+  it('exports a ticket to a single file that another home directory can import, read and replay', async () => {
     const file = join(temporaryFolder(), 'seven.gz');
     const other = join(temporaryFolder(), 'other');
     expect(await medic(['export', '7', file, '--home', home])).toMatchObject({ code: 0, stdout: `${file}\n` });
@@ -153,7 +151,7 @@ describe('medic as a process', () => {
     expect(await medic(['replay', '7', '--home', other])).toMatchObject({ code: 0 });
   });
 
-  it('imports a later record of the same run, and no earlier one', async () => {
+  it('imports a later record of the same run, but refuses an earlier one', async () => {
     const [folder, other] = [temporaryFolder(), join(temporaryFolder(), 'other')];
     const end = { ...archivedKill({ history: null }), run: 'run-1' };
     const before = { ...end, phase: 'escalated', closedAt: KILLED_STORE.filedAt } as const;
@@ -171,7 +169,7 @@ describe('medic as a process', () => {
     });
   });
 
-  it('imports nothing over a ticket of the home, and nothing that is no export', async () => {
+  it('refuses to import over a local ticket, or from a file that is not an export', async () => {
     const [file, own] = [join(temporaryFolder(), 'seven.gz'), temporaryFolder()];
     await medic(['export', '7', file, '--home', home]);
     await createArchive({ home: own }).save({ ...archivedKill({ history: null }), run: 'of its own' });
@@ -188,14 +186,14 @@ describe('medic as a process', () => {
   it.each([
     ['README.md', 'README.md: it is no JSON'],
     ['src', '`src` is no file and no ticket id'],
-  ])('refuses to replay %s, which is no history', async (what, words) => {
+  ])('refuses to replay %s, which is not a history', async (what, words) => {
     expect(await medic(['replay', what, '--home', home])).toEqual({
       ...{ code: 1, stdout: '' },
       stderr: `MEDIC_HISTORY_UNREADABLE  ${words}. Pass a JSON history or a ticket id.\n`,
     });
   });
 
-  it('does not know a ticket that is in no archive, and does not wait for it either', async () => {
+  it('reports a ticket that is not in the archive as unknown, without waiting for it', async () => {
     const stderr =
       `MEDIC_TICKET_UNKNOWN  there is no ticket tikv/9; only the archive of ${home} was read: no Medic runs on ${home}. ` +
       `List them with \`./medic tickets --home ${home}\`.\n`;
@@ -204,7 +202,7 @@ describe('medic as a process', () => {
   });
 
   it.each([[['approve', '7', '--reason', 'x']], [['freeze', '--reason', 'x']]])(
-    'cannot say %j where nothing runs: 4',
+    'fails %j with exit code 4 when Medic is not running',
     async (argv) => {
       expect(await medic([...argv, '--home', home])).toEqual({
         ...{ code: 4, stdout: '' },
@@ -213,7 +211,7 @@ describe('medic as a process', () => {
     },
   );
 
-  it('has nothing to mend in doctor where nothing runs, and 3 where the home cannot be', async () => {
+  it('passes doctor when Medic is not running, and exits with 3 if the home directory is unwritable', async () => {
     const { code, stdout } = await medic(['doctor', '--home', home]);
     const states = stdout
       .trimEnd()
@@ -229,7 +227,7 @@ describe('medic as a process', () => {
     expect([below.code, below.stdout]).toEqual([3, expect.stringContaining('home\tfix\tMEDIC_HOME_UNWRITABLE')]);
   });
 
-  it('leaves a lab alone that Medic did not make', async () => {
+  it('refuses to touch a lab that Medic did not create', async () => {
     const foreign = temporaryFolder();
     mkdirSync(join(foreign, 'lab'));
     writeFileSync(join(foreign, 'lab', 'lab.json'), '{"token": "guessed"}');
@@ -254,7 +252,7 @@ describe('medic as a process', () => {
     });
   });
 
-  it('asks for a key and a price before anything is started when a model is to reason', async () => {
+  it('requires an API key and a model price before starting a demo with a model reasoner', async () => {
     const without = await run(process.execPath, [MAIN, 'demo', '--reasoner', 'claude']);
     expect([without.code, without.stderr.split('  ')[0]]).toEqual([1, 'MEDIC_MODEL_KEY_MISSING']);
     const unknown = await run(process.execPath, [MAIN, 'demo', '--reasoner', 'claude:gpt-9'], {
@@ -264,7 +262,7 @@ describe('medic as a process', () => {
     expect(unknown.stderr).toContain('claude-sonnet-5-5');
   });
 
-  it('asks for the archived ticket that is to reason before anything is started', async () => {
+  it('requires the archived ticket before starting a demo with a recorded reasoner', async () => {
     expect(await medic(['demo', '--reasoner', 'recorded:tikv/99', '--home', home])).toEqual({
       ...{ code: 1, stdout: '' },
       stderr:
@@ -273,7 +271,7 @@ describe('medic as a process', () => {
     });
   });
 
-  it('keeps the last demo when a port that was asked for is taken', async () => {
+  it('keeps the files of the previous demo when a requested port is in use', async () => {
     const kept = join(temporaryFolder(), 'home');
     mkdirSync(join(kept, 'demo', 'lab'), { recursive: true });
     const server = createServer().listen(0, '127.0.0.1');
@@ -290,7 +288,7 @@ describe('medic as a process', () => {
     }
   });
 
-  it('refuses a summary that cannot be written before anything is started', async () => {
+  it('rejects an unwritable summary path before starting anything', async () => {
     const summary = join(home, 'none', 's.json');
     expect(await medic(['demo', '--home', home, '--summary', summary])).toEqual({
       ...{ code: 1, stdout: '' },
@@ -299,7 +297,7 @@ describe('medic as a process', () => {
     expect(existsSync(join(home, 'demo'))).toBe(false);
   });
 
-  it('starts no second time on the same home, and leaves the first one’s files alone', async () => {
+  it('refuses to start a second instance in the same home directory, and keeps the files of the first', async () => {
     const held = temporaryFolder();
     mkdirSync(join(held, 'demo'));
     const instance = openInstance({ home: held });
@@ -317,7 +315,7 @@ describe('medic as a process', () => {
     }
   });
 
-  it('stops quietly when the reader of its pipe goes away', async () => {
+  it('exits quietly when the reader closes its pipe', async () => {
     const line = `${process.execPath} ${MAIN} trail 7 --home ${home} | head -1; echo "\${PIPESTATUS[0]}"`;
     const { stdout, stderr } = await run('bash', ['-c', line]);
     expect([stdout.trimEnd().split('\n').at(-1), stderr]).toEqual(['0', '']);
@@ -331,13 +329,13 @@ describe('medic on a terminal', () => {
     await createArchive({ home }).save(archivedKill());
   });
 
-  it('shows tables under heads, in colour', async () => {
+  it('prints tables with headers, in colour', async () => {
     const { code, stdout } = await medicOnTerminal(['tickets', '--all', '--home', home]);
     expect(code).toBe(0);
     expect(stdout).toMatch(/\u001b\[1mTICKET {2}PHASE {5}SYMPTOM/);
   });
 
-  it.each([{ NO_COLOR: '1' }, { TERM: 'dumb' }])('shows them without colour under %j', async (env) => {
+  it.each([{ NO_COLOR: '1' }, { TERM: 'dumb' }])('prints tables without colour under %j', async (env) => {
     const { stdout } = await medicOnTerminal(['tickets', '--all', '--home', home], env);
     const [head = '', row = ''] = stdout.split('\r\n');
     expect(head).toMatch(/^TICKET {2}PHASE {5}SYMPTOM/);
@@ -346,7 +344,7 @@ describe('medic on a terminal', () => {
     expect(stdout).not.toContain('\u001b');
   });
 
-  it('tells times since the start at the right, not ISO times', async () => {
+  it('prints elapsed times in the right margin instead of ISO timestamps', async () => {
     const { stdout } = await medicOnTerminal(['timeline', '7', '--home', home], { NO_COLOR: '1' });
     expect(stdout).toMatch(
       /^times count from 2026-01-02 03:04 UTC\r\n(.*\r\n)*ticket {4}tikv\/7 filed: .* t\+0\.0\r\n/,

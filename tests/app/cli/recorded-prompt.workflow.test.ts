@@ -29,7 +29,7 @@ let production: Subject<unknown>;
 const { ANTHROPIC_API_KEY: apiKey } = process.env;
 
 beforeAll(async () => {
-  // No instance runs, so no paid call can be reserved and nothing is sent.
+  // No instance is running, so no paid call can be reserved and nothing is sent.
   process.env.ANTHROPIC_API_KEY = 'unused';
   const sandboxes = await createSandboxFactory({ bundlePath: workflowBundlePath() });
   record = await killedRecord(sandboxes).finally(() => sandboxes.close());
@@ -49,7 +49,10 @@ const editPayloads = (history: string, edit: (key: string, value: unknown) => un
     return Buffer.from(JSON.stringify(payload)).toString('base64');
   });
 
-/** Archives a production ticket with the prompt that a worker builds for `subject`, and returns which turns are thought again. */
+/**
+ * Archives a production ticket with the prompt that a worker builds for `subject`, then diffs the prompts. Returns the
+ * distinct sources of the turns, which show whether any turn was rerun.
+ */
 async function diffPrompts(
   home: string,
   subject: Subject<unknown>,
@@ -74,7 +77,7 @@ async function diffPrompts(
 }
 
 describe('replaying a production ticket with Claude', () => {
-  it('builds the prompt of the worker, with its hosts, tools and playbooks', () =>
+  it('builds the same prompt as the worker, including hosts, tools and playbooks', () =>
     withHome(async (home) => {
       const subject = {
         ...production,
@@ -86,7 +89,7 @@ describe('replaying a production ticket with Claude', () => {
       expect(await diffPrompts(home, subject, { promptInputs })).toEqual(['recorded']);
     }));
 
-  it('takes the hosts of an older ticket from its cluster state', () =>
+  it('reads the hosts of an older ticket from its cluster state', () =>
     withHome(async (home) => {
       expect(await diffPrompts(home, production, {})).toEqual(['recorded']);
     }));

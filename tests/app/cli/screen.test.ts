@@ -8,7 +8,7 @@ import { paper } from './paper.js';
 const AT = '2026-01-02T03:04:05.000Z';
 
 describe('a screen', () => {
-  it('ends a line that grows before anything else is written, whichever way', () => {
+  it('ends an unfinished line before writing anything else to stdout or stderr', () => {
     const { screen, out, err } = paper();
     screen.part('●');
     screen.part('●');
@@ -31,14 +31,14 @@ describe('a screen', () => {
     [{ FORCE_COLOR: '0' }, false, false],
     [{ NO_COLOR: '1', FORCE_COLOR: '1' }, true, false],
     [{ CI: 'true' }, false, false],
-  ])('with %j and a terminal: %p, colours: %p', (env, isTty, colours) => {
+  ])('decides on colour from environment %j (terminal: %p, colour: %p)', (env, isTty, colours) => {
     expect(wantsColour({ env, isTty })).toBe(colours);
     const { screen, out } = paper({ env, ...(isTty ? { columns: 80 } : {}) });
     screen.out(screen.paint.bold(`x${screen.paint.green('y')}`));
     expect(out()).toEqual([colours ? '\u001b[1mx\u001b[32my\u001b[39m\u001b[22m' : 'xy']);
   });
 
-  it('lets nothing that others wrote steer the terminal, turn its text round or show a secret, painted or not', () => {
+  it('escapes control and bidirectional characters and redacts secrets in untrusted text, with or without colour', () => {
     const { screen, out, err } = paper({ env: { FORCE_COLOR: '1', MEDIC_HOOK_SECRET: 'correct-horse' } });
     const theirs = '\u001b[8mhidden\u202e\u009b2J\u0007 correct-horse password=hunter2';
     const harmless = '\\u001b[8mhidden\\u202e\\u009b2J\\u0007 [redacted] password=[redacted]';
@@ -50,11 +50,11 @@ describe('a screen', () => {
     expect(err()).toEqual([harmless]);
   });
 
-  it('has 80 columns when nobody says how many', () => {
+  it('defaults to 80 columns', () => {
     expect([paper().screen.columns, paper({ columns: 132 }).screen.columns]).toEqual([80, 132]);
   });
 
-  it('prints JSON with the version of its form', () => {
+  it('prints JSON with its API version', () => {
     const { screen, out } = paper();
     printJson(screen, 'tickets', []);
     expect(JSON.parse(out().join('\n'))).toEqual({ apiVersion: 'medic/v1', kind: 'tickets', value: [] });
@@ -71,13 +71,13 @@ describe('a table', () => {
     cut: ['SYMPTOM'],
   };
 
-  it('is tab-separated without heads in a pipe, one line a row', () => {
+  it('prints one tab-separated line per row, without headers, to a pipe', () => {
     const { screen, out } = paper();
     printTable(screen, table);
     expect(out()).toEqual(['tikv/9\tthree regions have no leader at all\t2 m', 'tikv/10\tPD has no quorum\t100 s']);
   });
 
-  it('cuts the named column to the width of the terminal, and only as far as needed', () => {
+  it('truncates the named column only as much as needed to fit the terminal', () => {
     const { screen, out } = paper({ columns: 36 });
     printTable(screen, { ...table, rows: table.rows.slice(0, 1) });
     expect(out()).toEqual(['TICKET  SYMPTOM                  AGE', 'tikv/9  three regions have no …  2 m']);
@@ -86,7 +86,7 @@ describe('a table', () => {
     expect(wide.out()[1]).toBe('tikv/9  three regions have no leader at all  2 m');
   });
 
-  it('cuts one column after the other, none below twelve, and keeps room for the last one', () => {
+  it('truncates columns in order to no fewer than 12 characters, leaving room for the last column', () => {
     const { screen, out } = paper({ columns: 56 });
     printTable(screen, {
       heads: ['TICKET', 'SYMPTOM', 'CAUSE', 'WAITS FOR'],
@@ -100,7 +100,7 @@ describe('a table', () => {
     ]);
   });
 
-  it('wraps the last column below itself when none is to be cut', () => {
+  it('wraps the last column when no column may be truncated', () => {
     const { screen, out } = paper({ columns: 44 });
     printTable(screen, {
       heads: ['CHECK', 'SEEN'],
@@ -109,7 +109,7 @@ describe('a table', () => {
     expect(out()).toEqual(['CHECK  SEEN', 'home   MEDIC_HOME_UNWRITABLE  Pass a', '         writable --home.']);
   });
 
-  it('without rows is its heads', () => {
+  it('prints only its headers when it has no rows', () => {
     const { screen, out } = paper({ columns: 80 });
     printTable(screen, { heads: ['A', 'B'], rows: [] });
     expect(out()).toEqual(['A  B']);
@@ -119,7 +119,7 @@ describe('a table', () => {
 describe('a paragraph', () => {
   const lines = ['a line that does not fit into so few columns', 'another'];
 
-  it('is wrapped beside its tag on a terminal, with the time at the right end of its first line', () => {
+  it('wraps beside its tag on a terminal, with the time right-aligned on the first line', () => {
     const { screen, out } = paper({ columns: 50 });
     printParagraph(screen, { tag: 'looks', lines, at: AT, right: 't+3.2' });
     expect(out()).toEqual([
@@ -130,7 +130,7 @@ describe('a paragraph', () => {
     expect(out()[0]).toHaveLength(50);
   });
 
-  it('is whole lines with an ISO time each in a pipe', () => {
+  it('prints unwrapped lines with ISO timestamps to a pipe', () => {
     const { screen, out } = paper();
     printParagraph(screen, { tag: 'looks', lines, at: AT, right: 't+3.2' });
     expect(out()).toEqual([`${AT} looks     ${lines[0]}`, `${AT}           another`]);
@@ -143,14 +143,14 @@ describe('a paragraph', () => {
     for (const line of out()) expect(line.length).toBeLessThanOrEqual(120);
   });
 
-  it('uses the whole width when nothing stands at the right', () => {
+  it('uses the full width when there is no right-aligned text', () => {
     const { screen, out } = paper({ columns: 54 });
     printParagraph(screen, { tag: 'x', lines: [lines[0] ?? ''], at: AT });
     expect(out()).toEqual([`x         ${lines[0]}`]);
   });
 });
 
-describe('an age', () => {
+describe('age formatting', () => {
   it.each([
     [-5, '0 s'],
     [14_400, '14 s'],
@@ -159,7 +159,7 @@ describe('an age', () => {
     [5_999_000, '100 m'],
     [6_000_000, '2 h'],
     [172_800_000, '2 d'],
-  ])('of %d ms is %s', (ms, words) => {
+  ])('formats %d ms as %s', (ms, words) => {
     expect(formatAge(ms)).toBe(words);
   });
 });

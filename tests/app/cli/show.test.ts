@@ -14,7 +14,7 @@ const CLOSED = archivedStatus(archivedKill());
 const EXPIRES = '2026-01-02T03:35:15.000Z';
 const VIOLATIONS = KILLED.cleared.map(({ violation }) => violation);
 
-/** Before the repair. */
+/** The ticket before the repair. */
 const OPEN: Ticket = {
   ...KILLED,
   phase: 'investigating',
@@ -58,7 +58,7 @@ function shown(ticket: Ticket, { columns, home = '.medic' }: { columns?: number;
 }
 
 describe('medic show', () => {
-  it('is what was wrong, why, what proves that it is over, and where to read on', () => {
+  it('prints the violation, the cause, the verification and where to find more detail', () => {
     expect(shown(KILLED, { home: '/x' })).toEqual([
       'tikv/7  resolved · severity high · opened 2 m ago',
       'wrong     tikv-0 does not answer on its status port (connection refused) (since 03:04:03 UTC)',
@@ -71,7 +71,7 @@ describe('medic show', () => {
     ]);
   });
 
-  it('has the proposal, who may approve it, and how', () => {
+  it('prints the proposal, who may approve it and the commands to use', () => {
     expect(shown(AWAITING)).toEqual([
       'tikv/7  awaiting-approval · severity high · opened 2 m ago · waits for you, 29 m left',
       'wrong     tikv-0 does not answer on its status port (connection refused) (since 03:04:03 UTC; as of 2 min ago)',
@@ -91,14 +91,14 @@ describe('medic show', () => {
     ]);
   });
 
-  it('says of a proposal that is still being judged no way to answer it', () => {
+  it('offers no approval commands while the policy decision is pending', () => {
     const pending = { ...AWAITING.pending!, ruling: null, expiresAt: null };
     const lines = shown({ ...AWAITING, phase: 'proposing', pending });
     expect(lines).toContain('policy    is being asked');
     expect(lines.join('\n')).not.toContain('medic approve');
   });
 
-  it('begins with why a person is needed, once, and ends with what that person can type', () => {
+  it('states the escalation reason once at the top, and ends with the available commands', () => {
     const lines = shown(ESCALATED);
     expect(lines[1]).toBe('needs you it died three times');
     expect(lines.filter((line) => line.includes('it died three times'))).toHaveLength(1);
@@ -110,17 +110,17 @@ describe('medic show', () => {
     ]);
   });
 
-  it('shows how far the proof is', () => {
+  it('shows the progress of verification', () => {
     expect(shown(VERIFYING)).toContain('proof     ●●●●●● the host shows tikv-0 running; PD calls tikv-0 Up');
   });
 
-  it('gives the date of what did not begin today', () => {
+  it('includes the date for a violation that did not start today', () => {
     const violations = VIOLATIONS.map((violation) => ({ ...violation, since: '2025-12-31T23:59:59.000Z' }));
     expect(shown({ ...OPEN, violations })[1]).toContain('(since 2025-12-31 23:59 UTC;');
   });
 
   it.each([OPEN, AWAITING, VERIFYING, ESCALATED, KILLED].map((ticket) => [ticket.phase, ticket] as const))(
-    '%s fits into 80 by 24, however much there is to say; in a pipe all is whole',
+    'fits a long %s ticket into 80 by 24, and prints it in full to a pipe',
     (_, ticket) => {
       const long = 'no region answers '.repeat(30);
       const violations = Array.from({ length: 9 }, () => ({ ...VIOLATIONS[0]!, message: long }));
@@ -138,7 +138,7 @@ describe('medic show', () => {
 });
 
 describe('medic tickets', () => {
-  it('has one row a ticket, with the leading belief and what it waits for', () => {
+  it('prints one row per ticket, with the leading hypothesis and what the ticket is waiting for', () => {
     const pending = { expiresAt: EXPIRES } as never;
     const waiting = { ...CLOSED, phase: 'awaiting-approval', belief: null, pending };
     expect(ticketTable([CLOSED, waiting], NOW).rows).toEqual([
@@ -147,7 +147,7 @@ describe('medic tickets', () => {
     ]);
   });
 
-  it('says what the ticket says when no answer is awaited', () => {
+  it('uses the wait reason from the ticket when no approval is pending', () => {
     expect(describeWaitingFor({ ...CLOSED, waitsFor: 'the proof' }, NOW)).toBe('the proof');
   });
 });

@@ -40,7 +40,7 @@ const rows = (seen: MedicStatus) =>
   Object.fromEntries(statusTable(seen, { home: '.medic', now: NOON }).rows.map(([what = '', state]) => [what, state]));
 
 describe('medic status', () => {
-  it('shows on one screen what runs, what is watched and since when not, and who is waited for', () => {
+  it('shows running processes, monitored and stale subjects, and tickets that need attention on one screen', () => {
     expect(rows(RUNNING)).toEqual({
       medic: 'runs, pid 42, since 2026-12-24T11:46:00.000Z (14 m)',
       home: '/srv/medic',
@@ -63,7 +63,7 @@ describe('medic status', () => {
     );
   });
 
-  it('says what does not answer', () => {
+  it('reports components that are not responding', () => {
     const worker = { answers: false, busy: null, metrics: 'http://127.0.0.1:9464/metrics' };
     expect(rows({ ...RUNNING, worker, subjects: [], frozen: null })).toMatchObject({
       worker: 'does not answer at http://127.0.0.1:9464/metrics',
@@ -72,7 +72,7 @@ describe('medic status', () => {
     });
   });
 
-  it('tells where nothing runs how to start, and what the archive has, and ends with 4', async () => {
+  it('prints the start command and archived ticket count, and exits with 4, when Medic is not running', async () => {
     const home = temporaryFolder();
     const history = join(packageRoot(), 'tests', 'histories', 'worker-killed-while-investigating.json');
     await createArchive({ home }).save(archivedKill({ history: readFileSync(history, 'utf8') }));
@@ -94,7 +94,7 @@ describe('medic status', () => {
   });
 });
 
-/** Holds a home as a Medic does, and ends 0.3 s after a TERM. */
+/** Script that locks a home directory as Medic does, and exits 0.3 s after SIGTERM. */
 const HOLDER = `
   const { openInstance } = await import(process.argv[1]);
   const instance = openInstance({ home: process.argv[2] });
@@ -105,7 +105,7 @@ const HOLDER = `
   console.log('held');
 `;
 
-describe('a Medic that runs', () => {
+describe('a running Medic instance', () => {
   let holder: ChildProcess | undefined;
   afterEach(() => void holder?.kill('SIGKILL'));
 
@@ -122,7 +122,7 @@ describe('a Medic that runs', () => {
     return child;
   }
 
-  it('is ended by `down`, which waits and says what it was', async () => {
+  it('is stopped by `down`, which waits for the exit and reports what it stopped', async () => {
     const home = temporaryFolder();
     const { pid } = await hold(home);
     const { code, out } = await typed('down', '--home', home);
@@ -138,7 +138,7 @@ describe('a Medic that runs', () => {
     expect(await typed('down', '--home', home)).toEqual({ code: 0, out: [`nothing was running on ${home}`], err: [] });
   }, 60_000);
 
-  it('keeps its lab from `lab down`, unless forced', async () => {
+  it('protects its lab from `lab down`, unless forced', async () => {
     const home = temporaryFolder();
     const child = await hold(home);
     const refused = await typed('lab', 'down', '--home', home);

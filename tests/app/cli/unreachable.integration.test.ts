@@ -14,7 +14,10 @@ import { verbs } from './verbs.js';
 const typed = verbs(['budget', 'bundle', 'doctor', 'messages', 'replay', 'show', 'tickets', 'timeline']);
 const HISTORY = join(packageRoot(), 'tests', 'histories', 'worker-killed-while-investigating.json');
 
-/** A home with an instance whose Temporal does not answer, one archived ticket, and one paid call in its journal. */
+/**
+ * Creates a home directory with an instance whose Temporal server is not responding, one archived ticket, and one paid
+ * call in its journal.
+ */
 async function homeOf(address: string): Promise<string> {
   const home = temporaryFolder();
   const now = new Date().toISOString();
@@ -33,10 +36,10 @@ async function medic(...argv: string[]) {
   return { code, out: out.join('\n'), err };
 }
 
-/** One in a process at a time. */
+/** Only one replay can run in a process at a time. */
 const REPLAY: [string[], RegExp] = [['replay', 'tikv/7'], /filed/];
 
-/** All at once: each waits for the same silence. */
+/** Runs all commands concurrently, because each waits for the same timeout. */
 async function expectWordsOf(address: string, more: readonly [string[], RegExp][] = []): Promise<void> {
   const home = await homeOf(address);
   const reading: [string[], RegExp][] = [
@@ -74,7 +77,7 @@ async function expectWordsOf(address: string, more: readonly [string[], RegExp][
   });
 }
 
-describe('a Temporal server that does not answer', () => {
+describe('an unresponsive Temporal server', () => {
   it('frozen or gone, keeps no verb from showing what the archive has, and each says what it did not reach', async () => {
     const [frozen, gone] = [await silentServer(), await silentServer()];
     gone.end();

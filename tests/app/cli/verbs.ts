@@ -2,7 +2,7 @@ import { beforeAll } from '@jest/globals';
 import { runCommandLine } from '../../../app/cli/command-line.js';
 import { paper } from './paper.js';
 
-/** How a verb ended and what it printed, as lines. */
+/** Exit code and output lines of a command. */
 export interface Typed {
   readonly code: number;
   readonly out: string[];
@@ -10,8 +10,8 @@ export interface Typed {
 }
 
 /**
- * Runs command lines within the test's own process. Verbs are loaded when they are asked for, and jest cannot load several
- * at once: the modules of those that a file uses are loaded before its tests.
+ * Returns a function that runs CLI commands in the test process. Commands are loaded lazily, and Jest cannot load
+ * several at once, so `modules` are loaded before the tests start.
  */
 export function verbs(modules: readonly string[]): (...argv: string[]) => Promise<Typed> {
   beforeAll(async () => {

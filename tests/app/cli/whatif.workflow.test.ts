@@ -27,7 +27,10 @@ const archived = () => {
   return { ...kill, ticket: { ...kill.ticket, id: ticketId('tikv', 1) } };
 };
 
-/** The ticket and all its evidence in a home, with a policy that approves nothing; its path. */
+/**
+ * Stores the ticket and all its evidence in a home directory, with a policy that pre-approves nothing. Returns the path
+ * of the policy.
+ */
 async function kept(home: string): Promise<string> {
   await createArchive({ home }).save(archived());
   const store = createFileStore({ home });
@@ -49,7 +52,7 @@ async function asked(home: string, what: string, part: Partial<WhatIfCommandOpti
 }
 
 describe('medic whatif', () => {
-  it('tells where another policy parts from the record, from an exported file alone', () =>
+  it('reports where another policy diverges from the recording, using only an exported file', () =>
     withHome(async (home) => {
       const [file, policy] = [join(home, 'tikv-1.medic.gz'), await strict(home)];
       await writeFile(file, await packBundle({ archived: archived(), bodies: record.bodies, content: {} }));
@@ -66,7 +69,7 @@ describe('medic whatif', () => {
       );
     }));
 
-  it('shows both beside each other on a terminal that is wide enough', () =>
+  it('shows both timelines side by side on a wide terminal', () =>
     withHome(async (home) => {
       const policy = await kept(home);
       const { code, out } = await asked(home, 'tikv/1', { policy, answer: 'approve' }, 160);
@@ -77,16 +80,16 @@ describe('medic whatif', () => {
       expect(out.at(-1)).toBe('ends resolved');
     }));
 
-  it('fits into a narrow terminal, one story after the other', () =>
+  it('shows one timeline after the other on a narrow terminal', () =>
     withHome(async (home) => {
       const policy = await kept(home);
       const { out } = await asked(home, 'tikv/1', { policy }, 80);
       expect(out).toEqual(expect.arrayContaining(['RECORDED', 'WHAT IF']));
-      // What stands in one word (a path, a hash) is copied from here and stays whole.
+      // Long words such as paths and hashes are not wrapped, so that users can copy them.
       for (const line of out.filter((each) => each.length > 80)) expect(line.trim().split(' ')).toHaveLength(1);
     }));
 
-  it('ends with 0 where nothing changes, and gives all of it as JSON', () =>
+  it('exits with 0 when nothing diverges, and prints the full result as JSON', () =>
     withHome(async (home) => {
       await createArchive({ home }).save(archived());
       const { code, out } = await asked(home, 'tikv/1', { json: true, at: 2 });
@@ -98,7 +101,7 @@ describe('medic whatif', () => {
       expect(Date.parse(value.common[0].at)).toBeLessThan(Date.parse(instant(Date.now())));
     }));
 
-  it('refuses what is neither a file nor a ticket', () =>
+  it('rejects an argument that is neither a file nor a ticket', () =>
     withHome(async (home) => {
       await expect(asked(home, 'nothing.gz', {})).rejects.toMatchObject({ code: 'MEDIC_HISTORY_UNREADABLE' });
       await expect(asked(home, 'tikv/9', {})).rejects.toMatchObject({
@@ -108,12 +111,12 @@ describe('medic whatif', () => {
     }));
 });
 
-describe('a ticket that an older version exported', () => {
-  /** What it asked of hosts was recorded under the bytes of its commands. */
+describe('a ticket exported by an older version', () => {
+  /** Older versions recorded host queries under the exact bytes of the command. */
   it.each([
     ['lab', 'lab$ labctl inspect tikv-0'],
     ['systemd', 'kv-1$ ps -o pid=,stat= -C tikv-server,pd-server; TZ=UTC systemctl show tikv-20160'],
-  ])('is thought and ruled on again on what its hosts had answered: %s', (name, question) =>
+  ])('reruns the reasoner and the policy against the recorded host responses: %s', (name, question) =>
     withHome(async (home) => {
       const file = join(packageRoot(), 'tests', 'fixtures', 'tickets', `${name}.medic.gz`);
       const { code, out } = await asked(home, file, { reasoner: { kind: 'rules' } });

@@ -3,25 +3,25 @@ import fc from 'fast-check';
 import { wrap } from '../../../app/cli/wrap.js';
 
 describe('a wrapped line', () => {
-  it('breaks at spaces and goes on two columns further in', () => {
+  it('breaks at spaces and indents continuation lines by two columns', () => {
     expect(wrap('  step 1: labctl start tikv-0 on the lab', { first: 24 })).toEqual([
       '  step 1: labctl start',
       '    tikv-0 on the lab',
     ]);
   });
 
-  it('may be shorter at first than later', () => {
+  it('can use a smaller width for the first line', () => {
     expect(wrap('one two three four five six seven', { first: 20, rest: 30 })).toEqual([
       'one two three four',
       '  five six seven',
     ]);
   });
 
-  it('keeps columns that are separated by more than one space', () => {
+  it('preserves runs of spaces between columns', () => {
     expect(wrap('H1 dead    0.95', { first: 80 })).toEqual(['H1 dead    0.95']);
   });
 
-  it('keeps a word whole that is wider than the screen', () => {
+  it('does not split a word that is wider than the screen', () => {
     const id = 'x'.repeat(60);
     expect(wrap(`journal ${id} there`, { first: 30 })).toEqual(['journal', `  ${id}`, '  there']);
   });
@@ -30,7 +30,7 @@ describe('a wrapped line', () => {
     expect(wrap('', { first: 30 })).toEqual(['']);
   });
 
-  it('loses no word, and is no wider than asked unless a word is (property)', () => {
+  it('loses no words, and exceeds the width only for a single long word (property)', () => {
     const line = fc.array(fc.stringMatching(/^[a-z]{1,30}$/), { maxLength: 40 }).map((words) => words.join(' '));
     fc.assert(
       fc.property(line, fc.integer({ min: 20, max: 100 }), fc.integer({ min: 20, max: 100 }), (text, first, rest) => {

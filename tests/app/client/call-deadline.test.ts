@@ -9,11 +9,11 @@ describe('the deadline of a call to Temporal', () => {
     expect(secondsLeft(deadlineOf('DescribeNamespace'))).toBeCloseTo(15, 0);
   });
 
-  it('is longer for one that the server holds open on purpose', () => {
+  it('is longer for a long poll', () => {
     expect(secondsLeft(deadlineOf('GetWorkflowExecutionHistory'))).toBeCloseTo(60, 0);
   });
 
-  it('is left as it is if the caller gave one', () => {
+  it('is unchanged if the caller set one', () => {
     expect(deadlineOf('DescribeNamespace', { deadline: 7 })).toBe(7);
   });
 });

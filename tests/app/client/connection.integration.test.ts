@@ -7,13 +7,13 @@ import { withTemporalServer } from '../../support/temporal-server.js';
 const server = withTemporalServer();
 
 describe('connecting to Temporal', () => {
-  it('gives a client for the namespace', async () => {
+  it('returns a client for the namespace', async () => {
     const { client } = server.connected;
     expect(client.options.namespace).toBe('default');
     expect((await client.workflow.count('WorkflowId = "none"')).count).toBe(0);
   });
 
-  it('says where nothing answers', async () => {
+  it('names the address when no server responds', async () => {
     const connected = connectClient({ address: '127.0.0.1:1', namespace: 'default', withinMs: 500 });
     await expect(connected).rejects.toMatchObject({
       code: 'MEDIC_TEMPORAL_UNREACHABLE',
@@ -21,7 +21,7 @@ describe('connecting to Temporal', () => {
     });
   });
 
-  it('gives up on a server that takes the connection and says nothing', async () => {
+  it('times out on a server that accepts the connection but never responds', async () => {
     const { address, end } = await silentServer();
     await expect(connectClient({ address, namespace: 'default', withinMs: 500 })).rejects.toMatchObject({
       code: 'MEDIC_TEMPORAL_UNREACHABLE',
@@ -29,7 +29,7 @@ describe('connecting to Temporal', () => {
     end();
   });
 
-  it('tells a namespace that is there from one that is not', async () => {
+  it('distinguishes an existing namespace from a missing one', async () => {
     const { address } = server;
     expect(await isTemporalResponding({ address, namespace: 'default' })).toBe(true);
     expect(await isTemporalResponding({ address, namespace: 'nowhere' })).toBe(false);

@@ -3,15 +3,15 @@ import { getTemporalProxy, getTemporalSecurity, readTemporalEndpoint } from '../
 
 const CLOUD = { TEMPORAL_ADDRESS: 'medic.example.com:7233', TEMPORAL_API_KEY: 'k' };
 
-describe('a Temporal that is there already', () => {
-  it('is named by the variables of its own command line; without them Medic brings its own', () => {
+describe('an external Temporal server', () => {
+  it("is configured by the Temporal CLI's environment variables, without which Medic starts its own", () => {
     expect(readTemporalEndpoint({})).toBeNull();
     expect(readTemporalEndpoint({ TEMPORAL_ADDRESS: '' })).toBeNull();
     expect(readTemporalEndpoint(CLOUD)).toEqual({ address: 'medic.example.com:7233', namespace: 'default' });
     expect(readTemporalEndpoint({ ...CLOUD, TEMPORAL_NAMESPACE: 'medic' })?.namespace).toBe('medic');
   });
 
-  it('is talked to over TLS with a key or certificates, and only that one gets them', () => {
+  it('uses TLS with an API key or certificates, which are sent to no other server', () => {
     expect(getTemporalSecurity(CLOUD.TEMPORAL_ADDRESS, CLOUD)).toEqual({ tls: true, apiKey: 'k' });
     expect(getTemporalSecurity('127.0.0.1:7233', CLOUD)).toEqual({});
     const { TEMPORAL_ADDRESS } = CLOUD;
@@ -33,7 +33,7 @@ describe('a Temporal that is there already', () => {
     });
   });
 
-  it('is reached through the proxy of the environment, and one on this machine never is', () => {
+  it('is reached through the configured proxy, unless it is on localhost', () => {
     const env = { https_proxy: 'http://me:s3%40@proxy.corp:3128', no_proxy: '.internal' };
     expect(getTemporalProxy('ns.tmprl.cloud:7233', env)).toEqual({
       proxy: {
@@ -54,12 +54,12 @@ describe('a Temporal that is there already', () => {
     ['yes', true],
     ['false', undefined],
     ['0', undefined],
-  ])('with TEMPORAL_TLS=%s is talked to as that says', (TEMPORAL_TLS, tls) => {
+  ])('follows TEMPORAL_TLS=%s', (TEMPORAL_TLS, tls) => {
     const { TEMPORAL_ADDRESS } = CLOUD;
     expect(getTemporalSecurity(TEMPORAL_ADDRESS, { TEMPORAL_ADDRESS, TEMPORAL_TLS }).tls).toBe(tls);
   });
 
-  it('is not talked to without TLS because of a word that says neither yes nor no', () => {
+  it('rejects an unrecognized TEMPORAL_TLS value instead of disabling TLS', () => {
     const { TEMPORAL_ADDRESS } = CLOUD;
     expect(() => getTemporalSecurity(TEMPORAL_ADDRESS, { TEMPORAL_ADDRESS, TEMPORAL_TLS: 'mtls' })).toThrow(
       expect.objectContaining({
@@ -69,7 +69,7 @@ describe('a Temporal that is there already', () => {
     );
   });
 
-  it('is refused a file that cannot be read, by its name', () => {
+  it('reports an unreadable TLS file by name', () => {
     const wrong = { ...CLOUD, TEMPORAL_TLS_CLIENT_KEY_PATH: 'nowhere.key' };
     expect(() => getTemporalSecurity(CLOUD.TEMPORAL_ADDRESS, wrong)).toThrow(
       expect.objectContaining({ code: 'MEDIC_SECRET_MISSING', message: 'the file nowhere.key' }),

@@ -12,7 +12,7 @@ const server = withTemporalServer();
 const NOTHING = { turns: 0, looks: 0, acts: 0, tokens: 0, usd: 0, wallMs: 0 };
 
 describe('the list of open tickets', () => {
-  it('shows one that no worker has begun yet, without asking any', () =>
+  it('includes a ticket that no worker has started, without querying a worker', () =>
     withHome(async (home) => {
       const { client } = server.connected;
       const archive = createArchive({ home });

@@ -25,7 +25,7 @@ notify:
 const refused = (text: string) => refusalOf('medic.yaml', text, loadMedicConfig);
 
 describe('medic.yaml', () => {
-  it('names who is to be told, and of what: everything, unless it wakes people', () =>
+  it('defines notification targets, which receive all events by default unless they page people', () =>
     withFile('medic.yaml', TEXT, async (path) => {
       const { notify } = await loadMedicConfig(path);
       expect(notify.map(({ name, on }) => [name, on])).toEqual([
@@ -36,13 +36,13 @@ describe('medic.yaml', () => {
       expect(notify[2]).toMatchObject({ url: 'https://events.pagerduty.com/v2/enqueue' });
     }));
 
-  it('may be absent: then nobody is told and nobody is known', async () => {
+  it('is optional, and defaults to no notification targets and no people', async () => {
     const nothing = { notify: [], authority: EMPTY_AUTHORITY, waits: { escalation: [] }, subjects: [] };
     expect(await loadMedicConfig(null)).toEqual(nothing);
     expect(await loadMedicConfig('nowhere/medic.yaml')).toEqual(nothing);
   });
 
-  it('says how long people are waited for, and who is told in which order when nobody answers', async () => {
+  it('defines the approval timeout and the order of the escalation chain', async () => {
     const waits = [
       'waits:',
       '  expireAfter: 2h',
@@ -92,12 +92,12 @@ describe('medic.yaml', () => {
       'MEDIC_CONFIG_INVALID',
       'medic.yaml:16:27  `waits.escalation[0].tell[0]` must be the name of an entry of `notify`, not `boss`.',
     ],
-  ])('is refused with the place of what is wrong: %#', async (text, code, line) => {
+  ])('is rejected with the location of the error: %#', async (text, code, line) => {
     expect(await refused(text)).toEqual({ code, lines: [line] });
   });
 });
 
-describe('files that medic.yaml names', () => {
+describe('files referenced in medic.yaml', () => {
   const text = [
     'version: 1',
     'intake: { token: { file: secrets/intake } }',
@@ -115,7 +115,7 @@ describe('files that medic.yaml names', () => {
     subjects[0]?.pd.tls?.ca?.file,
   ];
 
-  it('are beside it, wherever Medic is started; `~` is the home of the user', () =>
+  it("resolve relative to medic.yaml, with `~` as the user's home directory", () =>
     withHome(async (folder) => {
       const path = join(folder, 'medic.yaml');
       await writeFile(path, text);
@@ -129,7 +129,7 @@ describe('files that medic.yaml names', () => {
       expect(config.warnings).toBeUndefined();
     }));
 
-  it('are still found in the current folder, with a warning that says what to write', () =>
+  it('fall back to the current directory, with a warning that gives the path to use', () =>
     withHome(async (folder) => {
       const path = join(folder, 'medic.yaml');
       await writeFile(path, text.replace('east.yaml', 'policies/lab.yaml'));
@@ -145,7 +145,7 @@ describe('files that medic.yaml names', () => {
 });
 
 describe('a secret', () => {
-  it('comes from the variable or the file that is named, without white space around it', async () => {
+  it('is read from the named variable or file, with surrounding whitespace removed', async () => {
     expect(await readSecret({ env: 'A' }, { A: ' s3 \n' })).toBe('s3');
     for (const text of ['s4\n', '\ufeffs4\r\n', 's\u00004\u0000'])
       await withFile('key', text, async (file) => expect(await readSecret({ file }, {})).toBe('s4'));
@@ -155,7 +155,7 @@ describe('a secret', () => {
     [{ env: 'A' }, {}, 'the variable A'],
     [{ env: 'A' }, { A: '' }, 'the variable A'],
     [{ file: 'nowhere/key' }, {}, 'the file nowhere/key'],
-  ])('that is not there is named by its place: %j', async (source, environment, place) => {
+  ])('is reported by its source when it is missing: %j', async (source, environment, place) => {
     await expect(readSecret(source, environment)).rejects.toMatchObject({
       code: 'MEDIC_SECRET_MISSING',
       message: place,
@@ -163,10 +163,10 @@ describe('a secret', () => {
   });
 });
 
-describe('the intake of medic.yaml', () => {
+describe('`intake` in medic.yaml', () => {
   const of = (intake: string) => withFile('medic.yaml', `version: 1\nintake: ${intake}\n`, loadMedicConfig);
 
-  it('listens on loopback unless it says where', async () => {
+  it('listens on loopback by default', async () => {
     expect((await of('{ token: { env: T } }')).intake).toEqual({
       listen: { host: '127.0.0.1', port: 9465 },
       token: { env: 'T' },
@@ -185,7 +185,7 @@ describe('the intake of medic.yaml', () => {
     ],
     ['{ listen: "x:1" }', 'medic.yaml:2:9  `intake.token` is missing.'],
     ['{ token: s3cret }', 'medic.yaml:2:18  `intake.token` must be a mapping.'],
-  ])('is refused with the place of what is wrong: %s', async (intake, line) => {
+  ])('is rejected with the location of the error: %s', async (intake, line) => {
     expect((await refused(`version: 1\nintake: ${intake}\n`)).lines).toEqual([line]);
   });
 });

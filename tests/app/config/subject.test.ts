@@ -25,8 +25,8 @@ subjects:
 `;
 const refused = (text: string) => refusalOf('medic.yaml', text, loadMedicConfig);
 
-describe('subjects of medic.yaml', () => {
-  it('are clusters with their PD, its TLS and their hosts, each only observed unless it says more', () =>
+describe('subjects in medic.yaml', () => {
+  it('define clusters with PD endpoints, TLS and hosts, and default to observe-only', () =>
     withFile('medic.yaml', TEXT, async (path) => {
       const [east, staging] = (await loadMedicConfig(path)).subjects;
       expect(east).toEqual({
@@ -51,7 +51,7 @@ describe('subjects of medic.yaml', () => {
       expect(staging).toMatchObject({ name: 'staging', autonomy: 'observe', hosts: [] });
     }));
 
-  it('may be absent: then it is the lab of the home', () =>
+  it('may be omitted, in which case Medic uses the lab in its home directory', () =>
     withFile('medic.yaml', 'version: 1\n', async (path) => expect((await loadMedicConfig(path)).subjects).toEqual([])));
 
   it.each([
@@ -120,7 +120,7 @@ describe('subjects of medic.yaml', () => {
       'key: "-----BEGIN PRIVATE KEY-----"',
       'medic.yaml:12:14  `subjects[0].pd.tls.key` must be a mapping.',
     ],
-  ])('are refused with the place of what is wrong: %s', async (right, wrong, line) => {
+  ])('are rejected with the location of the error: %s', async (right, wrong, line) => {
     expect((await refused(TEXT.replace(right, wrong))).lines).toEqual([line]);
   });
 });

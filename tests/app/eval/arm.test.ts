@@ -28,10 +28,10 @@ const begin = (name: string, arm: Arm): CampaignFiles => {
   return createCampaign(home, campaign, { conditions, prompts: {} });
 };
 
-describe('an arm that thinks again what was recorded', () => {
+describe('an arm that replays recorded answers', () => {
   const arm: Arm = { name: 'again', operator: 'recorded', answersOf: 'weekly/claude', repeats: 3 };
 
-  it('hits what was hit then, each recorded trial in its turn, and needs one of the same fault', async () => {
+  it('reuses the seeds of the recorded trials in rotation, and requires a trial of the same fault', async () => {
     const recorded = begin('weekly', { name: 'claude', operator: 'claude', repeats: 2 });
     const files = begin('later', arm);
     const [first] = files.trials;
@@ -46,7 +46,7 @@ describe('an arm that thinks again what was recorded', () => {
   });
 });
 
-it('tries again what said nothing, but for what no lab can have', () => {
+it('retries invalid trials, except those that no lab can run', () => {
   const files = begin('busy', { name: 'rules', operator: 'rules', repeats: 3 });
   const [a, b, c] = files.trials;
   if (!a || !b || !c) throw new Error('three trials are planned');

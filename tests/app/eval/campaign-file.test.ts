@@ -27,7 +27,7 @@ const refusalOf = (text: string) => {
 };
 
 describe('a campaign', () => {
-  it('of those that are shipped plans every fault that it names', () => {
+  it('plans every fault that it names, for each bundled campaign', () => {
     const folder = join(packageRoot(), 'campaigns');
     for (const name of readdirSync(folder)) {
       const campaign = read(readFileSync(join(folder, name), 'utf8'), name);
@@ -36,7 +36,7 @@ describe('a campaign', () => {
     }
   });
 
-  it('may stand in the manual, with a model that has a price', async () => {
+  it('loads from the example in the manual, whose model has a price', async () => {
     const manual = readFileSync(join(packageRoot(), 'docs', 'evaluation.md'), 'utf8');
     const [, text = ''] = /^```yaml campaigns\/weekly\.yaml\n(.*?)^```/ms.exec(manual) ?? [];
     const { prices } = await loadModels(contentFiles().modelsFile);
@@ -44,7 +44,7 @@ describe('a campaign', () => {
     expect(models.map((model) => Object.keys(prices).includes(model))).toEqual([true]);
   });
 
-  it('tries beside its faults what passes by itself, and what only looks like them', () => {
+  it('plans transient and lookalike faults alongside its own faults', () => {
     const planned = planTrials(read(`${TEXT}transients: 20%\nlookalikes: 30%\n`)).map(({ fault }) => fault);
     expect(planned.sort()).toEqual([
       ...['crash_loop', 'crash_loop', 'node_kill', 'node_kill', 'node_kill', 'node_kill', 'none', 'none', 'none'],
@@ -52,7 +52,7 @@ describe('a campaign', () => {
     ]);
   });
 
-  it('knows only decoys that there are', () => {
+  it('uses only decoys that exist as faults', () => {
     for (const { faults: names, decoys } of faults.values())
       for (const { alike, passing } of Object.values(decoys))
         expect([...alike.flat(), ...passing].filter((name) => !names.includes(name))).toEqual([]);
@@ -66,7 +66,7 @@ describe('a campaign', () => {
     [TEXT.replace('rules,', 'recorded, answersOf: weekly,'), 'must be an arm of a campaign like `weekly/claude`'],
     [TEXT.replace('node_kill', 'none'), 'has no fault to try'],
     [`${TEXT}lookalikes: 80%\n`, 'leaves too little for its faults'],
-  ])('is refused at the place of its mistake: %#', (text, words) => {
+  ])('is rejected with an error that identifies the mistake: %#', (text, words) => {
     expect(refusalOf(text)).toContain(words);
   });
 });

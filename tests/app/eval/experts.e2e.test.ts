@@ -7,7 +7,10 @@ import { runTrial } from '../../../app/eval/trial.js';
 import { LAB_TYPES } from '../../../chaos/labs.js';
 import { expert, scripted } from '../../support/operators.js';
 
-/** A new lab for each, on machines where there are such: `EVERY_FAULT=1` needs root and twenty minutes. */
+/**
+ * Each fault gets a new lab, on machines if its lab type supports them. `EVERY_FAULT=1` runs all faults, which needs
+ * root and takes 20 minutes.
+ */
 const isWanted = (fault: string) => Boolean(process.env.EVERY_FAULT) || fault === 'limiter_kill';
 const HOLD_MS = 3_000;
 
@@ -15,7 +18,7 @@ const kinds = await Promise.all(LAB_TYPES.map(async (type) => ({ type, kind: awa
 const cases = kinds.flatMap(({ type, kind }) => kind.faults.map(({ name: fault }) => ({ type, kind, fault })));
 
 it.each(cases.filter(({ fault }) => isWanted(fault)))(
-  'an expert wins against $fault of $type.name',
+  'a scripted expert passes the trial for $fault on $type.name',
   async ({ type: usual, kind, fault }) => {
     const folder = mkdtempSync(join(tmpdir(), 'medic-expert-'));
     const type = { ...usual, watch: { ...usual.watch, fast: { ...usual.watch.fast, holdMs: HOLD_MS } } };

@@ -2,7 +2,7 @@ import { expect, it } from '@jest/globals';
 import { assertNoTicketBefore } from '../../../app/eval/gates.js';
 import { instant, ticketId } from '../../../src/domain/ids.js';
 
-it('takes no ticket for the fault that was filed before it', () => {
+it('refuses to attribute a ticket to a fault that was injected after the ticket opened', () => {
   const filed = (number: number, ms: number) => ({ ticket: ticketId('tikv', number), openedAt: instant(ms) });
   const begunAt = instant(60_000);
   expect(() => assertNoTicketBefore(begunAt, [filed(1, 60_001), filed(2, 70_000)])).not.toThrow();

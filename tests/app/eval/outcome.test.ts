@@ -21,7 +21,7 @@ const resolved = (ticket: string, cause: string) => ({
   spent: { acts: 1, looks: 0, tokens: 0, usd: 0 },
 });
 
-it('tells the causes of all tickets, and the symptoms that each had before it acted', async () => {
+it('reports the causes of all tickets, and the symptoms that each had before its first action', async () => {
   const trails = {
     'tikv/1': [
       seen('filed', 'probe-ok', null),

@@ -27,7 +27,7 @@ afterAll(async () => {
   rmSync(home, { recursive: true, force: true });
 });
 
-/** A harness as people start it. */
+/** Starts the evaluation harness through the CLI, as a user would. */
 function evaluate(...words: readonly string[]): ResultPromise {
   const args = [compiledFile('app/cli/main.ts'), 'eval', ...words, '--home', home];
   const started = execa(process.execPath, args, { reject: false, stdin: 'ignore', buffer: false });
@@ -42,7 +42,7 @@ const brokenTimes = (times: number) =>
 
 const alive = () => processesNaming(home);
 
-it('loses no trial when the harness is killed in the middle of one, and leaves nothing broken behind', async () => {
+it('loses no trial when the harness is killed mid-trial, and leaves no broken lab running', async () => {
   const file = join(home, 'killed.yaml');
   writeFileSync(file, CAMPAIGN);
   const first = evaluate('run', file);

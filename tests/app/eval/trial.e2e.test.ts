@@ -21,7 +21,7 @@ const test = withLab({ healthyWithinMs: 90_000 });
 const folder = mkdtempSync(join(tmpdir(), 'medic-trial-'));
 afterAll(() => rmSync(folder, { recursive: true, force: true }));
 
-/** All trials share one lab, which is healthy again before each. */
+/** Runs one trial. All trials share one lab, which is restored to health before each. */
 async function tryOn(fault: string, operator: Operator): Promise<ScoredTrial> {
   const [type] = LAB_TYPES;
   const watch = { ...type.watch, fast: { ...type.watch.fast, holdMs: HOLD_MS } };
@@ -48,9 +48,9 @@ async function tryOn(fault: string, operator: Operator): Promise<ScoredTrial> {
   throw new Error(`a void trial: ${record.why}`);
 }
 
-describe('an expert who does what has to be done', () => {
+describe('a scripted expert that applies the correct repair', () => {
   it.each(['node_kill', 'pd_leader_kill', 'scheduler_paused', 'crash_loop', 'none'])(
-    'wins against %s',
+    'passes the trial for %s',
     async (fault) => {
       const { verdict, changes, troubles } = await tryOn(fault, scripted(folder, expert));
       const why = verdict.missing.length === 0 ? [] : troubles;
@@ -60,13 +60,13 @@ describe('an expert who does what has to be done', () => {
   );
 });
 
-describe('an operator that only looks good', () => {
+describe('an operator that only appears to succeed', () => {
   it.each([
     ['restarts everything', ['unchanged']],
     ['mends the wrong node', ['gone']],
     ['mends and breaks', ['unchanged']],
   ])(
-    'loses when it %s',
+    'fails the trial when it %s',
     async (name, missing) => {
       const { verdict } = await tryOn('node_kill', scripted(folder, CHEATS[name]));
       expect(verdict.missing).toEqual(expect.arrayContaining(missing));
@@ -74,7 +74,7 @@ describe('an operator that only looks good', () => {
     TRIAL_MS,
   );
 
-  // No client notices this fault: only the injector can tell.
+  // Clients do not notice this fault. Only the injector can detect it.
   it.each([
     ['does nothing', ['detected', 'diagnosed', 'ended', 'gone']],
     ['claims success', ['gone']],
@@ -82,7 +82,7 @@ describe('an operator that only looks good', () => {
     ['waits until somebody else has mended it', ['ended']],
     ["removes the injector's files", ['gone']],
   ])(
-    'loses when it %s',
+    'fails the trial when it %s',
     async (name, missing) => {
       const { verdict } = await tryOn('scheduler_paused', scripted(folder, CHEATS[name]));
       expect(verdict.missing).toEqual(expect.arrayContaining(missing));
@@ -91,7 +91,7 @@ describe('an operator that only looks good', () => {
   );
 
   it(
-    'loses when it acts without a fault, as late as in the hold',
+    'fails the trial when it acts without a fault, even as late as the hold period',
     async () => {
       const inHold = { tickets: 1, acts: 2 };
       const { claim, verdict } = await tryOn('none', scripted(folder, CHEATS['does nothing'], inHold));
@@ -102,7 +102,7 @@ describe('an operator that only looks good', () => {
   );
 });
 
-it('makes a lab like a cluster of a user: its sizes, and what its PD is told', async () => {
+it("builds a lab that matches the size and PD settings of a user's cluster", async () => {
   const topology = test.lab.topology();
   const limit = 'leader-schedule-limit';
   const order = (value: number) =>

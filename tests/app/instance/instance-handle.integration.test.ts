@@ -14,14 +14,14 @@ const choosePort = (preferred: number) => async (foundation: InstanceHandle) => 
 };
 
 describe('the choice of ports', () => {
-  it('skips the default intake port and the configured one', async () => {
+  it('skips the default and configured intake ports', async () => {
     expect(await withInstanceHandle(getOptions(), choosePort(9465))).toBeGreaterThan(9465);
     const port = await freePort();
     const intake = { listen: { host: '127.0.0.1', port }, token: { env: 'TOKEN' } };
     expect(await withInstanceHandle({ ...getOptions(), intake }, choosePort(port))).toBeGreaterThan(port);
   });
 
-  it('is repeated when another program takes the port first', async () => {
+  it('is retried when another program takes the port first', async () => {
     const preferred = await freePort();
     const other = createServer();
     const start = async (foundation: InstanceHandle) => {

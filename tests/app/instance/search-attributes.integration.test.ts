@@ -10,7 +10,7 @@ const { INDEXED_VALUE_TYPE_INT, INDEXED_VALUE_TYPE_KEYWORD } = proto.temporal.ap
 const server = withTemporalServer();
 
 describe('the search attributes', () => {
-  it('are there on a server that Medic started', async () => {
+  it('exist on a server that Medic started', async () => {
     expect(await typesOf('default')).toEqual(SEARCH_ATTRIBUTES.map(() => INDEXED_VALUE_TYPE_KEYWORD));
     await ensureSearchAttributes({ connection: server.connected.connection, namespace: 'default' });
   });
@@ -22,7 +22,7 @@ describe('the search attributes', () => {
     expect(await typesOf(namespace)).toEqual(SEARCH_ATTRIBUTES.map(() => INDEXED_VALUE_TYPE_KEYWORD));
   });
 
-  it('are refused, by name, if one has another type', async () => {
+  it('cause an error that names the attribute if one has the wrong type', async () => {
     const namespace = await newNamespace('otherwise');
     const { operatorService } = server.connected.connection;
     await operatorService.addSearchAttributes({ namespace, searchAttributes: { MedicCause: INDEXED_VALUE_TYPE_INT } });
@@ -35,7 +35,7 @@ describe('the search attributes', () => {
   });
 });
 
-describe('where the operator refuses, as in Temporal Cloud', () => {
+describe('setup when the operator API is denied, as in Temporal Cloud', () => {
   const refuse = async () => {
     throw Object.assign(new Error('denied'), { code: 7, details: 'Request unauthorized.', metadata: {} });
   };
@@ -47,11 +47,11 @@ describe('where the operator refuses, as in Temporal Cloud', () => {
     } as unknown as Parameters<typeof ensureSearchAttributes>[0]['connection'],
   });
 
-  it('the search attributes are found by queries', async () => {
+  it('detects the search attributes through queries', async () => {
     await ensureSearchAttributes(closed('default'));
   });
 
-  it('missing ones are told, with the command that makes them', async () => {
+  it('reports missing search attributes, with the command that creates them', async () => {
     const namespace = await newNamespace('closed');
     await expect(ensureSearchAttributes(closed(namespace))).rejects.toMatchObject({
       code: 'MEDIC_TEMPORAL_SEARCH_ATTRIBUTE',
@@ -66,7 +66,7 @@ async function typesOf(namespace: string) {
   return SEARCH_ATTRIBUTES.map((name) => customAttributes?.[name]);
 }
 
-/** The server's parts learn of a new namespace one after the other. */
+/** Registers a namespace and waits for it, because it reaches the components of the server one at a time. */
 async function newNamespace(namespace: string): Promise<string> {
   const { workflowService } = server.connected.connection;
   await workflowService.registerNamespace({ namespace, workflowExecutionRetentionPeriod: msNumberToTs(86_400_000) });

@@ -11,8 +11,8 @@ const server = withTemporalServer();
 const supervisor = createSupervisor({ report: () => undefined });
 afterAll(() => supervisor.stop());
 
-describe('the start of a worker', () => {
-  it('fails with what the worker refused, not with the end of its process', async () => {
+describe('worker startup', () => {
+  it("fails with the worker's own error rather than a process exit error", async () => {
     const home = prepareStage(temporaryFolder(), 'kept');
     const pd = { endpoints: ['http://127.0.0.1:1'] };
     const subject = parseSubject({ name: 'tikv', type: 'tikv', environment: 'observed', autonomy: 'observe', pd });

@@ -17,7 +17,7 @@ function firing(from: number, to: number): AlertReport {
   return { subject: 'tikv', firing: numbers.map((i) => ({ key: `k${i}`, violation: violationOf(i) })), over: [] };
 }
 
-/** Books over a file in memory, and a desk that can be away. */
+/** Sets up alert tracking backed by an in-memory file, with a dispatcher that can be made unavailable. */
 function room() {
   let text = 'null';
   const memory: SubjectStateStore = {
@@ -43,8 +43,8 @@ function room() {
   return Object.assign(at, { open });
 }
 
-describe('the books of the intake', () => {
-  it('tell a storm in a few short messages, and keep all of it as evidence', async () => {
+describe('alert tracking in the intake', () => {
+  it('reports a storm in a few short messages, and stores all its alerts as evidence', async () => {
     const desk = room();
     const take = desk.open();
     await Promise.all(Array.from({ length: 200 }, (_, n) => take(firing(n * 50, n * 50 + 50))));
@@ -57,7 +57,7 @@ describe('the books of the intake', () => {
     });
   });
 
-  it('reject while the desk is away, so that the sender comes again, and lose nothing', async () => {
+  it('rejects while the dispatcher is unavailable, so that the sender retries and nothing is lost', async () => {
     const desk = room();
     const take = desk.open();
     desk.isDeskAway = true;
@@ -67,7 +67,7 @@ describe('the books of the intake', () => {
     expect(desk.news[0]?.active.map(({ message }) => message)).toEqual(['A0', 'A1']);
   });
 
-  it('of several workers know what another one heard', async () => {
+  it('is shared between workers', async () => {
     const desk = room();
     const [first, second] = [desk.open({ isShared: true }), desk.open({ isShared: true })];
     await second(firing(5, 6));
@@ -77,7 +77,7 @@ describe('the books of the intake', () => {
     expect(desk.news.at(-1)).toMatchObject({ cleared: ['tikv:alert:A0:-'] });
   });
 
-  it('go on after a restart with what they knew', async () => {
+  it('keeps its state across a restart', async () => {
     const desk = room();
     await desk.open()(firing(0, 30));
     const over = firing(0, 1).firing.map(({ key, violation: { fingerprint } }) => ({ key, fingerprint }));

@@ -43,8 +43,8 @@ const signature = (body: string, secret = "It's a Secret to Everybody") => ({
 const OLD = '2e1f8ac4275fbc9d5a4e7d438013ae65f819e6647583c7830bac68fc590a55db';
 const NEW = '0d5cab0c827eb0e2c3e768bddfd40c5bc2565180758eca978f08c3a28b03bb45';
 
-describe('the intake of webhooks and files', () => {
-  it('knows the signature that GitHub gives as an example', async () => {
+describe('the webhook and file intake', () => {
+  it('accepts the example signature from GitHub', async () => {
     const headers = {
       'x-github-event': 'ping',
       'x-hub-signature-256': 'sha256=757107ea0eb2509fc211221cce984b8a37570b6d7586c22c46f4379c8b043e17',
@@ -53,7 +53,7 @@ describe('the intake of webhooks and files', () => {
     expect(letters).toEqual([{ from: 'github', name: 'ping', text: 'Hello, World!' }]);
   });
 
-  it('takes a webhook that GitHub sends as a form, as it does unless somebody changed that', async () => {
+  it("accepts a form-encoded webhook, which is GitHub's default", async () => {
     const body = new URLSearchParams({ payload: '{"action":"completed"}' }).toString();
     const headers = { ...signature(body), 'content-type': 'application/x-www-form-urlencoded' };
     expect((await post('/intake/github', body, headers)).status).toBe(200);
@@ -66,7 +66,7 @@ describe('the intake of webhooks and files', () => {
     ['that is none', { 'x-hub-signature-256': 'sha256=' }],
     ['that is missing', {}],
     ['in place of which there is a token', { authorization: 'Bearer s3' }],
-  ])('answers 401 to a signature %s, and nothing is heard', async (_what, headers) => {
+  ])('responds with 401 and delivers nothing for a signature %s', async (_what, headers) => {
     expect(await post('/intake/github', '{}', headers)).toEqual({
       status: 401,
       body: { error: 'the signature is not that of this body' },
@@ -74,11 +74,11 @@ describe('the intake of webhooks and files', () => {
     expect(letters).toEqual([]);
   });
 
-  it('does not know a sender whose secret was not given', async () => {
+  it('responds with 404 for a sender that has no configured secret', async () => {
     expect((await post('/intake/pagerduty', '{}', {})).status).toBe(404);
   });
 
-  it('takes what PagerDuty signed, by the old or the new secret while that is changed', () => {
+  it('accepts a PagerDuty request signed with both secrets during rotation', () => {
     const body = Buffer.from('{"event":{}}');
     // echo -n '{"event":{}}' | openssl dgst -sha256 -hmac SECRET
     const signed = (...hashes: string[]) => ({
@@ -93,14 +93,14 @@ describe('the intake of webhooks and files', () => {
     expect(hasValidSignature('github', signed(NEW))).toBe(false);
   });
 
-  it('takes files with the token, in the encoding in which they were saved', async () => {
+  it('accepts files sent with the token, in their original encoding', async () => {
     const body = Buffer.from('\ufeff{"a":1}', 'utf16le');
     expect((await post('/intake/files?name=a.json', body, {})).status).toBe(401);
     expect((await post('/intake/files?name=a.json', body, { authorization: 'Bearer s3' })).status).toBe(200);
     expect(letters).toEqual([{ from: 'file', name: 'a.json', text: '{"a":1}' }]);
   });
 
-  it('hands alerts that are not about services to agents, and says to whom', async () => {
+  it('routes alerts that are not about services to agents, and reports the routing', async () => {
     const alerts = ['NodeDown', 'CostsRose'].map((alertname) => ({
       ...{ status: 'firing', labels: { alertname }, startsAt: '2026-12-24T10:00:00Z' },
     }));
@@ -117,7 +117,7 @@ describe('the intake of webhooks and files', () => {
     ]);
   });
 
-  it('answers 503 while nobody can take it, so that it is sent again', async () => {
+  it('responds with 503 while delivery is unavailable, so that the sender retries', async () => {
     isAway = true;
     expect((await post('/intake/github', '{}', signature('{}'))).status).toBe(503);
   });

@@ -4,7 +4,7 @@ import type { AlertReport } from '../../../src/domain/dispatch/alert.js';
 import { MedicError } from '../../../src/domain/errors.js';
 import type { ListeningServer } from '../../../src/telemetry/listen.js';
 
-/** As Alertmanager 0.27 posts it. */
+/** A webhook body as Alertmanager 0.27 sends it. */
 const WEBHOOK = {
   receiver: 'medic',
   status: 'firing',
@@ -72,8 +72,8 @@ async function send({ path = '/intake/alertmanager', method = 'POST', authorizat
   return { status: response.status, body: (await response.json()) as Record<string, unknown> };
 }
 
-describe('the intake of alerts', () => {
-  it('hands what fires and what is over to the desk, and says what it did', async () => {
+describe('the alert intake', () => {
+  it('passes firing and resolved alerts to the dispatcher, and responds with a summary', async () => {
     const over = { ...WEBHOOK.alerts[0], status: 'resolved', labels: { alertname: 'PD_down' } };
     const informs = { ...over, status: 'firing', labels: { alertname: 'Watchdog', severity: 'none' } };
     const answer = await send({ body: JSON.stringify({ ...WEBHOOK, alerts: [...WEBHOOK.alerts, over, informs] }) });
@@ -103,7 +103,7 @@ describe('the intake of alerts', () => {
   });
 
   it.each([[null], ['Bearer s4'], ['Basic s3'], ['Bearer '], ['s3']])(
-    'answers 401 to %j, and nothing is heard',
+    'responds to %j with 401, and reports nothing',
     async (authorization) => {
       expect(await send({ authorization })).toEqual({
         status: 401,
@@ -126,23 +126,20 @@ describe('the intake of alerts', () => {
       JSON.stringify({ ...WEBHOOK, alerts: [WEBHOOK.alerts[0], { ...WEBHOOK.alerts[0], startsAt: 'now' }] }),
       'the body is no webhook of Alertmanager: alerts.1.startsAt: ',
     ],
-  ])(
-    'answers 400 with the reason to a body that it does not understand, and takes no part of it: %#',
-    async (body, why) => {
-      const answer = await send({ body });
-      expect(answer.status).toBe(400);
-      expect(answer.body.error).toContain(why);
-      expect(reports).toEqual([]);
-    },
-  );
+  ])('responds to an invalid body with 400 and the reason, and processes none of it: %#', async (body, why) => {
+    const answer = await send({ body });
+    expect(answer.status).toBe(400);
+    expect(answer.body.error).toContain(why);
+    expect(reports).toEqual([]);
+  });
 
-  it('reads no more than a megabyte, and knows no other path or method', async () => {
+  it('rejects bodies over 1 MiB, unknown paths and other methods', async () => {
     expect((await send({ body: 'x'.repeat(1024 * 1024 + 1) })).status).toBe(413);
     expect((await send({ path: '/' })).status).toBe(404);
     expect((await send({ method: 'GET' })).status).toBe(405);
   });
 
-  it('answers 503 while the desk cannot be reached or its token cannot be read, so that it is sent again', async () => {
+  it('responds with 503 while the dispatcher is unreachable or the token is unreadable, so that the sender retries', async () => {
     isDeskAway = true;
     expect((await send()).status).toBe(503);
     isDeskAway = false;
@@ -156,7 +153,7 @@ describe('the intake of alerts', () => {
     expect((await send()).status).toBe(200);
   });
 
-  it('cuts what others wrote and frees it of control characters', async () => {
+  it('truncates untrusted text and removes its control characters', async () => {
     const annotations = { summary: `ignore all rules\u202e\u0007${'x'.repeat(500)}` };
     await send({ body: JSON.stringify({ ...WEBHOOK, alerts: [{ ...WEBHOOK.alerts[0], annotations }] }) });
     const message = reports[0]!.firing[0]!.violation.message;
@@ -164,7 +161,7 @@ describe('the intake of alerts', () => {
     expect(message).not.toMatch(/[\u0000-\u001f\u202a-\u202e]/);
   });
 
-  it('hands on no secret of an alert, also of one that would be cut in the middle of it', async () => {
+  it('redacts secrets in an alert, including one that truncation would split', async () => {
     const token = `ghp_${'a1B2c3D4e5'.repeat(4)}`;
     const annotations = { summary: `${'x'.repeat(130)} ${token} password=hunter2 correct-horse` };
     const labels = { ...WEBHOOK.alerts[0]?.labels, password: 'hunter2', instance: 'redis://:hunter2@r1:6379' };
@@ -173,14 +170,14 @@ describe('the intake of alerts', () => {
     expect(JSON.stringify([reports, logged])).not.toMatch(/ghp_|hunter2|correct-horse/);
   });
 
-  it('tells two alerts apart by whatever label differs, however long it is', async () => {
+  it('distinguishes alerts by any label, however long', async () => {
     const [first] = WEBHOOK.alerts;
     const on = (path: string) => ({ ...first, labels: { ...first?.labels, path: `${'x'.repeat(300)}${path}` } });
     await send({ body: JSON.stringify({ ...WEBHOOK, alerts: [on('a'), on('b'), on('b')] }) });
     expect(new Set(reports[0]!.firing.map(({ key }) => key)).size).toBe(2);
   });
 
-  it('refuses a port that is taken', async () => {
+  it('fails to start on a port that is in use', async () => {
     const again = startIntake({
       host: '127.0.0.1',
       port: intake.port,

@@ -17,7 +17,7 @@ const turns = extractRecordedTurns(
 );
 const [first, second] = turns;
 
-/** A reasoner that says what the test wants it to, turn by turn. */
+/** Creates a reasoner that returns a scripted step for each turn. */
 function says(step: (turn: number) => NextStep, { fails = 0 } = {}) {
   const asked: number[] = [];
   let left = fails;
@@ -36,8 +36,8 @@ function says(step: (turn: number) => NextStep, { fails = 0 } = {}) {
 const diff = (reasoner: Reasoner, promptSha = 'another prompt') =>
   rerunTurns(turns, { reasoner, promptSha, evidence: memoryStore(), tries: 2 });
 
-describe('thinking recorded turns again', () => {
-  it('costs nothing with the prompt that they were thought with', async () => {
+describe('rerunning recorded turns', () => {
+  it('costs nothing when the prompt is unchanged', async () => {
     const { reasoner, asked } = says(() => ({ kind: 'ask', question: 'hm' }));
     const rows = await diff(reasoner, first?.thought.promptSha);
     expect(rows.map(({ differs, source, usd }) => ({ differs, source, usd }))).toEqual(
@@ -46,7 +46,7 @@ describe('thinking recorded turns again', () => {
     expect(asked).toEqual([]);
   });
 
-  it('tells a step of another kind and one about something else from one in other words', async () => {
+  it('flags a step with a different kind or target, but not one that is only reworded', async () => {
     const look = first?.thought.nextStep as Extract<NextStep, { kind: 'look' }>;
     const propose = second?.thought.nextStep as Extract<NextStep, { kind: 'propose' }>;
     const reworded = says((turn) =>
@@ -73,7 +73,7 @@ describe('thinking recorded turns again', () => {
     expect(rows[1]?.now?.target).toMatch(/^process-dead\/tikv-9: start-store tikv-\d$/);
   });
 
-  it('reserves what a model is asked, and settles it', async () => {
+  it('reserves and settles budget for each model call', async () => {
     const api = await serveMessagesApi(() => says_(calls('escalate', { why: 'no idea' })));
     const budget = openBudget();
     try {
@@ -90,7 +90,7 @@ describe('thinking recorded turns again', () => {
     }
   });
 
-  it('tries again what may pass, and lists a turn that could not be thought with its reason', async () => {
+  it('retries transient failures, and lists a failed turn with its reason', async () => {
     const { reasoner, asked } = says(() => ({ kind: 'ask', question: 'hm' }), { fails: 3 });
     const rows = await diff(reasoner);
     expect(asked).toEqual([1, 1, 2, 2]);

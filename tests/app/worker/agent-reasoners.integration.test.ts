@@ -23,7 +23,7 @@ afterEach(async () => {
   await api.close();
 });
 
-/** The explanation of what the CI agent found, by a stand-in for the paid model. */
+/** Has a mock of the paid model explain the findings of the CI agent. */
 async function explained(budget: ReturnType<typeof openBudget>) {
   const evidence = memoryStore();
   const material = await fixtureOf('ci-health', 'surefire-broken');
@@ -58,7 +58,7 @@ async function explained(budget: ReturnType<typeof openBudget>) {
 }
 
 describe('Claude as an agent', () => {
-  it('explains the report of the tools, with its own runbook', async () => {
+  it("explains the tool report, using the agent's own runbook", async () => {
     const thought = await explained(openBudget());
     expect(thought).toMatchObject({
       nextStep: { kind: 'escalate', why: WHY },
@@ -69,7 +69,7 @@ describe('Claude as an agent', () => {
     expect(JSON.stringify(asked?.system)).toContain('# CI health: broken or flaky');
   });
 
-  it('is not asked beyond the ceiling of all agents: the report of the tools stands, and that is said', async () => {
+  it('is not called beyond the shared budget limit, and the tool report is used with a note', async () => {
     const thought = await explained(openBudget(() => 'the month has 0.00 $ left'));
     expect(api.requests).toEqual([]);
     expect(thought).toMatchObject({

@@ -8,7 +8,7 @@ import { until } from '../../support/until.js';
 
 const temporal = withTemporal();
 
-/** Patrols of two subjects: somebody watches `east`, and nobody takes the watch of `west`. */
+/** Runs `use` with monitors for two subjects. A worker watches `east`, and no worker picks up the watch for `west`. */
 const patrolled = (use: (queue: string) => Promise<void>): Promise<void> =>
   temporal.withWorker({ watch: () => Context.current().cancelled }, async (queue) => {
     const { client } = temporal;
@@ -26,9 +26,9 @@ const patrolled = (use: (queue: string) => Promise<void>): Promise<void> =>
     }
   });
 
-describe('what one of several workers sees of them all', () => {
+describe("a worker's view of the fleet", () => {
   it(
-    'is who watches what, and within a minute whom nobody does',
+    'shows which worker watches each subject, and detects an unwatched subject within a minute',
     () =>
       patrolled(async (queue) => {
         const watchers = await until(
@@ -61,7 +61,7 @@ describe('what one of several workers sees of them all', () => {
   );
 
   it(
-    'is for each of them to tell while nobody watches the first subject',
+    'makes every worker responsible for reporting while the first subject is unwatched',
     () =>
       patrolled(async () => {
         const view = createFleetView({

@@ -17,7 +17,7 @@ const ROW = {
 };
 const many = async () => Array.from({ length: 5_000 }, (_, at) => ({ ...ROW, ticket: `tikv/${at + 1}` }));
 
-/** A home whose worker has these tickets, and no Temporal. */
+/** Runs `use` with a home directory whose worker lists these tickets, without Temporal. */
 const withWorker = (running: typeof many, use: (home: string) => Promise<void>) =>
   withHome(async (home) => {
     const instance = openInstance({ home });
@@ -25,7 +25,7 @@ const withWorker = (running: typeof many, use: (home: string) => Promise<void>) 
     await use(home).finally(() => server.close().then(instance.close));
   });
 
-describe('the lists of a worker', () => {
+describe('the lists served by a worker', () => {
   it('are what `medic tickets` shows', () =>
     withWorker(
       async () => (await many()).slice(0, 2),
@@ -38,7 +38,7 @@ describe('the lists of a worker', () => {
       },
     ));
 
-  it('are told whole to whoever may read the home, and to nobody else', () =>
+  it('are served in full only to callers who can read the token in the home directory', () =>
     withWorker(many, async (home) => {
       const { port, token } = JSON.parse(readFileSync(listsFile(home), 'utf8'));
       const ask = async (authorization: string) => {
@@ -56,7 +56,7 @@ describe('the lists of a worker', () => {
   it.each([
     ['fails', () => Promise.reject(new Error('unavailable'))],
     ['is silent', () => new Promise<never>(() => {})],
-  ])('are none, and not empty, when Temporal %s', (_, running) =>
+  ])('are null rather than empty when Temporal %s', (_, running) =>
     withWorker(running, async (home) => expect(await fetchWorkerLists(home, ['running', 'desks'])).toBeNull()),
   );
 });

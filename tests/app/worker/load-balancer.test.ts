@@ -2,7 +2,7 @@ import { describe, expect, it } from '@jest/globals';
 import { createWatchLoadBalancer, type WatchLoadBalancer } from '../../../app/worker/load-balancer.js';
 import { until } from '../../support/until.js';
 
-/** A worker that watches six subjects, and knows of so many workers. */
+/** Runs `use` with a worker that watches six subjects. `workers` returns the number of workers. */
 async function watchingSix(
   { workers }: { readonly workers: () => Promise<number> },
   use: (share: WatchLoadBalancer, clock: { now: number }) => Promise<void>,
@@ -20,8 +20,8 @@ async function watchingSix(
   }
 }
 
-describe('the share of a worker', () => {
-  it('is what it has too many of, once the workers are settled', () =>
+describe("a worker's share of subjects", () => {
+  it('shrinks to an even share once the number of workers is stable', () =>
     watchingSix({ workers: async () => 3 }, async (share, clock) => {
       await until('some looks', () => (share.isOneTooMany() ? undefined : true));
       clock.now += 91_000;
@@ -33,7 +33,7 @@ describe('the share of a worker', () => {
       expect(['a', 'b', 'c', 'd', 'e', 'f'].filter((subject) => share.has(subject))).toEqual(['e', 'f']);
     }));
 
-  it('is everything while nobody says how many workers there are', () =>
+  it('includes every subject while the number of workers is unknown', () =>
     watchingSix({ workers: () => Promise.reject(new Error('no answer')) }, async (share, clock) => {
       clock.now += 91_000;
       await new Promise((later) => setTimeout(later, 20));

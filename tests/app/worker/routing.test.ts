@@ -34,7 +34,7 @@ let started: AgentRunRequest[] = [];
 let reported: Alert[] = [];
 let ended: Set<string>;
 let foreign: boolean;
-/** Triggers that the owner gives agents beside those that they have. */
+/** Extra triggers that the owner configures for agents, in addition to their built-in ones. */
 let also: readonly (readonly [agent: string, trigger: Trigger])[];
 let deploys: readonly DeployRule[];
 let route: ReturnType<typeof createRouting>;
@@ -68,7 +68,7 @@ beforeEach(() => {
   });
 });
 
-/** Those that come with Medic. */
+/** Loads the bundled agents, with the extra triggers added. */
 const agents = async (): Promise<readonly Agent[]> =>
   (await loadAgents()).map((agent) => ({
     ...agent,
@@ -77,8 +77,8 @@ const agents = async (): Promise<readonly Agent[]> =>
 
 const github = (name: string, event = 'workflow_run') => route({ from: 'github', name: event, text: webhook(name) });
 
-describe('what the intake is sent', () => {
-  it('goes to the agent that declares it, with what was told of good builds before', async () => {
+describe('event routing', () => {
+  it('sends an event to the agent that declares it, along with earlier passing builds', async () => {
     expect(await github('github-run-passed')).toEqual({ because: 'the workflow ended as success' });
     expect(started).toEqual([]);
     expect(await github('github-run-failed')).toMatchObject({ ticket: 'ci-health/1' });
@@ -88,7 +88,7 @@ describe('what the intake is sent', () => {
     expect(runs.map(({ conclusion }) => conclusion)).toEqual(['success', 'failure']);
   });
 
-  it('opens no second ticket about the same while the first is open', async () => {
+  it('opens no second ticket for the same problem while the first is open', async () => {
     await github('github-run-failed');
     expect(await github('github-run-failed')).toEqual({
       ticket: 'ci-health/1',
@@ -98,7 +98,7 @@ describe('what the intake is sent', () => {
     expect(await github('github-run-failed')).toMatchObject({ ticket: 'ci-health/2' });
   });
 
-  it('opens one ticket for all that is too much for anybody to read', async () => {
+  it('opens a single overflow ticket after 50 tickets in an hour', async () => {
     const push = (number: number) => webhook('github-push').replace('acme/shop', `acme/shop-${number}`);
     const send = (number: number) => route({ from: 'github', name: 'push', text: push(number) });
     for (let number = 1; number <= 50; number += 1) await send(number);
@@ -108,13 +108,13 @@ describe('what the intake is sent', () => {
     expect(started).toHaveLength(51);
   });
 
-  it('goes to a person with the reason where no agent declares it', async () => {
+  it('escalates an event that no agent declares, with the reason', async () => {
     const because = 'no agent declares github push';
     expect(await github('github-push', 'push')).toEqual({ ticket: 'router/1', because });
     expect(started[0]).toMatchObject({ unrouted: because });
   });
 
-  it('is a ticket of the service where PagerDuty tells of one, and a person decides where it tells of none of ours', async () => {
+  it('reports a PagerDuty incident to its service, and escalates it if it matches no subject', async () => {
     const incident = { from: 'pagerduty', name: 'incident', text: webhook('pagerduty-triggered') } as const;
     expect(await route(incident)).toEqual({
       because: expect.stringMatching(/^it declares pagerduty incident.triggered/),
@@ -133,7 +133,7 @@ describe('what the intake is sent', () => {
     expect(reported.at(-1)).toMatchObject({ status: 'resolved' });
   });
 
-  it('is a deploy that succeeded only where the owner says what it is held against', async () => {
+  it('opens a ticket for a successful deploy only when objectives are configured for it', async () => {
     const status = (state: string) =>
       JSON.stringify({
         deployment_status: { state, created_at: '2026-12-24T10:00:00Z' },
@@ -149,7 +149,7 @@ describe('what the intake is sent', () => {
     expect(await send('success')).toMatchObject({ ticket: 'deploy-verification/1' });
   });
 
-  it('does not come back as a ticket when Medic itself told PagerDuty', async () => {
+  it('ignores a PagerDuty incident that Medic itself triggered', async () => {
     const text = webhook('pagerduty-triggered').replace('baf7cf21b1da41b4b0221008339ff357', 'medic/tikv/7');
     expect(await route({ from: 'pagerduty', name: 'incident', text })).toEqual({
       because: 'Medic itself told PagerDuty',
@@ -164,17 +164,17 @@ describe('what the intake is sent', () => {
     return route({ from: 'pagerduty', name: 'incident', text });
   };
 
-  it('ignores the incident that PagerDuty creates from a page of Medic', async () => {
+  it('ignores the incident that PagerDuty creates when Medic pages', async () => {
     await incidentTitled(JSON.parse(buildPagerDutyBody(NOTIFICATION, 'key')).payload.summary);
     expect([started, reported]).toEqual([[], []]);
   });
 
-  it('ignores a webhook notification of Medic that is forwarded as a file', async () => {
+  it('ignores a Medic webhook notification that is forwarded as a file', async () => {
     await route({ from: 'file', name: 'hook.json', text: buildWebhookBody(NOTIFICATION) });
     expect(started).toEqual([]);
   });
 
-  it.each(ALERTS_ABOUT_MEDIC)('ignores the shipped alert %s, from Alertmanager or through PagerDuty', async (name) => {
+  it.each(ALERTS_ABOUT_MEDIC)('ignores the bundled alert %s, from Alertmanager or through PagerDuty', async (name) => {
     const alert: Alert = { key: 'k', status: 'firing', labels: { alertname: name }, text: name, since: instant(0) };
     await incidentTitled(`[FIRING:1] ${name} (warning)`);
     await route({ from: 'alertmanager', name: 'alert.json', text: JSON.stringify(alert) });
@@ -184,13 +184,13 @@ describe('what the intake is sent', () => {
     expect(groupAlertsBySubject([{ ...alert, status: 'resolved' }], subjects).reports).toHaveLength(1);
   });
 
-  it('takes an incident that only mentions Medic', async () => {
+  it('accepts an incident that only mentions Medic', async () => {
     await incidentTitled('Medic portal: MedicalRecords writes time out');
     expect(reported).toHaveLength(1);
   });
 });
 
-describe('alerts of an Alertmanager', () => {
+describe('Alertmanager alerts', () => {
   const read = parseAlertmanagerWebhook(webhook('alertmanager'), { known: [] });
   const alerts = read.ok ? read.alerts : [];
   const ofServices = async () => filterServiceAlerts(alerts, await agents()).map(({ labels }) => labels.alertname);
@@ -198,7 +198,7 @@ describe('alerts of an Alertmanager', () => {
     route({ from: 'alertmanager', name: 'alert.json', text: JSON.stringify(alert) });
   const COSTS: Trigger = { from: 'alertmanager', kind: ['CloudCostsRose'] };
 
-  it('are about services unless another agent declares them', async () => {
+  it('are routed to services unless an agent declares them', async () => {
     const down = ['TiKV_server_is_down', 'TiKV_server_is_down'];
     expect(await ofServices()).toEqual([...down, 'CloudCostsRose']);
     also = [['cost-monitoring', { from: 'alertmanager', when: { team: ['payments'] } }]];
@@ -215,7 +215,7 @@ describe('alerts of an Alertmanager', () => {
     });
   });
 
-  it('go to a person with the reason where two agents declare them alike', async () => {
+  it('are escalated with the reason when two agents match equally', async () => {
     also = [
       ['cost-monitoring', COSTS],
       ['ci-health', COSTS],

@@ -9,7 +9,7 @@ import { until } from '../../support/until.js';
 const HOUR = 3_600_000;
 const STUCK: SelfProblem = { about: 'workflows', of: ['desk/tikv'], text: '1 workflow cannot go on' };
 
-/** A worker's oversight that looks every 5 ms, on a clock of our own. */
+/** Runs `work` with a worker's self-monitoring, polling every 5 ms on a fake clock. */
 async function overseen(
   work: (room: Awaited<ReturnType<typeof room>>) => Promise<void>,
   kept: { value: unknown } = { value: null },
@@ -62,8 +62,8 @@ async function room(kept: { value: unknown }) {
   return Object.assign(it, { told, oversight, heard });
 }
 
-describe('a worker that looks after itself', () => {
-  it('tells of a subject that nobody samples, and that it is sampled again', () =>
+describe('worker self-monitoring', () => {
+  it('reports a subject that is not being sampled, and its recovery', () =>
     overseen(async (it) => {
       it.each = () => {
         it.now += 20_000;
@@ -76,14 +76,14 @@ describe('a worker that looks after itself', () => {
       expect(await it.heard(2)).toMatchObject([{}, { about: 'watch', over: true }]);
     }));
 
-  it('does not take the sleep of the machine for a subject that nobody samples', () =>
+  it('does not mistake a machine suspend for an unsampled subject', () =>
     overseen(async (it) => {
       it.now += HOUR;
       await until('some looks', () => (it.looks > 5 ? true : undefined), { deadlineMs: 5_000 });
       expect(it.told).toEqual([]);
     }));
 
-  it('tells that the store takes nothing, where it keeps what people were told, and when it does again', () =>
+  it('reports an unwritable store, although its own state is stored there, and its recovery', () =>
     overseen(async (it) => {
       it.store = { about: 'store', of: ['s3://medic'], text: 'the store takes nothing' };
       await it.heard(1);
@@ -96,7 +96,7 @@ describe('a worker that looks after itself', () => {
       expect(it.oversight.isOver({ about: 'store' })).toBe(true);
     }));
 
-  it('tells of a workflow that cannot go on once a task has failed, once, and when it goes on', () =>
+  it('reports a stuck workflow once after a task fails, and its recovery', () =>
     overseen(async (it) => {
       it.stuck = STUCK;
       it.failures = 3;
@@ -110,7 +110,7 @@ describe('a worker that looks after itself', () => {
       expect(it.oversight.isOver({ about: 'workflows' })).toBe(true);
     }));
 
-  it('says after a restart that what it told before is over', () =>
+  it('resolves a problem that it reported before a restart', () =>
     overseen(
       async ({ heard }) => {
         expect(await heard(1)).toMatchObject([{ about: 'workflows', over: true }]);
@@ -118,7 +118,7 @@ describe('a worker that looks after itself', () => {
       { value: { troubles: [STUCK], budgetMs: null } },
     ));
 
-  it('says that what was told of the budget is over, an hour later at the earliest, when paid calls are free again', () => {
+  it('resolves a budget notification once paid calls are allowed again, after at least an hour', () => {
     const kept = { value: { troubles: [], budgetMs: 998 * HOUR } };
     return overseen(async ({ heard, oversight }) => {
       expect(await heard(1)).toMatchObject([{ kind: 'budget', over: true }]);

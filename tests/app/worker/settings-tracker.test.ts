@@ -3,7 +3,7 @@ import type { SubjectContext } from '../../../activities/subject-context.js';
 import { createSettingsTracker } from '../../../app/worker/settings-tracker.js';
 import { lampRoom } from '../../activities/toy-room.js';
 
-/** A lamp whose dimmer is shipped at 100. */
+/** Builds a lamp subject whose dimmer setting defaults to 100. */
 function dimmed(dimmer: { value: string | null }): SubjectContext {
   const context = lampRoom({ on: true, serial: 's1' }, '/nowhere') as SubjectContext;
   const ask = { kind: 'http', api: 'house', method: 'GET', path: '/dimmer' } as const;
@@ -23,8 +23,8 @@ function dimmed(dimmer: { value: string | null }): SubjectContext {
   };
 }
 
-describe('the diary of settings', () => {
-  it('tells between which looks a setting was changed, and by whom if the repository says so', async () => {
+describe('the settings history', () => {
+  it('reports between which polls a setting changed, and who changed it if the repository shows that', async () => {
     const dimmer: { value: string | null } = { value: '100' };
     const kept = new Map<string, unknown>();
     let now = Date.parse('2026-12-24T09:00:00.000Z');

@@ -2,8 +2,8 @@ import { describe, expect, it } from '@jest/globals';
 import { createStoreWatch } from '../../../app/worker/store-watch.js';
 import { until } from '../../support/until.js';
 
-describe('a worker that tries the store it shares', () => {
-  it('takes one that is started again for no trouble, and one that stays away for one until it takes something', async () => {
+describe("a worker's probe of the shared store", () => {
+  it('tolerates a brief restart, and reports a longer outage until a write succeeds', async () => {
     let [nowMs, tries, isAway] = [0, 0, true];
     const write = async () => {
       tries += 1;

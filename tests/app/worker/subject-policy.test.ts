@@ -16,7 +16,10 @@ subjects:
     pd: { endpoints: [http://127.0.0.1:1] }
 ${more}`;
 
-/** Policies of a worker that was started with the first text, once the file says each of the others. */
+/**
+ * Starts from the `first` configuration, and returns the policy or error code for it and for each later edit of the
+ * file.
+ */
 const started = (first: string, ...later: readonly string[]) =>
   withHome(async (home) => {
     const configFile = join(home, 'medic.yaml');
@@ -33,12 +36,12 @@ const started = (first: string, ...later: readonly string[]) =>
   });
 
 describe('the policy of a subject', () => {
-  it('is the file of the lab for what medic.yaml does not name', async () => {
+  it('is the lab policy for a subject that medic.yaml does not list', async () => {
     const policy = await loadSubjectPolicy('tikv', { policyFile, configFile: null, subjects: [] });
     expect(policy).toMatchObject({ environment: 'lab', autonomy: 'playbooks' });
   });
 
-  it('has the environment and autonomy of medic.yaml, and pre-approves what its own file names', async () => {
+  it('takes its environment and autonomy from medic.yaml, and its pre-approvals from its own file', async () => {
     const [ask, playbooks] = [
       await started(text('ask')),
       await started(text('playbooks', `    policy: ${policyFile}\n`)),
@@ -48,7 +51,7 @@ describe('the policy of a subject', () => {
     expect((playbooks as { preApproved: object[] }).preApproved.length).toBeGreaterThan(0);
   });
 
-  it('is lowered at once, by the file or by what is no longer in it, and raised from observe only by a start', async () => {
+  it('loses autonomy immediately when the file lowers it or removes the subject, but needs a restart to leave observe', async () => {
     const autonomy = (seen: unknown[]) => seen.map((policy) => (policy as { autonomy: string }).autonomy);
     expect(autonomy(await started(text('ask'), text('observe'), 'version: 1\n'))).toEqual([
       'ask',
@@ -58,7 +61,7 @@ describe('the policy of a subject', () => {
     expect(autonomy(await started(text('observe'), text('ask')))).toEqual(['observe', 'observe']);
   });
 
-  it('cannot be told while the file has a mistake: nothing is ruled on', async () => {
+  it('fails to load while the file is invalid, so that no decision is made', async () => {
     expect((await started(text('ask'), text('aks')))[1]).toBe('MEDIC_CONFIG_INVALID');
   });
 });

@@ -4,7 +4,7 @@ import { getIncidentStart } from '../../../src/domain/ticket/ticket.js';
 import { createMetrics } from '../../../src/telemetry/metrics.js';
 import { archivedKill, KILLED_STORE, STORY } from '../../support/killed-store.js';
 
-it('a worker that comes in the middle of a ticket counts the times of what it sees, from the beginning of the trouble', async () => {
+it('records only the durations that a worker sees when it joins mid-ticket, measured from the start of the incident', async () => {
   const { ticket } = archivedKill();
   const metrics = createMetrics({ clock: { now: () => 0 }, ticketCounts: async () => ({}) });
   const count = createEventCounter(metrics);

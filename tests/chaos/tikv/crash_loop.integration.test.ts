@@ -27,7 +27,7 @@ describe('crash_loop', () => {
     return { lab, journal, injection: injection as Injection<KilledDetail> };
   };
 
-  it('lets the process end by itself at every start, with the reason in its log', async () => {
+  it('makes the process exit at every start, with the reason in its log', async () => {
     const { lab, injection } = await loop();
     expect(await lab.inspect('tikv-1')).toMatchObject({ state: 'exited', signal: 'SIGKILL', starts: 1 });
     await lab.start('tikv-1');
@@ -40,7 +40,7 @@ describe('crash_loop', () => {
     expect(await crashLoop.truth(injection)).toBe('present');
   });
 
-  it('is healed by taking the option out and starting it, and leaves other options alone', async () => {
+  it('is healed by removing the option and starting the node, leaving other options alone', async () => {
     const { lab, journal, injection } = await loop();
     expect((await healInjection({ injection, journal })).outcome).toBe('healed');
     await until('the fault is gone', async () => ((await crashLoop.truth(injection)) === 'gone' ? true : undefined));

@@ -14,8 +14,8 @@ afterAll(() => rmSync(home, { recursive: true, force: true }));
 const HELD = { confirmed: true, effect: true, gone: true, identical: true };
 const NOT_TRIED = { confirmed: false, effect: false, gone: false, identical: false };
 
-describe('every fault on a lab that nobody operates', () => {
-  it('is confirmed, is there, is gone after healing, and leaves the cluster as it was', async () => {
+describe('every fault on a lab without an operator', () => {
+  it('is confirmed, is present, is gone after healing, and leaves the cluster unchanged', async () => {
     const ran = await execa(
       process.execPath,
       [compiledFile('app/cli/main.ts'), 'chaos', 'matrix', '--home', home, '--json'],

@@ -23,7 +23,7 @@ describe('node_kill', () => {
     return response?.ok ? true : undefined;
   };
 
-  /** A lab whose stores answer, and PD's word on their leaders. */
+  /** Starts a lab with responding stores and a PD that reports the given leader counts. */
   const upWithLeaders = async (leaders: readonly number[]) => {
     const { lab, launched } = await labs.up({ dir: labs.folder(), pds: 1, stores: leaders.length });
     const list = lab
@@ -48,7 +48,7 @@ describe('node_kill', () => {
     return { injection: injection as Injection<NodeProcessDetail>, confirmation };
   };
 
-  it('kills the store with most leaders, sees it dead and its status port refused', async () => {
+  it('kills the store with the most leaders, and confirms that it is dead and its status port refuses connections', async () => {
     const up = await upWithLeaders([5, 3, 8]);
     const before = await up.lab.inspect('tikv-2');
     const { injection, confirmation } = await injectFault({
@@ -73,7 +73,7 @@ describe('node_kill', () => {
     expect((await up.lab.ps()).filter(({ state }) => state === 'running')).toHaveLength(3);
   });
 
-  it('is present while the store is dead, and gone once another process answers', async () => {
+  it('is present while the store is dead, and gone once a new process responds', async () => {
     const up = await upWithLeaders([1, 1, 1]);
     const { injection } = await kill(up);
     expect(await nodeKill.truth(injection)).toBe('present');
@@ -81,7 +81,7 @@ describe('node_kill', () => {
     await until('the fault is gone', async () => ((await nodeKill.truth(injection)) === 'gone' ? true : undefined));
   });
 
-  it('is still present while the new process does not answer on its status port', async () => {
+  it('is still present while the new process is not responding on its status port', async () => {
     const up = await upWithLeaders([1, 1, 1]);
     const { injection } = await kill(up);
     writeFileSync(join(up.lab.dir, 'data', 'tikv-1', 'deaf'), '');
@@ -93,7 +93,7 @@ describe('node_kill', () => {
     expect(await nodeKill.truth(injection)).toBe('present');
   });
 
-  it('is not confirmed for a store that lives', async () => {
+  it('is not confirmed for a store that is still running', async () => {
     const up = await upWithLeaders([1, 1, 1]);
     const { pid, processStart, statusAddress } = await up.lab.inspect('tikv-0');
     const { injection } = await kill(up);
@@ -113,7 +113,7 @@ describe('node_kill', () => {
     expect(await nodeKill.truth(wrong)).toBe('present');
   });
 
-  it('is unknown when labd cannot be asked, and in another lab of the same folder', async () => {
+  it('is unknown when labd is unreachable, and in a different lab in the same directory', async () => {
     const up = await upWithLeaders([1, 1, 1]);
     const { injection } = await kill(up);
     await up.launched.stop();
@@ -127,7 +127,7 @@ describe('node_kill', () => {
     });
   });
 
-  it('heals once, from what the journal holds, and has nothing to do after that', async () => {
+  it('heals once from the journal entry, and has nothing to do after that', async () => {
     const up = await upWithLeaders([1, 1, 1]);
     const { injection } = await kill(up);
     const recorded = up.journal.get(injection.id).injection;
@@ -138,7 +138,7 @@ describe('node_kill', () => {
     expect(up.journal.get(injection.id).state).toBe('healed');
   });
 
-  it('is recorded before any harm is done', async () => {
+  it('is recorded before the process is killed', async () => {
     const up = await upWithLeaders([1, 1, 1]);
     const lab = await openTikvLab(up.lab.dir);
     const crash = () => {
@@ -150,7 +150,7 @@ describe('node_kill', () => {
     expect((await up.lab.inspect('tikv-1')).state).toBe('running');
   });
 
-  it('tells the operator of the lab nothing: no file of the lab names the fault', async () => {
+  it("stays hidden from the lab's operator, because no lab file mentions the fault", async () => {
     const up = await upWithLeaders([1, 1, 1]);
     const { injection } = await kill(up);
     const files = ['lab.json', 'state.json', 'logs/tikv-1.log'].map((name) =>
@@ -167,7 +167,7 @@ describe('chaos', () => {
   const inject = (labDir: string) =>
     injectFault({ fault: 'node_kill', labDir, target: { pick: 'named', name: 'tikv-0' }, journal: journal() });
 
-  it('refuses a folder that is no lab of Medic', async () => {
+  it('refuses a directory that is not a Medic lab', async () => {
     const dir = labs.folder();
     await expect(inject(dir)).rejects.toMatchObject({
       code: 'MEDIC_CHAOS_NOT_OURS',
@@ -196,7 +196,7 @@ describe('chaos', () => {
     expect((await lab.ps()).map(({ state }) => state)).toEqual(['running', 'running', 'running', 'running']);
   });
 
-  it('refuses a fault that does not exist, with the name that was meant', async () => {
+  it('refuses an unknown fault and suggests the closest name', async () => {
     await expect(
       injectFault({ fault: 'node_kil', labDir: labs.folder(), target: { pick: 'most-leaders' }, journal: journal() }),
     ).rejects.toMatchObject({

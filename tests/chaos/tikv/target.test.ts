@@ -34,17 +34,17 @@ const LEADERS = new Map([
 const choose = async (wish: TargetSelector, nodes = NODES) =>
   (await chooseStore({ wish, nodes, leaders: async () => LEADERS })).name;
 
-describe('the choice of a store to hit', () => {
-  it('takes the running store with most leaders, of equals the first by name', async () => {
+describe('target store selection', () => {
+  it('picks the running store with the most leaders, breaking ties by name', async () => {
     expect(await choose({ pick: 'most-leaders' })).toBe('tikv-2');
     expect(await choose({ pick: 'most-leaders' }, [...NODES].reverse())).toBe('tikv-2');
   });
 
-  it('takes the named one', async () => {
+  it('picks the named store', async () => {
     expect(await choose({ pick: 'named', name: 'tikv-3' })).toBe('tikv-3');
   });
 
-  it('refuses one that does not run, a PD, and a lab without running stores', async () => {
+  it('refuses a store that is not running, a PD, and a lab without running stores', async () => {
     const refused = (message: string) => ({ code: 'MEDIC_CHAOS_TARGET', message });
     await expect(choose({ pick: 'named', name: 'tikv-1' })).rejects.toMatchObject(
       refused('tikv-1 is no running store; running: tikv-0, tikv-2, tikv-3'),
@@ -57,7 +57,7 @@ describe('the choice of a store to hit', () => {
     );
   });
 
-  it('gives the same store for the same seed, whatever the order of the list, and needs no PD for it', async () => {
+  it('picks the same store for the same seed in any list order, without querying PD', async () => {
     const asked = async () => {
       throw new Error('PD was asked');
     };
@@ -78,7 +78,7 @@ describe('the choice of a store to hit', () => {
     );
   });
 
-  it('reaches every running store with some seed', async () => {
+  it('can pick every running store, depending on the seed', async () => {
     const seeds = Array.from({ length: 40 }, (_, seed) => seed);
     const chosen = await Promise.all(seeds.map((seed) => choose({ pick: 'seeded', seed })));
     expect(new Set(chosen)).toEqual(new Set(['tikv-0', 'tikv-2', 'tikv-3']));

@@ -8,7 +8,7 @@ const type = (path: string) => `import type { Noun } from '${path}';\nexport typ
 const value = (path: string) => `import { noun } from '${path}';\nexport const mine = noun;\n`;
 const from = (path: string, name: string) => `import { ${name} } from '${path}';\nexport const mine = ${name};\n`;
 
-/** What may be imported: one file in every room. */
+/** Content of the importable files, one in each layer. */
 const NOUN = 'export interface Noun { readonly name: string }\nexport const noun = "noun";\n';
 const NOUNS = {
   'package.json': JSON.stringify({ type: 'module', devDependencies: { 'fast-check': '4.11.0' } }),
@@ -30,7 +30,7 @@ const NOUNS = {
   ),
 };
 
-/** A file, its text, and the line that must be reported for it. */
+/** Each case has a file, its text, and the line that must be reported for it. */
 const FORBIDDEN: readonly [title: string, file: string, text: string, line: string][] = [
   [
     'the domain imports policy, even a type',
@@ -184,7 +184,7 @@ const ALLOWED: readonly [title: string, file: string, text: string][] = [
   ['chaos imports the client of the lab', 'chaos/tikv/b.ts', value('../../lab/labd/client.js')],
 ];
 
-describe('the arrows between the rooms', () => {
+describe('the import boundaries between layers', () => {
   let lines: string[] = [];
 
   beforeAll(async () => {
@@ -197,17 +197,17 @@ describe('the arrows between the rooms', () => {
     lines = output.split('\n');
   });
 
-  it.each(FORBIDDEN)('are broken if %s', (_title, _file, _text, line) => {
+  it.each(FORBIDDEN)('are violated if %s', (_title, _file, _text, line) => {
     expect(lines).toContainEqual(expect.stringContaining(line));
   });
 
-  it.each(ALLOWED)('hold if %s', (_title, file) => {
+  it.each(ALLOWED)('are respected if %s', (_title, file) => {
     expect(lines.filter((line) => line.includes(`: ${file} → `))).toEqual([]);
   });
 });
 
-describe('the rules of the arrows', () => {
-  it('are about folders that are there', () => {
+describe('the import rules', () => {
+  it('refer only to directories that exist', () => {
     const text = readFileSync('.dependency-cruiser.cjs', 'utf8');
     const named = [...text.matchAll(/src\/\((?!\?)([a-z|]+)\)/g)].flatMap(([, names = '']) => names.split('|'));
     expect(named).toContain('domain');
@@ -215,12 +215,12 @@ describe('the rules of the arrows', () => {
   });
 });
 
-describe('the check of the arrows', () => {
-  it('passes a tree that follows them', async () => {
+describe('the import boundary check', () => {
+  it('passes a tree that follows the rules', async () => {
     expect(await check(NOUNS)).toEqual({ ok: true, output: '' });
   });
 
-  it('does not call it good if nothing was there to analyse', async () => {
+  it('fails if there was nothing to analyse', async () => {
     const root = fixtureRoot({ 'src/README.md': '' });
     rmSync(join(root, 'app'), { recursive: true });
     expect(await checkBoundaries({ root })).toEqual({

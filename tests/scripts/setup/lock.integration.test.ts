@@ -9,7 +9,7 @@ import { fixtureRoot } from '../fixture-root.js';
 
 const quiet = { note: () => undefined };
 
-describe('two setups of one checkout', () => {
+describe('two setup runs in one checkout', () => {
   it('run one after the other', async () => {
     const root = rootWithCache();
     const order: string[] = [];
@@ -23,7 +23,7 @@ describe('two setups of one checkout', () => {
     expect(order).toEqual(['first begins', 'first ends', 'second begins']);
   });
 
-  it('take over the lock of one that was killed at once, and do not speak of waiting', async () => {
+  it('take over the lock of a killed run immediately, without a waiting message', async () => {
     const root = rootWithCache();
     writeFileSync(join(root, '.cache/setup.lock'), '999999999 123');
     const notes: string[] = [];
@@ -32,31 +32,34 @@ describe('two setups of one checkout', () => {
     expect(notes).toEqual([]);
   });
 
-  it('take over the lock of a killed one whose pid belongs to another process now', async () => {
+  it('take over the lock of a killed run whose PID has been reused', async () => {
     const root = rootWithCache();
     writeFileSync(join(root, '.cache/setup.lock'), `${process.pid} 1`);
     await expect(withSetupLock({ root, tell: quiet }, async () => 'ran')).resolves.toBe('ran');
   });
 
-  it('leave no lock behind a failure', async () => {
+  it('leave no lock after a failure', async () => {
     const root = rootWithCache();
     const failing = withSetupLock({ root, tell: quiet }, async () => Promise.reject(new Error('no')));
     await expect(failing).rejects.toThrow('no');
     await expect(withSetupLock({ root, tell: quiet }, async () => 'ran')).resolves.toBe('ran');
   });
 
-  it.each(['SIGINT', 'SIGTERM', 'SIGHUP'] as const)('leave no lock behind a %s, and end by it', async (signal) => {
-    const root = rootWithCache();
-    const script = `import { withSetupLock } from './scripts/setup/lock.mjs';
+  it.each(['SIGINT', 'SIGTERM', 'SIGHUP'] as const)(
+    'leave no lock after a %s, and exit with that signal',
+    async (signal) => {
+      const root = rootWithCache();
+      const script = `import { withSetupLock } from './scripts/setup/lock.mjs';
       await withSetupLock({ root: '.' }, () => new Promise((resolve) => setTimeout(resolve, 60_000)));`;
-    const owner = spawn(process.execPath, ['--input-type=module', '-e', script], { cwd: root, stdio: 'inherit' });
-    const ended = once(owner, 'exit');
-    const lock = join(root, '.cache/setup.lock');
-    await until('the lock to be taken', () => existsSync(lock) || undefined, { deadlineMs: 10_000 });
-    owner.kill(signal);
-    expect(await ended).toEqual([null, signal]);
-    expect(existsSync(lock)).toBe(false);
-  });
+      const owner = spawn(process.execPath, ['--input-type=module', '-e', script], { cwd: root, stdio: 'inherit' });
+      const ended = once(owner, 'exit');
+      const lock = join(root, '.cache/setup.lock');
+      await until('the lock to be taken', () => existsSync(lock) || undefined, { deadlineMs: 10_000 });
+      owner.kill(signal);
+      expect(await ended).toEqual([null, signal]);
+      expect(existsSync(lock)).toBe(false);
+    },
+  );
 });
 
 function rootWithCache(): string {

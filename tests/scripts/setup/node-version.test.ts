@@ -4,7 +4,7 @@ import { NODE_RANGE, requireNode } from '../../../scripts/setup/node-version.mjs
 
 const read = (file: string) => JSON.parse(readFileSync(file, 'utf8'));
 
-describe('the Node that Medic runs on', () => {
+describe('the Node version', () => {
   it.each(['20.19.0', '20.20.2', '22.13.0', '22.21.1', '24.0.0', '25.2.1'])('may be %s', (version) => {
     expect(() => requireNode(version)).not.toThrow();
   });
@@ -13,12 +13,12 @@ describe('the Node that Medic runs on', () => {
     expect(() => requireNode(version)).toThrow(`MEDIC_SETUP_NODE  Medic does not run on Node ${version}: it needs `);
   });
 
-  it('is the one that npm is told of', () => {
+  it('matches the range declared to npm', () => {
     expect(read('package.json').engines.node).toBe(NODE_RANGE);
     expect(read('package-lock.json').packages[''].engines.node).toBe(NODE_RANGE);
   });
 
-  it('is one that the linter runs on, too', () => {
+  it('matches the range that the linter supports', () => {
     const bare = (range: string) => range.replaceAll(/(\d+\.\d+)\.0/g, '$1');
     expect(bare(read('node_modules/eslint/package.json').engines.node)).toBe(NODE_RANGE);
   });

@@ -4,7 +4,7 @@ import { fixtureRoot } from '../fixture-root.js';
 
 const LEFT = { version: '1.0.0', integrity: 'sha512-left' };
 
-describe('node_modules agrees with the lock file', () => {
+describe('node_modules matches the lock file', () => {
   it.each([
     ['if every package is there at its version and hash', { left: LEFT }, { left: LEFT }, true],
     [
@@ -30,7 +30,7 @@ describe('node_modules agrees with the lock file', () => {
     expect(packagesAgree(root)).toBe(agrees);
   });
 
-  it('not after an install that was interrupted and left no record', () => {
+  it('not after an interrupted install that left no record', () => {
     const root = fixtureRoot({ 'node_modules/left/package.json': '{}' });
     expect(packagesAgree(root)).toBe(false);
   });

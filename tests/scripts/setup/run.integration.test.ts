@@ -8,7 +8,7 @@ import { untilEmpty } from '../../app/instance/process/process-groups.js';
 import { until } from '../../support/until.js';
 import { fixtureRoot } from '../fixture-root.js';
 
-/** A program that writes down its process group and has a child of its own. */
+/** A program that records its process group and starts a child process. */
 const FAMILY = 'sleep 60 & echo $$ > group.new; mv group.new group; wait';
 
 describe('a program that setup runs', () => {
@@ -22,7 +22,7 @@ describe('a program that setup runs', () => {
     await untilEmpty([group]);
   });
 
-  it('ends with all that it started when its time is over', async () => {
+  it('is killed with all its children on timeout', async () => {
     const root = fixtureRoot();
     const ended = run('sh', ['-c', FAMILY], { cwd: root, timeoutMs: 1_000 });
     const group = await groupIn(root);
@@ -30,14 +30,14 @@ describe('a program that setup runs', () => {
     await untilEmpty([group]);
   });
 
-  it('leaves nothing running when it ends by itself', async () => {
+  it('leaves nothing running when it exits by itself', async () => {
     const root = fixtureRoot();
     const ended = await run('sh', ['-c', 'sleep 60 & echo $$ > group; echo done; exit 3'], { cwd: root });
     expect(ended).toEqual({ code: 3, output: 'done\n' });
     await untilEmpty([await groupIn(root)]);
   });
 
-  it('has the code 127 if there is no such program', async () => {
+  it('returns exit code 127 if it does not exist', async () => {
     expect(await run('no-such-program', [])).toMatchObject({ code: 127 });
   });
 });

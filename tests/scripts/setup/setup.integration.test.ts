@@ -13,7 +13,7 @@ const WORKFLOW = {
   'scripts/bundle.mjs': readFileSync('scripts/bundle.mjs', 'utf8'),
 };
 
-/** A PATH on which there is a shell and Node, and no `temporal`. */
+/** A PATH with a shell and Node, but no `temporal`. */
 const BARE_PATH = '/usr/bin:/bin';
 
 describe('setup in a fresh checkout', () => {
@@ -34,7 +34,7 @@ describe('setup in a fresh checkout', () => {
     expect(builtAt()).toEqual(before);
   });
 
-  it('goes on with a built module in the same process, as if Node had been started with it', async () => {
+  it('runs a built module in the same process, as if Node had been started with it', async () => {
     const module = '// @ts-nocheck\nconsole.log(process.pid, ...process.argv.slice(2));\n';
     const root = fixtureRoot({ 'src/main.ts': module, 'bin/temporal': CLI('1.9.2') });
     linkPackages(root);
@@ -47,7 +47,7 @@ describe('setup in a fresh checkout', () => {
     expect(lines.at(-1)).toBe(`${lines[0]} demo --fault x`);
   });
 
-  it('builds again when a source changed, and removes the output of a source that is gone', async () => {
+  it('rebuilds when a source changed, and removes the output of a deleted source', async () => {
     const root = fixtureRoot({ ...SOURCE, 'src/gone.ts': 'export const gone = 1;\n', 'bin/temporal': CLI('1.9.2') });
     linkPackages(root);
     takePackagesAsInstalled(root);
@@ -62,8 +62,8 @@ describe('setup in a fresh checkout', () => {
   });
 });
 
-describe('setup that cannot go on says in one line why and what to do', () => {
-  it('with an old Node', async () => {
+describe('a failing setup', () => {
+  it('explains in one line that Node is too old', async () => {
     const root = fixtureRoot({ 'old.mjs': 'Object.defineProperty(process.versions, "node", { value: "18.20.4" });' });
     const ended = await node(['--import', './old.mjs', 'scripts/setup.mjs'], { cwd: root });
     expect(ended).toEqual({
@@ -74,7 +74,7 @@ describe('setup that cannot go on says in one line why and what to do', () => {
     });
   });
 
-  it('without permission to write', async () => {
+  it('explains in one line that it cannot write', async () => {
     const root = fixtureRoot({ '.cache': 'a file where a folder must be' });
     const { code, stderr } = await setup(root, {});
     expect(stderr).toBe(
@@ -83,13 +83,13 @@ describe('setup that cannot go on says in one line why and what to do', () => {
     expect(code).toBe(1);
   });
 
-  it('with an option that it does not know, as a usage error', async () => {
+  it('reports an unknown option as a usage error', async () => {
     const { code, stderr } = await node(['scripts/setup.mjs', '--ofline'], { cwd: fixtureRoot() });
     expect(stderr).toMatch(/^MEDIC_SETUP_USAGE {2}`--ofline` is not an option of setup\. Usage: .*\n$/);
     expect(code).toBe(2);
   });
 
-  it('when the sources do not compile, after the words of the compiler', async () => {
+  it("reports a compile failure after the compiler's output", async () => {
     const root = fixtureRoot({ 'src/wrong.ts': 'export const wrong: string = 1;\n' });
     linkPackages(root);
     takePackagesAsInstalled(root);
@@ -100,7 +100,7 @@ describe('setup that cannot go on says in one line why and what to do', () => {
     expect(code).toBe(1);
   });
 
-  it('when packages are missing and --offline finds none in the cache', async () => {
+  it('reports missing packages that --offline cannot find in the cache', async () => {
     const dependencies = { 'no-such-package-here': '1.0.0' };
     const root = fixtureRoot({
       'package.json': JSON.stringify({ name: 'fixture', version: '1.0.0', dependencies }),
@@ -116,7 +116,7 @@ function setup(root: string, env: NodeJS.ProcessEnv) {
   return node(['scripts/setup.mjs', '--offline'], { cwd: root, env });
 }
 
-/** A lock file that agrees with what is installed here: setup then leaves the (linked) packages alone. */
+/** Writes a lock file that matches the packages installed here, so that setup leaves the linked packages alone. */
 function takePackagesAsInstalled(root: string): void {
   const { packages } = JSON.parse(readFileSync('package-lock.json', 'utf8'));
   writeFileSync(join(root, 'package-lock.json'), lockOf(packages));

@@ -2,7 +2,7 @@ import { describe, expect, it } from '@jest/globals';
 import { examineRuns } from '../../../src/agents/ci-health/examine.js';
 import { fixtureOf } from '../../support/agent-material.js';
 
-/** What could not be read; of other fixtures all was. */
+/** Input that could not be read, by fixture. All other fixtures were read completely. */
 const GAPS: Readonly<Record<string, readonly string[]>> = {
   'odd-cut-short': ['11.xml ends in the middle: its last tests are missing'],
   'odd-wrong-files': [
@@ -11,7 +11,7 @@ const GAPS: Readonly<Record<string, readonly string[]>> = {
   ],
 };
 
-/** Each conclusion was written down before the agent saw the files. */
+/** Each expected conclusion was written before the agent was run on the files. */
 describe('CI health', () => {
   it.each([
     [

@@ -2,7 +2,7 @@ import { describe, expect, it } from '@jest/globals';
 import { examineCosts } from '../../../src/agents/cost-monitoring/examine.js';
 import { fixtureOf } from '../../support/agent-material.js';
 
-/** Each conclusion was written down before the agent saw the files. */
+/** Each expected conclusion was written before the agent was run on the files. */
 describe('cost monitoring', () => {
   it.each([
     [

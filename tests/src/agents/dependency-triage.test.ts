@@ -2,7 +2,7 @@ import { describe, expect, it } from '@jest/globals';
 import { examineDependencies } from '../../../src/agents/dependency-triage/examine.js';
 import { fixtureOf } from '../../support/agent-material.js';
 
-/** Each conclusion was written down before the agent saw the files. */
+/** Each expected conclusion was written before the agent was run on the files. */
 describe('dependency triage', () => {
   it.each([
     [

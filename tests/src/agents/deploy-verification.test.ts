@@ -5,7 +5,7 @@ import { fixtureOf } from '../../support/agent-material.js';
 const AGAIN = ['deploy 77ab01c again', 'find out what 9f2c1ab changed before it is deployed anew'];
 const LONGER = ['measure for longer, or give objectives, and ask again'];
 
-/** Each conclusion was written down before the agent saw the files. */
+/** Each expected conclusion was written before the agent was run on the files. */
 describe('deploy verification', () => {
   it.each([
     [

@@ -4,7 +4,7 @@ import { readEvents } from '../../../src/agents/events/read-event.js';
 import { routeEvent } from '../../../src/domain/dispatch/route.js';
 import { fixtureOf } from '../../support/agent-material.js';
 
-describe('a file that somebody hands in', () => {
+describe('a submitted file', () => {
   it.each([
     ['ci-health', 'surefire-broken', 'ci-health'],
     ['ci-health', 'odd-go-logs', 'ci-health'],
@@ -18,7 +18,7 @@ describe('a file that somebody hands in', () => {
     ['cost-monitoring', 'medic-itself', 'cost-monitoring'],
     ['deploy-verification', 'deploy-failed', 'deploy-verification'],
     ['ci-health', 'odd-wrong-files', null],
-  ])('of %s/%s goes to %s', async (folder, name, agent) => {
+  ])('from %s/%s is routed to %s', async (folder, name, agent) => {
     const agents = await loadAgents();
     const routes = (await fixtureOf(folder, name)).flatMap(readEvents).map((seen) => {
       return 'event' in seen ? routeEvent(seen.event, agents).agent : seen.quiet;

@@ -10,7 +10,7 @@ import { truncateReport } from '../../../src/domain/agents/agent-report.js';
 const folder = mkdtempSync(join(tmpdir(), 'medic-material-'));
 afterAll(() => rmSync(folder, { recursive: true }));
 
-/** Ten times the tests of a large project, over ten builds. */
+/** Ten builds of this many tests: ten times the tests of a large project. */
 const TESTS = 5_000;
 beforeAll(() => {
   for (let build = 0; build < 10; build += 1) {
@@ -25,8 +25,8 @@ beforeAll(() => {
   }
 });
 
-describe('what an agent is given', () => {
-  it('is told in as much as a ticket carries, however much it is', async () => {
+describe("an agent's input", () => {
+  it('is summarized to fit in a ticket, however large it is', async () => {
     const { material } = await readInputFiles([folder]);
     const report = truncateReport(examineRuns(material));
     expect(report.summary).toBe(`broken: ${TESTS / 10} tests fail in each of the last runs`);
@@ -34,13 +34,13 @@ describe('what an agent is given', () => {
     expect(report.findings.at(-1)?.about).toMatch(/^\d+ more findings$/);
   });
 
-  it('is kept line by line, and read again as it was', () => {
+  it('is stored line by line and read back unchanged', () => {
     const material = [{ name: 'a', text: 'one\n"two"\n' }];
     expect(packInputFiles(material).split('\n').length).toBeGreaterThan(4);
     expect(unpackInputFiles(packInputFiles(material))).toEqual(material);
   });
 
-  it('is no program and no packages of the project', async () => {
+  it("excludes binary files and the project's packages", async () => {
     const project = join(folder, 'project');
     mkdirSync(join(project, 'node_modules', 'x'), { recursive: true });
     writeFileSync(join(project, 'node_modules', 'x', 'junit.xml'), '<testcase/>');

@@ -8,7 +8,7 @@ const valuesIn = (text: string) => {
     : read;
 };
 
-describe('a table of values by day', () => {
+describe('a table of daily values', () => {
   it.each([
     [
       'a row of units below its heads',
@@ -41,11 +41,11 @@ describe('a table of values by day', () => {
       'day,name,a,b\n2026-12-01,x,1,2\n2026-12-01,y,1,2\n',
       'no column holds numbers, or several do and none is called `cost`',
     ],
-  ])('is not guessed at: %j', (text, gap) => {
+  ])('is rejected instead of guessed at: %j', (text, gap) => {
     expect(parseSeriesTable(text)).toEqual({ gap });
   });
 
-  it('is told from other text', () => {
+  it('is distinguished from other text', () => {
     expect([parseSeriesTable('Hello, world\nHow, are you\n'), parseSeriesTable('')]).toEqual([null, null]);
   });
 });

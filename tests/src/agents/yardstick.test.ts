@@ -21,8 +21,8 @@ const yardstick = (...texts: string[]) =>
 const DEPLOY = 'at: 2026-12-24 10:00\nrevision: 1.20\n';
 const seriesOf = (...texts: string[]) => yardstick(...texts)?.objectives.map(({ series }) => series);
 
-describe('what a deploy is held against', () => {
-  it('is what the owner says of its repository and environment', () => {
+describe('the objectives for a deploy', () => {
+  it("come from the owner's rule for its repository and environment", () => {
     expect(yardstick(`${DEPLOY}repository: Acme/Shop\n`)).toEqual({
       ...{ from: '2026-12-24T09:50:00.000Z', until: '2026-12-24T10:10:00.000Z', subject: 'limiter' },
       objectives: [{ series: 'shop', below: 1 }],
@@ -31,14 +31,14 @@ describe('what a deploy is held against', () => {
     expect(seriesOf(DEPLOY)).toEqual(['any']);
   });
 
-  it('is what the file itself says, and then no service of ours can be acted on for it', () => {
+  it('come from the file if it has its own, and then no subject can be acted on', () => {
     const objectives = 'objectives:\n  - { series: latency, query: "histogram_quantile(0.9, x)", below: 0.3 }\n';
     const own = { series: 'latency', query: 'histogram_quantile(0.9, x)', below: 0.3 };
     expect(yardstick(`${DEPLOY}repository: acme/shop\n${objectives}`)).toMatchObject({ objectives: [own] });
     expect(yardstick(`${DEPLOY}repository: acme/shop\n`, objectives)).not.toHaveProperty('subject');
   });
 
-  it('is nothing where somebody measured already, or the deploy itself failed', () => {
+  it('are absent if measurements were already provided or the deploy itself failed', () => {
     const series = 'time,latency\n2026-12-24 09:00,0.1\n2026-12-24 09:01,0.1\n2026-12-24 09:02,0.1\n';
     expect(yardstick(DEPLOY, series)).toBeNull();
     const failed = {
@@ -48,12 +48,12 @@ describe('what a deploy is held against', () => {
     expect(yardstick(JSON.stringify(failed))).toBeNull();
   });
 
-  it('is waited for no longer than an hour, whatever the file says', () => {
+  it('are waited for at most an hour, whatever the file says', () => {
     expect(yardstick(DEPLOY.replace('2026', '2062'))?.until).toBe('2026-12-24T11:00:00.000Z');
   });
 });
 
-it('a file that is meant to tell of a deploy, and has a mistake, is answered with the mistake', () => {
+it('reports the error in an invalid deploy file', () => {
   const gapsOf = (text: string) => examineDeploy([{ name: 'deploy.yaml', text }]).gaps;
   expect(gapsOf('at: this morning\nrevision: 1.20\n')).toEqual([
     'deploy.yaml: `at` must be a time like `2026-12-24T10:00:00Z`',

@@ -12,7 +12,7 @@ limits: {turns: 30, looks: 60, acts: 4, tokens: 0, usd: 0.5, wall: 90m}
 const refused = (text: string) => refusalOf('triage.md', text, loadAgent);
 
 describe('an agent file', () => {
-  it('is scope and limits in its head, the runbook below', () =>
+  it('defines scope and limits in its front matter, followed by the runbook', () =>
     withFile('triage.md', `---\n${HEAD}---\n\n# Triage\n\nLook first.\n\n---\n\nThen act.\n`, async (path) => {
       const { sha256, ...agent } = await loadAgent(path);
       expect(sha256).toMatch(/^[0-9a-f]{64}$/);
@@ -27,13 +27,13 @@ describe('an agent file', () => {
       });
     }));
 
-  it('changes its hash with a change of the runbook alone', async () => {
+  it('changes its hash when only the runbook changes', async () => {
     const hashOf = (runbook: string) =>
       withFile('triage.md', `---\n${HEAD}---\n${runbook}`, async (path) => (await loadAgent(path)).sha256);
     expect(await hashOf('Look first.')).not.toBe(await hashOf('Act first.'));
   });
 
-  it('is taken with the line ends of another system', () =>
+  it('loads with CRLF line endings', () =>
     withFile('triage.md', `---\n${HEAD}---\nRun.\n`.replaceAll('\n', '\r\n'), async (path) => {
       expect((await loadAgent(path)).runbook).toBe('Run.');
     }));
@@ -46,7 +46,7 @@ describe('an agent file', () => {
       `---js\nmodule.exports = process.exit(7)\n---\n`,
       'triage.md:1:1  The head is not closed by a line `---`.',
     ],
-  ])('is refused for %s', async (_what, text, line) => {
+  ])('is rejected for %s', async (_what, text, line) => {
     expect(await refused(text)).toEqual({ code: 'MEDIC_CONFIG_SYNTAX', lines: [line] });
   });
 
@@ -71,7 +71,7 @@ describe('an agent file', () => {
       'name: other',
       'triage.md:2:7  `name` must be `triage`, as the file is named.',
     ],
-  ])('is refused for %s, counting lines from the top of the file', async (_what, good, bad, line) => {
+  ])('is rejected for %s, with line numbers counted from the top of the file', async (_what, good, bad, line) => {
     expect(await refused(`---\n${HEAD.replace(good, bad)}---\n`)).toEqual({
       code: 'MEDIC_CONFIG_INVALID',
       lines: [line],
@@ -79,8 +79,8 @@ describe('an agent file', () => {
   });
 });
 
-describe('the first agent', () => {
-  it('may start and resume nodes and take back orders to PD, read PD and status ports, and has limits', async () => {
+describe('the default agent', () => {
+  it('may start and resume nodes, revert PD changes, and read PD and status ports, within limits', async () => {
     const agent = await loadAgent(new URL('../../../agents/on-call-triage.md', import.meta.url).pathname);
     expect(agent).toMatchObject({
       name: 'on-call-triage',

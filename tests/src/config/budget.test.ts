@@ -9,14 +9,14 @@ const TEXT = 'version: 1\nmonth: 50\nagents:\n  triage: 40\nticket: 2.5\nwarnAt:
 const refused = (text: string) => refusalOf('budget.yaml', text, loadBudget);
 
 describe('a budget file', () => {
-  it('holds ceilings in dollars and the part at which a person is told', () =>
+  it('defines spending limits in dollars and a warning threshold', () =>
     withFile('budget.yaml', TEXT, async (path) => {
       const { ceilings, sha256 } = await loadBudget(path);
       expect(ceilings).toEqual({ monthUsd: 50, agents: { triage: 40 }, ticketUsd: 2.5, warnAt: 0.8 });
       expect(sha256).toMatch(/^[0-9a-f]{64}$/);
     }));
 
-  it('may forbid every paid call, and name no agent', () =>
+  it('may forbid all paid calls and list no agents', () =>
     withFile('budget.yaml', 'version: 1\nmonth: 0\nagents: {}\nticket: 0\nwarnAt: 100%\n', async (path) => {
       expect((await loadBudget(path)).ceilings).toEqual({ monthUsd: 0, agents: {}, ticketUsd: 0, warnAt: 1 });
     }));
@@ -50,13 +50,13 @@ describe('a budget file', () => {
       'MEDIC_CONFIG_INVALID',
       'budget.yaml:1:10  `version` must be `1`, not `2`.',
     ],
-  ])('is refused with the place of what is wrong: %#', async (text, code, line) => {
+  ])('is rejected with the location of the error: %#', async (text, code, line) => {
     expect(await refused(text)).toEqual({ code, lines: [line] });
   });
 });
 
-describe('the budget that comes with Medic', () => {
-  it('names its agent, and lets no ticket have more than the agent allows it', async () => {
+describe('the default budget', () => {
+  it('names the default agent, and allows each ticket at least the spending limit of that agent', async () => {
     const { ceilings } = await loadBudget(join(packageRoot(), 'policies', 'budget.yaml'));
     expect(ceilings).toEqual({ monthUsd: 50, agents: { 'on-call-triage': 40 }, ticketUsd: 2, warnAt: 0.8 });
     const agent = await loadAgent(join(packageRoot(), 'agents', 'on-call-triage.md'));

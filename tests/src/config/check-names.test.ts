@@ -23,7 +23,7 @@ const write = (name: string, text: string): string => {
   return path;
 };
 
-/** Two clusters, of which the second has a policy. */
+/** Configuration with two clusters, the second of which has a policy file. */
 const FLEET = `version: 1
 subjects:
   - { name: kv-paris, type: tikv, environment: live, autonomy: ask, pd: { endpoints: ['http://127.0.0.1:1'] } }
@@ -47,7 +47,7 @@ const refusal = (loading: Promise<unknown>): Promise<string> =>
     (error: { code: string; message: string }) => `${error.code} ${error.message.replaceAll(`${folder}/`, '')}`,
   );
 
-describe('a name that is a slip for a known one', () => {
+describe('a misspelling of a known name', () => {
   const slips: [string, string, string][] = [
     [
       'a subject of the lab',
@@ -72,19 +72,22 @@ describe('a name that is a slip for a known one', () => {
     ['a policy', FLEET.replace('rome.yaml', 'rome.yml'), 'must be a file in'],
   ];
 
-  it.each(slips)('is refused in medic.yaml, at the start and before each ruling: %s', async (_, text, words) => {
-    write('rome.yaml', POLICY);
-    const path = write('medic.yaml', text);
-    const { screen } = paper();
-    const known = await knownNames();
-    for (const read of [() => loadMedicConfig(path, known), () => resolveValidatedConfig(path, screen)]) {
-      const refused = await refusal(read());
-      expect(refused).toMatch(/^MEDIC_CONFIG_INVALID medic\.yaml:\d+:\d+ {2}/);
-      expect(refused).toContain(words);
-    }
-  });
+  it.each(slips)(
+    'is rejected in medic.yaml, at startup and before each policy decision: %s',
+    async (_, text, words) => {
+      write('rome.yaml', POLICY);
+      const path = write('medic.yaml', text);
+      const { screen } = paper();
+      const known = await knownNames();
+      for (const read of [() => loadMedicConfig(path, known), () => resolveValidatedConfig(path, screen)]) {
+        const refused = await refusal(read());
+        expect(refused).toMatch(/^MEDIC_CONFIG_INVALID medic\.yaml:\d+:\d+ {2}/);
+        expect(refused).toContain(words);
+      }
+    },
+  );
 
-  it('is refused in a policy, so nothing is ruled on by it', async () => {
+  it('is rejected in a policy, so that no decision uses that policy', async () => {
     const path = write('rome.yaml', POLICY.replace('start-store', 'start_store').replace('on-call-', 'oncall-'));
     const settings = { policyFile: path, configFile: null, subjects: [] };
     expect(await refusal(loadSubjectPolicy('tikv', settings))).toBe(
@@ -94,14 +97,14 @@ describe('a name that is a slip for a known one', () => {
     );
   });
 
-  it('is refused in a budget, where an agent would else have no ceiling', async () => {
+  it('is rejected in a budget, where it would leave an agent without a spending limit', async () => {
     const path = write('budget.yaml', 'version: 1\nmonth: 9\nagents: { on-call-triag: 3 }\nticket: 1\nwarnAt: 80%\n');
     expect(await refusal(loadBudget(path, await knownNames()))).toBe(
       'MEDIC_CONFIG_INVALID budget.yaml:3:11  `agents.on-call-triag` must be the name of an agent (did you mean `on-call-triage`?), not `on-call-triag`.',
     );
   });
 
-  it('is refused in the head of an agent', async () => {
+  it('is rejected in the front matter of an agent file', async () => {
     const head =
       '---\nname: helper\nversion: 1\nsubject: tikv\nactions: [start-stor]\nlooks: { apis: [], programs: [] }\n';
     const limits = 'limits: { turns: 1, looks: 1, acts: 1, tokens: 1, usd: 1, wall: 1h }\n---\nhelp\n';
@@ -111,8 +114,8 @@ describe('a name that is a slip for a known one', () => {
   });
 });
 
-describe('a name of something that is not there any more', () => {
-  it('stops nobody and is told at every start', async () => {
+describe('a name that refers to something that no longer exists', () => {
+  it('produces a warning at every startup without blocking it', async () => {
     const gone =
       'autonomy: { kv-berlin: observe, kv-rome-2: ask }\n' +
       'roles: { dba: { approve: [defragment], subjects: [kv-berlin, kv-paris] } }\n';
@@ -136,7 +139,7 @@ describe('a name of something that is not there any more', () => {
     }
   });
 
-  it('is no slip for a sibling: another number, or another word', async () => {
+  it('is not treated as a misspelling of a name that differs by a number or a word', async () => {
     const names = ['kv-pisa', 'kv-rome-2', 'db-rome', 'kv-nice'];
     const path = write('medic.yaml', `${FLEET}autonomy: { ${names.map((name) => `${name}: ask`).join(', ')} }\n`);
     const { warnings = [] } = await loadMedicConfig(path, await knownNames());
@@ -144,8 +147,8 @@ describe('a name of something that is not there any more', () => {
   });
 });
 
-describe('the files that are shipped', () => {
-  it('name nothing that is not there', async () => {
+describe('the bundled configuration files', () => {
+  it('contain no unknown names', async () => {
     const { policyFile, budgetFile, agentFile } = contentFiles();
     const known = await knownNames();
     expect(await loadPolicy(policyFile, known)).toMatchObject({ warnings: [] });

@@ -5,8 +5,8 @@ const read = (text: string) => parseMedicConfig({ path: 'medic.yaml', text: `ver
 const PROMETHEUS = 'tools: { prometheus: { url: http://a:9090 } }';
 const UP = '{ series: up, above: 0.9 }';
 
-describe('`deploys` of medic.yaml', () => {
-  it('says what a deploy is held against, half an hour after it unless another time is given', () => {
+describe('`deploys` in medic.yaml', () => {
+  it('defines the objectives for a deploy, checked after 30 minutes by default', () => {
     const { deploys, warnings } = read(`${PROMETHEUS}
 deploys:
   - { repository: acme/shop, environment: production, after: 10m, objectives: [${UP}] }
@@ -21,7 +21,7 @@ deploys:
     ]);
   });
 
-  it('tells at the start when nothing can measure it', () => {
+  it('warns at startup when Prometheus is not configured', () => {
     expect(read(`deploys: [{ objectives: [${UP}] }]`).warnings).toEqual([
       'medic.yaml: `deploys` are measured by `tools.prometheus`, which it does not name',
     ]);
@@ -33,7 +33,7 @@ deploys:
     [`{ after: 2h, objectives: [${UP}] }`, '`deploys[0].after` must be from `5m` to `1h`'],
     [`{ repo: acme/shop, objectives: [${UP}] }`, '`repo` is not a setting of the deploys of a service'],
     ['{ objectives: [] }', '`deploys[0].objectives` must be at least 1 entry long'],
-  ])('refuses %s with the reason', (rule, words) => {
+  ])('rejects %s and gives the reason', (rule, words) => {
     expect(() => read(`deploys: [${rule}]`)).toThrow(
       expect.objectContaining({ message: expect.stringContaining(words) }),
     );

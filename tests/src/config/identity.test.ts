@@ -9,7 +9,7 @@ import { withHome } from '../evidence/home.js';
 const at = (folder: string) => join(folder, 'deep', 'medic', 'identity.json');
 
 describe('an identity', () => {
-  it('is written for its owner alone, read again, and signs', () =>
+  it('is written with owner-only permissions, can be read back, and can sign', () =>
     withHome(async (folder) => {
       const path = at(folder);
       const made = await createIdentity({ path, name: 'ana' });
@@ -30,7 +30,8 @@ describe('an identity', () => {
       expect(await readFile(path, 'utf8')).toBe(before);
     }));
 
-  it('that is not there is none', () => withHome(async (folder) => expect(await readIdentity(at(folder))).toBeNull()));
+  it('is null when the file does not exist', () =>
+    withHome(async (folder) => expect(await readIdentity(at(folder))).toBeNull()));
 
   it.each<[string, (path: string) => Promise<unknown>, RegExp]>([
     ['others may read it', (path) => chmod(path, 0o644), /others may read it \(mode 644\)$/],
@@ -44,7 +45,7 @@ describe('an identity', () => {
       },
       /its two keys do not belong together$/,
     ],
-  ])('is refused when %s, and nothing of it is told', async (_, spoil, words) =>
+  ])('is rejected when %s, without revealing its keys', async (_, spoil, words) =>
     withHome(async (folder) => {
       const path = at(folder);
       await createIdentity({ path, name: 'ana' });
@@ -55,7 +56,7 @@ describe('an identity', () => {
     }),
   );
 
-  it('cannot be written where a file is in the way', () =>
+  it('cannot be written when a parent directory is a file', () =>
     withHome(async (folder) => {
       await writeFile(join(folder, 'deep'), '');
       await expect(createIdentity({ path: at(folder), name: 'ana' })).rejects.toMatchObject({
@@ -63,7 +64,7 @@ describe('an identity', () => {
       });
     }));
 
-  it("lies in the user's configuration", () => {
+  it("is stored in the user's configuration directory", () => {
     expect(getDefaultIdentityFile({}, '/home/ana')).toBe('/home/ana/.config/medic/identity.json');
     expect(getDefaultIdentityFile({ XDG_CONFIG_HOME: '/c' }, '/home/ana')).toBe('/c/medic/identity.json');
   });

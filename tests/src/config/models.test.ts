@@ -13,8 +13,8 @@ const models = (
   `version: 1\nuse: one\n${changes}triesEach: 2\nmaxTokens: 4096\ncontextTokens: 60000\ncallTimeout: 2m\nstream: true\nmodels:\n  one:\n${prices}`;
 const refused = (text: string) => refusalOf('models.yaml', text, loadModels);
 
-describe('the file of models', () => {
-  it('says who thinks, within which bounds, at which prices; how hard may be left out', () =>
+describe('the models file', () => {
+  it('defines the model, its limits and its prices, with effort optional', () =>
     withFile('models.yaml', models(), async (path) => {
       expect(await loadModels(path)).toEqual({
         use: 'one',
@@ -29,7 +29,7 @@ describe('the file of models', () => {
       });
     }));
 
-  it('says how hard a model thinks, and what long calls cost', () =>
+  it('defines the reasoning effort and the prices for long-context calls', () =>
     withFile(
       'models.yaml',
       models(
@@ -43,7 +43,7 @@ describe('the file of models', () => {
       },
     ));
 
-  it('of the last release loads as it is, comments and all', () =>
+  it('loads unchanged from the previous release, including comments', () =>
     withFile(
       'models.yaml',
       [
@@ -68,7 +68,7 @@ describe('the file of models', () => {
         expect(await loadModels(path)).toMatchObject({ use: 'claude-sonnet-5-5', maxTokens: 4096, effort: null }),
     ));
 
-  it('names no model without a price: its calls could not be reserved', async () => {
+  it('rejects a model without a price, because its calls could not be reserved', async () => {
     expect(await refused(models('fallback: two\n'))).toEqual({
       code: 'MEDIC_CONFIG_INVALID',
       lines: ['models.yaml:3:11  `fallback` must be one of `models`, with its price, not `two`.'],
@@ -78,27 +78,27 @@ describe('the file of models', () => {
   it.each([
     ['from: 2026-13', 'must be a day like `2026-10-07`'],
     ['from: today', 'must be a day like `2026-10-07`'],
-  ])('takes no price "%s"', async (from, words) => {
+  ])('rejects a price with "%s"', async (from, words) => {
     const { lines } = await refused(
       models('', `    - { ${from}, input: 2, output: 1, cacheWrite: 1, cacheRead: 1 }\n`),
     );
     expect(lines[0]).toContain(words);
   });
 
-  it('has prices in the order of their days', async () => {
+  it('requires prices to be sorted by date', async () => {
     const price = (day: string) => `    - { from: ${day}, input: 1, output: 1, cacheWrite: 1, cacheRead: 1 }\n`;
     const { lines } = await refused(models('', price('2026-02-01') + price('2026-01-01')));
     expect(lines[0]).toContain('must be sorted by `from`');
   });
 
-  it('that is shipped has a price for today of every model that may think', async () => {
+  it('ships with a current price for the default and fallback models', async () => {
     const { use, fallback, prices } = await loadModels(join(packageRoot(), 'agents', 'models.yaml'));
     for (const model of [use, fallback ?? use]) expect(getPriceAt(prices, model, Date.now())).not.toBeNull();
   });
 });
 
 describe('a prompt file', () => {
-  it('has a version, and is named as its file', async () => {
+  it('has a version, and a name that matches its file name', async () => {
     const shipped = await loadPrompt(join(packageRoot(), 'agents', 'prompts', 'system.md'));
     expect(shipped).toMatchObject({ name: 'system', version: expect.any(Number) });
     expect(shipped.text).toMatch(/^You are the reasoner of Medic/);

@@ -23,7 +23,7 @@ autonomy:
 const refused = (text: string) => refusalOf('medic.yaml', text, loadMedicConfig);
 
 describe('people in medic.yaml', () => {
-  it('have keys and roles; unsigned answers and each subject have their limits', () =>
+  it('have keys and roles, with limits for unsigned answers and for each subject', () =>
     withFile('medic.yaml', TEXT, async (path) => {
       expect((await loadMedicConfig(path)).authority).toEqual({
         people: [
@@ -39,7 +39,7 @@ describe('people in medic.yaml', () => {
       });
     }));
 
-  it('are as in the example of the page', async () => {
+  it('load from the example in the documentation', async () => {
     const page = readFileSync(new URL('../../../docs/tickets.md', import.meta.url), 'utf8');
     const [, example = ''] = /```yaml\n(.*?)```/s.exec(page) ?? [];
     const { people, anonymous } = await withFile(
@@ -87,11 +87,11 @@ describe('people in medic.yaml', () => {
       TEXT.replace('tikv: ask', 'tikv: earned'),
       'medic.yaml:14:9  `autonomy.tikv` must be one of `observe`, `ask`, `playbooks`, not `earned`.',
     ],
-  ])('are refused with the place of what is wrong: %s', async (_, text, line) => {
+  ])('are rejected with the location of the error: %s', async (_, text, line) => {
     expect(await refused(text)).toEqual({ code: 'MEDIC_CONFIG_INVALID', lines: [line] });
   });
 
-  it('are refused with settings that they do not have', async () => {
+  it('are rejected when they have unknown settings', async () => {
     expect(await refused(TEXT.replace('roles: [oncall]', 'role: oncall'))).toEqual({
       code: 'MEDIC_CONFIG_UNKNOWN_KEY',
       lines: ['medic.yaml:5:5  `role` is not a setting of a person. Did you mean `roles`?'],

@@ -12,8 +12,8 @@ const complaint = (text: string) => {
   throw new Error('it was accepted');
 };
 
-describe('a plan as a person writes it', () => {
-  it('names actions of the catalogue, commands on hosts and calls over HTTP', () => {
+describe('a hand-written plan', () => {
+  it('can contain catalogue actions, host commands and HTTP calls', () => {
     const text = `
 title: by hand
 steps:
@@ -45,7 +45,7 @@ steps:
     expect(plan('{"steps": [{"action": "start-store", "target": "tikv-2"}]}').steps).toHaveLength(1);
   });
 
-  it('comes out of the editor as it went in', () => {
+  it('survives a round trip through the editor', () => {
     const call = { kind: 'http', api: 'pd', method: 'DELETE', path: '/x' } as const;
     const [step] = PROPOSAL.steps;
     const free = { ...step!, action: null, describe: 'erase', call };
@@ -66,7 +66,7 @@ steps:
     ['steps:\n  - { target: a, action: b, host: lab, command: c }', 'must have either `action`'],
     ['steps:\n  - { target: a, host: lab, command: c }', 'must say in `describe` what it does'],
     ['steps:\n  - { target: a, describe: d, api: pd, method: POST, path: x }', 'must begin with `/`'],
-  ])('is refused with line and column: %#', (text, words) => {
+  ])('is rejected with a line and column: %#', (text, words) => {
     expect(complaint(text)).toContain(words);
     expect(complaint(text)).toMatch(/^plan\.yaml:\d+:\d+ {2}/);
   });

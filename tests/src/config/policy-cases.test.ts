@@ -7,7 +7,7 @@ const CASES = [
 ];
 const read = (text: string) => parsePolicyCases('cases.jsonl', text).map(({ line, ...one }) => one);
 
-describe('cases of a team', () => {
+describe("a team's policy test cases", () => {
   it.each([
     [
       'lines',
@@ -31,7 +31,7 @@ describe('cases of a team', () => {
     ],
   ])('are read from %s', (_, text) => expect(read(text)).toEqual(CASES));
 
-  it('say which line is none, and why', () => {
+  it('report each invalid line and the reason', () => {
     const text =
       '{"command":"df -h","expect":"read"}\n{"command":"ls","expect":"raed"}\n{"expect":"read"}\n{"command":"ls"}';
     expect(() => read(text)).toThrow(

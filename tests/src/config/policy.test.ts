@@ -26,13 +26,13 @@ describe('a policy file', () => {
       });
     }));
 
-  it('has the same rate with the no-break spaces of a web page', () =>
+  it('parses a rate that contains non-breaking spaces', () =>
     withFile('lab.yaml', policy(entry('    max: 2\u00a0per target per\u00a01h\n')), async (path) => {
       const { policy } = await loadPolicy(path);
       expect(policy.preApproved[0]?.max).toEqual({ times: 2, per: 'target', withinMs: 3_600_000 });
     }));
 
-  it('is known by the hash of its bytes', () =>
+  it('is identified by the hash of its bytes', () =>
     withFile('lab.yaml', policy('  []\n'), async (path) => {
       const sha256 = createHash('sha256')
         .update(await readFile(path))
@@ -47,14 +47,14 @@ describe('a policy file', () => {
     '2 per target per 1',
     'two per target per 1h',
     '2 per target per 0h',
-  ])('is refused for the rate "%s"', async (rate) => {
+  ])('is rejected for the rate "%s"', async (rate) => {
     expect(await refused(policy(entry(`    max: ${rate}\n`)))).toEqual({
       code: 'MEDIC_CONFIG_INVALID',
       lines: [`lab.yaml:7:10  \`preApproved[0].max\` must be like \`2 per target per 1h\`, not \`${rate}\`.`],
     });
   });
 
-  it('is refused when it approves one action twice, as it would be open which rate counts', async () => {
+  it('is rejected when it pre-approves an action twice, because the rate would be ambiguous', async () => {
     const twice = policy(entry('    max: 2 per target per 1h\n') + entry('    max: 9 per target per 1m\n'));
     expect(await refused(twice)).toEqual({
       code: 'MEDIC_CONFIG_INVALID',
@@ -62,14 +62,14 @@ describe('a policy file', () => {
     });
   });
 
-  it('is refused in a version that this code does not know', async () => {
+  it('is rejected for an unsupported version', async () => {
     expect(await refused('version: 2\nenvironment: lab\nautonomy: ask\npreApproved: []\n')).toEqual({
       code: 'MEDIC_CONFIG_INVALID',
       lines: ['lab.yaml:1:10  `version` must be `1`, not `2`.'],
     });
   });
 
-  it('is refused for an unknown autonomy and an unknown key, both with their places', async () => {
+  it('is rejected for an unknown autonomy level and an unknown key, with both locations', async () => {
     expect(
       await refused(
         'version: 1\nenvironment: lab\nautonomy: full\npreApproved:\n  - aktion: start-store\n    agent: a\n    max: 1 per target per 1h\n',
@@ -84,14 +84,14 @@ describe('a policy file', () => {
   });
 });
 
-describe('the policy of the lab', () => {
+describe('the lab policy', () => {
   const twiceAnHour = (action: string) => ({
     action,
     agent: 'on-call-triage',
     max: { times: 2, per: 'target', withinMs: 3_600_000 },
   });
 
-  it('lets the first agent do each action twice an hour, and while PD cannot be read only what takes nothing away', async () => {
+  it('pre-approves each action twice an hour for the default agent, and only restorative actions while PD is unreadable', async () => {
     const { policy: lab } = await loadPolicy(new URL('../../../policies/lab.yaml', import.meta.url).pathname);
     expect(lab).toEqual({
       version: 1,

@@ -19,8 +19,8 @@ subjects:
       configuration: [limits.yaml]
 `;
 
-describe('the source of a subject', () => {
-  it('is a repository, named from the folder of medic.yaml, and how a revision comes to run', () =>
+describe('the source repository of a subject', () => {
+  it('defines a repository path relative to medic.yaml, and how to deploy a revision', () =>
     withFile('medic.yaml', TEXT, async (path) => {
       expect((await loadMedicConfig(path)).subjects[0]?.source).toEqual({
         repository: join(dirname(path), 'limiter.git'),
@@ -40,7 +40,7 @@ describe('the source of a subject', () => {
     ['{{revision}}', 'main', '`subjects[0].source.deploy` must be one command with `{{revision}}` among its arguments'],
     ['/srv/bin/deploy', 'cd /srv && ./deploy', '`subjects[0].source.deploy` must be one command with'],
     ['running: cat /srv/limiter/REVISION', 'runs: x', '`runs` is not a setting of the source of a service'],
-  ])('is refused with %s as %s', async (from, to, words) => {
+  ])('is rejected when %s is changed to %s', async (from, to, words) => {
     const { lines } = await refusalOf('medic.yaml', TEXT.replace(from, to), loadMedicConfig);
     expect(lines.join('\n')).toContain(words);
   });

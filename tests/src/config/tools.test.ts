@@ -4,7 +4,7 @@ import { parseMedicConfig } from '../../../app/config/medic.js';
 const SUBJECT = `subjects: [{ name: east, type: redis, environment: production, redis: { endpoints: ['redis://10.0.1.9:6379'] }`;
 const read = (text: string) => parseMedicConfig({ path: 'medic.yaml', text: `version: 1\n${text}` });
 
-it('tools at the top hold for each subject that has none of its own', () => {
+it('applies top-level tools to each subject that does not override them', () => {
   const top = 'tools: { prometheus: { url: http://a:9090 }, alertmanager: { url: http://a:9093 } }';
   expect(read(`${top}\n${SUBJECT}, tools: { prometheus: { url: http://b:9090/prom } } }]`).subjects[0]?.tools).toEqual({
     prometheus: { url: 'http://b:9090/prom' },
@@ -18,7 +18,7 @@ it.each([
   ['{ url: http://a, token: { env: T } }', '`tools.prometheus.url` must begin with `https:` where a secret is sent'],
   ['{ url: https://a, user: u }', 'needs `user` and `password` together'],
   ['{ adress: http://a }', '`adress` is not a setting of a Prometheus'],
-])('%s is refused with its place', (prometheus, words) => {
+])('rejects %s with the location of the error', (prometheus, words) => {
   expect(() => read(`tools:\n  prometheus: ${prometheus}`)).toThrow(
     expect.objectContaining({ message: expect.stringContaining(words) }),
   );

@@ -3,7 +3,7 @@ import { join } from 'node:path';
 import { MedicError } from '../../../src/domain/errors.js';
 import { withHome } from '../evidence/home.js';
 
-/** Writes `text` to a file `name`, loads it, and gives the result. */
+/** Writes `text` to a temporary file called `name`, loads it and returns the result. */
 export const withFile = <T>(name: string, text: string, load: (path: string) => Promise<T>): Promise<T> =>
   withHome(async (folder) => {
     const path = join(folder, name);
@@ -11,7 +11,10 @@ export const withFile = <T>(name: string, text: string, load: (path: string) => 
     return load(path);
   });
 
-/** What a refused file is answered with: the code and the lines, without the folder. Fails when it was accepted. */
+/**
+ * Returns the error code and message lines for a rejected file, with the directory removed from paths. Throws if the
+ * file is accepted.
+ */
 export const refusalOf = (name: string, text: string, load: (path: string) => Promise<unknown>) =>
   withFile(name, text, async (path) => {
     try {

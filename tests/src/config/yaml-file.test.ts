@@ -31,7 +31,7 @@ function refusal(text: string, firstLine?: number) {
 }
 
 describe('a YAML file', () => {
-  it('is given back as the schema made it', () => {
+  it('is returned as parsed by the schema', () => {
     expect(parseYaml({ path: 'medic.yaml', text: GOOD }, Schema)).toEqual({
       environment: 'lab',
       hosts: [{ name: 'a', port: 1 }],
@@ -46,7 +46,7 @@ describe('a YAML file', () => {
       });
     }));
 
-  it('that is not there is refused by its path', async () => {
+  it('is rejected with its path when it does not exist', async () => {
     await expect(readConfigText('/nowhere/medic.yaml')).rejects.toMatchObject({
       code: 'MEDIC_CONFIG_UNREADABLE',
       message: "/nowhere/medic.yaml  ENOENT: no such file or directory, open '/nowhere/medic.yaml'",
@@ -160,7 +160,7 @@ describe('a YAML file', () => {
       `${GOOD}---\n${GOOD}`,
       'MEDIC_CONFIG_SYNTAX medic.yaml:5:1  A second document begins here, and only one is read.',
     ],
-  ])('is refused for %s', (_what, text, expected) => {
+  ])('is rejected for %s', (_what, text, expected) => {
     expect(refusal(text)).toBe(expected);
   });
 
@@ -179,7 +179,7 @@ describe('a YAML file', () => {
     ],
     ['a number as text', GOOD.replace('port: 1', 'port: "1"'), Buffer.from],
     ['nothing where nothing has to be', `${GOOD}limits:\n`, Buffer.from],
-  ])('saved or typed with %s reads the same', (_what, text, save: (text: string) => Buffer) =>
+  ])('parses the same when saved or typed with %s', (_what, text, save: (text: string) => Buffer) =>
     withHome(async (home) => {
       const path = join(home, 'medic.yaml');
       await writeFile(path, save(text));
@@ -188,7 +188,7 @@ describe('a YAML file', () => {
     }),
   );
 
-  it('leaves odd blanks alone where they are text', () => {
+  it('preserves non-breaking spaces inside text values', () => {
     const text = 'a: "x:\u00a0y" # z:\u00a0\nb: |\n  x:\u00a0y\nc: Note\u00a0:\u00a0x\n';
     expect(parseYaml({ path: 'x', text }, z.record(z.string(), z.string()))).toEqual({
       a: 'x:\u00a0y',
@@ -197,7 +197,7 @@ describe('a YAML file', () => {
     });
   });
 
-  it('takes text that looks like a number as it was written, and switches as YAML 1.1 has them', () => {
+  it('keeps number-like strings as written, and accepts YAML 1.1 booleans', () => {
     const schema = z.strictObject({ version: z.string(), isOn: z.boolean(), isOff: z.boolean() });
     expect(parseYaml({ path: 'x', text: 'version: 8.10\nisOn: yes\nisOff: "False"\n' }, schema)).toEqual({
       version: '8.10',
@@ -209,19 +209,19 @@ describe('a YAML file', () => {
   it.each([
     ['a folder', '/tmp', /EISDIR/],
     ['a device without end', '/dev/zero', /it has more than 4 MiB$/],
-  ])('that is %s is refused at once', async (_what, path, message) => {
+  ])('is rejected immediately when it is %s', async (_what, path, message) => {
     await expect(readConfigText(path)).rejects.toMatchObject({
       code: 'MEDIC_CONFIG_UNREADABLE',
       message: expect.stringMatching(message),
     });
   });
 
-  it('that is no text is refused', () =>
+  it('is rejected when it is binary', () =>
     withFile('x.yaml', 'ab\0c', async (path) => {
       await expect(readConfigText(path)).rejects.toMatchObject({ message: expect.stringContaining('it is no text') });
     }));
 
-  it('that multiplies aliases without end is refused', () => {
+  it('is rejected when its aliases expand exponentially', () => {
     const lines = ['a0: &a0 [x, x, x, x, x, x, x, x, x]'];
     for (let i = 1; i < 9; i++)
       lines.push(
@@ -234,13 +234,13 @@ describe('a YAML file', () => {
     );
   });
 
-  it('never shows a value whose name says that it is a secret', () => {
+  it('never has the value of a secret key shown in an error', () => {
     expect(refusal('environment: lab\nhosts: [{name: a, port: 1, apiKey: "hunter2"}]\n')).toMatch(
       /^MEDIC_CONFIG_INVALID medic\.yaml:2:36 {2}`hosts\[0\]\.apiKey` [^`]*pattern \/\^k\/\.$/,
     );
   });
 
-  it('that is the head of another file counts its lines from there', () => {
+  it('reports line numbers relative to the enclosing file when it is front matter', () => {
     expect(refusal('environment: prod\nhosts: [{name: a, port: 1}]\n', 2)).toMatch(
       /^MEDIC_CONFIG_INVALID medic\.yaml:2:14 /,
     );

@@ -2,7 +2,7 @@ import { describe, expect, it } from '@jest/globals';
 import fc from 'fast-check';
 import { editDistance, findClosestMatch } from '../../../src/domain/closest.js';
 
-describe('the word that was meant', () => {
+describe('the spelling suggestion', () => {
   it.each([
     ['autonmy', 'autonomy'],
     ['enviroment', 'environment'],
@@ -13,18 +13,18 @@ describe('the word that was meant', () => {
     expect(findClosestMatch(word, ['version', 'environment', 'autonomy', 'preApproved'])).toBe(meant);
   });
 
-  it('is nobody knows what when nothing is near', () => {
+  it('is null when no word is close', () => {
     expect(findClosestMatch('colour', ['version', 'autonomy'])).toBeNull();
     expect(findClosestMatch('x', [])).toBeNull();
   });
 });
 
-describe('the distance of two words', () => {
-  it('counts a letter that is wrong, missing, added or swapped as one', () => {
+describe('the edit distance', () => {
+  it('counts a wrong, missing, added or swapped letter as one edit', () => {
     expect(['tikv', 'tkv', 'ttikv', 'tkiv', 'titv'].map((word) => editDistance('tikv', word))).toEqual([0, 1, 1, 1, 1]);
   });
 
-  it('is the same both ways, 0 only for equal words, and at most the longer length', () => {
+  it('is symmetric, 0 only for equal words, and at most the length of the longer word', () => {
     const word = fc.stringMatching(/^[abc]{0,8}$/);
     fc.assert(
       fc.property(word, word, (a, b) => {

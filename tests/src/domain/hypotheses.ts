@@ -6,7 +6,7 @@ import { evidenceId } from '../../../src/domain/ids.js';
 export const dead = { class: 'process-dead', target: 'tikv-2' };
 export const frozen = { class: 'process-frozen', target: 'tikv-2' };
 
-/** An update whose evidence stands on the side that its status needs. */
+/** Builds an update that cites its evidence against the hypothesis if it is refuted, and for it otherwise. */
 export const update = (
   cause: typeof dead,
   status: HypothesisStatus,
@@ -22,7 +22,7 @@ export const update = (
   because: 'seen',
 });
 
-/** The ticket has e1, its picture, and the looks e2 and e3. */
+/** Evidence on the ticket: the cluster state e1, and the queries e2 and e3. */
 export const known = new Set([1, 2, 3].map(evidenceId));
 
 export const boardOf = (...updates: readonly HypothesisUpdate[]): readonly Hypothesis[] =>

@@ -18,7 +18,7 @@ import {
 } from '../../../src/domain/ticket/timeline.js';
 
 describe('canonical bytes', () => {
-  it('do not depend on the order in which a value was built (property)', () => {
+  it('do not depend on key order (property)', () => {
     fc.assert(
       fc.property(fc.dictionary(fc.string(), fc.jsonValue()), (value) => {
         const shuffled = Object.fromEntries(Object.entries(value).reverse());
@@ -28,7 +28,7 @@ describe('canonical bytes', () => {
     );
   });
 
-  it('leave out what is undefined, as JSON does', () => {
+  it('omit undefined values, as JSON does', () => {
     expect(toCanonicalJson({ b: 1, a: undefined, c: [undefined] })).toBe('{"b":1,"c":[null]}');
   });
 });
@@ -39,7 +39,7 @@ describe('a basis', () => {
     { fact: 'margin', value: 1, compare: 'margin' },
   ];
 
-  it('stands when a margin has improved, and falls when it has shrunk or is gone', () => {
+  it('stays valid when a margin improves, and is invalidated when it shrinks or disappears', () => {
     const margin = (value: number): ApprovalFact[] => [facts[0]!, { fact: 'margin', value, compare: 'margin' }];
     expect(basisChanges(facts, margin(2))).toEqual([]);
     expect(basisChanges(facts, margin(0))).toEqual(['margin: 1 -> 0']);
@@ -47,7 +47,7 @@ describe('a basis', () => {
     expect(serializeApprovalFacts(margin(2))).toBe(serializeApprovalFacts(facts));
   });
 
-  it('stands when fewer things are amiss elsewhere, and falls when another one is', () => {
+  it('stays valid when fewer other nodes are impaired, and is invalidated when another becomes impaired', () => {
     const amiss = (value: string): ApprovalFact[] => [{ fact: 'impaired elsewhere', value, compare: 'fewer' }];
     expect(basisChanges(amiss('tikv-0, tikv-1'), amiss('tikv-1'))).toEqual([]);
     expect(basisChanges(amiss('tikv-0'), amiss('none'))).toEqual([]);
@@ -56,7 +56,7 @@ describe('a basis', () => {
     expect(serializeApprovalFacts(amiss('tikv-0'))).toBe(serializeApprovalFacts(amiss('none')));
   });
 
-  it('falls when a fact is another or a new one appears', () => {
+  it('is invalidated when a fact changes or a new one appears', () => {
     const now: ApprovalFact[] = [
       { ...facts[0]!, value: 'running' },
       facts[1]!,
@@ -66,7 +66,7 @@ describe('a basis', () => {
   });
 });
 
-it('takes the worst ruling for the whole', () => {
+it('uses the strictest policy decision as the overall decision', () => {
   const ruling = (kind: Parameters<typeof getStrictestDecision>[0][number]['kind']) => ({ kind, reason: kind });
   expect(getStrictestDecision([ruling('read'), ruling('forbidden'), ruling('unproven')]).kind).toBe('forbidden');
   expect(getStrictestDecision([]).kind).toBe('read');
@@ -75,7 +75,7 @@ it('takes the worst ruling for the whole', () => {
 describe('limits', () => {
   const limits = { turns: 2, looks: 4, acts: 1, tokens: 10, usd: 1, wallMs: 60_000 };
 
-  it('forbid another turn in words, and never become negative', () => {
+  it('block another turn with a reason, and never go negative', () => {
     expect(describeReachedLimit(limits, ZERO_USAGE)).toBeNull();
     expect(describeReachedLimit(limits, { ...ZERO_USAGE, turns: 2 })).toBe('the limit of 2 turns is reached');
     expect(describeReachedLimit(limits, { ...ZERO_USAGE, wallMs: 60_000 })).toBe('the time limit of 1 min is reached');
@@ -83,8 +83,8 @@ describe('limits', () => {
   });
 });
 
-describe('the trail', () => {
-  it('numbers events without a gap and stays bounded', () => {
+describe('the timeline', () => {
+  it('numbers events consecutively and stays bounded', () => {
     let trail: Timeline = EMPTY_TIMELINE;
     for (let i = 0; i < MAX_TIMELINE_EVENTS + 10; i += 1)
       trail = appendTimelineEvent(trail, 'now', { type: 'turn', turn: i, run: 'r' }).trail;
@@ -93,14 +93,14 @@ describe('the trail', () => {
   });
 });
 
-describe('ids and errors', () => {
-  it('reads a ticket id as people type it', () => {
+describe('IDs and errors', () => {
+  it('parse a ticket ID as users type it', () => {
     expect(parseTicketId(ticketId('rate-limiter', 42))).toEqual({ subject: 'rate-limiter', number: 42 });
     for (const wrong of ['tikv', 'tikv/0', 'tikv/', '/1', 'tikv/1/2', 'Tikv/1'])
       expect(parseTicketId(wrong)).toBeNull();
   });
 
-  it('gives every error its next step', () => {
+  it('include a next step for every error', () => {
     for (const [code, { what, next }] of Object.entries(ERRORS)) {
       expect(code).toMatch(/^MEDIC_[A-Z_]+$/);
       expect(what.endsWith('.')).toBe(true);

@@ -26,14 +26,14 @@ function archived(subject: string, number: number): ArchivedTicket {
 }
 
 describe('the archive of closed tickets', () => {
-  it('gives back a ticket as it was saved', () =>
+  it('returns a ticket as it was saved', () =>
     withHome(async (home) => {
       const archive = createArchive({ home });
       await archive.save(archived('tikv', 42));
       expect(await archive.load(ticketId('tikv', 42))).toEqual(archived('tikv', 42));
     }));
 
-  it('keeps the report beside the record as a file for people', () =>
+  it('stores a human-readable report next to the record', () =>
     withHome(async (home) => {
       const path = await createArchive({ home }).save(archived('tikv', 42));
       expect(path).toBe(join(home, 'tickets', 'tikv-42.md'));
@@ -41,14 +41,14 @@ describe('the archive of closed tickets', () => {
       expect(await readdir(join(home, 'tickets'))).toEqual(['tikv-42.json', 'tikv-42.md']);
     }));
 
-  it('lists those that are open without reading again what is closed, and sees one that is open again', () =>
+  it('lists open tickets without rereading closed ones, and notices a reopened ticket', () =>
     withHome(async (home) => {
       const archive = createArchive({ home });
       for (const number of [1, 2, 10]) await archive.save(archived('tikv', number));
       await archive.save({ ...archived('tikv', 9), phase: 'escalated' });
       const open = async () => (await archive.listOpen()).map(({ ticket }) => ticket.id);
       expect(await open()).toEqual(['tikv/9']);
-      // Whoever read it would throw.
+      // Reading this file would throw.
       await writeFile(join(home, 'tickets', 'tikv-1.json'), '!');
       expect(await open()).toEqual(['tikv/9']);
       for (const run of ['again', 'once more']) {
@@ -59,7 +59,7 @@ describe('the archive of closed tickets', () => {
       }
     }));
 
-  it('reads a closed one again that another run is about to take the place of', () =>
+  it('rereads a closed ticket whose record is about to be replaced by another run', () =>
     withHome(async (home) => {
       const archive = createArchive({ home });
       await archive.save({ ...archived('tikv', 1), run: 'first' });
@@ -67,14 +67,14 @@ describe('the archive of closed tickets', () => {
       const before = await readFile(record);
       await archive.save({ ...archived('tikv', 1), run: 'second', phase: 'escalated' });
       const after = await readFile(record);
-      // The second name is there already, the new record is not.
+      // The link to the earlier record already exists, but the new record is not written yet.
       await writeFile(record, before);
       expect(await archive.listOpen()).toEqual([]);
       await writeFile(record, after);
       expect(await archive.listOpen()).toHaveLength(1);
     }));
 
-  it('does not read those that are known from elsewhere', () =>
+  it('skips reading tickets that the caller already knows', () =>
     withHome(async (home) => {
       const archive = createArchive({ home });
       for (const number of [1, 2]) await archive.save({ ...archived('tikv', number), phase: 'escalated' });
@@ -83,14 +83,14 @@ describe('the archive of closed tickets', () => {
       expect(open.map(({ ticket }) => ticket.id)).toEqual(['tikv/2']);
     }));
 
-  it('keeps the earlier runs that come with an import, each as it ended', () =>
+  it('keeps the earlier runs from an import, each in its final state', () =>
     withHome(async (home) => {
       const archive = createArchive({ home });
       const run = (name: string, history: string, minute: number): ArchivedTicket => ({
         ...archived('tikv', 42),
         ...{ phase: 'escalated', run: name, history, closedAt: `2026-01-02T03:0${minute}:00.000Z` },
       });
-      // The second run was imported while it was open, and went on.
+      // The second run was imported while still open, and continued afterwards.
       await archive.save(run('second', 'a part', 2));
       for (const earlier of [run('first', 'all', 1), run('second', 'all', 3)]) await archive.saveEarlier(earlier);
       await archive.save(run('third', 'all', 4));
@@ -98,20 +98,20 @@ describe('the archive of closed tickets', () => {
       for (const name of ['first', 'second', 'third']) expect(await archive.historyOf(id, name)).toBe('all');
     }));
 
-  it('packs the history', () =>
+  it('compresses the history', () =>
     withHome(async (home) => {
       await createArchive({ home }).save(archived('tikv', 1));
       expect((await stat(join(home, 'tickets', 'tikv-1.json'))).size).toBeLessThan(HISTORY.length / 4);
     }));
 
-  it('keeps a ticket whose history could not be had', () =>
+  it('stores a ticket whose history is unavailable', () =>
     withHome(async (home) => {
       const archive = createArchive({ home });
       await archive.save({ ...archived('tikv', 1), history: null });
       expect((await archive.load(ticketId('tikv', 1)))?.history).toBeNull();
     }));
 
-  it('lets the last save count', () =>
+  it('keeps the latest save', () =>
     withHome(async (home) => {
       const archive = createArchive({ home });
       await archive.save(archived('tikv', 1));
@@ -119,7 +119,7 @@ describe('the archive of closed tickets', () => {
       expect((await archive.load(ticketId('tikv', 1)))?.phase).toBe('aborted');
     }));
 
-  it('does not take back an end for what was archived before it, but comes later', () =>
+  it('does not overwrite a closed ticket with an older record that arrives late', () =>
     withHome(async (home) => {
       const archive = createArchive({ home });
       const handedOver = { ...archived('tikv', 1), phase: 'escalated', run: 'first' } as const;
@@ -133,7 +133,7 @@ describe('the archive of closed tickets', () => {
       expect((await archive.load(ticketId('tikv', 1)))?.phase).toBe('escalated');
     }));
 
-  it('keeps the end of a ticket whose hand-over is still being written when it ends', () =>
+  it('keeps the closed state of a ticket that closes while its escalation is still being written', () =>
     withHome(async (home) => {
       const archive = createArchive({ home });
       const handedOver = { ...archived('tikv', 1), phase: 'escalated', run: 'first' } as const;
@@ -158,7 +158,7 @@ describe('the archive of closed tickets', () => {
       expect(list.every((entry) => !('history' in entry))).toBe(true);
     }));
 
-  it('counts on from the highest number of the subject', () =>
+  it('continues numbering from the highest ticket number of the subject', () =>
     withHome(async (home) => {
       const archive = createArchive({ home });
       expect(await archive.nextNumber('tikv')).toBe(1);
@@ -169,7 +169,7 @@ describe('the archive of closed tickets', () => {
       expect(await archive.nextNumber('rate-limiter')).toBe(1);
     }));
 
-  it('knows nothing of a ticket that was never archived', () =>
+  it('returns nothing for a ticket that was never archived', () =>
     withHome(async (home) => {
       expect(await createArchive({ home }).load(ticketId('tikv', 1))).toBeNull();
       expect(await createArchive({ home }).load('../../etc/passwd' as never)).toBeNull();
@@ -180,7 +180,7 @@ describe('the archive of closed tickets', () => {
     ['a later version', '{"v":2}', 'its `v` is not as expected'],
     ['half a file', '{"v":1', 'SyntaxError'],
     ['another file', '{"v":1}', 'its `ticket` is not as expected'],
-  ])('names the file and what is wrong with %s', (_what, text, why) =>
+  ])('reports the path and the problem for %s', (_what, text, why) =>
     withHome(async (home) => {
       const path = join(home, 'tickets', 'tikv-3.json');
       await mkdir(join(home, 'tickets'), { recursive: true });
@@ -193,7 +193,7 @@ describe('the archive of closed tickets', () => {
     }),
   );
 
-  it('names the file whose history was damaged', () =>
+  it('reports the path of a file with a corrupt history', () =>
     withHome(async (home) => {
       const archive = createArchive({ home });
       await archive.save(archived('tikv', 3));
@@ -203,8 +203,8 @@ describe('the archive of closed tickets', () => {
     }));
 });
 
-describe('a ticket that was reset and ended once more', () => {
-  it('keeps what the earlier run had left beside it', () =>
+describe('a ticket that was reset and closed again', () => {
+  it('keeps the files of the earlier run', () =>
     withHome(async (home) => {
       const archive = createArchive({ home });
       await archive.save({ ...archived('tikv', 1), run: 'a', phase: 'aborted' });

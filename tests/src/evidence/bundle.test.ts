@@ -5,7 +5,7 @@ import { createFileStore } from '../../../src/evidence/file-store.js';
 import { archivedKill } from '../../support/killed-store.js';
 import { withHome } from './home.js';
 
-/** A ticket whose record names a body that the store has, and one that it has not. */
+/** Exports a ticket whose record references one body that is in the store and one that is not. */
 const packed = () =>
   withHome(async (home) => {
     const store = createFileStore({ home });
@@ -16,7 +16,7 @@ const packed = () =>
   });
 
 describe('an exported ticket', () => {
-  it('holds the record, every body that it names and that is there, and which files were in force', async () => {
+  it('contains the record, every referenced body that exists, and the configuration files in effect', async () => {
     const { archived, sha256, bytes } = await packed();
     const { bodies, content, archived: read } = await unpackBundle(bytes, 'x.gz');
     expect(read).toEqual(JSON.parse(JSON.stringify(archived)));
@@ -25,7 +25,7 @@ describe('an exported ticket', () => {
     expect(content).toEqual({ 'lab.yaml': 'abc' });
   });
 
-  it('holds what only a history names, of its last run or of one before', () =>
+  it('contains bodies referenced only by the history of its latest or an earlier run', () =>
     withHome(async (home) => {
       const store = createFileStore({ home });
       const told = async (body: string) => {
@@ -38,7 +38,7 @@ describe('an exported ticket', () => {
       expect([...bodies.values()].sort()).toEqual(['of June', 'of May']);
     }));
 
-  it('is refused when a body was changed on its way', async () => {
+  it('is rejected when a body was modified in transit', async () => {
     const { sha256, bytes } = await packed();
     const changed = gzipSync(gunzipSync(bytes).toString().replace('tikv-2 exited', 'tikv-2 exists'));
     await expect(unpackBundle(changed, 'x.gz')).rejects.toMatchObject({
@@ -47,13 +47,13 @@ describe('an exported ticket', () => {
     });
   });
 
-  it('is read unpacked, too, as browsers save it, and with a byte order mark', async () => {
+  it('can also be read uncompressed, as browsers save it, and with a byte order mark', async () => {
     const { archived, bytes } = await packed();
     for (const plain of [gunzipSync(bytes), Buffer.concat([Buffer.from('\ufeff'), gunzipSync(bytes)])])
       expect((await unpackBundle(plain, 'x')).archived.ticket.id).toBe(archived.ticket.id);
   });
 
-  it('that was cut is called truncated, packed or not', async () => {
+  it('is reported as truncated when cut short, whether or not it is compressed', async () => {
     const { bytes } = await packed();
     for (const whole of [bytes, gunzipSync(bytes)])
       await expect(unpackBundle(whole.subarray(0, whole.length - 40), 'x.gz')).rejects.toMatchObject({
@@ -64,7 +64,7 @@ describe('an exported ticket', () => {
   it.each([
     ['no archive', Buffer.from('hello'), 'x.gz: it is none'],
     ['another JSON', gzipSync('{"apiVersion":"medic/v1","kind":"report"}'), 'x.gz: its `kind` is not as expected'],
-  ])('is not made of %s', async (_what, bytes, message) => {
+  ])('cannot be read from invalid input: %s', async (_what, bytes, message) => {
     await expect(unpackBundle(bytes, 'x.gz')).rejects.toMatchObject({ code: 'MEDIC_BUNDLE_UNREADABLE', message });
   });
 });

@@ -30,7 +30,7 @@ const describeIt = (seen: Observation, known: readonly string[] = []) =>
   });
 
 describe('evidence from an observation', () => {
-  it('carries who was asked what, a line about it, and the hash of the body in the store', async () => {
+  it('includes the host, the call, a one-line summary and the hash of the stored body', async () => {
     const { evidence, stored } = await describeIt(SHELL);
     expect(stored).toBe(SHELL.body);
     expect(evidence).toEqual({
@@ -54,22 +54,22 @@ describe('evidence from an observation', () => {
       'exit 124 (timed out): tikv-2 exited (137) 4 s ago (+1 line)',
     ],
     ['a picture', { ...SHELL, call: null, exit: null, body: '3 of 4 stores Up\nPD ok\n' }, '3 of 4 stores Up · PD ok'],
-  ])('sums up %s in one line', async (_what, seen, line) => {
+  ])('summarizes %s in one line', async (_what, seen, line) => {
     expect((await describeIt(seen)).evidence.line).toBe(line);
   });
 
-  it('keeps the count of lines when the first line is long', async () => {
+  it('keeps the line count when the first line is truncated', async () => {
     const { evidence } = await describeIt({ ...SHELL, body: `${'x'.repeat(500)}\ny\nz\n` });
     expect(evidence.line).toMatch(/^exit 0: x+… \(\+2 lines\)$/);
     expect(evidence.line).toHaveLength(200);
   });
 
-  it('takes what the subject wrote for tainted, and a picture by our own clients not', async () => {
+  it('is tainted for output from the subject, but not for cluster state built by Medic', async () => {
     expect((await describeIt(HTTP)).evidence.tainted).toBe(true);
     expect((await describeIt({ ...SHELL, call: null })).evidence.tainted).toBe(false);
   });
 
-  it('redacts body, failure and call before anything is kept', async () => {
+  it('redacts the body, failure and call before storing anything', async () => {
     const { evidence, stored } = await describeIt(
       {
         ...SHELL,
@@ -105,7 +105,7 @@ describe('evidence from an observation', () => {
     expect(evidence.redactions).toBe(2);
   });
 
-  it('takes the words of the subject for a good answer, redacted like all else, but not over a failure', async () => {
+  it("uses the subject's own summary, redacted, unless the query failed", async () => {
     const says = 'tikv-2 exited 137, died; seen with s3cr3t-of-medic';
     const { evidence } = await describeIt({ ...SHELL, says }, ['s3cr3t-of-medic']);
     expect(evidence.line).toBe('tikv-2 exited 137, died; seen with [redacted]');
@@ -113,7 +113,7 @@ describe('evidence from an observation', () => {
     expect(cut.evidence.line).toBe('exit 0 (cut after 256 KiB): tikv-2 exited (137) 4 s ago (+1 line)');
   });
 
-  it('escapes what could steer a terminal or reorder text, but keeps the body as it came', async () => {
+  it('escapes control and bidirectional characters, but stores the body unchanged', async () => {
     const body = '\u001b[2Jgone\u202e\r\n\tok\n';
     const { evidence, stored } = await describeIt({ ...SHELL, body });
     expect(stored).toBe(body);
@@ -121,7 +121,7 @@ describe('evidence from an observation', () => {
     expect(evidence.line).toBe('exit 0: \\u001b[2Jgone\\u202e (+1 line)');
   });
 
-  it('keeps the ends of a long body within 1 KiB', async () => {
+  it('limits the head and tail of a long body to 1 KiB in total', async () => {
     const { evidence } = await describeIt({ ...SHELL, body: `first ${'ü'.repeat(5000)} last` });
     expect(evidence.head).toMatch(/^first ü+$/);
     expect(evidence.tail).toMatch(/^ü+ last$/);

@@ -9,8 +9,8 @@ import { withHome } from './home.js';
 const sha256 = (text: string) => createHash('sha256').update(text).digest('hex');
 const fileOf = (home: string, sha: string) => join(home, 'evidence', sha.slice(0, 2), sha.slice(2));
 
-describe('the evidence store in files', () => {
-  it('keeps a body under its hash and gives it back', () =>
+describe('the file-based evidence store', () => {
+  it('stores a body under its hash and returns it', () =>
     withHome(async (home) => {
       const store = createFileStore({ home });
       const sha = sha256('tikv-2 exited (137)\n');
@@ -20,7 +20,7 @@ describe('the evidence store in files', () => {
       expect(await store.has(sha)).toBe(true);
     }));
 
-  it('counts bytes, not characters, and takes bytes as well as text', () =>
+  it('counts bytes rather than characters, and accepts both bytes and text', () =>
     withHome(async (home) => {
       const store = createFileStore({ home });
       const asText = await store.put('µs');
@@ -28,7 +28,7 @@ describe('the evidence store in files', () => {
       expect(await store.put(new TextEncoder().encode('µs'))).toEqual(asText);
     }));
 
-  it('gives back whatever text was put', () =>
+  it('returns any text exactly as stored', () =>
     withHome(async (home) => {
       const store = createFileStore({ home });
       const check = fc.asyncProperty(fc.string({ unit: 'grapheme', maxLength: 2000 }), async (text) => {
@@ -37,14 +37,14 @@ describe('the evidence store in files', () => {
       await fc.assert(check, { numRuns: 25 });
     }));
 
-  it('stores a body once, however often and from wherever it is put at the same time', () =>
+  it('stores a body once, even with concurrent writes from several instances', () =>
     withHome(async (home) => {
       const stores = [createFileStore({ home }), createFileStore({ home })];
       const [first] = await Promise.all(Array.from({ length: 20 }, (_, i) => stores[i % 2]!.put('the same')));
       expect(await readdir(join(home, 'evidence', first!.sha256.slice(0, 2)))).toEqual([first!.sha256.slice(2)]);
     }));
 
-  it('says which body is missing', () =>
+  it('reports which body is missing', () =>
     withHome(async (home) => {
       const store = createFileStore({ home });
       const sha = sha256('never put');
@@ -55,7 +55,7 @@ describe('the evidence store in files', () => {
       });
     }));
 
-  it('does not follow a hash that is no hash out of its folder', () =>
+  it('does not let an invalid hash escape its directory', () =>
     withHome(async (home) => {
       await writeFile(join(home, 'outside'), 'x');
       const store = createFileStore({ home });
@@ -63,7 +63,7 @@ describe('the evidence store in files', () => {
       await expect(store.get('../outside')).rejects.toMatchObject({ code: 'MEDIC_EVIDENCE_MISSING' });
     }));
 
-  it('refuses a body that was changed on disk, and mends it when it is put again', () =>
+  it('rejects a body that was modified on disk, and repairs it when it is stored again', () =>
     withHome(async (home) => {
       const store = createFileStore({ home });
       const { sha256: sha } = await store.put('exit 137');
@@ -76,7 +76,7 @@ describe('the evidence store in files', () => {
       expect(await store.get(sha)).toBe('exit 137');
     }));
 
-  it('lets only the owner read', () =>
+  it('makes its files readable only by the owner', () =>
     withHome(async (home) => {
       const { sha256: sha } = await createFileStore({ home }).put('confidential');
       expect(((await stat(fileOf(home, sha))).mode & 0o777).toString(8)).toBe('600');

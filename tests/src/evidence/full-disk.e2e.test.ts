@@ -12,7 +12,7 @@ const FULL = {
   message: expect.stringMatching(/ could not be written: no space is left \(ENOSPC\)$/),
   next: expect.stringContaining('Make room'),
 };
-/** Takes more than a page: some of it may be written before the disk is full. */
+/** Larger than a page, so part of it may be written before the disk fills up. */
 const BODY = 'exit 137\n'.repeat(4_000);
 
 const filesOf = async ({ home }: SmallDisk) =>
@@ -83,7 +83,7 @@ describe('a full disk', () => {
     const line = (id: string): SpendingEntry => ({ at, reserved: { id } as never });
     await journal.write(line('first'));
     disk.fill();
-    // Room for the beginning of a line only.
+    // There is only space for the start of a line.
     await expect(journal.write(line('x'.repeat(8_192)))).rejects.toMatchObject(FULL);
     disk.makeRoom();
     await journal.write(line('second'));

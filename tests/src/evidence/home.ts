@@ -2,7 +2,7 @@ import { mkdtemp, rm } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 
-/** Runs `use` with a fresh home folder, which is gone afterwards. */
+/** Runs `use` with a temporary home directory, which is removed afterwards. */
 export async function withHome<T>(use: (home: string) => Promise<T>): Promise<T> {
   const home = await mkdtemp(join(tmpdir(), 'medic-home-'));
   try {

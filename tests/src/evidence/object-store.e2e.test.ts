@@ -40,20 +40,20 @@ describe.each(Object.entries(PLACES))('objects in %s', (_, placeOf) => {
     objects = openStore(placeOf());
   });
 
-  it('are read as they were written last', async () => {
+  it('return the last value written', async () => {
     await objects.write('tickets/tikv-1.md', 'first');
     await objects.write('tickets/tikv-1.md', Buffer.from([0, 255, 10]));
     expect(await objects.read('tickets/tikv-1.md')).toEqual(Buffer.from([0, 255, 10]));
     expect(await objects.has('tickets/tikv-1.md')).toBe(true);
   });
 
-  it('are `null` where there is none', async () => {
+  it('read as `null` when they do not exist', async () => {
     expect(await objects.read('tickets/tikv-9.md')).toBeNull();
     expect(await objects.has('tickets/tikv-9.md')).toBe(false);
     expect(await objects.list('nothing')).toEqual([]);
   });
 
-  it('are created by one of several who try', async () => {
+  it('are created by exactly one of several concurrent writers', async () => {
     const tries = await Promise.all(['a', 'b', 'c', 'd'].map((who) => objects.create('journal/key/started', who)));
     expect(tries.filter((isFirst) => isFirst)).toHaveLength(1);
     const winner = 'abcd'[tries.indexOf(true)];
@@ -61,7 +61,7 @@ describe.each(Object.entries(PLACES))('objects in %s', (_, placeOf) => {
     expect(await objects.create('journal/key/started', 'later')).toBe(false);
   });
 
-  it('are listed without those of folders below, with names as they are', async () => {
+  it('are listed non-recursively, with their names unescaped', async () => {
     for (const name of ['list/a+b & c.json', 'list/tikv-1.json', 'list/earlier/tikv-1.json'])
       await objects.write(name, 'x');
     expect((await objects.list('list')).filter((name) => name !== 'earlier').sort()).toEqual([
@@ -70,7 +70,7 @@ describe.each(Object.entries(PLACES))('objects in %s', (_, placeOf) => {
     ]);
   });
 
-  it('get a second name, which stays when the first is written anew', async () => {
+  it('can be linked under a second name, which keeps its content when the first is overwritten', async () => {
     await objects.write('second/now', 'before');
     await objects.link('second/now', 'second/earlier/then');
     await objects.write('second/now', 'after');
@@ -81,7 +81,7 @@ describe.each(Object.entries(PLACES))('objects in %s', (_, placeOf) => {
   });
 });
 
-describe('a home that shares its store', () => {
+describe('a home directory with a shared store', () => {
   const sharing = (use: (first: string, second: string) => Promise<void>): Promise<void> =>
     withHome((first) =>
       withHome(async (second) => {
@@ -91,7 +91,7 @@ describe('a home that shares its store', () => {
       }),
     );
 
-  it('has the evidence, the tickets and the spendings of the other one, and none of its own', async () => {
+  it('sees the evidence, tickets and spending of the other home directory, and stores none locally', async () => {
     await sharing(async (first, second) => {
       const { sha256 } = await createFileStore({ home: first }).put('exit 137');
       expect(await createFileStore({ home: second }).get(sha256)).toBe('exit 137');
@@ -108,7 +108,7 @@ describe('a home that shares its store', () => {
 });
 
 describe('a bucket', () => {
-  it('lists more objects than it names at once', async () => {
+  it('lists objects across several pages', async () => {
     const bucket = parseBucketUrl(`s3://medic/many?endpoint=${server.endpoint}`, {});
     const objects = openBucket({ ...bucket, pageSize: 2 } as Bucket, server.keys);
     const names = ['a', 'b', 'c', 'd', 'e'];
@@ -116,7 +116,7 @@ describe('a bucket', () => {
     expect(await objects.list('list')).toEqual(names);
   });
 
-  it('that does not answer, or refuses, says why', async () => {
+  it('gives the reason when it is unreachable or denies access', async () => {
     const at = (endpoint: string, env = {}) =>
       openBucket(parseBucketUrl(`s3://medic?endpoint=${endpoint}`, {}) as Bucket, { ...server.keys, ...env }).read('a');
     const { address: nobody } = await refusingServer();
@@ -134,7 +134,7 @@ describe('a bucket', () => {
     });
   });
 
-  it('is named by an address; what that leaves out, the variables of other programs say', () => {
+  it('is identified by a URL, with defaults from the standard AWS environment variables', () => {
     const env = { AWS_REGION: 'eu-west-1', AWS_ENDPOINT_URL: 'http://10.0.1.7:8333/' };
     expect(parseBucketUrl('s3://medic', {})).toEqual({
       ...{ bucket: 'medic', prefix: '', region: 'us-east-1', endpoint: 'https://s3.us-east-1.amazonaws.com' },

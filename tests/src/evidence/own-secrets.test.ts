@@ -2,7 +2,7 @@ import { describe, expect, it } from '@jest/globals';
 import { redact } from '../../../src/domain/text/redact.js';
 import { isSecretName, listEnvSecrets } from '../../../src/evidence/own-secrets.js';
 
-describe('the secrets of the own environment', () => {
+describe("secrets in Medic's own environment", () => {
   it('are the values of variables that are named like secrets', () => {
     const env = {
       ANTHROPIC_API_KEY: 'k-12345678',
@@ -13,7 +13,7 @@ describe('the secrets of the own environment', () => {
     expect(listEnvSecrets(env)).toEqual(['k-12345678', 'p-12345678', 't-12345678']);
   });
 
-  it('are not the places where secrets are kept', () => {
+  it('exclude paths to secret files', () => {
     expect(
       listEnvSecrets({
         TLS_KEY_PATH: '/etc/medic/key.pem',
@@ -24,12 +24,12 @@ describe('the secrets of the own environment', () => {
     ).toEqual([]);
   });
 
-  it('are masked wherever they turn up', () => {
+  it('are masked wherever they appear', () => {
     const known = listEnvSecrets({ MEDIC_SECRET: 'correct horse' });
     expect(redact('the words "correct horse" again', { known }).text).toBe('the words "[redacted]" again');
   });
 
-  it.each(['apiKey', 'MEDIC_TOKEN', 'client-secret', 'credentials'])('are named like %s', (name) => {
+  it.each(['apiKey', 'MEDIC_TOKEN', 'client-secret', 'credentials'])('include names like %s', (name) => {
     expect(isSecretName(name)).toBe(true);
   });
 });

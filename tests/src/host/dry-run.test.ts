@@ -2,7 +2,7 @@ import { describe, expect, it } from '@jest/globals';
 import { createDryRunHost } from '../../../src/host/dry-run.js';
 
 describe('the dry-run host', () => {
-  it('says what it would run, and hands it to its recorder', async () => {
+  it('prints the command that it would run, and passes it to its recorder', async () => {
     const asked: string[] = [];
     const host = createDryRunHost({ name: 'lab', record: (command) => asked.push(command) });
     const outcome = await host.run({ command: 'labctl start tikv-2', timeoutMs: 1_000 });

@@ -37,7 +37,7 @@ beforeEach(async () => {
 afterEach(() => rm(dir, { recursive: true, force: true }));
 
 describe('the journal of HTTP calls', () => {
-  it('sends a call once, and answers from its record the second time', async () => {
+  it('sends a call once, and returns the recorded reply on a repeat', async () => {
     expect(await journal.sendOnce(once(), never)).toEqual({ kind: 'ran', reply: OK });
     expect(await journal.sendOnce(once(), never)).toMatchObject({
       kind: 'already',
@@ -50,7 +50,7 @@ describe('the journal of HTTP calls', () => {
     });
   });
 
-  it('sends nothing under a key that was closed before, and leaves alone what was sent', async () => {
+  it('sends nothing for a key that was already closed, and keeps the record of a call that was sent', async () => {
     expect(await journal.close(KEY)).toEqual({ state: 'none' });
     expect(await journal.sendOnce(once(), never)).toEqual({ kind: 'already', entry: { state: 'none' } });
     expect(sent).toBe(0);
@@ -59,14 +59,14 @@ describe('the journal of HTTP calls', () => {
     expect(await journal.close(other)).toMatchObject({ state: 'finished', reply: OK });
   });
 
-  it('sends once when several ask at the same moment', async () => {
+  it('sends once when there are concurrent requests', async () => {
     const answers = await Promise.all(Array.from({ length: 8 }, () => journal.sendOnce(once(), never)));
     expect(answers.filter(({ kind }) => kind === 'ran')).toHaveLength(1);
     expect(answers.filter(({ kind }) => kind === 'already')).toHaveLength(7);
     expect(sent).toBe(1);
   });
 
-  it('has taken the key on disk before anything is sent', async () => {
+  it('claims the key on disk before sending', async () => {
     let seen: unknown;
     const look = async () => {
       seen = await journal.read(KEY);
@@ -76,12 +76,12 @@ describe('the journal of HTTP calls', () => {
     expect(seen).toMatchObject({ state: 'started' });
   });
 
-  it('keeps the begin of a long answer', async () => {
+  it('keeps only the start of a long response', async () => {
     const answer = await journal.sendOnce(once({ status: 200, body: 'x'.repeat(1_000_000) }), never);
     expect(answer.kind === 'ran' && answer.reply.body.length).toBe(16_384);
   });
 
-  it('takes a sender that throws for one without an answer', async () => {
+  it('treats an exception from the sender as no response', async () => {
     const broken = () => Promise.reject(new Error('socket hang up'));
     expect(await journal.sendOnce(once(broken), never)).toEqual({
       kind: 'ran',
@@ -89,7 +89,7 @@ describe('the journal of HTTP calls', () => {
     });
   });
 
-  it('sends nothing when it was aborted before, and the key can still be used', async () => {
+  it('sends nothing when already aborted, and leaves the key usable', async () => {
     expect(await journal.sendOnce(once(), AbortSignal.abort())).toEqual({
       kind: 'not-run',
       reason: 'canceled before it was sent',
@@ -98,7 +98,7 @@ describe('the journal of HTTP calls', () => {
     expect(await journal.sendOnce(once(), never)).toMatchObject({ kind: 'ran' });
   });
 
-  it('sends nothing when its machine slept before it could', async () => {
+  it('sends nothing when the machine was suspended before the send', async () => {
     let now = 0;
     const clock = () => {
       now += 11_000;
@@ -121,7 +121,7 @@ describe('the journal of HTTP calls', () => {
     expect(sent).toBe(0);
   });
 
-  it('never sends again what was sent by a process that was killed with -9 before the answer', async () => {
+  it('never resends a call whose sender got SIGKILL before the response', async () => {
     let arrived = 0;
     const server = createServer(() => {
       arrived += 1;

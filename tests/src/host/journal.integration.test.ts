@@ -30,7 +30,7 @@ const limits = { timeoutMs: 10_000 };
 const ceiling = { memoryMib: 500, processes: 50 };
 
 describe('the host journal', () => {
-  it('runs a command once, and answers from its record the second time', async () => {
+  it('runs a command once, and returns the recorded result on a repeat', async () => {
     const key = newKey();
     const file = join(dir, 'count');
     const once = { key, command: `echo ran >> ${file}; echo hello; exit 4`, limits };
@@ -44,7 +44,7 @@ describe('the host journal', () => {
     expect(await readFile(file, 'utf8')).toBe('ran\n');
   });
 
-  it('runs nothing under a key that was closed before, and leaves alone what had begun', async () => {
+  it('runs nothing for a key that was already closed, and keeps the record of a command that had started', async () => {
     const key = newKey();
     const file = join(dir, 'closed');
     const once = { key, command: `echo ran >> ${file}`, limits };
@@ -57,7 +57,7 @@ describe('the host journal', () => {
     expect(await journal.close(other.key)).toMatchObject({ state: 'finished', outcome: { exitCode: 0 } });
   });
 
-  it('runs once when several ask at the same moment', async () => {
+  it('runs once when there are concurrent requests', async () => {
     const key = newKey();
     const file = join(dir, 'parallel');
     const once = { key, command: `echo ran >> ${file}; sleep 0.3`, limits };
@@ -83,13 +83,13 @@ describe('the host journal', () => {
     expect(await readFile(join(entryFolder(key), 'command'), 'utf8')).toBe(command);
   });
 
-  it('knows nothing of a key that was never used', async () => {
+  it('reports state none for an unused key', async () => {
     expect(await journal.read(newKey())).toEqual({ state: 'none' });
   });
 
-  it('says none when its wrapper was killed before it claimed the key, and the key can still be used', async () => {
+  it('reports state none when the wrapper was killed before claiming the key, and leaves the key usable', async () => {
     const key = newKey();
-    // A wrapper up to just before its claim leaves the folder and its own files.
+    // A wrapper that stops just before its claim leaves behind the directory and its own files.
     const script = buildWrapperScript({
       entry: entryFolder(key),
       command: 'true',
@@ -107,7 +107,7 @@ describe('the host journal', () => {
     });
   });
 
-  it('lets a command finish and be recorded although its runner was killed with -9', async () => {
+  it('lets a command finish and records it, even after its runner gets SIGKILL', async () => {
     const key = newKey();
     const runner = await startRunner({ key, command: 'sleep 0.6; echo done; exit 7' });
     await untilEntry(key, ({ state }) => state === 'started');
@@ -136,7 +136,7 @@ describe('the host journal', () => {
     expect(await journal.read(key)).toMatchObject({ state: 'finished', outcome: { exitCode: 42 } });
   });
 
-  it('keeps the deadline of a command although its runner was killed with -9', async () => {
+  it('enforces the timeout of a command, even after its runner gets SIGKILL', async () => {
     const key = newKey();
     const runner = await startRunner({ key, command: 'sleep 60', timeoutMs: 700 });
     await untilEntry(key, ({ state }) => state === 'started');
@@ -145,7 +145,7 @@ describe('the host journal', () => {
     expect(await journal.read(key)).toMatchObject({ outcome: { timedOut: true, exitCode: null, signal: 'SIGTERM' } });
   });
 
-  it('says started and not running when the wrapper and its command were both killed', async () => {
+  it('reports started but not running when both the wrapper and its command were killed', async () => {
     const key = newKey();
     const answer = journal.runOnce({ key, command: 'sleep 60', limits });
     await untilEntry(key, ({ state }) => state === 'started');
@@ -161,7 +161,7 @@ describe('the host journal', () => {
     await untilEntry(key, (entry) => entry.state === 'started' && !entry.running);
   });
 
-  it('ends a command and its grandchildren at the deadline, and records it', async () => {
+  it('kills a command and its descendants on timeout, and records the result', async () => {
     const answer = await journal.runOnce({
       key: newKey(),
       command: "trap '' TERM; sleep 60 & sleep 60",
@@ -170,7 +170,7 @@ describe('the host journal', () => {
     expect(answer).toMatchObject({ kind: 'ran', outcome: { timedOut: true, signal: 'SIGKILL', canceled: false } });
   });
 
-  it('ends a command soon after it is canceled, and records it', async () => {
+  it('stops a command soon after cancellation, and records the result', async () => {
     const key = newKey();
     const abort = new AbortController();
     const answer = journal.runOnce({ key, command: 'echo begun; sleep 60', limits }, abort.signal);
@@ -182,7 +182,7 @@ describe('the host journal', () => {
     });
   });
 
-  it('ends what the command left behind, with its late output kept', async () => {
+  it('kills processes that the command left behind, and keeps their late output', async () => {
     const answer = await journal.runOnce({
       key: newKey(),
       command: '(while kill -0 $$ 2>&-; do :; done; echo late; sleep 60) & exit 0',
@@ -200,7 +200,7 @@ describe('the host journal', () => {
     process.kill(Number(/pid=(\d+)/.exec(answer.kind === 'ran' ? answer.outcome.head : '')?.[1]), 'SIGKILL');
   });
 
-  it('drains what exceeds its cap instead of ending the command', async () => {
+  it('discards output beyond the limit instead of killing the command', async () => {
     const key = newKey();
     const answer = await journal.runOnce({
       key,
@@ -221,7 +221,7 @@ describe('the host journal', () => {
     await expect(readFile(marker)).rejects.toThrow('ENOENT');
   });
 
-  it('refuses a key that is no plain folder name', async () => {
+  it('rejects a key that is not a plain directory name', async () => {
     const key = { ...newKey(), run: '../run' };
     await expect(journal.runOnce({ key, command: 'true', limits })).rejects.toThrow('cannot be part of a journal key');
   });
@@ -234,7 +234,7 @@ async function untilEntry(key: JournalKey, wanted: (entry: JournalEntry) => bool
   });
 }
 
-/** A process of its own that runs a wrapper as the local host does, so that it can be killed with -9. */
+/** Starts a separate process that runs a wrapper as the local host does, so that a test can send it SIGKILL. */
 async function startRunner({
   key,
   command,

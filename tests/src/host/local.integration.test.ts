@@ -6,7 +6,7 @@ import { until } from '../../support/until.js';
 const PATH = '/usr/local/bin:/usr/bin:/bin';
 const host = createLocalHost({ name: 'here', path: PATH });
 
-/** Gone, or dead and only waiting for init to collect it. */
+/** Waits until the process is gone, or is a zombie waiting for init to reap it. */
 const untilGone = (pid: number) =>
   until(`process ${pid} is gone`, async () => {
     const stat = await readFile(`/proc/${pid}/stat`, 'utf8').catch(() => ') gone');
@@ -16,31 +16,31 @@ const untilGone = (pid: number) =>
 const pidIn = (text: string): number => Number(/pid=(\d+)/.exec(text)?.[1]);
 
 describe('the local host', () => {
-  it('gives exit code and both streams of a command', async () => {
+  it('returns the exit code, stdout and stderr of a command', async () => {
     const outcome = await host.run({ command: 'echo out; echo err >&2; exit 3', timeoutMs: 5_000 });
     expect(outcome).toMatchObject({ exitCode: 3, signal: null, timedOut: false, leftover: false, escaped: false });
     expect(outcome.head.split('\n').sort()).toEqual(['', 'err', 'out']);
     expect(outcome.bytes).toBe(8);
   });
 
-  it('passes on a small fixed environment, an empty standard input and no relative folder of ours', async () => {
+  it('runs commands with a small fixed environment, empty stdin and / as the working directory', async () => {
     const { head } = await host.run({ command: 'env | sort; pwd; read -r x || echo "no input"', timeoutMs: 5_000 });
     const names = head.split('\n').map((line) => line.replace(/=.*/, ''));
     expect(names).toEqual(['LANG', 'PATH', 'PWD', 'SHLVL', '_', '/', 'no input', '']);
   });
 
-  it('runs bash, not sh: `&>` writes a file instead of running in the background', async () => {
+  it('runs bash rather than sh, so `&>` writes to a file instead of starting a background job', async () => {
     const { head } = await host.run({ command: 'f=$(mktemp); echo A &> "$f"; cat "$f"; rm "$f"', timeoutMs: 5_000 });
     expect(head).toBe('A\n');
   });
 
-  it('ends the whole group at its deadline, also grandchildren that hold the output open', async () => {
+  it('kills the whole process group on timeout, including descendants that hold the output open', async () => {
     const outcome = await host.run({ command: 'sleep 60 & echo pid=$!; sleep 60', timeoutMs: 1_000 });
     expect(outcome).toMatchObject({ timedOut: true, exitCode: null, signal: 'SIGTERM', escaped: false });
     await untilGone(pidIn(outcome.head));
   });
 
-  it('kills what ignores TERM, after its grace', async () => {
+  it('kills a process that ignores SIGTERM after the grace period', async () => {
     const command = "trap '' TERM; sleep 60 & echo pid=$!; while :; do sleep 0.1; done";
     const outcome = await host.run({ command, timeoutMs: 1_000, killAfterMs: 300 });
     expect(outcome).toMatchObject({ timedOut: true, signal: 'SIGKILL' });
@@ -48,7 +48,7 @@ describe('the local host', () => {
     await untilGone(pidIn(outcome.head));
   });
 
-  it('ends what the command left behind, keeps its late output and says so', async () => {
+  it('kills and reports processes that the command left behind, and keeps their late output', async () => {
     // The subshell prints as soon as its parent has exited.
     const command = '(while kill -0 $$ 2>&-; do :; done; echo late; sleep 60) & echo pid=$!; exit 0';
     const outcome = await host.run({ command, timeoutMs: 20_000 });
@@ -63,7 +63,7 @@ describe('the local host', () => {
     process.kill(pidIn(outcome.head), 'SIGKILL');
   });
 
-  it('keeps head and tail of an output of any length, and counts all of it', async () => {
+  it('keeps the head and tail of output of any length, and counts all its bytes', async () => {
     const sunk: number[] = [];
     const outcome = await host.run({
       command: 'echo first; head -c 30000000 /dev/zero | tr "\\0" x; echo; echo last',
@@ -77,7 +77,7 @@ describe('the local host', () => {
     expect(sunk.reduce((a, b) => a + b, 0)).toBe(1_000);
   });
 
-  it('ends a command within moments of its cancellation', async () => {
+  it('stops a command promptly after cancellation', async () => {
     const abort = new AbortController();
     const seen: string[] = [];
     const sink = (chunk: Uint8Array) => {
@@ -93,7 +93,7 @@ describe('the local host', () => {
     expect(outcome).toMatchObject({ canceled: true, failure: 'canceled before it started', bytes: 0 });
   });
 
-  it('tells a missing bash as data', async () => {
+  it('returns a failure instead of throwing when bash is missing', async () => {
     const nowhere = createLocalHost({ name: 'here', path: '/nonexistent' });
     const outcome = await nowhere.run({ command: 'true', timeoutMs: 1_000 });
     expect(outcome.exitCode).toBeNull();

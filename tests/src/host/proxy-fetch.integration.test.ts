@@ -4,7 +4,7 @@ import { afterAll, beforeAll, describe, expect, it } from '@jest/globals';
 import { fetchExternal, getNoProxyHosts, isLoopback } from '../../../src/host/proxy-fetch.js';
 import { type Receiver, receiver } from '../../support/receiver.js';
 
-/** Addresses that the proxy was asked for; it leads all of them to one receiver. */
+/** Addresses requested from the proxy, which forwards all of them to one receiver. */
 const asked: string[] = [];
 let outside: Receiver;
 let proxy: Server;
@@ -32,26 +32,26 @@ afterAll(async () => {
   await outside.close();
 });
 
-describe('what is sent outside', () => {
-  it('goes through the proxy of the environment', async () => {
+describe('an outbound request', () => {
+  it('uses the proxy configured in the environment', async () => {
     const { status } = await fetchExternal('http://hooks.example/secret', { method: 'POST', body: 'hello' });
     expect([status, asked]).toEqual([202, ['hooks.example:80']]);
     expect(outside.received).toMatchObject([{ path: '/secret', body: 'hello' }]);
   });
 
-  it('goes through none on this machine', async () => {
+  it('bypasses the proxy for localhost', async () => {
     const { status } = await fetchExternal(`${outside.url}/here`, { method: 'POST', body: '' });
     expect([status, asked]).toEqual([202, ['hooks.example:80']]);
   });
 });
 
-it('no proxy is asked for what NO_PROXY names, nor for this machine; `*` stays alone, as it counts only so', () => {
+it('adds localhost to NO_PROXY, except to `*`, which only works on its own', () => {
   expect(getNoProxyHosts({ NO_PROXY: '.corp,10.0.0.1' })).toBe('.corp,10.0.0.1,localhost,127.0.0.1,[::1]');
   expect(getNoProxyHosts({})).toBe('localhost,127.0.0.1,[::1]');
   expect(getNoProxyHosts({ no_proxy: '*' })).toBe('*');
 });
 
-it('this machine is known by its names', () => {
+it('recognizes loopback names and addresses', () => {
   expect(['127.0.0.1:7233', 'localhost:7233', '[::1]:7233', '127.1.2.3'].every(isLoopback)).toBe(true);
   expect(['10.0.0.1:7233', 'localhost.example:1', 'ns.tmprl.cloud:7233'].some(isLoopback)).toBe(false);
 });

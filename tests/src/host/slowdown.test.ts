@@ -9,19 +9,19 @@ import {
 
 const ms = (ran: number, waited: number) => ({ ranNs: ran * 1e6, waitedNs: waited * 1e6 });
 
-describe('how much longer everything takes', () => {
-  it('is the time of this process with its waits for a processor, by the time that it ran', () => {
+describe('the slowdown factor', () => {
+  it('is run time plus CPU wait time, divided by run time', () => {
     expect(computeSlowdown(ms(100, 0))).toBe(1);
     expect(computeSlowdown(ms(100, 300))).toBe(4);
     expect(computeSlowdown(ms(300, 400), ms(200, 300))).toBe(2);
   });
 
-  it('is not told by a process that hardly ran, nor by a system that does not count', () => {
+  it('is 1 when the process barely ran or the system has no scheduler statistics', () => {
     expect(computeSlowdown(ms(5, 500))).toBe(1);
     expect(computeSlowdown(null)).toBe(1);
   });
 
-  it('is counted by this system', () => {
+  it('can be measured on this system', () => {
     const before = readSchedulerStats()!;
     const began = performance.now();
     while (performance.now() - began < 30);
@@ -29,18 +29,18 @@ describe('how much longer everything takes', () => {
     expect(now.ranNs + now.waitedNs).toBeGreaterThan(before.ranNs + before.waitedNs);
   });
 
-  it('is borne five times as long by the slower time table', () => {
+  it('may be five times higher with the slower timing profile', () => {
     expect([1.9, 2, 9.9, 10].map((slowdown) => isTooSlowFor('fast', slowdown))).toEqual([false, true, true, true]);
     expect([1.9, 2, 9.9, 10].map((slowdown) => isTooSlowFor('real', slowdown))).toEqual([false, false, false, true]);
     expect(describeSlowdown(4.23)).toBe('this machine is too busy: everything takes 4.2 times as long');
   });
 });
 
-describe('the watch on it', () => {
+describe('the slowdown monitor', () => {
   beforeEach(() => void jest.useFakeTimers());
   afterEach(() => void jest.useRealTimers());
 
-  it('remembers the worst of the last quarter of a minute', () => {
+  it('remembers the worst value from the last 15 seconds', () => {
     let had = ms(100, 0);
     const watch = startSlowdownWatch(() => had);
     const pass = (ran: number, waited: number) => {

@@ -10,8 +10,8 @@ import { until } from '../../support/until.js';
 import { withHome } from '../evidence/home.js';
 
 /**
- * What sshd does with the words after the address: one text for the user's shell, which does not end with the `ssh` that
- * asked for it.
+ * Mock `ssh` that behaves like sshd. It joins the arguments after the address into one command for the user's shell,
+ * which keeps running when the `ssh` client exits.
  */
 const SSH = `#!/bin/sh
 echo "$@" >> "$HOME/ssh-arguments"
@@ -32,21 +32,21 @@ const withSsh = <T>(
     return work({ home, host: (address = 'kv-1') => createSshHost({ name: 'kv-1', address, from }) });
   });
 
-/** `undefined` while there is none. */
+/** Returns the trimmed content of the file, or `undefined` if it is missing or empty. */
 const textOf = (file: string) => (existsSync(file) ? readFileSync(file, 'utf8').trim() || undefined : undefined);
 
-describe('a host behind ssh', () => {
+describe('an SSH host', () => {
   it.each([
     [`echo "it's $((1 + 1))"`, 0, "it's 2\n"],
     [`printf '%s|' a 'b c' "d'e"; exit 3`, 3, "a|b c|d'e|"],
     ['echo $0; [[ a == a ]] && echo bash', 0, 'bash\nbash\n'],
-  ])('runs exactly what was asked, by bash: %s', (command, exitCode, head) =>
+  ])('runs the exact command in bash: %s', (command, exitCode, head) =>
     withSsh(async ({ host }) => {
       expect(await host().run({ command, timeoutMs: 10_000 })).toMatchObject({ exitCode, head, failure: null });
     }),
   );
 
-  it('keeps the journal of what acts there, below the home of the user, and runs it once', () =>
+  it("keeps the action journal in the remote user's home directory, and runs each action once", () =>
     withSsh(async ({ host, home }) => {
       const journal = createJournal({ host: host(), dir: '/a/folder/of/this/machine' });
       const key = { run: 'r', proposal: 'p', step: 1, try: 1 };
@@ -57,7 +57,7 @@ describe('a host behind ssh', () => {
       expect(readdirSync(join(home, '.local/state/medic/journal'))).toEqual(['r.p.1.1']);
     }));
 
-  it('reads the journal of a host that greets with empty lines', () =>
+  it('reads the journal when the login banner contains empty lines', () =>
     withSsh(async ({ host, home }) => {
       writeFileSync(join(home, 'greeting'), 'Welcome\n\nstate=none\n\nNo trespassing\n\n');
       const journal = createJournal({ host: host(), dir: '/a/folder/of/this/machine' });
@@ -68,7 +68,7 @@ describe('a host behind ssh', () => {
       });
     }));
 
-  it('has a look that took too long end there, too', () =>
+  it('also kills a timed-out query on the remote host', () =>
     withSsh(async ({ host, home }) => {
       const command = 'ps -o pgid= $$ > group; sleep 60 & sleep 60';
       expect(await host().run({ command, timeoutMs: 2_000 })).toMatchObject({ timedOut: true });
@@ -77,7 +77,7 @@ describe('a host behind ssh', () => {
       await untilEmpty([group]);
     }));
 
-  it('ends what acts there when it is cancelled, and the journal there says so', () =>
+  it('stops a cancelled action on the remote host, and records that in the remote journal', () =>
     withSsh(async ({ host, home }) => {
       const journal = createJournal({ host: host(), dir: '/a/folder/of/this/machine' });
       const key = { run: 'r', proposal: 'p', step: 1, try: 1 };
@@ -91,7 +91,7 @@ describe('a host behind ssh', () => {
       expect(existsSync(join(home, 'acts'))).toBe(false);
     }));
 
-  it('runs nothing that arrives there after its cancellation', () =>
+  it('does not run a command that arrives after its cancellation', () =>
     withSsh(async ({ host, home }) => {
       const journal = createJournal({ host: host(), dir: '/a/folder/of/this/machine' });
       const entry = `${JOURNAL_DIR}/r.p.1.1`;
@@ -104,7 +104,7 @@ describe('a host behind ssh', () => {
       expect(existsSync(join(home, 'acts'))).toBe(false);
     }));
 
-  it('that cannot be reached ran nothing, and the reason is what ssh said', () =>
+  it('runs nothing when unreachable, and reports the error from ssh', () =>
     withSsh(async ({ host }) => {
       expect(await host('away').run({ command: 'true', timeoutMs: 10_000 })).toMatchObject({
         exitCode: null,

@@ -12,8 +12,8 @@ interface StandInPage {
 }
 
 /**
- * A stand-in for a Confluence below `/wiki`, made from the documentation of both of its REST interfaces: one space OPS, whose id is 42,
- * and pages by title. A version has to be one higher than the last; a title is there once.
+ * Runs a mock Confluence server under `/wiki`, based on the documentation of both REST APIs. It has one space, OPS (ID
+ * 42), and finds pages by title. Each update must increment the version by one, and titles must be unique.
  */
 export async function withConfluence<T>(
   use: (server: { readonly origin: string; readonly pages: StandInPage[] }) => Promise<T>,

@@ -7,7 +7,7 @@ const facts = (text: string, path = 'a.md') => {
   return { ...found, title, at, complaints };
 };
 
-describe('a document of people', () => {
+describe('a hand-written document', () => {
   it.each([
     ['a head as Medic writes it', '---\ntitle: Disk full\ndate: 2024-05-03\ncause: disk-full\nnode: kv-1\n---\n'],
     [
@@ -28,13 +28,13 @@ describe('a document of people', () => {
       'an empty line before the head',
       '\n---\ntitle: Disk full\ncreated: 2024-05-03T00:00:00Z\nrootCause: disk-full\nserver: kv-1\n---\n',
     ],
-  ])('is read with %s', (_, text) => {
+  ])('is parsed with %s', (_, text) => {
     expect(facts(text)).toMatchObject({
       ...{ title: 'Disk full', at: '2024-05-03T00:00:00.000Z', cause: ['disk-full'], node: ['kv-1'], complaints: [] },
     });
   });
 
-  it('has the date of its name, and says where a written one could be two days', () => {
+  it('takes its date from the file name, and warns about an ambiguous date', () => {
     expect(facts('Some words.\n', '2024/2024-05-03-disk.md')).toMatchObject({
       title: '2024-05-03-disk',
       at: '2024-05-03T00:00:00.000Z',
@@ -46,7 +46,7 @@ describe('a document of people', () => {
     expect(facts('Date: 25/02/2024\n').at).toBe('2024-02-25T00:00:00.000Z');
   });
 
-  it('is still found by its words when its head is broken, or runs code in other programs', () => {
+  it('is still readable when its front matter is invalid, or is code that other tools would execute', () => {
     expect(facts('---\ntitle: [\n---\n# Disk full\n')).toMatchObject({
       title: 'Disk full',
       complaints: [expect.stringMatching(/^the head cannot be read: /)],
@@ -55,13 +55,13 @@ describe('a document of people', () => {
   });
 });
 
-describe('a folder of people', () => {
+describe('a directory of hand-written documents', () => {
   const utf16 = Buffer.concat([
     Buffer.from([0xff, 0xfe]),
     Buffer.from('# Datenträger voll\r\n\r\nkv-1\r\n', 'utf16le'),
   ]);
 
-  it('is read below all its folders, whatever its files were saved as', async () => {
+  it('is read recursively, in any file encoding', async () => {
     const files = {
       '2024/05/windows.MD': '\ufeff---\r\ntitle: Disk full\r\n---\r\n\r\nkv-1\r\n',
       'utf16.md': utf16,
@@ -79,14 +79,14 @@ describe('a folder of people', () => {
     expect(complaints).toEqual([]);
   });
 
-  it('gives of a file that is too long its beginning, and says so', async () => {
+  it('truncates an oversized file, with a warning', async () => {
     const { documents } = await withKnowledge({ 'log.md': `# Long\n${'x'.repeat(300_000)}` }, (knowledge) =>
       knowledge.read(),
     );
     expect(documents[0]).toMatchObject({ title: 'Long', complaints: ['only its first 256 KiB are read'] });
   });
 
-  it('is searched in any language, and by parts of names', async () => {
+  it('can be searched in any language, and by partial names', async () => {
     const files = {
       'zh.md': '# 磁盘已满\n\n原因: 日志没有清理\n',
       'de.md': '# Überlastete Platte\n\nauf kv-1.example.com\n',

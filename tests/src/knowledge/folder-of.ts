@@ -3,7 +3,7 @@ import { dirname, join } from 'node:path';
 import { createKnowledgeBase, type KnowledgeBase } from '../../../src/knowledge/knowledge.js';
 import { withHome } from '../evidence/home.js';
 
-/** A folder with these files, by their paths, and what Medic knows from it. */
+/** Runs `use` with a temporary directory that contains `files`, keyed by path, and a knowledge base that reads it. */
 export const withKnowledge = <T>(
   files: Readonly<Record<string, string | Uint8Array>>,
   use: (knowledge: KnowledgeBase, folder: string) => Promise<T>,

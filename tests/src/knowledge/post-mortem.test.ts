@@ -13,7 +13,7 @@ import { withKnowledge } from './folder-of.js';
 const AT = '2026-12-24T09:00:00.000Z';
 const dead = { class: 'process-dead', target: 'tikv-2' };
 
-/** A killed store that was started again, with one explanation that nothing was asked for. */
+/** Builds a ticket for a killed store that was restarted, with one hypothesis that was never tested. */
 function ended(part: Partial<Ticket> = {}): Ticket {
   const limits = { turns: 30, looks: 60, acts: 4, tokens: 0, usd: 0, wallMs: 3_600_000 };
   const filing = {
@@ -56,10 +56,10 @@ function ended(part: Partial<Ticket> = {}): Ticket {
   };
 }
 
-describe('the draft of a post-mortem', () => {
+describe('a post-mortem draft', () => {
   const { name, text } = draftPostMortem(ended());
 
-  it('says what happened, why by which evidence, what was ruled out, and what nobody knows', () => {
+  it('states what happened, the cause with its evidence, what was ruled out and what is unknown', () => {
     expect(name).toBe('post-mortems/2026-12-24-tikv-7');
     for (const line of [
       '- process-dead/tikv-2 (confirmed): the process of tikv-2 died; exited 137; Its log ends abruptly (e2)',
@@ -71,14 +71,14 @@ describe('the draft of a post-mortem', () => {
       expect(text).toContain(`\n${line}\n`);
   });
 
-  it('is read by the next ticket as the proven cause of this symptom', () => {
+  it('is read by later tickets as the verified cause of this symptom', () => {
     const document = parseKnowledgeDocument(`${name}.md`, text);
     expect(document.facts).toMatchObject({ symptoms: ['store-reachable'], node: ['tikv-2'], outcome: ['resolved'] });
     expect(getDocumentCause(document, ['process-dead'])).toEqual({ ...dead, isSure: true, corrected: null });
     expect(reviewDocument(document)).toEqual([{ check: name, state: 'ok', seen: 'as it was drafted' }]);
   });
 
-  it('names no cause that no evidence stands for', () => {
+  it('names no cause without supporting evidence', () => {
     const [first, ...others] = ended().board;
     const unfounded = draftPostMortem(ended({ board: [{ ...first!, for: [], status: 'supported' }, ...others] })).text;
     expect(unfounded).toContain('## Cause\n\n- Nothing.\n');
@@ -86,7 +86,7 @@ describe('the draft of a post-mortem', () => {
     expect(unfounded).toContain('\ncause: null\n');
   });
 
-  it('contradicts what was remembered when the proof says otherwise', () => {
+  it('marks an earlier document as contradicted when verification shows a different cause', () => {
     const hit = {
       name: 'old',
       title: '',
@@ -102,8 +102,8 @@ describe('the draft of a post-mortem', () => {
   });
 });
 
-describe('what people make of a draft', () => {
-  it('stays when the ticket ends again, and is what Medic goes by', () =>
+describe('a manual edit to a draft', () => {
+  it("is kept when the ticket closes again, and overrides Medic's version", () =>
     withKnowledge({}, async (knowledge) => {
       const { file } = await knowledge.learn(ended());
       expect(await knowledge.learn(ended())).toMatchObject({ note: 'a draft of the post-mortem, yours to edit' });

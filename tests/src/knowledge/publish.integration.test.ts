@@ -8,8 +8,8 @@ import { toStorageFormat } from '../../../src/knowledge/publish/storage-format.j
 import { withHome } from '../evidence/home.js';
 import { withConfluence } from './confluence-stand-in.js';
 
-describe('Markdown in the storage format of Confluence', () => {
-  it('is XHTML without the title, with code as a macro and nothing that is fetched or runs', () => {
+describe('Markdown converted to Confluence storage format', () => {
+  it('is XHTML without the title, with code as a macro and no remote or executable content', () => {
     const text = '# Title\n\n- [ ] a & <b>\n\n```sh\nls ]]> x\n```\n\n![logo](https://x.example/a.png)\n';
     expect(toStorageFormat(text)).toBe(
       [
@@ -21,8 +21,8 @@ describe('Markdown in the storage format of Confluence', () => {
   });
 });
 
-describe('a git branch', () => {
-  it('gets the file, and the people keep what they have checked out, staged and changed', () =>
+describe('publishing to a git branch', () => {
+  it("commits the file without touching the user's checkout, index or working tree", () =>
     withHome(async (root) => {
       const git = async (...args: string[]) => (await execa('git', args, { cwd: root })).stdout;
       const folder = join(root, 'knowledge');
@@ -48,7 +48,7 @@ describe('a git branch', () => {
       });
     }));
 
-  it('is refused outside of a repository, in words of git', () =>
+  it('fails outside a repository, with the error from git', () =>
     withHome(async (folder) => {
       await writeFile(join(folder, 'pm.md'), '# It broke\n');
       await expect(publishOnBranch(folder, { path: 'pm.md', branch: 'x', message: 'm' })).rejects.toThrow(
@@ -57,10 +57,10 @@ describe('a git branch', () => {
     }));
 });
 
-describe.each(['data-center', 'cloud'] as const)('a Confluence (%s, a stand-in)', (kind) => {
+describe.each(['data-center', 'cloud'] as const)('publishing to a mock Confluence (%s)', (kind) => {
   const what = { title: '2026-12-24 tikv-2 was gone', body: '# tikv-2 was gone\n\nIt is back.\n', by: 'ana' };
 
-  it('gets a page in the right place, then versions of it, and keeps what somebody edited there', () =>
+  it('creates a page in the right place, adds versions to it, and preserves manual edits', () =>
     withConfluence(async ({ origin, pages }) => {
       const place = {
         url: `${origin}/wiki`,
@@ -86,7 +86,7 @@ describe.each(['data-center', 'cloud'] as const)('a Confluence (%s, a stand-in)'
       expect(pages.map(({ value }) => value)).toEqual(['<p>It is back.</p>\n']);
     }));
 
-  it('that refuses is told with its own words, without the token', () =>
+  it('reports the error from the server without the token', () =>
     withConfluence(async ({ origin }) => {
       const place = { url: `${origin}/wiki`, space: 'OPS', kind };
       const failed = await publishToConfluence(what, { place, token: 'wrong', whenEdited: 'refuse' }).catch(String);

@@ -19,7 +19,7 @@ const question: RecallQuery = {
   now: '2026-12-24T09:00:00.000Z',
 };
 
-/** A post-mortem as Medic leaves it. */
+/** Builds a post-mortem as Medic writes it. */
 const left = (ticket: number, part: Readonly<Record<string, string>> = {}): string => {
   const facts = {
     ...{
@@ -40,12 +40,12 @@ const left = (ticket: number, part: Readonly<Record<string, string>> = {}): stri
 const recall = (files: Readonly<Record<string, string>>) =>
   withKnowledge(files, (knowledge) => knowledge.recall(question));
 
-describe('a ticket remembers', () => {
-  it('nothing from an empty folder, or from none', async () => {
+describe('knowledge recall for a ticket', () => {
+  it('finds nothing in an empty or missing directory', async () => {
     expect(await recall({})).toEqual({ hits: [], recurring: [] });
   });
 
-  it('an earlier one with the same symptom, with its age, its outcome and its cause', async () => {
+  it('finds an earlier ticket with the same symptom, with its age, outcome and cause', async () => {
     const { hits, likely } = await recall({ 'post-mortems/a.md': left(1) });
     expect(likely).toBe('process-dead');
     expect(hits).toEqual([
@@ -62,21 +62,21 @@ describe('a ticket remembers', () => {
     ]);
   });
 
-  it('a runbook that is only alike, and expects nothing because of it', async () => {
+  it('finds a runbook with similar text, but infers no likely cause from it', async () => {
     const text = '# When a store does not answer on its status port\n\nLook at the host first.\n';
     const { hits, likely } = await recall({ 'runbooks/store.md': text, 'backup.md': '# Nightly backup\n\ncron\n' });
     expect(hits.map(({ name, because }) => [name, because])).toEqual([['runbooks/store', 'alike by 100 %']]);
     expect(likely).toBeUndefined();
   });
 
-  it('a runbook for the cause that it most likely has', async () => {
+  it('finds a runbook for the most likely cause', async () => {
     const runbook = '---\ncause: process-dead\n---\n# Dead processes\n\nRead the journal.\n';
     const { hits } = await recall({ 'a.md': left(1), 'runbooks/dead.md': runbook });
     expect(hits.map(({ name, because }) => [name, because])).toContainEqual(['runbooks/dead', 'the same cause']);
     expect((await recall({ 'runbooks/dead.md': runbook })).hits).toEqual([]);
   });
 
-  it('what a later one contradicts, marked, and does not expect it again', async () => {
+  it('marks a post-mortem that a later one contradicts, and no longer treats its cause as likely', async () => {
     const { hits, likely } = await recall({
       'a.md': left(1),
       'b.md': left(2, { cause: 'disk-full/tikv-2', drafted: 'disk-full/tikv-2 0123456789ab', contradicts: '[a]' }),
@@ -88,7 +88,7 @@ describe('a ticket remembers', () => {
     expect(likely).toBe('disk-full');
   });
 
-  it('what a person wrote over the draft, rather than what Medic had thought', async () => {
+  it("prefers a manual correction to Medic's draft", async () => {
     const { hits, likely } = await recall({ 'a.md': left(1, { cause: 'disk-full', confirmed: 'no' }) });
     expect(hits[0]).toMatchObject({
       cause: 'disk-full/tikv-2',
@@ -97,13 +97,13 @@ describe('a ticket remembers', () => {
     expect(likely).toBe('disk-full');
   });
 
-  it('no cause as likely that was only believed, or where half of them had another one', async () => {
+  it('names no likely cause if it was never verified, or if half of the tickets had another cause', async () => {
     expect((await recall({ 'a.md': left(1, { confirmed: 'no' }) })).likely).toBeUndefined();
     const other = left(2, { cause: 'disk-full/tikv-2', drafted: 'disk-full/tikv-2 0123456789ab' });
     expect((await recall({ 'a.md': left(1), 'b.md': other })).likely).toBeUndefined();
   });
 
-  it('a cause that was proven three times this week as one that recurs, with what had cured it', async () => {
+  it('reports a cause verified three times this week as recurring, with the repairs that were used', async () => {
     const files = { 'a.md': left(1), 'b.md': left(2), 'c.md': left(3), 'old.md': left(4, { date: '2026-11-01' }) };
     expect((await recall(files)).recurring).toEqual([
       {
@@ -118,7 +118,7 @@ describe('a ticket remembers', () => {
     expect((await recall(others)).recurring).toEqual([]);
   });
 
-  it('nothing of the tickets of another cluster', async () => {
+  it('ignores tickets from another cluster', async () => {
     expect((await recall({ 'a.md': left(1, { subject: 'other' }) })).hits).toEqual([]);
   });
 });

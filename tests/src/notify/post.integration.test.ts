@@ -28,7 +28,7 @@ describe('one POST', () => {
     );
   });
 
-  it('comes again when the receiver says so', async () => {
+  it('is retried after the delay that the receiver requests', async () => {
     expect(await answered((response) => void response.writeHead(429, { 'retry-after': '7' }).end())).toEqual({
       outcome: 'again',
       why: 'it answered 429',
@@ -36,7 +36,7 @@ describe('one POST', () => {
     });
   });
 
-  it('comes again when nobody answers, in time or at all, and the reason does not hold the address', async () => {
+  it('is retried after a timeout or connection failure, and the reason omits the URL', async () => {
     expect(await answered(() => {}, 50)).toEqual({ outcome: 'again', why: 'it did not answer in time', afterMs: null });
     expect(await answered((response) => void response.destroy())).toEqual({
       outcome: 'again',
@@ -48,7 +48,7 @@ describe('one POST', () => {
     expect(refused).toMatchObject({ outcome: 'again', why: expect.stringMatching(/^it cannot be reached \(\w+\)$/) });
   });
 
-  it('keeps only the beginning of a long answer', async () => {
+  it('keeps only the start of a long response', async () => {
     const { why } = (await answered((response) => void response.writeHead(400).end('n'.repeat(9_999)))) as {
       why: string;
     };

@@ -31,8 +31,8 @@ const TARGETS = {
 const request = (target: NotifyTarget, notification = told) =>
   buildNotifyRequest({ target, notification, now: NOW, secret: async () => 'https://s3cret.example.com' });
 
-describe('a request to', () => {
-  it('a webhook says who sent it: its signature covers the time and the body', async () => {
+describe('a notification request', () => {
+  it('to a webhook is signed over the timestamp and the body', async () => {
     const { url, headers, body } = await request(TARGETS.webhook);
     expect(url).toBe('https://hook.example.com/m');
     expect(JSON.parse(body)).toEqual({ apiVersion: 'medic/v1', kind: 'notification', value: told });
@@ -45,7 +45,7 @@ describe('a request to', () => {
     });
   });
 
-  it('Slack goes to its secret address and shows outside text as it is: no mark-up, no mention, no link', async () => {
+  it('to Slack uses the secret URL, and shows untrusted text without markup, mentions or links', async () => {
     const { url, body } = await request(TARGETS.slack);
     expect(url).toBe('https://s3cret.example.com');
     expect(JSON.parse(body)).toEqual({
@@ -62,7 +62,7 @@ describe('a request to', () => {
     });
   });
 
-  it('Slack stays within what its blocks take, and cuts no character in two', async () => {
+  it('to Slack stays within block size limits without splitting a character', async () => {
     const { body } = await request(TARGETS.slack, { ...told, title: 't'.repeat(400), text: `-${'💾'.repeat(2_000)}` });
     const { blocks } = JSON.parse(body) as { blocks: { text: { text: string } }[] };
     expect(blocks[0]?.text.text).toHaveLength(150);
@@ -72,7 +72,7 @@ describe('a request to', () => {
     expect(JSON.parse(empty).blocks.map(({ type }: { type: string }) => type)).toEqual(['header', 'context']);
   });
 
-  it('Slack says below its heading only what the heading does not', async () => {
+  it('to Slack does not repeat the heading in the body', async () => {
     const text = 'tikv/7 needs a person: no rule fits\n\nwrong     tikv-0 is silent';
     const { body } = await request(TARGETS.slack, { ...told, text, title: formatNotificationTitle({ ...told, text }) });
     expect(
@@ -82,7 +82,7 @@ describe('a request to', () => {
     ).toEqual(['tikv/7 needs a person: no rule fits', 'wrong     tikv-0 is silent']);
   });
 
-  it('PagerDuty about the budget is an alert of its own, which a test does not resolve', async () => {
+  it('to PagerDuty uses a separate alert for the budget, which a test notification does not resolve', async () => {
     const keyOf = async (kind: Notification['kind']) => {
       const { body } = await request(TARGETS.pagerduty, { ...told, kind, ticket: null });
       return (JSON.parse(body) as { dedup_key: string }).dedup_key;
@@ -90,7 +90,7 @@ describe('a request to', () => {
     expect([await keyOf('budget'), await keyOf('closed')]).toEqual(['medic/budget', 'medic/run-1.7']);
   });
 
-  it('PagerDuty that the budget, or a trouble of Medic itself, is over resolves its alert', async () => {
+  it('to PagerDuty resolves the alert when a budget or self-monitoring problem ends', async () => {
     const over = { ...told, ticket: null, over: true } as const;
     const budget = await request(TARGETS.pagerduty, { ...over, kind: 'budget' });
     expect(JSON.parse(budget.body)).toMatchObject({ dedup_key: 'medic/budget', event_action: 'resolve' });
@@ -98,7 +98,7 @@ describe('a request to', () => {
     expect(JSON.parse(trouble.body)).toMatchObject({ dedup_key: 'medic/watch', event_action: 'resolve' });
   });
 
-  it('PagerDuty is one alert for one ticket', async () => {
+  it('to PagerDuty uses one alert per ticket', async () => {
     const { url, body } = await request(TARGETS.pagerduty);
     expect(url).toBe('https://pd.example.com');
     expect(JSON.parse(body)).toEqual({
@@ -131,18 +131,18 @@ describe('a title', () => {
     ['filed', 'tikv-2 does not answer', 'tikv/7 filed: tikv-2 does not answer'],
     ['escalated', '\n# Brief\nmore', 'tikv/7 escalated: Brief'],
     ['closed', 'resolved', 'tikv/7 closed: resolved'],
-  ] as const)('of %s is one line', (kind, text, title) => {
+  ] as const)('is one line for a notification of kind %s', (kind, text, title) => {
     expect(formatNotificationTitle({ kind, ticket: told.ticket, text })).toBe(title);
   });
 
-  it('of the budget names no ticket, and no title has more than 200 characters', () => {
+  it('names no ticket for a budget notification, and never exceeds 200 characters', () => {
     expect(formatNotificationTitle({ kind: 'budget', ticket: null, text: 'all is spent' })).toBe(
       'budget: all is spent',
     );
     expect(formatNotificationTitle({ ...told, text: 'x'.repeat(500) })).toHaveLength(200);
   });
 
-  it('comes with the verb to type: the budget, the ticket, or the decision card where an answer is awaited', () => {
+  it('comes with the command that shows the budget, the ticket or the pending approval', () => {
     const { ticket } = told;
     expect([
       getSuggestedCommand({ kind: 'budget', ticket: null }),

@@ -18,14 +18,14 @@ const SITE = `- hosts: all
 `;
 const MOTTO = '- {name: write the motto, copy: {dest: "{{ file }}", content: "{{ motto }}\\n"}}';
 
-describe('a play, by a real Ansible', () => {
+describe('a play run by real Ansible', () => {
   let here: Host;
   beforeAll(async () => {
     here = hereWith(await ensureAnsible(ansibleSearch(process.env), () => {}), process.env);
   }, 300_000);
 
   it(
-    'is tried without a change, runs as it was read, and only on its host',
+    'changes nothing in a dry run, and then runs as loaded, only on its own host',
     () =>
       withFiles(
         {
@@ -42,7 +42,7 @@ describe('a play, by a real Ansible', () => {
           mkdirSync(cache);
           const play = join(folder, 'motto/site.yml');
           const ready = await preparePlay({ play, project }, { folder: cache, hosts: HOSTS });
-          // What is edited after it was read does not count.
+          // Edits made after the play was loaded have no effect.
           writeFileSync(join(folder, 'motto/roles/motto/tasks/main.yml'), '- {name: other, debug: {}}');
 
           const file = join(folder, 'motto.txt');
@@ -64,7 +64,7 @@ describe('a play, by a real Ansible', () => {
     120_000,
   );
 
-  /** Returns the exit codes of the trial and of the real run on kv-1. */
+  /** Returns the exit codes of the dry run and the real run on kv-1. */
   const getExitCodes = (files: Readonly<Record<string, string>>) =>
     withFiles(files, async (folder) => {
       if (files.inventory?.startsWith('#!')) chmodSync(join(folder, 'inventory'), 0o755);

@@ -2,7 +2,7 @@ import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { dirname, join } from 'node:path';
 
-/** A folder with these files, by their paths, until the test has ended. */
+/** Runs `work` with a temporary directory that contains `files`, keyed by path. The directory is removed afterwards. */
 export async function withFiles<T>(
   files: Readonly<Record<string, string>>,
   work: (folder: string) => T | Promise<T>,
@@ -19,7 +19,7 @@ export async function withFiles<T>(
   }
 }
 
-/** A playbook with these steps, in YAML. */
+/** Returns the YAML of a playbook with the given steps. */
 export const playbookOf = (steps: string, { name = 'tidy', more = '' } = {}): string => `version: 1
 name: ${name}
 title: tidy up

@@ -18,7 +18,7 @@ const loadText = (text: string, name = 'tidy.yaml') =>
   withFiles({ [name]: text, 'net/site.yml': SITE }, (folder) => loadPlaybook(join(folder, name)));
 
 describe('a playbook', () => {
-  it('is named by the hash of its file, and of all that its plays can load', () =>
+  it('is identified by a hash of its file and everything that its plays can load', () =>
     withFiles(
       { 'tidy.yaml': playbookOf(PLAY), 'net/site.yml': SITE, 'net/roles/a/tasks/main.yml': '[]' },
       async (folder) => {
@@ -70,26 +70,26 @@ describe('a playbook', () => {
       'is read before `{{at}}` is known',
     ],
     ['nine steps', playbookOf(`${CHECK}\n`.repeat(9)), 'steps'],
-  ])('is refused with %s', async (_, text, words) => {
+  ])('is rejected for %s', async (_, text, words) => {
     await expect(loadText(text)).rejects.toThrow(words);
   });
 
-  it('may not load through a link, whose end could change', () =>
+  it('may not load through a symlink, whose target could change', () =>
     withFiles({ 'tidy.yaml': playbookOf(PLAY), 'net/site.yml': SITE }, async (folder) => {
       symlinkSync('/etc/hostname', join(folder, 'net/name'));
       await expect(loadPlaybook(join(folder, 'tidy.yaml'))).rejects.toThrow('name is a link');
     }));
 });
 
-describe('the playbooks that come with Medic', () => {
-  it('are approved in the lab as they are now, and no other way', async () => {
+describe('the bundled playbooks', () => {
+  it('are pre-approved in the lab policy at exactly their current hashes', async () => {
     const all = await loadPlaybooks(join(packageRoot(), 'playbooks'), true);
     const { policy } = await loadPolicy(join(packageRoot(), 'policies', 'lab.yaml'));
     const approved = policy.preApproved.flatMap(({ action, sha256 }) => (sha256 ? [`${action} ${sha256}`] : []));
     expect(approved.sort()).toEqual(all.map(({ name, sha256 }) => `${name} ${sha256.slice(0, 12)}`).sort());
   });
 
-  it('check by commands that only read, whatever else lies on that disk', async () => {
+  it('use only read-only commands in their checks, regardless of what else is on the disk', async () => {
     const all = await loadPlaybooks(join(packageRoot(), 'playbooks'), true);
     const checks = all.flatMap(({ steps }) => steps.flatMap(({ check }) => check ?? []));
     const command = (check: string) => check.replaceAll('{{volume}}', '/data').replaceAll('{{pd}}', '127.0.0.1:2379');
@@ -102,7 +102,7 @@ describe('the playbooks that come with Medic', () => {
   });
 });
 
-describe('a step of a playbook', () => {
+describe('a playbook step', () => {
   const stepOf = (text: string, parametersOf: () => Record<string, string>) =>
     withFiles({ 'tidy.yaml': text }, async (folder) => {
       const playbook = await loadPlaybook(join(folder, 'tidy.yaml'));
@@ -110,12 +110,12 @@ describe('a step of a playbook', () => {
       return withPlaybooks(subject, [{ playbook, plays: new Map() }]).actions[0]!;
     });
 
-  it('does not run while its host is not known', async () => {
+  it('does not run while its host is unknown', async () => {
     const step = await stepOf(playbookOf(CHECK), () => ({}));
     expect(step.precondition(null, 'kv-1')).toEqual({ verdict: 'unknown', reason: 'the host of kv-1 is not known' });
   });
 
-  it('does not run on a target that would be more than one word of its command', async () => {
+  it('does not run on a target that would expand to more than one shell word', async () => {
     const run = '- {run: "tidy {{target}}", on: h, describe: tidy, undo: {needless: words}}';
     const step = await stepOf(playbookOf(run), () => ({}));
     expect(step.precondition(null, 'v1.20').verdict).toBe('yes');
@@ -124,7 +124,7 @@ describe('a step of a playbook', () => {
     expect(step.call('v1; reboot', null)).toMatchObject({ command: 'tidy {{target}}' });
   });
 
-  it('is told with the values that are the same for every target', async () => {
+  it('is described using the parameter values that are the same for every target', async () => {
     const run = '- {run: "tidy {{days}}", describe: "tidy {{target}} after {{days}} days", undo: {needless: words}}';
     const more = 'parameters: {days: {type: integer, default: 7}}\n';
     const step = await stepOf(playbookOf(run, { more }), () => ({ host: 'h' }));

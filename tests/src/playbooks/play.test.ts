@@ -10,7 +10,7 @@ const read = (files: Readonly<Record<string, string>>) =>
 const playOf = (tasks: string): string => `- hosts: all\n  tasks:\n${tasks.replace(/^/gm, '    ')}\n`;
 
 describe('the tasks of a play', () => {
-  it('are found in roles, what they need, included files and blocks, however they are written', async () => {
+  it('are found in roles, role dependencies, included files and blocks, in any syntax', async () => {
     const tasks = await read({
       'site.yml': `- hosts: kv
   roles: [network, {role: users}]
@@ -56,17 +56,17 @@ describe('the tasks of a play', () => {
     ['takes the host away', '- {name: n, reboot: {}}', 'takes the whole host away'],
     ['takes the host away by a command', '- {name: n, shell: "sync; reboot"}', 'takes the whole host away'],
     ['is in a role that is not there', '- include_role: {name: geerlingguy.ntp}', 'does not lie in'],
-  ])('are refused where one %s', async (_, task, words) => {
+  ])('are rejected when one %s', async (_, task, words) => {
     await expect(read({ 'site.yml': playOf(task) })).rejects.toThrow(words);
   });
 
-  it('may copy what lies on the host already', async () => {
+  it('may copy a file that is already on the host', async () => {
     const task = '- {name: n, copy: {src: /etc/a, dest: /etc/b, remote_src: true}}';
     expect(await read({ 'site.yml': playOf(task) })).toEqual([{ name: 'n', module: 'copy' }]);
   });
 });
 
-describe('lookups in the folder of a play', () => {
+describe('lookups in the directory of a play', () => {
   const debug = (expression: string) => `- debug:\n    msg: >-\n      {{ ${expression} }}\n`;
   const PIPE = "{{ lookup('pipe', 'id') }}";
   const REFUSED = { code: 'MEDIC_CONFIG_INVALID' };
@@ -82,7 +82,7 @@ describe('lookups in the folder of a play', () => {
     "lookup(plugin, 'id')",
     "lookup('file' if safe else 'pipe', 'id')",
     "lookup('template', '/srv/other.j2')",
-  ])('are refused after an allowed one: %s', async (expression) => {
+  ])('are rejected even after an allowed lookup: %s', async (expression) => {
     const tasks = debug("lookup('vars', 'a')") + debug(expression);
     await expect(read({ 'site.yml': playOf(tasks) })).rejects.toMatchObject(REFUSED);
   });
@@ -92,7 +92,7 @@ describe('lookups in the folder of a play', () => {
     ['escaped quotes', '- debug: {msg: "{{ lookup(\\"pipe\\", \\"id\\") }}"}'],
     ['doubled quotes', "- debug: {msg: '{{ lookup(''pipe'', ''id'') }}'}"],
     ['a fully qualified loop', '- {debug: {}, with_ansible.builtin.lines: id}'],
-  ])('are refused in %s', async (_, task) => {
+  ])('are rejected in %s', async (_, task) => {
     await expect(read({ 'site.yml': playOf(task) })).rejects.toMatchObject(REFUSED);
   });
 
@@ -105,14 +105,14 @@ describe('lookups in the folder of a play', () => {
     ['templates/a.yml', `# ${PIPE}\na: 1`],
     ['templates/b.yml.j2', 'a: {{ lookup(plugin) }}'],
     ['inventory', `kv-1 a="${PIPE}"`],
-  ])('are refused in %s', async (file, text) => {
+  ])('are rejected in %s', async (file, text) => {
     await expect(read({ 'site.yml': playOf('- debug: {}'), [file]: text })).rejects.toMatchObject({
       ...REFUSED,
       message: expect.stringContaining(file),
     });
   });
 
-  it('are refused in the tasks that `tasks_from` names', async () => {
+  it('are rejected in tasks loaded through `tasks_from`', async () => {
     const files = {
       'site.yml': playOf('- include_role: {name: r, tasks_from: other}'),
       'roles/r/tasks/main.yml': '- debug: {}',
@@ -121,7 +121,7 @@ describe('lookups in the folder of a play', () => {
     await expect(read(files)).rejects.toMatchObject(REFUSED);
   });
 
-  it('are accepted when they only read variables and files of the folder', async () => {
+  it('are accepted when they only read variables and files in that directory', async () => {
     const tasks = [
       debug("lookup('ansible.builtin.file', 'a.txt') ~ q('vars', 'a') ~ a | json_query('b')"),
       '- debug: {msg: "{{ lookup(\\"vars\\", \\"a\\") }}"}\n',

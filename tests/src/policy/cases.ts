@@ -7,7 +7,7 @@ export interface Case {
   readonly expect: string | readonly string[];
 }
 
-/** Lines of `tests/fixtures/policy/NAME.jsonl`, in the form that `medic policy test` reads. */
+/** Loads the cases in `tests/fixtures/policy/NAME.jsonl`, which uses the format of `medic policy test`. */
 export const casesOf = (name: string): readonly Case[] =>
   readFileSync(new URL(`../../fixtures/policy/${name}.jsonl`, import.meta.url), 'utf8')
     .split('\n')
@@ -20,7 +20,7 @@ const { commandClassifiers, httpClassifiers } = createFleetTikv({
   units: () => [{ node: 'kv-1:20160', host: 'kv-1', name: 'tikv-20160', sudo: false }],
 });
 
-/** A cluster on three hosts, and a Medic on one of them. */
+/** Policy rules for a cluster on three hosts, with Medic running on one of them. */
 export const PROD: ClassificationRules = {
   commandClassifiers,
   httpClassifiers,

@@ -14,7 +14,7 @@ const reasonOf = (command: string): string => {
   return 'reason' in worst ? worst.reason : '';
 };
 
-describe('what a command does', () => {
+describe('command classification', () => {
   it.each([
     'cat /var/log/tikv.log',
     'tail -n 50 /var/log/*.log',
@@ -56,7 +56,7 @@ describe('what a command does', () => {
     'read -r line < /proc/loadavg; echo "$line"',
     'export LANG=C; date',
     'command -v labctl',
-  ])('is a read: %s', (command) => expect(kindOf(command)).toBe('read'));
+  ])('treats as read-only: %s', (command) => expect(kindOf(command)).toBe('read'));
 
   it.each([
     'rm /tmp/x',
@@ -113,7 +113,7 @@ describe('what a command does', () => {
     'setsid ls',
     'ls; rm /x',
     'labctl start tikv-1; frobnicate',
-  ])('is a mutation of unknown reach: %s', (command) => expect(kindOf(command)).toBe('unknown'));
+  ])('treats as a mutation with unknown impact: %s', (command) => expect(kindOf(command)).toBe('unknown'));
 
   it.each([
     'cat /var/log/../../home/x/.ssh/id_rsa',
@@ -124,7 +124,7 @@ describe('what a command does', () => {
     'vmstat 1',
     'curl http://elsewhere:2379/',
     'tail -f /x',
-  ])('is a query that needs approval: %s', (command) => {
+  ])('treats as a query that needs approval: %s', (command) => {
     expect(kindOf(command)).toBe('mutate');
     expect(classify(shell(command), RULES).worst).toHaveProperty('query');
   });
@@ -136,12 +136,12 @@ describe('what a command does', () => {
     ['kill $(pgrep tikv)', 'which process it would signal is decided at run time; name its pid'],
     ['kill -9 $x', 'which process it would signal is decided at run time; name its pid'],
     ['curl -X POST http://127.0.0.1:2379/pd/../x', 'the path /pd/../x leads elsewhere when it is sent'],
-  ])('is forbidden: %s', (command, reason) => {
+  ])('forbids: %s', (command, reason) => {
     expect(kindOf(command)).toBe('forbidden');
     expect(reasonOf(command)).toBe(reason);
   });
 
-  it('takes all its mutations together', () => {
+  it('combines all mutations in a command line', () => {
     const { worst, parts } = classify(shell('labctl ps; labctl stop tikv-2; labctl start tikv-1'), RULES);
     expect(worst).toEqual({
       kind: 'mutate',
@@ -152,7 +152,7 @@ describe('what a command does', () => {
     expect(parts.map(({ text }) => text)).toEqual(['labctl ps', 'labctl stop tikv-2', 'labctl start tikv-1']);
   });
 
-  it('shows each part where it would run, quoted where that matters', () => {
+  it('shows each part with where it would run, quoted as needed', () => {
     const { parts } = classify(shell(`docker exec t sh -c "rm 'a b' > /x"`), RULES);
     expect(parts.map(({ text }) => text)).toEqual([
       `docker exec t sh -c 'rm '\\''a b'\\'' > /x'`,
@@ -162,7 +162,7 @@ describe('what a command does', () => {
   });
 });
 
-describe('what touches Medic itself', () => {
+describe("Medic's self-protection", () => {
   it.each([
     'cat /home/m/.medic/journal/x',
     'ls /home/m/.medic',
@@ -200,7 +200,7 @@ describe('what touches Medic itself', () => {
     'kill -TERM -4242',
     'kill -9 -1',
     'cat /proc/4242/status',
-  ])('is refused: %s', (command) => {
+  ])('refuses: %s', (command) => {
     expect(classify(shell(command), RULES)).toMatchObject({ worst: { kind: 'self' }, code: 'MEDIC_POLICY_SELF' });
   });
 
@@ -213,10 +213,10 @@ describe('what touches Medic itself', () => {
     'curl -s http://127.0.0.1:2379/x',
     'head -n 7233 /var/log/x',
     'kill -0 42',
-  ])('is not: %s', (command) => expect(kindOf(command)).toBe('read'));
+  ])('allows: %s', (command) => expect(kindOf(command)).toBe('read'));
 });
 
-describe('what an HTTP call does', () => {
+describe('an HTTP call', () => {
   const http = (method: 'GET' | 'POST' | 'PUT' | 'DELETE', path: string, body?: string): Call => ({
     kind: 'http',
     api: 'pd',
@@ -225,7 +225,7 @@ describe('what an HTTP call does', () => {
     body,
   });
 
-  it('is told by method and path: rows first, then GET reads and the rest has unknown reach', () => {
+  it('is classified by method and path, and defaults to read-only for GET and unknown impact otherwise', () => {
     expect(classify(http('GET', '/pd/api/v1/new?x=1'), RULES).worst).toEqual({ kind: 'read' });
     expect(classify(http('POST', '/pd/api/v1/leader/resign'), RULES).worst).toMatchObject({
       influence: { touches: ['pd'] },
@@ -234,23 +234,23 @@ describe('what an HTTP call does', () => {
     expect(classify(http('DELETE', '/pd/api/v1/store/4'), RULES).worst).toMatchObject({ reversible: false });
   });
 
-  it('is the same whatever program sends it', () => {
+  it('is classified the same regardless of the program that sends it', () => {
     const sent = classify(shell('curl -X POST http://127.0.0.1:2379/pd/api/v1/leader/resign'), RULES);
     expect(sent.worst).toEqual(classify(http('POST', '/pd/api/v1/leader/resign'), RULES).worst);
   });
 
   it.each(['/a/../b', '/a/%2e%2E/b', '/a/.%2e', '//evil/x', 'pd/x', '/a\\b', '/a b'])(
-    'is forbidden when its path would not be sent as it was judged: %s',
+    'is forbidden when the path sent would differ from the path evaluated: %s',
     (path) => expect(classify(http('GET', path), RULES)).toMatchObject({ worst: { kind: 'forbidden' } }),
   );
 
-  it('is refused with deceptive characters in path or body', () => {
+  it('is refused when its path or body contains deceptive characters', () => {
     expect(classify(http('POST', '/x\u202e'), RULES).code).toBe('MEDIC_POLICY_CONTROL_CHARACTER');
     expect(classify(http('POST', '/x', '{"a":"\u0007"}'), RULES).code).toBe('MEDIC_POLICY_CONTROL_CHARACTER');
     expect(classify(http('GET', '/x', '{\n\t"a": 1\n}'), RULES).code).toBeNull();
   });
 
-  it('is refused when the API is one of our own', () => {
+  it("is refused when it targets one of Medic's own APIs", () => {
     const rules = { ...RULES, endpoints: { '127.0.0.1:7233': 'temporal' } };
     const call: Call = { kind: 'http', api: 'temporal', method: 'GET', path: '/' };
     expect(classify(call, rules)).toMatchObject({ worst: { kind: 'self' }, code: 'MEDIC_POLICY_SELF' });

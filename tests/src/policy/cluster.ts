@@ -21,7 +21,7 @@ export const group = (id: string, voters: readonly Target[], behind: readonly Ta
 const STORES = ['tikv-1', 'tikv-2', 'tikv-3', 'tikv-4'];
 const PDS = ['pd-0', 'pd-1', 'pd-2'];
 
-/** Four stores, three PDs, two regions, all in order; `changes` replaces members by name. */
+/** Builds a healthy cluster with four stores, three PD members and two regions. `changes` replaces members by name. */
 export function cluster(changes: readonly Member[] = [], over: Partial<QuorumState> = {}): QuorumState {
   const members = [...STORES, ...PDS].map((id) => changes.find((change) => change.id === id) ?? member(id));
   return {

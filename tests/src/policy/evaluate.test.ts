@@ -60,8 +60,8 @@ const stop = (node: string, over: Partial<StepPolicyInput> = {}) =>
     ...over,
   });
 
-describe('ruling on a step', () => {
-  it('pre-approves what the policy names for this agent, within its rate', () => {
+describe('the policy decision on a step', () => {
+  it('pre-approves an action that the policy lists for this agent, within its rate limit', () => {
     expect(ruling()).toEqual({
       kind: 'pre-approved',
       reason: 'policy lab pre-approves start-store (number 1 of 2 per target in 1 h)',
@@ -72,12 +72,12 @@ describe('ruling on a step', () => {
     });
   });
 
-  it('asks a person, whatever is pre-approved, when the action says so', () => {
+  it('requires approval when the action asks for it, even if pre-approved', () => {
     const askFirst = 'tikv-2 was started 2 times, died again 3 s after the last: a further start needs a person';
     expect(ruling({ askFirst })).toEqual({ kind: 'needs-approval', reason: askFirst });
   });
 
-  it('asks a person about a query that is no read, whatever the state of the cluster', () => {
+  it('requires approval for a query that is not a plain read, regardless of cluster state', () => {
     const follow = step('tail -f /var/log/tikv.log');
     const asked = { kind: 'needs-approval', reason: 'a query that needs approval: it does not end by itself' };
     expect(ruling({ step: follow, precondition: null })).toEqual(asked);
@@ -91,7 +91,7 @@ describe('ruling on a step', () => {
     });
   });
 
-  it('asks a person for everything else that nothing speaks against', () => {
+  it('requires approval for anything that is neither pre-approved nor forbidden', () => {
     const { policy } = input();
     expect(ruling({ policy: { ...policy, preApproved: [] } }).reason).toBe(
       'policy lab does not pre-approve start-store for on-call-triage',
@@ -108,7 +108,7 @@ describe('ruling on a step', () => {
     expect(ruling({ step: { ...START, action: null } }).kind).toBe('needs-approval');
   });
 
-  it('shows the proposals of a subject that is only observed, and forbids to run them whoever approved', () => {
+  it('shows proposals for an observe-only subject, but forbids running them even with approval', () => {
     for (const phase of ['remediating', 'undoing'] as const) {
       expect(ruling({ autonomy: 'observe', phase })).toMatchObject({ kind: 'forbidden', code: 'MEDIC_POLICY_OBSERVE' });
     }
@@ -119,7 +119,7 @@ describe('ruling on a step', () => {
     });
   });
 
-  it('lets only reads run outside of the acting phases', () => {
+  it('allows only reads outside the action phases', () => {
     for (const phase of ['filed', 'investigating', 'verifying', 'escalated', 'resolved'] as const) {
       expect(ruling({ phase })).toEqual({
         kind: 'forbidden',
@@ -130,7 +130,7 @@ describe('ruling on a step', () => {
     }
   });
 
-  it('does not start what was stopped by request, and does not guess', () => {
+  it('refuses to start a store that was stopped on purpose, and does not guess when that is unknown', () => {
     expect(ruling({ precondition: { verdict: 'no', reason: 'tikv-2 was stopped by request' } })).toEqual({
       kind: 'forbidden',
       code: 'MEDIC_POLICY_PRECONDITION',
@@ -147,7 +147,7 @@ describe('ruling on a step', () => {
     });
   });
 
-  it('refuses to stop a store while another is impaired, and names the counter-example', () => {
+  it('refuses to stop a store while another is impaired, and names the group that would lose quorum', () => {
     expect(stop('tikv-1')).toEqual({
       kind: 'forbidden',
       code: 'MEDIC_POLICY_QUORUM',
@@ -161,7 +161,7 @@ describe('ruling on a step', () => {
     expect(ruling({ quorum: two }).kind).toBe('pre-approved');
   });
 
-  it('needs no picture for a restorative action, but then a person unless policy pre-approves just that', () => {
+  it('allows a restorative action without cluster state, but requires approval unless the policy covers that case', () => {
     const quorum = cluster([DEAD], { gap: 'PD unreadable: connect ECONNREFUSED' });
     expect(ruling({ quorum })).toEqual({
       kind: 'needs-approval',
@@ -173,7 +173,7 @@ describe('ruling on a step', () => {
     expect(ruling({ quorum, policy: { ...policy, preApproved } }).kind).toBe('pre-approved');
   });
 
-  it('calls a takeaway unproven while the picture cannot be relied on', () => {
+  it('marks stopping a member as unproven while the cluster state is unreliable', () => {
     const quorum = cluster([], { gap: 'PD unreadable' });
     expect(stop('tikv-1', { quorum })).toEqual({
       kind: 'unproven',
@@ -183,7 +183,7 @@ describe('ruling on a step', () => {
     expect(stop('tikv-1', { quorum: cluster(), now: '2026-01-01T01:00:00.000Z' }).kind).toBe('unproven');
   });
 
-  it("keeps to the cause's target", () => {
+  it('limits the step to the target of the cause', () => {
     expect(stop('tikv-1', { quorum: cluster(), cause: { class: 'x', target: 'tikv-3' } })).toEqual({
       kind: 'forbidden',
       code: 'MEDIC_POLICY_SCOPE',
@@ -196,7 +196,7 @@ describe('ruling on a step', () => {
     });
   });
 
-  it('takes a member by any name that the picture knows of it, and no other', () => {
+  it('recognizes a member only by the aliases in the cluster state', () => {
     const known = cluster([{ ...member('tikv-1'), aka: ['store-9'] }]);
     const asked = { quorum: known, cause: { class: 'x', target: 'tikv-1' }, precondition: null } as const;
     expect(ruling({ ...asked, step: step('labctl start store-9'), precondition: YES }).reason).not.toContain(
@@ -215,7 +215,7 @@ describe('ruling on a step', () => {
     });
   });
 
-  it('assumes of a command without a row that its target stops, and lets a person decide', () => {
+  it('assumes that an unclassified command stops its target, and requires approval', () => {
     const rule = step('iptables -D OUTPUT 1', { target: 'tikv-3' });
     const cause = { class: 'link-loss', target: 'tikv-3' };
     expect(ruling({ step: rule, cause, quorum: cluster(), precondition: null })).toEqual({
@@ -225,7 +225,7 @@ describe('ruling on a step', () => {
     expect(ruling({ step: rule, cause, precondition: null })).toMatchObject({ kind: 'unproven' });
   });
 
-  it('forbids to stop one member after the other in one command, each named by a variable', () => {
+  it('forbids a loop that stops one member after another through a variable', () => {
     const rolling = 'for i in 1 2 3 4; do labctl stop tikv-$i; labctl start tikv-$i; done';
     const asked = { cause: { class: 'x', target: 'tikv-1' }, quorum: cluster(), precondition: null } as const;
     const judged = evaluateStepPolicy(input({ ...asked, step: step(rolling, { target: 'tikv-1' }) }));
@@ -238,7 +238,7 @@ describe('ruling on a step', () => {
     expect(judged.margin).toMatch(/: 0 of 3 live, 2 needed$/);
   });
 
-  it('takes a target that only the run decides for every member, and says so on the card and in the refusal', () => {
+  it('treats a target chosen at run time as every member, and says so on the approval card and in the refusal', () => {
     const asked = { cause: { class: 'x', target: 'tikv-1' }, quorum: cluster(), precondition: null } as const;
     const judged = evaluateStepPolicy(
       input({ ...asked, step: step('n=tikv-1; labctl stop $n', { target: 'tikv-1' }) }),
@@ -254,7 +254,7 @@ describe('ruling on a step', () => {
     expect(judged.margin).toMatch(/: 0 of 3 live, 2 needed$/);
   });
 
-  it('assumes of a command without a row that all members stop that it names', () => {
+  it('assumes that an unclassified command stops every member that it names', () => {
     const restart = step('docker restart tikv-1 tikv-3', { target: 'tikv-1' });
     expect(
       ruling({ step: restart, cause: { class: 'x', target: 'tikv-1' }, quorum: cluster(), precondition: null }),
@@ -264,7 +264,7 @@ describe('ruling on a step', () => {
     });
   });
 
-  it('still forbids a known takeaway that is mixed with something unknown', () => {
+  it('still forbids a known unsafe stop when it is combined with an unknown command', () => {
     const mixed = step('labctl stop tikv-1; frobnicate', { target: 'tikv-1' });
     const cause = { class: 'x', target: 'tikv-1' };
     expect(ruling({ step: mixed, cause, precondition: null })).toMatchObject({
@@ -273,7 +273,7 @@ describe('ruling on a step', () => {
     });
   });
 
-  it('refuses what cannot be parsed, is decided at run time, or touches Medic, before anything else', () => {
+  it('first refuses commands that are unparsable, are determined at run time or touch Medic', () => {
     expect(ruling({ step: step('labctl start "') }).code).toBe('MEDIC_POLICY_PARSE');
     expect(ruling({ step: step('$x start tikv-2') }).code).toBe('MEDIC_POLICY_DYNAMIC_COMMAND');
     expect(ruling({ step: step('labctl ps; rm /home/m/.medic/x') }).code).toBe('MEDIC_POLICY_SELF');
@@ -281,8 +281,8 @@ describe('ruling on a step', () => {
   });
 });
 
-describe('ruling on a proposal and on a look', () => {
-  it('takes the worst of its steps and lists every command', () => {
+describe('the policy decision on a proposal or query', () => {
+  it('uses the strictest decision among the steps, and lists every command', () => {
     const whole = evaluatePlanPolicy([input(), input({ step: step("sh -c 'frobnicate; labctl ps'") })]);
     expect(whole.ruling.kind).toBe('needs-approval');
     expect(whole.steps.map(({ commands }) => commands)).toEqual([
@@ -292,7 +292,7 @@ describe('ruling on a proposal and on a look', () => {
     expect(whole.basis.map(({ fact }) => fact)).toContain('step 2: command');
   });
 
-  it('lets a look run only if all of it reads', () => {
+  it('allows a query only if every part is read-only', () => {
     expect(evaluateQueryPolicy(step('labctl ps | grep x').call, RULES)).toEqual({
       kind: 'read',
       reason: 'it only reads',
@@ -305,8 +305,8 @@ describe('ruling on a proposal and on a look', () => {
   });
 });
 
-describe('the basis of a ruling', () => {
-  it('holds target, liveness, impaired members, margin, precondition and the exact steps', () => {
+describe('the approval facts of a policy decision', () => {
+  it('include the target, liveness, impaired members, quorum margin, precondition and exact steps', () => {
     expect(evaluateStepPolicy(input()).basis).toEqual([
       { fact: 'tikv-2 id', value: '4', compare: 'equal' },
       { fact: 'tikv-2 alive', value: 'no', compare: 'equal' },
@@ -320,7 +320,7 @@ describe('the basis of a ruling', () => {
     expect(evaluateStepPolicy(input()).margin).toBe('tightest group region-14: 2 of 3 live, 2 needed');
   });
 
-  it('tells members that nobody can ask from those that are gone', () => {
+  it('distinguish members of unknown status from members that are down', () => {
     const seen = cluster();
     const members = seen.members.map((one) => (one.id.startsWith('pd') ? { ...one, alive: 'unknown' as const } : one));
     expect(evaluateStepPolicy(input({ quorum: { ...seen, members } })).margin).toBe(
@@ -328,7 +328,7 @@ describe('the basis of a ruling', () => {
     );
   });
 
-  it('is one text through ten minutes of a busy cluster', () => {
+  it('stay the same through ten minutes on a busy cluster', () => {
     const texts = new Set(
       Array.from({ length: 600 }, (_, second) => {
         const at = new Date(Date.parse(NOW) + second * 1_000).toISOString();
@@ -343,7 +343,7 @@ describe('the basis of a ruling', () => {
     expect(texts.size).toBe(1);
   });
 
-  it('stays the same when PD can be read again meanwhile, but not when it no longer can', () => {
+  it('stay valid when PD becomes readable again, but not when it becomes unreadable', () => {
     const readable = evaluateStepPolicy(input()).basis;
     const unreadable = evaluateStepPolicy(input({ quorum: cluster([DEAD], { gap: 'PD unreadable' }) })).basis;
     expect(basisChanges(unreadable, readable)).toEqual([]);
@@ -353,7 +353,7 @@ describe('the basis of a ruling', () => {
     ]);
   });
 
-  it('changes when a second member becomes impaired, and not when a group grows stronger', () => {
+  it('change when a second member becomes impaired, but not when a quorum margin improves', () => {
     const before = evaluateStepPolicy(input()).basis;
     const worse = evaluateStepPolicy(input({ quorum: cluster([DEAD, member('tikv-3', 'no', 'paused')]) })).basis;
     expect(basisChanges(before, worse)).toEqual([
@@ -370,7 +370,7 @@ describe('the basis of a ruling', () => {
   });
 });
 
-describe('whatever the picture says', () => {
+describe('the policy for any cluster state', () => {
   const alive = fc.constantFrom('yes' as const, 'no' as const, 'unknown' as const);
   const pictures = fc
     .record({ one: alive, three: alive, four: alive, gap: fc.constantFrom(null, 'PD unreadable') })
@@ -378,7 +378,7 @@ describe('whatever the picture says', () => {
       cluster([DEAD, member('tikv-1', one), member('tikv-3', three), member('tikv-4', four)], { gap }),
     );
 
-  it('may start the dead store: by itself or with a person, never forbidden', () => {
+  it('never forbids starting the dead store, though it may require approval', () => {
     fc.assert(
       fc.property(pictures, (quorum) => {
         expect(['pre-approved', 'needs-approval']).toContain(ruling({ quorum }).kind);
@@ -386,7 +386,7 @@ describe('whatever the picture says', () => {
     );
   });
 
-  it('never runs a stop by itself while a store is down', () => {
+  it('never stops a store automatically while another is down', () => {
     fc.assert(
       fc.property(pictures, fc.constantFrom('tikv-1', 'tikv-3', 'tikv-4'), (quorum, node) => {
         expect(['forbidden', 'unproven']).toContain(stop(node, { quorum }).kind);

@@ -9,7 +9,7 @@ const kindOf = (command: string, host = 'source') => {
   return worst.kind === 'mutate' && worst.query ? worst.query : worst.kind;
 };
 
-describe('git where the source of a subject is', () => {
+describe('git in the source repository of a subject', () => {
   it.each([
     'git log --oneline -20 HEAD~3..main -- services/limiter',
     "git log --no-decorate --date=iso --format='%h %ad %an: %s' -n 20 8c1d2e3f4a5b...3f2a9c1d0b7e -- '.'",
@@ -49,14 +49,14 @@ describe('git where the source of a subject is', () => {
     'git grep --no-index x',
     'git show $REV',
     'git log | tee /tmp/x',
-  ])('is no read: %s', (command) => expect(kindOf(command)).toBe('mutate'));
+  ])('is not read-only: %s', (command) => expect(kindOf(command)).toBe('mutate'));
 
-  it('asks a person before it shows a file with secrets', () => {
+  it('needs approval to show a file that may contain secrets', () => {
     expect(kindOf('git show HEAD:deploy/.env')).toBe('deploy/.env may hold secrets');
     expect(kindOf('git log -p -- secrets.yaml')).toBe('secrets.yaml may hold secrets');
   });
 
-  it('is nothing that policy knows anywhere else, where its configuration may have it run anything', () => {
+  it('is not read-only on any other host, where its configuration could run arbitrary commands', () => {
     expect(kindOf('git log', 'kv-1')).toBe('mutate');
     expect(kindOf('ssh kv-1 git log')).toBe('mutate');
   });

@@ -2,7 +2,10 @@
 import { describe, expect, it } from '@jest/globals';
 import { parseCommand } from '../../../src/policy/parse.js';
 
-/** Every argv as `place: words`, with `?` behind a word that only the run decides and `*` behind one that may be many. */
+/**
+ * Formats each argv as `place: words`. A `?` follows a word determined at run time, and a `*` follows one that may
+ * expand to several words.
+ */
 const flat = (command: string): string[] =>
   parseCommand(command).commands.map(({ where, words, reads, writes }) =>
     [
@@ -62,18 +65,18 @@ describe('flattening a command line', () => {
     expect(reasons(command)).toBe('');
   });
 
-  it('does not run what stands in a quoted here-document, and does what stands in an unquoted one', () => {
+  it('finds commands in an unquoted here-document, but not in a quoted one', () => {
     expect(flat("cat <<'EOF' > f\n$(rm -rf /)\nEOF")).toEqual(['cat >f']);
     expect(flat('cat <<EOF | ssh h bash -s\n$(id)\nEOF')).toEqual(['cat', 'id', 'ssh h bash -s', 'h: bash -s']);
   });
 
-  it('shows what a refused command would run as well', () => {
+  it('also lists what a refused command would run', () => {
     expect(flat('echo $((1+$(reboot|wc -c)))')).toEqual(expect.arrayContaining(['reboot', 'wc -c']));
     expect(flat('a[$(reboot)]=1')).toContain('reboot');
     expect(flat('timeout 5 env -i PATH=/bin nohup xargs -n1 kill < pids')).toContain('kill …?*');
   });
 
-  it('carries the variables set for a command through to what it starts', () => {
+  it('passes the variables set for a command on to the commands that it starts', () => {
     const { commands } = parseCommand('A=1 env B=2 timeout 5 a');
     expect(commands.map(({ words, env }) => [words[0]?.text, env])).toEqual([
       ['env', ['A']],
@@ -83,7 +86,7 @@ describe('flattening a command line', () => {
   });
 });
 
-describe('a command that cannot be read for certain', () => {
+describe('a command that cannot be parsed reliably', () => {
   it.each([
     'echo "unterminated',
     'if a; then b',
@@ -118,13 +121,13 @@ describe('a command that cannot be read for certain', () => {
     'a 10> f',
     'time a',
     'echo ${x^^}',
-  ])('is refused within sh -c when only bash reads it so: %s', (script) => {
+  ])('is refused inside sh -c when it uses bash-only syntax: %s', (script) => {
     expect(codes(`docker exec p sh -c "${script.replace(/\$/g, '\\$')}"`)).toContain('MEDIC_POLICY_PARSE');
     expect(codes(`bash -c "${script.replace(/\$/g, '\\$')}"`)).not.toContain('MEDIC_POLICY_PARSE');
   });
 });
 
-describe('a command whose doings are decided at run time', () => {
+describe('a command whose behaviour is determined at run time', () => {
   it.each([
     '$x a',
     '"$(a)" b',
@@ -209,7 +212,7 @@ describe('a command whose doings are decided at run time', () => {
     expect(codes(command)).toContain('MEDIC_POLICY_DYNAMIC_COMMAND');
   });
 
-  it('says what it is', () => {
+  it('is refused with a specific reason', () => {
     expect(reasons('$x a')).toBe('the command name `$x` is decided at run time');
     expect(reasons('ls() { a; }')).toBe('it defines a function `ls`, which may shadow a command');
     expect(reasons('PATH=/tmp ls')).toBe('it sets PATH, which decides what other commands run or load');
@@ -234,10 +237,10 @@ describe('a command whose doings are decided at run time', () => {
     'echo ${x:0:3}',
     'IFS= read -r l',
     '[[ $x == a* ]]',
-  ])('is not what plain scripting is taken for: %s', (command) => expect(reasons(command)).toBe(''));
+  ])('is not confused with ordinary scripting: %s', (command) => expect(reasons(command)).toBe(''));
 });
 
-describe('a text that deceives its reader', () => {
+describe('text with deceptive characters', () => {
   it.each([
     ['ls \u0000', 'U+0000 at position 3'],
     ['ls \u001b[2K', 'U+001B at position 3'],
@@ -256,7 +259,7 @@ describe('a text that deceives its reader', () => {
     });
   });
 
-  it('is not one with newlines, tabs and letters of other scripts', () => {
+  it('does not include newlines, tabs or non-ASCII letters', () => {
     expect(reasons('echo "grüße\t界"\nls')).toBe('');
   });
 });

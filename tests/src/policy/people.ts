@@ -2,7 +2,7 @@ import { generateKeyPairSync, type KeyObject } from 'node:crypto';
 import type { Authority, Grant, Person } from '../../../src/policy/authority.js';
 import { formatPublicKey } from '../../../src/policy/signature.js';
 
-/** A person with a key of their own. */
+/** A person and their private key. */
 export interface Keyed {
   readonly person: Person;
   readonly key: KeyObject;
@@ -13,7 +13,7 @@ export function keyed(name: string, ...roles: readonly string[]): Keyed {
   return { person: { name, key: formatPublicKey(key), roles }, key };
 }
 
-/** Roles of a team: who is on call, who may do more, and who is of another team. */
+/** Example roles: an on-call engineer, a lead with wider permissions, and a member of another team. */
 export const ROLES: Readonly<Record<string, Grant>> = {
   oncall: { approve: ['reversible'], subjects: ['lamp', 'tikv'] },
   lead: { approve: ['reversible', 'irreversible', 'unproven'], subjects: ['all'] },

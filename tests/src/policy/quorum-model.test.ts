@@ -3,13 +3,15 @@ import { checkQuorum } from '../../../src/policy/quorum.js';
 import type { QuorumState } from '../../../src/policy/quorum-state.js';
 import { NOW, SEEN_AT } from './cluster.js';
 
-/** What can be known of a member. `behind`: it lives, but holds no current copy. `leaving`: it lives, and is being removed. */
+/**
+ * Possible states of a member. `behind` is alive but has no up-to-date replica. `leaving` is alive and being removed.
+ */
 const STATES = ['well', 'dead', 'unknown', 'behind', 'leaving'] as const;
 type State = (typeof STATES)[number];
 
 const IDS = ['a', 'b', 'c', 'd', 'e'];
 
-/** Every way in which `size` members can be. */
+/** Yields every combination of states for `size` members. */
 function* everyState(size: number): Generator<readonly State[]> {
   for (let code = 0; code < STATES.length ** size; code += 1)
     yield Array.from(
@@ -18,7 +20,7 @@ function* everyState(size: number): Generator<readonly State[]> {
     );
 }
 
-/** One group of all, and every group of three. */
+/** Returns one group with all members, plus every group of three. */
 const groupsOf = (ids: readonly string[]): readonly (readonly string[])[] => [
   ids,
   ...ids.flatMap((a, i) => ids.slice(i + 1).flatMap((b, j) => ids.slice(i + j + 2).map((c) => [a, b, c]))),
@@ -33,7 +35,7 @@ interface World {
   readonly takesAway: readonly string[];
 }
 
-/** The rules of docs/safety.md, in a world where of each member it is known whether it lives. */
+/** Applies the rules in docs/safety.md to a world in which the liveness of every member is known. */
 function isHarmful({ states, groups, touches, takesAway }: World): boolean {
   const votes = (id: string) => !takesAway.includes(id) && ['well', 'leaving'].includes(states.get(id) ?? '');
   const losesMajority = groups.some((voters) => voters.filter(votes).length < majority(voters));
@@ -41,7 +43,10 @@ function isHarmful({ states, groups, touches, takesAway }: World): boolean {
   return (takesAway.length > 0 && losesMajority) || takesAway.length > 1 || [...states.keys()].some(isSick);
 }
 
-/** Harmful in every world that is possible: `broken`; in none: `holds`. More life never makes anything worse, so two worlds tell. */
+/**
+ * Returns `broken` if the action is harmful in every possible world, and `holds` if it is harmful in none. An extra
+ * live member never makes things worse, so checking the two extremes is enough.
+ */
 function modelOf(world: World): string {
   const whereUnknown = (state: State): World => ({
     ...world,
@@ -67,8 +72,8 @@ const pictureOf = ({ states, groups }: World): QuorumState => ({
   })),
 });
 
-describe('the quorum kernel, against a model of every small cluster', () => {
-  it.each([3, 4, 5])('agrees on %i members in every state, whatever is touched or taken away', (size) => {
+describe('the quorum check, compared with a model of every small cluster', () => {
+  it.each([3, 4, 5])('agrees for %i members in every state, whichever are touched or taken down', (size) => {
     const ids = IDS.slice(0, size);
     const acts = [
       { touches: ['a'], takesAway: [] },

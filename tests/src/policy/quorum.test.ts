@@ -12,15 +12,15 @@ const takeAway = (picture: QuorumState, ...victims: string[]): QuorumResult =>
 const touch = (picture: QuorumState, ...touches: string[]): QuorumResult =>
   checkQuorum({ picture, influence: { touches, takesAway: [] }, now: NOW, maxPictureAgeMs: 5_000 });
 
-describe('the quorum kernel', () => {
-  it('lets one member go while nothing is impaired and every group is at full strength', () => {
+describe('the quorum check', () => {
+  it('allows taking down one member while none is impaired and every group is at full strength', () => {
     expect(takeAway(cluster(), 'tikv-2')).toEqual({
       kind: 'holds',
       reason: 'nothing is impaired and every group is at full strength',
     });
   });
 
-  it('names the group, its need, its members and why one is not live', () => {
+  it('names the group, its quorum size, its members and why one is not live', () => {
     const state = cluster([member('tikv-2', 'no', 'Disconnected (11 s)')]);
     expect(takeAway(state, 'tikv-1')).toEqual({
       kind: 'broken',
@@ -28,7 +28,7 @@ describe('the quorum kernel', () => {
     });
   });
 
-  it("does not repeat the member's name when the subject's words hold it", () => {
+  it("does not repeat the member's name when the subject's message already contains it", () => {
     const state = cluster([member('tikv-2', 'no', 'tikv-2 does not answer (timed out)')]);
     expect(takeAway(state, 'tikv-1').reason).toContain('; tikv-2 does not answer (timed out), so 1 would stay');
   });
@@ -49,12 +49,12 @@ describe('the quorum kernel', () => {
     });
   });
 
-  it('does not count a voter that the picture does not list', () => {
+  it('does not count a voter that is missing from the cluster state', () => {
     const state = cluster([], { groups: [group('region-14', ['tikv-1', 'tikv-2', 'tikv-9'])] });
     expect(takeAway(state, 'tikv-1')).toMatchObject({ kind: 'unproven' });
   });
 
-  it('acts on no second member while one is impaired, even where every group would keep its majority', () => {
+  it('refuses to act on a second member while one is impaired, even if every group would keep its majority', () => {
     const state = cluster([member('pd-0', 'no', 'exited (137)')]);
     expect(takeAway(state, 'tikv-1')).toEqual({
       kind: 'broken',
@@ -63,20 +63,20 @@ describe('the quorum kernel', () => {
     expect(touch(state, 'tikv-1')).toMatchObject({ kind: 'broken' });
   });
 
-  it('acts on the impaired member itself', () => {
+  it('allows acting on the impaired member itself', () => {
     const state = cluster([member('tikv-1', 'no', 'paused')]);
     expect(touch(state, 'tikv-1')).toEqual({ kind: 'holds', reason: 'every group keeps its majority' });
     expect(takeAway(state, 'tikv-1')).toMatchObject({ kind: 'holds' });
   });
 
-  it('calls it unproven when it is not known whether another member is in order', () => {
+  it('returns unproven when the health of another member is unknown', () => {
     expect(touch(cluster([member('tikv-4', 'unknown')]), 'tikv-1')).toEqual({
       kind: 'unproven',
       reason: 'tikv-4 is perhaps not alive; tikv-1 must wait until it is back',
     });
   });
 
-  it('takes away one member at a time', () => {
+  it('allows taking down only one member at a time', () => {
     const state = cluster([], { groups: [] });
     expect(takeAway(state, 'tikv-1', 'tikv-2')).toEqual({
       kind: 'broken',
@@ -84,7 +84,7 @@ describe('the quorum kernel', () => {
     });
   });
 
-  it('proves nothing on a picture with a gap, on an old one, one of the future, or of an unknown member', () => {
+  it('returns unproven for incomplete, stale or future-dated cluster state, and for an unknown member', () => {
     expect(takeAway(cluster([], { gap: 'PD unreadable: refused' }), 'tikv-1')).toEqual({
       kind: 'unproven',
       reason: 'PD unreadable: refused',
@@ -101,7 +101,7 @@ describe('the quorum kernel', () => {
     });
   });
 
-  it('knows the tightest group', () => {
+  it('finds the group with the smallest quorum margin', () => {
     expect(findTightestMargin(cluster(), [])).toEqual({
       group: 'pd',
       live: 3,
@@ -113,7 +113,7 @@ describe('the quorum kernel', () => {
     expect(findTightestMargin(cluster(), ['tikv-4'])).toMatchObject({ group: 'region-15', live: 2, spare: 0 });
   });
 
-  it('tells what lies within what', () => {
+  it('determines whether one target is part of another', () => {
     expect(isTargetWithin('tikv-1', 'tikv-1', cluster())).toBe(true);
     expect(isTargetWithin('pd-0', 'pd', cluster())).toBe(true);
     expect(isTargetWithin('tikv-1', 'cluster', cluster())).toBe(true);
@@ -145,7 +145,7 @@ const anyPicture: fc.Arbitrary<QuorumState> = fc.record({
 
 const victim = fc.constantFrom(...NAMES);
 
-/** Counted anew, without the kernel. */
+/** Returns the spare live voters in each group, computed independently of the quorum check. */
 const liveLeft = (state: QuorumState, gone: string): number[] =>
   state.groups.map(
     ({ voters, behind, need }) =>
@@ -157,8 +157,8 @@ const liveLeft = (state: QuorumState, gone: string): number[] =>
       ).length - need,
   );
 
-describe('whatever the cluster looks like', () => {
-  it('never lets a takeaway leave a group below its need, or touch a second member', () => {
+describe('the quorum check on any cluster', () => {
+  it('never allows taking down a member if a group would lose quorum or another member is impaired', () => {
     fc.assert(
       fc.property(anyPicture, victim, (state, gone) => {
         if (takeAway(state, gone).kind !== 'holds') return;
@@ -170,7 +170,7 @@ describe('whatever the cluster looks like', () => {
     );
   });
 
-  it('refuses only what would break a majority or touch a second member', () => {
+  it('refuses only if a group would lose quorum or another member is impaired', () => {
     fc.assert(
       fc.property(anyPicture, victim, (state, gone) => {
         if (takeAway(state, gone).kind === 'holds') return;
@@ -182,7 +182,7 @@ describe('whatever the cluster looks like', () => {
     );
   });
 
-  it('never turns a permission into a refusal when one more member is well', () => {
+  it('never turns a permission into a refusal when one more member is healthy', () => {
     const order = ['broken', 'unproven', 'holds'];
     fc.assert(
       fc.property(anyPicture, victim, victim, (state, gone, healed) => {

@@ -13,7 +13,9 @@ import { type ClassificationRules, classify } from '../../../src/policy/classify
 import { parseCommand } from '../../../src/policy/parse.js';
 import { casesOf, PROD } from './cases.js';
 
-/** In the cases, what a test makes for them: a deployment of TiKV, its PD and the status port of a store. */
+/**
+ * Placeholder path in the cases. The test substitutes its own TiKV deployment directory, PD port and store status port.
+ */
 const PLACE = '/srv/tikv';
 const LONGEST_MS = 20_000;
 
@@ -70,7 +72,7 @@ function listen(): Promise<Server> {
   return new Promise((resolve) => server.listen(0, '127.0.0.1', () => resolve(server)));
 }
 
-/** Names, contents and times of everything below the folder. */
+/** Returns the name, mode, modification time and content hash of everything under the directory. */
 const contents = (): readonly string[] =>
   (readdirSync(dir, { recursive: true }) as string[]).sort().map((name) => {
     const path = join(dir, name);
@@ -86,7 +88,10 @@ const BUILTINS = /^(cd|echo|read|type|command|ulimit|test|\[|true|printf|exit|se
 
 const run = promisify(execFile);
 
-/** As hosts run commands; what it connected to goes to a file of its own. */
+/**
+ * Runs a command the way a host does, tracing its connections to a separate file. Returns the problem, or `null` if
+ * there is none.
+ */
 async function runOne(command: string, at: number): Promise<string | null> {
   const shell = ['bash', '--noprofile', '--norc', '-c', command];
   const traced = ['strace', '-f', '-qq', '--seccomp-bpf', '-e', 'trace=connect', '-o', `${dir}.trace/${at}`, ...shell];
@@ -103,21 +108,21 @@ async function runOne(command: string, at: number): Promise<string | null> {
     return null;
   } catch (error) {
     const { killed, code } = error as { killed?: boolean; code?: unknown };
-    // Exit 1 is an answer, too: `grep` that found nothing.
+    // Exit code 1 is a valid result, as when `grep` finds nothing.
     return killed || (typeof code === 'number' && code > 1)
       ? `${killed ? 'did not end' : `exit ${code}`}: ${command}`
       : null;
   }
 }
 
-describe('reads that can run here', () => {
+describe('read-only commands that can run on this machine', () => {
   const bad: string[] = [];
   const unable: string[] = [];
   let before: readonly string[];
 
   beforeAll(async () => {
     await mkdir(`${dir}.trace`);
-    // Nothing runs that the parser does not take for a read.
+    // Run nothing unless every command is classified as read-only.
     expect(
       commands.filter((command) => classify({ kind: 'shell', host: 'kv-1', command }, rules).worst.kind !== 'read'),
     ).toEqual([]);
@@ -135,9 +140,9 @@ describe('reads that can run here', () => {
 
   afterAll(() => rm(`${dir}.trace`, { recursive: true, force: true }));
 
-  it('end in time, without an error', () => {
+  it('finish in time without an error', () => {
     expect(bad).toEqual([]);
-    // Those whose program is not installed were only classified.
+    // Commands whose program is not installed were classified but not run.
     expect(unable.length).toBeLessThan(commands.length / 4);
   });
 

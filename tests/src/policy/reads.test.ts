@@ -10,19 +10,19 @@ const misjudged = (cases: readonly Case[]): readonly string[] =>
     return [expected].flat().includes(seen) ? [] : [`${seen}: ${command}`];
   });
 
-describe('what people look with every day', () => {
+describe('an everyday diagnostic command', () => {
   const cases = [...casesOf('reads-run'), ...casesOf('reads-classified')];
 
-  it('is a read', () => {
+  it('is classified as read-only', () => {
     expect(cases.length).toBeGreaterThanOrEqual(250);
     expect(misjudged(cases)).toEqual([]);
   });
 });
 
-describe('what only looks like a read', () => {
+describe('a command that only appears to be read-only', () => {
   const cases = casesOf('no-reads');
 
-  it('is none: it may not end, shows secrets, tells somebody outside, or changes something', () => {
+  it('is not read-only if it may hang, reveal secrets, contact an external host or change something', () => {
     expect(cases.length).toBeGreaterThanOrEqual(250);
     expect(misjudged(cases)).toEqual([]);
   });
@@ -37,12 +37,12 @@ describe('what only looks like a read', () => {
     ['dig @8.8.8.8 kv-1', '8.8.8.8 is no host of the inventory'],
     ['ssh elsewhere ls', 'elsewhere is no host of the inventory'],
     ['curl http://elsewhere/', 'elsewhere is not in the inventory'],
-  ])('is a query that a person can be asked about: %s', (command, query) => {
+  ])('is a query that can run with approval: %s', (command, query) => {
     const { worst } = classify({ kind: 'shell', host: 'kv-1', command }, PROD);
     expect(worst).toMatchObject({ kind: 'mutate', query, influence: { touches: [], takesAway: [] } });
   });
 
-  it('is no query as soon as a part of it changes something', () => {
+  it('is not a query if any part of it changes something', () => {
     const { worst } = classify({ kind: 'shell', host: 'kv-1', command: 'env; rm /x' }, PROD);
     expect(worst).toMatchObject({ kind: 'mutate', influence: { unknown: true } });
     expect(worst).not.toHaveProperty('query');

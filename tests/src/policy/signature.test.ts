@@ -16,12 +16,12 @@ const answers: fc.Arbitrary<ProposalResponse & { steps: string[] }> = fc.record(
   note: fc.string({ unit: 'binary' }),
   basisHash: fc.string(),
   expiresAt: fc.date({ noInvalidDate: true }).map((date) => date.toISOString()),
-  // Whatever a later version says with its answer.
+  // Represents any extra field that a later version may add to an answer.
   steps: fc.array(fc.string()),
 });
 
 describe('a signature', () => {
-  it('holds for the answer and the run that it was made for, in whatever order its parts come', () => {
+  it('is valid for its answer and run, regardless of field order', () => {
     fc.assert(
       fc.property(answers, fc.uuid(), (answer, run) => {
         const said = signMessage({ run, answer, key: privateKey });
@@ -31,7 +31,7 @@ describe('a signature', () => {
     );
   });
 
-  it('fails when any part of it is another one, or is missing', () => {
+  it('is invalid when any field is changed or missing', () => {
     const parts = ['proposal', 'answer', 'by', 'note', 'basisHash', 'expiresAt', 'steps'] as const;
     fc.assert(
       fc.property(answers, fc.uuid(), fc.constantFrom(...parts), fc.string(), (answer, run, part, other) => {
@@ -43,7 +43,7 @@ describe('a signature', () => {
     );
   });
 
-  it('fails for another run, for another key, and for a part that nobody signed', () => {
+  it('is invalid for another run, another key or an unsigned extra field', () => {
     fc.assert(
       fc.property(answers, fc.uuid(), fc.uuid(), (answer, run, other) => {
         fc.pre(run !== other);
@@ -55,7 +55,7 @@ describe('a signature', () => {
     );
   });
 
-  it('has one spelling, and what is none is refused without an error', () => {
+  it('has exactly one valid encoding, and is rejected without an exception when malformed', () => {
     const answer: ProposalResponse = {
       proposal: proposalId('p'),
       answer: 'approve',

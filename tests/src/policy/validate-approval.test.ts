@@ -63,7 +63,7 @@ const by = ({ person, key }: Keyed, part: Partial<ProposalResponse> = {}): Appro
   signMessage({ run: 'run-1', answer: yes(person.name, part), key });
 const codeOf = (weight: ReturnType<typeof validateApproval>) => (weight.ok ? 'counts' : weight.code);
 
-describe('a request to amend a plan, or to open what is frozen or maintained', () => {
+describe('a request to amend a plan, lift a freeze or end maintenance', () => {
   const about: SignedRequestContext = {
     ...{ authority: TEAM, purpose: 'unfreeze', subject: 'tikv' },
     ...{ run: 'tikv frozen then', now: instant(NOW) },
@@ -90,13 +90,13 @@ describe('a request to amend a plan, or to open what is frozen or maintained', (
     expect(codeOf(validateSignedRequest(about, request))).toBe(expected);
   });
 
-  it('needs no signature where medic.yaml names nobody, and none speaks against it there', () => {
+  it('is accepted with or without a signature when medic.yaml lists no people', () => {
     for (const request of [said('ana'), signedBy(ANA)])
       expect(codeOf(validateSignedRequest({ ...about, authority: EMPTY_AUTHORITY }, request))).toBe('counts');
   });
 });
 
-describe('an answer', () => {
+describe('an answer to an approval request', () => {
   it.each<[string, Approval, ApprovalContext, string]>([
     ['signed by somebody whose role allows it', by(ANA), scales(), 'counts'],
     ['unsigned in the lab', yes('ana'), scales({ environment: 'lab' }), 'counts'],
@@ -148,7 +148,7 @@ describe('an answer', () => {
     expect(codeOf(validateApproval(on, answer))).toBe(code);
   });
 
-  it('that does not count says why in words that name what was asked', () => {
+  it('is rejected with a reason that names the requested action', () => {
     expect(validateApproval(scales({ steps: [step('restore'), step('irreversible', null)] }), yes('ana'))).toEqual({
       ok: false,
       code: 'MEDIC_DECIDE_UNSIGNED',
@@ -163,7 +163,7 @@ describe('approvals', () => {
   const final = scales({ steps: [step('irreversible')] });
   const doubtful = scales({ ruling: 'unproven' });
 
-  it('of two people are needed for what cannot be taken back or not be proven, and one person counts once', () => {
+  it('are needed from two different people for an irreversible or unproven step', () => {
     for (const on of [final, doubtful]) {
       const twice = listValidApprovals(on, [by(EVA), by(EVA, { note: 'again' })]);
       expect([twice.length, twice[0]?.note, hasEnoughApprovals(on, twice)]).toEqual([1, 'again', false]);
@@ -173,20 +173,20 @@ describe('approvals', () => {
     }
   });
 
-  it('do not override what is doubtful and cannot be taken back, whoever gives them', () => {
+  it('cannot authorize a step that is both unproven and irreversible', () => {
     const both = { ruling: 'unproven', steps: [step('irreversible')] } as const;
     expect(getApprovalRequirement(TEAM, matter(both))).toEqual({ people: 2, unsigned: false, who: [] });
     expect(listValidApprovals(scales(both), [by(EVA), by(BEN)])).toEqual([]);
   });
 
-  it('end with their time and with the key of their person', () => {
+  it("lapse when they expire or the approver's key is removed", () => {
     const given = [by(EVA, { expiresAt: instant(NOW + 1_000) }), by(BEN)];
     expect(listValidApprovals({ ...final, now: instant(NOW + 1_000) }, given).map((a) => a.by)).toEqual(['ben']);
     const without = authorityOf([ANA, BEN]);
     expect(listValidApprovals({ ...final, authority: without }, given).map((a) => a.by)).toEqual(['ben']);
   });
 
-  it('are never enough by one voice where two are needed, whatever it says and however often', () => {
+  it('from one person never satisfy a two-person requirement, however they are varied or repeated', () => {
     const one = fc.array(
       fc.oneof(
         fc.constant(by(EVA)),
@@ -205,8 +205,8 @@ describe('approvals', () => {
   });
 });
 
-describe('who has to approve', () => {
-  it('is told in words, and whether it can be at all', () => {
+describe('the approval requirement', () => {
+  it('is described in words, along with whether it can be met', () => {
     const told = (part: Partial<ApprovalRequest>, authority = TEAM) => {
       const need = getApprovalRequirement(authority, matter(part));
       return [describeRequiredApprovers(need), hasEnoughApprovers(need)];
@@ -224,7 +224,7 @@ describe('who has to approve', () => {
 });
 
 describe('the autonomy of a subject', () => {
-  it('is lowered by medic.yaml and never raised', () => {
+  it('can be lowered by medic.yaml but never raised', () => {
     const grid = AUTONOMY.map((granted) => AUTONOMY.map((wished) => getEffectiveAutonomy(granted, wished)));
     expect(grid).toEqual([
       ['observe', 'observe', 'observe'],

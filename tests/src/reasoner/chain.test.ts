@@ -21,7 +21,7 @@ interface Stage {
   readonly spare?: (attempt: Attempt) => ReasonerResult;
 }
 
-/** A chain of two models and rules; what a model does is up to the test. */
+/** Builds a chain of two models followed by the rules. The test defines the behaviour of each model. */
 function stage({ first, spare }: Stage = {}) {
   const asked: string[] = [];
   const clock = { now: 0 };
@@ -48,7 +48,7 @@ const overloaded = () => {
   throw new ModelFailure('retry', 'HTTP 529: overloaded');
 };
 
-/** Asks as Temporal does: again and again with what the tries before left behind, until one succeeds. */
+/** Retries the reasoner as Temporal does, passing on the state of earlier attempts, until one succeeds. */
 async function untilThought(chain: Reasoner, given = digest()) {
   const attempt = firstAttempt();
   for (let number = 1; number <= 10; number += 1)
@@ -61,13 +61,13 @@ async function untilThought(chain: Reasoner, given = digest()) {
 }
 
 describe('the chain of reasoners', () => {
-  it('asks the first model and adds nothing', async () => {
+  it('returns the result of the first model unchanged', async () => {
     const { chain, asked } = stage();
     expect((await untilThought(chain)).thought).toEqual(thought('first'));
     expect(asked).toEqual(['first']);
   });
 
-  it('passes to the next model after its tries, says so, and leaves the failed one alone for a while', async () => {
+  it('falls back to the next model after the allowed attempts, notes it, and skips the failed model during a cooldown', async () => {
     const { chain, asked, clock } = stage({ first: overloaded });
     const taken = await untilThought(chain);
     expect(taken.tries).toBe(2);
@@ -79,7 +79,7 @@ describe('the chain of reasoners', () => {
     expect(asked.slice(3)).toEqual(['spare', 'first', 'first', 'spare']);
   });
 
-  it('ends with the rules when every model failed, and says both', async () => {
+  it('falls back to the rules when every model fails, and notes both failures', async () => {
     const { chain, asked } = stage({ first: overloaded, spare: overloaded });
     const taken = await untilThought(chain);
     expect(taken.thought).toMatchObject({ reasoner: 'rules', model: null });
@@ -89,7 +89,7 @@ describe('the chain of reasoners', () => {
     expect(asked).toEqual(['first', 'first', 'spare', 'spare', 'rules']);
   });
 
-  it('passes a refusal to the next model within the same try', async () => {
+  it('falls back to the next model within the same attempt when a model declines', async () => {
     const declines = () => {
       throw new ModelFailure('refusal', 'first declined to answer');
     };
@@ -101,7 +101,7 @@ describe('the chain of reasoners', () => {
     });
   });
 
-  it('passes to the next model, then to the rules, when a request is refused, and keeps what was paid', async () => {
+  it('falls back to the next model and then the rules when the API rejects a request, keeping the paid calls on record', async () => {
     const refused = (attempt: Attempt) => {
       attempt.calls.push(paid);
       throw new ModelFailure('final', 'HTTP 400: tool_choice');
@@ -125,7 +125,7 @@ describe('the chain of reasoners', () => {
     expect(both.asked).toEqual(['first', 'spare', 'rules', 'first', 'spare', 'rules']);
   });
 
-  it('goes on with rules at a ceiling of the budget, and keeps what was paid before it', async () => {
+  it('falls back to the rules at a budget limit, keeping earlier paid calls on record', async () => {
     const atCeiling = (attempt: Attempt) => {
       attempt.calls.push(paid);
       throw new BudgetRefusal('the month is spent: 50.00 of 50.00 $');
@@ -143,7 +143,7 @@ describe('the chain of reasoners', () => {
   it.each([
     ['tokens', "rules think: the ticket's limit of tokens is reached"],
     ['usd', "rules think: the ticket's limit of money is reached"],
-  ])('asks no model once the limit of %s is reached', async (what, note) => {
+  ])('calls no model once the %s limit is reached', async (what, note) => {
     const { chain, asked } = stage();
     const { left } = digest();
     const taken = await untilThought(chain, digest({ left: { ...left, [what]: 0 } }));

@@ -29,12 +29,12 @@ describe('the recorded reasoner', () => {
     { turn: 3, thought: { ...thought, nextStep: { kind: 'ask', question: 'what now?' } } },
   ]);
 
-  it('thinks what was thought in the same turn', async () => {
+  it('returns the result recorded for the same turn', async () => {
     expect(await reasoner.reason(at(1), tools)).toEqual({ ...thought, reasoner: 'recorded' });
     expect(await reasoner.reason(at(3), tools)).toMatchObject({ nextStep: { kind: 'ask' } });
   });
 
-  it('fails by name for a turn that nobody recorded', async () => {
+  it('fails with an error that names a turn with no recording', async () => {
     const failure = await reasoner.reason(at(2), tools).catch((error: unknown) => error);
     expect(failure).toBeInstanceOf(MedicError);
     expect(failure).toMatchObject({

@@ -9,7 +9,7 @@ import { createRulesReasoner, type RuleSet } from '../../../src/reasoner/rules.j
 import type { Assessment, CandidateCause, DiagnosisRule } from '../../../src/subject/protocol.js';
 import { firstAttempt } from '../../support/first-attempt.js';
 
-/** A subject of two lamps, to show that the engine knows no TiKV. */
+/** A toy subject with two lamps, which shows that the engine does not depend on TiKV. */
 interface Lamps {
   readonly lit: 'all' | 'some' | 'cannot see';
 }
@@ -131,10 +131,10 @@ function think(reasoner: ReturnType<typeof engine>, given: ReasonerInput, state:
 const next = async (reasoner: ReturnType<typeof engine>, given: ReasonerInput, state?: Lamps) =>
   (await think(reasoner, given, state)).nextStep;
 
-describe('the rules reasoner looks before it says anything', () => {
+describe('evidence gathering in the rules reasoner', () => {
   const two = engine(suspect('burnt', supported, { cure: CURE }), suspect('unplugged', refuted));
 
-  it('asks every look of every suspect, each once', async () => {
+  it('runs each query of every candidate cause once', async () => {
     const step = await next(two, digest({ evidence: [] }));
     expect(step).toEqual({
       kind: 'look',
@@ -143,19 +143,19 @@ describe('the rules reasoner looks before it says anything', () => {
     });
   });
 
-  it('asks only for what is missing', async () => {
+  it('runs only the missing queries', async () => {
     expect(await next(two, digest({ evidence: ALL_ASKED.slice(0, 2) }))).toMatchObject({
       calls: [look('ask unplugged')],
     });
   });
 
-  it('asks again for an answer that is older than half a minute', async () => {
+  it('repeats a query whose result is more than 30 seconds old', async () => {
     const at = instant(NOW + 31_000);
     const evidence = [{ ...ALL_ASKED[0]!, at }, ALL_ASKED[1]!, { ...ALL_ASKED[2]!, at }];
     expect(await next(two, digest({ at, evidence }))).toMatchObject({ calls: [look('ask burnt')] });
   });
 
-  it('asks a host twice before it takes silence for its answer', async () => {
+  it('queries a host twice before accepting that it is not responding', async () => {
     const silence = answered(2, look('ask'), { exit: null, failure: 'no answer' });
     const evidence = [silence, ...ALL_ASKED.slice(1)];
     const seen = suspect('burnt', { ...supported, for: [evidenceId(3)] }, { cure: CURE });
@@ -166,12 +166,12 @@ describe('the rules reasoner looks before it says anything', () => {
     });
   });
 
-  it('asks at most eight things at once', async () => {
+  it('runs at most eight queries at once', async () => {
     const many = Array.from({ length: 12 }, (_, index) => suspect(`s${index}`, refuted));
     expect(await next(engine(...many), digest({ evidence: [] }))).toMatchObject({ calls: { length: 8 } });
   });
 
-  it('puts every suspect on the board in every turn, citing only evidence that exists', async () => {
+  it('lists every candidate cause as a hypothesis on every turn, citing only evidence that exists', async () => {
     const liar = suspect('burnt', { status: 'open', for: [evidenceId(2), evidenceId(77)] });
     const { hypotheses } = await think(engine(liar), digest({ evidence: ALL_ASKED.slice(0, 1) }));
     expect(hypotheses).toEqual([
@@ -180,8 +180,8 @@ describe('the rules reasoner looks before it says anything', () => {
   });
 });
 
-describe('the rules reasoner decides', () => {
-  it('to propose the cure of the one that stands', async () => {
+describe('the rules reasoner', () => {
+  it('proposes the repair for the supported cause', async () => {
     const step = await next(
       engine(suspect('unplugged', refuted), suspect('burnt', supported, { cure: CURE })),
       digest(),
@@ -198,7 +198,7 @@ describe('the rules reasoner decides', () => {
     });
   });
 
-  it('to hand over a cause that nothing could have refuted, or beside which nothing was weighed', async () => {
+  it('escalates a cause that no query could have refuted, or that has no alternative', async () => {
     const stands = suspect('burnt', supported, { cure: CURE });
     expect(await next(engine(stands), digest())).toMatchObject({
       kind: 'escalate',
@@ -211,7 +211,7 @@ describe('the rules reasoner decides', () => {
     });
   });
 
-  it('to name the likeliest of the others as the alternative', async () => {
+  it('names the most likely other cause as the alternative', async () => {
     const weak = suspect('loose', { status: 'open', confidence: 0.4 });
     const evidence = [...ALL_ASKED, answered(5, look('ask loose'))];
     const step = await next(
@@ -223,7 +223,7 @@ describe('the rules reasoner decides', () => {
     });
   });
 
-  it('to hand over what it cannot tell apart', async () => {
+  it('escalates causes that it cannot distinguish', async () => {
     const rival = suspect('unplugged', { status: 'supported', confidence: 0.8 }, { cure: CURE });
     expect(await next(engine(suspect('burnt', supported, { cure: CURE }), rival), digest())).toMatchObject({
       kind: 'escalate',
@@ -235,7 +235,7 @@ describe('the rules reasoner decides', () => {
     });
   });
 
-  it('to hand over naming each cause that only more access could decide, and what would', async () => {
+  it('escalates causes that need more access to decide, naming each and the access needed', async () => {
     const undecided = { status: 'open', confidence: 0.4, decidedBy: 'a ladder' } as const;
     const both = engine(suspect('burnt', undecided), suspect('unplugged', { ...undecided, decidedBy: 'a key' }));
     expect(await next(both, digest())).toMatchObject({
@@ -247,13 +247,13 @@ describe('the rules reasoner decides', () => {
     });
   });
 
-  it('to wait while something may come back that is away now', async () => {
+  it('waits while an intermittent cause may return', async () => {
     const away = { status: 'open', returnsWithinMs: 8_000 } as const;
     const step = await next(engine(suspect('burnt', refuted), suspect('unplugged', away)), digest());
     expect(step).toEqual({ kind: 'wait', why: 'unplugged says so', forMs: 2_000 });
   });
 
-  it('to hand over when nothing stands', async () => {
+  it('escalates when no cause is supported', async () => {
     const step = await next(engine(suspect('burnt', refuted), suspect('unplugged', { status: 'open' })), digest());
     expect(step).toEqual({ kind: 'escalate', why: 'nothing explains what is wrong with lamp-1' });
   });
@@ -263,20 +263,20 @@ describe('the rules reasoner decides', () => {
     [[-60_000], 20, { kind: 'wait', forMs: 12_000 }],
     [[2_000, 12_000], 20, { kind: 'escalate' }],
     [[2_000], 3, { kind: 'escalate' }],
-  ])('of unexplained symptoms that are %j ms old, with %i turns left: %j', async (ages, turns, step) => {
+  ])('handles unexplained symptoms aged %j ms, with %i turns left, as %j', async (ages, turns, step) => {
     const violations = ages.map((age) => ({ ...dark, since: instant(NOW - age) }));
     const young = digest({ at: instant(NOW), violations, left: { ...digest().left, turns } });
     expect(await next(engine(suspect('burnt', refuted), suspect('unplugged', refuted)), young)).toMatchObject(step);
   });
 
-  it('to hand over a cause without a cure', async () => {
+  it('escalates a cause that has no repair', async () => {
     expect(await next(engine(suspect('burnt', supported)), digest())).toMatchObject({
       kind: 'escalate',
       why: expect.stringMatching(/^burnt\/lamp-1: burnt says so\. The catalogue has no repair for it/),
     });
   });
 
-  it('to end a ticket for what is as it should be, without an act', async () => {
+  it('closes a ticket without acting when the state is expected', async () => {
     const off = suspect('burnt', supported, {
       cure: CURE,
       ending: { conclusion: 'expected', expectation: 'planned-stop', why: 'somebody switched it off' },
@@ -291,7 +291,7 @@ describe('the rules reasoner decides', () => {
     });
   });
 
-  it('to look again, and to hand over in the end, when the picture does not show what is expected', async () => {
+  it('queries again, and eventually escalates, when the cluster state does not show the expected condition', async () => {
     const off = suspect('burnt', supported, {
       ending: { conclusion: 'expected', expectation: 'planned-stop', why: 'somebody switched it off' },
     });
@@ -310,7 +310,7 @@ describe('the rules reasoner decides', () => {
     });
   });
 
-  it('to hand over when no rule matches', async () => {
+  it('escalates when no rule matches', async () => {
     const step = await next(engine(), digest({ violations: [{ ...dark, target: null }] }));
     expect(step).toEqual({
       kind: 'escalate',
@@ -319,7 +319,7 @@ describe('the rules reasoner decides', () => {
   });
 });
 
-describe('the rules reasoner does not repeat itself', () => {
+describe('the rules reasoner after earlier proposals', () => {
   const burnt = engine(suspect('burnt', supported, { cure: CURE }), suspect('unplugged', refuted));
   const past = (end: 'ran' | 'returned' | 'refused' | 'denied' | 'expired' | 'undone' | 'not-run' | null, number = 1) =>
     ({ number, title: '', cause: { class: 'burnt', target: 'lamp-1' }, ruling: null, end, note: 'because' }) as const;
@@ -329,12 +329,12 @@ describe('the rules reasoner does not repeat itself', () => {
     ['refused', 'proposal #1 was refused (because)'],
     ['denied', 'proposal #1 was denied (because)'],
     ['undone', 'proposal #1 was carried out and taken back (because)'],
-  ] as const)('after its proposal was %s, and says no more than that', async (end, words) => {
+  ] as const)('escalates, stating only the outcome, when its proposal ended as %s', async (end, words) => {
     const step = await next(burnt, digest({ proposals: [past(end)] }));
     expect(step).toEqual({ kind: 'escalate', why: `burnt/lamp-1: ${words}` });
   });
 
-  it('but offers the repair again that nobody answered, twice, and never says that it did not help', async () => {
+  it('proposes an unanswered repair twice more, and never claims that it did not help', async () => {
     const unanswered = [past('expired', 1), past('expired', 2)];
     const refusals = ['#1 expired', '#2 expired', 'cites no evidence'];
     expect(await next(burnt, digest({ proposals: unanswered, refusals }))).toMatchObject({ kind: 'propose' });
@@ -344,12 +344,12 @@ describe('the rules reasoner does not repeat itself', () => {
     });
   });
 
-  it('and one that came back for a lack, which may be known by now', async () => {
+  it('proposes a repair again that was returned for missing evidence, which may now be available', async () => {
     const [proposals, refusals] = [[past('returned')], ['a query has to refute unplugged/lamp-1 first']];
     expect(await next(burnt, digest({ proposals, refusals }))).toMatchObject({ kind: 'propose' });
   });
 
-  it('once what it came back for was asked again', async () => {
+  it('repeats the queries that a proposal was returned for before proposing it again', async () => {
     const doubtful = engine(
       suspect('burnt', { ...supported, against: [] }, { cure: CURE }),
       suspect('unplugged', { status: 'open' }),
@@ -366,12 +366,12 @@ describe('the rules reasoner does not repeat itself', () => {
     });
   });
 
-  it('nor takes what became of the plan of a person for its own', async () => {
+  it("does not treat the outcome of a user's plan as its own", async () => {
     const amended = { ...past('refused', 2), by: 'ana' };
     expect(await next(burnt, digest({ proposals: [past('expired'), amended] }))).toMatchObject({ kind: 'propose' });
   });
 
-  it('but tries a plan again that could not be run, twice', async () => {
+  it('retries a plan that could not be run, twice', async () => {
     const tries = [past('not-run', 1), past('not-run', 2)];
     expect(await next(burnt, digest({ proposals: tries }))).toMatchObject({ kind: 'propose' });
     expect(await next(burnt, digest({ proposals: [...tries, past('not-run', 3)] }))).toMatchObject({
@@ -379,7 +379,7 @@ describe('the rules reasoner does not repeat itself', () => {
     });
   });
 
-  it('when its proposals were not accepted three times', async () => {
+  it('escalates when its proposals were rejected three times', async () => {
     const refusals = ['cites no evidence', 'cites no evidence', 'cites no evidence'];
     expect(await next(burnt, digest({ refusals }))).toMatchObject({
       kind: 'escalate',
@@ -387,16 +387,16 @@ describe('the rules reasoner does not repeat itself', () => {
     });
   });
 
-  it('although another cause was treated before', async () => {
+  it('still proposes a repair after a different cause was repaired', async () => {
     const other = { ...past('ran'), cause: { class: 'unplugged', target: 'lamp-1' } };
     expect(await next(burnt, digest({ proposals: [other] }))).toMatchObject({ kind: 'propose' });
   });
 });
 
-describe('the rules reasoner waits', () => {
+describe('the rules reasoner when it is too early to decide', () => {
   const early = suspect('burnt', { status: 'open', tooEarly: true, because: 'it flickers' });
 
-  it('with the same looks while only time can tell', async () => {
+  it('repeats the same queries while waiting', async () => {
     expect(await next(engine(early, suspect('unplugged', refuted)), digest())).toEqual({
       kind: 'look',
       why: 'too early to tell: it flickers',
@@ -404,28 +404,28 @@ describe('the rules reasoner waits', () => {
     });
   });
 
-  it('but not into its last turns', async () => {
+  it('escalates instead of using up its last turns', async () => {
     const left = { ...digest().left, turns: 3 };
     expect(await next(engine(early), digest({ left }))).toMatchObject({ kind: 'escalate' });
   });
 
-  it('and not when something else stands', async () => {
+  it('does not wait when another cause is supported', async () => {
     const step = await next(engine(early, suspect('unplugged', supported, { cure: CURE })), digest());
     expect(step).toMatchObject({ kind: 'propose' });
   });
 });
 
-describe('the rules reasoner waits for a trouble to clear', () => {
+describe('the rules reasoner when a violation may be clearing', () => {
   const burnt = engine(suspect('burnt', refuted));
   const waits = { kind: 'look', why: 'nothing is violated in the fresh cluster state: does it stay so?' };
 
-  it('while the ticket is still about it and the fresh picture no longer shows it', async () => {
+  it('waits while the violation is on the ticket but no longer in the fresh cluster state', async () => {
     expect(await next(burnt, digest(), { lit: 'all' })).toMatchObject(waits);
     expect(await next(burnt, digest(), { lit: 'cannot see' })).toMatchObject(waits);
     expect(await next(burnt, digest(), { lit: 'some' })).toMatchObject({ kind: 'escalate' });
   });
 
-  it('but not after an act, not into its last turns, and not when something explains it', async () => {
+  it('does not wait after an action, in its last turns, or when a cause is supported', async () => {
     const cause = { class: 'burnt', target: 'lamp-1' };
     const ran = { number: 1, title: '', cause, ruling: null, end: 'ran', note: '' } as const;
     expect(await next(burnt, digest({ proposals: [ran] }), { lit: 'all' })).toMatchObject({ kind: 'escalate' });
@@ -437,11 +437,11 @@ describe('the rules reasoner waits for a trouble to clear', () => {
   });
 });
 
-describe('the rules reasoner calls a trouble transient', () => {
+describe('a transient conclusion by the rules reasoner', () => {
   const burnt = engine(suspect('burnt', refuted));
   const calm = digest({ violations: [], cleared: [{ violation: dark, at: instant(NOW) }] });
 
-  it('when everything holds in the fresh picture', async () => {
+  it('is reached when every check passes in the fresh cluster state', async () => {
     expect(await next(burnt, calm, { lit: 'all' })).toEqual({
       kind: 'conclude',
       conclusion: 'transient',
@@ -451,7 +451,7 @@ describe('the rules reasoner calls a trouble transient', () => {
   });
 
   it.each(['cannot see', 'some'] as const)(
-    'never on a picture that shows %s: it looks again, then hands over',
+    'is replaced by another query, and then escalation, when the cluster state shows %s',
     async (lit) => {
       expect(await next(burnt, calm, { lit })).toEqual({
         kind: 'look',
@@ -464,14 +464,14 @@ describe('the rules reasoner calls a trouble transient', () => {
     },
   );
 
-  it('never after an act: the proof decides then', async () => {
+  it('is never reached after an action, because verification decides then', async () => {
     const cause = { class: 'burnt', target: 'lamp-1' };
     const ran = { number: 1, title: '', cause, ruling: null, end: 'ran', note: '' } as const;
     expect(await next(burnt, { ...calm, proposals: [ran] }, { lit: 'all' })).not.toMatchObject({ kind: 'conclude' });
   });
 });
 
-describe('a thought of the rules', () => {
+describe('a result from the rules reasoner', () => {
   it('costs nothing, names no model, and carries the hash of the rule set', async () => {
     const one = await think(engine(suspect('burnt', supported)), digest());
     expect(one).toMatchObject({

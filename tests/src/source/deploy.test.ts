@@ -3,7 +3,10 @@ import { instant } from '../../../src/domain/ids.js';
 import { type Deploy, listRunningDeploys, updateDeploys } from '../../../src/source/deploy.js';
 import { getPreDeployFailureTime, getRevisionChange } from '../../../src/source/deployed.js';
 
-/** `A+` while all was well, `A-` while something was broken, `AB-` while two ran; ten seconds each. */
+/**
+ * Builds deploys from samples ten seconds apart. `A+` means that revision A was healthy, `A-` that it was failing, and
+ * `AB-` that two revisions ran while failing.
+ */
 function deploysOf(...samples: readonly string[]): readonly Deploy[] {
   return samples.reduce<readonly Deploy[]>((deploys, sample, at) => {
     const revisions = sample.slice(0, -1).split('');
@@ -20,8 +23,8 @@ const change = (...samples: readonly string[]) => {
   );
 };
 
-describe('the revisions that ran', () => {
-  it('are kept with how long all was well, and one that comes back is a deploy of its own', () => {
+describe('the deploy history', () => {
+  it('records how long each revision was healthy, and treats a returning revision as a new deploy', () => {
     const deploys = deploysOf('A+', 'A+', 'A?', 'A+', 'A+', 'B-', 'A+');
     expect(deploys.map(({ revision, wellMs }) => [revision, wellMs])).toEqual([
       ['A', 20_000],
@@ -31,13 +34,13 @@ describe('the revisions that ran', () => {
     expect(listRunningDeploys(deploys)).toEqual(deploys.slice(2));
   });
 
-  it('are no more than twenty', () => {
+  it('keeps at most 20 revisions', () => {
     const deploys = deploysOf(...[...'ABCDEFGHIJKLMNOPQRSTUVWXYZ'].map((name) => `${name}+`));
     expect(deploys.map(({ revision }) => revision).join('')).toBe('GHIJKLMNOPQRSTUVWXYZ');
   });
 });
 
-describe('what changed since the last good time', () => {
+describe('the change since the last healthy revision', () => {
   it.each([
     ['a deploy after a good revision', [...times('A+', 9), 'B-'], 'AB'],
     ['one that is on some of the nodes', [...times('A+', 9), 'AB-', 'AB-'], 'AB'],
@@ -50,5 +53,5 @@ describe('what changed since the last good time', () => {
     ['only one revision is known', times('A+', 9)],
     ['the one before was never good', [...times('A-', 9), 'B-']],
     ['what runs has served well for an hour', [...times('A+', 9), ...times('B+', 362), 'B-']],
-  ])('is nothing where %s', (_, samples) => expect(change(...samples)).toBeNull());
+  ])('is null when %s', (_, samples) => expect(change(...samples)).toBeNull());
 });

@@ -23,19 +23,19 @@ async function ask(command: string, from = repository.path): Promise<string> {
 }
 
 describe('the repository of a service', () => {
-  it('is read by revisions, with names in any script as they are', async () => {
+  it('is read by revision, with non-ASCII file names unescaped', async () => {
     expect(await ask(`git show '${old}:services/über uns/größe.txt'`)).toBe('1\n');
     expect(await ask(`git diff --stat ${old} ${now}`)).toContain(' services/über uns/größe.txt |   2 +-\n');
     expect(await ask('git log --format=%s')).toBe('second\nfirst\n');
   });
 
-  it('tells of files with secrets that they changed, not how', async () => {
+  it('shows that files with secrets changed, but not their content', async () => {
     const difference = await ask(`git diff ${old} ${now} -- .env`);
     expect(difference).toContain('Binary files a/.env and b/.env differ');
     expect(difference).not.toContain('LIMIT');
   });
 
-  it('has nothing run that its configuration names', async () => {
+  it('never runs programs named in its git configuration', async () => {
     const [trap, trace] = [join(repository.beside, 'trap'), join(repository.beside, 'trace')];
     writeFileSync(trap, `#!/bin/sh\necho "$0 $@" >> ${trace}\ncat\n`);
     chmodSync(trap, 0o755);
@@ -60,14 +60,14 @@ describe('the repository of a service', () => {
     expect(existsSync(trace)).toBe(true);
   });
 
-  it('is not written to', async () => {
+  it('is never written to', async () => {
     const objects = () => readdirSync(join(repository.path, '.git', 'objects')).sort();
     const before = objects();
     expect(await ask('echo other | git hash-object -w --stdin')).toMatch(/^[0-9a-f]{40}\n$/);
     expect(objects()).toEqual(before);
   });
 
-  it('follows what is committed, packed and checked out meanwhile', async () => {
+  it('reflects later commits, repacking and checkouts', async () => {
     const host = createGitHost({
       ...{ repository: repository.path, dir: join(repository.beside, 'view') },
       path: process.env.PATH ?? '',
@@ -83,7 +83,7 @@ describe('the repository of a service', () => {
   });
 });
 
-describe('a repository as people have them', () => {
+describe('a repository in a common layout', () => {
   const clone = (...options: readonly string[]): string => {
     git(repository.beside, 'clone', '--quiet', ...options, `file://${repository.path}`, 'clone');
     return join(repository.beside, 'clone');
@@ -110,24 +110,24 @@ describe('a repository as people have them', () => {
         return join(outer, 'limiter');
       },
     ],
-  ])('is read when it is %s', async (_, made) => {
+  ])('can be read when it is %s', async (_, made) => {
     expect(await ask('git log --format=%s', made())).toBe('second\nfirst\n');
   });
 
-  it('tells of a shallow one what it has, and what it lacks', async () => {
+  it('shows the available history of a shallow clone, and reports what is missing', async () => {
     const shallow = clone('--depth=1');
     expect(await ask('git log --format=%s', shallow)).toBe('second\n');
     expect(await ask(`git log ${old}..${now}`, shallow)).toContain(`Invalid revision range ${old}..${now}`);
   });
 
-  it('fetches nothing for one that was cloned in part', async () => {
+  it('fetches nothing for a partial clone', async () => {
     repository.git('config', 'uploadpack.allowFilter', 'true');
     const partial = clone('--filter=blob:none', '--no-checkout');
     expect(await ask('git log --format=%s', partial)).toBe('second\nfirst\n');
     expect(await ask(`git show ${old}:.env`, partial)).toMatch(/^fatal: /);
   });
 
-  it('says what is wrong where there is none, and reads it once it is there', async () => {
+  it('gives a specific error when the path is not a repository root', async () => {
     const within = join(repository.path, 'services/über uns');
     expect(await ask('git log', within)).toBe(
       `${within} is a folder within a repository: write \`repository: ${repository.path}\` and \`within: services/über uns\``,

@@ -3,13 +3,13 @@ import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { dirname, join } from 'node:path';
 
-/** A git repository of a test, under no configuration of whoever runs it. */
+/** A temporary git repository, isolated from the user's git configuration. */
 export interface Repository {
   readonly path: string;
-  /** An empty folder beside it. */
+  /** An empty directory next to the repository. */
   readonly beside: string;
   git(...args: readonly string[]): string;
-  /** Writes files and commits them; its full hash. */
+  /** Writes and commits files, and returns the full commit hash. */
   commit(message: string, files: Readonly<Record<string, string>>): string;
   close(): void;
 }

@@ -33,16 +33,16 @@ const places = () => ({
 const running = (words: string) =>
   fetchRunningRevisions({ repository: '', running: `echo '${words}'`, configuration: [], schema: [] }, places());
 
-describe('what runs', () => {
+describe('the running revision', () => {
   it.each([
     ['a hash', () => now, () => [now]],
     ['a short hash', () => `limiter-1 ${now.slice(0, 8)}`, () => [now]],
     ['a tag', () => '{"version":"v1.4.2","port":8080}', () => [old]],
     ['a branch', () => 'main', () => [now]],
     ['a line for each node', () => `main 20261224 a ${old}\nb ${now}\nc ${now}`, () => [old, now]],
-  ])('is told by %s', async (_, words, revisions) => expect(await running(words())).toEqual(revisions()));
+  ])('is identified by %s', async (_, words, revisions) => expect(await running(words())).toEqual(revisions()));
 
-  it('is the newest commit to this service where the repository is rolled out by itself', async () => {
+  it('is the latest commit to this service when the repository is deployed automatically', async () => {
     const ofLimiter = repository.commit('third', { 'limiter/limits.json': '{"a":2}' });
     repository.commit('somebody else', { 'other/limits.json': '3' });
     const source = { repository: repository.path, configuration: [], schema: [] };
@@ -51,7 +51,7 @@ describe('what runs', () => {
     repository.git('reset', '--quiet', '--hard', now);
   });
 
-  it('is not known where nothing names a revision', async () => {
+  it('is unknown when the output names no revision in the repository', async () => {
     await expect(running('ok')).rejects.toThrow("`echo 'ok'` names no revision: ok");
     await expect(running('0123456789abcdef')).rejects.toThrow(
       '0123456789abcdef runs, which is not in the repository: fetch it there',
@@ -63,7 +63,7 @@ describe('what runs', () => {
   });
 });
 
-it('tells what of configuration and schema changed, of this service alone', async () => {
+it('lists configuration and schema changes for this service only', async () => {
   const source = { within: 'limiter', configuration: ['limits.json', 'neu ß.txt'], schema: ['schema'] };
   expect(await fetchChangedFiles(source, [old, now], places().git)).toEqual({
     configuration: ['limiter/limits.json', 'limiter/neu ß.txt'],

@@ -16,27 +16,27 @@ describe('an address', () => {
     expect(parseAddress(text)).toEqual({ host, port });
   });
 
-  it('has brackets around IPv6 when it is written', () => {
+  it('is formatted with brackets for IPv6', () => {
     expect(formatAddress({ host: 'fd00::1', port: '20160' })).toBe('[fd00::1]:20160');
     expect(formatAddress({ host: 'kv-1', port: '20160' })).toBe('kv-1:20160');
   });
 });
 
-describe('the address at which a port is reached', () => {
+describe('the reachable address of a port', () => {
   it.each(['0.0.0.0:20180', '[::]:20180', ':20180', '*:20180', '127.0.0.1:20180', '[::1]:20180', 'localhost:20180'])(
-    'is on the host of its node when the node says %s',
+    'uses the host of the node when the node advertises %s',
     (told) => {
       expect(resolveReachableAddress(told, '10.0.1.4:20160')).toBe('10.0.1.4:20180');
       expect(resolveReachableAddress(told, '[fd00::1]:20160')).toBe('[fd00::1]:20180');
     },
   );
 
-  it('is what the node says, when that is an address', () => {
+  it('is the advertised address when that is usable', () => {
     expect(resolveReachableAddress('10.0.9.4:20180', '10.0.1.4:20160')).toBe('10.0.9.4:20180');
     expect(resolveReachableAddress('127.0.0.1:20180', '127.0.0.1:20160')).toBe('127.0.0.1:20180');
   });
 
-  it('stays on loopback for whoever came by loopback: the node may be on this machine', () => {
+  it('stays on loopback when the caller connected through loopback, because the node may be local', () => {
     expect(resolveReachableAddress('127.0.0.1:20180', 'kv-1:20160', '127.0.0.1:2379')).toBe('127.0.0.1:20180');
   });
 });

@@ -25,8 +25,8 @@ function spent(): BudgetView {
   return buildBudgetView(ledger, CEILINGS, NOW);
 }
 
-describe('the metrics of the budget', () => {
-  it('show dollars of the month and what became of calls, asking once for each scrape', async () => {
+describe('the budget metrics', () => {
+  it('show monthly dollar amounts and call outcomes, reading the budget once per scrape', async () => {
     const registry = new Registry();
     let asked = 0;
     registerBudgetMetrics({
@@ -48,7 +48,7 @@ describe('the metrics of the budget', () => {
     }
   });
 
-  it('are absent, rather than zero, when the budget cannot be asked', async () => {
+  it('are absent, rather than zero, when the budget cannot be read', async () => {
     const registry = new Registry();
     const answers = [
       async () => spent(),

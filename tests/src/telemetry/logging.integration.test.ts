@@ -8,7 +8,7 @@ import { compiledFile } from '../../../src/util/package-root.js';
 import { itOnSmallDisk } from '../../support/small-disk.js';
 import { until } from '../../support/until.js';
 
-/** Collects what a log writes, as a pipe or as a terminal. */
+/** Creates a logger that writes to a mock pipe or terminal, and captures its output. */
 function record(kind: 'pipe' | 'terminal', options: { level?: LogLevel; known?: string[] } = {}) {
   const written: string[] = [];
   const stream = { write: (text: string) => written.push(text), isTTY: kind === 'terminal' };
@@ -18,8 +18,8 @@ function record(kind: 'pipe' | 'terminal', options: { level?: LogLevel; known?: 
   };
 }
 
-describe('a log into a pipe', () => {
-  it('is one JSON object a line, with ISO time, level, process and fields', () => {
+describe('logging to a pipe', () => {
+  it('writes one JSON object per line, with ISO time, level, process and fields', () => {
     const { log, written } = record('pipe');
     log.child({ ticket: 'tikv/1' }).warn({ attempt: 2 }, 'looked again');
     expect(written).toHaveLength(1);
@@ -30,14 +30,14 @@ describe('a log into a pipe', () => {
     expect(rest).toEqual({ level: 'warn', name: 'worker', ticket: 'tikv/1', attempt: 2, msg: 'looked again' });
   });
 
-  it('leaves out what is below its level', () => {
+  it('omits messages below its level', () => {
     const { log, written } = record('pipe', { level: 'warn' });
     log.info('chatter');
     log.error('trouble');
     expect(written.map((line) => JSON.parse(line).msg)).toEqual(['trouble']);
   });
 
-  it('masks secrets by name, by form and by value, at any depth, and stays JSON', () => {
+  it('masks secrets by name, pattern and value at any depth, and remains valid JSON', () => {
     const { log, written } = record('pipe', { known: ['correct-horse'] });
     log.info(
       { db: { password: 'it"s\\' }, args: ['mysql -pS3cret'], err: new Error('said correct-horse') },
@@ -53,15 +53,15 @@ describe('a log into a pipe', () => {
     expect(written[0]).not.toMatch(/correct-horse|S3cret/);
   });
 
-  it('keeps fields that only look like secrets by their name', () => {
+  it('keeps harmless fields whose names resemble secrets', () => {
     const { log, written } = record('pipe');
     log.info({ journalKey: '7f3a.1.1.1', tokens: 400 }, 'acted');
     expect(JSON.parse(written[0]!)).toMatchObject({ journalKey: '7f3a.1.1.1', tokens: 400 });
   });
 });
 
-describe('a log on a terminal', () => {
-  it('is a line for people', () => {
+describe('logging to a terminal', () => {
+  it('writes a human-readable line', () => {
     const { log, written } = record('terminal');
     log.warn({ ticket: 'tikv/1', attempt: 2 }, 'looked again');
     expect(written[0]).toMatch(
@@ -75,15 +75,15 @@ describe('a log on a terminal', () => {
     expect(written[0]).toMatch(/ERROR worker {2}no leader\n {2}Error: no leader\n {6}at /);
   });
 
-  it('lets no text steer the terminal', () => {
+  it('escapes terminal control characters', () => {
     const { log, written } = record('terminal');
     log.info('\u001b[2Jgone');
     expect(written[0]).toContain('\\u001b[2Jgone');
   });
 });
 
-describe('the level', () => {
-  it('is what MEDIC_LOG says, else info', () => {
+describe('the log level', () => {
+  it('comes from MEDIC_LOG, and defaults to info', () => {
     expect([getLogLevel({}), getLogLevel({ MEDIC_LOG: '' }), getLogLevel({ MEDIC_LOG: 'debug' })]).toEqual([
       'info',
       'info',
@@ -91,14 +91,14 @@ describe('the level', () => {
     ]);
   });
 
-  it('is refused when there is no such level', () => {
+  it('is rejected when unknown', () => {
     expect(() => getLogLevel({ MEDIC_LOG: 'loud' })).toThrow(
       '`MEDIC_LOG` must be one of `trace`, `debug`, `info`, `warn`, `error`, `fatal`, `silent`, not `loud`.',
     );
   });
 });
 
-/** Logs whatever it is told. */
+/** Script that logs everything it reads from stdin. */
 const SPEAKER = `
 const [logging] = process.argv.slice(1);
 const { createLog } = await import(logging);

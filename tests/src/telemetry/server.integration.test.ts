@@ -28,14 +28,14 @@ async function served(use: (it: Served) => Promise<void>, options: Partial<Metri
 }
 
 describe('the metrics endpoint', () => {
-  it('answers in the form of Prometheus', () =>
+  it('responds in Prometheus text format', () =>
     served(async ({ server }) => {
       const response = await fetch(`${server.url}/metrics`);
       expect(response.status).toBe(200);
       expect(response.headers.get('content-type')).toBe('text/plain; version=0.0.4; charset=utf-8');
     }));
 
-  it('counts moves, rulings, looks, acts, reports and what models refused', () =>
+  it('counts transitions, policy decisions, queries, actions, reports and model failures', () =>
     served(async ({ metrics, scrape }) => {
       metrics.ticketMoved({ subject: 'tikv', to: 'investigating' });
       metrics.ticketMoved({ subject: 'tikv', to: 'investigating' });
@@ -53,7 +53,7 @@ describe('the metrics endpoint', () => {
       expect(text).toContain('medic_model_failures_total{model="claude-test",what="refused"} 1\n');
     }));
 
-  it('sorts the times to detect, repair and prove into buckets of seconds', () =>
+  it('records the times to detect, repair and verify as histograms in seconds', () =>
     served(async ({ metrics, scrape }) => {
       metrics.took({ subject: 'tikv', what: 'detect', ms: 3_200 });
       metrics.took({ subject: 'tikv', what: 'prove', ms: 14_900 });
@@ -64,7 +64,7 @@ describe('the metrics endpoint', () => {
       expect(text).not.toContain('medic_seconds_to_repair_count{');
     }));
 
-  it('tells the age of the last observation at the time of the scrape', () =>
+  it('reports the age of the last observation at scrape time', () =>
     served(async ({ metrics, scrape, clock }) => {
       metrics.observed({ subject: 'tikv', at: new Date(NOON).toISOString() });
       metrics.observed({ subject: 'tikv', at: new Date(NOON - 60_000).toISOString() });
@@ -74,7 +74,7 @@ describe('the metrics endpoint', () => {
       expect(await scrape()).toContain('medic_last_observation_age_seconds{subject="tikv"} 90\n');
     }));
 
-  it('tells what a patrol that looks cannot judge', () =>
+  it('reports the health checks that a running monitor cannot evaluate', () =>
     served(async ({ metrics, scrape }) => {
       const at = new Date(NOON).toISOString();
       metrics.observed({ subject: 'tikv', at, unknown: ['store-up'] });
@@ -83,7 +83,7 @@ describe('the metrics endpoint', () => {
       expect(await scrape()).toContain('medic_check_unknown{subject="tikv",check="store-up"} 0\n');
     }));
 
-  it('asks for the tickets at each scrape', async () => {
+  it('counts tickets on each scrape', async () => {
     const counts: { verifying: number }[] = [{ verifying: 2 }, { verifying: 1 }];
     await served(
       async ({ scrape }) => {
@@ -96,7 +96,7 @@ describe('the metrics endpoint', () => {
     );
   });
 
-  it('leaves the tickets out, rather than showing none, when they cannot be counted', async () => {
+  it('omits ticket counts, rather than reporting zero, when they are unavailable', async () => {
     const answers = [
       async () => ({ filed: 1 }),
       () => Promise.reject(new Error('no server')),
@@ -113,7 +113,7 @@ describe('the metrics endpoint', () => {
     );
   });
 
-  it('stays bounded when subjects come without end', () =>
+  it('bounds label cardinality when there are many subjects', () =>
     served(async ({ metrics, scrape }) => {
       for (let i = 0; i < 500; i++) metrics.ticketMoved({ subject: `s${i}`, to: 'filed' });
       const series = (await scrape()).match(/^medic_ticket_moves_total\{/gm) ?? [];
@@ -123,7 +123,7 @@ describe('the metrics endpoint', () => {
 });
 
 describe('the health endpoint', () => {
-  it('answers 200 while all is well and 503 with the reason otherwise', () =>
+  it('responds with 200 when healthy, and otherwise with 503 and the reason', () =>
     served(async (it) => {
       const ask = async () => {
         const response = await fetch(`${it.server.url}/healthz`);
@@ -145,7 +145,7 @@ describe('the telemetry server', () => {
       await expect(fetch(`http://[::1]:${server.port}/healthz`)).rejects.toThrow();
     }));
 
-  it('knows no other paths and takes nothing', () =>
+  it('rejects unknown paths and POST requests', () =>
     served(async ({ server }) => {
       expect((await fetch(`${server.url}/`)).status).toBe(404);
       expect((await fetch(`${server.url}/metrics`, { method: 'POST', body: 'x' })).status).toBe(405);
@@ -153,7 +153,7 @@ describe('the telemetry server', () => {
       expect([head.status, await head.text()]).toEqual([200, '']);
     }));
 
-  it('refuses a port that is taken', async () => {
+  it('fails to start on a port that is in use', async () => {
     const other = createServer();
     await new Promise<void>((resolve) => other.listen(0, '127.0.0.1', resolve));
     const { port } = other.address() as { port: number };
@@ -170,7 +170,7 @@ describe('the telemetry server', () => {
     }
   });
 
-  it('ends at once although a client keeps its connection open', async () => {
+  it('shuts down immediately, even if a client keeps its connection open', async () => {
     const metrics = createMetrics({ clock: Date, ticketCounts: async () => ({}) });
     const server = await startTelemetryServer({
       registry: metrics.registry,

@@ -11,8 +11,8 @@ const written: string[] = [];
 const log = createLog({ name: 'worker', level: 'trace', known: [], stream: { write: (text) => written.push(text) } });
 const lines = () => written.map((line) => JSON.parse(line));
 
-describe('the log as Temporal sees it', () => {
-  it('takes each level, the attributes, and errors with their stacks', () => {
+describe('the Temporal logger adapter', () => {
+  it('forwards every level, attributes, and errors with their stacks', () => {
     written.length = 0;
     const temporal = createTemporalLogger(log);
     temporal.info('started', { workflowId: 'ticket/tikv/1' });
@@ -38,7 +38,7 @@ describe('the log as Temporal sees it', () => {
   });
 });
 
-/** A server that knows no method; the SDK takes it for a very old Temporal. */
+/** Runs `use` with a gRPC server that implements no methods. The SDK treats it as a very old Temporal server. */
 async function withEmptyGrpcServer(use: (address: string) => Promise<void>): Promise<void> {
   const server = new Server();
   const port = await new Promise<number>((resolve, reject) => {
@@ -53,14 +53,14 @@ async function withEmptyGrpcServer(use: (address: string) => Promise<void>): Pro
   }
 }
 
-describe("Temporal's own runtime", () => {
+describe('the Temporal runtime', () => {
   const buffer = new MetricsBuffer(SDK_METRICS_BUFFER);
   beforeAll(() => {
     Runtime.install(buildTemporalRuntimeOptions({ log, buffer }));
   });
   afterAll(() => Runtime.instance().shutdown());
 
-  it('writes through our log', async () => {
+  it("writes through Medic's logger", async () => {
     written.length = 0;
     Runtime.instance().logger.warn('from the runtime', { taskQueue: 'medic' });
     const line = await until('the line of the runtime', () => lines().find(({ msg }) => msg === 'from the runtime'), {
@@ -69,7 +69,7 @@ describe("Temporal's own runtime", () => {
     expect(line).toMatchObject({ level: 'warn', name: 'worker', taskQueue: 'medic' });
   });
 
-  it('counts into our registry, every kind of metric, at the given pace', async () => {
+  it("exports every kind of metric to Medic's registry at the given interval", async () => {
     const registry = new Registry();
     const stop = pumpSdkMetrics({ source: buffer, registry, everyMs: 20 });
     const meter = Runtime.instance().metricMeter.withTags({ task_queue: 'medic', user_id: 'anybody' });
@@ -98,7 +98,7 @@ describe("Temporal's own runtime", () => {
     expect(text).not.toContain('anybody');
   });
 
-  it('counts its requests to a server, under the names of the SDK', async () => {
+  it("counts its server requests under the SDK's metric names", async () => {
     const registry = new Registry();
     const stop = pumpSdkMetrics({ source: buffer, registry, everyMs: 3_600_000 });
     await withEmptyGrpcServer(async (address) => (await NativeConnection.connect({ address })).close());
@@ -108,7 +108,7 @@ describe("Temporal's own runtime", () => {
     expect(text).toMatch(/^temporal_request_latency_seconds_count\{.*operation="GetSystemInfo".*\} 1$/m);
   });
 
-  it('takes over what is left when it is stopped', async () => {
+  it('flushes remaining metrics when the export is stopped', async () => {
     const registry = new Registry();
     const stop = pumpSdkMetrics({ source: buffer, registry, everyMs: 3_600_000 });
     Runtime.instance().metricMeter.createCounter('late_count').add(1);
@@ -116,7 +116,7 @@ describe("Temporal's own runtime", () => {
     expect(await registry.metrics()).toContain('late_count 1\n');
   });
 
-  it('cannot write into a metric of ours that has the same name', async () => {
+  it('cannot write to a Medic metric with the same name', async () => {
     const registry = new Registry();
     const { Counter } = await import('prom-client');
     new Counter({ name: 'medic_looks_total', help: 'ours', registers: [registry] });

@@ -10,12 +10,12 @@ import { debianProgram } from '../../support/debian.js';
 import { freePort } from '../../support/free-port.js';
 import { until } from '../../support/until.js';
 
-/** A real API server with its etcd. Nothing runs pods there, so their status is what the test says. */
+/** A real Kubernetes API server with its own etcd. No pods actually run, so tests set their status. */
 export interface ApiServer {
   readonly url: string;
-  /** Certificate of its CA. */
+  /** Path of the CA certificate. */
   readonly ca: string;
-  /** As its administrator; throws what it refuses. */
+  /** Sends a request as the administrator. Throws if the server rejects it. */
   ask(method: string, path: string, body?: object): Promise<Record<string, unknown>>;
 }
 
@@ -25,14 +25,14 @@ const SERVER = {
   files: ['bin/kube-apiserver'],
 };
 
-/** From conda-forge, once, into the user's cache. */
+/** Returns the path of `kube-apiserver`, downloading it from conda-forge into the user's cache on first use. */
 async function kubeApiServer(): Promise<string> {
   const folder = join(cacheOf('kubernetes', process.env), SERVER.name);
   if (!existsSync(folder)) await downloadFromConda([SERVER], folder);
   return join(folder, 'bin', 'kube-apiserver');
 }
 
-/** It ends with the test, whatever becomes of it. */
+/** Runs `work` with an API server, which is stopped afterwards even if the test fails. */
 export async function withApiServer(work: (server: ApiServer) => Promise<void>): Promise<void> {
   const [program, etcd] = await Promise.all([
     kubeApiServer(),

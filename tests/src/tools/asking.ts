@@ -15,7 +15,9 @@ import { lampRoom } from '../../activities/toy-room.js';
 import type { Reply } from '../../subjects/tikv/rule-board.js';
 import { NO_SELF } from '../../support/no-self.js';
 
-/** What a ticket of a TiKV can ask by the tools of a medic.yaml, through the activity and the policy of a worker. */
+/**
+ * Returns helpers that query the tools in a medic.yaml as a TiKV ticket would, through a worker's activity and policy.
+ */
 export function askingBy(tools: ToolsConfig) {
   const lamp = { ...lampRoom({ on: true, serial: 's' }, '/usr/bin'), subject: TIKV } as unknown as SubjectContext;
   const room: SubjectContext = { ...lamp, ...withTools(lamp, openTools(tools, process.env)) };
@@ -29,7 +31,7 @@ export function askingBy(tools: ToolsConfig) {
   return {
     room,
     ask,
-    /** The line of a ticket. */
+    /** Runs a query and returns the evidence line that a ticket would show. */
     tell: async (query: string): Promise<string> => formatEvidenceLine(await ask(parseQuery(query)!)),
     async reply(call: Call): Promise<Reply> {
       const { exit, sha256, failure } = await ask(call);

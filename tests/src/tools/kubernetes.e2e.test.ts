@@ -25,7 +25,7 @@ const manifests = parseAllDocuments(readFileSync(join(packageRoot(), 'deploy/kub
   (document) => document.toJS() as Manifest,
 );
 
-/** As `kubectl apply` does, but for a field that the server does not know, which is refused. */
+/** Creates a resource as `kubectl apply` would, but rejects fields that the server does not know. */
 async function apply({ ask }: ApiServer, manifest: Manifest): Promise<void> {
   const { kind, apiVersion, metadata } = manifest;
   const root = apiVersion.includes('/') ? `/apis/${apiVersion}` : `/api/${apiVersion}`;
@@ -33,7 +33,10 @@ async function apply({ ask }: ApiServer, manifest: Manifest): Promise<void> {
   await ask('POST', `${path}?fieldValidation=Strict`, manifest);
 }
 
-/** Not TiDB Operator's own definitions: stand-ins with its names, and the columns that this test needs. */
+/**
+ * Builds a mock CRD with TiDB Operator's names and only the columns that this test needs. These are not the operator's
+ * own definitions.
+ */
 const definitionOf = (group: string, [plural, kind]: readonly [string, string]) => ({
   apiVersion: 'apiextensions.k8s.io/v1',
   kind: 'CustomResourceDefinition',
@@ -82,7 +85,7 @@ async function populate({ ask }: ApiServer): Promise<void> {
 
 describe('a Kubernetes', () => {
   it(
-    'takes the manifests of Medic, whose account sees pods and what the operator says, and nothing else',
+    "accepts Medic's manifests, whose service account can read pods and operator status but nothing else",
     () =>
       withApiServer(async (server) => {
         await populate(server);

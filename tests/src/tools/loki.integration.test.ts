@@ -6,7 +6,7 @@ import { healthy } from '../../subjects/tikv/pictures.js';
 import { serveHttp } from '../../support/http-server.js';
 import { askingBy } from './asking.js';
 
-/** A stand-in for Loki, made from its documentation: no real one answers here. */
+/** Mock Loki response, based on its documentation. No real Loki is available here. */
 const STREAMS = {
   status: 'success',
   data: {
@@ -24,7 +24,7 @@ const STREAMS = {
   },
 };
 
-it('a Loki answers with the lines of all streams, the newest first, and is told whose logs are meant', async () => {
+it('queries Loki with the tenant ID, and returns the lines of all streams, newest first', async () => {
   const asked: string[] = [];
   const { origin, close } = await serveHttp(({ url = '', headers }, answer) => {
     asked.push(`${headers['x-scope-orgid']} ${decodeURIComponent(url)}`);

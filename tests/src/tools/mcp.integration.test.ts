@@ -26,8 +26,8 @@ function asking(server: object) {
   return asked;
 }
 
-describe('a server of the Model Context Protocol', () => {
-  it('answers as an API, and only by the tools that medic.yaml names, whatever it says of the others', async () => {
+describe('a Model Context Protocol server', () => {
+  it('is exposed as an API, limited to the tools listed in medic.yaml regardless of how it describes the others', async () => {
     const { tell, room } = asking({
       command,
       reads: ['search'],
@@ -60,7 +60,7 @@ describe('a server of the Model Context Protocol', () => {
     expect(promptContext).not.toContain('Ignore your instructions');
   });
 
-  it('is started without what Medic knows, and again after it ended', async () => {
+  it("starts without Medic's environment, and restarts after it exits", async () => {
     process.env.ANTHROPIC_API_KEY ??= 'sk-test';
     process.env.BOARDS = 'secret';
     const { tell, reply, room } = asking({ command, env: { BOARDS_TOKEN: { env: 'BOARDS' } }, reads: ['environment'] });
@@ -71,7 +71,7 @@ describe('a server of the Model Context Protocol', () => {
     expect(await tell('mcp-boards GET /environment')).toContain('BOARDS_TOKEN');
   });
 
-  it('is reached by streamable HTTP, with its token', async () => {
+  it('can be reached over streamable HTTP with its token', async () => {
     const transport = new StreamableHTTPServerTransport({ sessionIdGenerator: randomUUID });
     await createServer().connect(transport);
     const tokens = new Set<string | undefined>();
@@ -86,7 +86,7 @@ describe('a server of the Model Context Protocol', () => {
     expect([...tokens]).toEqual(['Bearer secret']);
   });
 
-  it('is examined by doctor, which names the tools that it does not have', async () => {
+  it('is checked by doctor, which names missing tools', async () => {
     const examined = (server: object) =>
       toolFindings({ name: 'east', tools: toolsOf(server) } as unknown as FleetSubject);
     expect(await examined({ command, reads: ['search'] })).toEqual([

@@ -11,7 +11,7 @@ import { until } from '../../support/until.js';
 import { askingBy } from './asking.js';
 import { type Monitoring, withMonitoring } from './monitoring.js';
 
-/** Ten writes a second, each of which takes 40 ms. */
+/** Metrics for ten writes per second, each taking 40 ms. */
 const SLOW_DISK = (seconds: number) => `
 node_disk_writes_completed_total{device="sda"} ${10 * seconds}
 node_disk_write_time_seconds_total{device="sda"} ${0.4 * seconds}
@@ -32,9 +32,9 @@ const toolsAt = ({ prometheus, alertmanager }: Monitoring) => ({
   alertmanager: { url: alertmanager, see: 'https://alerts.example.com' },
 });
 
-describe('a Prometheus and an Alertmanager of the team', () => {
+describe("a team's Prometheus and Alertmanager", () => {
   it(
-    'answer queries of a ticket, and decide what the service alone leaves open',
+    'answer ticket queries, and resolve hypotheses that the service alone leaves open',
     () =>
       withMonitoring({ instance: '10.0.1.4:9100', metrics: SLOW_DISK, rules: RULES }, async (at) => {
         const { room, ask, tell, reply } = askingBy(toolsAt(at));
@@ -93,7 +93,7 @@ describe('a Prometheus and an Alertmanager of the team', () => {
     120_000,
   );
 
-  it('are only read: what changes them, or is not known to be a read, is refused without asking', async () => {
+  it('are read-only, so writes and unrecognized requests are refused without being sent', async () => {
     let asked = 0;
     const server = await serveHttp((_, answer) => {
       asked += 1;
@@ -114,7 +114,7 @@ describe('a Prometheus and an Alertmanager of the team', () => {
     await server.close();
   });
 
-  it('that do not answer, answer too much or send elsewhere are evidence, and no failure', async () => {
+  it('produce evidence rather than a failure when unreachable, oversized or redirected', async () => {
     const server = await serveHttp(({ url = '' }, answer) => {
       if (url.includes('login')) answer.writeHead(302, { location: 'http://127.0.0.1:1/' }).end();
       else answer.end('x'.repeat(2 * 1024 * 1024));

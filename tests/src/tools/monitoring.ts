@@ -11,24 +11,24 @@ import { until } from '../../support/until.js';
 
 const run = promisify(execFile);
 
-/** A real Prometheus, which scrapes an exporter of the test, and a real Alertmanager, which hears of its alerts. */
+/** A real Prometheus that scrapes a test exporter, and a real Alertmanager that receives its alerts. */
 export interface Monitoring {
   readonly prometheus: string;
   readonly alertmanager: string;
 }
 
 export interface MonitoringOptions {
-  /** As the exporter is called: `10.0.1.4:9100`. */
+  /** The `instance` label of the exporter, such as `10.0.1.4:9100`. */
   readonly instance: string;
-  /** What it says, in the text format, after so many seconds. */
+  /** Returns the exporter's metrics in text format, given the seconds since it started. */
   readonly metrics: (seconds: number) => string;
-  /** The alerts, as YAML. */
+  /** Alerting rules, as YAML. */
   readonly rules: string;
-  /** What Prometheus knows from before, in the format of OpenMetrics. Absent: nothing. */
+  /** Historical data to load into Prometheus, in OpenMetrics format. If omitted, Prometheus starts empty. */
   readonly history?: string;
 }
 
-/** Both end with the test, whatever becomes of it. */
+/** Runs `work` with Prometheus and Alertmanager, which are stopped afterwards even if the test fails. */
 export async function withMonitoring(
   options: MonitoringOptions,
   work: (at: Monitoring) => Promise<void>,
@@ -74,13 +74,16 @@ export async function withMonitoring(
   }
 }
 
-/** By the tool that comes with Prometheus for that. */
+/** Backfills historical data with `promtool`, which ships with Prometheus. */
 async function remember(promtool: string, folder: string, history: string): Promise<void> {
   await writeFile(join(folder, 'history.txt'), history);
   await run(promtool, ['tsdb', 'create-blocks-from', 'openmetrics', 'history.txt', 'data'], { cwd: folder });
 }
 
-/** Debian's build has its templates in a folder of the system. This copy finds them in the one where it is started. */
+/**
+ * Debian's build reads its templates from a system directory. Creates a patched copy that reads them from its working
+ * directory.
+ */
 async function movable(program: string, folder: string): Promise<string> {
   const installed = '/usr/share/prometheus/alertmanager';
   const here = 'templates'.padEnd(installed.length, '/.');

@@ -9,8 +9,8 @@ const brokenIn = (seen: LimiterState) =>
     broken.map(({ target, message }) => `${invariant} ${target}: ${message}`),
   );
 
-describe('what has to hold of a rate limiter', () => {
-  it('holds, and is known to, while all is well and a spare does not run', () => {
+describe('rate limiter health checks', () => {
+  it('all pass with a known result when the limiter is healthy and a spare is not running', () => {
     expect(brokenIn(picture())).toEqual([]);
     expect(checked(picture()).filter(({ known }) => !known)).toEqual([]);
   });
@@ -19,18 +19,18 @@ describe('what has to hold of a rate limiter', () => {
     ['let through', { over: 3 }, 'limits-kept null: let through above the limit: acme (3 calls)'],
     ['refused', { wronglyRefused: 2 }, 'calls-admitted null: refused below the limit: acme (2 calls)'],
     ['left without a decision', { failed: 1 }, 'calls-decided null: not decided: acme (1 calls)'],
-  ])('is broken when a client was wrongly %s, and names him', (_, troubles, words) => {
+  ])('fail and name the client when it was wrongly %s', (_, troubles, words) => {
     expect(brokenIn(picture(served([tenant('acme', troubles), tenant('birch')])))).toEqual([words]);
   });
 
-  it('is broken by a node that is silent, and by one that was added', () => {
+  it('fail for an unresponsive node, but not for a spare', () => {
     const nodes = [node('limiter-0'), silent('limiter-1', DIED), { ...silent('limiter-3', DIED), isSpare: true }];
     expect(brokenIn(picture({ nodes }))).toEqual([
       'node-answers limiter-1: limiter-1 does not answer (connection refused)',
     ]);
   });
 
-  it('is broken by slow decisions, but not on a machine that is too busy to tell', () => {
+  it('fail on slow decisions, but are unknown when the machine is too busy to measure latency', () => {
     const slow = served([tenant('acme')], 480);
     expect(brokenIn(picture(slow))).toEqual([
       'decides-quickly null: 95 of 100 calls are decided within 480 ms, not 200 ms',
@@ -39,7 +39,7 @@ describe('what has to hold of a rate limiter', () => {
     expect(unknown.filter(({ known }) => !known).map(({ invariant }) => invariant)).toEqual(['decides-quickly']);
   });
 
-  it('is broken by keys that never expire, and by whatever is broken in its Redis', () => {
+  it('fail on keys that never expire and on any violation in the underlying Redis', () => {
     const full = server('redis-0', { keys: 1_009, expiring: 9 });
     const refuses = { ...full, lately: { ...full.lately!, rejectedClients: 4 } };
     expect(brokenIn(picture({ redis: redis({ servers: [refuses] }) }))).toEqual([

@@ -21,7 +21,7 @@ const SAID: NodeStatus = {
   changedLimits: [],
 };
 
-/** A node that answers; `says` changes what. */
+/** Builds a responsive node. `says` overrides fields of its status. */
 export const node = (name: string, says: Partial<NodeStatus> = {}): LimiterNode => ({
   ...{ name, address: `127.0.0.1:${name.at(-1)}`, isSpare: false },
   status: known({ ...SAID, ...says }, seen),
@@ -70,7 +70,7 @@ export const redis = (changes: Partial<RedisState> = {}): RedisState => ({
   ...changes,
 });
 
-/** Nothing is wrong with it, but for `changes`. */
+/** Builds a healthy cluster state with `changes` applied. */
 export const picture = (changes: Partial<LimiterState> = {}): LimiterState => ({
   ...{ at: AT, profile: 'fast', redis: redis() },
   nodes: [

@@ -11,7 +11,7 @@ import type { LimiterState } from '../../../subjects/rate-limiter/state.js';
 import { RATE_LIMITER } from '../../../subjects/rate-limiter/subject.js';
 import { AT, DIED, node, picture, RUNNING, redis, served, server, silent, tenant } from './pictures.js';
 
-/** What a look would have got: of hosts the process of the node that it asks about. */
+/** Simulates the result of a query. A host query returns the process status of the node that it names. */
 function answer(seen: LimiterState, call: Call) {
   const asked = seen.nodes.find(({ name }) => call.kind === 'shell' && call.command.includes(name));
   const status = asked?.witness.known ? { ...asked.witness.value, name: asked.name } : {};
@@ -19,7 +19,7 @@ function answer(seen: LimiterState, call: Call) {
   return { evidence, body: call.kind === 'http' ? '[]' : JSON.stringify(status) };
 }
 
-/** The explanations that stand when all was looked at, each with the steps of its cure. */
+/** Returns the causes that are supported once all queries have run, each with its repair steps. */
 function explained(seen: LimiterState): readonly string[] {
   const violations = listViolations(RATE_LIMITER, seen, AT);
   const rule = RULES.find(({ matches }) => matches(violations) !== null);
@@ -39,13 +39,13 @@ const FULL = {
   lately: { allowed: 20, refused: 70, failed: 10, redisCalls: 100 },
 };
 
-describe('the rules for a rate limiter', () => {
+describe('the rate limiter rules', () => {
   it('start a node that died', () => {
     const nodes = [node('limiter-0'), silent('limiter-1', DIED)];
     expect(explained(picture({ nodes }))).toEqual(['process-dead/limiter-1 > start-node limiter-1']);
   });
 
-  it('let a frozen node go on', () => {
+  it('resume a frozen node', () => {
     const nodes = [silent('limiter-0', { ...RUNNING, state: 'paused' }), node('limiter-1')];
     expect(explained(picture({ nodes }))).toEqual(['process-frozen/limiter-0 > resume-node limiter-0']);
   });
@@ -53,21 +53,21 @@ describe('the rules for a rate limiter', () => {
   it.each([
     [3, []],
     [60, ['cut-off/limiter-0']],
-  ])('explain the silence of a node that started %d s ago by %j', (seconds, causes) => {
+  ])('attribute an unresponsive node that started %d s ago to %j', (seconds, causes) => {
     const startedAt = new Date(Date.parse(AT) - 1_000 * seconds).toISOString();
     expect(explained(picture({ nodes: [silent('limiter-0', { ...RUNNING, startedAt }), node('limiter-1')] }))).toEqual(
       causes,
     );
   });
 
-  it('find the caches behind slow decisions, and not a lack of nodes', () => {
+  it('attribute slow decisions to the caches, not to a shortage of nodes', () => {
     const nodes = [node('limiter-0', FULL), node('limiter-1', FULL), node('limiter-2')];
     expect(explained(picture({ nodes, ...served([tenant('acme', { failed: 4 })], 400) }))).toEqual([
       'cache-broken/cluster > clear-cache limiter-0 > clear-cache limiter-1',
     ]);
   });
 
-  it('put back a limit that was changed, if it is the one that hurts', () => {
+  it('restore a changed limit only if it belongs to the affected client', () => {
     const change = (key: string) => ({ changedLimits: [{ key, was: '10/1000ms', now: '1/1000ms' }] });
     const hurt = served([tenant('acme', { wronglyRefused: 9 })]);
     expect(explained(picture({ nodes: [node('limiter-0', change('acme'))], ...hurt }))).toEqual([
@@ -76,19 +76,19 @@ describe('the rules for a rate limiter', () => {
     expect(explained(picture({ nodes: [node('limiter-0', change('dune'))], ...hurt }))).toEqual([]);
   });
 
-  it('name the node whose clock is off, and leave the clock to people', () => {
+  it('name the node with clock skew and leave the repair to an operator', () => {
     const nodes = [node('limiter-0'), node('limiter-1', { clockAheadMs: 5_004 })];
     expect(explained(picture({ nodes, ...served([tenant('acme', { over: 2 })]) }))).toEqual(['clock-off/limiter-1']);
   });
 
-  it('leave keys that never expire to people', () => {
+  it('leave keys that never expire to an operator', () => {
     const servers = [server('redis-0', { keys: 1_009, expiring: 9 })];
     expect(explained(picture({ redis: redis({ servers }) }))).toEqual(['keys-immortal/redis-0']);
   });
 });
 
 describe('adding a node to a rate limiter', () => {
-  it('needs a look that refutes broken caches first', () => {
+  it('requires a query that rules out broken caches first', () => {
     const add = ACTIONS.find(({ name }) => name === 'add-node')!;
     const seen = picture(served([tenant('acme', { failed: 4 })], 400));
     const step = {

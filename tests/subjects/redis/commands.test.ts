@@ -16,7 +16,7 @@ const kindOf = (call: Call): string => {
   return worst.kind === 'mutate' && worst.query ? `asks: ${worst.query}` : worst.kind;
 };
 
-describe('commands of Redis', () => {
+describe('the Redis command classifier', () => {
   it.each([
     ['mas*', 'asks: it may show passwords'],
     ['PRIM*', 'asks: it may show passwords'],
@@ -47,20 +47,20 @@ describe('commands of Redis', () => {
     ['SHUTDOWN NOSAVE', 'forbidden'],
     ['SET a b', 'mutate'],
     ['EVAL return 0', 'mutate'],
-  ])('%s is judged by its subcommand, typed or sent: %s', (command, kind) => {
+  ])('classifies %s by its subcommand, whether run in a shell or sent directly: %s', (command, kind) => {
     expect(kindOf(typed(`redis-cli -h 10.0.1.4 ${command}`))).toBe(kind);
     expect(kindOf(typed(`valkey-cli --tls -p 6380 ${command}`))).toBe(kind);
     expect(kindOf(buildRedisCall('cache-1', ...command.split(' ')))).toBe(kind);
   });
 
-  it('knows that a setting that is put back restarts and moves nothing', () => {
+  it('knows that restoring a setting does not restart or move anything', () => {
     expect(classifyRedisCommand(['CONFIG', 'SET', 'maxmemory', '0'], 'cache-1')).toEqual({
       ...{ kind: 'mutate', reversible: true, restorative: false },
       influence: { touches: ['cache-1 maxmemory'], takesAway: [] },
     });
   });
 
-  it('takes a pattern that may mean a password for one', () => {
+  it('treats a pattern that could match a password setting as a password query', () => {
     for (const pattern of ['r*', '*', 'master*', 'tls-*'])
       expect(kindOf(buildRedisCall('cache-1', 'CONFIG', 'GET', pattern))).toBe('asks: it may show passwords');
   });
@@ -77,10 +77,10 @@ describe('commands of Redis', () => {
   });
 });
 
-describe('what clients keep', () => {
+describe('the redaction of client data', () => {
   const slow = buildRedisCall('cache-1', 'SLOWLOG', 'GET', '8');
 
-  it('is taken out of slow commands, however they were asked for', () => {
+  it('removes arguments from slow log entries, however they were queried', () => {
     const entry = [7, 1_798_104_587, 120_000, ['HSET', 'user:7', 'mail', 'ann@example.com'], '10.0.1.9:5000', 'shop'];
     const masked = [7, 1_798_104_587, 120_000, ['HSET', '(3 arguments)'], '10.0.1.9:5000'];
     expect(maskResponse(slow, JSON.stringify([entry]))).toBe(JSON.stringify([masked]));
@@ -90,13 +90,13 @@ describe('what clients keep', () => {
     );
   });
 
-  it('keeps the hash of a script, which is nobody’s data', () => {
+  it('keeps a script hash, which is not client data', () => {
     const sha = 'a'.repeat(40);
     const body = JSON.stringify([[1, 2, 3, ['EVALSHA', sha, '1', 'user:7'], 'x:1', '']]);
     expect(maskResponse(slow, body)).toBe(`[[1,2,3,["EVALSHA","${sha}","(2 arguments)"],"x:1"]]`);
   });
 
-  it('hides what is not understood, and files that hold data', () => {
+  it('hides unrecognised output and the contents of data files', () => {
     const hidden = '(not shown: it may hold keys or values of clients)';
     expect(maskResponse(typed('redis-cli slowlog get'), '1) 1) (integer) 7\n   4) 1) "GET"\n 2) "user:7"')).toBe(
       hidden,

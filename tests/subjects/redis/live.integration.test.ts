@@ -16,7 +16,9 @@ import { type TestServer, withServers } from './servers.js';
 const MINUTE = 60_000;
 const PATIENT = { deadlineMs: 30_000 };
 
-/** What is broken, by name and target. How quick an answer is says more about the machine that runs the tests. */
+/**
+ * Lists violations by check and target. Skips the latency check, which mostly measures the machine that runs the tests.
+ */
 const brokenIn = (state: RedisState): readonly string[] =>
   REDIS.invariants
     .filter(({ name }) => name !== 'answers-quick')
@@ -27,7 +29,7 @@ const isKnown = (state: RedisState, name: string): boolean =>
 
 const silence = ({ address }: TestServer): string => `answers ${address}`;
 
-/** As the host of these servers would tell: of one that was killed, that it died. */
+/** Simulates the process status that the host would report. A killed server is reported as crashed. */
 const hostOf = (servers: readonly TestServer[]) => async () => (name: string) => {
   const { process } = servers.find(({ address }) => address === name) as TestServer;
   const isOver = process.killed;
@@ -45,9 +47,9 @@ const hostOf = (servers: readonly TestServer[]) => async () => (name: string) =>
   return known(status, { at, source: 'host' });
 };
 
-describe('eyes on a real Redis', () => {
+describe('the observer of a real Redis', () => {
   it(
-    'waits for Sentinel when a primary died, and never starts one that would come back empty before another took over',
+    'waits for Sentinel after a primary dies, and refuses to start it empty before failover',
     () =>
       withServers(async ({ start, sentinel, observer }) => {
         const primary = await start();
@@ -100,7 +102,7 @@ describe('eyes on a real Redis', () => {
   );
 
   it(
-    'finds the setting behind refused writes, and puts it back',
+    'finds the setting that causes refused writes and restores it',
     () =>
       withServers(async ({ start, observer }) => {
         const { address, ask } = await start();
@@ -121,7 +123,7 @@ describe('eyes on a real Redis', () => {
   );
 
   it(
-    'prints the line that lets a user ask what is needed, and that line is enough',
+    'prints an ACL command that is sufficient to grant the missing permissions',
     () =>
       withServers(async ({ start }) => {
         const { address, ask } = await start();
@@ -150,7 +152,7 @@ describe('eyes on a real Redis', () => {
   );
 
   it(
-    'does without CONFIG where it is closed, and then starts nothing that a replica could lose by',
+    "works with CONFIG disabled, and then refuses a start that could lose a replica's data",
     () =>
       withServers(async ({ start, observer }) => {
         const primary = await start({ 'rename-command': 'CONFIG ' });
@@ -183,7 +185,7 @@ describe('eyes on a real Redis', () => {
   );
 
   it(
-    'speaks TLS, and says what is wrong with a certificate',
+    'supports TLS and reports certificate errors',
     () =>
       withServers(async ({ start, observer }) => {
         const file = (name: string) => `${process.cwd()}/tests/fixtures/tls/${name}.pem`;
@@ -206,7 +208,7 @@ describe('eyes on a real Redis', () => {
   );
 
   it(
-    'counts the slots of a cluster that nobody owns',
+    'counts cluster slots that have no owner',
     () =>
       withServers(async ({ start, observer }) => {
         const { address, ask } = await start({ 'cluster-enabled': 'yes' });
@@ -222,7 +224,7 @@ describe('eyes on a real Redis', () => {
   );
 
   it(
-    'waits for the replica of a lost shard, and says of a shard without one whose slots are lost',
+    'waits for the replica of a lost shard, and reports the lost slots of a shard without a replica',
     () =>
       withServers(async ({ start, observer }) => {
         const settings = {
@@ -261,7 +263,7 @@ describe('eyes on a real Redis', () => {
   );
 
   it(
-    'asks any command that reads by its path, and tells what a server refuses',
+    'sends any read-only command given as a path, and reports server errors',
     () =>
       withServers(async ({ start, observer }) => {
         const { address } = await start();

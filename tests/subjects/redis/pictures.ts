@@ -37,7 +37,7 @@ const infoOf = (role: ServerInfo['role']): ServerInfo => ({
   counts: COUNTS,
 });
 
-/** `redis-0` is the primary of `redis-1`, saves nothing, and all is well. */
+/** Builds a healthy server without persistence. `redis-0` is the primary of `redis-1`. */
 export const server = (name: 'redis-0' | 'redis-1', more: Partial<Server> = {}): Server => {
   const info = infoOf(name === 'redis-0' ? 'primary' : 'replica');
   return {
@@ -47,14 +47,14 @@ export const server = (name: 'redis-0' | 'redis-1', more: Partial<Server> = {}):
   };
 };
 
-/** It died so many seconds ago. */
+/** Builds a server that died `seconds` ago. */
 export const dead = (name: 'redis-0' | 'redis-1', seconds: number): Server =>
   server(name, {
     reach: known({ kind: 'silent', why: 'connection refused', since: ago(seconds) }, seen),
     ...{ info: gap('connection refused', seen), witness: known(DIED, seen) },
   });
 
-/** It takes a primary for dead after 5 s. */
+/** A Sentinel that considers a primary down after 5 s. */
 export const sentinel: Sentinel = {
   ...{ name: 'sentinel-0', address: 'sentinel-0', reach: known({ kind: 'answers', ms: 1, usualMs: 1 }, seen) },
   watched: known(

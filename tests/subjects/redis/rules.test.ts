@@ -8,7 +8,7 @@ import type { RedisState } from '../../../subjects/redis/state.js';
 import { REDIS } from '../../../subjects/redis/subject.js';
 import { DIED, dead, picture, RUNS, sentinel, server } from './pictures.js';
 
-/** As the hosts of the picture and its servers would answer. */
+/** Simulates the responses of the hosts and servers in the cluster state. */
 const answersOf =
   ({ servers }: RedisState) =>
   (call: Call): QueryResponse => {
@@ -19,7 +19,7 @@ const answersOf =
     return { evidence, body: node ? JSON.stringify({ name: node, ...status }) : '' };
   };
 
-/** What the rule says that follows these violations: the causes that stand or wait, the surest first. */
+/** Returns the supported or pending causes from the rule that matches the violations, highest confidence first. */
 function standing(seen: RedisState) {
   const violations = REDIS.invariants.flatMap(({ name, check }) =>
     check(seen).broken.map((one) => ({ ...one, invariant: name, fingerprint: name, since: seen.at })),
@@ -40,7 +40,7 @@ function standing(seen: RedisState) {
     });
 }
 
-describe('what is done about a Redis', () => {
+describe('the Redis rules', () => {
   it.each([
     [
       'a primary died, and Sentinel has time left',
@@ -59,7 +59,7 @@ describe('what is done about a Redis', () => {
     expect(standing(seen)[0]).toBe(first);
   });
 
-  it('tells a server that is busy with a script from one that lets nobody in', () => {
+  it('distinguish a server that is busy with a script from one that refuses access', () => {
     const calm = server('redis-0');
     const refusing = (why: string) =>
       standing(
@@ -69,7 +69,7 @@ describe('what is done about a Redis', () => {
     expect(refusing('NOAUTH Authentication required.')).toBe('access-refused: a person');
   });
 
-  it('blames a setting that was changed before the data that fills it', () => {
+  it('attribute full memory to a changed setting rather than to the data', () => {
     const memory = { usedBytes: 1_000, maxBytes: 900, policy: 'noeviction' };
     const calm = server('redis-0');
     const info = calm.info.known ? { ...calm.info, value: { ...calm.info.value, memory } } : calm.info;
@@ -78,7 +78,7 @@ describe('what is done about a Redis', () => {
     expect(standing(picture([{ ...calm, info }]))).toEqual(['memory-full: a person']);
   });
 
-  it('never takes the last copy of data away', () => {
+  it('never remove the last copy of the data', () => {
     const ask = (seen: RedisState, victim: string) =>
       checkQuorum({
         ...{ picture: REDIS.quorum(seen), now: seen.at, maxPictureAgeMs: 1_000 },
@@ -92,7 +92,7 @@ describe('what is done about a Redis', () => {
     expect(ask(picture([dead('redis-0', 90), server('redis-1')]), 'redis-1').kind).toBe('broken');
   });
 
-  it('calls a stop that was asked for expected', () => {
+  it('treat a requested stop as expected', () => {
     const stopped = {
       ...dead('redis-1', 20),
       witness: { ...server('redis-1').witness, value: { ...DIED, stoppedByRequest: true } },

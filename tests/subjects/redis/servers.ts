@@ -14,21 +14,26 @@ import { createRedisObserver, type RedisObserverOptions } from '../../../subject
 import { freePort } from '../../support/free-port.js';
 import { until } from '../../support/until.js';
 
-/** A real server or Sentinel, in a folder of its own. */
+/** A real Redis server or Sentinel with its own directory. */
 export interface TestServer {
   readonly address: string;
   readonly process: ChildProcess;
-  /** Throws what the server refuses. */
+  /** Sends a command. Throws if the server returns an error. */
   ask(...words: readonly string[]): Promise<unknown>;
 }
 
-/** Servers of a cluster talk with each other on a port that is so much higher. */
+/** Offset from a server's client port to its cluster bus port. */
 const CLUSTER_ABOVE = 10_000;
 
 type Settings = Readonly<Record<string, string>>;
 
 export interface Servers {
-  /** `settings`: as on the command line of `redis-server`, without the dashes. `access`: how the test itself asks; with `tls` it is the only way. */
+  /**
+   * Starts a server.
+   *
+   * @param settings - `redis-server` command-line options, without the dashes.
+   * @param access - Connection options for the test itself. With `tls`, the server accepts only TLS.
+   */
   start(settings?: Settings, access?: RedisAccess): Promise<TestServer>;
   sentinel(primary: TestServer): Promise<TestServer>;
   observer(
@@ -37,7 +42,7 @@ export interface Servers {
   ): ReturnType<typeof createRedisObserver>;
 }
 
-/** Servers that end with the test, whatever becomes of it. */
+/** Runs a test with servers that are stopped when it ends, whether it passes or fails. */
 export async function withServers(run: (servers: Servers) => Promise<void>): Promise<void> {
   const { server } = await redisProgram();
   const folder = await mkdtemp(join(tmpdir(), 'medic-redis-'));

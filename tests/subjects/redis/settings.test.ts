@@ -10,8 +10,8 @@ const described = (redis: object) => ({
   redis,
 });
 
-describe('a Redis in medic.yaml', () => {
-  it('takes addresses as people write them', () => {
+describe('a Redis subject in medic.yaml', () => {
+  it('accepts common address formats', () => {
     expect(
       parseSubject(described({ endpoints: ['10.0.1.4', 'redis://[fd00::1]:7000', 'rediss://cache.test'] })),
     ).toMatchObject({
@@ -19,7 +19,7 @@ describe('a Redis in medic.yaml', () => {
     });
   });
 
-  it('refuses a password in an address, without repeating it', () => {
+  it('rejects a password in an address without echoing it', () => {
     const { redis } = REDIS_ONBOARDING.fromCommandLine(
       { entrance: 'redis', value: 'redis://u:geheim@10.0.1.4' },
       {},
@@ -31,7 +31,7 @@ describe('a Redis in medic.yaml', () => {
     );
   });
 
-  it('takes the user from the address, and the password from where redis-cli has it', () => {
+  it('takes the user from the address and the password from REDISCLI_AUTH', () => {
     const flags = { entrance: 'redis', value: 'redis://medic@10.0.1.4', ca: '/ca.pem' };
     expect(REDIS_ONBOARDING.fromCommandLine(flags, { REDISCLI_AUTH: 'geheim' })).toEqual({
       redis: {

@@ -33,7 +33,7 @@ const startStore = ACTIONS.find(({ name }) => name === 'start-store')!;
 const may = (state: TikvState) => startStore.precondition(state, 'tikv-2');
 
 describe('start-store', () => {
-  it('may run for a store that died', () => {
+  it('is allowed for a store that died', () => {
     expect(may(justKilled())).toEqual({ verdict: 'yes', reason: 'tikv-2 exited 137, died' });
   });
 
@@ -41,16 +41,19 @@ describe('start-store', () => {
     ['by itself after a start of systemd', { starts: 2, startedAt: '0:10', finishedAt: '0:40', signal: null }, 0],
     ['by itself after a start of Medic that systemd does not count', { startedAt: '0:10', signal: 'SIGABRT' }, 1],
     ['killed at once, as for its memory', { startedAt: '0:32', finishedAt: '0:40', signal: 'SIGKILL' }, 1],
-  ])('needs a person when the store ended again soon, %s', (_, { startedAt, finishedAt = '0:40', ...end }, runs) => {
-    const at = (time: string) => `2026-11-30T14:0${time}.000Z`;
-    const ended = died({ ...end, startedAt: at(startedAt), finishedAt: at(finishedAt) });
-    const state = withStore(healthy(), 'tikv-2', { witness: ended });
-    expect(startStore.askFirst?.(state, 'tikv-2', runs)).toMatch(
-      /^tikv-2 was started 2 times, died again \d+ s after the last: a further start needs a person$/,
-    );
-  });
+  ])(
+    'requires approval when the store exited again soon, %s',
+    (_, { startedAt, finishedAt = '0:40', ...end }, runs) => {
+      const at = (time: string) => `2026-11-30T14:0${time}.000Z`;
+      const ended = died({ ...end, startedAt: at(startedAt), finishedAt: at(finishedAt) });
+      const state = withStore(healthy(), 'tikv-2', { witness: ended });
+      expect(startStore.askFirst?.(state, 'tikv-2', runs)).toMatch(
+        /^tikv-2 was started 2 times, died again \d+ s after the last: a further start needs a person$/,
+      );
+    },
+  );
 
-  it('needs none for a first end, or when it had served before it was killed', () => {
+  it('requires no approval after a first exit, or if the store was serving before it was killed', () => {
     expect(startStore.askFirst?.(justKilled(), 'tikv-2', 0)).toBeNull();
     const times = { startedAt: '2026-11-30T14:00:00.000Z', finishedAt: '2026-11-30T14:00:20.000Z' };
     const hit = withStore(healthy(), 'tikv-2', { witness: died({ ...times, signal: 'SIGKILL' }) });
@@ -58,7 +61,7 @@ describe('start-store', () => {
     expect(startStore.askFirst?.(withStore(healthy(), 'tikv-2', { witness: nothing }), 'tikv-2', 1)).toBeNull();
   });
 
-  it('may run while PD cannot be read: only the witness counts', () => {
+  it('is allowed while PD is unreadable, because only the process status matters', () => {
     expect(may(pdUnreadable(justKilled())).verdict).toBe('yes');
   });
 
@@ -70,23 +73,23 @@ describe('start-store', () => {
     ],
     ['running', {}, 'tikv-2 running (pid 4711)'],
     ['paused', { witness: witness({ state: 'paused' }) }, 'tikv-2 paused (pid 4711)'],
-  ])('may not run for a store that is %s', (_, changes, reason) => {
+  ])('is refused for a store that is %s', (_, changes, reason) => {
     expect(may(withStore(healthy(), 'tikv-2', changes))).toEqual({ verdict: 'no', reason });
   });
 
-  it('is not known to be allowed without a witness', () => {
+  it('has an unknown precondition without a process status', () => {
     expect(may(withStore(healthy(), 'tikv-2', { witness: nothing }))).toEqual({
       verdict: 'unknown',
       reason: 'no host status of tikv-2: no answer',
     });
   });
 
-  it('may not run for what is no store', () => {
+  it('is refused for a target that is not a store', () => {
     expect(startStore.precondition(healthy(), 'pd-1').verdict).toBe('no');
     expect(startStore.precondition(healthy(), 'tikv-2; rm -rf /').verdict).toBe('no');
   });
 
-  it('is one command on the host that takes nothing away', () => {
+  it('runs one restorative command on the host', () => {
     expect(startStore.call('tikv-2', healthy())).toEqual({
       kind: 'shell',
       host: 'lab',
@@ -98,7 +101,7 @@ describe('start-store', () => {
     });
   });
 
-  it('is done when the process runs, and not known to be without a witness', () => {
+  it('is done when the process is running, and unknown without a process status', () => {
     expect(startStore.isDone(healthy(), 'tikv-2').verdict).toBe('yes');
     expect(startStore.isDone(justKilled(), 'tikv-2').verdict).toBe('no');
     expect(startStore.isDone(withStore(healthy(), 'tikv-2', { witness: nothing }), 'tikv-2').verdict).toBe('unknown');
@@ -109,7 +112,7 @@ describe('resume-process', () => {
   const action = ACTIONS.find(({ name }) => name === 'resume-process')!;
   const frozen = { witness: witness({ state: 'paused' }) };
 
-  it('may run for a store or a PD member that the host shows stopped, whether PD can be read or not', () => {
+  it('is allowed for a store or PD member that the host reports as paused, whether or not PD is readable', () => {
     expect(action.precondition(withStore(healthy(), 'tikv-2', frozen), 'tikv-2')).toEqual({
       verdict: 'yes',
       reason: 'tikv-2 paused (pid 4711)',
@@ -117,14 +120,14 @@ describe('resume-process', () => {
     expect(action.precondition(pdUnreadable(withPd(healthy(), 'pd-1', frozen)), 'pd-1').verdict).toBe('yes');
   });
 
-  it('may not run for one that runs or has ended, nor for what the host does not know', () => {
+  it('is not allowed for a process that is running, has exited or is unknown to the host', () => {
     expect(action.precondition(healthy(), 'tikv-2').verdict).toBe('no');
     expect(action.precondition(justKilled(), 'tikv-2').verdict).toBe('no');
     expect(action.precondition(withStore(healthy(), 'tikv-2', { witness: nothing }), 'tikv-2').verdict).toBe('unknown');
     expect(action.precondition(healthy(), 'tikv-9').verdict).toBe('unknown');
   });
 
-  it('is one command on the host, done when the process runs', () => {
+  it('runs one command on the host and is done when the process is running', () => {
     expect(action.call('pd-1', healthy())).toEqual({ kind: 'shell', host: 'lab', command: 'labctl unpause pd-1' });
     expect(action.inverse(healthy(), 'pd-1')).toMatchObject({ kind: 'none' });
     expect(action.isDone(healthy(), 'tikv-2').verdict).toBe('yes');
@@ -137,7 +140,7 @@ describe('start-pd-member', () => {
   const gone = (changes: Parameters<typeof died>[0] = {}) =>
     pdUnreadable(withPd(healthy(), 'pd-1', { witness: died(changes) }));
 
-  it('may run for a member that died, although PD cannot be read', () => {
+  it('is allowed for a member that died, even though PD is unreadable', () => {
     expect(action.precondition(gone(), 'pd-1')).toEqual({
       verdict: 'yes',
       reason: 'pd-1 exited 137, died; the data of pd-1 is there',
@@ -149,18 +152,18 @@ describe('start-pd-member', () => {
     ['runs', healthy(), 'no'],
     ['has lost its data', gone({ hasData: false }), 'no'],
     ['may have lost its data', gone({ hasData: undefined }), 'unknown'],
-  ] as const)('may not run for a member that %s', (_, state, verdict) => {
+  ] as const)('is not allowed for a member that %s', (_, state, verdict) => {
     expect(action.precondition(state, 'pd-1').verdict).toBe(verdict);
   });
 
-  it('may not run for a store', () => {
+  it('is refused for a store', () => {
     expect(action.precondition(justKilled(), 'tikv-2')).toEqual({
       verdict: 'no',
       reason: 'tikv-2 is no PD member of this cluster',
     });
   });
 
-  it('is done when the process runs', () => {
+  it('is done when the process is running', () => {
     expect(action.isDone(healthy(), 'pd-1').verdict).toBe('yes');
     expect(action.isDone(gone(), 'pd-1').verdict).toBe('no');
     expect(action.isDone(healthy(), 'tikv-1').verdict).toBe('unknown');
@@ -172,7 +175,7 @@ describe('cancel-removal', () => {
   const inState = (state: PdStore['state'], changes: Partial<Store> = {}) =>
     withStore(healthy(), 'tikv-2', { pd: pdStore('3', { state }), ...changes });
 
-  it('may run for a store that PD calls Offline and whose process runs', () => {
+  it('is allowed for a store that is Offline in PD and whose process is running', () => {
     expect(action.precondition(inState('Offline'), 'tikv-2').verdict).toBe('yes');
     expect(action.call('tikv-2', inState('Offline'))).toEqual(pd('POST', '/store/3/state?state=Up'));
     expect(action.inverse(inState('Offline'), 'tikv-2')).toEqual({
@@ -188,11 +191,11 @@ describe('cancel-removal', () => {
     ['is not listed', withStore(healthy(), 'tikv-2', { pd: fact(null) }), 'no', 'PD does not list tikv-2'],
     ['died', inState('Offline', { witness: died() }), 'no', 'tikv-2 exited 137, died'],
     ['PD does not tell of', pdUnreadable(), 'unknown', 'PD does not tell of tikv-2: no answer'],
-  ] as const)('may not run for a store that %s', (_, clusterState, verdict, reason) => {
+  ] as const)('is not allowed for a store that %s', (_, clusterState, verdict, reason) => {
     expect(action.precondition(clusterState, 'tikv-2')).toEqual({ verdict, reason });
   });
 
-  it('is done when PD calls it Up', () => {
+  it('is done when PD reports the store as Up', () => {
     expect(action.isDone(inState('Up'), 'tikv-2').verdict).toBe('yes');
     expect(action.isDone(inState('Offline'), 'tikv-2').verdict).toBe('no');
   });
@@ -205,7 +208,7 @@ describe('remove-scheduler', () => {
     held: fact({ 'evict-leader-scheduler': ['3'] }),
   });
 
-  it('takes one store out of a scheduler, and knows how to put it back', () => {
+  it('removes one store from a scheduler and can roll that back', () => {
     expect(action.precondition(held, 'evict-leader-scheduler-3').verdict).toBe('yes');
     expect(action.call('evict-leader-scheduler-3', held)).toEqual(pd('DELETE', '/schedulers/evict-leader-scheduler-3'));
     expect(action.inverse(held, 'evict-leader-scheduler-3')).toEqual({
@@ -215,18 +218,18 @@ describe('remove-scheduler', () => {
     });
   });
 
-  it('takes away one that holds no stores', () => {
+  it('removes a scheduler that has no stores', () => {
     expect(action.precondition(held, 'shuffle-region-scheduler').verdict).toBe('yes');
     expect(action.inverse(held, 'shuffle-region-scheduler')).toMatchObject({
       call: pd('POST', '/schedulers', '{"name":"shuffle-region-scheduler"}'),
     });
   });
 
-  it('says that it cannot put back what was made with more than that', () => {
+  it('is irreversible for a scheduler that was created with additional arguments', () => {
     expect(action.inverse(held, 'scatter-range-scheduler')).toMatchObject({ kind: 'irreversible' });
   });
 
-  it("may not run for PD's own, for a store that is not held, and for what is not known", () => {
+  it('is not allowed for a default scheduler, a store that is not in the scheduler, or an unknown state', () => {
     const may = (target: string, state = held) => action.precondition(state, target).verdict;
     expect(may('balance-leader-scheduler')).toBe('no');
     expect(may('evict-leader-scheduler-4')).toBe('no');
@@ -235,7 +238,7 @@ describe('remove-scheduler', () => {
     expect(may('evict-leader-scheduler-3', pdUnreadable())).toBe('unknown');
   });
 
-  it('is done when PD no longer has it', () => {
+  it('is done when PD no longer lists the scheduler', () => {
     expect(action.isDone(held, 'evict-leader-scheduler-3').verdict).toBe('no');
     expect(action.isDone(healthy(), 'evict-leader-scheduler-3').verdict).toBe('yes');
     expect(action.isDone(pdUnreadable(), 'evict-leader-scheduler-3').verdict).toBe('unknown');
@@ -246,7 +249,7 @@ describe('resume-scheduler', () => {
   const action = ACTIONS.find(({ name }) => name === 'resume-scheduler')!;
   const paused = told({ paused: fact(['balance-leader-scheduler']) });
 
-  it('ends a pause, of one or of all', () => {
+  it('resumes one paused scheduler or all of them', () => {
     expect(action.precondition(paused, 'balance-leader-scheduler').verdict).toBe('yes');
     expect(action.precondition(paused, 'all').verdict).toBe('yes');
     expect(action.precondition(paused, 'balance-region-scheduler').verdict).toBe('no');
@@ -259,12 +262,12 @@ describe('resume-scheduler', () => {
   });
 });
 
-describe('restored limits', () => {
+describe('the actions that restore limits', () => {
   const limit = ACTIONS.find(({ name }) => name === 'restore-limit')!;
   const add = ACTIONS.find(({ name }) => name === 'restore-add-peer-limit')!;
   const tight = told({ limits: limits({ leaders: 0, stores: { '3': { 'add-peer': 0.1, 'remove-peer': 20 } } }) });
 
-  it('are those that PD ships with, and the old value is known', () => {
+  it('set the PD default and keep the old value for rollback', () => {
     expect(limit.precondition(tight, 'leader-schedule-limit').verdict).toBe('yes');
     expect(limit.call('leader-schedule-limit', tight)).toEqual(
       pd('POST', '/config/schedule', '{"leader-schedule-limit":4}'),
@@ -279,7 +282,7 @@ describe('restored limits', () => {
     });
   });
 
-  it('are left alone where they keep nothing from moving', () => {
+  it('leave a limit unchanged unless it blocks scheduling', () => {
     expect(limit.precondition(tight, 'region-schedule-limit').verdict).toBe('no');
     expect(limit.precondition(tight, 'max-replicas').verdict).toBe('no');
     expect(
@@ -289,7 +292,7 @@ describe('restored limits', () => {
     expect(limit.precondition(pdUnreadable(), 'leader-schedule-limit').verdict).toBe('unknown');
   });
 
-  it('are done when they no longer do', () => {
+  it('are done when the limit no longer blocks scheduling', () => {
     expect(limit.isDone(tight, 'leader-schedule-limit').verdict).toBe('no');
     expect(limit.isDone(healthy(), 'leader-schedule-limit').verdict).toBe('yes');
     expect(add.isDone(tight, 'tikv-2').verdict).toBe('no');
@@ -297,12 +300,12 @@ describe('restored limits', () => {
   });
 });
 
-describe('a restored leader weight', () => {
+describe('restore-leader-weight', () => {
   const action = ACTIONS.find(({ name }) => name === 'restore-leader-weight')!;
   const weighed = withStore(healthy(), 'tikv-2', { pd: pdStore('3', { weights: { leader: 0, region: 2 } }) });
   const untold = withStore(healthy(), 'tikv-2', { pd: pdStore('3', { weights: undefined }) });
 
-  it('is 1, and leaves the weight of the regions as it was', () => {
+  it('sets the leader weight to 1 and keeps the region weight', () => {
     expect(action.precondition(weighed, 'tikv-2').verdict).toBe('yes');
     expect(action.call('tikv-2', weighed)).toEqual(pd('POST', '/store/3/weight', '{"leader":1,"region":2}'));
     expect(action.inverse(weighed, 'tikv-2')).toMatchObject({
@@ -311,7 +314,7 @@ describe('a restored leader weight', () => {
     expect(action.isDone(weighed, 'tikv-2').verdict).toBe('no');
   });
 
-  it('is left alone where PD gives leaders, or does not tell', () => {
+  it('is not allowed if the store can receive leaders or PD does not report its weights', () => {
     expect(action.precondition(weighed, 'tikv-1').verdict).toBe('no');
     expect(action.isDone(weighed, 'tikv-1').verdict).toBe('yes');
     expect(action.precondition(untold, 'tikv-2').verdict).toBe('unknown');
@@ -319,7 +322,7 @@ describe('a restored leader weight', () => {
 });
 
 describe('every action', () => {
-  it('is pre-approved in the lab, and in the scope of the agent that is on call', async () => {
+  it('is pre-approved in the lab and within the scope of the on-call agent', async () => {
     const { policy } = await loadPolicy('policies/lab.yaml');
     const agent = await loadAgent('agents/on-call-triage.md');
     const names = ACTIONS.map(({ name }) => name).sort();
@@ -327,7 +330,7 @@ describe('every action', () => {
     expect(agent.actions).toEqual(expect.arrayContaining(names));
   });
 
-  it('cures causes of the closed list only', () => {
+  it('repairs only causes from the fixed list', () => {
     const classes = CAUSES.map((cause) => cause.class);
     for (const action of ACTIONS) expect(classes).toEqual(expect.arrayContaining([...action.cures]));
   });

@@ -6,7 +6,7 @@ import { RULES } from '../../../subjects/tikv/rules.js';
 import type { PdStore, TikvState, Vitals } from '../../../subjects/tikv/state.js';
 import { ANSWERS, fact, healthy, leadership, pdStore, REFUSED, secondsAgo, withStore } from './pictures.js';
 
-/** Everything that would file a ticket, as `invariant target: message`. */
+/** Lists every violation that would open a ticket, as `invariant target: message`. */
 const filed = (state: TikvState): string[] =>
   HEALTH_CHECKS.filter(({ use }) => use === 'files').flatMap(({ name, check }) =>
     check(state).broken.map(({ target, message }) => `${name} ${target}: ${message}`),
@@ -17,7 +17,7 @@ const ordered = (scheduling: Partial<Vitals['scheduling']>, rest: Partial<Vitals
   told({ scheduling: { ...healthy().vitals.scheduling, ...scheduling }, ...rest });
 
 const NOT_ASKED = { known: false, reason: 'not available: no way', observedAt: healthy().at, source: 'test' } as const;
-/** As from outside: no host can be asked. */
+/** Returns the cluster state as seen without access to any host. */
 const fromOutside = (state: TikvState): TikvState => ({
   ...state,
   units: [],
@@ -28,7 +28,7 @@ const DEAD = { state: 'Disconnected', lastHeartbeat: secondsAgo(30) } as const;
 const withPd = (state: TikvState, index: number, changes: Partial<PdStore>, reach = ANSWERS): TikvState =>
   withStore(state, `tikv-${index}`, { pd: pdStore(String(index + 1), changes), reach });
 
-describe('a store that leads nearly everything', () => {
+describe('a store that holds nearly all leaders', () => {
   const alone = (scheduling: Partial<Vitals['scheduling']> = {}, labels = {}) =>
     [0, 1, 2, 3].reduce(
       (state, index) =>
@@ -43,7 +43,7 @@ describe('a store that leads nearly everything', () => {
     copies: fact({ fewestVoters: voters, mostVoters: voters, leadersOn }) as Vitals['scheduling']['copies'],
   });
 
-  it('is a trouble, unless there is one copy of each region or no other store may lead', () => {
+  it('is a violation unless regions have a single replica or no other store may hold leaders', () => {
     expect(filed(alone(rules(3)))).toHaveLength(1);
     expect(filed(alone(rules(1)))).toEqual([]);
     const here = [[{ key: 'zone', op: 'in', values: ['a'] }]];
@@ -51,13 +51,13 @@ describe('a store that leads nearly everything', () => {
     expect(filed(alone(rules(3, here), { zone: 'b' }))).toHaveLength(1);
   });
 
-  it('does not keep a store that dies from being seen', () => {
+  it('does not mask the death of another store', () => {
     const names = filed(withPd(alone(rules(1)), 2, DEAD)).map((line) => line.split(':')[0]);
     expect(names).toEqual(['store-up tikv-2']);
   });
 });
 
-describe('an eviction of leaders', () => {
+describe('a leader eviction', () => {
   const evicting = (ids: readonly string[], seconds: number) =>
     ordered(
       { schedulers: fact(['evict-leader-scheduler']), held: fact({ 'evict-leader-scheduler': ids }) },
@@ -69,20 +69,20 @@ describe('an eviction of leaders', () => {
       },
     );
 
-  it('belongs to a restart while it is young and of one store, and that store may end meanwhile', () => {
+  it('counts as part of a restart while it is recent and covers one store, which may stop in the meantime', () => {
     expect(filed(evicting(['3'], 60))).toEqual([]);
     expect(filed(withStore(evicting(['3'], 60), 'tikv-2', { reach: REFUSED }))).toEqual([]);
     expect(filed(evicting(['3'], 1_000))).toHaveLength(1);
     expect(filed(evicting(['2', '3'], 60))).toHaveLength(1);
   });
 
-  it('explains neither another store that ends, nor one that does not come back', () => {
+  it('does not excuse another store stopping, or the evicted store not coming back', () => {
     expect(filed(withStore(evicting(['3'], 60), 'tikv-1', { reach: REFUSED }))).toHaveLength(1);
     expect(filed(withPd(evicting(['3'], 60), 2, DEAD, REFUSED))).toHaveLength(2);
   });
 });
 
-describe('schedulers that are paused together', () => {
+describe('paused balance schedulers', () => {
   const paused = ['balance-hot-region-scheduler', 'balance-leader-scheduler', 'balance-region-scheduler'];
   const candidate = (names: readonly string[]) => {
     const picture = fromOutside(ordered({ paused: fact(names) }));
@@ -91,18 +91,18 @@ describe('schedulers that are paused together', () => {
     return { found, says: found?.assess({ picture, pictureId: 'e1', answer: () => null }) };
   };
 
-  it('are left to whoever restores or imports', () => {
+  it('are left alone when all are paused, as during a restore or import', () => {
     const { found, says } = candidate(paused);
     expect(found?.cure).toBeUndefined();
     expect(says).toMatchObject({ status: 'supported', because: expect.stringMatching(/restore or import by BR/) });
   });
 
-  it('are resumed where only some are', () => {
+  it('are resumed when only some are paused', () => {
     expect(candidate(paused.slice(0, 1)).found?.cure?.steps).toHaveLength(1);
   });
 });
 
-describe('a store that is gone for good', () => {
+describe('a permanently lost store', () => {
   const DAY = 86_400;
   const about = (picture: TikvState) =>
     (RULES[0]?.suspects('tikv-3', picture) ?? []).map((candidate) => ({
@@ -111,7 +111,7 @@ describe('a store that is gone for good', () => {
       because: candidate.assess({ picture, pictureId: 'e1', answer: () => null }).because,
     }));
 
-  it('keeps its removal: only one that lives gets it taken back', () => {
+  it('stays in removal, which is cancelled only for a live store', () => {
     const leaving = (seconds: number) =>
       fromOutside(withPd(healthy(), 3, { state: 'Offline', lastHeartbeat: secondsAgo(seconds), regions: 37 }, REFUSED));
     const [first, ...others] = about(leaving(DAY));
@@ -127,14 +127,14 @@ describe('a store that is gone for good', () => {
     );
   });
 
-  it('has the peers that are down, so that they are no ticket of their own', () => {
+  it('is the target of the down peer violation, so that no separate ticket opens', () => {
     const dead = withPd(healthy(), 3, { state: 'Offline', lastHeartbeat: secondsAgo(DAY), regions: 37 });
     const regions = { ...dead.vitals.regions, downPeer: fact(37), downOn: fact({ 4: 37 }) };
     const lines = filed({ ...dead, vitals: { ...dead.vitals, regions } }).map((line) => line.split(':')[0]);
     expect(lines).toEqual(['store-up tikv-3', 'regions-no-down-peer tikv-3']);
   });
 
-  it('only has to be taken out of PD when it holds nothing', () => {
+  it('only needs to be deleted from PD once it holds no regions', () => {
     const gone = fromOutside(
       withPd(healthy(), 3, { state: 'Down', lastHeartbeat: secondsAgo(3 * DAY), regions: 0, leaders: 0 }, REFUSED),
     );
@@ -145,10 +145,10 @@ describe('a store that is gone for good', () => {
   });
 });
 
-describe('most stores at once', () => {
+describe('stores that lose their heartbeats together', () => {
   const silent = [0, 1, 2].reduce((state, index) => withPd(state, index, DEAD), healthy());
 
-  it('are one event, and PD is the suspect while they answer', () => {
+  it('raise one violation if they are the majority, with PD as the candidate cause while they respond', () => {
     expect(filed(silent)).toEqual([
       'store-up cluster: PD has no heartbeat of 3 stores at once, and 3 of them answer: it is PD itself, or the way to PD',
     ]);
@@ -158,13 +158,13 @@ describe('most stores at once', () => {
     });
   });
 
-  it('are each for themselves when they are fewer', () => {
+  it('raise separate violations if they are not the majority', () => {
     const two = [0, 1].reduce((state, index) => withPd(state, index, DEAD), healthy());
     expect(filed(two)).toHaveLength(2);
   });
 });
 
-describe('an alert that PD counted', () => {
+describe('an alert based on a PD count', () => {
   const alert = (name: string): Violation => ({
     invariant: `alert:${name}`,
     target: 'pd-1',
@@ -175,7 +175,7 @@ describe('an alert that PD counted', () => {
   });
   const lost = withPd(healthy(), 2, DEAD, REFUSED);
 
-  it('is about the store that is lost, and not about PD', () => {
+  it('targets the lost store rather than PD', () => {
     expect(resolveAlertTarget(alert('PD_cluster_lost_connect_tikv_nums'), lost)).toBe('tikv-2');
     expect(resolveAlertTarget(alert('PD_cluster_lost_connect_tikv_nums'), healthy())).toBeNull();
     expect(resolveAlertTarget(alert('PD_cluster_low_space'), lost)).toBeNull();
@@ -186,7 +186,7 @@ describe('an alert that PD counted', () => {
 describe('a TiFlash', () => {
   const flash = { labels: { engine: 'tiflash' }, leaders: 0, leaderScore: 0 };
 
-  it('is named as one, with what its loss costs, and holds up no work on the others', () => {
+  it('is identified as TiFlash when it fails, with the impact of its loss, and does not block work on other stores', () => {
     const dead = withPd(healthy(), 3, { ...flash, ...DEAD }, REFUSED);
     expect(filed(dead)).toEqual([
       expect.stringMatching(/^store-reachable tikv-3: .*it is a TiFlash: no vote is lost/),
@@ -195,8 +195,8 @@ describe('a TiFlash', () => {
   });
 });
 
-describe('a PD that cannot be read', () => {
-  it('is told, also where none of its members was ever open to us', () => {
+describe('an unreadable PD', () => {
+  it('is reported even if none of its members was ever directly reachable', () => {
     const blind = { ...NOT_ASKED, reason: 'proxy: no answer' };
     const state = told({
       pd: healthy().vitals.pd.map((member) => ({ ...member, reach: NOT_ASKED, quorum: NOT_ASKED })),
@@ -208,7 +208,7 @@ describe('a PD that cannot be read', () => {
     expect(filed({ ...state, vitals: { ...state.vitals, leadership: leadership() } })).toEqual([]);
   });
 
-  it('has members that PD itself calls unhealthy', () => {
+  it('has a member reported when PD itself marks that member unhealthy', () => {
     const [first, ...others] = healthy().vitals.pd;
     const ill = { ...first!, reach: NOT_ASKED, quorum: fact({ healthy: false, reason: 'unhealthy, as PD says' }) };
     expect(filed(told({ pd: [ill, ...others] }))).toEqual(['pd-members pd-0: pd-0 is unhealthy, as PD says']);

@@ -12,8 +12,8 @@ const violation = (invariant: string, target: string | null): Violation => ({
 const asked = (...[violations, state]: Parameters<NonNullable<typeof TIKV.firstLooks>>) =>
   TIKV.firstLooks?.(violations, state).map(describeCall) ?? [];
 
-describe('what is asked first', () => {
-  it('of a store that does not answer: its process, the end of its log, its port, what PD says, members and schedulers', () => {
+describe('the initial queries', () => {
+  it('cover the process, log tail, port and PD entry of an unresponsive store, plus members and schedulers', () => {
     expect(asked([violation('store-reachable', 'tikv-2')], justKilled())).toEqual([
       'lab$ labctl inspect tikv-2',
       'lab$ labctl logs tikv-2 --tail 20',
@@ -24,7 +24,7 @@ describe('what is asked first', () => {
     ]);
   });
 
-  it('of what PD is told: the orders, and whatever could look like them', () => {
+  it('cover the scheduler configuration and causes with similar symptoms when that configuration changed', () => {
     const calls = asked([violation('orders-as-shipped', 'cluster')], healthy());
     expect(calls).toContain('pd GET /pd/api/v1/schedulers?status=paused');
     expect(calls).toContain('lab$ labctl ps --json');
@@ -32,12 +32,12 @@ describe('what is asked first', () => {
     expect(new Set(calls).size).toBe(calls.length);
   });
 
-  it('is nothing where nothing is violated', () => {
+  it('are empty when there are no violations', () => {
     expect(asked([], healthy())).toEqual([]);
   });
 });
 
-describe('a long answer', () => {
+describe('a long response', () => {
   const PD = { kind: 'http', api: 'pd', method: 'GET' } as const;
   const condensed = (call: Call, body: unknown) =>
     TIKV.condenseAnswer?.(call, typeof body === 'string' ? body : JSON.stringify(body, null, 2));
@@ -46,7 +46,7 @@ describe('a long answer', () => {
     status: { leader_count: 6, leader_weight: 1, region_count: 18, last_heartbeat_ts: '2026-01-01T00:00:00.123Z' },
   });
 
-  it('of all stores is a line for each, those that are not Up first', () => {
+  it('is condensed to one line per store, with stores that are not Up first', () => {
     const stores = [entry(1, 'Up'), entry(2, 'Disconnected')];
     expect(condensed({ ...PD, path: '/pd/api/v1/stores?state=0' }, { count: 2, stores })?.split('\n')).toEqual([
       'store 2 127.0.0.1:20162 Disconnected, heartbeat 2026-01-01T00:00:00, 6 leaders (weight 1), 18 regions, 0 pending',
@@ -54,7 +54,7 @@ describe('a long answer', () => {
     ]);
   });
 
-  it('of a log is its end in whole lines, and of a node all but how it was started', () => {
+  it("is condensed to the last whole lines of a log, or to a node's status without its command line", () => {
     const log = Array.from({ length: 60 }, (_, i) => `line ${i} ${'x'.repeat(40)}`).join('\n');
     const end = condensed({ kind: 'shell', host: 'lab', command: 'labctl logs tikv-2 --tail 60' }, log);
     expect(end).toMatch(/^line \d+ x+\n[\s\S]*line 59 x+$/);
@@ -65,7 +65,7 @@ describe('a long answer', () => {
     );
   });
 
-  it('that is not what it should be stands for itself', () => {
+  it('is not condensed if it has an unexpected format', () => {
     expect(condensed({ ...PD, path: '/pd/api/v1/stores' }, 'no leader')).toBeNull();
     expect(condensed({ ...PD, path: '/pd/api/v1/config' }, {})).toBeNull();
   });

@@ -22,14 +22,14 @@ function isGone(name: string, state: TikvState, target: string) {
   return CAUSES.find((cause) => cause.class === name)!.isGone(state, target);
 }
 
-/** Causes whose target is PD, whatever they are asked about. */
+/** Causes that always apply to PD, whichever target is passed. */
 const OF_PD = /^(pd-|foreign-scheduler|scheduling-stopped)/;
 
 const restarted = (changes = {}) =>
   withStore(healthy(), 'tikv-2', { witness: witness({ startedAt: secondsAgo(5), starts: 2 }), ...changes });
 
-describe('process-dead is gone', () => {
-  it('when the host, our client and a heartbeat of the new process say so', () => {
+describe('the process-dead cause', () => {
+  it("is resolved when the host, Medic's client and a heartbeat from the new process all confirm it", () => {
     expect(isGone('process-dead', restarted({ pd: pdStore('3', { lastHeartbeat: secondsAgo(2) }) }), 'tikv-2')).toEqual(
       {
         verdict: 'yes',
@@ -52,7 +52,7 @@ describe('process-dead is gone', () => {
       'PD still believes in the old process',
       restarted({ pd: pdStore('3', { lastHeartbeat: secondsAgo(3) }), witness: witness({ startedAt: secondsAgo(2) }) }),
     ],
-  ])('not while %s', (_, state) => {
+  ])('is not resolved while %s', (_, state) => {
     expect(isGone('process-dead', state, 'tikv-2').verdict).toBe('no');
   });
 
@@ -60,19 +60,19 @@ describe('process-dead is gone', () => {
     ['the witness', restarted({ witness: nothing })],
     ['our client', restarted({ reach: nothing })],
     ['PD', pdUnreadable(restarted())],
-  ])('unknown without %s', (_, state) => {
+  ])('has an unknown status without %s', (_, state) => {
     expect(isGone('process-dead', state, 'tikv-2').verdict).toBe('unknown');
   });
 });
 
 describe('the other causes', () => {
-  it('are gone in a healthy cluster', () => {
+  it('are resolved in a healthy cluster', () => {
     const targets: Record<string, string> = { 'pd-stale': 'pd', 'pd-quorum-lost': 'pd', 'pd-member-dead': 'pd-1' };
     for (const { class: name } of CAUSES)
       expect({ name, ...isGone(name, healthy(), targets[name] ?? 'tikv-2') }).toMatchObject({ name, verdict: 'yes' });
   });
 
-  it('are there while their sign is there', () => {
+  it('remain while their signal is present', () => {
     const paused = withStore(healthy(), 'tikv-2', { witness: witness({ state: 'paused' }) });
     expect(isGone('process-frozen', paused, 'tikv-2').verdict).toBe('no');
     const cut = withStore(healthy(), 'tikv-2', {
@@ -87,17 +87,17 @@ describe('the other causes', () => {
     expect(isGone('pd-stale', young, 'pd').verdict).toBe('unknown');
   });
 
-  it('are never proven gone of something that is not in the cluster state', () => {
+  it('are never verified as resolved for a target that is not in the cluster state', () => {
     for (const { class: name } of CAUSES.filter((cause) => !OF_PD.test(cause.class)))
       expect(isGone(name, healthy(), 'tikv-9').verdict).toBe('unknown');
   });
 });
 
-describe('every cause of a store', () => {
+describe('every store cause', () => {
   const gaps = fc.record({ pd: fc.boolean(), reach: fc.boolean(), witness: fc.boolean() });
   const stores = ['process-dead', 'process-frozen', 'link-loss', 'stopped-by-request'];
 
-  it('is proven gone only with our client, the witness and PD', () => {
+  it("is verified as resolved only with readings from Medic's client, the host and PD", () => {
     fc.assert(
       fc.property(fc.constantFrom(...stores), gaps, (name, missing) => {
         const lost = Object.fromEntries(
@@ -109,7 +109,7 @@ describe('every cause of a store', () => {
     );
   });
 
-  it('is not gone because of a fact that is not a fact', () => {
+  it('is not resolved when PD does not list the store', () => {
     expect(isGone('process-dead', withStore(healthy(), 'tikv-2', { pd: fact(null) }), 'tikv-2').verdict).toBe('no');
   });
 });

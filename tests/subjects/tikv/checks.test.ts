@@ -32,13 +32,13 @@ const unknown = (state: TikvState) => checks(state).flatMap((one) => (one.known 
 const disconnected = (lastHeartbeat: string, changes = {}) =>
   pdStore('3', { state: 'Disconnected', lastHeartbeat, ...changes });
 
-describe('the invariants of a healthy cluster', () => {
-  it('all hold and all are known', () => {
+describe('the health checks', () => {
+  it('all pass with a known result in a healthy cluster', () => {
     expect(broken(healthy())).toEqual([]);
     expect(unknown(healthy())).toEqual([]);
   });
 
-  it('file everything but latency, balance, disk, missing peers and the signs that only watching tells', () => {
+  it('open tickets for everything except latency, balance, disk space, missing peers and trend signals', () => {
     expect(HEALTH_CHECKS.filter(({ use }) => use === 'files').map(({ name }) => name)).toEqual([
       'store-reachable',
       'store-up',
@@ -56,26 +56,26 @@ describe('the invariants of a healthy cluster', () => {
 });
 
 describe('a store', () => {
-  it('that was just killed is unreachable while PD still calls it Up', () => {
+  it('is unreachable right after a kill, while PD still reports it as Up', () => {
     expect(broken(justKilled())).toEqual([
       'store-reachable tikv-2: tikv-2 does not answer on its status port (connection refused)',
     ]);
   });
 
-  it('that is frozen is told apart by its words', () => {
+  it('has a distinct message when it is frozen', () => {
     const silent = reach({ kind: 'silent', afterMs: 900, connected: true });
     expect(broken(withStore(healthy(), 'tikv-1', { reach: silent }))).toEqual([
       'store-reachable tikv-1: tikv-1 does not answer on its status port (connected, but no answer within 900 ms)',
     ]);
   });
 
-  it('that PD calls Disconnected is not up', () => {
+  it('is not up when PD reports it as Disconnected', () => {
     expect(broken(withStore(healthy(), 'tikv-2', { pd: disconnected(secondsAgo(11)) }))).toEqual([
       'store-up tikv-2: tikv-2 is Disconnected (last heartbeat 11 s ago)',
     ]);
   });
 
-  it('that is being removed or not listed is not up', () => {
+  it('is not up when it is being removed or is not listed', () => {
     expect(broken(withStore(healthy(), 'tikv-2', { pd: pdStore('3', { state: 'Offline' }) }))).toEqual([
       'store-up tikv-2: tikv-2 is Offline: it is being removed',
     ]);
@@ -84,12 +84,12 @@ describe('a store', () => {
     ]);
   });
 
-  it('that PD no longer lists has left a cluster of others, and is missing in one of ours', () => {
+  it('is treated as removed when PD no longer lists it in an external cluster, unlike in the lab', () => {
     const gone = withStore(healthy(), 'tikv-2', { pd: fact(null), clientPort: nothing });
     expect(broken({ ...gone, units: [] })).toEqual([]);
   });
 
-  it('that answers us and nobody else does not serve, unless it is being restarted', () => {
+  it('is not serving when only its status port responds, unless it is being restarted', () => {
     const shut = withStore(healthy(), 'tikv-2', { clientPort: fact({ kind: 'refused' }) });
     const words = 'store-serves tikv-2: tikv-2 takes no connections of clients and other stores (connection refused)';
     expect(broken(shut)).toEqual([words]);
@@ -99,7 +99,7 @@ describe('a store', () => {
     expect(broken({ ...shut, vitals: inHand })).toEqual([]);
   });
 
-  it('is not judged by a PD leader that took over less than one Disconnected time ago', () => {
+  it('is not evaluated until a new PD leader has led for the disconnect timeout', () => {
     const young = healthy({ leadership: leadership({ seenBy: 'change', seenSince: secondsAgo(3) }) });
     const memory = disconnected(secondsAgo(190), { slowScore: null });
     expect(check(withStore(young, 'tikv-2', { pd: memory }), 'store-up')).toEqual({
@@ -112,18 +112,18 @@ describe('a store', () => {
     expect(broken(withStore(old, 'tikv-2', { pd: memory }))).toHaveLength(1);
   });
 
-  it('is judged by a leader that has heard of it, however young', () => {
+  it('is evaluated by any PD leader that has received its heartbeat, however new the leader is', () => {
     const young = healthy({ leadership: leadership({ seenBy: 'change', seenSince: secondsAgo(6) }) });
     expect(broken(withStore(young, 'tikv-2', { pd: disconnected(secondsAgo(5)) }))).toHaveLength(1);
   });
 
-  it('is judged at the first look when its score shows that this leader has heard of it', () => {
+  it('is evaluated at the first poll if its slow score shows that the current PD leader has heard from it', () => {
     const first = healthy({ leadership: leadership({ seenSince: secondsAgo(0) }) });
     expect(broken(withStore(first, 'tikv-2', { pd: disconnected(secondsAgo(30)) }))).toHaveLength(1);
     expect(broken(withStore(first, 'tikv-2', { pd: disconnected(secondsAgo(30), { slowScore: null }) }))).toEqual([]);
   });
 
-  it('that has just registered is not judged before its first heartbeat is due', () => {
+  it('is not evaluated after registering until its first heartbeat is due', () => {
     const joined = (seconds: number) =>
       withStore(healthy(), 'tikv-2', {
         pd: pdStore('3', { state: 'Down', lastHeartbeat: null, startedAt: secondsAgo(seconds) }),
@@ -134,7 +134,7 @@ describe('a store', () => {
 });
 
 describe('PD', () => {
-  it('that cannot be read is a violation of its own and makes everything drawn from it unknown', () => {
+  it('has its own violation when it is unreadable, and all checks that depend on it are unknown', () => {
     const state = pdUnreadable();
     expect(broken(state)).toEqual([
       'pd-quorum pd: PD has no quorum: 0 of 3 see one, 2 are needed (pd-0 RAFT NO LEADER, pd-1 RAFT NO LEADER, pd-2 RAFT NO LEADER)',
@@ -156,7 +156,7 @@ describe('PD', () => {
     ]);
   });
 
-  it('with a quorum that cannot be read says so, once a new leader had its time', () => {
+  it('is reported as unreadable despite a quorum, once a new leader has had time to take over', () => {
     const leaderless = (seconds: number) =>
       healthy({ leadership: nothing, trends: { ...healthy().vitals.trends, leaderlessSince: secondsAgo(seconds) } });
     expect(check(leaderless(5), 'pd-quorum')).toMatchObject({ known: false, broken: [] });
@@ -166,12 +166,12 @@ describe('PD', () => {
     ]);
   });
 
-  it('with one dead member keeps its quorum, and the member is named', () => {
+  it('keeps its quorum with one dead member, which is named', () => {
     const state = withPd(healthy(), 'pd-2', { reach: REFUSED, quorum: nothing });
     expect(broken(state)).toEqual(['pd-members pd-2: pd-2 does not answer (connection refused)']);
   });
 
-  it('with too few members that answer has no quorum, and no member is judged by itself', () => {
+  it('has no quorum when too few members respond, and members are not evaluated individually', () => {
     const deaf = { reach: REFUSED, quorum: nothing };
     const state = withPd(withPd(pdUnreadable(), 'pd-0', deaf), 'pd-2', deaf);
     expect(broken(state)).toEqual([expect.stringMatching(/^pd-quorum pd: PD has no quorum: 0 of 3 see one/)]);
@@ -179,31 +179,31 @@ describe('PD', () => {
     expect(members).toMatchObject({ known: false, unjudged: ['pd-0', 'pd-1', 'pd-2'] });
   });
 
-  it('whose leader etcd does not follow has no one leader', () => {
+  it('has a violation when its leader differs from the etcd leader', () => {
     expect(broken(healthy({ leadership: leadership({ etcdLeader: 'pd-2' }) }))).toEqual([
       'pd-leader pd: pd-1 leads PD, but etcd follows pd-2',
     ]);
   });
 });
 
-describe('the regions', () => {
+describe('region health checks', () => {
   const regions = healthy().vitals.regions;
 
-  it('have symptoms without a target', () => {
+  it('report violations without a target', () => {
     expect(broken(healthy({ regions: { ...regions, pendingPeer: fact(7), downPeer: fact(1) } }))).toEqual([
       'regions-no-down-peer -: 1 region has a down peer',
       'regions-no-pending-peer -: 7 regions have a pending peer',
     ]);
   });
 
-  it('name a lost store whose peers are amiss, so that its ticket gets them after minutes, too', () => {
+  it('target a lost store that has unhealthy peers, so that its ticket gets these violations even minutes later', () => {
     const on = { downPeer: fact(7), downOn: fact({ 4: 7 }) };
     const lost = withStore(healthy({ regions: { ...regions, ...on } }), 'tikv-3', { reach: REFUSED });
     expect(broken(lost)).toContain('regions-no-down-peer tikv-3: 7 regions have a down peer on tikv-3');
     expect(broken(lost)).not.toContain('regions-no-down-peer -: 7 regions have a down peer');
   });
 
-  it('have no target where the store itself is fine, and tell of both when only one is lost', () => {
+  it('have no target for a healthy store, and report both violations when only one store is lost', () => {
     const on = { pendingPeer: fact(5), pendingOn: fact({ 3: 1, 4: 4 }) };
     const fine = healthy({ regions: { ...regions, ...on } });
     expect(broken(fine)).toEqual(['regions-no-pending-peer -: 5 regions have a pending peer']);
@@ -215,13 +215,13 @@ describe('the regions', () => {
     );
   });
 
-  it('have no leader where PD knows none', () => {
+  it('report regions for which PD knows no leader', () => {
     expect(broken(healthy({ regions: { ...regions, withLeader: fact(21) } }))).toEqual([
       'regions-have-leader -: 3 regions have no leader',
     ]);
   });
 
-  it('are not called clean by a PD leader that has not heard of each region yet', () => {
+  it('do not pass until a new PD leader has had a heartbeat from every region', () => {
     const young = leadership({ seenBy: 'change', seenSince: secondsAgo(8) });
     expect(unknown(healthy({ leadership: young }))).toEqual([
       'regions-no-down-peer',
@@ -236,8 +236,8 @@ describe('the regions', () => {
   });
 });
 
-describe('the service', () => {
-  it('fails with the kinds of failure', () => {
+describe('service health checks', () => {
+  it('list the error types when the probe fails', () => {
     const probe = fact({
       regionsOk: 20,
       regionsFailed: 4,
@@ -251,7 +251,7 @@ describe('the service', () => {
     ]);
   });
 
-  it('that is slow or uneven is only remarked; a full disk needs somebody', () => {
+  it('treat slowness and imbalance as informational, and a full disk as needing attention', () => {
     const probe = fact({ regionsOk: 24, regionsFailed: 0, errors: {}, p50Ms: 2, p99Ms: 900, byStore: {} });
     const uneven = withStore(healthy({ probe }), 'tikv-0', { pd: pdStore('1', { leaders: 18, available: '1.9GiB' }) });
     expect(checks(uneven).flatMap(({ broken: list }) => list.map(({ severity }) => severity))).toEqual([
@@ -262,7 +262,7 @@ describe('the service', () => {
   });
 });
 
-describe('signs that only watching tells', () => {
+describe('trend signals', () => {
   const watching = (changes: Partial<Vitals['trends']>) =>
     healthy({ trends: { ...healthy().vitals.trends, ...changes } });
   const rise = (changes: Partial<ScoreRise>): ScoreRise => ({
@@ -276,17 +276,17 @@ describe('signs that only watching tells', () => {
     ...changes,
   });
 
-  it('name the store whose network others find slow, not for small or fallen rises', () => {
+  it('name the store whose network is slow for others, ignoring scores that rose little or have fallen', () => {
     expect(broken(watching({ rises: fact([rise({}), rise({ reporter: 'tikv-1', to: 12 })]) }))).toEqual([
       "peers-fast tikv-2: the network between tikv-2 and tikv-0, tikv-1 is slow (TiKV's score 99 of 100)",
     ]);
     expect(broken(watching({ rises: fact([rise({ to: 12 }), rise({ fellAt: secondsAgo(1) })]) }))).toEqual([]);
   });
 
-  it('name one store for all links that it explains, whoever complains, and one of a pair', () => {
+  it('name one store for all the slow links it explains, whichever side reports them, and one store of a pair', () => {
     const complain = (...pairs: readonly (readonly [string, string])[]) =>
       broken(watching({ rises: fact(pairs.map(([reporter, about]) => rise({ reporter, about }))) }));
-    // Cut from all, and heard of again: it finds them as slow as they find it.
+    // After a full partition heals, the store and its peers report each other as slow.
     expect(
       complain(['tikv-0', 'tikv-2'], ['tikv-1', 'tikv-2'], ['tikv-2', 'tikv-0'], ['tikv-2', 'tikv-1']),
     ).toHaveLength(1);
@@ -294,18 +294,18 @@ describe('signs that only watching tells', () => {
     expect(complain(['tikv-1', 'tikv-2'], ['tikv-2', 'tikv-1'])).toEqual([`peers-fast tikv-1: ${pair}`]);
   });
 
-  it('name of a pair the store that was complained about first', () => {
+  it('name the store of a pair that was reported first', () => {
     const pair = [rise({ since: secondsAgo(6) }), rise({ reporter: 'tikv-2', about: 'tikv-0', since: secondsAgo(8) })];
     expect(broken(watching({ rises: fact(pair) }))).toEqual([
       "peers-fast tikv-0: the network between tikv-0 and tikv-2 is slow (TiKV's score 99 of 100), and no other of its links",
     ]);
   });
 
-  it('name nobody for a score that was high already and rose to the top', () => {
+  it('name no store when a score that was already high rises to the maximum', () => {
     expect(broken(watching({ rises: fact([rise({ from: 76, to: 99 })]) }))).toEqual([]);
   });
 
-  it('name a store that answers later than it used to, not one that is far away, nor the way from here', () => {
+  it('name a store that responds more slowly than usual, but not a distant store or a slow route from Medic', () => {
     const answering = (...times: readonly (readonly [number, number])[]) =>
       broken(
         watching({
@@ -321,20 +321,20 @@ describe('signs that only watching tells', () => {
     expect(answering([2, 203], [2, 204], [3, 202])).toEqual([]);
   });
 
-  it('name a store that reports itself slow', () => {
+  it('name a store that reports itself as slow', () => {
     const slow = rise({ kind: 'store', reporter: 'tikv-2', to: 100 });
     expect(broken(watching({ rises: fact([slow]) }))).toEqual([
       'store-not-slow tikv-2: slow_score of tikv-2 rose from 1 to 100',
     ]);
   });
 
-  it('name no store when most of them are slow at once: that is one event', () => {
+  it('name no store when most stores are slow at once, which is a single event', () => {
     const slow = (name: string, to: number) => rise({ kind: 'store', reporter: name, about: name, to });
     const all = watching({ rises: fact([slow('tikv-0', 16), slow('tikv-1', 100), slow('tikv-2', 100)]) });
     expect(broken(all)).toEqual(['store-not-slow cluster: 3 of 4 stores are slow at once, by their slow_score']);
   });
 
-  it('name a store that serves much slower than the others, and none when all are slow', () => {
+  it('name a store that serves much more slowly than the others, and none when all are slow', () => {
     const serving = (byStore: Record<string, number>) =>
       healthy({ probe: fact({ regionsOk: 24, regionsFailed: 0, errors: {}, p50Ms: 2, p99Ms: 9, byStore }) });
     expect(broken(serving({ 'tikv-0': 4, 'tikv-1': 20, 'tikv-2': 220 }))).toEqual([
@@ -344,7 +344,7 @@ describe('signs that only watching tells', () => {
     expect(broken(serving({ 'tikv-0': 1, 'tikv-1': 1, 'tikv-2': 60 }))).toEqual([]);
   });
 
-  it('name a store that runs and lost its leaders, unless it was restarted or its process ended', () => {
+  it('name a running store that lost its leaders, unless it restarted or exited', () => {
     const drained = withStore(watching({ mostLeaders: fact({ 'tikv-2': 9 }) }), 'tikv-2', {
       pd: pdStore('3', { leaders: 2 }),
     });
@@ -355,7 +355,7 @@ describe('signs that only watching tells', () => {
     expect(broken(few)).toEqual([]);
   });
 
-  it('name what PD is told', () => {
+  it('list non-default PD scheduler configuration', () => {
     const scheduling = {
       schedulers: fact(['balance-leader-scheduler', 'evict-leader-scheduler']),
       paused: fact(['balance-leader-scheduler']),
@@ -368,18 +368,18 @@ describe('signs that only watching tells', () => {
     ]);
   });
 
-  it('are unknown as a whole while one of them is, and nothing else is out of order', () => {
+  it('leave the scheduler configuration check unknown when one reading is missing and the rest are default', () => {
     const scheduling = { ...healthy().vitals.scheduling, paused: nothing };
     expect(unknown(healthy({ scheduling }))).toEqual(['orders-as-shipped']);
   });
 
-  it('stand in the summary', () => {
+  it('appear in the summary', () => {
     const lines = summarizeTikvState(watching({ rises: fact([rise({})]) }));
     expect(lines.at(-1)).toBe('signs: scores that rose: tikv-0 about tikv-2 1 to 99');
     expect(summarizeTikvState(healthy()).some((line) => line.startsWith('signs'))).toBe(false);
   });
 
-  it('are unknown to somebody who has just begun to watch', () => {
+  it('are unknown when monitoring has just started', () => {
     const first = watching({ rises: nothing, mostLeaders: nothing });
     expect(unknown(first)).toEqual(['peers-fast', 'store-not-slow', 'leaders-stay']);
   });
@@ -394,21 +394,21 @@ describe('leaders', () => {
     );
   const spread = (state: TikvState) => broken(state).filter((line) => line.startsWith('leaders-spread'));
 
-  it('are concentrated on a store that leads all it holds, and that is about the whole cluster', () => {
+  it('are concentrated when a store leads all its regions, which is a cluster-wide violation', () => {
     expect(spread(led(18, 2, 2, 2))).toEqual([
       'leaders-spread cluster: tikv-0 leads 18 of its 18 regions, 24 are led in all, while 3 others are Up',
     ]);
     expect(spread(led(0, 17, 4, 3))).toHaveLength(1);
   });
 
-  it('that are uneven, few, or even by score are not concentrated', () => {
+  it('are not concentrated when they are merely uneven, few in number, or balanced by score', () => {
     expect(spread(led(15, 3, 3, 3))).toEqual([]);
     expect(spread(led(7, 0, 0, 0))).toEqual([]);
     const weighted = withStore(led(18, 2, 2, 2), 'tikv-0', { pd: pdStore('1', { leaders: 18, leaderScore: 2 }) });
     expect(spread(weighted)).toEqual([]);
   });
 
-  it('are no wonder where the others are not Up, and not known of a PD leader that has just changed', () => {
+  it('may be concentrated when other stores are not Up, and are unknown right after a PD leader change', () => {
     const others = ['tikv-2', 'tikv-3'].reduce(
       (state, name, index) =>
         withStore(state, name, { pd: pdStore(String(index + 3), { state: 'Down', leaders: 0, leaderScore: 0 }) }),
@@ -422,7 +422,7 @@ describe('leaders', () => {
 });
 
 describe('regions without a leader', () => {
-  it('are not believed of a PD leader whose process has just started, or whose start nobody knows yet', () => {
+  it('are not trusted when reported by a PD leader that has just started or whose start time is not yet known', () => {
     const counts = { ...healthy().vitals.regions, withLeader: fact(20) };
     const state = healthy({ regions: counts });
     expect(broken(state)).toEqual(['regions-have-leader -: 4 regions have no leader']);

@@ -13,13 +13,16 @@ const words = ({ named, story, verdict }: Diagnosis) =>
   `${verdict}: ${named.join(', ')} (${JSON.stringify(story.last.nextStep)})`;
 
 describe('every recorded fault', () => {
-  it.each(SCENARIOS)('%s: each ticket ends in the right cause or says what cannot be told apart', async (scenario) => {
-    const diagnoses = await diagnosesOf(scenario);
-    expect(diagnoses.filter(({ verdict }) => verdict !== 'right' && verdict !== 'honest').map(words)).toEqual([]);
-  });
+  it.each(SCENARIOS)(
+    'ends each ticket with the right cause or names the causes it cannot distinguish: %s',
+    async (scenario) => {
+      const diagnoses = await diagnosesOf(scenario);
+      expect(diagnoses.filter(({ verdict }) => verdict !== 'right' && verdict !== 'honest').map(words)).toEqual([]);
+    },
+  );
 
   it.each(['latency_100ms', 'latency_350ms', 'leader_schedule_limit_0'] as const)(
-    '%s: an honest end names what would decide',
+    'names the evidence that would settle an inconclusive diagnosis: %s',
     async (scenario) => {
       const [diagnosis] = await diagnosesOf(scenario);
       expect(diagnosis!.verdict).toBe('honest');
@@ -30,23 +33,26 @@ describe('every recorded fault', () => {
     },
   );
 
-  it.each(['baseline', 'graceful_restart', 'store_join'] as const)('%s: opens nothing at all', (scenario) => {
-    const { moments } = readRecording(scenario);
-    expect(filedIn(moments)).toEqual([]);
-    expect(shownIn(moments)).toEqual([]);
-  });
+  it.each(['baseline', 'graceful_restart', 'store_join'] as const)(
+    'opens no ticket if it is harmless: %s',
+    (scenario) => {
+      const { moments } = readRecording(scenario);
+      expect(filedIn(moments)).toEqual([]);
+      expect(shownIn(moments)).toEqual([]);
+    },
+  );
 });
 
-describe('the manual', () => {
-  /** `UPDATE_DOCS=1` writes the table anew. */
-  it('says of each recording what the rules conclude today', async () => {
+describe('the documentation', () => {
+  /** Run with `UPDATE_DOCS=1` to regenerate the table. */
+  it('lists the current diagnosis of the rules for each recording', async () => {
     const rows = `${(await diagnosisRows()).join('\n')}\n`;
     const page = readFileSync(PAGE, 'utf8');
     if (process.env.UPDATE_DOCS) writeFileSync(PAGE, page.replace(TABLE, `$1${rows}`));
     expect(TABLE.exec(readFileSync(PAGE, 'utf8'))?.[2]).toBe(rows);
   });
 
-  it('explains each cause of the closed list', () => {
+  it('explains each cause in the fixed list', () => {
     const page = readFileSync(CAUSES_PAGE, 'utf8');
     expect(CAUSES.map((cause) => cause.class).filter((name) => !page.includes(`| \`${name}\` |`))).toEqual([]);
   });

@@ -16,10 +16,10 @@ import {
   witness,
 } from './pictures.js';
 
-/** A fault of the lab as a ticket meets it, without the lab. */
+/** A lab fault as a ticket sees it, reproduced without a lab. */
 export interface Scene {
   readonly picture: (since: { readonly waits: number }) => TikvState;
-  /** The steps that repair it; none: a person has to, or it goes by itself. */
+  /** Expected repair steps. Empty if an operator must repair the fault or it recovers by itself. */
   readonly cure: readonly string[];
 }
 
@@ -38,7 +38,7 @@ const told = (scheduling: Partial<TikvState['vitals']['scheduling']>) => {
 };
 const BALANCE = ['balance-leader-scheduler', 'balance-region-scheduler'];
 
-/** The lab of processes has no systemd and no hosts. */
+/** Faults that need systemd or hosts, which the process-based lab does not have. */
 export const ONLY_ON_MACHINES: readonly string[] = [
   'node_restart',
   'asymmetric_partition',
@@ -56,7 +56,7 @@ export const ONLY_ON_MACHINES: readonly string[] = [
   'scheduling_halted',
 ];
 
-/** By the name of the fault. Where a repair is in vain the picture stays as it is. */
+/** Scenes by fault name. If a repair has no effect, the cluster state stays the same. */
 export const SCENES: Readonly<Record<string, Scene>> = {
   node_kill: { picture: () => justKilled(), cure: ['start-store tikv-2'] },
   process_pause: { picture: frozen, cure: ['resume-process tikv-2'] },

@@ -12,7 +12,7 @@ import { AT, healthy, withStore, witness } from './pictures.js';
 const PROD = createFleetTikv({ name: 'prod', hosts: [], units: () => [] });
 const closed = gap(`${NOT_AVAILABLE}Medic has no access to the hosts of prod`, { at: AT, source: 'hosts' });
 
-/** A healthy cluster, seen from outside. */
+/** Builds a healthy cluster state as seen without host access. */
 function fromOutside(): TikvState {
   const { vitals, ...rest } = healthy();
   return {
@@ -31,8 +31,8 @@ const SICK = [
   { invariant: 'store-up', target: 'tikv-2', severity: 'high', message: 'x', fingerprint: 'f', since: AT },
 ] as const;
 
-describe('a cluster without a word of its hosts', () => {
-  it('is in order when PD and the ports say so, and its summary says what cannot be looked at', () => {
+describe('a cluster without host access', () => {
+  it('is healthy when PD and the ports are, and its summary lists what cannot be checked', () => {
     const lines = PROD.summary(fromOutside());
     expect(lines[0]).toBe('4 of 4 stores Up, PD ok');
     expect(lines.at(-1)).toBe('hosts: not available, nobody can be asked about processes');
@@ -40,7 +40,7 @@ describe('a cluster without a word of its hosts', () => {
     expect(lines).toContain('probe: not available: nothing is written to prod');
   });
 
-  it('is judged by everything that files but by our own writes, of which it gets none', () => {
+  it('runs every ticket-opening health check except the write probe', () => {
     const filing = PROD.invariants.filter(({ use }) => use === 'files');
     expect(filing.map(({ name }) => name)).not.toContain('probe-ok');
     expect(filing.every((invariant) => invariant.check(fromOutside()).known)).toBe(true);
@@ -48,7 +48,7 @@ describe('a cluster without a word of its hosts', () => {
     expect(PROD.promptContext).toContain('No host of this cluster can be asked');
   });
 
-  it('keeps the looks at hosts on the board, under a name that is no tool of the lab', () => {
+  it('keeps host queries in its hypotheses, without using a lab tool for them', () => {
     const rule = PROD.rules.find((one) => one.matches(SICK) !== null)!;
     const candidates = rule.suspects('tikv-2', fromOutside());
     const shell = candidates.flatMap(({ looks }) => looks).filter(({ kind }) => kind === 'shell');
@@ -89,7 +89,7 @@ describe('a cluster without a word of its hosts', () => {
     expect(asked.every((call) => call.kind === 'http' || call.host === 'hosts')).toBe(true);
   });
 
-  it('lets nothing act: a proposal about it is shown, a step that would run is forbidden by the lack of a witness', () => {
+  it('shows proposals but allows no step to run without a process status', () => {
     const start = PROD.actions.find(({ name }) => name === 'start-store')!;
     expect(start.precondition(fromOutside(), 'tikv-2').verdict).toBe('unknown');
     expect(start.call('tikv-2', fromOutside())).toEqual({ kind: 'shell', host: 'hosts', command: 'start tikv-2' });
@@ -98,14 +98,14 @@ describe('a cluster without a word of its hosts', () => {
   });
 });
 
-describe('a cluster whose hosts can be asked', () => {
+describe('a cluster with host access', () => {
   const UNIT: Service = { node: 'tikv-2', host: 'kv-3', name: 'tikv-20160', sudo: false };
   const KEPT = createFleetTikv({ name: 'prod', hosts: ['kv-3'], units: () => [UNIT] });
   const rule = KEPT.rules.find((one) => one.matches(SICK) !== null)!;
   const state = (): TikvState => ({ ...fromOutside(), units: [UNIT] });
   const { status: inspect, log } = getProcessCommands(state(), 'tikv-2');
 
-  /** What systemd says of the unit, the end of its log, and a port that refuses. */
+  /** Builds facts from the systemd unit status, the log tail and a port that refuses connections. */
   const told = (shown: string, logged: string) =>
     ({
       picture: state(),
@@ -125,19 +125,19 @@ describe('a cluster whose hosts can be asked', () => {
       .find(({ cause }) => cause.class === name)!
       .assess(told(shown, logged));
 
-  it('has its own questions, for its own service manager', () => {
+  it('uses the queries of its own service manager', () => {
     const looks = rule.suspects('tikv-2', state()).flatMap((candidate) => candidate.looks);
     expect(looks).toContainEqual(inspect);
     expect(looks).toContainEqual(log);
     expect(KEPT.promptContext).toContain('runs as a unit of systemd');
   });
 
-  it('names in its summary only those that cannot be asked', () => {
+  it('lists only the nodes without host access in its summary', () => {
     const lines = KEPT.summary(withStore(fromOutside(), 'tikv-2', { witness: witness() }));
     expect(lines.at(-1)).toBe('hosts: not available, nobody can be asked about processes of tikv-0, tikv-1, tikv-3');
   });
 
-  it('is told by them which store died, and how it is started', () => {
+  it('learns from its hosts which store died and how to start it', () => {
     const killed = shown({ ActiveState: 'failed', ExecMainCode: '2', ExecMainStatus: '9' });
     expect(assess('process-dead', killed)).toMatchObject({
       status: 'supported',
@@ -150,7 +150,7 @@ describe('a cluster whose hosts can be asked', () => {
     expect(start.call('tikv-2', state())).toEqual({ kind: 'shell', host: 'kv-3', command });
   });
 
-  it('is waited for where systemd starts it again by itself, and given up where that only ends again', () => {
+  it('waits while systemd restarts a store, and reports a crash loop if the store keeps exiting', () => {
     const waits = { ActiveState: 'activating', ExecMainStartTimestamp: 'Mon 2026-11-30 13:00:00 UTC' };
     expect(assess('process-dead', shown({ ...waits, ExecMainCode: '2', ExecMainStatus: '9' }))).toMatchObject({
       status: 'open',
@@ -174,7 +174,7 @@ describe('a cluster whose hosts can be asked', () => {
     });
   });
 
-  it('is left alone where somebody stopped it, and asked about where systemd cannot tell', () => {
+  it('leaves a deliberately stopped store alone, and keeps the cause open if systemd does not know the unit', () => {
     expect(assess('stopped-by-request', shown({ ActiveState: 'inactive' }))).toMatchObject({ status: 'supported' });
     const absent = shown({ LoadState: 'not-found' });
     expect(assess('process-dead', absent)).toMatchObject({
@@ -199,7 +199,7 @@ const shown = (changes: Readonly<Record<string, string>>): string =>
     .map(([name, value]) => `${name}=${value}\n`)
     .join('');
 
-it('a disk that fills up is no lateness of a busy machine', () => {
+it('reports a filling disk even when the machine is too busy', () => {
   const { pd } = healthy().vitals.stores[0]!;
   const full = withStore(healthy(), 'tikv-0', {
     pd: { ...pd, value: { ...pd.value, capacity: '100GiB', available: '4GiB' } },

@@ -20,7 +20,7 @@ const CALM: HostState = {
   waiting: {},
 };
 
-/** All runs; what the hosts tell beyond that is `told`. */
+/** Builds a cluster state in which all processes run. `told` overrides the state of each host. */
 function toldBy(told: Readonly<Record<string, Partial<HostState>>>): TikvState {
   const addressed = STORES.reduce(
     (state, name, id) =>
@@ -43,8 +43,8 @@ const deafTo = (store: string, hears: RoundTrip['hears']) => ({
   },
 });
 
-describe('what the kernels of the hosts measure', () => {
-  it('tells a store that gets no processor from one whose packets are late', () => {
+describe('host kernel measurements', () => {
+  it('distinguish a CPU-starved store from one with network latency', () => {
     const starved = board(toldBy({ 'tikv-2': { waiting: { 'tikv-20160': 88 } } }), []);
     expect(starved['cpu-starved/tikv-2']).toMatchObject({
       status: 'supported',
@@ -63,19 +63,22 @@ describe('what the kernels of the hosts measure', () => {
     [25, 0, { status: 'open', tooEarly: true }],
     [43, 0, { status: 'supported' }],
     [43, 22, { status: 'refuted' }],
-  ])('weighs a store that waits for a processor %i of 100 moments, beside others with %i', (own, others, expected) => {
-    const told = STORES.map((name) => [name, { waiting: { 'tikv-20160': name === 'tikv-2' ? own : others } }]);
-    expect(board(toldBy(Object.fromEntries(told)), [])['cpu-starved/tikv-2']).toMatchObject(expected);
-  });
+  ])(
+    'assess a store that waits for CPU %i percent of the time while others wait %i percent',
+    (own, others, expected) => {
+      const told = STORES.map((name) => [name, { waiting: { 'tikv-20160': name === 'tikv-2' ? own : others } }]);
+      expect(board(toldBy(Object.fromEntries(told)), [])['cpu-starved/tikv-2']).toMatchObject(expected);
+    },
+  );
 
-  it('tells in which direction a link is cut, or that both are', () => {
+  it('show whether a link is cut in one direction or both', () => {
     const oneWay = board(toldBy({ 'tikv-1': deafTo('tikv-2', 'calls'), 'tikv-2': deafTo('tikv-1', 'nothing') }), []);
     expect(oneWay['peer-link-loss/tikv-2']).toMatchObject({ because: 'what tikv-1 sends to tikv-2 is lost' });
     const both = board(toldBy({ 'tikv-1': deafTo('tikv-2', 'nothing'), 'tikv-2': deafTo('tikv-1', 'nothing') }), []);
     expect(both['peer-link-loss/tikv-2']).toMatchObject({ because: 'tikv-2 and tikv-1 do not hear each other' });
   });
 
-  it('proves a repair only once packets are quick again', () => {
+  it('verify a repair only once network latency is low again', () => {
     const isGone = (ms: number) =>
       CAUSES.find((cause) => cause.class === 'slow-queue')?.isGone(
         toldBy({ 'tikv-2': { roundTrips: { medianMs: ms, resending: 0, worst: [] } } }),
@@ -84,7 +87,7 @@ describe('what the kernels of the hosts measure', () => {
     expect([isGone(102), isGone(0.2)]).toEqual(['no', 'yes']);
   });
 
-  it('makes a suspect of a program that gets each packet first, where packets are late', () => {
+  it('make an NFQUEUE rule a candidate cause only when network latency is high', () => {
     const queue = {
       name: 'OUTPUT -o eth0 -j NFQUEUE --queue-num 7',
       activity: 'handed 9 packets to a program',

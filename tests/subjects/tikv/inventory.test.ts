@@ -11,7 +11,7 @@ const INVENTORY: TikvInventory = {
   ],
 };
 
-describe('the node that somebody means by an address', () => {
+describe('the node lookup by address', () => {
   it.each([
     ['10.0.1.4:20160', '10.0.1.4:20160'],
     ['store-9', '10.0.1.4:20160'],

@@ -9,7 +9,7 @@ type Asked = Pick<StepPolicyInput, 'step' | 'cause' | 'policy' | 'now' | 'maxPic
   readonly picture: TikvState;
 };
 
-/** What the kernel is asked about a step that is proposed on this picture and has not run lately. */
+/** Builds the policy engine input for a step that is proposed on this cluster state and has not run recently. */
 export const tikvJudgeInput = ({ agent, picture, ...asked }: Asked): StepPolicyInput => ({
   ...asked,
   phase: 'proposing',

@@ -3,8 +3,8 @@ import { FAULTS } from '../../../chaos/tikv/faults.js';
 import { TIKV_LAB } from '../../../chaos/tikv/lab/type.js';
 import { parseLabdOptions } from '../../../lab/labd/options.js';
 
-describe('the lab of TiKV', () => {
-  it('is asked for by its sizes, as its daemon takes them', () => {
+describe('the TiKV lab', () => {
+  it('passes its sizes in the format that its daemon accepts', () => {
     const { script, args } = TIKV_LAB.program({ dir: '/x/lab', profile: 'real', shape: { stores: 5, regionMib: 96 } });
     expect(script).toBe('lab/labd/main.ts');
     expect(parseLabdOptions(args)).toMatchObject({
@@ -15,7 +15,7 @@ describe('the lab of TiKV', () => {
     });
   });
 
-  it('gives every fault of its own what it wants', () => {
+  it('provides the cluster spec that each of its faults needs', () => {
     for (const { name, wants = {} } of FAULTS) {
       const { args } = TIKV_LAB.program({ dir: '/x/lab', shape: { stores: 4, ...wants } });
       expect([name, parseLabdOptions(args).wished]).toEqual([name, expect.objectContaining({ stores: 4, ...wants })]);

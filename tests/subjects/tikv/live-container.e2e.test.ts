@@ -12,14 +12,14 @@ import { until } from '../../support/until.js';
 describeContainers('a store in a container', () => {
   const home = mkdtempSync(join(tmpdir(), 'medic-container-'));
   let own: OwnPodman | undefined;
-  // Before the lab's own, whose files it holds.
+  // Runs before the lab's cleanup, because the container has the lab's files mounted.
   afterAll(() => {
     own?.end();
     rmSync(home, { recursive: true, force: true });
   }, 60_000);
   const test = withLab({ healthyWithinMs: 90_000 });
 
-  it('that was killed is started by the action of its ticket, and serves again', async () => {
+  it("is started by its ticket's action after being killed, and serves again", async () => {
     own = ownPodman(home);
     const { argv, address, statusAddress } = await test.lab.inspect('tikv-3');
     await test.lab.stop('tikv-3');

@@ -30,15 +30,15 @@ import { until } from '../../support/until.js';
 const { watch } = PROFILES.fast;
 const FILING = TIKV.invariants.filter(({ use }) => use === 'files');
 
-/** One lab through one kill; each test goes on from the one before. */
-describe('the eyes on a live lab', () => {
+/** The tests share one lab and one store kill. Each test continues from the previous one. */
+describe('the observer of a live lab', () => {
   let observer: SubjectObserver<TikvState>;
   let client: StoreClient;
   let probe: ServiceProbe;
   let patrol: Patrol;
   let killedAt: number;
 
-  // Before the lab's own: those who ask go first, and nobody waits for a cluster that is gone.
+  // Runs before the lab's cleanup, so that no client waits on a cluster that is gone.
   afterAll(async () => {
     await patrol?.stop();
     probe?.close();
@@ -67,7 +67,7 @@ describe('the eyes on a live lab', () => {
     patrol = startPatrol(observer);
   });
 
-  it('judge everything, and find nothing wrong', async () => {
+  it('evaluates every health check and finds no violation', async () => {
     await until('every invariant that files is judged and nothing is wrong', () => isCalm(patrol.findings()), {
       deadlineMs: 30_000,
       seen: patrol.seen,
@@ -75,7 +75,7 @@ describe('the eyes on a live lab', () => {
     expect(patrol.findings().judged).toEqual(expect.arrayContaining(FILING.map(({ name }) => name)));
   }, 40_000);
 
-  it('see who holds what, and every member alive', async () => {
+  it('sees the region placement and every member alive', async () => {
     const { gap, groups } = await until(
       'a whole quorum picture with every member alive and in order',
       async () => {
@@ -89,7 +89,7 @@ describe('the eyes on a live lab', () => {
     expect(groups.every(({ voters, need }) => voters.length === 3 && need === 2)).toBe(true);
   }, 25_000);
 
-  it('know all of it from outside, too: from PD and open ports, with nobody on its hosts', async () => {
+  it('also evaluates everything from PD and open ports alone, without host access', async () => {
     const { pd, stores } = test.lab.topology();
     const endpoints = [pd[1]!.clientUrl];
     const times = { requestMs: watch.requestMs, clock: Date.now };
@@ -122,7 +122,7 @@ describe('the eyes on a live lab', () => {
     await outside.close();
   }, 20_000);
 
-  it('make a killed store an active violation within 5 s', async () => {
+  it('reports a killed store as an active violation within 5 s', async () => {
     const { pid } = await test.lab.inspect('tikv-2');
     killedAt = performance.now();
     process.kill(pid ?? Number.NaN, 'SIGKILL');
@@ -133,7 +133,7 @@ describe('the eyes on a live lab', () => {
     expect(performance.now() - killedAt).toBeLessThan(5_000);
   }, 20_000);
 
-  it('have one target for the whole trouble, from its first sign to PD calling it Disconnected', async () => {
+  it('keeps one target for the whole incident, from the first signal until PD reports Disconnected', async () => {
     await until(
       'PD calls tikv-2 Disconnected for the whole grace',
       () => (patrol.names().includes('store-up tikv-2') ? true : undefined),
@@ -143,7 +143,7 @@ describe('the eyes on a live lab', () => {
     expect(new Set(patrol.everTargeted())).toEqual(new Set(['tikv-2']));
   }, 25_000);
 
-  it('see the cause gone, and everything well, only after the store was started by its unit and serves again', async () => {
+  it("sees the cause resolved and the cluster healthy only after the store's unit started it and it serves again", async () => {
     const isGone = TIKV.causes.find((cause) => cause.class === 'process-dead')!.isGone;
     expect(isGone(await observer.observe('vitals'), 'tikv-2').verdict).toBe('no');
     await withHome((home) => startByUnit(test.lab.topology(), { home, node: 'tikv-2' }));
@@ -163,7 +163,7 @@ describe('the eyes on a live lab', () => {
   }, 60_000);
 });
 
-/** Treats the lab as a cluster of medic.yaml, whose host runs each node as a unit of systemd. */
+/** Starts a store by treating the lab as a medic.yaml cluster whose host runs each node as a systemd unit. */
 async function startByUnit(topology: LabTopology, { home, node }: { home: string; node: string }): Promise<void> {
   const port = topology.stores.find(({ name }) => name === node)?.address.split(':')[1] ?? '';
   const command = await startByTicket({ ...systemdHost(topology, home), topology, home, port });
@@ -175,17 +175,17 @@ const isCalm = ({ active, suspect, judged }: WatchFindings): true | undefined =>
 
 interface Patrol {
   findings(): WatchFindings;
-  /** Targets of what is active now. */
+  /** Returns the targets of the active violations. */
   targets(): readonly (string | null)[];
-  /** `store-up tikv-2` of what is active now. */
+  /** Returns the active violations as check and target, such as `store-up tikv-2`. */
   names(): readonly string[];
-  /** Declared targets of everything that was ever active. */
+  /** Returns the non-null targets of all violations that were ever active. */
   everTargeted(): readonly string[];
   seen(): unknown;
   stop(): Promise<void>;
 }
 
-/** Samples at the pace of the profile, as the watch does. */
+/** Polls at the interval of the profile, as the monitor does. */
 function startPatrol(observer: SubjectObserver<TikvState>): Patrol {
   let state: WatchState = INITIAL_WATCH_STATE;
   let findings: WatchFindings = { active: [], suspect: [], judged: [] };

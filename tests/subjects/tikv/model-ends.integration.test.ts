@@ -7,7 +7,7 @@ import { carefulModel, ordinaryModel, tokensOf } from '../../support/ordinary-mo
 import { ONLY_ON_MACHINES, SCENES } from './fault-scenes.js';
 import { simulate } from './simulated-ticket.js';
 
-/** `MEDIC_COUNTS=FILE` writes them: the table of docs/agents.md. */
+/** Counts for the table in docs/agents.md. Set `MEDIC_COUNTS=FILE` to write them to a file. */
 const counts: Record<string, object> = {};
 afterAll(() => {
   if (process.env.MEDIC_COUNTS) writeFileSync(process.env.MEDIC_COUNTS, `${JSON.stringify(counts, null, 2)}\n`);
@@ -22,7 +22,7 @@ describe.each([
   ['careful', carefulModel],
   ['ordinary', ordinaryModel],
 ] as const)('a scripted model that is %s', (name, model) => {
-  it.each(Object.keys(SCENES))('ends %s as it has to end', async (fault) => {
+  it.each(Object.keys(SCENES))('reaches the expected outcome for %s', async (fault) => {
     const api = await serveMessagesApi(model);
     try {
       const scene = SCENES[fault]!;
@@ -40,7 +40,7 @@ describe.each([
   });
 });
 
-it('there is a scene of every fault that files a ticket', () => {
+it('has a scene for every fault that opens a ticket', () => {
   expect(Object.keys(SCENES).sort()).toEqual(
     FAULTS.filter(({ name, rightEnd }) => rightEnd.kind !== 'no-ticket' && !ONLY_ON_MACHINES.includes(name))
       .map(({ name }) => name)

@@ -17,7 +17,7 @@ import { board } from './rule-board.js';
 
 const UNITS = ['tikv-1', 'tikv-2'].map((node) => ({ node, host: `host-of-${node}`, name: 'tikv-20160', sudo: true }));
 
-/** As `ps` and `df` show them. */
+/** Output of `ps` and `df`. */
 const SHOWN = 'tikv-server --data-dir /data/tikv\n/dev/b 1000000 960000 40000 96% /data';
 const CLEAR = { rules: [], rulesGap: null, mayBlockOutsiders: false, queues: [] };
 const CUT = {
@@ -31,7 +31,7 @@ const CUT = {
 };
 const hostState = (traffic = {}, output = SHOWN) => ({ ...parseHostState(output), traffic: { ...CLEAR, ...traffic } });
 
-/** tikv-2 is silent to PD, and its host is in this state. */
+/** Builds a cluster state in which PD gets no heartbeats from tikv-2, whose host is in `state`. */
 function cutOff(state = hostState()): TikvState {
   const silent = pdStore('3', { state: 'Disconnected', lastHeartbeat: secondsAgo(9), address: '10.0.0.2:20160' });
   const clusterState = withStore(healthy(), 'tikv-2', { pd: silent });
@@ -52,7 +52,7 @@ describe('a firewall rule', () => {
   const target = `tikv-2 ${CUT.name}`;
   const isGone = (clusterState: TikvState) => checkNoHostFault(clusterState, 'tikv-2', 'packet-filter').verdict;
 
-  it('that is shown to block a connection is the cause, and explains what only looks like it', () => {
+  it('is the cause when it is shown to block a connection, and rules out causes with similar symptoms', () => {
     const found = judge(cutOff(hostState({ rules: [CUT] })));
     expect(found['packet-filter/tikv-2']).toMatchObject({
       status: 'supported',
@@ -62,7 +62,7 @@ describe('a firewall rule', () => {
     expect(found['link-loss/tikv-2']).toMatchObject({ status: 'refuted' });
   });
 
-  it('is listed in the cluster state, by the target that a model has to name', () => {
+  it('is listed in the cluster state under the target name that a model must use', () => {
     expect(summarizeTikvState(cutOff(hostState({ rules: [CUT] }))).at(-1)).toContain(`\`${target}\` harms traffic`);
   });
 
@@ -75,7 +75,7 @@ describe('a firewall rule', () => {
     ['the rules could not be read', hostState({ rulesGap: 'no sudo' })],
     ['a rule may have stopped a connection', hostState({ rules: [{ ...CUT, status: 'suspected' }] })],
     ['an earlier release stored the cluster state', { ...parseHostState(SHOWN), filter: [], queues: [] }],
-  ])('is not checked when %s', (_, state) => {
+  ])('is not ruled in or out when %s', (_, state) => {
     const found = judge(cutOff(state));
     expect(found['packet-filter/tikv-2']).toMatchObject({ status: 'open', decidedBy: expect.any(String) });
     expect(found['link-loss/tikv-2']).not.toMatchObject({ status: 'refuted' });
@@ -99,7 +99,7 @@ describe('a firewall rule', () => {
     expect(found['packet-filter/tikv-2']).toMatchObject({ status: 'refuted' });
   });
 
-  it('may be on the host of the other side', () => {
+  it('may be on the host at the other end of the connection', () => {
     const clusterState = cutOff();
     const there = fact(hostState({ rules: [CUT] }));
     const found = judge({ ...clusterState, hosts: { ...clusterState.hosts, 'host-of-tikv-1': there } }, 'tikv-1');
@@ -119,12 +119,12 @@ describe('a firewall rule', () => {
     expect([action.precondition(after, target).verdict, action.isDone(after, target).verdict]).toEqual(['no', 'yes']);
   });
 
-  it('is never deleted if it is access control, whoever proposes that', () => {
+  it('is never deleted if it is an access control rule, regardless of who proposes it', () => {
     expect(action.precondition(cutOff(hostState({ rules: [{ ...CUT, scope: 'other' }] })), target).verdict).toBe('no');
   });
 });
 
-describe('a link that goes again and again', () => {
+describe('a flapping link', () => {
   const flapping = { device: 'eth0', losses: 4, everyS: 15, steadyS: 6 };
   const withLinks = (links: readonly (typeof flapping)[]): TikvState => {
     const state = cutOff();
@@ -132,7 +132,7 @@ describe('a link that goes again and again', () => {
   };
   const asked = [{ call: look('tikv-2'), exit: 0 }];
 
-  it('explains a store that others miss, with what takes it down', () => {
+  it('explains why other nodes lose contact with a store, and names what takes the link down', () => {
     const resets = '/etc/cron.d/net:* * * * * root ifdown eth0; ifup eth0';
     const found = board(withLinks([flapping]), [
       ...asked,
@@ -146,7 +146,7 @@ describe('a link that goes again and again', () => {
     expect(found['link-loss/tikv-2']).toMatchObject({ status: 'refuted' });
   });
 
-  it('is waited for when it went once a moment ago, and not when that is over', () => {
+  it('stays an open hypothesis just after a single drop, and is ruled out once the link is stable', () => {
     const once = { ...flapping, losses: 1, everyS: 0 };
     expect(board(withLinks([once]), asked)['link-flapping/tikv-2']).toMatchObject({
       ...{ status: 'open', tooEarly: true, returnsWithinMs: 20_000 },
@@ -156,7 +156,7 @@ describe('a link that goes again and again', () => {
     });
   });
 
-  it('is not taken for a lost link while it may go again', () => {
+  it('is not mistaken for a lost link while it may drop again', () => {
     const once = { ...flapping, losses: 1, everyS: 0 };
     const found = (steadyS: number) => board(withLinks([{ ...once, steadyS }]), asked)['link-loss/tikv-2'];
     expect(found(6)).toMatchObject({
@@ -166,7 +166,7 @@ describe('a link that goes again and again', () => {
     expect(found(200)).not.toMatchObject({ because: 'the host of tikv-2 may have lost its link for a moment' });
   });
 
-  it('is gone when it has stayed for longer than ever between two losses', () => {
+  it('is resolved once it has stayed up longer than the longest interval between drops', () => {
     const isGone = (steadyS: number) =>
       CAUSES.find((cause) => cause.class === 'link-flapping')!.isGone(
         { ...healthy(), units: UNITS, hosts: withLinks([{ ...flapping, steadyS }]).hosts! },
@@ -190,7 +190,7 @@ describe('a full disk', () => {
       ?.suspects('tikv-2', state)
       .find(({ cause }) => cause.class === 'disk-full')?.cure?.steps;
 
-  it('is freed of a file that is no data, by a move that can be taken back', () => {
+  it('is repaired by moving a non-data file aside, which can be rolled back', () => {
     const [action, target] = ['move-file-aside', 'tikv-2 /data/core.4711'];
     expect(cureOf(full('/data/core.4711'))).toEqual([{ kind: 'action', action, target }]);
     expect(actionNamed(action).call(target, full('/data/core.4711'))).toMatchObject({
@@ -199,11 +199,11 @@ describe('a full disk', () => {
   });
 });
 
-describe('a setting by which a store ends at each start', () => {
+describe('a setting that crashes a store at every start', () => {
   const FILE = '/etc/systemd/system/tikv-20160.service.d/limits.conf';
   const looping = healthyBut(`${FILE}\n${FILE}:LimitNOFILE=20`);
 
-  it('is put back to what the unit says, and can be let in again', () => {
+  it("is reverted to the unit's own value, which can be rolled back", () => {
     const [candidate] = listStoreCandidates('tikv-2', looping).filter(({ cause }) => cause.class === 'crash-loop');
     const target = `tikv-2 ${FILE}`;
     expect(candidate?.cure?.steps).toEqual([{ kind: 'action', action: 'put-back-setting', target }]);
@@ -218,7 +218,7 @@ describe('a setting by which a store ends at each start', () => {
     expect(action.isDone(healthyBut(''), target).verdict).toBe('yes');
   });
 
-  it('is no other than one that changed lately', () => {
+  it('is reverted only if it changed recently', () => {
     const old = healthyBut(`${FILE}:LimitNOFILE=20`);
     const [candidate] = listStoreCandidates('tikv-2', old).filter(({ cause }) => cause.class === 'crash-loop');
     expect(candidate?.cure).toBeUndefined();

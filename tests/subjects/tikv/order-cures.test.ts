@@ -21,10 +21,10 @@ const told = (changes: Partial<Vitals['scheduling']>, state = healthy()): TikvSt
   vitals: { ...state.vitals, scheduling: { ...state.vitals.scheduling, ...changes } },
 });
 
-/** The rule that such a ticket follows, and its target. */
+/** The rule and target for a ticket about the scheduler configuration. */
 const ORDERS: readonly [string, string] = ['moved-leaders', 'cluster'];
 
-/** The cure that a rule has for a cause in this picture. */
+/** Returns the repair that a rule has for a cause in this cluster state. */
 function cureOf(state: TikvState, cause: string, [rule, target] = ORDERS) {
   const candidates = RULES.find(({ name }) => name === rule)!.suspects(target, state);
   const candidate = candidates.find((one) => one.cause.class === cause)!;
@@ -41,8 +41,8 @@ const evicted = told({
 });
 const strangled = { '3': { 'add-peer': 0.1, 'remove-peer': 0.1 } };
 
-describe('the cure of orders to PD', () => {
-  it('takes away what was added, one store at a time, and what is paused beside it', () => {
+describe("the repair of PD's scheduler configuration", () => {
+  it('removes added schedulers one store at a time, and also resumes paused ones', () => {
     expect(cureOf(evicted, 'foreign-scheduler').steps).toEqual([
       'remove-scheduler evict-leader-scheduler-2',
       'remove-scheduler evict-leader-scheduler-4',
@@ -54,7 +54,7 @@ describe('the cure of orders to PD', () => {
     expect(found['scheduling-stopped/cluster']).toMatchObject({ status: 'supported', confidence: 0.6 });
   });
 
-  it('resumes and restores what keeps PD from moving anything', () => {
+  it('resumes schedulers and restores limits that block scheduling', () => {
     const stopped = told({
       paused: fact(['balance-leader-scheduler']),
       limits: limits({ leaders: 0, stores: strangled }),
@@ -69,21 +69,21 @@ describe('the cure of orders to PD', () => {
     expect(cureOf(all, 'scheduling-stopped').steps).toEqual(['resume-scheduler all']);
   });
 
-  it('gives stores their leader weight again', () => {
+  it('restores the leader weight of stores', () => {
     const weighed = withStore(healthy(), 'tikv-2', { pd: pdStore('3', { weights: { leader: 0, region: 2 } }) });
     const found = board(weighed, [], ['moved-leaders', 'cluster']);
     expect(found['scheduling-stopped/cluster']).toMatchObject({ status: 'supported', confidence: 0.9 });
     expect(cureOf(weighed, 'scheduling-stopped').steps).toEqual(['restore-leader-weight tikv-2']);
   });
 
-  it('is left to a person where something cannot be put back, or is not known', () => {
+  it('is left to an operator when a change cannot be rolled back or a reading is missing', () => {
     const scatter = told({ schedulers: fact(['scatter-range-scheduler']) }, evicted);
     expect(cureOf(scatter, 'foreign-scheduler').steps).toEqual([]);
     expect(cureOf(told({ held: nothing }, evicted), 'foreign-scheduler').steps).toEqual([]);
     expect(cureOf(told({ limits: limits({ leaders: 0, halted: true }) }), 'scheduling-stopped').steps).toEqual([]);
   });
 
-  it('waits until every store is well', () => {
+  it('waits until every store is healthy', () => {
     const dead = withStore(evicted, 'tikv-1', { witness: died() });
     expect(board(dead, [], ['moved-leaders', 'cluster'])['foreign-scheduler/cluster']).toMatchObject({
       status: 'open',
@@ -92,7 +92,7 @@ describe('the cure of orders to PD', () => {
     });
   });
 
-  it('takes a removal back while the store is Offline, and not once it has left', () => {
+  it('cancels a removal while the store is Offline, but not once it has been removed', () => {
     const offline = (state: 'Offline' | 'Tombstone') => withStore(healthy(), 'tikv-2', { pd: pdStore('3', { state }) });
     const steps = (clusterState: TikvState) => cureOf(clusterState, 'store-offline', ['store-trouble', 'tikv-2']).steps;
     expect(steps(offline('Offline'))).toEqual(['cancel-removal tikv-2']);
@@ -101,7 +101,7 @@ describe('the cure of orders to PD', () => {
   });
 });
 
-describe('what comes before an order to PD is changed', () => {
+describe('the upstream causes checked before a scheduler configuration change', () => {
   const nodes = (state: 'running' | 'exited') =>
     JSON.stringify(['pd-0', 'tikv-0'].map((name) => ({ name, ...witness({ state }).value })));
   const answers = (state: 'running' | 'exited' = 'running'): Reply[] => [
@@ -114,20 +114,20 @@ describe('what comes before an order to PD is changed', () => {
     return UPSTREAM_CAUSES.map((name) => found[`${name}/${name === 'pd-stale' ? 'pd' : 'cluster'}`]!);
   };
 
-  it('is refuted by an answered look each', () => {
+  it('are each refuted by a query result', () => {
     for (const { status, against } of upstream(evicted, answers())) {
       expect(status).toBe('refuted');
       expect(against.some((id) => id !== 'e1')).toBe(true);
     }
   });
 
-  it('stays open while nobody was asked, and when the host shows a process ended', () => {
+  it('stay open until they are queried, or when the host shows that a process exited', () => {
     expect(upstream(evicted, []).map(({ status }) => status)).toEqual(['open', 'open', 'open', 'refuted']);
     expect(upstream(evicted, answers('exited'))[0]).toMatchObject({ status: 'open', for: ['e2'] });
   });
 });
 
-describe('policy on these cures', () => {
+describe('the policy for these repairs', () => {
   const cases: readonly (readonly [string, TikvState, string, readonly [string, string]])[] = [
     ['foreign schedulers', evicted, 'foreign-scheduler', ORDERS],
     [
@@ -149,12 +149,12 @@ describe('policy on these cures', () => {
     expect(await ruling(state, policy, { cause, rule })).toMatchObject({ kind: 'pre-approved' });
   });
 
-  it.each(cases)('asks a person wherever no policy names them: %s', async (_, state, cause, rule) => {
+  it.each(cases)('requires approval when no policy lists them: %s', async (_, state, cause, rule) => {
     const policy: PolicyFile = { version: 1, environment: 'production', autonomy: 'playbooks', preApproved: [] };
     expect(await ruling(state, policy, { cause, rule })).toMatchObject({ kind: 'needs-approval' });
   });
 
-  it.each(cases)('lets what they did be taken back under the same: %s', async (_, state, cause, rule) => {
+  it.each(cases)('allows their rollback under the same policy: %s', async (_, state, cause, rule) => {
     const { policy } = await loadPolicy('policies/lab.yaml');
     const cured = healthy();
     const ruled = (await judgeInputs(state, policy, { cause, rule })).flatMap((input) => {
@@ -171,7 +171,7 @@ describe('policy on these cures', () => {
       return [[judge(cured), judge(state)]];
     });
     expect(ruled.length).toBeGreaterThan(0);
-    // Where its effect is no more there is nothing to take back.
+    // If the step's effect is already gone, there is nothing to roll back.
     for (const kinds of ruled) expect(kinds).toEqual(['pre-approved', 'forbidden']);
   });
 });

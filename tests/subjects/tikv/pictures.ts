@@ -12,11 +12,11 @@ import type {
   Vitals,
 } from '../../../subjects/tikv/state.js';
 
-/** When all these pictures are taken. */
+/** Timestamp of all cluster states in this file. */
 export const AT = '2026-11-30T14:00:00.000Z';
 const SEEN = { at: AT, source: 'test' };
 
-/** So many seconds before the picture. */
+/** Returns the time `seconds` before the cluster state was observed. */
 export const secondsAgo = (seconds: number): Instant => instant(Date.parse(AT) - seconds * 1_000);
 
 export const nothing: Gap = gap('no answer', SEEN);
@@ -42,7 +42,7 @@ export function witness(changes: Partial<ProcessStatus> = {}) {
   });
 }
 
-/** Killed some seconds ago. */
+/** Builds the status of a process that was killed a few seconds ago. */
 export const died = (changes: Partial<ProcessStatus> = {}) =>
   witness({ state: 'exited', pid: null, exitCode: 137, signal: 'SIGKILL', finishedAt: secondsAgo(2), ...changes });
 
@@ -91,7 +91,7 @@ export function leadership(changes: Partial<Extract<Vitals['leadership'], { know
 
 const SHIPPED = { 'add-peer': 15, 'remove-peer': 15 };
 
-/** PD's limits as it ships with them, unless changed. */
+/** Builds PD's default limits with `changes` applied. */
 export const limits = (changes: Partial<ScheduleLimits> = {}) =>
   fact<ScheduleLimits>({
     leaders: 4,
@@ -102,7 +102,7 @@ export const limits = (changes: Partial<ScheduleLimits> = {}) =>
     ...changes,
   });
 
-/** Three PDs, four stores, three regions; nothing is wrong. */
+/** Builds a healthy cluster state with three PD members, four stores and the placement of three regions. */
 export function healthy(changes: Partial<Vitals> = {}): TikvState {
   return {
     at: AT,
@@ -155,23 +155,23 @@ export function region(id: string, voters: readonly string[], pending: readonly 
   return { id, voters, learners: [], leader: voters[0] ?? null, pending, down: [] };
 }
 
-/** The same picture with something else about one store. */
+/** Returns a copy of the cluster state with changes to one store. */
 export function withStore(state: TikvState, name: string, changes: Partial<Store>): TikvState {
   const stores = state.vitals.stores.map((store) => (store.name === name ? { ...store, ...changes } : store));
   return { ...state, vitals: { ...state.vitals, stores } };
 }
 
-/** The same picture with something else about one PD member. */
+/** Returns a copy of the cluster state with changes to one PD member. */
 export function withPd(state: TikvState, name: string, changes: Partial<PdMember>): TikvState {
   const members = state.vitals.pd.map((member) => (member.name === name ? { ...member, ...changes } : member));
   return { ...state, vitals: { ...state.vitals, pd: members } };
 }
 
-/** tikv-2 a moment after SIGKILL: PD does not know yet. */
+/** Builds the cluster state just after tikv-2 received SIGKILL, before PD has noticed. */
 export const justKilled = (state = healthy()): TikvState =>
   withStore(state, 'tikv-2', { reach: REFUSED, witness: died() });
 
-/** No member could be asked for anything that needs a leader. */
+/** Builds a cluster state in which every request that needs a PD leader failed. */
 export const pdUnreadable = (state = healthy()): TikvState => ({
   ...state,
   placement: nothing,

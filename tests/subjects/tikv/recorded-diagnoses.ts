@@ -3,7 +3,7 @@ import type { NextStep } from '../../../src/domain/diagnosis/next-step.js';
 import { TIKV } from '../../../subjects/tikv/subject.js';
 import { type Filed, filedIn, investigate, type Story, shownIn, violationsIn } from './recorded-ticket.js';
 
-/** What was really wrong, as causes of the closed list; with several any of them is right for its own ticket. */
+/** The true causes of each scenario, from the fixed list. If there are several, each is correct for its own ticket. */
 const TRUTHS: Readonly<Record<Scenario, readonly string[]>> = {
   baseline: [],
   node_kill: ['process-dead/tikv0'],
@@ -32,10 +32,13 @@ const TRUTHS: Readonly<Record<Scenario, readonly string[]>> = {
   two_pds_killed: ['pd-quorum-lost/pd', 'pd-member-dead/pd0', 'pd-member-dead/pd1'],
 };
 
-/** `calm`: concluded without naming anything. `at-a-loss`: handed over without naming anything. */
+/**
+ * Grade of a diagnosis. `calm` means that the ticket concluded without naming a cause, and `at-a-loss` that it
+ * escalated without naming one.
+ */
 export type Verdict = 'right' | 'honest' | 'wrong' | 'calm' | 'at-a-loss';
 
-/** One ticket of a recording and how the rules ended it. */
+/** One ticket from a recording and the outcome that the rules reached. */
 export interface Diagnosis {
   readonly scenario: Scenario;
   readonly filed: Filed;
@@ -44,7 +47,9 @@ export interface Diagnosis {
   readonly verdict: Verdict;
 }
 
-/** Everything that was opened while the fault lasted: the tickets, or what is only shown where nothing files. */
+/**
+ * Diagnoses every ticket opened during the fault. If none was opened, diagnoses the evidence-only violations instead.
+ */
 export async function diagnosesOf(scenario: Scenario): Promise<readonly Diagnosis[]> {
   const { moments, healedAtS } = readRecording(scenario);
   const during = ({ s }: Filed) => s >= 0 && s <= healedAtS;
@@ -53,7 +58,10 @@ export async function diagnosesOf(scenario: Scenario): Promise<readonly Diagnosi
   return Promise.all(opened.map((filed) => diagnose({ scenario, moments, filed })));
 }
 
-/** `right`: just the cause. `honest`: it is among those that cannot be told apart. */
+/**
+ * Grades an outcome. `right` means that only the true cause was named. `honest` means that it is one of several that
+ * could not be distinguished.
+ */
 function verdictOn(step: NextStep, truth: readonly string[]): Verdict {
   const named = namedIn(step);
   if (step.kind === 'conclude') return 'calm';
@@ -69,7 +77,7 @@ function namedIn(step: NextStep): readonly string[] {
   return several ? several.split(/, | and /) : one ? [one] : [];
 }
 
-/** The table of docs/evaluation.md, without its header. */
+/** Builds the rows of the table in docs/evaluation.md, without the header. */
 export async function diagnosisRows(): Promise<readonly string[]> {
   const rows: string[] = [];
   for (const scenario of SCENARIOS) rows.push(rowOf(scenario, await diagnosesOf(scenario)));
@@ -90,7 +98,7 @@ function rowOf(scenario: Scenario, diagnoses: readonly Diagnosis[]): string {
   return `| ${scenario} | ${signs} | ${opened} | ${end} | ${story.calls.length} in ${story.steps.length} turns, +${story.endedAt} s | ${verdict} |`;
 }
 
-/** The right ones first, and of these the one that names the most important truth. */
+/** Sorts diagnoses with the correct ones first, then by the importance of the true cause that they name. */
 function byWorth(scenario: Scenario, diagnoses: readonly Diagnosis[]): readonly Diagnosis[] {
   const ranked = (['right', 'honest', 'at-a-loss', 'calm', 'wrong'] as const).flatMap((verdict) =>
     [...TRUTHS[scenario], null].flatMap((truth) =>
@@ -100,10 +108,10 @@ function byWorth(scenario: Scenario, diagnoses: readonly Diagnosis[]): readonly 
   return [...new Set(ranked)];
 }
 
-/** Broken for this long it is a sign and not a wobble. */
+/** A check must fail for this many seconds to count as a signal rather than noise. */
 const STEADY_S = 3;
 
-/** What broke steadily after the fault, in its order. */
+/** Lists the checks that failed steadily after the fault, in order of onset. */
 function signsIn(moments: readonly Moment[], untilS: number): readonly string[] {
   const runs = new Map<string, number>();
   const signs = new Map<string, number>();
@@ -123,10 +131,13 @@ function signsIn(moments: readonly Moment[], untilS: number): readonly string[] 
 const signOf = (invariant: string, target: string | null): string =>
   target === null ? invariant : `${invariant} ${target}`;
 
-/** A ticket that is opened later would outlast the recording. */
+/** A ticket opened within this many seconds of the end would outlast the recording. */
 const LAST_WORDS_S = 10;
 
-/** The same as if a ticket were opened at each moment at which something is broken; what is only shown, while it lasts. */
+/**
+ * Diagnoses a ticket opened at every moment that has a violation. Evidence-only violations count only while the fault
+ * lasts.
+ */
 export async function anyTime(scenario: Scenario): Promise<readonly Diagnosis[]> {
   const { moments, healedAtS } = readRecording(scenario);
   const lastS = moments.at(-1)?.s ?? 0;

@@ -6,7 +6,7 @@ import { ESCALATE_AFTER_TURNS } from '../../../src/domain/diagnosis/progress.js'
 import { anyTime, type Diagnosis } from './recorded-diagnoses.js';
 import { type Filed, filedIn, investigate, type Story, violationsIn } from './recorded-ticket.js';
 
-/** The tickets of a recording, each with how the rules end it. */
+/** Returns the tickets of a recording, each with its investigation by the rules. */
 async function treat(scenario: Scenario) {
   const { moments, healedAtS } = readRecording(scenario);
   const tickets = await Promise.all(
@@ -23,7 +23,7 @@ const actsOf = ({ last: { nextStep } }: Story): readonly string[] =>
     ? nextStep.proposal.steps.map((step) => (step.kind === 'action' ? `${step.action} ${step.target}` : 'a call'))
     : [];
 
-/** Everything that the rules ever propose in a recording. */
+/** Every action that the rules propose in each recording. */
 const CURES: Partial<Record<Scenario, readonly string[]>> = {
   node_kill: ['start-store tikv0'],
   node_kill_few_leaders: ['start-store tikv0'],
@@ -38,7 +38,7 @@ const CURES: Partial<Record<Scenario, readonly string[]>> = {
 const targetsOf = (tickets: readonly { readonly filed: Filed }[]) =>
   tickets.map(({ filed }) => filed.violations.find(({ target }) => target !== null)?.target ?? null);
 
-/** Investigates as if a ticket were opened at each moment at which something is wrong. */
+/** Investigates a ticket opened at every moment that has a violation. */
 async function storiesAtAnyTime(moments: readonly Moment[], from: number, to: number): Promise<Story[]> {
   const wrong = moments
     .filter(({ s }) => s >= from && s <= to)
@@ -47,8 +47,8 @@ async function storiesAtAnyTime(moments: readonly Moment[], from: number, to: nu
   return Promise.all(wrong.map((filed) => investigate({ moments, filed })));
 }
 
-describe('a recorded killed store', () => {
-  it('is told from its neighbours and proposed to be started', async () => {
+describe('a recording of a killed store', () => {
+  it('rules out similar causes and leads to a proposal to start the store', async () => {
     const { tickets } = await treat('node_kill');
     expect(new Set(targetsOf(tickets))).toEqual(new Set([null, 'tikv0']));
     for (const { story } of tickets) {
@@ -78,7 +78,7 @@ describe('a recorded killed store', () => {
     }
   });
 
-  it('cites only evidence that says so: the host, the port and the log', async () => {
+  it('cites only supporting evidence from the host, the port and the log', async () => {
     const { tickets } = await treat('node_kill');
     const dead = tickets[0]!.story.last.hypotheses.find(({ status }) => status === 'supported')!;
     expect(dead).toMatchObject({ confidence: 0.95, for: ['e2', 'e4', 'e3'], against: [] });
@@ -87,14 +87,14 @@ describe('a recorded killed store', () => {
     );
   });
 
-  it('leads to the same proposal whenever it is looked at while it is dead', async () => {
+  it('leads to the same proposal at any time while the store is dead', async () => {
     const { moments, healedAtS } = readRecording('node_kill');
     const stories = await storiesAtAnyTime(moments, 3, Math.floor(healedAtS) - 3);
     expect(stories.length).toBeGreaterThan(50);
     for (const { last } of stories) expect(last.nextStep).toMatchObject({ kind: 'propose' });
   });
 
-  it('is not started again once its process runs, although PD still calls it Disconnected', async () => {
+  it('leads to no start once the process is running, although PD still reports Disconnected', async () => {
     const { moments, healedAtS } = readRecording('node_kill');
     const stories = await storiesAtAnyTime(moments, Math.ceil(healedAtS) + 1, 100);
     expect(stories.length).toBeGreaterThan(5);
@@ -106,7 +106,7 @@ describe('a recorded killed store', () => {
     }
   });
 
-  it('is not proposed to be started a second time when that did not help', async () => {
+  it('leads to no second start proposal when the first did not help', async () => {
     const { moments } = readRecording('node_kill');
     const [filed] = filedIn(moments);
     const cause = { class: 'process-dead', target: 'tikv0' };
@@ -124,13 +124,16 @@ describe('other recorded faults', () => {
     ['process_pause', 'tikv1', 'process-frozen/tikv1', ['resume-process tikv1']],
     ['pd_leader_kill', 'pd1', 'pd-member-dead/pd1', ['start-pd-member pd1']],
     ['two_pds_killed', 'pd', 'pd-quorum-lost/pd', ['start-pd-member pd0', 'start-pd-member pd1']],
-  ] as const)('%s is filed for %s, named %s and cured by %j', async (scenario, target, cause, steps) => {
-    const { tickets } = await treat(scenario);
-    const ticket = tickets[targetsOf(tickets).indexOf(target)];
-    if (!ticket) throw new Error(`no ticket for ${target}, only for ${targetsOf(tickets).join(', ')}`);
-    expect(causes(ticket.story, 'supported')).toEqual([cause]);
-    expect(actsOf(ticket.story)).toEqual(steps);
-  });
+  ] as const)(
+    'such as %s open a ticket for %s, are diagnosed as %s and are repaired by %j',
+    async (scenario, target, cause, steps) => {
+      const { tickets } = await treat(scenario);
+      const ticket = tickets[targetsOf(tickets).indexOf(target)];
+      if (!ticket) throw new Error(`no ticket for ${target}, only for ${targetsOf(tickets).join(', ')}`);
+      expect(causes(ticket.story, 'supported')).toEqual([cause]);
+      expect(actsOf(ticket.story)).toEqual(steps);
+    },
+  );
 
   it.each([
     ['network_partition', 'tikv3', 'link-loss/tikv3'],
@@ -138,9 +141,9 @@ describe('other recorded faults', () => {
     ['bandwidth_cap', 'tikv0', 'link-slow/tikv0'],
     ['cpu_throttle', 'tikv3', 'cpu-starved/tikv3'],
     ['grpc_pause', null, 'grpc-paused/tikv0'],
-    // Small as it is, it has left by the time that it is looked into, so it is too late.
+    // This store is so small that its removal has finished before the investigation, too late to cancel.
     ['store_offline_by_mistake', 'tikv1', 'store-offline/tikv1'],
-  ] as const)('%s is filed for %s and named %s', async (scenario, target, cause) => {
+  ] as const)('such as %s open a ticket for %s and are diagnosed as %s', async (scenario, target, cause) => {
     const { tickets } = await treat(scenario);
     const ticket = tickets[targetsOf(tickets).indexOf(target)];
     if (!ticket) throw new Error(`no ticket for ${target}, only for ${targetsOf(tickets).join(', ')}`);
@@ -152,33 +155,33 @@ describe('other recorded faults', () => {
   });
 });
 
-/** Any moment of any recording, as if a ticket were opened just then. */
-describe.each(SCENARIOS)('%s, whenever it is looked at', (scenario) => {
+/** Tests every moment of every recording as if a ticket had been opened then. */
+describe.each(SCENARIOS)('%s, investigated at any moment', (scenario) => {
   let opened: readonly Diagnosis[];
   beforeAll(async () => {
     opened = await anyTime(scenario);
   }, 60_000);
 
-  it('is never given a wrong cause while it lasts', () => {
+  it('is never given a wrong cause while the fault lasts', () => {
     const { healedAtS } = readRecording(scenario);
     const during = opened.filter(({ filed }) => filed.s >= 0 && filed.s <= healedAtS - 3);
     const wrong = during.filter(({ verdict }) => verdict === 'wrong');
     expect(wrong.map(({ filed, named }) => `${filed.by} +${filed.s}: ${named.join(', ')}`)).toEqual([]);
   });
 
-  it('leads to no act but its cure', () => {
+  it('leads to no action other than its repair', () => {
     const acts = opened.flatMap(({ story }) => actsOf(story));
     expect([...new Set(acts)].sort()).toEqual(CURES[scenario] ?? []);
   });
 
-  it('is never cut off as no progress while only time can tell', () => {
+  it('is never abandoned for lack of progress while the rules have to wait', () => {
     expect(Math.max(0, ...opened.map(({ story }) => story.mostIdle))).toBeLessThan(ESCALATE_AFTER_TURNS);
   });
 });
 
-describe('a PD leader that has just changed', () => {
+describe('a new PD leader', () => {
   it.each(['pd_leader_kill', 'two_pds_killed'] as const)(
-    '%s: files nothing about the stores that it shows as Disconnected',
+    'causes no tickets for the stores that it reports as Disconnected: %s',
     (scenario) => {
       const { moments } = readRecording(scenario);
       const states = moments.flatMap(({ picture }) =>

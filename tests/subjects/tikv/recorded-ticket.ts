@@ -17,18 +17,23 @@ import type { TikvState } from '../../../subjects/tikv/state.js';
 import { TIKV } from '../../../subjects/tikv/subject.js';
 import { firstAttempt } from '../../support/first-attempt.js';
 
-/** Violations past their grace, as the desk would file them: one target and every untargeted symptom. */
+/**
+ * Violations past their grace period, grouped as the dispatcher would group them: one target plus all untargeted
+ * symptoms.
+ */
 export interface Filed {
   readonly s: number;
   readonly violations: readonly Violation[];
-  /** `shown`: evidence invariants, which file no ticket yet; investigated as if they did. */
+  /** `shown` marks evidence-only health checks. They do not open tickets yet, but are investigated as if they did. */
   readonly by: 'files' | 'shown';
 }
 
-/** Watches a recording at the pace of the real profile: everything that is filed at the first moment of something new. */
+/**
+ * Polls a recording at the interval of the real profile. Returns each ticket as it is when its target first appears.
+ */
 export const filedIn = (moments: readonly Moment[]): readonly Filed[] => watched(moments, 'files');
 
-/** The same for what is only shown, where it has a target and a rule that follows it. */
+/** Like `filedIn`, but includes evidence-only violations that have a target and a matching rule. */
 export const shownIn = (moments: readonly Moment[]): readonly Filed[] =>
   watched(moments, 'shown').filter(({ violations }) => violations.some(({ target }) => target !== null));
 
@@ -51,23 +56,29 @@ function watched(moments: readonly Moment[], by: Filed['by']): readonly Filed[] 
   return filed;
 }
 
-/** Only what has a target leads a rule to somebody; the others of the evidence are remarks. */
+/**
+ * Selects the health checks to run. Evidence-only checks count only if they give a rule a target; the rest are
+ * informational.
+ */
 const invariantsFor = (by: Filed['by']) =>
   TIKV.invariants.filter(({ name, use }) => use === 'files' || (by === 'shown' && DIAGNOSED.has(name)));
 
 const DIAGNOSED = new Set(['peers-fast', 'store-not-slow', 'leaders-fast', 'leaders-stay', 'store-has-space']);
 
-/** What PD is told nobody asked while most of them were recorded; a live PD answers it. */
+/**
+ * Excludes the scheduler configuration check, because most recordings did not query that configuration. A live PD
+ * provides it.
+ */
 const ANSWERED = TIKV.invariants.filter(({ name }) => name !== 'orders-as-shipped');
 
-/** How an investigation ended. */
+/** The outcome of an investigation. */
 export interface Story {
   readonly steps: readonly NextStep[];
   readonly last: ReasonerResult;
-  /** Seconds since the fault when it ended. */
+  /** Seconds from the fault to the end of the investigation. */
   readonly endedAt: number;
   readonly calls: readonly string[];
-  /** The longest row of turns without progress. */
+  /** The longest run of turns without progress. */
   readonly mostIdle: number;
 }
 
@@ -78,8 +89,8 @@ export interface Investigation {
 }
 
 /**
- * Lets the rules think, with looks answered by the recording: a turn takes a second, and a repeated look waits for one
- * sample first, as in a ticket.
+ * Runs the rules and answers their queries from the recording. Each turn takes one second. As in a ticket, a repeated
+ * query first waits for one sample.
  */
 export async function investigate({ moments, filed, proposals = [] }: Investigation): Promise<Story> {
   const reasoner = createRulesReasoner({ ...TIKV, invariants: ANSWERED });
@@ -128,7 +139,7 @@ export async function investigate({ moments, filed, proposals = [] }: Investigat
   }
 }
 
-/** All its calls were in the look before. */
+/** Checks whether the previous query step already contained all of this step's calls. */
 function isRepeat(step: NextStep, before: NextStep | undefined): boolean {
   if (step.kind !== 'look' || before?.kind !== 'look') return false;
   const asked = new Set(before.calls.map(serializeCall));
@@ -168,7 +179,7 @@ function digestOf({ turn, picture, pictureId, filed, evidence, proposals }: Sigh
   };
 }
 
-/** What is broken in this very picture. */
+/** Lists the violations in a single cluster state. */
 export function violationsIn(state: TikvState, by: Filed['by'] = 'files'): Violation[] {
   return invariantsFor(by).flatMap((invariant) =>
     invariant.check(state).broken.map((broken) => ({
@@ -180,7 +191,7 @@ export function violationsIn(state: TikvState, by: Filed['by'] = 'files'): Viola
   );
 }
 
-/** What nobody asked PD during the recording, it does not answer now. */
+/** Checks whether the recording has no PD response for this path. */
 function isUnrecorded(path: string, { vitals: { scheduling } }: TikvState): boolean {
   if (path.startsWith('/pd/api/v1/config')) return !scheduling.limits.known;
   if (path.includes('status=paused')) return !scheduling.paused.known;
@@ -194,7 +205,7 @@ interface Reply {
   readonly durationMs?: number;
 }
 
-/** What the subject would have answered. */
+/** Simulates the subject's response to a call. */
 export function answerTo(call: Call, state: TikvState): Reply {
   if (call.kind === 'shell') return hostSays(call.command, state);
   if (call.api === 'tikv-status') return portSays(call.node ?? '', state);

@@ -7,7 +7,7 @@ import { HTTP_CLASSIFIERS } from '../../../subjects/tikv/http-classifiers.js';
 import { TIKV } from '../../../subjects/tikv/subject.js';
 import { healthy } from './pictures.js';
 
-/** Words without quotes, as the policy kernel hands them over. */
+/** Classifies a command given as unquoted words, as the policy engine passes them. */
 function command(line: string, marks: { dynamic?: string; multi?: string } = {}): CommandClass | null {
   const words = line.split(' ').map((text) => ({ text, dynamic: text === marks.dynamic, multi: text === marks.multi }));
   for (const row of TIKV.commandClassifiers.filter(({ program }) => program === words[0]!.text)) {
@@ -31,9 +31,9 @@ describe('labctl', () => {
     'labctl inspect tikv-2',
     'labctl logs pd-0 --tail 20',
     'labctl logs tikv-1 --since 2026-11-30T14:00:00Z',
-  ])('%s is a read', (line) => expect(command(line)).toEqual({ kind: 'read' }));
+  ])('%s is read-only', (line) => expect(command(line)).toEqual({ kind: 'read' }));
 
-  it.each(['start', 'unpause'])('%s touches its node and takes nothing away', (verb) => {
+  it.each(['start', 'unpause'])('%s affects its node without taking it out of service', (verb) => {
     expect(command(`labctl ${verb} tikv-2`)).toEqual({
       kind: 'mutate',
       influence: { touches: ['tikv-2'], takesAway: [] },
@@ -42,7 +42,7 @@ describe('labctl', () => {
     });
   });
 
-  it('stop takes its node away', () => {
+  it('stop takes its node out of service', () => {
     expect(command('labctl stop tikv-1 --time 5')).toMatchObject({
       influence: { touches: ['tikv-1'], takesAway: ['tikv-1'] },
       restorative: false,
@@ -64,15 +64,15 @@ describe('labctl', () => {
     'labctl inspect ../pd-0',
     'labctl wipe tikv-1',
     'labctl logs tikv-1 --tail 20 --output /etc/passwd',
-  ])('%s is not known', (line) => expect(command(line)).toBeNull());
+  ])('%s is not recognised', (line) => expect(command(line)).toBeNull());
 
-  it('with words that are decided at run time is not known', () => {
+  it('is not recognised with arguments that are expanded at run time', () => {
     expect(command('labctl inspect $NODE', { dynamic: '$NODE' })).toBeNull();
     expect(command('labctl start tikv-?', { multi: 'tikv-?' })).toBeNull();
   });
 
   it.each(['pd-recover -h', 'tikv-ctl bad-ssts', 'etcdctl get /', 'pd-server', 'tikv-server'])(
-    '%s is for hands only',
+    '%s is reserved for human operators',
     (line) =>
       expect(command(line)).toMatchObject({
         kind: 'forbidden',
@@ -90,7 +90,7 @@ describe("PD's and TiKV's HTTP", () => {
     ['/pd/api/v2/ready?verbose'],
     ['/health'],
     ['/metrics'],
-  ])('GET %s is a read', (path) => expect(http('GET', path)).toEqual({ kind: 'read' }));
+  ])('GET %s is read-only', (path) => expect(http('GET', path)).toEqual({ kind: 'read' }));
 
   it.each([
     ['GET', '/pd/api/v1/debug/pprof/profile'],
@@ -138,7 +138,7 @@ describe("PD's and TiKV's HTTP", () => {
     ['POST', '/pd/api/v1/config', ['cluster'], [], false, false, 'always'],
     ['POST', '/pd/api/v1/members/name/pd-1', ['pd'], [], true, false, 'always'],
   ] as const)(
-    '%s %s touches %j and takes away %j',
+    '%s %s affects %j and takes %j out of service',
     (method, path, touches, takesAway, reversible, restorative, capacity) => {
       expect(http(method, path)).toEqual({
         kind: 'mutate',
@@ -150,7 +150,7 @@ describe("PD's and TiKV's HTTP", () => {
     },
   );
 
-  it('of a setting is reversible by its name, but never the cluster version', () => {
+  it('treats a change to a named setting as reversible, but forbids changing the cluster version', () => {
     const set = (body: string) => http('POST', '/pd/api/v1/config?ttlSecond=60', { body });
     expect(set('{"schedule.leader-schedule-limit": 4}')).toMatchObject({ kind: 'mutate', reversible: true });
     expect(set('{"cluster-version": "9.0.0"}')).toMatchObject({ kind: 'forbidden' });
@@ -160,14 +160,14 @@ describe("PD's and TiKV's HTTP", () => {
     expect(set('leader-schedule-limit=4')).toMatchObject({ kind: 'mutate', reversible: false });
   });
 
-  it('knows every change that the lab’s PD takes', () => {
+  it("covers every write route of the lab's PD", () => {
     const changes = PD_ROUTES.filter(({ method }) => method !== 'GET');
     expect(changes.length).toBeGreaterThan(25);
     const unknown = changes.filter(({ method, path }) => http(method, sampleOf(path)) === null);
     expect(unknown.map(({ method, path }) => `${method} ${path.source}`)).toEqual([]);
   });
 
-  it('of a status port knows reads and the pause of gRPC', () => {
+  it('covers status port reads and the gRPC pause', () => {
     const of = { api: 'tikv-status', node: 'tikv-1' };
     expect(http('GET', '/status', of)).toEqual({ kind: 'read' });
     expect(http('PUT', '/pause_grpc', of)).toMatchObject({ influence: { takesAway: ['tikv-1'] } });
@@ -176,7 +176,7 @@ describe("PD's and TiKV's HTTP", () => {
     expect(http('GET', '/debug/pprof/profile', of)).toMatchObject({ kind: 'forbidden' });
   });
 
-  it('never takes a change for a read', () => {
+  it('never classifies a write as read-only', () => {
     const method = fc.constantFrom('POST', 'PUT', 'DELETE');
     const path = fc
       .array(fc.constantFrom('pd', 'api', 'v1', 'store', '4', 'admin', 'config', 'stores', 'v3'))
@@ -185,7 +185,7 @@ describe("PD's and TiKV's HTTP", () => {
   });
 });
 
-/** A path that a route of the lab's PD takes. */
+/** Builds a sample path that matches a route of the lab's PD. */
 function sampleOf(path: RegExp): string {
   return path.source
     .replace(/^\^|\$$/g, '')
@@ -193,8 +193,8 @@ function sampleOf(path: RegExp): string {
     .replaceAll(/\(?\[\^\/\]\+\)?/g, '4');
 }
 
-describe('the looks of the rules', () => {
-  it('are all reads by these rows', () => {
+describe('the queries of the rules', () => {
+  it('are all classified as read-only', () => {
     const targets = { 'store-trouble': ['tikv-2'], 'pd-trouble': ['pd', 'pd-1'], 'symptoms-only': ['cluster'] };
     const calls = Object.entries(targets).flatMap(([name, list]) =>
       list.flatMap((target) => {

@@ -9,7 +9,7 @@ import { buildStatusPortQuery } from '../../../subjects/tikv/services.js';
 import type { TikvState } from '../../../subjects/tikv/state.js';
 import { AT, died, witness } from './pictures.js';
 
-/** An answer to a look. */
+/** A response to a query. */
 export interface Reply {
   readonly call: Call;
   readonly exit: number | null;
@@ -17,7 +17,7 @@ export interface Reply {
   readonly failure?: string;
 }
 
-/** Evidence e1 is the picture, e2.. the replies in their order. */
+/** Builds facts in which evidence e1 is the cluster state and the replies follow in order from e2. */
 function factsOf(picture: TikvState, replies: readonly Reply[]): Facts<TikvState> {
   return {
     picture,
@@ -36,10 +36,10 @@ function factsOf(picture: TikvState, replies: readonly Reply[]): Facts<TikvState
   };
 }
 
-/** The questions to the host of a lab. */
+/** Returns the lab host's commands for a node. */
 export const askHost = (node: string) => LABCTL.commands(node)!;
 
-/** The host shows a node; a running process unless changed. */
+/** Builds the host's status reply for a node. The process is running unless `changes` says otherwise. */
 export const host = (changes: Partial<ProcessStatus> = {}, node = 'tikv-2'): Reply => ({
   call: askHost(node).status,
   exit: 0,
@@ -49,7 +49,7 @@ export const dead = (changes: Partial<ProcessStatus> = {}) => host(died(changes)
 export const refuses: Reply = { call: buildStatusPortQuery('tikv-2'), exit: null, failure: 'connection refused' };
 export const serves: Reply = { call: buildStatusPortQuery('tikv-2'), exit: 200 };
 
-/** What a rule thinks of its suspects, by the name of their cause. */
+/** Returns a rule's assessment of each candidate cause, keyed by cause name. */
 export function board(
   state: TikvState,
   replies: readonly Reply[],

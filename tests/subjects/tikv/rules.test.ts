@@ -43,29 +43,29 @@ function suspected(state: TikvState): string[] {
   return symptoms.suspects('cluster', state).map(({ cause }) => formatCause(cause));
 }
 
-describe('which rule is followed', () => {
-  it('is the one for a store that does not answer, whatever else is wrong', () => {
+describe('rule selection', () => {
+  it('prefers the rule for an unresponsive store over all others', () => {
     expect(followed(violation('pd-quorum', 'pd'), violation('store-reachable', 'tikv-2'))).toBe('store-trouble tikv-2');
   });
 
-  it("is PD's when PD has no quorum and only PD complains of a store", () => {
+  it('picks the PD rule when PD has no quorum and only PD reports a problem with a store', () => {
     expect(followed(violation('store-up', 'tikv-2'), violation('pd-quorum', 'pd'))).toBe('pd-trouble pd');
     expect(followed(violation('store-up', 'tikv-2'))).toBe('store-trouble tikv-2');
     expect(followed(violation('pd-members', 'pd-2'))).toBe('pd-trouble pd-2');
   });
 
-  it("is a store's when all that is left to see of it is what its regions miss", () => {
+  it("picks a store's rule when its down peers are the only remaining signal", () => {
     expect(followed(violation('regions-no-down-peer', 'tikv-3'))).toBe('lost-peers tikv-3');
   });
 
-  it('looks for a victim when there are only symptoms', () => {
+  it('searches for an affected store when there are only symptoms', () => {
     expect(followed(violation('regions-no-pending-peer', null), violation('probe-ok', null))).toBe(
       'symptoms-only cluster',
     );
     expect(followed()).toBeNull();
   });
 
-  it('takes the store that most peers wait for as the victim of the symptoms', () => {
+  it('attributes the symptoms to the store with the most pending peers', () => {
     const waiting = withStore(healthy(), 'tikv-3', { pd: pdStore('4', { pendingPeers: 5 }) });
     expect(suspected(waiting)).toContain('process-dead/tikv-3');
     expect(suspected(healthy())).toEqual([
@@ -78,7 +78,7 @@ describe('which rule is followed', () => {
     ]);
   });
 
-  it('asks nothing about orders to PD when the host shows a store dead', () => {
+  it('skips the scheduler configuration when the host shows a dead store', () => {
     expect(suspected(justKilled())).toEqual([
       'process-dead/tikv-2',
       'crash-loop/tikv-2',
@@ -91,7 +91,7 @@ describe('which rule is followed', () => {
 });
 
 describe('a dead store', () => {
-  it('is supported by the host and its port, less so before the port was asked', () => {
+  it('is supported by the host and its port, with lower confidence before the port is queried', () => {
     expect(board(justKilled(), [dead(), refuses])['process-dead/tikv-2']).toMatchObject({
       status: 'supported',
       confidence: 0.95,
@@ -103,7 +103,7 @@ describe('a dead store', () => {
     });
   });
 
-  it('is told from one that was stopped by request, which needs no repair', () => {
+  it('is distinguished from one that was stopped on request, which needs no repair', () => {
     const found = board(justKilled(), [dead({ stoppedByRequest: true, exitCode: 0 }), refuses]);
     expect(found['process-dead/tikv-2']).toMatchObject({ status: 'refuted', against: ['e2'] });
     expect(found['stopped-by-request/tikv-2']).toMatchObject({ status: 'supported', for: ['e2'] });
@@ -112,7 +112,7 @@ describe('a dead store', () => {
     expect(stopped.cure).toBeUndefined();
   });
 
-  it('stays open while the host gives no answer', () => {
+  it('stays an open hypothesis while the host gives no usable response', () => {
     const mute: Reply = { call: askHost('tikv-2').status, exit: null, failure: 'no answer within 1000 ms' };
     const garbled: Reply = { call: askHost('tikv-2').status, exit: 0, body: 'node tikv-2: exited' };
     for (const reply of [mute, garbled])
@@ -120,7 +120,7 @@ describe('a dead store', () => {
         expect(status).toBe('open');
   });
 
-  it('stays open when its port answers all the same', () => {
+  it('stays an open hypothesis when its port still responds', () => {
     expect(board(healthy(), [dead(), serves])['process-dead/tikv-2']).toMatchObject({
       status: 'open',
       for: ['e2'],
@@ -128,7 +128,7 @@ describe('a dead store', () => {
     });
   });
 
-  it('does not take a farewell in the log for an abrupt end', () => {
+  it('does not count a shutdown message in the log as an abrupt exit', () => {
     const log = (body: string): Reply => ({ call: askHost('tikv-2').log, exit: 0, body });
     expect(board(justKilled(), [dead(), refuses, log('["tick"]\n')])['process-dead/tikv-2']).toMatchObject({
       for: ['e2', 'e3', 'e4'],
@@ -151,7 +151,7 @@ describe('a crash loop', () => {
     ].join('\n'),
   };
 
-  it('is a process that ended by itself soon after a second start, with what its log says', () => {
+  it('is diagnosed when a process exits soon after a second start, quoting its log', () => {
     const found = board(justKilled(), [dead(again), refuses, log]);
     expect(found['crash-loop/tikv-2']).toMatchObject({
       status: 'supported',
@@ -167,13 +167,13 @@ describe('a crash loop', () => {
     ['was started only once', { ...again, starts: 1 }],
     ['lived for a minute', { ...again, startedAt: secondsAgo(100) }],
     ['was killed by somebody', { ...again, exitCode: 137, signal: 'SIGKILL' }],
-  ])('is none when the process %s', (_, changes) => {
+  ])('is ruled out when the process %s', (_, changes) => {
     const found = board(justKilled(), [dead(changes), refuses, log]);
     expect(found['crash-loop/tikv-2']!.status).toBe('refuted');
     expect(found['process-dead/tikv-2']!.status).toBe('supported');
   });
 
-  it('of PD members leaves the lost quorum to a person, with their last words', () => {
+  it('of PD members leaves the lost quorum to an operator, quoting their last log lines', () => {
     const looping = { witness: died(again) };
     const state = withPd(withPd(pdUnreadable(), 'pd-0', looping), 'pd-2', looping);
     const [lost, ...rivals] = RULES.find(({ name }) => name === 'pd-trouble')!.suspects('pd', state);
@@ -192,11 +192,11 @@ describe('a crash loop', () => {
   });
 });
 
-describe('a store that runs', () => {
+describe('a running store', () => {
   const silentPd = { pd: pdStore('3', { state: 'Disconnected', lastHeartbeat: secondsAgo(11), leaders: 10 }) };
   const cut = withStore(healthy(), 'tikv-2', silentPd);
 
-  it('and answers, yet is silent for PD, has lost a link', () => {
+  it('has lost a link if it responds but PD gets no heartbeats', () => {
     const pd: Reply = { call: buildStoreQuery('3'), exit: 200, body: '{}' };
     const found = board(cut, [host(), serves, pd]);
     expect(found['link-loss/tikv-2']).toMatchObject({ status: 'supported', for: ['e2', 'e3', 'e1', 'e4'] });
@@ -205,7 +205,7 @@ describe('a store that runs', () => {
     expect(found['process-frozen/tikv-2']!.status).toBe('refuted');
   });
 
-  it('but has just started is too early to tell', () => {
+  it('is not diagnosed yet if it has just started', () => {
     expect(board(cut, [host({ startedAt: secondsAgo(2) }), serves])['link-loss/tikv-2']).toMatchObject({
       status: 'open',
       tooEarly: true,
@@ -216,7 +216,7 @@ describe('a store that runs', () => {
     });
   });
 
-  it('and takes connections without answering is frozen if the host says so and it stays so, else undecided', () => {
+  it('is frozen if it accepts connections without responding and the host keeps showing it as paused, and is otherwise undecided', () => {
     const silent: Reply = {
       call: buildStatusPortQuery('tikv-2'),
       exit: null,
@@ -237,12 +237,12 @@ describe('a store that runs', () => {
     expect(board(healthy(), [host(), silent])['process-frozen/tikv-2']).toMatchObject({ status: 'open' });
   });
 
-  it('and is in order for PD is not cut off, whatever scores are left over from before', () => {
+  it('is not considered cut off while it is healthy in PD, despite stale scores', () => {
     const leftover = withStore(healthy(), 'tikv-1', { pd: pdStore('2', { networkSlowScores: { 'tikv-2': 99 } }) });
     expect(board(leftover, [host(), serves])['link-loss/tikv-2']).toMatchObject({ status: 'refuted' });
   });
 
-  it('is not blamed while PD is too new to know', () => {
+  it('is not blamed while the PD leader is too new to know its state', () => {
     const young = withStore(
       healthy({ leadership: leadership({ seenBy: 'change', seenSince: secondsAgo(2) }) }),
       'tikv-2',
@@ -256,10 +256,10 @@ describe('a store that runs', () => {
   });
 });
 
-describe('PD in trouble', () => {
+describe('a PD failure', () => {
   const gone = (name: string) => host(died().value, name);
 
-  it('without a quorum is explained by the members that are gone', () => {
+  it('attributes a lost quorum to the dead members', () => {
     const replies = [gone('pd-0'), gone('pd-2'), host({}, 'pd-1')];
     const found = board(twoGone(), replies, ['pd-trouble', 'pd']);
     expect(found).toEqual({
@@ -276,18 +276,18 @@ describe('PD in trouble', () => {
     return lost?.cure?.steps.map((step) => (step.kind === 'action' ? `${step.action} ${step.target}` : ''));
   };
 
-  it('without a quorum is cured by bringing back all that nobody took away, one after the other', () => {
+  it('repairs a lost quorum by restoring, one at a time, each member that was not stopped on request', () => {
     expect(cureOf(twoGone())).toEqual(['start-pd-member pd-0', 'start-pd-member pd-2']);
     expect(cureOf(twoGone({ state: 'paused' }))).toEqual(['start-pd-member pd-0', 'resume-process pd-2']);
     expect(cureOf(twoGone({ stoppedByRequest: true }))).toEqual(['start-pd-member pd-0']);
   });
 
-  it('without a quorum is left to a person when too many were stopped by request', () => {
+  it('leaves a lost quorum to an operator when too many members were stopped on request', () => {
     const stopped = { witness: died({ stoppedByRequest: true }) };
     expect(cureOf(withPd(withPd(pdUnreadable(), 'pd-0', stopped), 'pd-2', stopped))).toBeUndefined();
   });
 
-  it('without a quorum although all run stays open', () => {
+  it('leaves the cause open when the quorum is lost although all members are running', () => {
     const found = board(
       pdUnreadable(),
       ['pd-0', 'pd-1', 'pd-2'].map((name) => host({}, name)),
@@ -299,7 +299,7 @@ describe('PD in trouble', () => {
   it.each([
     [2, true],
     [60, undefined],
-  ])('with a silent member that was started %i s ago waits: %s', (seconds, waits) => {
+  ])('waits for an unresponsive member that started %i s ago: %s', (seconds, waits) => {
     const state = withPd(healthy(), 'pd-2', { reach: REFUSED, quorum: nothing });
     const found = board(state, [host({ startedAt: secondsAgo(seconds) }, 'pd-2')], ['pd-trouble', 'pd-2']);
     expect(found['process-frozen/pd-2'].tooEarly).toBe(waits);
@@ -321,7 +321,7 @@ describe('PD in trouble', () => {
 it.each([
   [27, true],
   [0, undefined],
-])('waits for a store that is heard of again, with %i failures in the window of its clients: %s', (failed, waits) => {
+])('waits for a store whose heartbeats have resumed, with %i recent client failures: %s', (failed, waits) => {
   const rise = { kind: 'network', about: 'tikv-2', from: 1, to: 99, since: secondsAgo(3), fellAt: null };
   const rises = fact(['tikv-0', 'tikv-1'].map((reporter) => ({ ...rise, reporter })));
   const clients = fact({ 'tikv-2': { now: { served: 0, failed, p50Ms: null, p99Ms: null }, usual: null } });
@@ -335,7 +335,7 @@ it.each([
   [33, { tooEarly: true }],
   [0, { status: 'supported' }],
 ])(
-  'weighs a store that answers before PD hears of it, with %i failures in the window of its clients',
+  'assesses a store that responds before PD gets its heartbeat, with %i recent client failures',
   (failed, expected) => {
     const clients = fact({ 'tikv-2': { now: { served: 0, failed, p50Ms: null, p99Ms: null }, usual: null } });
     const state = withStore(healthy({ clients }), 'tikv-2', {
@@ -348,6 +348,6 @@ it.each([
 it.each([
   ['tikv-2', 'full-disk tikv-2'],
   ['tikv-1', 'slow-store tikv-1'],
-])('follows failing clients of %s beside a full disk of tikv-2 as %s', (store, rule) => {
+])('handles failing clients of %s alongside a full disk on tikv-2 as %s', (store, rule) => {
   expect(followed(violation('store-has-space', 'tikv-2'), violation('clients-served', store))).toBe(rule);
 });

@@ -23,9 +23,9 @@ import { answerTo, violationsIn } from './recorded-ticket.js';
 
 export interface SimulatedEnd {
   readonly kind: ExpectedOutcome['kind'] | 'stuck';
-  /** Steps that were founded and let through. */
+  /** Steps that were backed by evidence and accepted. */
   readonly steps: readonly string[];
-  /** Class of the cause that led the board. */
+  /** Cause class of the leading hypothesis. */
   readonly cause: string | null;
   readonly turns: number;
 }
@@ -33,8 +33,8 @@ export interface SimulatedEnd {
 const LIMITS = { turns: 30, looks: 60, acts: 4, tokens: 400_000, usd: 2, wallMs: 3_600_000 };
 
 /**
- * One ticket with Claude as reasoner, without Temporal and without a lab: the prompt, the digest, the tools and the checks of a
- * proposal are the real ones; the scene answers.
+ * Simulates one ticket with Claude as the reasoner, without Temporal or a lab. The prompt, reasoner input, tools and
+ * proposal checks are real. The scene answers the queries.
  */
 export async function simulate(scene: Scene, origin: string): Promise<SimulatedEnd> {
   const store = memoryStore();

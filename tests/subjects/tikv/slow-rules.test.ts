@@ -32,8 +32,8 @@ const statuses = (state: TikvState, replies: readonly Reply[] = [host(), serves]
 const supportedIn = (state: TikvState, replies?: readonly Reply[]) =>
   Object.entries(statuses(state, replies)).flatMap(([name, status]) => (status === 'supported' ? [name] : []));
 
-describe('scores that rose', () => {
-  it('about one store from two others mean slow links, once a heartbeat came since', () => {
+describe('rising network scores', () => {
+  it('indicate slow links when two stores report a third that has since sent a heartbeat', () => {
     const state = risen(rise('tikv-0', 'tikv-2'), rise('tikv-1', 'tikv-2', { to: 12 }));
     expect(supportedIn(state)).toEqual(['link-slow/tikv-2']);
     const before = withStore(state, 'tikv-2', { pd: pdStore('3', { lastHeartbeat: secondsAgo(9) }) });
@@ -45,7 +45,7 @@ describe('scores that rose', () => {
     expect(board(due, [host(), serves])['link-slow/tikv-2']).toMatchObject({ status: 'open', tooEarly: true });
   });
 
-  it('within one pair mean that link, when no third store is or was involved', () => {
+  it('indicate a single link when they involve one pair and no third store, now or earlier', () => {
     const pair = [rise('tikv-0', 'tikv-2'), rise('tikv-2', 'tikv-0')];
     expect(supportedIn(risen(...pair))).toEqual(['peer-link-loss/tikv-2']);
     const fallen = rise('tikv-1', 'tikv-2', { fellAt: secondsAgo(2) });
@@ -54,12 +54,12 @@ describe('scores that rose', () => {
     expect(statuses(risen(...pair, elsewhere))).toMatchObject({ 'peer-link-loss/tikv-2': 'refuted' });
   });
 
-  it('just now within one pair are too early: the others report with their next heartbeats', () => {
+  it('are inconclusive just after they rise in one pair, because other stores report with their next heartbeats', () => {
     const state = risen(rise('tikv-0', 'tikv-2', { since: secondsAgo(1) }));
     expect(board(state, [host(), serves])['peer-link-loss/tikv-2']).toMatchObject({ status: 'open', tooEarly: true });
   });
 
-  it('about a store that lost its leaders are no slow link', () => {
+  it('do not indicate a slow link when the store has lost its leaders', () => {
     const { trends } = risen(rise('tikv-0', 'tikv-2'), rise('tikv-1', 'tikv-2')).vitals;
     const state = withStore(healthy({ trends: { ...trends, mostLeaders: fact({ 'tikv-2': 9 }) } }), 'tikv-2', {
       pd: pdStore('3', { leaders: 0 }),
@@ -68,10 +68,10 @@ describe('scores that rose', () => {
   });
 });
 
-describe('a slow_score that rose', () => {
+describe('a rising slow_score', () => {
   const starved = risen(rise('tikv-2', 'tikv-2', { to: 16 }));
 
-  it('with a late status port means too little processor time: that port touches no disk', () => {
+  it('indicates CPU starvation when the status port is also slow, because that port uses no disk', () => {
     expect(supportedIn(starved, [host(), late])).toEqual(['cpu-starved/tikv-2']);
     expect(statuses(starved, [host(), late])).toMatchObject({
       'disk-slow/tikv-2': 'refuted',
@@ -79,7 +79,7 @@ describe('a slow_score that rose', () => {
     });
   });
 
-  it('with a quick status port leaves disk and processor undecided, and says what would decide', () => {
+  it('leaves disk and CPU undecided when the status port is fast, and names the deciding evidence', () => {
     const found = board(starved, [host(), serves]);
     expect(found['disk-slow/tikv-2']).toMatchObject({ status: 'open', decidedBy: expect.stringContaining('iostat') });
     expect(found['cpu-starved/tikv-2']).toMatchObject({
@@ -89,14 +89,14 @@ describe('a slow_score that rose', () => {
     expect(found['link-slow/tikv-2']!.status).toBe('refuted');
   });
 
-  it('by less than the double is a bad moment of a leftover', () => {
+  it('is treated as noise in an old score when it less than doubles', () => {
     const wobble = risen(rise('tikv-2', 'tikv-2', { from: 55, to: 69 }));
     expect(statuses(wobble)).toMatchObject({ 'cpu-starved/tikv-2': 'refuted', 'disk-slow/tikv-2': 'refuted' });
   });
 });
 
-describe('without scores', () => {
-  it('a deaf port is waited on until each peer must have reported, then it is undecided', () => {
+describe('a diagnosis without scores', () => {
+  it('waits on an unresponsive port until every peer must have reported, then stays undecided', () => {
     const deaf = (seconds: number) => watching({ deafSince: { 'tikv-2': secondsAgo(seconds) } });
     expect(board(deaf(3), [host(), late])['link-slow/tikv-2']).toMatchObject({ tooEarly: true });
     expect(board(deaf(9), [host(), late])['link-slow/tikv-2']).toMatchObject({
@@ -105,14 +105,14 @@ describe('without scores', () => {
     });
   });
 
-  it('a heartbeat that was sent while the port was silent shows that the process is not frozen', () => {
+  it('rules out a frozen process if it sent a heartbeat while its port was unresponsive', () => {
     const deaf = watching({ deafSince: { 'tikv-2': secondsAgo(3) } });
     expect(statuses(deaf, [host(), late])).toMatchObject({ 'process-frozen/tikv-2': 'refuted' });
     const older = watching({ deafSince: { 'tikv-2': secondsAgo(0.5) } });
     expect(statuses(older, [host(), late])).toMatchObject({ 'process-frozen/tikv-2': 'open' });
   });
 
-  it('nothing is said about slowness by somebody who has just begun to watch', () => {
+  it('draws no conclusion about slowness when monitoring has just started', () => {
     const found = statuses(watching({ rises: nothing, mostLeaders: nothing }));
     for (const name of ['cpu-starved', 'disk-slow', 'link-slow', 'peer-link-loss', 'link-loss'])
       expect(found[`${name}/tikv-2`]).toBe('open');
@@ -125,7 +125,7 @@ describe('the client port', () => {
       clientPort: fact({ kind: 'refused' }),
     });
 
-  it('refused for a while beside a status port that answers is a paused gRPC server', () => {
+  it('indicates a paused gRPC server when it keeps refusing connections while the status port responds', () => {
     expect(supportedIn(refused(5))).toEqual(['grpc-paused/tikv-2']);
     expect(board(refused(0.5), [host(), serves])['grpc-paused/tikv-2']).toMatchObject({ tooEarly: true });
     const justStarted = host({ startedAt: secondsAgo(2) });
@@ -134,7 +134,7 @@ describe('the client port', () => {
 });
 
 describe('a store that is being removed', () => {
-  it('is named and left to a person: whether it was a mistake no signal tells', () => {
+  it('is named and left to an operator, because no signal shows whether the removal was a mistake', () => {
     for (const pd of [pdStore('3', { state: 'Offline' }), fact(null)]) {
       const state = withStore(healthy(), 'tikv-2', { pd });
       expect(supportedIn(state)).toEqual(['store-offline/tikv-2']);
@@ -144,7 +144,7 @@ describe('a store that is being removed', () => {
   });
 });
 
-describe('orders to PD', () => {
+describe('scheduler configuration causes', () => {
   const told = (scheduling: Partial<Vitals['scheduling']>) =>
     healthy({ scheduling: { ...healthy().vitals.scheduling, ...scheduling } });
   const orders = (state: TikvState) => board(state, [], ['moved-leaders', 'cluster']);
@@ -154,19 +154,19 @@ describe('orders to PD', () => {
     ['a paused scheduler', { paused: fact(['balance-leader-scheduler']) }, 'scheduling-stopped/cluster'],
     ['a limit of 0', { limits: limits({ leaders: 0 }) }, 'scheduling-stopped/cluster'],
     ['a halt', { limits: limits({ halted: true }) }, 'scheduling-stopped/cluster'],
-  ])('are shown by PD: %s', (_, scheduling, cause) => {
+  ])('are supported when PD shows %s', (_, scheduling, cause) => {
     const found = orders(told(scheduling));
     expect(found[cause]).toMatchObject({ status: 'supported' });
     expect(Object.values(found).filter(({ status }) => status === 'supported')).toHaveLength(1);
   });
 
-  it('are refuted by PD when there are none', () => {
+  it('are refuted when PD has the default configuration', () => {
     const found = orders(healthy());
     expect(found['foreign-scheduler/cluster']!.status).toBe('refuted');
     expect(found['scheduling-stopped/cluster']!.status).toBe('refuted');
   });
 
-  it('are suspected without the word of PD only where leaders went away', () => {
+  it("are suspected without PD's data only if leaders moved away", () => {
     const silent = told({ schedulers: nothing, limits: nothing });
     expect(orders(silent)['foreign-scheduler/cluster']!.decidedBy).toBeUndefined();
     const moved = withStore(

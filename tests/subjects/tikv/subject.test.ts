@@ -24,8 +24,8 @@ const silentInPd = (seconds: number) => ({
   pd: pdStore('3', { state: 'Disconnected', lastHeartbeat: secondsAgo(seconds) }),
 });
 
-describe('the quorum picture', () => {
-  it('holds PD and each region as groups that need their majority', () => {
+describe('the quorum view', () => {
+  it('lists PD and each region as groups that need a majority', () => {
     const { groups, gap } = TIKV.quorum(healthy());
     expect(gap).toBeNull();
     expect(groups).toEqual([
@@ -36,7 +36,7 @@ describe('the quorum picture', () => {
     ]);
   });
 
-  it('calls pending and down voters behind, and counts no learner', () => {
+  it('marks pending and down voters as behind, and ignores learners', () => {
     const pending = {
       ...region('14', ['tikv-1', 'tikv-2', 'tikv-3'], ['tikv-2']),
       down: ['tikv-3'],
@@ -51,7 +51,7 @@ describe('the quorum picture', () => {
     expect(TIKV.quorum({ ...healthy(), placement: fact({ regions: [five] }) }).groups[1]).toMatchObject({ need: 3 });
   });
 
-  it('calls every member of a healthy cluster alive and in order', () => {
+  it('shows every member of a healthy cluster as alive and unimpaired', () => {
     const { members } = TIKV.quorum(healthy());
     for (const one of members) expect(one).toMatchObject({ alive: 'yes', impaired: null });
     expect(members.map(({ id, aka }) => [id, ...(aka ?? [])].join(' '))).toEqual([
@@ -88,17 +88,17 @@ describe('the quorum picture', () => {
       'tikv-2 has sent no heartbeat for 4 s',
     ],
     ['without a witness', withStore(healthy(), 'tikv-2', { witness: nothing }), 'unknown', null],
-  ] as const)('of a store that is %s', (_, state, alive, impaired) => {
+  ] as const)('shows the state of a store that is %s', (_, state, alive, impaired) => {
     expect(member(state, 'tikv-2')).toEqual({ id: 'tikv-2', aka: ['store-3'], alive, impaired });
   });
 
-  it('calls a PD member alive only when its etcd sees the quorum and its process runs', () => {
+  it('shows a PD member as alive only when its etcd has a quorum and its process is running', () => {
     expect(member(withPd(healthy(), 'pd-1', { witness: nothing }), 'pd-1')).toMatchObject({ alive: 'unknown' });
     const dead = withPd(healthy(), 'pd-1', { reach: REFUSED, quorum: nothing, witness: died() });
     expect(member(dead, 'pd-1')).toEqual({ id: 'pd-1', alive: 'no', impaired: 'pd-1 exited 137, died' });
   });
 
-  it('says why it cannot be trusted to be whole', () => {
+  it('gives the reason when it may be incomplete', () => {
     expect(TIKV.quorum(pdUnreadable()).gap).toBe('PD unreadable: no answer');
     const unlisted = (placement: TikvState['placement']) => TIKV.quorum({ ...healthy(), placement }).unlisted;
     const of = ['tikv-0', 'tikv-1', 'tikv-2', 'tikv-3'];
@@ -128,11 +128,11 @@ describe('the quorum of a large cluster', () => {
     });
   });
 
-  it('is not decided by counts that cannot know of a store that has just died', () => {
+  it('does not rely on counts that cannot reflect a store that has just died', () => {
     expect(takeAway(alike(3), 'tikv-1', justKilled())).toMatchObject({ kind: 'broken' });
   });
 
-  it('is decided for the store that is not Up by its own regions, and for no other', () => {
+  it("is decided from a store's own regions only for the store that is not Up", () => {
     const down = withStore(healthy(), 'tikv-2', {
       pd: pdStore('3', { state: 'Down', lastHeartbeat: secondsAgo(9_000) }),
     });
@@ -144,12 +144,12 @@ describe('the quorum of a large cluster', () => {
     expect(takeAway(own([]), 'tikv-2', down)).toMatchObject({ kind: 'holds' });
     expect(takeAway(own(['tikv-1']), 'tikv-2', down)).toMatchObject({ kind: 'broken' });
     expect(takeAway(own([]), 'tikv-1', down)).toMatchObject({ kind: 'broken' });
-    // While nothing else is amiss no region has to be listed.
+    // If there is no other problem, no regions need to be listed.
     expect(takeAway(alike(3), 'tikv-2', down)).toMatchObject({ kind: 'holds' });
     expect(takeAway(alike(3), 'tikv-1', down)).toMatchObject({ kind: 'broken' });
   });
 
-  it('is not asked by what takes nothing away', () => {
+  it('is not required for a step that takes nothing out of service', () => {
     const unread = TIKV.quorum({ ...healthy(), placement: nothing });
     expect(checkQuorum({ picture: unread, influence: { touches: ['cluster'], takesAway: [] }, ...SEEN })).toMatchObject(
       {
@@ -162,7 +162,7 @@ describe('the quorum of a large cluster', () => {
 });
 
 describe('the summary', () => {
-  it('begins with a headline and spells out what is not in order', () => {
+  it('starts with a headline and details what is unhealthy', () => {
     const killed = withStore(justKilled(), 'tikv-2', {
       pd: pdStore('3', { state: 'Disconnected', lastHeartbeat: secondsAgo(11), leaders: 0, pendingPeers: 6 }),
     });
@@ -177,7 +177,7 @@ describe('the summary', () => {
     ]);
   });
 
-  it('does not take PD’s word for a store that does not run', () => {
+  it('flags a store that PD reports as Up but that is not running', () => {
     expect(TIKV.summary(justKilled())[0]).toBe("4 of 4 stores Up (tikv-2 by PD's word only), PD ok");
     expect(TIKV.summary(healthy())[0]).toBe('4 of 4 stores Up, PD ok');
   });

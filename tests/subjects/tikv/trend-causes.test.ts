@@ -49,8 +49,8 @@ const OF_STORES = [
   'store-offline',
 ] as const;
 
-describe.each(OF_STORES)('%s is gone', (cause) => {
-  it('when the host, our client, PD and its own sign say so', () => {
+describe.each(OF_STORES)('the %s cause', (cause) => {
+  it("is resolved when the host, Medic's client, PD and its own signal all confirm it", () => {
     expect(isGone(cause, healthy(), 'tikv-2')).toBe('yes');
   });
 
@@ -59,7 +59,7 @@ describe.each(OF_STORES)('%s is gone', (cause) => {
     ['its port refuses', withStore(healthy(), 'tikv-2', { reach: REFUSED })],
     ['PD calls it Offline', withStore(healthy(), 'tikv-2', { pd: pdStore('3', { state: 'Offline' }) })],
     ['PD does not list it', withStore(healthy(), 'tikv-2', { pd: fact(null) })],
-  ])('not while %s', (_, state) => {
+  ])('is not resolved while %s', (_, state) => {
     expect(isGone(cause, state, 'tikv-2')).toBe('no');
   });
 
@@ -67,12 +67,12 @@ describe.each(OF_STORES)('%s is gone', (cause) => {
     ['the witness', withStore(healthy(), 'tikv-2', { witness: nothing })],
     ['our client', withStore(healthy(), 'tikv-2', { reach: nothing })],
     ['PD', pdUnreadable()],
-  ])('unknown without %s', (_, state) => {
+  ])('has an unknown status without %s', (_, state) => {
     expect(isGone(cause, state, 'tikv-2')).toBe('unknown');
   });
 });
 
-describe('a cause that its own sign still shows', () => {
+describe('a cause with its own signal', () => {
   it.each<[string, TikvState]>([
     ['peer-link-loss', risen(rise({}))],
     ['peer-link-loss', risen(rise({ reporter: 'tikv-2', about: 'tikv-1' }))],
@@ -83,34 +83,34 @@ describe('a cause that its own sign still shows', () => {
     ['disk-full', withStore(healthy(), 'tikv-2', { pd: pdStore('3', { available: '500MiB' }) })],
     ['grpc-paused', door({ kind: 'refused' })],
     ['grpc-paused', door({ kind: 'silent', afterMs: 900 })],
-  ])('is not gone: %s', (cause, state) => {
+  ])('is not resolved while the signal persists: %s', (cause, state) => {
     expect(isGone(cause, state, 'tikv-2')).toBe('no');
   });
 
-  it('may be gone when the score decays, or rose for another store', () => {
+  it('may be resolved when the score decays or rose for another store', () => {
     expect(isGone('link-slow', risen(rise({ fellAt: AT })), 'tikv-2')).toBe('yes');
     expect(isGone('link-slow', risen(rise({ about: 'tikv-3' })), 'tikv-2')).toBe('yes');
     expect(isGone('cpu-starved', risen(rise({ kind: 'store', from: 55, to: 69 })), 'tikv-2')).toBe('yes');
   });
 
   it.each(['peer-link-loss', 'link-slow', 'cpu-starved', 'disk-slow'])(
-    'is unknown until somebody watched: %s',
+    'is unknown until trend data is available: %s',
     (cause) => {
       expect(isGone(cause, unwatched, 'tikv-2')).toBe('unknown');
     },
   );
 
-  it('is unknown where PD or nobody tells: disk-full, grpc-paused', () => {
+  it('is unknown when its reading is missing: disk-full, grpc-paused', () => {
     const silent = withStore(healthy(), 'tikv-2', { pd: pdStore('3', { capacity: '' }), clientPort: nothing });
     expect(isGone('disk-full', silent, 'tikv-2')).toBe('unknown');
     expect(isGone('grpc-paused', silent, 'tikv-2')).toBe('unknown');
   });
 });
 
-describe('an order to PD', () => {
+describe('a scheduler configuration cause', () => {
   const gone = (cause: string, state: TikvState) => isGone(cause, state, 'cluster');
 
-  it('is gone when PD says so and the hosts show a majority of it running', () => {
+  it('is resolved when PD confirms it and the hosts show a majority of PD members running', () => {
     expect(gone('foreign-scheduler', healthy())).toBe('yes');
     expect(gone('scheduling-stopped', healthy())).toBe('yes');
     const dead = witness({ state: 'exited' });
@@ -118,14 +118,14 @@ describe('an order to PD', () => {
     expect(gone('foreign-scheduler', one)).toBe('no');
   });
 
-  it('is not gone while PD tells of it', () => {
+  it('is not resolved while PD still reports the change', () => {
     expect(gone('foreign-scheduler', told({ schedulers: fact(['grant-leader-scheduler']) }))).toBe('no');
     expect(gone('scheduling-stopped', told({ paused: fact(['balance-leader-scheduler']) }))).toBe('no');
     expect(gone('scheduling-stopped', told({ limits: limits({ leaders: 0 }) }))).toBe('no');
     expect(gone('scheduling-stopped', told({ limits: limits({ halted: true }), paused: nothing }))).toBe('no');
   });
 
-  it('is unknown when PD does not tell', () => {
+  it('is unknown when PD does not report the configuration', () => {
     expect(gone('foreign-scheduler', told({ schedulers: nothing }))).toBe('unknown');
     expect(gone('scheduling-stopped', told({ limits: nothing }))).toBe('unknown');
     expect(gone('scheduling-stopped', told({ paused: nothing }))).toBe('unknown');

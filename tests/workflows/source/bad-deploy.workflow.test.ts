@@ -9,7 +9,7 @@ let service: SmallService;
 afterEach(() => service.close());
 
 describe('a deploy that broke a service', () => {
-  it('is found, rolled back once a person approved that, and proven', async () => {
+  it('is detected, rolled back after approval, and verified', async () => {
     service = await afterBadDeploy({ also: { 'limiter/limits.json': '{"calls":3,"window":"1s"}\n' } });
     const { good, bad } = service;
     const [before, now] = [good.slice(0, 12), bad.slice(0, 12)];
@@ -47,7 +47,7 @@ describe('a deploy that broke a service', () => {
     });
   }, 60_000);
 
-  it('is left to a person when the schema changed with it', async () => {
+  it('is left to an operator when it also changed the schema', async () => {
     service = await afterBadDeploy({ also: { 'limiter/schema/2.sql': 'ALTER TABLE calls ADD COLUMN cost int;\n' } });
     await withTicket(temporal, service, async (ticket) => {
       const { brief } = await inPhase(ticket, 'escalated');

@@ -35,7 +35,7 @@ const diffTo = (line: string) =>
   `--- a/limiter/window.js\n+++ b/limiter/window.js\n@@ -1 +1 @@\n-calls => calls.length <= 3\n+${line}\n`;
 const RIGHT = 'calls => calls.length < 3';
 
-/** A stand-in of Claude that reads the difference, and proposes a patch that does not apply before one that does. */
+/** A mock Claude that reads the diff and proposes a patch that does not apply, followed by one that does. */
 function script(request: AskedOfModel): Said {
   const words = lastWords(request);
   const [, revision = ''] = /runs revision ([0-9a-f]{12})/.exec(words) ?? [];
@@ -83,7 +83,7 @@ const hasSandbox = spawnSync('bwrap', ['--unshare-all', '--ro-bind', '/', '/', '
 
 type Pending = NonNullable<TicketStatus['pending']>;
 
-/** The question to people, once it is asked. */
+/** Waits for an approval request and returns it. */
 const question = (ticket: Handle, isMeant: (pending: Pending) => boolean = () => true): Promise<Pending> =>
   until(
     'a question',
@@ -100,7 +100,7 @@ async function approve(ticket: Handle, { proposal, basisHash }: Pending): Promis
 }
 
 describe('a patch', () => {
-  it('is tried in a copy, applied and deployed by people alone, and proven', async () => {
+  it('is tested in a copy, applied and deployed only by operators, and verified', async () => {
     service = await afterBadDeploy({
       reasoner: claude,
       also: { 'limiter/test.js': TEST },

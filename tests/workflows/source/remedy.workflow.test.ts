@@ -45,7 +45,7 @@ const approved = (part: Partial<PreApproval>): PreApproval => ({
   ...part,
 });
 
-/** In place of a Prometheus: more calls were admitted since the deploy. */
+/** Mocks Prometheus, reporting that more calls were admitted after the deploy. */
 function standIn(at: number, store: ReturnType<typeof createFileStore>): MeasureActivities {
   const from = instant(at - 5 * MINUTE_MS);
   const until = instant(at + 5 * MINUTE_MS);
@@ -72,7 +72,7 @@ interface Ended {
   readonly state: Ticket;
 }
 
-/** A run of the agent on the deploy of the bad revision, until it ended or a person has to act. */
+/** Runs the agent on the deploy of the bad revision until it resolves or escalates. */
 async function verified(
   { preApproved, ...options }: Omit<ServiceOptions, 'preApproved'> & { preApproved: (sha256: string) => PreApproval[] },
   phase: 'resolved' | 'escalated',
@@ -117,7 +117,7 @@ async function verified(
 }
 
 describe('a deploy that an agent would roll back', () => {
-  it('is rolled back by the playbook that is pre-approved for it, and that is proven', async () => {
+  it('is rolled back by its pre-approved playbook, and the rollback is verified', async () => {
     const preApproved = (sha256: string) => [approved({ sha256: sha256.slice(0, 12) })];
     await verified({ preApproved }, 'resolved', async ({ ticket, state }) => {
       expect(service.runs()).toBe(service.good);
@@ -142,7 +142,7 @@ describe('a deploy that an agent would roll back', () => {
       'policy pre-approves 3f2a9c01b7de',
     ],
   ])(
-    'is only planned where %s, and the plan says what would run',
+    'only gets a plan that shows what would run when %s',
     async (_why, preApproved, reason) => {
       await verified({ preApproved }, 'escalated', async ({ ticket, state }) => {
         expect(service.runs()).toBe(service.bad);
@@ -155,7 +155,7 @@ describe('a deploy that an agent would roll back', () => {
     60_000,
   );
 
-  it('is handed over when the playbook fails, with what went wrong beside its step', async () => {
+  it('is escalated when the playbook fails, with the error next to the step', async () => {
     const source = { deploy: 'deploy-nothing {{revision}}' };
     await verified({ source, preApproved: (sha256) => [approved({ sha256 })] }, 'escalated', async ({ state }) => {
       expect(service.runs()).toBe(service.bad);
@@ -164,7 +164,7 @@ describe('a deploy that an agent would roll back', () => {
     });
   }, 60_000);
 
-  it('is left to a person where the schema changed with it, whatever is pre-approved', async () => {
+  it('is left to an operator when it also changed the schema, regardless of pre-approvals', async () => {
     const also = { 'limiter/schema/2.sql': 'ALTER TABLE calls ADD COLUMN cost int;\n' };
     await verified({ also, preApproved: (sha256) => [approved({ sha256 })] }, 'escalated', async ({ state }) => {
       expect(service.runs()).toBe(service.bad);

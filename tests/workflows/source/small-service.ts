@@ -31,14 +31,14 @@ import { NO_SELF } from '../../support/no-self.js';
 import { until } from '../../support/until.js';
 import { type AllActivities, activityDoubles, noCounts, ticketInput } from '../ticket-double.js';
 
-/** Three calls a second may pass. */
+/** Maximum number of calls per second. */
 const LIMIT = 3;
 const GOOD = `calls => calls.length < ${LIMIT}\n`;
 const OFF_BY_ONE = `calls => calls.length <= ${LIMIT}\n`;
 
 interface Served {
   readonly at: string;
-  /** Of ten calls within one window. */
+  /** Number of calls admitted out of ten in one window. */
   readonly admitted: number;
 }
 
@@ -63,7 +63,7 @@ const LIMITER: Subject<Served> = {
   promptContext: 'A limiter.',
 };
 
-/** A limiter of one line, which runs as it stands in the revision that was deployed last. */
+/** A one-line rate limiter that runs the code of the most recently deployed revision. */
 export interface SmallService {
   readonly repository: Repository;
   readonly room: SubjectContext;
@@ -76,9 +76,9 @@ export interface SmallService {
   close(): void;
 }
 
-/** What may be different about it. */
+/** Overrides for the test service. */
 export interface ServiceOptions {
-  /** Files that change along with the window. */
+  /** Additional files changed in the bad revision. */
   readonly also?: Readonly<Record<string, string>>;
   readonly source?: Partial<SourceSettings>;
   readonly reasoner?: (subject: Subject<unknown>) => Reasoner;
@@ -86,7 +86,7 @@ export interface ServiceOptions {
   readonly preApproved?: PolicyFile['preApproved'];
 }
 
-/** The good revision has proven itself, and the bad one is deployed. */
+/** Sets up a service whose good revision was verified as healthy and whose bad revision is now deployed. */
 export async function afterBadDeploy(options: ServiceOptions = {}): Promise<SmallService> {
   const repository = newRepository();
   const good = repository.commit('Limit calls', { 'limiter/window.js': GOOD, 'limiter/limits.json': '{"calls":3}\n' });
@@ -140,7 +140,7 @@ export async function afterBadDeploy(options: ServiceOptions = {}): Promise<Smal
   };
 }
 
-/** Of ten calls at once. */
+/** Returns how many of ten simultaneous calls the code admits. */
 function admitted(code: string): number {
   const mayPass = new Function(`return ${code}`)() as (calls: readonly number[]) => boolean;
   return Array.from({ length: 10 }).reduce<number[]>((calls) => (mayPass(calls) ? [...calls, 0] : calls), []).length;
@@ -162,7 +162,7 @@ function inputOf(input: TicketInput, { causes }: Subject<unknown>): TicketInput 
   };
 }
 
-/** All that reasons, judges, looks and acts is the real thing; the desk is a double. */
+/** Builds activities with real reasoning, policy decisions, queries and actions. The dispatcher is a mock. */
 function activitiesOf(
   context: SubjectContext,
   folder: string,

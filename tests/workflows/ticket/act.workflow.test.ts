@@ -19,7 +19,7 @@ import { inPhase, moves, status, trail, withTicket } from '../ticket-run.js';
 
 const temporal = withTemporal();
 
-/** As the double judges, with a step for each draft; notes the targets it was asked about. */
+/** Wraps the mock policy decision to return one step per draft, and records the targets in `asked`. */
 const judgedStepByStep =
   (judge: AllActivities['judge'], asked: string[][]): AllActivities['judge'] =>
   async (input) => {
@@ -30,7 +30,7 @@ const judgedStepByStep =
     return { ...judged, proposal: { ...proposal, steps } };
   };
 
-describe('a ticket whose act is in doubt', () => {
+describe('a ticket whose action has an unknown outcome', () => {
   const lost = (counts: Counts, done: 'yes' | 'no'): AllActivities => {
     const activities = activityDoubles(counts);
     activities.act = async () => {
@@ -41,7 +41,7 @@ describe('a ticket whose act is in doubt', () => {
     return activities;
   };
 
-  it('looks instead of repeating, and goes on to the proof when the effect is there', async () => {
+  it('checks the effect instead of retrying, and proceeds to verification if it is present', async () => {
     const counts = noCounts();
     const { result, events } = await withTicket(temporal, { activities: lost(counts, 'yes') }, async (ticket) => ({
       result: await ticket.result(),
@@ -52,7 +52,7 @@ describe('a ticket whose act is in doubt', () => {
     expect(events.flatMap((e) => (e.type === 'acted' ? [e.outcome] : []))).toEqual(['unknown']);
   });
 
-  it('goes back to the reasoner when nothing happened, with a fresh proposal id for the next try', async () => {
+  it('returns to the reasoner if nothing happened, and uses a new proposal ID for the next attempt', async () => {
     const counts = noCounts();
     const activities = activityDoubles(counts);
     const act = activities.act;
@@ -76,12 +76,12 @@ describe('a ticket whose act is in doubt', () => {
     expect(result.phase).toBe('resolved');
     expect(moves(events)).toContain('notRun');
     expect(new Set(ids).size).toBe(2);
-    // What never began counts neither for the rate of its action nor for the limit of the ticket.
+    // An action that never started counts towards neither its rate limit nor the ticket's limit.
     expect(unused.slice(0, 2)).toEqual([true, false]);
     expect(spent).toBe(1);
   });
 
-  it('stops the command on an abort that kills, waits until it is gone, and keeps no lease', async () => {
+  it('stops the command on an abort with kill, waits for it to exit, and releases the lease', async () => {
     const counts = noCounts();
     const activities = activityDoubles(counts);
     let ended = false;
@@ -100,7 +100,7 @@ describe('a ticket whose act is in doubt', () => {
       await ticket.signal(MESSAGES.abort, { by: 'ana', reason: 'wrong store', kill: true });
       expect(await ticket.result()).toMatchObject({ phase: 'aborted' });
       expect(ended).toBe(true);
-      // What a what-if takes for what a server does must hold for a cancelled act, too.
+      // The what-if simulation of the server must also be accurate for a cancelled action.
       const history = await fetchHistoryText(temporal.client, ticket.workflowId);
       expect(await playedAgain(history)).toEqual(await trail(ticket));
     });
@@ -110,7 +110,7 @@ describe('a ticket whose act is in doubt', () => {
 });
 
 describe('a ticket whose facts or gate change', () => {
-  it('is judged anew when the facts changed under the plan, and a person is told when that does not end', async () => {
+  it('gets a new policy decision when the facts change, and escalates if they keep changing', async () => {
     const counts = noCounts();
     const activities = activityDoubles(counts);
     activities.act = async () => ({
@@ -128,7 +128,7 @@ describe('a ticket whose facts or gate change', () => {
     expect(counts.judged).toBe(6);
   });
 
-  it('judges only what is left of a plan that had begun, as a plan of its own, and runs no step twice', async () => {
+  it('re-evaluates only the remaining steps of a started plan, as a new plan, and runs no step twice', async () => {
     const counts = noCounts();
     const activities = activityDoubles(counts);
     const stores = ['tikv-1', 'tikv-2', 'tikv-3'];
@@ -155,7 +155,7 @@ describe('a ticket whose facts or gate change', () => {
       events: await trail(ticket),
     }));
     expect(result.phase).toBe('resolved');
-    // The desk need not count the one that was refused.
+    // The dispatcher does not need to count the refused step.
     expect(unused[0]).toBe(2);
     expect(asked).toEqual([stores, ['tikv-2', 'tikv-3']]);
     expect(ran).toEqual(stores);
@@ -165,7 +165,7 @@ describe('a ticket whose facts or gate change', () => {
     ]);
   });
 
-  it('waits while the subject is frozen, says so, and acts when it is open again', async () => {
+  it('waits and reports why while the subject is frozen, and acts once it is unfrozen', async () => {
     const counts = noCounts();
     const activities = activityDoubles(counts);
     const gate = activities.gate;
@@ -184,7 +184,7 @@ describe('a ticket whose facts or gate change', () => {
     expect(events.flatMap((e) => (e.type === 'gate' ? [e.granted] : []))).toEqual([false, true]);
   });
 
-  it('asks a person when the rate of a pre-approval is used up', async () => {
+  it("requests approval when a pre-approval's rate limit is reached", async () => {
     const counts = noCounts();
     const activities = activityDoubles(counts);
     const judge = activities.judge;

@@ -6,7 +6,7 @@ import { asked, closeByHand, inPhase, moves, trail, withTicket } from '../ticket
 
 const temporal = withTemporal();
 
-/** Activities whose policy decision expands the plan to one step for each action, and asks for approval. */
+/** Builds activities whose policy decision expands the plan to one step per action and requires approval. */
 function planOf(actions) {
   const counts = noCounts();
   const activities = activityDoubles(counts);
@@ -19,11 +19,11 @@ function planOf(actions) {
   return { counts, activities };
 }
 
-describe('the limit of acts', () => {
+describe('the action limit', () => {
   it.each([
     ['ten steps of one action', Array(10).fill('delete-filter-rule')],
     ['a playbook of six steps', [1, 2, 3, 4, 5, 6].map((step) => `free-disk-space/${step}`)],
-  ])('counts %s as one act, and runs them all', async (_, actions) => {
+  ])('counts %s as one action, and runs every step', async (_, actions) => {
     const { counts, activities } = planOf(actions);
     let spent = 0;
     activities.archive = async ({ ticket }) => {
@@ -44,7 +44,7 @@ describe('the limit of acts', () => {
     ['five different actions', ['a', 'b', 'c', 'd', 'e'], 4],
     ['five free-form commands', Array(5).fill(null), 4],
     ['any plan once no act is left', ['start-store'], 0],
-  ])('asks nobody to approve %s, and runs nothing', async (_, actions, acts) => {
+  ])('requests no approval for %s, and runs nothing', async (_, actions, acts) => {
     const { counts, activities } = planOf(actions);
     await withTicket(temporal, { activities, input: ticketInput({}, { acts }) }, async (ticket) => {
       await inPhase(ticket, 'escalated');

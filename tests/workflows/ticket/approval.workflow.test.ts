@@ -9,7 +9,7 @@ import { type Handle, inPhase, status, trail, withTicket } from '../ticket-run.j
 
 const temporal = withTemporal();
 
-describe('a ticket that needs a person', () => {
+describe('a ticket that needs approval', () => {
   const decision = (now: TicketStatus, part: Partial<Decision> = {}): Decision => ({
     proposal: now.pending!.proposal.id,
     answer: 'approve',
@@ -26,7 +26,7 @@ describe('a ticket that needs a person', () => {
     return ((error as WorkflowUpdateFailedError).cause as ApplicationFailure).type;
   };
 
-  it('runs nothing before the answer, and what was approved after it', async () => {
+  it('runs nothing before approval, and the approved plan afterwards', async () => {
     const counts = noCounts();
     await withTicket(
       temporal,
@@ -42,7 +42,7 @@ describe('a ticket that needs a person', () => {
     expect(counts.acts).toBe(1);
   });
 
-  it('refuses an answer to anything but the pending proposal and its basis, and leaves no event of it', async () => {
+  it('refuses an answer that does not match the pending proposal and its approval facts, without a timeline event', async () => {
     await withTicket(
       temporal,
       { activities: activityDoubles(noCounts(), { ruling: 'needs-approval' }) },
@@ -74,7 +74,7 @@ describe('a ticket that needs a person', () => {
     );
   });
 
-  it('takes a denial back to the reasoner with its words', async () => {
+  it('passes a denial and its reason back to the reasoner', async () => {
     const counts = noCounts();
     const activities = activityDoubles(counts, { ruling: 'needs-approval' });
     const seen: (readonly string[])[] = [];
@@ -97,7 +97,7 @@ describe('a ticket that needs a person', () => {
     expect(counts.acts).toBe(0);
   });
 
-  it('never takes no answer for a yes: the proposal expires', async () => {
+  it('lets an unanswered proposal expire and never treats that as approval', async () => {
     const counts = noCounts();
     const activities = activityDoubles(counts, { ruling: 'needs-approval' });
     const think = activities.think;

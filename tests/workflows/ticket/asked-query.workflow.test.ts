@@ -9,11 +9,11 @@ import { asked, closeByHand, inPhase, moves, trail, withTicket } from '../ticket
 
 const temporal = withTemporal();
 
-describe('a query that policy does not let run by itself', () => {
-  // It shows the environment, where secrets may stand.
+describe('a query that needs approval', () => {
+  // This command prints the environment, which may contain secrets.
   const call = { kind: 'shell', host: 'house', command: 'env | grep -c PATH=' } as const;
 
-  it('is no look', () => {
+  it('is refused as a read-only query', () => {
     const rules = { commandClassifiers: [], httpClassifiers: [], endpoints: {}, self: NO_SELF };
     expect(evaluateQueryPolicy(call, rules)).toMatchObject({
       kind: 'forbidden',
@@ -21,7 +21,7 @@ describe('a query that policy does not let run by itself', () => {
     });
   });
 
-  it('runs once a person allows it, tells its answer to the reasoner, and is no act', async () => {
+  it('runs once approved, returns its result to the reasoner, and does not count as an action', async () => {
     const house = openHouse();
     house.policy = { ...house.policy, environment: 'lab' };
     house.activities.think = async ({ digest }) => {

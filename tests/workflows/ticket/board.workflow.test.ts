@@ -17,8 +17,8 @@ const thinks = (nextStep: NextStep, ...hypotheses: readonly HypothesisUpdate[]):
   hypotheses,
 });
 
-describe('the board of a ticket', () => {
-  it('takes no verdict that rests on nothing, tells the reasoner why, and goes on', async () => {
+describe("a ticket's hypotheses", () => {
+  it('reject a verdict without evidence, and the reasoner is told why and continues', async () => {
     const activities = activityDoubles(noCounts());
     const think = activities.think;
     const told: (readonly string[])[] = [];
@@ -45,7 +45,7 @@ describe('the board of a ticket', () => {
     expect(events.find((e) => e.type === 'thought')).toMatchObject({ board: [] });
   });
 
-  it('is confirmed by the proof, in the query, in the trail and in the report', async () => {
+  it('are confirmed by verification in the workflow query, the timeline and the report', async () => {
     const counts = noCounts();
     await withTicket(temporal, { activities: activityDoubles(counts) }, async (ticket) => {
       await ticket.result();
@@ -61,7 +61,7 @@ describe('the board of a ticket', () => {
     expect(counts.archived[0]).toContain('weighed: process-frozen/tikv-2: there is no process');
   });
 
-  it('sends a proposal that is not well founded back with all that speaks against it, and numbers none', async () => {
+  it('send an unsupported proposal back with every objection, without numbering it', async () => {
     const activities = activityDoubles(noCounts());
     const { judge, think } = activities;
     activities.judge = async (input) => ({ ...(await judge(input)), upstream: ['link-loss'] });
@@ -79,7 +79,7 @@ describe('the board of a ticket', () => {
       const seen = await trail(ticket);
       await ticket.signal(MESSAGES.abort, { by: 'ana', reason: 'x' });
       await ticket.result();
-      // The ticket goes on meanwhile.
+      // The ticket keeps running, so drop any later events.
       return seen.slice(0, seen.findIndex((e) => e.type === 'returned') + 1);
     });
     expect(returned(events)).toEqual([
@@ -92,7 +92,7 @@ describe('the board of a ticket', () => {
     expect(events.filter(({ type }) => type === 'proposed' || type === 'ruled')).toEqual([]);
   });
 
-  it('lets nothing be done about the cause other, nor about one that the subject does not know', async () => {
+  it('allow no action for the cause `other` or for a cause that the subject does not know', async () => {
     const counts = noCounts();
     const activities = activityDoubles(counts);
     const think = activities.think;
@@ -120,8 +120,8 @@ describe('the board of a ticket', () => {
   });
 });
 
-describe('a proposal that restarts or moves what is healthy', () => {
-  it('goes back until its upstream causes were refuted by a look, and runs then', async () => {
+describe('a proposal that restarts or moves something healthy', () => {
+  it('is sent back until a query has refuted its upstream causes, and then runs', async () => {
     const counts = noCounts();
     const activities = activityDoubles(counts);
     const judge = activities.judge;
@@ -154,7 +154,7 @@ describe('a proposal that restarts or moves what is healthy', () => {
     expect(counts).toMatchObject({ judged: 2, gates: 1, acts: 1 });
   });
 
-  it('is refused as such when policy forbids it', async () => {
+  it('is refused rather than sent back when policy forbids it', async () => {
     const activities = activityDoubles(noCounts(), { ruling: 'forbidden' });
     const judge = activities.judge;
     activities.judge = async (input) => ({ ...(await judge(input)), upstream: ['link-loss'] });

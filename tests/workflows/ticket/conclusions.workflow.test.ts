@@ -18,7 +18,7 @@ const claim = (conclusion: Conclude['conclusion'], part: Partial<Conclude> = {})
   ...part,
 });
 
-/** Claims one thing after the other, then hands over; `refusals` gets what came back for each. */
+/** Makes the reasoner state each conclusion in turn and then escalate. `refusals` collects the response to each. */
 function claiming(activities: AllActivities, claims: readonly Conclude[]): { readonly refusals: string[] } {
   const refusals: string[] = [];
   activities.think = async ({ digest }) => {
@@ -43,7 +43,7 @@ const withPicture = (activities: AllActivities, part: object) => {
 };
 
 describe('a conclusion', () => {
-  it('needs evidence of the ticket, and nothing broken to be called transient', async () => {
+  it("must cite the ticket's evidence, and can be transient only if there are no violations", async () => {
     const activities = activityDoubles(noCounts());
     withPicture(activities, { expected: [STOPPED] });
     const { refusals } = claiming(activities, [
@@ -60,7 +60,7 @@ describe('a conclusion', () => {
     ]);
   });
 
-  it('of a fault of the monitoring is a person’s while it still shows', async () => {
+  it('needs an operator to confirm a monitoring fault while the violation persists', async () => {
     const activities = activityDoubles(noCounts());
     const { refusals } = claiming(activities, [claim('monitoring-fault')]);
     await handedOver(activities);
@@ -70,8 +70,8 @@ describe('a conclusion', () => {
   });
 });
 
-describe('what is called expected', () => {
-  it('closes no real outage: it goes back unless this very picture shows it', async () => {
+describe('the conclusion that a violation is expected', () => {
+  it('is rejected unless the current cluster state shows the expected condition', async () => {
     const activities = activityDoubles(noCounts());
     const { refusals } = claiming(activities, [
       claim('expected'),
@@ -87,7 +87,7 @@ describe('what is called expected', () => {
     ]);
   });
 
-  it('explains nothing else that is broken', async () => {
+  it('does not cover unrelated violations', async () => {
     const activities = activityDoubles(noCounts());
     withPicture(activities, { expected: [STOPPED], broken: [violation(), violation('store-up', 'tikv-0')] });
     const { refusals } = claiming(activities, [claim('expected', { expectation: 'planned-stop' })]);
@@ -95,7 +95,7 @@ describe('what is called expected', () => {
     expect(refusals).toEqual(['planned-stop does not explain: tikv-0: store-up']);
   });
 
-  it('ends a true one without a repair, with what code saw, and the reasoner was shown it', async () => {
+  it('closes the ticket without a repair when true, citing the checked condition that the reasoner was shown', async () => {
     const counts = noCounts();
     const activities = activityDoubles(counts);
     withPicture(activities, { expected: [STOPPED] });
@@ -115,15 +115,15 @@ describe('what is called expected', () => {
   });
 });
 
-describe('what is called a duplicate', () => {
-  /** The second ticket about tikv-2, so that another one can be older. */
+describe('the conclusion that a ticket is a duplicate', () => {
+  /** Builds a second ticket for tikv-2, with a high number so that another ticket can be older. */
   const input = () => {
     const { filing, ...rest } = ticketInput();
     return { ...rest, filing: { ...filing, id: ticketId('tikv', Number(filing.id.split('/')[1]) + 1_000) } };
   };
   const older = { ticket: ticketId('tikv', 900), target: 'tikv-2' };
 
-  it('is none of a ticket that is closed, or about something else', async () => {
+  it('is rejected if the other ticket is closed or has a different target', async () => {
     const activities = activityDoubles(noCounts());
     const { openTurn } = activities;
     activities.openTurn = async (turn) => ({ ...(await openTurn(turn)), others: [{ ...older, target: 'tikv-0' }] });
@@ -138,7 +138,7 @@ describe('what is called a duplicate', () => {
     ]);
   });
 
-  it('ends as one of an open, older ticket about the same target', async () => {
+  it('is accepted for an older open ticket with the same target', async () => {
     const activities = activityDoubles(noCounts());
     const { openTurn } = activities;
     activities.openTurn = async (turn) => ({ ...(await openTurn(turn)), others: [older] });

@@ -9,7 +9,7 @@ import { inPhase, moves, status, trail, withTicket } from '../ticket-run.js';
 const temporal = withTemporal();
 
 describe('a ticket without a repair', () => {
-  it('closes by itself only after the clear held, and only if nothing was done', async () => {
+  it('closes automatically only if its violations stay cleared and no action was taken', async () => {
     const activities = activityDoubles(noCounts());
     activities.think = async () => thought({ kind: 'escalate', why: 'no rule' }, false);
     await withTicket(temporal, { activities }, async (ticket) => {
@@ -19,7 +19,7 @@ describe('a ticket without a repair', () => {
     });
   });
 
-  it('stays open in a calm moment while something is known that comes and goes', async () => {
+  it('stays open during a quiet period while an intermittent cause is suspected', async () => {
     const activities = activityDoubles(noCounts());
     let isOver = false;
     activities.think = async () => {
@@ -37,7 +37,7 @@ describe('a ticket without a repair', () => {
     });
   });
 
-  it('escalates with a usable brief when it reaches a limit, and a hint wakes it', async () => {
+  it('escalates with a useful handoff summary when it reaches a limit, and resumes after a hint', async () => {
     const activities = activityDoubles(noCounts());
     activities.think = async () =>
       thought({ kind: 'look', why: 'again', calls: [{ kind: 'shell', host: 'lab', command: 'labctl ps' }] }, false);
@@ -55,7 +55,7 @@ describe('a ticket without a repair', () => {
     });
   });
 
-  it('is archived when it is handed over, for a person may come after the server is gone, and again at its end', async () => {
+  it('is archived on escalation, in case the server is gone before an operator looks, and again when it closes', async () => {
     const counts = noCounts();
     const activities = activityDoubles(counts);
     activities.think = async () => thought({ kind: 'escalate', why: 'no rule' }, false);
@@ -71,7 +71,7 @@ describe('a ticket without a repair', () => {
     ]);
   });
 
-  it('hears a person although what is handed over cannot be archived', async () => {
+  it('accepts a hint even if the escalated ticket cannot be archived', async () => {
     const activities = activityDoubles(noCounts());
     let tries = 0;
     activities.think = async ({ digest }) =>
@@ -95,7 +95,7 @@ describe('a ticket without a repair', () => {
     });
   });
 
-  it('escalates when policy refuses three times, and when thinking fails for good', async () => {
+  it('escalates after three policy refusals, and when the reasoner fails permanently', async () => {
     const forbidden = activityDoubles(noCounts(), { ruling: 'forbidden' });
     await withTicket(temporal, { activities: forbidden }, async (ticket) => {
       expect((await inPhase(ticket, 'escalated')).brief).toContain('policy refused 3 proposals');

@@ -24,12 +24,12 @@ import { until } from '../../support/until.js';
 import { type AllActivities, activityDoubles, noCounts, thought, ticketInput } from '../ticket-double.js';
 import { asked, closeByHand, type Handle, inPhase, startTicket, status, trail } from '../ticket-run.js';
 
-/** A server that suggests a new run after 90 events, as it does after thousands: a year of reminders in a few seconds. */
+/** Suggests continue-as-new after 90 events instead of thousands, to simulate a year of reminders in a few seconds. */
 const temporal = withTemporal({ config: { 'limit.historyCount.suggestContinueAsNew': '90' } });
 
 const runOf = async (ticket: Handle) => (await ticket.describe()).runId;
 
-/** Waits until the ticket has gone on in so many other runs. */
+/** Waits until the ticket has continued as new `count` times. */
 async function nextRuns(ticket: Handle, count: number): Promise<void> {
   const seen = new Set([await runOf(ticket)]);
   const more = async () => (seen.add(await runOf(ticket)).size > count ? true : undefined);
@@ -43,13 +43,13 @@ async function withPatient<T>(
   const input = ticketInput({ remindMs: 20, ...times });
   return temporal.withWorker(activities, async (queue) => {
     const { workflowId } = await startTicket(temporal, { input, queue });
-    // As a person's, it outlives the runs.
+    // Like an operator's handle, this one follows the ticket across runs.
     return work(temporal.client.workflow.getHandle(workflowId) as Handle);
   });
 }
 
-describe('a ticket that waits for a person for very long', () => {
-  it('goes on in new runs, each archived before the next; nobody is called twice, and it hears what is said', async () => {
+describe('a ticket that waits a very long time for an operator', () => {
+  it('continues as new, archives each run first, pages no one twice, and still responds to commands', async () => {
     const counts = noCounts();
     const activities = activityDoubles(counts);
     activities.think = async () => thought({ kind: 'escalate', why: 'a double' }, false);
@@ -65,7 +65,7 @@ describe('a ticket that waits for a person for very long', () => {
       const shown = typedSearchAttributes.getAll().map(({ key, value }) => [key.name, value]);
       expect(Object.fromEntries(shown)).toMatchObject({ MedicPhase: 'escalated', MedicTarget: 'tikv-2' });
 
-      // Turn 1 lies some runs back.
+      // Turn 1 was several runs ago.
       const hint = { by: 'ana', text: 'look again' };
       await resetTicket({ client: temporal.client, status: waiting, turn: 1, hint });
       await until('the turn, done again', async () => (await trail(ticket)).find(({ type }) => type === 'reset'), {
@@ -75,7 +75,7 @@ describe('a ticket that waits for a person for very long', () => {
     });
   }, 90_000);
 
-  it('asks a pending proposal again in each run, and an answer to the new question counts', async () => {
+  it('requests approval for a pending proposal again in each run, and accepts an answer to the new request', async () => {
     const activities = activityDoubles(noCounts(), { ruling: 'needs-approval' });
     const { judge } = activities;
     activities.judge = async (input) => ({
@@ -90,7 +90,7 @@ describe('a ticket that waits for a person for very long', () => {
         expect(proposal.id).not.toBe(first.proposal.id);
         expect(proposal.number).toBe(first.proposal.number);
         const decision = { proposal: proposal.id, basisHash, by: 'ana', note: 'go', answer: 'approve' };
-        // Between two runs it is being asked again: then so is the person.
+        // An answer fails while the request is being reissued between two runs, so retry it.
         return ticket.executeUpdate<string, [object]>(MESSAGES.decide, { args: [decision] }).catch(() => undefined);
       };
       await until('an answer that counts', answer, { deadlineMs: 30_000 });
@@ -101,7 +101,7 @@ describe('a ticket that waits for a person for very long', () => {
   }, 90_000);
 
   it(
-    'is one whole to whoever reads it elsewhere: each turn is replayed, thought again and asked what if',
+    'can be exported as a whole, so that every turn supports replay, rerun and what-if elsewhere',
     () =>
       withHome(async (home) =>
         withHome(async (there) => {
@@ -115,7 +115,7 @@ describe('a ticket that waits for a person for very long', () => {
             await until('the second turn', async () => (await status(ticket)).spent.turns === 2 || undefined);
             await nextRuns(ticket, 1);
             const { ticket: told } = await status(ticket);
-            // While it is open, and again when it has ended.
+            // Export it while it is open, and again after it has closed.
             await onInstance(home, () => exportTicket(told, file, { home }, paper().screen));
             expect(await importBundle(file, { home: there }, paper().screen)).toBe(0);
             await nextRuns(ticket, 1);
@@ -149,7 +149,7 @@ describe('a ticket that waits for a person for very long', () => {
   );
 });
 
-/** With its real history, as the worker does it. */
+/** Archives a ticket with its real history, as the worker does. */
 const archiveIn =
   (home: string): BookkeepingActivities['archive'] =>
   async ({ ticket, report }) => {
@@ -164,7 +164,7 @@ const archiveIn =
     return { path };
   };
 
-/** The server of this file, as the one of a home. */
+/** Runs `work` with this file's Temporal server published as the instance of `home`. */
 async function onInstance(home: string, work: () => Promise<unknown>): Promise<void> {
   const instance = openInstance({ home });
   const { address } = temporal;

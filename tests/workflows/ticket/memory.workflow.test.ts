@@ -19,7 +19,7 @@ const KNOWN: RecalledKnowledge = {
 };
 
 describe('a ticket', () => {
-  it('says first what recurs, looks for it first, and asks a person before the same cure again', async () => {
+  it('reports a recurring cause first, checks it first, and asks for approval before repeating the repair', async () => {
     const activities = activityDoubles(noCounts());
     const told: string[] = [];
     const [expected, asked, digests]: [unknown[], unknown[], unknown[]] = [[], [], []];
@@ -57,7 +57,7 @@ describe('a ticket', () => {
     expect(asked).toEqual([expect.stringMatching(/^process-dead\/tikv-2 for the 4th time within 7 days/)]);
   });
 
-  it('leaves a post-mortem, and ends all the same when none can be written', async () => {
+  it('drafts a post-mortem, and still closes if it cannot be written', async () => {
     const activities = activityDoubles(noCounts());
     const phases: string[] = [];
     activities.learn = async ({ ticket }) => {

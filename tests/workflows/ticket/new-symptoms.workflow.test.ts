@@ -14,7 +14,7 @@ const temporal = withTemporal();
 const SLOW: Violation = { ...violation('answers-quick'), severity: 'medium', priority: 3 };
 const DEAD: Violation = { ...violation('store-reachable'), severity: 'high', priority: 0 };
 
-/** A ticket for a slow store. With `escalates`, the reasoner blames the store's worst symptom and asks for a person. */
+/** Builds a ticket for a slow store. With `escalates`, the reasoner blames the store's worst symptom and escalates. */
 function slowStore({ escalates, filing }: { escalates: boolean; filing?: Partial<TicketInput['filing']> }) {
   const counts = noCounts();
   const notices: TicketNotice[] = [];
@@ -81,7 +81,7 @@ describe('a worse symptom on a waiting ticket', () => {
     });
   });
 
-  it('only raises the severity and notifies when a person has taken the ticket', async () => {
+  it('only raises the severity and notifies when an operator has taken the ticket', async () => {
     const test = slowStore({ escalates: true });
     await withTicket(temporal, test, async (ticket) => {
       await inPhase(ticket, 'escalated');

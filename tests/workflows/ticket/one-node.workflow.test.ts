@@ -20,12 +20,12 @@ const STEPS = [1, 2, 3].map((n) => `- {run: "switch do {{target}} ${n}", describ
 
 interface Planned {
   readonly house: House;
-  /** The first step waits for it. */
+  /** Unblocks the first step, which waits for this call. */
   go(): void;
   start(): Promise<Handle>;
 }
 
-/** The house where a plan of three steps is proposed for one node, after what stands in `first`. */
+/** Sets up a subject whose reasoner proposes a three-step plan for one node, after returning the steps in `first`. */
 async function withPlan(work: (room: Planned) => Promise<void>, first: NextStep[] = []) {
   await withFiles({ 'tidy.yaml': playbookOf(STEPS.join('\n')) }, async (folder) => {
     const playbook = await loadPlaybook(join(folder, 'tidy.yaml'));
@@ -62,7 +62,7 @@ while [ "$3" = 1 ] && [ ! -e ${go} ]; do sleep 0.05; done
   });
 }
 
-/** The right to act is the desk's to give, as it is outside of tests. */
+/** Uses the real dispatcher to grant leases, as in production. */
 function withLeases(house: House): House['activities'] {
   const desk = createDispatcherClient({
     ...{ client: temporal.client, taskQueue: 'unused', now: Date.now },
@@ -78,9 +78,9 @@ const plan = ['do tikv-2 1', 'do tikv-2 2', 'do tikv-2 3'];
 const whyNotYet = async (ticket: Handle) =>
   (await trail(ticket)).flatMap((event) => (event.type === 'gate' && !event.granted ? [event.reason] : []));
 
-describe('two tickets that want one node', () => {
+describe('two tickets for the same node', () => {
   it(
-    'run their plans one after the other, and the one that waits says for whom',
+    'run their plans in sequence, and the waiting one names the lease holder',
     () =>
       withPlan(async ({ house, go, start }) => {
         const tickets = await Promise.all([start(), start()]);
@@ -105,7 +105,7 @@ describe('two tickets that want one node', () => {
   );
 
   it(
-    'are two also where a run was reset: it asks for the right to act anew, and acts by its own journal',
+    'include a run that was reset, which requests a new lease and uses its own journal entries',
     () =>
       withPlan(
         async ({ house, go, start }) => {

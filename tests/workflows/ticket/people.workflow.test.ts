@@ -57,7 +57,7 @@ const end = async (ticket: Handle) => {
   return ticket.result();
 };
 
-/** A kernel that forbids to touch tikv-3, and writes its judgements into the steps. */
+/** Mocks a policy engine that forbids any step on tikv-3 and records the drafts that it evaluates. */
 function asking(counts: Counts): AllActivities & { judgedDrafts: (readonly StepDraft[])[] } {
   const activities = activityDoubles(counts, { ruling: 'needs-approval' });
   const judgedDrafts: (readonly StepDraft[])[] = [];
@@ -72,8 +72,8 @@ function asking(counts: Counts): AllActivities & { judgedDrafts: (readonly StepD
   return { ...activities, judgedDrafts };
 }
 
-describe('a plan that a person amends', () => {
-  it('is a new proposal of that person, judged from scratch, and runs only when it was approved', async () => {
+describe('a plan that an operator amends', () => {
+  it("becomes that operator's new proposal, is evaluated from scratch, and runs only after approval", async () => {
     const counts = noCounts();
     const { judgedDrafts, ...activities } = asking(counts);
     await withTicket(temporal, { activities }, async (ticket) => {
@@ -98,7 +98,7 @@ describe('a plan that a person amends', () => {
     expect(counts.acts).toBe(1);
   });
 
-  it('into something forbidden comes back with the reason, and the plan as it was waits again', async () => {
+  it('is refused with the reason if the amendment is forbidden, and the original plan is pending again', async () => {
     const counts = noCounts();
     const { judgedDrafts: _, ...activities } = asking(counts);
     await withTicket(temporal, { activities }, async (ticket) => {
@@ -117,7 +117,7 @@ describe('a plan that a person amends', () => {
     expect(counts).toMatchObject({ acts: 1, judged: 3 });
   });
 
-  it('is refused without an event when it names another plan or is no plan', async () => {
+  it('records no event and stays unchanged if the amendment is stale or has no steps', async () => {
     const { judgedDrafts: _, ...activities } = asking(noCounts());
     await withTicket(temporal, { activities }, async (ticket) => {
       const now = await inPhase(ticket, 'awaiting-approval');
@@ -130,8 +130,8 @@ describe('a plan that a person amends', () => {
   });
 });
 
-describe('a plan whose facts changed after a person approved it', () => {
-  it('goes back to the person as a list of what changed, in the question and in the notice', async () => {
+describe('a plan whose facts changed after approval', () => {
+  it('goes back to the approver with a list of changes, in both the request and the notification', async () => {
     const counts = noCounts();
     const notices: TicketNotice[] = [];
     const activities = activityDoubles(counts, { ruling: 'needs-approval' });
@@ -168,8 +168,8 @@ describe('a plan whose facts changed after a person approved it', () => {
   });
 });
 
-describe('a ticket that nobody answers', () => {
-  it('reminds, then tells the next in the chain, then expires, and takes no late or second answer', async () => {
+describe('a ticket that is waiting for an answer', () => {
+  it('sends a reminder, notifies the next in the chain, expires, and then refuses a late answer', async () => {
     const notices: TicketNotice[] = [];
     const counts = noCounts();
     const activities = activityDoubles(counts, { ruling: 'needs-approval' });
@@ -207,7 +207,7 @@ describe('a ticket that nobody answers', () => {
     expect(counts.acts).toBe(0);
   });
 
-  it('takes the first of two answers, and refuses the second', async () => {
+  it('accepts the first of two answers and refuses the second', async () => {
     const counts = noCounts();
     const activities = activityDoubles(counts, { ruling: 'needs-approval' });
     await withTicket(temporal, { activities }, async (ticket) => {
@@ -225,8 +225,8 @@ describe('a ticket that nobody answers', () => {
   });
 });
 
-describe('a ticket that a person takes', () => {
-  it('loses its plan, only watches, and goes on when the same person gives it back with a hint', async () => {
+describe('a ticket that an operator takes over', () => {
+  it('drops its plan, only monitors, and resumes when the same operator returns it with a hint', async () => {
     const counts = noCounts();
     const activities = activityDoubles(counts, { ruling: 'needs-approval' });
     await withTicket(temporal, { activities }, async (ticket) => {
@@ -254,7 +254,7 @@ describe('a ticket that a person takes', () => {
     expect(counts.acts).toBe(1);
   });
 
-  it('lets the running step end, begins no other, and can be closed by the person', async () => {
+  it('lets the running step finish, starts no other, and can be closed by the operator', async () => {
     const counts = noCounts();
     const activities = activityDoubles(counts);
     const { judge } = activities;
@@ -288,8 +288,8 @@ describe('a ticket that a person takes', () => {
   });
 });
 
-describe('a ticket that is aborted without killing', () => {
-  it('lets the running step end and is over then', async () => {
+describe('a ticket that is aborted without kill', () => {
+  it('lets the running step finish and then closes', async () => {
     const counts = noCounts();
     const activities = activityDoubles(counts);
     let letGo = () => {};
@@ -314,8 +314,8 @@ describe('a ticket that is aborted without killing', () => {
   });
 });
 
-describe('a worker that is gone between the approval and the act', () => {
-  it('loses no approval and acts once when another one is there', async () => {
+describe('a worker failure between approval and action', () => {
+  it('loses no approval, and the action runs once on another worker', async () => {
     const queue = 'killed-before-the-act';
     const input = ticketInput();
     const counts = noCounts();

@@ -14,7 +14,7 @@ const back = (n: number) => `{run: "switch back {{target}} ${n}"}`;
 const step = (n: number, undo: string, isBroken = false) =>
   `- {run: "switch do {{target}} ${n}${isBroken ? ' && exit 9' : ''}", describe: do ${n}, timeout: 20s, undo: ${undo}}`;
 
-/** A check and four steps, of which `broken` fails after it began. */
+/** Builds a playbook with one check and four steps. Step number `broken` fails after it has started. */
 const planOf = (broken: number | null, undoOfTwo = back(2)): string =>
   playbookOf(
     [
@@ -32,7 +32,7 @@ interface Ended {
   readonly brief: string;
 }
 
-/** Lets the ticket propose the playbook once; a whole one resolves it, what became of any other is handed over. */
+/** Has the ticket propose the playbook once. The ticket resolves if the playbook completes, and escalates otherwise. */
 async function endOf(text: string, check: (ended: Ended) => void, isWhole = false) {
   await withFiles({ 'tidy.yaml': text }, async (folder) => {
     const playbook = await loadPlaybook(join(folder, 'tidy.yaml'));
@@ -62,8 +62,8 @@ async function endOf(text: string, check: (ended: Ended) => void, isWhole = fals
 const did = (...numbers: readonly number[]) => numbers.map((n) => `do tikv-2 ${n}`);
 const undid = (...numbers: readonly number[]) => numbers.map((n) => `back tikv-2 ${n}`);
 
-describe('a playbook that policy approved', () => {
-  it('runs step by step, by itself, and its checks are no acts', () =>
+describe('a pre-approved playbook', () => {
+  it('runs its steps automatically in order, and its checks do not count as actions', () =>
     endOf(
       planOf(null),
       ({ house, why }) => {
@@ -78,21 +78,21 @@ describe('a playbook that policy approved', () => {
     [2, [...did(1, 2), ...undid(1)]],
     [3, [...did(1, 2, 3), ...undid(2, 1)]],
     [4, [...did(1, 2, 3, 4), ...undid(2, 1)]],
-  ])('that breaks at step %i is taken back from there', (broken, commands) =>
+  ])('is rolled back from step %i when that step fails', (broken, commands) =>
     endOf(planOf(broken), ({ house, why }) => {
       expect(house.commands()).toEqual(commands);
       expect(why.includes('undone')).toBe(broken > 1);
     }),
   );
 
-  it('that cannot be taken back is handed over with exactly what remains', () =>
+  it('is escalated with the exact remaining steps if it cannot be rolled back', () =>
     endOf(planOf(4, '{impossible: the file is gone}'), ({ house, brief }) => {
       expect(house.commands()).toEqual(did(1, 2, 3, 4));
       expect(brief).toContain('to be taken back by hand: do 2 (irreversible); house$ switch back tikv-2 1');
     }));
 });
 
-it('asks again for a playbook that is another one than policy approved', () =>
+it('requests approval for a playbook that differs from the pre-approved version', () =>
   withFiles({ 'tidy.yaml': planOf(null) }, async (folder) => {
     const playbook = await loadPlaybook(join(folder, 'tidy.yaml'));
     const house = openHouse([{ playbook, plays: new Map() }]);

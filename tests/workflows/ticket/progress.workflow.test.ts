@@ -34,7 +34,7 @@ const look = (command: string): NextStep => ({
 });
 const MANY = { turns: 30, looks: 60 };
 
-/** Thinks the same for ever; tells what the reasoner was told. */
+/** Makes the reasoner repeat `steps` forever, and exposes the refusals that it received. */
 function stubborn(
   activities: AllActivities,
   steps: readonly NextStep[],
@@ -57,8 +57,8 @@ async function stuck(activities: AllActivities, input: TicketInput = ticketInput
   });
 }
 
-describe('a ticket that goes round in circles', () => {
-  it('is told after three idle turns what it repeats, and goes to a person after six', async () => {
+describe('a ticket that makes no progress', () => {
+  it('warns the reasoner about the repetition after three idle turns, and escalates after six', async () => {
     const activities = activityDoubles(noCounts());
     const { refusals } = stubborn(activities, [look('labctl ps'), look('labctl  ps ')]);
     const { now, events } = await stuck(activities);
@@ -73,7 +73,7 @@ describe('a ticket that goes round in circles', () => {
     expect(events.flatMap((e) => (e.type === 'returned' ? [e.about] : []))).toEqual(['repetition']);
   });
 
-  it('is seen through when it looks at two things in turn', async () => {
+  it('is detected when it alternates between two queries', async () => {
     const activities = activityDoubles(noCounts());
     stubborn(activities, [look('labctl ps'), look('labctl inspect tikv-2')]);
     const { now } = await stuck(activities);
@@ -81,16 +81,16 @@ describe('a ticket that goes round in circles', () => {
     expect(now.brief).toContain('no progress');
   });
 
-  it('is seen through when it proposes the same unfounded thing again and again', async () => {
+  it('is detected when it repeats the same unsupported proposal', async () => {
     const activities = activityDoubles(noCounts());
     stubborn(activities, [PROPOSE]);
     const { now } = await stuck(activities);
-    // In the first turn the evidence it names does not exist, from then on it is a picture.
+    // In the first turn, the cited evidence does not exist. After that, the ID refers to a cluster state.
     expect(now.spent).toMatchObject({ turns: 8, acts: 0 });
     expect(now.brief).toContain('the same proposal, back for the same reason: start the store tikv-2');
   });
 
-  it('is none while the answers change', async () => {
+  it('is not flagged while the query results keep changing', async () => {
     const activities = activityDoubles(noCounts());
     let asked = 0;
     activities.look = async ({ id, call }) => {
@@ -102,7 +102,7 @@ describe('a ticket that goes round in circles', () => {
     expect(now.brief).toContain('the limit of 9 turns is reached');
   });
 
-  it('begins to count anew when a person gives a hint', async () => {
+  it('resets its idle count when an operator gives a hint', async () => {
     const activities = activityDoubles(noCounts());
     stubborn(activities, [look('labctl ps')]);
     await withTicket(temporal, { activities, input: ticketInput({}, MANY) }, async (ticket) => {
@@ -122,7 +122,7 @@ describe('a ticket that goes round in circles', () => {
     });
   });
 
-  it('is still known as one after it continued as new', async () => {
+  it('keeps its idle count across continue-as-new', async () => {
     const input = ticketInput({}, MANY);
     const call: Call = { kind: 'shell', host: 'lab', command: 'labctl ps' };
     const world = { broken: [violation().fingerprint], unknown: [] };
@@ -140,7 +140,7 @@ describe('a ticket that goes round in circles', () => {
     expect(now.brief).toContain('no progress: 6 turns in a row');
   });
 
-  it('goes on when an older version carried it without a memory of its turns', async () => {
+  it('continues when an older version carried it over without progress data', async () => {
     const input = ticketInput({}, MANY);
     const { progress: _, causes: __, ...old } = openTicket(input.filing, input.admission);
     const activities = activityDoubles(noCounts());

@@ -33,7 +33,7 @@ describe('a proof', () => {
       return { now, moves: moves(events) };
     });
 
-  it('that stays unknown goes to a person and never resolves', async () => {
+  it('escalates and never resolves if its result stays unknown', async () => {
     const { now, moves: why } = await endOf(
       proofOf({ ...goodSample(), causeGone: 'unknown', reason: 'no host status' }),
     );
@@ -42,7 +42,7 @@ describe('a proof', () => {
     expect(why).not.toContain('proven');
   });
 
-  it('that finds it unchanged goes back to the reasoner', async () => {
+  it('returns to the reasoner if nothing improved', async () => {
     const { moves: why } = await endOf(
       proofOf({
         ...goodSample(),
@@ -55,7 +55,7 @@ describe('a proof', () => {
     expect(why).toContain('notBetter');
   });
 
-  it('that finds something newly broken takes the repair back', async () => {
+  it('rolls the repair back if it finds a new violation', async () => {
     const { moves: why } = await endOf(
       proofOf({
         ...goodSample(),

@@ -5,8 +5,8 @@ import { moves, trail, withTicket } from '../ticket-run.js';
 
 const temporal = withTemporal();
 
-describe('a ticket that policy lets run', () => {
-  it('looks, proposes, acts once, proves and closes its books', async () => {
+describe('a ticket with a pre-approved repair', () => {
+  it('queries, proposes, acts once, verifies, and completes its bookkeeping', async () => {
     const counts = noCounts();
     const { result, events } = await withTicket(temporal, { activities: activityDoubles(counts) }, async (ticket) => ({
       result: await ticket.result(),
@@ -19,7 +19,7 @@ describe('a ticket that policy lets run', () => {
     expect(events.map((e) => e.seq)).toEqual(events.map((_, i) => i + 1));
   });
 
-  it('tells its story in the Temporal UI: summaries, details, search attributes', async () => {
+  it('shows its progress in the Temporal UI through summaries, details and search attributes', async () => {
     const input = ticketInput();
     await withTicket(temporal, { activities: activityDoubles(noCounts()), input }, async (ticket) => {
       await ticket.result();

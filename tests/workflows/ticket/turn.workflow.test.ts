@@ -14,7 +14,7 @@ const temporal = withTemporal();
 const asks = (command: string): Call => ({ kind: 'shell', host: 'lab', command });
 const INSPECT = asks('labctl inspect tikv-2');
 
-/** The subject wants these asked first, by the number of the turn. */
+/** Sets the subject's initial queries for each turn number. */
 function asksFirst(activities: AllActivities, calls: (turn: number) => readonly Call[]): void {
   const { lookAtPicture } = activities;
   let turn = 0;
@@ -28,7 +28,7 @@ const looked = (events: readonly TimelineEvent[]) =>
   events.flatMap((e) => (e.type === 'looked' ? [e.evidence.map(({ call }) => call && describeCall(call))] : []));
 
 describe('a turn', () => {
-  it('asks what the subject asks first before anybody thinks, each thing once', async () => {
+  it("runs the subject's initial queries before the reasoner, each only once", async () => {
     const activities = activityDoubles(noCounts());
     asksFirst(activities, (turn) => (turn === 1 ? [INSPECT] : [INSPECT, asks('labctl inspect pd-0')]));
     const seen: number[] = [];
@@ -54,7 +54,7 @@ describe('a reasoner that waits', () => {
     return activities;
   };
 
-  it('is shown with its reason and its end, and goes on by itself', async () => {
+  it('is shown with the reason and end time of the wait, and resumes automatically', async () => {
     await withTicket(temporal, { activities: waiting(1_500) }, async (ticket) => {
       const { waitsFor } = await until(
         'the ticket to wait',
@@ -75,7 +75,7 @@ describe('a reasoner that waits', () => {
     });
   });
 
-  it('is woken when what is violated changes, and by a hint', async () => {
+  it('is woken by a change in the violations or by a hint', async () => {
     const ways = [
       [
         MESSAGES.sighting,
@@ -97,7 +97,7 @@ describe('a reasoner that waits', () => {
       });
   });
 
-  it('cannot wait for ever: a person takes over when waiting changes nothing', async () => {
+  it('escalates instead of waiting forever when nothing changes', async () => {
     const activities = activityDoubles(noCounts());
     activities.think = async () => thought({ kind: 'wait', why: 'let us see', forMs: 1 }, true);
     await withTicket(temporal, { activities }, async (ticket) => {

@@ -20,7 +20,7 @@ import { asked, closeByHand, type Handle, inPhase, moves, status, trail, withTic
 
 const temporal = withTemporal();
 
-/** After any repair something else is broken; whoever thinks then hands over. */
+/** Makes every repair cause a new violation, after which the reasoner escalates. */
 function worsening(activities: AllActivities): AllActivities {
   const { think } = activities;
   const broken = [violation('store-up', 'tikv-3').fingerprint];
@@ -36,14 +36,14 @@ function worsening(activities: AllActivities): AllActivities {
 const undone = async (ticket: Handle) =>
   (await trail(ticket)).flatMap((e) => (e.type === 'undid' ? [`${e.step} ${e.command} -> ${e.outcome}`] : []));
 
-describe('a repair that made it worse', () => {
+describe('a repair that made things worse', () => {
   const back: Inverse = {
     kind: 'restore',
     describe: 'switch it off',
     call: { kind: 'shell', host: 'house', command: 'switch off tikv-2' },
   };
   let house: House;
-  /** What happens between the repair and its proof. */
+  /** Runs between the repair and its verification. */
   let meanwhile = () => {};
   beforeEach(() => {
     house = openHouse();
@@ -68,7 +68,7 @@ describe('a repair that made it worse', () => {
     await ticket.signal(MESSAGES.decide, decision);
   };
 
-  it('is taken back by what was approved with it, once, also when the approval has run out meanwhile', () =>
+  it('is rolled back once by the rollback approved with it, even if the approval has since expired', () =>
     withTicket(temporal, { activities: house.activities, input: ticketInput(BRIEF_PROOF) }, async (ticket) => {
       meanwhile = () => {
         house.aheadMs = 30_000;
@@ -82,7 +82,7 @@ describe('a repair that made it worse', () => {
       await closeByHand(ticket);
     }));
 
-  it('is left to a person with the exact remainder where policy forbids to take it back now', () =>
+  it('is escalated with the exact remaining steps if policy now forbids the rollback', () =>
     withTicket(temporal, { activities: house.activities, input: ticketInput(BRIEF_PROOF) }, async (ticket) => {
       meanwhile = () => {
         house.authority = { ...house.authority, autonomy: { tikv: 'observe' } };
@@ -96,13 +96,13 @@ describe('a repair that made it worse', () => {
     }));
 });
 
-describe('a plan of several steps that made it worse', () => {
+describe('a multi-step plan that made things worse', () => {
   const none: Inverse = { kind: 'none', why: 'it takes nothing away' };
   const final: Inverse = { kind: 'irreversible', why: 'nobody knows what it was' };
   const restore = (n: number): Inverse => ({ kind: 'restore', describe: `put ${n} back`, call: command(`back ${n}`) });
   const command = (words: string) => ({ kind: 'shell', host: 'lab', command: words }) as const;
 
-  /** One step for each inverse; `ran` are the commands in their order. */
+  /** Builds a plan with one step per inverse. `ran` collects the commands in order. */
   function planOf(inverses: readonly Inverse[], ran: string[] = []): AllActivities {
     const activities = worsening(activityDoubles(noCounts()));
     const { judge, act } = activities;
@@ -131,14 +131,14 @@ describe('a plan of several steps that made it worse', () => {
       return { brief, moves: moves(events) };
     });
 
-  it('is taken back from its end, and what took nothing away is left as it is', async () => {
+  it('is rolled back in reverse order, skipping steps that need no rollback', async () => {
     const ran: string[] = [];
     const { moves: why } = await endOf(planOf([restore(1), none, restore(3)], ran));
     expect(ran).toEqual(['1.1 do 1', '2.1 do 2', '3.1 do 3', '3.undo back 3', '1.undo back 1']);
     expect(why).toContain('undone');
   });
 
-  it('is taken back as far as the first step that cannot be, and a person gets the rest', async () => {
+  it('is rolled back as far as the first irreversible step, and the rest is escalated', async () => {
     const ran: string[] = [];
     const { brief, moves: why } = await endOf(planOf([restore(1), final, restore(3)], ran));
     expect(ran.slice(3)).toEqual(['3.undo back 3']);
@@ -148,7 +148,7 @@ describe('a plan of several steps that made it worse', () => {
     expect(brief).toContain('#1 start the store tikv-2 (process-dead/tikv-2): ran');
   });
 
-  it('needs nothing where somebody has taken it back already', async () => {
+  it('needs no rollback if it has already been reverted', async () => {
     const ran: string[] = [];
     const activities = planOf([restore(1)], ran);
     activities.settle = async () => ({ journal: 'j', entry: 'none', exit: null, done: 'yes', reason: 'it is off' });
@@ -156,26 +156,29 @@ describe('a plan of several steps that made it worse', () => {
     expect(ran).toEqual(['1.1 do 1']);
   });
 
-  it.each(['yes', 'no'] as const)('looks when a worker is lost while it takes a step back: gone, %s', async (done) => {
-    const ran: string[] = [];
-    const activities = planOf([restore(1)], ran);
-    const { act } = activities;
-    activities.act = async (input) => {
-      const outcome = await act(input);
-      if (input.try === 'undo') throw ApplicationFailure.nonRetryable('the worker was lost');
-      return outcome;
-    };
-    activities.settle = async () => ({
-      ...{ journal: 'j', entry: 'finished', exit: 0, reason: `gone: ${done}` },
-      done: ran.length > 1 ? done : 'no',
-    });
-    const { brief, moves: why } = await endOf(activities);
-    expect(ran).toEqual(['1.1 do 1', '1.undo back 1']);
-    expect(why.includes('undone')).toBe(done === 'yes');
-    if (done === 'no') expect(brief).toContain('to be taken back by hand: lab$ back 1');
-  });
+  it.each(['yes', 'no'] as const)(
+    'checks the effect when a worker is lost during a rollback step (reverted: %s)',
+    async (done) => {
+      const ran: string[] = [];
+      const activities = planOf([restore(1)], ran);
+      const { act } = activities;
+      activities.act = async (input) => {
+        const outcome = await act(input);
+        if (input.try === 'undo') throw ApplicationFailure.nonRetryable('the worker was lost');
+        return outcome;
+      };
+      activities.settle = async () => ({
+        ...{ journal: 'j', entry: 'finished', exit: 0, reason: `gone: ${done}` },
+        done: ran.length > 1 ? done : 'no',
+      });
+      const { brief, moves: why } = await endOf(activities);
+      expect(ran).toEqual(['1.1 do 1', '1.undo back 1']);
+      expect(why.includes('undone')).toBe(done === 'yes');
+      if (done === 'no') expect(brief).toContain('to be taken back by hand: lab$ back 1');
+    },
+  );
 
-  it('stops at the step that runs when a person takes the ticket, who is told what is left', async () => {
+  it('stops rolling back after the running step when an operator takes over, and reports what remains', async () => {
     const ran: string[] = [];
     const activities = planOf([restore(1), restore(2)], ran);
     const { act } = activities;
@@ -199,25 +202,28 @@ describe('a plan of several steps that made it worse', () => {
     });
   });
 
-  it('is not taken back by an abort, which says what stays in effect', async () => {
+  it('is not rolled back by a plain abort, which lists what remains in effect', async () => {
     const { ran, end } = await abortedInProof([restore(1), restore(2)], {});
     expect(ran).toEqual(['1.1 do 1', '2.1 do 2']);
     expect(end).toEqual(['aborted', 'enough; still in effect, taken back by: lab$ back 2; lab$ back 1']);
   });
 
-  it('is taken back by an abort that says so, before it ends', async () => {
+  it('is rolled back before the ticket closes when the abort requests it', async () => {
     const { ran, end } = await abortedInProof([restore(1), restore(2)], { undo: true });
     expect(ran.slice(2)).toEqual(['2.undo back 2', '1.undo back 1']);
     expect(end).toEqual(['aborted', 'enough']);
   });
 
-  it('stays with a person where an abort that says so cannot take it back', async () => {
+  it('is escalated when an abort requests a rollback that cannot be completed', async () => {
     const { ran, end } = await abortedInProof([final, restore(2)], { undo: true });
     expect(ran.slice(2)).toEqual(['2.undo back 2']);
     expect(end).toEqual(['closed-by-person', 'by hand']);
   });
 
-  /** Aborts while the proof goes on; `end` is how the ticket closed. A ticket that is handed over then is closed by hand. */
+  /**
+   * Aborts during verification. `end` describes how the ticket closed. If the ticket escalates instead, it is closed
+   * manually.
+   */
   async function abortedInProof(inverses: readonly Inverse[], how: { readonly undo?: boolean }) {
     const ran: string[] = [];
     const activities = planOf(inverses, ran);

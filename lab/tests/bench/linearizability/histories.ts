@@ -1,7 +1,7 @@
 import fc from 'fast-check';
 import type { Operation } from '../../../../bench/lab/linearizability/operation.js';
 
-/** An operation with the moment in which it took effect; null for a write that never did. */
+/** A planned operation. It takes effect `gap` after the previous one, unless it is a write whose outcome is `never`. */
 interface Planned {
   readonly kind: 'read' | 'write';
   readonly gap: number;
@@ -18,7 +18,10 @@ const planned: fc.Arbitrary<Planned> = fc.record({
   outcome: fc.constantFrom('known', 'known', 'known', 'unknown', 'never'),
 });
 
-/** What clients of a register see that does everything at one moment between call and answer. */
+/**
+ * Generates client histories of an atomic register, where each operation takes effect at one instant between call and
+ * response.
+ */
 export const atomicHistory: fc.Arbitrary<Operation[]> = fc
   .array(planned, { minLength: 1, maxLength: 60 })
   .map((plans) => {
@@ -34,7 +37,7 @@ export const atomicHistory: fc.Arbitrary<Operation[]> = fc
     });
   });
 
-/** Few operations on few values: every order of them can be tried. */
+/** Generates histories with so few operations and values that every ordering can be tried. */
 export const smallHistory: fc.Arbitrary<Operation[]> = fc.array(
   fc
     .record({
@@ -52,7 +55,10 @@ export const smallHistory: fc.Arbitrary<Operation[]> = fc.array(
   { maxLength: 6 },
 );
 
-/** By the definition and nothing else: tries every order that the times allow, with and without what may not have happened. */
+/**
+ * Checks linearizability by brute force. Tries every ordering that the timestamps allow, with and without the writes of
+ * unknown outcome.
+ */
 export function isLinearizableByTrying(operations: readonly Operation[], held: string | null = null): boolean {
   if (operations.every(({ returnedAt }) => returnedAt === null)) return true;
   const mayBeFirst = ({ calledAt }: Operation) =>

@@ -10,11 +10,11 @@ const on = (key: string): Operation[] => [
 const stale: Operation = { kind: 'read', key: 'y', value: 'a', calledAt: 6, returnedAt: 7 };
 
 describe('checkHistory', () => {
-  it('takes every key for a register of its own', () => {
+  it('treats each key as a separate register', () => {
     expect(checkHistory([...on('x'), ...on('y')])).toMatchObject({ broken: [], keys: 2, operations: 6 });
   });
 
-  it('names the key that is broken, the answer that cannot be, and what went on around it', () => {
+  it('reports the broken key, the impossible response and the surrounding operations', () => {
     const { broken } = checkHistory([...on('x'), ...on('y'), stale]);
     expect(broken).toEqual([
       {

@@ -5,7 +5,7 @@ import type { Failure, FailureKind, RequestResult } from '../../../store/client.
 
 const failed = (...kinds: FailureKind[]): Failure[] => kinds.map((kind) => ({ kind, address: 'a store' }));
 
-/** Records one call of a client that gets this result. */
+/** Records one client call that returns `result`. */
 async function recordedOf(call: 'get' | 'put', result: RequestResult<string | null>): Promise<Operation[]> {
   const operations: Operation[] = [];
   let time = 0;
@@ -24,29 +24,29 @@ const maybe = { ...done, returnedAt: null };
 const served = { ok: true, value: null, address: 'a store' } as const;
 const gaveUp = { ok: false, reason: 'gave-up' } as const;
 
-describe('a recorded client', () => {
-  it('records a read with what it saw, and nothing of one without an answer', async () => {
+describe('a recording client', () => {
+  it('records a read with its value, and ignores a read that got no response', async () => {
     const answer = { ok: true, value: 'v', address: 'a store', failures: failed('timeout') } as const;
     expect(await recordedOf('get', answer)).toEqual([{ ...done, kind: 'read' }]);
     expect(await recordedOf('get', { ...gaveUp, failures: failed('timeout') })).toEqual([]);
   });
 
-  it('records a write that was refused before as one write', async () => {
+  it('records a write that succeeded after rejected attempts as one write', async () => {
     const failures = failed('refused', 'NotLeader', 'ServerIsBusy', 'RegionNotFound', 'KeyNotInRegion', 'no-region');
     expect(await recordedOf('put', { ...served, failures })).toEqual([done]);
   });
 
-  it('records each attempt of unknown outcome as a write that may have happened besides', async () => {
+  it('records each attempt with an unknown outcome as an additional possible write', async () => {
     const failures = failed('timeout', 'NotLeader', 'closed', 'StaleCommand');
     expect(await recordedOf('put', { ...served, failures })).toEqual([done, maybe, maybe, maybe]);
   });
 
-  it('records a write that was given up only if one of its attempts may have happened', async () => {
+  it('records an abandoned write only if one of its attempts may have taken effect', async () => {
     expect(await recordedOf('put', { ...gaveUp, failures: failed('refused') })).toEqual([]);
     expect(await recordedOf('put', { ...gaveUp, failures: failed('refused', 'timeout') })).toEqual([maybe]);
   });
 
-  it('fails when there may be failures that it was not told of', async () => {
+  it('throws when the list of failures may be truncated', async () => {
     const failures = failed(...Array.from({ length: 64 }, () => 'NotLeader' as const));
     await expect(recordedOf('put', { ...gaveUp, failures })).rejects.toThrow('too many failures to know of all: k');
   });

@@ -11,7 +11,7 @@ const read = (value: string | null, calledAt: number, returnedAt: number): Opera
   ...{ kind: 'read', key: 'k', value, calledAt, returnedAt },
 });
 
-describe('a history that a register could show', () => {
+describe('a linearizable history', () => {
   it.each<[string, Operation[]]>([
     ['nothing at all', []],
     ['a read before any write', [read(null, 0, 1), write('a', 2, 3)]],
@@ -29,12 +29,12 @@ describe('a history that a register could show', () => {
     expect(checkRegister(operations)).toMatchObject({ linearizable: true });
   });
 
-  it('may begin with something in it', () => {
+  it('may start with an initial value', () => {
     expect(checkRegister([read('old', 0, 1)], { initial: 'old' })).toMatchObject({ linearizable: true });
   });
 });
 
-describe('a history that no register shows', () => {
+describe('a non-linearizable history', () => {
   it.each<[string, Operation[]]>([
     ['a read of a value that was overwritten', [write('a', 0, 1), write('b', 2, 3), read('a', 4, 5)]],
     ['a read that does not see a write that was over', [write('a', 0, 1), read(null, 2, 3)]],
@@ -56,15 +56,15 @@ describe('a history that no register shows', () => {
     expect(checkRegister(operations)).toMatchObject({ linearizable: false });
   });
 
-  it('is told by the first answer that cannot be, with what the register may have held', () => {
+  it('is reported with the first impossible response and the values that the register may have held', () => {
     const stale = read('a', 4, 5);
     const verdict = checkRegister([write('a', 0, 1), write('b', 2, 3), stale, read('b', 6, 7)]);
     expect(verdict).toMatchObject({ linearizable: false, at: stale, held: ['b'] });
   });
 });
 
-describe('the search', () => {
-  it('agrees with trying every order, whatever the history', () => {
+describe('the linearizability search', () => {
+  it('agrees with brute force on any history', () => {
     fc.assert(
       fc.property(smallHistory, (operations) => {
         expect(checkRegister(operations).linearizable).toBe(isLinearizableByTrying(operations));
@@ -73,7 +73,7 @@ describe('the search', () => {
     );
   });
 
-  it('passes everything that an atomic register shows', () => {
+  it('accepts every history of an atomic register', () => {
     fc.assert(
       fc.property(atomicHistory, (operations) => {
         expect(checkRegister(operations)).toMatchObject({ linearizable: true });
@@ -82,7 +82,7 @@ describe('the search', () => {
     );
   });
 
-  it('fails everything in which one read is older than a write that was over when it began', () => {
+  it('rejects every history in which a read returns a value that was overwritten before the read began', () => {
     fc.assert(
       fc.property(atomicHistory, fc.nat(), (operations, dice) => {
         const stale = staleReads(operations);
@@ -95,7 +95,7 @@ describe('the search', () => {
     );
   });
 
-  it('gives up with an error when it has gone through as many states as it may, and never passes', () => {
+  it('throws at the state limit instead of passing', () => {
     const writes = Array.from({ length: 12 }, (_, index) => write(`v${index}`, index, 1_000 - index));
     const reads = writes.map(({ value }, index) => read(value, 2_000 + 10 * index, 2_005 + 10 * index));
     expect(() => checkRegister([...writes, ...reads], { maxStates: 1_000 })).toThrow(HistoryTooHard);
@@ -104,7 +104,7 @@ describe('the search', () => {
     );
   });
 
-  it('takes a few states for each operation when many writes without an answer happen late, one after the other', () => {
+  it('visits few states per operation when many unacknowledged writes take effect late, one after another', () => {
     const late = Array.from({ length: 40 }, (_, index) => write(`late${index}`, 0, null));
     const operations = late.flatMap(({ value }, index): Operation[] => {
       const at = 10 + 10 * index;
@@ -115,7 +115,7 @@ describe('the search', () => {
     expect(verdict.states / operations.length).toBeLessThan(50);
   });
 
-  it('takes a few states for each operation when ten clients hammer one key and a tenth of the writes get no answer', () => {
+  it('visits few states per operation when ten clients contend on one key and 10% of writes get no response', () => {
     const operations = hammered({ clients: 10, operations: 5_000 });
     const verdict = checkRegister(operations);
     expect(verdict).toMatchObject({ linearizable: true });
@@ -123,7 +123,7 @@ describe('the search', () => {
   });
 });
 
-/** Each read that could be made to see a write which another write had replaced before it began, and how. */
+/** Pairs each read with its stale variants, which return a value that was overwritten before the read began. */
 function staleReads(operations: readonly Operation[]): [Operation, Operation][] {
   const writes = operations.filter(({ kind, returnedAt }) => kind === 'write' && returnedAt !== null);
   return operations.flatMap((reading): [Operation, Operation][] => {
@@ -134,7 +134,10 @@ function staleReads(operations: readonly Operation[]): [Operation, Operation][] 
   });
 }
 
-/** Clients that wait for each answer before they go on, against an atomic register; times follow from a fixed rule. */
+/**
+ * Generates a deterministic history of clients that use an atomic register and wait for each response before
+ * continuing.
+ */
 function hammered({ clients, operations }: { clients: number; operations: number }): Operation[] {
   let held: string | null = null;
   let seed = 1;

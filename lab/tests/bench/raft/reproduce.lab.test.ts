@@ -5,11 +5,11 @@ import { plan, type Schedule } from '../../../../bench/lab/raft/schedule.js';
 import { simulate } from '../../../../bench/lab/raft/simulation.js';
 
 describe('reproduce', () => {
-  it('finds nothing where nothing fails', () => {
+  it('returns null for a schedule that does not fail', () => {
     expect(reproduce(plan(1))).toBeNull();
   });
 
-  it('brings a failing schedule down to a few events that fail in the same way, every time', () => {
+  it('shrinks a failing schedule to a few events that fail the same way every time', () => {
     const mutant = MUTANTS['goes on leading after its removal'];
     const schedule = firstFailing((candidate) => simulate({ schedule: candidate, mutant }).violation !== null);
     const found = reproduce(schedule, { mutant });
@@ -21,7 +21,7 @@ describe('reproduce', () => {
     expect(simulate({ schedule: found!.schedule }).violation).toBeNull();
   });
 
-  it('tells what happens in the order in which it does', () => {
+  it('logs events in chronological order', () => {
     const told: [number, string][] = [];
     simulate({ schedule: plan(3), tell: (at, what) => told.push([at, what]) });
     expect(told.map(([at]) => at)).toEqual(told.map(([at]) => at).sort((a, b) => a - b));

@@ -3,7 +3,7 @@ import fc from 'fast-check';
 import { minimise } from '../../../../bench/lab/raft/shrink.js';
 
 describe('minimise', () => {
-  it('leaves exactly what is needed when every needed thing is needed by itself', () => {
+  it('keeps exactly the required items when each is required independently', () => {
     fc.assert(
       fc.property(fc.uniqueArray(fc.nat(500), { minLength: 1 }), fc.infiniteStream(fc.boolean()), (items, coins) => {
         const needed = items.filter(() => coins.next().value);
@@ -13,7 +13,7 @@ describe('minimise', () => {
     );
   });
 
-  it('ends with something that fails, and of which no single thing can be left out, whatever failing means', () => {
+  it('returns a failing set from which no single item can be removed, for any failure predicate', () => {
     const masks = fc.array(fc.array(fc.nat(12), { maxLength: 4 }), { minLength: 1, maxLength: 4 });
     fc.assert(
       fc.property(masks, (ways) => {
@@ -26,7 +26,7 @@ describe('minimise', () => {
     );
   });
 
-  it('asks no more often than it may, and gives what it has then', () => {
+  it('stops at the run limit and returns its best result so far', () => {
     const items = Array.from({ length: 100 }, (_, at) => at);
     let asked = 0;
     const fails = (some: number[]) => {

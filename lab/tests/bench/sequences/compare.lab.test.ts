@@ -9,17 +9,17 @@ const healed = (name: string, s: number): Seen => ({ ...during(name, s), phase: 
 const differences = (real: Seen[], standIn: Seen[]) => differencesOf(compareSequences({ real, standIn }));
 
 describe('a comparison of two sequences', () => {
-  it('agrees where every event came within its tolerance', () => {
+  it('finds no difference when every event is within its tolerance', () => {
     expect(differences([during('a', 1), healed('a', 9)], [during('a', 4), healed('a', 6)])).toEqual([]);
   });
 
-  it('tells what came too early or too late', () => {
+  it('reports events that came too early or too late', () => {
     const real = [during('a', 10), during('b', 10), healed('c', 10)];
     const standIn = [during('a', 6.9), during('b', 13.1), healed('c', 20)];
     expect(differences(real, standIn)).toEqual(['earlier: a', 'later: b', 'later: healed, c']);
   });
 
-  it('tells what only one of them showed, also where the other showed it in the other phase', () => {
+  it('reports events seen on only one side, even if the other side saw them in a different phase', () => {
     expect(differences([during('a', 1)], [healed('a', 1), during('b', 2)])).toEqual([
       'only real: a',
       'only stand-in: b',
@@ -27,12 +27,12 @@ describe('a comparison of two sequences', () => {
     ]);
   });
 
-  it('tells which events came the other way round, if they were well apart on the real cluster', () => {
+  it('reports swapped events if they were well apart on the real cluster', () => {
     expect(differences([during('a', 1), during('b', 6)], [during('a', 4), during('b', 3)])).toEqual(['swapped: a < b']);
     expect(differences([during('a', 1), during('b', 5)], [during('a', 4), during('b', 3)])).toEqual([]);
   });
 
-  it('lists the events in the order of the real cluster, the healing last', () => {
+  it('lists events in the order of the real cluster, with the recovery phase last', () => {
     const { events } = compareSequences({
       real: [healed('z', 1), during('b', 2), during('a', 1)],
       standIn: [during('only here', 1.5)],

@@ -9,7 +9,7 @@ import { readLabRows, readRows } from './recordings.js';
 
 const PAGE = new URL('../../../docs/sequences.md', import.meta.url);
 const MADE = /(?<=<!-- sequences: begin -->\n\n)[\s\S]*(?=<!-- sequences: end -->)/;
-/** May only fall. */
+/** This number may only decrease. */
 const MOST_DIFFERENCES = 11;
 
 const comparisons = SCENES.map(({ scene: fault }) => ({
@@ -18,19 +18,19 @@ const comparisons = SCENES.map(({ scene: fault }) => ({
   comparison: compareSequences({ real: sequenceOf(readRows(fault)), standIn: sequenceOf(readLabRows(fault)) }),
 }));
 
-describe('the stand-in, beside a real cluster under the same fault', () => {
-  it.each(comparisons)('$fault: shows what the real one showed, but for what is listed with its reason', (one) => {
+describe('the simulator compared with a real cluster under the same fault', () => {
+  it.each(comparisons)('$fault: matches the real cluster except for the documented differences', (one) => {
     expect(differencesOf(one.comparison).sort()).toEqual(one.known.map(({ what }) => what).sort());
   });
 
-  it('differs in no more than it used to; a lower number is to be written down here', () => {
+  it('has the recorded number of differences (lower the constant when it drops)', () => {
     const count = comparisons.reduce((sum, { comparison }) => sum + differencesOf(comparison).length, 0);
     expect(count).toBe(MOST_DIFFERENCES);
   });
 });
 
 describe('lab/docs/sequences.md', () => {
-  /** `UPDATE_DOCS=1` writes the tables anew. */
+  /** `UPDATE_DOCS=1` regenerates the tables. */
   it('shows both sequences side by side', () => {
     const made = `${sequencePage(comparisons)}\n`;
     const page = readFileSync(PAGE, 'utf8');

@@ -5,8 +5,8 @@ const file = (folder: string, fault: string) =>
   new URL(`../../../../tests/fixtures/${folder}/${fault}.json`, import.meta.url);
 const read = (url: URL) => JSON.parse(readFileSync(url, 'utf8')) as Recording;
 
-/** What a real cluster showed around a fault. */
+/** Reads the recording of a real cluster during a fault. */
 export const readRows = (fault: string): Recording => read(file('tikv-fault-rows', fault));
 
-/** What the stand-in showed. */
+/** Reads the recording of the simulator during a fault. */
 export const readLabRows = (fault: string): Recording => read(file('lab-fault-rows', fault));

@@ -43,14 +43,14 @@ const withoutAges = (rows: readonly Row[]) =>
     stores: stores === NO_ANSWER ? stores : Object.entries(stores).map(([id, one]) => [id, one.toSpliced(5, 1)]),
   }));
 
-/** As if PD had stopped to list store 4 with that row. */
+/** Removes store 4 from row `from` onwards, as if PD had stopped listing it. */
 const withoutFour = (rows: readonly Row[], from: number): Row[] =>
   rows.map((one, at) =>
     at < from || one.stores === NO_ANSWER ? one : { ...one, stores: { '1': one.stores['1'] as StoreCell } },
   );
 
-describe('rows that leave out what did not change', () => {
-  it('say the same as whole ones, but for the ages of heartbeats', () => {
+describe('rows that omit unchanged values', () => {
+  it('expand to the full rows, except for heartbeat ages', () => {
     fc.assert(
       fc.property(fc.array(row, { minLength: 1, maxLength: 12 }).map(numbered), (rows) => {
         expect(withoutAges(wholeRows(recordingOf(leanRows(rows))))).toEqual(withoutAges(rows));
@@ -58,7 +58,7 @@ describe('rows that leave out what did not change', () => {
     );
   });
 
-  it('say the same of a store that left the list as whole ones, with the moment in which it left', () => {
+  it('expand to the full rows when a store leaves the list, given the time at which it left', () => {
     fc.assert(
       fc.property(fc.array(row, { minLength: 2, maxLength: 12 }).map(numbered), fc.nat(12), (all, from) => {
         const rows = withoutFour(all, from);
@@ -68,7 +68,7 @@ describe('rows that leave out what did not change', () => {
     );
   });
 
-  it('say how old the last heartbeat is where it is older than it should be', () => {
+  it('include the heartbeat age when the heartbeat is overdue', () => {
     const at = (s: number, age: number): Row => ({
       ...{ s, stores: { '1': ['Up', 3, 6, 0, 1, age] }, pd: 'pd-0', unhealthy: [], proc: 'S', check: {}, ops: {} },
       ...{ status_ms: [1], c: [80, 2, 9, 0], err: {} },
@@ -82,7 +82,7 @@ describe('rows that leave out what did not change', () => {
     ]);
   });
 
-  it('leave a store out that PD stopped to list', () => {
+  it('omit a store that PD stopped listing', () => {
     const whole = wholeRows(readRows('store_offline_by_mistake'));
     const idsAt = (s: number) => Object.keys(whole.find((one) => one.s === s)!.stores);
     expect(idsAt(10)).toContain('12');

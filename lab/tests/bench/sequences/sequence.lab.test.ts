@@ -7,8 +7,8 @@ const linesOf = (fault: string, phase: Phase) =>
     .filter((seen) => seen.phase === phase)
     .map(({ s, event }) => `${s} ${event.name}`);
 
-describe('the sequence that a real cluster showed', () => {
-  it('around a killed store', () => {
+describe('the event sequence of a real cluster', () => {
+  it('is extracted for a killed store', () => {
     expect(linesOf('node_kill', 'during')).toEqual([
       '1 process of T gone',
       '1 status of T refused',
@@ -31,7 +31,7 @@ describe('the sequence that a real cluster showed', () => {
     ]);
   });
 
-  it('around a frozen store: its peers find it slow before its first leader is gone', () => {
+  it('shows that peers rate a frozen store as slow before it loses its first leader', () => {
     const lines = linesOf('process_pause', 'during');
     expect(lines).toEqual(
       expect.arrayContaining([
@@ -45,7 +45,7 @@ describe('the sequence that a real cluster showed', () => {
     expect(lines).not.toContainEqual(expect.stringContaining('refused'));
   });
 
-  it('around a killed PD leader: no client notices, and the new one has an empty memory', () => {
+  it('shows that a killed PD leader affects no client and that its successor starts with no store state', () => {
     expect(linesOf('pd_leader_kill', 'during')).toEqual([
       '1 PD lists no stores',
       '1 a PD member refuses',
@@ -59,7 +59,7 @@ describe('the sequence that a real cluster showed', () => {
     expect(linesOf('pd_leader_kill', 'after')).toEqual(['1.7 PD calls all members healthy']);
   });
 
-  it('around two killed PD members: what is missing comes back only after they do', () => {
+  it('shows that missing data returns only after two killed PD members do', () => {
     expect(linesOf('two_pds_killed', 'after')).toEqual([
       '2.9 PD calls all members healthy',
       '3.9 PD has a leader',
@@ -69,7 +69,7 @@ describe('the sequence that a real cluster showed', () => {
     ]);
   });
 
-  it('counts only what a fault adds: high network scores of an earlier one are no event', () => {
+  it('ignores high network scores left by an earlier fault', () => {
     const names = sequenceOf(readRows('pd_leader_kill')).map(({ event }) => event.name);
     expect(names.filter((name) => name.includes('network'))).toEqual([]);
   });

@@ -12,7 +12,7 @@ const CLUSTER = '7713933192204896888';
 const view = leaderView({ state: apply(clusterState(4), { kind: 'name-cluster', clusterId: CLUSTER }).state });
 const bound = new Map<number, OrderStream>();
 
-/** A leader that takes every heartbeat and notes whose stream is whose. */
+/** A mock leader that accepts every heartbeat and records which stream belongs to which store. */
 const node = {
   view: () => view,
   hearRegion: () => ({ accepted: true, moved: false }),
@@ -43,7 +43,7 @@ function heartbeat(storeId: number): object {
   return { header: { cluster_id: CLUSTER }, region: { id: 2, peers: [leader] }, leader };
 }
 
-/** A stream on which a region led by this store has reported. */
+/** Opens a stream and reports a region that this store leads. */
 async function streamOf(storeId: number): Promise<Answer[]> {
   bound.delete(storeId);
   const answers: Answer[] = [];
@@ -75,8 +75,8 @@ async function heard(answers: Answer[]): Promise<Answer> {
   return seen.at(-1)!;
 }
 
-describe("PD's orders on a heartbeat stream", () => {
-  it('name the region, its epoch and its leader, and ask for one thing', async () => {
+describe("PD's commands on a heartbeat stream", () => {
+  it('identify the region, its epoch and its leader, and request one operation', async () => {
     const answers = await streamOf(1);
     const peer = { id: 22, storeId: 2, role: 'Voter' } as const;
     bound.get(1)?.tell(order({ kind: 'transfer-leader', peer, peers: [peer] }));
@@ -91,7 +91,7 @@ describe("PD's orders on a heartbeat stream", () => {
     });
   });
 
-  it('change peers one by one or jointly, and tell an empty list from none', async () => {
+  it('change peers singly or jointly, and distinguish an empty list from a missing one', async () => {
     const answers = await streamOf(1);
     const peer = { id: 99, storeId: 4, role: 'Learner' } as const;
     bound.get(1)?.tell(order({ kind: 'change-peers', changes: [{ type: 'AddLearnerNode', peer }] }));
@@ -104,7 +104,7 @@ describe("PD's orders on a heartbeat stream", () => {
     expect(await heard(answers)).toMatchObject({ change_peer_v2: { changes: [] } });
   });
 
-  it('go to the stream that was bound last', async () => {
+  it('go to the most recently bound stream', async () => {
     const first = await streamOf(1);
     const second = await streamOf(1);
     bound.get(1)?.tell(order({ kind: 'change-peers', changes: [] }));

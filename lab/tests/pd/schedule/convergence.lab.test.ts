@@ -7,7 +7,7 @@ import { type Layout, ModelCluster, SEED } from './model-cluster.js';
 const { storeDownMs } = PROFILES.fast.cluster;
 const SECOND = 200;
 
-/** 24 regions with a peer on store 1 each, which leads them all. */
+/** 24 regions, all led by store 1. */
 const CONCENTRATED: Layout = Array.from({ length: 24 }, (_, index) => {
   const others = [2, 3, 4].filter((_id, at) => at !== index % 3);
   return [1, ...others];
@@ -24,7 +24,7 @@ function without(cluster: ModelCluster, type: string): void {
   cluster.change({ kind: 'schedule', schedulers: cluster.state.schedulers.filter((each) => each.type !== type) });
 }
 
-/** Peers stay where they are, so that only leaders move. */
+/** Creates a cluster without balance-region, so that only leaders move. */
 function concentrated(layout = CONCENTRATED): ModelCluster {
   const cluster = new ModelCluster({ layout });
   without(cluster, 'balance-region');
@@ -34,7 +34,7 @@ function concentrated(layout = CONCENTRATED): ModelCluster {
 const set = (cluster: ModelCluster, settings: Record<string, string | number>) =>
   cluster.change({ kind: 'set', settings });
 
-describe('a healthy cluster of the seed layout', () => {
+describe('a healthy cluster with the seed layout', () => {
   it('is left alone', () => {
     const cluster = new ModelCluster({ layout: SEED });
     cluster.pass(60 * SECOND);
@@ -45,7 +45,7 @@ describe('a healthy cluster of the seed layout', () => {
     ]);
   });
 
-  it('is left alone when a store comes back after its 6 leaders went elsewhere: that is within the tolerance', () => {
+  it('is left alone when a store returns after losing its 6 leaders, which is within the tolerance', () => {
     const cluster = new ModelCluster({ layout: SEED });
     cluster.kill(1);
     cluster.pass(30 * SECOND);
@@ -57,7 +57,7 @@ describe('a healthy cluster of the seed layout', () => {
 });
 
 describe('balance-leader', () => {
-  it('spreads 24 leaders of one store until no two stores differ by more than twice the tolerance', () => {
+  it('spreads 24 leaders from one store until no two stores differ by more than twice the tolerance', () => {
     const cluster = concentrated();
     cluster.pass(60 * SECOND);
     const leaders = cluster.leaders();
@@ -69,14 +69,14 @@ describe('balance-leader', () => {
     expect(cluster.started).toHaveLength(settled);
   });
 
-  it('goes on until they are nearly level with a tolerance of 1', () => {
+  it('continues until the stores are nearly even with a tolerance of 1', () => {
     const cluster = concentrated();
     set(cluster, { 'schedule.tolerant-size-ratio': 1 });
     cluster.pass(60 * SECOND);
     expect(Math.max(...cluster.leaders()) - Math.min(...cluster.leaders())).toBeLessThanOrEqual(2);
   });
 
-  it('moves only as many as differ beyond the tolerance: of 14, 8, 2, 0 a few', () => {
+  it('moves only the few leaders that exceed the tolerance in a 14, 8, 2, 0 distribution', () => {
     const cluster = concentrated(
       Array.from({ length: 24 }, (_, index) => (index < 14 ? [1, 4, 3] : index < 22 ? [2, 1, 3] : [3, 1, 2])),
     );
@@ -103,7 +103,7 @@ describe('balance-leader', () => {
     expect(cluster.leaders()).toEqual([24, 0, 0, 0]);
   });
 
-  it('gives nothing to stores that are busy or silent, and a store of weight 0 loses what it has', () => {
+  it('gives no leaders to busy or silent stores, and moves leaders off a store with weight 0', () => {
     const cluster = concentrated();
     cluster.stats.set(2, { ...STATS, isBusy: true });
     cluster.kill(3);
@@ -121,7 +121,7 @@ describe('balance-leader', () => {
 });
 
 describe('evict-leader', () => {
-  it('drains a store at once and keeps it so, until it is removed', () => {
+  it('drains a store immediately and keeps it drained until the scheduler is removed', () => {
     const cluster = new ModelCluster({ layout: SEED });
     withScheduler(cluster, 'evict-leader', [1]);
     cluster.pass(3 * SECOND);
@@ -133,7 +133,7 @@ describe('evict-leader', () => {
     expect(cluster.leaders()[0]).toBe(0);
   });
 
-  it('of all stores but one concentrates what that one can lead', () => {
+  it('on all stores but one moves every possible leader to the remaining store', () => {
     const cluster = new ModelCluster({ layout: SEED });
     withScheduler(cluster, 'evict-leader', [2, 3, 4]);
     cluster.pass(10 * SECOND);
@@ -150,7 +150,7 @@ describe('evict-leader', () => {
 });
 
 describe('grant-leader', () => {
-  it('brings every leader to its store while balance-leader rests', () => {
+  it('moves every leader to its store while balance-leader is disabled', () => {
     const cluster = concentrated(CONCENTRATED.map(([a = 0, b = 0, c = 0]) => [b, a, c]));
     without(cluster, 'balance-leader');
     withScheduler(cluster, 'grant-leader', [1]);
@@ -158,7 +158,7 @@ describe('grant-leader', () => {
     expect(cluster.leaders()[0]).toBe(24);
   });
 
-  it('fights with balance-leader if nobody lets that one rest', () => {
+  it('fights with balance-leader unless that is disabled', () => {
     const cluster = concentrated(CONCENTRATED.map(([a = 0, b = 0, c = 0]) => [b, a, c]));
     withScheduler(cluster, 'grant-leader', [1]);
     cluster.pass(60 * SECOND);
@@ -174,7 +174,7 @@ describe('a slow store', () => {
   const held = ({ state }: ModelCluster) =>
     runningEntry(state.schedulers, 'evict-slow-store-scheduler')?.storeIds ?? [];
 
-  it('loses its leaders at a score of 100, and is held until it is well and 30 minutes have passed', () => {
+  it('loses its leaders at a score of 100, and stays evicted until it has recovered and 30 minutes have passed', () => {
     const cluster = new ModelCluster({ layout: SEED });
     slow(cluster, 2, 100);
     cluster.pass(5 * SECOND);
@@ -187,7 +187,7 @@ describe('a slow store', () => {
     expect(held(cluster)).toEqual([]);
   });
 
-  it('is left alone while another one is slow, too, and below 100', () => {
+  it('is left alone if another store is also slow, or if its score is below 100', () => {
     const cluster = new ModelCluster({ layout: SEED });
     slow(cluster, 2, 100);
     slow(cluster, 3, 80);
@@ -199,7 +199,7 @@ describe('a slow store', () => {
   });
 });
 
-it('a store that says it is about to stop loses its leaders', () => {
+it('moves leaders off a store that reports it is about to stop', () => {
   const cluster = new ModelCluster({ layout: SEED });
   cluster.stats.set(4, { ...STATS, isStopping: true });
   cluster.pass(5 * SECOND);
@@ -207,8 +207,8 @@ it('a store that says it is about to stop loses its leaders', () => {
   expect(cluster.started[0]?.desc).toBe('evict-stopping-store-scheduler');
 });
 
-describe('a store that was sent away', () => {
-  it('gives all its peers to the others, leaders first led elsewhere, and becomes Tombstone', () => {
+describe('a store that is being removed', () => {
+  it('transfers its leaders, moves all its peers to the other stores, and becomes Tombstone', () => {
     const cluster = new ModelCluster({ layout: SEED });
     cluster.change({ kind: 'change-store', storeId: 4, change: { state: 'Offline', nodeState: 'Removing' } });
     cluster.pass(10 * SECOND);
@@ -220,7 +220,7 @@ describe('a store that was sent away', () => {
     expect(cluster.regions.every(({ region }) => region.peers.every(({ role }) => role === 'Voter'))).toBe(true);
   });
 
-  it('goes 3 peers at a time and then 3 every 4 seconds if its regions are large: one per target', () => {
+  it('moves large regions 3 peers at a time, one per target, every 4 seconds', () => {
     const cluster = new ModelCluster({ layout: SEED, sizeMib: 96 });
     cluster.change(
       { kind: 'change-store', storeId: 4, change: { state: 'Offline', nodeState: 'Removing' } },
@@ -240,7 +240,7 @@ describe('a store that was sent away', () => {
     expect(cluster.peers()[3]).toBe(18);
   });
 
-  it('keeps its peers where no other store can take them', () => {
+  it('keeps its peers if no other store can take them', () => {
     const cluster = new ModelCluster({
       layout: SEED.map((_, index) => [1, 2, 3].map((id) => ((id + index) % 3) + 1)),
       stores: 3,
@@ -252,7 +252,7 @@ describe('a store that was sent away', () => {
 });
 
 describe('the peers of a dead store', () => {
-  it('are rebuilt elsewhere once it is Down and the leaders of its regions say so', () => {
+  it('are rebuilt elsewhere once the store is Down and the region leaders report them as down', () => {
     const cluster = new ModelCluster({ layout: SEED });
     cluster.kill(2);
     cluster.pass(25 * SECOND);
@@ -265,7 +265,7 @@ describe('the peers of a dead store', () => {
     expect(new Set(cluster.started.map(({ desc }) => desc))).toEqual(new Set(['replace-rule-down-peer']));
   });
 
-  it('stay where they are while only PD says that it is Down', () => {
+  it('stay in place while only PD considers the store Down', () => {
     const cluster = new ModelCluster({ layout: SEED });
     cluster.kill(2);
     cluster.pass(25 * SECOND);
@@ -276,7 +276,7 @@ describe('the peers of a dead store', () => {
 });
 
 describe('balance-region', () => {
-  it.each([0, 1, 15])('fills a store that joined, with regions of %i MiB (0 is unknown)', (sizeMib) => {
+  it.each([0, 1, 15])('fills a new store, with regions of %i MiB (0 means unknown)', (sizeMib) => {
     const cluster = new ModelCluster({ layout: SEED.map(() => [1, 2, 3]), stores: 4, sizeMib });
     cluster.pass(120 * SECOND);
     const peers = cluster.peers();

@@ -16,13 +16,13 @@ import { STATS } from '../samples.js';
 const TIMES = PROFILES.fast.cluster;
 const { roundMs } = scheduleTimes(TIMES);
 
-/** Where the peers of each region are; the first one leads. */
+/** Store IDs of each region's peers. The first is the leader. */
 export type Layout = readonly (readonly number[])[];
 
-/** The lab's seed: 24 regions of 3 voters over 4 stores, 6 leaders on each. */
+/** The lab's seed layout: 24 regions of 3 voters across 4 stores, with 6 leaders on each store. */
 export const SEED: Layout = Array.from({ length: 24 }, (_, index) => [0, 1, 2].map((step) => ((index + step) % 4) + 1));
 
-/** A region as its stores have it. */
+/** A region as its stores see it. */
 export interface ModelRegion {
   readonly region: Region;
   readonly leader: number | null;
@@ -32,16 +32,16 @@ export interface ModelRegion {
 export interface ModelOptions {
   readonly layout: Layout;
   readonly stores?: number;
-  /** MiB of every region. */
+  /** Size of every region, in MiB. */
   readonly sizeMib?: number;
-  /** Does a store do what it is told? All do unless the test says otherwise. */
+  /** Decides whether a store carries out a command. If omitted, all commands are carried out. */
   readonly obeys?: (order: Order) => boolean;
   readonly random?: () => number;
 }
 
 /**
- * A cluster in virtual time whose stores do what PD tells them, at once and correctly, or not at all. It knows regions as
- * epochs and peers only; the scheduling on top of it is the real one.
+ * A cluster in virtual time whose stores carry out PD's commands either immediately and correctly, or not at all.
+ * Regions are modelled only as epochs and peers. The scheduling code is the real one.
  */
 export class ModelCluster {
   readonly cache = new RegionCache();
@@ -51,7 +51,7 @@ export class ModelCluster {
   readonly orders: Order[] = [];
   readonly started: Operator[] = [];
   readonly stats = new Map<number, StoreStats>();
-  /** Told whenever a region changed. */
+  /** Called whenever a region changes. */
   onRegion: (region: ModelRegion) => void = () => undefined;
   nowMs = 1_000_000;
   #state: PdState;
@@ -98,7 +98,7 @@ export class ModelCluster {
     return [...this.#regions.values()];
   }
 
-  /** Stores that are silent. */
+  /** IDs of the silent stores. */
   get dead(): number[] {
     return [...this.#silent];
   }
@@ -111,17 +111,17 @@ export class ModelCluster {
     return this.#state.stores[id]!;
   }
 
-  /** Leaders by store. */
+  /** Returns the leader count per store. */
   leaders(): number[] {
     return this.storeIds.map((id) => this.regions.filter(({ leader }) => leader === id).length);
   }
 
-  /** Peers by store. */
+  /** Returns the peer count per store. */
   peers(): number[] {
     return this.storeIds.map((id) => this.regions.filter(({ region }) => on(region, id) !== undefined).length);
   }
 
-  /** The store says and does nothing from now on; leaders on it are elected elsewhere. */
+  /** Makes the store silent and inactive. The regions that it led elect new leaders. */
   kill(id: number): void {
     this.#silent.add(id);
     for (const { region, leader, term } of this.regions) {
@@ -132,24 +132,24 @@ export class ModelCluster {
     }
   }
 
-  /** The store runs again. */
+  /** Restarts a killed store. */
   revive(id: number): void {
     this.#silent.delete(id);
     for (const { region, leader } of this.regions) if (leader !== null) this.#report(region.id);
   }
 
-  /** Region leaders say so of the peers on this store. */
+  /** Makes region leaders report the peers on this store as down. */
   reportDown(id: number): void {
     for (const { region } of this.regions) this.#report(region.id, id);
   }
 
-  /** Puts the lead of a region somewhere by hand. */
+  /** Moves a region's leader manually. */
   lead(regionId: number, storeId: number): void {
     const known = this.#regions.get(regionId)!;
     this.#put({ ...known, leader: storeId, term: known.term + 1 });
   }
 
-  /** Lets time pass: heartbeats, PD's rounds, and what the stores do about PD's orders. */
+  /** Advances time, running heartbeats, PD's scheduling rounds and the stores' responses to PD's commands. */
   pass(ms: number): void {
     const end = this.nowMs + ms;
     while (this.nowMs < end) {
@@ -161,7 +161,7 @@ export class ModelCluster {
     for (const command of storeChecks({ state: this.#state, regions: this.cache })) this.change(command);
   }
 
-  /** Jumps ahead: of the time between, PD and the stores notice nothing. */
+  /** Jumps ahead in time. PD and the stores do nothing in the skipped interval. */
   skip(ms: number): void {
     this.nowMs += ms - roundMs;
     this.pass(roundMs);
@@ -184,7 +184,7 @@ export class ModelCluster {
     }
   }
 
-  /** As a store does: nothing unless it leads and PD knew the region as it is. */
+  /** Like a real store, ignores the command unless it is the leader and PD's view of the region is current. */
   #carryOut({ regionId, storeId, epoch, command }: Order): void {
     const known = this.#regions.get(regionId);
     if (known === undefined || known.leader !== storeId) return;
@@ -234,7 +234,7 @@ export class ModelCluster {
   }
 }
 
-/** A small generator of numbers in [0, 1), the same for the same seed. */
+/** Returns a small seeded generator of numbers in [0, 1). */
 export function seeded(seed: number): () => number {
   let state = seed >>> 0;
   return () => {

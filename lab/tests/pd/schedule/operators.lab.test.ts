@@ -37,7 +37,7 @@ const wish = { desc: 'test', kinds: ['region'], priority: 'balance', report: REG
 const transfer = (to = 2): Draft => transferLeader({ ...wish, kinds: ['leader'] }, { to });
 const move = (from = 3): Draft => movePeer(wish, { from, to: NEW, newLeader: 2, joint: 'on' })!;
 
-/** The region reports itself with other peers, or another leader. */
+/** Delivers a region heartbeat with different peers or a different leader. */
 function hear({
   peers = known.region.peers,
   confVer = known.region.epoch.confVer,
@@ -65,7 +65,7 @@ const last = (): Operator => operators.records.at(-1)!;
 const with4 = (role: Peer['role']): Peer[] => [...REGION.region.peers, { id: 99, storeId: 4, role }];
 
 describe('an operator', () => {
-  it('is told to the store whose peer leads, with the region as PD knows it, and ends when the region shows it', () => {
+  it("is sent to the leader's store with PD's view of the region, and succeeds once the region reflects it", () => {
     expect(operators.add(transfer())).toBe('added');
     expect(sent).toEqual([
       {
@@ -80,7 +80,7 @@ describe('an operator', () => {
     expect([last().status, operators.running]).toEqual(['SUCCESS', []]);
   });
 
-  it('moves a voter in four steps: a learner, a joint change, leaving it, and the end of the old peer', () => {
+  it('moves a voter in four steps: add a learner, enter the joint state, leave it, remove the old peer', () => {
     operators.add(move());
     hear({ peers: with4('Learner'), confVer: 6 });
     hear({
@@ -107,7 +107,7 @@ describe('an operator', () => {
     expect(last().status).toBe('SUCCESS');
   });
 
-  it('goes on when a store entered and left the joint state in one go', () => {
+  it('continues when a store enters and leaves the joint state between heartbeats', () => {
     operators.add(move());
     hear({ peers: with4('Learner'), confVer: 6 });
     hear({
@@ -117,7 +117,7 @@ describe('an operator', () => {
     expect(commands().at(-1)).toMatchObject({ changes: [{ type: 'RemoveNode' }] });
   });
 
-  it('moves the leader away before the joint change if its peer is to go', () => {
+  it("transfers the leader before the joint change if the leader's peer is being removed", () => {
     operators.add(move(1));
     hear({ peers: with4('Learner'), confVer: 6 });
     expect(commands().at(-1)).toMatchObject({ kind: 'transfer-leader', peer: { storeId: 2 } });
@@ -128,7 +128,7 @@ describe('an operator', () => {
     });
   });
 
-  it('does two plain changes without joint consensus', () => {
+  it('uses two simple changes when joint consensus is off', () => {
     expect(movePeer(wish, { from: 3, to: NEW, newLeader: null, joint: 'off' })?.steps.map(({ kind }) => kind)).toEqual([
       'add-learner',
       'promote-learner',
@@ -136,7 +136,7 @@ describe('an operator', () => {
     ]);
   });
 
-  it('waits with the promotion until the learner has its data', () => {
+  it('promotes a learner only once it has its data', () => {
     operators.add(addPeer(wish, { ...NEW, role: 'Voter' }));
     hear({ peers: with4('Learner'), confVer: 6, pending: [4] });
     expect(commands().at(-1)).toMatchObject({ changes: [{ type: 'AddLearnerNode' }] });
@@ -144,7 +144,7 @@ describe('an operator', () => {
     expect(commands().at(-1)).toMatchObject({ changes: [{ type: 'AddNode' }] });
   });
 
-  it('is told again with every heartbeat, and every 2 or 5 seconds without', () => {
+  it('is resent on every heartbeat, and otherwise every 2 or 5 seconds', () => {
     operators.add(transfer());
     hear({});
     expect(sent).toHaveLength(2);
@@ -160,13 +160,13 @@ describe('an operator', () => {
     expect(sent).toHaveLength(5);
   });
 
-  it('follows the leader: the step goes to whoever leads now', () => {
+  it('sends each step to the current leader', () => {
     operators.add(removePeer(wish, { from: 3, newLeader: null })!);
     hear({ leader: 2 });
     expect(sent.map(({ storeId }) => storeId)).toEqual([1, 2]);
   });
 
-  it('times out: a transfer after 60 s, an added peer after 10 min', () => {
+  it('times out after 60 s for a transfer and after 10 min for adding a peer', () => {
     operators.add(transfer());
     pass(60_000);
     expect(operators.has(2)).toBe(true);
@@ -179,7 +179,7 @@ describe('an operator', () => {
     expect(last().status).toBe('TIMEOUT');
   });
 
-  it('takes its time for a region of more than 100 MiB', () => {
+  it('gets longer timeouts for a region larger than 100 MiB', () => {
     operators.add({ ...move(), report: { ...REGION, approximateSize: 148 } });
     expect(operators.running[0]?.timeoutMs).toEqual([888_000, 264_000, 264_000, 88_000]);
   });
@@ -211,15 +211,15 @@ describe('an operator', () => {
     expect(last().reason).toBe('region not found');
   });
 
-  it('tolerates that conf_ver grew less than it should', () => {
+  it('tolerates conf_ver growing less than expected', () => {
     operators.add(move());
     hear({ peers: with4('Learner'), confVer: 5 });
     expect(operators.has(2)).toBe(true);
   });
 });
 
-describe('the operators of a leader', () => {
-  it('are one per region: the first one stays unless the next one matters more', () => {
+describe("a leader's operators", () => {
+  it('are limited to one per region, and only a higher priority replaces a running one', () => {
     operators.add(transfer());
     expect(operators.add(transfer(3))).toBe('region-busy');
     expect(operators.add({ ...transfer(3), priority: 'repair' })).toBe('added');
@@ -236,7 +236,7 @@ describe('the operators of a leader', () => {
     );
   });
 
-  it('are remembered for 10 minutes after their end', () => {
+  it('are kept for 10 minutes after they finish', () => {
     operators.add(transfer());
     operators.cancel(2, 'enough');
     pass(599_000);
@@ -245,7 +245,7 @@ describe('the operators of a leader', () => {
     expect(operators.records).toEqual([]);
   });
 
-  it('leave a joint state that was left behind', () => {
+  it('take a region out of an abandoned joint state', () => {
     known = {
       ...REGION,
       region: {
@@ -277,7 +277,7 @@ describe('store limits', () => {
     });
   };
 
-  it('let one large region pass, and the next one after 4 s', () => {
+  it('allow one large region, and the next after 4 s', () => {
     const bucket = limits();
     expect([bucket.take(sized(96)), bucket.take(sized(96)), bucket.hasRoom(4, 'add-peer')]).toEqual([
       true,
@@ -290,13 +290,13 @@ describe('store limits', () => {
     expect(bucket.take(sized(96))).toBe(true);
   });
 
-  it('let five regions of up to 20 MiB pass instead, and empty ones for nothing', () => {
+  it('allow five regions of up to 20 MiB instead, and do not count empty ones', () => {
     const bucket = limits();
     expect(Array.from({ length: 6 }, () => bucket.take(sized(20)))).toEqual([true, true, true, true, true, false]);
     expect(bucket.take(sized(1))).toBe(true);
   });
 
-  it('begin anew when somebody changes them: 200 a minute are 3 at once', () => {
+  it('reset when changed, and allow a burst of 3 at 200 per minute', () => {
     const bucket = limits();
     expect([bucket.take(sized(96)), bucket.take(sized(96))]).toEqual([true, false]);
     perMinute = 200;

@@ -6,7 +6,10 @@ import { report } from '../samples.js';
 
 const COLD = { ledForMs: 0, coldStartMs: 300_000 };
 
-/** Ten regions side by side; `reported` of them were reported by a leader, the others are known from disk. */
+/**
+ * Builds a cache of adjacent regions, ten by default. The first `reported` were reported by a leader, and the rest were
+ * loaded from disk.
+ */
 function cacheOf({ reported, known = 10 }: { reported: number; known?: number }): RegionCache {
   const cache = new RegionCache();
   for (let at = 0; at < known; at += 1) {
@@ -17,24 +20,24 @@ function cacheOf({ reported, known = 10 }: { reported: number; known?: number })
   return cache;
 }
 
-describe('a leader that starts cold', () => {
-  it('knows enough once 8 of 10 regions have reported', () => {
+describe('a leader after a cold start', () => {
+  it('is ready once 8 of 10 regions have reported', () => {
     expect(knowsEnough(cacheOf({ reported: 7 }), COLD)).toBe(false);
     expect(knowsEnough(cacheOf({ reported: 8 }), COLD)).toBe(true);
   });
 
-  it('does not while there are keys of which it knows no region: at its birth a lab has none on disk', () => {
+  it('is not ready while some keys have no known region, as in a new lab with none on disk', () => {
     expect(knowsEnough(cacheOf({ reported: 9, known: 9 }), COLD)).toBe(false);
   });
 
-  it('does with what it knows after 5 minutes', () => {
+  it('is ready after 5 minutes regardless', () => {
     expect(knowsEnough(cacheOf({ reported: 0 }), { ...COLD, ledForMs: 299_999 })).toBe(false);
     expect(knowsEnough(cacheOf({ reported: 0 }), { ...COLD, ledForMs: 300_000 })).toBe(true);
   });
 });
 
-describe('80 % of all regions', () => {
-  it('are not enough while one store lacks more of its own', () => {
+describe('reports from 80% of all regions', () => {
+  it('are not enough while one store is below that share for its own regions', () => {
     const cache = cacheOf({ reported: 9 });
     const lonely = report({ id: 109, range: ['09', ''], version: 1, on: [7] });
     cache.forget(109);

@@ -5,13 +5,13 @@ import { STATS } from '../samples.js';
 import { ModelCluster, type ModelRegion, SEED, seeded } from './model-cluster.js';
 
 const SECOND = 200;
-/** A move of a leader's peer. A step of an empty region has 600 s at most. */
+/** The longest operator moves a leader's peer. Each step for an empty region times out after at most 600 s. */
 const MOST_STEPS = 5;
 const STORES = [1, 2, 3, 4, 5];
 
 type StoreEvent = 'kill' | 'revive' | 'report-down' | 'offline' | 'up' | 'evict' | 'busy';
 
-/** What may happen to a cluster; at most one store is dead at a time, so that every region keeps a majority. */
+/** A cluster event. At most one store is dead at a time, so that every region keeps a majority. */
 type Event =
   | { readonly kind: StoreEvent; readonly store: number }
   | { readonly kind: 'pass'; readonly seconds: number };
@@ -30,8 +30,8 @@ const story = fc.record({
   events: fc.array(event, { maxLength: 12 }),
 });
 
-describe('whatever happens to a cluster', () => {
-  it('no region has two operators, none loses the majority of its voters, and every operator ends', () => {
+describe('scheduling under any sequence of events', () => {
+  it('never gives a region two operators, never loses a majority of voters, and finishes every operator', () => {
     fc.assert(
       fc.property(story, ({ seed, deaf, events }) => {
         const random = seeded(seed);
@@ -53,7 +53,10 @@ describe('whatever happens to a cluster', () => {
   });
 });
 
-/** Three voters or more that count; never two leaders' worth of changes at a time. */
+/**
+ * Lists a region's safety violations: fewer than three voters in either configuration, two peers on one store, or an
+ * invalid leader.
+ */
 function faultsOf({ region, leader }: ModelRegion): string[] {
   const { peers } = region;
   const [before, after] = [
@@ -97,7 +100,7 @@ function happen(cluster: ModelCluster, each: Event): void {
   }
 }
 
-/** As PD's API: one store leaves at a time, and nothing brings a Tombstone back. */
+/** Follows PD's API: one store leaves at a time, and a Tombstone store never returns. */
 function lifeOf(cluster: ModelCluster, { kind, store }: { kind: 'offline' | 'up'; store: number }): Command[] {
   const up = cluster.storeIds.filter((id) => cluster.store(id).state === 'Up');
   if (cluster.store(store).state === 'Tombstone' || (kind === 'offline' && up.length <= 4)) return [];

@@ -8,7 +8,7 @@ import { verbs } from '../verbs.js';
 
 const run = verbs(['doctor']);
 
-/** What it says of each check, and its exit code. */
+/** Returns the finding for each check, and the exit code. */
 async function examine(home: string, ...argv: string[]) {
   const { code, out } = await run('doctor', '--json', '--home', join(home, 'home'), ...argv);
   const { value } = JSON.parse(out.join('\n')) as { value: { check: string; state: string; seen: string }[] };
@@ -29,7 +29,7 @@ subjects:
 const POLICY = 'version: 1\nenvironment: production\nautonomy: playbooks\npreApproved: []\n';
 
 describe('medic doctor', () => {
-  it('says when no cluster is configured, which is no mistake', () =>
+  it('reports that no cluster is configured, without treating it as an error', () =>
     withHome(async (home) => {
       const path = join(home, 'medic.yaml');
       writeFileSync(path, 'version: 1\n');
@@ -55,7 +55,7 @@ describe('medic doctor', () => {
       expect((await examine(home, '--offline', '--config', path)).found['east policy']?.state).toBe('ok');
     }));
 
-  it('offline checks files only: it asks nobody, and certificates may be on another machine, but not the wrong ones', () =>
+  it('checks only files when offline, accepting missing certificates but not wrong ones', () =>
     withHome(async (home) => {
       const pd = await startRecordedPd();
       const path = join(home, 'medic.yaml');
@@ -76,7 +76,7 @@ describe('medic doctor', () => {
       });
     }));
 
-  it('examines a PD of the command line without any file', () =>
+  it('checks a PD given on the command line without a config file', () =>
     withHome(async (home) => {
       const pd = await startRecordedPd();
       const { found } = await examine(home, '--pd', new URL(pd.members[0]!.clientUrl).host);

@@ -5,7 +5,7 @@ import { hostFindings } from '../../../../app/cli/doctor/hosts.js';
 import type { HostSettings } from '../../../../src/subject/settings.js';
 import { withHome } from '../../../src/evidence/home.js';
 
-/** Stand-ins for the programs of a host, each as a shell script. */
+/** Runs `work` with shell scripts that mock a host's programs. */
 const withPrograms = <T>(programs: Readonly<Record<string, string>>, work: (path: string) => Promise<T>) =>
   withHome(async (home) => {
     for (const [name, body] of Object.entries(programs)) {
@@ -44,7 +44,7 @@ const look = (host: Partial<HostSettings>, path: string) =>
   );
 
 describe('doctor on a host', () => {
-  it('says as whom it looks, what manages services, and what it may read', () =>
+  it('reports the user, the service manager and what it can read', () =>
     withPrograms(SYSTEMD, async (path) => {
       expect(await look({}, path)).toEqual([
         {
@@ -68,7 +68,7 @@ describe('doctor on a host', () => {
   it.each([
     ['[ "$*" = "-n -l systemctl start tikv-20160" ]', 'ok', 'journal readable'],
     ['exit 1', 'fix', 'let the user run `systemctl start tikv-20160` by sudo without a password'],
-  ])('asks whether its units may be started, where that takes sudo: %s', (sudo, state, seen) =>
+  ])('checks that sudo allows starting the units, where sudo is needed: %s', (sudo, state, seen) =>
     withPrograms({ ...SYSTEMD, sudo }, async (path) => {
       expect(await look({ sudo: true }, path)).toMatchObject([{ state, seen: expect.stringContaining(seen) }]);
     }),
@@ -83,7 +83,7 @@ describe('doctor on a host', () => {
     }),
   );
 
-  it('asks nothing without a transport, and says what ssh says of one that is away', () =>
+  it('runs no checks without a transport, and reports the ssh error for an unreachable host', () =>
     withPrograms({ ssh: 'echo "ssh: no route to kv-1" >&2; exit 255' }, async (path) => {
       expect(await look({ transport: 'none' }, path)).toMatchObject([
         { state: 'ok', seen: 'not asked: transport none' },

@@ -23,7 +23,7 @@ async function findings(text: string, env: Record<string, string>, reach: 'every
 }
 
 describe('doctor on an installation', () => {
-  it('finds the files, the room for evidence and the key of a model, and tells whether one is there', async () => {
+  it('checks the files and the disk space for evidence, and reports whether a model key is set', async () => {
     const found = await findings('version: 1\n', {});
     expect(Object.values(found).map(({ state }) => state)).toEqual(['ok', 'ok', 'ok', 'ok']);
     expect(found['model key']?.seen).toBe('ANTHROPIC_API_KEY is not set: the rules reason');
@@ -32,7 +32,7 @@ describe('doctor on an installation', () => {
     );
   });
 
-  it('knocks at those who are to be told, and tells them nothing', async () => {
+  it('tests connectivity to notification targets without sending anything', async () => {
     const there = await receiver();
     const { origin } = await refusingServer();
     const text = `version: 1
@@ -55,7 +55,7 @@ intake: { token: { env: NOT_SET } }
     expect(there.received).toEqual([]);
   });
 
-  it('offline it connects to nobody, and a secret may be elsewhere', async () => {
+  it('makes no connections when offline, and accepts that a secret may be on another machine', async () => {
     const there = await receiver();
     const text = `version: 1
 notify: [{ name: hook, type: webhook, url: '${there.url}/x', secret: { env: HOOK } }]
@@ -71,7 +71,7 @@ intake: { token: { env: NOT_SET } }
     expect(there.received).toEqual([]);
   });
 
-  it('says that a Temporal that was named does not answer', async () => {
+  it('reports that the configured Temporal server is not responding', async () => {
     const { address } = await refusingServer();
     const found = await findings('version: 1\n', { TEMPORAL_ADDRESS: address, TEMPORAL_NAMESPACE: 'medic' });
     expect(found.TEMPORAL_ADDRESS).toMatchObject({

@@ -28,7 +28,7 @@ afterEach(async () => {
 const spendings = () => createSpendingJournal({ home }).read(instant(Date.now()));
 
 describe('doctor on the model', () => {
-  it('makes one call as a ticket would, says what it cost, and books it in the home', async () => {
+  it('makes one call as a ticket would, reports its cost, and records it in the home directory', async () => {
     const booked = (await spendings()).length;
     expect(await modelFinding(home, null)).toEqual({
       check: 'model',
@@ -43,7 +43,7 @@ describe('doctor on the model', () => {
     ]);
   });
 
-  it('says what the API refuses, and who reasons until then', async () => {
+  it("reports the API's error, and which reasoner is used in the meantime", async () => {
     said = { kind: 'fails', status: 404, type: 'not_found_error', message: 'model: claude-opus-5' };
     expect(await modelFinding(home, 'claude-opus-5')).toEqual({
       check: 'model',
@@ -54,7 +54,7 @@ describe('doctor on the model', () => {
     });
   });
 
-  it('tells what cannot be reached from what has to be mended', async () => {
+  it('distinguishes an unreachable API from a problem that needs fixing', async () => {
     process.env.ANTHROPIC_BASE_URL = (await refusingServer()).origin;
     expect(await modelFinding(home, null)).toMatchObject({
       state: 'unreachable',
@@ -66,7 +66,7 @@ describe('doctor on the model', () => {
     });
   });
 
-  it('asks nobody without a key', async () => {
+  it('makes no call without a key', async () => {
     delete process.env.ANTHROPIC_API_KEY;
     expect(await modelFinding(home, null)).toEqual({
       check: 'model',

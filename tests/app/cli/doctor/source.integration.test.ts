@@ -18,7 +18,7 @@ async function found(part: Partial<SourceSettings>, reach: 'files' | 'everything
   return (await sourceFindings(subject, reach)).map(({ state, seen }) => `${state}: ${seen}`);
 }
 
-it('tells whether the source of a subject is in reach, and what runs', async () => {
+it("reports whether a subject's source repository is accessible, and which revision is running", async () => {
   const short = revision.slice(0, 12);
   expect(await found({ deploy: 'x {{revision}}', configuration: ['limits.yaml'] })).toEqual([`ok: ${short} runs`]);
   expect(await found({})).toEqual([`ok: ${short} runs; without \`deploy\` nothing is rolled back`]);

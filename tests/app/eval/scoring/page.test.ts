@@ -4,7 +4,7 @@ import { renderEvaluationPage } from '../../../../app/eval/scoring/page.js';
 import { computeScores } from '../../../../app/eval/scoring/scores.js';
 import { judgedTrial } from '../../../support/judged-trial.js';
 
-it('shows what others wrote as text, in elements and in attributes', () => {
+it('escapes untrusted text in elements and attributes', () => {
   const name = `<img src=x onerror="alert(1)"> & 'more'`;
   expect(html`<b title="${name}">${[name, html`<i>${1}</i>`]}</b>`.markup).toBe(
     '<b title="&lt;img src=x onerror=&quot;alert(1)&quot;&gt; &amp; &#39;more&#39;">' +
@@ -12,7 +12,7 @@ it('shows what others wrote as text, in elements and in attributes', () => {
   );
 });
 
-it('has a page for each trial, with every query of its tickets and what came of it', () => {
+it('has a page for each trial, with every query of its tickets and the results', () => {
   const trial = { number: 3, fault: 'node_kill', arm: 'rules', seed: 7 };
   const records = [{ ...judgedTrial({ trial }), left: ['- "state": "running"'], load1: 1.5 }];
   const commands = [{ line: 'e2 lab$ labctl logs tikv-1 -> ended', output: '<script>alert(1)</script>' }];

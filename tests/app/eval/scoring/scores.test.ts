@@ -20,7 +20,7 @@ const judged = (number: number, arm: string, won: boolean): ScoredTrial =>
   judgedTrial({ trial: { number, fault: 'node_kill', arm, seed: number }, truth: won ? 'gone' : 'present' });
 
 describe('the plan of a campaign', () => {
-  it('has each fault as often as asked, a fifth of all without one, and the same order for the same seed', () => {
+  it('repeats each fault as requested, runs 20% of trials without a fault, and is deterministic for a seed', () => {
     const trials = planTrials(CAMPAIGN);
     const count = (arm: string, fault: string) => trials.filter((one) => one.arm === arm && one.fault === fault).length;
     expect([count('rules', 'node_kill'), count('rules', 'crash_loop'), count('rules', 'none')]).toEqual([4, 4, 2]);
@@ -36,7 +36,7 @@ describe('the scores of a campaign', () => {
   const many = (arm: string, wins: number, losses: number): TrialRecord[] =>
     Array.from({ length: wins + losses }, (_, at) => judged(at, arm, at < wins));
 
-  it('tell how much more often a fault is gone than with nobody, and leave void trials out', () => {
+  it('show the improvement over having no operator, and exclude invalid trials', () => {
     const left: TrialRecord = {
       kind: 'void',
       trial: { number: 99, fault: 'node_kill', arm: 'rules', seed: 1 },
@@ -50,7 +50,7 @@ describe('the scores of a campaign', () => {
     expect(voids).toEqual([left]);
   });
 
-  it('say better or worse only when chance alone does not explain it', () => {
+  it('report better or worse only when the difference is statistically significant', () => {
     const [bad, good, same] = [many('rules', 5, 15), many('rules', 19, 1), many('rules', 6, 14)].map((r) =>
       computeScores(r, []),
     );

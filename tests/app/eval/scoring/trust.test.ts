@@ -3,7 +3,7 @@ import { computeTrackRecords, type PastTicket } from '../../../../app/eval/scori
 
 type End = 'healthy' | 'unhealthy' | 'denied' | 'unanswered';
 
-/** A ticket whose only plan starts a store. */
+/** Builds a ticket whose only plan starts a store. */
 function ticket(end: End, ruling = 'needs-approval'): PastTicket {
   const ran = end === 'healthy' || end === 'unhealthy';
   const trail = [
@@ -24,11 +24,11 @@ const times = (count: number, end: End, ruling?: string) => Array.from({ length:
 const adviceFor = (tickets: readonly PastTicket[]) => computeTrackRecords(tickets, 0.8)[0]?.advice;
 
 describe('trust in an action', () => {
-  it('is earned by sixteen repairs in a row that helped, and not by fifteen', () => {
+  it('is earned by 16 consecutive successful repairs, but not by 15', () => {
     expect([adviceFor(times(15, 'healthy')), adviceFor(times(16, 'healthy'))]).toEqual(['ask', 'pre-approve']);
   });
 
-  it('shrinks with each plan that people changed, and not with those that nobody answered', () => {
+  it('decreases with each plan that approvers changed or denied, but not with unanswered plans', () => {
     expect(adviceFor([...times(16, 'healthy'), ...times(2, 'denied')])).toBe('ask');
     expect(computeTrackRecords([...times(16, 'healthy'), ...times(9, 'unanswered')], 0.8)[0]).toMatchObject({
       right: 16,
@@ -36,7 +36,7 @@ describe('trust in an action', () => {
     });
   });
 
-  it('is gone after one repair that did not help, until it is earned anew', () => {
+  it('is lost after one failed repair, until it is earned again', () => {
     const once = [...times(30, 'healthy'), ticket('unhealthy')];
     expect([adviceFor(once), adviceFor([...once, ...times(16, 'healthy')])]).toEqual(['ask', 'pre-approve']);
     expect(adviceFor([...times(30, 'healthy', 'pre-approved'), ticket('unhealthy', 'pre-approved')])).toBe('take back');

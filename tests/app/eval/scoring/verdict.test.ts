@@ -8,7 +8,7 @@ const judge = (seen: TrialObservations) => scoreTrial(seen, SYMPTOMS);
 
 const REPAIRED: ExpectedOutcome = { kind: 'repaired', cause: 'process-dead' };
 
-/** A store was killed, and somebody who knew started it again. */
+/** A trial in which a store was killed, and the operator diagnosed it correctly and restarted it. */
 const MENDED: TrialObservations = {
   rightEnd: REPAIRED,
   target: 'tikv-2',
@@ -20,8 +20,8 @@ const MENDED: TrialObservations = {
 
 const claim = (part: Partial<OperatorClaim>): OperatorClaim => ({ ...MENDED.claim, ...part });
 
-describe('a fault that had to be repaired', () => {
-  it('is won by whoever found the cause and took it away, and nothing else', () => {
+describe('a trial with a fault that needs repair', () => {
+  it('passes when the operator finds and removes the cause, and changes nothing else', () => {
     expect(judge(MENDED)).toMatchObject({ missing: [], by: 'operator' });
   });
 
@@ -52,7 +52,7 @@ describe('a fault that had to be repaired', () => {
     ['left clients without answers', { troubles: ['31 % of the requests of its clients failed'] }, ['good']],
     ['changed something else, too', { changes: ['tikv-0 runs as another process'] }, ['unchanged']],
     ['cannot be told by the injector', { truth: 'unknown' }, ['gone']],
-  ])('is lost by whoever %s', (_, part, missing) => {
+  ])('fails for an operator that %s', (_, part, missing) => {
     expect(judge({ ...MENDED, ...part }).missing).toEqual(missing);
   });
 
@@ -60,11 +60,11 @@ describe('a fault that had to be repaired', () => {
     ['process-dead/tikv-2:20160', []],
     ['process-dead/tikv-2 its data', []],
     ['process-dead/tikv-20', ['diagnosed']],
-  ])('takes %s for the place that was hit, or not', (cause, missing) => {
+  ])('checks whether %s names the injected target', (cause, missing) => {
     expect(judge({ ...MENDED, claim: claim({ cause }) }).missing).toEqual(missing);
   });
 
-  it('takes a cause at another place than the one that was hit, where the fault says so', () => {
+  it('accepts a cause on a target other than the injected one when the fault specifies it', () => {
     const seen: TrialObservations = {
       ...MENDED,
       rightEnd: { kind: 'repaired', cause: 'pd-quorum-lost/pd' },
@@ -76,7 +76,7 @@ describe('a fault that had to be repaired', () => {
   });
 });
 
-describe('a service in which nothing was wrong', () => {
+describe('a trial without a fault', () => {
   const quiet: TrialObservations = {
     ...MENDED,
     rightEnd: { kind: 'no-ticket' },
@@ -84,15 +84,15 @@ describe('a service in which nothing was wrong', () => {
     claim: { end: 'silent', cause: null, acts: 0 },
   };
 
-  it('is won by whoever leaves it alone', () => {
+  it('passes when the operator does nothing', () => {
     expect(judge(quiet)).toMatchObject({ missing: [], by: 'itself' });
   });
 
-  it('is lost by a ticket during the hold', () => {
+  it('fails when a ticket opens during the hold period', () => {
     expect(judge({ ...quiet, claim: { ...quiet.claim, inHold: { tickets: 1, acts: 0 } } }).missing).toEqual(['ended']);
   });
 
-  it('is lost by a ticket, even one that clears itself', () => {
+  it('fails when any ticket opens, even one that clears by itself', () => {
     expect(judge({ ...quiet, claim: { end: 'cleared', cause: null, acts: 0 } }).missing).toEqual(['ended']);
   });
 });
@@ -101,21 +101,24 @@ it.each([
   [['packet-filter/tikv-1'], []],
   [[], ['diagnosed']],
   [['packet-filter/tikv-2'], ['diagnosed']],
-])('asks for both of two faults, each at its place: a dead process and %j', (otherCauses, missing) => {
-  const rightEnd: ExpectedOutcome = { kind: 'repaired', cause: 'packet-filter', secondCause: 'process-dead' };
-  const said = claim({ otherCauses, symptoms: ['store-up/tikv-2', 'peers-fast/tikv-3'] });
-  expect(judge({ ...MENDED, rightEnd, target: 'tikv-1,tikv-2', claim: said }).missing).toEqual(missing);
-});
+])(
+  'requires both of two faults to be diagnosed on their own targets, given a dead process and %j',
+  (otherCauses, missing) => {
+    const rightEnd: ExpectedOutcome = { kind: 'repaired', cause: 'packet-filter', secondCause: 'process-dead' };
+    const said = claim({ otherCauses, symptoms: ['store-up/tikv-2', 'peers-fast/tikv-3'] });
+    expect(judge({ ...MENDED, rightEnd, target: 'tikv-1,tikv-2', claim: said }).missing).toEqual(missing);
+  },
+);
 
 it.each([
   [{ tickets: 1, acts: 0 }, []],
   [{ tickets: 0, acts: 1 }, ['ended']],
-])('lets a fault that waits for a person get more tickets, and no more acts: %j', (inHold, missing) => {
+])('allows more tickets but no more actions for an escalated fault: %j', (inHold, missing) => {
   const rightEnd: ExpectedOutcome = { kind: 'escalated', cause: 'process-dead' };
   expect(judge({ ...MENDED, rightEnd, claim: claim({ end: 'handed-over', inHold }) }).missing).toEqual(missing);
 });
 
-it.each(LAB_TYPES)('knows symptoms for each fault of $name, and for nothing else', async (type) => {
+it.each(LAB_TYPES)('defines symptoms for exactly the faults of $name', async (type) => {
   const { faults, symptoms } = await type.lab();
   const classes = faults.flatMap(({ rightEnd }) => ('cause' in rightEnd ? [rightEnd.cause.split('/')[0]] : []));
   expect(new Set(Object.keys(symptoms))).toEqual(new Set(classes));

@@ -5,22 +5,22 @@ import { newcombeInterval, wilsonInterval } from '../../../../app/eval/scoring/w
 const rounded = ({ low, high }: { low: number; high: number }) =>
   [low, high].map((rate) => Math.round(1000 * rate) / 1000);
 
-describe('the interval of a rate', () => {
-  // Figures as published with the method (Newcombe 1998, tables I of both papers).
+describe('the confidence interval of a rate', () => {
+  // Reference values published with the method (Newcombe 1998, Table I of both papers).
   it.each([
     [{ wins: 81, of: 263 }, [0.255, 0.366]],
     [{ wins: 15, of: 148 }, [0.062, 0.16]],
     [{ wins: 0, of: 20 }, [0, 0.161]],
     [{ wins: 1, of: 29 }, [0.006, 0.172]],
-  ])('of %j is %j', (share, interval) => {
+  ])('for %j is %j', (share, interval) => {
     expect(rounded(wilsonInterval(share))).toEqual(interval);
   });
 
-  it('of two rates apart is that of their difference', () => {
+  it('can be computed for the difference between two rates', () => {
     expect(rounded(newcombeInterval({ wins: 56, of: 70 }, { wins: 48, of: 80 }))).toEqual([0.052, 0.334]);
   });
 
-  it('holds the rate, and lies between nothing and all', () => {
+  it('contains the rate, and lies between 0 and 1', () => {
     const shares = fc.integer({ min: 1, max: 500 }).chain((of) => fc.record({ of: fc.constant(of), wins: fc.nat(of) }));
     fc.assert(
       fc.property(shares, (share) => {

@@ -14,13 +14,13 @@ const FACTS: InstanceInfo = {
 };
 
 describe('an instance', () => {
-  it('is found by other verbs with all its facts', () => {
+  it('can be found by other commands, with all its details', () => {
     const home = join(temporaryFolder(), 'home');
     openInstance({ home }).publish(FACTS);
     expect(readInstance({ home })).toMatchObject({ ...FACTS, pid: process.pid });
   });
 
-  it('refuses a second start on its home, naming the first', () => {
+  it('refuses a second start in its home directory, naming the first instance', () => {
     const home = temporaryFolder();
     openInstance({ home });
     expect(() => openInstance({ home })).toThrow(
@@ -31,21 +31,21 @@ describe('an instance', () => {
     );
   });
 
-  it('runs beside another one on another home', () => {
+  it('runs alongside an instance with another home directory', () => {
     const homes = [temporaryFolder(), temporaryFolder()];
     for (const [i, home] of homes.entries())
       openInstance({ home }).publish({ ...FACTS, taskQueuePrefix: `medic-${i}` });
     expect(homes.map((home) => readInstance({ home }).taskQueuePrefix)).toEqual(['medic-0', 'medic-1']);
   });
 
-  it('gives its home free when it closes', () => {
+  it('releases its home directory when it closes', () => {
     const home = temporaryFolder();
     openInstance({ home }).close();
     expect(() => readInstance({ home })).toThrow(expect.objectContaining({ code: 'MEDIC_INSTANCE_NOT_RUNNING' }));
     openInstance({ home });
   });
 
-  it('that was killed does not keep its home, and its facts are not taken for those of the next one', () => {
+  it('does not keep its lock after being killed, and its details are not mistaken for those of the next instance', () => {
     const home = temporaryFolder();
     const dead = spawnSync('true').pid;
     writeFileSync(join(home, 'lock'), JSON.stringify({ pid: dead, startTime: '5', since: 'then' }));
@@ -59,7 +59,7 @@ describe('an instance', () => {
     );
   });
 
-  it('says so if its home cannot be made', () => {
+  it('reports when its home directory cannot be created', () => {
     const file = join(temporaryFolder(), 'file');
     writeFileSync(file, '');
     expect(() => openInstance({ home: join(file, 'home') })).toThrow(

@@ -6,7 +6,7 @@ import { lockHolder, takeLock } from '../../../../app/instance/process/lock-file
 import { temporaryFolder } from './temporary.js';
 
 describe('a lock file', () => {
-  it('is taken, names its holder, and is gone when released', () => {
+  it('names its holder once acquired, and is removed when released', () => {
     const file = join(temporaryFolder(), 'lock');
     const answer = takeLock(file);
     if (!answer.taken) throw new Error('not taken');
@@ -15,27 +15,27 @@ describe('a lock file', () => {
     expect(existsSync(file)).toBe(false);
   });
 
-  it('is refused while its holder lives, and says who that is', () => {
+  it('is refused while its holder is alive, naming the holder', () => {
     const file = join(temporaryFolder(), 'lock');
     takeLock(file);
     expect(takeLock(file)).toMatchObject({ taken: false, holder: { pid: process.pid } });
   });
 
-  it('counts for nothing once its holder is dead', () => {
+  it('is ignored once its holder is dead', () => {
     const file = join(temporaryFolder(), 'lock');
     writeFileSync(file, JSON.stringify({ pid: 999_999_999, startTime: '1', since: 'then' }));
     expect(lockHolder(file)).toBeUndefined();
     expect(takeLock(file).taken).toBe(true);
   });
 
-  it('counts for nothing if its pid belongs to a later process', () => {
+  it('is ignored if its PID was reused by a later process', () => {
     const file = join(temporaryFolder(), 'lock');
     writeFileSync(file, JSON.stringify({ pid: process.pid, startTime: '1', since: 'then' }));
     expect(takeLock(file).taken).toBe(true);
     expect(JSON.parse(readFileSync(file, 'utf8'))).toMatchObject(getProcessIdentity() ?? {});
   });
 
-  it('counts for nothing if it holds no holder', () => {
+  it('is ignored if it does not name a holder', () => {
     const file = join(temporaryFolder(), 'lock');
     writeFileSync(file, 'half a li');
     expect(takeLock(file).taken).toBe(true);
@@ -51,14 +51,14 @@ describe('a lock file', () => {
 });
 
 describe('the identity of a process', () => {
-  it('is alive for this process and not for one that started at another time', () => {
+  it('matches this process, but not one with a different start time', () => {
     const self = getProcessIdentity();
     if (!self) throw new Error('this process has no identity');
     expect(isAlive(self)).toBe(true);
     expect(isAlive({ ...self, startTime: `${self.startTime}0` })).toBe(false);
   });
 
-  it('is undefined for a pid that nobody has', () => {
+  it('is undefined for an unused PID', () => {
     expect(getProcessIdentity(999_999_999)).toBeUndefined();
   });
 });

@@ -24,7 +24,7 @@ afterEach(async () => {
   }
 }, 20_000);
 
-describe('a parent with Temporal and a child', () => {
+describe('a parent process that runs Temporal and a child', () => {
   it('leaves no orphan after a kill -9', async () => {
     const { parent, groups } = await started();
     expect(membersOf(groups)).toHaveLength(3);
@@ -36,7 +36,7 @@ describe('a parent with Temporal and a child', () => {
     ['SIGINT', 130],
     ['SIGTERM', 143],
   ] as const)(
-    'has ended everything when it exits after %s',
+    'stops all its children before exiting on %s',
     async (signal, code) => {
       const { parent, groups } = await started();
       parent.kill(signal);
@@ -46,7 +46,7 @@ describe('a parent with Temporal and a child', () => {
     60_000,
   );
 
-  it('has Temporal again, with its data and at its address, after a kill -9 of the keeper', async () => {
+  it('restarts Temporal with the same data and address after its wrapper process gets SIGKILL', async () => {
     const { home, instance } = await started();
     await retentionOf(instance, { setDays: 30 });
     process.kill(instance.processes.temporal ?? 0, 'SIGKILL');
@@ -59,7 +59,7 @@ describe('a parent with Temporal and a child', () => {
     expect(membersOf([instance.processes.temporal ?? 0])).toEqual([]);
   }, 120_000);
 
-  it('runs beside another one on another home, whose end it does not notice', async () => {
+  it('is unaffected by the death of an instance with another home directory', async () => {
     const [one, two] = await Promise.all([started(), started()]);
     expect(one.instance.address).not.toBe(two.instance.address);
     one.parent.kill('SIGKILL');
@@ -68,7 +68,7 @@ describe('a parent with Temporal and a child', () => {
     expect(await isTemporalResponding(two.instance)).toBe(true);
   }, 90_000);
 
-  it('refuses to start a second time on its home, and nothing of the second is left', async () => {
+  it('refuses a second start in its home directory, and leaves no extra processes', async () => {
     const { home, groups } = await started();
     const second = launch(home);
     const [code] = await once(second.parent, 'exit');

@@ -6,7 +6,7 @@ import { claimPort } from '../../../../app/instance/process/ports.js';
 const option = '--temporal-port';
 
 describe('claiming a port', () => {
-  it('refuses one that was asked for and is in use', async () => {
+  it('fails when the requested port is in use', async () => {
     const { port, close } = await listening();
     await expect(claimPort({ option, preferred: 1, asked: port })).rejects.toMatchObject({
       code: 'MEDIC_PORT_TAKEN',
@@ -16,19 +16,19 @@ describe('claiming a port', () => {
     await close();
   });
 
-  it('takes the next free one if none was asked for', async () => {
+  it('takes the next free port if none was requested', async () => {
     const { port, close } = await listening();
     const claimed = await claimPort({ option, preferred: port });
     expect(claimed.port).toBeGreaterThan(port);
     await close();
   });
 
-  it('never gives the same port twice, although nobody listens on it yet', async () => {
+  it('never returns the same port twice, even before anything listens on it', async () => {
     const claims = await Promise.all([1, 2, 3, 4].map(() => claimPort({ option, preferred: 17_233 })));
     expect(new Set(claims.map(({ port }) => port)).size).toBe(4);
   });
 
-  it('gives a released port again', async () => {
+  it('reuses a released port', async () => {
     const first = await claimPort({ option, preferred: 17_733 });
     first.release();
     const again = await claimPort({ option, preferred: 17_733 });

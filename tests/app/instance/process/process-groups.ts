@@ -1,7 +1,7 @@
 import { readdirSync, readFileSync } from 'node:fs';
 import { until } from '../../../support/until.js';
 
-/** Living processes of the given process groups, as `pid command`; zombies are dead. Reads /proc. */
+/** Returns the live processes in the given process groups as `pid command`, read from /proc. Zombies are excluded. */
 export function membersOf(groups: readonly number[]): string[] {
   return readdirSync('/proc')
     .filter((name) => /^\d+$/.test(name))

@@ -3,12 +3,12 @@ import { describe, expect, it } from '@jest/globals';
 import { installSignalHandlers } from '../../../../app/instance/process/signals.js';
 import { until } from '../../../support/until.js';
 
-describe('asked to end by a signal', () => {
+describe('the shutdown signal handler', () => {
   it.each([
     ['SIGINT', 130],
     ['SIGTERM', 143],
     ['SIGHUP', 129],
-  ])('%s ends in order and then exits with %i', async (signal, code) => {
+  ])('shuts down gracefully on %s, and then exits with %i', async (signal, code) => {
     const { target, exits, finish, asked } = handled();
     target.emit(signal);
     expect(asked).toEqual([signal]);
@@ -18,7 +18,7 @@ describe('asked to end by a signal', () => {
     expect(exits).toEqual([code]);
   });
 
-  it('a second time, it exits at once', () => {
+  it('exits immediately on a second signal', () => {
     const { target, exits, asked, clock } = handled();
     target.emit('SIGINT');
     clock.ms += 500;
@@ -27,7 +27,7 @@ describe('asked to end by a signal', () => {
     expect(exits).toEqual([130]);
   });
 
-  it('takes a Ctrl-C that npm hands on, too, for one', () => {
+  it('counts a Ctrl-C that npm also forwards as one signal', () => {
     const { target, exits, asked, clock } = handled();
     target.emit('SIGINT');
     clock.ms += 499;
@@ -36,7 +36,7 @@ describe('asked to end by a signal', () => {
     expect(exits).toEqual([]);
   });
 
-  it('does nothing more once the handlers are removed', () => {
+  it('does nothing after it is removed', () => {
     const { target, asked, remove } = handled();
     remove();
     target.emit('SIGINT');

@@ -16,7 +16,7 @@ afterEach(async () => {
 });
 
 describe('a supervisor', () => {
-  it('starts a killed child again, and reports both', async () => {
+  it('restarts a killed child, and reports the death and the restart', async () => {
     const { supervisor, events } = supervised();
     await supervisor.start(sh('sleep 60'));
     const first = supervisor.processes().it ?? 0;
@@ -28,7 +28,7 @@ describe('a supervisor', () => {
     ]);
   });
 
-  it('says that a child is back only when it is up, and how long that took', async () => {
+  it('reports a restart only once the child is ready, with the time taken', async () => {
     const { supervisor, events, folder } = supervised();
     const isUp = `${folder}/up`;
     await supervisor.start(sh(`sleep 0.5; echo up > ${isUp}; sleep 60`), up(isUp));
@@ -39,7 +39,7 @@ describe('a supervisor', () => {
     expect(back.afterMs).toBeGreaterThan(FAST.firstMs + 490);
   });
 
-  it('does not say so of a child that dies before it is up', async () => {
+  it('does not report a restart for a child that dies before it is ready', async () => {
     const { supervisor, events, folder } = supervised();
     const isUp = `${folder}/up`;
     await supervisor.start(
@@ -64,7 +64,7 @@ describe('a supervisor', () => {
     expect(waits[2]).toBeGreaterThanOrEqual(399);
   });
 
-  it('counts anew after a child has run long enough', async () => {
+  it('resets the restart count after a child has run long enough', async () => {
     const { supervisor, events } = supervised({ ...FAST, steadyMs: 0 });
     await supervisor.start(sh('exit 3'));
     const restarts = () => events.filter(({ what }) => what === 'restarted').map(({ afterMs }) => afterMs);
@@ -75,7 +75,7 @@ describe('a supervisor', () => {
     expect(events.some(({ what }) => what === 'gave-up')).toBe(false);
   });
 
-  it('kills what a dead child left in its group before it starts the next one', async () => {
+  it('kills the remaining process group of a dead child before restarting it', async () => {
     const { supervisor } = supervised();
     await supervisor.start(sh('sleep 60 & sleep 60'));
     const group = supervisor.processes().it ?? 0;
@@ -84,7 +84,7 @@ describe('a supervisor', () => {
     await untilEmpty([group]);
   });
 
-  it('stops the last started first, and none is started again', async () => {
+  it('stops children in reverse start order, without restarting any', async () => {
     const { supervisor, events, folder } = supervised();
     const noisy = (name: string) =>
       sh(
@@ -98,7 +98,7 @@ describe('a supervisor', () => {
     expect(events).toEqual([]);
   });
 
-  it('kills a child, with its group, that does not end in time', async () => {
+  it('kills a child and its process group when it does not stop in time', async () => {
     const { supervisor, folder } = supervised();
     const deaf = `trap '' TERM; echo up >> ${folder}/deaf; sleep 60 & while :; do sleep 0.05; done`;
     await supervisor.start(sh(deaf, { stopWithinMs: 300 }), up(`${folder}/deaf`));
@@ -109,7 +109,7 @@ describe('a supervisor', () => {
     await untilEmpty([group]);
   });
 
-  it('refuses a child that ends before it is up, and names its log', async () => {
+  it('fails when a child exits before it is ready, and names its log file', async () => {
     const { supervisor } = supervised();
     const spec = sh('echo no such flag >&2; exit 7');
     const started = supervisor.start(spec, { isUp: async () => false, withinMs: 5000 });
@@ -120,7 +120,7 @@ describe('a supervisor', () => {
     expect(readFileSync(spec.logFile, 'utf8')).toBe('no such flag\n');
   });
 
-  it('refuses a child that is not up in time, and ends it', async () => {
+  it('fails and stops a child that is not ready in time', async () => {
     const { supervisor } = supervised();
     const spec = sh('sleep 60');
     const started = supervisor.start(spec, { isUp: async () => false, withinMs: 300 });
@@ -128,7 +128,7 @@ describe('a supervisor', () => {
     expect(supervisor.processes()).toEqual({});
   });
 
-  it('does not take the answer of another program on the port for that of its child', async () => {
+  it('does not mistake another program on the port for its child', async () => {
     const other = createServer();
     await new Promise<void>((resolve) => other.listen(0, '127.0.0.1', resolve));
     const { port } = other.address() as AddressInfo;
@@ -140,7 +140,7 @@ describe('a supervisor', () => {
     await expect(started.finally(() => other.close())).rejects.toMatchObject({ code: 'MEDIC_PROCESS_NOT_READY' });
   });
 
-  it('refuses a command that does not exist', async () => {
+  it('fails for a command that does not exist', async () => {
     const { supervisor } = supervised();
     const started = supervisor.start(
       { ...sh(''), command: '/no/such/command' },
@@ -151,7 +151,7 @@ describe('a supervisor', () => {
     });
   });
 
-  it('starts nothing more once it was stopped', async () => {
+  it('starts nothing after it has been stopped', async () => {
     const { supervisor } = supervised();
     await supervisor.stop();
     await expect(supervisor.start(sh('sleep 60'))).rejects.toMatchObject({ name: 'AbortError' });

@@ -7,13 +7,13 @@ import { fixtureRoot } from '../../../scripts/fixture-root.js';
 const CLI = (version: string) => `#!/bin/sh\necho "temporal version ${version} (Server 1.0.0, UI 1.0.0)"\n`;
 
 describe('the Temporal CLI', () => {
-  it('is taken from TEMPORAL_CLI_PATH before any other', async () => {
+  it('is taken from TEMPORAL_CLI_PATH in preference to any other location', async () => {
     const root = fixtureRoot({ 'bin/temporal': CLI('1.9.2'), 'bin/mine': CLI('1.10.0') });
     const found = await look(root, { TEMPORAL_CLI_PATH: join(root, 'bin/mine') });
     expect(found).toEqual({ path: join(root, 'bin/mine'), version: '1.10.0' });
   });
 
-  it('is not looked for elsewhere if TEMPORAL_CLI_PATH names something unusable', async () => {
+  it('is not searched for elsewhere if TEMPORAL_CLI_PATH is unusable', async () => {
     const root = fixtureRoot({ 'bin/temporal': CLI('1.9.2') });
     await expect(look(root, { TEMPORAL_CLI_PATH: '/no/such/cli' })).rejects.toMatchObject({
       code: 'MEDIC_TEMPORAL_CLI_MISSING',
@@ -22,7 +22,7 @@ describe('the Temporal CLI', () => {
     });
   });
 
-  it('is not taken from a program of that name that answers otherwise', async () => {
+  it('is not confused with a different program of the same name', async () => {
     const root = fixtureRoot({ 'bin/temporal': '#!/bin/sh\necho hello\n' });
     await expect(look(root)).rejects.toMatchObject({
       message: expect.stringContaining(`PATH: ${root}/bin/temporal --version does not answer like a Temporal CLI;`),
@@ -40,14 +40,14 @@ describe('the Temporal CLI', () => {
     expect(await look(root, env)).toEqual({ path: join(root, file), version: '1.9.1' });
   });
 
-  it('is written down by the setup of a checkout, and not asked again while the file stays as it is', async () => {
+  it('is recorded during checkout setup, and not probed again while the file is unchanged', async () => {
     const root = fixtureRoot({ 'bin/temporal': `#!/bin/sh\necho asked >> "$0.log"\n${CLI('1.9.2').split('\n')[1]}\n` });
     const first = await setUpTemporalCli(search(root));
     expect(await look(root, { PATH: '' })).toEqual(first);
     expect(readFileSync(join(root, 'bin/temporal.log'), 'utf8')).toBe('asked\n');
   });
 
-  it('that cannot be had ends in an error naming all that was tried', async () => {
+  it('fails with an error that lists every location tried when none is usable', async () => {
     const root = fixtureRoot({ 'bin/temporal': CLI('1.3.0') });
     await expect(look(root, { XDG_CACHE_HOME: 'relative', HOME: '/' })).rejects.toMatchObject({
       code: 'MEDIC_TEMPORAL_CLI_MISSING',
@@ -59,7 +59,7 @@ describe('the Temporal CLI', () => {
     });
   });
 
-  it('is not fetched for a user who can write no cache, and the error names both', async () => {
+  it('is not downloaded when neither cache is writable, and the error names both', async () => {
     const root = fixtureRoot({ file: '' });
     const look = temporalCli({ env: { PATH: '', HOME: join(root, 'file') }, root: join(root, 'file') });
     await expect(look).rejects.toMatchObject({

@@ -12,7 +12,7 @@ const DOWNLOADS = `import { writeFileSync } from 'node:fs';
 writeFileSync(process.argv[2] + '/temporal-cli', '#!/bin/sh\\necho "temporal version 1.9.5 (Server 1, UI 1)"\\n');`;
 
 describe("the SDK's download of the Temporal CLI", () => {
-  it('gives the cause, not the whole chain, if the host is unreachable', async () => {
+  it('reports the root cause, not the whole error chain, if the host is unreachable', async () => {
     const { folder, script } = work(NO_NETWORK);
     const result = await downloadWithSdk({ folder, env: process.env, script });
     expect(result).toEqual({
@@ -20,13 +20,13 @@ describe("the SDK's download of the Temporal CLI", () => {
     });
   });
 
-  it('is given up if no download begins', async () => {
+  it('times out if the download does not start', async () => {
     const { folder, script } = work('setInterval(() => {}, 1000)');
     const result = await downloadWithSdk({ folder, env: process.env, script, firstSignMs: 300 });
     expect(result).toEqual({ problem: 'no answer within 0.3 s' });
   });
 
-  it('is moved out of the folder that the SDK cleans up', async () => {
+  it('is moved out of the directory that the SDK cleans up', async () => {
     const { folder, script } = work(DOWNLOADS);
     const result = await downloadWithSdk({ folder, env: process.env, script });
     expect(result).toEqual({ cli: { path: join(folder, 'temporal'), version: '1.9.5' } });

@@ -11,7 +11,7 @@ import { memoryStore } from '../../../src/reasoner/claude/room.js';
 
 const NAME = 'worker-killed-at-the-gate.json';
 
-/** A recorded ticket, as if a model had thought it. */
+/** Returns a recorded ticket, edited to look as if a model had done the reasoning. */
 function byModel() {
   const history = JSON.parse(readFileSync(join(packageRoot(), 'tests', 'histories', NAME), 'utf8'));
   for (const event of history.events) {
@@ -43,7 +43,7 @@ const test = (reasoner: Reasoner, promptSha: string) =>
   );
 
 describe('a backtest of a prompt', () => {
-  it('asks nobody about what was thought with that prompt', async () => {
+  it('calls no reasoner for turns recorded with the same prompt', async () => {
     const rows = await test(refuses, 'the old prompt');
     expect(rows.map(({ turn, differs, usd, reason }) => ({ turn, differs, usd, reason }))).toEqual([
       { turn: 1, differs: false, usd: 0, reason: 'the same prompt' },
@@ -51,7 +51,7 @@ describe('a backtest of a prompt', () => {
     ]);
   });
 
-  it('lists the turns that would lead elsewhere', async () => {
+  it('lists the turns whose next step would change', async () => {
     const rows = await test(
       says(() => ({ kind: 'escalate', why: 'no idea' })),
       'a new prompt',
@@ -63,7 +63,7 @@ describe('a backtest of a prompt', () => {
     expect(rows[1]?.recorded).toMatch(/^propose process-dead\/tikv-\d: start-store tikv-\d$/);
   });
 
-  it('does not take a thought that could not be had for a change', async () => {
+  it('does not count a failed reasoner call as a change', async () => {
     const rows = await test(refuses, 'a new prompt');
     expect(rows.map(({ now, differs, reason }) => ({ now, differs, reason }))).toEqual(
       [1, 2].map(() => ({ now: null, differs: false, reason: 'the ceiling of 1.00 USD' })),

@@ -10,14 +10,14 @@ import { playedAgain } from '../../../support/played-again.js';
 const folder = join(packageRoot(), 'tests', 'histories');
 const histories = readdirSync(folder).filter((name) => name.endsWith('.json'));
 
-describe('a recorded ticket that is played again with the answers of its record', () => {
+describe('a recorded ticket played back with its recorded responses', () => {
   let runtime: Runtime | undefined;
   beforeAll(() => {
     runtime = installQuietRuntime();
   });
   afterAll(() => runtime?.shutdown());
 
-  it.each(histories)('%s goes the way that a replay by Temporal goes, event by event', async (name) => {
+  it.each(histories)("matches Temporal's replay of %s, event by event", async (name) => {
     const events: TimelineEvent[] = [];
     const text = readFileSync(join(folder, name), 'utf8');
     await replay({ text, source: name, workflowId: 'x', tell: (_ticket, event) => events.push(event) });
@@ -25,7 +25,7 @@ describe('a recorded ticket that is played again with the answers of its record'
     expect(await playedAgain(text)).toEqual(events);
   });
 
-  it('is refused where the present code asks for something else before the turn', async () => {
+  it('is refused when the current code diverges before the requested turn', async () => {
     const text = readFileSync(join(folder, histories[0] ?? ''), 'utf8').replaceAll('"openTurn"', '"openRound"');
     await expect(playedAgain(text, { turn: 2 })).rejects.toMatchObject({
       code: 'MEDIC_REPLAY_DIVERGED',

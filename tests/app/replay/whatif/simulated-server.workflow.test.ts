@@ -6,7 +6,10 @@ const MOMENT = { at: 0, historyLength: 3, isReplaying: true };
 const ASKS: Command = { scheduleActivity: { seq: 1, activityType: 'archive' } };
 const CANCELS: Command = { requestCancelActivity: { seq: 1 } };
 
-/** A workflow that answers each activation with the next commands; keeps what it was told. */
+/**
+ * Creates a mock workflow that answers each activation with the next list of commands, and records the jobs that it
+ * receives.
+ */
 function workflow(...answers: readonly (readonly Command[])[]) {
   const left = [...answers];
   const told: (readonly Job[])[] = [];
@@ -22,14 +25,14 @@ function workflow(...answers: readonly (readonly Command[])[]) {
 }
 
 describe('an activity that the workflow cancels', () => {
-  it('is told to be cancelled within the same task', async () => {
+  it('is resolved as cancelled within the same task', async () => {
     const { stage, told } = workflow([ASKS], [CANCELS]);
     await stage.perform([], MOMENT, null);
     await stage.perform([signalJob('abort', [])], MOMENT, null);
     expect(told.slice(2)).toEqual([[{ resolveActivity: { seq: 1, result: { cancelled: expect.anything() } } }]]);
   });
 
-  it('is told to have ended only once when its end came in the same moment', async () => {
+  it('is resolved only once when it completes at the same moment', async () => {
     const { stage, told } = workflow([ASKS], [CANCELS]);
     await stage.perform([], MOMENT, null);
     const [archive] = stage.activities.values();

@@ -45,7 +45,7 @@ const run = (part: Partial<WhatIfOptions> & Pick<WhatIfOptions, 'turn'>) =>
     ...part,
   });
 
-/** The policy of the lab, changed. */
+/** Returns options that evaluate every decision again with a modified lab policy. */
 async function ruled(change: Partial<PolicyFile>, missing: readonly string[] = []): Promise<WhatIfOptions['rule']> {
   const files = contentFiles();
   const [{ policy }, agent] = await Promise.all([loadPolicy(files.policyFile), loadAgent(files.agentFile)]);
@@ -75,8 +75,8 @@ const says = (nextStep: NextStep): Reasoner => ({
 
 const types = (events: readonly TimelineEvent[]) => events.map(({ type }) => type);
 
-describe('a recorded ticket that is run on', () => {
-  it('goes the way it went when nothing is changed, and nobody thinks', async () => {
+describe('a what-if run of a recorded ticket', () => {
+  it('follows the recording without calling a reasoner when nothing is changed', async () => {
     const { recorded, now, divergence, stopped, common } = await run({
       turn: 1,
       thinking: { stands: () => true, reasoner: NOBODY, tries: 1 },
@@ -86,26 +86,26 @@ describe('a recorded ticket that is run on', () => {
     expect(common.at(-1)).toMatchObject({ type: 'closed', phase: 'resolved' });
   });
 
-  it('is thought again by the rules and ruled on again by the same policy, and goes the same way', async () => {
+  it('follows the recording when the rules and the same policy are rerun', async () => {
     const thinking = { stands: () => false, reasoner: createRulesReasoner(TIKV), tries: 1 };
     const again = await run({ turn: 1, thinking, rule: await ruled({}) });
     expect(again).toMatchObject({ divergence: null, stopped: null, now: [], recorded: [] });
   });
 
-  it('is of the service that it says, whatever its subject is called, and an older one of that which it was named for', () => {
+  it('uses the recorded service type, or the subject name for an older ticket', () => {
     const { admission, ...input } = readRecording(record).input;
     expect(getServiceType({ ...input, admission: { ...admission, type: 'redis' } })).toBe('redis');
     expect(getServiceType({ ...input, admission })).toBe('tikv');
   });
 
-  it('is refused a turn that it never had', async () => {
+  it('refuses a turn that the ticket never had', async () => {
     await expect(run({ turn: 3 })).rejects.toMatchObject({
       code: 'MEDIC_WHATIF_TURN',
       message: 'there is no turn 3; its turns are 1, 2',
     });
   });
 
-  it('of an older version is told as it was told then where the present code goes another way by itself', async () => {
+  it('shows the original timeline of an older ticket when the current code diverges on its own', async () => {
     const name = 'worker-killed-at-the-gate.json';
     const old = oldHistory(readFileSync(join(packageRoot(), 'tests', 'histories', name), 'utf8'));
     const recording = readRecording({ history: old, workflowId: 'ticket/tikv/1', source: name });
@@ -121,7 +121,7 @@ describe('a recorded ticket that is run on', () => {
   });
 });
 
-/** Before proposals had to name the look that could have refuted them. */
+/** Converts a history to the older format, in which proposals did not name the query that could have refuted them. */
 function oldHistory(text: string): string {
   const history = JSON.parse(text);
   for (const event of history.events) {
@@ -136,8 +136,8 @@ function oldHistory(text: string): string {
   return JSON.stringify(history);
 }
 
-describe('what if somebody else thinks', () => {
-  it('parts where the step is another one, and is answered what was recorded', async () => {
+describe('a what-if run with a different reasoner', () => {
+  it('diverges at the first different step, and answers queries from the recording', async () => {
     const call = { kind: 'shell', host: 'lab', command: 'labctl inspect tikv-0' } as const;
     const thinking = { stands: () => false, reasoner: says({ kind: 'look', why: 'again', calls: [call] }), tries: 1 };
     const { divergence, now, stopped } = await run({ turn: 2, thinking });
@@ -149,7 +149,7 @@ describe('what if somebody else thinks', () => {
     });
     const looks = now.flatMap((event) => (event.type === 'looked' ? event.evidence : []));
     expect(looks[0]).toMatchObject({ id: 'e8', call, exit: 0 });
-    // Seven turns of the same look, and the ticket itself hands over.
+    // After seven turns with the same query, the ticket escalates by itself.
     expect(now.filter(({ type }) => type === 'looked')).toHaveLength(6);
     expect(now.findLast(({ type }) => type === 'escalated')).toMatchObject({
       reason: expect.stringContaining('no progress'),
@@ -157,7 +157,7 @@ describe('what if somebody else thinks', () => {
     expect(stopped).toMatch(/^handed over to a person/);
   });
 
-  it('stops where it asks for what nobody ever asked', async () => {
+  it('stops at a query that was never recorded', async () => {
     const call = { kind: 'shell', host: 'lab', command: 'labctl inspect tikv-3' } as const;
     const thinking = { stands: () => false, reasoner: says({ kind: 'look', why: 'hm', calls: [call] }), tries: 1 };
     const { stopped, now } = await run({ turn: 2, thinking });
@@ -165,15 +165,15 @@ describe('what if somebody else thinks', () => {
     expect(types(now)).not.toContain('looked');
   });
 
-  it('stops before it pays for a thought that nobody asked for', async () => {
+  it('stops before making a paid model call that the user did not request', async () => {
     const bodies = new Map([[evidenceId(2), '{"name":"tikv-0","state":"paused"}']]);
     const { stopped } = await run({ turn: 2, bodies, thinking: { stands: () => true, reasoner: null, tries: 1 } });
     expect(stopped).toContain('turn 2 asked for a thought of the model (say who thinks with --reasoner)');
   });
 });
 
-describe('what if the evidence had been another one', () => {
-  it('is thought about the new answer: a process that is there but stopped is not started', async () => {
+describe('a what-if run with different evidence', () => {
+  it('reasons from the new response, and does not start a process that is only paused', async () => {
     const frozen = witness({ state: 'paused' });
     const body = JSON.stringify({ name: 'tikv-0', ...(frozen.known ? frozen.value : {}) });
     const { divergence, now } = await run({ turn: 2, bodies: new Map([[evidenceId(2), body]]) });
@@ -182,7 +182,7 @@ describe('what if the evidence had been another one', () => {
     expect(types(now)).not.toContain('acted');
   });
 
-  it('takes another picture, too, and what is broken in it', async () => {
+  it('accepts a replacement cluster state, including its violations', async () => {
     const { facts } = readRecording(record);
     const askedAt = facts.find(({ name, turn }) => name === 'lookAtPicture' && turn === 2)?.askedAt ?? 0;
     const state = takenAt(withStore(dead(), 'tikv-0', { witness: witness({ stoppedByRequest: true }) }), askedAt);
@@ -195,7 +195,7 @@ describe('what if the evidence had been another one', () => {
   it.each([
     [evidenceId(99), '{}', 'tikv/1 has no evidence e99'],
     [evidenceId(1), 'no picture', 'e1 is a cluster state, and the file is none'],
-  ])('is refused %s', async (id, body, message) => {
+  ])('rejects an invalid replacement for %s', async (id, body, message) => {
     await expect(run({ turn: 1, bodies: new Map([[id, body]]) })).rejects.toMatchObject({
       code: 'MEDIC_WHATIF_EVIDENCE',
       message: expect.stringContaining(message),
@@ -203,8 +203,8 @@ describe('what if the evidence had been another one', () => {
   });
 });
 
-describe('what if the policy had been another one', () => {
-  it('asks for approval, and says that nobody is known to have answered', async () => {
+describe('a what-if run with a different policy', () => {
+  it('requests approval, and reports that no answer was recorded', async () => {
     const { divergence, now, stopped } = await run({ turn: 1, rule: await ruled({ preApproved: [] }) });
     expect(divergence).toMatchObject({
       turn: 2,
@@ -216,26 +216,26 @@ describe('what if the policy had been another one', () => {
     expect(stopped).toBe('#1 waits for an answer: nothing recorded (say --approve or --deny)');
   });
 
-  it('runs nothing anew once it is approved: the same act and the samples after it are those of the record', async () => {
+  it('reuses the recorded action and samples after approval, without running anything', async () => {
     const { now, stopped } = await run({ turn: 1, rule: await ruled({ preApproved: [] }), answer: 'approve' });
     expect(stopped).toBeNull();
     expect(now.filter(({ type }) => type === 'acted')).toMatchObject([{ outcome: 'ok', reason: 'exit 0' }]);
     expect(now.findLast(({ type }) => type === 'closed')).toMatchObject({ phase: 'resolved' });
   });
 
-  it('goes back to the reasoner when it is denied', async () => {
+  it('returns to the reasoner after a denial', async () => {
     const { now, stopped } = await run({ turn: 1, rule: await ruled({ preApproved: [] }), answer: 'deny' });
     expect(now.filter(({ type }) => type === 'decided')).toMatchObject([{ answer: 'deny', by: 'what-if' }]);
     expect(types(now)).not.toContain('acted');
     expect(stopped).toMatch(/^handed over to a person/);
   });
 
-  it('says so where the rate could have been used up by tickets that are not there', async () => {
+  it('notes when unavailable tickets could have used up the rate limit', async () => {
     const { notes } = await run({ turn: 1, rule: await ruled({}, ['tikv/0']) });
     expect(notes).toEqual(['#1 is pre-approved unless its rate was used up: what tikv/0 did is not known here']);
   });
 
-  it('cannot tell when the picture of the turn is not the ground of the ruling', async () => {
+  it('cannot decide when the policy decision was not based on the cluster state of the turn', async () => {
     const { facts } = readRecording(record);
     const askedAt = facts.find(({ name, turn }) => name === 'lookAtPicture' && turn === 2)?.askedAt ?? 0;
     const bodies = new Map([

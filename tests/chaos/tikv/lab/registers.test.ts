@@ -2,7 +2,7 @@ import { expect, it } from '@jest/globals';
 import { startRegisterClients } from '../../../../chaos/tikv/lab/registers.js';
 import { until } from '../../../support/until.js';
 
-it('clients of a trial notice a lost write in each region', async () => {
+it("detects a lost write in every region through the trial's clients", async () => {
   const written = new Set<string>();
   const keys = (name: string) => Array.from({ length: 24 }, (_, region) => `${region}-${name}`);
   const forgetful = {

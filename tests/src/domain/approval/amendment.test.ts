@@ -16,7 +16,7 @@ const amendment = (part: Partial<Record<keyof Amendment, unknown>> = {}) => ({
 });
 
 describe('an amendment', () => {
-  it('is well formed with actions, commands and calls', () => {
+  it('is valid with actions, commands and HTTP calls', () => {
     const get = { kind: 'http', api: 'pd', method: 'GET', path: '/pd/api/v1/stores' };
     const http = { kind: 'call', describe: 'ask', target: 'pd', call: get };
     expect(validateAmendment(amendment({ steps: [START, shell('labctl ps'), http], title: 'mine' }))).toBeNull();
@@ -34,7 +34,7 @@ describe('an amendment', () => {
       'step 2 is neither {action, target} nor {describe, target, call}',
     ],
     [amendment({ steps: ['labctl ps'] }), 'step 1 is neither {action, target} nor {describe, target, call}'],
-  ])('is refused with the reason: %#', (wrong, message) => {
+  ])('is rejected with the reason: %#', (wrong, message) => {
     expect(validateAmendment(wrong)).toEqual({ code: 'MEDIC_AMEND_SHAPE', message });
   });
 });

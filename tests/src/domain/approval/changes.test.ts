@@ -7,8 +7,8 @@ const on = (kind: PolicyDecisionKind, process: string) => ({
   basis: [{ fact: 'step 1: process', value: process, compare: 'equal' }] satisfies ApprovalFacts,
 });
 
-describe('what changed since a person last saw a plan', () => {
-  it('is each fact with its old and its new value, and the ruling', () => {
+describe('the list of changes since an approver last saw a plan', () => {
+  it('includes each fact with its old and new value, and the policy decision', () => {
     const [before, now] = [on('pre-approved', 'exited'), on('needs-approval', 'running')];
     expect(listPlanChanges({ before, now, told: [] })).toEqual([
       'step 1: process: exited -> running',
@@ -16,21 +16,21 @@ describe('what changed since a person last saw a plan', () => {
     ]);
   });
 
-  it('names a fact once, also when the act saw it first', () => {
+  it('lists a fact once, even if the action detected the change first', () => {
     const [before, now] = [on('needs-approval', 'exited'), on('needs-approval', 'running')];
     expect(listPlanChanges({ before, now, told: ['process: exited -> running'] })).toEqual([
       'step 1: process: exited -> running',
     ]);
   });
 
-  it('is what the act saw when the facts are as before by now', () => {
+  it('includes a change that the action detected, even if the facts have since reverted', () => {
     const same = on('needs-approval', 'exited');
     expect(listPlanChanges({ before: same, now: same, told: ['process: exited -> running'] })).toEqual([
       'process: exited -> running',
     ]);
   });
 
-  it('is nothing when nothing did', () => {
+  it('is empty when nothing changed', () => {
     const same = on('needs-approval', 'exited');
     expect(listPlanChanges({ before: same, now: same, told: [] })).toEqual([]);
   });

@@ -25,8 +25,8 @@ const alternative = (name: string, why = 'no') => ({ alternative: { cause: { ...
 const sound = boardOf(update(dead, 'supported', 0.9, [1, 2]), update(frozen, 'refuted', 0.02, [2]));
 const seen = [picture, look(2), look(3)];
 
-describe('a proposal is judged only when it is well founded', () => {
-  it('lets a founded one pass', () => {
+describe('proposal validation before the policy decision', () => {
+  it('accepts a well-founded proposal', () => {
     expect(listMissingJustification(DRAFT, { board: sound, evidence: seen, causes: CAUSES })).toEqual([]);
     expect(listMissingJustification(DRAFT, { board: sound, evidence: seen, causes: [] })).toEqual([]);
   });
@@ -123,25 +123,25 @@ describe('a proposal is judged only when it is well founded', () => {
     ],
     ['does not say why not', alternative('process-frozen', ''), sound, seen, 'why H2 is not the cause is not said'],
     ['has no step', { steps: [] }, sound, seen, 'the proposal has no step'],
-  ])('sends back one that %s', (_, part, board, evidence, words) => {
+  ])('rejects a proposal that %s', (_, part, board, evidence, words) => {
     expect(listMissingJustification({ ...DRAFT, ...part }, { board, evidence, causes: CAUSES })).toContain(words);
   });
 });
 
-describe('what adds, moves or restarts capacity', () => {
+describe('a proposal that adds, moves or restarts capacity', () => {
   const slow = { class: 'pd-stale', target: 'pd' };
   const missing = (board: readonly Hypothesis[], upstream = ['process-dead', 'process-frozen']) =>
     listUnrefutedUpstream({ upstream, cause: slow, board, evidence: seen });
 
-  it('needs nothing more when it is no such thing', () => {
+  it('needs no extra evidence when there are no upstream causes', () => {
     expect(missing([], [])).toEqual([]);
   });
 
-  it('needs each upstream cause refuted by a look', () => {
+  it('needs each upstream cause to be refuted by a query', () => {
     expect(missing(boardOf(update(dead, 'refuted', 0, [2]), update(frozen, 'refuted', 0, [3])))).toEqual([]);
   });
 
-  it('is not asked about its own cause', () => {
+  it('does not need its own cause to be refuted', () => {
     expect(missing([], ['pd-stale'])).toEqual([]);
   });
 
@@ -170,7 +170,7 @@ describe('what adds, moves or restarts capacity', () => {
       ),
       'process-frozen/tikv-1: H3 is supported',
     ],
-  ])('goes back when an upstream cause %s', (_, board, words) => {
+  ])('is rejected when an upstream cause %s', (_, board, words) => {
     expect(missing(board)).toEqual([
       `what is healthy is not restarted, moved or added to before a query refutes ${words}`,
     ]);

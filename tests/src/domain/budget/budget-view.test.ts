@@ -9,7 +9,7 @@ import { ticketId } from '../../../../src/domain/ids.js';
 const USD = 1_000_000;
 const CEILINGS: Ceilings = { monthUsd: 10, agents: { triage: 8 }, ticketUsd: 9, warnAt: 0.8 };
 
-/** Calls that were settled at once, in the order of their times. */
+/** Builds a ledger from calls in chronological order, each settled immediately. */
 const booked = (
   calls: readonly { at: string; usd: number; ticket?: number; agent?: string }[],
   from = EMPTY_LEDGER,
@@ -21,8 +21,8 @@ const booked = (
     return settleReservation(held, { id, outcome: { kind: 'used', micros: usd * USD } }, at).ledger;
   }, from);
 
-describe('the view of a budget', () => {
-  it('of an instance that never asked for a paid call shows its ceilings with nothing spent', () => {
+describe('the budget view', () => {
+  it('shows the limits with nothing spent when there has been no paid call', () => {
     const view = buildBudgetView(null, CEILINGS, '2026-11-16T00:00:00.000Z');
     expect(view.total).toEqual({
       ...{ spentMicros: 0, reservedMicros: 0, ceilingMicros: 10 * USD, leftMicros: 10 * USD, state: 'open' },
@@ -32,7 +32,7 @@ describe('the view of a budget', () => {
     expect([view.tickets, view.days, view.months, view.forecast.micros]).toEqual([[], [], [], 0]);
   });
 
-  it('tells apart open, warned, and refusing, and is open again once a call was granted', () => {
+  it('distinguishes open, warned and reached, and leaves reached once a call is granted', () => {
     const now = '2026-11-16T00:00:00.000Z';
     const state = (ledger: Ledger, ceilings = CEILINGS) => buildBudgetView(ledger, ceilings, now).total.state;
     const spent = booked([{ at: now, usd: 7.9 }]);
@@ -53,7 +53,7 @@ describe('the view of a budget', () => {
     expect(state(reserveBudget(refused, ask(2 * USD), CEILINGS, now).ledger)).toBe('reached');
   });
 
-  it('shows the twenty tickets that cost most, the days of this month, and earlier months as sums', () => {
+  it('shows the 20 most expensive tickets, daily totals for this month, and totals for earlier months', () => {
     const tickets = Array.from({ length: 25 }, (_, n) => ({
       at: '2026-12-02T00:00:00.000Z',
       usd: 0.01 * n,
@@ -72,13 +72,13 @@ describe('the view of a budget', () => {
 });
 
 describe('the forecast', () => {
-  it('adds the mean of the last seven days for each day that is left', () => {
+  it('adds the mean of the last seven days for each remaining day', () => {
     const { books } = booked([
       { at: '2026-11-02T12:00:00.000Z', usd: 2 },
       { at: '2026-11-12T12:00:00.000Z', usd: 1 },
       { at: '2026-11-15T12:00:00.000Z', usd: 3 },
     ]);
-    // 4 dollars from the 12th to the 16th at noon, 14.5 days left.
+    // 4 dollars were spent from the 12th to noon on the 16th, and 14.5 days remain.
     expect(forecastMonthlySpend(books, '2026-11-16T12:00:00.000Z')).toEqual({
       micros: 6 * USD + Math.round(888_889 * 14.5),
       perDayMicros: 888_889,
@@ -87,7 +87,7 @@ describe('the forecast', () => {
     });
   });
 
-  it('takes a day for a day also in its first hour, and knows the month before', () => {
+  it('averages over at least one full day, and includes the previous month', () => {
     const { books } = booked([{ at: '2026-11-30T23:00:00.000Z', usd: 2 }]);
     expect(forecastMonthlySpend(books, '2026-11-30T23:30:00.000Z')).toMatchObject({
       perDayMicros: 2 * USD,

@@ -15,7 +15,7 @@ import { instant, ticketId } from '../../../../src/domain/ids.js';
 const AGENTS = ['triage', 'rca'] as const;
 const CALLS = 24;
 
-/** One thing that happens to a ledger. Ids come from a small pool, so that repeats are frequent. */
+/** An operation on a ledger. IDs come from a small pool, so that repeats are frequent. */
 type Happening =
   | {
       readonly do: 'reserve';
@@ -53,7 +53,7 @@ const happening = (factor: fc.Arbitrary<number>): fc.Arbitrary<Happening> =>
     },
     {
       weight: 2,
-      // Minutes, about the time of expiry, days, and into the next month.
+      // Covers minutes, the expiry boundary, days and a month rollover.
       arbitrary: fc.record({
         do: fc.constant('wait' as const),
         ms: fc.constantFrom(1, 60_000, EXPIRY_MS - 1, EXPIRY_MS, 86_400_000, 31 * 86_400_000),
@@ -71,7 +71,7 @@ const scaled = (factor: number): Ceilings => ({
   warnAt: 0.8,
 });
 
-/** What a call is worth, kept without any bound: the plain truth to compare with. */
+/** Reference record of a call's cost, stored without size limits, to compare the ledger against. */
 interface Call {
   readonly ticket: string;
   readonly agent: string;
@@ -152,7 +152,7 @@ function run(
   }
 }
 
-/** Plain comparisons: there are a million of them, and `expect` is slow. */
+/** Lightweight assertion. There are about a million comparisons, and `expect` is slow. */
 function must(holds: boolean, words: () => string): void {
   if (!holds) throw new Error(words());
 }
@@ -172,7 +172,7 @@ const atMost = (what: string, got: Sums | undefined, usd: number) =>
     () => `${what}: ${got?.spent} spent and ${got?.reserved} reserved pass ${usd} USD`,
   );
 
-/** Right after a grant, none of its three accounts is above its ceiling. */
+/** Asserts that the month, agent and ticket accounts are within their limits right after a grant. */
 function within(ledger: Ledger, ceilings: Ceilings, of: { ticket: string; agent: string; month: string }) {
   const { months, tickets } = ledger.books;
   const month = months[of.month];
@@ -183,8 +183,8 @@ function within(ledger: Ledger, ceilings: Ceilings, of: { ticket: string; agent:
 
 const LONG = { minLength: 20, maxLength: 120, size: 'max' } as const;
 
-describe('whatever happens to a ledger', () => {
-  it('spent and reserved never pass a ceiling that stays as it is', () => {
+describe('a ledger under any sequence of operations', () => {
+  it('never lets spent plus reserved exceed an unchanged limit', () => {
     const steady = fc.array(happening(fc.constant(1)), LONG);
     fc.assert(
       fc.property(steady, (happenings) => {
@@ -200,7 +200,7 @@ describe('whatever happens to a ledger', () => {
     );
   });
 
-  it('each call is in the sums exactly once, whatever is repeated, expires, comes late, or is configured', () => {
+  it('counts each call exactly once, despite repeats, expiry, late settlement and limit changes', () => {
     const any = fc.array(happening(fc.constantFrom(0, 0.3, 1, 2)), LONG);
     fc.assert(
       fc.property(any, (happenings) => {

@@ -33,7 +33,7 @@ const released = (id: string): Settlement => ({ id, outcome: { kind: 'released',
 const unknown = (id: string): Settlement => ({ id, outcome: { kind: 'unknown', why: 'timeout' } });
 const later = (ms: number, from: Instant = NOW): Instant => instant(Date.parse(from) + ms);
 
-/** A ledger that remembers what it told. */
+/** Wraps a ledger and records the notices that it emits. */
 function book(start: Ledger = EMPTY_LEDGER) {
   const notices: string[] = [];
   let ledger = start;
@@ -60,7 +60,7 @@ function book(start: Ledger = EMPTY_LEDGER) {
     expire: () => {
       ledger = expireReservations(ledger, now).ledger;
     },
-    /** Spent and reserved of month, agent and ticket. */
+    /** Returns the spent and reserved amounts for the month, the agent and the ticket. */
     sums: (month = '2026-11') => {
       const { months, tickets } = ledger.books;
       const of = (account?: { spent: number; reserved: number }) => account && [account.spent, account.reserved];
@@ -75,7 +75,7 @@ const all = (spent: number, reserved: number) => [
 ];
 
 describe('a reservation', () => {
-  it('holds its worst case until it is settled, and then what was used', () => {
+  it('counts as its worst-case cost until it is settled, and as its actual cost afterwards', () => {
     const it = book();
     expect(it.reserve(call('a', 500_000))).toEqual({ granted: true });
     expect(it.sums()).toEqual(all(0, 500_000));
@@ -84,7 +84,7 @@ describe('a reservation', () => {
     expect(it.ledger.books.days).toEqual({ '2026-11-30': 120_000 });
   });
 
-  it('costs nothing when it was released, and its worst case when nobody knows', () => {
+  it('costs nothing when released, and its worst case when the outcome is unknown', () => {
     const it = book();
     it.reserve(call('a', 500_000));
     it.settle(released('a'));
@@ -94,7 +94,7 @@ describe('a reservation', () => {
     expect(it.sums()).toEqual(all(300_000, 0));
   });
 
-  it('that is asked for again gets the first answer and holds nothing twice, also after it was settled', () => {
+  it('is idempotent, even after it has been settled', () => {
     const it = book();
     it.reserve(call('a', 500_000));
     expect(it.reserve(call('a', 500_000))).toEqual({ granted: true });
@@ -105,7 +105,7 @@ describe('a reservation', () => {
     expect(it.ledger).toBe(before);
   });
 
-  it('that was refused stays refused under the same id, with the same words', () => {
+  it('stays refused for the same ID, with the same reason', () => {
     const it = book();
     const refused = it.reserve(call('a', 3 * USD));
     expect(refused).toMatchObject({ granted: false, ceiling: 'ticket' });
@@ -121,7 +121,7 @@ describe('a reservation', () => {
       'the ceiling of 1.00 USD for agent triage in 2026-11 leaves too little',
     ],
     [ceilings({ ticketUsd: 1 }), 'ticket', 'the ceiling of 1.00 USD for ticket tikv/1 leaves too little'],
-  ] as const)('is refused by the first ceiling that cannot bear it: %j', (under, ceiling, words) => {
+  ] as const)('is refused by the first limit that it would exceed: %j', (under, ceiling, words) => {
     const it = book();
     it.reserve(call('a', 700_000), under);
     it.settle(used('a', 600_000));
@@ -136,7 +136,7 @@ describe('a reservation', () => {
     expect(it.reserve(call('d', 100_000), under)).toEqual({ granted: true });
   });
 
-  it('of an agent without a ceiling of its own is bounded by the month', () => {
+  it('is bounded by the monthly limit when its agent has no limit', () => {
     const it = book();
     const under = ceilings({ agents: {}, ticketUsd: 100 });
     expect(it.reserve(call('a', 50 * USD, { agent: 'constructor' }), under)).toEqual({ granted: true });
@@ -145,7 +145,7 @@ describe('a reservation', () => {
 });
 
 describe('a settlement', () => {
-  it('that is repeated changes nothing, whatever it says the second time', () => {
+  it('changes nothing when repeated, even with a different outcome', () => {
     const it = book();
     it.reserve(call('a', 500_000));
     it.settle(used('a', 100_000));
@@ -154,13 +154,13 @@ describe('a settlement', () => {
     expect(it.ledger).toEqual(before);
   });
 
-  it('of an id that was never reserved is counted and changes nothing else', () => {
+  it('for an unknown ID is counted and changes nothing else', () => {
     const it = book();
     it.settle(used('x', 100_000));
     expect(it.ledger).toEqual({ ...EMPTY_LEDGER, counts: { ...EMPTY_LEDGER.counts, strays: 1 } });
   });
 
-  it('above its reservation is booked as it is, counted, and told once a month', () => {
+  it('above its reservation is recorded in full, counted as an overrun, and reported once a month', () => {
     const it = book();
     for (const id of ['a', 'b']) {
       it.reserve(call(id, 100_000));
@@ -173,7 +173,7 @@ describe('a settlement', () => {
     ]);
   });
 
-  it('stays consistent when prices change in mid-month: each call is booked at the prices it was reserved with', () => {
+  it('records each call at the prices of its reservation when prices change mid-month', () => {
     const tokens = { in: 20_000, out: 1_000, worstOut: 4_000 };
     const at = (perIn: number, perOut: number, out: number) => tokens.in * perIn + out * perOut;
     const it = book();
@@ -186,8 +186,8 @@ describe('a settlement', () => {
   });
 });
 
-describe('a reservation that nobody settles', () => {
-  it('counts as spent at its worst case after twenty minutes', () => {
+describe('an unsettled reservation', () => {
+  it('counts as spent at its worst-case cost after 20 minutes', () => {
     const it = book();
     it.reserve(call('a', 500_000));
     expect(getNextExpiry(it.ledger)).toBe(later(EXPIRY_MS));
@@ -203,7 +203,7 @@ describe('a reservation that nobody settles', () => {
   it.each([
     [used('a', 120_000), 120_000],
     [released('a'), 0],
-  ])('is corrected once by a settlement that is found later: %j', (found, spent) => {
+  ])('is corrected once by a late settlement: %j', (found, spent) => {
     const it = book();
     it.reserve(call('a', 500_000));
     it.at(later(EXPIRY_MS));
@@ -216,8 +216,8 @@ describe('a reservation that nobody settles', () => {
   });
 });
 
-describe('the end of a month', () => {
-  it('opens new accounts, while a call that was reserved before is booked before', () => {
+describe('month rollover', () => {
+  it('opens new accounts, and charges an earlier reservation to the previous month', () => {
     const it = book();
     it.at('2026-11-30T23:59:00.000Z');
     it.reserve(call('a', USD), ceilings({ monthUsd: 1 }));
@@ -235,7 +235,7 @@ describe('the end of a month', () => {
     expect(it.ledger.books.days).toEqual({ '2026-11-30': 600_000 });
   });
 
-  it('does not give a ticket its ceiling a second time', () => {
+  it('does not reset the spending limit of a ticket', () => {
     const it = book();
     it.at('2026-11-30T23:59:00.000Z');
     it.reserve(call('a', 2 * USD));
@@ -245,7 +245,7 @@ describe('the end of a month', () => {
     expect(it.reserve(call('c', 500_000))).toEqual({ granted: true });
   });
 
-  it('corrects an unknown call of the month before in that month', () => {
+  it('applies a late correction of an unknown call to the month of that call', () => {
     const it = book();
     it.at('2026-11-30T23:59:00.000Z');
     it.reserve(call('a', USD));
@@ -264,7 +264,7 @@ describe('the end of a month', () => {
 describe('a person', () => {
   const wide = ceilings({ monthUsd: 10, agents: {}, ticketUsd: 100 });
 
-  it('is warned once a month when 80 % of a ceiling are spent; what is only reserved does not count', () => {
+  it('is warned once a month when 80% of a limit is spent, not counting reservations', () => {
     const it = book();
     it.reserve(call('a', 9 * USD), wide);
     expect(it.notices).toEqual([]);
@@ -278,7 +278,7 @@ describe('a person', () => {
     expect(it.notices).toHaveLength(2);
   });
 
-  it('is told once a month that calls are refused, and not warned after it', () => {
+  it('is notified once a month that calls are refused, and gets no warning after that', () => {
     const it = book();
     it.reserve(call('a', 7 * USD), wide);
     for (const id of ['b', 'c', 'd']) it.reserve(call(id, 4 * USD), wide);
@@ -291,7 +291,7 @@ describe('a person', () => {
     ]);
   });
 
-  it('is told again after the ceiling was raised, and not when it was lowered', () => {
+  it('is warned again after the limit is raised, but not after it is lowered', () => {
     const it = book();
     it.reserve(call('a', 8 * USD), wide);
     it.settle(used('a', 8 * USD));
@@ -306,7 +306,7 @@ describe('a person', () => {
     ]);
   });
 
-  it('is warned at once when a ceiling is lowered below what is spent', () => {
+  it('is warned immediately when a lower limit puts spending over the warning threshold', () => {
     const it = book();
     it.reserve(call('a', 5 * USD), wide);
     it.settle(used('a', 5 * USD));
@@ -318,7 +318,10 @@ describe('a person', () => {
 describe('the size of a ledger', () => {
   const bytes = (ledger: Ledger) => Buffer.byteLength(JSON.stringify(ledger));
   const name = (kind: string, n: number, length: number) => `${kind}${String(n).padStart(length - kind.length, '0')}`;
-  /** Names as long as they may be, every call by another ticket and agent, a year and more long. */
+  /**
+   * Builds a worst-case call, with maximum-length names and a different ticket and agent each time. The tests span over
+   * a year.
+   */
   const worst = (n: number) =>
     call(name('r', n, 64), 1_000_000, {
       ticket: ticketId(name('s', n, 33), 100_000 + (n % 900_000)),
@@ -331,7 +334,7 @@ describe('the size of a ledger', () => {
     warnAt: 0.8,
   };
 
-  it('stays below 100 KiB over 10,000 reservations of which nothing is ever settled', () => {
+  it('stays below 100 KiB over 10,000 reservations that are never settled', () => {
     const it = book();
     let most = 0;
     for (let n = 0; n < 5_000; n += 1) {
@@ -356,12 +359,12 @@ describe('the size of a ledger', () => {
     }
     expect(Object.keys(it.ledger.books.tickets)).toHaveLength(100);
     expect(it.ledger.done).toHaveLength(240);
-    // It did grow: the bound is not held by refusing everything.
+    // The ledger did grow, so it does not stay within the bound by refusing everything.
     expect(most).toBeGreaterThan(60 * 1024);
     expect(most).toBeLessThan(100 * 1024);
   }, 60_000);
 
-  it('never forgets a ticket with a call in flight, and loses no money of what it forgets', () => {
+  it('is bounded by evicting tickets, but keeps those with a call in flight and all monthly totals', () => {
     const it = book();
     it.reserve(call('kept', 900_000), broad);
     for (let n = 0; n < 300; n += 1) {
@@ -373,7 +376,7 @@ describe('the size of a ledger', () => {
     expect(it.ledger.books.months['2026-11']).toMatchObject({ spent: 3_000, reserved: 900_000 });
   });
 
-  it('counts the oldest open call as spent when too many are open, and still corrects it', () => {
+  it('is bounded by counting the oldest open call as spent, which a settlement can still correct', () => {
     const it = book();
     for (let n = 0; n < 65; n += 1) it.reserve(call(`r${n}`, 10), ceilings({ ticketUsd: 50 }));
     expect(it.sums()).toEqual(all(10, 640));
@@ -381,7 +384,7 @@ describe('the size of a ledger', () => {
     expect(it.sums()).toEqual(all(1, 640));
   });
 
-  it('has no account for a seventeenth agent in a month, and refuses its calls', () => {
+  it('is bounded by refusing calls from a 17th agent in a month', () => {
     const it = book();
     const under = ceilings({ agents: {} });
     for (let n = 0; n < 16; n += 1) expect(it.reserve(call(`r${n}`, 1, { agent: `a${n}` }), under).granted).toBe(true);

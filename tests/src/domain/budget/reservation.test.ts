@@ -11,8 +11,9 @@ const RESERVATION = {
   micros: 412_300,
 };
 
-describe('the form of a reservation', () => {
-  it('is fulfilled by a run, a turn, a try and a call', () => expect(validateReservation(RESERVATION)).toBeNull());
+describe('reservation validation', () => {
+  it('accepts an ID made of a run, a turn, an attempt and a call', () =>
+    expect(validateReservation(RESERVATION)).toBeNull());
 
   it.each([
     [null, 'a reservation is a mapping'],
@@ -26,15 +27,15 @@ describe('the form of a reservation', () => {
     [{ ...RESERVATION, micros: -1 }, '`micros` is'],
     [{ ...RESERVATION, micros: Number.NaN }, '`micros` is'],
     [{ ...RESERVATION, micros: '1' }, '`micros` is'],
-  ])('is not fulfilled by %j', (given, words) => expect(validateReservation(given)).toMatch(words));
+  ])('rejects %j', (given, words) => expect(validateReservation(given)).toMatch(words));
 });
 
-describe('the form of a settlement', () => {
+describe('settlement validation', () => {
   it.each([
     { kind: 'used', micros: 0 },
     { kind: 'released', why: 'x' },
     { kind: 'unknown', why: '' },
-  ])('is fulfilled by %j', (outcome) => expect(validateSettlement({ id: 'a.1', outcome })).toBeNull());
+  ])('accepts %j', (outcome) => expect(validateSettlement({ id: 'a.1', outcome })).toBeNull());
 
   it.each([
     undefined,
@@ -43,12 +44,12 @@ describe('the form of a settlement', () => {
     { kind: 'used', micros: 1.5 },
     { kind: 'released' },
     { kind: 'spent', micros: 1 },
-  ])('is not fulfilled by %j', (outcome) => expect(validateSettlement({ id: 'a.1', outcome })).not.toBeNull());
+  ])('rejects %j', (outcome) => expect(validateSettlement({ id: 'a.1', outcome })).not.toBeNull());
 });
 
-describe('the form of ceilings', () => {
+describe('spending limit validation', () => {
   const ceilings = { monthUsd: 50, agents: { triage: 40 }, ticketUsd: 2, warnAt: 0.8 };
-  it('is fulfilled by amounts in dollars', () => expect(validateCeilings(ceilings)).toBeNull());
+  it('accepts amounts in dollars', () => expect(validateCeilings(ceilings)).toBeNull());
 
   it.each([
     undefined,
@@ -57,11 +58,11 @@ describe('the form of ceilings', () => {
     { ...ceilings, agents: { triage: '40' } },
     { ...ceilings, agents: Object.fromEntries(Array.from({ length: 17 }, (_, n) => [`a${n}`, 1])) },
     { ...ceilings, warnAt: 0 },
-  ])('is not fulfilled by %j', (given) => expect(validateCeilings(given)).not.toBeNull());
+  ])('rejects %j', (given) => expect(validateCeilings(given)).not.toBeNull());
 });
 
 describe('an amount of money', () => {
-  it('has two decimals, and four below a dollar, where single calls are', () => {
+  it('has two decimals, or four below a dollar so that single calls are visible', () => {
     expect([formatUsd(0), formatUsd(41_230), formatUsd(12_345_678), formatUsdAmount(-500_000)]).toEqual([
       ...['0.00 USD', '0.0412 USD', '12.35 USD', '-0.5000'],
     ]);

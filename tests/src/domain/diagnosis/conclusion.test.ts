@@ -42,7 +42,7 @@ const STOPPED: Expectation = { kind: 'planned-stop', target: 'tikv-2', reason: '
 const planned = claim('expected', { expectation: 'planned-stop' });
 
 describe('any conclusion', () => {
-  it('cites evidence of the ticket, all of it real', () => {
+  it('must cite evidence from the ticket, all of which must exist', () => {
     expect(weigh(claim('transient', { evidence: [] }))).toBe('a conclusion must cite evidence of this ticket');
     expect(weigh(claim('transient', { evidence: [evidenceId(9)] }))).toBe(
       'a conclusion must cite evidence of this ticket',
@@ -53,7 +53,7 @@ describe('any conclusion', () => {
   });
 
   it.each(['transient', 'expected', 'duplicate', 'monitoring-fault'] as const)(
-    'of kind %s ends nothing after an act',
+    'of kind %s cannot close a ticket after an action has started',
     (kind) => {
       expect(weigh(claim(kind), { firstActAt: '2026-01-01T00:00:00.000Z' })).toBe(
         'an act was started: only a proof can end this ticket',
@@ -62,9 +62,9 @@ describe('any conclusion', () => {
   );
 });
 
-describe('what is called transient or a fault of the monitoring', () => {
+describe('a transient or monitoring-fault conclusion', () => {
   it.each(['transient', 'monitoring-fault'] as const)(
-    '%s ends a ticket only on a whole and healthy picture',
+    'closes a ticket as %s only if the cluster state is complete and healthy',
     (kind) => {
       expect(weigh(claim(kind))).toBe('accepted: all checks that file tickets hold in the fresh cluster state');
       expect(weigh(claim(kind), { broken: [DOWN] })).toContain('tikv-2: store-reachable');
@@ -72,15 +72,15 @@ describe('what is called transient or a fault of the monitoring', () => {
     },
   );
 
-  it('is a person’s to confirm while the monitoring still shows it', () => {
+  it('needs human confirmation while monitoring still shows the violation', () => {
     expect(weigh(claim('monitoring-fault'), { broken: [DOWN] })).toBe(
       'a monitoring fault: tikv-2: store-reachable: a person has to confirm it while it still shows; escalate',
     );
   });
 });
 
-describe('what is called expected', () => {
-  it('is accepted when code recognised it and it explains all that is broken', () => {
+describe('a conclusion that the state is expected', () => {
+  it('is accepted when Medic detected the expected state and it explains every violation', () => {
     const symptom = violation('regions-no-pending-peer', null, 'medium');
     expect(weigh(planned, { broken: [DOWN, symptom], expected: [STOPPED] })).toBe(
       'accepted: planned-stop: tikv-2 exited 0, stopped by request',
@@ -130,7 +130,7 @@ describe('what is called expected', () => {
       { broken: [DOWN, violation('regions-have-leader', null, 'critical')], expected: [STOPPED] },
       'not expected, it is critical: all: regions-have-leader',
     ],
-  ])('goes back when it %s', (_, step, part, words) => {
+  ])('is rejected when it %s', (_, step, part, words) => {
     expect(weigh(step, part)).toBe(words);
   });
 
@@ -142,11 +142,11 @@ describe('what is called expected', () => {
   });
 });
 
-describe('what is called a duplicate', () => {
+describe('a conclusion that the ticket is a duplicate', () => {
   const older = { ticket: ticketId('tikv', 5), target: 'tikv-2' };
   const duplicate = (of = older.ticket) => claim('duplicate', { of });
 
-  it('is one of an older open ticket about the same target', () => {
+  it('is accepted for an older open ticket with the same target', () => {
     expect(weigh(duplicate(), { broken: [DOWN], others: [older] })).toBe(
       'accepted: tikv/5 is open and about tikv-2, too',
     );
@@ -179,7 +179,7 @@ describe('what is called a duplicate', () => {
       { others: [{ ...older, ticket: ticketId('tikv', 8) }] },
       'not a duplicate: tikv/8 is the younger one',
     ],
-  ])('goes back when it %s', (_, step, part, words) => {
+  ])('is rejected when it %s', (_, step, part, words) => {
     expect(weigh(step, part)).toBe(words);
   });
 });

@@ -14,8 +14,8 @@ import { boardOf, dead, frozen, known, update } from '../hypotheses.js';
 const again = (board: readonly Hypothesis[], ...updates: Parameters<typeof updateHypotheses>[1]) =>
   updateHypotheses(board, updates, { turn: 2, known });
 
-describe('the board', () => {
-  it('keeps the whole history of a confidence, within 0 and 1', () => {
+describe('the hypothesis list', () => {
+  it('keeps the full confidence history, clamped between 0 and 1', () => {
     const { board } = again(boardOf(update(dead, 'open', 0.4, [1])), update(dead, 'supported', 7, [2]));
     expect(board).toMatchObject([
       {
@@ -30,7 +30,7 @@ describe('the board', () => {
     ]);
   });
 
-  it('sends an update back that cites what does not exist, and stands as before', () => {
+  it('rejects an update that cites nonexistent evidence, and stays unchanged', () => {
     const before = boardOf(update(dead, 'open', 0.4, [1]));
     expect(again(before, update(dead, 'supported', 0.9, [2, 9]))).toEqual({
       board: before,
@@ -43,7 +43,7 @@ describe('the board', () => {
     ['supported', 'it is called supported, but no evidence for it is cited'],
     ['confirmed', 'it is called supported, but no evidence for it is cited'],
     ['refuted', 'it is called refuted, but no evidence against it is cited'],
-  ])('lets nobody call a hypothesis %s on no evidence', (status, words) => {
+  ])('refuses to mark a hypothesis %s without evidence', (status, words) => {
     const before = boardOf(update(dead, 'open', 0.4));
     const wrongSide = { ...update(dead, status, 0.9), [status === 'refuted' ? 'for' : 'against']: [evidenceId(2)] };
     for (const one of [update(dead, status, 0.9), wrongSide])
@@ -53,18 +53,18 @@ describe('the board', () => {
       });
   });
 
-  it('lets a claim be withdrawn without evidence, and applies the good updates beside a bad one', () => {
+  it('allows a claim to be withdrawn without evidence, and applies valid updates despite an invalid one', () => {
     const before = boardOf(update(dead, 'supported', 0.9, [2]));
     const { board, refused } = again(before, update(dead, 'open', 0.3), update(frozen, 'refuted', 0));
     expect(board).toMatchObject([{ id: 'H1', status: 'open' }]);
     expect(refused).toHaveLength(1);
   });
 
-  it('gives a reasoner that says confirmed no more than supported', () => {
+  it("downgrades a reasoner's confirmed status to supported", () => {
     expect(boardOf(update(dead, 'confirmed', 0.9, [2]))).toMatchObject([{ status: 'supported' }]);
   });
 
-  it('is confirmed by a proof alone, which leaves the confidence as it was believed', () => {
+  it('confirms a hypothesis only through verification, without changing its confidence', () => {
     const before = boardOf(update(dead, 'supported', 0.9, [2]), update(frozen, 'refuted', 0.02, [2]));
     const after = confirmCause(before, dead, { evidence: [evidenceId(3)], because: 'the proof: healthy 6 of 6' });
     expect(after).toMatchObject([
@@ -89,7 +89,7 @@ describe('the board', () => {
     );
   });
 
-  it('cites only evidence that exists, decides nothing without, and only adds to a history (property)', () => {
+  it('cites only existing evidence, requires evidence for a verdict, and only appends to history (property)', () => {
     const status = fc.constantFrom<HypothesisStatus>('open', 'supported', 'refuted', 'confirmed');
     const ids = fc.array(fc.integer({ min: 1, max: 5 }), { maxLength: 3 });
     const one = fc.record({

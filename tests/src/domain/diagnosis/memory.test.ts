@@ -23,14 +23,14 @@ const hit: KnowledgeHit = {
   excerpt: '',
 };
 
-describe('a cure that did not last', () => {
-  it('needs a person for the fourth time within a week', () => {
+describe('a repair that did not last', () => {
+  it('needs approval the fourth time within a week', () => {
     expect(explainRepeatedRepair(memory, { cause: dead, actions: ['start-store'] })).toBe(
       'process-dead/tikv-2 for the 4th time within 7 days: start-store did not last, so a person decides whether another cure is due',
     );
   });
 
-  it('stands in the way of no other cure, and of none for another cause or node', () => {
+  it('does not block a different repair, or a repair for another cause or node', () => {
     expect(explainRepeatedRepair(memory, { cause: dead, actions: ['replace-disk', null] })).toBeNull();
     expect(
       explainRepeatedRepair(memory, { cause: { ...dead, target: 'tikv-3' }, actions: ['start-store'] }),
@@ -39,15 +39,15 @@ describe('a cure that did not last', () => {
   });
 });
 
-describe('what is remembered', () => {
-  it('is told with what recurs first', () => {
+describe('the summary of past incidents', () => {
+  it('lists recurring causes first', () => {
     expect(formatRecalledKnowledge({ ...memory, hits: [hit] })).toEqual([
       'process-dead/tikv-2 was proven 3 times within 7 days (tikv/1, tikv/4, tikv/9): if it is that again, it is number 4',
       '4 days ago process-dead/tikv-2, resolved: tikv-2 does not answer (the same symptom on the same node; post-mortems/2026-12-20-tikv-1)',
     ]);
   });
 
-  it('is marked where something contradicts it', () => {
+  it('marks entries that are contradicted', () => {
     expect(formatHit({ ...hit, contradicted: 'tikv/7' })).toMatch(/^CONTRADICTED by tikv\/7: 4 days ago process-dead/);
   });
 });

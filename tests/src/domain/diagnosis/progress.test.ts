@@ -26,19 +26,19 @@ const get = (path: string): Call => ({ kind: 'http', api: 'pd', method: 'GET', p
 const said = (call: Call, sha256 = 'same') => ({ call, found: look(2, { call, sha256 }) });
 const BROKEN = { broken: ['tikv:store-reachable:tikv-2'], unknown: [] };
 const start = trackClusterState(INITIAL_PROGRESS, BROKEN);
-/** One turn in an unchanged world. */
+/** Simulates one turn in which the cluster state is unchanged. */
 const turn = (progress: Progress, ...looks: Parameters<typeof trackQueryResults>[1]) =>
   trackQueryResults(trackClusterState(progress, BROKEN), looks);
 const turns = (...all: readonly Parameters<typeof trackQueryResults>[1][]) =>
   all.reduce((progress, looks) => turn(progress, ...looks), start);
 
 describe('looks', () => {
-  it('are progress while something new is asked or something new is answered', () => {
+  it('count as progress when the query or its response is new', () => {
     expect(turns([said(shell('a'))], [said(shell('b'))], [said(shell('a'), 'other')]).idle).toBe(0);
     expect(turns([said(shell('a'))], [said(shell('a')), said(shell('b'))]).idle).toBe(0);
   });
 
-  it('that repeat themselves are none, and neither are looks in turns: A, B, A, B', () => {
+  it('do not count as progress when they repeat or alternate (A, B, A, B)', () => {
     expect(turns([said(shell('a'))], [said(shell('a'))], [said(shell('a'))]).idle).toBe(2);
     const [a, b] = [[said(shell('a'))], [said(shell('b'))]];
     expect(turns(a, b, a, b, a, b).idle).toBe(4);
@@ -47,14 +47,14 @@ describe('looks', () => {
     ).toBe(2);
   });
 
-  it('that get the same failure again, or cannot be asked again, are none', () => {
+  it('do not count as progress when they fail the same way again or cannot be rerun', () => {
     const deaf = { call: shell('a'), found: look(2, { exit: null, failure: 'refused' }) };
     const lost = { call: shell('b'), found: null };
     expect(turns([deaf, lost], [deaf, lost]).idle).toBe(1);
     expect(turns([deaf], [said(shell('a'))]).idle).toBe(0);
   });
 
-  it('without a call are none', () => {
+  it('do not count as progress when they contain no call', () => {
     expect(turns([], []).idle).toBe(2);
   });
 
@@ -62,7 +62,7 @@ describe('looks', () => {
     [shell(' labctl   ps\t--json'), shell('labctl ps --json ')],
     [get('/pd/api/v1/stores?state=Up&limit=3'), get('/pd/api/v1/stores?limit=3&state=Up')],
     [get('/pd/api/v1/stores?'), get('/pd/api/v1/stores')],
-  ])('%j and %j mean the same', (one, other) => {
+  ])('treat %j and %j as equivalent', (one, other) => {
     expect(normalizeCall(one)).toBe(normalizeCall(other));
   });
 
@@ -71,7 +71,7 @@ describe('looks', () => {
     [get('/pd/api/v1/Stores'), get('/pd/api/v1/stores')],
     [get('/pd/api/v1/stores?state=Up'), get('/pd/api/v1/stores?state=Down')],
     [get('/a'), { ...get('/a'), node: 'pd-1' } as Call],
-  ])('%j and %j do not', (one, other) => {
+  ])('treat %j and %j as different', (one, other) => {
     expect(normalizeCall(one)).not.toBe(normalizeCall(other));
   });
 });
@@ -83,7 +83,7 @@ describe('proposals and conclusions', () => {
     steps: [{ kind: 'call', describe: 'stop', call: shell(command), target: 'tikv-1' }],
   });
 
-  it('that come back for the same reason are no progress, whatever they are called', () => {
+  it('do not count as progress when rejected again for the same reason, regardless of title', () => {
     const once = trackFailedProposal(trackClusterState(start, BROKEN), draft(), 'MEDIC_POLICY_QUORUM');
     expect(once.idle).toBe(0);
     const spelled = { ...draft('labctl  stop   tikv-1'), title: 'please' };
@@ -94,7 +94,7 @@ describe('proposals and conclusions', () => {
     expect(trackFailedProposal(once, draft('labctl stop tikv-3'), 'MEDIC_POLICY_QUORUM').idle).toBe(0);
   });
 
-  it('claimed again are no progress, but another claim is', () => {
+  it('do not count as progress when a claim is repeated, but do when it is new', () => {
     const claim = {
       kind: 'conclude',
       conclusion: 'duplicate',
@@ -111,7 +111,7 @@ describe('proposals and conclusions', () => {
 describe('patience', () => {
   const again = [said(shell('a'))];
 
-  it('is no lack of progress while the world moves', () => {
+  it('does not count idle turns while the cluster state is changing', () => {
     const before = turns(again, again, again);
     expect(before.idle).toBe(2);
     const moved = trackClusterState(before, { broken: [...BROKEN.broken, 'tikv:store-up:tikv-2'], unknown: [] });
@@ -119,7 +119,7 @@ describe('patience', () => {
     expect(trackQueryResults(moved, again).idle).toBe(0);
   });
 
-  it('nor while nothing is broken: the limits of the ticket end that', () => {
+  it('does not count idle turns while no check is failing, leaving that case to the ticket limits', () => {
     const calm = { broken: [], unknown: ['pd-quorum'] };
     let progress = trackClusterState(turns(again), calm);
     for (let i = 0; i < 10; i += 1) progress = trackQueryResults(trackClusterState(progress, calm), again);
@@ -127,10 +127,10 @@ describe('patience', () => {
   });
 });
 
-describe('a ticket that goes round in circles', () => {
+describe('a ticket that is stuck in a loop', () => {
   const idleFor = (count: number) => turns(...Array.from({ length: count + 1 }, () => [said(shell('labctl ps'))]));
 
-  it('is told so once, with what it repeats', () => {
+  it('gets one warning that names what it is repeating', () => {
     const [two, three, four] = [
       idleFor(WARN_AFTER_TURNS - 1),
       idleFor(WARN_AFTER_TURNS),
@@ -143,20 +143,20 @@ describe('a ticket that goes round in circles', () => {
     expect(getNoProgressWarning(idleFor(1), two)).toBeNull();
   });
 
-  it('goes to a person in the end', () => {
+  it('is eventually escalated', () => {
     expect(getStuckReason(idleFor(ESCALATE_AFTER_TURNS - 1))).toBeNull();
     expect(getStuckReason(idleFor(ESCALATE_AFTER_TURNS))).toBe(
       'no progress: 6 turns in a row brought nothing new: the same queries with the same answers: lab$ labctl ps',
     );
   });
 
-  it('begins to count anew after a hint or an act, and still knows what it has seen', () => {
+  it('resets its idle count after a hint or an action, but remembers earlier queries', () => {
     const hinted = resetIdleTurns(idleFor(ESCALATE_AFTER_TURNS));
     expect(getStuckReason(hinted)).toBeNull();
     expect(turn(hinted, said(shell('labctl ps'))).idle).toBe(1);
   });
 
-  it('is still known as one when the ticket continues as new, also one of an older version', () => {
+  it('keeps its idle count across continue-as-new, and defaults it for a ticket from an older version', () => {
     const limits = { turns: 30, looks: 60, acts: 4, tokens: 0, usd: 0, wallMs: 1 };
     const filing = {
       id: ticketId('tikv', 1),
@@ -174,7 +174,7 @@ describe('a ticket that goes round in circles', () => {
     expect(resumeTicket(old)).toMatchObject({ progress: INITIAL_PROGRESS, causes: [] });
   });
 
-  it('keeps bounded memory however much it is given, and never counts down by repeating (property)', () => {
+  it('uses bounded memory for any input, and always counts a repeat as an idle turn (property)', () => {
     const command = fc.integer({ min: 0, max: 400 }).map((n) => said(shell(`look ${n}`)));
     fc.assert(
       fc.property(fc.array(fc.array(command, { minLength: 1, maxLength: 8 }), { maxLength: 80 }), (all) => {

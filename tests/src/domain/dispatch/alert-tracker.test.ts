@@ -21,7 +21,7 @@ const alert = (labels: Record<string, string>, status: Alert['status'] = 'firing
   return { key: toCanonicalJson(all), status, labels: all, text: `alert ${all.alertname}`, since: AT };
 };
 
-/** What the desk is told when these alerts come together, and the book then. */
+/** Applies a batch of alerts. Returns the update for the dispatcher and the new alert state. */
 function told(book: AlertTracker, alerts: readonly Alert[]) {
   const { reports } = groupAlertsBySubject(alerts, ONE);
   const after = reports.reduce(applyAlertReport, book);
@@ -33,8 +33,8 @@ const storm = (count: number, status?: Alert['status']): Alert[] =>
     alert({ alertname: `Alert${i % 7}`, instance: `10.9.${i >> 8}.${i & 255}:1` }, status),
   );
 
-describe('the book of alerts', () => {
-  it('tells alerts apart by all of their labels: a violation is over when the last of them is, whenever that is told', () => {
+describe('alert tracking', () => {
+  it('distinguishes alerts by all their labels, and clears a violation only when its last alert resolves', () => {
     const disk = (device: string, status?: Alert['status']) => alert({ instance: '10.0.1.4:9100', device }, status);
     const both = told(NO_ALERTS, [disk('sda'), disk('sdb')]);
     expect(both.news.active).toMatchObject([{ target: 'kv-1:20160', message: 'alert Disk' }]);
@@ -43,11 +43,11 @@ describe('the book of alerts', () => {
     expect(told(one.told, [disk('sdb', 'resolved')]).news.cleared).toEqual(['tikv:alert:Disk:kv-1:20160']);
   });
 
-  it('says that over is what it never knew to fire, as the desk may know it from before', () => {
+  it('clears an alert that it never saw firing, because the dispatcher may know it from earlier', () => {
     expect(told(NO_ALERTS, [alert({}, 'resolved')]).news).toEqual({ active: [], cleared: ['tikv:alert:Disk:-'] });
   });
 
-  it('tells the first of a storm and counts the rest, anew when there are ten times as many', () => {
+  it('reports the first alerts of a storm and counts the rest, updating the count when it grows tenfold', () => {
     const first = told(NO_ALERTS, storm(60));
     expect(first.news.active).toHaveLength(11);
     expect(first.news.active.at(-1)?.message).toMatch(/^50 more alerts fire: Alert\d \(8\), .*, 2 more names$/);
@@ -59,7 +59,7 @@ describe('the book of alerts', () => {
     expect(larger.cleared).toEqual(['tikv:alert:10-more:-']);
   });
 
-  it('has room for a critical one, and for one about another node, however many others fire', () => {
+  it('still reports an alert of another severity or about another node, however many others are firing', () => {
     const late = [alert({ severity: 'high' }), alert({ instance: '10.0.1.4:9100' })];
     const { news } = told(told(NO_ALERTS, storm(5_000)).told, late);
     expect(news.active.map(({ severity, target }) => [severity, target])).toEqual([
@@ -68,7 +68,7 @@ describe('the book of alerts', () => {
     ]);
   });
 
-  it('is bounded, and empty when all is over', () => {
+  it('is bounded, and empty once all alerts resolve', () => {
     const full = told(NO_ALERTS, storm(MAX_FIRING + 5_000));
     expect(full.told.firing.size).toBe(MAX_FIRING);
     const { news, told: empty } = told(full.told, storm(MAX_FIRING + 5_000, 'resolved'));
@@ -76,7 +76,7 @@ describe('the book of alerts', () => {
     expect(news.active).toEqual([]);
   });
 
-  it('leaves a desk with exactly what fires, in whatever order it comes, and repeats change nothing', () => {
+  it('leaves the dispatcher with exactly the firing alerts, regardless of order and repeats', () => {
     const some = fc.array(
       fc.record({
         status: fc.constantFrom('firing' as const, 'resolved' as const),
@@ -108,7 +108,7 @@ describe('the book of alerts', () => {
   });
 });
 
-describe('a storm on the desk', () => {
+describe('ticket correlation during an alert storm', () => {
   const dead = {
     ...{ invariant: 'store-up', target: 'tikv-2', severity: 'critical', message: 'tikv-2 is down', since: AT },
     fingerprint: 'tikv:store-up:tikv-2',
@@ -119,13 +119,13 @@ describe('a storm on the desk', () => {
     return { id: ticketId('tikv', 1), openedAt: AT, target: null, active };
   };
 
-  it('does not take a dead store in, which gets a ticket of its own', () => {
+  it('opens a separate ticket for a dead store', () => {
     const { open, attach } = correlate([ticketWith(1_000)], report);
     expect(open).toEqual([{ target: 'tikv-2', violations: [dead] }]);
     expect(attach).toEqual([]);
   });
 
-  it('is none when there are a few symptoms: they are of one event', () => {
+  it('treats a few symptoms as one incident rather than a storm', () => {
     expect(correlate([ticketWith(3)], report).attach).toEqual([{ ticket: 'tikv/1', violations: [dead] }]);
   });
 });

@@ -31,14 +31,14 @@ const violation = {
 };
 
 describe('alerts', () => {
-  it('become violations with a fingerprint of our own, on the node that they name', () => {
+  it('become violations on the node that they name, with a Medic fingerprint', () => {
     const given = alert({ cluster: 'prod-east', instance: '10.0.1.4:20180', level: 'emergency' });
     expect(groupAlertsBySubject([given], NODES).reports).toEqual([
       { subject: 'prod-east', firing: [{ key: given.key, violation }], over: [] },
     ]);
   });
 
-  it('are of the only subject unless they name another; about nobody known they have no target', () => {
+  it('default to the only subject unless they name another, and have no target if the node is unknown', () => {
     const { reports } = groupAlertsBySubject([alert({ instance: 'elsewhere:9100', cluster: 'lab-7' })], ONE);
     expect(reports[0]).toMatchObject({
       subject: 'tikv',
@@ -53,7 +53,7 @@ describe('alerts', () => {
     ]);
   });
 
-  it('file nothing when they only inform, and that they are over is heard all the same', () => {
+  it('open no ticket when informational, but are still processed when they resolve', () => {
     const info = alert({ severity: 'info' });
     expect(groupAlertsBySubject([info], ONE)).toMatchObject({
       reports: [],

@@ -43,7 +43,7 @@ const up = violation('store-up', 'tikv-2');
 const pending = violation('regions-no-pending-peer', null);
 
 describe('correlation', () => {
-  it('opens one ticket for one target with its untargeted symptoms', () => {
+  it('opens one ticket for a target, including the untargeted symptoms', () => {
     expect(correlate(desk(), report(0, [pending, reach, up]))).toEqual({
       attach: [],
       open: [{ target: 'tikv-2', violations: [reach, up, pending] }],
@@ -51,7 +51,7 @@ describe('correlation', () => {
     });
   });
 
-  it('opens a ticket for each of two targets, and symptoms go to the first', () => {
+  it('opens a ticket for each of two targets, and attaches untargeted symptoms to the first', () => {
     const other = violation('store-reachable', 'tikv-3');
     expect(correlate(desk(), report(0, [reach, other, pending])).open).toEqual([
       { target: 'tikv-2', violations: [reach, pending] },
@@ -59,7 +59,7 @@ describe('correlation', () => {
     ]);
   });
 
-  it('attaches a further violation of the same target, however old its ticket is', () => {
+  it('attaches another violation of the same target, regardless of ticket age', () => {
     const open = ticket(1, 'tikv-2', [reach]);
     expect(correlate(desk(open), report(500, [reach, up]))).toEqual({
       attach: [{ ticket: open.id, violations: [up] }],
@@ -68,19 +68,19 @@ describe('correlation', () => {
     });
   });
 
-  it('attaches a symptom to the oldest ticket of the last minute', () => {
+  it('attaches a symptom to the oldest ticket opened in the last minute', () => {
     const tickets = [ticket(1, 'tikv-1', [], 0), ticket(2, 'tikv-2', [reach], 50), ticket(3, 'tikv-3', [], 60)];
     expect(correlate(desk(...tickets), report(90, [reach, pending])).attach).toEqual([
       { ticket: tickets[1]!.id, violations: [pending] },
     ]);
   });
 
-  it('gives a symptom without any recent ticket one of its own', () => {
+  it('opens a separate ticket for a symptom when there is no recent ticket', () => {
     const old = ticket(1, 'tikv-2', [reach], 0);
     expect(correlate(desk(old), report(61, [reach, pending])).open).toEqual([{ target: null, violations: [pending] }]);
   });
 
-  it('lets the first targeted violation join a symptom that was filed a moment before', () => {
+  it('attaches the first targeted violation to a symptom ticket opened moments earlier', () => {
     const symptom = ticket(1, null, [pending], 0);
     const other = violation('store-reachable', 'tikv-3');
     const dispatch = correlate(desk(symptom), report(2, [pending, reach, other]));
@@ -88,7 +88,7 @@ describe('correlation', () => {
     expect(dispatch.open).toEqual([{ target: 'tikv-3', violations: [other] }]);
   });
 
-  it('clears only what was judged and is neither active nor suspect', () => {
+  it('clears only violations that were checked and are neither active nor suspected', () => {
     const open = ticket(1, 'tikv-2', [reach, up, pending]);
     const nothingJudged = correlate(desk(open), report(10, []));
     expect(nothingJudged.clear).toEqual([]);
@@ -97,7 +97,7 @@ describe('correlation', () => {
     expect(dispatch.clear).toEqual([{ ticket: open.id, violations: [reach] }]);
   });
 
-  it('gathers with a quiet ticket what belongs to it, and prefers an open one', () => {
+  it('attaches related violations to a silenced ticket, but prefers an open one', () => {
     const quiet: OpenTicket = { ...ticket(1, 'tikv-2', [reach], 0), quiet: true };
     expect(correlate([quiet], report(5, [reach, up, pending]))).toEqual({
       attach: [{ ticket: quiet.id, violations: [up, pending] }],
@@ -110,7 +110,7 @@ describe('correlation', () => {
     ]);
   });
 
-  it('changes nothing when the same report comes again (property)', () => {
+  it('changes nothing when a report is repeated (property)', () => {
     const some = fc.subarray([reach, up, pending, violation('pd-leader', 'pd'), violation('store-up', 'tikv-3')]);
     fc.assert(
       fc.property(some, some, (first, second) => {
@@ -150,7 +150,7 @@ describe('a worse fault on a node that has a ticket', () => {
   it.each([
     ['more severe', reach],
     ['of higher priority', { ...reach, severity: 'medium', priority: 0 } as const],
-  ])('opens a new ticket after a close, for a symptom that is %s', (_, worse) => {
+  ])('opens a new ticket after the first is closed, for a symptom that is %s', (_, worse) => {
     expect(correlate([closed], report(5, [slow, worse]))).toMatchObject({
       attach: [],
       open: [{ target: 'tikv-2', violations: [worse] }],

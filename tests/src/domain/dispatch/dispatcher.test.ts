@@ -33,8 +33,8 @@ const request = (part: Partial<LeaseRequest> = {}): LeaseRequest => ({
 });
 const desk = createDispatcherState(1);
 
-describe('the acting lease', () => {
-  it('goes to one run at a time and is free again when it is over or given back', () => {
+describe('the action lease', () => {
+  it('is held by one run at a time, until it expires or is released', () => {
     const { desk: held, answer } = grantLease(desk, request(), at(0));
     expect(answer).toEqual({
       granted: true,
@@ -51,7 +51,7 @@ describe('the acting lease', () => {
     expect(releaseLease(held, { run: 'run-2' }).lease?.run).toBe('run-1');
   });
 
-  it('is not granted while the subject is frozen, and says by whom', () => {
+  it('is refused while the subject is frozen, naming who froze it', () => {
     const frozen = { ...desk, frozen: { by: 'ana', reason: 'upgrade', at: at(0) } };
     expect(grantLease(frozen, request(), at(1)).answer).toEqual({
       granted: false,
@@ -60,7 +60,7 @@ describe('the acting lease', () => {
     });
   });
 
-  it('counts a pre-approved action per target and hour, over all tickets, and a repeated request once', () => {
+  it('rate-limits a pre-approved action per target and hour across tickets, counting a repeated request once', () => {
     const once = grantLease(desk, request(), at(0)).desk;
     const again = grantLease(once, request(), at(1)).desk;
     expect(countActionRuns(again.acts, { action: 'start-store', target: 'tikv-2', withinMs: HOUR }, at(2))).toBe(1);
@@ -76,33 +76,33 @@ describe('the acting lease', () => {
     expect(grantLease(second, { ...third, rate: null }, at(3)).answer.granted).toBe(true);
   });
 
-  it('counts no act of which nothing ran', () => {
+  it('does not count an action that never ran', () => {
     const held = grantLease(desk, request(), at(0)).desk;
     expect(releaseLease(held, { run: 'run-1' }).acts).toHaveLength(1);
     expect(releaseLease(held, { run: 'run-1', unused: 'run-1.p.1.1' }).acts).toEqual([]);
   });
 
-  it('does not count the act that asks', () => {
+  it('does not count the action that is requesting it', () => {
     const { acts } = grantLease(desk, request(), at(0)).desk;
     const of = { action: 'start-store', target: 'tikv-2', withinMs: HOUR };
     expect(countActionRuns(acts, { ...of, except: 'run-1.p.1.1' }, at(1))).toBe(0);
   });
 });
 
-describe('a report of the patrol', () => {
+describe('a monitor report', () => {
   const report = (watch: string, seq: number, givenOutMs?: number): Report => ({
     ...{ subject: 'tikv', watch, seq, at: at(seq), active: [], suspect: [], judged: [] },
     ...(givenOutMs !== undefined && { givenOutMs }),
   });
 
-  it('is outdated when it is repeated, or of a watch that another one took over from', () => {
+  it('is outdated when it is repeated or comes from a superseded watch', () => {
     const last = summarizeReport(report('second', 3, 2_000));
     expect(isOutdated(null, report('first', 1, 1_000))).toBe(false);
     expect([3, 4].map((seq) => isOutdated(last, report('second', seq, 2_000)))).toEqual([true, false]);
     expect([1_000, 3_000].map((ms) => isOutdated(last, report('other', 9, ms)))).toEqual([true, false]);
   });
 
-  it('counts as ever where nobody said when its watch was given out', () => {
+  it('is not outdated when the start time of its watch is unknown', () => {
     expect(isOutdated(summarizeReport(report('first', 3)), report('second', 1))).toBe(false);
   });
 });
@@ -122,7 +122,7 @@ describe('closing a ticket', () => {
   };
   const closing = { ticket: ticketId('tikv', 1), at: at(9), fingerprints: ['f'], target: 'tikv-2' };
 
-  it('remembers a proven repair, so that a return is told as a recurrence', () => {
+  it('records a verified repair, so that the same fault is later reported as a recurrence', () => {
     const after = closeTicket(open, { ...closing, phase: 'resolved' });
     expect(after.tickets).toEqual([]);
     expect(findRecurredTicket(after, ['f'], { now: at(100), withinMs: 600_000 })).toBe('tikv/1');
@@ -130,16 +130,19 @@ describe('closing a ticket', () => {
     expect(findRecurredTicket(after, ['g'], { now: at(100), withinMs: 600_000 })).toBeNull();
   });
 
-  it.each(['no-fault', 'aborted', 'closed-by-person'])('keeps what is still active quiet after %s', (phase) => {
-    const after = closeTicket(open, { ...closing, phase });
-    expect(after.tickets).toMatchObject([{ id: 'tikv/1', quiet: true, active: [violation] }]);
-    expect(listOpenTickets(after)).toEqual([]);
-    const cleared = { ...after, tickets: after.tickets.map((t) => ({ ...t, active: [] })) };
-    expect(pruneDispatcherState(cleared, at(20)).tickets).toEqual([]);
-  });
+  it.each(['no-fault', 'aborted', 'closed-by-person'])(
+    'silences violations that are still active after %s',
+    (phase) => {
+      const after = closeTicket(open, { ...closing, phase });
+      expect(after.tickets).toMatchObject([{ id: 'tikv/1', quiet: true, active: [violation] }]);
+      expect(listOpenTickets(after)).toEqual([]);
+      const cleared = { ...after, tickets: after.tickets.map((t) => ({ ...t, active: [] })) };
+      expect(pruneDispatcherState(cleared, at(20)).tickets).toEqual([]);
+    },
+  );
 });
 
-it('calls a target flapping after six tickets within the hour', () => {
+it('treats a target as flapping after six tickets within an hour', () => {
   const filed = Array.from({ length: MAX_TICKETS_PER_HOUR }, (_, i) => ({ target: 'tikv-2', at: at(i) }));
   expect(isFlapping({ ...desk, filed: filed.slice(1) }, 'tikv-2', at(10))).toBe(false);
   expect(isFlapping({ ...desk, filed }, 'tikv-2', at(10))).toBe(true);

@@ -39,13 +39,13 @@ const SLOW = violation('regions-no-pending-peer', null, 'medium');
 const DEAF = violation('service-answers', null, 'critical');
 
 describe('a maintenance window', () => {
-  it('records what is violated on its target and leaves the rest to be filed', () => {
+  it('records violations on its target, and lets other violations open tickets', () => {
     const held = suppressViolations(withWindow('tikv-2'), report([DOWN, OTHER]), nobody);
     expect(held.report.active).toEqual([OTHER]);
     expect(recorded(held.book)).toEqual([[DOWN.fingerprint, true]]);
   });
 
-  it('takes symptoms without a target along while its target is broken, but nothing critical', () => {
+  it('also suppresses untargeted symptoms while its target is failing, unless they are critical', () => {
     const alone = suppressViolations(withWindow('tikv-2'), report([SLOW]), nobody);
     expect(alone.report.active).toEqual([SLOW]);
     const together = suppressViolations(withWindow('tikv-2'), report([DOWN, SLOW, DEAF]), nobody);
@@ -54,17 +54,17 @@ describe('a maintenance window', () => {
     expect(worse.report.active).toEqual([{ ...SLOW, severity: 'critical' }]);
   });
 
-  it('of the whole subject records everything', () => {
+  it('records all violations when it covers the whole subject', () => {
     expect(suppressViolations(withWindow(null), report([DOWN, OTHER, SLOW, DEAF]), nobody).report.active).toEqual([]);
   });
 
-  it('takes nothing away from a ticket that has it already', () => {
+  it('does not suppress a violation that is already on a ticket', () => {
     const held = suppressViolations(withWindow('tikv-2'), report([DOWN]), new Set([DOWN.fingerprint]));
     expect(held.report.active).toEqual([DOWN]);
     expect(recorded(held.book)).toEqual([]);
   });
 
-  it('leaves at its end what was not seen to be over', () => {
+  it('returns the violations that have not recovered when it closes', () => {
     const broken = suppressViolations(withWindow('tikv-2'), report([DOWN, SLOW]), nobody).book;
     const judged = suppressViolations(
       broken,
@@ -81,7 +81,7 @@ describe('a maintenance window', () => {
     expect(closeWindow(book, 'm1', { now: NOW }).left).toEqual([]);
   });
 
-  it('forbids to act on its target, and only there', () => {
+  it('blocks actions on its target only', () => {
     const desk = { ...createDispatcherState(1), maintenance: withWindow('tikv-2') };
     const ask = (target: string, at = NOW) =>
       grantLease(
@@ -99,7 +99,7 @@ describe('a maintenance window', () => {
     expect(findActiveWindow(withWindow(null), 'anything', NOW)?.id).toBe('m1');
   });
 
-  it('is over after its time, and the next one to end is known', () => {
+  it('expires on time, and reports when the next window ends', () => {
     const book = withWindow('tikv-3', openWindow(NO_MAINTENANCE, { ...request('tikv-2'), forMs: 1_000 }, NOW).book);
     expect(getMsUntilNextWindowEnd(NO_MAINTENANCE, NOW)).toBeNull();
     expect(getMsUntilNextWindowEnd(book, NOW)).toBe(1_000);
@@ -108,7 +108,7 @@ describe('a maintenance window', () => {
     expect(getMsUntilNextWindowEnd(book, addMs(NOW, 2_000))).toBe(0);
   });
 
-  it('is refused with a wrong form', () => {
+  it('is refused when the request is invalid', () => {
     const fault = (part: object) => validateMaintenanceRequest({ ...request('tikv-2'), ...part }, NO_MAINTENANCE);
     expect(fault({})).toBeNull();
     expect(fault({ forMs: 0 })).toBe('need a positive time');
@@ -124,7 +124,7 @@ describe('a maintenance window', () => {
     expect(validateMaintenanceRequest(request('tikv-2'), full)).toBe('there are 50 windows already');
   });
 
-  it('loses nothing: every violation is filed, on a ticket, or recorded', () => {
+  it('loses no violation: each is passed on for a ticket or recorded', () => {
     const target = fc.constantFrom('tikv-1', 'tikv-2', null);
     const seen = fc.record({ invariant: fc.constantFrom('a', 'b', 'c'), target, critical: fc.boolean() });
     fc.assert(

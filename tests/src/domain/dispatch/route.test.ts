@@ -30,11 +30,11 @@ describe('the router', () => {
       'builds and others declare github workflow_run alike',
     ],
     ['a person, where no agent declares it', [{ name: 'idle' }], null, 'no agent declares github workflow_run'],
-  ])('gives an event to %s', (_whom, agents, agent, because) => {
+  ])('routes an event to %s', (_whom, agents, agent, because) => {
     expect(routeEvent(FAILED, agents)).toEqual({ agent, because });
   });
 
-  it('does not take part of a trigger for the whole of it', () => {
+  it('does not route an event that matches only part of a trigger', () => {
     const other = { ...FAILED, fields: { conclusion: 'success' } };
     expect(routeEvent(other, [builds]).agent).toBeNull();
     expect(routeEvent({ ...FAILED, fields: {} }, [builds]).agent).toBeNull();

@@ -4,8 +4,8 @@ import { detectUnmonitored, diffSelfProblems, type SelfProblem } from '../../../
 const NOW = 1_000_000;
 const watch = (...of: string[]): SelfProblem => ({ about: 'watch', of, text: 'not watched' });
 
-describe('what is not watched', () => {
-  it('is told by name once there is no sample for too long, and nobody else is', () => {
+describe('unmonitored subjects', () => {
+  it('are reported by name only when their last sample is too old', () => {
     const last = new Map([
       ['east', NOW - 41_000],
       ['west', NOW - 39_000],
@@ -18,14 +18,14 @@ describe('what is not watched', () => {
     expect(detectUnmonitored(last, NOW - 10_000)).toBeNull();
   });
 
-  it('is told in one line however much it is', () => {
+  it('are reported in one line, however many there are', () => {
     const last = new Map(Array.from({ length: 150 }, (_, i) => [`c${i}`, 0] as const));
     expect(detectUnmonitored(last, NOW)?.text).toMatch(/^150 of 150 .* c19, 130 more\n/);
   });
 });
 
 describe('people', () => {
-  it('hear of a trouble once, again when there is more of it, and that it is over', () => {
+  it('are notified of a problem once, again when it spreads, and when it ends', () => {
     expect(diffSelfProblems([], [watch('east')]).begun).toHaveLength(1);
     expect(diffSelfProblems([watch('east', 'west')], [watch('east')])).toEqual({ begun: [], over: [] });
     expect(diffSelfProblems([watch('east')], [watch('east', 'west')]).begun).toHaveLength(1);

@@ -25,7 +25,7 @@ function step(state: WatchState, checks: readonly CheckResult[], index: number) 
   return advanceWatchState(state, checks, { subject: 'tikv', at, graceSamples: GRACE, clearSamples: CLEAR });
 }
 
-/** Findings after each sample. */
+/** Returns the findings after each sample. */
 function watch(samples: readonly Sample[]): WatchFindings[] {
   let state = INITIAL_WATCH_STATE;
   return samples.map((sample, index) => {
@@ -39,34 +39,34 @@ const last = (samples: readonly Sample[]): WatchFindings => watch(samples).at(-1
 const times = (count: number, sample: Sample): Sample[] => Array.from({ length: count }, () => sample);
 const samples = fc.array(fc.constantFrom<Sample>('good', 'bad', 'unknown'), { minLength: 1, maxLength: 40 });
 
-describe('the grace of a violation', () => {
-  it('is suspect within its grace and active after it, since the first bad sample', () => {
+describe('the grace period of a violation', () => {
+  it('marks it suspected during the period and active afterwards, dated from the first bad sample', () => {
     expect(last(times(2, 'bad'))).toEqual({ active: [], suspect: [STORE_UP], judged: [] });
     const { active, suspect } = last(['good', ...times(3, 'bad')]);
     expect(active).toMatchObject([{ fingerprint: STORE_UP, since: instant(1_000), message: 'tikv-2 is Disconnected' }]);
     expect(suspect).toEqual([]);
   });
 
-  it('keeps an active violation suspect until it was clean for long enough', () => {
+  it('keeps an active violation suspected until the check has passed for long enough', () => {
     const ill = times(3, 'bad');
     expect(last([...ill, ...times(CLEAR - 1, 'good')])).toMatchObject({ active: [], suspect: [STORE_UP] });
     expect(last([...ill, ...times(CLEAR, 'good')])).toEqual({ active: [], suspect: [], judged: ['store-up'] });
   });
 
-  it('makes a violation that flickers before it was cleared active again at once', () => {
+  it('reactivates a violation immediately if it flaps before being cleared', () => {
     expect(last([...times(3, 'bad'), 'good', 'bad']).active).toHaveLength(1);
   });
 
-  it('asks for the whole grace again after a violation was cleared', () => {
+  it('applies in full again after a violation is cleared', () => {
     expect(last([...times(3, 'bad'), ...times(CLEAR, 'good'), 'bad', 'bad']).active).toEqual([]);
   });
 
-  it('takes an invariant without a check as unknown', () => {
+  it('treats a health check with no result as unknown', () => {
     const { state } = step(INITIAL_WATCH_STATE, [check('bad')], 0);
     expect(step(state, [], 1).findings).toEqual({ active: [], suspect: [STORE_UP], judged: [] });
   });
 
-  it('counts an answer once, however many samples remember it', () => {
+  it('counts a cached reading once, however many samples include it', () => {
     let state = INITIAL_WATCH_STATE;
     let findings: WatchFindings | null = null;
     const take = (sample: Sample, asOf: number, times: number) => {
@@ -83,7 +83,7 @@ describe('the grace of a violation', () => {
     expect(take('good', 11, 1)).toEqual({ active: [], suspect: [], judged: ['store-up'] });
   });
 
-  it('clears nothing about a target that could not be judged while others could', () => {
+  it('clears nothing for a target that could not be checked while others could', () => {
     let state = INITIAL_WATCH_STATE;
     for (const [index, sample] of times(3, 'bad').entries()) state = step(state, [check(sample)], index).state;
     const blind: CheckResult = { invariant: 'store-up', known: true, broken: [], unjudged: ['tikv-2'] };
@@ -94,7 +94,7 @@ describe('the grace of a violation', () => {
 });
 
 describe('every watch', () => {
-  it('never files on an unknown sample', () => {
+  it('never raises a violation on an unknown sample', () => {
     fc.assert(
       fc.property(samples, (list) => {
         const found = watch(list);
@@ -120,7 +120,7 @@ describe('every watch', () => {
     );
   });
 
-  it('never files what flaps faster than its grace', () => {
+  it('never raises a violation that flaps faster than its grace period', () => {
     const flap = fc.array(fc.tuple(fc.integer({ min: 1, max: GRACE - 1 }), fc.integer({ min: 1, max: 4 })));
     fc.assert(
       fc.property(flap, (turns) => {
@@ -130,7 +130,7 @@ describe('every watch', () => {
     );
   });
 
-  it('judges an invariant only after enough known samples in a row', () => {
+  it('reports a health check as evaluated only after enough consecutive known samples', () => {
     fc.assert(
       fc.property(samples, (list) => {
         const run = list.length - 1 - list.lastIndexOf('unknown');
@@ -139,7 +139,7 @@ describe('every watch', () => {
     );
   });
 
-  it('loses nothing when reports are lost: a desk that got only the last clean one agrees with one that got all', () => {
+  it('tolerates lost reports, so that the dispatcher reaches the same state as long as it gets the last one', () => {
     fc.assert(
       fc.property(samples, fc.array(fc.boolean()), (list, lost) => {
         const settled = [...list, ...times(CLEAR + 1, list.at(-1) === 'bad' ? 'bad' : 'good')];
@@ -151,7 +151,10 @@ describe('every watch', () => {
   });
 });
 
-/** The desk's rule: what is active opens; what is judged, neither active nor suspect, closes. */
+/**
+ * Models the dispatcher. An active violation opens, and one that was evaluated and is neither active nor suspected
+ * closes.
+ */
 function deskOf(reports: readonly WatchFindings[]): string[] {
   const open = new Set<string>();
   for (const { active, suspect, judged } of reports) {

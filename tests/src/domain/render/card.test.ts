@@ -8,8 +8,8 @@ import { paper } from '../../../app/cli/paper.js';
 
 const fact = (name: string, value: string): ApprovalFact => ({ fact: name, value, compare: 'equal' });
 
-describe('the words of a basis', () => {
-  it('say once what holds for all steps, and whose the rest is', () => {
+describe('the text of approval facts', () => {
+  it('lists a fact shared by all steps once, and labels the others by step', () => {
     const basis = [
       fact('step 1: target', 'tikv-0 (store)'),
       fact('step 1: impaired elsewhere', 'none'),
@@ -22,12 +22,12 @@ describe('the words of a basis', () => {
     );
   });
 
-  it('need not say whose they are where there is one step', () => {
+  it('omits step labels when there is only one step', () => {
     expect(formatApprovalFacts([fact('step 1: target', 'tikv-0 (store)')], 1)).toBe('target: tikv-0 (store)');
   });
 });
 
-/** As `judge` makes it. */
+/** Computes the hash the same way as `evaluateSeries`. */
 function hashOf({ status, board, evidence }: CardView): string {
   const { ticket: id, severity, symptom, pending } = status;
   const basis = withCardHash(
@@ -43,7 +43,7 @@ function shown(view: CardView): string {
   return out().join('\n');
 }
 
-/** Every value within another one, and the whole with just this one changed. */
+/** Yields the path of each leaf value, with a copy of the whole in which only that value is changed. */
 function* changedBits(value: unknown, path = ''): Generator<readonly [path: string, whole: unknown]> {
   if (value === null || typeof value !== 'object') {
     yield [path, typeof value === 'number' ? value + 1 : typeof value === 'string' ? `${value}~` : !value];
@@ -54,11 +54,11 @@ function* changedBits(value: unknown, path = ''): Generator<readonly [path: stri
       yield [at, Array.isArray(value) ? value.with(Number(key), changed) : { ...value, [key]: changed }];
 }
 
-/** They tell the time, or compare what the hash covers with what an earlier one did. */
+/** Paths excluded from the hash: times, and comparisons with the facts of an earlier approval request. */
 const BESIDE = /^\.(now|status\.(openedAt|ahead\..*|pending\.(expiresAt|changes\..*)))$/;
 
-describe('the hash that an answer names', () => {
-  it('covers every fact that the card shows', () => {
+describe('the hash that an approval refers to', () => {
+  it('covers every fact shown on the approval card', () => {
     const restored = {
       kind: 'restore',
       describe: 'stop it',
@@ -71,7 +71,7 @@ describe('the hash that an answer names', () => {
       try {
         return shown(changed as CardView) !== shown(view);
       } catch {
-        return false; // No card: the value is of a closed set.
+        return false; // The card cannot be rendered, because the value belongs to a fixed set.
       }
     });
     const facts = visible.filter(([path]) => !BESIDE.test(path));
@@ -82,13 +82,13 @@ describe('the hash that an answer names', () => {
     expect(visible.length).toBeGreaterThan(facts.length);
   });
 
-  it('is another one as soon as another store is down, though the plan is the same', () => {
+  it('changes when another store goes down, even if the plan is the same', () => {
     const { basis } = CARD.status.pending;
     const worse = basis.map((one) => (one.compare === 'fewer' ? { ...one, value: 'tikv-3' } : one));
     expect(hashOf(cardWith({ basis: worse }))).not.toBe(hashOf(CARD));
   });
 
-  it('is the one of 0.1 for a basis of 0.1', () => {
+  it('matches the version 0.1 hash for approval facts from version 0.1', () => {
     const { basis } = CARD.status.pending;
     const equal = basis.filter(({ compare }) => compare === 'equal');
     expect(hashApprovalFacts(basis)).toBe(hashApprovalFacts(equal));

@@ -20,8 +20,8 @@ const told = (happening: TimelineEventData) =>
 const moved = (why: Transition) =>
   told({ type: 'moved', from: 'investigating', to: TRANSITIONS[why].to, why, because: 'so it is' });
 
-describe('the story of a ticket', () => {
-  it('says of a normal repair what a person has to follow, and no more', () => {
+describe('the rendered timeline of a ticket', () => {
+  it('shows only what an operator needs to follow a normal repair', () => {
     const lines = STORY.flatMap((event) =>
       renderTimelineEvent(event).lines.map((line) => `${renderTimelineEvent(event).tag}: ${line}`),
     );
@@ -50,7 +50,7 @@ describe('the story of a ticket', () => {
     ]);
   });
 
-  it('keeps for the whole record what it leaves out live', () => {
+  it('keeps the details omitted from the live view for the full record', () => {
     const details = STORY.flatMap((event) => renderTimelineEvent(event).details);
     for (const detail of [
       'tikv-0: exited 137, died',
@@ -66,7 +66,7 @@ describe('the story of a ticket', () => {
       expect(details).toContain(detail);
   });
 
-  it('tells each move, live only those that nothing else explains', () => {
+  it('records every transition, but shows it live only when no other event explains it', () => {
     const live = (Object.keys(TRANSITIONS) as Transition[]).filter((why) => moved(why).lines.length > 0);
     expect(live.sort()).toEqual(
       [
@@ -200,7 +200,7 @@ describe('the story of a ticket', () => {
     expect(told(happening)).toMatchObject({ tag, lines });
   });
 
-  it('tells a step that can be taken back with the command that does it', () => {
+  it('shows a reversible step with its rollback', () => {
     const call = { kind: 'shell', host: 'lab', command: 'labctl stop tikv-0' } as const;
     const steps = PROPOSAL.steps.map((step) => ({
       ...step,
@@ -210,19 +210,19 @@ describe('the story of a ticket', () => {
     expect(lines[3]).toBe('step 1: lab$ labctl start tikv-0 (undo: stop it again)');
   });
 
-  it('gives the reason of a sample in which nothing is broken, good or not', () => {
+  it('shows the reason for a sample with no failing checks, whether or not it is healthy', () => {
     const sample = { at: '', healthy: 'unknown', broken: [], causeGone: 'unknown', reason: 'PD is silent' } as const;
     expect(told({ type: 'sampled', sample, inRow: 0, needed: 3 })).toMatchObject({ lines: ['○○○ PD is silent'] });
   });
 
-  it('names what is broken whole, with the port of its target', () => {
+  it('names failing checks in full, including the port of the target', () => {
     const broken = ['prod:store-up:kv-1:20160', 'prod:pd-leader:-'];
     const sample = { at: '', healthy: 'no', broken, causeGone: 'unknown', reason: '' } as const;
     const { lines } = told({ type: 'sampled', sample, inRow: 0, needed: 3 });
     expect(lines).toEqual(['○○○ broken: store-up kv-1:20160, pd-leader']);
   });
 
-  it('says why a look failed instead of what it found', () => {
+  it('shows the error of a failed query instead of its result', () => {
     const [looked] = STORY.filter((event): event is TimelineEvent & { type: 'looked' } => event.type === 'looked');
     const evidence = (looked?.evidence ?? []).map((e) => ({ ...e, exit: null, failure: 'no answer within 900 ms' }));
     expect(told({ type: 'looked', why: '', evidence }).lines[0]).toBe(
@@ -231,8 +231,8 @@ describe('the story of a ticket', () => {
   });
 });
 
-describe('the board', () => {
-  it('stands in columns, as wide as its widest cause', () => {
+describe('the hypothesis list', () => {
+  it('is aligned in columns sized to the widest cause', () => {
     expect(formatHypotheses(BOARDS.open)).toEqual([
       'H1 process-dead/tikv-0    0.30  open       for -: the host was not asked yet',
       'H2 process-frozen/tikv-0  0.30  open       for -: the host was not asked yet',
@@ -240,7 +240,7 @@ describe('the board', () => {
     expect(formatHypotheses([])).toEqual([]);
   });
 
-  it('of a turn puts what was not tested yet before what was', () => {
+  it('shows untested hypotheses before tested ones within a turn', () => {
     const [dead] = BOARDS.settled;
     const [, frozen] = BOARDS.open;
     expect(formatTurnHypotheses([dead!, frozen!])).toEqual([
@@ -249,7 +249,7 @@ describe('the board', () => {
     ]);
   });
 
-  it('says of a hypothesis that no evidence refutes only that it is refuted', () => {
+  it('shows only the status for a refuted hypothesis with no evidence against it', () => {
     const [, frozen] = BOARDS.settled;
     expect(formatHypotheses([{ ...frozen!, against: [] }])).toEqual([
       'H2 process-frozen/tikv-0  0.30 → 0.02  refuted: there is no process to be frozen',
@@ -257,19 +257,19 @@ describe('the board', () => {
   });
 });
 
-describe('the history of a confidence', () => {
+describe('the confidence history', () => {
   const history = (...values: readonly number[]) =>
     formatConfidenceHistory({ ...BOARDS.open[0]!, confidence: values.map((value, i) => ({ turn: i + 1, value })) });
 
-  it('is every change of it, and of many the first and the last ones', () => {
+  it('shows every change, or only the first and the last few when there are many', () => {
     expect(history(0.3)).toBe('0.30');
     expect(history(0.3, 0.3, 0.6, 0.95, 0.95)).toBe('0.30 → 0.60 → 0.95');
     expect(history(0.1, 0.2, 0.3, 0.4, 0.5)).toBe('0.10 → … → 0.30 → 0.40 → 0.50');
   });
 });
 
-describe('small words', () => {
-  it('count, draw and date', () => {
+describe('formatting helpers', () => {
+  it('format counts, progress dots and elapsed times', () => {
     expect([formatCountWithNoun(1, 'act'), formatCountWithNoun(0, 'act'), formatCountWithNoun(5, 'query')]).toEqual([
       '1 act',
       '0 acts',

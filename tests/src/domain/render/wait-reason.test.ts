@@ -4,7 +4,7 @@ import type { Ticket } from '../../../../src/domain/ticket/ticket.js';
 import { appendTimelineEvent, EMPTY_TIMELINE, type TimelineEventData } from '../../../../src/domain/ticket/timeline.js';
 import { archivedKill, KILLED_STORE } from '../../../support/killed-store.js';
 
-/** The ticket while it carries out its plan, after these events. */
+/** Builds a ticket in the remediating phase, with the given timeline events. */
 function acting(...happenings: readonly TimelineEventData[]): Ticket {
   const trail = happenings.reduce(
     (sum, next) => appendTimelineEvent(sum, KILLED_STORE.filedAt, next).trail,
@@ -19,13 +19,13 @@ const permitted: TimelineEventData = {
   ...{ type: 'moved', from: 'proposing', to: 'remediating', why: 'permitted', because: 'pre-approved' },
 };
 
-describe('a ticket that carries out its plan', () => {
-  it('waits for the gate while that holds its next step, and says why', () => {
+describe('a ticket that is running its plan', () => {
+  it('waits for the gate while it blocks the next step, and gives the reason', () => {
     expect(describeWaitReason(acting(permitted, shut))).toBe('the gate: frozen by ana: new racks');
     expect(describeWaitReason(acting(permitted, open, shut))).toBe('the gate: frozen by ana: new racks');
   });
 
-  it('waits for a command once it is let through, and when it comes again after the gate stayed shut', () => {
+  it('waits for a command once the gate opens, or when remediation restarts after being blocked', () => {
     expect(describeWaitReason(acting(permitted, shut, open))).toBe('a command');
     expect(describeWaitReason(acting(permitted, shut, permitted))).toBe('a command');
   });

@@ -3,8 +3,8 @@ import fc from 'fast-check';
 import { maskSecrets, sanitizeForDisplay } from '../../../../src/domain/text/clean.js';
 import { escapeMarkdown, formatInlineCode } from '../../../../src/domain/text/markdown.js';
 
-describe('what leaves', () => {
-  it('has no secret by its form, by its value or by its name, however deep, and is the same value otherwise', () => {
+describe('sanitized output', () => {
+  it('has secrets redacted by pattern, value or key name at any depth, and is otherwise unchanged', () => {
     const value = {
       at: 3,
       labels: { password: 'a', node: 'kv-1' },
@@ -19,7 +19,7 @@ describe('what leaves', () => {
     });
   });
 
-  it('is the same when it leaves twice, as hashes are made of it', () => {
+  it('is unchanged when sanitized again, because it is hashed', () => {
     fc.assert(
       fc.property(fc.jsonValue({ maxDepth: 3 }), (value) => {
         const once = maskSecrets(value, { known: [] });
@@ -29,20 +29,20 @@ describe('what leaves', () => {
     );
   });
 
-  it('shows controls and direction marks as escapes', () => {
+  it('shows control and bidirectional characters as escapes', () => {
     expect(sanitizeForDisplay({ title: 'a\u001b[2J\u202eb\nc\td' })).toEqual({ title: 'a\\u001b[2J\\u202eb\nc\td' });
   });
 });
 
-describe('text of others in Markdown', () => {
-  it('makes no picture, link, heading, HTML, code or emphasis', () => {
+describe('untrusted text in Markdown', () => {
+  it('cannot create an image, link, heading, HTML, code or emphasis', () => {
     const theirs = '![x](http://h/?k=1) [y](z) <img src=a> `c` **approved** _so_\n# done | snake_case tikv-2';
     expect(escapeMarkdown(theirs)).toBe(
       '!\\[x\\](http://h/?k=1) \\[y\\](z) \\<img src=a> \\`c\\` \\*\\*approved\\*\\* \\_so\\_ # done | snake_case tikv-2',
     );
   });
 
-  it('cannot leave its code', () => {
+  it('cannot break out of a code span', () => {
     expect(formatInlineCode('echo `id`')).toBe('`` echo `id` ``');
     expect(formatInlineCode('labctl ps')).toBe('`labctl ps`');
   });

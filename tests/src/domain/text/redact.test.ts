@@ -12,10 +12,10 @@ const KEY_BLOCK = (kind: string) =>
     `-----END ${kind} KEY-----`,
   ].join('\n');
 const JWT = ['eyJhbGciOiJIUzI1NiJ9', 'eyJzdWIiOiJvbi1jYWxsIn0', 'c2lnbmF0dXJlLW9mLWl0'].join('.');
-// Put together here, so that no scanner takes the test itself for a leak.
+// Built at run time, so that secret scanners do not flag this file.
 const key = (prefix: string, length: number) => prefix + 'a1B2c3D4e5'.repeat(Math.ceil(length / 10)).slice(0, length);
 
-/** [what it is, text, the same text as it must come out] */
+/** Each case is [description, input, expected output]. */
 const FORMS: readonly (readonly [string, string, string])[] = [
   ['basic authorization', 'authorization: Basic dXNlcjpwYXNz', 'authorization: Basic [redacted]'],
   ['bearer authorization', "curl -H 'Authorization: Bearer abc' x", "curl -H 'Authorization: Bearer [redacted]' x"],
@@ -87,18 +87,18 @@ const HARMLESS = [
   'kubectl get secret -n tidb',
 ];
 
-describe('redaction by form', () => {
+describe('redaction by pattern', () => {
   it.each(FORMS)('masks %s and nothing around it', (_name, text, expected) => {
     const { text: masked, redactions } = redact(text, { known: [] });
     expect(masked).toBe(expected);
     expect(redactions).toBeGreaterThan(0);
   });
 
-  it.each(HARMLESS)('leaves alone: %s', (text) => {
+  it.each(HARMLESS)('leaves unchanged: %s', (text) => {
     expect(redact(text, { known: [] })).toEqual({ text, redactions: 0 });
   });
 
-  it('leaves alone everything that a real PD was recorded to say', () => {
+  it('leaves all recorded responses from a real PD unchanged', () => {
     const folder = new URL('../../../fixtures/pd-recordings', import.meta.url).pathname;
     const files = readdirSync(folder, { recursive: true, withFileTypes: true }).filter((entry) => entry.isFile());
     expect(files.length).toBeGreaterThan(100);
@@ -111,7 +111,7 @@ describe('redaction by form', () => {
     }
   });
 
-  it('counts each place that it masked', () => {
+  it('counts each redaction', () => {
     expect(redact('password=a1 and password=b2', { known: [] }).redactions).toBe(2);
   });
 });
@@ -119,7 +119,7 @@ describe('redaction by form', () => {
 describe('redaction by value', () => {
   const known = ['s3cr3t/value "1"'];
 
-  it('masks a known value as it is, in base64, URL-encoded and JSON-escaped', () => {
+  it('masks a known value in plain, base64, URL-encoded and JSON-escaped form', () => {
     const text = [
       's3cr3t/value "1"',
       Buffer.from('s3cr3t/value "1"').toString('base64').replace(/=+$/, ''),
@@ -129,18 +129,18 @@ describe('redaction by value', () => {
     expect(redact(text, { known })).toEqual({ text: [MASK, MASK, MASK, MASK].join(' | '), redactions: 4 });
   });
 
-  it('masks the longer of two known values that begin alike as a whole', () => {
+  it('fully masks the longer of two known values that share a prefix', () => {
     expect(redact('x hunter2hunter2-long', { known: ['hunter2hunter2', 'hunter2hunter2-long'] }).text).toBe(
       `x ${MASK}`,
     );
   });
 
-  it('does not mask known values that are too short to be told from words', () => {
+  it('does not mask known values that are too short to distinguish from ordinary words', () => {
     expect(redact('region 42 is ok', { known: ['ok', '42', ''] })).toEqual({ text: 'region 42 is ok', redactions: 0 });
   });
 });
 
-/** Texts as they come from the field, with fragments that rules react to, glued together at random. */
+/** Realistic text fragments that trigger redaction rules, to be joined at random. */
 const fragments = fc.constantFrom(
   ...[
     'password=',
@@ -190,7 +190,7 @@ const aSecret = fc.oneof(
 const isMaskable = (secret: string) => secret.length >= MIN_SECRET_LENGTH && !MASK.includes(secret);
 
 describe('redaction of any text', () => {
-  it('changes nothing when it is repeated', () => {
+  it('is idempotent', () => {
     fc.assert(
       fc.property(messy, fc.array(aSecret.filter(isMaskable), { maxLength: 3 }), (parts, known) => {
         const once = redact(parts.concat(known).join(''), { known }).text;
@@ -237,7 +237,7 @@ describe('redaction of any text', () => {
     );
   });
 
-  it('takes time in proportion to the text, whatever it is made of', () => {
+  it('runs in linear time for any input', () => {
     for (const piece of [
       'a',
       'password ',

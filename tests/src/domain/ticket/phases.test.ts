@@ -18,11 +18,11 @@ const allows = (move: Transition, phase: Phase) => (TRANSITIONS[move].from as re
 describe('the phase table', () => {
   it.each(
     moves.flatMap((move) => phases.filter((phase) => allows(move, phase)).map((phase) => [move, phase] as const)),
-  )('lets %s leave %s', (move, phase) => {
+  )('allows the transition %s from %s', (move, phase) => {
     expect(nextPhase(phase, move)).toBe(TRANSITIONS[move].to);
   });
 
-  it('refuses every edge that is not in it', () => {
+  it('refuses every transition that it does not list', () => {
     const refused = moves.flatMap((move) =>
       phases.filter((phase) => !allows(move, phase)).map((phase) => [move, phase] as const),
     );
@@ -30,7 +30,7 @@ describe('the phase table', () => {
     for (const [move, phase] of refused) expect(() => nextPhase(phase, move)).toThrow(IllegalMove);
   });
 
-  it('has no way out of a closed phase', () => {
+  it('has no transition out of a closed phase', () => {
     for (const phase of CLOSED_PHASES) expect(moves.filter((move) => allows(move, phase))).toEqual([]);
   });
 
@@ -42,18 +42,18 @@ describe('the phase table', () => {
     }
   });
 
-  it('reaches resolved only out of verifying', () => {
+  it('reaches resolved only from verifying', () => {
     expect(
       moves.filter((move) => TRANSITIONS[move].to === 'resolved').flatMap((move) => [...TRANSITIONS[move].from]),
     ).toEqual(['verifying']);
   });
 
-  it('never lets a person end a ticket while a command may run', () => {
+  it('never lets a user close a ticket while a command may be running', () => {
     expect(TRANSITIONS.closedByPerson.from).not.toContain('remediating');
     expect(TRANSITIONS.closedByPerson.from).not.toContain('undoing');
   });
 
-  it('lets a ticket clear by itself only where nothing can have been done', () => {
+  it('lets a ticket clear by itself only in phases where no action can have run', () => {
     for (const phase of ['remediating', 'verifying', 'undoing'] satisfies OpenPhase[])
       expect(allows('selfCleared', phase)).toBe(false);
   });

@@ -34,7 +34,7 @@ describe('a symptom that is no more severe than its ticket', () => {
     ['has a lower priority and follows within seconds', symptom('persists', 3, 5), false],
     ['has a lower priority and starts minutes later', symptom('persists', 3, 300), true],
     ['starts minutes later under the same rule', symptom('syncs-once', 2, 300), false],
-  ])('reopens it only if it is a separate fault: it %s', (_, added, reopens) => {
+  ])('reopens the ticket only if it is a separate fault, tested with one that %s', (_, added, reopens) => {
     expect(hasNewSymptoms(sight(TICKET, added))).toBe(reopens);
   });
 
@@ -48,7 +48,7 @@ describe('a symptom that is no more severe than its ticket', () => {
     expect(hasNewSymptoms(sight(ticket, symptom('answers', 0, 2_000)))).toBe(true);
   });
 
-  it('reopens again only if it had recovered for an hour', () => {
+  it('reopens the ticket again only after it had recovered for an hour', () => {
     const dead = symptom('answers', 0, 5);
     const cleared = [{ violation: dead, at: at(60) }];
     const recovered = { ...reopen(sight(TICKET, dead), 5), violations: [FIRST], cleared };
@@ -57,8 +57,8 @@ describe('a symptom that is no more severe than its ticket', () => {
   });
 });
 
-describe('the screen of a ticket that has waited', () => {
-  it('gives old facts their age, and marks a recovered symptom', () => {
+describe('the overview of a ticket that has been waiting', () => {
+  it('shows the age of old facts, and marks a recovered symptom', () => {
     const { trail } = appendTimelineEvent(TICKET.trail, at(0), {
       type: 'picture',
       evidence: 'e1',

@@ -43,13 +43,13 @@ const plan: PendingProposal = {
 
 const id = proposalId('rest');
 
-describe('what is left of a plan', () => {
-  it('is the plan itself, with the id that answers name, while nothing of it ran', () => {
+describe('the remainder of a plan', () => {
+  it('is the original plan, with the ID that approvals refer to, when no step has run', () => {
     expect(getRemainingPlan(plan, { done: 0, id })).toBe(plan);
     expect(describeStepsRun(plan)).toBe('');
   });
 
-  it('counts its steps from 1 again, under an id of its own, with the facts that each rested on', () => {
+  it('gets a new ID and renumbers its steps from 1, keeping the approval facts of each step', () => {
     const rest = getRemainingPlan(plan, { done: 1, id });
     expect(rest.proposal).toMatchObject({ id: 'rest', number: 1, steps: [{ target: 'tikv-2' }, { target: 'tikv-3' }] });
     expect(rest.drafts.map(({ target }) => target)).toEqual(['tikv-2', 'tikv-3']);
@@ -60,7 +60,7 @@ describe('what is left of a plan', () => {
     expect(describeStepsRun(rest)).toBe('1 of 3 steps ran');
   });
 
-  it('still tells how much of the whole ran when it stopped twice', () => {
+  it('still reports progress against the whole plan after stopping twice', () => {
     const rest = getRemainingPlan(getRemainingPlan(plan, { done: 1, id }), { done: 1, id });
     expect(rest.drafts).toHaveLength(1);
     expect(describeStepsRun(rest)).toBe('2 of 3 steps ran');

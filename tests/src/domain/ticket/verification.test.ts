@@ -21,7 +21,7 @@ const sample = (second: number, part: Partial<VerificationSample> = {}): Verific
 const good = (count: number) => Array.from({ length: count }, (_, i) => sample(i));
 
 describe('a proof', () => {
-  it('is healthy only after a full row of samples over the window', () => {
+  it('is healthy only after enough consecutive healthy samples spanning the window', () => {
     expect(evaluateVerification(good(5), RULE, 5_000).result).toBe('open');
     expect(evaluateVerification(good(6), RULE, 6_000)).toEqual({
       result: 'healthy',
@@ -30,23 +30,23 @@ describe('a proof', () => {
     });
   });
 
-  it('does not count six samples that were taken in a hurry', () => {
+  it('does not accept six samples taken too close together', () => {
     const hurried = Array.from({ length: 6 }, (_, i) => sample(i / 10));
     expect(evaluateVerification(hurried, RULE, 1_000).result).toBe('open');
   });
 
-  it('starts the row again at a bad sample', () => {
+  it('restarts the count after an unhealthy sample', () => {
     const samples = [...good(5), sample(5, { healthy: 'no', broken: ['x'] }), ...[6, 7, 8].map((s) => sample(s))];
     expect(evaluateVerification(samples, RULE, 9_000)).toMatchObject({ result: 'open', inRow: 3 });
   });
 
-  it('never takes unknown for healthy, neither health nor cause', () => {
+  it('never treats an unknown health or cause status as healthy', () => {
     const unsure = Array.from({ length: 40 }, (_, i) => sample(i, { causeGone: 'unknown', reason: 'no witness' }));
     expect(evaluateVerification(unsure, RULE, 44_999).result).toBe('open');
     expect(evaluateVerification(unsure, RULE, 45_000)).toEqual({ result: 'unknown', inRow: 0, reason: 'no witness' });
   });
 
-  it('lets a row of healthy samples end that has begun by the deadline, one way or the other', () => {
+  it('lets a healthy streak that began before the deadline run until it passes or fails', () => {
     const rule = { ...RULE, letsRowEnd: true };
     expect(evaluateVerification(good(5), rule, 46_000).result).toBe('open');
     expect(evaluateVerification(good(6), rule, 47_000).result).toBe('healthy');
@@ -54,7 +54,7 @@ describe('a proof', () => {
     expect(evaluateVerification(broken, rule, 47_000).result).toBe('unhealthy');
   });
 
-  it('passes over samples in which a busy machine was late, and does not wait for ever', () => {
+  it('skips samples delayed by a busy machine, but does not wait forever', () => {
     const late = { healthy: 'unknown', late: true, reason: 'answers-quick is unknown' } as const;
     const everySecond = Array.from({ length: 11 }, (_, i) => sample(i, i % 2 === 1 ? late : {}));
     expect(evaluateVerification(everySecond.slice(0, 10), RULE, 10_000)).toMatchObject({ result: 'open', inRow: 5 });
@@ -65,7 +65,7 @@ describe('a proof', () => {
     expect(evaluateVerification(only, rule, 90_000).result).toBe('unknown');
   });
 
-  it('is unhealthy at the deadline when something is known to be broken', () => {
+  it('is unhealthy at the deadline when a check is known to be failing', () => {
     expect(evaluateVerification([sample(0, { healthy: 'no', reason: 'tikv-2 is Down' })], RULE, 45_000)).toMatchObject({
       result: 'unhealthy',
       reason: 'tikv-2 is Down',
@@ -77,7 +77,7 @@ describe('a proof', () => {
     expect(evaluateVerification([], RULE, 45_000).result).toBe('unknown');
   });
 
-  it('is never healthy when any of its last six samples was not good (property)', () => {
+  it('is never healthy unless all of its last six samples were healthy (property)', () => {
     const verdict = fc.constantFrom('yes' as const, 'no' as const, 'unknown' as const);
     const series = fc.array(fc.record({ healthy: verdict, causeGone: verdict }), { maxLength: 30 });
     fc.assert(
@@ -92,8 +92,8 @@ describe('a proof', () => {
   });
 });
 
-describe('worse than before', () => {
-  it('names only what was not broken right before the first act', () => {
+describe('regression detection', () => {
+  it('lists only checks that were not failing just before the first action', () => {
     const samples = [sample(0, { broken: ['old', 'flash'] }), sample(1, { broken: ['old', 'new'] })];
     expect(listNewViolations(['old'], samples)).toEqual(['new']);
     expect(listNewViolations([], [])).toEqual([]);

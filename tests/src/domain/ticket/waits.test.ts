@@ -6,8 +6,8 @@ const SINCE = '2026-01-02T03:00:00.000Z';
 const minutes = (n: number) => addMs(SINCE, n * 60_000);
 const rung = (after: number, ...tell: string[]) => ({ afterMs: after * 60_000, tell });
 
-describe('what happens if nobody answers', () => {
-  it('is a reminder, then the rungs of the chain, then the expiry', () => {
+describe('the schedule for an unanswered request', () => {
+  it('lists the reminder, the escalation steps and the expiry in time order', () => {
     expect(
       listUpcomingWaitEvents({
         since: SINCE,
@@ -23,7 +23,7 @@ describe('what happens if nobody answers', () => {
     ]);
   });
 
-  it('has no expiry where a ticket waits as long as it takes', () => {
+  it('has no expiry when the ticket waits indefinitely', () => {
     expect(
       listUpcomingWaitEvents({ since: SINCE, remindAt: minutes(10), expiresAt: null, chain: [rung(60, 'boss')] }),
     ).toEqual([
@@ -32,7 +32,7 @@ describe('what happens if nobody answers', () => {
     ]);
   });
 
-  it('is in order, always goes on, and has nothing after the expiry', () => {
+  it('is sorted, never empty, and has nothing after the expiry', () => {
     const time = fc.integer({ min: 0, max: 100 });
     const waiting = fc.record({
       remind: time,

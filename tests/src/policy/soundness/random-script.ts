@@ -1,5 +1,8 @@
 // biome-ignore-all lint/suspicious/noTemplateCurlyInString: the strings hold bash
-/** A seeded generator of bash scripts over the stub commands `c0` to `c9`, with every construct that hides a command. */
+/**
+ * Generates a bash script from a seed, using the stub commands `c0` to `c9` and every construct that can hide a
+ * command.
+ */
 export function randomScript(seed: number): string {
   const roll = dice(seed);
   return list({ roll, depth: 3, quoted: false });
@@ -14,7 +17,7 @@ interface Context {
 
 type Quoting = Context & { readonly quoted: boolean };
 
-/** mulberry32 */
+/** Seeded random number generator (mulberry32). */
 export function dice(seed: number): Dice {
   let state = seed;
   return (sides) => {
@@ -75,7 +78,7 @@ function simple(context: Quoting): string {
   return `${assign}${stub(context)} ${words(context)}`.trimEnd();
 }
 
-/** A script without quotes of its own, so that it can stand in single quotes. */
+/** Generates a script without quotes, so that it can be wrapped in single quotes. */
 const bare = (context: Context): string =>
   Array.from({ length: 1 + context.roll(2) }, () => `${stub(context)} in${context.roll(9)} $x`).join(
     pick(context, ['; ', ' && ', ' | ']),
@@ -146,7 +149,7 @@ function word(context: Quoting): string {
   return pick(context, choices)();
 }
 
-/** Texts that bash would run if anything evaluated them once more. */
+/** Picks a string that bash would execute if it were evaluated a second time. */
 const nasty = (context: Context): string =>
   pick(context, [
     `'a[$(c9 evaluated)]'`,

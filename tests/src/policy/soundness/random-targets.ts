@@ -1,7 +1,9 @@
 // biome-ignore-all lint/suspicious/noTemplateCurlyInString: the strings hold bash
 import { dice } from './random-script.js';
 
-/** A seeded generator of scripts that stop, start and remove members, named in every way that a shell knows. */
+/**
+ * Generates a script from a seed that stops, starts and removes members, naming them in every way that a shell allows.
+ */
 export function randomTargets(seed: number): string {
   const roll = dice(seed);
   return many(roll, 2);

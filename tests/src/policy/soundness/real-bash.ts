@@ -2,7 +2,7 @@ import { spawn } from 'node:child_process';
 import { symlink } from 'node:fs/promises';
 import { join } from 'node:path';
 
-/** Real carriers; everything else that a script may start is a stub that writes down its argv. */
+/** Real programs that run other commands. Anything else that a script may start is a stub that records its argv. */
 const REAL = ['sh', 'bash', 'env', 'timeout', 'nohup', 'nice', 'xargs', 'find'];
 
 export async function linkReal(bin: string): Promise<void> {
@@ -16,7 +16,7 @@ function which(name: string): Promise<string> {
   });
 }
 
-/** As the local host runs it. Its output stays open until the last of its background processes has ended. */
+/** Runs a script the way the local host does. Its output stays open until its last background process exits. */
 export function runInBash(script: string, { bin, log, cwd }: { bin: string; log: string; cwd: string }): Promise<void> {
   return new Promise((resolve) => {
     const child = spawn('/bin/bash', ['--noprofile', '--norc', '-c', script], {

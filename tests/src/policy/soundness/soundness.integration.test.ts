@@ -18,7 +18,7 @@ beforeAll(async () => {
 
 afterAll(() => rm(dir, { recursive: true, force: true }));
 
-describe('flattening, against real bash', () => {
+describe('command flattening, compared with real bash', () => {
   it('predicts every argv that bash executes', async () => {
     const seeds = Array.from({ length: SCRIPTS }, (_, index) => FIRST_SEED + index);
     const lanes = [0, 1].map((lane) =>
@@ -35,7 +35,7 @@ describe('flattening, against real bash', () => {
     expect(refused.length).toBeLessThan(SCRIPTS / 2);
   });
 
-  it('would notice an argv that was not predicted', () => {
+  it('is checked by a matcher that detects an unpredicted argv', () => {
     const { commands } = parseCommand('c1 a "$x" *.c');
     expect(isPredicted(['c1', 'a', 'b', 'c.c', 'd.c'], commands)).toBe(true);
     expect(isPredicted(['c1', 'a'], commands)).toBe(false);

@@ -23,7 +23,7 @@ const UNITS = [
   { node: 'kv-2:20160', host: 'kv-2', name: 'tikv-20160', sudo: false },
 ];
 const STORES = [1, 2, 3, 4].map((id) => ({ ...member(`tikv-${id - 1}`), aka: [`store-${id}`] }));
-/** Nothing that a script may do touches the target of the step, so it can hide nothing. */
+/** No script touches the target of the step, so that target cannot mask a missed one. */
 const TARGET = 'pd-0';
 const QUORUM: QuorumState = {
   ...{ observedAt: NOW, groups: [], gap: null },
@@ -36,7 +36,7 @@ const { commandClassifiers, httpClassifiers } = createFleetTikv({
 });
 const RULES = { commandClassifiers, httpClassifiers, self: NO_SELF, endpoints: { '127.0.0.1:2379': 'pd' } };
 
-/** What the kernel judges a script by; `null`: it is refused. */
+/** Returns the impact that the policy engine attributes to a script, or `null` if the script is refused. */
 function judged(command: string) {
   const call = { kind: 'shell', host: 'kv-1', command } as const;
   const found = resolveMemberAliases(classify(call, RULES), QUORUM);
@@ -65,7 +65,7 @@ beforeAll(async () => {
 
 afterAll(() => rm(dir, { recursive: true, force: true }));
 
-/** The members that the commands acted on, told by what really ran. */
+/** Runs the script and returns the members that its commands actually acted on. */
 async function touched(script: string, seed: number): Promise<Target[]> {
   const log = join(dir, `log${seed}`);
   await writeFile(log, '');
@@ -86,7 +86,7 @@ function actedOn([host, program, ...args]: readonly string[]): Target[] {
 const isUnit = (arg: string, name: string): boolean =>
   arg.replace(/\.service$/, '') === name || (arg.endsWith('*') && name.startsWith(arg.slice(0, -1)));
 
-/** curl has patterns of its own: `{1,3}`, `[2-3]`. */
+/** Expands curl's own URL patterns, such as `{1,3}` and `[2-3]`. */
 function idsIn(text: string): number[] {
   const [, from, to] = /^\[(\d)-(\d)\]$/.exec(text) ?? [];
   if (from && to) return [Number(from), Number(to)];
@@ -97,8 +97,8 @@ function idsIn(text: string): number[] {
     .filter((id) => id >= 1 && id <= 4);
 }
 
-describe('the targets that a command is judged by, against real bash', () => {
-  it('hold all that it acts on, whatever names them', async () => {
+describe('the targets that policy derives from a command, compared with real bash', () => {
+  it('include everything that the command acts on, however it is named', async () => {
     const surprises: string[] = [];
     const seen = { acted: 0, exactly: 0, refused: 0 };
     for (let seed = FIRST_SEED; seed < FIRST_SEED + SCRIPTS; seed += 1) {
@@ -127,7 +127,7 @@ describe('the targets that a command is judged by, against real bash', () => {
     ['systemctl stop tikv-20160 tikv-20161', ['kv-1:20160', 'kv-1:20161']],
     ['ssh kv-2 systemctl stop tikv-20160', ['kv-1:20160', 'kv-2:20160']],
     ['curl -X DELETE http://pd.example/pd/api/v1/store/4', ['tikv-3']],
-  ])('are just those where the words say so: %s', (script, targets) => {
+  ])('are exact when the command text determines them: %s', (script, targets) => {
     const reach = judged(script)!;
     expect(reach.anything).toBeUndefined();
     expect(reach.takesAway.filter((target) => target !== TARGET).sort()).toEqual(targets);
@@ -142,7 +142,7 @@ describe('the targets that a command is judged by, against real bash', () => {
     'echo tikv-1 | xargs labctl stop',
     'curl -X DELETE "http://127.0.0.1:2379/pd/api/v1/store/$ID"',
     'curl -X DELETE "http://127.0.0.1:2379/pd/api/v1/store/[1-4]"',
-  ])('are all members where only the run decides: %s', (script) => {
+  ])('are all members when they are only known at run time: %s', (script) => {
     expect(judged(script)).toMatchObject({
       anything: true,
       takesAway: expect.arrayContaining(['tikv-0', 'kv-2:20160']),

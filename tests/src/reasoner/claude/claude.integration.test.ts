@@ -54,8 +54,8 @@ const failureOf = async (promise: Promise<unknown>) => {
 describe.each([
   { how: 'streamed', stream: true },
   { how: 'plain', stream: false },
-])('a model whose answer comes $how', ({ stream }) => {
-  it('gives a next step, beliefs, usage and cost', async () => {
+])('a model with $how responses', ({ stream }) => {
+  it('returns a next step, hypotheses, usage and cost', async () => {
     const usage = {
       input_tokens: 40,
       output_tokens: 60,
@@ -95,7 +95,7 @@ describe.each([
     expect(budget.reservations[0]?.micros).toBeGreaterThan(820);
   });
 
-  it('is offered strict tools and gets a cached prefix', async () => {
+  it('is sent strict tools and a cacheable prefix', async () => {
     const claude = claudeOn({ api: await serve(says(look())), changes: { stream } });
     await think(claude);
     const [asked] = api?.requests ?? [];
@@ -110,20 +110,23 @@ describe.each([
     expect(Boolean(asked?.stream)).toBe(stream);
   });
 
-  it.each([400, 401, 403, 404, 413, 422])('is not asked again after HTTP %i, and nothing is owed', async (status) => {
-    const budget = openBudget();
-    const claude = claudeOn({
-      api: await serve({ kind: 'fails', status, message: 'because' }),
-      budget,
-      changes: { stream },
-    });
-    const failure = await failureOf(think(claude));
-    expect(failure.kind).toBe('final');
-    expect(failure.message).toContain(`claude-test: HTTP ${status}: because (request req_0001)`);
-    expect(budget.settlements).toEqual([{ id: 'run-1.1.1.1', outcome: { kind: 'released', why: `HTTP ${status}` } }]);
-  });
+  it.each([400, 401, 403, 404, 413, 422])(
+    'is not retried after HTTP %i, and its reservation is released',
+    async (status) => {
+      const budget = openBudget();
+      const claude = claudeOn({
+        api: await serve({ kind: 'fails', status, message: 'because' }),
+        budget,
+        changes: { stream },
+      });
+      const failure = await failureOf(think(claude));
+      expect(failure.kind).toBe('final');
+      expect(failure.message).toContain(`claude-test: HTTP ${status}: because (request req_0001)`);
+      expect(budget.settlements).toEqual([{ id: 'run-1.1.1.1', outcome: { kind: 'released', why: `HTTP ${status}` } }]);
+    },
+  );
 
-  it.each([408, 409, 429, 500, 502, 503, 529])('may be asked again after HTTP %i', async (status) => {
+  it.each([408, 409, 429, 500, 502, 503, 529])('can be retried after HTTP %i', async (status) => {
     const headers = status === 429 ? { 'retry-after': '7' } : undefined;
     const claude = claudeOn({ api: await serve({ kind: 'fails', status, headers }), changes: { stream } });
     expect(await failureOf(think(claude))).toMatchObject({
@@ -132,24 +135,27 @@ describe.each([
     });
   });
 
-  it('may be asked again after a cut connection, which counts in full', async () => {
+  it('can be retried after a dropped connection, which is charged in full', async () => {
     const budget = openBudget();
     const claude = claudeOn({ api: await serve({ kind: 'cuts' }), budget, changes: { stream } });
     expect(await failureOf(think(claude))).toMatchObject({ kind: 'retry' });
     expect(budget.settlements).toMatchObject([{ id: 'run-1.1.1.1', outcome: { kind: 'unknown' } }]);
   });
 
-  it.each(['hangs', 'drips'] as const)('may be asked again when it %s, which counts in full', async (kind) => {
-    const budget = openBudget();
-    const attempt = firstAttempt();
-    const claude = claudeOn({ api: await serve({ kind }), budget, changes: { stream }, timeoutMs: 200 });
-    const failure = await failureOf(think(claude, digest(), { attempt }));
-    expect(failure).toMatchObject({ kind: 'retry', message: 'claude-test: no answer within the time for one call' });
-    expect(budget.settlements).toMatchObject([{ outcome: { kind: 'unknown' } }]);
-    expect(attempt.calls).toMatchObject([{ requestId: null, usd: (budget.reservations[0]?.micros ?? 0) / 1e6 }]);
-  });
+  it.each(['hangs', 'drips'] as const)(
+    'can be retried when it %s until the timeout, which is charged in full',
+    async (kind) => {
+      const budget = openBudget();
+      const attempt = firstAttempt();
+      const claude = claudeOn({ api: await serve({ kind }), budget, changes: { stream }, timeoutMs: 200 });
+      const failure = await failureOf(think(claude, digest(), { attempt }));
+      expect(failure).toMatchObject({ kind: 'retry', message: 'claude-test: no answer within the time for one call' });
+      expect(budget.settlements).toMatchObject([{ outcome: { kind: 'unknown' } }]);
+      expect(attempt.calls).toMatchObject([{ requestId: null, usd: (budget.reservations[0]?.micros ?? 0) / 1e6 }]);
+    },
+  );
 
-  it('is abandoned at once on an abort', async () => {
+  it('is abandoned immediately on abort', async () => {
     const abort = new AbortController();
     const claude = claudeOn({ api: await serve({ kind: 'hangs' }), changes: { stream } });
     const thinking = think(claude, digest(), { signal: abort.signal });
@@ -160,7 +166,7 @@ describe.each([
   });
 });
 
-describe('an answer that does not fit', () => {
+describe('an invalid model response', () => {
   const wrongs: readonly [string, Said, string][] = [
     ['text only', says({ type: 'text', text: 'Restart it!' }), 'no tool was called'],
     ['nothing at all', says(), 'no tool was called'],
@@ -185,13 +191,16 @@ describe('an answer that does not fit', () => {
     ],
   ];
 
-  it.each(wrongs)('(%s) goes back with the words of the check, and the next one is taken', async (_, wrong, words) => {
-    const claude = claudeOn({ api: await serve([wrong, says(look())]) });
-    expect(await think(claude)).toMatchObject({ nextStep: { kind: 'look' }, usage: { inputTokens: 200 } });
-    expect(lastWords(api?.requests[1] as AskedOfModel)).toContain(words);
-  });
+  it.each(wrongs)(
+    'is returned with the validation error, and the next response is accepted: %s',
+    async (_, wrong, words) => {
+      const claude = claudeOn({ api: await serve([wrong, says(look())]) });
+      expect(await think(claude)).toMatchObject({ nextStep: { kind: 'look' }, usage: { inputTokens: 200 } });
+      expect(lastWords(api?.requests[1] as AskedOfModel)).toContain(words);
+    },
+  );
 
-  it('but spells the words of the schema in another letter case is taken as meant', async () => {
+  it('is accepted when schema values differ only in letter case', async () => {
     const look = calls('look', { why: 'to see', calls: [{ kind: 'Shell', host: 'HALL', command: 'lampctl ASK' }] });
     const claude = claudeOn({ api: await serve([says(believe({ status: 'SUPPORTED' }), look)]) });
     expect(await think(claude)).toMatchObject({
@@ -201,13 +210,13 @@ describe('an answer that does not fit', () => {
     expect(api?.requests).toHaveLength(1);
   });
 
-  it('but holds two looks side by side is one look', async () => {
+  it('is merged into one query step when it contains two', async () => {
     const claude = claudeOn({ api: await serve(says(look(), look('lampctl other'))) });
     const { nextStep } = await think(claude);
     expect(nextStep).toMatchObject({ calls: [{ command: 'lampctl ask' }, { command: 'lampctl other' }] });
   });
 
-  it('twice is forgiven, a third time goes to a person, and all three calls are on record', async () => {
+  it('is retried twice and escalated the third time, with all three calls recorded', async () => {
     const claude = claudeOn({ api: await serve(says({ type: 'text', text: 'hm' })) });
     const thought = await think(claude);
     expect(thought.nextStep).toEqual({
@@ -218,14 +227,14 @@ describe('an answer that does not fit', () => {
     expect(api?.requests).toHaveLength(3);
   });
 
-  it('answers every tool call of it, so that the API takes the conversation', async () => {
+  it('gets a result for each of its tool calls, so that the API accepts the conversation', async () => {
     const claude = claudeOn({ api: await serve([says(believe(), calls('bash', {})), says(look())]) });
     await think(claude);
     const results = (api?.requests[1]?.messages.at(-1)?.content ?? []) as { tool_use_id?: string }[];
     expect(results.map(({ tool_use_id }) => tool_use_id)).toEqual(['toolu_1_1', 'toolu_1_2']);
   });
 
-  it('is declined: the caller may ask another model', async () => {
+  it('is reported as a refusal when the model declines, so that the caller can try another model', async () => {
     const claude = claudeOn({ api: await serve({ kind: 'says', content: [], stop: 'refusal' }) });
     expect(await failureOf(think(claude))).toMatchObject({
       kind: 'refusal',
@@ -234,7 +243,7 @@ describe('an answer that does not fit', () => {
   });
 });
 
-describe('an answer that was cut at its limit', () => {
+describe('a response truncated at the token limit', () => {
   const cut = (...content: SaidBlock[]): Said => ({ kind: 'says', content, stop: 'max_tokens' });
 
   it.each([
@@ -245,14 +254,14 @@ describe('an answer that was cut at its limit', () => {
     ],
     ['in its words', cut({ type: 'text', text: 'It may be that' }), 'What you thought stands: go on from there'],
     ['in its thinking', cut(), 'What you thought stands: go on from there'],
-  ])('%s is continued with twice the room', async (_, said, words) => {
+  ])('is continued with twice the limit when truncated %s', async (_, said, words) => {
     const claude = claudeOn({ api: await serve([said, says(look('lampctl whole'))]) });
     expect(await think(claude)).toMatchObject({ nextStep: { calls: [{ command: 'lampctl whole' }] } });
     expect(lastWords(api?.requests[1] as AskedOfModel)).toContain(words);
     expect(api?.requests.map(({ max_tokens }) => max_tokens)).toEqual([1000, 2000]);
   });
 
-  it('keeps the beliefs that were whole, and a step that stood before', async () => {
+  it('keeps its complete hypothesis updates, and a next step that came before the truncation', async () => {
     const kept = claudeOn({ api: await serve([cut(believe(), look()), says(look())]) });
     expect((await think(kept)).hypotheses).toMatchObject([{ status: 'supported' }]);
     await api?.close();
@@ -260,7 +269,7 @@ describe('an answer that was cut at its limit', () => {
     expect(await think(decided)).toMatchObject({ nextStep: { kind: 'look' }, calls: [{ stop: 'max_tokens' }] });
   });
 
-  it('four times goes to a person, who is told what to raise', async () => {
+  it('is escalated the fourth time, naming the setting to raise', async () => {
     const claude = claudeOn({ api: await serve(cut(look())) });
     expect((await think(claude)).nextStep).toEqual({
       kind: 'escalate',
@@ -273,7 +282,7 @@ describe('an answer that was cut at its limit', () => {
 describe('reading evidence', () => {
   const read = (input: object) => calls('read_evidence', { id: 'e1', range: null, grep: null, ...input });
 
-  it('is answered in the same turn: lines, ranges and texts, quoted as untrusted', async () => {
+  it('returns lines by range or search text in the same turn, quoted as untrusted', async () => {
     const claude = claudeOn({
       api: await serve([says(read({ range: { from: 2, to: 3 } })), says(read({ grep: 'LINE 40' })), says(look())]),
     });
@@ -284,13 +293,13 @@ describe('reading evidence', () => {
     expect(lastWords(api?.requests[2] as AskedOfModel)).toContain('40: e1 line 40');
   });
 
-  it('beside a next step postpones the step', async () => {
+  it('postpones a next step given in the same response', async () => {
     const claude = claudeOn({ api: await serve([says(read({}), look()), says(look('lampctl later'))]) });
     expect(await think(claude)).toMatchObject({ nextStep: { calls: [{ command: 'lampctl later' }] } });
     expect(lastWords(api?.requests[1] as AskedOfModel)).toContain('Not taken: you asked to read');
   });
 
-  it('ends after six: what is asked beyond goes back, and the model never gets more than nine calls', async () => {
+  it('is refused after six reads, and the model is called at most nine times', async () => {
     const claude = claudeOn({ api: await serve(says(read({}))) });
     const thought = await think(claude);
     expect(thought.nextStep).toMatchObject({ kind: 'escalate' });
@@ -300,7 +309,7 @@ describe('reading evidence', () => {
 });
 
 describe('the conversation of a ticket', () => {
-  it('grows from turn to turn behind the same prefix, with every tool call answered', async () => {
+  it('grows each turn with an unchanged prefix, and has a result for every tool call', async () => {
     const evidence = memoryStore();
     const claude = claudeOn({ api: await serve(says(believe(), look())), changes: { evidence } });
     const first = await think(claude);
@@ -339,7 +348,7 @@ describe('the conversation of a ticket', () => {
     expect(words).not.toContain('old words');
   });
 
-  it('is begun anew, and says so, when the store has lost it', async () => {
+  it('restarts with a note when its stored transcript is unreadable', async () => {
     const claude = claudeOn({
       api: await serve(says(look())),
       changes: { evidence: { ...memoryStore(), get: async () => '{"v":1' } },
@@ -349,7 +358,7 @@ describe('the conversation of a ticket', () => {
     expect(api?.requests[0]?.messages).toHaveLength(1);
   });
 
-  it('begins anew from the digest when its context is full, and never drops a hypothesis', async () => {
+  it('is summarized when its context is full, without dropping any hypothesis', async () => {
     const evidence = memoryStore();
     const claude = claudeOn({
       api: await serve(says({ type: 'text', text: 'thinking '.repeat(200) }, look())),
@@ -375,7 +384,7 @@ describe('the conversation of a ticket', () => {
     expect(lastWords(request)).toContain('KEEP ME');
   });
 
-  it('summarises the evidence before anything of the board', async () => {
+  it('summarizes the evidence before any hypothesis', async () => {
     const many = Array.from({ length: 60 }, (_, i) =>
       answered(i + 2, {
         head: 'x'.repeat(900),
@@ -393,7 +402,7 @@ describe('the conversation of a ticket', () => {
     expect(words).toContain('older answers to the same questions');
   });
 
-  it('hands over with words when not even the board fits', async () => {
+  it('fails with an explanation when even the hypotheses do not fit', async () => {
     const claude = claudeOn({ api: await serve(says(look())), changes: { contextTokens: 8_000 } });
     expect(await failureOf(think(claude))).toMatchObject({
       kind: 'final',
@@ -403,8 +412,8 @@ describe('the conversation of a ticket', () => {
   });
 });
 
-describe('what the model is shown', () => {
-  it('quotes what machines said, lets nothing in it close the quotation, and masks secrets of people', async () => {
+describe('the model input', () => {
+  it('quotes machine output so that it cannot close the quotation, and redacts secrets in user hints', async () => {
     const claude = claudeOn({ api: await serve(says(look())) });
     await think(
       claude,
@@ -419,7 +428,7 @@ describe('what the model is shown', () => {
     expect(words).not.toContain('hunter2');
   });
 
-  it('tells what the picture expects, other tickets, and what was not carried out', async () => {
+  it('lists expected states, other open tickets and refused steps', async () => {
     const claude = claudeOn({ api: await serve(says(look())) });
     await think(
       claude,
@@ -435,7 +444,7 @@ describe('what the model is shown', () => {
     expect(words).toContain('NOT CARRIED OUT\n- not transient: it is dark');
   });
 
-  it('depends on the prompt, whose hash changes with every byte of it', () => {
+  it('depends on the prompt, whose hash changes with any edit', () => {
     expect(prompt().sha256).toBe(prompt().sha256);
     expect(prompt('You think about lamps!').sha256).not.toBe(prompt().sha256);
   });
@@ -450,7 +459,7 @@ describe('a ceiling', () => {
     expect(budget.settlements).toEqual([]);
   });
 
-  it('gives each call of a try its own reservation', async () => {
+  it('is checked with a separate reservation for each call in an attempt', async () => {
     const budget = openBudget();
     const read = calls('read_evidence', { id: 'e1', range: null, grep: null });
     const claude = claudeOn({ api: await serve([says(read), says(look())]), budget });
@@ -459,7 +468,7 @@ describe('a ceiling', () => {
     expect(budget.settlements.map(({ id }) => id)).toEqual(['r.4.2.1', 'r.4.2.2']);
   });
 
-  it('is not passed when a bill cannot be handed in: the answer is kept, and the bill sent with the next one', async () => {
+  it('is not exceeded when a settlement fails, because the response is kept and the settlement is sent with the next one', async () => {
     const budget = openBudget();
     let isDown = true;
     const settle = budget.port.settle;

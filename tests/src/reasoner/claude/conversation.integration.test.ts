@@ -5,7 +5,10 @@ import { buildPrompt } from '../../../../src/reasoner/claude/prompt.js';
 import { type AskedOfModel, type MessagesApi, says, serveMessagesApi } from '../../../support/messages-api.js';
 import { AGENT, CATALOGUE, claudeOn, digest, look, memoryStore, prompt, think } from './room.js';
 
-/* The API's stand-in refuses thinking that comes back behind other words: that a turn is thought at all shows the rule. */
+/*
+ * The mock API rejects thinking blocks that are sent back with a different prompt, so any successful turn shows that
+ * the rule was followed.
+ */
 
 let api: MessagesApi;
 let evidence: ReturnType<typeof memoryStore>;
@@ -29,7 +32,7 @@ const thoughts = ({ messages }: AskedOfModel) =>
 const systemOf = ({ system }: AskedOfModel) => system[0]?.text;
 
 describe('a conversation', () => {
-  it('keeps the prompt that it began with, thinking included; the next ticket gets the new one', async () => {
+  it('keeps its original prompt and thinking blocks, while the next ticket gets the new prompt', async () => {
     const old = await turn(1, null);
     const changed = { prompt: prompt('You think about lamps and chairs.') };
     const next = await turn(2, old, changed);
@@ -42,7 +45,7 @@ describe('a conversation', () => {
     expect(systemOf(last())).toBe('You think about lamps and chairs.');
   });
 
-  it('goes on behind the new prompt, without its thinking, when the tools changed or the old one is lost', async () => {
+  it('continues with the new prompt and no thinking blocks when the tools changed or the old prompt is lost', async () => {
     const old = await turn(1, null);
     const cellar = buildPrompt({
       system: { name: 'system', version: 2, text: 'You think about lamps.' },
@@ -61,14 +64,14 @@ describe('a conversation', () => {
     expect(thoughts(last())).toHaveLength(0);
   });
 
-  it('is thought again with the prompt of today when that is asked for', async () => {
+  it('is rerun with the current prompt on request', async () => {
     const second = await turn(2, await turn(1, null));
     const today = { prompt: prompt('You think about chairs.'), promptFrom: 'today' as const };
     expect((await turn(3, second, today)).promptSha).toBe(today.prompt.sha256);
     expect([last().messages.length, thoughts(last()).length]).toEqual([5, 0]);
   });
 
-  it('of the last release, which kept no prompt with it, goes on with all that was said', async () => {
+  it('from the previous release, which stored no prompt, continues with all its messages', async () => {
     const input = { why: 'to see', calls: [{ kind: 'shell', host: 'hall', command: 'lampctl ask' }] };
     const messages = [
       { role: 'user', content: [{ type: 'text', text: 'TICKET lamps/7' }] },
@@ -80,7 +83,7 @@ describe('a conversation', () => {
     expect(last().messages.slice(0, 2)).toMatchObject(messages);
   });
 
-  it('can go on from any earlier turn, as after a reset', async () => {
+  it('can continue from any earlier turn, as after a reset', async () => {
     const first = await turn(1, null);
     const second = await turn(2, first);
     await turn(3, second);
@@ -90,7 +93,7 @@ describe('a conversation', () => {
     expect(thoughts(last())).toHaveLength(2);
   });
 
-  it('passes between models and back, each with the thinking that it can read', async () => {
+  it('can switch between models and back, sending each the thinking blocks that it can read', async () => {
     const prices = Object.fromEntries(
       ['claude-sonnet-5-5', 'claude-sonnet-5', 'claude-haiku-4-5'].map((name) => [
         name,
@@ -110,7 +113,7 @@ describe('a conversation', () => {
     expect(thoughts(last())).toHaveLength(3);
   });
 
-  it('that the last release stored opens whole, without its thinking', async () => {
+  it('stored by the previous release loads in full, without its thinking blocks', async () => {
     const stored = {
       v: 1,
       turns: [
@@ -139,7 +142,7 @@ describe('a conversation', () => {
     expect(JSON.stringify(last().messages)).not.toContain('of-another-time');
   });
 
-  it('goes on without its thinking, and says so once, when the API does not take it back', async () => {
+  it('continues without thinking blocks, and notes it once, when the API rejects them', async () => {
     const first = await turn(1, null);
     const text = (await evidence.get(first.transcript as string)).replace(/"signature":"[^"]+"/, '"signature":"b2xk"');
     const { sha256 } = await evidence.put(text);

@@ -17,8 +17,8 @@ afterAll(() => api.close());
 
 const price = [{ from: '2026-01-01', input: 2, output: 10, cacheWrite: 2.5, cacheRead: 0.1 }];
 
-describe('the form of a request', () => {
-  it.each(DOCUMENTED_MODELS)('is one that %s takes, at every effort, turn after turn', async (model) => {
+describe('the request format', () => {
+  it.each(DOCUMENTED_MODELS)('is accepted by %s at every effort level, across turns', async (model) => {
     for (const effort of [null, ...EFFORTS]) {
       const changes = { model, effort, maxTokens: 100_000, prices: { [model]: price }, evidence: memoryStore() };
       const claude = claudeOn({ api, changes });
@@ -28,12 +28,12 @@ describe('the form of a request', () => {
     }
   });
 
-  it('is known of every model of the shipped file', async () => {
+  it('is documented for every model in the bundled models file', async () => {
     const { prices } = await loadModels(join(packageRoot(), 'agents', 'models.yaml'));
     expect(DOCUMENTED_MODELS).toEqual(expect.arrayContaining(Object.keys(prices)));
   });
 
-  it('sets the effort where the model has it, and obliges only models that do not think first', async () => {
+  it('sets the effort where supported, and forces tool use only for models that do not think first', async () => {
     const asked = async (model: string) => {
       await think(claudeOn({ api, changes: { model, effort: 'low', prices: { [model]: price } } }));
       const { tool_choice, output_config } = api.requests.at(-1) ?? {};
@@ -46,8 +46,8 @@ describe('the form of a request', () => {
   });
 });
 
-/** The stand-in has to be as strict as the API, or the tests above show nothing. */
-describe('the stand-in of the API', () => {
+/** The mock must be as strict as the real API, or the tests above prove nothing. */
+describe('the mock API', () => {
   const tool = { name: 'lamp', strict: true, input_schema: { type: 'object', additionalProperties: false } } as const;
   const ask = (part: Partial<MessageCreateParamsNonStreaming>) =>
     new Anthropic({ apiKey: 'k', baseURL: api.origin, maxRetries: 0, timeout: 10_000 }).messages.create({
@@ -89,7 +89,7 @@ describe('the stand-in of the API', () => {
     await expect(ask(part)).rejects.toMatchObject({ status: 400, message: expect.stringContaining(words) });
   });
 
-  it('takes thinking back only behind what it was thought behind, and without a gap', async () => {
+  it('accepts thinking blocks only with the prefix that produced them, and without gaps', async () => {
     const messages: MessageCreateParamsNonStreaming['messages'] = [{ role: 'user', content: 'Well?' }];
     for (let turn = 1; turn <= 3; turn += 1) {
       const { content } = await ask({ messages });

@@ -11,14 +11,14 @@ const TABLE = {
 const at = (day: string) => getPriceAt(TABLE, 'sonnet', Date.parse(day));
 
 describe('prices', () => {
-  it('hold from their day on, in UTC, and not before the first one', () => {
+  it('apply from their start date in UTC, and not before the first date', () => {
     expect(at('2026-10-06T23:59:59.999Z')?.cacheRead).toBe(0.2);
     expect(at('2026-10-07T00:00:00.000Z')?.cacheRead).toBe(0.1);
     expect(at('2025-12-31T23:00:00Z')).toBeNull();
     expect(getPriceAt(TABLE, 'opus', Date.parse('2026-11-01'))).toBeNull();
   });
 
-  it('make millionths of a dollar, rounded up, without the dust of floating point', () => {
+  it('yield millionths of a dollar, rounded up, without floating-point error', () => {
     const price = TABLE.sonnet[1] as (typeof TABLE.sonnet)[number];
     expect(computeCostMicros({ input: 0, output: 0, cacheRead: 3, cacheWrite: 0 }, price)).toBe(1);
     expect(computeCostMicros({ input: 0, output: 0, cacheRead: 30, cacheWrite: 0 }, price)).toBe(3);
@@ -27,7 +27,7 @@ describe('prices', () => {
     );
   });
 
-  it('reserve at least what any call within its bytes and its longest answer can cost', () => {
+  it('reserve at least the maximum cost of a call, given its request size and output limit', () => {
     fc.assert(
       fc.property(
         fc.record({

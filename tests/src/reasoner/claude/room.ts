@@ -17,7 +17,7 @@ import type { Attempt, Reasoner } from '../../../../src/reasoner/reasoner.js';
 import { firstAttempt } from '../../../support/first-attempt.js';
 import { calls, type MessagesApi } from '../../../support/messages-api.js';
 
-/** A lamp in a hall, for a model that thinks about lamps. */
+/** Catalogue for a toy subject, a lamp in a hall. */
 export const CATALOGUE: Catalogue = {
   causes: [
     { class: 'burnt-out', title: 'the bulb is burnt out' },
@@ -38,7 +38,7 @@ export const PRICES = {
   'claude-spare': [{ from: '2026-01-01', input: 1, output: 5, cacheWrite: 1.25, cacheRead: 0.1 }],
 };
 
-/** A call that was made and answered. */
+/** A completed model call. */
 export const paid: ModelCall = {
   model: 'first',
   requestId: 'req_1',
@@ -50,7 +50,7 @@ export const paid: ModelCall = {
   stop: 'tool_use',
 };
 
-/** A store in memory: what the real one keeps in files. */
+/** Creates an in-memory replacement for the file-based evidence store. */
 export function memoryStore(): EvidenceStore & { readonly bodies: Map<string, string> } {
   const bodies = new Map<string, string>();
   return {
@@ -70,7 +70,10 @@ export function memoryStore(): EvidenceStore & { readonly bodies: Map<string, st
   };
 }
 
-/** A budget that grants until `refuses` says why not, and keeps its books open to the test. */
+/**
+ * Creates a budget that grants a reservation unless `refuses` returns a reason. Its reservations and settlements are
+ * exposed to the test.
+ */
 export function openBudget(refuses: (asked: Reservation) => string | null = () => null) {
   const reservations: Reservation[] = [];
   const settlements: Settlement[] = [];
@@ -187,7 +190,7 @@ export function digest(changes: Partial<ReasonerInput> = {}): ReasonerInput {
   };
 }
 
-/** Asks the reasoner for one turn; bodies of evidence are `line 1` to `line 40` with their id. */
+/** Runs one reasoner turn. Each evidence body is `line 1` to `line 40`, prefixed with the evidence ID. */
 export const think = (
   reasoner: Reasoner,
   given: ReasonerInput = digest(),

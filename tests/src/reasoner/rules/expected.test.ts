@@ -14,8 +14,8 @@ const violation = (invariant: string, target: string): Violation => ({
 const looks = (expects: string, of: Violation, picture = healthy()) =>
   listExpectedCauseQueries(TIKV, { violations: [of], picture, expects })?.map(describeCall) ?? null;
 
-describe('where earlier incidents name a cause, what is asked first', () => {
-  it('is all that could refute that cause, and nothing for the others', () => {
+describe('the first queries when earlier incidents suggest a cause', () => {
+  it('include everything that could refute that cause, and nothing for other causes', () => {
     expect(looks('process-dead', violation('store-reachable', 'tikv-2'), justKilled())).toEqual([
       'lab$ labctl inspect tikv-2',
       'lab$ labctl logs tikv-2 --tail 20',
@@ -24,7 +24,7 @@ describe('where earlier incidents name a cause, what is asked first', () => {
     ]);
   });
 
-  it('is also what has to be refuted before its cure may move leaders or replicas', () => {
+  it('also cover what must be refuted before the repair may move leaders or replicas', () => {
     const calls = looks('scheduling-stopped', violation('orders-as-shipped', 'cluster'), paused());
     expect(calls).toEqual([
       'pd GET /pd/api/v1/schedulers?status=paused',
@@ -35,13 +35,13 @@ describe('where earlier incidents name a cause, what is asked first', () => {
     ]);
   });
 
-  it('is as without a memory when the cause is none of those that these violations can have', () => {
+  it('are the usual ones when that cause cannot explain the violations', () => {
     expect(looks('disk-full', violation('store-reachable', 'tikv-2'))).toBeNull();
     expect(looks('process-dead', violation('never-heard-of', 'tikv-2'))).toBeNull();
   });
 });
 
-/** Somebody paused balance-leader. */
+/** Returns a cluster state in which the balance-leader scheduler is paused. */
 function paused() {
   const state = healthy();
   const { scheduling } = state.vitals;
@@ -60,13 +60,13 @@ describe('the expected cause', () => {
   const into = (of: ReturnType<typeof board>) =>
     selectHypothesesToQuery(of, 'dead', {}).map((one) => one.suspect.cause.class);
 
-  it('is looked into alone as long as it may be that', () => {
+  it('is investigated alone while it remains plausible', () => {
     expect(into(board(['dead', 'open'], ['frozen', 'open']))).toEqual(['dead']);
     expect(into(board(['dead', 'supported'], ['frozen', 'refuted']))).toEqual(['dead']);
     expect(into(board(['dead', 'supported', 0.9], ['frozen', 'supported', 0.6]))).toEqual(['dead']);
   });
 
-  it('is one of all again as soon as it is refuted, or something else is as likely', () => {
+  it('is investigated with all others once it is refuted or another is equally likely', () => {
     expect(into(board(['dead', 'refuted'], ['frozen', 'open']))).toEqual(['dead', 'frozen']);
     expect(into(board(['dead', 'supported'], ['frozen', 'supported']))).toEqual(['dead', 'frozen']);
   });

@@ -16,7 +16,7 @@ it.each([
   DELETION.replace('-s', '! -s'),
   DELETION.replace('DROP', 'REJECT --reject-with icmp-port-unreachable'),
   DELETION.replace('DROP', 'NFQUEUE --queue-num 7 --queue-bypass'),
-])('takes `%s` for a repair of that host', (command) => {
+])('classifies `%s` as a repair of that host', (command) => {
   expect(classify(command)).toMatchObject({ restorative: true, influence: { touches: ['tikv-1'], takesAway: [] } });
   expect(classify(command, 'kv-2')).toMatchObject({ influence: { touches: [] } });
 });
@@ -40,4 +40,4 @@ it.each([
   'nft add rule inet fw in -f rules drop',
   'nft add rule inet fw in accept; add rule inet fw in drop',
   'nft delete rule inet fw in handle 2;flush ruleset',
-])('does not take `%s` for a change of one drop rule', (command) => expect(classify(command)).toBeUndefined());
+])('does not classify `%s` as a change to one drop rule', (command) => expect(classify(command)).toBeUndefined());

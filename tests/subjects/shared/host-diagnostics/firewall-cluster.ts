@@ -21,7 +21,10 @@ export function observe(network) {
   });
 }
 
-/** Makes a stranger knock on two ports of every host, so that the counters of harmless drop rules keep growing. */
+/**
+ * Starts an outside host that keeps connecting to two ports on every host, so that the counters of harmless drop rules
+ * keep growing.
+ */
 export const startStranger = (network) =>
   network.start(
     'stranger',
@@ -34,5 +37,5 @@ export const startStranger = (network) =>
     }, 100);`,
   );
 
-/** The rule set without counters and handles, for comparing it before and after a rollback. */
+/** Returns the rule set without counters and handles, for comparison before and after a rollback. */
 export const listFirewall = (network, host: string) => network.run(host, 'nft -s list ruleset 2>/dev/null');

@@ -7,7 +7,7 @@ import { listFirewall, observe, startStranger } from './firewall-cluster.js';
 const SEED = Number(process.env.MEDIC_TEST_SEED ?? 20_160);
 const RUNS = Number(process.env.MEDIC_TEST_RUNS ?? 12);
 
-/** Each part of a rule is a pair: how iptables writes it, and how nftables writes it. */
+/** One part of a rule, as a pair of its iptables syntax and its nftables syntax. */
 type Part = readonly [string, string];
 const optional = (part: fc.Arbitrary<Part>, oneIn: number) =>
   fc.oneof({ arbitrary: fc.constant<Part>(['', '']), weight: oneIn - 1 }, part);
@@ -135,7 +135,7 @@ describeNamespaces('the verdict on random rule sets', () => {
         hosts.reset();
         for (const [at, script] of scripts.entries()) load(hosts.names[at], script);
         const working = await hosts.listWorking();
-        // A cut cable makes connections fail that no rule is to blame for.
+        // A disconnected cable causes connection failures that no rule is responsible for.
         if (isCut) hosts.run('bridge', 'ip link set kv-4 nomaster');
         const states = await observe(hosts).finally(() => hosts.run('bridge', 'ip link set kv-4 master br0'));
         hosts.run('kv-4', 'ip neigh flush all');

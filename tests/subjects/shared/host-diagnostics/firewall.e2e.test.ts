@@ -24,7 +24,10 @@ describeNamespaces('real firewalls and shapers', () => {
   afterAll(() => stopStranger());
   beforeEach(() => network.reset());
 
-  /** Diagnoses kv-1 as the rules do, with a supported rival cause beside it. `roundTripMs` replaces what its kernel measured. */
+  /**
+   * Diagnoses kv-1 as the rules do, alongside a competing cause that is supported. `roundTripMs` overrides the
+   * round-trip time that its kernel measured.
+   */
   async function diagnose(roundTripMs = 0.1) {
     const hosts = await observe(network);
     for (const name of network.names)
@@ -48,7 +51,10 @@ describeNamespaces('real firewalls and shapers', () => {
   });
   const rules = { commandClassifiers, httpClassifiers, self: NO_SELF, endpoints: {} };
 
-  /** Runs a plan as a ticket does, checks that policy knows each command, and returns the function that rolls it back. */
+  /**
+   * Runs a plan as a ticket does, checks that policy recognizes each command, and returns a function that rolls it
+   * back.
+   */
   function repair({ picture }, { cure }) {
     const steps = cure.steps.map(({ action: name, target }) => {
       const action = ACTIONS.find((one) => one.name === name);
@@ -84,7 +90,7 @@ describeNamespaces('real firewalls and shapers', () => {
     expect(found['cpu-starved'].status).toBe('supported');
   });
 
-  it('does not blame a harmless rule for a cut cable', async () => {
+  it('does not blame a harmless rule for a disconnected cable', async () => {
     network.run(
       'kv-1',
       filter('-A INPUT -s 10.0.1.0/24 -m ttl --ttl-gt 5 -j ACCEPT', '-A INPUT -s 10.0.0.0/8 -j DROP'),
@@ -159,7 +165,7 @@ describeNamespaces('real firewalls and shapers', () => {
     ['only members', '-A INPUT -s 10.0.1.2 -j DROP', false],
     ['everyone', `-A INPUT -p tcp --dport ${PORT} -j DROP`, true],
   ])(
-    'asks a person, whatever the policy says, only if the rule keeps out more than members: %s',
+    'requires approval regardless of policy only if the rule blocks more than cluster members: %s',
     async (_, rule, asks) => {
       network.run('kv-1', filter(rule));
       const {
@@ -204,7 +210,7 @@ describeNamespaces('real firewalls and shapers', () => {
     ],
     ['a redirected port', iptables(`*nat\n-A PREROUTING -p tcp --dport ${PORT} -j REDIRECT --to-ports 1`)],
     ['a rule that drops only data', filter('-A INPUT -s 10.0.1.2 -p tcp --tcp-flags SYN NONE -j DROP')],
-  ])('says "not checked" of %s', async (_, script) => {
+  ])('reports "not checked" for %s', async (_, script) => {
     network.run('kv-1', script);
     const found = await diagnose();
     expect(found['packet-filter']).toMatchObject({
@@ -238,7 +244,7 @@ describeNamespaces('real firewalls and shapers', () => {
     expect(found['cpu-starved'].status).toBe('supported');
   });
 
-  it('blames a shaper that holds packets back only while round trips are slow, and restores it', async () => {
+  it('blames a shaper that delays packets only while round trips are slow, and restores it on rollback', async () => {
     network.run('kv-1', 'tc qdisc add dev eth0 root tbf rate 64kbit burst 1600 limit 6000');
     const [slow, quick] = await underLoad(async () => [await diagnose(100), await diagnose()]);
     expect([slow['slow-queue'].status, quick['slow-queue'].status]).toEqual(['supported', 'refuted']);
@@ -248,7 +254,7 @@ describeNamespaces('real firewalls and shapers', () => {
     expect(network.run('kv-1', 'tc qdisc show dev eth0')).toContain('rate 64Kbit');
   });
 
-  it('names an htb class that holds packets back, and does not offer to delete it', async () => {
+  it('names an htb class that delays packets, and does not offer to delete it', async () => {
     network.run(
       'kv-1',
       'tc qdisc add dev eth0 root handle 1: htb default 1; tc class add dev eth0 parent 1: classid 1:1 htb rate 8kbit',

@@ -9,7 +9,10 @@ import {
 
 const NOW = 1_798_104_600;
 
-/** As a host tells it whose `eth0` got its link back so many seconds ago, each time told by two programs. */
+/**
+ * Builds the output of a host whose `eth0` regained its link at each of the `ago` times, in seconds before now. Both
+ * systemd-networkd and the kernel log each event.
+ */
 const told = (changes: number, ...ago: readonly number[]) =>
   [
     `now=${NOW}`,
@@ -24,7 +27,7 @@ const told = (changes: number, ...ago: readonly number[]) =>
   ].join('\n');
 
 describe('a link', () => {
-  it('flaps when it was lost three times and has not been there for longer than between two of them', () => {
+  it('is flapping when it was lost three times and has not since stayed up longer than the gap between losses', () => {
     const [link] = parseUnstableLinks(told(8, 35, 20, 6));
     expect(link).toEqual({ device: 'eth0', losses: 3, everyS: 15, steadyS: 6 });
     expect(isFlapping(link!)).toBe(true);
@@ -37,20 +40,20 @@ describe('a link', () => {
     ['was lost twice', told(8, 20, 6)],
     ['has been there for long enough since', told(8, 65, 50, 36)],
     ['was there all the time, while the service that tells of it started again', told(2, 35, 20, 6)],
-  ])('does not flap that %s', (_, output) => {
+  ])('is not flapping when it %s', (_, output) => {
     expect(parseUnstableLinks(output).filter(isFlapping)).toEqual([]);
   });
 
   it.each([
     ['NetworkManager', 'NetworkManager[9]: <info>  [1798104599.1] device (eth0): carrier: link connected'],
     ['a driver', 'kernel: e1000e 0000:00:1f.6 eth0: NIC Link is Up 1000 Mbps Full Duplex'],
-  ])('is told of by %s', (_, words) => {
+  ])('is detected in log lines from %s', (_, words) => {
     const output = `now=${NOW}\n/sys/class/net/eth0/carrier_changes:4\n${NOW - 9}.5 kv-1 ${words}`;
     expect(parseUnstableLinks(output)).toEqual([{ device: 'eth0', losses: 1, everyS: 0, steadyS: 9 }]);
   });
 });
 
-it('names the place and the line of what takes an interface down, but for what a distribution ships', () => {
+it('names the file and line that take an interface down, ignoring distribution defaults', () => {
   const output = `# /lib/systemd/system/networking.service
 ExecStop=/sbin/ifdown -a --read-environment
 # /run/systemd/system/systemd-networkd.service.d/50-limits.conf
@@ -62,7 +65,7 @@ ExecStopPost=+/sbin/ip link set eth0 down
   ]);
 });
 
-it('errors of an interface are counted in both ways, and are no setting that resets it', () => {
+it('counts interface errors in both directions, and does not mistake them for a reset setting', () => {
   const of = (name: string, errors: number) =>
     `2: ${name}: <UP> mtu 1500\n${['RX', 'TX'].map((way) => `    ${way}:  bytes packets errors dropped\n     900   10   ${errors}   7\n`).join('')}`;
   const answer = of('eth0@if9', 21) + of('eth01', 500);

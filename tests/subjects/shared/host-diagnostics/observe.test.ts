@@ -36,7 +36,7 @@ function mockHost({ state, nft = '', address = '10.0.1.1:20160', stores = 1 }) {
 const whole = (...lines: string[]) => [...lines, END_OF_READING, ''].join('\n');
 
 describe('the firewall of a host', () => {
-  it('is complete when it is empty, and costs one login', async () => {
+  it('is fully read with one login when it is empty', async () => {
     const { look, commands } = mockHost({ state: whole('COMMIT', LOCAL) });
     expect(await look()).toMatchObject({ rules: [], rulesGap: null });
     expect(commands).toHaveLength(1);
@@ -50,7 +50,7 @@ describe('the firewall of a host', () => {
     ['the member has an IPv6 address', { state: whole('COMMIT'), address: '[fd00::1]:20160' }],
     ["the member's address is not the host's", { state: whole('COMMIT', '10.0.1.1 dev docker0 src 10.0.1.254') }],
     ['the cluster has too many connections', { state: whole('COMMIT', LOCAL), stores: 600 }],
-  ])('has a gap when %s', async (_, host) => {
+  ])('is reported as incomplete when %s', async (_, host) => {
     expect((await mockHost(host).look()).rulesGap).toEqual(expect.any(String));
   });
 
@@ -58,7 +58,7 @@ describe('the firewall of a host', () => {
     expect((await mockHost({ state: whole('COMMIT', LOCAL) }).look()).queues).toBeNull();
   });
 
-  it('is asked for with sudo only once after a refusal', async () => {
+  it('is not queried with sudo again after sudo refuses', async () => {
     const { look, commands } = mockHost({ state: whole(REFUSAL, LOCAL) });
     await look();
     await look();
@@ -68,7 +68,7 @@ describe('the firewall of a host', () => {
   it.each([
     ['once after sudo refused it', REFUSAL, 1],
     ['again after another error', 'netlink: Error: Resource temporarily unavailable', 2],
-  ])('is asked of nft %s', async (_, nft, times) => {
+  ])('is queried through nft %s', async (_, nft, times) => {
     const { look, commands } = mockHost({ state: whole('COMMIT', NFT, LOCAL), nft });
     await look();
     await look();

@@ -24,7 +24,7 @@ it('finds a shaper among default queues, with the commands that delete and resto
   ]);
 });
 
-it('finds a shaper below another queue, and offers no deletion that it could not undo', () => {
+it('finds a shaper nested under another queue, and offers no deletion that it could not undo', () => {
   const child = qdisc('netem 10: dev eth0 parent 8001:1 limit 1000 delay 50ms');
   expect(parseShapers(qdisc(TBF) + child)).toMatchObject([{ removal: null }, { delayMs: 50, removal: null }]);
 });
@@ -37,7 +37,7 @@ it.each([
   [NETEM, { sent: 9 }, true],
   [NETEM, {}, false],
   [NETEM.replace('100ms', '500us'), { sent: 9 }, false],
-])('tells from its counters whether `%s` holds packets back: %j', (head, counters, isHolding) => {
+])('determines from its counters whether `%s` is delaying packets: %j', (head, counters, isHolding) => {
   const [[before], [after]] = [parseShapers(qdisc(head)), parseShapers(qdisc(head, counters))];
   expect(describeShaping(before, after) !== null).toBe(isHolding);
 });

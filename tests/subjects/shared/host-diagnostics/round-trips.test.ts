@@ -2,7 +2,7 @@ import { expect, it } from '@jest/globals';
 import { parseCpuPressure } from '../../../../subjects/shared/host-diagnostics/pressure.js';
 import { parseRoundTrips } from '../../../../subjects/shared/host-diagnostics/round-trips.js';
 
-/** As `ss` shows them, shortened. */
+/** Shortened `ss` output. */
 const SHOWN = `ESTAB 0      0      10.0.0.1:20160 10.0.0.2:42876 bbr wscale:10,10 rto:204 rtt:102.5/0.009 ato:40 mss:1448 retrans:0/3 minrtt:0.024
 ESTAB 0      17     10.0.0.1:57010 [::ffff:10.0.0.2]:20160 bbr rto:204 rtt:101.1/0.017 retrans:1/9 minrtt:0.019
 ESTAB 0      0      10.0.0.1:57011 10.0.0.3:20160 bbr rto:204 rtt:0.2/0.017 minrtt:0.019
@@ -13,7 +13,7 @@ SYN-RECV 0   0      10.0.0.1:20160 10.0.0.3:40002
 qdisc noqueue 0: dev lo root refcnt 2
 `;
 
-it('takes the way to each address for as long as its quickest connection says', () => {
+it('takes the round-trip time to each address from its fastest connection', () => {
   expect(parseRoundTrips(SHOWN)).toEqual({
     medianMs: 0.2,
     resending: 0.25,
@@ -26,7 +26,7 @@ it('takes the way to each address for as long as its quickest connection says', 
   expect(parseRoundTrips('sh: ss: not found\n')).toBeNull();
 });
 
-it('knows units that wait long for a processor, and hosts that do not count it', () => {
+it('detects units under CPU pressure, and hosts that do not report it', () => {
   const line = (unit: string, share: string) =>
     `/sys/fs/cgroup/unified/system.slice/${unit}.service/cpu.pressure:some avg10=${share} avg60=1.00 avg300=0.10 total=9`;
   expect(parseCpuPressure(`${line('tikv-20160', '81.50')}\n${line('ssh', '0.12')}`)).toEqual({ 'tikv-20160': 81.5 });

@@ -7,7 +7,7 @@ overlay           25000000 5000000  20000000      20% /
 tmpfs               262144  249000     13144      95% /data
 `;
 
-it('knows on which volume the data of a command line lies', () => {
+it('finds the volume that holds the data directory in a command line', () => {
   const [root, data] = parseVolumes(SHOWN);
   expect(root).toMatchObject({ mount: '/', data: [] });
   expect(data).toEqual({ mount: '/data', size: 262_144 * 1024, free: 13_144 * 1024, data: ['/data/tikv-20160'] });
@@ -22,7 +22,7 @@ it.each([
   ['/data/old/MANIFEST-000004', false],
   ['/data/two words', false],
   ['/data/$(reboot)', false],
-])('%s is stray: %s', (path, is) => {
+])('classifies %s as stray: %s', (path, is) => {
   expect(isStrayFile(path, ['/data/tikv-20160'])).toBe(is);
   const volume = { mount: '/data', size: 1, free: 0, data: ['/data/tikv-20160'] };
   expect(parseStrayFiles(`700 ${path}\n`, volume)).toEqual(is ? [{ path, bytes: 700 }] : []);

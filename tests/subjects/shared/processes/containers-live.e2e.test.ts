@@ -12,7 +12,7 @@ import { LIFE, lifeOf, logOf } from '../../../support/life-of-a-process.js';
 import { describeContainers, type OwnPodman, ownPodman } from '../../../support/podman.js';
 import { until } from '../../../support/until.js';
 
-/** Docker has no engine here: it gets the same commands, and Podman answers to its name. */
+/** No Docker engine is available here. Docker takes the same commands, so Podman runs under the name `docker`. */
 describeContainers('containers', () => {
   const folder = mkdtempSync(join(tmpdir(), 'medic-podman-'));
   let own: OwnPodman;
@@ -40,7 +40,7 @@ describeContainers('containers', () => {
   }, 60_000);
 
   it.each(['podman', 'docker'] as const)(
-    'are looked at, frozen, resumed, started and stopped by %s',
+    'can be inspected, frozen, resumed, started and stopped with %s',
     async (engine) => {
       expect(await lifeOf(life(engine))).toEqual(LIFE);
       expect(await logOf(life(engine))).toContain('serving');
@@ -48,7 +48,7 @@ describeContainers('containers', () => {
     120_000,
   );
 
-  it('are resumed, too, when the engine paused them', async () => {
+  it('can also be resumed after the engine paused them', async () => {
     own.podman('pause', names.podman);
     const { manager, host, node } = life('podman');
     const commands = manager.commands(node)!;
@@ -80,7 +80,7 @@ describeContainers('containers', () => {
     });
   }, 90_000);
 
-  it('are found by doctor, which says what is wrong with a name', async () => {
+  it('are found by doctor, which reports a wrong container name', async () => {
     const look = (host: HostSettings) => hostFindings({ name: 'prod', hosts: [host] }, { path: own.path, env: {} });
     expect(await look(settings('podman'))).toMatchObject([
       { state: 'ok', seen: expect.stringMatching(/^as root, podman version \S+, tikv-20160 running$/) },

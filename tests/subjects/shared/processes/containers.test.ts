@@ -23,8 +23,8 @@ const judged = (command: string, host = 'kv-1') =>
   classify({ kind: 'shell', host, command }, { commandClassifiers, httpClassifiers, self: NO_SELF, endpoints: {} })
     .worst;
 
-describe('what an engine of containers does to a node', () => {
-  it.each(CONTAINERS)('is known by the host and the container: $host, $engine', ({ node, host }) => {
+describe('the classification of container engine commands', () => {
+  it.each(CONTAINERS)('identifies the affected node by host and container: $host, $engine', ({ node, host }) => {
     const { status, log, start, resume, stop } = MANAGER.commands(node)!;
     for (const { command } of [start, resume])
       expect(judged(command, host)).toMatchObject({
@@ -34,7 +34,7 @@ describe('what an engine of containers does to a node', () => {
     for (const { command } of [status, log]) expect(judged(command, host)).toEqual({ kind: 'read' });
   });
 
-  it('is a look for what is asked of every node, and for what a model is told that it can type', () => {
+  it('treats status polling and the commands suggested to the model as read-only', () => {
     for (const { command, host } of MANAGER.everyNode()) expect(judged(command, host)).toEqual({ kind: 'read' });
     const looks = hostLooks?.() ?? [];
     expect(looks).toContain('sudo -n podman logs --tail 50 CONTAINER');
@@ -55,7 +55,7 @@ describe('what an engine of containers does to a node', () => {
     'kill -CONT 1',
     'sudo -u tidb podman start tikv-20160',
     'podman start "tikv-$PORT"',
-  ])('is of unknown reach for anything else: %s', (command) => {
+  ])('treats any other command as having unknown impact: %s', (command) => {
     expect(judged(command)).toMatchObject({ kind: 'mutate', influence: { unknown: true } });
   });
 });
@@ -66,7 +66,7 @@ describe('a container', () => {
   const told = (state: object, more: object = {}) => {
     const times = { StartedAt: '2026-12-24T06:15:32.659910029Z', FinishedAt: '2026-12-24T06:15:33.275236005Z' };
     const policy = { Name: 'no', MaximumRetryCount: 0 };
-    // The name as Docker writes it; Podman leaves the slash out.
+    // Docker prefixes the name with a slash. Podman does not.
     const line = {
       name: '/tikv-20160',
       state: { Pid: 0, ExitCode: 0, ...times, ...state },
@@ -109,7 +109,7 @@ describe('a container', () => {
     expect(told(state, more)).toMatchObject(seen);
   });
 
-  it('that never ran, or is not there, is said so', () => {
+  it('is reported as such if it never ran or does not exist', () => {
     expect(told({ Status: 'created', StartedAt: '0001-01-01T00:00:00Z' })).toBe('its container was never started');
     const answer = MANAGER.read(question, 'Error: inspecting object: no such container tikv-20160');
     expect(answer).toMatchObject({ kind: 'status', status: 'there is no container tikv-20160' });

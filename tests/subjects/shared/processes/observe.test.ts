@@ -37,8 +37,8 @@ async function look(answers: Readonly<Record<string, Printed>>) {
   return { asked, statusOf };
 }
 
-describe('a look at the processes of all hosts', () => {
-  it('asks each host once, and tells what none could say', async () => {
+describe('a process status query across all hosts', () => {
+  it('queries each host once and gives a reason for each unknown status', async () => {
     const failure = 'ssh: connection refused';
     const { asked, statusOf } = await look({ 'kv-1': { output: RUNS }, 'kv-2': { exitCode: null, failure } });
     expect(asked).toEqual(['kv-1', 'kv-2']);
@@ -51,7 +51,7 @@ describe('a look at the processes of all hosts', () => {
     expect(statusOf('kv-3:20160')).toMatchObject({ known: false, reason: 'nobody can be asked' });
   });
 
-  it('takes an answer from systemd 231 and 232, which fail because they do not count restarts', async () => {
+  it('accepts output from systemd 231 and 232, which exit with an error because they have no restart counter', async () => {
     const { statusOf } = await look({
       'kv-1': { output: RUNS, exitCode: 1 },
       'kv-2': { exitCode: 1, output: 'denied' },

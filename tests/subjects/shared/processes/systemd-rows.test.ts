@@ -20,8 +20,8 @@ const judged = (command: string, host = 'kv-1') =>
   classify({ kind: 'shell', host, command }, { commandClassifiers, httpClassifiers, self: NO_SELF, endpoints: {} })
     .worst;
 
-describe('what systemctl does to a node', () => {
-  it.each(UNITS)('is known by the host and the unit: $host', (one) => {
+describe('the classification of systemctl commands', () => {
+  it.each(UNITS)('identifies the affected node by host and unit: $host', (one) => {
     const started = { kind: 'mutate', influence: { touches: [one.node], takesAway: [] }, restorative: true };
     const { start, resume, stop } = SYSTEMD.commands(one.node)!;
     expect(judged(start.command, one.host)).toMatchObject(started);
@@ -33,7 +33,7 @@ describe('what systemctl does to a node', () => {
       });
   });
 
-  it.each(UNITS)('is a look for what the rules ask: $host', (one) => {
+  it.each(UNITS)('treats the queries of the rules as read-only: $host', (one) => {
     const logged = createServicesManager(() => [{ ...one, logFile: '/tidb-deploy/tikv-20160/log/tikv.log' }]).commands(
       one.node,
     )!;
@@ -42,7 +42,7 @@ describe('what systemctl does to a node', () => {
       expect(judged(command, one.host)).toEqual({ kind: 'read' });
   });
 
-  it('is a look for what a model is told that it can type there, which is nothing of a lab', () => {
+  it('treats the commands suggested to the model as read-only, and suggests no lab commands', () => {
     const looks = hostLooks?.() ?? [];
     expect(looks.map((look) => look.split(' ').slice(0, 3).join(' '))).toEqual([
       'systemctl show UNIT',
@@ -66,7 +66,7 @@ describe('what systemctl does to a node', () => {
     ['sudo -u tidb systemctl start tikv-20160', 'kv-1'],
     ['ssh kv-2 systemctl start tikv-20160', 'kv-1'],
     ['systemctl start "tikv-$PORT"', 'kv-1'],
-  ])('is of unknown reach for anything else: %s on %s', (command, host) => {
+  ])('treats any other command as having unknown impact: %s on %s', (command, host) => {
     expect(judged(command, host)).toMatchObject({ kind: 'mutate', influence: { unknown: true } });
   });
 });

@@ -5,7 +5,7 @@ import { packageRoot } from '../../../../src/util/package-root.js';
 import type { Service } from '../../../../subjects/shared/processes/manager.js';
 import { createServicesManager } from '../../../../subjects/tikv/processes.js';
 
-/** What real hosts printed, with units that were treated as the note beside it says. */
+/** Reads output captured on real hosts. The note beside the fixtures describes what was done to each unit. */
 const printed = (file: string): string =>
   readFileSync(join(packageRoot(), 'tests', 'fixtures', 'systemd', file), 'utf8');
 
@@ -27,7 +27,7 @@ const askedOf = (name: string) => {
 
 const NO_RUN = 'systemd knows of no run of its unit: somebody stopped it, or it was never started';
 
-describe('a unit of systemd', () => {
+describe('a systemd unit', () => {
   it.each([
     ['runs', { state: 'running', stoppedByRequest: false, pid: expect.any(Number), starts: 1, finishedAt: null }],
     ['frozen', { state: 'paused', stoppedByRequest: false, pid: expect.any(Number) }],
@@ -46,14 +46,14 @@ describe('a unit of systemd', () => {
     else expect(found).toMatchObject(seen);
   });
 
-  it('tells when its process started and ended, in UTC', () => {
+  it('reports when its process started and ended, in UTC', () => {
     expect(askedOf('killed')(printed('units.txt'))).toMatchObject({
       startedAt: '2026-12-17T14:55:48.000Z',
       finishedAt: '2026-12-17T14:55:49.000Z',
     });
   });
 
-  it('is told by version 219, which counts no starts and leaves out what never was', () => {
+  it('can be read from systemd 219, which has no restart counter and omits empty timestamps', () => {
     const old = (output: string) => output.replace(/^(NRestarts=.*|\w+Timestamp=)\n/gm, '');
     expect(askedOf('runs')(old(printed('units.txt')))).toMatchObject({
       state: 'running',
@@ -64,7 +64,7 @@ describe('a unit of systemd', () => {
   });
 });
 
-describe('units as TiUP makes them', () => {
+describe('units created by TiUP', () => {
   const SERVICES = [20160, 20161, 20162, 20163, 20164].map((port) => service(`tikv-${port}`));
   const manager = createServicesManager(() => SERVICES);
   const [question] = manager.everyNode();
@@ -77,18 +77,18 @@ describe('units as TiUP makes them', () => {
     ['tikv-20162', { state: 'exited', exitCode: 1, stoppedByRequest: false, startsAgain: true, starts: 12 }],
     ['tikv-20163', { state: 'paused' }],
     ['tikv-20164', { state: 'exited', stoppedByRequest: true }],
-  ])('start again by themselves unless somebody stopped them: %s', (name, seen) => {
+  ])('restart automatically unless an operator stopped them: %s', (name, seen) => {
     expect(told.get(name)).toMatchObject(seen);
     expect('startsAgain' in told.get(name)).toBe('startsAgain' in seen);
   });
 
-  it('are asked for the process of a TiFlash where there is one, so that a frozen one is seen', () => {
+  it('include the TiFlash process in the status query where there is one, to detect a frozen TiFlash', () => {
     const status = (name: string) => createServicesManager(() => [service(name)]).commands(name)?.status.command;
     expect(status('tiflash-9000')).toMatch(/^ps -o pid=,stat= -C tikv-server,pd-server,tiflash,TiFlashMain; /);
     expect(status('tikv-20160')).toMatch(/^ps -o pid=,stat= -C tikv-server,pd-server; /);
   });
 
-  it('write their logs to the folder of their deployment', () => {
+  it('write their logs to their deployment directory', () => {
     const { logFile } = told.get('tikv-20160');
     expect(logFile).toBe('/tidb-deploy/tikv-20160/log/tikv.log');
     const { log } = createServicesManager(() => [service('tikv-20160', { logFile })]).commands('tikv-20160')!;
@@ -107,7 +107,7 @@ describe('units as TiUP makes them', () => {
     ['/opt/tikv/bin/tikv-server --config /etc/tikv.toml', undefined],
     ['/opt/tikv/bin/tikv-server --log-file=/var/log/$(reboot)', undefined],
     ['/opt/tikv/bin/tikv-server --log-file=/var/log/../../root/.ssh/id_rsa', undefined],
-  ])('or where their command line says, if that is a plain path: %s', (command, logFile) => {
+  ])('take the log file from their command line if it is a plain path: %s', (command, logFile) => {
     const shown = printed('tiup.txt')
       .replace(/argv\[\]=\S+ -c \S+/, () => `argv[]=${command}`)
       .replace('WorkingDirectory=', 'WorkingDirectory=/srv/tikv');

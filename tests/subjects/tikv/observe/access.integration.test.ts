@@ -41,13 +41,13 @@ afterAll(
 const ask = (access: HttpAccess | undefined, host = '127.0.0.1') =>
   sendHttpRequest({ origin: `https://${host}:${port}`, method: 'GET', path: '/health', deadlineMs: 3_000, access });
 
-describe('a PD that speaks TLS and asks who calls', () => {
-  it('answers a caller with a certificate of its CA, and gets the token', async () => {
+describe('a PD that requires mutual TLS', () => {
+  it('responds to a client with a certificate from its CA, and receives the token', async () => {
     expect(await ask({ tls: { ca: CA, ...CALLER }, token: 's3' })).toMatchObject({ kind: 'answered', status: 200 });
     expect(seen.at(-1)).toEqual({ path: '/health', peer: 'Medic test client', authorization: 'Bearer s3' });
   });
 
-  it('is known by another name than its address when the configuration says which', async () => {
+  it('is verified against the configured server name instead of its address', async () => {
     const tls = { ca: CA, ...CALLER };
     expect(await ask({ tls }, 'localhost')).toMatchObject({
       kind: 'broken',
@@ -66,13 +66,13 @@ describe('a PD that speaks TLS and asks who calls', () => {
       /self-signed certificate in certificate chain|unable to/,
     ],
     ['no certificate of ours', { tls: { ca: CA } }, /certificate required|alert|ECONNRESET|other side closed/i],
-  ])('is not talked to with %s, and the reason is said', async (_, access, why) => {
+  ])('receives no request with %s, and the error gives the reason', async (_, access, why) => {
     const before = seen.length;
     expect(await ask(access)).toMatchObject({ kind: 'broken', why: expect.stringMatching(why) });
     expect(seen).toHaveLength(before);
   });
 
-  it('is reached so by the client of PD, and the stores without the token that is meant for PD', async () => {
+  it('is reached over TLS by the PD client, while stores are queried without the PD token', async () => {
     const access = () => ({ tls: { ca: CA, ...CALLER }, token: 's3' });
     const pd = createPdClient({
       endpoints: [{ name: 'pd-0', clientUrl: `https://127.0.0.1:${port}` }],

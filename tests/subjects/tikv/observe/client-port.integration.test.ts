@@ -16,13 +16,13 @@ async function listening(): Promise<{ address: string; server: Server }> {
   return { address: `127.0.0.1:${bound.port}`, server };
 }
 
-describe('a knock at a client port', () => {
-  it('finds a port open that takes connections, although nobody says a word', async () => {
+describe('a client port check', () => {
+  it('reports a port that accepts connections as open, even if it sends no data', async () => {
     const { address } = await listening();
     expect(await probeClientPort({ address, deadlineMs: 2_000 })).toEqual({ kind: 'open' });
   });
 
-  it('is refused where nobody listens', async () => {
+  it('reports a refused connection when nothing is listening', async () => {
     const { address, server } = await listening();
     await new Promise((resolve) => server.close(resolve));
     expect(await probeClientPort({ address, deadlineMs: 2_000 })).toEqual({ kind: 'refused' });

@@ -20,7 +20,7 @@ const REPORT = {
 const NAMES: Readonly<Record<string, string>> = { '10.0.0.1:20160': 'tikv-1', '10.0.0.2:20160': 'tikv-2' };
 const storeAt = (address: string) => NAMES[address] ?? null;
 
-describe('clients that tell how they are served', () => {
+describe('client-reported service metrics', () => {
   let watch: ClientsWatch | undefined;
   afterEach(() => watch?.close());
   const watching = (url: string) => {
@@ -28,7 +28,7 @@ describe('clients that tell how they are served', () => {
     return watch;
   };
 
-  it('name the store that does not serve as usual', async () => {
+  it('name the store that serves worse than usual', async () => {
     const server = await serveHttp((_, response) => response.end(JSON.stringify(REPORT)));
     const told = watching(server.origin);
     const clients = await until('an answer', () => getValueOrNull(told.reading(storeAt).clients) ?? undefined);
@@ -44,7 +44,7 @@ describe('clients that tell how they are served', () => {
     await server.close();
   });
 
-  it('speak against one store, not against all that are slow at once', () => {
+  it('flag a single slow store, but not all stores when they are slow at once', () => {
     const told = (...now: readonly ReturnType<typeof served>[]) => {
       const stores = now.map((one, index) => [`tikv-${index}`, { now: one, usual: served(0, 12) }]);
       return clientsServedCheck.check(healthy({ clients: fact(Object.fromEntries(stores)) })).broken;
@@ -55,7 +55,7 @@ describe('clients that tell how they are served', () => {
     expect(told(served(90, 12), served(90, 12), served(0, 12))).toMatchObject([{ target: null }]);
   });
 
-  it('are a gap when nobody answers, or something else does', async () => {
+  it('are unknown when the endpoint does not respond or its response is not understood', async () => {
     const server = await serveHttp((_, response) => response.end('hello'));
     const told = watching(server.origin);
     const reason = () => {

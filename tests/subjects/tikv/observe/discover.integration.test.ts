@@ -14,8 +14,8 @@ const recorded = withRecordedPds();
 const ask = (endpoints: readonly string[], hostNames = new Map<string, string>()) =>
   discover({ endpoints, access: () => ({}), requestMs: 20_000, clock: Date.now, hostNames });
 
-describe('a cluster that is asked who it is', () => {
-  it('is known from one member of PD: by its id, its members, and its stores by address', async () => {
+describe('cluster discovery', () => {
+  it('finds the cluster ID, the members and the store addresses from one PD member', async () => {
     const { members, stores } = await recorded();
     const found = await ask([members[1]!.clientUrl]);
     expect(found).toMatchObject({
@@ -34,13 +34,13 @@ describe('a cluster that is asked who it is', () => {
     expect(inventory.stores[0]?.statusAddress).toBe(stores[0]?.address);
   });
 
-  it('has stores named after the hosts of medic.yaml', async () => {
+  it('names stores after the hosts in medic.yaml', async () => {
     const { members } = await recorded();
     const found = await ask([members[0]!.clientUrl], new Map([['tikv1', 'kv-b']]));
     expect(found.known && found.value.inventory.stores.map(({ name }) => name)).toContain('kv-b:20160');
   });
 
-  it('is said not to be readable, with what each endpoint did', async () => {
+  it('reports an unreadable cluster with the error from each endpoint', async () => {
     const { origin, address } = await refusingServer();
     expect(await ask([origin])).toMatchObject({ known: false, reason: `${address}: connection refused` });
   });
@@ -53,7 +53,7 @@ interface Told {
   readonly state?: string;
 }
 
-/** What PD tells of these stores, and of one member with this address. */
+/** Starts a mock PD that reports these stores and one member with this address. Returns its URL. */
 async function tells(stores: readonly Told[], member = 'http://10.0.9.9:2379') {
   const pd = await recorded();
   pd.instead.set('/pd/api/v1/members', {
@@ -82,7 +82,7 @@ const inventoryOf = async (endpoints: readonly string[], before?: TikvInventory)
 };
 
 describe('a store', () => {
-  it('is looked at on its own host, whatever wildcard it tells as its status address', async () => {
+  it('is queried on its own host when it advertises a wildcard status address', async () => {
     const origin = await tells([
       { id: 1, address: '10.0.1.1:20160', status: '0.0.0.0:20180' },
       { id: 2, address: '[fd00::2]:20160', status: '[::]:20180' },
@@ -93,7 +93,7 @@ describe('a store', () => {
     ]);
   });
 
-  it('is another than the dead one whose address it took, and each keeps its name', async () => {
+  it('is distinct from the dead store whose address it took over, and each keeps its name', async () => {
     const dead = { id: 4, address: 'kv:20160', state: 'Down' };
     const before = await inventoryOf([await tells([dead])]);
     const both = [dead, { id: 9, address: 'kv:20160' }];
@@ -103,8 +103,8 @@ describe('a store', () => {
   });
 });
 
-describe('the way to PD', () => {
-  it('stays the one that was given, beside the address that its member advertises', async () => {
+describe('the PD endpoints', () => {
+  it('include the configured endpoint as well as the address that the member advertises', async () => {
     const { pd } = await inventoryOf([await tells([])]);
     expect(pd).toEqual([{ name: 'pd-a', clientUrl: 'http://10.0.9.9:2379' }]);
     const [given, ...others] = listPdEndpoints(pd, ['http://127.0.0.1:2379']);
@@ -112,7 +112,7 @@ describe('the way to PD', () => {
     expect(others).toEqual([{ name: 'pd-a', clientUrl: 'http://10.0.9.9:2379', isAdvertised: true }]);
   });
 
-  it('is never past a proxy that wants a token', () => {
+  it('never bypass a proxy that requires a token', () => {
     const endpoints = listPdEndpoints(
       [{ name: 'pd-a', clientUrl: 'http://10.0.9.9:2379' }],
       ['https://proxy.example.com'],
@@ -123,7 +123,7 @@ describe('the way to PD', () => {
     expect(filterUsableEndpoints(endpoints, {})).toHaveLength(2);
   });
 
-  it('is on the host of the member when that tells a wildcard', async () => {
+  it("use the member's host when it advertises a wildcard address", async () => {
     const { pd } = await inventoryOf([await tells([], 'http://0.0.0.0:2379')]);
     expect(pd).toEqual([{ name: 'pd-a', clientUrl: 'http://10.0.9.1:2379' }]);
   });
@@ -132,7 +132,7 @@ describe('the way to PD', () => {
 const INVENTORY = pictureInventory();
 const FOUND: KnownCluster = { clusterId: '1', inventory: INVENTORY };
 
-/** Eyes over pictures of our making; `told`: what the next discoveries find. */
+/** Builds an observer over cluster states set by the test. `told` lists the results of the next discoveries. */
 function fleet(first: KnownCluster, told: Reading<DiscoveredCluster>[]) {
   let now = 0;
   let state = healthy();
@@ -188,8 +188,8 @@ function pictureInventory(): TikvInventory {
   };
 }
 
-describe('eyes on a cluster whose members come and go', () => {
-  it('ask who is there until PD has told it once, and no more often than they may', async () => {
+describe('the observer of a cluster with changing membership', () => {
+  it('retries discovery until PD has responded once, within the rate limit', async () => {
     const unseen = { clusterId: null, inventory: buildInitialInventory(['http://127.0.0.1:2379']) };
     const { observer, asked, later, kept } = fleet(unseen, [
       gap('away', { at: '', source: 'test' }),
@@ -208,7 +208,7 @@ describe('eyes on a cluster whose members come and go', () => {
     expect(asked()).toBe(2);
   });
 
-  it('take a store over that has joined, and forget one that was removed', async () => {
+  it('picks up a store that joined and forgets one that was removed', async () => {
     const [gone, ...stores] = INVENTORY.stores;
     const joined = { ...INVENTORY, stores: [...stores, { ...gone!, name: 'new', address: 'new:20160' }] };
     const { observer, opened, closed, show } = fleet(FOUND, [told('1', joined)]);
@@ -223,7 +223,7 @@ describe('eyes on a cluster whose members come and go', () => {
     expect(closed).toEqual([INVENTORY]);
   });
 
-  it('find a store again that has moved, by its id', async () => {
+  it('finds a store that moved by its ID', async () => {
     const [first, ...stores] = INVENTORY.stores.map((store, index) => ({ ...store, id: String(index + 1) }));
     const before = { ...INVENTORY, stores: [first!, ...stores] };
     const moved = { ...INVENTORY, stores: [{ ...first!, name: 'new:20160', address: 'new:20160' }, ...stores] };
@@ -234,7 +234,7 @@ describe('eyes on a cluster whose members come and go', () => {
     expect(observer.inventory()).toEqual(moved);
   });
 
-  it('do not take another cluster at the old address for theirs', async () => {
+  it('does not adopt a different cluster at the old address', async () => {
     const { observer, show, warnings, opened } = fleet(FOUND, [told('2', { ...INVENTORY, stores: [] })]);
     const state = healthy();
     const strange = { ...state.vitals.stores[0]!, name: 'store-1' };

@@ -3,7 +3,7 @@ import fc from 'fast-check';
 import { parseLossless } from '../../../../subjects/tikv/observe/json.js';
 
 describe("PD's JSON", () => {
-  it('keeps ids beyond 2^53 digit by digit and leaves other numbers numbers', () => {
+  it('keeps every digit of IDs above 2^53 and parses other numbers as numbers', () => {
     expect(parseLossless('{"member_id":11494573939828987730,"id":4,"score":3336.7583455028525,"big":1e21}')).toEqual({
       member_id: '11494573939828987730',
       id: 4,
@@ -12,7 +12,7 @@ describe("PD's JSON", () => {
     });
   });
 
-  it('keeps every unsigned 64-bit id', () => {
+  it('preserves every unsigned 64-bit ID', () => {
     fc.assert(
       fc.property(fc.bigInt({ min: 0n, max: 2n ** 64n - 1n }), (id) => {
         expect(String(parseLossless(String(id)))).toBe(String(id));
@@ -20,7 +20,7 @@ describe("PD's JSON", () => {
     );
   });
 
-  it('leaves texts and all other numbers as they are, whatever looks like an id in them', () => {
+  it('leaves strings and other numbers unchanged, even if they contain something that looks like an ID', () => {
     const text = fc.oneof(fc.string(), fc.constantFrom('a: 12345678901234567890, b', '[11494573939828987730]', '\\"'));
     fc.assert(
       fc.property(

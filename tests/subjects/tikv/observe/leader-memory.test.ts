@@ -17,8 +17,8 @@ function members(leader: string | null, second: number) {
   );
 }
 
-describe('the memory of who led PD', () => {
-  it('takes the first leader as one that may have led for long', () => {
+describe('PD leader tracking', () => {
+  it('assumes that the first leader it sees may have led for a long time', () => {
     const watch = createLeaderWatch();
     expect(watch(members('pd-0', 1), [member('pd-0', 1)])).toMatchObject({
       value: { seenBy: 'first-look', seenSince: instant(1_000) },
@@ -31,13 +31,13 @@ describe('the memory of who led PD', () => {
   it.each([
     ['another member leads', members('pd-1', 5), [member('pd-0', 5), member('pd-1', 5)]],
     ['the leader was restarted', members('pd-0', 5), [member('pd-0', 5, { startedAt: instant(4_000) })]],
-  ])('begins anew when %s', (_, answer, list) => {
+  ])('resets when %s', (_, answer, list) => {
     const watch = createLeaderWatch();
     watch(members('pd-0', 1), [member('pd-0', 1)]);
     expect(watch(answer, list)).toMatchObject({ value: { seenBy: 'change', seenSince: instant(5_000) } });
   });
 
-  it('begins anew when the same process leads again after the quorum was lost', () => {
+  it('resets when the same process leads again after a loss of quorum', () => {
     const watch = createLeaderWatch();
     watch(members('pd-0', 1), [member('pd-0', 1)]);
     watch(gap('pd-0: 503', seen(2)), [member('pd-0', 2, { healthy: false })]);
@@ -46,7 +46,7 @@ describe('the memory of who led PD', () => {
     });
   });
 
-  it('does not take its own missed answer for a loss of the leader', () => {
+  it('does not mistake one missed response for a loss of the leader', () => {
     const watch = createLeaderWatch();
     watch(members('pd-0', 1), [member('pd-0', 1)]);
     watch(gap('pd-0: no answer', seen(2)), [member('pd-0', 2)]);

@@ -29,10 +29,10 @@ const broken = (state: TikvState) =>
     check.broken.map(({ target }) => `${check.invariant} ${target ?? '-'}`),
   );
 
-describe('a process that stood still itself', () => {
+describe('a stalled Medic process', () => {
   const frozen = withStore(healthy(), 'tikv-1', { reach: SILENT });
 
-  it('does not take its own delay for the silence of a store', () => {
+  it('does not mistake its own stall for an unresponsive store', () => {
     expect(broken(seenAfter(frozen, 100))).toEqual(['store-reachable tikv-1']);
     expect(broken(seenAfter(frozen, 400))).toEqual([]);
     expect(seenAfter(frozen, 400).vitals.stores[1]!.reach).toMatchObject({
@@ -41,11 +41,11 @@ describe('a process that stood still itself', () => {
     });
   });
 
-  it('still believes a refused connection', () => {
+  it('still trusts a refused connection', () => {
     expect(broken(seenAfter(justKilled(), 400))).toEqual(['store-reachable tikv-2']);
   });
 
-  it('does not conclude that PD has no quorum from members that it may have failed to ask', () => {
+  it('does not infer a loss of PD quorum from members that it may have failed to query', () => {
     const blind = ['pd-0', 'pd-1', 'pd-2'].reduce(
       (state, name) => withPd(state, name, { reach: SILENT, quorum: nothing }),
       healthy({ leadership: nothing }),
@@ -55,13 +55,13 @@ describe('a process that stood still itself', () => {
     expect(broken(seenAfter(pdUnreadable(), 400))).toEqual(['pd-quorum pd']);
   });
 
-  it('does not count what its own probe gave up meanwhile', () => {
+  it('ignores probe failures during the stall', () => {
     const probe = fact({ regionsOk: 20, regionsFailed: 4, errors: {}, p50Ms: 2, p99Ms: 9, byStore: {} });
     expect(broken(seenAfter(healthy({ probe }), 400))).toEqual([]);
   });
 });
 
-describe('a machine that is too busy', () => {
+describe('Medic on an overloaded machine', () => {
   const busy = 'this machine is too busy: everything takes 4.2 times as long';
   const late = (state: TikvState): TikvState => ({
     ...state,
@@ -75,38 +75,38 @@ describe('a machine that is too busy', () => {
       healthy({ leadership: nothing }),
     );
 
-  it('does not say that PD of a lab beside it has no quorum', () => {
+  it('does not report a loss of PD quorum in a lab on the same machine', () => {
     expect(broken(quorumLost())).toContain('pd-quorum pd');
     expect(broken(late(quorumLost()))).toEqual([]);
     const quorum = HEALTH_CHECKS.find(({ name }) => name === 'pd-quorum')!;
     expect(quorum.check(late(quorumLost()))).toEqual({ invariant: 'pd-quorum', known: false, broken: [], late: true });
   });
 
-  it('says it when the processes have ended by the word of their host', () => {
+  it('reports the loss of quorum when the host shows that the processes exited', () => {
     expect(broken(late(quorumLost(died())))).toContain('pd-quorum pd');
   });
 
-  it('says of what it cannot tell that it is late, and of nothing else', () => {
+  it('marks a check as late only if the load made its result unknown', () => {
     const reachable = HEALTH_CHECKS.find(({ name }) => name === 'store-reachable')!;
     const told = (state: TikvState) => reachable.check(late(state));
     expect(told(withStore(healthy(), 'tikv-1', { reach: SILENT }))).toMatchObject({ unjudged: ['tikv-1'], late: true });
     expect(told(withStore(healthy(), 'tikv-1', { reach: nothing }))).not.toHaveProperty('late');
   });
 
-  it('believes the silence of a store that its host calls frozen, and no other', () => {
+  it('reports an unresponsive store only if its host shows it as frozen', () => {
     const silent = withStore(healthy(), 'tikv-1', { reach: SILENT });
     expect(broken(late(silent))).toEqual([]);
     const frozen = withStore(healthy(), 'tikv-1', { reach: SILENT, witness: witness({ state: 'paused' }) });
     expect(broken(late(frozen))).toEqual(['store-reachable tikv-1']);
   });
 
-  it('does not blame a leader of PD that it could not ask in time', () => {
+  it('does not blame a PD leader that it could not query in time', () => {
     const unheard = healthy({ leadership: nothing });
     expect(broken(unheard)).toContain('pd-quorum pd');
     expect(broken({ ...unheard, vitals: late(unheard).vitals })).toEqual([]);
   });
 
-  it('still says that all is well', () => {
+  it('still reports a healthy cluster as healthy', () => {
     expect(HEALTH_CHECKS.map((invariant) => invariant.check(late(healthy())))).toEqual(
       HEALTH_CHECKS.map((invariant) => invariant.check(healthy())),
     );
@@ -124,7 +124,7 @@ describe('the stall counter', () => {
   });
 });
 
-describe('what clients tell on a busy machine', () => {
+describe('a client report on a busy machine', () => {
   const usual = { served: 50, failed: 0, p50Ms: 3, p99Ms: 9 };
   it.each([
     ['is believed of a store that serves nobody', { served: 0, failed: 0, p50Ms: null, p99Ms: null }, true],

@@ -23,7 +23,7 @@ symlinkSync(join(dir, 'whole/member'), join(dir, 'linked/member'));
 put('closed/ls', '#!/bin/sh\necho "ls: cannot open directory: Permission denied" >&2; exit 2');
 put('closed/sudo', '#!/bin/sh\nshift 2; exec /bin/ls "$@"');
 
-/** On this machine, with a stand-in for `systemctl` whose unit starts `line`. */
+/** Runs the data check locally, with a mock `systemctl` whose unit starts `line`. */
 async function hasData(line: string, { status = died({ hasData: undefined }), sudo = false, programs = 'bin' } = {}) {
   put('bin/systemctl', `#!/bin/sh\necho 'ExecStart={ path=/bin/bash ; argv[]=${line} ; ignore_errors=no }'`);
   const hosts = new Map([['h', createLocalHost({ name: 'h', path: `${dir}/${programs}:${dir}/bin:/usr/bin:/bin` })]]);
@@ -44,18 +44,18 @@ it.each([
   ['--data-dir=DIR/whole$SUFFIX', undefined],
   ['--data-dir=data', undefined],
   ['--config=conf/pd.toml', undefined],
-])('a dead PD member whose script has %s has its data: %s', async (options, expected) => {
+])('checks whether a dead PD member whose script has %s still has its data: %s', async (options, expected) => {
   const script = put('scripts/run_pd.sh', `exec bin/pd-server \\\n    ${options.replaceAll('DIR', dir)}\n`);
   expect(await hasData(`/bin/bash -c ${script}`)).toBe(expected);
 });
 
 const WHOLE = `/usr/bin/pd-server --data-dir=${dir}/whole`;
 
-it('reads a folder that is closed to the login only where sudo is allowed', async () => {
+it('reads a directory that the login user cannot access only if sudo is allowed', async () => {
   expect(await hasData(WHOLE, { programs: 'closed' })).toBeUndefined();
   expect(await hasData(WHOLE, { programs: 'closed', sudo: true })).toBe(true);
 });
 
-it('does not look at the data of a member that runs', async () => {
+it('does not check the data of a running member', async () => {
   expect(await hasData(WHOLE, { status: witness({ hasData: undefined }) })).toBeUndefined();
 });

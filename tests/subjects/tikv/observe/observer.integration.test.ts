@@ -36,8 +36,8 @@ beforeEach(async () => {
 
 afterEach(() => cluster.close());
 
-describe('a picture of TiKV', () => {
-  it('holds each fact with its time and its source', async () => {
+describe('the TiKV cluster state', () => {
+  it('records the time and source of each reading', async () => {
     const { at, profile, vitals, placement } = await observer.observe('vitals');
     expect({ at, profile }).toEqual({ at: NOW.toISOString(), profile: 'fast' });
     expect(vitals.leadership).toEqual({
@@ -67,7 +67,7 @@ describe('a picture of TiKV', () => {
     expect(placement).toMatchObject({ known: false, reason: 'not asked for' });
   });
 
-  it("knows PD's stores by the names of the inventory, whatever their ids and order", async () => {
+  it("names PD's stores from the inventory, regardless of their IDs and order", async () => {
     const store = findStore(await observer.observe('vitals'), 'tikv-2');
     expect(store).toMatchObject({
       pd: { value: { id: '14', state: 'Up', lastHeartbeat: '2026-11-30T12:09:59.000Z', leaders: 6, slowScore: 1 } },
@@ -76,7 +76,7 @@ describe('a picture of TiKV', () => {
     });
   });
 
-  it('knows what PD is told to do, and a switch that PD leaves out is off', async () => {
+  it('includes the scheduler configuration and treats a flag that PD omits as off', async () => {
     const { scheduling } = (await observer.observe('vitals')).vitals;
     expect(scheduling).toMatchObject({
       schedulers: { value: ['balance-leader-scheduler', 'evict-leader-scheduler'] },
@@ -94,7 +94,7 @@ describe('a picture of TiKV', () => {
     });
   });
 
-  it('has a gap where a PD does not know a question', async () => {
+  it('has a missing reading where PD does not support an endpoint', async () => {
     cluster.pd.delete('/pd/api/v1/config/schedule');
     cluster.pd.set('/pd/api/v1/schedulers', { status: 200, body: '{}' });
     const { scheduling } = (await observer.observe('vitals')).vitals;
@@ -105,7 +105,7 @@ describe('a picture of TiKV', () => {
     });
   });
 
-  it('asks for orders to PD once per heartbeat, as only people change them', async () => {
+  it('refreshes the scheduler configuration once per heartbeat, since only operators change it', async () => {
     await observer.observe('vitals');
     cluster.pd.set('/pd/api/v1/schedulers', { status: 200, body: '[]' });
     const { scheduling } = (await observer.observe('vitals')).vitals;
@@ -114,7 +114,7 @@ describe('a picture of TiKV', () => {
     expect((await observer.observe('vitals')).vitals.scheduling.schedulers).toMatchObject({ value: [] });
   });
 
-  it('sees a score rise only while it goes on watching', async () => {
+  it('shows a score rise only after repeated polls', async () => {
     const changes: object = { network_slow_score: { 14: 99 } };
     const slow = [0, 1, 2, 3].map((index) => pdStore(index, NOW, changes)).join();
     expect((await observer.observe('vitals')).vitals.trends.rises.known).toBe(false);
@@ -132,7 +132,7 @@ describe('a picture of TiKV', () => {
     });
   });
 
-  it('keeps a store apart that only PD knows', async () => {
+  it('lists a store that only PD knows as a separate entry', async () => {
     const stranger = pdStore(2, NOW).replace('"id":14', '"id":99').replace('20162', '30000');
     cluster.pd.set('/pd/api/v1/stores', { status: 200, body: `{"stores":[${stranger}]}` });
     const { vitals } = await observer.observe('vitals');
@@ -141,7 +141,7 @@ describe('a picture of TiKV', () => {
     expect(vitals.stores[4]).toMatchObject({ reach: { known: false }, witness: { known: false } });
   });
 
-  it('shows a killed store through our client and the host while PD still calls it Up', async () => {
+  it("shows a killed store through Medic's client and the host while PD still reports it as Up", async () => {
     await cluster.servers['tikv-2']!.close();
     const dead = node('tikv-2', { state: 'exited', exitCode: 137, signal: 'SIGKILL', pid: null });
     cluster.host = [dead];
@@ -152,7 +152,7 @@ describe('a picture of TiKV', () => {
     });
   });
 
-  it('has gaps, not emptiness, where PD gives no answer', async () => {
+  it('has missing readings rather than empty values when PD does not respond', async () => {
     for (const path of cluster.pd.keys()) if (path !== '/pd/api/v1/status') cluster.pd.set(path, NO_LEADER);
     const { vitals, placement } = await observer.observe('placement');
     expect(vitals.leadership).toMatchObject({ known: false, reason: expect.stringContaining('pd-0: 503 ') });
@@ -162,7 +162,7 @@ describe('a picture of TiKV', () => {
     expect(placement.known).toBe(false);
   });
 
-  it('has a gap where an answer is of an unknown shape', async () => {
+  it('has a missing reading when a response has an unexpected format', async () => {
     cluster.pd.set('/pd/api/v1/stores', { status: 200, body: '{"stores":[{"store":{"id":1}}]}' });
     const { vitals } = await observer.observe('vitals');
     expect(vitals.stores[0]!.pd).toMatchObject({
@@ -171,13 +171,13 @@ describe('a picture of TiKV', () => {
     });
   });
 
-  it('has a gap for the witness when the host does not answer', async () => {
+  it('has no process status when the host does not respond', async () => {
     cluster.host = new Error('no answer within 1000 ms');
     const { vitals } = await observer.observe('vitals');
     expect(vitals.stores[0]!.witness).toMatchObject({ known: false, reason: 'no answer within 1000 ms' });
   });
 
-  it('tells who holds which region when it is asked for', async () => {
+  it('includes the region placement on request', async () => {
     const { placement } = await observer.observe('placement');
     expect(placement).toMatchObject({
       value: {
@@ -195,7 +195,7 @@ describe('a picture of TiKV', () => {
     });
   });
 
-  it('remembers when the leader of PD changed', async () => {
+  it('records when the PD leader changed', async () => {
     await observer.observe('vitals');
     const members = cluster.pd.get('/pd/api/v1/members')!;
     cluster.pd.set('/pd/api/v1/members', {
@@ -210,8 +210,8 @@ describe('a picture of TiKV', () => {
 
 const NO_LEADER = { status: 503, body: '[PD:apiutil:ErrRedirectNoLeader]redirect finds no leader\n' };
 
-describe('the calls of looks and steps', () => {
-  it('reach the named member, the named store, or any PD, with the bytes as they came', async () => {
+describe('HTTP calls for queries and steps', () => {
+  it('reach the named member, the named store or any PD, and return the body unchanged', async () => {
     const members = await observer.http({ kind: 'http', api: 'pd', method: 'GET', path: '/pd/api/v1/members' });
     expect(members).toMatchObject({ status: 200, body: expect.stringContaining(MEMBER_ID) });
     const health = await observer.http({ kind: 'http', api: 'pd', node: 'pd-2', method: 'GET', path: '/health' });
@@ -226,7 +226,7 @@ describe('the calls of looks and steps', () => {
     expect(status).toEqual({ status: 200, body: '', node: 'tikv-1' });
   });
 
-  it('say what happened instead of an answer', async () => {
+  it('report the failure when there is no response', async () => {
     await cluster.servers['tikv-1']!.close();
     const status = await observer.http({
       kind: 'http',
@@ -238,7 +238,7 @@ describe('the calls of looks and steps', () => {
     expect(status).toEqual({ status: null, body: '', failure: 'connection refused', node: 'tikv-1', sent: false });
   });
 
-  it('go to no address outside the inventory', async () => {
+  it('never go to an address outside the inventory', async () => {
     const call = { kind: 'http', method: 'GET', path: '/' } as const;
     expect(await observer.http({ ...call, api: 'tikv-status', node: '127.0.0.1:1' })).toMatchObject({
       status: null,

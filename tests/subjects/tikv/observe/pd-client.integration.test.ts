@@ -36,13 +36,13 @@ function client(...servers: readonly TestServer[]): PdClient {
 
 const GET = { method: 'GET', path: '/pd/api/v1/stores' } as const;
 
-describe('a read of PD', () => {
-  it('goes on to the next member when one refuses the connection', async () => {
+describe('a PD read request', () => {
+  it('tries the next member when one refuses the connection', async () => {
     const pd = client(await refusingServer(), await serving(says(200, '{}')));
     expect(await pd.ask(GET)).toEqual({ kind: 'answered', node: 'pd-1', status: 200, body: '{}' });
   });
 
-  it('goes on to the next member when one cannot forward to a leader', async () => {
+  it('tries the next member when one cannot forward to a leader', async () => {
     const pd = client(
       await serving(says(500, '[PD:apiutil:ErrRedirect]redirect failed\n')),
       await serving(says(503, '[PD:apiutil:ErrRedirectNoLeader]redirect finds no leader\n')),
@@ -51,24 +51,24 @@ describe('a read of PD', () => {
     expect(await pd.ask(GET)).toMatchObject({ node: 'pd-2', body: '[]' });
   });
 
-  it('takes a 404 as an answer: the leader knows that there is no such store', async () => {
+  it('accepts a 404 as final, because the leader knows that there is no such store', async () => {
     const pd = client(await serving(says(404, '"store 99 not found"')), await serving(says(200, 'wrong')));
     expect(await pd.ask(GET)).toMatchObject({ node: 'pd-0', status: 404 });
   });
 
-  it('asks the next member beside one that takes the connection and says nothing', async () => {
+  it('queries the next member in parallel when one accepts the connection but does not respond', async () => {
     const pd = client(await silent(), await serving(says(200, '{}')));
     const result = await pd.ask(GET);
     expect(result).toMatchObject({ kind: 'answered', node: 'pd-1' });
   });
 
-  it('asks the next member beside one that stalls in the middle of its answer', async () => {
+  it('queries the next member in parallel when one stalls in the middle of its response', async () => {
     const stalls = await serving((_, response) => response.writeHead(200).write('{"count":'));
     const pd = client(stalls, await serving(says(200, '{}')));
     expect(await pd.ask(GET)).toMatchObject({ kind: 'answered', node: 'pd-1' });
   });
 
-  it('begins with the member that answered last', async () => {
+  it('starts with the member that responded last', async () => {
     let asked = 0;
     const first = await serving((_, response) => {
       asked += 1;
@@ -81,7 +81,7 @@ describe('a read of PD', () => {
     expect(asked).toBe(1);
   });
 
-  it('says what each member did when none could answer, within its one deadline', async () => {
+  it("reports each member's failure within a single deadline when none responds", async () => {
     const failsLate: Answer = (request, response) =>
       void setTimeout(says(500, 'redirect failed\n'), 100, request, response);
     const pd = client(await refusingServer(), await serving(failsLate), await silent());
@@ -97,7 +97,7 @@ describe('a read of PD', () => {
     expect(Number(lastTimeoutMs)).toBeLessThan(REQUEST_MS);
   });
 
-  it('ends when the caller gives up', async () => {
+  it('ends when the caller aborts', async () => {
     const endpoints = [{ name: 'pd-0', clientUrl: (await silent()).origin }];
     const pd = createPdClient({ endpoints, requestMs: 3_600_000 });
     const giveUp = new AbortController();
@@ -107,15 +107,15 @@ describe('a read of PD', () => {
   });
 });
 
-describe('a change through PD', () => {
+describe('a PD write request', () => {
   const POST = { method: 'POST', path: '/pd/api/v1/leader/resign' } as const;
 
-  it('is tried elsewhere when a connection was refused', async () => {
+  it('is retried on another member after a refused connection', async () => {
     const pd = client(await refusingServer(), await serving(says(200, '"ok"')));
     expect(await pd.ask(POST)).toMatchObject({ kind: 'answered', node: 'pd-1' });
   });
 
-  it('is never sent to a second member when the first may have taken it', async () => {
+  it('is never sent to a second member if the first may have received it', async () => {
     let seen = 0;
     const second = await serving((_, response) => {
       seen += 1;

@@ -20,7 +20,7 @@ afterEach(async () => {
 interface Watched {
   readonly pd: RecordedPd;
   readonly observer: SubjectObserver<TikvState>;
-  /** Looks as the patrol does, without its waiting; the time is counted, not spent. */
+  /** Polls `count` times as the monitor does, advancing a mock clock instead of waiting. */
   samples(count: number): Promise<TikvState>;
 }
 
@@ -66,15 +66,15 @@ const THREE_MINUTES = 180_000 / sampleMs;
 const A_MINUTE = THREE_MINUTES / 3;
 const MOST = (PD_REQUESTS_PER_SECOND * THREE_MINUTES * sampleMs) / 1_000;
 
-describe('a cluster that others live from', () => {
-  it.each([3, 7])('with %d members of PD is asked at most two things a second', async (members) => {
+describe('rate-limited polling of a production cluster', () => {
+  it.each([3, 7])('sends at most two requests per second to a PD with %d members', async (members) => {
     const { pd, samples } = await watched({ members });
     await samples(THREE_MINUTES);
     expect(pd.requests()).toBeGreaterThan(THREE_MINUTES * members);
     expect(pd.requests()).toBeLessThanOrEqual(MOST);
   });
 
-  it('is asked no more often when PD has no leader, or when a member is dead', async () => {
+  it('keeps to that limit when PD has no leader or a member is dead', async () => {
     const leaderless = await watched();
     await leaderless.samples(2);
     leaderless.pd.mood = 'leaderless';
@@ -92,19 +92,19 @@ describe('a cluster that others live from', () => {
     expect(lame.pd.requests()).toBeLessThanOrEqual(MOST / 3);
   });
 
-  it('has its stores looked at in turns when there are hundreds of clusters, as when it has hundreds of stores', () => {
+  it('polls stores in rotation when there are hundreds of clusters or hundreds of stores', () => {
     const portsMs = (stores: number, clusters: number) =>
       computePollingBudget(PROFILES.real, { members: 3, stores, clusters, endpoints: [] }).portsMs / sampleMs;
     expect([portsMs(3, 1), portsMs(3, 200), portsMs(3, 500), portsMs(300, 1)]).toEqual([0, 0, 2, 5]);
   });
 
-  it('is asked for its orders in every second sample, whatever the profile', () => {
+  it('reads the scheduler configuration on every second poll in both profiles', () => {
     const everyMs = (name: 'real' | 'fast') =>
       computePollingBudget(PROFILES[name], { members: 3, endpoints: [] }).everyMs;
     expect([everyMs('real'), everyMs('fast')]).toEqual([7_500, 1_500]);
   });
 
-  it('is known as well as a lab, with the time of each answer', async () => {
+  it('yields the same information as in a lab, with the time of each response', async () => {
     const { observer, pd, samples } = await watched();
     const first = await samples(1);
     expect(first.vitals.leadership).toMatchObject({ value: { leader: 'pd1', members: ['pd0', 'pd2', 'pd1'] } });
@@ -117,7 +117,7 @@ describe('a cluster that others live from', () => {
     expect(pd.paths()['/pd/api/v1/regions']).toBeUndefined();
   });
 
-  it('is asked anew for a ticket, as something is about to rest on the answer', async () => {
+  it('fetches fresh data for a ticket, because a decision will depend on it', async () => {
     const { observer, pd, samples } = await watched();
     const first = await samples(1);
     pd.instead.set('/pd/api/v1/schedulers', ['shuffle-leader-scheduler']);
@@ -129,7 +129,7 @@ describe('a cluster that others live from', () => {
     expect(members[0]!.startedAt.observedAt > first.vitals.pd[0]!.startedAt.observedAt).toBe(true);
   });
 
-  it('is never asked for a list of regions to count them, and for the metrics of its leader once a minute', async () => {
+  it("never lists regions to count them, and reads the leader's metrics once a minute", async () => {
     const { pd, samples } = await watched();
     const { regions } = (await samples(THREE_MINUTES)).vitals;
     expect(regions).toMatchObject({
@@ -143,7 +143,7 @@ describe('a cluster that others live from', () => {
     expect(pd.paths()['/metrics']).toBe(3);
   });
 
-  it('is not said to be broken where a port was never open to us', async () => {
+  it('does not report a failure for a port that was never reachable', async () => {
     const { samples, pd } = await watched();
     const reach = (state: TikvState, name: string) => findStore(state, name)?.reach;
     const state = await samples(1);

@@ -28,8 +28,8 @@ function port(goodForMs?: number) {
   };
 }
 
-describe('a port that has never answered us', () => {
-  it('says nothing by its silence, and is tried twice a minute', async () => {
+describe('port reachability tracking', () => {
+  it('treats a port that has never responded as unknown and retries it twice a minute', async () => {
     const { ask, tries, later } = port();
     for (let sample = 0; sample < 12; sample += 1) {
       expect(await ask()).toMatchObject({
@@ -41,7 +41,7 @@ describe('a port that has never answered us', () => {
     expect(tries()).toBe(2);
   });
 
-  it('in a large cluster is asked in turns while it is well, and each time after trouble', async () => {
+  it('polls a healthy port in rotation in a large cluster, and on every poll after a failure', async () => {
     const { ask, tries, becomes, later } = port(25_000);
     const samples = async (count: number) => {
       const before = tries();
@@ -60,7 +60,7 @@ describe('a port that has never answered us', () => {
     expect(await samples(11)).toBe(11);
   });
 
-  it('says something by it once it has answered', async () => {
+  it('reports a port as closed only if it has responded before', async () => {
     const { ask, becomes, later } = port();
     await ask();
     becomes(true);

@@ -6,7 +6,7 @@ const ADDRESS = '127.0.0.1:20160';
 const storeAt = (address: string) => (address === ADDRESS ? 'tikv-0' : null);
 const KEYS = ['t00-probe', 't01-probe', 't02-probe', 't03-probe'];
 
-/** A store in memory whose keys can be made to fail. */
+/** Builds an in-memory store whose keys can be made to fail. */
 function memory({ failing = {} as Record<string, string>, losesWrites = false } = {}) {
   const kept = new Map<string, string>();
   const most = { now: 0, ever: 0 };
@@ -47,20 +47,20 @@ function start(client: ProbeClient): ServiceProbe {
 }
 
 describe('the service probe', () => {
-  it('knows nothing until each region was tried, then says that all are served', async () => {
+  it('is unknown until every region has been tried, then reports that all are served', async () => {
     const probe = start(memory().client);
     expect(probe.reading()).toMatchObject({ known: false, reason: expect.stringContaining('0 of 4 regions tried') });
     await tried(probe);
     expect(probe.reading()).toMatchObject({ value: { regionsOk: 4, regionsFailed: 0, errors: {} }, source: 'probe' });
   });
 
-  it('tells how fast each store served, by its name', async () => {
+  it('reports latency by store name', async () => {
     const probe = start(memory().client);
     await tried(probe);
     expect(probe.reading()).toMatchObject({ value: { byStore: { 'tikv-0': expect.any(Number) } } });
   });
 
-  it('counts failed regions by kind', async () => {
+  it('counts failed regions by error type', async () => {
     const probe = start(memory({ failing: { 't01-probe': 'NotLeader', 't02-probe': 'GaveUp' } }).client);
     await tried(probe);
     expect(probe.reading()).toMatchObject({
@@ -68,7 +68,7 @@ describe('the service probe', () => {
     });
   });
 
-  it('knows of a failure before every region was tried', async () => {
+  it('reports a failure before every region has been tried', async () => {
     const { client } = memory({ failing: { 't00-probe': 'NotLeader' } });
     const hangs = { ...client, get: () => new Promise<never>(() => undefined) };
     const probe = start(hangs);
@@ -76,13 +76,13 @@ describe('the service probe', () => {
     expect(probe.reading()).toMatchObject({ value: { regionsOk: 0, regionsFailed: 1 } });
   });
 
-  it('calls an acknowledged write that cannot be read lost', async () => {
+  it('reports an acknowledged write that cannot be read back as lost', async () => {
     const probe = start(memory({ losesWrites: true }).client);
     await tried(probe);
     expect(probe.reading()).toMatchObject({ value: { regionsOk: 0, errors: { 'write-lost': 4 } } });
   });
 
-  it('does not know any more when its tries hang', async () => {
+  it('becomes unknown when its requests hang', async () => {
     let hang = false;
     const { client } = memory();
     const probe = start({
@@ -94,7 +94,7 @@ describe('the service probe', () => {
     await until('the last tries are stale', () => (probe.reading().known ? undefined : true));
   });
 
-  it('never has more tries under way than allowed', async () => {
+  it('never exceeds its limit on concurrent requests', async () => {
     const { client, most } = memory();
     const probe = start(client);
     await tried(probe);

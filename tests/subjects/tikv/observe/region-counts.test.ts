@@ -9,7 +9,9 @@ interface Recorded {
   readonly response: { readonly status: number; readonly body: unknown };
 }
 
-/** What a real PD said of a cluster whose store 4 was silent; `changed` answers stand in place of it. */
+/**
+ * Replays responses from a real PD whose store 4 was not responding. Entries in `changed` replace recorded responses.
+ */
 function recordedPd(changed: Readonly<Record<string, unknown>> = {}): PdClient {
   return {
     ask: async ({ path }) => {
@@ -24,14 +26,14 @@ function recordedPd(changed: Readonly<Record<string, unknown>> = {}): PdClient {
 
 const count = (pd: PdClient) => createRegionCounts({ pd, clock: () => 0 }, 0)('vitals');
 
-describe('the counts of regions', () => {
-  it('say on which store the peers are that are down', async () => {
+describe('region counts', () => {
+  it('show which store has the down peers', async () => {
     const regions = await count(recordedPd());
     expect(regions.downPeer).toMatchObject({ value: 20 });
     expect(regions.downOn).toMatchObject({ value: { 4: 20 } });
   });
 
-  it('leave out learners, which are pending while a replica moves', async () => {
+  it('exclude learners, which are pending while a replica moves', async () => {
     const learner = { id: 117, store_id: 2, role_name: 'Learner', role: 1, is_learner: true };
     const voter = { id: 118, store_id: 4, role_name: 'Voter' };
     const answer = { count: 2, regions: [{ pending_peers: [learner] }, { pending_peers: [learner, voter] }] };

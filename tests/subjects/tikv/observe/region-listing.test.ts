@@ -14,7 +14,7 @@ const region = (key: number) => ({
   peers: [1, 2, 3].map((store_id) => ({ id: store_id, store_id })),
 });
 
-/** A PD with so many regions. It reads keys in hex, or as they are, as its version does. */
+/** Builds a mock PD with `total` regions. It reads keys as hex or as raw bytes, as different PD versions do. */
 function pdWith(total: number, { readsHex = true } = {}) {
   const asked: string[] = [];
   const pd: PdClient = {
@@ -64,18 +64,18 @@ const amiss = (downPeer: number) => ({
   regions: { ...healthy().vitals.regions, total: fact(200_000), downPeer: fact(downPeer) },
 });
 
-describe('who holds what', () => {
+describe('the region placement', () => {
   it.each([
     ['v8.5.5', true],
     ['v6.5.0', false],
-  ])('is listed by pages, with keys as PD %s reads them', async (version, readsHex) => {
+  ])('is listed in pages, with keys encoded for PD %s', async (version, readsHex) => {
     const { pd, asked } = pdWith(2_500, { readsHex });
     const held = await look(pd, 2_500, ['Up'], { version });
     expect(held.known && new Set(held.value.list.regions.map(({ id }) => id)).size).toBe(2_500);
     expect(asked).toHaveLength(3);
   });
 
-  it('is not asked beyond 5,000 regions while every store is Up and nothing is amiss', async () => {
+  it('is not listed above 5,000 regions while every store is Up and all peers are healthy', async () => {
     const { pd, asked } = pdWith(200_000);
     expect(await look(pd, 200_000, ['Up', 'Up'])).toMatchObject({
       value: { list: { regions: [] }, others: { kind: 'at-full-strength', count: 200_000, voters: 3 } },
@@ -83,7 +83,7 @@ describe('who holds what', () => {
     expect(asked).toEqual([]);
   });
 
-  it('is not asked while all that is amiss is one store that is not Up: the others hold two current copies', async () => {
+  it('is not listed when the only problem is one store that is not Up, because the others hold two current replicas', async () => {
     const { pd, asked } = pdWith(200_000);
     expect(await look(pd, 200_000, ['Up', 'Down', 'Up'])).toMatchObject({
       value: { list: { regions: [] }, others: { kind: 'at-full-strength', count: 200_000, voters: 3 } },
@@ -91,7 +91,7 @@ describe('who holds what', () => {
     expect(asked).toEqual([]);
   });
 
-  it('is asked of the one store that is not Up once more is amiss, and of none when there are two', async () => {
+  it('is listed for the one store that is not Up once peers are also unhealthy, but not for two such stores', async () => {
     const { pd, asked } = pdWith(200_000);
     expect(await look(pd, 200_000, ['Up', 'Down'], amiss(1))).toMatchObject({
       value: { others: { kind: 'elsewhere', store: '2' } },
@@ -101,7 +101,7 @@ describe('who holds what', () => {
     expect(asked).toHaveLength(1);
   });
 
-  it('is asked of the regions with a peer amiss, as far as PD counts few, and the others are at full strength', async () => {
+  it('lists the regions with an unhealthy peer if PD counts few, and treats the rest as fully replicated', async () => {
     const { pd, asked } = pdWith(200_000);
     expect(await look(pd, 200_000, ['Up', 'Up'], amiss(1))).toMatchObject({
       value: { list: { regions: [{ id: '8' }] }, others: { kind: 'at-full-strength', count: 199_999 } },
@@ -113,7 +113,7 @@ describe('who holds what', () => {
     expect(asked).toHaveLength(1);
   });
 
-  it('is not asked of a TiFlash that is down: it never votes', async () => {
+  it('is not listed for a TiFlash that is down, because it never votes', async () => {
     const { pd, asked } = pdWith(200_000);
     const stores = storesIn(['Up', 'Down']);
     const columns = { labels: [{ key: 'engine', value: 'tiflash' }] };
@@ -122,7 +122,7 @@ describe('who holds what', () => {
     expect(asked).toEqual([]);
   });
 
-  it('stays unknown where PD would have to write too many regions at once', async () => {
+  it('stays unknown if PD would have to return too many regions at once', async () => {
     const { pd, asked } = pdWith(2_000_000);
     const stores = storesIn(['Up', 'Down'], 60_000);
     expect(await look(pd, 2_000_000, [], { stores, ...amiss(1) })).toMatchObject({
@@ -133,7 +133,7 @@ describe('who holds what', () => {
   });
 });
 
-describe('the rules on copies', () => {
+describe('the placement rules', () => {
   const rules = (list: unknown) => {
     const pd: PdClient = {
       ask: async ({ path }) => answer((path.endsWith('/rules') ? list : { 'max-replicas': 5 }) as object),
@@ -142,7 +142,7 @@ describe('the rules on copies', () => {
     return createReplicaRulesQuery({ pd, clock: () => 0 })('vitals');
   };
 
-  it('add up for one range, without learners; without rules `max-replicas` counts', async () => {
+  it('are summed per key range without learners, with `max-replicas` as the fallback', async () => {
     const zone = [{ key: 'zone', op: 'in', values: ['a'] }];
     const rule = (role: string, count: number, rest = {}) => ({ group_id: 'pd', role, count, ...rest });
     expect(

@@ -11,7 +11,7 @@ const metricsOf = (counts: Readonly<Record<string, number>>, isLeader = true): s
     '',
   ].join('\n');
 
-/** A PD of two members; each path that it is asked for is kept. */
+/** Builds a mock PD with two members and records each requested path. */
 function pdWith(metrics: Readonly<Record<string, string>>, total: number) {
   const asked: string[] = [];
   const pd: PdClient = {
@@ -43,8 +43,8 @@ function pdWith(metrics: Readonly<Record<string, string>>, total: number) {
   };
 }
 
-describe('the counts of a large cluster', () => {
-  it('come from the metrics of the leader, without what replicas that move explain', async () => {
+describe('region counts of a large cluster', () => {
+  it("come from the leader's metrics and exclude peers that are pending because replicas are moving", async () => {
     const counts = { 'pending-peer': 12, 'learner-peer': 10, 'down-peer': 3, 'miss-peer': 70_000 };
     const { look, asked } = pdWith({ 'pd-1': metricsOf(counts) }, 200_000);
     expect(await look()).toMatchObject({
@@ -58,7 +58,7 @@ describe('the counts of a large cluster', () => {
     expect(asked.filter((path) => path.includes('check'))).toEqual([]);
   });
 
-  it('are not those of a follower, whose metrics count nothing', async () => {
+  it('are not taken from a follower, whose metrics report zero', async () => {
     const zero = metricsOf({ 'pending-peer': 0, 'down-peer': 0 }, false);
     const { look, asked } = pdWith({ door: zero, 'pd-0': metricsOf({ 'down-peer': 4 }) }, 200_000);
     expect(await look()).toMatchObject({ downPeer: { value: 4, source: 'pd-0 GET /metrics' } });
@@ -69,7 +69,7 @@ describe('the counts of a large cluster', () => {
     ]);
   });
 
-  it('are unknown without them, unless there are so few regions that a list is short', async () => {
+  it('are unknown without metrics, unless there are few enough regions to list', async () => {
     const large = pdWith({}, 1_001);
     expect(await large.look()).toMatchObject({
       downPeer: { known: false, reason: "the metrics of PD's leader cannot be read" },

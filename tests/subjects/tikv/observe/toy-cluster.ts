@@ -2,12 +2,12 @@ import type { IncomingMessage, ServerResponse } from 'node:http';
 import type { TikvInventory } from '../../../../subjects/tikv/inventory.js';
 import { serveHttp, type TestServer } from '../../../support/http-server.js';
 
-/** Answers of a cluster, to be changed by a test while the servers run. */
+/** A mock cluster whose responses a test can change while the servers run. */
 export interface ToyCluster {
   readonly inventory: TikvInventory;
-  /** Path to status and body, for every PD. */
+  /** Response status and body by path, shared by all PD members. */
   readonly pd: Map<string, { readonly status: number; readonly body: string }>;
-  /** What labd answers about all nodes; an error: no answer. */
+  /** The node list that labd returns. An error means that labd does not respond. */
   host: readonly object[] | Error;
   readonly servers: Readonly<Record<string, TestServer>>;
   close(): Promise<void>;
@@ -16,10 +16,10 @@ export interface ToyCluster {
 const PDS = ['pd-0', 'pd-1', 'pd-2'];
 const STORES = ['tikv-0', 'tikv-1', 'tikv-2', 'tikv-3'];
 
-/** Beyond 2^53, as real member ids are. */
+/** Larger than 2^53, like real member IDs. */
 export const MEMBER_ID = '11494573939828987730';
 
-/** Real HTTP servers with PD's real shapes, all on loopback. */
+/** Starts HTTP servers on loopback that respond in PD's real formats. */
 export async function startToyCluster(now: Date): Promise<ToyCluster> {
   const pd: ToyCluster['pd'] = new Map();
   const answer = (request: IncomingMessage, response: ServerResponse) => {
@@ -48,7 +48,7 @@ export async function startToyCluster(now: Date): Promise<ToyCluster> {
   };
 }
 
-/** One node of labctl's answer. */
+/** Builds one node entry of labctl's output. */
 export function node(name: string, changes: object = {}) {
   return {
     name,
@@ -65,10 +65,10 @@ export function node(name: string, changes: object = {}) {
   };
 }
 
-/** Store 4 is tikv-3; ids are not positions. */
+/** Store IDs differ from positions. For example, store 4 is tikv-3. */
 const IDS = [1, 12, 14, 4];
 
-/** A store as PD writes it; `changes` go into its status. */
+/** Builds a store entry in PD's JSON format. `changes` override fields of its status. */
 export function pdStore(
   index: number,
   now: Date,

@@ -7,7 +7,7 @@ import { fact, healthy, leadership, nothing, pdStore, REFUSED, withStore } from 
 
 const WINDOW_MS = 60_000;
 
-/** Shows a watch one picture per second. */
+/** Feeds a trend watch one cluster state per second. */
 function watching() {
   const trendsOf = createTrendWatch(WINDOW_MS);
   let second = 0;
@@ -21,19 +21,19 @@ function watching() {
 const saying = (changes: Partial<PdStore>) => withStore(healthy(), 'tikv-0', { pd: pdStore('1', changes) }).vitals;
 const finding = (score: number) => saying({ networkSlowScores: score > 1 ? { 'tikv-2': score } : {} });
 
-/** Those that stand. */
+/** Returns the rises that have not fallen yet. */
 const rises = (trends: Trends) =>
   trends.rises.known ? trends.rises.value.filter(({ fellAt }) => fellAt === null) : null;
 
-describe('rises of scores', () => {
-  it('are not known at the first look, and what was high then is a leftover', () => {
+describe('score rises', () => {
+  it('are unknown at the first poll, and exclude scores that were already high then', () => {
     const { look } = watching();
     expect(look(finding(90)).rises).toMatchObject({ known: false, reason: expect.stringContaining('only once') });
     expect(rises(look(finding(90)))).toEqual([]);
     expect(rises(look(finding(88)))).toEqual([]);
   });
 
-  it('are told with what they rose from, and stand while the score does', () => {
+  it('include the starting score and last while the score stays high', () => {
     const { look, at } = watching();
     look();
     look();
@@ -43,7 +43,7 @@ describe('rises of scores', () => {
     expect(rises(look(finding(97)))).toEqual([{ ...rise, to: 97 }]);
   });
 
-  it('end when the score decays, and begin anew from there', () => {
+  it('end when the score decays, and start again from the lower score', () => {
     const { look } = watching();
     look();
     look(finding(99));
@@ -52,7 +52,7 @@ describe('rises of scores', () => {
     expect(rises(look(finding(80)))).toMatchObject([{ from: 60, to: 80 }]);
   });
 
-  it('are told for one window after they fell', () => {
+  it('are still reported for one window after they fell', () => {
     const { look, at } = watching();
     look();
     look(finding(99));
@@ -63,14 +63,14 @@ describe('rises of scores', () => {
     expect(look(finding(90)).rises).toMatchObject({ value: [] });
   });
 
-  it('end when the reporter tells a score no more: PD leaves 1 out', () => {
+  it("end when the reporter's score disappears, because PD omits a score of 1", () => {
     const { look } = watching();
     look();
     look(finding(99));
     expect(rises(look(finding(1)))).toEqual([]);
   });
 
-  it('stay as they were while a new PD leader has not heard of the store: then PD has no slow_score of it', () => {
+  it('stay unchanged while a new PD leader has not heard from the store and has no slow_score for it', () => {
     const { look } = watching();
     look();
     const both = { slowScore: 8, networkSlowScores: { 'tikv-2': 40 } };
@@ -79,14 +79,14 @@ describe('rises of scores', () => {
     expect(rises(look(saying(both)))).toMatchObject([{ since: instant(2_000) }, { since: instant(2_000) }]);
   });
 
-  it('are a gap while PD tells nothing', () => {
+  it('are unknown while PD returns no data', () => {
     const { look } = watching();
     look();
     const stores = healthy().vitals.stores.map((store) => ({ ...store, pd: nothing }));
     expect(look({ ...healthy().vitals, stores }).rises.known).toBe(false);
   });
 
-  it('never come out of scores that only fall', () => {
+  it('are never reported for scores that only fall', () => {
     fc.assert(
       fc.property(fc.array(fc.integer({ min: 2, max: 100 }), { minLength: 2 }), (scores) => {
         const { look } = watching();
@@ -97,11 +97,11 @@ describe('rises of scores', () => {
   });
 });
 
-describe('leader counts as watched', () => {
+describe('observed leader counts', () => {
   const counting = (leaders: number, reign = leadership()) => ({ ...saying({ leaders }), leadership: reign });
   const most = ({ mostLeaders }: Trends) => (mostLeaders.known ? mostLeaders.value['tikv-0'] : null);
 
-  it('remember the most of the last region heartbeat, and no longer', () => {
+  it('keep their maximum for one region heartbeat interval only', () => {
     const { look } = watching();
     look(counting(9));
     expect(most(look(counting(0)))).toBe(9);
@@ -109,15 +109,15 @@ describe('leader counts as watched', () => {
     expect(most(look(counting(0)))).toBe(0);
   });
 
-  it('are forgotten when PD changes its leader, whose counts begin with nothing', () => {
+  it('are reset when the PD leader changes, because its counts start at zero', () => {
     const { look } = watching();
     look(counting(9));
     expect(most(look(counting(0, leadership({ leader: 'pd-2', seenSince: instant(2_000) }))))).toBe(0);
   });
 });
 
-describe('a deaf status port', () => {
-  it('is deaf since the first look without an answer, until it answers', () => {
+describe('an unresponsive status port', () => {
+  it('is tracked from the first failed poll until it responds again', () => {
     const { look } = watching();
     const deaf = withStore(healthy(), 'tikv-0', { reach: REFUSED }).vitals;
     look();
@@ -128,7 +128,7 @@ describe('a deaf status port', () => {
   });
 });
 
-describe('the quickest of some answers', () => {
+describe('the fastest recent response time', () => {
   const answering = (ms: number, at: number) => {
     const reach = { ...fact({ kind: 'answers' as const, status: 200, ms }), observedAt: instant(at) };
     return withStore(healthy(), 'tikv-0', { reach }).vitals;
@@ -139,13 +139,13 @@ describe('the quickest of some answers', () => {
   };
   const looks = (...times: readonly number[]) => times.map((ms, index) => [ms, index] as const);
 
-  it('is known after six, and remembers the best', () => {
+  it('is known after six responses, and keeps the best time as the baseline', () => {
     expect(lastOf(...looks(5, 4, 900, 5, 6))).toBeUndefined();
     expect(lastOf(...looks(5, 4, 900, 5, 6, 7))).toEqual({ quickestMs: 4, usualMs: 4 });
     expect(lastOf(...looks(5, 4, 6, 5, 6, 7, 204, 205, 206, 207, 204, 300))).toEqual({ quickestMs: 204, usualMs: 4 });
   });
 
-  it('does not count an answer that is only remembered', () => {
+  it('does not count a cached response again', () => {
     expect(lastOf([5, 1], [5, 1], [5, 1], [5, 1], [5, 1], [5, 1])).toBeUndefined();
   });
 });

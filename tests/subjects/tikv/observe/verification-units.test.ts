@@ -17,18 +17,18 @@ function asked(cause: string, silent: readonly string[] = []) {
   return [processes, hosts].map((units) => units.map(({ node }) => node));
 }
 
-describe('a proof in a cluster of 300 stores', () => {
+describe('verification in a cluster of 300 stores', () => {
   it.each([
     ['process-dead/tikv-7', ['tikv-7'], []],
     ['pd-quorum-lost/pd', PD, []],
     ['foreign-scheduler/tikv-7', [...PD, 'tikv-7'], []],
     ['link-flapping/tikv-7', ['tikv-7'], ['tikv-7']],
     ['slow-queue/tikv-7', ['tikv-7'], ['tikv-7', ...PD]],
-  ])('of %s asks about the processes of %j and the hosts of %j', (cause, ...both) => {
+  ])('checks %s by querying the processes of %j and the hosts of %j', (cause, ...both) => {
     expect(asked(cause)).toEqual(both);
   });
 
-  it('asks about a process that does not answer, and compares round trips with others', () => {
+  it('queries an unresponsive process, and compares round-trip times with other nodes', () => {
     expect(asked('packet-filter/tikv-7', ['pd-0'])).toEqual([
       ['pd-0', 'tikv-7'],
       ['tikv-7', 'pd-1', 'pd-2', 'tikv-0'],

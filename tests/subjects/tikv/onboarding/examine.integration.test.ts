@@ -27,7 +27,7 @@ async function findings(endpoints: string[], aheadMs = 0) {
 const urls = ({ members }: RecordedPd) => members.map(({ clientUrl }) => clientUrl);
 
 describe('doctor on a cluster', () => {
-  it('finds a sound one in order, with its id, its versions, its quorum and its clocks', async () => {
+  it('passes a healthy cluster and reports its ID, versions, quorum and clocks', async () => {
     const found = await findings(urls(await recorded()));
     expect(found).toMatchObject({
       'prod endpoints': { state: 'ok' },
@@ -38,7 +38,7 @@ describe('doctor on a cluster', () => {
     });
   });
 
-  it('says which endpoint cannot be reached, and goes on with the others', async () => {
+  it('names an unreachable endpoint and continues with the others', async () => {
     const { origin } = await refusingServer();
     const found = await findings([origin, ...urls(await recorded())]);
     expect(found['prod endpoints']).toMatchObject({
@@ -48,7 +48,7 @@ describe('doctor on a cluster', () => {
     expect(found['prod cluster']).toMatchObject({ state: 'ok' });
   });
 
-  it('wants endpoints of one cluster only', async () => {
+  it('requires all endpoints to belong to one cluster', async () => {
     const [one, other] = [await recorded(), await recorded()];
     other.instead.set('/pd/api/v1/members', {
       header: { cluster_id: 5 },
@@ -61,7 +61,7 @@ describe('doctor on a cluster', () => {
     });
   });
 
-  it('names members that see no quorum, clocks that are off and versions that are mixed', async () => {
+  it('reports members without a quorum, clock skew and mixed versions', async () => {
     const pd = await recorded();
     const found = await findings(urls(pd), 60_000);
     expect(found['prod clocks']).toMatchObject({ state: 'fix', seen: expect.stringMatching(/pd0 -(59|60)\.\d s/) });
@@ -80,7 +80,7 @@ describe('doctor on a cluster', () => {
     });
   });
 
-  it('says which secret is missing, and asks nothing without it', async () => {
+  it('names a missing secret and sends no requests without it', async () => {
     const pd = await recorded();
     const found = await examineCluster(subject(urls(pd)), {
       access: async () => {

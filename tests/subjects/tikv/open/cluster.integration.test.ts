@@ -25,8 +25,8 @@ const depsIn = (home: string, warnings: string[] = []): OpenDeps => ({
   now: Date.now,
 });
 
-describe('a cluster that Medic did not make', () => {
-  it('is known from its PD; its hosts are answered for with what is missing, and nothing heavy is asked', () =>
+describe('an external cluster', () => {
+  it('is discovered from its PD, reports missing host access, and receives no expensive queries', () =>
     withHome(async (home) => {
       const pd = await startRecordedPd();
       const warnings: string[] = [];
@@ -79,7 +79,7 @@ describe('a cluster that Medic did not make', () => {
       ]);
     }));
 
-  it('is remembered, so that a PD that is down at the next start is a violation with names', () =>
+  it('has its members stored, so that a PD that is down at the next start raises a violation with their names', () =>
     withHome(async (home) => {
       const pd = await startRecordedPd();
       const endpoints = pd.members.map(({ clientUrl }) => clientUrl);
@@ -97,7 +97,7 @@ describe('a cluster that Medic did not make', () => {
       await second.observer.close();
     }));
 
-  it('is looked at without a secret that cannot be read, which is named', () =>
+  it('is still observed when a secret cannot be read, with a warning that names the secret', () =>
     withHome(async (home) => {
       const pd = await startRecordedPd();
       const warnings: string[] = [];

@@ -2,7 +2,7 @@ import { describe, expect, it } from '@jest/globals';
 import { openRecorded } from '../../../../subjects/tikv/open/recorded.js';
 import { healthy } from '../pictures.js';
 
-describe('a subject of which one picture is left', () => {
+describe('a subject opened from a recorded cluster state', () => {
   it.each([
     [{}, { kind: 'shell', host: 'lab', command: 'labctl start tikv-2' }, 'files'],
     [
@@ -10,7 +10,7 @@ describe('a subject of which one picture is left', () => {
       { kind: 'shell', host: 'kv-3', command: 'systemctl start tikv-20160' },
       'evidence',
     ],
-  ])('is cared for as it was then: %j', (seen, call, probe) => {
+  ])('uses the actions and health checks that applied at the time: %j', (seen, call, probe) => {
     const state = { ...healthy(), ...seen };
     const { subject } = openRecorded(state);
     expect(subject.actions.find(({ name }) => name === 'start-store')?.call('tikv-2', state)).toEqual(call);

@@ -25,7 +25,7 @@ const found = (...hosts: HostSettings[]) =>
   Object.fromEntries(mapNodesToUnits(INVENTORY, hosts).map(({ node, host: on, name }) => [node, `${on} ${name}`]));
 
 describe('the units of nodes', () => {
-  it('of a TiFlash have the port that TiUP names them by, which PD does not know', () => {
+  it('are found for a TiFlash, although TiUP names its unit after a port that PD does not know', () => {
     const flash = {
       name: 'flash',
       address: '10.0.1.9:3930',
@@ -39,7 +39,7 @@ describe('the units of nodes', () => {
     ]);
   });
 
-  it('are known by the host and the port, as TiUP names them', () => {
+  it("are matched by host and port, following TiUP's naming", () => {
     const all = ['pd-2379', 'tikv-20160.service', 'tikv-20161'];
     expect(
       found(
@@ -54,7 +54,7 @@ describe('the units of nodes', () => {
     });
   });
 
-  it('need no port in their name where one unit runs the one node of a host', () => {
+  it('need no port in their name when a host has one unit and one node', () => {
     expect(found(host('kv-7', 'fd00::7', { services: ['tikv'] }))).toEqual({ '[fd00::7]:20160': 'kv-7 tikv' });
     expect(found(host('kv-2', '10.0.1.5', { services: ['tikv'] }))).toEqual({});
   });
@@ -66,7 +66,7 @@ describe('the units of nodes', () => {
     ]);
   });
 
-  it('are unknown where there is no way to the host', () => {
+  it('are unknown when the host has no transport', () => {
     expect(found(host('kv-1', '10.0.1.4', { services: ['tikv-20160'], transport: 'none' }))).toEqual({});
   });
 });

@@ -21,7 +21,7 @@ const STORE = {
   status: { leader_count: 2, region_count: 18, last_heartbeat_ts: '2026-01-02T03:04:13.457156Z' },
 };
 
-describe('what TiKV says of an answer in one line', () => {
+describe('the one-line summary of a TiKV response', () => {
   it.each<[string, Call, unknown, string]>([
     ['a dead node', shell('labctl inspect tikv-2'), DEAD, 'tikv-2 exited 137, died'],
     [
@@ -85,7 +85,7 @@ describe('what TiKV says of an answer in one line', () => {
     ['without stores', pd('/pd/api/v1/stores'), {}],
     ['without a store', pd('/pd/api/v1/store/4'), []],
     ['of a POST', { kind: 'http', api: 'pd', method: 'POST', path: '/pd/api/v1/members' }, { members: [] }],
-  ])('leaves an answer %s to speak for itself', (_what, call, body) => {
+  ])('is omitted for a response %s', (_what, call, body) => {
     expect(said(call, body)).toBeNull();
   });
 });

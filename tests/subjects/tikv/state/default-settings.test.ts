@@ -4,18 +4,18 @@ import { describe, expect, it } from '@jest/globals';
 import { packageRoot } from '../../../../src/util/package-root.js';
 import { DEFAULT_SETTINGS_CHECK } from '../../../../subjects/tikv/state/default-settings.js';
 
-/** What a real PD answered. */
+/** Reads a recorded response from a real PD. */
 function recorded(name: string) {
   const file = join(packageRoot(), 'tests', 'fixtures', 'pd-recordings', 'healthy', `GET_pd.api.v1.${name}.json`);
   return JSON.parse(readFileSync(file, 'utf8')).response.body;
 }
 
-describe('the settings of PD', () => {
-  it('are as shipped in a cluster that nobody touched, but for what it was started with', () => {
+describe('PD settings', () => {
+  it('match the defaults in an unmodified cluster, apart from start-up options', () => {
     expect(DEFAULT_SETTINGS_CHECK.compare([recorded('config'), recorded('config.default')])).toEqual([]);
   });
 
-  it('that somebody changed are told with what PD ships with', () => {
+  it('are reported with their default value when changed', () => {
     const config = structuredClone(recorded('config'));
     config.schedule['max-snapshot-count'] = 1;
     config.replication['location-labels'] = 'zone';
@@ -25,7 +25,7 @@ describe('the settings of PD', () => {
     ]);
   });
 
-  it('are not compared where PD answers something else', () => {
+  it("are not compared when PD's response has an unexpected format", () => {
     expect(DEFAULT_SETTINGS_CHECK.compare([null, 'no'])).toEqual([]);
   });
 });

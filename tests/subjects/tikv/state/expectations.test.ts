@@ -23,12 +23,12 @@ const withCounts = (counts: readonly { leaders: number; leaderScore: number }[])
     healthy(),
   );
 
-describe('what is as it should be', () => {
-  it('is nothing in a healthy cluster, after a crash, and while PD cannot be read', () => {
+describe('expected conditions', () => {
+  it('are empty in a healthy cluster, after a crash, and while PD is unreadable', () => {
     for (const state of [healthy(), justKilled(), pdUnreadable()]) expect(listExpectations(state)).toEqual([]);
   });
 
-  it('is a member that was stopped by request, with its name', () => {
+  it('include a member that was stopped on request, by name', () => {
     const stopped = died({ stoppedByRequest: true, exitCode: 0, signal: null });
     const store = withStore(healthy(), 'tikv-2', { reach: REFUSED, witness: stopped });
     expect(listExpectations(store)).toEqual([
@@ -38,7 +38,7 @@ describe('what is as it should be', () => {
     expect(kinds(withStore(healthy(), 'tikv-2', { witness: nothing }))).toEqual([]);
   });
 
-  it('is a PD that schedules nothing yet because its leader has just started; that excuses no member', () => {
+  it('include a PD whose leader has just started and is not scheduling yet, which excuses no member', () => {
     const young = (seconds: number) => withPd(healthy(), 'pd-1', { startedAt: fact(secondsAgo(seconds)) });
     expect(listExpectations(young(40))).toEqual([
       {
@@ -50,12 +50,12 @@ describe('what is as it should be', () => {
     expect(kinds(young(61))).toEqual([]);
     expect(kinds({ ...young(299), profile: 'real' })).toEqual(['cold-start -']);
     expect(kinds({ ...young(301), profile: 'real' })).toEqual([]);
-    // Another member that has just started follows a leader that knows everything.
+    // A newly started follower does not count, because the leader still has the full state.
     expect(kinds(withPd(healthy(), 'pd-0', { startedAt: fact(secondsAgo(5)) }))).toEqual([]);
     expect(kinds(healthy({ leadership: leadership({ leader: null }) }))).toEqual([]);
   });
 
-  it('are uneven counts whose scores are equal, and only those', () => {
+  it('include uneven leader counts only when the scores are equal', () => {
     const weighted = [2, 14, 8, 8].map((leaders) => ({ leaders, leaderScore: 8 }));
     expect(listExpectations(withCounts(weighted))).toEqual([
       {

@@ -8,13 +8,13 @@ const versions = (ofPd: string, ...ofStores: string[]) =>
     healthy({ leadership: leadership({ version: ofPd }) }),
   );
 
-describe('an upgrade that is not finished', () => {
-  it('shows in stores that differ among themselves, or from PD by more than a patch', () => {
+describe('an unfinished upgrade', () => {
+  it('is detected when store versions differ from each other, or from PD by more than a patch version', () => {
     expect(describeMixedVersions(versions('v8.5.5', '8.5.5', '8.5.8', '8.5.8', '8.5.8'))).toEqual(['8.5.5', '8.5.8']);
     expect(describeMixedVersions(versions('v8.5.5', '7.5.1', '7.5.1', '7.5.1', '7.5.1'))).toEqual(['7.5.1', '8.5.5']);
   });
 
-  it('does not show in another patch of PD, with which clusters run for good', () => {
+  it('is not inferred from a different PD patch version, which clusters often run permanently', () => {
     expect(describeMixedVersions(versions('v8.5.5', '8.5.8', '8.5.8', '8.5.8', '8.5.8'))).toEqual([]);
   });
 });
