@@ -7,11 +7,11 @@ import {
   WorkflowUpdateFailedError,
 } from '@temporalio/client';
 import { ApplicationFailure, type Workflow } from '@temporalio/common';
+import pLimit from 'p-limit';
 import type { Ceilings } from '../../src/domain/budget/ceilings.js';
 import type { Ledger } from '../../src/domain/budget/ledger-state.js';
 import type { BudgetPort, ReserveResult, Settlement } from '../../src/domain/budget/reservation.js';
 import { MedicError } from '../../src/domain/errors.js';
-import { limitConcurrency } from '../../src/util/limit-concurrency.js';
 import {
   BUDGET_ID,
   type BudgetInput,
@@ -51,7 +51,7 @@ const MAX_BACKOFF_MS = 5_000;
  * spent. `MEDIC_BUDGET_SHAPE` means that the request was malformed, which is a bug in the caller.
  */
 export function createBudgetClient(options: BudgetClientOptions): BudgetPort {
-  const turns = limitConcurrency(MAX_UPDATES_IN_FLIGHT);
+  const turns = pLimit(MAX_UPDATES_IN_FLIGHT);
   const ask = <Answer, Body>(message: Message<Body>): Promise<Answer> => turns(() => sendWithRetry(options, message));
 
   return {

@@ -1,8 +1,8 @@
 import { homedir } from 'node:os';
 import type { Command } from '@commander-js/extra-typings';
+import pTimeout from 'p-timeout';
 import { allFaults } from '../../chaos/faults.js';
 import { createArchive } from '../../src/evidence/archive.js';
-import { nullOnTimeout } from '../../src/telemetry/null-on-timeout.js';
 import { readInstance } from '../instance/process/instance.js';
 import { EXIT } from './exit-codes.js';
 import { findSubcommand } from './find-command.js';
@@ -97,7 +97,7 @@ const TEMPORAL_TIMEOUT_MS = 2_000;
 /** Returns the IDs of the open tickets and the most recently archived ones. */
 async function listTicketIds(home: string): Promise<string[]> {
   const [open, archived] = await Promise.all([
-    nullOnTimeout(() => listOpenTicketIds(home), TEMPORAL_TIMEOUT_MS).catch(() => null),
+    pTimeout(listOpenTicketIds(home), { milliseconds: TEMPORAL_TIMEOUT_MS }).catch(() => null),
     createArchive({ home }).ids(),
   ]);
   return [...new Set([...(open ?? []), ...archived.slice(-MAX_ARCHIVED_TICKETS).reverse()])];

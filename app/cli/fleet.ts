@@ -1,6 +1,6 @@
+import pLimit from 'p-limit';
 import type { ProfileName } from '../../src/domain/profile.js';
 import { formatMsAsSeconds } from '../../src/domain/render/narrative.js';
-import { limitConcurrency } from '../../src/util/limit-concurrency.js';
 import { allSettled } from '../client/all-settled.js';
 import { readTemporalEndpoint } from '../client/temporal-env.js';
 import type { FleetSubject } from '../config/subject.js';
@@ -35,7 +35,7 @@ export async function runFleet(
 ): Promise<never> {
   const say = createLinePrinter(screen);
   printHeading({ ...options, reasoner: describeReasoner(options.reasoner, process.env) }, screen);
-  const turns = limitConcurrency(MAX_CONCURRENT_CONNECTS);
+  const turns = pLimit(MAX_CONCURRENT_CONNECTS);
   const words = await allSettled(subjects.map((subject) => turns(() => describeCluster(subject))));
   for (const [at, { name }] of subjects.entries()) say(name, words[at] ?? '');
   const began = performance.now();

@@ -1,11 +1,11 @@
 import { existsSync } from 'node:fs';
 import { resolve } from 'node:path';
+import pTimeout from 'p-timeout';
 import { connectToLab } from '../../chaos/labs.js';
 import { MedicError } from '../../src/domain/errors.js';
 import type { Phase } from '../../src/domain/ticket/phases.js';
 import { createArchive } from '../../src/evidence/archive.js';
 import { getSharedStoreLocation } from '../../src/evidence/home.js';
-import { nullOnTimeout } from '../../src/telemetry/null-on-timeout.js';
 import type { TicketRow } from '../../workflows/contract.js';
 import { type NamedDispatcher, readDispatchersWithHolds } from '../client/dispatcher-states.js';
 import { createTicketRepository } from '../client/ticket-repository.js';
@@ -88,7 +88,8 @@ async function queryTemporal(instance: RunningInstance, home: string, hasWorker:
   const connected = await connectClient({ ...instance, withinMs: QUERY_TIMEOUT_MS }).catch(() => null);
   if (!connected) return null;
   const { client, connection } = connected;
-  const ask = <T>(question: () => Promise<T>) => nullOnTimeout(() => question().catch(() => null), QUERY_TIMEOUT_MS);
+  const ask = <T>(question: () => Promise<T>) =>
+    pTimeout(question(), { milliseconds: QUERY_TIMEOUT_MS }).catch(() => null);
   try {
     const isShared = getSharedStoreLocation(resolve(home)) !== null;
     const watchers = isShared ? ask(() => readWatchers(client, instance.taskQueuePrefix)) : null;
@@ -125,7 +126,10 @@ async function getLabStatuses(home: string, instance: RunningInstance | null): P
 }
 
 async function getLabStatus(dir: string): Promise<MedicStatus['labs'][number]> {
-  const asked = nullOnTimeout(async () => (await connectToLab(dir)).ps(), QUERY_TIMEOUT_MS);
+  const asked = pTimeout(
+    connectToLab(dir).then((lab) => lab.ps()),
+    { milliseconds: QUERY_TIMEOUT_MS },
+  );
   const nodes = (await asked.catch(() => null)) ?? [];
   return { dir, nodes: nodes.length, running: nodes.filter(({ state }) => state === 'running').length };
 }

@@ -1,9 +1,9 @@
 import { type Client, WorkflowNotFoundError } from '@temporalio/client';
+import pLimit from 'p-limit';
 import type { LeaseRequest, LeaseResponse } from '../../src/domain/dispatch/dispatcher.js';
 import { countActionRuns, type DispatcherState, listOpenTickets } from '../../src/domain/dispatch/dispatcher.js';
 import { getActionSubject, instant } from '../../src/domain/ids.js';
 import type { Report } from '../../src/domain/monitor/violation.js';
-import { limitConcurrency } from '../../src/util/limit-concurrency.js';
 import {
   type DispatcherHolds,
   type DispatcherInput,
@@ -50,7 +50,7 @@ export function createDispatcherClient({
   now,
 }: DispatcherClientOptions): DispatcherPort {
   const handle = (subject: string) => client.workflow.getHandle(getDispatcherId(subject));
-  const turns = limitConcurrency(MAX_UPDATES_IN_FLIGHT);
+  const turns = pLimit(MAX_UPDATES_IN_FLIGHT);
 
   return {
     async report(report: Report) {

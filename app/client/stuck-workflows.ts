@@ -1,6 +1,6 @@
 import type { Client } from '@temporalio/client';
+import pLimit from 'p-limit';
 import { formatNames, type SelfProblem } from '../../src/domain/monitor/self-monitor.js';
-import { limitConcurrency } from '../../src/util/limit-concurrency.js';
 import { allSettled } from './all-settled.js';
 
 export interface StuckOptions {
@@ -20,7 +20,7 @@ const MAX_WORKFLOWS = 2_000;
  * Returns `null` if there are none. It makes one request per workflow, so call it only after a failure.
  */
 export async function findStuckWorkflows({ client, taskQueue }: StuckOptions): Promise<SelfProblem | null> {
-  const turns = limitConcurrency(MAX_CONCURRENCY);
+  const turns = pLimit(MAX_CONCURRENCY);
   const asked: Promise<string | null>[] = [];
   const query = `ExecutionStatus = 'Running' AND TaskQueue = '${taskQueue}'`;
   for await (const { workflowId, runId } of client.workflow.list({ query })) {

@@ -1,11 +1,11 @@
 import type { Client } from '@temporalio/client';
+import pLimit from 'p-limit';
 import { MedicError } from '../../src/domain/errors.js';
 import { parseTicketId, type TicketId, ticketId, ticketWorkflowId } from '../../src/domain/ids.js';
 import { isClosed, type Phase } from '../../src/domain/ticket/phases.js';
 import type { Ticket } from '../../src/domain/ticket/ticket.js';
 import type { TimelineEvent } from '../../src/domain/ticket/timeline.js';
 import type { Archive, ArchivedTicket } from '../../src/evidence/archive.js';
-import { limitConcurrency } from '../../src/util/limit-concurrency.js';
 import { MEMO_KEYS, QUERIES, type TicketRow, type TicketStatus } from '../../workflows/contract.js';
 import { allSettled } from './all-settled.js';
 import { archivedStatus } from './archived-status.js';
@@ -64,7 +64,7 @@ export function createTicketRepository({ client, archive }: TicketRepositoryOpti
     throw new MedicError('MEDIC_TICKET_UNKNOWN', `there is no ticket ${id}`);
   }
 
-  const turns = limitConcurrency(MAX_CONCURRENT_QUERIES);
+  const turns = pLimit(MAX_CONCURRENT_QUERIES);
   const book: TicketRepository = {
     async resolve(text) {
       if (parseTicketId(text)) return text as TicketId;

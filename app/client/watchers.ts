@@ -1,7 +1,7 @@
 import type { Client } from '@temporalio/client';
 import proto from '@temporalio/proto';
+import pLimit from 'p-limit';
 import { type Instant, instant } from '../../src/domain/ids.js';
-import { limitConcurrency } from '../../src/util/limit-concurrency.js';
 import { getMonitorId, WORKFLOWS } from '../../workflows/contract.js';
 import { allSettled } from './all-settled.js';
 
@@ -28,7 +28,7 @@ export async function readWatchers(client: Client, taskQueue: string): Promise<r
 
 /** Returns the watchers of these subjects, in the same order. */
 export function findWatchers(client: Client, subjects: readonly string[]): Promise<readonly Watcher[]> {
-  const turns = limitConcurrency(MAX_CONCURRENCY);
+  const turns = pLimit(MAX_CONCURRENCY);
   return allSettled(subjects.map((subject) => turns(() => findWatcher(client, subject))));
 }
 

@@ -1,11 +1,11 @@
 import { rmSync } from 'node:fs';
 import { join } from 'node:path';
+import pLimit from 'p-limit';
 import type { Lab } from '../../chaos/lab.js';
 import type { LabSubjectType, LabType } from '../../chaos/lab-type.js';
 import { MedicError } from '../../src/domain/errors.js';
 import type { ProfileName } from '../../src/domain/profile.js';
 import type { ClusterSpec } from '../../src/subject/onboarding.js';
-import { limitConcurrency } from '../../src/util/limit-concurrency.js';
 import type { Campaign } from './scoring/campaign.js';
 
 /** A newly created service in which one trial runs. */
@@ -36,7 +36,7 @@ const STORES = 4;
  */
 const REQUESTS_PER_SECOND = 40;
 /** Starts one lab at a time. A starting lab uses all CPUs, and the labs of other trials must stay responsive. */
-const runExclusively = limitConcurrency(1);
+const runExclusively = pLimit(1);
 const HEALTH_TIMEOUT_MS = { fast: 60_000, real: 300_000 };
 
 /** Creates a service and waits until it is healthy. It never outlives this process. Throws `MEDIC_LAB_UNHEALTHY`. */

@@ -1,3 +1,4 @@
+import pLimit from 'p-limit';
 import type { AlertReport } from '../../src/domain/dispatch/alert.js';
 import {
   type AlertTracker,
@@ -9,7 +10,6 @@ import {
 } from '../../src/domain/dispatch/alert-tracker.js';
 import type { Violation } from '../../src/domain/monitor/violation.js';
 import type { SubjectStateStore } from '../../src/subject/type.js';
-import { limitConcurrency } from '../../src/util/limit-concurrency.js';
 
 export interface AlertTrackerOptions {
   /** Returns the storage that persists a subject's alert state across restarts. */
@@ -38,7 +38,7 @@ export function createAlertTracker(options: AlertTrackerOptions): (report: Alert
 
 function createSubjectTracker(subject: string, options: AlertTrackerOptions): (report: AlertReport) => Promise<void> {
   const memory = options.memory(subject);
-  const oneByOne = limitConcurrency(1);
+  const oneByOne = pLimit(1);
   let book: AlertTracker | null = null;
   let waiting: AlertReport[] = [];
   let next: Promise<void> | null = null;

@@ -1,5 +1,6 @@
 import { parseArgs } from 'node:util';
 import { MetricsBuffer, NativeConnection, Runtime, Worker } from '@temporalio/worker';
+import pLimit from 'p-limit';
 import { HEARTBEAT_THROTTLE_MS } from '../../activities/heartbeats.js';
 import { getSubjectContext } from '../../activities/subject-context.js';
 import { resolveKnowledgeFolder } from '../../src/config/knowledge.js';
@@ -17,7 +18,6 @@ import { createMetrics } from '../../src/telemetry/metrics.js';
 import { countFailedWorkflowTasks, pumpSdkMetrics, SDK_METRICS_BUFFER } from '../../src/telemetry/sdk-metrics.js';
 import { startTelemetryServer } from '../../src/telemetry/server.js';
 import { buildTemporalRuntimeOptions } from '../../src/telemetry/temporal.js';
-import { limitConcurrency } from '../../src/util/limit-concurrency.js';
 import { getMonitorId, getTaskQueues, WORKFLOWS } from '../../workflows/contract.js';
 import { createInstanceBudget } from '../budget/instance-budget.js';
 import { connectClient } from '../client/connection.js';
@@ -223,7 +223,7 @@ const server = await startTelemetryServer({
   }),
 }).catch(failStartup);
 const running = Promise.all([mainWorker.run(), watchWorker.run()]);
-const limitMonitorStarts = limitConcurrency(MAX_CONCURRENT_MONITOR_STARTS);
+const limitMonitorStarts = pLimit(MAX_CONCURRENT_MONITOR_STARTS);
 const startMonitor = (subject: string) =>
   client.workflow.start(WORKFLOWS.patrol, {
     workflowId: getMonitorId(subject),

@@ -1,3 +1,4 @@
+import pLimit from 'p-limit';
 import { alertToEvent, interpretAlert } from '../../src/agents/events/alertmanager.js';
 import { parseGithubWebhook } from '../../src/agents/events/github.js';
 import { parsePagerdutyWebhook } from '../../src/agents/events/pagerduty.js';
@@ -13,7 +14,6 @@ import type { TicketId } from '../../src/domain/ids.js';
 import { type KnownSecrets, maskSecrets } from '../../src/domain/text/clean.js';
 import { parseJsonOrUndefined } from '../../src/domain/text/json.js';
 import type { SubjectStateStore } from '../../src/subject/type.js';
-import { limitConcurrency } from '../../src/util/limit-concurrency.js';
 import type { AgentRunRequest } from '../agents/agent-run.js';
 import type { IntakeMessage } from '../intake/intake-message.js';
 
@@ -49,7 +49,7 @@ const MAX_TRACKED_TICKETS = 500;
  * reason.
  */
 export function createRouting(deps: RoutingDeps): (letter: IntakeMessage) => Promise<RoutingResult> {
-  const oneByOne = limitConcurrency(1);
+  const oneByOne = pLimit(1);
   let started: readonly number[] = [];
   const start: RoutingDeps['start'] = (asked) => {
     started = [...started, deps.now()];

@@ -1,12 +1,12 @@
 import { promisify } from 'node:util';
 import { gunzip, gzip } from 'node:zlib';
+import pLimit from 'p-limit';
 import { MedicError } from '../domain/errors.js';
 import type { Instant, TicketId } from '../domain/ids.js';
 import { parseTicketId, ticketId } from '../domain/ids.js';
 import { isClosed, type Phase } from '../domain/ticket/phases.js';
 import type { Ticket } from '../domain/ticket/ticket.js';
 import type { TimelineEvent } from '../domain/ticket/timeline.js';
-import { limitConcurrency } from '../util/limit-concurrency.js';
 import type { ArchiveRecord } from './archive-record.js';
 import { openClosedRecordsCache } from './closed-records.js';
 import { openHomeStore } from './home.js';
@@ -120,8 +120,8 @@ export function createArchive({ home }: { readonly home: string }): Archive {
     return null;
   }
 
-  const oneByOne = limitConcurrency(1);
-  const turns = limitConcurrency(MAX_CONCURRENT_READS);
+  const oneByOne = pLimit(1);
+  const turns = pLimit(MAX_CONCURRENT_READS);
   const remembered = openClosedRecordsCache(objects);
   const allIds = async () => (await objects.list(TICKETS_FOLDER)).flatMap(parseIdFromFileName);
   const ids = async () => sortTicketIds(await allIds());

@@ -1,10 +1,10 @@
 import { randomUUID } from 'node:crypto';
 import { appendFile, mkdir, readFile } from 'node:fs/promises';
 import { join } from 'node:path';
+import pLimit from 'p-limit';
 import { getMonthKey, getPreviousMonth } from '../domain/budget/ledger-totals.js';
 import type { Reservation, Settlement } from '../domain/budget/reservation.js';
 import type { Instant } from '../domain/ids.js';
-import { limitConcurrency } from '../util/limit-concurrency.js';
 import { getSharedStoreLocation, openHomeStore } from './home.js';
 import type { ObjectStore } from './object-store.js';
 import { withDiskFullError } from './write-atomically.js';
@@ -31,7 +31,7 @@ export const createSpendingJournal = ({ home }: { readonly home: string }): Spen
 
 /** Stores each entry as its own `spending/2026-11/<time>-<random>.json`, because objects cannot be appended to. */
 function createObjectJournal(objects: ObjectStore): SpendingJournal {
-  const turns = limitConcurrency(MAX_CONCURRENT_READS);
+  const turns = pLimit(MAX_CONCURRENT_READS);
   const folderOf = (month: string) => `spending/${month}`;
   return {
     write: (spending) =>

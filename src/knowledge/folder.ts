@@ -1,7 +1,7 @@
 import { open, readdir, stat } from 'node:fs/promises';
 import { join } from 'node:path';
+import pLimit from 'p-limit';
 import { decodeText } from '../config/decode-text.js';
-import { limitConcurrency } from '../util/limit-concurrency.js';
 import { DOCUMENT_EXTENSIONS, type KnowledgeDocument, parseKnowledgeDocument } from './document.js';
 
 /** Maximum number of files read. A larger folder is unlikely to be a team's knowledge base. */
@@ -23,7 +23,7 @@ export interface KnowledgeFolder {
 /** Creates a folder reader that rereads only changed files. A missing folder counts as empty. */
 export function createFolderReader(): (folder: string) => Promise<KnowledgeFolder> {
   const kept = new Map<string, { readonly version: string; readonly document: KnowledgeDocument }>();
-  const some = limitConcurrency(MAX_CONCURRENT_READS);
+  const some = pLimit(MAX_CONCURRENT_READS);
   return async (folder) => {
     const found = await listFilesRecursively(folder);
     const complaints: string[] =

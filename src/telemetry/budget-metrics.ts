@@ -1,7 +1,7 @@
+import pTimeout from 'p-timeout';
 import { Counter, Gauge, type Registry } from 'prom-client';
 import type { BudgetView } from '../domain/budget/budget-view.js';
 import { MICROS_PER_USD } from '../domain/budget/money.js';
-import { nullOnTimeout } from './null-on-timeout.js';
 
 export interface BudgetMetricsOptions {
   readonly registry: Registry;
@@ -21,7 +21,7 @@ export interface BudgetMetricsOptions {
  * ticket labels; use `medic budget` for that breakdown.
  */
 export function registerBudgetMetrics({ registry, read, withinMs = 2_000 }: BudgetMetricsOptions): void {
-  const view = shareInFlight(() => nullOnTimeout(read, withinMs).catch(() => null));
+  const view = shareInFlight(() => pTimeout(read(), { milliseconds: withinMs }).catch(() => null));
   const refill = async (metric: Gauge | Counter, label: string, valuesOf: (view: BudgetView) => ValuesByLabel) => {
     const seen = await view();
     metric.reset();

@@ -1,10 +1,10 @@
+import pTimeout from 'p-timeout';
 import { Counter, exponentialBuckets, Gauge, Histogram, Registry } from 'prom-client';
 import type { PolicyDecisionKind } from '../domain/approval/proposal.js';
 import { type Instant, instant } from '../domain/ids.js';
 import type { Phase } from '../domain/ticket/phases.js';
 import { OPEN_PHASES } from '../domain/ticket/phases.js';
 import { createLabelLimiter } from './label-limiter.js';
-import { nullOnTimeout } from './null-on-timeout.js';
 
 /** Number of open tickets in each phase. An omitted phase has none. */
 export type TicketCounts = Readonly<Partial<Record<Phase, number>>>;
@@ -233,7 +233,7 @@ function registerTicketGauge({ ticketCounts, withinMs, registry }: TicketGaugeOp
     labelNames: ['phase'],
     registers: [registry],
     async collect() {
-      const counts = await nullOnTimeout(ticketCounts, withinMs).catch(() => null);
+      const counts = await pTimeout(ticketCounts(), { milliseconds: withinMs }).catch(() => null);
       this.reset();
       if (counts === null) return;
       for (const phase of OPEN_PHASES) this.set({ phase }, counts[phase] ?? 0);
