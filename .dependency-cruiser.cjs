@@ -25,7 +25,7 @@ const PURE_SUBJECT = [
   '^src/subject/(protocol|settings|address|lift)\\.ts$',
   '^subjects/shared/(verdicts/|(processes|host-diagnostics)/(?!observe))',
   '^subjects/[^/]+/(state|checks|causes|actions|rules|profiles|services|processes|prompt-context)\\.ts$',
-  '^subjects/[^/]+/(commands|command-classifiers|http-classifiers|subject|fleet|tools|signals)\\.ts$',
+  '^subjects/[^/]+/(commands|command-classifiers|http-classifiers|subject|lab|tools|signals)\\.ts$',
   '^subjects/[^/]+/(state|checks|causes|actions|rules)/',
 ];
 

@@ -4,7 +4,7 @@ import { join } from 'node:path';
 import { parseArgs } from 'node:util';
 import { type ClassificationRules, classify } from '../src/policy/classify.js';
 import { packageRoot } from '../src/util/package-root.js';
-import { createFleetTikv } from '../subjects/tikv/fleet.js';
+import { createFleetTikv } from '../subjects/tikv/subject.js';
 import { measuredCommit } from './commit.js';
 
 /*

@@ -9,7 +9,7 @@ import { createStoreClient } from '../lab/store/client.js';
 import { startLoad } from '../lab/store/load.js';
 import type { DispatcherState } from '../src/domain/dispatch/dispatcher.js';
 import type { ProfileName } from '../src/domain/profile.js';
-import { TIKV } from '../subjects/tikv/subject.js';
+import { TIKV } from '../subjects/tikv/lab.js';
 import { getDispatcherId, QUERIES } from '../workflows/contract.js';
 import { measuredCommit } from './commit.js';
 import { watchBasis } from './soak/basis.js';

@@ -12,7 +12,7 @@ import type { TicketId } from '../../src/domain/ids.js';
 import { isClosed, type Phase } from '../../src/domain/ticket/phases.js';
 import type { TimelineEvent } from '../../src/domain/ticket/timeline.js';
 import { createArchive } from '../../src/evidence/archive.js';
-import { TIKV } from '../../subjects/tikv/subject.js';
+import { TIKV } from '../../subjects/tikv/lab.js';
 import { getDispatcherId, QUERIES } from '../../workflows/contract.js';
 
 /** A complete Medic with its own lab, and the operations that a trial needs. */

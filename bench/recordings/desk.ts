@@ -7,8 +7,8 @@ import {
 import { ticketId } from '../../src/domain/ids.js';
 import { formatViolationName, type Violation } from '../../src/domain/monitor/violation.js';
 import { advanceWatchState, INITIAL_WATCH_STATE } from '../../src/domain/monitor/watch-state.js';
-import { createFleetTikv } from '../../subjects/tikv/fleet.js';
 import { PROFILES } from '../../subjects/tikv/profiles.js';
+import { createFleetTikv } from '../../subjects/tikv/subject.js';
 import type { Moment } from './pictures.js';
 
 /** A ticket that the dispatcher would have opened. */

@@ -2,7 +2,7 @@ import type { RunningMedic } from '../../app/instance/bring-up.js';
 import { type CheckResult, isFullyEvaluated, type Violation } from '../../src/domain/monitor/violation.js';
 import { advanceWatchState, INITIAL_WATCH_STATE } from '../../src/domain/monitor/watch-state.js';
 import type { ProfileName } from '../../src/domain/profile.js';
-import { TIKV } from '../../subjects/tikv/subject.js';
+import { TIKV } from '../../subjects/tikv/lab.js';
 import { ownEyes } from './own-eyes.js';
 import { startRounds } from './rounds.js';
 

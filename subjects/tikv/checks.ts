@@ -2,10 +2,10 @@ import type { HealthCheck } from '../../src/subject/protocol.js';
 import { leadersBalancedCheck, storeHasSpaceCheck } from './checks/balance.js';
 import { leadersSpreadCheck } from './checks/concentration.js';
 import { ignoreWhenOverloaded } from './checks/overload.js';
-import { pdLeaderCheck, pdMembersCheck, pdQuorumCheck } from './checks/pd.js';
+import { pdClusterIdCheck, pdLeaderCheck, pdMembersCheck, pdQuorumCheck } from './checks/pd.js';
 import { noDownPeerCheck, noMissingPeerCheck, noPendingPeerCheck, regionsHaveLeaderCheck } from './checks/regions.js';
 import { defaultSchedulingCheck } from './checks/scheduler-config.js';
-import { probeLatencyCheck, probeOkCheck } from './checks/service.js';
+import { clientsServedCheck, probeLatencyCheck, probeOkCheck } from './checks/service.js';
 import {
   leaderLatencyCheck,
   leaderRetentionCheck,
@@ -16,32 +16,46 @@ import {
 import { storeReachableCheck, storeServesCheck, storeUpCheck } from './checks/stores.js';
 import type { TikvState } from './state.js';
 
+type TikvCheck = HealthCheck<TikvState>;
+
 /**
- * Health checks for a TiKV cluster. The `evidence` checks open no tickets until a recorded soak test under load shows
- * that they do not fire.
+ * How Medic learns what clients experience: from their `metrics`, from its own `probes`, or not at all. Medic sends
+ * probe reads and writes only to a cluster that it created.
  */
-export const HEALTH_CHECKS: readonly HealthCheck<TikvState>[] = [
-  ...[
-    storeReachableCheck,
-    storeUpCheck,
-    pdMembersCheck,
-    pdQuorumCheck,
-    pdLeaderCheck,
-    regionsHaveLeaderCheck,
-    noDownPeerCheck,
-    noPendingPeerCheck,
-    probeOkCheck,
-  ].map(ignoreWhenOverloaded),
-  defaultSchedulingCheck,
-  leadersSpreadCheck,
-  noMissingPeerCheck,
-  probeLatencyCheck,
-  leadersBalancedCheck,
-  storeHasSpaceCheck,
-  storeServesCheck,
-  peerNetworkCheck,
-  responseLatencyCheck,
-  storeNotSlowCheck,
-  leaderLatencyCheck,
-  leaderRetentionCheck,
-];
+export type ClientData = 'metrics' | 'probes' | 'none';
+
+/**
+ * Builds the health checks for a TiKV cluster. The `evidence` checks open no tickets until a recorded soak test under
+ * load shows that they do not fire.
+ */
+export function buildHealthChecks(clientData: ClientData): readonly TikvCheck[] {
+  const hasProbes = clientData === 'probes';
+  // These checks open tickets unless there are probes, which report the same problems.
+  const ticketing = (check: TikvCheck): TikvCheck => (hasProbes ? check : { ...check, use: 'files' });
+  const timed = (check: TikvCheck): TikvCheck => (hasProbes ? check : ticketing(ignoreWhenOverloaded(check)));
+  return [
+    ...[
+      storeReachableCheck,
+      storeUpCheck,
+      pdMembersCheck,
+      pdQuorumCheck,
+      pdLeaderCheck,
+      regionsHaveLeaderCheck,
+      noDownPeerCheck,
+      noPendingPeerCheck,
+    ].map(ignoreWhenOverloaded),
+    { ...ignoreWhenOverloaded(probeOkCheck), use: clientData === 'none' ? 'evidence' : 'files' },
+    defaultSchedulingCheck,
+    leadersSpreadCheck,
+    noMissingPeerCheck,
+    probeLatencyCheck,
+    leadersBalancedCheck,
+    // An overloaded machine cannot cause low disk space.
+    ticketing(storeHasSpaceCheck),
+    ...[storeServesCheck, peerNetworkCheck, responseLatencyCheck, storeNotSlowCheck].map(timed),
+    leaderLatencyCheck,
+    leaderRetentionCheck,
+    ...(hasProbes ? [] : [pdClusterIdCheck]),
+    ...(clientData === 'metrics' ? [ignoreWhenOverloaded(clientsServedCheck)] : []),
+  ];
+}

@@ -1,11 +1,13 @@
+import type { CommandClassifier } from '../../src/policy/classifier.js';
 import type { Subject } from '../../src/subject/protocol.js';
-import { LABCTL } from '../shared/processes/labctl.js';
+import { buildHostFaultClassifiers } from '../shared/host-diagnostics/classifiers.js';
+import type { ProcessManager, Service } from '../shared/processes/manager.js';
 import { ACTIONS } from './actions.js';
 import { CAUSES, UPSTREAM_CAUSES } from './causes.js';
-import { HEALTH_CHECKS } from './checks.js';
+import { buildHealthChecks, type ClientData } from './checks.js';
 import { TOOL_CLASSIFIERS } from './command-classifiers.js';
 import { HTTP_CLASSIFIERS } from './http-classifiers.js';
-import { getPlaybookParameters } from './processes.js';
+import { createServicesManager, getPlaybookParameters } from './processes.js';
 import { PROMPT_CONTEXT } from './prompt-context.js';
 import { condenseResponse } from './rules/condense-response.js';
 import { createResponseDescriber } from './rules/describe-response.js';
@@ -21,33 +23,80 @@ import { listMissingTikvSources } from './state/sources.js';
 import { summarizeTikvState } from './state/summary.js';
 import type { TikvState } from './state.js';
 
-/** TiKV with its PD group. */
-export const TIKV: Subject<TikvState> = {
-  name: 'tikv',
-  invariants: HEALTH_CHECKS,
-  causes: CAUSES,
-  upstream: UPSTREAM_CAUSES,
-  actions: ACTIONS,
-  commandClassifiers: [...LABCTL.rows, ...TOOL_CLASSIFIERS],
-  httpClassifiers: HTTP_CLASSIFIERS,
-  rules: RULES,
-  rulesVersion: RULES_VERSION,
-  quorum: buildQuorumState,
-  identity: getIdentityFacts,
-  parametersOf: getPlaybookParameters,
-  doubts: ({ vitals }, target) =>
-    vitals.pd.some(({ name }) => name === target)
-      ? [{ invariant: 'pd-members' }]
-      : [{ invariant: 'store-reachable' }, { invariant: 'store-has-space', words: ['space', 'full'] }],
-  signs: METRIC_SIGNALS,
-  firstLooks: getInitialQueries,
-  expectations: listExpectations,
-  clients: summarizeClients,
-  shippedSettings: DEFAULT_SETTINGS_CHECK,
-  missingSources: listMissingTikvSources,
-  summary: summarizeTikvState,
-  describeAnswer: createResponseDescriber(LABCTL),
-  condenseAnswer: condenseResponse,
-  hostLooks: LABCTL.looks,
-  promptContext: PROMPT_CONTEXT,
-};
+export interface FleetOptions {
+  readonly name: string;
+  /** Returns the currently known services that run the nodes on accessible hosts. */
+  readonly units: () => readonly Service[];
+  /** Names of the accessible hosts. */
+  readonly hosts: readonly string[];
+  /** True if a source of client metrics is configured. */
+  readonly hasClients?: boolean;
+}
+
+/**
+ * Creates the subject for a cluster that Medic did not create. Medic queries a node's host if the node's unit is known.
+ * Queries for other hosts stay listed with the hypotheses, so that readers can see what would have been decisive. Their
+ * result explains what is missing.
+ */
+export function createFleetTikv({ name, units, hosts, hasClients = false }: FleetOptions): Subject<TikvState> {
+  return createTikvSubject({
+    name,
+    manager: createServicesManager(units),
+    clientData: hasClients ? 'metrics' : 'none',
+    hostClassifiers: buildHostFaultClassifiers(units),
+    hostPrompt: hosts.length === 0 ? NO_HOSTS_PROMPT : SOME_HOSTS_PROMPT,
+  });
+}
+
+/** The properties that depend on how a cluster is deployed. */
+export interface TikvDeployment {
+  readonly name: string;
+  readonly manager: ProcessManager;
+  readonly clientData: ClientData;
+  /** Classifiers for the commands that diagnose and repair the hosts themselves. */
+  readonly hostClassifiers?: readonly CommandClassifier[];
+  /** Tells the model how the hosts can be queried. */
+  readonly hostPrompt?: string;
+}
+
+/** Creates the subject for TiKV and its PD group. */
+export function createTikvSubject(deployment: TikvDeployment): Subject<TikvState> {
+  const { name, manager, clientData, hostClassifiers = [], hostPrompt } = deployment;
+  return {
+    name,
+    invariants: buildHealthChecks(clientData),
+    causes: CAUSES,
+    upstream: UPSTREAM_CAUSES,
+    actions: ACTIONS,
+    commandClassifiers: [...hostClassifiers, ...manager.rows, ...TOOL_CLASSIFIERS],
+    httpClassifiers: HTTP_CLASSIFIERS,
+    rules: RULES,
+    rulesVersion: RULES_VERSION,
+    quorum: buildQuorumState,
+    identity: getIdentityFacts,
+    parametersOf: getPlaybookParameters,
+    doubts: ({ vitals }, target) =>
+      vitals.pd.some((member) => member.name === target)
+        ? [{ invariant: 'pd-members' }]
+        : [{ invariant: 'store-reachable' }, { invariant: 'store-has-space', words: ['space', 'full'] }],
+    signs: METRIC_SIGNALS,
+    firstLooks: getInitialQueries,
+    expectations: listExpectations,
+    clients: summarizeClients,
+    shippedSettings: DEFAULT_SETTINGS_CHECK,
+    missingSources: listMissingTikvSources,
+    summary: summarizeTikvState,
+    describeAnswer: createResponseDescriber(manager),
+    condenseAnswer: condenseResponse,
+    hostLooks: manager.looks,
+    promptContext: hostPrompt ? `${PROMPT_CONTEXT}\n${hostPrompt}` : PROMPT_CONTEXT,
+  };
+}
+
+const NO_HOSTS_PROMPT = `- No host of this cluster can be asked, and its keys are neither written nor read. What a process does is known from
+  PD and from open ports alone: a refused port is a sign, not a proof. Say what a person has to look at on the host.`;
+
+const SOME_HOSTS_PROMPT = `- Each node runs as a unit of systemd on its host (\`tikv-20160\`, \`pd-2379\`): look with \`systemctl show\`, \`journalctl -u\`
+  and other reading programs. Where the queries for hosts name \`podman\` or \`docker\`, it runs as a container. Logs of TiKV and PD that
+  are units are files below the folder of their deployment. Hosts that are not listed cannot be asked. Keys of this cluster are
+  neither written nor read.`;

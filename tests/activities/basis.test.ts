@@ -7,9 +7,9 @@ import { type ApprovalFacts, basisChanges, type Step } from '../../src/domain/ap
 import { instant } from '../../src/domain/ids.js';
 import { EMPTY_AUTHORITY } from '../../src/policy/authority.js';
 import { evaluatePlanPolicy } from '../../src/policy/evaluate.js';
+import { TIKV } from '../../subjects/tikv/lab.js';
 import { PROFILES } from '../../subjects/tikv/profiles.js';
 import type { TikvState } from '../../subjects/tikv/state.js';
-import { TIKV } from '../../subjects/tikv/subject.js';
 import {
   AT,
   died,

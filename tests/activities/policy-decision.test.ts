@@ -3,8 +3,8 @@ import { decideOnFreshState } from '../../activities/policy-decision.js';
 import type { SubjectContext } from '../../activities/subject-context.js';
 import type { PolicyDecisionKind } from '../../src/domain/approval/proposal.js';
 import { gap } from '../../src/domain/monitor/reading.js';
+import { TIKV } from '../../subjects/tikv/lab.js';
 import type { TikvState } from '../../subjects/tikv/state.js';
-import { TIKV } from '../../subjects/tikv/subject.js';
 import { AT, healthy } from '../subjects/tikv/pictures.js';
 
 const WHOLE = healthy();

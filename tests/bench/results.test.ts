@@ -1,6 +1,6 @@
 import { readFileSync } from 'node:fs';
 import { expect, it } from '@jest/globals';
-import { TIKV } from '../../subjects/tikv/subject.js';
+import { TIKV } from '../../subjects/tikv/lab.js';
 
 // A new check must pass the soak benchmark without a false alarm before it may open tickets.
 it('has soak-tested every check that opens tickets', () => {

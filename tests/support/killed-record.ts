@@ -22,7 +22,7 @@ import { createOverlayStore } from '../../src/evidence/overlay-store.js';
 import type { EvidenceStore } from '../../src/evidence/store.js';
 import { createRulesReasoner } from '../../src/reasoner/rules.js';
 import { packageRoot } from '../../src/util/package-root.js';
-import { TIKV } from '../../subjects/tikv/subject.js';
+import { TIKV } from '../../subjects/tikv/lab.js';
 import { AT, died, fact, healthy, pdStore, REFUSED, secondsAgo, withStore } from '../subjects/tikv/pictures.js';
 
 const NAME = 'worker-killed-while-investigating.json';

@@ -13,7 +13,7 @@ import { openInstance } from '../../app/instance/process/instance.js';
 import { createLiveClaude } from '../../app/worker/claude.js';
 import { createFileStore } from '../../src/evidence/file-store.js';
 import { createRulesReasoner } from '../../src/reasoner/rules.js';
-import { TIKV } from '../../subjects/tikv/subject.js';
+import { TIKV } from '../../subjects/tikv/lab.js';
 import { BUDGET_ID, MESSAGES } from '../../workflows/contract.js';
 import { verbs } from '../app/cli/verbs.js';
 import { temporaryFolder } from '../app/instance/process/temporary.js';

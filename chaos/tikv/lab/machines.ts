@@ -3,7 +3,7 @@ import { endMachines, launchMachines } from '../../../lab/machines/launch.js';
 import { medicYamlOf } from '../../../lab/machines/medic-yaml.js';
 import { namedPrograms, programWords, wishFor } from '../../../lab/machines/programs.js';
 import { MedicError } from '../../../src/domain/errors.js';
-import { createFleetTikv } from '../../../subjects/tikv/fleet.js';
+import { createFleetTikv } from '../../../subjects/tikv/subject.js';
 import type { MachinesType } from '../../lab-type.js';
 
 /**

@@ -6,11 +6,11 @@ import { createLocalHost } from '../../../src/host/local.js';
 import type { OpenDeps, OpenSubject } from '../../../src/subject/type.js';
 import { observeLabHost } from '../../../subjects/shared/processes/observe-lab.js';
 import { buildEndpointMap, findNodeByAddress, type TikvInventory } from '../../../subjects/tikv/inventory.js';
+import { TIKV } from '../../../subjects/tikv/lab.js';
 import { createTikvObserver } from '../../../subjects/tikv/observe/observer.js';
 import { startServiceProbe } from '../../../subjects/tikv/observe/probe.js';
 import { PROFILES } from '../../../subjects/tikv/profiles.js';
 import type { TikvState } from '../../../subjects/tikv/state.js';
-import { TIKV } from '../../../subjects/tikv/subject.js';
 
 /** Number of regions in the lab's initial layout. The probe has one key in each. */
 const REGION_COUNT = 24;

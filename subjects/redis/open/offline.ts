@@ -1,6 +1,6 @@
 import type { SubjectRules, SubjectStateStore } from '../../../src/subject/type.js';
-import { createFleetRedis } from '../fleet.js';
 import type { RedisSettings } from '../settings.js';
+import { createFleetRedis } from '../subject.js';
 import { buildEndpointMap, createNodeNamer, getStoredNodes } from './names.js';
 import { mapNodesToUnits } from './units.js';
 

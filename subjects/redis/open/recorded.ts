@@ -1,7 +1,7 @@
 import type { OpenSubject } from '../../../src/subject/type.js';
-import { createFleetRedis } from '../fleet.js';
+import { REDIS } from '../lab.js';
 import type { RedisState } from '../state.js';
-import { REDIS } from '../subject.js';
+import { createFleetRedis } from '../subject.js';
 import { buildEndpointMap, listNodeAddresses } from './names.js';
 
 /** Opens a Redis subject backed by a single recorded cluster state. */

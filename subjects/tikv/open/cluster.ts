@@ -8,7 +8,6 @@ import type { OpenDeps, OpenSubject } from '../../../src/subject/type.js';
 import { observeHostStates } from '../../shared/host-diagnostics/observe.js';
 import { observeProcesses } from '../../shared/processes/observe.js';
 import { resolveAlertTarget } from '../checks/alerts.js';
-import { createFleetTikv } from '../fleet.js';
 import { buildEndpointMap, findNodeByAddress } from '../inventory.js';
 import { type ClientsWatch, watchClients } from '../observe/clients.js';
 import { listConnections } from '../observe/connections.js';
@@ -27,6 +26,7 @@ import { createServicesManager, PROGRAMS } from '../processes.js';
 import { PROFILES } from '../profiles.js';
 import type { TikvSettings } from '../settings.js';
 import type { TikvState } from '../state.js';
+import { createFleetTikv } from '../subject.js';
 import { readAccess } from './access.js';
 import { mapNodesToUnits } from './units.js';
 

@@ -1,9 +1,9 @@
 import type { SubjectRules, SubjectStateStore } from '../../../src/subject/type.js';
-import { createFleetTikv } from '../fleet.js';
 import { buildEndpointMap } from '../inventory.js';
 import { buildInitialInventory } from '../observe/discover.js';
 import type { KnownCluster } from '../observe/fleet-observer.js';
 import type { TikvSettings } from '../settings.js';
+import { createFleetTikv } from '../subject.js';
 import { mapNodesToUnits } from './units.js';
 
 /** Returns the rules that classify commands for a cluster, using the previously discovered members. */

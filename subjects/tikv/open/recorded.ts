@@ -1,7 +1,7 @@
 import type { OpenSubject } from '../../../src/subject/type.js';
-import { createFleetTikv } from '../fleet.js';
+import { TIKV } from '../lab.js';
 import type { TikvState } from '../state.js';
-import { TIKV } from '../subject.js';
+import { createFleetTikv } from '../subject.js';
 
 /**
  * Opens a subject from one recorded cluster state. It has no hosts, and only the endpoints that the recording names.

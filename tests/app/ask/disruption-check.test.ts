@@ -2,9 +2,9 @@ import { describe, expect, it } from '@jest/globals';
 import { checkDisruption } from '../../../app/ask/disruption-check.js';
 import { classifyQuestion } from '../../../app/ask/question-intent.js';
 import type { Subject } from '../../../src/subject/protocol.js';
-import { REDIS } from '../../../subjects/redis/subject.js';
+import { REDIS } from '../../../subjects/redis/lab.js';
+import { TIKV } from '../../../subjects/tikv/lab.js';
 import type { TikvState } from '../../../subjects/tikv/state.js';
-import { TIKV } from '../../../subjects/tikv/subject.js';
 import { dead, picture as redis, server } from '../../subjects/redis/pictures.js';
 import { healthy, justKilled, pdUnreadable } from '../../subjects/tikv/pictures.js';
 

@@ -13,7 +13,7 @@ import { createFileStore } from '../../../src/evidence/file-store.js';
 import type { Subject } from '../../../src/subject/protocol.js';
 import type { HostSettings } from '../../../src/subject/settings.js';
 import { buildService } from '../../../subjects/shared/processes/build-service.js';
-import { createFleetTikv } from '../../../subjects/tikv/fleet.js';
+import { createFleetTikv } from '../../../subjects/tikv/subject.js';
 import { withHome } from '../../src/evidence/home.js';
 import { dead, type KilledRecord, killedRecord } from '../../support/killed-record.js';
 import { archivedKill } from '../../support/killed-store.js';

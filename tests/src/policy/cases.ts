@@ -1,6 +1,6 @@
 import { readFileSync } from 'node:fs';
 import type { ClassificationRules } from '../../../src/policy/classify.js';
-import { createFleetTikv } from '../../../subjects/tikv/fleet.js';
+import { createFleetTikv } from '../../../subjects/tikv/subject.js';
 
 export interface Case {
   readonly command: string;

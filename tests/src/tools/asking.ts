@@ -10,7 +10,7 @@ import { formatEvidenceLine } from '../../../src/domain/render/narrative.js';
 import { createOverlayStore } from '../../../src/evidence/overlay-store.js';
 import { openTools } from '../../../src/tools/open.js';
 import { withTools } from '../../../src/tools/with-tools.js';
-import { TIKV } from '../../../subjects/tikv/subject.js';
+import { TIKV } from '../../../subjects/tikv/lab.js';
 import { lampRoom } from '../../activities/toy-room.js';
 import type { Reply } from '../../subjects/tikv/rule-board.js';
 import { NO_SELF } from '../../support/no-self.js';

@@ -4,8 +4,8 @@ import type { Call } from '../../../src/domain/diagnosis/query.js';
 import { evidenceId } from '../../../src/domain/ids.js';
 import { checkQuorum } from '../../../src/policy/quorum.js';
 import type { QueryResponse } from '../../../src/subject/protocol.js';
+import { REDIS } from '../../../subjects/redis/lab.js';
 import type { RedisState } from '../../../subjects/redis/state.js';
-import { REDIS } from '../../../subjects/redis/subject.js';
 import { DIED, dead, picture, RUNS, sentinel, server } from './pictures.js';
 
 /** Simulates the responses of the hosts and servers in the cluster state. */

@@ -1,16 +1,16 @@
 import { describe, expect, it } from '@jest/globals';
 import type { Violation } from '../../../src/domain/monitor/violation.js';
 import { resolveAlertTarget } from '../../../subjects/tikv/checks/alerts.js';
-import { HEALTH_CHECKS } from '../../../subjects/tikv/checks.js';
+import { TIKV } from '../../../subjects/tikv/lab.js';
 import { RULES } from '../../../subjects/tikv/rules.js';
 import type { PdStore, TikvState, Vitals } from '../../../subjects/tikv/state.js';
 import { ANSWERS, fact, healthy, leadership, pdStore, REFUSED, secondsAgo, withStore } from './pictures.js';
 
 /** Lists every violation that would open a ticket, as `invariant target: message`. */
 const filed = (state: TikvState): string[] =>
-  HEALTH_CHECKS.filter(({ use }) => use === 'files').flatMap(({ name, check }) =>
-    check(state).broken.map(({ target, message }) => `${name} ${target}: ${message}`),
-  );
+  TIKV.invariants
+    .filter(({ use }) => use === 'files')
+    .flatMap(({ name, check }) => check(state).broken.map(({ target, message }) => `${name} ${target}: ${message}`));
 
 const told = (vitals: Partial<Vitals>): TikvState => healthy(vitals);
 const ordered = (scheduling: Partial<Vitals['scheduling']>, rest: Partial<Vitals> = {}): TikvState =>

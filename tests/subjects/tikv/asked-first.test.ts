@@ -2,7 +2,7 @@ import { describe, expect, it } from '@jest/globals';
 import type { Call } from '../../../src/domain/diagnosis/query.js';
 import { describeCall } from '../../../src/domain/diagnosis/query.js';
 import type { Violation } from '../../../src/domain/monitor/violation.js';
-import { TIKV } from '../../../subjects/tikv/subject.js';
+import { TIKV } from '../../../subjects/tikv/lab.js';
 import { healthy, justKilled } from './pictures.js';
 
 const violation = (invariant: string, target: string | null): Violation => ({

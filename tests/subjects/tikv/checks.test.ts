@@ -1,5 +1,5 @@
 import { describe, expect, it } from '@jest/globals';
-import { HEALTH_CHECKS } from '../../../subjects/tikv/checks.js';
+import { TIKV } from '../../../subjects/tikv/lab.js';
 import { summarizeTikvState } from '../../../subjects/tikv/state/summary.js';
 import type { ScoreRise, TikvState, Vitals } from '../../../subjects/tikv/state.js';
 import {
@@ -19,7 +19,7 @@ import {
   witness,
 } from './pictures.js';
 
-const checks = (state: TikvState) => HEALTH_CHECKS.map((invariant) => invariant.check(state));
+const checks = (state: TikvState) => TIKV.invariants.map((invariant) => invariant.check(state));
 const check = (state: TikvState, name: string) => checks(state).find(({ invariant }) => invariant === name)!;
 
 const broken = (state: TikvState) =>
@@ -39,7 +39,7 @@ describe('the health checks', () => {
   });
 
   it('open tickets for everything except latency, balance, disk space, missing peers and trend signals', () => {
-    expect(HEALTH_CHECKS.filter(({ use }) => use === 'files').map(({ name }) => name)).toEqual([
+    expect(TIKV.invariants.filter(({ use }) => use === 'files').map(({ name }) => name)).toEqual([
       'store-reachable',
       'store-up',
       'pd-members',
@@ -175,7 +175,7 @@ describe('PD', () => {
     const deaf = { reach: REFUSED, quorum: nothing };
     const state = withPd(withPd(pdUnreadable(), 'pd-0', deaf), 'pd-2', deaf);
     expect(broken(state)).toEqual([expect.stringMatching(/^pd-quorum pd: PD has no quorum: 0 of 3 see one/)]);
-    const members = HEALTH_CHECKS.find(({ name }) => name === 'pd-members')!.check(state);
+    const members = TIKV.invariants.find(({ name }) => name === 'pd-members')!.check(state);
     expect(members).toMatchObject({ known: false, unjudged: ['pd-0', 'pd-1', 'pd-2'] });
   });
 

@@ -4,9 +4,9 @@ import type { Call } from '../../../src/domain/diagnosis/query.js';
 import { gap } from '../../../src/domain/monitor/reading.js';
 import type { Facts } from '../../../src/subject/protocol.js';
 import type { Service } from '../../../subjects/shared/processes/manager.js';
-import { createFleetTikv } from '../../../subjects/tikv/fleet.js';
 import { getProcessCommands } from '../../../subjects/tikv/processes.js';
 import type { TikvState } from '../../../subjects/tikv/state.js';
+import { createFleetTikv } from '../../../subjects/tikv/subject.js';
 import { AT, healthy, withStore, witness } from './pictures.js';
 
 const PROD = createFleetTikv({ name: 'prod', hosts: [], units: () => [] });

@@ -1,7 +1,7 @@
 import type { Agent } from '../../../src/domain/agents/agent.js';
 import type { StepPolicyInput } from '../../../src/policy/evaluate.js';
+import { TIKV } from '../../../subjects/tikv/lab.js';
 import type { TikvState } from '../../../subjects/tikv/state.js';
-import { TIKV } from '../../../subjects/tikv/subject.js';
 import { NO_SELF } from '../../support/no-self.js';
 
 type Asked = Pick<StepPolicyInput, 'step' | 'cause' | 'policy' | 'now' | 'maxPictureAgeMs'> & {

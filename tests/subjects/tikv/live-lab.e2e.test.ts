@@ -13,14 +13,14 @@ import {
 } from '../../../src/domain/monitor/watch-state.js';
 import type { SubjectObserver } from '../../../src/subject/protocol.js';
 import { observeLabHost } from '../../../subjects/shared/processes/observe-lab.js';
-import { createFleetTikv } from '../../../subjects/tikv/fleet.js';
+import { TIKV } from '../../../subjects/tikv/lab.js';
 import { discover } from '../../../subjects/tikv/observe/discover.js';
 import { createTikvObserver } from '../../../subjects/tikv/observe/observer.js';
 import { computePollingBudget } from '../../../subjects/tikv/observe/polling-budget.js';
 import { type ServiceProbe, startServiceProbe } from '../../../subjects/tikv/observe/probe.js';
 import { PROFILES } from '../../../subjects/tikv/profiles.js';
 import type { TikvState } from '../../../subjects/tikv/state.js';
-import { TIKV } from '../../../subjects/tikv/subject.js';
+import { createFleetTikv } from '../../../subjects/tikv/subject.js';
 import { withHome } from '../../src/evidence/home.js';
 import { withLab } from '../../support/lab.js';
 import { startByTicket } from '../../support/start-by-ticket.js';

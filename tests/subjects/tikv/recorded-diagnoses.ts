@@ -1,6 +1,6 @@
 import { type Moment, readRecording, SCENARIOS, type Scenario } from '../../../bench/recordings/pictures.js';
 import type { NextStep } from '../../../src/domain/diagnosis/next-step.js';
-import { TIKV } from '../../../subjects/tikv/subject.js';
+import { TIKV } from '../../../subjects/tikv/lab.js';
 import { type Filed, filedIn, investigate, type Story, shownIn, violationsIn } from './recorded-ticket.js';
 
 /** The true causes of each scenario, from the fixed list. If there are several, each is correct for its own ticket. */

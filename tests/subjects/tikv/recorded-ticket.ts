@@ -10,11 +10,11 @@ import { type EvidenceId, evidenceId, instant, ticketId } from '../../../src/dom
 import { fingerprint, type Violation } from '../../../src/domain/monitor/violation.js';
 import { advanceWatchState, INITIAL_WATCH_STATE } from '../../../src/domain/monitor/watch-state.js';
 import { createRulesReasoner } from '../../../src/reasoner/rules.js';
+import { TIKV } from '../../../subjects/tikv/lab.js';
 import { PROFILES } from '../../../subjects/tikv/profiles.js';
 import { describeReachability } from '../../../subjects/tikv/state/format.js';
 import { findStore, getProcessStatus } from '../../../subjects/tikv/state/lookup.js';
 import type { TikvState } from '../../../subjects/tikv/state.js';
-import { TIKV } from '../../../subjects/tikv/subject.js';
 import { firstAttempt } from '../../support/first-attempt.js';
 
 /**

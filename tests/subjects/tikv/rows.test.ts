@@ -4,7 +4,7 @@ import { PD_ROUTES } from '../../../lab/pd/routes.js';
 import type { HttpCall } from '../../../src/domain/diagnosis/query.js';
 import type { CommandClass } from '../../../src/policy/classifier.js';
 import { HTTP_CLASSIFIERS } from '../../../subjects/tikv/http-classifiers.js';
-import { TIKV } from '../../../subjects/tikv/subject.js';
+import { TIKV } from '../../../subjects/tikv/lab.js';
 import { healthy } from './pictures.js';
 
 /** Classifies a command given as unquoted words, as the policy engine passes them. */

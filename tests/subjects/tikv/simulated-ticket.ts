@@ -14,7 +14,7 @@ import type { PastProposal, ReasonerInput } from '../../../src/domain/diagnosis/
 import { evidenceId, instant, ticketId } from '../../../src/domain/ids.js';
 import { describeEvidence } from '../../../src/evidence/describe.js';
 import { createClaudeReasoner } from '../../../src/reasoner/claude/claude.js';
-import { TIKV } from '../../../subjects/tikv/subject.js';
+import { TIKV } from '../../../subjects/tikv/lab.js';
 import { memoryStore, openBudget, PRICES } from '../../src/reasoner/claude/room.js';
 import { firstAttempt } from '../../support/first-attempt.js';
 import type { Scene } from './fault-scenes.js';

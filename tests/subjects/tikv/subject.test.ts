@@ -1,7 +1,7 @@
 import { describe, expect, it } from '@jest/globals';
 import { checkQuorum } from '../../../src/policy/quorum.js';
+import { TIKV } from '../../../subjects/tikv/lab.js';
 import type { TikvState } from '../../../subjects/tikv/state.js';
-import { TIKV } from '../../../subjects/tikv/subject.js';
 import {
   died,
   fact,

@@ -17,7 +17,7 @@ import type { PolicyFile } from '../../../../src/policy/policy-file.js';
 import type { Reasoner } from '../../../../src/reasoner/reasoner.js';
 import { createRulesReasoner } from '../../../../src/reasoner/rules.js';
 import { packageRoot } from '../../../../src/util/package-root.js';
-import { TIKV } from '../../../../subjects/tikv/subject.js';
+import { TIKV } from '../../../../subjects/tikv/lab.js';
 import { fact, withStore, witness } from '../../../subjects/tikv/pictures.js';
 import { dead, type KilledRecord, killedRecord, takenAt } from '../../../support/killed-record.js';
 import { STORY } from '../../../support/killed-store.js';

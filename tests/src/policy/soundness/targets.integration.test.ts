@@ -8,7 +8,7 @@ import { getBlastRadius } from '../../../../src/policy/blast-radius.js';
 import { classify } from '../../../../src/policy/classify.js';
 import { resolveMemberAliases } from '../../../../src/policy/member-aliases.js';
 import type { QuorumState } from '../../../../src/policy/quorum-state.js';
-import { createFleetTikv } from '../../../../subjects/tikv/fleet.js';
+import { createFleetTikv } from '../../../../subjects/tikv/subject.js';
 import { NO_SELF } from '../../../support/no-self.js';
 import { member, NOW } from '../cluster.js';
 import { randomTargets } from './random-targets.js';

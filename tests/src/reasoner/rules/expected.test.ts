@@ -3,7 +3,7 @@ import { describeCall } from '../../../../src/domain/diagnosis/query.js';
 import type { Violation } from '../../../../src/domain/monitor/violation.js';
 import { listExpectedCauseQueries, selectHypothesesToQuery } from '../../../../src/reasoner/rules/expected.js';
 import type { Assessment, CandidateCause } from '../../../../src/subject/protocol.js';
-import { TIKV } from '../../../../subjects/tikv/subject.js';
+import { TIKV } from '../../../../subjects/tikv/lab.js';
 import { healthy, justKilled } from '../../../subjects/tikv/pictures.js';
 
 const violation = (invariant: string, target: string): Violation => ({

@@ -1,8 +1,8 @@
 import { afterAll, beforeAll, beforeEach, expect, it } from '@jest/globals';
 import { classify } from '../../../../src/policy/classify.js';
 import { ACTIONS } from '../../../../subjects/tikv/actions.js';
-import { createFleetTikv } from '../../../../subjects/tikv/fleet.js';
 import { withHostFaultCandidates } from '../../../../subjects/tikv/rules/host-fault-candidates.js';
+import { createFleetTikv } from '../../../../subjects/tikv/subject.js';
 import { iptables, nftables, ordinaryFirewalls } from '../../../support/firewalls.js';
 import { describeNamespaces, PORT, SUBNET, withNamespaces } from '../../../support/namespaces.js';
 import { NO_SELF } from '../../../support/no-self.js';

@@ -1,8 +1,8 @@
 import { describe, expect, it } from '@jest/globals';
 import { classify } from '../../../../src/policy/classify.js';
 import type { Service } from '../../../../subjects/shared/processes/manager.js';
-import { createFleetTikv } from '../../../../subjects/tikv/fleet.js';
 import { createServicesManager } from '../../../../subjects/tikv/processes.js';
+import { createFleetTikv } from '../../../../subjects/tikv/subject.js';
 import { NO_SELF } from '../../../support/no-self.js';
 
 const unit = (node: string, host: string, sudo = false): Service => ({ node, host, name: 'tikv-20160', sudo });
