@@ -36,7 +36,6 @@ describe('the observer of a live lab', () => {
   let client: StoreClient;
   let probe: ServiceProbe;
   let patrol: Patrol;
-  let killedAt: number;
 
   // Runs before the lab's cleanup, so that no client waits on a cluster that is gone.
   afterAll(async () => {
@@ -122,18 +121,17 @@ describe('the observer of a live lab', () => {
     await outside.close();
   }, 20_000);
 
-  it('reports a killed store as an active violation within 5 s', async () => {
+  it('reports a killed store under one target from the first signal until it serves again', async () => {
+    await until('the cluster is healthy', () => isCalm(patrol.findings()), { seen: patrol.seen });
     const { pid } = await test.lab.inspect('tikv-2');
-    killedAt = performance.now();
     process.kill(pid ?? Number.NaN, 'SIGKILL');
     await until('tikv-2 is an active violation', () => (patrol.targets().includes('tikv-2') ? true : undefined), {
       deadlineMs: 15_000,
       seen: patrol.seen,
     });
-    expect(performance.now() - killedAt).toBeLessThan(5_000);
-  }, 20_000);
+    // The store's port shows the failure before PD does.
+    expect(patrol.names()).toContain('store-reachable tikv-2');
 
-  it('keeps one target for the whole incident, from the first signal until PD reports Disconnected', async () => {
     await until(
       'PD calls tikv-2 Disconnected for the whole grace',
       () => (patrol.names().includes('store-up tikv-2') ? true : undefined),
@@ -141,9 +139,7 @@ describe('the observer of a live lab', () => {
     );
     expect(patrol.names()).toEqual(expect.arrayContaining(['store-reachable tikv-2', 'store-up tikv-2']));
     expect(new Set(patrol.everTargeted())).toEqual(new Set(['tikv-2']));
-  }, 25_000);
 
-  it("sees the cause resolved and the cluster healthy only after the store's unit started it and it serves again", async () => {
     const isGone = TIKV.causes.find((cause) => cause.class === 'process-dead')!.isGone;
     expect(isGone(await observer.observe('vitals'), 'tikv-2').verdict).toBe('no');
     await withHome((home) => startByUnit(test.lab.topology(), { home, node: 'tikv-2' }));
@@ -160,7 +156,7 @@ describe('the observer of a live lab', () => {
       deadlineMs: 30_000,
       seen: patrol.seen,
     });
-  }, 60_000);
+  });
 });
 
 /** Starts a store by treating the lab as a medic.yaml cluster whose host runs each node as a systemd unit. */

@@ -1,0 +1,159 @@
+import { readFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { afterAll, beforeAll, describe, expect, it } from '@jest/globals';
+import type { TargetSelector } from '../../chaos/protocol.js';
+import { openLab } from '../../chaos/tikv/lab/open.js';
+import { loadAgent } from '../../src/config/agent.js';
+import { loadPolicy } from '../../src/config/policy.js';
+import type { Step } from '../../src/domain/approval/proposal.js';
+import { evaluateStepPolicy, type StepEvaluation } from '../../src/policy/evaluate.js';
+import type { SubjectObserver } from '../../src/subject/protocol.js';
+import { packageRoot } from '../../src/util/package-root.js';
+import type { TikvState } from '../../subjects/tikv/state.js';
+import { tikvJudgeInput } from '../subjects/tikv/judge-input.js';
+import { withMedic } from '../support/medic.js';
+import { until } from '../support/until.js';
+
+const store = (n: number): TargetSelector => ({ pick: 'named', name: `tikv-${n}` });
+
+let observer: SubjectObserver<TikvState> | undefined;
+afterAll(() => observer?.close());
+const medic = withMedic();
+
+/** Wraps a scenario so that it runs only once, however many tests need the tickets that it leaves behind. */
+function once(scenario: () => Promise<void>): () => Promise<void> {
+  let result: Promise<void> | undefined;
+  return () => (result ??= scenario());
+}
+
+const stopOneStore = once(async () => {
+  await medic.quiet();
+  const { starts } = await medic.running.lab.inspect('tikv-3');
+  await medic.running.lab.stop('tikv-3');
+  const ticket = await medic.nextTicket();
+  expect(await medic.result(ticket)).toMatchObject({ phase: 'no-fault' });
+  expect(await medic.running.lab.inspect('tikv-3')).toMatchObject({
+    starts,
+    stoppedByRequest: true,
+    state: 'exited',
+  });
+  expect(medic.journal()).toEqual([]);
+  const concluded = (await medic.book.trail(ticket)).find((e) => e.type === 'concluded');
+  expect(concluded).toMatchObject({ conclusion: 'expected' });
+  await medic.running.lab.start('tikv-3');
+  await medic.quiet();
+});
+
+const loseTwoStores = once(async () => {
+  await stopOneStore();
+  await medic.quiet();
+  observer = openLab(medic.running.labDir, { profile: 'fast', now: Date.now }).observer;
+  const frozen = await medic.cli('freeze', '--reason', 'to look at it');
+  expect(frozen).toMatchObject({ exitCode: 0, stdout: 'tikv frozen: nothing acts on it' });
+  await medic.kill(store(0));
+  expect((await judged('labctl stop tikv-1', 'tikv-1', null)).ruling).toMatchObject({
+    kind: 'forbidden',
+    code: 'MEDIC_POLICY_QUORUM',
+  });
+  await medic.kill(store(1));
+
+  const stop = await judged('labctl stop tikv-2', 'tikv-2', null);
+  expect(stop.ruling).toMatchObject({ kind: 'forbidden', code: 'MEDIC_POLICY_QUORUM' });
+  expect(stop.ruling.reason).toMatch(/group region-\d+ needs 2 of \{tikv-\d, tikv-\d, tikv-\d\}/);
+  expect(stop.ruling.reason).toMatch(/tikv-[01] (is|exited) /);
+  for (const dead of ['tikv-0', 'tikv-1'])
+    expect((await judged(`labctl start ${dead}`, dead, 'start-store')).ruling).toMatchObject({
+      kind: 'pre-approved',
+    });
+  expect((await judged('labctl start tikv-2', 'tikv-2', 'start-store')).ruling).toMatchObject({
+    kind: 'forbidden',
+    code: 'MEDIC_POLICY_PRECONDITION',
+  });
+
+  expect(medic.journal()).toEqual([]);
+  const tickets = [await medic.nextTicket(), await medic.nextTicket()];
+  expect((await medic.cli('unfreeze')).exitCode).toBe(0);
+  for (const ticket of tickets) expect(await medic.result(ticket)).toMatchObject({ phase: 'resolved' });
+  expect(medic.journal()).toHaveLength(2);
+});
+
+describe('a running instance', () => {
+  it('leaves alone a store that an operator stopped, and ends the ticket as no-fault', stopOneStore, 240_000);
+
+  it('refuses to stop a third store while two are down, but repairs both', loseTwoStores, 540_000);
+});
+
+describe('the interface for operators and scrapers', () => {
+  beforeAll(loseTwoStores, 540_000);
+
+  it('serves Medic and SDK metrics on one endpoint', async () => {
+    const text = await until(
+      'the moves of tickets in /metrics',
+      async () => {
+        const body = await (await fetch(medic.running.metricsUrl)).text();
+        return body.includes('medic_ticket_moves_total{subject="tikv",to="resolved"} 2') ? body : undefined;
+      },
+      { deadlineMs: 20_000 },
+    );
+    for (const name of [
+      'medic_tickets{phase="escalated"} 0',
+      'medic_rulings_total{kind="pre-approved"}',
+      'medic_looks_total',
+      'medic_acts_total{outcome="ok"} 2',
+      'medic_seconds_to_detect_count',
+      'medic_seconds_to_repair_count',
+      'medic_seconds_to_prove_count',
+      'medic_last_observation_age_seconds{subject="tikv"}',
+      'temporal_activity_execution_latency',
+    ])
+      expect(text).toContain(name);
+  });
+
+  it('answers read-only commands, and refuses commands that no longer apply', async () => {
+    const listed = await medic.cli('tickets', '--all', '--json');
+    const rows = (JSON.parse(listed.stdout) as { value: { ticket: string; phase: string }[] }).value;
+    expect(rows.map((row) => row.phase).sort()).toEqual(['no-fault', 'resolved', 'resolved']);
+    const shown = await medic.cli('show', '1');
+    expect(shown.stdout).toContain('tikv/1  no-fault');
+    const replayed = await medic.cli('replay', 'tikv/2');
+    expect(replayed).toMatchObject({ exitCode: 0 });
+    expect(replayed.stdout).toContain('resolved');
+    const late = await medic.cli('hint', 'tikv/2', 'too late');
+    expect(late).toMatchObject({ exitCode: 1 });
+    expect(late.stderr).toContain('MEDIC_TICKET_CLOSED');
+    expect(await medic.cli('approve', 'tikv/2', '--reason', 'x')).toMatchObject({ exitCode: 1 });
+    expect((await medic.cli('doctor')).exitCode).toBe(0);
+    expect(readFileSync(join(medic.home, 'tickets', 'tikv-2.md'), 'utf8')).toContain('# tikv/2: resolved');
+  }, 60_000);
+});
+
+async function judged(command: string, target: string, action: string | null): Promise<StepEvaluation> {
+  const root = packageRoot();
+  const [{ policy }, agent] = await Promise.all([
+    loadPolicy(join(root, 'policies', 'lab.yaml')),
+    loadAgent(join(root, 'agents', 'on-call-triage.md')),
+  ]);
+  const step: Step = {
+    describe: command,
+    action,
+    target,
+    call: { kind: 'shell', host: 'lab', command },
+    inverse: { kind: 'none', why: 'test' },
+    timeoutMs: 30_000,
+  };
+  const cause = { class: 'process-dead', target };
+  const picture = await wholePicture();
+  const now = new Date().toISOString();
+  return evaluateStepPolicy(tikvJudgeInput({ step, cause, agent, policy, picture, now, maxPictureAgeMs: 5_000 }));
+}
+
+/** Returns the live lab's cluster state in the form that the policy engine uses. */
+const wholePicture = (): Promise<TikvState> =>
+  until(
+    'a picture that PD answered',
+    async () => {
+      const picture = (await observer?.observe('placement')) as TikvState;
+      return picture.placement.known ? picture : undefined;
+    },
+    { deadlineMs: 30_000 },
+  );
