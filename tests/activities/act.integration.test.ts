@@ -302,12 +302,8 @@ describe('an action', () => {
       () => 'done',
       (error: Error) => error.name,
     );
-    await until(
-      'the command to be started',
-      () => (existsSync(join(folder, 'journal', 'run-1.p1.1.1', 'started')) ? true : undefined),
-      {
-        deadlineMs: 10_000,
-      },
+    await until('the command to be started', () =>
+      existsSync(join(folder, 'journal', 'run-1.p1.1.1', 'started')) ? true : undefined,
     );
     env.cancel('CANCELLED');
     expect(await ended).toBe('CancelledFailure');
@@ -388,7 +384,7 @@ describe('an HTTP action', () => {
         () => 'done',
         (error: Error) => error.name,
       );
-    await until('the call to be sent', () => (called > 0 ? true : undefined), { deadlineMs: 5_000 });
+    await until('the call to be sent', () => (called > 0 ? true : undefined));
     env.cancel('CANCELLED');
     expect(await ended).toBe('CancelledFailure');
     expect(await settle(input)).toMatchObject({ entry: 'finished', done: 'no' });

@@ -45,13 +45,12 @@ describe('the watch activity', () => {
     env.cancel('CANCELLED');
     expect(await ended).toBe('CancelledFailure');
   }
-  const report = (reports: Report[], what: string, is: (r: Report) => boolean) =>
-    until(what, () => reports.find(is), { deadlineMs: 10_000 });
+  const report = (reports: Report[], what: string, is: (r: Report) => boolean) => until(what, () => reports.find(is));
 
   /** Waits long enough for any change to be reported. */
   const moreSamples = (desk: { samples: number }) => {
     const from = desk.samples;
-    return until('ten more samples', () => (desk.samples >= from + 10 ? true : undefined), { deadlineMs: 10_000 });
+    return until('ten more samples', () => (desk.samples >= from + 10 ? true : undefined));
   };
 
   it('reports the full state on each change and is silent in between', async () => {

@@ -60,7 +60,7 @@ describe('the service that the tutorial adds', () => {
     const compiler = join(packageRoot(), 'node_modules/typescript/bin/tsc');
     const { stdout, exitCode } = await execa(process.execPath, [compiler, '-p', root], { reject: false });
     expect({ stdout, exitCode }).toEqual({ stdout: '', exitCode: 0 });
-  }, 120_000);
+  });
 
   it('is healthy while forwarding', async () => {
     writeFileSync(state, 'forwarding');

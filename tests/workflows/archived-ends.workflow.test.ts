@@ -92,7 +92,7 @@ describe('unresolved tickets while the server is running', () => {
       const { proposal, basisHash } = pending!;
       const denied: Decision = { proposal: proposal.id, basisHash, by: 'ana', note: 'not now', answer: 'deny' };
       await ticket.executeUpdate(MESSAGES.decide, { args: [denied] });
-      await until('the archive', async () => (await archive.list())[0], { deadlineMs: 15_000 });
+      await until('the archive', async () => (await archive.list())[0]);
     });
     expect((await archive.load(ids.escalated))?.phase).toBe('escalated');
   });

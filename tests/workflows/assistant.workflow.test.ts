@@ -84,7 +84,7 @@ it("lets an assistant read a ticket and submit an approver's answer, which count
       expect(await running.result()).toMatchObject({ phase: 'resolved' });
     }),
   );
-}, 90_000);
+});
 
 it('rejects an invalid ticket argument before it reaches a command', async () => {
   await assisted(homeHere(), async (call) => {

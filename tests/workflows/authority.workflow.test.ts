@@ -24,7 +24,7 @@ const ZOE = keyed('zoe', 'lead');
 const TEAM = authorityOf([ANA, EVA, BEN]);
 
 /** Waits with a longer timeout, for loaded machines. */
-const eventually: typeof until = (what, look) => until(what, look, { deadlineMs: 20_000 });
+const eventually: typeof until = (what, look) => until(what, look);
 
 let house: House;
 beforeEach(() => {

@@ -132,7 +132,7 @@ describe('the budget', () => {
       expect(await it.sums()).toEqual([12_007, 0]);
       expect((await it.ledger()).counts).toMatchObject({ granted: 121, strays: 0 });
     });
-  }, 120_000);
+  });
 
   it('is rebuilt from the journal when its database is lost, so a restart does not reset spending', async () => {
     const home = temporaryFolder();
@@ -257,7 +257,7 @@ describe('a budget without a worker', () => {
       expect(await it.sums()).toEqual([100_000, 300_000]);
       expect((await it.ledger()).counts).toMatchObject({ granted: 2, strays: 0 });
     }, queue);
-  }, 60_000);
+  });
 });
 
 describe('a call that is never settled', () => {
@@ -279,9 +279,7 @@ describe('a call that is never settled', () => {
     return temporal.client.workflow.start('budget', { workflowId: BUDGET_ID, taskQueue: queue, args: [carried] });
   };
   const expired = (it: Budget) =>
-    until('the call to expire', async () => ((await it.ledger()).unknown.length === 1 ? true : undefined), {
-      deadlineMs: 15_000,
-    });
+    until('the call to expire', async () => ((await it.ledger()).unknown.length === 1 ? true : undefined));
 
   it('counts at its worst-case cost once it expires, until its settlement arrives', async () => {
     await withBudget(async (it) => {

@@ -126,7 +126,7 @@ describe("a model's turns", () => {
       }
     };
     await temporal.withWorker(activities, work, { queue });
-  }, 120_000);
+  });
 
   async function thinkAgain(): Promise<void> {
     const same = await medic('whatif', ID, '--at', '1', '--reasoner', 'claude');

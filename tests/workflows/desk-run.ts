@@ -53,14 +53,10 @@ export function withDesk<T>(
         });
       },
       settled: (what, done) =>
-        until(
-          what,
-          async () => {
-            const now = await state();
-            return done(now) ? now : undefined;
-          },
-          { deadlineMs: 20_000 },
-        ),
+        until(what, async () => {
+          const now = await state();
+          return done(now) ? now : undefined;
+        }),
     });
   });
 }

@@ -24,9 +24,7 @@ function withDesk<T>(work: (desk: Desk) => Promise<T>): Promise<T> {
       ...desk,
       status: (number) => {
         const ticket = temporal.client.workflow.getHandle(ticketWorkflowId(ticketId(subject, number)));
-        return until('the ticket to run', () => ticket.query<TicketStatus>(QUERIES.status).catch(notYet), {
-          deadlineMs: 20_000,
-        });
+        return until('the ticket to run', () => ticket.query<TicketStatus>(QUERIES.status).catch(notYet));
       },
     }),
   );
@@ -76,14 +74,10 @@ describe('the dispatcher', () => {
         ({ tickets }) => tickets[0]?.active.length === 3,
       );
       expect(state.tickets.map((t) => t.id)).toEqual([ticketId(desk.subject, 7)]);
-      const status = await until(
-        'the ticket to hear of them',
-        async () => {
-          const now = await desk.status(7);
-          return now.violations.length === 3 ? now : undefined;
-        },
-        { deadlineMs: 10_000 },
-      );
+      const status = await until('the ticket to hear of them', async () => {
+        const now = await desk.status(7);
+        return now.violations.length === 3 ? now : undefined;
+      });
       expect(status.symptom).toBe(reach.message);
       const described = await temporal.client.workflow
         .getHandle(ticketWorkflowId(ticketId(desk.subject, 7)))

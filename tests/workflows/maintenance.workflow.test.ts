@@ -70,14 +70,10 @@ it('keeps maintenance windows across continue-as-new', async () => {
     const { runId } = await desk.handle.describe();
     await desk.maintain();
     const isNew = async () => (await desk.handle.describe()).runId !== runId;
-    await until(
-      'a new history',
-      async () => {
-        await desk.report([DOWN]);
-        return (await isNew()) || undefined;
-      },
-      { deadlineMs: 20_000 },
-    );
+    await until('a new history', async () => {
+      await desk.report([DOWN]);
+      return (await isNew()) || undefined;
+    });
     const state = await desk.settled('the record', (now) => recordedIn(now).length === 1);
     expect(listOpenTickets(state)).toEqual([]);
     await desk.handle.executeUpdate(MESSAGES.endMaintenance, { args: [{ id: 'm1', by: 'ana' }] });

@@ -88,7 +88,7 @@ describe('a notification', () => {
       async ({ outbox, server }) => {
         await outbox.leave(left('run-1.4', 'filed'));
         await outbox.leave(left('run-1.5', 'escalated'));
-        await until('the wanted one', () => (server.received.length > 0 ? true : undefined), { deadlineMs: 10_000 });
+        await until('the wanted one', () => (server.received.length > 0 ? true : undefined));
         expect(server.received.map(({ headers }) => headers['x-medic-event'])).toEqual(['run-1.5']);
       },
       ['escalated'],
@@ -100,7 +100,7 @@ describe('a notification', () => {
       async ({ outbox, server }) => {
         await outbox.leave({ ...left('run-1.6', 'escalated'), to: ['boss'] });
         await outbox.leave({ ...left('run-1.7', 'needs-you'), to: ['hook'] });
-        await until('the one for it', () => (server.received.length > 0 ? true : undefined), { deadlineMs: 10_000 });
+        await until('the one for it', () => (server.received.length > 0 ? true : undefined));
         expect(server.received.map(({ headers }) => headers['x-medic-event'])).toEqual(['run-1.7']);
         expect(JSON.parse(server.received[0]?.body ?? '').value).not.toHaveProperty('to');
       },

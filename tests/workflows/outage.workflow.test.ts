@@ -18,7 +18,7 @@ import { asked, closeByHand, type Handle, inPhase, moves, startTicket, status, t
 const temporal = withTemporal();
 
 /** Waits with a longer timeout, for loaded machines. */
-const eventually: typeof until = (what, look) => until(what, look, { deadlineMs: 20_000 });
+const eventually: typeof until = (what, look) => until(what, look);
 const eventOf = (ticket: Handle, type: TimelineEvent['type']) =>
   eventually(`an event ${type}`, async () => (await trail(ticket)).find((event) => event.type === type));
 const historyOf = async (ticket: Handle) => (await ticket.fetchHistory()).events ?? [];

@@ -78,14 +78,10 @@ async function treat(script: (model: string) => Said, work: (ticket: Treated) =>
       budget,
       handle,
       escalated: () =>
-        until(
-          'the ticket to be with a person',
-          async () => {
-            const status = await handle.query<TicketStatus>(QUERIES.status);
-            return status.phase === 'escalated' ? status : undefined;
-          },
-          { deadlineMs: 30_000 },
-        ),
+        until('the ticket to be with a person', async () => {
+          const status = await handle.query<TicketStatus>(QUERIES.status);
+          return status.phase === 'escalated' ? status : undefined;
+        }),
       thought: async () => {
         const trail = await handle.query<{ type: string; notes?: string[]; model?: string }[]>(QUERIES.trail);
         return trail.find(({ type }) => type === 'thought');
@@ -157,11 +153,11 @@ describe('an abort during a model call', () => {
     await treat(
       () => ({ kind: 'hangs' }),
       async ({ server, budget, handle }) => {
-        await until('the model is asked', () => server.requests.length || undefined, { deadlineMs: 30_000 });
+        await until('the model is asked', () => server.requests.length || undefined);
         await handle.signal(MESSAGES.abort, { by: 'ana', reason: 'stop' });
         expect(await handle.result()).toMatchObject({ phase: 'aborted' });
-        await until('the call is cut', () => server.abandoned() || undefined, { deadlineMs: 20_000 });
-        await until('the call is settled', () => budget.settlements.length || undefined, { deadlineMs: 20_000 });
+        await until('the call is cut', () => server.abandoned() || undefined);
+        await until('the call is settled', () => budget.settlements.length || undefined);
         expect(budget.settlements).toMatchObject([{ outcome: { kind: 'unknown', why: 'it was aborted' } }]);
       },
     );

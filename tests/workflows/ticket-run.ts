@@ -35,18 +35,14 @@ export const inPhase = (ticket: Handle, phase: string) =>
       const now = await status(ticket);
       return now.phase === phase ? now : undefined;
     },
-    { deadlineMs: 20_000, everyMs: 100 },
+    { everyMs: 100 },
   );
 /** Waits for an approval request and returns it. */
 export const asked = (ticket: Handle): Promise<NonNullable<TicketStatus['pending']>> =>
-  until(
-    'a question',
-    async () => {
-      const { pending } = await inPhase(ticket, 'awaiting-approval');
-      return pending?.expiresAt ? pending : undefined;
-    },
-    { deadlineMs: 20_000 },
-  );
+  until('a question', async () => {
+    const { pending } = await inPhase(ticket, 'awaiting-approval');
+    return pending?.expiresAt ? pending : undefined;
+  });
 /** Closes the ticket as an operator would. */
 export async function closeByHand(ticket: Handle): Promise<TicketResult> {
   await ticket.signal(MESSAGES.close, { by: 'ana', reason: 'by hand' });

@@ -106,7 +106,7 @@ describe('an upgrade while a ticket waits for approval', () => {
       activities,
       async (taskQueue) => {
         const ticket = await temporal.client.workflow.start('ticket', { workflowId, taskQueue, args: [input] });
-        await until('the act', async () => counts.acts === 1 || undefined, { deadlineMs: 20_000 });
+        await until('the act', async () => counts.acts === 1 || undefined);
         await ticket.signal(MESSAGES.abort, { by: 'ana', reason: 'wrong store' });
         expect(await ticket.result()).toMatchObject({ phase: 'aborted' });
       },
@@ -144,7 +144,7 @@ describe('an upgrade while a ticket waits for approval', () => {
     await connection.close();
     expect(ended).toMatchObject(inputs.map(() => ({ phase: 'resolved' })));
     expect(counts.acts).toBe(inputs.length);
-  }, 120_000);
+  });
 
   it('skips the replay check for code that has already passed it', async () => {
     const stateDir = temporaryFolder();

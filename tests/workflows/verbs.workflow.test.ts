@@ -132,14 +132,10 @@ it('starts, lists and ends a maintenance window, and mentions it in the ticket l
     await report(2, [violation('store-up')]);
     // The server lists a workflow only a moment after it starts.
     const shown = (words: string, ...verb: readonly string[]) =>
-      until(
-        words,
-        async () => {
-          const { out, err } = await medic(home, ...verb);
-          return [...out, ...err].some((line) => line.includes(words)) || undefined;
-        },
-        { deadlineMs: 20_000 },
-      );
+      until(words, async () => {
+        const { out, err } = await medic(home, ...verb);
+        return [...out, ...err].some((line) => line.includes(words)) || undefined;
+      });
     await shown(`\t${subject}\ttikv-2\t`, 'maintenance', 'list');
     await shown('\tana\tkernel upgrade\tstore-up tikv-2', 'maintenance', 'list');
     await shown(`${subject} maintenance m1 of tikv-2`, 'tickets');
@@ -155,4 +151,4 @@ it('starts, lists and ends a maintenance window, and mentions it in the ticket l
       'MEDIC_SUBJECT_UNKNOWN  no subject nobody is watched here. The subject of the lab is `tikv`; those of medic.yaml are named there.',
     );
   });
-}, 30_000);
+});

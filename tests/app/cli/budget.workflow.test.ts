@@ -108,7 +108,7 @@ describe('medic budget on a running instance', () => {
         ...{ code: 4, out: [], err: [expect.stringMatching(/^MEDIC_WORKER_SILENT {2}/)] },
       });
     });
-  }, 60_000);
+  });
 
   it('exits with 4 when no instance is running', async () => {
     const home = temporaryFolder();

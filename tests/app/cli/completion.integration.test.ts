@@ -71,7 +71,7 @@ describe('the completion script', () => {
     const said = execFileSync('bash', ['--norc', '-c', session], { encoding: 'utf8' });
     expect(said).toBe('status\ntwo_pds_down\n\n');
     expect(existsSync(join(folder, 'ran'))).toBe(false);
-  }, 60_000);
+  });
 
   it.each(['zsh', 'fish'])('calls this Medic in %s', async (shell) => {
     const { code, out } = await typed('completion', shell);

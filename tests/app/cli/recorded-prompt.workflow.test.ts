@@ -34,7 +34,7 @@ beforeAll(async () => {
   const sandboxes = await createSandboxFactory({ bundlePath: workflowBundlePath() });
   record = await killedRecord(sandboxes).finally(() => sandboxes.close());
   production = await withBuiltInPlaybooks(createFleetTikv({ name: 'prod', units: () => UNITS, hosts: HOSTS }), 'tikv');
-}, 60_000);
+});
 
 afterAll(() => {
   if (apiKey === undefined) delete process.env.ANTHROPIC_API_KEY;

@@ -118,7 +118,7 @@ describe('a running Medic instance', () => {
     child.stdout.on('data', (text) => {
       said += text;
     });
-    await until('the home to be held', () => (said.includes('held') ? true : undefined), { deadlineMs: 30_000 });
+    await until('the home to be held', () => (said.includes('held') ? true : undefined));
     return child;
   }
 
@@ -136,7 +136,7 @@ describe('a running Medic instance', () => {
     ]);
     expect(() => openInstance({ home }).close()).not.toThrow();
     expect(await typed('down', '--home', home)).toEqual({ code: 0, out: [`nothing was running on ${home}`], err: [] });
-  }, 60_000);
+  });
 
   it('protects its lab from `lab down`, unless forced', async () => {
     const home = temporaryFolder();
@@ -151,5 +151,5 @@ describe('a running Medic instance', () => {
       code: 0,
       out: ['no lab was running'],
     });
-  }, 60_000);
+  });
 });

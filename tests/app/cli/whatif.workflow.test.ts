@@ -18,7 +18,7 @@ let record: KilledRecord;
 beforeAll(async () => {
   const sandboxes = await createSandboxFactory({ bundlePath: workflowBundlePath() });
   record = await killedRecord(sandboxes).finally(() => sandboxes.close());
-}, 60_000);
+});
 
 const NO_APPROVALS = ['version: 1', 'environment: lab', 'autonomy: playbooks', 'preApproved: []', ''].join('\n');
 

@@ -26,7 +26,7 @@ describe('the list of open tickets', () => {
         const open = await book.listOpen();
         return open.length > 0 ? open : undefined;
       };
-      const [row] = await until('the ticket is listed', listed, { deadlineMs: 5_000, everyMs: 100 });
+      const [row] = await until('the ticket is listed', listed, { everyMs: 100 });
       expect(row).toMatchObject({ ticket: id, phase: 'filed', symptom: 'a red build', waitsFor: 'the reasoner' });
     }));
 });

@@ -75,6 +75,6 @@ async function newNamespace(namespace: string): Promise<string> {
       () => true,
       () => undefined,
     );
-  await until(`namespace ${namespace} is known`, known, { deadlineMs: 20_000 });
+  await until(`namespace ${namespace} is known`, known);
   return namespace;
 }

@@ -29,5 +29,5 @@ describe('worker startup', () => {
       code: 'MEDIC_TICKET_UNKNOWN',
       message: 'tikv/99 is not archived with its history',
     });
-  }, 60_000);
+  });
 });

@@ -31,14 +31,10 @@ describe("a worker's view of the fleet", () => {
     'shows which worker watches each subject, and detects an unwatched subject within a minute',
     () =>
       patrolled(async (queue) => {
-        const watchers = await until(
-          'a watch of the east',
-          async () => {
-            const found = await readWatchers(temporal.client, queue);
-            return found.length === 2 && found[0]?.by ? found : undefined;
-          },
-          { deadlineMs: 20_000 },
-        );
+        const watchers = await until('a watch of the east', async () => {
+          const found = await readWatchers(temporal.client, queue);
+          return found.length === 2 && found[0]?.by ? found : undefined;
+        });
         expect(watchers).toEqual([
           { subject: 'east', by: expect.stringContaining(`${process.pid}@`), since: expect.stringMatching(/^20/) },
           { subject: 'west', by: null, since: expect.stringMatching(/^20/) },

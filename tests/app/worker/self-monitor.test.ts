@@ -57,8 +57,7 @@ async function room(kept: { value: unknown }) {
     now: () => it.now,
     everyMs: 5,
   });
-  const heard = (count: number) =>
-    until(`${count} notices`, () => (told.length >= count ? told : undefined), { deadlineMs: 5_000 });
+  const heard = (count: number) => until(`${count} notices`, () => (told.length >= count ? told : undefined));
   return Object.assign(it, { told, oversight, heard });
 }
 
@@ -79,7 +78,7 @@ describe('worker self-monitoring', () => {
   it('does not mistake a machine suspend for an unsampled subject', () =>
     overseen(async (it) => {
       it.now += HOUR;
-      await until('some looks', () => (it.looks > 5 ? true : undefined), { deadlineMs: 5_000 });
+      await until('some looks', () => (it.looks > 5 ? true : undefined));
       expect(it.told).toEqual([]);
     }));
 

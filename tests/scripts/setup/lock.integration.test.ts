@@ -54,7 +54,7 @@ describe('two setup runs in one checkout', () => {
       const owner = spawn(process.execPath, ['--input-type=module', '-e', script], { cwd: root, stdio: 'inherit' });
       const ended = once(owner, 'exit');
       const lock = join(root, '.cache/setup.lock');
-      await until('the lock to be taken', () => existsSync(lock) || undefined, { deadlineMs: 10_000 });
+      await until('the lock to be taken', () => existsSync(lock) || undefined);
       owner.kill(signal);
       expect(await ended).toEqual([null, signal]);
       expect(existsSync(lock)).toBe(false);

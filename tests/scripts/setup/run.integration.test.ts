@@ -45,5 +45,5 @@ describe('a program that setup runs', () => {
 function groupIn(root: string): Promise<number> {
   const file = join(root, 'group');
   const read = () => (existsSync(file) ? Number(readFileSync(file, 'utf8')) : undefined);
-  return until('the program to run', read, { deadlineMs: 10_000 });
+  return until('the program to run', read);
 }

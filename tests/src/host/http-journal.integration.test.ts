@@ -129,7 +129,7 @@ describe('the journal of HTTP calls', () => {
     const url = await listening(server);
     const sender = spawn(process.execPath, ['--input-type=module', '-e', SENDER, dir, url], { stdio: 'ignore' });
     try {
-      await until('the call to arrive', () => (arrived > 0 ? true : undefined), { deadlineMs: 10_000 });
+      await until('the call to arrive', () => (arrived > 0 ? true : undefined));
       sender.kill('SIGKILL');
       await new Promise((resolve) => sender.once('exit', resolve));
       expect(await journal.read(KEY)).toMatchObject({ state: 'started' });

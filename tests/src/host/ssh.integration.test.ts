@@ -84,7 +84,7 @@ describe('an SSH host', () => {
       const command = 'echo $$ > pid; sleep 60 & sleep 60; echo late >> acts';
       const cancelling = new AbortController();
       const running = journal.runOnce({ key, command, limits: { timeoutMs: 90_000 } }, cancelling.signal);
-      const pid = await until('the command to run there', () => textOf(join(home, 'pid')), { deadlineMs: 10_000 });
+      const pid = await until('the command to run there', () => textOf(join(home, 'pid')));
       cancelling.abort();
       expect(await running).toMatchObject({ kind: 'ran', outcome: { canceled: true } });
       await untilEmpty([Number(pid)]);

@@ -79,20 +79,16 @@ describe('a play run by real Ansible', () => {
   it.each([
     ['its group does not exist', {}],
     ['the host is in another group', { inventory: '[pd_servers]\nkv-1\n[tikv_servers]\nkv-2\n' }],
-  ])(
-    'fails when %s',
-    async (_, files) => {
-      expect(await getExitCodes({ 'site.yml': playOn('tikv_servers'), ...files })).toEqual([1, 1]);
-    },
-    120_000,
-  );
+  ])('fails when %s', async (_, files) => {
+    expect(await getExitCodes({ 'site.yml': playOn('tikv_servers'), ...files })).toEqual([1, 1]);
+  });
 
   it('succeeds when one of several plays matches the host', async () => {
     expect(await getExitCodes({ 'site.yml': playOn('pd_servers') + playOn('all') })).toEqual([0, 0]);
-  }, 120_000);
+  });
 
   it('finds its host through an inventory script', async () => {
     const inventory = `#!/bin/sh\necho '{"tikv_servers": ["kv-1"], "_meta": {"hostvars": {}}}'\n`;
     expect(await getExitCodes({ 'site.yml': playOn('tikv_servers'), inventory })).toEqual([0, 0]);
-  }, 120_000);
+  });
 });

@@ -160,7 +160,7 @@ describe.each(SCENARIOS)('%s, investigated at any moment', (scenario) => {
   let opened: readonly Diagnosis[];
   beforeAll(async () => {
     opened = await anyTime(scenario);
-  }, 60_000);
+  });
 
   it('is never given a wrong cause while the fault lasts', () => {
     const { healedAtS } = readRecording(scenario);

@@ -45,7 +45,7 @@ describe('a deploy that broke a service', () => {
       expect(service.runs()).toBe(good);
       expect(moves(await trail(ticket))).toEqual(expect.arrayContaining(['permitted', 'acted', 'proven']));
     });
-  }, 60_000);
+  });
 
   it('is left to an operator when it also changed the schema', async () => {
     service = await afterBadDeploy({ also: { 'limiter/schema/2.sql': 'ALTER TABLE calls ADD COLUMN cost int;\n' } });
@@ -57,5 +57,5 @@ describe('a deploy that broke a service', () => {
       expect(service.runs()).toBe(service.bad);
       await closeByHand(ticket);
     });
-  }, 60_000);
+  });
 });

@@ -127,7 +127,7 @@ describe('a deploy that an agent would roll back', () => {
         { inverse: { kind: 'restore', call: { command: `deploy-limiter ${service.bad}` } } },
       ]);
     });
-  }, 60_000);
+  });
 
   it.each([
     ['nothing is pre-approved', () => [], 'policy lab does not pre-approve back-to-good for deploy-verification'],
@@ -141,19 +141,15 @@ describe('a deploy that an agent would roll back', () => {
       () => [approved({ sha256: '3f2a9c01b7de' })],
       'policy pre-approves 3f2a9c01b7de',
     ],
-  ])(
-    'only gets a plan that shows what would run when %s',
-    async (_why, preApproved, reason) => {
-      await verified({ preApproved }, 'escalated', async ({ ticket, state }) => {
-        expect(service.runs()).toBe(service.bad);
-        expect((await trail(ticket)).filter(({ type }) => type === 'gate' || type === 'acted')).toEqual([]);
-        expect(state.report?.plan[0]).toContain(`: would run \`app-1$ deploy-limiter ${service.good}\``);
-        expect(state.report?.plan[0]).toContain(reason);
-        expect(state.brief).toContain('would run');
-      });
-    },
-    60_000,
-  );
+  ])('only gets a plan that shows what would run when %s', async (_why, preApproved, reason) => {
+    await verified({ preApproved }, 'escalated', async ({ ticket, state }) => {
+      expect(service.runs()).toBe(service.bad);
+      expect((await trail(ticket)).filter(({ type }) => type === 'gate' || type === 'acted')).toEqual([]);
+      expect(state.report?.plan[0]).toContain(`: would run \`app-1$ deploy-limiter ${service.good}\``);
+      expect(state.report?.plan[0]).toContain(reason);
+      expect(state.brief).toContain('would run');
+    });
+  });
 
   it('is escalated when the playbook fails, with the error next to the step', async () => {
     const source = { deploy: 'deploy-nothing {{revision}}' };
@@ -162,7 +158,7 @@ describe('a deploy that an agent would roll back', () => {
       expect(state.report?.plan[0]).toMatch(/ again: .*failed: .*deploy-nothing/);
       expect(state.proposals).toMatchObject([{ end: 'not-run' }]);
     });
-  }, 60_000);
+  });
 
   it('is left to an operator when it also changed the schema, regardless of pre-approvals', async () => {
     const also = { 'limiter/schema/2.sql': 'ALTER TABLE calls ADD COLUMN cost int;\n' };
@@ -170,5 +166,5 @@ describe('a deploy that an agent would roll back', () => {
       expect(service.runs()).toBe(service.bad);
       expect(state.report?.plan[0]).toContain('the schema changed with it (limiter/schema/2.sql)');
     });
-  }, 60_000);
+  });
 });

@@ -96,7 +96,7 @@ describe('a ticket whose action has an unknown outcome', () => {
       }
     };
     await withTicket(temporal, { activities }, async (ticket) => {
-      await until('the act', async () => (counts.acts === 1 ? true : undefined), { deadlineMs: 20_000 });
+      await until('the act', async () => (counts.acts === 1 ? true : undefined));
       await ticket.signal(MESSAGES.abort, { by: 'ana', reason: 'wrong store', kill: true });
       expect(await ticket.result()).toMatchObject({ phase: 'aborted' });
       expect(ended).toBe(true);
@@ -174,7 +174,7 @@ describe('a ticket whose facts or gate change', () => {
       isFrozen ? { granted: false, why: 'frozen', reason: 'frozen by ana' } : gate(request);
     const events = await withTicket(temporal, { activities }, async (ticket) => {
       const isHeld = async () => (await status(ticket)).waitsFor === 'the gate: frozen by ana' || undefined;
-      await until('the ticket to say what holds it', isHeld, { deadlineMs: 20_000 });
+      await until('the ticket to say what holds it', isHeld);
       expect(counts.acts).toBe(0);
       isFrozen = false;
       expect(await ticket.result()).toMatchObject({ phase: 'resolved' });

@@ -59,12 +59,8 @@ describe('a ticket that needs approval', () => {
         );
         expect((await trail(ticket)).length).toBe(before);
         await ticket.signal(MESSAGES.decide, decision(now, { basisHash: 'other' }));
-        await until(
-          'the stale signal',
-          async () => ((await trail(ticket)).some((e) => e.type === 'stale') ? true : undefined),
-          {
-            deadlineMs: 10_000,
-          },
+        await until('the stale signal', async () =>
+          (await trail(ticket)).some((e) => e.type === 'stale') ? true : undefined,
         );
         expect((await status(ticket)).phase).toBe('awaiting-approval');
         await ticket.signal(MESSAGES.decide, decision(now));
@@ -97,24 +93,32 @@ describe('a ticket that needs approval', () => {
     expect(counts.acts).toBe(0);
   });
 
-  it('lets an unanswered proposal expire and never treats that as approval', async () => {
+  it('refuses an approval that arrives after the proposal has expired', async () => {
     const counts = noCounts();
     const activities = activityDoubles(counts, { ruling: 'needs-approval' });
-    const think = activities.think;
+    const { think, judge } = activities;
+    const approvals: Decision[] = [];
+    activities.judge = async (input) => {
+      const judged = await judge(input);
+      approvals.push({
+        proposal: input.proposal.id,
+        basisHash: judged.basisHash,
+        answer: 'approve',
+        by: 'ana',
+        note: 'go',
+      });
+      return judged;
+    };
     activities.think = async (input) =>
       input.digest.proposals.some((p) => p.end === 'expired')
         ? thought({ kind: 'escalate', why: 'nobody answered' }, true)
         : think(input);
-    await withTicket(
-      temporal,
-      { activities, input: ticketInput({ expireMs: 3_000, remindMs: 200 }) },
-      async (ticket) => {
-        await inPhase(ticket, 'escalated');
-        await ticket.signal(MESSAGES.abort, { by: 'ana', reason: 'enough' });
-        expect(await ticket.result()).toMatchObject({ phase: 'aborted' });
-      },
-    );
+    await withTicket(temporal, { activities, input: ticketInput({ expireMs: 200 }) }, async (ticket) => {
+      await inPhase(ticket, 'escalated');
+      expect(await refusal(decide(ticket, approvals[0]!))).toBe('MEDIC_DECIDE_NOTHING_PENDING');
+      await ticket.signal(MESSAGES.abort, { by: 'ana', reason: 'enough' });
+      expect(await ticket.result()).toMatchObject({ phase: 'aborted' });
+    });
     expect(counts.acts).toBe(0);
-    expect(counts.notices).toContain('reminder');
   });
 });

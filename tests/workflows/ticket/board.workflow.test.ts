@@ -71,10 +71,8 @@ describe("a ticket's hypotheses", () => {
       return thought(nextStep, false);
     };
     const events = await withTicket(temporal, { activities }, async (ticket) => {
-      await until(
-        'the returned proposal',
-        async () => ((await trail(ticket)).some((e) => e.type === 'returned') ? true : undefined),
-        { deadlineMs: 15_000 },
+      await until('the returned proposal', async () =>
+        (await trail(ticket)).some((e) => e.type === 'returned') ? true : undefined,
       );
       const seen = await trail(ticket);
       await ticket.signal(MESSAGES.abort, { by: 'ana', reason: 'x' });

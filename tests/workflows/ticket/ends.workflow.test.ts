@@ -47,9 +47,7 @@ describe('a ticket without a repair', () => {
       expect(now.brief).toContain('the limit of 3 turns is reached');
       expect(now.brief).toContain('e2 lab$ labctl ps');
       await ticket.signal(MESSAGES.hint, { by: 'ana', text: 'look at the disk' });
-      await until('the hint', async () => (moves(await trail(ticket)).includes('hinted') ? true : undefined), {
-        deadlineMs: 10_000,
-      });
+      await until('the hint', async () => (moves(await trail(ticket)).includes('hinted') ? true : undefined));
       await ticket.signal(MESSAGES.close, { by: 'ana', reason: 'x' });
       await ticket.result();
     });
@@ -60,7 +58,7 @@ describe('a ticket without a repair', () => {
     const activities = activityDoubles(counts);
     activities.think = async () => thought({ kind: 'escalate', why: 'no rule' }, false);
     await withTicket(temporal, { activities }, async (ticket) => {
-      await until('the archive', async () => counts.archived[0], { deadlineMs: 10_000 });
+      await until('the archive', async () => counts.archived[0]);
       expect(counts.archived[0]).toMatch(/^# tikv\/\d+: escalated\n[\s\S]*\*\*needs you\*\* no rule/);
       await ticket.signal(MESSAGES.close, { by: 'ana', reason: 'x' });
       await ticket.result();
@@ -81,15 +79,9 @@ describe('a ticket without a repair', () => {
       throw new Error('no room');
     };
     await withTicket(temporal, { activities }, async (ticket) => {
-      await until('a try', async () => (tries > 0 ? true : undefined), { deadlineMs: 10_000 });
+      await until('a try', async () => (tries > 0 ? true : undefined));
       await ticket.signal(MESSAGES.hint, { by: 'ana', text: 'look again' });
-      await until(
-        'the hint',
-        async () => ((await status(ticket)).brief?.includes('still no rule') ? true : undefined),
-        {
-          deadlineMs: 10_000,
-        },
-      );
+      await until('the hint', async () => ((await status(ticket)).brief?.includes('still no rule') ? true : undefined));
       activities.archive = async () => ({ path: 'tickets/tikv-1.md' });
       await ticket.terminate('its end cannot be archived either');
     });

@@ -68,12 +68,10 @@ describe('a ticket that waits a very long time for an operator', () => {
       // Turn 1 was several runs ago.
       const hint = { by: 'ana', text: 'look again' };
       await resetTicket({ client: temporal.client, status: waiting, turn: 1, hint });
-      await until('the turn, done again', async () => (await trail(ticket)).find(({ type }) => type === 'reset'), {
-        deadlineMs: 20_000,
-      });
+      await until('the turn, done again', async () => (await trail(ticket)).find(({ type }) => type === 'reset'));
       expect(await closeByHand(ticket)).toMatchObject({ phase: 'closed-by-person' });
     });
-  }, 90_000);
+  });
 
   it('requests approval for a pending proposal again in each run, and accepts an answer to the new request', async () => {
     const activities = activityDoubles(noCounts(), { ruling: 'needs-approval' });
@@ -93,12 +91,10 @@ describe('a ticket that waits a very long time for an operator', () => {
         // An answer fails while the request is being reissued between two runs, so retry it.
         return ticket.executeUpdate<string, [object]>(MESSAGES.decide, { args: [decision] }).catch(() => undefined);
       };
-      await until('an answer that counts', answer, { deadlineMs: 30_000 });
-      await until('the end', async () => ((await status(ticket)).phase === 'resolved' ? true : undefined), {
-        deadlineMs: 20_000,
-      });
+      await until('an answer that counts', answer);
+      await until('the end', async () => ((await status(ticket)).phase === 'resolved' ? true : undefined));
     });
-  }, 90_000);
+  });
 
   it(
     'can be exported as a whole, so that every turn supports replay, rerun and what-if elsewhere',

@@ -78,5 +78,5 @@ describe('a ticket', () => {
     expect(events.flatMap((event) => (event.type === 'drafted' ? [event.note] : []))).toEqual([
       'no post-mortem: a folder that nobody may write',
     ]);
-  }, 60_000);
+  });
 });

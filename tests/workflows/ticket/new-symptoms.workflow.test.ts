@@ -36,9 +36,7 @@ function slowStore({ escalates, filing }: { escalates: boolean; filing?: Partial
   const base = ticketInput({ stabilityMs: 60_000 }, { turns: escalates ? 1 : 10 });
   const input = { ...base, filing: { ...base.filing, violations: [SLOW], ...filing } };
   const notified = (kind: string, severity: string) =>
-    until(`a ${severity} ${kind} notice`, async () => notices.find((n) => n.kind === kind && n.severity === severity), {
-      deadlineMs: 10_000,
-    });
+    until(`a ${severity} ${kind} notice`, async () => notices.find((n) => n.kind === kind && n.severity === severity));
   return { activities, input, counts, notices, digests, notified };
 }
 
@@ -142,9 +140,7 @@ describe('a worse symptom on a waiting ticket', () => {
       await test.notified('escalated', 'medium');
       await sight(ticket, [], [SLOW]);
       const row = async () => (await ticket.describe()).memo?.[MEMO_KEYS.ticket] as { current?: string };
-      await until('the mark', async () => (await row()).current?.startsWith('recovered') || undefined, {
-        deadlineMs: 10_000,
-      });
+      await until('the mark', async () => (await row()).current?.startsWith('recovered') || undefined);
       await closeByHand(ticket);
     });
   });

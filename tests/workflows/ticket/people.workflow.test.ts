@@ -11,7 +11,6 @@ import {
   activityDoubles,
   type Counts,
   noCounts,
-  thought,
   ticketInput,
   violation,
 } from '../ticket-double.js';
@@ -39,19 +38,13 @@ const amend = (ticket: Handle, now: TicketStatus, steps: readonly StepDraft[]) =
   return ticket.executeUpdate<AmendmentResult, [Amendment]>(MESSAGES.amend, { args: [amendment] });
 };
 const pendingNumber = (ticket: Handle, number: number) =>
-  until(
-    `#${number} to wait for an answer`,
-    async () => {
-      const now = await status(ticket);
-      return now.pending?.proposal.number === number && now.pending.expiresAt ? now : undefined;
-    },
-    { deadlineMs: 20_000 },
-  );
+  until(`#${number} to wait for an answer`, async () => {
+    const now = await status(ticket);
+    return now.pending?.proposal.number === number && now.pending.expiresAt ? now : undefined;
+  });
 const typesOf = async (ticket: Handle) => (await trail(ticket)).map(({ type }) => type);
 const seen = (ticket: Handle, type: string) =>
-  until(`an event ${type}`, async () => (await typesOf(ticket)).includes(type as never) || undefined, {
-    deadlineMs: 20_000,
-  });
+  until(`an event ${type}`, async () => (await typesOf(ticket)).includes(type as never) || undefined);
 const end = async (ticket: Handle) => {
   await ticket.signal(MESSAGES.abort, { by: 'ana', reason: 'over' });
   return ticket.result();
@@ -169,44 +162,6 @@ describe('a plan whose facts changed after approval', () => {
 });
 
 describe('a ticket that is waiting for an answer', () => {
-  it('sends a reminder, notifies the next in the chain, expires, and then refuses a late answer', async () => {
-    const notices: TicketNotice[] = [];
-    const counts = noCounts();
-    const activities = activityDoubles(counts, { ruling: 'needs-approval' });
-    const { think } = activities;
-    activities.notify = async (notice) => void notices.push(notice);
-    activities.think = async (input) =>
-      input.digest.proposals.some((p) => p.end === 'expired')
-        ? thought({ kind: 'escalate', why: 'nobody answered' }, true)
-        : think(input);
-    const escalation = [{ afterMs: 700, tell: ['pager'] }];
-    const input = ticketInput({ remindMs: 400, expireMs: 1_500, escalation });
-    await withTicket(temporal, { activities, input }, async (ticket) => {
-      const asked = await until('what is ahead', async () => {
-        const now = await status(ticket);
-        return now.ahead?.length === 3 ? now : undefined;
-      });
-      expect(asked.ahead?.map(({ what }) => what)).toEqual(['remind', 'tell', 'expire']);
-      await inPhase(ticket, 'escalated');
-      await expect(decide(ticket, answerTo(asked))).rejects.toMatchObject({
-        cause: { type: 'MEDIC_DECIDE_NOTHING_PENDING' },
-      });
-      const told = () => notices.filter(({ to }) => to);
-      await until('the chain once more for the escalated ticket', async () => told().length === 2 || undefined);
-      expect(told()).toMatchObject([
-        { kind: 'needs-you', to: ['pager'], text: 'nobody answered yet: #1 start the store tikv-2' },
-        { kind: 'escalated', to: ['pager'] },
-      ]);
-      expect((await trail(ticket)).filter(({ type }) => type === 'told')).toMatchObject([
-        { who: ['pager'], waitingFor: 'an answer to #1' },
-        { who: ['pager'], waitingFor: 'a person' },
-      ]);
-      await end(ticket);
-    });
-    expect(notices.map(({ kind }) => kind).slice(1, 4)).toEqual(['needs-you', 'reminder', 'needs-you']);
-    expect(counts.acts).toBe(0);
-  });
-
   it('accepts the first of two answers and refuses the second', async () => {
     const counts = noCounts();
     const activities = activityDoubles(counts, { ruling: 'needs-approval' });
@@ -273,7 +228,7 @@ describe('a ticket that an operator takes over', () => {
       return { outcome: 'ok', exit: 0, journal: 'j', reason: 'exit 0', tail: '' };
     };
     await withTicket(temporal, { activities }, async (ticket) => {
-      await until('the act', async () => counts.acts === 1 || undefined, { deadlineMs: 20_000 });
+      await until('the act', async () => counts.acts === 1 || undefined);
       await ticket.signal(MESSAGES.take, { by: 'ana', reason: 'stop there' });
       expect((await status(ticket)).phase).toBe('remediating');
       letGo();
@@ -303,7 +258,7 @@ describe('a ticket that is aborted without kill', () => {
       return { outcome: 'ok', exit: 0, journal: 'j', reason: 'exit 0', tail: '' };
     };
     await withTicket(temporal, { activities }, async (ticket) => {
-      await until('the act', async () => counts.acts === 1 || undefined, { deadlineMs: 20_000 });
+      await until('the act', async () => counts.acts === 1 || undefined);
       await ticket.signal(MESSAGES.abort, { by: 'ana', reason: 'enough' });
       expect((await status(ticket)).phase).toBe('remediating');
       letGo();
@@ -332,7 +287,7 @@ describe('a worker failure between approval and action', () => {
         const args = [input];
         const started = await temporal.client.workflow.start('ticket', { workflowId, taskQueue: queue, args });
         await decide(started as Handle, answerTo(await inPhase(started as Handle, 'awaiting-approval')));
-        await until('the gate to be asked', async () => gates > 0 || undefined, { deadlineMs: 20_000 });
+        await until('the gate to be asked', async () => gates > 0 || undefined);
         return started as Handle;
       },
       { queue },

@@ -108,14 +108,10 @@ describe('a ticket that makes no progress', () => {
     await withTicket(temporal, { activities, input: ticketInput({}, MANY) }, async (ticket) => {
       await inPhase(ticket, 'escalated');
       await ticket.signal(MESSAGES.hint, { by: 'ana', text: 'look at the disk' });
-      const turns = await until(
-        'six more turns after the hint',
-        async () => {
-          const now = await status(ticket);
-          return now.phase === 'escalated' && now.spent.turns > 7 ? now.spent.turns : undefined;
-        },
-        { deadlineMs: 20_000 },
-      );
+      const turns = await until('six more turns after the hint', async () => {
+        const now = await status(ticket);
+        return now.phase === 'escalated' && now.spent.turns > 7 ? now.spent.turns : undefined;
+      });
       expect(turns).toBe(13);
       await ticket.signal(MESSAGES.abort, { by: 'ana', reason: 'x' });
       await ticket.result();

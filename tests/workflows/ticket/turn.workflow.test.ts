@@ -62,7 +62,7 @@ describe('a reasoner that waits', () => {
           const now = await status(ticket);
           return now.waitsFor.startsWith('time') ? now : undefined;
         },
-        { deadlineMs: 15_000, everyMs: 50 },
+        { everyMs: 50 },
       );
       await inPhase(ticket, 'escalated');
       const waited = (await trail(ticket)).find((event) => event.type === 'waited');
@@ -88,7 +88,7 @@ describe('a reasoner that waits', () => {
         await until(
           'the ticket to wait',
           async () => ((await status(ticket)).waitsFor.startsWith('time') ? true : undefined),
-          { deadlineMs: 15_000, everyMs: 50 },
+          { everyMs: 50 },
         );
         await ticket.signal(message, content);
         await inPhase(ticket, 'escalated');

@@ -192,7 +192,7 @@ describe('a multi-step plan that made things worse', () => {
       return outcome;
     };
     await withTicket(temporal, { activities, input: ticketInput(BRIEF_PROOF) }, async (ticket) => {
-      await until('the undo', async () => ran.length > 2 || undefined, { deadlineMs: 20_000 });
+      await until('the undo', async () => ran.length > 2 || undefined);
       await ticket.signal(MESSAGES.take, { by: 'ana', reason: 'mine' });
       goOn();
       const { brief } = await inPhase(ticket, 'escalated');

@@ -27,7 +27,7 @@ let record: KilledRecord;
 beforeAll(async () => {
   sandboxes = await createSandboxFactory({ bundlePath: workflowBundlePath() });
   record = await killedRecord(sandboxes);
-}, 60_000);
+});
 afterAll(() => sandboxes?.close());
 
 const run = (part: Partial<WhatIfOptions> & Pick<WhatIfOptions, 'turn'>) =>

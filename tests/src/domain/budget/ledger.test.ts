@@ -344,7 +344,7 @@ describe('the size of a ledger', () => {
       if (n % 61 === 0) most = Math.max(most, bytes(it.ledger));
     }
     expect(most).toBeLessThan(100 * 1024);
-  }, 60_000);
+  });
 
   it('stays below 100 KiB over 10,000 reservations within a minute, some settled, some lost, some refused', () => {
     const it = book();
@@ -362,7 +362,7 @@ describe('the size of a ledger', () => {
     // The ledger did grow, so it does not stay within the bound by refusing everything.
     expect(most).toBeGreaterThan(60 * 1024);
     expect(most).toBeLessThan(100 * 1024);
-  }, 60_000);
+  });
 
   it('is bounded by evicting tickets, but keeps those with a call in flight and all monthly totals', () => {
     const it = book();

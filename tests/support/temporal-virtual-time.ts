@@ -1,0 +1,70 @@
+import { randomUUID } from 'node:crypto';
+import { MockActivityEnvironment } from '@temporalio/testing';
+import { workflowBundlePath } from '../../app/replay/replay.js';
+import { createSandboxFactory, type Job, type Sandbox } from '../../app/replay/whatif/sandbox.js';
+import { encodePayload, SimulatedServer } from '../../app/replay/whatif/simulated-server.js';
+
+interface VirtualRunOptions {
+  readonly workflowType: string;
+  readonly workflowId: string;
+  readonly input: unknown;
+  /** Mock activities by name. They take no virtual time, and an error in one fails the test. */
+  readonly activities: object;
+}
+
+/** A workflow whose clock moves only when the test moves it. */
+export interface VirtualWorkflow {
+  /** Moves the clock forward, firing each timer that becomes due and running the activities that follow it. */
+  advance(ms: number): Promise<void>;
+  query<T>(name: string): Promise<T>;
+}
+
+/**
+ * Runs a workflow from the built bundle on a virtual clock, without a server. `work` starts once the workflow is waiting
+ * for a timer or a message. Use `withTemporal` to test retries, updates or continue-as-new.
+ */
+export async function withVirtualTime(
+  options: VirtualRunOptions,
+  work: (workflow: VirtualWorkflow) => Promise<void>,
+): Promise<void> {
+  const factory = await createSandboxFactory({ bundlePath: workflowBundlePath() });
+  try {
+    const run = { ...options, runId: randomUUID(), startedAt: Date.now() };
+    const sandbox = await factory.open({ ...run, input: [encodePayload(options.input)] });
+    await start(sandbox, run)
+      .then(work)
+      .finally(() => sandbox.close());
+  } finally {
+    await factory.close();
+  }
+}
+
+async function start(
+  sandbox: Sandbox,
+  { workflowId, runId, startedAt, activities }: VirtualRunOptions & { runId: string; startedAt: number },
+): Promise<VirtualWorkflow> {
+  const server = new SimulatedServer(sandbox);
+  const environment = new MockActivityEnvironment({ workflowExecution: { workflowId, runId } });
+  let now = startedAt;
+
+  async function runUntilIdle(jobs: readonly Job[]): Promise<void> {
+    await server.perform(jobs, { at: now, historyLength: 0, isReplaying: false }, null);
+    const [signal] = server.signals.values();
+    if (signal) return runUntilIdle([server.resolveSignal(signal, null)]);
+    const [activity] = server.activities.values();
+    if (!activity) return;
+    const result = encodePayload(await environment.run(Reflect.get(activities, activity.name), activity.input));
+    return runUntilIdle([server.resolveActivity(activity, { kind: 'completed', result })]);
+  }
+
+  async function advanceTo(end: number): Promise<void> {
+    const [timer] = [...server.timers.values()].filter(({ dueAt }) => dueAt <= end).sort((a, b) => a.dueAt - b.dueAt);
+    now = timer?.dueAt ?? end;
+    if (!timer) return;
+    await runUntilIdle([server.fireTimer(timer)]);
+    await advanceTo(end);
+  }
+
+  await runUntilIdle([]);
+  return { advance: (ms) => advanceTo(now + ms), query: (name) => sandbox.query(name) };
+}

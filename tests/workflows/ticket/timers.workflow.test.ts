@@ -1,0 +1,57 @@
+import { describe, expect, it } from '@jest/globals';
+import { ticketWorkflowId } from '../../../src/domain/ids.js';
+import type { TimelineEvent } from '../../../src/domain/ticket/timeline.js';
+import type { TicketNotice } from '../../../workflows/activity-contract.js';
+import { QUERIES, type TicketStatus } from '../../../workflows/contract.js';
+import { withVirtualTime } from '../../support/temporal-virtual-time.js';
+import { activityDoubles, noCounts, thought, ticketInput } from '../ticket-double.js';
+
+const MINUTE_MS = 60_000;
+
+describe('a proposal that nobody answers', () => {
+  it('sends a reminder, notifies the next in the chain, and expires without running anything', async () => {
+    const notices: TicketNotice[] = [];
+    const counts = noCounts();
+    const activities = activityDoubles(counts, { ruling: 'needs-approval' });
+    const { think } = activities;
+    activities.notify = async (notice) => void notices.push(notice);
+    activities.think = async (input) =>
+      input.digest.proposals.some(({ end }) => end === 'expired')
+        ? thought({ kind: 'escalate', why: 'nobody answered' }, true)
+        : think(input);
+    const escalation = [{ afterMs: 45 * MINUTE_MS, tell: ['pager'] }];
+    const input = ticketInput({ remindMs: 40 * MINUTE_MS, expireMs: 60 * MINUTE_MS, escalation });
+    const options = { workflowType: 'ticket', workflowId: ticketWorkflowId(input.filing.id), input, activities };
+
+    await withVirtualTime(options, async (ticket) => {
+      const status = () => ticket.query<TicketStatus>(QUERIES.status);
+      const noticesInNext = async (minutes: number) => {
+        notices.length = 0;
+        await ticket.advance(minutes * MINUTE_MS);
+        return notices;
+      };
+      expect(notices.at(-1)).toMatchObject({ kind: 'needs-you' });
+      expect((await status()).ahead?.map(({ what }) => what)).toEqual(['remind', 'tell', 'expire']);
+
+      expect(await noticesInNext(39)).toEqual([]);
+      expect(await noticesInNext(1)).toMatchObject([{ kind: 'reminder' }]);
+      expect(await noticesInNext(5)).toMatchObject([
+        { kind: 'needs-you', to: ['pager'], text: expect.stringContaining('#1 start the store tikv-2') },
+      ]);
+      expect(await noticesInNext(14)).toEqual([]);
+      expect(await status()).toMatchObject({ phase: 'awaiting-approval' });
+
+      await ticket.advance(MINUTE_MS);
+      expect(await status()).toMatchObject({ phase: 'escalated', pending: null });
+
+      // The chain starts again for the escalated ticket.
+      expect((await noticesInNext(45)).filter(({ to }) => to)).toMatchObject([{ kind: 'escalated', to: ['pager'] }]);
+      const timeline = await ticket.query<TimelineEvent[]>(QUERIES.trail);
+      expect(timeline.filter(({ type }) => type === 'told')).toMatchObject([
+        { who: ['pager'], waitingFor: 'an answer to #1' },
+        { who: ['pager'], waitingFor: 'a person' },
+      ]);
+    });
+    expect(counts.acts).toBe(0);
+  });
+});
