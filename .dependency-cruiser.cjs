@@ -22,7 +22,8 @@ const ONE_SERVICE = '^subjects/(?!shared/)[^/]+/|^chaos/[^/]+/|^lab/';
 
 /** The files of a subject that hold its knowledge: checks, causes, repairs and rules. */
 const PURE_SUBJECT = [
-  '^src/subject/(protocol|settings|address|lift)\\.ts$',
+  '^src/subject/(protocol|health-check|action|diagnosis-rule|observer|settings|address|lift)\\.ts$',
+  '^src/subject/capabilities/',
   '^subjects/shared/(verdicts/|(processes|host-diagnostics)/(?!observe))',
   '^subjects/[^/]+/(state|checks|causes|actions|rules|profiles|services|processes|prompt-context)\\.ts$',
   '^subjects/[^/]+/(commands|command-classifiers|http-classifiers|subject|lab|tools|signals)\\.ts$',

@@ -11,7 +11,7 @@ import type { SelfScope } from '../src/policy/classifiers/self.js';
 import type { StepPolicyInput } from '../src/policy/evaluate.js';
 import { getEffectiveAutonomy, type PolicyFile } from '../src/policy/policy-file.js';
 import type { QuorumState } from '../src/policy/quorum-state.js';
-import type { CheckVerdict } from '../src/subject/protocol.js';
+import type { CheckVerdict } from '../src/subject/health-check.js';
 import type { DispatcherPort } from '../workflows/contract.js';
 import { getClassifierRules, type SubjectContext } from './subject-context.js';
 

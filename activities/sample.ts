@@ -3,7 +3,7 @@ import type { Verdict } from '../src/domain/monitor/reading.js';
 import type { Violation } from '../src/domain/monitor/violation.js';
 import { isInTicketScope, isPossibleSideEffect, type TicketScope } from '../src/domain/ticket/ticket-scope.js';
 import type { VerificationSample } from '../src/domain/ticket/verification.js';
-import type { CheckVerdict } from '../src/subject/protocol.js';
+import type { CheckVerdict } from '../src/subject/health-check.js';
 import type { QueryActivities } from '../workflows/activity-contract.js';
 import { getCancellationSignal } from './cancellation.js';
 import { listIncompleteChecks, listViolations } from './health.js';

@@ -3,7 +3,7 @@ import { getActionSubject } from '../src/domain/ids.js';
 import { negateVerdict } from '../src/domain/monitor/reading.js';
 import type { HttpEntry, HttpJournal } from '../src/host/http-journal.js';
 import { createJournal, formatJournalKey, type JournalEntry, type JournalKey } from '../src/host/journal.js';
-import type { CheckVerdict } from '../src/subject/protocol.js';
+import type { CheckVerdict } from '../src/subject/health-check.js';
 import type { QueryActivities, StepReconciliation } from '../workflows/activity-contract.js';
 import { getCancellationSignal } from './cancellation.js';
 import { getCurrentRunId } from './run-id.js';

@@ -10,8 +10,8 @@ import {
   type WatchFindings,
 } from '../src/domain/monitor/watch-state.js';
 import { withPriority } from '../src/reasoner/rules/matching.js';
+import type { MissingSource } from '../src/subject/capabilities/status-reporting.js';
 import { listMissingSources } from '../src/subject/coverage.js';
-import type { MissingSource } from '../src/subject/protocol.js';
 import type { WatchActivities } from '../workflows/activity-contract.js';
 import type { DispatcherPort } from '../workflows/contract.js';
 import { getCancellationSignal, stopIfCancelled } from './cancellation.js';

@@ -9,7 +9,7 @@ import { listEnvSecrets } from '../../src/evidence/own-secrets.js';
 import { readPlay } from '../../src/playbooks/ansible/play.js';
 import { ensureAnsible } from '../../src/playbooks/ansible/program.js';
 import type { LoadedPlaybook } from '../../src/playbooks/load.js';
-import type { Action } from '../../src/subject/protocol.js';
+import type { Action } from '../../src/subject/action.js';
 import type { OpenSubject } from '../../src/subject/type.js';
 import { getSubjectType, SUBJECT_TYPES } from '../../subjects/registry.js';
 import { openHosts } from '../config/hosts.js';

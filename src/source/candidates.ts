@@ -1,7 +1,7 @@
 import { BAD_DEPLOY } from '../domain/diagnosis/cause.js';
 import type { ShellCall } from '../domain/diagnosis/query.js';
 import { SOURCE_HOST } from '../policy/readers/git.js';
-import type { Assessment, CandidateCause, DiagnosisRule, Facts } from '../subject/protocol.js';
+import type { Assessment, CandidateCause, DiagnosisRule, Facts } from '../subject/diagnosis-rule.js';
 import {
   type DeploymentState,
   getPreDeployFailureTime,

@@ -5,7 +5,8 @@ import { negateVerdict } from '../domain/monitor/reading.js';
 import { OWN_HOST } from '../host/own-host.js';
 import { fillPlaceholders } from '../playbooks/fill.js';
 import type { CommandClassifier } from '../policy/classifier.js';
-import type { Action, CauseClass, CheckVerdict } from '../subject/protocol.js';
+import type { Action } from '../subject/action.js';
+import type { CauseClass, CheckVerdict } from '../subject/health-check.js';
 import { type DeploymentState, shortenRevision, type WithDeploymentState } from './deployed.js';
 
 export const ROLL_BACK = 'roll-back';

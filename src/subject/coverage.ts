@@ -1,5 +1,5 @@
 import { NOT_AVAILABLE } from '../domain/diagnosis/evidence.js';
-import type { MissingSource } from './protocol.js';
+import type { MissingSource } from './capabilities/status-reporting.js';
 import type { OpenSubject } from './type.js';
 
 /** Lists the sources that gave no data in this sample, including the hosts if Medic has access to none. */

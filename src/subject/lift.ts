@@ -1,4 +1,6 @@
-import type { Action, CandidateCause, CauseClass, DiagnosisRule, HealthCheck } from './protocol.js';
+import type { Action } from './action.js';
+import type { CandidateCause, DiagnosisRule } from './diagnosis-rule.js';
+import type { CauseClass, HealthCheck } from './health-check.js';
 
 /*
  * One service may be part of another, like the store behind a rate limiter. What is known of it then holds for its part of the whole

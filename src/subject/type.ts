@@ -5,8 +5,10 @@ import type { Target } from '../domain/ids.js';
 import type { Violation } from '../domain/monitor/violation.js';
 import type { ProfileName, WatchTimings } from '../domain/profile.js';
 import type { Host } from '../host/host.js';
+import type { CheckVerdict } from './health-check.js';
+import type { SubjectObserver } from './observer.js';
 import type { DiscoveryOption, Onboarding } from './onboarding.js';
-import type { CheckVerdict, Subject, SubjectObserver } from './protocol.js';
+import type { Subject } from './protocol.js';
 import type { SourceSettings, SubjectSettings } from './settings.js';
 
 /**

@@ -3,7 +3,7 @@ import type { WebTool } from '../config/tools.js';
 import type { HttpCall } from '../domain/diagnosis/query.js';
 import { formatCountWithNoun } from '../domain/render/narrative.js';
 import { type CommandClass, READ } from '../policy/classifier.js';
-import type { HttpResult } from '../subject/protocol.js';
+import type { HttpResult } from '../subject/observer.js';
 import { formatKubernetesTable, summarizeTableRows } from './kubernetes-table.js';
 import type { Tool } from './tool.js';
 import { describeUnexpectedResponse, requestWebTool } from './web.js';

@@ -5,7 +5,7 @@ import { parseJsonOrUndefined } from '../domain/text/json.js';
 import { toOneLine } from '../domain/text/plain-text.js';
 import { formatSeriesLabels } from '../domain/text/series-name.js';
 import { READ } from '../policy/classifier.js';
-import type { HttpResult } from '../subject/protocol.js';
+import type { HttpResult } from '../subject/observer.js';
 import type { Tool } from './tool.js';
 import { describeUnexpectedResponse, requestWebTool } from './web.js';
 

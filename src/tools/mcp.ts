@@ -2,7 +2,7 @@ import type { McpServerConfig } from '../config/mcp-server.js';
 import { encodeQueryValues } from '../domain/diagnosis/query.js';
 import { toOneLine } from '../domain/text/plain-text.js';
 import { READ } from '../policy/classifier.js';
-import type { HttpResult } from '../subject/protocol.js';
+import type { HttpResult } from '../subject/observer.js';
 import { buildToolArguments, describeToolArguments } from './mcp-arguments.js';
 import type { McpConnection } from './mcp-connection.js';
 import type { Tool } from './tool.js';

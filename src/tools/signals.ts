@@ -1,14 +1,8 @@
 import type { HttpCall } from '../domain/diagnosis/query.js';
 import { parseAddress } from '../subject/address.js';
-import type {
-  Assessment,
-  CandidateCause,
-  DiagnosisRule,
-  Facts,
-  MetricSignal,
-  QueryResponse,
-  Subject,
-} from '../subject/protocol.js';
+import type { MetricSignal } from '../subject/capabilities/integrations.js';
+import type { Assessment, CandidateCause, DiagnosisRule, Facts, QueryResponse } from '../subject/diagnosis-rule.js';
+import type { Subject } from '../subject/protocol.js';
 import { ALERTMANAGER, ALERTS_QUERY, parseAlerts } from './alertmanager.js';
 import { buildPromQuery, PROMETHEUS, parsePromValues } from './prometheus.js';
 

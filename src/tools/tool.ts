@@ -1,6 +1,6 @@
 import type { HttpCall } from '../domain/diagnosis/query.js';
 import type { HttpClassifier } from '../policy/classifier.js';
-import type { HttpResult } from '../subject/protocol.js';
+import type { HttpResult } from '../subject/observer.js';
 
 /**
  * An external system that can be queried about a service. Queries address it like one of the service's APIs, so they

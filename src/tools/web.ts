@@ -4,7 +4,7 @@ import { readTls } from '../config/tls-files.js';
 import type { WebTool } from '../config/tools.js';
 import { toOneLine } from '../domain/text/plain-text.js';
 import { startTimeout } from '../host/responsive-clock.js';
-import type { HttpResult } from '../subject/protocol.js';
+import type { HttpResult } from '../subject/observer.js';
 
 type Env = Readonly<Record<string, string | undefined>>;
 

@@ -1,7 +1,8 @@
 import type { Target } from '../../src/domain/ids.js';
 import { negateVerdict } from '../../src/domain/monitor/reading.js';
+import type { Action } from '../../src/subject/action.js';
+import type { CheckVerdict } from '../../src/subject/health-check.js';
 import { liftAction } from '../../src/subject/lift.js';
-import type { Action, CheckVerdict } from '../../src/subject/protocol.js';
 import { ACTIONS as OF_REDIS } from '../redis/actions.js';
 import { describeRepeatedExit } from '../shared/processes/crash-loop.js';
 import { describeProcessStatus, type ProcessStatus } from '../shared/processes/status.js';

@@ -1,4 +1,4 @@
-import type { Action } from '../../src/subject/protocol.js';
+import type { Action } from '../../src/subject/action.js';
 import { failOver } from './actions/fail-over.js';
 import { resumeProcess, startServer } from './actions/processes.js';
 import { restoreSetting } from './actions/restore-setting.js';

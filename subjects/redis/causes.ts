@@ -1,6 +1,6 @@
 import type { Target } from '../../src/domain/ids.js';
 import { negateVerdict } from '../../src/domain/monitor/reading.js';
-import type { CauseClass, CheckVerdict, HealthCheck } from '../../src/subject/protocol.js';
+import type { CauseClass, CheckVerdict, HealthCheck } from '../../src/subject/health-check.js';
 import { allOf, ifAvailable, no, unknown, yes } from '../shared/verdicts/verdict.js';
 import { checkProcessRunning } from './actions/process-status.js';
 import { isChanged } from './actions/restore-setting.js';

@@ -1,4 +1,4 @@
-import type { HealthCheck } from '../../src/subject/protocol.js';
+import type { HealthCheck } from '../../src/subject/health-check.js';
 import {
   acceptsWritesCheck,
   evictionCheck,

@@ -1,7 +1,7 @@
 import { type Call, serializeCall } from '../../src/domain/diagnosis/query.js';
 import type { Target } from '../../src/domain/ids.js';
 import type { Violation } from '../../src/domain/monitor/violation.js';
-import type { DiagnosisRule } from '../../src/subject/protocol.js';
+import type { DiagnosisRule } from '../../src/subject/diagnosis-rule.js';
 import {
   listClientCandidates,
   listDiskCandidates,

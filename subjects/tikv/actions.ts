@@ -1,4 +1,4 @@
-import type { Action } from '../../src/subject/protocol.js';
+import type { Action } from '../../src/subject/action.js';
 import { cancelRemoval } from './actions/cancel-removal.js';
 import { deleteFilterRule, deleteQueue } from './actions/host-faults.js';
 import { restoreAddPeerLimit, restoreLimit, restoreRemovePeerLimit } from './actions/limits.js';

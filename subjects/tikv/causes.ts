@@ -1,6 +1,6 @@
 import type { Target } from '../../src/domain/ids.js';
 import { isUnavailable } from '../../src/domain/monitor/reading.js';
-import type { CauseClass, CheckVerdict } from '../../src/subject/protocol.js';
+import type { CauseClass, CheckVerdict } from '../../src/subject/health-check.js';
 import { allOf, ifAvailable } from '../shared/verdicts/verdict.js';
 import {
   checkHeartbeatSinceStart,

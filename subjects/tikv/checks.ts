@@ -1,4 +1,4 @@
-import type { HealthCheck } from '../../src/subject/protocol.js';
+import type { HealthCheck } from '../../src/subject/health-check.js';
 import { leadersBalancedCheck, storeHasSpaceCheck } from './checks/balance.js';
 import { leadersSpreadCheck } from './checks/concentration.js';
 import { ignoreWhenOverloaded } from './checks/overload.js';

@@ -1,7 +1,7 @@
 import type { Target } from '../../src/domain/ids.js';
 import { getValueOrNull } from '../../src/domain/monitor/reading.js';
 import type { Violation } from '../../src/domain/monitor/violation.js';
-import type { CandidateCause, DiagnosisRule } from '../../src/subject/protocol.js';
+import type { CandidateCause, DiagnosisRule } from '../../src/subject/diagnosis-rule.js';
 import { listClusterWideCandidates } from './rules/cluster-wide-candidates.js';
 import { buildPdDataLostCandidate, buildPdStaleCandidate, listMemberCandidates } from './rules/pd-candidates.js';
 import { buildQuorumLostCandidate, listQuorumCandidates } from './rules/quorum-candidates.js';

@@ -1,4 +1,4 @@
-import type { MetricSignal } from '../../src/subject/protocol.js';
+import type { MetricSignal } from '../../src/subject/capabilities/integrations.js';
 import type { CauseName } from './causes.js';
 
 /**

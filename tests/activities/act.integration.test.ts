@@ -14,7 +14,7 @@ import { openFolder } from '../../src/evidence/folder.js';
 import { createHttpJournal, type HttpJournal } from '../../src/host/http-journal.js';
 import { EMPTY_AUTHORITY } from '../../src/policy/authority.js';
 import type { PolicyFile } from '../../src/policy/policy-file.js';
-import type { HttpResult } from '../../src/subject/protocol.js';
+import type { HttpResult } from '../../src/subject/observer.js';
 import type { ActionInput, ActionOutcome, PolicyEvaluation } from '../../workflows/activity-contract.js';
 import { NO_SELF } from '../support/no-self.js';
 import { until } from '../support/until.js';

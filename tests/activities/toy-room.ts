@@ -3,7 +3,8 @@ import { execPath } from 'node:process';
 import type { SubjectContext } from '../../activities/subject-context.js';
 import type { CheckResult } from '../../src/domain/monitor/violation.js';
 import { createLocalHost } from '../../src/host/local.js';
-import type { CheckVerdict, Subject } from '../../src/subject/protocol.js';
+import type { CheckVerdict } from '../../src/subject/health-check.js';
+import type { Subject } from '../../src/subject/protocol.js';
 
 /** A toy subject: one lamp that is on or off, with a switch on a real local host (a file that may or may not exist). */
 export interface Lamp {

@@ -7,7 +7,7 @@ import { loadAgent } from '../../src/config/agent.js';
 import { loadPolicy } from '../../src/config/policy.js';
 import type { Step } from '../../src/domain/approval/proposal.js';
 import { evaluateStepPolicy, type StepEvaluation } from '../../src/policy/evaluate.js';
-import type { SubjectObserver } from '../../src/subject/protocol.js';
+import type { SubjectObserver } from '../../src/subject/observer.js';
 import { packageRoot } from '../../src/util/package-root.js';
 import type { TikvState } from '../../subjects/tikv/state.js';
 import { tikvJudgeInput } from '../subjects/tikv/judge-input.js';

@@ -1,5 +1,6 @@
 import type { Violation } from '../../domain/monitor/violation.js';
-import type { CandidateCause, Subject } from '../../subject/protocol.js';
+import type { CandidateCause } from '../../subject/diagnosis-rule.js';
+import type { Subject } from '../../subject/protocol.js';
 import { MIN_CONFIDENCE_GAP } from './decide.js';
 import type { Hypotheses } from './hypotheses.js';
 import { findMatchingRule } from './matching.js';

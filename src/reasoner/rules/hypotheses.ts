@@ -1,7 +1,7 @@
 import type { HypothesisUpdate } from '../../domain/diagnosis/hypothesis.js';
 import type { ReasonerInput } from '../../domain/diagnosis/reasoner-input.js';
 import type { EvidenceId } from '../../domain/ids.js';
-import type { Assessment, CandidateCause, Facts } from '../../subject/protocol.js';
+import type { Assessment, CandidateCause, Facts } from '../../subject/diagnosis-rule.js';
 
 /** A candidate cause and its assessment. */
 export interface ScoredCause<P> {

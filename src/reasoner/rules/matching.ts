@@ -1,6 +1,6 @@
 import type { Target } from '../../domain/ids.js';
 import type { Violation } from '../../domain/monitor/violation.js';
-import type { DiagnosisRule } from '../../subject/protocol.js';
+import type { DiagnosisRule } from '../../subject/diagnosis-rule.js';
 
 /** A matching rule and the target that it would explain. */
 export interface RuleMatch<P> {

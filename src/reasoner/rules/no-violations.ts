@@ -2,7 +2,7 @@ import { hasIntermittentCause } from '../../domain/diagnosis/hypotheses.js';
 import type { NextStep } from '../../domain/diagnosis/next-step.js';
 import type { ReasonerInput } from '../../domain/diagnosis/reasoner-input.js';
 import { isFullyEvaluated } from '../../domain/monitor/violation.js';
-import type { HealthCheck } from '../../subject/protocol.js';
+import type { HealthCheck } from '../../subject/health-check.js';
 import { hasActed } from './has-acted.js';
 import type { Hypotheses } from './hypotheses.js';
 import { requeryCandidate } from './queries.js';

@@ -2,7 +2,7 @@ import type { HttpCall } from '../../../src/domain/diagnosis/query.js';
 import { instant, type Target } from '../../../src/domain/ids.js';
 import type { ProfileName } from '../../../src/domain/profile.js';
 import { withTimeout } from '../../../src/host/responsive-clock.js';
-import type { HttpResult, SubjectObserver } from '../../../src/subject/protocol.js';
+import type { HttpResult, SubjectObserver } from '../../../src/subject/observer.js';
 import type { RedisState } from '../../redis/state.js';
 import type { ProcessStatusLookup } from '../../shared/processes/observe.js';
 import { WATCH_TIMINGS } from '../profiles.js';

@@ -1,5 +1,5 @@
 import type { Instant, Target } from '../../../src/domain/ids.js';
-import type { Assessment, CandidateCause, Facts, RepairPlan } from '../../../src/subject/protocol.js';
+import type { Assessment, CandidateCause, Facts, RepairPlan } from '../../../src/subject/diagnosis-rule.js';
 import {
   assessDead,
   assessFrozen,

@@ -1,5 +1,6 @@
 import type { Target } from '../../../src/domain/ids.js';
-import type { Action, CheckVerdict } from '../../../src/subject/protocol.js';
+import type { Action } from '../../../src/subject/action.js';
+import type { CheckVerdict } from '../../../src/subject/health-check.js';
 import { describeRepeatedExit } from '../../shared/processes/crash-loop.js';
 import { allOf, no, yes } from '../../shared/verdicts/verdict.js';
 import { getProcessCommands } from '../processes.js';

@@ -1,6 +1,6 @@
 import type { Target } from '../../../src/domain/ids.js';
 import { isUnavailable } from '../../../src/domain/monitor/reading.js';
-import type { HealthCheck } from '../../../src/subject/protocol.js';
+import type { HealthCheck } from '../../../src/subject/health-check.js';
 import { broken, checkEach, type Finding, PASSED, UNKNOWN, unknownWithout } from '../../shared/verdicts/check.js';
 import { formatBytes } from '../state/format.js';
 import { getLastInfo, getLimits, listPrimaries, listServersInSet } from '../state/lookup.js';

@@ -1,5 +1,5 @@
 import type { Target } from '../../../src/domain/ids.js';
-import type { HealthCheck } from '../../../src/subject/protocol.js';
+import type { HealthCheck } from '../../../src/subject/health-check.js';
 import { broken, checkEach, type Finding, LATE, PASSED, UNKNOWN, unknownWithout } from '../../shared/verdicts/check.js';
 import { getFailoverStatus } from '../state/failover.js';
 import { getLastInfo, getLimits, isUnresponsive, listReplicaSets, listServersInSet } from '../state/lookup.js';

@@ -1,5 +1,5 @@
 import type { Target } from '../../../src/domain/ids.js';
-import type { HealthCheck } from '../../../src/subject/protocol.js';
+import type { HealthCheck } from '../../../src/subject/health-check.js';
 import { broken, buildCheck, type Finding, PASSED, UNKNOWN } from '../../shared/verdicts/check.js';
 import { getFailoverStatus } from '../state/failover.js';
 import { getAgeMs, getLimits, listPrimaries } from '../state/lookup.js';

@@ -1,5 +1,5 @@
 import type { HttpCall } from '../../../src/domain/diagnosis/query.js';
-import type { HttpResult } from '../../../src/subject/protocol.js';
+import type { HttpResult } from '../../../src/subject/observer.js';
 import { parseCommandPath } from '../commands.js';
 import type { RedisState } from '../state.js';
 import type { Connection } from './connection.js';

@@ -1,6 +1,6 @@
 import { type Instant, instant } from '../../../src/domain/ids.js';
 import { gap, known, type Reading } from '../../../src/domain/monitor/reading.js';
-import type { ObservationTier } from '../../../src/subject/protocol.js';
+import type { ObservationTier } from '../../../src/subject/observer.js';
 import type { ClusterState, Reachability, RecentCounters, ServerInfo, SettingChange, Settings } from '../state.js';
 import { parseClusterState } from './cluster.js';
 import type { Connection, Reply } from './connection.js';

@@ -1,7 +1,7 @@
 import { instant, type Target } from '../../../src/domain/ids.js';
 import type { ProfileName } from '../../../src/domain/profile.js';
 import { describeSlowdown, isTooSlowFor, type SlowdownWatch, startSlowdownWatch } from '../../../src/host/slowdown.js';
-import type { ObservationTier, SubjectObserver } from '../../../src/subject/protocol.js';
+import type { ObservationTier, SubjectObserver } from '../../../src/subject/observer.js';
 import type { Service } from '../../shared/processes/manager.js';
 import type { ProcessStatusLookup } from '../../shared/processes/observe.js';
 import { PROFILES } from '../profiles.js';

@@ -1,5 +1,5 @@
 import type { Target } from '../../../src/domain/ids.js';
-import type { ObservationTier } from '../../../src/subject/protocol.js';
+import type { ObservationTier } from '../../../src/subject/observer.js';
 import type { NodeObservation, NodePoller, StoredNode } from './node.js';
 
 export interface RosterOptions {

@@ -1,6 +1,6 @@
 import { NOT_AVAILABLE } from '../../../src/domain/diagnosis/evidence.js';
 import type { Target } from '../../../src/domain/ids.js';
-import type { Assessment, CandidateCause } from '../../../src/subject/protocol.js';
+import type { Assessment, CandidateCause } from '../../../src/subject/diagnosis-rule.js';
 import { assessDead, assessFrozen, assessStopped, assessUnreachable } from '../../shared/processes/assess.js';
 import { describeCrashLoop } from '../../shared/processes/crash-loop.js';
 import { describeProcessStatus } from '../../shared/processes/status.js';

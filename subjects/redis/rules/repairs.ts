@@ -1,5 +1,5 @@
 import type { Target } from '../../../src/domain/ids.js';
-import type { RepairPlan } from '../../../src/subject/protocol.js';
+import type { RepairPlan } from '../../../src/subject/diagnosis-rule.js';
 import { getTargetServer, getTargetSetting } from '../state/changes.js';
 import type { SettingChange } from '../state.js';
 

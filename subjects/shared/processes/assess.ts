@@ -1,5 +1,5 @@
 import { type EvidenceId, type Instant, msBetween, type Target } from '../../../src/domain/ids.js';
-import type { Assessment } from '../../../src/subject/protocol.js';
+import type { Assessment } from '../../../src/subject/diagnosis-rule.js';
 import { open, refuted, supported, tooEarly } from '../verdicts/assessment.js';
 import { describeCrashLoop } from './crash-loop.js';
 import type { ReportedFact } from './reported.js';

@@ -1,5 +1,5 @@
 import type { EvidenceId } from '../../../src/domain/ids.js';
-import type { Assessment } from '../../../src/subject/protocol.js';
+import type { Assessment } from '../../../src/subject/diagnosis-rule.js';
 
 /** Evidence for and against a cause. A query that has not run yet has a `null` ID and is dropped. */
 export interface CitedEvidence {

@@ -1,7 +1,7 @@
 import { NOT_AVAILABLE } from '../../../src/domain/diagnosis/evidence.js';
 import type { Target } from '../../../src/domain/ids.js';
 import { isUnavailable, type Reading } from '../../../src/domain/monitor/reading.js';
-import type { MissingSource } from '../../../src/subject/protocol.js';
+import type { MissingSource } from '../../../src/subject/capabilities/status-reporting.js';
 
 /** Returns one entry if any of the readings from this source is missing, and none otherwise. */
 export function listIfMissing(

@@ -1,5 +1,5 @@
 import { isUnavailable, type Reading } from '../../../src/domain/monitor/reading.js';
-import type { CheckVerdict } from '../../../src/subject/protocol.js';
+import type { CheckVerdict } from '../../../src/subject/health-check.js';
 
 export const yes = (reason: string): CheckVerdict => ({ verdict: 'yes', reason });
 export const no = (reason: string): CheckVerdict => ({ verdict: 'no', reason });

@@ -1,6 +1,7 @@
 import type { HttpCall } from '../../../src/domain/diagnosis/query.js';
 import type { Target } from '../../../src/domain/ids.js';
-import type { Action, CheckVerdict } from '../../../src/subject/protocol.js';
+import type { Action } from '../../../src/subject/action.js';
+import type { CheckVerdict } from '../../../src/subject/health-check.js';
 import { allOf, no, unknown, yes } from '../../shared/verdicts/verdict.js';
 import { buildPdMutation, getPdStoreId } from '../services.js';
 import { findStore } from '../state/lookup.js';

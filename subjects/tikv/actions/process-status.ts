@@ -1,5 +1,5 @@
 import type { Target } from '../../../src/domain/ids.js';
-import type { CheckVerdict } from '../../../src/subject/protocol.js';
+import type { CheckVerdict } from '../../../src/subject/health-check.js';
 import { describeProcessStatus, type ProcessStatus } from '../../shared/processes/status.js';
 import { no, unknown, yes } from '../../shared/verdicts/verdict.js';
 import { getProcessStatus } from '../state/lookup.js';

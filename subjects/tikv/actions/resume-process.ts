@@ -1,4 +1,4 @@
-import type { Action } from '../../../src/subject/protocol.js';
+import type { Action } from '../../../src/subject/action.js';
 import { getProcessCommands } from '../processes.js';
 import type { TikvState } from '../state.js';
 import { checkProcessRunning, checkProcessStatus } from './process-status.js';

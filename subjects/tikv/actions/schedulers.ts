@@ -1,6 +1,7 @@
 import type { Inverse } from '../../../src/domain/approval/proposal.js';
 import { negateVerdict } from '../../../src/domain/monitor/reading.js';
-import type { Action, CheckVerdict } from '../../../src/subject/protocol.js';
+import type { Action } from '../../../src/subject/action.js';
+import type { CheckVerdict } from '../../../src/subject/health-check.js';
 import { no, unknown, yes } from '../../shared/verdicts/verdict.js';
 import { buildPdMutation } from '../services.js';
 import { listForeignSchedulers } from '../state/scheduler-config.js';

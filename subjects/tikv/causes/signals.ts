@@ -1,5 +1,5 @@
 import type { Target } from '../../../src/domain/ids.js';
-import type { CheckVerdict } from '../../../src/subject/protocol.js';
+import type { CheckVerdict } from '../../../src/subject/health-check.js';
 import { describeProcessStatus } from '../../shared/processes/status.js';
 import { formatAge } from '../../shared/verdicts/age.js';
 import { no, unknown, yes } from '../../shared/verdicts/verdict.js';

@@ -1,5 +1,5 @@
 import type { Target } from '../../../src/domain/ids.js';
-import type { CheckVerdict } from '../../../src/subject/protocol.js';
+import type { CheckVerdict } from '../../../src/subject/health-check.js';
 import { describeUnstableLink, isFlapping } from '../../shared/host-diagnostics/link.js';
 import { no, unknown, yes } from '../../shared/verdicts/verdict.js';
 import { PROFILES } from '../profiles.js';

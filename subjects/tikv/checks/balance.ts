@@ -1,4 +1,4 @@
-import type { HealthCheck } from '../../../src/subject/protocol.js';
+import type { HealthCheck } from '../../../src/subject/health-check.js';
 import { broken, buildCheck, checkEach, type Finding, PASSED, UNKNOWN } from '../../shared/verdicts/check.js';
 import { PROFILES } from '../profiles.js';
 import { isTiFlashStore } from '../state/engine.js';

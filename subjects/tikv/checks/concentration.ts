@@ -1,4 +1,4 @@
-import type { HealthCheck } from '../../../src/subject/protocol.js';
+import type { HealthCheck } from '../../../src/subject/health-check.js';
 import { broken, buildCheck, type Finding, PASSED, UNKNOWN } from '../../shared/verdicts/check.js';
 import { isTiFlashStore } from '../state/engine.js';
 import { getTimings } from '../state/lookup.js';

@@ -1,6 +1,6 @@
 import type { Gap } from '../../../src/domain/monitor/reading.js';
 import { isFullyEvaluated } from '../../../src/domain/monitor/violation.js';
-import type { HealthCheck } from '../../../src/subject/protocol.js';
+import type { HealthCheck } from '../../../src/subject/health-check.js';
 import { type Finding, LATE, unknownWithout } from '../../shared/verdicts/check.js';
 import type { TikvState } from '../state.js';
 

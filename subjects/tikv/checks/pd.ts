@@ -1,5 +1,5 @@
 import { isUnavailable } from '../../../src/domain/monitor/reading.js';
-import type { HealthCheck } from '../../../src/subject/protocol.js';
+import type { HealthCheck } from '../../../src/subject/health-check.js';
 import { broken, buildCheck, checkEach, type Finding, PASSED, UNKNOWN } from '../../shared/verdicts/check.js';
 import { describeClusterIdChange } from '../state/cluster-id.js';
 import { describeReachability } from '../state/format.js';

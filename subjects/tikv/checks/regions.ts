@@ -1,6 +1,6 @@
 import { getValueOrNull, type Reading } from '../../../src/domain/monitor/reading.js';
 import type { CheckResult, Severity } from '../../../src/domain/monitor/violation.js';
-import type { HealthCheck } from '../../../src/subject/protocol.js';
+import type { HealthCheck } from '../../../src/subject/health-check.js';
 import {
   broken,
   buildCheck,

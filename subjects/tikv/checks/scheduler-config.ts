@@ -1,5 +1,5 @@
 import type { Reading } from '../../../src/domain/monitor/reading.js';
-import type { HealthCheck } from '../../../src/subject/protocol.js';
+import type { HealthCheck } from '../../../src/subject/health-check.js';
 import {
   broken,
   buildCheck,

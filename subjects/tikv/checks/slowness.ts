@@ -1,5 +1,5 @@
 import { getValueOrNull } from '../../../src/domain/monitor/reading.js';
-import type { HealthCheck } from '../../../src/subject/protocol.js';
+import type { HealthCheck } from '../../../src/subject/health-check.js';
 import { broken, checkEach, type Finding, PASSED, UNKNOWN } from '../../shared/verdicts/check.js';
 import { PROFILES } from '../profiles.js';
 import { getPdStoreView } from '../state/pd-store-view.js';

@@ -1,5 +1,5 @@
 import type { Severity } from '../../../src/domain/monitor/violation.js';
-import type { HealthCheck } from '../../../src/subject/protocol.js';
+import type { HealthCheck } from '../../../src/subject/health-check.js';
 import { formatAge } from '../../shared/verdicts/age.js';
 import { broken, checkEach, type Finding, PASSED, UNKNOWN, unknownWithout } from '../../shared/verdicts/check.js';
 import { isTiFlashStore, TIFLASH_LOSS } from '../state/engine.js';

@@ -1,5 +1,5 @@
 import type { HttpCall } from '../../../src/domain/diagnosis/query.js';
-import type { HttpResult } from '../../../src/subject/protocol.js';
+import type { HttpResult } from '../../../src/subject/observer.js';
 import type { TikvInventory } from '../inventory.js';
 import { describeReachability } from '../state/format.js';
 import { getStatusEndpoint, type HttpAccess, type HttpOutcome, sendHttpRequest } from './http.js';

@@ -1,4 +1,4 @@
-import type { ObservationTier } from '../../../src/subject/protocol.js';
+import type { ObservationTier } from '../../../src/subject/observer.js';
 
 export interface CachedQueryOptions<T> {
   readonly look: (signal?: AbortSignal) => Promise<T>;

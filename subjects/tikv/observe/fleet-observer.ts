@@ -1,5 +1,5 @@
 import type { Reading } from '../../../src/domain/monitor/reading.js';
-import type { SubjectObserver } from '../../../src/subject/protocol.js';
+import type { SubjectObserver } from '../../../src/subject/observer.js';
 import type { TikvInventory } from '../inventory.js';
 import type { TikvState } from '../state.js';
 import type { DiscoveredCluster } from './discover.js';

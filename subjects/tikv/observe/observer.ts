@@ -9,7 +9,7 @@ import {
 } from '../../../src/domain/monitor/reading.js';
 import { totalStallMs } from '../../../src/host/responsive-clock.js';
 import { describeSlowdown, isTooSlowFor, type SlowdownWatch, startSlowdownWatch } from '../../../src/host/slowdown.js';
-import type { ObservationTier, SubjectObserver } from '../../../src/subject/protocol.js';
+import type { ObservationTier, SubjectObserver } from '../../../src/subject/observer.js';
 import type { Service } from '../../shared/processes/manager.js';
 import type { ProcessStatusLookup } from '../../shared/processes/observe.js';
 import type { TikvInventory } from '../inventory.js';

@@ -8,7 +8,7 @@ import {
   type Reading,
   type ReadingOrigin,
 } from '../../../src/domain/monitor/reading.js';
-import type { ObservationTier } from '../../../src/subject/protocol.js';
+import type { ObservationTier } from '../../../src/subject/observer.js';
 import type { ProcessStatusLookup } from '../../shared/processes/observe.js';
 import type { TikvInventory } from '../inventory.js';
 import { isResponding } from '../state/lookup.js';

@@ -1,6 +1,6 @@
 import { NOT_AVAILABLE } from '../../../src/domain/diagnosis/evidence.js';
 import { type Gap, gap, mapReading, type Reading } from '../../../src/domain/monitor/reading.js';
-import type { ObservationTier } from '../../../src/subject/protocol.js';
+import type { ObservationTier } from '../../../src/subject/observer.js';
 import { isVersionAtLeast } from '../state/version.js';
 import type { Regions, Scheduling } from '../state.js';
 import { type PdReader, readPd } from './pd-readings.js';

@@ -1,7 +1,7 @@
 import { NOT_AVAILABLE } from '../../../src/domain/diagnosis/evidence.js';
 import { instant } from '../../../src/domain/ids.js';
 import { type Gap, gap, getValueOrNull, known, mapReading, type Reading } from '../../../src/domain/monitor/reading.js';
-import type { ObservationTier } from '../../../src/subject/protocol.js';
+import type { ObservationTier } from '../../../src/subject/observer.js';
 import type { Regions } from '../state.js';
 import { createCachedQuery } from './cached-query.js';
 import { type PdReader, readPd } from './pd-readings.js';

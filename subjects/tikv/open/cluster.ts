@@ -3,7 +3,7 @@ import { NOT_AVAILABLE } from '../../../src/domain/diagnosis/evidence.js';
 import type { HttpCall } from '../../../src/domain/diagnosis/query.js';
 import { instant } from '../../../src/domain/ids.js';
 import { gap } from '../../../src/domain/monitor/reading.js';
-import type { HttpResult, SubjectObserver } from '../../../src/subject/protocol.js';
+import type { HttpResult, SubjectObserver } from '../../../src/subject/observer.js';
 import type { OpenDeps, OpenSubject } from '../../../src/subject/type.js';
 import { observeHostStates } from '../../shared/host-diagnostics/observe.js';
 import { observeProcesses } from '../../shared/processes/observe.js';

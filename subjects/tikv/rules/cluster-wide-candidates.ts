@@ -1,4 +1,4 @@
-import type { Assessment, CandidateCause, Facts } from '../../../src/subject/protocol.js';
+import type { Assessment, CandidateCause, Facts } from '../../../src/subject/diagnosis-rule.js';
 import { open, refuted, supported, undecided } from '../../shared/verdicts/assessment.js';
 import { buildStoresQuery } from '../services.js';
 import { isResponding } from '../state/lookup.js';

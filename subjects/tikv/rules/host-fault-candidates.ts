@@ -1,6 +1,6 @@
 import type { ShellCall } from '../../../src/domain/diagnosis/query.js';
 import type { Target } from '../../../src/domain/ids.js';
-import type { CandidateCause, RepairPlan } from '../../../src/subject/protocol.js';
+import type { CandidateCause, RepairPlan } from '../../../src/subject/diagnosis-rule.js';
 import { buildFirewallJobsQuery, buildHostStateQuery, buildNftQuery } from '../../shared/host-diagnostics/state.js';
 import { open, refuted, supported, undecided } from '../../shared/verdicts/assessment.js';
 import { buildHostFaultTarget } from '../actions/host-faults.js';

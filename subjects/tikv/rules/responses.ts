@@ -1,6 +1,6 @@
 import type { Call, ShellCall } from '../../../src/domain/diagnosis/query.js';
 import type { EvidenceId, Target } from '../../../src/domain/ids.js';
-import type { Facts } from '../../../src/subject/protocol.js';
+import type { Facts } from '../../../src/subject/diagnosis-rule.js';
 import type { LogTail } from '../../shared/processes/manager.js';
 import {
   getReportedLog,

@@ -1,4 +1,4 @@
-import type { Assessment, CandidateCause, Facts, RepairPlan } from '../../../src/subject/protocol.js';
+import type { Assessment, CandidateCause, Facts, RepairPlan } from '../../../src/subject/diagnosis-rule.js';
 import { open, refuted, supported, tooEarly, undecided } from '../../shared/verdicts/assessment.js';
 import { buildPausedSchedulersQuery, buildScheduleConfigQuery, buildSchedulersQuery } from '../services.js';
 import { IMPORT_PAUSE_NOTE, isLikelyImporting } from '../state/maintenance.js';

@@ -1,6 +1,6 @@
 import type { Target } from '../../../src/domain/ids.js';
 import { isUnavailable } from '../../../src/domain/monitor/reading.js';
-import type { Assessment, CandidateCause, Facts } from '../../../src/subject/protocol.js';
+import type { Assessment, CandidateCause, Facts } from '../../../src/subject/diagnosis-rule.js';
 import { describeCrashLoop } from '../../shared/processes/crash-loop.js';
 import type { ReportedFact } from '../../shared/processes/reported.js';
 import { describeProcessStatus, type ProcessStatus } from '../../shared/processes/status.js';

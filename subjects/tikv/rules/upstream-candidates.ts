@@ -1,4 +1,4 @@
-import type { Assessment, CandidateCause, Facts } from '../../../src/subject/protocol.js';
+import type { Assessment, CandidateCause, Facts } from '../../../src/subject/diagnosis-rule.js';
 import type { ReportedFact } from '../../shared/processes/reported.js';
 import { describeProcessStatus, type ProcessStatus } from '../../shared/processes/status.js';
 import { open, refuted } from '../../shared/verdicts/assessment.js';

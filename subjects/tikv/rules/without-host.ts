@@ -1,5 +1,5 @@
 import { NOT_AVAILABLE } from '../../../src/domain/diagnosis/evidence.js';
-import type { CandidateCause, DiagnosisRule } from '../../../src/subject/protocol.js';
+import type { CandidateCause, DiagnosisRule } from '../../../src/subject/diagnosis-rule.js';
 import { refuted } from '../../shared/verdicts/assessment.js';
 import type { CauseName } from '../causes.js';
 import { getReachability } from '../state/lookup.js';

@@ -6,7 +6,7 @@ import { MedicError } from '../../../src/domain/errors.js';
 import { type EvidenceId, evidenceId, instant, ticketId } from '../../../src/domain/ids.js';
 import type { Violation } from '../../../src/domain/monitor/violation.js';
 import { createRulesReasoner, type RuleSet } from '../../../src/reasoner/rules.js';
-import type { Assessment, CandidateCause, DiagnosisRule } from '../../../src/subject/protocol.js';
+import type { Assessment, CandidateCause, DiagnosisRule } from '../../../src/subject/diagnosis-rule.js';
 import { firstAttempt } from '../../support/first-attempt.js';
 
 /** A toy subject with two lamps, which shows that the engine does not depend on TiKV. */

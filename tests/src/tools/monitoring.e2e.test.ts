@@ -2,7 +2,7 @@ import { describe, expect, it } from '@jest/globals';
 import { toolFindings } from '../../../app/cli/doctor/tools.js';
 import type { FleetSubject } from '../../../app/config/subject.js';
 import { parseQuery } from '../../../src/domain/diagnosis/query.js';
-import type { DiagnosisRule } from '../../../src/subject/protocol.js';
+import type { DiagnosisRule } from '../../../src/subject/diagnosis-rule.js';
 import type { TikvState } from '../../../subjects/tikv/state.js';
 import { healthy, pdStore, withStore } from '../../subjects/tikv/pictures.js';
 import { board, type Reply } from '../../subjects/tikv/rule-board.js';

@@ -3,7 +3,7 @@ import type { Evidence } from '../../../src/domain/diagnosis/evidence.js';
 import type { Call } from '../../../src/domain/diagnosis/query.js';
 import { evidenceId } from '../../../src/domain/ids.js';
 import { checkQuorum } from '../../../src/policy/quorum.js';
-import type { QueryResponse } from '../../../src/subject/protocol.js';
+import type { QueryResponse } from '../../../src/subject/diagnosis-rule.js';
 import { REDIS } from '../../../subjects/redis/lab.js';
 import type { RedisState } from '../../../subjects/redis/state.js';
 import { DIED, dead, picture, RUNS, sentinel, server } from './pictures.js';

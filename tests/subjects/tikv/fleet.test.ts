@@ -2,7 +2,7 @@ import { describe, expect, it } from '@jest/globals';
 import { NOT_AVAILABLE } from '../../../src/domain/diagnosis/evidence.js';
 import type { Call } from '../../../src/domain/diagnosis/query.js';
 import { gap } from '../../../src/domain/monitor/reading.js';
-import type { Facts } from '../../../src/subject/protocol.js';
+import type { Facts } from '../../../src/subject/diagnosis-rule.js';
 import type { Service } from '../../../subjects/shared/processes/manager.js';
 import { getProcessCommands } from '../../../subjects/tikv/processes.js';
 import type { TikvState } from '../../../subjects/tikv/state.js';

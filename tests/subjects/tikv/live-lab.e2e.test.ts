@@ -11,7 +11,7 @@ import {
   type WatchFindings,
   type WatchState,
 } from '../../../src/domain/monitor/watch-state.js';
-import type { SubjectObserver } from '../../../src/subject/protocol.js';
+import type { SubjectObserver } from '../../../src/subject/observer.js';
 import { observeLabHost } from '../../../subjects/shared/processes/observe-lab.js';
 import { TIKV } from '../../../subjects/tikv/lab.js';
 import { discover } from '../../../subjects/tikv/observe/discover.js';

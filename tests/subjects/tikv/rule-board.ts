@@ -1,7 +1,7 @@
 import { formatCause } from '../../../src/domain/diagnosis/cause.js';
 import { type Call, serializeCall } from '../../../src/domain/diagnosis/query.js';
 import { evidenceId } from '../../../src/domain/ids.js';
-import type { Assessment, Facts } from '../../../src/subject/protocol.js';
+import type { Assessment, Facts } from '../../../src/subject/diagnosis-rule.js';
 import { LABCTL } from '../../../subjects/shared/processes/labctl.js';
 import type { ProcessStatus } from '../../../subjects/shared/processes/status.js';
 import { RULES } from '../../../subjects/tikv/rules.js';

@@ -2,7 +2,7 @@ import { describe, expect, it } from '@jest/globals';
 import { describeCall } from '../../../../src/domain/diagnosis/query.js';
 import type { Violation } from '../../../../src/domain/monitor/violation.js';
 import { listExpectedCauseQueries, selectHypothesesToQuery } from '../../../../src/reasoner/rules/expected.js';
-import type { Assessment, CandidateCause } from '../../../../src/subject/protocol.js';
+import type { Assessment, CandidateCause } from '../../../../src/subject/diagnosis-rule.js';
 import { TIKV } from '../../../../subjects/tikv/lab.js';
 import { healthy, justKilled } from '../../../subjects/tikv/pictures.js';
 

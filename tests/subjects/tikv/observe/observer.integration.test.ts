@@ -1,6 +1,6 @@
 import { afterEach, beforeEach, describe, expect, it } from '@jest/globals';
 import { gap } from '../../../../src/domain/monitor/reading.js';
-import type { SubjectObserver } from '../../../../src/subject/protocol.js';
+import type { SubjectObserver } from '../../../../src/subject/observer.js';
 import { observeLabHost } from '../../../../subjects/shared/processes/observe-lab.js';
 import { createTikvObserver } from '../../../../subjects/tikv/observe/observer.js';
 import { PROFILES } from '../../../../subjects/tikv/profiles.js';

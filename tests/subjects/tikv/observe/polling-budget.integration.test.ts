@@ -1,6 +1,6 @@
 import { afterEach, describe, expect, it } from '@jest/globals';
 import { gap } from '../../../../src/domain/monitor/reading.js';
-import type { SubjectObserver } from '../../../../src/subject/protocol.js';
+import type { SubjectObserver } from '../../../../src/subject/observer.js';
 import { createTikvObserver } from '../../../../subjects/tikv/observe/observer.js';
 import { computePollingBudget, PD_REQUESTS_PER_SECOND } from '../../../../subjects/tikv/observe/polling-budget.js';
 import { createPortMemory } from '../../../../subjects/tikv/observe/port-memory.js';

@@ -1,0 +1,47 @@
+import type { Inverse } from '../domain/approval/proposal.js';
+import type { Call } from '../domain/diagnosis/query.js';
+import type { Target } from '../domain/ids.js';
+import type { Capacity } from '../policy/classifier.js';
+import type { CheckVerdict } from './health-check.js';
+
+export interface Action<P> {
+  readonly name: string;
+  /** Describes the action, for example `start the store tikv-2`. */
+  describe(target: Target): string;
+  /** The cause classes that the action repairs. */
+  readonly cures: readonly string[];
+  /** Returns `yes` if the action may run. Checked during the policy decision and again just before running. */
+  precondition(state: P, target: Target): CheckVerdict;
+  /**
+   * Returns a reason to require approval this time even if policy pre-approves the action, or `null` if there is none.
+   * If omitted, pre-approval always applies.
+   *
+   * @param runs - Number of times Medic recently ran the action on this target.
+   */
+  askFirst?(state: P, target: Target, runs: number): string | null;
+  /**
+   * Builds the call. The cluster state only supplies values for it, such as IDs and previous settings. The precondition
+   * decides whether it may run.
+   */
+  call(target: Target, state: P): Call;
+  inverse(state: P, target: Target): Inverse;
+  /** Checks whether the action has taken effect. Used to determine the outcome of an interrupted action. */
+  isDone(state: P, target: Target): CheckVerdict;
+  readonly timeoutMs: number;
+  /** Set if the action adds, moves or restarts capacity. */
+  readonly capacity?: Capacity;
+  /** Set if the action is a playbook step. */
+  readonly ofPlaybook?: PlaybookStep<P>;
+}
+
+/** The extra properties that a playbook step has compared with other actions. */
+export interface PlaybookStep<P> {
+  /** Hash of everything that the playbook runs. Policy approves exactly that content. */
+  readonly sha256: string;
+  /** True if the effect is not visible in the cluster state, so the command's exit status decides the outcome. */
+  readonly endTells: boolean;
+  /** True if the step is a read-only check rather than an action. */
+  readonly isCheck: boolean;
+  /** Builds a dry-run call that shows what the step would change. */
+  preview?(target: Target, state: P): Call;
+}

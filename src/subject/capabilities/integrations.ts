@@ -1,0 +1,29 @@
+/** Optional links to monitoring systems and other external tools. */
+export interface Integrations {
+  /**
+   * Signals in monitoring systems that indicate the subject's causes. They are used only if such a system is connected.
+   * If omitted, there are none.
+   */
+  readonly signs?: readonly MetricSignal[];
+  /** Names of external tools that can be queried like the service's own APIs. If omitted, there are none. */
+  readonly tools?: readonly string[];
+}
+
+/** A PromQL query or alert that indicates a cause. Either is sufficient. */
+export interface MetricSignal {
+  /** The cause class. */
+  readonly cause: string;
+  /**
+   * A PromQL expression. `{{host}}` is replaced with the address of the target's host, escaped for a regular
+   * expression.
+   */
+  readonly query?: string;
+  /** The signal is present if any value exceeds this threshold. */
+  readonly above?: number;
+  /** Label printed before the value, such as `ms that a write takes:`. */
+  readonly says: string;
+  /** Set if a value at or below the threshold refutes the cause. */
+  readonly refutes?: true;
+  /** Names of alerts that indicate the cause when their `instance` is on that host. */
+  readonly alerts?: readonly string[];
+}

@@ -1,0 +1,39 @@
+import type { Expectation } from '../../domain/diagnosis/expectation.js';
+import type { Call } from '../../domain/diagnosis/query.js';
+import type { Target } from '../../domain/ids.js';
+import type { Violation } from '../../domain/monitor/violation.js';
+
+/** Optional knowledge that directs the investigation of an incident. */
+export interface Investigation<P> {
+  /**
+   * Cause classes whose symptoms resemble a lack of capacity elsewhere. A query must refute each of them before a
+   * healthy component is restarted, moved or scaled up. If omitted, there are none.
+   */
+  readonly upstream?: readonly string[];
+  /**
+   * Returns the queries that an on-call engineer would run first for these violations, most informative first. At most
+   * eight are run. They run before the first reasoner call, so no model turn is spent requesting them. If omitted,
+   * there are none.
+   */
+  firstLooks?(violations: readonly Violation[], state: P): readonly Call[];
+  /** Lists conditions in the cluster state that look wrong but are expected. If omitted, there are none. */
+  expectations?(state: P): readonly Expectation[];
+  /**
+   * Lists the checks that a user may mean when asking about a member that passes all checks. The rules then investigate
+   * as if that check had failed. The first is used if no keyword matches. If omitted, there are none.
+   */
+  doubts?(state: P, target: Target): readonly CheckAlias[];
+  /**
+   * Lists host commands that report process status, as shown to a model, such as `labctl inspect NODE`. Called again
+   * for each reasoner call. If omitted, there are none.
+   */
+  hostLooks?(): readonly string[];
+}
+
+/** A health check and the keywords that users refer to it by. */
+export interface CheckAlias {
+  /** Name of a health check. */
+  readonly invariant: string;
+  /** Lower-case keywords. If omitted, no keyword is needed. */
+  readonly words?: readonly string[];
+}

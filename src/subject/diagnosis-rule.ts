@@ -1,0 +1,92 @@
+import type { StepDraft } from '../domain/approval/proposal.js';
+import type { Cause } from '../domain/diagnosis/cause.js';
+import type { Evidence } from '../domain/diagnosis/evidence.js';
+import type { ExpectationKind } from '../domain/diagnosis/expectation.js';
+import type { HypothesisStatus } from '../domain/diagnosis/hypothesis.js';
+import type { Conclusion } from '../domain/diagnosis/next-step.js';
+import type { Call } from '../domain/diagnosis/query.js';
+import type { EvidenceId, Target } from '../domain/ids.js';
+import type { Violation } from '../domain/monitor/violation.js';
+
+/**
+ * A rule by which the rules reasoner recognises one kind of problem. Rules are data and pure functions, and the engine
+ * is generic.
+ */
+export interface DiagnosisRule<P> {
+  readonly name: string;
+  /** Returns the target that the rule would explain, or `null` if the rule does not apply to these violations. */
+  matches(violations: readonly Violation[]): Target | null;
+  /**
+   * Lists all candidate causes, most likely first. Each can be refuted by its queries. The cluster state only supplies
+   * names and IDs for the queries, and must not be used to assess the causes.
+   */
+  suspects(target: Target, state: P): readonly CandidateCause<P>[];
+}
+
+export interface CandidateCause<P> {
+  readonly cause: Cause;
+  readonly claim: string;
+  /** Queries that could support or refute the cause. A query shared by several causes runs once. */
+  readonly looks: readonly Call[];
+  assess(facts: Facts<P>): Assessment;
+  /** The repair to apply if this cause is confirmed. If omitted, a person has to decide. */
+  readonly cure?: RepairPlan;
+  /** True if the current state is needed for now, so that no playbook changes it either. */
+  readonly isNeeded?: boolean;
+  /** The way the ticket ends if this cause is confirmed and needs no repair. */
+  readonly ending?: CandidateOutcome;
+}
+
+export interface CandidateOutcome {
+  readonly conclusion: Conclusion;
+  /** For the conclusion `expected`, the expected condition that the cluster state must show. */
+  readonly expectation?: ExpectationKind;
+  readonly why: string;
+}
+
+export interface RepairPlan {
+  readonly title: string;
+  /** The query results that would have refuted this cause. */
+  readonly wouldHaveRefuted: string;
+  readonly effect: string;
+  readonly risk: string;
+  readonly steps: readonly StepDraft[];
+}
+
+export interface Assessment {
+  readonly status: HypothesisStatus;
+  /** A value from 0 to 1. */
+  readonly confidence: number;
+  readonly for: readonly EvidenceId[];
+  readonly against: readonly EvidenceId[];
+  readonly because: string;
+  /**
+   * Set if only waiting can decide, for example when a first heartbeat is not due yet. The reasoner then checks again
+   * instead of giving up.
+   */
+  readonly tooEarly?: boolean;
+  /**
+   * Set if the symptom is intermittent. It may disappear for this long and return, so a brief healthy period proves
+   * nothing.
+   */
+  readonly returnsWithinMs?: number;
+  /**
+   * The query or access that would decide an open hypothesis that the available signals cannot. If no cause is
+   * supported, the escalation lists every such candidate with this text.
+   */
+  readonly decidedBy?: string;
+}
+
+/** The facts available for assessing a candidate cause. */
+export interface Facts<P> {
+  readonly picture: P;
+  /** Evidence ID of that cluster state. */
+  readonly pictureId: EvidenceId;
+  /** Returns this ticket's latest response to a call, with its full body, or `null` if the call has not been made. */
+  answer(call: Call): QueryResponse | null;
+}
+
+export interface QueryResponse {
+  readonly evidence: Evidence;
+  readonly body: string;
+}

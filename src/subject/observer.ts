@@ -1,0 +1,37 @@
+import type { Cause } from '../domain/diagnosis/cause.js';
+import type { Call } from '../domain/diagnosis/query.js';
+
+/**
+ * Level of detail of an observation. `vitals` has the cheap facts collected in every sample. `placement` adds data
+ * placement and readings from hosts that are not polled continuously, and is used only for tickets.
+ */
+export type ObservationTier = 'vitals' | 'placement';
+
+/** The observer, which is the part of a subject that has side effects. */
+export interface SubjectObserver<P> {
+  /**
+   * Reads the cluster state. Never throws if the cluster is not responding, because missing readings are part of the
+   * state.
+   *
+   * @param proving - Set if the sample verifies that this cause is gone. Hosts that are irrelevant to it can be
+   *   skipped.
+   */
+  observe(tier: ObservationTier, signal?: AbortSignal, proving?: Cause): Promise<P>;
+  /** Sends an HTTP call that is read-only or that policy has allowed. The endpoint comes from the inventory. */
+  http(call: Extract<Call, { kind: 'http' }>, signal?: AbortSignal): Promise<HttpResult>;
+  close(): Promise<void>;
+}
+
+/**
+ * The result of an HTTP call. If there was no response, `status` is `null` and `failure` gives the reason, such as
+ * `connect ECONNREFUSED` or `no answer within 900 ms`.
+ */
+export interface HttpResult {
+  readonly status: number | null;
+  readonly body: string;
+  readonly failure?: string;
+  /** Set if the request was certainly not delivered, because every connection was refused. */
+  readonly sent?: false;
+  /** The member that responded. */
+  readonly node: string | null;
+}
