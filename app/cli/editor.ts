@@ -3,12 +3,13 @@ import { mkdtemp, readFile, rm, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { MedicError } from '../../src/domain/errors.js';
+import type { Env } from '../../src/util/env.js';
 
 export interface EditOptions {
   /** File name. Its extension tells the editor the file type. */
   readonly name: string;
   readonly text: string;
-  readonly env: Readonly<Record<string, string | undefined>>;
+  readonly env: Env;
 }
 
 /**

@@ -2,12 +2,12 @@ import { resolve } from 'node:path';
 import { loadModels } from '../../src/config/models.js';
 import { MedicError } from '../../src/domain/errors.js';
 import { createArchive } from '../../src/evidence/archive.js';
+import type { Env } from '../../src/util/env.js';
 import { contentFiles } from '../config/content.js';
 import { loadArchivedTurns } from '../replay/recorded-turns.js';
 import type { WorkerSettings } from '../worker/settings.js';
 
 type ReasonerSetting = WorkerSettings['reasoner'];
-type Env = Readonly<Record<string, string | undefined>>;
 
 /**
  * Validates the reasoner settings before anything starts in this home directory.

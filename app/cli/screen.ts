@@ -1,4 +1,5 @@
 import { listEnvSecrets } from '../../src/evidence/own-secrets.js';
+import type { Env } from '../../src/util/env.js';
 import { createColours, type Paint } from './colours.js';
 
 /**
@@ -37,7 +38,7 @@ export interface Output {
 export interface ScreenOptions {
   readonly stdout: Output;
   readonly stderr: Output;
-  readonly env: Readonly<Record<string, string | undefined>>;
+  readonly env: Env;
 }
 
 /** Creates a screen that writes to two streams. */

@@ -5,8 +5,7 @@ import { parseBoolean } from '../../src/config/parse-boolean.js';
 import { MedicError } from '../../src/domain/errors.js';
 import { toOneLine } from '../../src/domain/text/plain-text.js';
 import { isLoopback } from '../../src/host/proxy-fetch.js';
-
-type Env = Readonly<Record<string, string | undefined>>;
+import type { Env } from '../../src/util/env.js';
 
 /** An existing Temporal cluster. */
 export interface TemporalEndpoint {

@@ -3,11 +3,12 @@ import { createLocalHost, type LocalHost } from '../../src/host/local.js';
 import { createSshHost } from '../../src/host/ssh.js';
 import { createSupervisedHost } from '../../src/host/supervised.js';
 import type { HostSettings } from '../../src/subject/settings.js';
+import type { Env } from '../../src/util/env.js';
 
 export interface TransportDeps {
   readonly path: string;
   /** Environment of the user who started Medic. `ssh` needs its HOME and SSH agent. */
-  readonly env: Readonly<Record<string, string | undefined>>;
+  readonly env: Env;
 }
 
 /** Creates the transport for a host in medic.yaml. Returns `null` if the host has none. */

@@ -8,9 +8,8 @@ import { type LoadedPlaybook, loadPlaybooks } from '../../src/playbooks/load.js'
 import type { Subject } from '../../src/subject/protocol.js';
 import type { HostSettings } from '../../src/subject/settings.js';
 import type { OpenSubject } from '../../src/subject/type.js';
+import type { Env } from '../../src/util/env.js';
 import { packageRoot } from '../../src/util/package-root.js';
-
-type Env = Readonly<Record<string, string | undefined>>;
 
 export interface PlaybookSource {
   /** The subject type. */

@@ -7,6 +7,7 @@ import type { SourceSettings } from '../../src/subject/settings.js';
 import type { OpenSubject } from '../../src/subject/type.js';
 import { openTools } from '../../src/tools/open.js';
 import { withTools } from '../../src/tools/with-tools.js';
+import type { Env } from '../../src/util/env.js';
 import { getSubjectType } from '../../subjects/registry.js';
 import type { TicketTimes } from '../../workflows/contract.js';
 import { openHosts } from '../config/hosts.js';
@@ -23,7 +24,7 @@ export interface OpenSubjectContexts {
 }
 
 type Deps = Omit<ReasonerDeps, 'subject' | 'hosts'> & {
-  readonly env: Readonly<Record<string, string | undefined>>;
+  readonly env: Env;
   readonly warn: (why: string) => void;
   /** See `OpenDeps`. */
   readonly isAsked?: true;

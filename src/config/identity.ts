@@ -6,6 +6,7 @@ import * as z from 'zod';
 import { MedicError } from '../domain/errors.js';
 import { quote } from '../host/quote.js';
 import { formatPublicKey } from '../policy/signature.js';
+import type { Env } from '../util/env.js';
 import { PERSON_NAME } from './people.js';
 
 /** A signer's name and key pair. */
@@ -36,7 +37,7 @@ export function getUserHome(): string {
 }
 
 /** Returns the default identity file. It is in the user's config directory, which keeps keys out of repositories. */
-export const getDefaultIdentityFile = (env: Readonly<Record<string, string | undefined>>, userHome: string): string =>
+export const getDefaultIdentityFile = (env: Env, userHome: string): string =>
   join(env.XDG_CONFIG_HOME || join(userHome, '.config'), 'medic', 'identity.json');
 
 /**

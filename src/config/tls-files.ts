@@ -1,5 +1,6 @@
 import { createPrivateKey, X509Certificate } from 'node:crypto';
 import { MedicError } from '../domain/errors.js';
+import type { Env } from '../util/env.js';
 import { readSecret, type SecretSource } from './secret-source.js';
 
 export interface TlsSources {
@@ -20,10 +21,7 @@ const PRIVATE_KEY = /-----BEGIN [A-Z0-9 ]*PRIVATE KEY-----/;
  * @throws MedicError `MEDIC_SECRET_MISSING`, or `MEDIC_TLS_UNUSABLE` if a source has the wrong content, whatever its
  *   name. Both name the location but never the content.
  */
-export async function readTls(
-  sources: TlsSources,
-  env: Readonly<Record<string, string | undefined>>,
-): Promise<TlsTexts> {
+export async function readTls(sources: TlsSources, env: Env): Promise<TlsTexts> {
   const read = (source: SecretSource | undefined) => (source ? readSecret(source, env) : undefined);
   const [ca, cert, key] = await Promise.all([read(sources.ca), read(sources.cert), read(sources.key)]);
   if (ca !== undefined) parseCertificate(ca, describeSource(sources.ca), 'the certificate of the CA');

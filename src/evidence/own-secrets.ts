@@ -1,3 +1,5 @@
+import type { Env } from '../util/env.js';
+
 /** Matches the names of variables that contain secrets. */
 const SECRET_NAME = /KEY|TOKEN|SECRET|PASSWORD|PASSWD|PASSPHRASE|CREDENTIAL/i;
 
@@ -13,7 +15,7 @@ const LOCATION_NAME = /_(?:FILE|PATH|DIR)$/i;
  *
  * @param env - Usually `process.env`, read either for each redaction or once at startup.
  */
-export function listEnvSecrets(env: Readonly<Record<string, string | undefined>>): string[] {
+export function listEnvSecrets(env: Env): string[] {
   return Object.entries(env).flatMap(([name, value]) => (value && isSecretName(name) ? [value.trim()] : []));
 }
 

@@ -3,9 +3,8 @@ import { AwsClient } from 'aws4fetch';
 import { MedicError } from '../domain/errors.js';
 import { toOneLine } from '../domain/text/plain-text.js';
 import { fetchExternal } from '../host/proxy-fetch.js';
+import type { Env } from '../util/env.js';
 import type { ObjectStore } from './object-store.js';
-
-type Env = Readonly<Record<string, string | undefined>>;
 
 /** A location in an S3-compatible store. */
 export interface Bucket {

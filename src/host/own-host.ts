@@ -1,3 +1,4 @@
+import type { Env } from '../util/env.js';
 import { createLocalHost, type LocalHost } from './local.js';
 
 /** Name of the machine that Medic runs on, where Ansible plays and deployments are started. */
@@ -8,7 +9,7 @@ const INHERITED_ENV_VARS = ['HOME', 'USER', 'SSH_AUTH_SOCK'];
 
 export interface OwnHostOptions {
   /** Environment of the user who started Medic. */
-  readonly env: Readonly<Record<string, string | undefined>>;
+  readonly env: Env;
   /** Folders to search for programs before the user's PATH. */
   readonly first?: readonly string[];
   /** Additional environment variables. */

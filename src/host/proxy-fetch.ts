@@ -1,6 +1,5 @@
 import type { EnvHttpProxyAgent, RequestInit } from 'undici';
-
-type Env = Readonly<Record<string, string | undefined>>;
+import type { Env } from '../util/env.js';
 
 const LOOPBACK = ['localhost', '127.0.0.1', '[::1]'];
 

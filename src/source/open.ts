@@ -7,6 +7,7 @@ import type { SubjectObserver } from '../subject/observer.js';
 import type { Subject } from '../subject/protocol.js';
 import type { SourceSettings } from '../subject/settings.js';
 import type { OpenSubject, SubjectStateStore } from '../subject/type.js';
+import type { Env } from '../util/env.js';
 import { createGitHost } from './git-host.js';
 import { createPatchTester } from './patches.js';
 import { withSource } from './subject.js';
@@ -17,7 +18,7 @@ export interface SourceDeps {
   readonly dir: string;
   readonly memory: SubjectStateStore;
   readonly watch: Pick<WatchTimings, 'proofWindowMs' | 'sampleMs'>;
-  readonly env: Readonly<Record<string, string | undefined>>;
+  readonly env: Env;
   readonly warn: (why: string) => void;
   readonly now: () => number;
 }

@@ -9,13 +9,14 @@ import { quote } from '../host/quote.js';
 import { createSandbox } from '../host/sandbox.js';
 import type { SourceSettings } from '../subject/settings.js';
 import type { PatchTrial, PatchVerifier } from '../subject/type.js';
+import type { Env } from '../util/env.js';
 import type { WithDeploymentState } from './deployed.js';
 import { checkRevisionRunning } from './roll-back.js';
 
 export interface PatchesOptions {
   readonly source: Pick<SourceSettings, 'within' | 'test'>;
   readonly git: Host;
-  readonly env: Readonly<Record<string, string | undefined>>;
+  readonly env: Env;
 }
 
 const APPLY_TIMEOUT_MS = 60_000;

@@ -1,6 +1,7 @@
 import type { ErrorCode } from '../domain/errors.js';
 import type { Finding } from '../domain/finding.js';
 import type { Reading } from '../domain/monitor/reading.js';
+import type { Env } from '../util/env.js';
 import type { HostSettings, SubjectSettings } from './settings.js';
 
 /**
@@ -60,7 +61,7 @@ export interface DiscoveryFlags {
 }
 
 export interface DiscoveryDeps {
-  readonly env: Readonly<Record<string, string | undefined>>;
+  readonly env: Env;
   /** Returns milliseconds since the epoch. */
   readonly now: () => number;
 }

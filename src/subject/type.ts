@@ -5,6 +5,7 @@ import type { Target } from '../domain/ids.js';
 import type { Violation } from '../domain/monitor/violation.js';
 import type { ProfileName, WatchTimings } from '../domain/profile.js';
 import type { Host } from '../host/host.js';
+import type { Env } from '../util/env.js';
 import type { CheckVerdict } from './health-check.js';
 import type { SubjectObserver } from './observer.js';
 import type { DiscoveryOption, Onboarding } from './onboarding.js';
@@ -57,7 +58,7 @@ export interface OpenDeps {
   /** The subject's hosts that medic.yaml gives access to, by name. */
   readonly hosts: ReadonlyMap<string, Host>;
   /** Environment variables. The settings name secrets, which are read from here or from files. */
-  readonly env: Readonly<Record<string, string | undefined>>;
+  readonly env: Env;
   /** Storage that persists across restarts. */
   readonly memory: SubjectStateStore;
   readonly warn: (why: string) => void;

@@ -2,6 +2,7 @@ import type { Logger } from 'pino';
 import { pino, stdTimeFunctions } from 'pino';
 import { MedicError } from '../domain/errors.js';
 import { maskSecrets } from '../domain/text/clean.js';
+import type { Env } from '../util/env.js';
 import type { LogRecord } from './log-line.js';
 import { formatLogLine } from './log-line.js';
 
@@ -46,7 +47,7 @@ export function createLog({ name, level, stream, known }: LogOptions): Logger {
  *
  * @throws `MEDIC_CONFIG_INVALID` if the level is unknown.
  */
-export function getLogLevel(env: Readonly<Record<string, string | undefined>>): LogLevel {
+export function getLogLevel(env: Env): LogLevel {
   const asked = env.MEDIC_LOG || 'info';
   const level = LOG_LEVELS.find((known) => known === asked);
   if (level) return level;

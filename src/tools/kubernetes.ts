@@ -4,11 +4,10 @@ import type { HttpCall } from '../domain/diagnosis/query.js';
 import { formatCountWithNoun } from '../domain/render/narrative.js';
 import { type CommandClass, READ } from '../policy/classifier.js';
 import type { HttpResult } from '../subject/observer.js';
+import type { Env } from '../util/env.js';
 import { formatKubernetesTable, summarizeTableRows } from './kubernetes-table.js';
 import type { Tool } from './tool.js';
 import { describeUnexpectedResponse, requestWebTool } from './web.js';
-
-type Env = Readonly<Record<string, string | undefined>>;
 
 export const KUBERNETES = 'kubernetes';
 

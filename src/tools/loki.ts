@@ -6,10 +6,9 @@ import { toOneLine } from '../domain/text/plain-text.js';
 import { formatSeriesLabels } from '../domain/text/series-name.js';
 import { READ } from '../policy/classifier.js';
 import type { HttpResult } from '../subject/observer.js';
+import type { Env } from '../util/env.js';
 import type { Tool } from './tool.js';
 import { describeUnexpectedResponse, requestWebTool } from './web.js';
-
-type Env = Readonly<Record<string, string | undefined>>;
 
 export const LOKI = 'loki';
 

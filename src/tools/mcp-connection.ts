@@ -6,9 +6,8 @@ import type { McpServerConfig } from '../config/mcp-server.js';
 import { readSecret } from '../config/secret-source.js';
 import { toOneLine } from '../domain/text/plain-text.js';
 import { fetchExternal } from '../host/proxy-fetch.js';
+import type { Env } from '../util/env.js';
 import type { InputSchema } from './mcp-arguments.js';
-
-type Env = Readonly<Record<string, string | undefined>>;
 
 /** Request timeout. Some servers have to query other services before they respond. */
 const REQUEST_TIMEOUT_MS = 20_000;

@@ -3,11 +3,10 @@ import { encodeQueryValues } from '../domain/diagnosis/query.js';
 import { toOneLine } from '../domain/text/plain-text.js';
 import { READ } from '../policy/classifier.js';
 import type { HttpResult } from '../subject/observer.js';
+import type { Env } from '../util/env.js';
 import { buildToolArguments, describeToolArguments } from './mcp-arguments.js';
 import type { McpConnection } from './mcp-connection.js';
 import type { Tool } from './tool.js';
-
-type Env = Readonly<Record<string, string | undefined>>;
 
 /**
  * Exposes a Model Context Protocol server as a source of evidence. For example, `mcp-grafana GET /search?query=tikv`

@@ -5,8 +5,7 @@ import type { WebTool } from '../config/tools.js';
 import { toOneLine } from '../domain/text/plain-text.js';
 import { startTimeout } from '../host/responsive-clock.js';
 import type { HttpResult } from '../subject/observer.js';
-
-type Env = Readonly<Record<string, string | undefined>>;
+import type { Env } from '../util/env.js';
 
 /** Request timeout, the same as for a query on a host. */
 const REQUEST_TIMEOUT_MS = 10_000;

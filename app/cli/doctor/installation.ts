@@ -7,12 +7,11 @@ import type { NotifyTarget } from '../../../src/config/notify.js';
 import { loadPrompt } from '../../../src/config/prompt.js';
 import { readSecret, type SecretSource } from '../../../src/config/secret-source.js';
 import { type Finding, fix, formatFindingError, ok, runDoctorCheck, unreachable } from '../../../src/domain/finding.js';
+import type { Env } from '../../../src/util/env.js';
 import { readTemporalEndpoint } from '../../client/temporal-env.js';
 import type { MedicConfig } from '../../config/medic.js';
 import { isTemporalResponding } from '../../instance/process/dev-server.js';
 import { type CheckScope, checkSecret } from './secrets.js';
-
-type Env = Readonly<Record<string, string | undefined>>;
 
 /** Minimum free space for the evidence store, which keeps ticket evidence for years. */
 const MIN_FREE_BYTES = 1024 ** 3;

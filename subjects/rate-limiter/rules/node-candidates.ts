@@ -16,7 +16,7 @@ import { getProcessCommands } from '../processes.js';
 import { findNode, getNodeStatus } from '../state/lookup.js';
 import type { LimiterState } from '../state.js';
 
-type LimiterFacts = Facts<LimiterState>;
+export type LimiterFacts = Facts<LimiterState>;
 type LimiterCandidate = CandidateCause<LimiterState>;
 
 /** Lists the mutually exclusive reasons why a node may not be responding, most likely first. */

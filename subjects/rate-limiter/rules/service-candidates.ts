@@ -1,6 +1,6 @@
 import type { Call } from '../../../src/domain/diagnosis/query.js';
 import type { EvidenceId } from '../../../src/domain/ids.js';
-import type { Assessment, CandidateCause, Facts, RepairPlan } from '../../../src/subject/diagnosis-rule.js';
+import type { Assessment, CandidateCause, RepairPlan } from '../../../src/subject/diagnosis-rule.js';
 import { open, refuted, supported, undecided } from '../../shared/verdicts/assessment.js';
 import { buildLimitsQuery, buildNodeStatusQuery } from '../services.js';
 import {
@@ -11,8 +11,8 @@ import {
   listRespondingNodes,
 } from '../state/lookup.js';
 import type { LimiterState } from '../state.js';
+import type { LimiterFacts } from './node-candidates.js';
 
-type LimiterFacts = Facts<LimiterState>;
 type LimiterCandidate = CandidateCause<LimiterState>;
 
 /** Lists the causes that can affect clients while all nodes and Redis are healthy. */

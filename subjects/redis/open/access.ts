@@ -1,9 +1,9 @@
 import { readSecret } from '../../../src/config/secret-source.js';
 import { readTls } from '../../../src/config/tls-files.js';
+import type { Env } from '../../../src/util/env.js';
 import type { RedisAccess } from '../observe/connection.js';
 import type { RedisSettings } from '../settings.js';
 
-type Env = Readonly<Record<string, string | undefined>>;
 type Login = Pick<RedisSettings['redis'], 'username' | 'password'>;
 
 /**

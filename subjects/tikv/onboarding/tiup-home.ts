@@ -3,8 +3,7 @@ import { homedir } from 'node:os';
 import { join } from 'node:path';
 import { findClosestMatch } from '../../../src/domain/closest.js';
 import { MedicError } from '../../../src/domain/errors.js';
-
-type Env = Readonly<Record<string, string | undefined>>;
+import type { Env } from '../../../src/util/env.js';
 
 /**
  * Returns the path of `meta.yaml` for a cluster that `tiup cluster` deployed from this machine.

@@ -1,9 +1,8 @@
 import { readSecret } from '../../../src/config/secret-source.js';
 import { readTls } from '../../../src/config/tls-files.js';
+import type { Env } from '../../../src/util/env.js';
 import type { HttpAccess } from '../observe/http.js';
 import type { PdSettings } from '../settings.js';
-
-type Env = Readonly<Record<string, string | undefined>>;
 
 /**
  * Reads PD's certificates and token from the locations in medic.yaml.

@@ -1,13 +1,12 @@
-import type { Assessment, CandidateCause, Facts } from '../../../src/subject/diagnosis-rule.js';
+import type { Assessment, CandidateCause } from '../../../src/subject/diagnosis-rule.js';
 import { open, refuted, supported, undecided } from '../../shared/verdicts/assessment.js';
 import { buildStoresQuery } from '../services.js';
 import { isResponding } from '../state/lookup.js';
 import { getPdStoreView } from '../state/pd-store-view.js';
 import type { TikvState } from '../state.js';
 import { buildPdStaleCandidate } from './pd-candidates.js';
+import type { TikvFacts } from './responses.js';
 import { getEvidenceId } from './responses.js';
-
-type TikvFacts = Facts<TikvState>;
 
 /** Candidate causes when most stores fail at once. The cause is something they share rather than any one store. */
 export const listClusterWideCandidates = (): readonly CandidateCause<TikvState>[] => [

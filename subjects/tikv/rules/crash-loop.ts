@@ -1,5 +1,5 @@
 import type { Target } from '../../../src/domain/ids.js';
-import type { Assessment, CandidateCause, Facts } from '../../../src/subject/diagnosis-rule.js';
+import type { Assessment, CandidateCause } from '../../../src/subject/diagnosis-rule.js';
 import { describeCrashLoop } from '../../shared/processes/crash-loop.js';
 import type { ReportedFact } from '../../shared/processes/reported.js';
 import { describeProcessStatus } from '../../shared/processes/status.js';
@@ -8,9 +8,8 @@ import { getProcessCommands } from '../processes.js';
 import { describeChangedSetting, listChangedSettings } from '../state/settings.js';
 import type { TikvState } from '../state.js';
 import { buildRevertSettingsRepair } from './repairs.js';
+import type { TikvFacts } from './responses.js';
 import { getHostReport, getNodeLog } from './responses.js';
-
-type TikvFacts = Facts<TikvState>;
 
 /** Returns the message of the last error line in a node's log. */
 export function findLastLogError(facts: TikvFacts, node: Target): ReportedFact<string> {

@@ -1,5 +1,5 @@
 import type { Target } from '../../../src/domain/ids.js';
-import type { Assessment, CandidateCause, Facts } from '../../../src/subject/diagnosis-rule.js';
+import type { Assessment, CandidateCause } from '../../../src/subject/diagnosis-rule.js';
 import { refuted, supported, tooEarly } from '../../shared/verdicts/assessment.js';
 import type { CauseName } from '../causes.js';
 import { getProcessStatus } from '../state/lookup.js';
@@ -12,8 +12,8 @@ import {
   listBrokenLinks,
 } from '../state/round-trips.js';
 import type { TikvState } from '../state.js';
+import type { TikvFacts } from './responses.js';
 
-type TikvFacts = Facts<TikvState>;
 type TikvCandidate = CandidateCause<TikvState>;
 
 /** Causes that all make a store slow or unresponsive while its process is running. */

@@ -1,5 +1,5 @@
 import type { Target } from '../../../src/domain/ids.js';
-import type { Assessment, CandidateCause, Facts } from '../../../src/subject/diagnosis-rule.js';
+import type { Assessment, CandidateCause } from '../../../src/subject/diagnosis-rule.js';
 import {
   assessDead,
   assessFrozen,
@@ -16,9 +16,9 @@ import { explainNewPdLeader } from '../state/pd-store-view.js';
 import type { TikvState } from '../state.js';
 import { buildCrashLoopCandidate } from './crash-loop.js';
 import { buildResumeRepair, buildStartMemberRepair } from './repairs.js';
+import type { TikvFacts } from './responses.js';
 import { getEvidenceId, getHostReport } from './responses.js';
 
-type TikvFacts = Facts<TikvState>;
 type TikvCandidate = CandidateCause<TikvState>;
 
 /** Candidate cause for a new PD leader that does not know the stores yet. It resolves by itself. */

@@ -14,7 +14,7 @@ import { buildStatusPortQuery } from '../services.js';
 import { parseReachability } from '../state/format.js';
 import type { Reachability, TikvState } from '../state.js';
 
-type TikvFacts = Facts<TikvState>;
+export type TikvFacts = Facts<TikvState>;
 
 /** Returns one node's process status as reported by its host. */
 export const getHostReport = (facts: TikvFacts, node: Target): ReportedFact<ProcessStatus> =>

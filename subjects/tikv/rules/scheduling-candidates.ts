@@ -1,4 +1,4 @@
-import type { Assessment, CandidateCause, Facts, RepairPlan } from '../../../src/subject/diagnosis-rule.js';
+import type { Assessment, CandidateCause, RepairPlan } from '../../../src/subject/diagnosis-rule.js';
 import { open, refuted, supported, tooEarly, undecided } from '../../shared/verdicts/assessment.js';
 import { buildPausedSchedulersQuery, buildScheduleConfigQuery, buildSchedulersQuery } from '../services.js';
 import { IMPORT_PAUSE_NOTE, isLikelyImporting } from '../state/maintenance.js';
@@ -10,10 +10,10 @@ import {
 } from '../state/scheduler-config.js';
 import { getLeaderLoss } from '../state/trends.js';
 import type { TikvState } from '../state.js';
+import type { TikvFacts } from './responses.js';
 import { getEvidenceId } from './responses.js';
 import { buildSchedulerRemovalSteps, buildUnblockSteps } from './scheduling-repairs.js';
 
-type TikvFacts = Facts<TikvState>;
 type TikvCandidate = CandidateCause<TikvState>;
 
 /**

@@ -1,5 +1,5 @@
 import type { Target } from '../../../src/domain/ids.js';
-import type { Assessment, CandidateCause, Facts } from '../../../src/subject/diagnosis-rule.js';
+import type { Assessment, CandidateCause } from '../../../src/subject/diagnosis-rule.js';
 import { buildStrayFilesQuery } from '../../shared/host-diagnostics/state.js';
 import { formatAge } from '../../shared/verdicts/age.js';
 import { open, refuted, supported, tooEarly, undecided } from '../../shared/verdicts/assessment.js';
@@ -15,10 +15,10 @@ import { getClientPortClosedMs, getLeaderLoss, isDrained } from '../state/trends
 import { findHostWithFullVolume, listStrayFiles } from '../state/volumes.js';
 import type { TikvState } from '../state.js';
 import { buildCancelRemovalRepair, buildMoveFilesRepair } from './repairs.js';
+import type { TikvFacts } from './responses.js';
 import { getEvidenceId, getHostReport, getStatusPortReport } from './responses.js';
 import { describeStartupGrace, isInStartupGrace } from './startup-grace.js';
 
-type TikvFacts = Facts<TikvState>;
 type TikvCandidate = CandidateCause<TikvState>;
 
 /**

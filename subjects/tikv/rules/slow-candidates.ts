@@ -1,5 +1,5 @@
 import type { Target } from '../../../src/domain/ids.js';
-import type { Assessment, CandidateCause, Facts } from '../../../src/subject/diagnosis-rule.js';
+import type { Assessment, CandidateCause } from '../../../src/subject/diagnosis-rule.js';
 import { formatAge } from '../../shared/verdicts/age.js';
 import { open, refuted, supported, tooEarly, undecided } from '../../shared/verdicts/assessment.js';
 import { getProcessCommands } from '../processes.js';
@@ -17,9 +17,9 @@ import {
   type NetworkProblems,
 } from '../state/trends.js';
 import type { Reachability, ScoreRise, TikvState } from '../state.js';
+import type { TikvFacts } from './responses.js';
 import { getHostReport, getStatusPortReport } from './responses.js';
 
-type TikvFacts = Facts<TikvState>;
 type TikvCandidate = CandidateCause<TikvState>;
 
 /** Commands that distinguish between kinds of network problem. */

@@ -1,6 +1,6 @@
 import type { Target } from '../../../src/domain/ids.js';
 import { isUnavailable } from '../../../src/domain/monitor/reading.js';
-import type { Assessment, CandidateCause, Facts } from '../../../src/subject/diagnosis-rule.js';
+import type { Assessment, CandidateCause } from '../../../src/subject/diagnosis-rule.js';
 import { describeCrashLoop } from '../../shared/processes/crash-loop.js';
 import type { ReportedFact } from '../../shared/processes/reported.js';
 import { describeProcessStatus, type ProcessStatus } from '../../shared/processes/status.js';
@@ -20,12 +20,12 @@ import { buildCrashLoopCandidate } from './crash-loop.js';
 import { withHostFaultCandidates } from './host-fault-candidates.js';
 import { withHostMeasurements } from './host-measurements.js';
 import { buildResumeRepair } from './repairs.js';
+import type { TikvFacts } from './responses.js';
 import { classifyLogEnding, getEvidenceId, getHostReport, getStatusPortReport } from './responses.js';
 import { buildGrpcPausedCandidate, buildStoreOfflineCandidate } from './serving-candidates.js';
 import { HOST_NETWORK_HINT, listSlowStoreCandidates } from './slow-candidates.js';
 import { describeStartupGrace, isInStartupGrace } from './startup-grace.js';
 
-type TikvFacts = Facts<TikvState>;
 type TikvCandidate = CandidateCause<TikvState>;
 
 const buildCause = (name: CauseName, target: Target) => ({ class: name, target });

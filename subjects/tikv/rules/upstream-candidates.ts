@@ -1,4 +1,4 @@
-import type { Assessment, CandidateCause, Facts } from '../../../src/subject/diagnosis-rule.js';
+import type { Assessment, CandidateCause } from '../../../src/subject/diagnosis-rule.js';
 import type { ReportedFact } from '../../shared/processes/reported.js';
 import { describeProcessStatus, type ProcessStatus } from '../../shared/processes/status.js';
 import { open, refuted } from '../../shared/verdicts/assessment.js';
@@ -7,9 +7,8 @@ import { getProcessManager } from '../processes.js';
 import { buildStoresQuery } from '../services.js';
 import { getPdStoreView, isUpWithFreshHeartbeat } from '../state/pd-store-view.js';
 import type { TikvState } from '../state.js';
+import type { TikvFacts } from './responses.js';
 import { getEvidenceId, getSingleHostReport } from './responses.js';
-
-type TikvFacts = Facts<TikvState>;
 
 /**
  * Cluster-wide causes of uneven or missing leaders and replicas, which are checked before PD's scheduler configuration
