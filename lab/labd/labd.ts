@@ -4,13 +4,13 @@ import { createServer, type RequestListener } from 'node:http';
 import { fileURLToPath } from 'node:url';
 import { MedicError } from '../../src/domain/errors.js';
 import type { ProfileName } from '../../src/domain/profile.js';
+import { acquireLock } from '../../src/util/process-lock.js';
 import { createApi } from './api.js';
 import { type LabFile, labPaths, readLabFile, readStateFile, writeLabFile } from './files.js';
 import { startGuardian } from './guardian.js';
 import type { LabKind } from './kind.js';
-import { takeLock } from './lock.js';
 import { claimPorts } from './ports.js';
-import { lookAtProcess, type ProcessIdentity } from './process-look.js';
+import { isAlive, lookAtProcess, type ProcessIdentity } from './process-look.js';
 import { createSupervisor, endLeftovers } from './supervisor.js';
 import { writeTool } from './tool.js';
 
@@ -94,7 +94,7 @@ function identityOfSelf(): ProcessIdentity {
 function lockFolder(dir: string, self: ProcessIdentity): void {
   const lock = withReason(dir, () => {
     mkdirSync(dir, { recursive: true, mode: 0o700 });
-    return takeLock({ file: labPaths(dir).lock, self });
+    return acquireLock({ file: labPaths(dir).lock, isAlive }, self);
   });
   if (!lock.taken) throw new MedicError('MEDIC_LAB_RUNNING', `labd ${lock.holder.pid} already runs the lab in ${dir}`);
 }

@@ -15,6 +15,9 @@ export function getProcessIdentity(pid: number = process.pid): ProcessIdentity |
   return isPidInUse(pid) ? { pid, startTime: readStartTime(pid) } : undefined;
 }
 
+/** Returns the identity of this process. */
+export const getOwnIdentity = (): ProcessIdentity => ({ pid: process.pid, startTime: readStartTime(process.pid) });
+
 /** Checks whether this exact process is still running. A zombie counts as dead. */
 export function isAlive({ pid, startTime }: ProcessIdentity): boolean {
   return isPidInUse(pid) && readStartTime(pid) === startTime && readProcessState(pid) !== 'Z';
