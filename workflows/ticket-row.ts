@@ -1,7 +1,6 @@
-import { formatCause } from '../src/domain/diagnosis/cause.js';
-import { getConfidence, getLeadingHypothesis } from '../src/domain/diagnosis/hypotheses.js';
 import { describeCurrentSymptom } from '../src/domain/render/symptom-lines.js';
 import { describeWaitReason } from '../src/domain/render/wait-reason.js';
+import { getLeadingCause } from '../src/domain/ticket/status.js';
 import type { Ticket } from '../src/domain/ticket/ticket.js';
 import type { TicketRow } from './contract.js';
 
@@ -13,10 +12,4 @@ export function buildTicketRow(ticket: Ticket): TicketRow {
     current: describeCurrentSymptom(ticket),
     pending: pending && { expiresAt: pending.expiresAt },
   };
-}
-
-/** Returns the leading hypothesis, such as `process-dead/tikv-2` with confidence 0.95, or `null` if there is none. */
-export function getLeadingCause({ board }: Pick<Ticket, 'board'>): TicketRow['belief'] {
-  const first = getLeadingHypothesis(board);
-  return first ? { cause: formatCause(first.cause), confidence: getConfidence(first) } : null;
 }

@@ -1,0 +1,30 @@
+import { formatCause } from '../diagnosis/cause.js';
+import { getConfidence, getLeadingHypothesis } from '../diagnosis/hypotheses.js';
+import { formatRecalledKnowledge } from '../diagnosis/memory.js';
+import type { Ticket } from './ticket.js';
+
+/** Builds the part of a ticket's status that is the same whether it comes from the workflow or from the archive. */
+export function buildCommonStatus(ticket: Ticket) {
+  return {
+    ticket: ticket.id,
+    subject: ticket.subject,
+    phase: ticket.phase,
+    severity: ticket.severity,
+    symptom: ticket.symptom,
+    ...(ticket.memory && { known: formatRecalledKnowledge(ticket.memory) }),
+    openedAt: ticket.openedAt,
+    belief: getLeadingCause(ticket),
+    taken: ticket.taken,
+    violations: ticket.violations,
+    spent: ticket.spent,
+    proof: ticket.proof,
+    brief: ticket.brief,
+    ...(ticket.errand && { isErrand: true as const }),
+  };
+}
+
+/** Returns the leading hypothesis, such as `process-dead/tikv-2` with confidence 0.95, or `null` if there is none. */
+export function getLeadingCause({ board }: Pick<Ticket, 'board'>): { cause: string; confidence: number } | null {
+  const first = getLeadingHypothesis(board);
+  return first ? { cause: formatCause(first.cause), confidence: getConfidence(first) } : null;
+}
