@@ -7,6 +7,7 @@ import type { DemoSummary } from '../app/cli/demo-summary.js';
 import { getLabType } from '../chaos/labs.js';
 import type { Fault } from '../chaos/protocol.js';
 import type { ProfileName } from '../src/domain/profile.js';
+import { lowerMedian } from '../src/util/median.js';
 import { compiledFile } from '../src/util/package-root.js';
 import { measuredCommit } from './commit.js';
 import type { FaultRow } from './faults-table.js';
@@ -99,10 +100,10 @@ async function tryFault(
     at: new Date().toISOString(),
     commit: measuredCommit(),
     median: {
-      detected: middle(runs.map(({ detectMs }) => seconds(detectMs))),
-      repaired: middle(runs.map(({ repairMs }) => seconds(repairMs))),
-      proven: middle(runs.map(({ provenMs }) => seconds(provenMs))),
-      acts: middle(runs.map(({ acts }) => acts)),
+      detected: lowerMedian(runs.map(({ detectMs }) => seconds(detectMs))),
+      repaired: lowerMedian(runs.map(({ repairMs }) => seconds(repairMs))),
+      proven: lowerMedian(runs.map(({ provenMs }) => seconds(provenMs))),
+      acts: lowerMedian(runs.map(({ acts }) => acts)),
     },
     runs,
   };
@@ -153,11 +154,5 @@ function write(file: string, { place: { lab, profile }, note, rows }: Results): 
 }
 
 const seconds = (ms: number | null): number | null => (ms === null ? null : Math.round(ms / 100) / 10);
-
-/** Returns the median, treating `null` (not reached) as infinitely long. */
-function middle(values: readonly (number | null)[]): number | null {
-  const sorted = [...values].sort((a, b) => (a ?? Number.POSITIVE_INFINITY) - (b ?? Number.POSITIVE_INFINITY));
-  return sorted[Math.floor((sorted.length - 1) / 2)] ?? null;
-}
 
 await main();

@@ -1,3 +1,4 @@
+import { lowerMedian } from '../../../src/util/median.js';
 import { NO_FAULT } from './campaign.js';
 import type { InvalidTrial, ScoredTrial, TrialRecord } from './record.js';
 import { hasTrialPassed, VERDICT_CRITERIA, type VerdictCriterion } from './verdict.js';
@@ -85,10 +86,10 @@ function scoreFaults(arm: string, judged: readonly ScoredTrial[]): FaultScore[] 
       const tried = own.filter(({ trial }) => trial.fault === fault);
       return {
         ...{ fault, arm, score: computeScore(tried, ({ verdict }) => hasTrialPassed(verdict)) },
-        detectMs: median(tried.map(({ work }) => work.detectMs)),
-        repairMs: median(tried.map(({ work }) => work.repairMs)),
-        provenMs: median(tried.map(({ work }) => work.provenMs)),
-        acts: median(tried.map(({ claim }) => claim.acts)),
+        detectMs: lowerMedian(tried.map(({ work }) => work.detectMs)),
+        repairMs: lowerMedian(tried.map(({ work }) => work.repairMs)),
+        provenMs: lowerMedian(tried.map(({ work }) => work.provenMs)),
+        acts: lowerMedian(tried.map(({ claim }) => claim.acts)),
         usd: tried.reduce((sum, { work }) => sum + work.usd, 0),
       };
     });
@@ -97,12 +98,6 @@ function scoreFaults(arm: string, judged: readonly ScoredTrial[]): FaultScore[] 
 function computeScore(records: readonly ScoredTrial[], holds: (record: ScoredTrial) => boolean): Score {
   const counted = { wins: records.filter(holds).length, of: records.length };
   return { ...counted, interval: wilsonInterval(counted) };
-}
-
-/** Returns the median. `null` means that a stage was not reached, and sorts as the longest time. */
-function median(values: readonly (number | null)[]): number | null {
-  const sorted = [...values].sort((a, b) => (a ?? Number.POSITIVE_INFINITY) - (b ?? Number.POSITIVE_INFINITY));
-  return sorted[Math.floor((sorted.length - 1) / 2)] ?? null;
 }
 
 const distinct = (names: readonly string[]): string[] => [...new Set(names)];

@@ -1,4 +1,4 @@
-import { median } from '../series/series.js';
+import { median } from '../../util/median.js';
 import { type DailyCosts, getWeekday } from './days.js';
 
 /** A period in which costs rose above the baseline. */

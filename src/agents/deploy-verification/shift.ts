@@ -1,4 +1,4 @@
-import { median } from '../series/series.js';
+import { median } from '../../util/median.js';
 
 /** The difference between the values before and after a point in time. */
 export interface Shift {

@@ -1,0 +1,16 @@
+/** Returns the median, which is the mean of the two middle values if their number is even. Returns 0 for no values. */
+export function median(values: readonly number[]): number {
+  const [lower, upper] = findMiddle(values);
+  return ((lower ?? 0) + (upper ?? 0)) / 2;
+}
+
+/**
+ * Returns the lower of the two middle values, so that the result is one that was measured. `null` stands for a stage
+ * that was never reached, and sorts last.
+ */
+export const lowerMedian = (values: readonly (number | null)[]): number | null => findMiddle(values)[0];
+
+function findMiddle(values: readonly (number | null)[]): [number | null, number | null] {
+  const sorted = [...values].sort((a, b) => (a ?? Number.POSITIVE_INFINITY) - (b ?? Number.POSITIVE_INFINITY));
+  return [sorted[Math.floor((sorted.length - 1) / 2)] ?? null, sorted[Math.floor(sorted.length / 2)] ?? null];
+}
