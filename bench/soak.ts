@@ -1,6 +1,7 @@
 import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { availableParallelism, loadavg, tmpdir } from 'node:os';
 import { dirname, join } from 'node:path';
+import { setTimeout as sleep } from 'node:timers/promises';
 import { parseArgs } from 'node:util';
 import { bringUp, type RunningMedic } from '../app/instance/bring-up.js';
 import type { ChildEvent } from '../app/instance/process/supervisor.js';
@@ -120,7 +121,7 @@ async function soak(running: RunningMedic, { minutes, ops }: { minutes: number; 
   const first = await metric(running, 'medic_observations_total');
   while (Date.now() - began < minutes * 60_000) {
     await look(running, seen);
-    await new Promise((later) => setTimeout(later, POLL_MS));
+    await sleep(POLL_MS);
   }
   const counters = await load.stop();
   client.close();
@@ -160,7 +161,7 @@ async function quiet(running: RunningMedic, withinMs: number): Promise<void> {
   while (Date.now() < until) {
     const last = (await deskOf(running).catch(() => null))?.lastReport;
     if (last?.quiet && last.judged >= filing) return;
-    await new Promise((later) => setTimeout(later, 500));
+    await sleep(500);
   }
   throw new Error(`the lab did not become quiet within ${withinMs / 1_000} s`);
 }

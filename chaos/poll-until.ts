@@ -1,3 +1,5 @@
+import { setTimeout as sleep } from 'node:timers/promises';
+
 /** Timeout and interval for polling. */
 export interface PollOptions {
   readonly withinMs: number;
@@ -14,6 +16,6 @@ export async function pollUntil<T>(
   for (;;) {
     const seen = await look();
     if (is(seen) || performance.now() >= end) return seen;
-    await new Promise((later) => setTimeout(later, everyMs));
+    await sleep(everyMs);
   }
 }

@@ -1,3 +1,4 @@
+import { setTimeout as sleep } from 'node:timers/promises';
 import { MedicError } from '../../src/domain/errors.js';
 import type { TicketId } from '../../src/domain/ids.js';
 import { formatUtcTime } from '../../src/domain/render/format-time.js';
@@ -97,7 +98,7 @@ export async function followTimeline(
       const phase = getFinalPhase(event, until);
       if (phase) return phase;
     }
-    await new Promise((later) => setTimeout(later, POLL_MS));
+    await sleep(POLL_MS);
   }
 }
 

@@ -1,3 +1,4 @@
+import { setTimeout as sleep } from 'node:timers/promises';
 import type { Client } from '@temporalio/client';
 import type { LabSubjectType } from '../../chaos/lab-type.js';
 import { type DispatcherState, listOpenTickets } from '../../src/domain/dispatch/dispatcher.js';
@@ -74,7 +75,7 @@ async function poll(
     if (desk && done(desk)) return desk;
     if (desk)
       seen = `last report ${JSON.stringify(desk.lastReport)}, tickets ${desk.tickets.map((t) => t.id).join() || 'none'}`;
-    await new Promise((later) => setTimeout(later, everyMs));
+    await sleep(everyMs);
   }
   throw new MedicError('MEDIC_LAB_UNHEALTHY', `waited ${withinMs / 1000} s for the patrol: ${seen}`);
 }

@@ -1,5 +1,6 @@
 import { constants, setPriority } from 'node:os';
 import { join } from 'node:path';
+import { setTimeout as sleep } from 'node:timers/promises';
 import type { Client } from '@temporalio/client';
 import type { LabSubjectType } from '../../chaos/lab-type.js';
 import { pollUntil } from '../../chaos/poll-until.js';
@@ -112,7 +113,7 @@ function createRunningOperator({ client, type, site, book, archive, stop }: Oper
         const isApproved = await approveExpected(client, tickets ?? [], about);
         if ((!isApproved && tickets?.every(isClosedOrWaiting)) || performance.now() > until)
           return deriveOutcome(tickets ?? [], { book, about });
-        await new Promise((later) => setTimeout(later, POLL_MS));
+        await sleep(POLL_MS);
       }
     },
     async done() {

@@ -1,3 +1,4 @@
+import { setTimeout as sleep } from 'node:timers/promises';
 import type { ExpectedOutcome } from '../../chaos/protocol.js';
 import type { Instant } from '../../src/domain/ids.js';
 import type { WatchTimings } from '../../src/domain/profile.js';
@@ -50,7 +51,7 @@ export const NOOP_OPERATOR: Operator = {
   async start({ type, profile }) {
     return {
       async outcome({ rightEnd }) {
-        await new Promise((later) => setTimeout(later, getTicketWaitMs(rightEnd, type.watch[profile])));
+        await sleep(getTicketWaitMs(rightEnd, type.watch[profile]));
         return NO_TICKET_OUTCOME;
       },
       done: async () => ({ tickets: 0, acts: 0 }),

@@ -1,5 +1,6 @@
 import { loadavg } from 'node:os';
 import { join } from 'node:path';
+import { setTimeout as sleep } from 'node:timers/promises';
 import { findFault } from '../../chaos/faults.js';
 import { openChaosJournal } from '../../chaos/journal.js';
 import type { LabClients, LoadPattern, RequestStats } from '../../chaos/lab.js';
@@ -85,7 +86,7 @@ async function injectAndScore(
 ): Promise<TrialResult> {
   const { trial, fault, site, operator, parts, clients } = scene;
   const journal = openChaosJournal(join(parts.folder, 'chaos'));
-  await pause(BASELINE_MS);
+  await sleep(BASELINE_MS);
   const before = await clients.served();
   const [load1 = 0] = loadavg();
   const begunAt = instant(Date.now());
@@ -100,7 +101,7 @@ async function injectAndScore(
     const outcome = await operator.outcome({ begunAt, since: instant(Date.now()), rightEnd });
     const during = await clients.served();
     parts.tell('does it hold?');
-    await pause(site.type.watch[site.profile].holdMs);
+    await sleep(site.type.watch[site.profile].holdMs);
     const after = await clients.served();
     const claim = addHoldActivity(outcome, await operator.done());
     // A busy host may be slow to respond to the fault injector.
@@ -165,5 +166,3 @@ async function listProblems(
     ...(isTold ? lost : []),
   ];
 }
-
-const pause = (ms: number): Promise<void> => new Promise((later) => setTimeout(later, ms));

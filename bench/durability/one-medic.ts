@@ -1,6 +1,7 @@
 import { mkdtempSync, readdirSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
+import { setTimeout as sleep } from 'node:timers/promises';
 import { createTicketRepository, type TicketRepository } from '../../app/client/ticket-repository.js';
 import { bringUp, type RunningMedic } from '../../app/instance/bring-up.js';
 import type { ChildEvent } from '../../app/instance/process/supervisor.js';
@@ -105,7 +106,7 @@ async function patiently<T>(what: string, look: () => Promise<T | undefined>): P
   while (Date.now() < end) {
     const found = await look();
     if (found !== undefined) return found;
-    await new Promise((later) => setTimeout(later, EVERY_MS));
+    await sleep(EVERY_MS);
   }
   throw new Error(`not within ${PATIENCE_MS / 1_000} s: ${what}`);
 }

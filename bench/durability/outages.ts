@@ -1,3 +1,4 @@
+import { setTimeout as sleep } from 'node:timers/promises';
 import type { TicketId } from '../../src/domain/ids.js';
 import type { Phase } from '../../src/domain/ticket/phases.js';
 import type { TimelineEvent } from '../../src/domain/ticket/timeline.js';
@@ -60,7 +61,7 @@ export async function throughOutage(
   const thaw = freeze(outage.stops(medic));
   const began = Date.now();
   try {
-    await new Promise((later) => setTimeout(later, minutes * outage.share * 60_000));
+    await sleep(minutes * outage.share * 60_000);
   } finally {
     thaw();
   }

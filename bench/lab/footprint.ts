@@ -1,6 +1,7 @@
 import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { availableParallelism, loadavg, tmpdir } from 'node:os';
 import { join } from 'node:path';
+import { setTimeout as sleep } from 'node:timers/promises';
 import { parseArgs } from 'node:util';
 import type { Lab } from '../../lab/labd/client.js';
 import { launchLab } from '../../lab/labd/launch.js';
@@ -77,9 +78,9 @@ async function oneRun(): Promise<Run> {
 
 async function idleCost(lab: Lab): Promise<Omit<Run, 'healthyMs'>> {
   const pids = [(await lab.identity()).pid, ...(await lab.ps()).map(({ pid }) => pid ?? 0)];
-  await pass(SETTLE_MS);
+  await sleep(SETTLE_MS);
   const [begun, before] = [performance.now(), costOfAll(pids)];
-  await pass(IDLE_MS);
+  await sleep(IDLE_MS);
   const after = costOfAll(pids);
   const percent = (100 * (after.cpuMs - before.cpuMs)) / (performance.now() - begun);
   return {
@@ -87,10 +88,6 @@ async function idleCost(lab: Lab): Promise<Omit<Run, 'healthyMs'>> {
     idleCpuPercentOfOneCore: Math.round(percent * 10) / 10,
     processes: pids.length,
   };
-}
-
-function pass(ms: number): Promise<void> {
-  return new Promise((later) => setTimeout(later, ms));
 }
 
 await main();

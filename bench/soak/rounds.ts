@@ -1,3 +1,5 @@
+import { setTimeout as sleep } from 'node:timers/promises';
+
 /** Runs `work` once per interval, without overlap, until `end` is called. `end` waits for the last round. */
 export function startRounds(everyMs: number, work: () => Promise<void>): { end(): Promise<void> } {
   let isOver = false;
@@ -5,7 +7,7 @@ export function startRounds(everyMs: number, work: () => Promise<void>): { end()
     while (!isOver) {
       const began = Date.now();
       await work();
-      await new Promise((later) => setTimeout(later, Math.max(0, began + everyMs - Date.now())));
+      await sleep(Math.max(0, began + everyMs - Date.now()));
     }
   })();
   return {

@@ -1,6 +1,7 @@
 import { type ChildProcess, spawn } from 'node:child_process';
 import { closeSync, existsSync, mkdirSync, openSync, readFileSync } from 'node:fs';
 import { dirname } from 'node:path';
+import { setTimeout as sleep } from 'node:timers/promises';
 import { MedicError } from '../../src/domain/errors.js';
 import { compiledFile } from '../../src/util/package-root.js';
 import { labPaths, readLabFile } from './files.js';
@@ -91,7 +92,7 @@ async function becomeReady<L extends Pick<LabNodes, 'identity'>>(daemon: Daemon<
     if (child.exitCode !== null || child.signalCode !== null) throw startFailure(dir, child);
     const lab = await answering(daemon, child.pid);
     if (lab !== undefined) return lab;
-    await new Promise((later) => setTimeout(later, POLL_MS));
+    await sleep(POLL_MS);
   }
   throw new MedicError('MEDIC_LAB_FAILED', `labd ${child.pid} of ${dir} does not answer after ${READY_MS} ms`);
 }

@@ -1,4 +1,5 @@
 import { resolve } from 'node:path';
+import { setTimeout as sleep } from 'node:timers/promises';
 import { readLabFile } from './files.js';
 import { isAlive, signalProcess } from './process-look.js';
 
@@ -14,7 +15,7 @@ export async function endLab(dir: string): Promise<'ended' | 'not-running'> {
   if (labd === undefined || signalProcess(labd, 'SIGTERM') === 'gone') return 'not-running';
   for (let waitedMs = 0; isAlive(labd); waitedMs += POLL_MS) {
     if (waitedMs >= END_MS) signalProcess(labd, 'SIGKILL');
-    await new Promise((later) => setTimeout(later, POLL_MS));
+    await sleep(POLL_MS);
   }
   return 'ended';
 }

@@ -1,3 +1,4 @@
+import { setTimeout as sleep } from 'node:timers/promises';
 import type { LabTopology } from './topology.js';
 
 /** Health criteria and timeout. */
@@ -42,7 +43,7 @@ export function createHealthWait({ topology, regions }: HealthSource): HealthWai
       const missing = await whatIsMissing({ topology: topology(), regions: regions(), leaders });
       if (missing.length === 0) return { healthy: true, tookMs: tookMs() };
       if (tookMs() >= deadlineMs) return { healthy: false, tookMs: tookMs(), missing };
-      await new Promise((later) => setTimeout(later, LOOK_EVERY_MS));
+      await sleep(LOOK_EVERY_MS);
     }
   };
 }

@@ -1,5 +1,6 @@
 import { type ChildProcess, spawn } from 'node:child_process';
 import { mkdirSync, readdirSync } from 'node:fs';
+import { setTimeout as sleep } from 'node:timers/promises';
 import type { NodeLog } from './node-log.js';
 import { endedRecord, identityOf, type NodeRecord, neverStarted, startedRecord } from './node-record.js';
 import { isAlive, lookAtProcess, type ProcessIdentity } from './process-look.js';
@@ -144,7 +145,7 @@ const LOOK_EVERY_MS = 5;
 /** Waits for a process to resume, because the kernel delivers SIGCONT asynchronously. */
 async function goesOn(child: ChildProcess): Promise<void> {
   for (let waitedMs = 0; waitedMs < GOES_ON_MS && stateOf(child) === 'paused'; waitedMs += LOOK_EVERY_MS)
-    await new Promise((later) => setTimeout(later, LOOK_EVERY_MS));
+    await sleep(LOOK_EVERY_MS);
 }
 
 function holdsSomething(folder: string): boolean {

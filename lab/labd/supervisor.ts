@@ -1,3 +1,4 @@
+import { setTimeout as sleep } from 'node:timers/promises';
 import { MedicError } from '../../src/domain/errors.js';
 import { labPaths, readNodeOptions, type StateFile, writeStateFile } from './files.js';
 import { createLabNode, type LabNode } from './node.js';
@@ -88,7 +89,7 @@ export async function endLeftovers({ saved, deadlineMs }: { saved: StateFile; de
         'MEDIC_LAB_FAILED',
         `a node of an earlier run does not end: pid ${processes.find(isAlive)?.pid}`,
       );
-    await new Promise((later) => setTimeout(later, LEFTOVER_POLL_MS));
+    await sleep(LEFTOVER_POLL_MS);
   }
 }
 

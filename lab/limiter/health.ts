@@ -1,3 +1,4 @@
+import { setTimeout as sleep } from 'node:timers/promises';
 import { askClients, askLimiter } from './ask.js';
 import { type LimiterNode, ofRole } from './topology.js';
 
@@ -20,7 +21,7 @@ export function createLimiterHealth(nodes: () => readonly LimiterNode[]): Limite
       const tookMs = Math.round(performance.now() - begun);
       if (missing.length === 0) return { healthy: true, tookMs };
       if (tookMs >= deadlineMs) return { healthy: false, tookMs, missing };
-      await new Promise((later) => setTimeout(later, LOOK_EVERY_MS));
+      await sleep(LOOK_EVERY_MS);
     }
   };
 }

@@ -1,5 +1,6 @@
 import { existsSync, readdirSync, rmdirSync } from 'node:fs';
 import { join } from 'node:path';
+import { setTimeout as sleep } from 'node:timers/promises';
 
 /**
  * The cgroup hierarchies in which systemd tracks processes. This is either a v2 hierarchy, or a v1 hierarchy with an
@@ -52,6 +53,6 @@ async function removeOnceEmpty(group: string): Promise<void> {
     } catch (error) {
       if ((error as NodeJS.ErrnoException).code !== 'EBUSY' || performance.now() > until) throw error;
     }
-    await new Promise((later) => setTimeout(later, 20));
+    await sleep(20);
   }
 }

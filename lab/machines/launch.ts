@@ -1,6 +1,7 @@
 import { spawn } from 'node:child_process';
 import { closeSync, mkdirSync, openSync, readFileSync } from 'node:fs';
 import { join, resolve } from 'node:path';
+import { setTimeout as sleep } from 'node:timers/promises';
 import { MedicError } from '../../src/domain/errors.js';
 import { compiledFile } from '../../src/util/package-root.js';
 import type { Lab } from '../labd/client.js';
@@ -54,7 +55,7 @@ export async function launchMachines({ dir: folder, wish, leash, tell }: LaunchM
   for (const until = performance.now() + READY_MS; performance.now() < until; ) {
     if (readRecord(dir)?.keeper.pid === child.pid) return connectMachines(dir);
     if (child.exitCode !== null || child.signalCode !== null) break;
-    await new Promise((later) => setTimeout(later, 100));
+    await sleep(100);
   }
   child.kill('SIGTERM');
   const words = readFileSync(log, 'utf8').trim().split('\n').at(-1) || 'the machines did not answer in time';
@@ -74,7 +75,7 @@ export async function endMachines(folder: string, { atOnce = false } = {}): Prom
   const keeper = readRecord(dir)?.keeper;
   const wasAsked = keeper !== undefined && signalProcess(keeper, 'SIGTERM') === 'sent';
   for (const until = performance.now() + END_MS; keeper && isAlive(keeper) && performance.now() < until; )
-    await new Promise((later) => setTimeout(later, 50));
+    await sleep(50);
   if (keeper) signalProcess(keeper, 'SIGKILL');
   return (await removeLeftovers(dir)) || wasAsked ? 'ended' : 'not-running';
 }

@@ -1,5 +1,6 @@
 import { readdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
+import { setTimeout as sleep } from 'node:timers/promises';
 import { removeGroups } from './control-groups.js';
 import { unmountBelow } from './mounts.js';
 import { removeBridge, tagOf } from './network.js';
@@ -32,7 +33,7 @@ export async function removeLeftovers(dir: string): Promise<boolean> {
   for (let left = holders(dir); left.length > 0 && performance.now() < until; left = holders(dir)) {
     found = true;
     for (const pid of left) kill(pid);
-    await new Promise((later) => setTimeout(later, 50));
+    await sleep(50);
   }
   await unmountBelow(join(dir, 'machines'));
   await removeBridge(dir);

@@ -2,6 +2,7 @@ import { type ChildProcess, spawn } from 'node:child_process';
 import { chmodSync, closeSync, mkdirSync, openSync, rmSync, symlinkSync, writeFileSync } from 'node:fs';
 import { connect } from 'node:net';
 import { dirname, join } from 'node:path';
+import { setTimeout as sleep } from 'node:timers/promises';
 import { MedicError } from '../../src/domain/errors.js';
 import { ownGroup } from './control-groups.js';
 import { markedEnv, markOf, NAME_MARK } from './leftovers.js';
@@ -116,7 +117,7 @@ export function switchOn({ name, address, sees = [], volume }: MachinePlan, { di
     ready,
     async end() {
       child.kill('SIGTERM');
-      await Promise.race([exited, new Promise((later) => setTimeout(later, END_MS).unref())]);
+      await Promise.race([exited, sleep(END_MS, undefined, { ref: false })]);
     },
   };
 }
@@ -137,7 +138,7 @@ async function answers({ name, address, child, console }: Awaited): Promise<void
     if (ended !== null) throw new MedicError('MEDIC_LAB_FAILED', `${name} ended (${ended})`, `Read ${console}.`);
     if (performance.now() > until)
       throw new MedicError('MEDIC_LAB_FAILED', `${name} does not answer by ssh`, `Read ${console}.`);
-    await new Promise((later) => setTimeout(later, 100));
+    await sleep(100);
   }
 }
 

@@ -1,3 +1,4 @@
+import { setTimeout as sleep } from 'node:timers/promises';
 import { type ServiceError, status } from '@grpc/grpc-js';
 import type { Log } from './log.js';
 import type { StoreMetrics } from './metrics.js';
@@ -69,7 +70,7 @@ export function createPdLink(options: PdLinkOptions): PdLink {
     if (seeking || closed) return;
     seeking = true;
     for (let found = false; !found && !closed; ) {
-      if (failures > 0) await pause(Math.min(times.retryMs * failures, times.retryMaxMs));
+      if (failures > 0) await sleep(Math.min(times.retryMs * failures, times.retryMaxMs), undefined, { ref: false });
       failures += 1;
       metrics.pdReconnects.inc({ type: 'try_connect' });
       const named = await findLeader({ ...times, members, oldLeader: leader });
@@ -155,8 +156,4 @@ function checkHeader<T extends WithHeader>(reply: T): T {
   const error = reply.header?.error;
   if (error) throw new PdRefused(error.type, error.message);
   return reply;
-}
-
-function pause(ms: number): Promise<void> {
-  return new Promise((resolve) => setTimeout(resolve, ms).unref());
 }

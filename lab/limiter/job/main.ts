@@ -1,3 +1,4 @@
+import { setTimeout as sleep } from 'node:timers/promises';
 import { parseArgs } from 'node:util';
 import { createSentinel } from '@redis/client';
 import { LOOPBACK } from '../../labd/topology.js';
@@ -38,5 +39,5 @@ for (let rows = 1_000_000; ; ) {
     () => false,
   );
   if (isDone) rows *= Math.min(MOST_GROWTH, REPORT_MS / (performance.now() - began));
-  await new Promise((later) => setTimeout(later, PAUSE_MS));
+  await sleep(PAUSE_MS);
 }

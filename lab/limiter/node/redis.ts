@@ -1,4 +1,5 @@
 import { createHash } from 'node:crypto';
+import { setTimeout as sleep } from 'node:timers/promises';
 import { createSentinel } from '@redis/client';
 import { LOOPBACK } from '../../labd/topology.js';
 import { PRIMARY } from '../topology.js';
@@ -65,7 +66,7 @@ async function connect(redis: { connect(): Promise<unknown> }): Promise<void> {
       await redis.connect();
       return;
     } catch {
-      await new Promise((later) => setTimeout(later, 500));
+      await sleep(500);
     }
 }
 
