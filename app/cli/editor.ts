@@ -1,7 +1,7 @@
-import { spawn } from 'node:child_process';
 import { mkdtemp, readFile, rm, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
+import { execa } from 'execa';
 import { MedicError } from '../../src/domain/errors.js';
 import type { Env } from '../../src/util/env.js';
 
@@ -30,14 +30,14 @@ export async function editText({ name, text, env }: EditOptions): Promise<string
 }
 
 /** Runs the editor through the shell, as Git does, because the variable may include options. */
-function runEditor(editor: string, file: string): Promise<void> {
-  return new Promise((resolve, reject) => {
-    const child = spawn('sh', ['-c', `${editor} "$@"`, 'sh', file], { stdio: 'inherit' });
-    child.once('error', (error) => reject(editorFailedError(editor, error.message)));
-    child.once('exit', (code, signal) =>
-      code === 0 ? resolve() : reject(editorFailedError(editor, signal ? `ended by ${signal}` : `exit ${code}`)),
-    );
+async function runEditor(editor: string, file: string): Promise<void> {
+  const result = await execa('sh', ['-c', `${editor} "$@"`, 'sh', file], {
+    stdio: 'inherit',
+    reject: false,
+    cleanup: false,
   });
+  if (!result.failed) return;
+  const { signal, exitCode, originalMessage } = result;
+  const reason = signal ? `ended by ${signal}` : exitCode === undefined ? originalMessage : `exit ${exitCode}`;
+  throw new MedicError('MEDIC_EDITOR_FAILED', `${editor}: ${reason}`);
 }
-
-const editorFailedError = (editor: string, how: string) => new MedicError('MEDIC_EDITOR_FAILED', `${editor}: ${how}`);
