@@ -6,9 +6,9 @@ import {
   formatCardTitle,
   type Section,
 } from '../../src/domain/render/card.js';
+import { formatAge } from '../../src/domain/text/age.js';
 import type { ScheduledWaitEvent } from '../../src/domain/ticket/waits.js';
 import type { TicketStatus } from '../../workflows/contract.js';
-import { formatAge } from './age.js';
 import { printLine, printSection } from './paragraph.js';
 import type { Screen } from './screen.js';
 

@@ -1,12 +1,12 @@
 import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
+import { formatAge } from '../../src/domain/text/age.js';
 import { readExportedCampaign } from '../eval/exported.js';
 import { type CampaignFiles, campaignNames, createCampaign, evalHome, openCampaign } from '../eval/files.js';
 import { renderCampaignReport, renderTrialsCsv, scoreCampaign } from '../eval/report.js';
 import { compareScores } from '../eval/scoring/compare.js';
 import type { Score } from '../eval/scoring/scores.js';
 import type { Interval } from '../eval/scoring/wilson.js';
-import { formatAge } from './age.js';
 import { EXIT } from './exit-codes.js';
 import { jsonText, printJson, type Screen } from './screen.js';
 import { printTable } from './table.js';

@@ -14,9 +14,9 @@ import {
 import { MedicError } from '../../src/domain/errors.js';
 import { formatViolationName } from '../../src/domain/monitor/violation.js';
 import { formatAuthor } from '../../src/domain/render/narrative.js';
+import { formatAge } from '../../src/domain/text/age.js';
 import { getDispatcherId, MESSAGES, QUERIES } from '../../workflows/contract.js';
 import { type NamedDispatcher, readDispatchers } from '../client/dispatcher-states.js';
-import { formatAge } from './age.js';
 import { getShortExpiry, type SpeakerOptions, signUserMessage } from './answer.js';
 import { getAuthorName } from './author.js';
 import { EXIT } from './exit-codes.js';

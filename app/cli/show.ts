@@ -1,11 +1,11 @@
 import { join, resolve } from 'node:path';
 import type { Section } from '../../src/domain/render/card.js';
 import { buildOverview } from '../../src/domain/render/overview.js';
+import { formatAge } from '../../src/domain/text/age.js';
 import { isClosed } from '../../src/domain/ticket/phases.js';
 import type { Ticket } from '../../src/domain/ticket/ticket.js';
 import type { TicketStatus } from '../../workflows/contract.js';
 import { allSettled } from '../client/all-settled.js';
-import { formatAge } from './age.js';
 import { formatTicketCommands } from './command-hints.js';
 import { EXIT } from './exit-codes.js';
 import { fitToScreen } from './fit-to-screen.js';

@@ -1,7 +1,7 @@
 import type { Instant } from '../../src/domain/ids.js';
 import type { Coverage } from '../../src/domain/monitor/unknown-checks.js';
+import { formatAge } from '../../src/domain/text/age.js';
 import type { TicketStatus } from '../../workflows/contract.js';
-import { formatAge } from './age.js';
 import { formatCliCommand } from './format-command.js';
 import type { Table } from './table.js';
 

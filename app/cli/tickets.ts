@@ -1,10 +1,10 @@
+import { formatAge } from '../../src/domain/text/age.js';
 import type { TicketRow } from '../../workflows/contract.js';
 import { allSettled } from '../client/all-settled.js';
 import { readDispatchersWithHolds } from '../client/dispatcher-states.js';
 import { countPollers } from '../client/pollers.js';
 import type { TicketRepository } from '../client/ticket-repository.js';
 import { fetchWorkerLists } from '../worker/worker-client.js';
-import { formatAge } from './age.js';
 import { listDispatcherNotices } from './dispatcher-notices.js';
 import { EXIT } from './exit-codes.js';
 import { formatCliCommand } from './format-command.js';

@@ -1,3 +1,4 @@
+import { formatAge } from '../../src/domain/text/age.js';
 import type { NodeReport } from './report.js';
 
 /** Renders the `labctl ps` table, with a heading and one padded line per node. */
@@ -35,7 +36,5 @@ function statusOf({ state, exitCode, startedAt, finishedAt, stoppedByRequest }: 
 }
 
 function age(since: string, now: Date): string {
-  const seconds = Math.max(0, Math.floor((now.getTime() - Date.parse(since)) / 1_000));
-  if (seconds < 120) return `${seconds} s`;
-  return seconds < 7_200 ? `${Math.floor(seconds / 60)} min` : `${Math.floor(seconds / 3_600)} h`;
+  return formatAge(now.getTime() - Date.parse(since));
 }

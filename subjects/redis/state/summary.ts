@@ -1,8 +1,8 @@
 import { isNotAvailable } from '../../../src/domain/diagnosis/evidence.js';
 import type { Target } from '../../../src/domain/ids.js';
 import { formatCountWithNoun } from '../../../src/domain/render/narrative.js';
+import { formatPreciseAge } from '../../../src/domain/text/age.js';
 import { describeProcessStatus } from '../../shared/processes/status.js';
-import { formatAge } from '../../shared/verdicts/age.js';
 import type { RedisState, Sentinel, Server } from '../state.js';
 import { formatBytes } from './format.js';
 import {
@@ -97,6 +97,6 @@ function describeServerData(server: Server): string {
 function describeReplica(server: Server): string {
   const link = getLastInfo(server)?.primary;
   if (!link || link.isUp) return `${server.name} follows`;
-  const since = link.silentS === null ? '' : ` for ${formatAge(link.silentS * 1_000)}`;
+  const since = link.silentS === null ? '' : ` for ${formatPreciseAge(link.silentS * 1_000)}`;
   return link.isSyncing ? `${server.name} copies everything` : `${server.name} has no link to ${link.address}${since}`;
 }

@@ -1,7 +1,7 @@
 import type { Target } from '../../../src/domain/ids.js';
+import { formatPreciseAge } from '../../../src/domain/text/age.js';
 import type { CheckVerdict } from '../../../src/subject/health-check.js';
 import { describeProcessStatus } from '../../shared/processes/status.js';
-import { formatAge } from '../../shared/verdicts/age.js';
 import { no, unknown, yes } from '../../shared/verdicts/verdict.js';
 import { describeClusterIdChange } from '../state/cluster-id.js';
 import { describeReachability } from '../state/format.js';
@@ -41,7 +41,8 @@ export function checkPdReportsUp(state: TikvState, name: Target): CheckVerdict {
   const opinion = getPdStoreView(state, store);
   if (opinion.kind === 'unknown') return unknown(`${name}: ${opinion.why}`);
   if (opinion.kind === 'unlisted') return no(`PD does not list ${name}`);
-  const age = opinion.silentMs === null ? 'without any heartbeat' : `heartbeat ${formatAge(opinion.silentMs)} ago`;
+  const age =
+    opinion.silentMs === null ? 'without any heartbeat' : `heartbeat ${formatPreciseAge(opinion.silentMs)} ago`;
   const words = `PD calls ${name} ${opinion.store.state}, ${age}`;
   return isUpWithFreshHeartbeat(state, opinion) ? yes(words) : no(words);
 }

@@ -1,6 +1,6 @@
 import type { Severity } from '../../../src/domain/monitor/violation.js';
+import { formatPreciseAge } from '../../../src/domain/text/age.js';
 import type { HealthCheck } from '../../../src/subject/health-check.js';
-import { formatAge } from '../../shared/verdicts/age.js';
 import { broken, checkEach, type Finding, PASSED, UNKNOWN, unknownWithout } from '../../shared/verdicts/check.js';
 import { isTiFlashStore, TIFLASH_LOSS } from '../state/engine.js';
 import { describeClientPort, describeReachability } from '../state/format.js';
@@ -121,5 +121,5 @@ const buildStoreLossFinding = (store: Store, severity: Severity, message: string
   isTiFlashStore(store) ? broken('medium', `${message}; ${TIFLASH_LOSS}`) : broken(severity, message);
 
 function describeLastHeartbeat(silentMs: number | null): string {
-  return silentMs === null ? 'no heartbeat ever' : `last heartbeat ${formatAge(silentMs)} ago`;
+  return silentMs === null ? 'no heartbeat ever' : `last heartbeat ${formatPreciseAge(silentMs)} ago`;
 }

@@ -1,7 +1,7 @@
 import type { Target } from '../../../src/domain/ids.js';
+import { formatPreciseAge } from '../../../src/domain/text/age.js';
 import type { Assessment, CandidateCause } from '../../../src/subject/diagnosis-rule.js';
 import { buildStrayFilesQuery } from '../../shared/host-diagnostics/state.js';
-import { formatAge } from '../../shared/verdicts/age.js';
 import { open, refuted, supported, tooEarly, undecided } from '../../shared/verdicts/assessment.js';
 import { getProcessCommands } from '../processes.js';
 import { PROFILES } from '../profiles.js';
@@ -95,7 +95,8 @@ export function buildStoreOfflineCandidate(store: Target, clusterState: TikvStat
       if (state !== 'Offline' && state !== 'Tombstone') return refuted(`PD calls ${store} ${state}`, { against: ids });
       const left = `PD calls ${store} ${state}, with ${regions} regions left to move`;
       if (hasRecentHeartbeat(facts.picture, opinion)) return supported(0.9, left, { for: ids });
-      const silence = opinion.silentMs === null ? 'it was never heard of' : `silent for ${formatAge(opinion.silentMs)}`;
+      const silence =
+        opinion.silentMs === null ? 'it was never heard of' : `silent for ${formatPreciseAge(opinion.silentMs)}`;
       return supported(0.9, `${left}, and it is dead (${silence}): let the removal go on, and look at those regions`, {
         for: ids,
       });
@@ -107,7 +108,7 @@ const describeAbandonedStore = (
   { store: { id, state }, silentMs }: Extract<PdStoreView, { kind: 'listed' }>,
   store: Target,
 ): string =>
-  `PD calls ${store} ${state}, silent for ${formatAge(silentMs ?? 0)}, and it holds nothing: its host was taken away and PD was not ` +
+  `PD calls ${store} ${state}, silent for ${formatPreciseAge(silentMs ?? 0)}, and it holds nothing: its host was taken away and PD was not ` +
   `told. Once nobody wants it back, take it out of PD (${formatStoreDeleteCommand(id)})`;
 
 export function buildDiskFullCandidate(store: Target, state: TikvState): TikvCandidate {

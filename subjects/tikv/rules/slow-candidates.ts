@@ -1,6 +1,6 @@
 import type { Target } from '../../../src/domain/ids.js';
+import { formatPreciseAge } from '../../../src/domain/text/age.js';
 import type { Assessment, CandidateCause } from '../../../src/subject/diagnosis-rule.js';
-import { formatAge } from '../../shared/verdicts/age.js';
 import { open, refuted, supported, tooEarly, undecided } from '../../shared/verdicts/assessment.js';
 import { getProcessCommands } from '../processes.js';
 import { buildStatusPortQuery, buildStoreQuery } from '../services.js';
@@ -164,7 +164,7 @@ function assessUnexplained({ facts, store, port, network, all }: SlownessFacts, 
     : `${late}; no score has risen`;
   const waitedMs = getUnresponsiveMs(picture, store);
   if (isDeaf && network.with.size === 0 && waitedMs <= HEARTBEATS_UNTIL_SCORES * getTimings(picture).storeHeartbeatMs)
-    return tooEarly(0.4, `${words} in ${formatAge(waitedMs)}`);
+    return tooEarly(0.4, `${words} in ${formatPreciseAge(waitedMs)}`);
   return undecided(words, decidedBy, { for: all });
 }
 

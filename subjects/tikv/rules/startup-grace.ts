@@ -1,6 +1,6 @@
 import type { Target } from '../../../src/domain/ids.js';
+import { formatPreciseAge } from '../../../src/domain/text/age.js';
 import type { ProcessStatus } from '../../shared/processes/status.js';
-import { formatAge } from '../../shared/verdicts/age.js';
 import { getAgeMs, getTimings } from '../state/lookup.js';
 import type { TikvState } from '../state.js';
 
@@ -12,5 +12,5 @@ export function isInStartupGrace(state: TikvState, { startedAt }: ProcessStatus)
 }
 
 export function describeStartupGrace(state: TikvState, store: Target, { startedAt }: ProcessStatus): string {
-  return `${store} started ${formatAge(getAgeMs(state, startedAt))} ago and its first heartbeat is not due yet`;
+  return `${store} started ${formatPreciseAge(getAgeMs(state, startedAt))} ago and its first heartbeat is not due yet`;
 }

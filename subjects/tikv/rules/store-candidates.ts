@@ -1,10 +1,10 @@
 import type { Target } from '../../../src/domain/ids.js';
 import { isUnavailable } from '../../../src/domain/monitor/reading.js';
+import { formatPreciseAge } from '../../../src/domain/text/age.js';
 import type { Assessment, CandidateCause } from '../../../src/subject/diagnosis-rule.js';
 import { describeCrashLoop } from '../../shared/processes/crash-loop.js';
 import type { ReportedFact } from '../../shared/processes/reported.js';
 import { describeProcessStatus, type ProcessStatus } from '../../shared/processes/status.js';
-import { formatAge } from '../../shared/verdicts/age.js';
 import { open, refuted, supported, tooEarly, undecided } from '../../shared/verdicts/assessment.js';
 import type { CauseName } from '../causes.js';
 import { getProcessCommands } from '../processes.js';
@@ -150,16 +150,19 @@ function assessFrozen(facts: TikvFacts, store: Target): Assessment {
   if (host.value.state === 'paused') {
     const waitedMs = getUnresponsiveMs(facts.picture, store);
     if (waitedMs < FROZEN_GRACE_HEARTBEATS * getTimings(facts.picture).storeHeartbeatMs)
-      return tooEarly(0.6, `${words}, silent for ${formatAge(waitedMs)}: it may go on by itself`, { for: both });
+      return tooEarly(0.6, `${words}, silent for ${formatPreciseAge(waitedMs)}: it may go on by itself`, { for: both });
     return supported(0.95, `${words}, ${reach}`, { for: both });
   }
   if (isInStartupGrace(facts.picture, host.value))
     return tooEarly(0.2, `${describeStartupGrace(facts.picture, store, host.value)}, ${reach}`);
   const beat = getRecentHeartbeatAgeMs(facts.picture, store, getTimings(facts.picture).storeHeartbeatMs);
   if (beat !== null && beat < getUnresponsiveMs(facts.picture, store))
-    return refuted(`${words}, and it sent a heartbeat ${formatAge(beat)} ago while its port was silent: it runs`, {
-      against: [host.id, facts.pictureId],
-    });
+    return refuted(
+      `${words}, and it sent a heartbeat ${formatPreciseAge(beat)} ago while its port was silent: it runs`,
+      {
+        against: [host.id, facts.pictureId],
+      },
+    );
   return open(0.4, `${words}, but ${reach}: starved, or frozen in a way that the host does not show`, {
     for: [port.id],
   });
@@ -253,7 +256,7 @@ function describeMissingHeartbeats(opinion: PdStoreView): string | null {
   if (opinion.kind !== 'listed' || opinion.store.state === 'Offline' || opinion.store.state === 'Tombstone')
     return null;
   const { state, leaders, pendingPeers } = opinion.store;
-  const age = opinion.silentMs === null ? 'ever' : `for ${formatAge(opinion.silentMs)}`;
+  const age = opinion.silentMs === null ? 'ever' : `for ${formatPreciseAge(opinion.silentMs)}`;
   const kept = leaders > 0 && pendingPeers === 0;
   const reach = kept ? `it keeps its ${leaders} leaders, so only its way to PD is cut` : 'its leaders went elsewhere';
   return `PD calls it ${state}, without a heartbeat ${age}; ${reach}`;

@@ -1,6 +1,6 @@
 import type { Expectation } from '../../../src/domain/diagnosis/expectation.js';
+import { formatPreciseAge } from '../../../src/domain/text/age.js';
 import { describeProcessStatus } from '../../shared/processes/status.js';
-import { formatAge } from '../../shared/verdicts/age.js';
 import { PROFILES } from '../profiles.js';
 import type { PdStore, TikvState } from '../state.js';
 import { isTiFlashStore } from './engine.js';
@@ -37,7 +37,7 @@ function listColdStartExpectations(state: TikvState): Expectation[] {
   const ageMs = getAgeMs(state, startedAt.value);
   const { coldStartMs } = getTimings(state);
   if (ageMs > coldStartMs) return [];
-  const reason = `PD's leader ${leader} started ${formatAge(ageMs)} ago; PD schedules nothing for up to ${formatAge(coldStartMs)}`;
+  const reason = `PD's leader ${leader} started ${formatPreciseAge(ageMs)} ago; PD schedules nothing for up to ${formatPreciseAge(coldStartMs)}`;
   return [{ kind: 'cold-start', target: null, reason }];
 }
 

@@ -1,4 +1,4 @@
-import { formatAge } from '../../shared/verdicts/age.js';
+import { formatPreciseAge } from '../../../src/domain/text/age.js';
 import type { PdLeadership, PdStore, Store, TikvState } from '../state.js';
 import { getAgeMs, getTimings, isResponding } from './lookup.js';
 
@@ -50,7 +50,7 @@ export function explainNewPdLeader(state: TikvState, withinMs: number): string |
   const { leader, etcdLeader, seenBy, seenSince } = leadership.value;
   if (leader !== etcdLeader) return `PD is changing its leader (${leader ?? 'none'}, etcd ${etcdLeader ?? 'none'})`;
   const ledMs = getAgeMs(state, seenSince);
-  return seenBy === 'change' && ledMs <= withinMs ? `${leader} has led PD for ${formatAge(ledMs)} only` : null;
+  return seenBy === 'change' && ledMs <= withinMs ? `${leader} has led PD for ${formatPreciseAge(ledMs)} only` : null;
 }
 
 const isDisconnectedOrDown = ({ state }: PdStore): boolean => state === 'Disconnected' || state === 'Down';
@@ -62,7 +62,7 @@ function explainStalePdView(state: TikvState, store: PdStore): string | null {
   if (hasReceivedHeartbeat(leadership.value, store)) return null;
   const ledMs = getAgeMs(state, leadership.value.seenSince);
   if (ledMs > getTimings(state).disconnectedMs) return null;
-  return `PD's leader ${leadership.value.leader ?? '-'} is known for ${formatAge(ledMs)} and had no heartbeat of it yet`;
+  return `PD's leader ${leadership.value.leader ?? '-'} is known for ${formatPreciseAge(ledMs)} and had no heartbeat of it yet`;
 }
 
 /**
@@ -79,5 +79,5 @@ function explainFirstHeartbeatWait(state: TikvState, { startedAt }: PdStore): st
   if (startedAt === null) return null;
   const sinceStart = getAgeMs(state, startedAt);
   if (sinceStart > 2 * getTimings(state).storeHeartbeatMs) return null;
-  return `it started ${formatAge(sinceStart)} ago and its first heartbeat is not due yet`;
+  return `it started ${formatPreciseAge(sinceStart)} ago and its first heartbeat is not due yet`;
 }

@@ -1,9 +1,9 @@
 import { NOT_AVAILABLE } from '../../../src/domain/diagnosis/evidence.js';
 import type { Instant } from '../../../src/domain/ids.js';
 import type { Verdict } from '../../../src/domain/monitor/reading.js';
+import { formatPreciseAge } from '../../../src/domain/text/age.js';
 import type { Group, Member, QuorumState } from '../../../src/policy/quorum-state.js';
 import { describeProcessStatus } from '../../shared/processes/status.js';
-import { formatAge } from '../../shared/verdicts/age.js';
 import type { PdMember, PlacedRegion, Store, TikvState } from '../state.js';
 import { isTiFlashStore } from './engine.js';
 import { describeReachability } from './format.js';
@@ -95,7 +95,7 @@ function describeStoreImpairment(
     return `${name} does not answer (${describeReachability(reach.value)})`;
   if (opinion.kind === 'unknown') return null;
   if (opinion.kind === 'unlisted') return `PD does not list ${name}`;
-  const silence = opinion.silentMs === null ? 'no heartbeat ever' : formatAge(opinion.silentMs);
+  const silence = opinion.silentMs === null ? 'no heartbeat ever' : formatPreciseAge(opinion.silentMs);
   if (opinion.store.state !== 'Up') return `${name} is ${opinion.store.state} (${silence})`;
   return isHeartbeatOverdue(state, opinion) ? `${name} has sent no heartbeat for ${silence}` : null;
 }

@@ -1,6 +1,6 @@
 import { getValueOrNull, isUnavailable, type Reading } from '../../../src/domain/monitor/reading.js';
+import { formatPreciseAge } from '../../../src/domain/text/age.js';
 import { describeProcessStatus } from '../../shared/processes/status.js';
-import { formatAge } from '../../shared/verdicts/age.js';
 import type { ScoreRise, Store, TikvState } from '../state.js';
 import { summarizeClients } from './clients.js';
 import { describeReachability, formatRegionsHave } from './format.js';
@@ -101,7 +101,7 @@ function describePdStoreView(clusterState: TikvState, store: Store): string {
   if (opinion.kind === 'unknown') return `PD's opinion unknown${store.pd.known ? ` (${opinion.why})` : ''}`;
   if (opinion.kind === 'unlisted') return 'not listed by PD';
   const { state, leaders, pendingPeers } = opinion.store;
-  const age = opinion.silentMs === null ? 'no heartbeat ever' : `heartbeat ${formatAge(opinion.silentMs)} ago`;
+  const age = opinion.silentMs === null ? 'no heartbeat ever' : `heartbeat ${formatPreciseAge(opinion.silentMs)} ago`;
   return `PD says ${state}, ${age}, ${leaders} leaders, ${pendingPeers} pending peers`;
 }
 

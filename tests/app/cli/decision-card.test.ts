@@ -16,7 +16,7 @@ const [STEP] = CARD.status.pending.proposal.steps as [Step];
 describe('the decision card', () => {
   it('shows everything needed for a decision within 160 columns', () => {
     expect(card(CARD, 160)).toEqual([
-      'tikv/7  severity high · opened 2 m ago · waits for you · expires in 29 m',
+      'tikv/7  severity high · opened 2 min ago · waits for you · expires in 29 min',
       'PROPOSAL #1  start the store tikv-0',
       'symptom   tikv-0 does not answer on its status port (connection refused)',
       'why       H1 process-dead/tikv-0 (0.95): the host shows tikv-0 exited 137, died',
@@ -32,7 +32,8 @@ describe('the decision card', () => {
       'risk      none for the others',
       'margin    tightest group region-10: 2 of 3 live, 2 needed',
       'facts     tikv-0 process: exited · impaired elsewhere: none',
-      'no answer a reminder in 10 m, pager and boss told in 15 m, it expires and the reasoner goes on in 29 m, nothing runs',
+      'no answer a reminder in 10 min, pager and boss told in 15 min, it expires and the reasoner goes on in 29 min, nothing',
+      '            runs',
     ]);
   });
 
@@ -45,8 +46,8 @@ describe('the decision card', () => {
       '            e2 lab$ labctl inspect tikv-0 -> tikv-0 exited 137, died',
     ]);
     expect(lines.slice(-2)).toEqual([
-      'no answer a reminder in 10 m, pager and boss told in 15 m, it expires and the',
-      '            reasoner goes on in 29 m, nothing runs',
+      'no answer a reminder in 10 min, pager and boss told in 15 min, it expires and',
+      '            the reasoner goes on in 29 min, nothing runs',
     ]);
     const words = (all: readonly string[]) => all.join(' ').replaceAll(/\s+/g, ' ');
     expect(words(lines)).toBe(words(card(CARD, 160)));
@@ -120,6 +121,9 @@ describe('the decision card', () => {
   });
 
   it('does not wrap lines when piped', () => {
-    expect(card(CARD)).toEqual(card(CARD, 160));
+    const wide = card(CARD, 160);
+    // A terminal wraps the last line at the card's maximum width.
+    const lastLine = wide.slice(-2).map((line) => line.trim());
+    expect(card(CARD)).toEqual([...wide.slice(0, -2), lastLine.join(' ')]);
   });
 });

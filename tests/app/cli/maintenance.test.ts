@@ -33,8 +33,8 @@ describe('medic maintenance', () => {
     const { screen, out } = paper();
     printWindows([DESK], { screen, now: Date.parse(NOW) + 2 * HOUR });
     expect(out()).toEqual([
-      'm2\ttikv\ttikv-2\t60 m left\tana\tkernel upgrade\tstore-up tikv-2',
-      'm1\ttikv\ttikv-3\tover 60 m ago\tana\tkernel upgrade\t-',
+      'm2\ttikv\ttikv-2\t60 min left\tana\tkernel upgrade\tstore-up tikv-2',
+      'm1\ttikv\ttikv-3\tover 60 min ago\tana\tkernel upgrade\t-',
     ]);
   });
 
@@ -46,7 +46,7 @@ describe('medic maintenance', () => {
     printWindows([{ subject: 'tikv', desk }], { screen, now: Date.parse(NOW) + 2 * HOUR });
     expect(out()).toEqual([
       'freeze\ttikv\tall\tfrozen\tana\taudit\t-',
-      'freeze\ttikv\tall\tover 60 m ago\tana, ended by ben, unsigned\taudit\t-',
+      'freeze\ttikv\tall\tover 60 min ago\tana, ended by ben, unsigned\taudit\t-',
     ]);
   });
 

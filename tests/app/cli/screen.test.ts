@@ -1,8 +1,8 @@
 import { describe, expect, it } from '@jest/globals';
-import { formatAge } from '../../../app/cli/age.js';
 import { printParagraph } from '../../../app/cli/paragraph.js';
 import { printJson, wantsColour } from '../../../app/cli/screen.js';
 import { printTable } from '../../../app/cli/table.js';
+import { formatAge } from '../../../src/domain/text/age.js';
 import { paper } from './paper.js';
 
 const AT = '2026-01-02T03:04:05.000Z';
@@ -154,11 +154,11 @@ describe('age formatting', () => {
   it.each([
     [-5, '0 s'],
     [14_400, '14 s'],
-    [99_400, '99 s'],
-    [100_000, '2 m'],
-    [5_999_000, '100 m'],
-    [6_000_000, '2 h'],
-    [172_800_000, '2 d'],
+    [119_400, '119 s'],
+    [120_000, '2 min'],
+    [7_140_000, '119 min'],
+    [7_200_000, '2 h'],
+    [172_800_000, '2 days'],
   ])('formats %d ms as %s', (ms, words) => {
     expect(formatAge(ms)).toBe(words);
   });

@@ -60,7 +60,7 @@ function shown(ticket: Ticket, { columns, home = '.medic' }: { columns?: number;
 describe('medic show', () => {
   it('prints the violation, the cause, the verification and where to find more detail', () => {
     expect(shown(KILLED, { home: '/x' })).toEqual([
-      'tikv/7  resolved · severity high · opened 2 m ago',
+      'tikv/7  resolved · severity high · opened 2 min ago',
       'wrong     tikv-0 does not answer on its status port (connection refused) (since 03:04:03 UTC)',
       'cause     process-dead/tikv-0 (0.95): the host shows tikv-0 exited 137, died',
       'ruled out process-frozen',
@@ -73,7 +73,7 @@ describe('medic show', () => {
 
   it('prints the proposal, who may approve it and the commands to use', () => {
     expect(shown(AWAITING)).toEqual([
-      'tikv/7  awaiting-approval · severity high · opened 2 m ago · waits for you, 29 m left',
+      'tikv/7  awaiting-approval · severity high · opened 2 min ago · waits for you, 29 min left',
       'wrong     tikv-0 does not answer on its status port (connection refused) (since 03:04:03 UTC; as of 2 min ago)',
       'cluster   3 of 4 stores Up, PD ok (as of 2 min ago)',
       'cause     process-dead/tikv-0 (0.95): the host shows tikv-0 exited 137, died (as of 2 min ago)',
@@ -142,8 +142,8 @@ describe('medic tickets', () => {
     const pending = { expiresAt: EXPIRES } as never;
     const waiting = { ...CLOSED, phase: 'awaiting-approval', belief: null, pending };
     expect(ticketTable([CLOSED, waiting], NOW).rows).toEqual([
-      ['tikv/7', 'resolved', CLOSED.symptom, 'process-dead/tikv-0 (0.95)', '2 m', '-'],
-      ['tikv/7', 'awaiting-approval', CLOSED.symptom, '-', '2 m', 'you, 29 m left'],
+      ['tikv/7', 'resolved', CLOSED.symptom, 'process-dead/tikv-0 (0.95)', '2 min', '-'],
+      ['tikv/7', 'awaiting-approval', CLOSED.symptom, '-', '2 min', 'you, 29 min left'],
     ]);
   });
 

@@ -42,13 +42,13 @@ const rows = (seen: MedicStatus) =>
 describe('medic status', () => {
   it('shows running processes, monitored and stale subjects, and tickets that need attention on one screen', () => {
     expect(rows(RUNNING)).toEqual({
-      medic: 'runs, pid 42, since 2026-12-24T11:46:00.000Z (14 m)',
+      medic: 'runs, pid 42, since 2026-12-24T11:46:00.000Z (14 min)',
       home: '/srv/medic',
       temporal: '127.0.0.1:7233 answers · ui http://127.0.0.1:8233',
       worker: 'runs · metrics http://127.0.0.1:9464/metrics',
       lab: '6 of 7 nodes run · /srv/medic/lab',
       tikv: 'watched, last 1 s ago',
-      orders: 'not watched since 2026-12-24T11:50:00.000Z (10 m)',
+      orders: 'not watched since 2026-12-24T11:50:00.000Z (10 min)',
       new: 'not read yet',
       frozen: 'tikv, by ana: upgrade',
       tickets: '2 open, 1 needs somebody: ./medic show tikv/3',
