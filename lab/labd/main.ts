@@ -1,7 +1,21 @@
+import type { LabKind } from './kind.js';
 import { startLabd } from './labd.js';
 import { parseLabdOptions } from './options.js';
+import type { NodeRole } from './report.js';
 import { runLabd } from './run.js';
-import { tikvKind } from './tikv-kind.js';
+import { type NodeScripts, startLine } from './start-line.js';
+import { DEFAULT_SHAPE, type LabShape, planNodes } from './topology.js';
+
+/** Lab type for the PD and TiKV simulators, each of which is a Node.js process. */
+const tikvKind = (scripts: NodeScripts): LabKind<LabShape, NodeRole> => ({
+  subject: 'tikv',
+  usualShape: DEFAULT_SHAPE,
+  plan: planNodes,
+  command: (node, { nodes, profile, shape }) => [
+    process.execPath,
+    ...startLine({ node, nodes, scripts, profile, shape }),
+  ],
+});
 
 /** labd entry point: `main.js --dir LAB [--profile fast|real] [--stores N] [--detach] ...`. See `LabdOptions`. */
 await runLabd(() => {

@@ -15,7 +15,7 @@ import { renewOlderData } from './older-data.js';
 import { type PdDirectory, pdDirectory } from './pd-http.js';
 import { joinCluster, passIds } from './pd-join.js';
 import { createPdLink, type PdLink } from './pd-link.js';
-import type { StoreStatsMessage } from './pd-messages.js';
+import type { StoreMessage, StoreStatsMessage } from './pd-messages.js';
 import { type PdSession, startPdSession } from './pd-session.js';
 import { openPort } from './port.js';
 import { regionAnswer } from './region-answer.js';
@@ -23,10 +23,26 @@ import type { RegionPeer } from './region-peer.js';
 import { resolveSeed, writeSeedLogs } from './seed.js';
 import { openStatusPort } from './status-port.js';
 import { type StoreFiles, storeFiles } from './store-files.js';
-import { STORE_VERSION, storeMessage } from './store-message.js';
 import { availableBytes, CAPACITY_BYTES, storeStats } from './store-stats.js';
 import { isOutlived } from './stranded.js';
 import { type PdTimes, pdTimes } from './times.js';
+
+/** Version reported to PD, which is the TiKV version whose behaviour was recorded. */
+const STORE_VERSION = '8.5.8';
+
+/** Builds the store metadata to register with PD. The ID is added when the store joins. */
+function storeMessage(args: StoreArgs, startedAt: Date): Omit<StoreMessage, 'id'> {
+  return {
+    address: args.address,
+    peer_address: args.address,
+    status_address: args.statusAddress,
+    version: STORE_VERSION,
+    git_hash: '0'.repeat(40),
+    start_timestamp: Math.floor(startedAt.getTime() / 1000),
+    deploy_path: args.dataDir,
+    labels: [{ key: 'host', value: args.name }],
+  };
+}
 
 const MIB = 1024 * 1024;
 

@@ -4,7 +4,22 @@ import type { PolicyDecisionKind } from '../domain/approval/proposal.js';
 import { type Instant, instant } from '../domain/ids.js';
 import type { Phase } from '../domain/ticket/phases.js';
 import { OPEN_PHASES } from '../domain/ticket/phases.js';
-import { createLabelLimiter } from './label-limiter.js';
+
+/** Label value used for all values beyond the limit. */
+const OVERFLOW_LABEL = 'other';
+
+/**
+ * Limits a label's cardinality, because each value costs memory here and in Prometheus. The first `max` distinct values
+ * are kept and later ones become `other`. Values in `known` are always kept and do not count towards the limit.
+ */
+function createLabelLimiter(max: number, known: ReadonlySet<string> = new Set()): (value: string) => string {
+  const seen = new Set<string>();
+  return (value) => {
+    if (known.has(value)) return value;
+    if (seen.size < max) seen.add(value);
+    return seen.has(value) ? value : OVERFLOW_LABEL;
+  };
+}
 
 /** Number of open tickets in each phase. An omitted phase has none. */
 export type TicketCounts = Readonly<Partial<Record<Phase, number>>>;

@@ -1,5 +1,7 @@
+import type { Expectation } from '../../src/domain/diagnosis/expectation.js';
 import type { Subject } from '../../src/subject/protocol.js';
 import type { ProcessManager, Service } from '../shared/processes/manager.js';
+import { describeProcessStatus } from '../shared/processes/status.js';
 import { ACTIONS } from './actions.js';
 import { CAUSES } from './causes.js';
 import { REDIS_HEALTH_CHECKS } from './checks.js';
@@ -10,7 +12,6 @@ import { PROMPT_CONTEXT } from './prompt-context.js';
 import { createResponseDescriber } from './rules/describe-response.js';
 import { maskResponse } from './rules/mask-response.js';
 import { getInitialQueries, RULES, RULES_VERSION } from './rules.js';
-import { listExpectations } from './state/expectations.js';
 import { getIdentityFacts } from './state/identity.js';
 import { buildQuorumState } from './state/quorum-state.js';
 import { listMissingRedisSources } from './state/sources.js';
@@ -63,3 +64,11 @@ export function createRedisSubject(name: string, manager: ProcessManager): Subje
     promptContext: PROMPT_CONTEXT,
   };
 }
+
+/** Lists planned stops, which are processes that their host reports as stopped by request. */
+const listExpectations = ({ servers, sentinels }: RedisState): readonly Expectation[] =>
+  [...servers, ...sentinels].flatMap(({ name, witness }) =>
+    witness.known && witness.value.state === 'exited' && witness.value.stoppedByRequest
+      ? [{ kind: 'planned-stop', target: name, reason: `${name} ${describeProcessStatus(witness.value)}` }]
+      : [],
+  );

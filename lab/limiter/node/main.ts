@@ -1,14 +1,32 @@
+import { statSync } from 'node:fs';
 import { createServer } from 'node:http';
 import { parseArgs } from 'node:util';
 import { endWithLabd } from '../end-with-labd.js';
 import { countLately } from '../lately.js';
 import { limitChanges } from '../limits.js';
+import { type Live, liveFile, readLive } from '../live.js';
 import { createRefusalCache } from './cache.js';
 import { createDecider } from './decider.js';
-import { watchLive } from './live-watch.js';
 import { connectStore } from './redis.js';
 import { createApi } from './server.js';
 import { COUNTS } from './status.js';
+
+const LOOK_EVERY_MS = 250;
+
+/** Returns a getter for the live configuration, which is reloaded whenever the file changes. */
+function watchLive(dir: string, { onChange }: { readonly onChange: () => void }): () => Live {
+  const stamp = () => statSync(liveFile(dir)).mtimeMs;
+  let live = readLive(dir);
+  let seen = stamp();
+  setInterval(() => {
+    const present = stamp();
+    if (present === seen) return;
+    seen = present;
+    live = readLive(dir);
+    onChange();
+  }, LOOK_EVERY_MS);
+  return () => live;
+}
 
 /**
  * Runs a rate limiter node.

@@ -1,7 +1,7 @@
 import type { Objective } from '../../domain/agents/objective.js';
+import { median } from '../../util/median.js';
 import type { Series } from '../series/series.js';
 import type { Deploy } from './deploy.js';
-import { computeShift, type Shift } from './shift.js';
 
 /** The verdict on a deploy, based on one series. */
 export interface SeriesVerdict {
@@ -78,3 +78,22 @@ const describeShift = ({ before, after }: Shift): string =>
   `${formatValue(before)} before, ${formatValue(after)} after`;
 
 const formatValue = (value: number): string => `${Number(value.toPrecision(3))}`;
+
+/** The difference between the values before and after a point in time. */
+interface Shift {
+  readonly before: number;
+  readonly after: number;
+  /** Z-score of the rank-sum test. Positive if the later values are higher. */
+  readonly z: number;
+}
+
+/** Runs the Wilcoxon rank-sum test, which assumes no particular distribution. Ties count as half. */
+function computeShift(before: readonly number[], after: readonly number[]): Shift {
+  const wins = after.reduce((sum, value) => sum + countWins(value, before), 0);
+  const pairs = before.length * after.length;
+  const spread = Math.sqrt((pairs * (before.length + after.length + 1)) / 12);
+  return { before: median(before), after: median(after), z: spread === 0 ? 0 : (wins - pairs / 2) / spread };
+}
+
+const countWins = (value: number, others: readonly number[]): number =>
+  others.reduce((sum, other) => sum + (value > other ? 1 : value === other ? 0.5 : 0), 0);

@@ -1,6 +1,6 @@
 import type { Word } from '../classifier.js';
+import { RECURSIVE_GLOB } from '../classifiers/paths.js';
 import type { Shell } from './dialect.js';
-import { getFindResultPatterns } from './find-patterns.js';
 import { type OptionSpec, readOptions } from './options.js';
 import { unwrapShell } from './shells.js';
 import { ANY_WORDS, isLiteral, literal } from './words.js';
@@ -216,4 +216,18 @@ function unwrapTrap(args: readonly Word[], shell: Shell): WrappedCommand {
   const [script, ...signals] = args[0]?.text === '--' ? args.slice(1) : args;
   if (!script || signals.length === 0 || /^-|^$/.test(script.text)) return { kind: 'nothing' };
   return { kind: 'runs', transparent: true, runs: [{ kind: 'script', text: script.text, shell }] };
+}
+
+/**
+ * Returns patterns for what `{}` in a `find` can expand to: everything under the starting folders that matches the
+ * searched name. Returns an empty list if this is uncertain.
+ */
+function getFindResultPatterns(args: readonly Word[]): readonly Word[] {
+  const end = args.findIndex(({ text }) => /^[-(!]/.test(text));
+  const starts = args.slice(0, end < 0 ? undefined : end).map(({ text }) => text);
+  if (!starts.every((text) => text.startsWith('/'))) return [];
+  const names = args.flatMap(({ text }, at) => (text === '-name' ? [args[at + 1]?.text ?? ''] : []));
+  const isOnly = names.length === 1 && !args.some(({ text }) => /^(-o|-or|!|-not|,)$/.test(text));
+  const last = isOnly ? `/${names[0]}` : '';
+  return starts.map((start) => ({ text: `${start}/${RECURSIVE_GLOB}${last}`, dynamic: false, multi: true }));
 }

@@ -1,6 +1,5 @@
 import type { HttpCall } from '../../../src/domain/diagnosis/query.js';
 import { responsiveNow } from '../../../src/host/responsive-clock.js';
-import { createCancellation } from './cancel.js';
 import { type HttpAccess, type HttpOutcome, sendHttpRequest } from './http.js';
 import { filterUsableEndpoints, type PdEndpoint } from './pd-endpoints.js';
 
@@ -175,4 +174,24 @@ function buildNoResponse(attempts: readonly Attempt[]): PdResponse {
 /** Describes an outcome, for example `connection refused` or `500 [PD:apiutil:ErrRedirect]redirect failed`. */
 export function describeOutcome(outcome: HttpOutcome): string {
   return outcome.kind === 'answered' ? `${outcome.status} ${outcome.body.trim().slice(0, 120)}`.trim() : outcome.why;
+}
+
+/** A cancellation handle for work that the caller's signal can also abort. */
+interface Cancellation {
+  readonly signal: AbortSignal;
+  cancel(): void;
+  /** Removes the listener from the caller's signal, which may live much longer. */
+  release(): void;
+}
+
+/**
+ * Avoids `AbortSignal.any`. Node 20 may garbage-collect a signal that only it references, and the abort then never
+ * fires.
+ */
+function createCancellation(outer?: AbortSignal): Cancellation {
+  const own = new AbortController();
+  const cancel = () => own.abort();
+  if (outer?.aborted) cancel();
+  outer?.addEventListener('abort', cancel, { once: true });
+  return { signal: own.signal, cancel, release: () => outer?.removeEventListener('abort', cancel) };
 }

@@ -1,7 +1,7 @@
 import type { Target } from '../../../src/domain/ids.js';
+import { parseAddress } from '../../../src/subject/address.js';
 import { isMuchSlower } from '../../shared/host-diagnostics/round-trips.js';
 import type { TikvState } from '../state.js';
-import { listMembers } from './members.js';
 import { getHostState } from './volumes.js';
 
 /** Round-trip time from a node's host to the other hosts, compared with theirs. */
@@ -103,3 +103,11 @@ export function getCpuPressure(state: TikvState, node: Target): CpuPressure | nu
 /** Describes a node's CPU wait next to that of the other nodes. */
 export const describeCpuPressure = (node: Target, { percent, othersPercent }: CpuPressure): string =>
   `${node} waits for a processor ${Math.round(percent)} % of the time, other nodes ${Math.round(othersPercent)} %`;
+
+/** Lists every node with the address that other nodes use for its host. */
+const listMembers = ({ vitals }: TikvState): readonly { readonly name: Target; readonly address: string }[] => [
+  ...vitals.pd.map(({ name, clientUrl }) => ({ name, address: new URL(clientUrl).hostname })),
+  ...vitals.stores.flatMap(({ name, pd }) =>
+    pd.known && pd.value?.address !== undefined ? [{ name, address: parseAddress(pd.value.address).host }] : [],
+  ),
+];
