@@ -38,7 +38,7 @@ describe('a program that setup runs', () => {
   });
 
   it('returns exit code 127 if it does not exist', async () => {
-    expect(await run('no-such-program', [])).toMatchObject({ code: 127 });
+    expect(await run('no-such-program', [], { env: { PATH: '/usr/bin:/bin' } })).toMatchObject({ code: 127 });
   });
 });
 
