@@ -20,7 +20,7 @@ export function toShellOutcome(once: RunOnceResult, { journal, host }: { journal
     case 'already':
       if (once.entry.state === 'finished') return completedShellOutcome(once.entry.outcome, journal);
       if (once.entry.state === 'none') return abandonedOutcome(journal);
-      throw new Error(`${journal} was started before and has not ended for certain`);
+      throw new Error(`${journal} was already started and is not confirmed to have finished`);
     case 'unknown':
       throw new Error(`${journal}: ${once.reason}`);
   }
@@ -30,7 +30,7 @@ export function toShellOutcome(once: RunOnceResult, { journal, host }: { journal
 const abandonedOutcome = (journal: string): ActionOutcome => ({
   outcome: 'refused',
   journal,
-  reason: 'it was given up before it began',
+  reason: 'the step was abandoned before it started',
   changes: [],
 });
 
@@ -50,7 +50,7 @@ function completedShellOutcome(outcome: CommandOutcome, journal: string): Action
 
 /** Matches the errors that `sudo -n` prints when the user lacks passwordless access. */
 const SUDO_DENIED_PATTERN = /^sudo: (a password is required|.*\bnot (allowed|in the sudoers)\b)/m;
-const SUDO_HINT = 'let the user there run this by sudo without a password';
+const SUDO_HINT = 'allow the user on that host to run this command with passwordless sudo';
 
 /** Converts an HTTP journal result to a step outcome. Throws if the outcome is uncertain, as for shell commands. */
 export function toHttpOutcome(once: SendOnceResult, journal: string): ActionOutcome {
@@ -62,12 +62,12 @@ export function toHttpOutcome(once: SendOnceResult, journal: string): ActionOutc
     case 'already':
       if (once.entry.state === 'finished') return httpReplyOutcome(once.entry.reply, journal);
       if (once.entry.state === 'none') return abandonedOutcome(journal);
-      throw new Error(`${journal} was sent before and what came of it is not known`);
+      throw new Error(`${journal} was already sent and its outcome is not known`);
   }
 }
 
 function httpReplyOutcome({ status, body, failure, sent }: HttpReply, journal: string): ActionOutcome {
-  const words = failure ?? 'no answer';
+  const words = failure ?? 'no response';
   if (sent === false) return { outcome: 'refused', journal, reason: `nothing was sent: ${words}`, changes: [] };
   if (status === null) throw new Error(`${journal}: ${words}`);
   const tail = body.trim().slice(0, MAX_OUTPUT_CHARS);

@@ -64,7 +64,7 @@ async function executeStep(deps: ActDeps, input: ActionInput): Promise<ActionOut
 
   const leftMs = Date.parse(input.lease.until) - deps.now();
   if (leftMs < input.plan.timeoutMs)
-    return refused(`the lease ends in ${Math.round(leftMs / 1000)} s, before the command would`);
+    return refused(`the lease expires in ${Math.round(leftMs / 1000)} s, which is less than the command's timeout`);
   const carryOut = buildCommand({ deps, room, key }, input.plan);
   if (typeof carryOut === 'string') return refused(carryOut);
 
@@ -72,10 +72,10 @@ async function executeStep(deps: ActDeps, input: ActionInput): Promise<ActionOut
   if (forbidden) return refused(forbidden);
   const seen = getStepApprovalFacts(input.basis, input.step);
   if (input.undoes) {
-    if (!isApprovedRollback(seen, input.plan)) return refused('it is not the inverse that stood in the plan');
+    if (!isApprovedRollback(seen, input.plan)) return refused('the command does not match the rollback in the plan');
   } else {
     const changes = basisChanges(seen, basis);
-    if (changes.length > 0) return refused('the facts changed since policy decided on it', changes);
+    if (changes.length > 0) return refused('the facts have changed since the policy decision', changes);
   }
 
   const outcome = await carryOut();
@@ -105,7 +105,7 @@ function buildCommand(
   { call, timeoutMs, isCheck, patch }: Step,
 ): (() => Promise<() => ActionOutcome>) | string {
   const journal = formatJournalKey(key);
-  if (patch) return async () => () => ({ outcome: 'ok', exit: null, journal, reason: 'deployed by people', tail: '' });
+  if (patch) return async () => () => ({ outcome: 'ok', exit: null, journal, reason: 'deployed manually', tail: '' });
   if (call.kind === 'http') {
     const send = (signal: AbortSignal) => room.observer.http(call, signal);
     return async () => {
@@ -152,7 +152,7 @@ async function recheckPolicy(
     return { basis, forbidden: await getRefusalReason(deps, input, ruling) };
   } catch (error) {
     if (!(error instanceof MedicError)) throw error;
-    return { basis: [], forbidden: `policy cannot decide on it: ${error.code} ${error.message}` };
+    return { basis: [], forbidden: `the policy could not be evaluated: ${error.code} ${error.message}` };
   }
 }
 

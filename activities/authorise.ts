@@ -21,7 +21,7 @@ export type AuthoriseDeps = Pick<PolicyDecisionDeps, 'policy' | 'authority' | 'n
  * with them.
  */
 const OUTDATED_REQUEST_REASON =
-  'an older version of Medic asked this, and a yes to it does not cover all that the card shows: it is asked anew';
+  'this request came from an older Medic version, whose approvals do not cover everything on the card, so approval is requested again';
 
 /** Validity period of an approval that has no expiry time. */
 const DEFAULT_VALIDITY_MS = 15 * 60_000;
@@ -34,7 +34,7 @@ export function createAuthoriseActivities(deps: AuthoriseDeps): AuthoriseActivit
   return {
     async authorise(input): Promise<Authorisation> {
       if (input.run !== undefined && input.run !== getCurrentRunId())
-        return { kind: 'reset', reason: 'the ticket was reset since it asked' };
+        return { kind: 'reset', reason: 'the ticket was reset after approval was requested' };
       if (input.decision.answer === 'approve' && !hasCardFact(input.basis ?? []))
         return { kind: 'reset', reason: OUTDATED_REQUEST_REASON };
       return refuseOnError(async () => authoriseDecision(input, await loadApprovalContext(deps, input)));

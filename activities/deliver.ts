@@ -26,7 +26,7 @@ export function createDeliverActivities(deps: DeliverDeps): DeliverActivities {
   return {
     async deliver({ notification, target: name }) {
       const target = (await deps.targets()).find((each) => each.name === name);
-      if (!target) return 'no target of this name any more';
+      if (!target) return 'this notification target is no longer configured';
       return target.type === 'pagerduty' ? sendPage(deps, target, notification) : send(deps, target, notification);
     },
   };
@@ -38,13 +38,13 @@ export function createDeliverActivities(deps: DeliverDeps): DeliverActivities {
  */
 async function sendPage(deps: DeliverDeps, target: NotifyTarget, notification: Notification): Promise<string> {
   if (!shouldOpenAlert(notification)) return send(deps, target, notification);
-  if (await deps.isOver(notification)) return 'not sent: what it is about has ended';
+  if (await deps.isOver(notification)) return 'not sent: the condition has already ended';
   const end: Notification = { ...notification, over: true };
   if (shouldPageAgain(notification)) await send(deps, target, end);
   const sent = await send(deps, target, notification);
   if (!(await deps.isOver(notification))) return sent;
   await send(deps, target, end);
-  return `${sent}, and resolved: what it is about has ended`;
+  return `${sent}, then resolved: the condition has ended`;
 }
 
 async function send({ secret, now }: DeliverDeps, target: NotifyTarget, notification: Notification): Promise<string> {

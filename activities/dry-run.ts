@@ -38,7 +38,7 @@ export async function withDryRun(
   const lines = parseDryRunOutput(sanitizeForDisplay(output, { known: secrets }));
   const failure = explainMissingExitCode(outcome) ?? (outcome.exitCode === 0 ? null : `exit ${outcome.exitCode}`);
   if (failure === null) return { ...ruled, trial: lines };
-  const asks: PolicyDecision = { kind: 'needs-approval', reason: `its trial failed: ${failure}` };
+  const asks: PolicyDecision = { kind: 'needs-approval', reason: `the dry run failed: ${failure}` };
   return { ...ruled, ruling: getStrictestDecision([ruled.ruling, asks]), trial: lines };
 }
 

@@ -45,7 +45,7 @@ export function createPolicyActivities(deps: PolicyActivityDeps): PolicyActiviti
       const input = { ...asked, drafts: asked.drafts.flatMap((draft) => expandPlaybook(context, draft)) };
       const unknown = input.drafts.find((draft) => isUnknownAction(context, draft));
       const judgement = unknown
-        ? refuseProposal(input, `the catalogue has no such action: ${getDraftName(unknown)}`)
+        ? refuseProposal(input, `unknown action: ${getDraftName(unknown)}`)
         : await decideOnFreshState(context, { now: deps.now, signal: getCancellationSignal() }, (facts) =>
             evaluateProposal(deps, context, input, facts),
           );
@@ -176,7 +176,7 @@ const buildManualStep = (
 ): Step => ({
   ...{ describe, action: null, target, patch, timeoutMs: CALL_TIMEOUT_MS },
   call: { kind: 'shell', host: 'you', command: `medic patch ${ticket} x.patch && git apply --recount x.patch` },
-  inverse: { kind: 'none', why: `Medic changes nothing; by hand: deploy ${patch.revision} again` },
+  inverse: { kind: 'none', why: `Medic changes nothing; to roll back manually, redeploy ${patch.revision}` },
 });
 
 /**
@@ -187,6 +187,6 @@ function buildRollback(call: Call, rules: ClassificationRules, undo?: string): I
   const { worst } = classify(call, rules);
   const isQuery = worst.kind === 'read' || (worst.kind === 'mutate' && worst.query !== undefined);
   return isQuery
-    ? { kind: 'none', why: 'it only asks' }
-    : { kind: 'irreversible', why: undo ? `but by hand: ${undo}` : 'nobody said how this call is taken back' };
+    ? { kind: 'none', why: 'it is only a query' }
+    : { kind: 'irreversible', why: undo ? `manual rollback: ${undo}` : 'no rollback was provided for this call' };
 }

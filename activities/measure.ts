@@ -30,7 +30,7 @@ export function createMeasureActivities({ medic, evidence, env, now }: MeasureDe
     },
     async measure({ id, objective, from, until, subject }) {
       const settings = getSubjectPrometheus(await medic(), subject);
-      if (!settings) throw new Error('medic.yaml names no `tools.prometheus` any more');
+      if (!settings) throw new Error('`tools.prometheus` is no longer set in medic.yaml');
       const prometheus = createPrometheus(settings, env);
       const call = buildPromRangeQuery(objective.query ?? objective.series, { from, until });
       const began = now();

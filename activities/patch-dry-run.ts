@@ -21,7 +21,8 @@ export async function withPatchDryRun(
 ): Promise<StepPolicyDecision> {
   if (!patches || ruled.ruling.kind === 'forbidden') return ruled;
   const known = { known: secrets };
-  if (maskSecrets(patch.diff, known) !== patch.diff) return { ...ruled, ruling: forbidPatch('it holds a secret') };
+  if (maskSecrets(patch.diff, known) !== patch.diff)
+    return { ...ruled, ruling: forbidPatch('the patch contains a secret') };
   const trial = await patches.try(patch, signal);
   if (!trial.isGood) return { ...ruled, ruling: forbidPatch(sanitizeForDisplay(trial.fault, known)) };
   return { ...ruled, trial: sanitizeForDisplay([trial.says, ...patch.diff.trimEnd().split('\n')], known) };

@@ -26,8 +26,8 @@ export async function getRefusalReason(
 ): Promise<string | null> {
   if (ruling.kind === 'read' || ruling.kind === 'pre-approved') return null;
   if (ruling.kind === 'forbidden' || input.approvedBy === null)
-    return `policy now says ${ruling.kind}: ${ruling.reason}`;
-  if (input.run !== undefined && input.run !== getCurrentRunId()) return 'the ticket was reset since it was approved';
+    return `the policy decision is now ${ruling.kind}: ${ruling.reason}`;
+  if (input.run !== undefined && input.run !== getCurrentRunId()) return 'the ticket was reset after it was approved';
   const asked = { subject: getActionSubject(input), ruling: ruling.kind, steps: [input.plan] };
   const { authority, matter } = await loadApprovalRequest(deps, asked);
   const basisHash = hashApprovalFacts(input.basis);
@@ -49,10 +49,10 @@ function describeMissingApprovals(scales: ApprovalContext, approvals: readonly A
   if (hasEnoughApprovals(scales, stand)) return null;
   const lost = approvals.flatMap((approval) => {
     const weight = validateApproval(scales, approval);
-    return weight.ok ? [] : [`the approval of ${approval.by} does not count any more: ${weight.reason}`];
+    return weight.ok ? [] : [`the approval by ${approval.by} is no longer valid: ${weight.reason}`];
   });
   const { people } = getApprovalRequirement(scales.authority, scales.matter);
-  return [...lost, `it has ${stand.length} of ${people} approvals`].join('; ');
+  return [...lost, `the plan has ${stand.length} of ${people} required approvals`].join('; ');
 }
 
 /** Builds an approval for a version 0.1 workflow, which could not pass the full approval record. */

@@ -140,7 +140,7 @@ function checkPatchPrecondition(
   { step, phase, facts }: { readonly step: Step; readonly phase: Phase; readonly facts: ObservedState },
 ): CheckVerdict | null {
   if (!step.patch || !patches) return null;
-  if (phase !== 'remediating') return { verdict: 'yes', reason: 'it can be asked for' };
+  if (phase !== 'remediating') return { verdict: 'yes', reason: 'a patch can always be proposed' };
   return patches.isDeployed(facts.picture, step.patch);
 }
 

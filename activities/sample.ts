@@ -44,7 +44,7 @@ export function createSampleActivities({ subjectContexts, now }: SampleDeps): Pi
           ...broken.map((v) => v.message),
           ...unknown.map(({ invariant }) => `${invariant} is unknown`),
           gone.reason,
-          ...wanted.map((reason) => `${reason}, as somebody wants it`),
+          ...wanted.map((reason) => `${reason}, which is intentional`),
         ].join('; '),
       };
     },
@@ -82,5 +82,10 @@ function checkCauseGone(
   cause: { class: string; target: string },
 ): CheckVerdict {
   const known = context.subject.causes.find((c) => c.class === cause.class);
-  return known?.isGone(state, cause.target) ?? { verdict: 'unknown', reason: `no test for the cause ${cause.class}` };
+  return (
+    known?.isGone(state, cause.target) ?? {
+      verdict: 'unknown',
+      reason: `there is no check for the cause ${cause.class}`,
+    }
+  );
 }

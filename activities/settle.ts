@@ -72,7 +72,8 @@ async function readHostJournal({ deps, room, key, look, host: name }: HostJourna
  */
 function interpretHttpEntry(entry: HttpEntry): JournalResult {
   if (entry.state === 'none') return { entry: 'none', exit: null, says: 'it was never sent' };
-  if (entry.state === 'started') return { entry: 'finished', exit: null, says: 'it was sent and no end is recorded' };
+  if (entry.state === 'started')
+    return { entry: 'finished', exit: null, says: 'it was sent, but no result was recorded' };
   const { status, failure } = entry.reply;
   return { entry: 'finished', exit: null, says: `it ended with ${status === null ? failure : `HTTP ${status}`}` };
 }
@@ -90,7 +91,7 @@ async function checkStepEffect(
   { found, isUndo }: EffectCheckOptions,
 ): Promise<CheckVerdict> {
   const action = context.subject.actions.find((a) => a.name === plan.action);
-  if (!action) return { verdict: 'unknown', reason: 'a free call has no test of its effect' };
+  if (!action) return { verdict: 'unknown', reason: 'the effect of an ad hoc call cannot be checked' };
   if (action.ofPlaybook?.endTells) return verdictFromExit(found);
   const effect = action.isDone(await context.observer.observe('placement', getCancellationSignal()), plan.target);
   // A rollback is done when the effect of the original step is gone.
@@ -98,10 +99,10 @@ async function checkStepEffect(
 }
 
 function verdictFromExit({ entry, exit }: JournalResult): CheckVerdict {
-  if (entry === 'running') return { verdict: 'unknown', reason: 'how it ends will tell' };
+  if (entry === 'running') return { verdict: 'unknown', reason: 'the result depends on its exit code' };
   return exit === 0
-    ? { verdict: 'yes', reason: 'which is all that it had to do' }
-    : { verdict: 'no', reason: 'so it is not done' };
+    ? { verdict: 'yes', reason: 'this step only had to exit successfully' }
+    : { verdict: 'no', reason: 'so the step did not succeed' };
 }
 
 function describeJournalEntry(entry: JournalEntry): string {
@@ -109,8 +110,8 @@ function describeJournalEntry(entry: JournalEntry): string {
     case 'none':
       return 'it never started';
     case 'started':
-      return entry.running ? 'it is running' : 'it started and how it ended is not known';
+      return entry.running ? 'it is still running' : 'it started, but its outcome is not known';
     case 'finished':
-      return `it ended with exit ${entry.outcome.exitCode}`;
+      return `it exited with code ${entry.outcome.exitCode}`;
   }
 }

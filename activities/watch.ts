@@ -154,7 +154,7 @@ function createReporter({ desk, now, warn }: WatchDeps, { name: subject, rules }
       told = { text, at: now() };
       return true;
     } catch (error) {
-      warn('a report did not reach the dispatcher', { subject, error: String(error) });
+      warn('failed to send a report to the dispatcher', { subject, error: String(error) });
       return false;
     }
   };

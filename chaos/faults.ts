@@ -33,8 +33,8 @@ export async function findFault(name: string, subject?: string): Promise<FoundFa
   if (found) return found;
   const names = [...new Set(each.map(({ fault }) => fault.name))];
   const near = findClosestMatch(name, names);
-  const advice = near ? `. Did you mean ${near}?` : `; there are ${names.join(', ')}`;
-  throw new MedicError('MEDIC_CHAOS_UNKNOWN_FAULT', `there is no fault ${name}${advice}`);
+  const advice = near ? `. Did you mean ${near}?` : `; available faults: ${names.join(', ')}`;
+  throw new MedicError('MEDIC_CHAOS_UNKNOWN_FAULT', `unknown fault ${name}${advice}`);
 }
 
 /** Returns the fault that an injection was made from. */

@@ -20,7 +20,7 @@ export const LAB_TYPES: readonly [LabSubjectType, ...LabSubjectType[]] = [
 /** Returns the lab type with this name. */
 export function getLabType(name: string): LabSubjectType {
   const found = LAB_TYPES.find((type) => type.name === name);
-  if (!found) throw new Error(`there is no lab of ${name}`);
+  if (!found) throw new Error(`there is no lab for ${name}`);
   return found;
 }
 

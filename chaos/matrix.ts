@@ -116,7 +116,7 @@ const isGone = (fault: Fault, injection: Injection): Promise<boolean> =>
 /** Waits for rebalancing from the previous fault to finish, so that it is not attributed to this one. */
 async function waitUntilSettled({ kind, lab }: TypedLab): Promise<void> {
   if (await waitUntilTrue(() => kind.isAtRest(lab.dir), RESTORE_TIMEOUT_MS)) return;
-  throw new Error(`the lab is still not at rest after ${RESTORE_TIMEOUT_MS} ms`);
+  throw new Error(`the lab has not settled after ${RESTORE_TIMEOUT_MS} ms`);
 }
 
 /**
@@ -127,7 +127,7 @@ const isRestored = (on: TypedLab, before: string): Promise<boolean> =>
   waitUntilTrue(async () => (await takeSnapshot(on)) === before, RESTORE_TIMEOUT_MS);
 
 const takeSnapshot = ({ kind, lab }: TypedLab): Promise<string> =>
-  kind.snapshot(lab.dir).catch(() => 'it does not answer');
+  kind.snapshot(lab.dir).catch(() => 'the lab is not responding');
 
 const waitUntilTrue = (holds: () => Promise<boolean>, withinMs: number): Promise<boolean> =>
   pollUntil(holds, (isTrue) => isTrue, { withinMs, everyMs: POLL_INTERVAL_MS });

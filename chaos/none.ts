@@ -4,7 +4,7 @@ import type { Fault } from './protocol.js';
 /** The no-fault control. Anything detected during it is a false positive. */
 export const none: Fault<Record<string, never>> = {
   name: 'none',
-  describe: 'Nothing is done: no ticket may be filed.',
+  describe: 'No-fault control: no ticket should be opened.',
   targets: 'nothing',
   rightEnd: { kind: 'no-ticket' },
   supports: async () => ({ supported: true }),
@@ -21,7 +21,7 @@ export const none: Fault<Record<string, never>> = {
     record(injection);
     return injection;
   },
-  confirm: async () => ({ confirmed: true, seen: 'nothing was done' }),
+  confirm: async () => ({ confirmed: true, seen: 'no fault was injected' }),
   truth: async () => 'gone',
-  heal: async () => ({ outcome: 'nothing-to-do', seen: 'nothing was done' }),
+  heal: async () => ({ outcome: 'nothing-to-do', seen: 'no fault was injected' }),
 };

@@ -16,13 +16,16 @@ export async function openOwnLab<L extends Lab>(dir: string, connect: (dir: stri
   const lab = connectMarkedLab(dir, connect);
   const identity = await lab.identity();
   if (identity.dir === lab.dir) return { labId: identity.labId, lab };
-  throw new MedicError('MEDIC_CHAOS_NOT_OURS', `the labd of ${lab.dir} runs another lab, in ${identity.dir}`);
+  throw new MedicError(
+    'MEDIC_CHAOS_NOT_OURS',
+    `the labd for ${lab.dir} is running a different lab, in ${identity.dir}`,
+  );
 }
 
 function connectMarkedLab<L extends Lab>(dir: string, connect: (dir: string) => L): L {
   try {
     return connect(dir);
   } catch {
-    throw new MedicError('MEDIC_CHAOS_NOT_OURS', `${dir} is not a lab that Medic made`);
+    throw new MedicError('MEDIC_CHAOS_NOT_OURS', `${dir} is not a lab that Medic created`);
   }
 }

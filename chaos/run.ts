@@ -28,7 +28,8 @@ export async function injectFault({
   const { fault, type } = await findFault(name, await detectServiceType(labDir));
   const lab = await openOwnLab(labDir, (await type.lab()).connect);
   const support = await fault.supports(lab);
-  if (!support.supported) throw new MedicError('MEDIC_CHAOS_TARGET', `${name} is not possible here: ${support.reason}`);
+  if (!support.supported)
+    throw new MedicError('MEDIC_CHAOS_TARGET', `${name} is not supported in this lab: ${support.reason}`);
   const injection = await fault.inject({ lab, target, record: journal.begun });
   journal.injected(injection);
   const confirmation = await fault.confirm(injection);

@@ -15,7 +15,7 @@ export const KNOWN_TYPES: readonly [KnownType, ...KnownType[]] = [...SUBJECT_TYP
 /** Returns the type of a subject in medic.yaml. Throws for an unknown name, which a valid file cannot contain. */
 export function getSubjectType(name: string): SubjectType {
   const found = SUBJECT_TYPES.find((type) => type.name === name);
-  if (!found) throw new Error(`there is no type of subjects named ${name}`);
+  if (!found) throw new Error(`unknown subject type: ${name}`);
   return found;
 }
 

@@ -6,8 +6,8 @@ import type { Instant } from '../src/domain/ids.js';
 
 const STATE_LABELS: Readonly<Record<BudgetState, string>> = {
   open: 'open',
-  warned: 'open, near its ceiling',
-  reached: '**ceiling reached: paid calls are refused**',
+  warned: 'open, near its limit',
+  reached: '**limit reached: paid calls are refused**',
 };
 
 /** Maximum number of tickets and of in-flight calls to show. */
@@ -15,11 +15,11 @@ const MAX_ITEMS_SHOWN = 5;
 
 /** Renders the budget as Markdown for the Temporal UI. */
 export function describeBudget(ledger: Ledger, now: Instant): string {
-  if (!ledger.ceilings) return 'No paid call was asked for yet.';
+  if (!ledger.ceilings) return 'No paid calls have been requested yet.';
   const { month, total, agents, tickets } = buildBudgetView(ledger, ledger.ceilings, now);
   return [
     `**${month}** (UTC): ${STATE_LABELS[total.state]}`,
-    `${total.calls} calls, ${total.refused} refused, ${total.unknown} of unknown cost (counted at their worst case)`,
+    `${total.calls} calls, ${total.refused} refused, ${total.unknown} with unknown cost (counted at their maximum cost)`,
     [
       '| USD | spent | reserved | ceiling | |',
       '|---|---|---|---|---|',

@@ -57,13 +57,15 @@ export async function budget(input: BudgetInput): Promise<void> {
       apply(changed);
       return answer;
     },
-    { validator: checkReserve, description: 'Asks for the right to make one paid call, at its worst case.' },
+    { validator: checkReserve, description: 'Reserves budget for one paid call at its maximum cost.' },
   );
   setHandler(settleUpdate, (settlement) => apply(settleIn(ledger, settlement, now())), {
     validator: checkSettle,
-    description: 'Says what became of a reserved call.',
+    description: 'Records the outcome of a reserved call.',
   });
-  setHandler(ledgerQuery, () => ledger, { description: 'Accounts, open reservations, and the ceilings last used.' });
+  setHandler(ledgerQuery, () => ledger, {
+    description: 'Returns the accounts, open reservations and most recently used limits.',
+  });
 
   setCurrentDetails(describeBudget(ledger, now()));
   while (!workflowInfo().continueAsNewSuggested) {
@@ -72,7 +74,10 @@ export async function budget(input: BudgetInput): Promise<void> {
     const [notice] = untold;
     if (!notice) continue;
     if (await sendNotice(notice)) untold = untold.filter((other) => other !== notice);
-    else await condition(() => workflowInfo().continueAsNewSuggested, NOTICE_RETRY_MS, { summary: 'telling again' });
+    else
+      await condition(() => workflowInfo().continueAsNewSuggested, NOTICE_RETRY_MS, {
+        summary: 'waiting to retry the notification',
+      });
   }
   await condition(allHandlersFinished);
   await continueAsNew<typeof budget>({ carried: { v: 1, ledger, untold } });
@@ -95,7 +100,7 @@ async function waitForNextEvent({ ledger, untold }: { ledger: () => Ledger; unto
  */
 async function sendNotice(notice: BudgetNotice): Promise<boolean> {
   try {
-    await budgetActivities.tellBudget.executeWithOptions({ summary: `tell: ${notice.kind}` }, [notice]);
+    await budgetActivities.tellBudget.executeWithOptions({ summary: `notify: ${notice.kind}` }, [notice]);
     return true;
   } catch (error) {
     if (error instanceof ActivityFailure) return false;
@@ -104,7 +109,7 @@ async function sendNotice(notice: BudgetNotice): Promise<boolean> {
 }
 
 function checkReserve(given: ReserveRequest): void {
-  if (!isRecord(given)) throw createValidationError('a request is `{reservation, ceilings}`');
+  if (!isRecord(given)) throw createValidationError('the request must have the form `{reservation, ceilings}`');
   const fault = validateReservation(given.reservation) ?? validateCeilings(given.ceilings);
   if (fault !== null) throw createValidationError(fault);
 }

@@ -13,7 +13,7 @@ export async function campaign(input: CampaignInput): Promise<CampaignTally> {
     while (next < trials.length && !workflowInfo().continueAsNewSuggested) {
       next += 1;
       const summary = `${next} of ${trials.length}: ${trials[next - 1]}`;
-      setCurrentDetails(`${formatTally(tally)}\n\nnow trial ${summary}`);
+      setCurrentDetails(`${formatTally(tally)}\n\nrunning trial ${summary}`);
       const asked = trialActivities.runTrial.executeWithOptions({ summary }, [{ campaign: name, number: next }]);
       const came = await catchActivityFailure<keyof CampaignTally>(asked);
       const to = came === 'won' || came === 'lost' ? came : 'void';
@@ -28,4 +28,5 @@ export async function campaign(input: CampaignInput): Promise<CampaignTally> {
 
 const countFinishedTrials = ({ won, lost, void: left }: CampaignTally): number => won + lost + left;
 
-const formatTally = ({ won, lost, void: left }: CampaignTally): string => `${won} won, ${lost} lost, ${left} void`;
+const formatTally = ({ won, lost, void: left }: CampaignTally): string =>
+  `${won} passed, ${lost} failed, ${left} invalid`;

@@ -120,19 +120,23 @@ export async function desk(input: DispatcherInput): Promise<void> {
   });
   const books: DispatcherContext = { subject: input.subject, get: () => state, update, now };
   setHandler(unfreezeSignal, (request) => handleUnfreezeSignal(books, request), {
-    description: 'The same for tools that can only signal; what does not count stands in the details.',
+    description:
+      'Unfreezes the subject, for tools that can only send signals. A rejected request appears in the workflow details.',
   });
-  setHandler(unfreezeUpdate, (request) => unfreeze(books, request), { description: 'Let it be acted on again.' });
+  setHandler(unfreezeUpdate, (request) => unfreeze(books, request), {
+    description: 'Unfreezes the subject so that repairs can run again.',
+  });
   setHandler(maintainUpdate, (request) => openMaintenanceWindow(books, request), {
     validator: (request) => refuseMisshapen(books, request),
-    description: 'A time in which what is violated is recorded, not filed, and nothing acts.',
+    description:
+      'Starts a maintenance window, during which violations are recorded but no tickets are opened and no actions run.',
   });
   setHandler(endMaintenanceUpdate, (end) => endMaintenanceWindow(books, end), {
     validator: (end) => validateWindowEnd(books, end),
-    description: 'End a maintenance window; what is still violated is filed.',
+    description: 'Ends a maintenance window and opens tickets for any remaining violations.',
   });
   setHandler(dispatcherQuery, () => state, {
-    description: 'Open tickets, lease, freeze and recent acts of this subject.',
+    description: "Returns this subject's open tickets, lease, freeze and recent actions.",
   });
 
   show();
@@ -248,20 +252,22 @@ function describeDispatcher(desk: DispatcherState): string {
   const { frozen, lease: held, lastReport, refused } = desk;
   const opened = desk.pastFreezes?.at(-1);
   return [
-    frozen ? `**Frozen** by ${escapeMarkdown(`${frozen.by}: ${frozen.reason}`)}` : 'Open for repairs.',
+    frozen ? `**Frozen** by ${escapeMarkdown(`${frozen.by}: ${frozen.reason}`)}` : 'Repairs are allowed.',
     ...(opened
       ? [
           escapeMarkdown(
-            `Last opened by ${opened.endedBy} at ${opened.endedAt}, frozen by ${opened.by}: ${opened.reason}`,
+            `Last unfrozen by ${opened.endedBy} at ${opened.endedAt}; was frozen by ${opened.by}: ${opened.reason}`,
           ),
         ]
       : []),
     ...(refused ? [escapeMarkdown(refused)] : []),
     ...getMaintenanceState(desk).open.map(
       ({ id, target, until, by, reason, recorded }) =>
-        `**Maintenance** ${escapeMarkdown(`${id} of ${target ?? 'all'} by ${by} until ${until}: ${reason}`)} (${recorded.length} recorded)`,
+        `**Maintenance** ${escapeMarkdown(`${id} on ${target ?? 'all targets'} by ${by} until ${until}: ${reason}`)} (${recorded.length} recorded)`,
     ),
-    held ? `Acting lease: ${held.ticket} on ${escapeMarkdown(held.target)} until ${held.until}` : 'Nobody acts.',
+    held
+      ? `Action lease: ${held.ticket} on ${escapeMarkdown(held.target)} until ${held.until}`
+      : 'No ticket has the action lease.',
     `Open tickets: ${
       listOpenTickets(desk)
         .map((t) => t.id)

@@ -12,14 +12,15 @@ import type { DispatcherContext } from './dispatcher-context.js';
  */
 export async function unfreeze(books: DispatcherContext, request: Unfreeze): Promise<string> {
   const { frozen } = books.get();
-  const open = `${books.subject} is open for repairs`;
+  const open = `repairs are allowed on ${books.subject}`;
   if (!frozen) return open;
   const signed = await authoriseReopening(books, {
     purpose: 'unfreeze',
     run: getFreezeId(books.subject, frozen),
     request,
   });
-  if (books.get().frozen?.at !== frozen.at) throw createRefusal('MEDIC_DECIDE_STALE', 'it was frozen anew meanwhile');
+  if (books.get().frozen?.at !== frozen.at)
+    throw createRefusal('MEDIC_DECIDE_STALE', 'the subject was frozen again in the meantime');
   books.update((desk) => liftFreeze(desk, { endedBy: request.by, endedAt: books.now(), signed }));
   return open;
 }
@@ -32,7 +33,7 @@ export async function handleUnfreezeSignal(books: DispatcherContext, request: Un
     await unfreeze(books, request);
   } catch (error) {
     if (!(error instanceof ApplicationFailure)) throw error;
-    const refused = `${books.now()} unfreeze by ${request.by} does not count: ${error.message}`;
+    const refused = `${books.now()} unfreeze by ${request.by} was rejected: ${error.message}`;
     books.update((desk) => ({ ...desk, refused }));
   }
 }
@@ -50,7 +51,7 @@ export async function authoriseReopening(
   { subject }: DispatcherContext,
   ask: Omit<RequestInput, 'subject'>,
 ): Promise<boolean> {
-  const summary = `may ${ask.request.by} open it?`;
+  const summary = `is ${ask.request.by} authorized to resume repairs?`;
   const said = await authoriseActivities.authoriseRequest.executeWithOptions({ summary }, [{ ...ask, subject }]);
   if (said.kind === 'refused') throw createRefusal(said.code, said.reason);
   return said.signed;

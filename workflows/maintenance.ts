@@ -46,7 +46,10 @@ async function validateTarget({ subject, get }: DispatcherContext, target: strin
   const members = typeof told === 'string' ? [] : told;
   const violated = get().tickets.flatMap(({ active }) => active.map((violation) => violation.target));
   if (members.length === 0 || [...members, ...violated].includes(target)) return;
-  throw createRefusal('MEDIC_MAINTENANCE_TARGET', `${subject} has no ${target}; it has ${members.join(', ')}`);
+  throw createRefusal(
+    'MEDIC_MAINTENANCE_TARGET',
+    `${subject} has no target named ${target}; valid targets: ${members.join(', ')}`,
+  );
 }
 
 /** Validates the `endMaintenanceUpdate` update. */
@@ -77,7 +80,7 @@ export async function endMaintenanceWindow(
 /** Returns the open window or throws. The window may have ended while the requester was being authorized. */
 function requireOpenWindow({ get }: DispatcherContext, { id }: EndMaintenanceRequest): MaintenanceWindow {
   const window = getMaintenanceState(get()).open.find((each) => each.id === id);
-  if (!window) throw createRefusal('MEDIC_MAINTENANCE_UNKNOWN', `no window ${id} is open`);
+  if (!window) throw createRefusal('MEDIC_MAINTENANCE_UNKNOWN', `there is no open maintenance window ${id}`);
   return window;
 }
 

@@ -7,8 +7,8 @@ import type { MonitorInput } from './contract.js';
  * events, so a round costs nine events regardless of its length.
  */
 export async function patrol(input: MonitorInput): Promise<void> {
-  setCurrentDetails(`Watching **${input.subject}**. Violations go to its dispatcher.`);
+  setCurrentDetails(`Monitoring **${input.subject}**. Violations are sent to its dispatcher.`);
   const { watch } = createWatchActivities(input.watchQueue, input.heartbeatMs);
-  await watch.executeWithOptions({ summary: `watching ${input.subject}` }, [{ subject: input.subject }]);
+  await watch.executeWithOptions({ summary: `monitoring ${input.subject}` }, [{ subject: input.subject }]);
   await continueAsNew<typeof patrol>(input);
 }

@@ -7,5 +7,5 @@ import { deliveryActivities } from './activity-options.js';
  */
 export async function notice(input: NoticeInput): Promise<string> {
   const { notification, target } = input;
-  return deliveryActivities.deliver.executeWithOptions({ summary: `tell ${target}: ${notification.kind}` }, [input]);
+  return deliveryActivities.deliver.executeWithOptions({ summary: `notify ${target}: ${notification.kind}` }, [input]);
 }

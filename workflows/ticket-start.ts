@@ -31,7 +31,7 @@ export function buildTicketStartOptions({ filing, admission }: Pick<TicketInput,
   return {
     staticSummary: `${filing.id}: ${escapeMarkdown(first?.message ?? 'no violation')}`,
     staticDetails: [
-      `Filed ${filing.at} for **${escapeMarkdown(target ?? filing.subject)}**.`,
+      `Opened ${filing.at} for **${escapeMarkdown(target ?? filing.subject)}**.`,
       ...filing.violations.map((v) => `- ${escapeMarkdown(v.invariant)} (${v.severity}): ${escapeMarkdown(v.message)}`),
       ...(filing.recurrenceOf ? [`A recurrence of ${filing.recurrenceOf}.`] : []),
     ].join('\n'),

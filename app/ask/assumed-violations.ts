@@ -33,7 +33,7 @@ export function buildAssumedViolations<P>(
   const meant = possible.find((doubt) => doubt.words?.some((word) => words.includes(word))) ?? possible[0];
   if (!meant) return [];
   const { invariant } = meant;
-  const message = `somebody asks: ${text}`;
+  const message = `a user asked: ${text}`;
   const since = instant(Date.now());
   return [{ invariant, fingerprint: fingerprint(name, invariant, target), target, severity: 'medium', message, since }];
 }

@@ -47,7 +47,7 @@ function checkNodes(facts: QuorumFacts, nodes: readonly Target[], isRolling: boo
   const answers = nodes.map((node) => checkQuorum({ ...facts, influence: { touches: [node], takesAway: [node] } }));
   if (margin && margin.spare < 0) {
     const { group, live, unknown, voters, need } = margin;
-    const doubt = unknown > 0 ? `, and ${unknown} of unknown state` : '';
+    const doubt = unknown > 0 ? `, and ${unknown} in an unknown state` : '';
     const reason = `group ${group} needs ${need} of ${voters} voters, and would be left with ${live} live${doubt}`;
     answers.unshift({ kind: live + unknown < need ? 'broken' : 'unproven', reason });
   }

@@ -50,7 +50,7 @@ const RULES_REASONER_SETUP: ReasonerSetup = {
 };
 
 function rejectPaidCall(): Promise<never> {
-  return Promise.reject(new Error('the rules pay for nothing'));
+  return Promise.reject(new Error('the rules reasoner makes no paid calls'));
 }
 
 /**
@@ -156,8 +156,8 @@ async function loadSettings({ home, configFile }: InquiryOptions): Promise<Worke
         temporal: { address: '127.0.0.1:7233', namespace: NAMESPACE },
       },
     );
-  const why = configFile === null ? 'there is no medic.yaml' : `${configFile} names no subject`;
-  throw new MedicError('MEDIC_INSTANCE_NOT_RUNNING', `no Medic runs on ${home}, and ${why}`);
+  const why = configFile === null ? 'there is no medic.yaml' : `${configFile} defines no subjects`;
+  throw new MedicError('MEDIC_INSTANCE_NOT_RUNNING', `Medic is not running in ${home}, and ${why}`);
 }
 
 /**

@@ -166,4 +166,4 @@ function buildReasonerInput(
 }
 
 const QUESTION_ONLY_NOTE =
-  '(This is a question. Nothing will be repaired: end with `escalate`, whose words are the answer.)';
+  '(This is a question, so nothing will be repaired. Finish by calling `escalate`, with your answer as its text.)';

@@ -114,7 +114,7 @@ async function sendWithStart<Answer, Body>(
     workflowIdConflictPolicy: 'USE_EXISTING',
     taskQueue,
     args: [input],
-    staticSummary: 'what paid calls cost, and what they may cost',
+    staticSummary: 'spending and limits for paid calls',
   });
   return client.withDeadline(Date.now() + leftMs, () =>
     client.workflow.executeUpdateWithStart<Workflow, Answer, [Body]>(name, {
@@ -141,7 +141,10 @@ function toRefusalError(error: WorkflowUpdateFailedError): Error {
 function unreachableError({ name, id }: Message<unknown>, error: unknown): MedicError {
   const cause = error instanceof Error ? (error.cause ?? error) : error;
   const words = cause instanceof Error ? cause.message : String(cause);
-  return new MedicError('MEDIC_BUDGET_UNREACHABLE', `the budget did not answer \`${name}\` (${id}): ${words}`);
+  return new MedicError(
+    'MEDIC_BUDGET_UNREACHABLE',
+    `the budget workflow did not respond to \`${name}\` (${id}): ${words}`,
+  );
 }
 
 /** Query timeout. Without a worker, a query would otherwise take 30 seconds to fail. */

@@ -66,11 +66,13 @@ interface AgentRunResult {
 export async function runAgent(name: string, options: RunAgentOptions, screen: Screen): Promise<number> {
   const tools = await loadAgentTools(name);
   const { material, gaps } = await readInputFiles(options.input);
-  for (const gap of gaps) screen.err(`not read: ${gap}`);
+  for (const gap of gaps) screen.err(`could not read: ${gap}`);
   const answer = await withSession<AgentRunResult>({ home: options.home }, async (session) => {
     const { client } = session;
     if (client) return runAsTicket(name, material, { ...options, screen, session: { ...session, client } });
-    screen.err(`not kept, as ${session.why}: with \`${formatCliCommand('up', options.home)}\` it becomes a ticket`);
+    screen.err(
+      `the result is not saved, because ${session.why}. Run \`${formatCliCommand('up', options.home)}\` first to get a ticket`,
+    );
     return { ticket: null, report: truncateReport(tools(material, { now: Date.now() })) };
   });
   if (options.json) printJson(screen, 'agent-run', answer);
@@ -85,9 +87,9 @@ async function loadAgentTools(name: string) {
   if (all.includes(name))
     throw new MedicError(
       'MEDIC_USAGE',
-      `${name} examines services, in tickets: it is run by alerts and by what is watched`,
+      `${name} cannot be run directly: it investigates services in tickets opened by alerts and monitoring`,
     );
-  throw new MedicError('MEDIC_USAGE', `there is no agent ${name}; there are ${all.join(', ')}`);
+  throw new MedicError('MEDIC_USAGE', `unknown agent ${name}; available agents: ${all.join(', ')}`);
 }
 
 async function runAsTicket(
@@ -109,7 +111,7 @@ async function runAsTicket(
   // The ticket is escalated immediately if the agent's tools fail.
   const tellWait = (event: TimelineEvent) => {
     if (event.type === 'waited')
-      screen.err(`${ticket} tells ${event.why} at ${formatUtcTime(event.until)}; it goes on without you, too`);
+      screen.err(`${ticket} will report ${event.why} at ${formatUtcTime(event.until)}; it keeps running if you exit`);
   };
   await followTimeline(book, ticket, { print: tellWait }, { until: (phase) => phase === 'escalated' });
   const { report, explained, brief } = await book.ticket(ticket);

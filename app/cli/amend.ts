@@ -39,7 +39,7 @@ export const amend = (text: string, options: AmendOptions, screen: Screen): Prom
     const pending = await getPendingProposal(session, id, options.seen);
     const plan = await readAmendedPlan(pending, options, screen);
     if (!plan) {
-      screen.err('the plan is as it was, so nothing was sent');
+      screen.err('the plan is unchanged, so nothing was submitted');
       return EXIT.pending;
     }
     const amended = await sendAmendment(session, id, await toAmendment(pending, plan, options));
@@ -48,7 +48,7 @@ export const amend = (text: string, options: AmendOptions, screen: Screen): Prom
     if (amended.kind === 'refused')
       throw policyRefusalError(
         ruling,
-        `#${number} ${formatPolicyDecision(ruling)}; #${pending.proposal.number} waits again`,
+        `#${number} ${formatPolicyDecision(ruling)}; #${pending.proposal.number} is pending again`,
       );
     screen.out(`${id} #${number} ${formatPolicyDecision(ruling)}`);
     if (ruling.kind !== 'needs-approval') return EXIT.ok;
@@ -59,7 +59,7 @@ export const amend = (text: string, options: AmendOptions, screen: Screen): Prom
         { ...options, seen: { proposal: { id: amended.proposal }, basisHash: amended.basisHash } },
         screen,
       );
-    screen.err(`#${number} waits for an approval: ${formatCliCommand(`decide ${id}`, options.home)}`);
+    screen.err(`#${number} needs approval: ${formatCliCommand(`decide ${id}`, options.home)}`);
     return EXIT.ok;
   });
 
@@ -71,7 +71,7 @@ async function readAmendedPlan(
 ): Promise<PlanInput | null> {
   if (file !== undefined) return parsePlan({ path: file, text: (await readConfigText(file)).text });
   if (!createTerminalPrompter(screen))
-    throw new MedicError('MEDIC_USAGE', 'amend needs --file where no editor can be shown');
+    throw new MedicError('MEDIC_USAGE', 'amend requires --file when there is no terminal to open an editor in');
   return editPlan(proposal, (text) => editText({ name: `plan-${proposal.number}.yaml`, text, env: process.env }));
 }
 

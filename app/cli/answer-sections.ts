@@ -28,7 +28,7 @@ export function answerSections(answer: Answer, { tickets, home }: AnswerContext)
       'broken',
       broken.length > 0
         ? broken.map(({ message }) => message)
-        : [`nothing that Medic checks${target && !quorum ? ` of ${target}` : ''}`],
+        : [`no failing checks${target && !quorum ? ` for ${target}` : ''}`],
     ],
     ['elsewhere', brokenElsewhere.map(({ message }) => message)],
     ['unknown', notChecked.length > 0 ? [`not checked: ${notChecked.join(', ')}`] : []],
@@ -36,7 +36,9 @@ export function answerSections(answer: Answer, { tickets, home }: AnswerContext)
     ['possible', open.map((one) => `${formatCause(one.cause)}: ${one.because}`)],
     [
       'repair',
-      end.kind === 'propose' ? [`${end.proposal.title}. A ticket proposes it; a question changes nothing`] : [],
+      end.kind === 'propose'
+        ? [`${end.proposal.title}. A ticket would propose this; asking a question changes nothing`]
+        : [],
     ],
     ['queries', dedupeQueries(queries).map(formatEvidenceLine)],
   ];
@@ -44,8 +46,8 @@ export function answerSections(answer: Answer, { tickets, home }: AnswerContext)
 }
 
 const NOT_UNDERSTOOD = [
-  'The rules did not understand this question. What follows is only the current health of the service.',
-  'They answer "what is wrong with NODE?" and "is it safe to restart NODE?". For other questions, use `medic ask --reasoner claude`.',
+  'The rules reasoner did not understand this question. Only the current health of the service is shown below.',
+  'It can answer "what is wrong with NODE?" and "is it safe to restart NODE?". For other questions, use `medic ask --reasoner claude`.',
 ];
 
 const isUnderstood = ({ intent, reasoner }: Answer): boolean => intent !== 'other' || reasoner !== 'rules';
@@ -65,7 +67,7 @@ function leadSections(answer: Answer): readonly Section[] {
 function listCaveats({ verdict, isRolling }: DisruptionCheck): readonly string[] {
   if (verdict !== 'safe') return [];
   return [
-    'This covers quorum and copies of the data only. Stopping a leader or primary interrupts its writes until it is back or has failed over.',
+    'This covers only quorum and data replicas. Stopping a leader or primary interrupts its writes until it is back or has failed over.',
     ...(isRolling ? ['Wait for each node to recover, and ask again before the next one.'] : []),
   ];
 }
@@ -95,8 +97,7 @@ function describeFinding({ target, broken, brokenElsewhere, board, end, reasoner
   if (end.kind === 'ask') return [end.question];
   if (cause) return [cause];
   const elsewhere = brokenElsewhere.length > 0 ? ', but the service has other problems' : '';
-  if (broken.length === 0 && !first)
-    return [`nothing is wrong that Medic can see${target ? ` with ${target}` : ''}${elsewhere}`];
+  if (broken.length === 0 && !first) return [`Medic found nothing wrong${target ? ` with ${target}` : ''}${elsewhere}`];
   return end.kind === 'propose' ? [end.proposal.title] : end.why.split('\n');
 }
 

@@ -72,8 +72,8 @@ export const getShortExpiry = (now: number): string => instant(now + DEFAULT_VAL
 const identityMismatchError = (by: string, name: string): MedicError =>
   new MedicError(
     'MEDIC_USAGE',
-    `the identity is ${name}'s, so ${by} cannot sign with it`,
-    'Pass --unsigned, or leave out --by.',
+    `the identity belongs to ${name}, so ${by} cannot sign with it`,
+    'Pass --unsigned, or omit --by.',
   );
 
 const DEFAULT_VALIDITY_MS = 15 * 60_000;

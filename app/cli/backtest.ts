@@ -43,7 +43,7 @@ export interface BacktestOptions {
  */
 export async function backtest(files: readonly string[], options: BacktestOptions, screen: Screen): Promise<number> {
   if ((options.policy === undefined) === (options.prompt === undefined))
-    throw new MedicError('MEDIC_USAGE', 'a backtest needs either --policy FILE or --prompt FILE');
+    throw new MedicError('MEDIC_USAGE', 'backtest requires exactly one of --policy FILE and --prompt FILE');
   const rows = await withSession({ home: options.home }, async (session) => {
     const past = await loadPastTickets(files, options);
     const test =
@@ -78,7 +78,7 @@ function printRows(screen: Screen, rows: readonly BacktestRow[]): void {
   const open = rows.filter(({ now }) => now === null).length;
   const usd = rows.reduce((sum, row) => sum + row.usd, 0);
   screen.err(
-    `${formatCountWithNoun(rows.length, 'decision')} of ${formatCountWithNoun(tickets, 'ticket')}: ${changed} would change, ${open} cannot be told, ${rows.length - changed - open} stay; ${usd.toFixed(4)} $`,
+    `${formatCountWithNoun(rows.length, 'decision')} in ${formatCountWithNoun(tickets, 'ticket')}: ${changed} would change, ${open} undetermined, ${rows.length - changed - open} unchanged; cost $${usd.toFixed(4)}`,
   );
 }
 
@@ -158,7 +158,7 @@ function createPromptBacktest({ home, prompt = '', ceiling }: BacktestOptions, s
   let capped: BudgetPort | undefined;
   const guard = (budget: BudgetPort) =>
     (capped ??= capBudget(budget, { micros: usdToMicros(ceiling), onRefused: (reason) => (refused = reason) }));
-  const otherwise = createFailingReasoner(() => refused || 'no model could be asked');
+  const otherwise = createFailingReasoner(() => refused || 'no model was available');
   const files = once(() => resolvePromptOverride(prompt));
   return async (one) => {
     // Transcripts created by the backtest are not stored.

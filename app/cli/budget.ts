@@ -22,7 +22,7 @@ export async function showBudget({ home, json }: BudgetOptions, screen: Screen):
   const { view, why } = await readBudget(home);
   if (json) printJson(screen, 'budget', view);
   else printBudget(view, screen);
-  if (why !== null) screen.err(`only the journal of what was spent was read: ${why}`);
+  if (why !== null) screen.err(`only the spending journal was read: ${why}`);
   return EXIT.ok;
 }
 
@@ -55,7 +55,7 @@ export function printBudget(view: BudgetView, screen: Screen): void {
 const STATE_LABELS: Readonly<Record<BudgetState, string>> = {
   open: 'open',
   warned: 'warned',
-  reached: 'ceiling reached: paid calls refused',
+  reached: 'limit reached: paid calls refused',
 };
 
 const accountRow = (
@@ -74,19 +74,21 @@ const accountRow = (
 
 function describeBudget({ month, total, forecast, counts, months }: BudgetView): string[] {
   if (counts.granted === 0 && total.refused === 0)
-    return [`no paid call was ever asked for; ${formatUsd(total.leftMicros ?? 0)} may be spent in ${month}`];
+    return [`no paid calls have been requested yet; ${formatUsd(total.leftMicros ?? 0)} is available for ${month}`];
   const before = months
     .filter((each) => each.month !== month)
     .map((each) => `${each.month} ${formatUsdAmount(each.spentMicros)}`);
   return [
     `${month} (UTC): ${total.calls} paid calls, ${total.refused} refused`,
     describeForecast(forecast, month),
-    ...(total.unknown > 0 ? [`${total.unknown} with a lost answer, counted at their worst case`] : []),
-    ...(total.overruns > 0 ? [`${total.overruns} cost more than their worst case: the estimate is wrong`] : []),
+    ...(total.unknown > 0 ? [`${total.unknown} with a lost response, counted at worst-case cost`] : []),
+    ...(total.overruns > 0
+      ? [`${total.overruns} cost more than the worst-case estimate, so the estimate is wrong`]
+      : []),
     ...(before.length > 0 ? [`earlier months: ${before.join(', ')}`] : []),
   ];
 }
 
 const describeForecast = ({ micros, perDayMicros, overDays, daysLeft }: Forecast, month: string): string =>
-  `forecast for ${month}: ${formatUsd(micros)} = spent and reserved so far, and ${formatUsd(perDayMicros)} a day ` +
-  `(mean of the last ${overDays.toFixed(1)} days) for the ${daysLeft.toFixed(1)} days left`;
+  `forecast for ${month}: ${formatUsd(micros)} = spent and reserved so far, plus ${formatUsd(perDayMicros)} a day ` +
+  `(average of the last ${overDays.toFixed(1)} days) for the remaining ${daysLeft.toFixed(1)} days`;

@@ -45,7 +45,7 @@ export const exportTicket = (
       throw new MedicError('MEDIC_BUNDLE_UNWRITABLE', `${path}: ${failure.message}`);
     });
     screen.out(path);
-    screen.err(`${source}: ${archived.phase}, ${bundle.bodies.size} bodies of evidence, ${bytes.length} bytes`);
+    screen.err(`${source}: ${archived.phase}, ${bundle.bodies.size} evidence items, ${bytes.length} bytes`);
     return EXIT.ok;
   });
 
@@ -64,13 +64,13 @@ export async function importBundle(file: string, { home }: BundleOptions, screen
   const { id } = archived.ticket;
   const earlier = rebuildEarlierRuns(bundle, file);
   const why = await describeImportConflict(archive, archived, earlier);
-  if (why) throw new MedicError('MEDIC_IMPORT_EXISTS', `${folder} has ${why}`);
+  if (why) throw new MedicError('MEDIC_IMPORT_EXISTS', `${folder} already has ${why}`);
   const store = createFileStore({ home: folder });
   for (const body of bodies.values()) await store.put(body);
   for (const run of earlier) await archive.saveEarlier(run);
   await archive.save(archived);
   screen.out(id);
-  screen.err(`${id} (${archived.phase}), ${bodies.size} bodies of evidence`);
+  screen.err(`${id} (${archived.phase}), ${bodies.size} evidence items`);
   return EXIT.ok;
 }
 
@@ -86,8 +86,8 @@ async function describeImportConflict(
   const known = await archive.load(id);
   if (!known || earlier.some((before) => before.run === known.run)) return null;
   const isSame = known.run === run || (run !== undefined && (await archive.historyOf(id, run)) !== null);
-  if (!isSame) return `a ticket ${id} of its own`;
-  return known.run !== run || known.closedAt > closedAt ? `a later record of ${id} (${known.phase})` : null;
+  if (!isSame) return `a different ticket with the ID ${id}`;
+  return known.run !== run || known.closedAt > closedAt ? `a newer record of ${id} (${known.phase})` : null;
 }
 
 /** Reconstructs the final state of each earlier run from the input of the run that followed it. */

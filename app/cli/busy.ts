@@ -20,13 +20,16 @@ export function chooseTimingProfile(
   if (!isTooSlowFor(profile, slowdown)) return { profile, why: null };
   const words = describeSlowdown(slowdown);
   if (profile === 'real')
-    return { profile, why: `${words}, too long even for --profile real. It may not get ready: end other work first` };
+    return {
+      profile,
+      why: `${words}, too long even for --profile real. The lab may fail to start; stop other work first`,
+    };
   if (!isUsualProfile)
     return {
       profile,
-      why: `${words}. --profile fast is kept, but its lab may fail by itself; --profile real can wait`,
+      why: `${words}. Keeping --profile fast, but the lab may fail without a fault; --profile real has longer timeouts`,
     };
-  return { profile: 'real', why: `${words}. So --profile real is taken: all of it takes some minutes` };
+  return { profile: 'real', why: `${words}. Using --profile real instead, so expect this to take a few minutes` };
 }
 
 /** Start-up errors that an overloaded machine can cause. */
@@ -46,7 +49,7 @@ export async function withOverloadHint<T>(
     throw new MedicError(
       error.code,
       `${error.message}; ${describeSlowdown(slower)}`,
-      'End other work first, or try again later.',
+      'Stop other work on this machine, or try again later.',
     );
   }
 }
@@ -63,10 +66,10 @@ export function warnWhenBusy({ metricsUrl }: { readonly metricsUrl: string }, sa
   const ask = async () => {
     const health = await fetchWorkerHealth(metricsUrl);
     if (!health) return;
-    if (!health.busy && times >= BUSY_POLLS_BEFORE_WARNING) say('busy', 'no longer: everything is judged again');
+    if (!health.busy && times >= BUSY_POLLS_BEFORE_WARNING)
+      say('busy', 'recovered: all health checks are running again');
     times = health.busy ? times + 1 : 0;
-    if (times === BUSY_POLLS_BEFORE_WARNING)
-      say('busy', `${health.busy}. What may only be late is not judged meanwhile`);
+    if (times === BUSY_POLLS_BEFORE_WARNING) say('busy', `${health.busy}. Timing-sensitive checks are paused`);
   };
   setInterval(() => void ask(), POLL_INTERVAL_MS).unref();
 }

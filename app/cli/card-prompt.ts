@@ -51,7 +51,7 @@ export async function promptForDecision({ view, actions, dialogue, screen }: Car
 }
 
 function leavePending({ status }: CardView, screen: Screen): number {
-  screen.err(`${status.ticket} still waits for an answer; nothing runs`);
+  screen.err(`${status.ticket} is still waiting for a decision; nothing will run`);
   return EXIT.pending;
 }
 
@@ -76,7 +76,7 @@ async function handleKey(typed: string, { view, actions, dialogue, screen }: Car
       return reason === null ? null : actions.decide('approve', reason, view);
     }
     case 'd': {
-      const reason = await ask('reason, told to the reasoner');
+      const reason = await ask('reason (passed to the reasoner)');
       return reason === null ? null : actions.decide('deny', reason, view);
     }
     case 'm': {
@@ -84,7 +84,7 @@ async function handleKey(typed: string, { view, actions, dialogue, screen }: Car
       return reason === null ? null : actions.amend(reason, view);
     }
     case 'h': {
-      const text = await ask('hint, which withdraws the proposal');
+      const text = await ask('hint (withdraws the proposal)');
       return text === null ? null : actions.hint(text);
     }
     case 't': {
@@ -95,7 +95,7 @@ async function handleKey(typed: string, { view, actions, dialogue, screen }: Car
       showEvidence(view, argument, screen);
       return null;
     default:
-      screen.err('type one of the letters in brackets and Enter');
+      screen.err('type one of the letters in brackets, then press Enter');
       return null;
   }
 }
@@ -107,7 +107,7 @@ async function promptForText(
 ): Promise<string | null> {
   const typed = await dialogue.ask(`${what}: `);
   if (typed) return typed;
-  screen.err('nothing was typed, so nothing is done');
+  screen.err('no input, so nothing was done');
   return null;
 }
 
@@ -119,16 +119,16 @@ async function confirmIrreversible(
   const { steps, number } = status.pending.proposal;
   if (steps.every(({ inverse }) => inverse.kind !== 'irreversible')) return true;
   const sentence = `approve #${number}`;
-  const typed = await dialogue.ask(`it cannot be taken back; type \`${sentence}\` in full: `);
+  const typed = await dialogue.ask(`this cannot be rolled back; type \`${sentence}\` to confirm: `);
   if (typed === sentence) return true;
-  screen.err('that was something else, so nothing is done');
+  screen.err('the confirmation did not match, so nothing was done');
   return false;
 }
 
 function showEvidence({ evidence }: CardView, wanted: string, screen: Screen): void {
   const id = /^\d+$/.test(wanted) ? `e${wanted}` : wanted;
   const found = evidence.find((each) => each.id === id);
-  if (!found) return screen.err(`there is no evidence ${id}; there is ${evidence.map((each) => each.id).join(' ')}`);
+  if (!found) return screen.err(`there is no evidence ${id}; available: ${evidence.map((each) => each.id).join(' ')}`);
   screen.out(`${found.id} at ${found.at}, ${found.bytes} bytes, sha256 ${found.sha256.slice(0, 12)}`);
   screen.out(found.failure ?? found.line);
   for (const part of [found.head, found.tail]) if (part.trim() !== '') screen.out(part.trimEnd());

@@ -90,14 +90,14 @@ export async function matrix(
     // lab.
     const faults = machines ? kind.faults.filter(({ wants }) => wants === undefined) : kind.faults;
     for (const { name: left } of kind.faults.filter((fault) => !faults.includes(fault)))
-      screen.err(`${left}: left out, it wants a lab of its own`);
+      screen.err(`${left}: skipped, because it needs a dedicated lab`);
     const rows = await runMatrix(
       { kind: { ...kind, faults }, lab: await launched.ready },
       {
         journal: openChaosJournal(join(folder, 'chaos')),
         tell: (row) =>
           screen.err(
-            `${row.fault} ${row.target}: ${row.skipped ? 'skipped' : hasRowPassed(row) ? 'holds' : 'does not hold'}`,
+            `${row.fault} ${row.target}: ${row.skipped ? 'skipped' : hasRowPassed(row) ? 'passed' : 'failed'}`,
           ),
       },
     );

@@ -7,10 +7,10 @@ export function describeChildEvent(event: ChildEvent): string {
   const how = event.signal ?? `exit ${event.code}`;
   switch (event.what) {
     case 'died':
-      return `${event.name} died (${how}) after ${formatMsAsSeconds(event.afterMs)}; starting it again`;
+      return `${event.name} died (${how}) after ${formatMsAsSeconds(event.afterMs)}; restarting it`;
     case 'restarted':
-      return `${event.name} is back, ${formatMsAsSeconds(event.afterMs)} after its death`;
+      return `${event.name} is back up after ${formatMsAsSeconds(event.afterMs)}`;
     case 'gave-up':
-      return `${event.name} keeps dying (${how}) and is left alone; see its log`;
+      return `${event.name} keeps crashing (${how}) and will not be restarted; see its log`;
   }
 }

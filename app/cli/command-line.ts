@@ -39,7 +39,7 @@ async function reportFailure(
   const known = await asMedicError(error, verb);
   if (!known) {
     screen.err(process.env.MEDIC_DEBUG && error instanceof Error ? (error.stack ?? error.message) : String(error));
-    screen.err('  Unexpected. Run it again with MEDIC_DEBUG=1 for the stack.');
+    screen.err('  Unexpected error. Rerun with MEDIC_DEBUG=1 for a stack trace.');
     return EXIT.failure;
   }
   printError(screen, new MedicError(known.code, known.message, formatNextStep(known.next, { program, verb })));

@@ -1,7 +1,8 @@
 import { join } from 'node:path';
+import { MEDIC } from '../../src/util/command-name.js';
 import { packageRoot } from '../../src/util/package-root.js';
 import { EXIT } from './exit-codes.js';
-import { MEDIC, quoteIfNeeded } from './format-command.js';
+import { quoteIfNeeded } from './format-command.js';
 import type { Screen } from './screen.js';
 
 export type Shell = 'bash' | 'zsh' | 'fish';

@@ -24,7 +24,7 @@ export function resolveConfigFile(asked: string | undefined): string | null {
   const path = resolve(asked ?? DEFAULT_CONFIG_FILE);
   if (existsSync(path)) return path;
   if (asked === undefined) return null;
-  throw new MedicError('MEDIC_CONFIG_UNREADABLE', `${path}  there is no such file`);
+  throw new MedicError('MEDIC_CONFIG_UNREADABLE', `${path}  no such file`);
 }
 
 /**

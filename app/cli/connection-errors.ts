@@ -20,7 +20,7 @@ async function convertTemporalError(error: unknown): Promise<MedicError | null> 
   const cause = error instanceof Error ? (error.cause ?? error) : error;
   // A call that times out fails with either error, depending on which side notices first.
   if (isGrpcDeadlineError(cause) || isGrpcCancelledError(cause))
-    return new MedicError('MEDIC_WORKER_SILENT', 'no worker answered in time');
+    return new MedicError('MEDIC_WORKER_SILENT', 'no worker responded in time');
   if (!isGrpcServiceError(cause)) return null;
   const isOfWorker = WORKER_DOWN_PATTERN.test(cause.message);
   return new MedicError(

@@ -53,7 +53,7 @@ export function decideOrPrompt(
   if (reason !== undefined) return decide(answer, text, { ...options, reason }, screen);
   const dialogue = print ? null : createTerminalPrompter(screen);
   if (dialogue) return runDecideCommand(text, options, screen, dialogue);
-  const words = `${answer} needs --reason ${print ? 'with --print' : 'where nobody can be asked'}`;
+  const words = `${answer} requires --reason ${print ? 'with --print' : 'when there is no terminal to prompt on'}`;
   throw new MedicError('MEDIC_USAGE', words, `See \`./medic ${answer} --help\`.`);
 }
 
@@ -62,7 +62,7 @@ async function readCard({ book, client }: LiveSession, id: TicketId): Promise<Ca
   if (isClosed(status.phase as Phase)) throw new MedicError('MEDIC_TICKET_CLOSED', `${id} is closed (${status.phase})`);
   const { pending } = status;
   if (!pending?.expiresAt)
-    throw new MedicError('MEDIC_DECIDE_NOTHING_PENDING', `${id} waits for no answer (${status.phase})`);
+    throw new MedicError('MEDIC_DECIDE_NOTHING_PENDING', `${id} is not waiting for a decision (${status.phase})`);
   const { board, evidence } = await client.workflow.getHandle(ticketWorkflowId(id)).query<Ticket>(QUERIES.ticket);
   return { status: { ...status, pending }, board, evidence, now: Date.now() };
 }

@@ -48,11 +48,11 @@ export function printCard(view: CardView, screen: Screen): void {
 
 function formatCardTimes({ status: { openedAt, pending }, now }: CardView): string {
   const left = pending.expiresAt ? ` · expires in ${formatAge(Date.parse(pending.expiresAt) - now)}` : '';
-  return `opened ${formatAge(now - Date.parse(openedAt))} ago · waits for you${left}`;
+  return `opened ${formatAge(now - Date.parse(openedAt))} ago · waiting for you${left}`;
 }
 
 const buildChangeSections = (changes: readonly string[] = []): readonly Section[] =>
-  changes.length > 0 ? [['changed', ['since it was last seen:', ...changes.map((line) => `- ${line}`)]]] : [];
+  changes.length > 0 ? [['changed', ['since the last review:', ...changes.map((line) => `- ${line}`)]]] : [];
 
 /** Returns the scheduled events. While the approval request is still being sent, only its expiry is known. */
 function listScheduledEvents({
@@ -66,7 +66,7 @@ function describeEscalation(ahead: readonly ScheduledWaitEvent[], now: number): 
   const moments = ahead.map(
     (moment) => `${describeScheduledEvent(moment)} in ${formatAge(Date.parse(moment.at) - now)}`,
   );
-  return [...moments, 'nothing runs'].join(', ');
+  return [...moments, 'nothing will run'].join(', ');
 }
 
 function describeScheduledEvent(moment: ScheduledWaitEvent): string {
@@ -74,8 +74,8 @@ function describeScheduledEvent(moment: ScheduledWaitEvent): string {
     case 'remind':
       return 'a reminder';
     case 'tell':
-      return `${moment.who.join(' and ')} told`;
+      return `${moment.who.join(' and ')} notified`;
     case 'expire':
-      return 'it expires and the reasoner goes on';
+      return 'the proposal expires and the reasoner continues';
   }
 }

@@ -24,7 +24,11 @@ export interface DemoCheckOptions {
 export async function checkDemo({ subject, fault: name, target, stores, ...rest }: DemoCheckOptions): Promise<void> {
   const { fault, type } = await findFault(name, subject);
   if (subject !== undefined && subject !== type.name)
-    throw new MedicError('MEDIC_USAGE', `${name} breaks a ${type.name}, not a ${subject}`, 'See `./medic chaos list`.');
+    throw new MedicError(
+      'MEDIC_USAGE',
+      `${name} is a fault for ${type.name}, not for ${subject}`,
+      'See `./medic chaos list`.',
+    );
   if (target !== undefined && fault.targets !== 'nothing')
     checkTarget(target, { fault: name, names: (await type.lab()).targetsOf(fault, { stores }) });
   if (rest.summary !== undefined) checkWritable(rest.summary);
@@ -35,7 +39,7 @@ async function checkPlaybooks(folder: string, onMachines: boolean): Promise<void
   if (!onMachines)
     throw new MedicError(
       'MEDIC_USAGE',
-      '--playbooks needs --machines: playbooks run on hosts, and the local lab has none',
+      '--playbooks requires --machines: playbooks run on hosts, and the local lab has none',
     );
   await loadPlaybooks(resolve(folder));
 }

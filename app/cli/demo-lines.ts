@@ -60,7 +60,7 @@ export function printDemoResult({ summary, brief, running, home }: DemoResult, s
   }
   say('metrics', running.metricsUrl);
   say('next', formatCliCommand(`chaos inject ${summary.fault}`, home));
-  say('', 'Ctrl-C ends everything');
+  say('', 'Ctrl-C stops everything');
 }
 
 function formatVerdict(summary: DemoSummary, { paint }: Screen): string {
@@ -70,7 +70,7 @@ function formatVerdict(summary: DemoSummary, { paint }: Screen): string {
     return `${hasDemoPassed(summary) ? paint.green('no ticket') : paint.red('no ticket')} · fault ${faultTruth}`;
   return [
     (hasDemoPassed(summary) ? paint.green : paint.red)(phase),
-    `detected ${took(detectMs)} · repaired ${took(repairMs)} · proven ${took(provenMs)}`,
-    `${formatCountWithNoun(looks, 'query')} · ${formatCountWithNoun(acts, 'act')} · proof ${proof} · fault ${faultTruth}`,
+    `detected ${took(detectMs)} · repaired ${took(repairMs)} · verified ${took(provenMs)}`,
+    `${formatCountWithNoun(looks, 'query')} · ${formatCountWithNoun(acts, 'action')} · verification ${proof} · fault ${faultTruth}`,
   ].join(' · ');
 }

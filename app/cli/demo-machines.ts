@@ -37,11 +37,12 @@ export async function startMachineDemo(
       leash: 'pipe',
       tell: (what) => say('lab', what),
     });
-    if (missing.length > 0) throw new MedicError('MEDIC_LAB_UNHEALTHY', `still missing: ${missing.join('; ')}`);
+    if (missing.length > 0)
+      throw new MedicError('MEDIC_LAB_UNHEALTHY', `the lab is not healthy yet: ${missing.join('; ')}`);
     const { parts } = (await type.lab()).describe(labDir);
     say(
       'lab',
-      `${parts.join(' ')} (${programs}), each on a machine of its own`,
+      `${parts.join(' ')} (${programs}), each on its own machine`,
       formatMsAsSeconds(performance.now() - began),
     );
     const own = options.playbooks === undefined ? {} : { playbooks: resolve(options.playbooks) };

@@ -96,7 +96,7 @@ async function getDefaultFault(subject: string = LAB_TYPES[0].name): Promise<str
  */
 async function stopDemo(running: RunningDemo, screen: Screen): Promise<void> {
   const late = new Promise<never>((_, fail) => {
-    setTimeout(() => fail(new Error('nothing answered in time')), ARCHIVE_TIMEOUT_MS).unref();
+    setTimeout(() => fail(new Error('timed out waiting for a response')), ARCHIVE_TIMEOUT_MS).unref();
   });
   await Promise.race([archiveOpenTickets(running), late]).catch((failure: Error) =>
     screen.err(`open tickets could not be archived: ${failure.message}`),
@@ -152,7 +152,7 @@ async function runFault(
     type: options.machines ? adaptTypeForMachines(type) : type,
     withinMs: MAX_WAIT_SAMPLES * sampleMs,
   });
-  say('quiet', `nothing is violated, ${quiet.judged} invariants judged`, formatMsAsSeconds(quiet.tookMs));
+  say('quiet', `no violations, ${quiet.judged} health checks evaluated`, formatMsAsSeconds(quiet.tookMs));
   const { injection, confirmation } = await injectFault({
     fault: options.fault,
     labDir: running.labDir,

@@ -72,7 +72,7 @@ function discoveryUsageError(verb: Parameters<typeof listDiscoveryOptions>[0]): 
   const flags = listDiscoveryOptions(verb).map(({ flag }) => `--${flag}`);
   return new MedicError(
     'MEDIC_USAGE',
-    `need ${flags.length > 1 ? 'one of ' : ''}${flags.join(', ')}`,
+    `expected ${flags.length > 1 ? 'one of ' : ''}${flags.join(', ')}`,
     `See \`./medic ${verb} --help\`.`,
   );
 }
@@ -103,7 +103,7 @@ export async function buildSubjectFromFlags(
  */
 export async function loadOnboarding(type: string): Promise<Onboarding<SubjectSettings>> {
   const onboarding = await getSubjectType(type).onboarding?.();
-  if (!onboarding) throw new Error(`${type} cannot be met`);
+  if (!onboarding) throw new Error(`${type} does not support connecting to an existing service`);
   return onboarding;
 }
 

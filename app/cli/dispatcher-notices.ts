@@ -11,7 +11,7 @@ export function listDispatcherNotices(desks: readonly NamedDispatcher[], home: s
     ...(desk.frozen ? [`${subject} is frozen by ${desk.frozen.by}: ${desk.frozen.reason}`] : []),
     ...getMaintenanceState(desk).open.map(
       (window) =>
-        `${subject} maintenance ${window.id} of ${window.target ?? 'all'} until ${window.until}: ${window.recorded.length} recorded, not filed (${formatCliCommand('maintenance list', home)})`,
+        `${subject} maintenance ${window.id} on ${window.target ?? 'all'} until ${window.until}: ${window.recorded.length} recorded without a ticket (${formatCliCommand('maintenance list', home)})`,
     ),
   ]);
 }

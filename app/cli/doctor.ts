@@ -93,7 +93,7 @@ async function describeTemporalCli(): Promise<string> {
   if (process.env.TEMPORAL_CLI_PATH) return (await temporalCli()).path;
   return temporalCli({ fetch: 'never' }).then(
     ({ path }) => path,
-    () => 'none here yet: a start without TEMPORAL_ADDRESS fetches it',
+    () => 'not installed yet; downloaded at startup unless TEMPORAL_ADDRESS is set',
   );
 }
 
@@ -173,7 +173,7 @@ async function playbookFindings({ subjects }: MedicConfig): Promise<Finding[]> {
         const { findAnsible } = await import('../../src/playbooks/ansible/program.js');
         const ansible = await findAnsible(ansibleSearch(process.env));
         if (ansible) return `${words}; ${ansible.version}`;
-        throw new MedicError('MEDIC_ANSIBLE_MISSING', `${words}: there is no Ansible for their plays`);
+        throw new MedicError('MEDIC_ANSIBLE_MISSING', `${words}: their plays require Ansible, which was not found`);
       }),
     ),
   );
@@ -184,11 +184,12 @@ function checkHomeWritable(home: string): string {
   const folder = resolve(home);
   let existing = folder;
   while (!existsSync(existing)) existing = dirname(existing);
-  if (!statSync(existing).isDirectory()) throw new MedicError('MEDIC_HOME_UNWRITABLE', `${existing} is no folder`);
+  if (!statSync(existing).isDirectory())
+    throw new MedicError('MEDIC_HOME_UNWRITABLE', `${existing} is not a directory`);
   try {
     accessSync(existing, constants.W_OK);
   } catch {
-    throw new MedicError('MEDIC_HOME_UNWRITABLE', `cannot write in ${existing}`);
+    throw new MedicError('MEDIC_HOME_UNWRITABLE', `cannot write to ${existing}`);
   }
   return folder;
 }
@@ -243,7 +244,7 @@ async function checkTemporal(instance: TemporalTarget): Promise<string> {
       taskQueueType: 1,
     });
     if (!pollers?.length)
-      throw new Error(`${instance.address} answers, but no worker polls ${instance.taskQueuePrefix}`);
+      throw new Error(`${instance.address} responds, but no worker is polling ${instance.taskQueuePrefix}`);
     return `${instance.address}, ${pollers.length} poller(s)`;
   } finally {
     await connection.close();
@@ -252,15 +253,15 @@ async function checkTemporal(instance: TemporalTarget): Promise<string> {
 
 async function workerFinding({ ports }: RunningInstance): Promise<Finding> {
   const health = await fetchWorkerHealth(`http://127.0.0.1:${ports.metrics}`);
-  if (!health) return unreachable('worker', `nothing that is well answers on port ${ports.metrics}`);
-  if (!health.busy) return ok('worker', 'judges everything');
-  return { check: 'worker', state: 'busy', seen: `${health.busy}. What may only be late is not judged meanwhile` };
+  if (!health) return unreachable('worker', `no healthy worker is responding on port ${ports.metrics}`);
+  if (!health.busy) return ok('worker', 'running all health checks');
+  return { check: 'worker', state: 'busy', seen: `${health.busy}. Timing-sensitive checks are paused` };
 }
 
 async function checkLab(dir: string | undefined): Promise<string> {
-  if (!dir) return 'the subject is no lab';
+  if (!dir) return 'the subject is not a lab';
   const nodes = await (await connectToLab(dir)).ps();
   const bad = nodes.filter((node) => node.state !== 'running');
   if (bad.length > 0) throw new Error(bad.map((node) => `${node.name} ${node.state}`).join(', '));
-  return `${nodes.length} nodes run`;
+  return `${nodes.length} nodes running`;
 }

@@ -13,20 +13,20 @@ const POLL_MS = 100;
 export async function down({ home }: { readonly home: string }, screen: Screen): Promise<number> {
   const holder = getHomeLockHolder(home);
   if (!holder) {
-    screen.out(`nothing was running on ${home}`);
+    screen.out(`nothing was running in ${home}`);
     return EXIT.ok;
   }
-  const who = `the Medic on ${home} (pid ${holder.pid}, since ${holder.since})`;
+  const who = `Medic in ${home} (pid ${holder.pid}, since ${holder.since})`;
   const parts = listProcessNames(home);
   sendSigterm(holder.pid, who);
   for (const began = performance.now(); isAlive(holder); await pause(POLL_MS))
     if (performance.now() - began > SHUTDOWN_TIMEOUT_MS)
       throw new MedicError(
         'MEDIC_INSTANCE_RUNNING',
-        `${who} has not ended within ${SHUTDOWN_TIMEOUT_MS / 1_000} s`,
-        'Run `./medic down` again: a second time ends it at once.',
+        `${who} did not stop within ${SHUTDOWN_TIMEOUT_MS / 1_000} s`,
+        'Run `./medic down` again to stop it immediately.',
       );
-  screen.out(`ended ${who}${parts.length > 0 ? `: ${parts.join(', ')}` : ''}`);
+  screen.out(`stopped ${who}${parts.length > 0 ? `: ${parts.join(', ')}` : ''}`);
   return EXIT.ok;
 }
 
@@ -47,6 +47,10 @@ function sendSigterm(pid: number, who: string): void {
     const { code } = error as NodeJS.ErrnoException;
     // The process has already exited.
     if (code === 'ESRCH') return;
-    throw new MedicError('MEDIC_INSTANCE_RUNNING', `${who} is not yours to end (${code})`, 'Ask whoever started it.');
+    throw new MedicError(
+      'MEDIC_INSTANCE_RUNNING',
+      `you do not have permission to stop ${who} (${code})`,
+      'Ask the user who started it.',
+    );
   }
 }

@@ -38,6 +38,6 @@ async function runEditor(editor: string, file: string): Promise<void> {
   });
   if (!result.failed) return;
   const { signal, exitCode, originalMessage } = result;
-  const reason = signal ? `ended by ${signal}` : exitCode === undefined ? originalMessage : `exit ${exitCode}`;
+  const reason = signal ? `killed by ${signal}` : exitCode === undefined ? originalMessage : `exit ${exitCode}`;
   throw new MedicError('MEDIC_EDITOR_FAILED', `${editor}: ${reason}`);
 }

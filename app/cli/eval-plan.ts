@@ -40,7 +40,7 @@ export async function beginCampaign(
     if (prompt !== undefined) prompts[name] = await readPrompt(resolve(dirname(file), prompt));
   await checkArms(asked, home);
   const campaign = like === undefined ? asked : { ...asked, like: await observeClusterSpec(asked, { like, subject }) };
-  if (campaign.like) screen.err(`labs like ${describeClusterSpec(campaign.like)}`);
+  if (campaign.like) screen.err(`labs modeled on ${describeClusterSpec(campaign.like)}`);
   const conditions = {
     ...{ begun: new Date().toISOString(), medic: VERSION },
     ...{ cores: availableParallelism(), node: process.version },
@@ -63,7 +63,7 @@ async function resolvePrograms(campaign: Campaign, folder: string): Promise<Camp
   if (campaign.lab === 'local') return campaign;
   const machines = await (await getLabType(campaign.subject).lab()).machines?.();
   if (!machines)
-    throw new MedicError('MEDIC_USAGE', `there is no lab of machines for ${campaign.subject}`, 'Set `lab: local`.');
+    throw new MedicError('MEDIC_USAGE', `there is no machine-based lab for ${campaign.subject}`, 'Set `lab: local`.');
   if (!campaign.programs) return campaign;
   const named = Object.entries(campaign.programs);
   const programs = Object.fromEntries(named.map(([name, file]) => [name, resolve(folder, file)]));
@@ -97,10 +97,10 @@ async function observeClusterSpec(
   if (!found || another) {
     const there = (found ? alike : subjects).map((one) => `${one.name} (${one.type})`).join(', ') || 'none';
     const missing = name === undefined ? type : `${type} named ${name}`;
-    const what = found ? `has several that could be meant: ${there}` : `has no ${missing}; there are ${there}`;
-    throw new MedicError('MEDIC_USAGE', `${like} ${what}`, 'Name one by `--subject NAME`.');
+    const what = found ? `has several matching subjects: ${there}` : `has no ${missing}; available: ${there}`;
+    throw new MedicError('MEDIC_USAGE', `${like} ${what}`, 'Choose one with `--subject NAME`.');
   }
   const likeness = (await loadOnboarding(type)).likeness;
-  if (!likeness) throw new MedicError('MEDIC_USAGE', `there is no lab that could be like a ${type}`);
+  if (!likeness) throw new MedicError('MEDIC_USAGE', `labs cannot be modeled on a ${type} service`);
   return { name: found.name, ...(await likeness(found, getConnectionDeps())) };
 }

@@ -64,11 +64,11 @@ export function describeRemaining(files: CampaignFiles): string {
 export function printScores(files: CampaignFiles, screen: Screen): void {
   const { arms, faults, voids } = scoreCampaign(files);
   for (const { arm, wins, leftAlone, lift } of arms) {
-    const alone = leftAlone.of === 0 ? '' : `; without a fault ${formatScore(leftAlone)} left alone`;
-    screen.out(`${arm}: ${formatScore(wins)} as they should${alone}`);
-    if (lift) screen.out(`${arm}: mended more often than by itself by ${formatInterval(lift)}`);
+    const alone = leftAlone.of === 0 ? '' : `; no-fault controls: ${formatScore(leftAlone)} left alone`;
+    screen.out(`${arm}: ${formatScore(wins)} passed${alone}`);
+    if (lift) screen.out(`${arm}: improvement in recovery rate over no operator: ${formatInterval(lift)}`);
   }
-  if (voids.length > 0) screen.out(`${voids.length} trials say nothing: ${voids[0]?.why}`);
+  if (voids.length > 0) screen.out(`${voids.length} trials were invalid: ${voids[0]?.why}`);
   screen.out('');
   printTable(screen, {
     heads: ['FAULT', 'OPERATOR', 'WON', '95 %', 'PROVEN'],
@@ -80,7 +80,7 @@ export function printScores(files: CampaignFiles, screen: Screen): void {
 }
 
 const formatScore = ({ wins, of, interval }: Score): string =>
-  of === 0 ? 'none tried' : `${wins} of ${of} (${formatInterval(interval)})`;
+  of === 0 ? 'no trials' : `${wins} of ${of} (${formatInterval(interval)})`;
 
 const formatInterval = ({ low, high }: Interval): string => `${Math.round(100 * low)} to ${Math.round(100 * high)} %`;
 

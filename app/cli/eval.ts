@@ -38,10 +38,10 @@ async function continueCampaign(files: CampaignFiles, home: string, screen: Scre
     report: (event) => screen.err(describeChildEvent(event)),
   });
   const signals = stopOnSignals(screen, () => {
-    screen.err(`go on with it: ${formatCliCommand(`eval resume ${name}`, home)}`);
+    screen.err(`to resume: ${formatCliCommand(`eval resume ${name}`, home)}`);
     return running.stop();
   });
-  screen.out(`${name}: ${files.trials.length} trials, each is shown at ${running.uiUrl}`);
+  screen.out(`${name}: ${files.trials.length} trials; follow them at ${running.uiUrl}`);
   const records = new Map(files.records().map((record) => [record.trial.number, record]));
   const tellNew = () => {
     for (const trial of files.trials.filter(({ number }) => !records.has(number))) {
@@ -63,9 +63,7 @@ async function continueCampaign(files: CampaignFiles, home: string, screen: Scre
   }
   const open = files.trials.length - records.size;
   if (open > 0)
-    screen.err(
-      `${open} trials did not come to an end; try them again: ${formatCliCommand(`eval resume ${name}`, home)}`,
-    );
+    screen.err(`${open} trials did not finish; to retry them: ${formatCliCommand(`eval resume ${name}`, home)}`);
   printScores(files, screen);
   screen.out(`report: ${await writeReport(files, home)}`);
   return EXIT.ok;
@@ -73,7 +71,7 @@ async function continueCampaign(files: CampaignFiles, home: string, screen: Scre
 
 function describeTrialRecord(record: TrialRecord): string {
   const { fault, arm } = record.trial;
-  if (record.kind === 'void') return `${fault} with ${arm}: says nothing, ${record.why}`;
+  if (record.kind === 'void') return `${fault} with ${arm}: invalid, ${record.why}`;
   const { verdict } = record;
-  return `${fault} with ${arm}: ${hasTrialPassed(verdict) ? 'won' : `lost, missing ${verdict.missing.join(', ')}`}`;
+  return `${fault} with ${arm}: ${hasTrialPassed(verdict) ? 'passed' : `failed, missing ${verdict.missing.join(', ')}`}`;
 }

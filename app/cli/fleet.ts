@@ -57,7 +57,7 @@ export async function runFleet(
     `temporal ${running.address}${ui} · metrics ${running.metricsUrl}`,
     formatMsAsSeconds(performance.now() - began),
   );
-  say('next', `${formatCliCommand('tickets', options.home)} · Ctrl-C ends what was started here; tickets are kept`);
+  say('next', `${formatCliCommand('tickets', options.home)} · Ctrl-C stops what was started here; tickets are kept`);
   return new Promise<never>(() => {});
 }
 

@@ -1,9 +1,5 @@
-import { sep } from 'node:path';
 import { quote } from '../../src/host/quote.js';
-import { packageRoot } from '../../src/util/package-root.js';
-
-/** The command that runs Medic: its name if npm installed it, or its path in a checkout. */
-export const MEDIC = packageRoot().includes(`${sep}node_modules${sep}`) ? 'medic' : './medic';
+import { MEDIC } from '../../src/util/command-name.js';
 
 /** The options that locate an instance. Default or omitted values are left out of printed commands. */
 export interface InstanceLocation {
@@ -12,7 +8,7 @@ export interface InstanceLocation {
 }
 
 /**
- * Formats a command as the user must type it for this instance, such as `./medic trail tikv/7 --home '/my files/x'`.
+ * Formats a command as the user must type it for this instance, such as `./medic timeline tikv/7 --home '/my files/x'`.
  */
 export function formatCliCommand(words: string, place: string | InstanceLocation): string {
   const { home, config } = typeof place === 'string' ? { home: place } : place;

@@ -33,12 +33,12 @@ export async function newIdentity(
 ): Promise<number> {
   const name = asked ?? getAuthorName(undefined).toLowerCase();
   if (!PERSON_NAME.test(name))
-    throw new MedicError('MEDIC_USAGE', `\`${name}\` is no name like \`ana\``, 'Pass --name.');
+    throw new MedicError('MEDIC_USAGE', `\`${name}\` is not a valid name; expected one like \`ana\``, 'Pass --name.');
   const path = identityPath(options.file);
   const identity = await createIdentity({ path, name });
   await printIdentity(identity, { path, ...options }, screen);
   const repository = findGitRoot(path);
-  if (repository) screen.err(`It lies in the repository ${repository}: never commit it.`);
+  if (repository) screen.err(`The private key is inside the repository ${repository}. Never commit it.`);
   return EXIT.ok;
 }
 
@@ -51,7 +51,7 @@ export async function showIdentity(options: IdentityOptions, screen: Screen): Pr
 
 async function requireIdentity(path: string): Promise<Identity> {
   const identity = await readIdentity(path);
-  if (!identity) throw new MedicError('MEDIC_IDENTITY_UNREADABLE', `${path}  there is no such file`);
+  if (!identity) throw new MedicError('MEDIC_IDENTITY_UNREADABLE', `${path}  no such file`);
   return identity;
 }
 
@@ -65,12 +65,12 @@ async function printIdentity(
   const file = resolveConfigFile(config);
   const roles = await loadRoles(file);
   screen.out(`- { name: ${name}, key: ${publicKey}, roles: [${roles[0] ?? 'approver'}] }`);
-  screen.err(`The private key is in ${path}, for you alone.`);
-  screen.err(`Put the line below \`people:\` in ${file ?? 'medic.yaml'} (docs/tickets.md).`);
-  if (roles.length > 1) screen.err(`Its roles are ${roles.join(', ')}.`);
+  screen.err(`The private key is in ${path}. Do not share it.`);
+  screen.err(`Add this line under \`people:\` in ${file ?? 'medic.yaml'} (see docs/tickets.md).`);
+  if (roles.length > 1) screen.err(`Available roles: ${roles.join(', ')}.`);
   if (roles.length === 0)
     screen.err(
-      'It has no roles yet. Put this below `roles:` as well: approver: { approve: [reversible], subjects: [all] }',
+      'No roles are defined yet. Also add this under `roles:`: approver: { approve: [reversible], subjects: [all] }',
     );
 }
 

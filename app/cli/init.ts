@@ -63,7 +63,7 @@ async function writeNewFile(path: string, text: string): Promise<void> {
     await writeFile(path, text, { flag: 'wx' });
   } catch (error) {
     const { code, message } = error as NodeJS.ErrnoException;
-    if (code === 'EEXIST') throw new MedicError('MEDIC_INIT_EXISTS', `${path} is there already`);
+    if (code === 'EEXIST') throw new MedicError('MEDIC_INIT_EXISTS', `${path} already exists`);
     throw new MedicError('MEDIC_CONFIG_UNREADABLE', `${path}  ${message}`);
   }
 }

@@ -33,6 +33,7 @@ export const readJournalBudget = (home: string): Promise<BudgetView | null> =>
  */
 export function getSessionBudget({ client, isSilent, why }: Session, home: string): BudgetPort {
   if (client !== null) return openInstanceBudget(home, client).port;
-  if (isSilent) throw new MedicError('MEDIC_BUDGET_UNREACHABLE', `the budget of ${home} does not answer: ${why}`);
+  if (isSilent)
+    throw new MedicError('MEDIC_BUDGET_UNREACHABLE', `the budget workflow for ${home} is not responding: ${why}`);
   return createOfflineBudget({ home: resolve(home), budgetFile: contentFiles().budgetFile, now: Date.now });
 }

@@ -60,9 +60,9 @@ function publish(
 }
 
 async function publishMarkdown(body: string, file: string | undefined): Promise<PublishResult> {
-  if (file === undefined) throw new MedicError('MEDIC_USAGE', '--to markdown needs --file');
+  if (file === undefined) throw new MedicError('MEDIC_USAGE', '--to markdown requires --file');
   await writeUserFile(resolve(file), body);
-  return { where: file, note: 'Markdown, without the head that is for searches' };
+  return { where: file, note: 'Markdown, without the search metadata header' };
 }
 
 async function onConfluence({ title, body, at }: KnowledgeDocument, { config, by, replace }: PublishOptions) {
@@ -70,8 +70,8 @@ async function onConfluence({ title, body, at }: KnowledgeDocument, { config, by
   if (!knowledge?.confluence)
     throw new MedicError(
       'MEDIC_USAGE',
-      'medic.yaml names no Confluence',
-      'Add `knowledge.confluence`, see docs/memory.md.',
+      'Confluence is not configured in medic.yaml',
+      'Add `knowledge.confluence`; see docs/memory.md.',
     );
   const { token, ...place } = knowledge.confluence;
   const what = { title: at === null ? title : `${at.slice(0, 10)} ${title}`, body, by };

@@ -61,7 +61,7 @@ export async function searchKnowledge(words: string, options: KnowledgeOptions, 
       rows: told.map((one) => [one.name, one.age, one.cause, one.outcome, one.title]),
       cut: ['CAUSE', 'OUTCOME', 'DOCUMENT'],
     });
-  else screen.err(`nothing in ${folder} has these words`);
+  else screen.err(`no documents in ${folder} match these words`);
   return EXIT.ok;
 }
 
@@ -74,7 +74,7 @@ export async function addKnowledge(what: string, options: KnowledgeOptions, scre
   if (options.json) printJson(screen, 'knowledge-added', added);
   else {
     screen.out(`${added.file}: ${added.note}`);
-    for (const { state, seen } of added.findings) screen.err(state === 'ok' ? `read as: ${seen}` : seen);
+    for (const { state, seen } of added.findings) screen.err(state === 'ok' ? `parsed as: ${seen}` : seen);
   }
   return EXIT.ok;
 }
@@ -91,8 +91,8 @@ async function importDocument({ folder }: OpenKnowledge, path: string) {
   if (existsSync(file))
     throw new MedicError(
       'MEDIC_KNOWLEDGE_EXISTS',
-      `${file} is there already`,
-      'Edit that one, or give yours another name.',
+      `${file} already exists`,
+      'Edit the existing file, or rename yours.',
     );
   const text = await readFileStart(path).catch((failure: Error) => {
     throw new MedicError('MEDIC_CONFIG_UNREADABLE', `${path}  ${failure.message}`);
@@ -100,7 +100,7 @@ async function importDocument({ folder }: OpenKnowledge, path: string) {
   await writeUserFile(file, text);
   return {
     file,
-    note: 'it is found from now on',
+    note: 'it is now searchable',
     findings: reviewDocument(parseKnowledgeDocument(basename(path), text)),
   };
 }
@@ -139,7 +139,7 @@ export async function forgetKnowledge(
   const entry = { name: document.name, by: options.by, at: instant(Date.now()), reason: options.reason };
   const file = await forgetDocument(folder, entry);
   if (options.json) printJson(screen, 'knowledge-forgotten', { ...entry, file });
-  else screen.out(`${document.name} is not found any more; its file stays, and ${file} says why`);
+  else screen.out(`${document.name} is now excluded from searches; its file is kept, and ${file} records why`);
   return EXIT.ok;
 }
 
@@ -150,10 +150,16 @@ export function findDocument(documents: readonly KnowledgeDocument[], name: stri
   const [only] = found;
   if (only && found.length === 1) return only;
   if (only)
-    throw new MedicError('MEDIC_KNOWLEDGE_UNKNOWN', `${name} could be ${found.map((one) => one.name).join(', ')}`);
+    throw new MedicError(
+      'MEDIC_KNOWLEDGE_UNKNOWN',
+      `${name} is ambiguous; it matches ${found.map((one) => one.name).join(', ')}`,
+    );
   const near = findClosestMatch(
     wanted,
     documents.map((one) => one.name),
   );
-  throw new MedicError('MEDIC_KNOWLEDGE_UNKNOWN', `nothing is named ${name}${near ? `. Did you mean ${near}?` : ''}`);
+  throw new MedicError(
+    'MEDIC_KNOWLEDGE_UNKNOWN',
+    `there is no document named ${name}${near ? `. Did you mean ${near}?` : ''}`,
+  );
 }

@@ -16,7 +16,7 @@ export interface MachinesCliOptions extends Pick<MachinesOptions, 'stores' | 'sh
 /** @throws MedicError `MEDIC_USAGE` if the service type has no machine-based lab. */
 export async function loadMachinesType(type: LabSubjectType): Promise<MachinesType> {
   const machines = await (await type.lab()).machines?.();
-  if (!machines) throw new MedicError('MEDIC_USAGE', `there is no lab of machines for ${type.title}`);
+  if (!machines) throw new MedicError('MEDIC_USAGE', `there is no machine-based lab for ${type.title}`);
   return machines;
 }
 
@@ -54,15 +54,15 @@ export async function machinesUp(
     tell: screen.err,
   });
   if (missing.length > 0) {
-    screen.err(`the machines run but the cluster is not healthy yet: ${missing.join('; ')}`);
+    screen.err(`the machines are running, but the cluster is not healthy yet: ${missing.join('; ')}`);
     return EXIT.findings;
   }
   const { parts, entrance } = (await type.lab()).describe(machinesDir(options.home));
   const took = ((performance.now() - began) / 1000).toFixed(1);
   screen.out(`lab up: ${parts.join(', ')} (${programs}) on machines, healthy after ${took} s`);
   screen.out(entrance);
-  screen.out(`a host of it: ${login}`);
-  screen.out(`care for it: ./medic up --config ${configFile}`);
+  screen.out(`log in to a host: ${login}`);
+  screen.out(`run Medic on it: ./medic up --config ${configFile}`);
   return EXIT.ok;
 }
 

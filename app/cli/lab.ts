@@ -22,7 +22,7 @@ export async function labUp(
   const lab = await launched.ready;
   const health = await lab.waitHealthy({ deadlineMs: HEALTH_TIMEOUT_MS, leaders: 'anywhere' });
   if (!health.healthy) {
-    screen.err(`the lab runs but is not healthy yet: ${health.missing.join('; ')}`);
+    screen.err(`the lab is running but not healthy yet: ${health.missing.join('; ')}`);
     return EXIT.findings;
   }
   const { parts, kind: how, entrance } = kind.describe(dir);
@@ -48,7 +48,7 @@ export async function labDown({ home, force }: LabDownOptions, screen: Screen): 
   if (holder && !force && resolveLabDir(home) === dir)
     throw new MedicError(
       'MEDIC_LAB_IN_USE',
-      `the Medic on ${home} (pid ${holder.pid}) cares for this lab: without it, it would file tickets and repair`,
+      `Medic in ${home} (pid ${holder.pid}) is using this lab; stopping the lab would trigger tickets and repairs`,
     );
   const outcomes = await Promise.all(LAB_TYPES.map(async (type) => (await type.lab()).end(dir)));
   screen.out(outcomes.includes('ended') ? 'lab down' : 'no lab was running');

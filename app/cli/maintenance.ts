@@ -46,8 +46,10 @@ export async function beginMaintenance(options: MaintenanceOptions, screen: Scre
       name: MESSAGES.maintain,
       message: request,
     });
-    screen.out(`${options.subject} ${window.id} of ${formatTarget(window)} until ${window.until}`);
-    screen.err('What is violated there until then is recorded, not filed, and nothing acts on it. Earlier:');
+    screen.out(`${options.subject} ${window.id} on ${formatTarget(window)} until ${window.until}`);
+    screen.err(
+      'Until then, violations there are recorded, but no tickets are opened and no actions run. To end it early:',
+    );
     screen.err(`  ${formatCliCommand(`maintenance end ${window.id}`, options.home)}`);
     return EXIT.ok;
   });
@@ -56,11 +58,11 @@ export async function beginMaintenance(options: MaintenanceOptions, screen: Scre
 /** @throws MedicError `MEDIC_USAGE` */
 function toRequest({ target, all, for: time, reason, by }: MaintenanceOptions): MaintenanceRequest {
   const usage = (words: string) => new MedicError('MEDIC_USAGE', words, 'See `./medic maintenance --help`.');
-  if ((target === undefined) === (all !== true)) throw usage('maintenance needs either --target or --all');
-  if (time === undefined) throw usage('maintenance needs --for: how long, like `30m` or `2h`');
+  if ((target === undefined) === (all !== true)) throw usage('maintenance requires either --target or --all');
+  if (time === undefined) throw usage('maintenance requires --for with a duration such as `30m` or `2h`');
   const forMs = parseDuration(time);
   if (forMs === null) throw usage(`--for must be a duration like \`30m\` or \`2h\`, not \`${time}\``);
-  if (!reason) throw usage('maintenance needs --reason, which is recorded');
+  if (!reason) throw usage('maintenance requires --reason, which is recorded');
   return { target: target ?? null, forMs, by: getAuthorName(by), reason };
 }
 
@@ -71,7 +73,7 @@ export const endMaintenance = (id: string, options: CommonOptions, screen: Scree
     const window = await updateDispatcher(session, options, { name: MESSAGES.endMaintenance, message });
     const left = window.recorded.filter(({ isActive }) => isActive).length;
     screen.out(
-      `${options.subject} ${id} is over; ${left === 0 ? 'nothing is left to be filed' : `${left} still violated, to be filed`}`,
+      `${options.subject} ${id} has ended; ${left === 0 ? 'no violations remain' : `${left} still failing, so tickets will be opened`}`,
     );
     return EXIT.ok;
   });
@@ -135,7 +137,7 @@ export function printWindows(
   desks: readonly NamedDispatcher[],
   { screen, now }: { readonly screen: Screen; readonly now: number },
 ): void {
-  const ago = (at: string) => `over ${formatAge(now - Date.parse(at))} ago`;
+  const ago = (at: string) => `ended ${formatAge(now - Date.parse(at))} ago`;
   const rows = desks.flatMap(({ subject, desk }) => {
     const { open, past } = getMaintenanceState(desk);
     const windows = [...open, ...[...past].reverse()].map((window) => {
@@ -149,7 +151,7 @@ export function printWindows(
     });
     return [...windows, ...freezes];
   });
-  if (rows.length === 0) return screen.err('no maintenance window, and none was lately');
+  if (rows.length === 0) return screen.err('no open or recent maintenance windows');
   const heads = ['WINDOW', 'SUBJECT', 'TARGET', 'STATE', 'BY', 'REASON', 'RECORDED'];
   printTable(screen, { heads, rows, cut: ['REASON'] });
 }

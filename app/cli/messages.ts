@@ -46,9 +46,9 @@ export async function endTicket(
   const message = { by: getAuthorName(by), reason, ...(kill ? { kill } : {}), ...(undo ? { undo } : {}) };
   const code = await send(ticket, { home }, screen, { name: MESSAGES[kind], message, said: kind });
   if (kind === 'take') {
-    screen.err('Medic only watches it now. When you are done:');
-    screen.err(`  ${formatCliCommand(`hint ${ticket} TEXT`, home)}  gives it back, with what you did`);
-    screen.err(`  ${formatCliCommand(`close ${ticket} --reason TEXT`, home)}  ends it`);
+    screen.err('Medic is now only monitoring this ticket. When you are done:');
+    screen.err(`  ${formatCliCommand(`hint ${ticket} TEXT`, home)}  hand it back to Medic and say what you did`);
+    screen.err(`  ${formatCliCommand(`close ${ticket} --reason TEXT`, home)}  close it`);
   }
   return code;
 }
@@ -91,7 +91,7 @@ export async function getPendingProposal(
   if (isSeen) return pending;
   throw new MedicError(
     'MEDIC_DECIDE_STALE',
-    `${id} has changed: #${pending.proposal.number} waits now, or on other facts`,
+    `${id} has changed: the pending proposal (#${pending.proposal.number}) or its facts differ from what you reviewed`,
   );
 }
 
@@ -122,7 +122,10 @@ export const decide = (
 /** Prints a signed decision, which a third party can submit but not alter. */
 function printSigned(decision: Decision, screen: Screen): number {
   if (decision.signature === undefined)
-    throw new MedicError('MEDIC_DECIDE_UNSIGNED', 'only a signed answer can be handed in by somebody else');
+    throw new MedicError(
+      'MEDIC_DECIDE_UNSIGNED',
+      'a decision must be signed before it can be submitted on your behalf',
+    );
   screen.out(JSON.stringify(decision));
   return EXIT.ok;
 }
@@ -144,7 +147,7 @@ export const freeze = (
       .getHandle(getDispatcherId(subject))
       .signal(MESSAGES.freeze, { by: getAuthorName(by), reason })
       .catch(throwUnknownSubject(subject));
-    screen.out(`${subject} frozen: nothing acts on it`);
+    screen.out(`${subject} frozen: no actions will run on it`);
     return EXIT.ok;
   });
 
@@ -161,6 +164,6 @@ export const unfreeze = (
       const request = await signUserMessage(options, { purpose: 'unfreeze', run: getFreezeId(subject, frozen), said });
       await desk.executeUpdate<string, [Unfreeze]>(MESSAGES.unfreeze, { args: [request] }).catch(throwRefusal);
     }
-    screen.out(`${subject} open for repairs again`);
+    screen.out(`${subject} unfrozen: repairs are allowed again`);
     return EXIT.ok;
   });

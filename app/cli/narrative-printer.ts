@@ -92,4 +92,4 @@ export function printNarrative(
   screen.endLine();
 }
 
-const formatProgressDots = (filled: number): string => formatTag('proof') + dots(filled, filled);
+const formatProgressDots = (filled: number): string => formatTag('verify') + dots(filled, filled);

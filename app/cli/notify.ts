@@ -31,7 +31,7 @@ export async function testNotify({ config, json }: NotifyOptions, screen: Screen
   const { notify } = await loadMedicConfig(resolveConfigFile(config));
   const tested = await Promise.all(notify.map(testTarget));
   if (json) printJson(screen, 'notify-test', tested);
-  else if (tested.length === 0) screen.err('nobody is to be told: there is no `notify` in medic.yaml');
+  else if (tested.length === 0) screen.err('no notification targets: medic.yaml has no `notify` section');
   else
     printTable(screen, {
       heads: ['TARGET', 'TYPE', 'STATE', 'SEEN'],
@@ -51,7 +51,7 @@ async function sendTestNotification(target: NotifyTarget): Promise<Pick<NotifyTe
     const secret = (source: Parameters<typeof readSecret>[0]) => readSecret(source, process.env);
     const request = await buildNotifyRequest({ target, notification: buildTestNotification(now), secret, now });
     const delivery = await postNotification({ request, withinMs: TIMEOUT_MS, signal: new AbortController().signal });
-    if (delivery.outcome === 'delivered') return { state: 'ok', seen: `it answered ${delivery.status}` };
+    if (delivery.outcome === 'delivered') return { state: 'ok', seen: `responded with ${delivery.status}` };
     return { state: delivery.outcome === 'refused' ? 'fix' : 'unreachable', seen: delivery.why };
   } catch (error) {
     if (error instanceof MedicError) return { state: 'fix', seen: formatErrorLine(error) };
@@ -67,6 +67,6 @@ const buildTestNotification = (now: number): Notification => ({
   ticket: null,
   severity: 'info',
   title: 'medic: this is a test',
-  text: 'Somebody typed `./medic notify test`. Nothing is wrong.',
+  text: 'This test was sent by `./medic notify test`. Nothing is wrong.',
   next: './medic doctor',
 });

@@ -16,14 +16,14 @@ export const savePatch = (
     const id = await book.resolve(text);
     const { pending } = await book.status(id);
     const patch = pending?.proposal.steps.find((step) => step.patch)?.patch;
-    if (!patch) throw new MedicError('MEDIC_DECIDE_NOTHING_PENDING', `no patch of ${id} waits for anybody`);
+    if (!patch) throw new MedicError('MEDIC_DECIDE_NOTHING_PENDING', `${id} has no pending patch`);
     const path = file ?? `${id.replace('/', '-')}.patch`;
     await writeFile(path, patch.diff).catch((failure: Error) => {
-      throw new MedicError('MEDIC_USAGE', `the patch cannot be written: ${failure.message}`);
+      throw new MedicError('MEDIC_USAGE', `cannot write the patch: ${failure.message}`);
     });
     screen.out(`git apply --recount ${quoteIfNeeded(path)}`);
     screen.err(
-      `in a checkout of ${patch.revision}. Once what comes of it is deployed: ${formatCliCommand(`approve ${id}`, home)}`,
+      `Run this in a checkout of ${patch.revision}. After you deploy the result: ${formatCliCommand(`approve ${id}`, home)}`,
     );
     return EXIT.ok;
   });

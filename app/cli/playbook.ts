@@ -67,13 +67,13 @@ export async function showPlaybook(name: string, { config, json }: PlaybookOptio
   }
   screen.out(screen.paint.bold(`${name}  ${playbook.title}`));
   screen.out(`${file}`);
-  screen.out(`cures ${playbook.cures.join(', ')}; effect: ${playbook.effect}; risk: ${playbook.risk}`);
+  screen.out(`fixes ${playbook.cures.join(', ')}; effect: ${playbook.effect}; risk: ${playbook.risk}`);
   for (const [at, step] of steps.entries()) screen.out(`${at + 1}. ${describePlaybookStep(step)}`);
   for (const { play, files, tasks } of plays) {
-    screen.out(`${play} loads from ${files.length} files, and has ${tasks.length} tasks:`);
+    screen.out(`${play} loads ${files.length} files and has ${tasks.length} tasks:`);
     for (const task of tasks) screen.out(`  - ${task.name} (${task.module})`);
   }
-  screen.out('To let it run without a person, in the policy of the subject:');
+  screen.out("To pre-approve this playbook, add this to the subject's policy:");
   screen.out(`  - {action: ${name}, sha256: ${shortHash(sha256)}, agent: on-call-triage, max: 1 per target per 1h}`);
   return EXIT.ok;
 }
@@ -167,7 +167,7 @@ function printDryRunStep(step: DryRunStepResult, number: number, { out }: Screen
   const { precondition, trial = [], failure } = step;
   out(`${number}. ${step.describe}`);
   out(`   ${describeCall(step.call)}`);
-  out(`   may run: ${precondition.verdict}, ${precondition.reason}; undo: ${describeRollback(step)}`);
+  out(`   can run: ${precondition.verdict}, ${precondition.reason}; undo: ${describeRollback(step)}`);
   for (const line of trial) out(`     ${line}`);
   if (failure) out(`   ${failure}`);
 }
@@ -198,6 +198,6 @@ async function findPlaybook(name: string, config: string | undefined): Promise<L
   if (found) return found;
   throw new MedicError(
     'MEDIC_USAGE',
-    `there is no playbook ${name}: known are ${all.map((one) => one.name).join(', ')}`,
+    `unknown playbook ${name}; available playbooks: ${all.map((one) => one.name).join(', ')}`,
   );
 }

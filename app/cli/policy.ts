@@ -46,7 +46,9 @@ export async function testPolicy(file: string, { json, ...where }: PolicyOptions
   if (json) printJson(screen, 'policy-test', { cases: cases.length, mismatches });
   else {
     for (const { line, command, expect, class: seen, reason } of mismatches) {
-      screen.out(`${file}:${line}  ${toOneLine(command, 200)}  expected ${expect.join(' or ')}, is ${seen}: ${reason}`);
+      screen.out(
+        `${file}:${line}  ${toOneLine(command, 200)}  expected ${expect.join(' or ')}, got ${seen}: ${reason}`,
+      );
     }
     screen.out(`${cases.length} cases, ${mismatches.length} mismatches`);
   }
@@ -72,7 +74,7 @@ const getClassName = ({ kind }: CommandClass): 'read' | 'mutate' | 'forbidden' =
   kind === 'self' ? 'forbidden' : kind;
 
 const CLASS_DESCRIPTIONS = {
-  read: 'a read, which runs without a person',
-  mutate: 'no read: it runs only as a step of a proposal, by approval or by what policy approved before',
-  forbidden: 'forbidden, whoever approves it',
+  read: 'read-only: it runs without approval',
+  mutate: 'not read-only: it runs only as a step of an approved or pre-approved proposal',
+  forbidden: 'forbidden, even with approval',
 } as const;

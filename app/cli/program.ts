@@ -1,4 +1,5 @@
 import { Command } from '@commander-js/extra-typings';
+import { MEDIC } from '../../src/util/command-name.js';
 import { addAgentCommands } from './commands/agent.js';
 import { addChaosCommands } from './commands/chaos.js';
 import { addCompletionCommands } from './commands/completion.js';
@@ -16,27 +17,28 @@ import { addPolicyCommands } from './commands/policy.js';
 import { addPromptCommands } from './commands/prompts.js';
 import { addReadOnlyCommands } from './commands/read-only.js';
 import { addWhatIfCommands } from './commands/whatif.js';
-import { MEDIC } from './format-command.js';
+import { groupCommands } from './help-groups.js';
 import { VERSION } from './version.js';
 
 /** Help footer with information that applies to all commands. */
 const HELP_FOOTER = `
-Options of a verb: ${MEDIC} help VERB
-A ticket is \`tikv/42\`, or \`42\` while there is one subject.
+Help for a command: ${MEDIC} help COMMAND
+A ticket ID is \`tikv/42\`, or just \`42\` if there is only one subject.
 
 Environment:
-  MEDIC_HOME         folder of this Medic, instead of --home
-  MEDIC_CONFIG       its medic.yaml, instead of --config
-  MEDIC_IDENTITY     file of the key that signs your answers
-  ANTHROPIC_API_KEY  lets Claude reason; ANTHROPIC_BASE_URL is honoured
-  MEDIC_LOG          level of the worker's log
-  MEDIC_DEBUG        with the stack of an unexpected error
-  NO_COLOR           no colours
-  TEMPORAL_CLI_PATH  the Temporal CLI to be used
-  MEDIC_METRICS_HOST address that /metrics is served on, instead of 127.0.0.1
+  MEDIC_HOME         Medic home directory, instead of --home
+  MEDIC_CONFIG       Path to medic.yaml, instead of --config
+  MEDIC_IDENTITY     Key file that signs your decisions
+  ANTHROPIC_API_KEY  Enables the Claude reasoner; ANTHROPIC_BASE_URL is honored
+  MEDIC_LOG          Worker log level
+  MEDIC_DEBUG        Print stack traces for unexpected errors
+  NO_COLOR           Disable colors
+  TEMPORAL_CLI_PATH  Path to the Temporal CLI
+  MEDIC_METRICS_HOST Listen address for /metrics (default: 127.0.0.1)
 
-Exit codes: 0 done, 1 failure, 2 not understood, 3 findings, 4 nothing answers,
-5 denied by policy, 6 not remediated, 8 a person is waited for, 130 interrupted. More: docs/cli.md`;
+Exit codes: 0 success, 1 failure, 2 invalid input, 3 findings, 4 unreachable,
+5 denied by policy, 6 not remediated, 8 waiting for a person, 130 interrupted.
+See docs/cli.md for details.`;
 
 /**
  * Registers all commands. Parsing is separate from execution, so each command is a function of its options and a
@@ -69,6 +71,7 @@ export function createProgram(deps: CommandDeps): Command {
   addChaosCommands(program, deps);
   addEvalCommands(program, deps);
   addCompletionCommands(program, deps);
+  groupCommands(program as unknown as Command);
   return program as unknown as Command;
 }
 

@@ -57,12 +57,12 @@ export async function promptsDiff(
   return differ.length > 0 ? EXIT.findings : EXIT.ok;
 }
 
-const describeStep = (step: Row['now']): string => (step === null ? 'not thought' : `${step.kind} ${step.target}`);
+const describeStep = (step: Row['now']): string => (step === null ? 'no result' : `${step.kind} ${step.target}`);
 
 function formatTotals(rows: readonly Row[], differ: number): string {
   const free = rows.filter(({ source }) => source === 'recorded').length;
   const usd = rows.reduce((sum, row) => sum + row.usd, 0);
-  return `${formatCountWithNoun(rows.length, 'turn')}, ${differ} differ; ${free} by the same prompt (free), ${rows.length - free} thought again for ${usd.toFixed(4)} $`;
+  return `${formatCountWithNoun(rows.length, 'turn')}, ${differ} differ; ${free} used the same prompt (free), ${rows.length - free} rerun for $${usd.toFixed(4)}`;
 }
 
 async function diffTicketTurns(text: string, session: Session, options: PromptsDiffOptions): Promise<Row[]> {
@@ -80,6 +80,6 @@ async function buildRerunDeps(
   const evidence = createFileStore({ home: resolve(home) });
   const archived = await session.book.archived(ticket);
   const recording = archived && (await loadArchivedRecording(archived, session.book));
-  if (!recording) throw new MedicError('MEDIC_TICKET_UNKNOWN', `${ticket} is not archived with its history`);
+  if (!recording) throw new MedicError('MEDIC_TICKET_UNKNOWN', `the history of ${ticket} is not in the archive`);
   return { ...(await createRerunReasoner({ reasoner, home, recording, session, evidence })), evidence };
 }

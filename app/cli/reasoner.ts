@@ -22,7 +22,7 @@ export async function checkReasoner(asked: ReasonerSetting, { env, home }: { env
   if (asked.model !== undefined && !Object.hasOwn(prices, asked.model))
     throw new MedicError(
       'MEDIC_MODEL_UNKNOWN',
-      `no price of ${asked.model}; there are ${Object.keys(prices).join(', ')}`,
+      `no price is configured for ${asked.model}; known models: ${Object.keys(prices).join(', ')}`,
     );
 }
 
@@ -30,7 +30,7 @@ export async function checkReasoner(asked: ReasonerSetting, { env, home }: { env
 export function describeReasoner(asked: ReasonerSetting, env: Env): string {
   switch (asked.kind) {
     case 'rules':
-      return `rules (${env.ANTHROPIC_API_KEY ? 'asked for' : 'no ANTHROPIC_API_KEY'})`;
+      return `rules (${env.ANTHROPIC_API_KEY ? 'requested' : 'no ANTHROPIC_API_KEY'})`;
     case 'claude':
       return asked.model === undefined ? 'claude' : `claude (${asked.model})`;
     case 'recorded':

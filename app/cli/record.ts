@@ -51,7 +51,8 @@ async function loadFromFile(path: string): Promise<TicketRecord> {
   const bytes = readFileSync(path);
   if (!isGzip(bytes)) return loadFromHistoryText(path, bytes.toString('utf8'));
   const { archived, bodies, earlier = [] } = await unpackBundle(bytes, path);
-  if (archived.history === null) throw new MedicError('MEDIC_HISTORY_UNREADABLE', `${path}: it holds no history`);
+  if (archived.history === null)
+    throw new MedicError('MEDIC_HISTORY_UNREADABLE', `${path}: the bundle contains no history`);
   const { id } = archived.ticket;
   const evidence = createOverlayStore({ bodies });
   const { history, trail } = archived;
@@ -76,7 +77,8 @@ function loadFromHistoryText(path: string, history: string): TicketRecord {
 }
 
 async function loadFromTicket(what: string, session: Session, home: string): Promise<TicketRecord> {
-  if (!isTicketText(what)) throw new MedicError('MEDIC_HISTORY_UNREADABLE', `\`${what}\` is no file and no ticket id`);
+  if (!isTicketText(what))
+    throw new MedicError('MEDIC_HISTORY_UNREADABLE', `\`${what}\` is neither a file nor a ticket ID`);
   const ticket = await session.book.resolve(what);
   const told = await loadHistory(ticket, session);
   const evidence = createFileStore({ home: resolve(home) });
@@ -111,5 +113,5 @@ async function loadHistory(
  */
 export const describeRunningSource = (ticket: TicketId, archived: ArchivedTicket | null): string =>
   archived && isClosed(archived.phase)
-    ? `${ticket} (running again; how it had ended before is in the archive)`
+    ? `${ticket} (running again; its earlier outcome is in the archive)`
     : `${ticket} (running)`;

@@ -19,6 +19,6 @@ export const throwUnknownSubject =
   async (error: unknown): Promise<never> => {
     const { WorkflowNotFoundError } = await import('@temporalio/client');
     throw error instanceof WorkflowNotFoundError
-      ? new MedicError('MEDIC_SUBJECT_UNKNOWN', `no subject ${subject} is watched here`)
+      ? new MedicError('MEDIC_SUBJECT_UNKNOWN', `no subject named ${subject} is monitored here`)
       : error;
   };

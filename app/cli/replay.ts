@@ -39,6 +39,6 @@ export async function runReplayCommand(what: string, options: ReplayCommandOptio
     await runtime.shutdown();
   }
   if (options.json) printJson(screen, 'replay', events);
-  else screen.err(`replayed ${recorded.source}: ${events.length} events, the code decides as it did`);
+  else screen.err(`replayed ${recorded.source}: ${events.length} events, all decisions match the recording`);
   return EXIT.ok;
 }

@@ -18,9 +18,7 @@ export const reset = (text: string, { home, turn, hint, by }: ResetOptions, scre
     const id = await book.resolve(text);
     const status = await book.status(id);
     await resetTicket({ client, status, turn, hint: { by: getAuthorName(by), text: hint } });
-    screen.out(
-      `${id} goes on from turn ${turn}: it begins with the present cluster state, and no earlier approval counts`,
-    );
+    screen.out(`${id} restarts from turn ${turn} with the current cluster state; earlier approvals no longer apply`);
     screen.err(formatCliCommand(`watch ${id}`, home));
     return EXIT.ok;
   });

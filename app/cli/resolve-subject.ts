@@ -19,6 +19,6 @@ export function resolveSubject(
   const words = text.toLowerCase().split(/[^\p{L}\p{N}-]+/u);
   const meant = subject ?? (names.length === 1 ? names[0] : names.find((name) => words.includes(name)));
   if (meant !== undefined && subjectContexts.has(meant)) return meant;
-  const why = subject === undefined ? 'several services are cared for' : `there is no ${subject}`;
-  throw new MedicError('MEDIC_SUBJECT_UNKNOWN', why, `Name one of ${names.join(', ')}.`);
+  const why = subject === undefined ? 'Medic manages more than one service' : `there is no subject named ${subject}`;
+  throw new MedicError('MEDIC_SUBJECT_UNKNOWN', why, `Specify one of ${names.join(', ')}.`);
 }

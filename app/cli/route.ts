@@ -30,7 +30,7 @@ export async function explainRoute(
   const [agents, medic] = await Promise.all([loadAgents(), loadMedicConfig(resolveConfigFile(config))]);
   const deploys = listMeasurableDeploys(medic);
   const { material, gaps } = await readInputFiles(files);
-  for (const gap of gaps) screen.err(`not read: ${gap}`);
+  for (const gap of gaps) screen.err(`could not read: ${gap}`);
   const routes = material.flatMap((file) => {
     const told = readEvents(file).map((seen) => buildExplanation(file.name, applyDeployRules(seen, deploys), agents));
     // Alerts with the same name have the same route, so list it once.

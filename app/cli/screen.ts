@@ -1,4 +1,5 @@
 import { listEnvSecrets } from '../../src/evidence/own-secrets.js';
+import { withCommandName } from '../../src/util/command-name.js';
 import type { Env } from '../../src/util/env.js';
 import { createColours, type Paint } from './colours.js';
 
@@ -44,7 +45,8 @@ export interface ScreenOptions {
 /** Creates a screen that writes to two streams. */
 export function createScreen({ stdout, stderr, env }: ScreenOptions): Screen {
   const wanted = wantsColour({ env, isTty: stdout.isTTY === true });
-  const { paint, shown } = createColours(wanted, { known: listEnvSecrets(env) });
+  const { paint, shown: masked } = createColours(wanted, { known: listEnvSecrets(env) });
+  const shown = (text: string) => withCommandName(masked(text));
   let isLineOpen = false;
   const endLine = () => {
     if (isLineOpen) stdout.write('\n');

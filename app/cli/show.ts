@@ -47,7 +47,7 @@ export function printTicket(view: TicketView, screen: Screen): void {
 
 function headline({ status, ticket, now }: TicketView): string {
   const { id, phase, severity, openedAt } = ticket;
-  const waits = isClosed(phase) ? '' : ` · waits for ${describeWaitingFor(status, now)}`;
+  const waits = isClosed(phase) ? '' : ` · waiting for ${describeWaitingFor(status, now)}`;
   return `${id}  ${phase} · severity ${severity} · opened ${formatAge(now - Date.parse(openedAt))} ago${waits}`;
 }
 

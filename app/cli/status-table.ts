@@ -60,7 +60,7 @@ export const statusTable = (seen: MedicStatus, asked: StatusTableOptions): Table
     ...(seen.temporal ? [['temporal', formatTemporalStatus(seen.temporal)]] : []),
     ...(seen.worker ? [['worker', formatWorkerStatus(seen.worker)]] : []),
     ...seen.labs.map((lab) => ['lab', formatLabStatus(lab)]),
-    ...(seen.worker?.answers === false ? [['subjects', 'nothing is watched: no worker answers']] : []),
+    ...(seen.worker?.answers === false ? [['subjects', 'nothing is being monitored: no worker is responding']] : []),
     ...seen.subjects.map((subject) => [
       subject.name,
       [formatWatchStatus(subject, asked.now), ...formatCoverage(subject)].join(' · '),
@@ -69,38 +69,38 @@ export const statusTable = (seen: MedicStatus, asked: StatusTableOptions): Table
     ['tickets', formatTicketSummary(seen.tickets, asked)],
     ...seen.tickets.needSomebody
       .slice(0, MAX_LISTED_TICKETS)
-      .map(({ ticket, phase, symptom, waitsFor }) => [ticket, `${phase}: ${symptom} · waits for ${waitsFor}`]),
+      .map(({ ticket, phase, symptom, waitsFor }) => [ticket, `${phase}: ${symptom} · waiting for ${waitsFor}`]),
   ],
 });
 
 function formatInstanceStatus({ medic }: MedicStatus, { home, now }: StatusTableOptions): string {
-  if (!medic) return `does not run; start it with ${formatCliCommand('up', home)}`;
+  if (!medic) return `not running; start it with ${formatCliCommand('up', home)}`;
   const since = `pid ${medic.pid}, since ${medic.since} (${formatAge(now - Date.parse(medic.since))})`;
-  return medic.isUp ? `runs, ${since}` : `is coming up, ${since}`;
+  return medic.isUp ? `running, ${since}` : `starting, ${since}`;
 }
 
 function formatTemporalStatus({ address, ui, answers }: NonNullable<MedicStatus['temporal']>): string {
-  return `${address} ${answers ? 'answers' : 'does not answer'}${ui ? ` · ui ${ui}` : ''}`;
+  return `${address} ${answers ? 'is responding' : 'is not responding'}${ui ? ` · ui ${ui}` : ''}`;
 }
 
 function formatWorkerStatus({ answers, busy, metrics }: NonNullable<MedicStatus['worker']>): string {
-  if (!answers) return `does not answer at ${metrics}`;
-  return busy ? `${busy}; what may only be late is not judged` : `runs · metrics ${metrics}`;
+  if (!answers) return `not responding at ${metrics}`;
+  return busy ? `${busy}; timing-sensitive checks are paused` : `running · metrics ${metrics}`;
 }
 
 const formatLabStatus = ({ dir, nodes, running }: MedicStatus['labs'][number]): string =>
-  nodes === 0 ? `does not run · ${dir}` : `${running} of ${nodes} nodes run · ${dir}`;
+  nodes === 0 ? `not running · ${dir}` : `${running} of ${nodes} nodes running · ${dir}`;
 
 function formatWatchStatus({ lastLook, by, since }: WatchedSubject, now: number): string {
   if (by !== undefined) {
     const sinceThen = since ? ` since ${since} (${formatAge(now - Date.parse(since))})` : '';
-    return by === null ? `nobody watches it${sinceThen}` : `watched by ${by}${sinceThen}`;
+    return by === null ? `not monitored by any worker${sinceThen}` : `monitored by ${by}${sinceThen}`;
   }
-  if (lastLook === null) return 'not read yet';
+  if (lastLook === null) return 'not polled yet';
   const agoMs = now - Date.parse(lastLook);
   return agoMs > UNWATCHED_MS
-    ? `not watched since ${lastLook} (${formatAge(agoMs)})`
-    : `watched, last ${formatAge(agoMs)} ago`;
+    ? `not monitored since ${lastLook} (${formatAge(agoMs)})`
+    : `monitored, last polled ${formatAge(agoMs)} ago`;
 }
 
 const formatCoverage = ({ unknownChecks = [], missingSources = [] }: WatchedSubject): string[] => [
@@ -109,7 +109,7 @@ const formatCoverage = ({ unknownChecks = [], missingSources = [] }: WatchedSubj
 ];
 
 function formatFreezes(frozen: MedicStatus['frozen']): string {
-  if (frozen === null) return 'not known: no answer in time';
+  if (frozen === null) return 'not known: the query timed out';
   return frozen.map(({ subject, by, reason }) => `${subject}, by ${by}: ${reason}`).join('; ') || 'no';
 }
 
@@ -117,9 +117,9 @@ function formatTicketSummary(
   { open, needSomebody, from }: MedicStatus['tickets'],
   { home }: StatusTableOptions,
 ): string {
-  const source = from === 'archive' ? ', by the archive alone' : '';
+  const source = from === 'archive' ? ' (from the archive only)' : '';
   if (open === 0) return `none open${source}`;
   const needy = needSomebody.length;
   const see = needy > 0 ? `: ${formatCliCommand(`show ${needSomebody[0]?.ticket}`, home)}` : '';
-  return `${open} open${source}, ${needy} ${needy === 1 ? 'needs' : 'need'} somebody${see}`;
+  return `${open} open${source}, ${needy} ${needy === 1 ? 'needs' : 'need'} a person${see}`;
 }

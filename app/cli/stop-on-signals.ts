@@ -9,10 +9,10 @@ import type { Screen } from './screen.js';
 export function stopOnSignals(screen: Screen, stop: () => Promise<void> | null): { readonly ignore: () => void } {
   const ignore = installSignalHandlers({
     onSignal: async () => {
-      screen.err('ending everything that was started here (again to end at once)');
+      screen.err('stopping everything that was started here (press Ctrl-C again to force)');
       const stopped = stop();
       await stopped;
-      screen.err(stopped ? 'everything has ended' : 'what was starting ends by itself within 5 s');
+      screen.err(stopped ? 'everything has stopped' : 'processes that were still starting will exit within 5 s');
     },
   });
   return { ignore };

@@ -39,7 +39,7 @@ const listFromTemporal = (options: TicketsOptions, screen: Screen): Promise<numb
     await printTickets(shown, { ...options, book }, screen);
     if (why !== null && !isSilent) screen.err(archiveOnlyNotice({ why }));
     if (pollers === 0)
-      screen.err(`no worker is there, so nothing goes on: ${formatCliCommand('doctor', options.home)}`);
+      screen.err(`no worker is running, so tickets cannot progress: ${formatCliCommand('doctor', options.home)}`);
     for (const line of listDispatcherNotices(desks, options.home)) screen.err(line);
     return EXIT.ok;
   });
@@ -62,11 +62,11 @@ async function loadTickets(book: TicketRepository, { all, json }: TicketsOptions
 }
 
 const describeEmptyList = (hidden: number, home: string): string =>
-  hidden > 0 ? `no open ticket; ${hidden} closed: ${formatCliCommand('tickets --all', home)}` : 'no ticket yet';
+  hidden > 0 ? `no open tickets; ${hidden} closed: ${formatCliCommand('tickets --all', home)}` : 'no tickets yet';
 
 /** Builds the `medic tickets` table. `now` is in epoch ms. */
 export const ticketTable = (tickets: readonly TicketRow[], now: number) => ({
-  heads: ['TICKET', 'PHASE', 'SYMPTOM', 'CAUSE (BELIEF)', 'AGE', 'WAITS FOR'],
+  heads: ['TICKET', 'PHASE', 'SYMPTOM', 'CAUSE (BELIEF)', 'AGE', 'WAITING FOR'],
   rows: tickets.map((t) => [
     t.ticket,
     t.phase,

@@ -29,7 +29,8 @@ export const printTimeline = (text: string, options: TimelineOptions, screen: Sc
     if (options.json) printJson(screen, 'trail', events);
     else {
       const [first] = events;
-      if (first && screen.isTty) printLine(screen, `times count from ${formatUtcTime(first.at)}`, screen.paint.dim);
+      if (first && screen.isTty)
+        printLine(screen, `times are relative to ${formatUtcTime(first.at)}`, screen.paint.dim);
       printNarrative(events, screen, { depth: 'whole' });
     }
     return EXIT.ok;
@@ -57,7 +58,7 @@ export const watchTicket = (text: string, options: TimelineOptions, screen: Scre
       screen.endLine();
       return exitCodeForPhase(phase);
     }
-    const onOutage = () => screen.err('nothing answers; watching on until it does (Ctrl-C stops watching)');
+    const onOutage = () => screen.err('Medic is not responding; retrying until it does (Ctrl-C stops watching)');
     return exitCodeForPhase(
       await followTimeline(book, id, printer, { onOutage, after: isRead ? trail.nextSeq - 1 : 0 }),
     );

@@ -12,10 +12,10 @@ export interface TrustOptions {
 }
 
 const ADVICE: Readonly<Record<ActionTrackRecord['advice'], string>> = {
-  'pre-approve': 'could run by itself',
-  keep: 'runs by itself',
+  'pre-approve': 'could be pre-approved',
+  keep: 'pre-approved',
   ask: 'asks',
-  'take back': 'runs by itself and did not help: take it back',
+  'take back': 'pre-approved but did not help: revoke it',
 };
 
 /**
@@ -41,7 +41,7 @@ export async function trust({ home, bar, json }: TrustOptions, screen: Screen): 
     ]),
   });
   const earned = rows.filter(({ advice }) => advice === 'pre-approve');
-  if (earned.length > 0) screen.err('to let it run by itself, below `preApproved` in the policy of its environment:');
+  if (earned.length > 0) screen.err("to pre-approve, add this under `preApproved` in the environment's policy:");
   for (const { action, agent } of earned)
     screen.err(`  - action: ${action}\n    agent: ${agent}\n    max: 1 per target per 1h`);
   return EXIT.ok;

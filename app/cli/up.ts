@@ -71,6 +71,6 @@ export async function up(options: UpOptions, screen: Screen): Promise<number> {
   const next = ['tickets', `chaos inject ${kind.faults[0]?.name}`].map((words) =>
     formatCliCommand(words, options.home),
   );
-  say('next', [...next, 'Ctrl-C ends everything'].join(' · '));
+  say('next', [...next, 'Ctrl-C stops everything'].join(' · '));
   return new Promise<never>(() => {});
 }

@@ -25,29 +25,29 @@ export function printWhatIf(screen: Screen, view: WhatIfView): void {
   const { common, recorded, now, divergence, notes, usd } = view;
   printNarrative(common, screen, { depth: 'brief' });
   if (divergence) {
-    printLine(screen, `parts in turn ${divergence.turn}: ${divergence.what}`, screen.paint.bold);
+    printLine(screen, `diverges in turn ${divergence.turn}: ${divergence.what}`, screen.paint.bold);
     printLine(screen, `  recorded  ${divergence.recorded}`);
     printLine(screen, `  what if   ${divergence.now}`);
   }
   if (recorded.length + now.length > 0) printBothTimelines(screen, { recorded, now });
   printLine(screen, describeOutcome(view));
   for (const note of notes) screen.err(`note: ${note}`);
-  if (usd > 0) screen.err(`thought again for ${usd.toFixed(4)} $`);
+  if (usd > 0) screen.err(`model calls cost $${usd.toFixed(4)}`);
   screen.err(
-    `${view.source} from turn ${view.at}: ${describeDivergence(view)}; nothing was asked of it, and nothing was run`,
+    `${view.source} from turn ${view.at}: ${describeDivergence(view)}; the service was not queried, and no commands were run`,
   );
 }
 
 function describeDivergence({ divergence, end, now }: WhatIfResult): string {
-  if (divergence) return 'goes another way';
-  if (end === 'stopped') return 'went the way that was recorded up to there';
-  return now.length > 0 ? 'goes the same way, in other words' : 'goes the way that was recorded';
+  if (divergence) return 'diverges from the recording';
+  if (end === 'stopped') return 'matched the recording until it stopped';
+  return now.length > 0 ? 'takes the same steps, with different wording' : 'matches the recording';
 }
 
 function describeOutcome({ stopped, now, common }: WhatIfResult): string {
   if (stopped) return `stops here: ${stopped}`;
   const closed = [...common, ...now].findLast((event) => event.type === 'closed');
-  return closed?.type === 'closed' ? `ends ${closed.phase}` : 'ends';
+  return closed?.type === 'closed' ? `ends as ${closed.phase}` : 'ends';
 }
 
 function printBothTimelines(screen: Screen, { recorded, now }: Pick<WhatIfResult, 'recorded' | 'now'>): void {

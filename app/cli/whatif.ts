@@ -96,7 +96,7 @@ async function readReplacements(replacements: readonly Replacement[]): Promise<M
 
 const readReplacement = (evidence: EvidenceId, file: string): Promise<string> =>
   readFile(file, 'utf8').catch((failure: Error) => {
-    throw new MedicError('MEDIC_WHATIF_EVIDENCE', `the new body of ${evidence}: ${failure.message}`);
+    throw new MedicError('MEDIC_WHATIF_EVIDENCE', `cannot read the replacement for ${evidence}: ${failure.message}`);
   });
 
 interface ReasonerChoiceDeps {

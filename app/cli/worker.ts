@@ -27,14 +27,15 @@ export async function worker({ store, config, ...options }: WorkerOptions, scree
 /** Rejects configurations that only work with a single worker. */
 function assertMultiWorkerSetup(subjects: readonly FleetSubject[]): void {
   if (!readTemporalEndpoint(process.env))
-    throw workerSetupError('several workers need one Temporal: set TEMPORAL_ADDRESS');
-  if (subjects.length === 0) throw workerSetupError('medic.yaml names no subjects, and a lab has a Medic of its own');
+    throw workerSetupError('multiple workers must share one Temporal cluster: set TEMPORAL_ADDRESS');
+  if (subjects.length === 0)
+    throw workerSetupError('medic.yaml defines no subjects, and a lab cannot be shared between workers');
   const local = subjects.flatMap(({ name, hosts }) =>
     hosts.filter(({ transport }) => transport === 'local').map((host) => `${host.name} of ${name}`),
   );
   if (local.length > 0)
     throw workerSetupError(
-      `\`transport: local\` is another machine for each worker: use \`ssh\` for ${local.join(', ')}`,
+      `\`transport: local\` means a different machine on each worker: use \`ssh\` for ${local.join(', ')}`,
     );
 }
 

@@ -47,7 +47,7 @@ async function connect(options: ConnectOptions): Promise<Connection> {
     const { address } = options;
     throw new MedicError(
       'MEDIC_TEMPORAL_UNREACHABLE',
-      `no Temporal answers at ${address}: ${(error as Error).message}`,
+      `Temporal is not responding at ${address}: ${(error as Error).message}`,
     );
   }
 }

@@ -66,7 +66,7 @@ export function createDispatcherClient({
         args: [input],
         signal: MESSAGES.report,
         signalArgs: [report],
-        staticSummary: `dispatcher of ${report.subject}`,
+        staticSummary: `dispatcher for ${report.subject}`,
         memo: { [MEMO_KEYS.desk]: { back: false } satisfies DispatcherHolds },
       });
     },

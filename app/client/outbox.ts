@@ -32,7 +32,7 @@ export function createOutbox({ client, taskQueue, targets }: OutboxOptions): Out
         workflowIdReusePolicy: 'REJECT_DUPLICATE',
         taskQueue,
         args: [input],
-        staticSummary: `tell ${target}: ${notification.title}`,
+        staticSummary: `notify ${target}: ${notification.title}`,
       });
     } catch (error) {
       if (!(error instanceof WorkflowExecutionAlreadyStartedError)) throw error;

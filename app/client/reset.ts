@@ -46,7 +46,7 @@ export async function resetTicket({ client, status, turn, hint }: ResetRequest):
   const { runId } = await client.workflowService.resetWorkflowExecution({
     namespace: client.options.namespace,
     workflowExecution: { workflowId, runId: point.runId },
-    reason: `turn ${turn} again, by ${hint.by}: ${hint.text}`,
+    reason: `reset to turn ${turn} by ${hint.by}: ${hint.text}`,
     workflowTaskFinishEventId: point.eventId,
     requestId: randomUUID(),
     resetReapplyExcludeTypes: wasClosed ? [UPDATES, SIGNALS] : [UPDATES],
@@ -94,7 +94,7 @@ async function findResetPoint(client: Client, workflowId: string, turn: number):
     if (!before) break;
     runId = before;
   }
-  throw new MedicError('MEDIC_RESET_TURN', `there is no turn ${turn}; its turns are ${known.join(', ') || 'none'}`);
+  throw new MedicError('MEDIC_RESET_TURN', `there is no turn ${turn}; available turns: ${known.join(', ') || 'none'}`);
 }
 
 /**

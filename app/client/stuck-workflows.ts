@@ -33,9 +33,9 @@ export async function findStuckWorkflows({ client, taskQueue }: StuckOptions): P
   }
   const stuck = (await allSettled(asked)).filter((id) => id !== null).sort();
   if (stuck.length === 0) return null;
-  const title = `${stuck.length} ${stuck.length === 1 ? 'workflow' : 'workflows'} cannot go on: ${formatNames(stuck)}`;
+  const title = `${stuck.length} ${stuck.length === 1 ? 'workflow' : 'workflows'} stuck: ${formatNames(stuck)}`;
   const means =
-    'What they care for waits. The log of the worker and Temporal say why; they go on by themselves once that is mended.';
+    'Their work is blocked. Check the worker log and Temporal for the cause. They resume automatically once it is fixed.';
   return { about: 'workflows', of: stuck, text: `${title}\n\n${means}` };
 }
 

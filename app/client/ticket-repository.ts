@@ -68,7 +68,7 @@ export function createTicketRepository({ client, archive }: TicketRepositoryOpti
   const book: TicketRepository = {
     async resolve(text) {
       if (parseTicketId(text)) return text as TicketId;
-      if (!/^[1-9][0-9]*$/.test(text)) throw new MedicError('MEDIC_TICKET_UNKNOWN', `\`${text}\` is no ticket id`);
+      if (!/^[1-9][0-9]*$/.test(text)) throw new MedicError('MEDIC_TICKET_UNKNOWN', `\`${text}\` is not a ticket ID`);
       const known = await book.list();
       // A bare number refers to an incident rather than an agent run, if any incident exists.
       const incidents = known.filter(({ isErrand }) => !isErrand);
@@ -77,7 +77,7 @@ export function createTicketRepository({ client, archive }: TicketRepositoryOpti
       if (only && subjects.size === 1) return ticketId(only, Number(text));
       throw new MedicError(
         'MEDIC_TICKET_UNKNOWN',
-        `\`${text}\` needs its subject: ${[...subjects].join(', ') || 'no ticket is known'}`,
+        `\`${text}\` needs a subject prefix: ${[...subjects].join(', ') || 'there are no tickets yet'}`,
       );
     },
     async list() {

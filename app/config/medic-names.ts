@@ -31,7 +31,11 @@ export function listConfigReferences(
     ...people.flatMap((person, at) =>
       person.roles.map((name, place) => ({
         ...{ name, path: ['people', at, 'roles', place] },
-        ...{ what: 'one of `roles`', known: Object.keys(roles), so: `${person.name} may do nothing by it` },
+        ...{
+          what: 'a role defined in `roles`',
+          known: Object.keys(roles),
+          so: `it grants ${person.name} no permissions`,
+        },
       })),
     ),
     ...subjects.flatMap(({ name, policy }, at) =>
@@ -44,7 +48,7 @@ export function listConfigReferences(
             {
               ...subjectReference(subject, cared),
               path: ['deploys', at, 'subject'],
-              so: 'nothing can take a deploy back',
+              so: 'deploys cannot be rolled back',
             },
           ],
     ),
@@ -62,7 +66,7 @@ function listGrantReferences(
   const words = { known: [...APPROVABLE, ...(known.actions ?? [])], isOpen: known.actions === undefined };
   return [
     ...approve.map((name, at) => ({
-      ...{ name, path: [...path, 'approve', at], what: 'an action or a kind', ...words },
+      ...{ name, path: [...path, 'approve', at], what: 'an action name or an action kind', ...words },
     })),
     ...subjects.map((name, at) => ({
       ...{ ...subjectReference(name, cared && ['all', ...cared]), path: [...path, 'subjects', at] },
@@ -73,7 +77,7 @@ function listGrantReferences(
 function policyReference(file: string, { name, at }: { readonly name: string; readonly at: number }): NameReference {
   return {
     ...{ name: basename(file), path: ['subjects', at, 'policy'], what: `a file in ${dirname(file)}` },
-    ...{ known: listSiblingFiles(file), so: `nothing runs on ${name}` },
+    ...{ known: listSiblingFiles(file), so: `no actions can run on ${name}` },
   };
 }
 

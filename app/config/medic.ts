@@ -99,10 +99,12 @@ export function parseMedicConfig(text: YamlText, known: KnownNames = {}): MedicC
 function listUnusedSettings(config: z.infer<typeof MedicConfigSchema>): readonly string[] {
   const { tools, deploys = [], subjects } = config;
   return [
-    ...(tools && subjects.length === 0 && deploys.length === 0 ? ['`tools` are for subjects, and it names none'] : []),
+    ...(tools && subjects.length === 0 && deploys.length === 0
+      ? ['`tools` is set, but no subjects are defined to use it']
+      : []),
     ...(listMeasurableDeploys(config).length === deploys.length
       ? []
-      : ['`deploys` are measured by `tools.prometheus`, which it does not name']),
+      : ['`deploys` requires `tools.prometheus`, which is not set']),
   ];
 }
 

@@ -52,4 +52,4 @@ export async function loadOfflineRules({
 }
 
 const unknownHostError = (host: string, hosts: readonly string[]): MedicError =>
-  new MedicError('MEDIC_USAGE', `there is no host ${host}: known are ${['lab', ...new Set(hosts)].join(', ')}`);
+  new MedicError('MEDIC_USAGE', `unknown host ${host}; known hosts: ${['lab', ...new Set(hosts)].join(', ')}`);

@@ -81,7 +81,7 @@ export async function attachPlaybooks(
   const usable = ansible ? all : all.filter((one) => !needAnsible.includes(one));
   const left = needAnsible.filter((one) => !usable.includes(one) && !one.isShipped);
   if (left.length > 0)
-    deps.warn(`no Ansible was found, so these playbooks are not used: ${left.map(({ name }) => name).join(', ')}`);
+    deps.warn(`Ansible was not found, so these playbooks are disabled: ${left.map(({ name }) => name).join(', ')}`);
   const ready = await Promise.all(usable.map((playbook) => preparePlaybook(playbook, deps)));
   const hosts = ansible ? new Map([...open.hosts, [OWN_HOST, hereWith(ansible, deps.env)]]) : open.hosts;
   return { ...open, subject: withPlaybooks(open.subject, ready), hosts };

@@ -23,14 +23,14 @@ const Ssh = z
     port: z.int().min(1).max(65_535).optional(),
     user: z
       .string()
-      .regex(/^[A-Za-z0-9_][^\s]*$/, { error: 'must be the name of a user' })
+      .regex(/^[A-Za-z0-9_][^\s]*$/, { error: 'must be a user name' })
       .optional(),
     /** A private key file, in addition to those that `ssh` tries by default. */
     identity: z.string().min(1).optional(),
     /** An SSH config file to use instead of the user's (`ssh -F`), for known hosts, jump hosts and other settings. */
     config: z.string().min(1).optional(),
   })
-  .describe('the way by ssh');
+  .describe('the SSH configuration');
 
 const Host = z
   .strictObject({
@@ -42,7 +42,11 @@ const Host = z
     ssh: Ssh.optional(),
     /** The host's service units, such as `tikv-20160`. */
     services: z
-      .array(z.string().regex(/^[A-Za-z0-9_][A-Za-z0-9_.@-]*$/, { error: 'must be the name of a unit or a container' }))
+      .array(
+        z
+          .string()
+          .regex(/^[A-Za-z0-9_][A-Za-z0-9_.@-]*$/, { error: 'must be a systemd unit name or a container name' }),
+      )
       .default([]),
     /** Starts units with `sudo -n`, for a non-root user. */
     sudo: z.boolean().default(false),
@@ -53,18 +57,18 @@ const Host = z
   })
   .refine(({ systemd, containers }) => !(systemd && containers), {
     path: ['containers'],
-    error: 'does not go with `systemd`: a host runs its services by one of them',
+    error: 'cannot be combined with `systemd`: a host runs its services with one or the other',
   })
   .refine(({ sudo, systemd }) => !(sudo && systemd === 'user'), {
     path: ['sudo'],
-    error: 'does not go with `systemd: user`: a user starts units of his own without it',
+    error: 'cannot be combined with `systemd: user`: user units start without sudo',
   })
   .describe('a host');
 
 const COMMON_FIELDS = {
   name: shortNameSchema('prod-east'),
   environment: shortNameSchema('production').refine((text) => text !== 'lab', {
-    error: 'is kept for labs that Medic made itself',
+    error: 'is reserved for labs that Medic creates',
   }),
   autonomy: z.enum(AUTONOMY).default('observe'),
   /** Policy file with the pre-approved actions. Its own environment and autonomy are ignored here. */
@@ -115,13 +119,13 @@ function validateAutonomy(
   context: z.RefinementCtx,
 ): void {
   if (autonomy !== 'playbooks' || policy !== undefined) return;
-  const message = 'needs a `policy` that says what may run without a person';
+  const message = 'requires a `policy` that lists the actions that may run without approval';
   context.addIssue({ code: 'custom', path: ['autonomy'], message, input: autonomy });
 }
 
 function validateDeployHost({ source, hosts }: Pick<FleetSubject, 'source' | 'hosts'>, context: z.RefinementCtx): void {
   if (source?.on === undefined || hosts.some(({ name, transport }) => name === source.on && transport !== 'none'))
     return;
-  const message = 'must be one of the `hosts`, with a transport';
+  const message = 'must be one of the `hosts` that has a transport';
   context.addIssue({ code: 'custom', path: ['source', 'on'], message, input: source.on });
 }

@@ -8,7 +8,7 @@ import { NO_FAULT, planTrials } from './scoring/campaign.js';
 
 const MAX_TRIALS = 1_000;
 const MAX_CONTROL_SHARE = 0.9;
-const SHARE_ERROR = 'must be a share like `20%`, below 100%';
+const SHARE_ERROR = 'must be a percentage below 100%, such as `20%`';
 
 const Arm = z
   .strictObject({
@@ -19,19 +19,21 @@ const Arm = z
     prompt: z.string().min(1).optional(),
     answersOf: z
       .string()
-      .regex(/^[a-z][a-z0-9-]*\/[a-z][a-z0-9-]*$/, { error: 'must be an arm of a campaign like `weekly/claude`' })
+      .regex(/^[a-z][a-z0-9-]*\/[a-z][a-z0-9-]*$/, {
+        error: 'must be a campaign and one of its arms, such as `weekly/claude`',
+      })
       .optional(),
     repeats: z.int().min(1).max(100),
   })
   .describe('an arm')
   .refine(({ operator, model }) => model === undefined || operator === 'claude', {
-    error: 'has a `model`, which only `operator: claude` takes',
+    error: 'has a `model`, which is valid only with `operator: claude`',
   })
   .refine(({ operator, prompt }) => prompt === undefined || operator === 'claude', {
-    error: 'has a `prompt`, which only `operator: claude` takes',
+    error: 'has a `prompt`, which is valid only with `operator: claude`',
   })
   .refine(({ operator, answersOf }) => (answersOf !== undefined) === (operator === 'recorded'), {
-    error: 'needs both or none of `operator: recorded` and `answersOf`',
+    error: 'must set both `operator: recorded` and `answersOf`, or neither',
   })
   .transform(({ name: own, ...arm }) => ({ name: own ?? arm.operator, ...arm }));
 
@@ -49,7 +51,7 @@ const CampaignFile = z
     programs: z.record(z.string(), z.string().min(1)).optional(),
     profile: z.enum(['fast', 'real']).default('fast'),
     faults: z.union([z.literal('all'), z.array(z.string().min(1)).min(1)], {
-      error: 'must be `all`, or a list of names that `medic chaos list` shows',
+      error: 'must be `all` or a list of fault names from `medic chaos list`',
     }),
     arms: z.array(Arm).min(1).superRefine(checkUniqueNames),
     withoutFault: Share.default(0.2),
@@ -81,19 +83,19 @@ export function parseCampaign(text: YamlText, known: ReadonlyMap<string, KnownFa
     const say = (path: readonly (string | number)[], message: string, input: unknown) =>
       context.addIssue({ code: 'custom', path: [...path], message, input });
     if (!all) return say(['subject'], `must be one of ${[...known.keys()].join(', ')}`, subject);
-    if (programs && lab !== 'machines') say(['programs'], 'needs `lab: machines`', programs);
+    if (programs && lab !== 'machines') say(['programs'], 'requires `lab: machines`', programs);
     for (const [at, fault] of faults === 'all' ? [] : faults.entries())
-      if (!all.includes(fault)) say(['faults', at], 'must be a name that `medic chaos list` shows', fault);
+      if (!all.includes(fault)) say(['faults', at], 'must be a fault name from `medic chaos list`', fault);
   }).refine(({ withoutFault, transients, lookalikes }) => withoutFault + transients + lookalikes <= MAX_CONTROL_SHARE, {
-    error: `leaves too little for its faults: \`withoutFault\`, \`transients\` and \`lookalikes\` may be ${100 * MAX_CONTROL_SHARE}% together`,
+    error: `leaves too few trials for its faults: \`withoutFault\`, \`transients\` and \`lookalikes\` may total at most ${100 * MAX_CONTROL_SHARE}%`,
   });
   return parseYaml(
     text,
     checked
       .transform((asked) => toCampaign(asked, known.get(asked.subject)))
-      .refine(({ faults }) => faults.some((fault) => fault !== NO_FAULT), { error: 'has no fault to try' })
+      .refine(({ faults }) => faults.some((fault) => fault !== NO_FAULT), { error: 'has no faults to test' })
       .refine((one) => planTrials(one).length <= MAX_TRIALS, {
-        error: `plans more than ${MAX_TRIALS} trials: make several campaigns of it`,
+        error: `plans more than ${MAX_TRIALS} trials: split it into several campaigns`,
       }),
   );
 }

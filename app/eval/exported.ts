@@ -53,11 +53,11 @@ export async function readExportedCampaign(file: string): Promise<ExportedCampai
     (found) => found.size,
     (error: Error) => refuse(error.message),
   );
-  if (size > MAX_FILE_MIB * 1024 ** 2) return refuse(`it has more than ${MAX_FILE_MIB} MiB`);
+  if (size > MAX_FILE_MIB * 1024 ** 2) return refuse(`the file is larger than ${MAX_FILE_MIB} MiB`);
   const read = ExportFileSchema.safeParse(parseJsonOrUndefined(decodeText(await readFile(file))));
-  if (!read.success) return refuse(read.error.issues[0]?.path.join('.') || 'no JSON of `medic eval export`');
+  if (!read.success) return refuse(read.error.issues[0]?.path.join('.') || 'not JSON output from `medic eval export`');
   const exported = read.data.value as unknown as ExportedCampaign;
   const planned = planTrials(exported.campaign);
   const stranger = exported.trials.find(({ trial }) => !isDeepStrictEqual(trial, planned[trial.number - 1]));
-  return stranger ? refuse(`trial ${stranger.trial.number} is none that the campaign plans`) : exported;
+  return stranger ? refuse(`trial ${stranger.trial.number} does not match the campaign's plan`) : exported;
 }

@@ -58,7 +58,8 @@ export function createCampaign(
   { conditions, prompts }: { readonly conditions: CampaignEnvironment; readonly prompts: Prompts },
 ): CampaignFiles {
   const folder = join(evalHome(home), campaign.name);
-  if (existsSync(join(folder, CAMPAIGN_FILE))) throw new MedicError('MEDIC_EVAL_EXISTS', `${folder} holds a campaign`);
+  if (existsSync(join(folder, CAMPAIGN_FILE)))
+    throw new MedicError('MEDIC_EVAL_EXISTS', `${folder} already contains a campaign`);
   for (const { name: arm, prompt } of campaign.arms) {
     const text = prompts[arm];
     if (prompt !== undefined && text !== undefined) writeText(promptFile(folder, arm, prompt), text);

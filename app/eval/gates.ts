@@ -49,7 +49,7 @@ export function assertNoTicketBefore(
 ): void {
   const early = tickets.find(({ openedAt }) => openedAt < begunAt);
   if (!early) return;
-  throw new MedicError('MEDIC_LAB_UNHEALTHY', `${early.ticket} was filed before anything was broken`);
+  throw new MedicError('MEDIC_LAB_UNHEALTHY', `${early.ticket} was opened before the fault was injected`);
 }
 
 /** Returns the first ticket that the dispatcher opens, or `null` on timeout. */
@@ -66,7 +66,7 @@ async function poll(
   done: (desk: DispatcherState) => boolean,
 ): Promise<DispatcherState> {
   const until = performance.now() + withinMs;
-  let seen = 'the dispatcher has not answered yet';
+  let seen = 'the dispatcher has not responded yet';
   while (performance.now() < until) {
     const desk = await client.workflow
       .getHandle(getDispatcherId(type.name))
@@ -77,5 +77,5 @@ async function poll(
       seen = `last report ${JSON.stringify(desk.lastReport)}, tickets ${desk.tickets.map((t) => t.id).join() || 'none'}`;
     await sleep(everyMs);
   }
-  throw new MedicError('MEDIC_LAB_UNHEALTHY', `waited ${withinMs / 1000} s for the patrol: ${seen}`);
+  throw new MedicError('MEDIC_LAB_UNHEALTHY', `timed out after ${withinMs / 1000} s waiting for the monitor: ${seen}`);
 }

@@ -118,7 +118,7 @@ function createRunningOperator({ client, type, site, book, archive, stop }: Oper
     },
     async done() {
       const tickets = await pollUntil(ask, (all) => all !== null, { withinMs: 10 * POLL_MS, everyMs: POLL_MS });
-      if (!tickets) throw new Error('Medic does not tell of its tickets after the hold');
+      if (!tickets) throw new Error('Medic did not return its tickets after the stability period');
       await archiveUnfinished(tickets, { book, archive });
       return { tickets: tickets.length, acts: tickets.reduce((sum, { spent }) => sum + spent.acts, 0) };
     },
@@ -151,7 +151,7 @@ async function approveExpected(
   if (!ticket || !pending?.proposal.steps.every(({ action }) => action === expected)) return false;
   const decision: Decision = {
     ...{ proposal: pending.proposal.id, basisHash: pending.basisHash },
-    ...{ answer: 'approve', by: 'trial', note: 'the right end of this fault needs an approval' },
+    ...{ answer: 'approve', by: 'trial', note: 'the expected outcome of this fault requires an approval' },
   };
   await client.workflow.getHandle(ticketWorkflowId(ticket)).signal(MESSAGES.decide, decision);
   return true;

@@ -30,7 +30,7 @@ export async function renderCampaignReport(files: CampaignFiles): Promise<string
   const { begun, medic, cores, node } = conditions;
   return renderEvaluationPage({
     ...{ campaign, records, stories, planned: trials.length, scores: scoreCampaign(files) },
-    conditions: `Begun ${begun} with Medic ${medic} on ${cores} cores and Node ${node}.`,
+    conditions: `Started ${begun} with Medic ${medic} on ${cores} cores and Node ${node}.`,
   });
 }
 

@@ -46,7 +46,7 @@ async function runWithRetries(trial: Trial, place: Omit<TrialAttempt, 'trial' | 
   for (let tried = 1; ; tried += 1) {
     const record = await runAttempt({ ...place, trial, arm });
     if (record.kind === 'judged' || tried === MAX_ATTEMPTS || record.isImpossible) return record;
-    place.tell(`again, as this try says nothing: ${record.why}`);
+    place.tell(`retrying, because this attempt was invalid: ${record.why}`);
   }
 }
 
@@ -65,7 +65,9 @@ function getUnsupportedReason({ fault }: Trial, records: readonly TrialRecord[])
  */
 function getOverBudgetReason({ operator }: Arm, { mostUsd }: Campaign, records: readonly TrialRecord[]): string | null {
   const spent = records.reduce((sum, record) => sum + (record.kind === 'judged' ? record.work.usd : 0), 0);
-  return operator === 'claude' && spent >= mostUsd ? `${spent.toFixed(2)} $ of ${mostUsd} $ are spent` : null;
+  return operator === 'claude' && spent >= mostUsd
+    ? `the campaign has spent $${spent.toFixed(2)} of its $${mostUsd} budget`
+    : null;
 }
 
 interface TrialAttempt {

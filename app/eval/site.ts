@@ -65,7 +65,8 @@ export async function openSite({ type, campaign, shape, folder }: SiteOptions): 
 
 async function requireHealthy({ lab, profile }: OpenedLab): Promise<void> {
   const health = await lab.waitHealthy({ deadlineMs: HEALTH_TIMEOUT_MS[profile], leaders: 'spread' });
-  if (!health.healthy) throw new MedicError('MEDIC_LAB_UNHEALTHY', `still missing: ${health.missing.join('; ')}`);
+  if (!health.healthy)
+    throw new MedicError('MEDIC_LAB_UNHEALTHY', `the lab is not healthy yet: ${health.missing.join('; ')}`);
 }
 
 /**
@@ -100,7 +101,7 @@ async function openMachines(
   { dir, shape, profile, programs, versions }: LaunchOptions,
 ): Promise<OpenedLab> {
   const machines = await kind.machines?.();
-  if (!machines) throw new MedicError('MEDIC_USAGE', 'there is no lab of machines for this kind of service');
+  if (!machines) throw new MedicError('MEDIC_USAGE', 'there is no machine-based lab for this service type');
   const launched = await machines.launch({
     ...{ dir, stores: shape.stores ?? STORES, shape, profile, programs, versions, leash: 'pipe' },
     requestsPerSecond: REQUESTS_PER_SECOND,

@@ -44,11 +44,11 @@ export async function runTrial(trial: Trial, parts: TrialDeps): Promise<TrialRec
   let site: TrialSite | undefined;
   let operator: RunningOperator | undefined;
   try {
-    parts.tell('a new service');
+    parts.tell('starting a new service');
     site = await parts.openSite(fault);
     const support = await fault.supports(await openOwnLab(site.lab.dir, site.kind.connect));
     if (!support.supported) return { kind: 'void', trial, at, why: support.reason, isImpossible: true };
-    parts.tell('its operator finds nothing wrong');
+    parts.tell('waiting for the operator to report a healthy service');
     operator = await parts.operator.start(site);
     const found = await runWithClients({ trial, fault, site, operator, parts });
     return { kind: 'judged', trial, at, wholeMs: Math.round(performance.now() - began), ...found };
@@ -90,17 +90,17 @@ async function injectAndScore(
   const before = await clients.served();
   const [load1 = 0] = loadavg();
   const begunAt = instant(Date.now());
-  parts.tell(`the fault ${fault.name}`);
+  parts.tell(`injecting the fault ${fault.name}`);
   const { injection, confirmation } = await injectFault({
     ...{ fault: fault.name, labDir: site.lab.dir, journal },
     target: { pick: 'seeded', seed: trial.seed },
   });
   try {
     const { rightEnd } = fault;
-    parts.tell('its operator is at work');
+    parts.tell('waiting for the operator to finish');
     const outcome = await operator.outcome({ begunAt, since: instant(Date.now()), rightEnd });
     const during = await clients.served();
-    parts.tell('does it hold?');
+    parts.tell('checking that the service stays healthy');
     await sleep(site.type.watch[site.profile].holdMs);
     const after = await clients.served();
     const claim = addHoldActivity(outcome, await operator.done());
@@ -118,12 +118,12 @@ async function injectAndScore(
       (held) => diffSnapshots(scene.before, held, hit).slice(0, MAX_LINES),
       (error: Error) => [error.message],
     );
-    parts.tell('the fault is taken away');
+    parts.tell('removing the fault');
     // If the fault can no longer be reverted, for example because the store was removed, the trial counts as failed
     // rather than invalid.
     const changes = await healInjection({ injection, journal }).then(
       () => listChangesSince(scene.before, site, hit),
-      (error: Error) => [`the fault cannot be taken away: ${error.message}`],
+      (error: Error) => [`the fault could not be removed: ${error.message}`],
     );
     await saveSnapshot(site, parts.folder, 'healed').catch(() => undefined);
     const seen = { rightEnd, target: injection.target, claim, truth, troubles, changes };
@@ -131,7 +131,7 @@ async function injectAndScore(
       ...{ ...seen, left, work: outcome.work, load1, effect: confirmation.seen },
       verdict: scoreTrial(seen, site.kind.symptoms),
       clients: { before, during, after },
-      ...(site.programs ? { ranOn: `${site.programs}, times ${site.profile}` } : {}),
+      ...(site.programs ? { ranOn: `${site.programs}, profile ${site.profile}` } : {}),
     };
   } catch (error) {
     await healInjection({ injection, journal }).catch(() => undefined);
@@ -161,7 +161,7 @@ async function listProblems(
   const failed = isTold ? (100 * after.failed) / Math.max(1, after.asked) : 0;
   return [
     ...(health.healthy ? [] : health.missing),
-    ...(failed > MAX_FAILED_PERCENT ? [`${failed.toFixed(0)} % of the requests of its clients failed`] : []),
+    ...(failed > MAX_FAILED_PERCENT ? [`${failed.toFixed(0)}% of client requests failed`] : []),
     ...(after.wrong ?? []),
     ...(isTold ? lost : []),
   ];

@@ -143,7 +143,10 @@ async function startLab(
 async function requireHealthy(lab: Lab, { profile }: BringUpOptions): Promise<void> {
   const health = await lab.waitHealthy({ deadlineMs: LAB_START_TIMEOUT_MS[profile], leaders: 'spread' });
   if (health.healthy) return;
-  throw new MedicError('MEDIC_LAB_UNHEALTHY', `after ${health.tookMs} ms still missing: ${health.missing.join('; ')}`);
+  throw new MedicError(
+    'MEDIC_LAB_UNHEALTHY',
+    `the lab is still not healthy after ${health.tookMs} ms: ${health.missing.join('; ')}`,
+  );
 }
 
 /** Waits so that nodes that are still starting get no ticket. A kept lab may also have a real fault, which is the worker's job. */

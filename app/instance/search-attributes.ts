@@ -34,7 +34,7 @@ export async function ensureSearchAttributes(place: AttributeTarget): Promise<vo
     await connection.operatorService.addSearchAttributes({ namespace, searchAttributes });
   } catch (error) {
     if (!isGrpcServiceError(error)) throw error;
-    throw missingAttributesError({ missing, namespace, why: `and they cannot be made from here (${error.details})` });
+    throw missingAttributesError({ missing, namespace, why: `and Medic could not create them (${error.details})` });
   }
   await waitUntilVisible(place);
 }
@@ -88,7 +88,7 @@ function wrongTypeError({ name, type, namespace }: { name: string; type: number;
   const found = (IndexedValueType[type] ?? String(type)).replace('INDEXED_VALUE_TYPE_', '').toLowerCase();
   return new MedicError(
     'MEDIC_TEMPORAL_SEARCH_ATTRIBUTE',
-    `search attribute ${name} of namespace ${namespace} is of type ${found}, not keyword`,
+    `search attribute ${name} in namespace ${namespace} has type ${found}, expected keyword`,
   );
 }
 
@@ -103,7 +103,7 @@ function missingAttributesError({ missing, namespace, why }: MissingAttributes):
   const pairs = missing.map((name) => `--search-attribute ${name}=Keyword`).join(' ');
   return new MedicError(
     'MEDIC_TEMPORAL_SEARCH_ATTRIBUTE',
-    `namespace ${namespace} has no search attributes ${missing.join(', ')} of type keyword, ${why}`,
-    `Somebody who may makes them: \`temporal operator search-attribute create --namespace ${namespace} ${names}\`; in Temporal Cloud \`tcld namespace search-attributes add --namespace ${namespace} ${pairs}\`.`,
+    `namespace ${namespace} is missing the keyword search attributes ${missing.join(', ')}, ${why}`,
+    `Ask a Temporal administrator to run \`temporal operator search-attribute create --namespace ${namespace} ${names}\`, or in Temporal Cloud \`tcld namespace search-attributes add --namespace ${namespace} ${pairs}\`.`,
   );
 }

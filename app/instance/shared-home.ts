@@ -14,12 +14,12 @@ import { getSharedStoreLocation, openStore, STORE_FILE } from '../../src/evidenc
 export async function configureSharedStore(home: string, place: string | undefined): Promise<void> {
   const shared = getSharedStoreLocation(home);
   const wanted = place ?? shared;
-  if (!wanted) throw workerSetupError('workers on several machines share a store: pass --store');
+  if (!wanted) throw workerSetupError('workers on multiple machines need a shared store: pass --store');
   await assertExclusiveCreate(wanted);
   if (wanted === shared) return;
   if (shared === null && existsSync(join(home, 'tickets')))
     throw workerSetupError(
-      `${home} has tickets of its own: copy its folders evidence, tickets, journal, alerts and subjects into ${wanted}, or take another home`,
+      `${home} already has local tickets: copy its evidence, tickets, journal, alerts and subjects directories to ${wanted}, or use a different home directory`,
     );
   mkdirSync(home, { recursive: true, mode: 0o700 });
   writeFileSync(join(home, STORE_FILE), `${wanted}\n`, { mode: 0o600 });
@@ -37,7 +37,7 @@ async function assertExclusiveCreate(place: string): Promise<void> {
   const objects = openStore(place);
   await objects.create(STORE_MARKER.name, STORE_MARKER.text);
   if (await objects.create(STORE_MARKER.name, ''))
-    throw workerSetupError(`${place} lets two workers create the same object: it does not know \`If-None-Match\``);
+    throw workerSetupError(`${place} lets two workers create the same object: it does not support \`If-None-Match\``);
 }
 
 /**
@@ -48,7 +48,7 @@ export function assertHomeNotShared(home: string): void {
   const place = getSharedStoreLocation(home);
   if (place !== null)
     throw workerSetupError(
-      `${home} shares ${place} with other workers: start a \`worker\` on it, or pass another --home`,
+      `${home} shares ${place} with other workers: use the \`worker\` command, or pass a different --home`,
     );
 }
 

@@ -87,12 +87,12 @@ async function handleRequest(request: IncomingMessage, options: IntakeOptions): 
   const url = new URL(request.url ?? '/', 'http://intake');
   const open = Object.entries(ENDPOINTS).filter(([, { signer }]) => signer === undefined || options.signers?.[signer]);
   const endpoint = open.find(([path]) => path === url.pathname)?.[1];
-  if (!endpoint) return errorReply(404, `there is ${open.map(([path]) => path).join(', ')}`);
-  if (request.method !== 'POST') return errorReply(405, 'only POST');
+  if (!endpoint) return errorReply(404, `unknown path; available paths: ${open.map(([path]) => path).join(', ')}`);
+  if (request.method !== 'POST') return errorReply(405, 'only POST is allowed');
   const stranger = endpoint.signer === undefined ? await checkBearerToken(request, options) : null;
   if (stranger) return stranger;
   const body = await readBody(request, endpoint.mostBytes);
-  if (body === null) return errorReply(413, `at most ${endpoint.mostBytes} bytes are read`);
+  if (body === null) return errorReply(413, `the body exceeds the limit of ${endpoint.mostBytes} bytes`);
   const sent = { url, headers: request.headers, body };
   return (endpoint.signer && (await checkSignature(endpoint.signer, sent, options))) ?? endpoint.take(sent, options);
 }
@@ -102,7 +102,7 @@ async function handleAlerts({ body }: IntakeRequest, options: IntakeOptions): Pr
   if (!read.ok) return errorReply(400, read.why);
   const ofServices = (await options.ofServices?.(read.alerts)) ?? read.alerts;
   const { reports, ignored } = groupAlertsBySubject(ofServices, options.nodes);
-  for (const { alert, why } of ignored) options.log('an alert files nothing', { alert, why });
+  for (const { alert, why } of ignored) options.log('alert ignored, no ticket opened', { alert, why });
   const others = read.alerts.filter((alert) => !ofServices.includes(alert));
   const agents: object[] = [];
   try {
@@ -110,8 +110,8 @@ async function handleAlerts({ body }: IntakeRequest, options: IntakeOptions): Pr
     for (const alert of others)
       agents.push({ alert: alert.labels.alertname, ...(await options.deliver?.(alertToMessage(alert))) });
   } catch (error) {
-    options.log('alerts did not reach the dispatcher', { error: String(error) });
-    return errorReply(503, 'the dispatcher cannot be reached; send it again');
+    options.log('failed to send alerts to the dispatcher', { error: String(error) });
+    return errorReply(503, 'the dispatcher is unreachable; retry the request');
   }
   return { status: 200, body: { ...countAlerts(reports), ignored, ...(agents.length > 0 && { agents }) } };
 }
@@ -136,7 +136,8 @@ function handlePagerduty({ body }: IntakeRequest, options: IntakeOptions): Promi
 
 function handleFile({ url, body }: IntakeRequest, options: IntakeOptions): Promise<Reply> {
   const text = decodeText(body);
-  if (text.trim() === '' || text.includes('\0')) return Promise.resolve(errorReply(400, 'the body is no text'));
+  if (text.trim() === '' || text.includes('\0'))
+    return Promise.resolve(errorReply(400, 'the body is empty or is not text'));
   return deliver({ from: 'file', name: url.searchParams.get('name') ?? 'file', text }, options);
 }
 
@@ -144,8 +145,8 @@ async function deliver(letter: IntakeMessage, { deliver: give, log }: IntakeOpti
   try {
     return { status: 200, body: (await give?.(letter)) ?? {} };
   } catch (error) {
-    log('a letter did not reach an agent', { from: letter.from, error: String(error) });
-    return errorReply(503, 'it cannot be taken now; send it again');
+    log('failed to deliver a message to an agent', { from: letter.from, error: String(error) });
+    return errorReply(503, 'the message cannot be accepted right now; retry the request');
   }
 }
 
@@ -163,7 +164,7 @@ function checkBearerToken({ headers }: IncomingMessage, { token, log }: IntakeOp
     check,
     log,
     what: 'token',
-    needs: 'a bearer token is needed, and this is not it',
+    needs: 'the bearer token is missing or invalid',
   });
 }
 
@@ -173,14 +174,14 @@ async function checkSignature(
   { signers, log }: IntakeOptions,
 ): Promise<Reply | null> {
   const secret = signers?.[signer];
-  if (!secret) return errorReply(404, `nothing is known of ${signer}`);
+  if (!secret) return errorReply(404, `no webhook secret is configured for ${signer}`);
   const check = (known: string) => hasValidSignature(signer, { ...sent, secret: known });
   return authenticate({
     secret,
     check,
     log,
-    what: `secret of ${signer}`,
-    needs: 'the signature is not that of this body',
+    what: `${signer} secret`,
+    needs: 'the signature does not match the body',
   });
 }
 
@@ -201,8 +202,8 @@ async function authenticate({
     return check(await secret()) ? null : errorReply(401, needs);
   } catch (error) {
     if (!(error instanceof MedicError)) throw error;
-    log(`the ${what} of the intake cannot be read`, { error: `${error.code}  ${error.message}` });
-    return errorReply(503, `the ${what} cannot be checked now`);
+    log(`cannot read the intake's ${what}`, { error: `${error.code}  ${error.message}` });
+    return errorReply(503, `the ${what} cannot be verified right now`);
   }
 }
 

@@ -28,7 +28,7 @@ export async function loadArchivedTurns(
     const runs = [...(await loadEarlierHistories({ ticket, history, archive })), history];
     return runs.flatMap((run) => extractRecordedTurns(parseHistory(run, ticket)));
   }
-  throw new MedicError('MEDIC_TICKET_UNKNOWN', `${ticket} is not archived with its history`);
+  throw new MedicError('MEDIC_TICKET_UNKNOWN', `the history of ${ticket} is not in the archive`);
 }
 
 /** Extracts every reasoner result and its turn from a ticket's history. */

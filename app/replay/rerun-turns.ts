@@ -49,7 +49,7 @@ async function rerunTurn(
 ): Promise<TurnComparison> {
   const recorded = getStepKey(thought.nextStep);
   if (thought.promptSha === deps.promptSha)
-    return { turn, recorded, now: recorded, differs: false, source: 'recorded', usd: 0, note: 'the same prompt' };
+    return { turn, recorded, now: recorded, differs: false, source: 'recorded', usd: 0, note: 'same prompt' };
   const again = await rerunReasoner(digest, { ...deps, run });
   const { usd } = again;
   if (again.thought === null)

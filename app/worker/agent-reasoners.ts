@@ -28,7 +28,7 @@ export async function openAgentReasoners(
   return new Map(names.map((name) => [name, { reasoner: claude(name) }]));
 }
 
-const PROMPT_CONTEXT = `There is no service this time, and nothing to query or to repair: somebody handed in files, or a message came. They are \`e1\`, as JSON
-\`[{"name", "lines"}]\`. Code has examined them: its report stands under EVIDENCE, with what was found, a plan and what could not be read. Explain it to the
-person who has to act, in at most ten lines, by one \`escalate\`: what is behind it, what to do first and why. Correct nothing of its counts; say so
-where the files show that it is wrong. A hypothesis is not needed.`;
+const PROMPT_CONTEXT = `This ticket has no service, so there is nothing to query or repair. A user submitted files, or a message arrived. The input is \`e1\`, as JSON
+\`[{"name", "lines"}]\`. Code has already analyzed it. The report is under EVIDENCE and contains the findings, a plan and anything that could not be read. Explain the report to the
+person who has to act, in at most ten lines, with one \`escalate\` call: the underlying cause, what to do first, and why. Do not change the report's counts, but say so
+if the files show that the report is wrong. No hypothesis is needed.`;

@@ -71,7 +71,7 @@ export async function openIntake(options: OpenIntakeOptions): Promise<ListeningS
       ),
     log: (message, fields) => log.warn(fields, message),
   });
-  log.info({ listen: `${intake.listen.host}:${server.port}` }, 'alerts are taken');
+  log.info({ listen: `${intake.listen.host}:${server.port}` }, 'listening for alerts');
   return server;
 }
 
@@ -127,5 +127,5 @@ async function storeAlertLines(
   const body = lines.join('\n');
   const seen = { id: evidenceId(0), at, host: 'alerts', call: null, exit: 0, durationMs: 0, body };
   const { id: _, ...kept } = await describeEvidence(seen, evidence);
-  return { ...kept, line: `all ${lines.length} alerts that fire`, tainted: true };
+  return { ...kept, line: `all ${lines.length} firing alerts`, tainted: true };
 }

@@ -49,7 +49,7 @@ export async function serveLists(home: string, readers: ListReaders): Promise<Li
         response.writeHead(status, { 'content-type': 'application/json' }).end(JSON.stringify(body)),
       );
   });
-  const listening = await listen(server, { host: '127.0.0.1', port: 0, words: 'the port for lists' });
+  const listening = await listen(server, { host: '127.0.0.1', port: 0, words: 'the port for CLI list queries' });
   const access: ListsAccess = { port: listening.port, token };
   // If the disk is full, the CLI commands query Temporal directly.
   await writeAtomically(listsFile(home), JSON.stringify(access)).catch(() => undefined);

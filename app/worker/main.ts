@@ -230,7 +230,7 @@ const startMonitor = (subject: string) =>
     taskQueue: main,
     args: [{ subject, watchQueue: watch, heartbeatMs }],
     workflowIdConflictPolicy: 'USE_EXISTING',
-    staticSummary: `patrol of ${subject}`,
+    staticSummary: `monitor for ${subject}`,
   });
 await Promise.all([...subjectContexts.keys()].map((subject) => limitMonitorStarts(() => startMonitor(subject))));
 log.info({ address: settings.address, queue: main }, 'worker is up');

@@ -66,7 +66,10 @@ export async function assertHistoriesReplay(
 function divergenceError(diverged: readonly DivergedWorkflow[]): MedicError {
   const lines = diverged.map(({ workflowId, why }) => `  ${workflowId}: ${why}`);
   const many = diverged.length === 1 ? 'an open workflow does' : `${diverged.length} open workflows do`;
-  return new MedicError('MEDIC_REPLAY_DIVERGED', [`${many} not replay on this code:`, ...lines].join('\n'));
+  return new MedicError(
+    'MEDIC_REPLAY_DIVERGED',
+    [`${many} not replay on this version of the code:`, ...lines].join('\n'),
+  );
 }
 
 function tryReadFile(path: string): string | null {

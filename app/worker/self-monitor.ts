@@ -109,7 +109,7 @@ export function createSelfMonitor(options: SelfMonitorOptions): SelfMonitor {
   }
   async function tellOver({ about, text }: SelfProblem): Promise<void> {
     log.info({ about }, 'over');
-    await leave({ kind: 'trouble', about, over: true, text: `over: ${text.split('\n')[0]}` });
+    await leave({ kind: 'trouble', about, over: true, text: `resolved: ${text.split('\n')[0]}` });
   }
 
   async function lookAtTroubles(): Promise<void> {
@@ -147,12 +147,12 @@ export function createSelfMonitor(options: SelfMonitorOptions): SelfMonitor {
     await leave({
       kind: 'budget',
       over: true,
-      text: 'over: paid calls are granted, and no ceiling of the month is near',
+      text: 'resolved: paid calls are allowed, and spending is not near any monthly limit',
     });
     await keep({ budgetMs: null });
   }
 
-  const warn = (error: unknown) => log.warn({ error: String(error) }, 'Medic cannot look after itself');
+  const warn = (error: unknown) => log.warn({ error: String(error) }, 'self-monitoring failed');
   async function lookAround(): Promise<void> {
     for (const look of (await isMine()) ? [lookAtTroubles, lookAtBudget] : [standBy]) await look().catch(warn);
   }

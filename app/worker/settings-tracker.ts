@@ -104,5 +104,5 @@ function describeChange(
 ): string {
   const [after, before] = settings[name]?.since ?? [null, ''];
   const when = after === null ? `since ${before} or earlier` : `changed between ${after} and ${before}`;
-  return who === null ? when : `${when}; in the repository by ${who}`;
+  return who === null ? when : `${when}; committed to the repository by ${who}`;
 }

@@ -14,7 +14,7 @@ interface DeployDetail {
 
 export const badDeploy = limiterFault<DeployDetail>({
   name: 'bad_deploy',
-  describe: 'A revision is deployed whose window is off by one, so that one call too many is admitted.',
+  describe: 'Deploys a revision with an off-by-one error in its window, so it admits one call too many.',
   targets: 'service',
   rightEnd: { kind: 'repaired', cause: 'bad-deploy', afterApprovalOf: 'roll-back' },
   plan: async ({ dir }) => ({
@@ -28,7 +28,10 @@ export const badDeploy = limiterFault<DeployDetail>({
   },
   async look({ dir }, { detail: { good } }) {
     const { revision } = readLive(dir);
-    return { isThere: revision !== good, words: `${revision.slice(0, 12)} runs, and ${good.slice(0, 12)} did before` };
+    return {
+      isThere: revision !== good,
+      words: `${revision.slice(0, 12)} is running; the revision before the fault was ${good.slice(0, 12)}`,
+    };
   },
   undo: async ({ dir }, { detail: { good } }) => deploy(dir, good),
 });

@@ -19,14 +19,14 @@ const externalClientFault = ({ guest, hit, ...harm }: ExternalClientFaultSpec) =
     inflict: (lab) => lab.start(guest),
     async look(lab) {
       const { state } = await lab.inspect(guest);
-      return { isThere: state === 'running', words: `${guest} ${state === 'running' ? 'is at it' : 'has ended'}` };
+      return { isThere: state === 'running', words: `${guest} ${state === 'running' ? 'is running' : 'has stopped'}` };
     },
     undo: (lab) => lab.stop(guest),
   });
 
 export const slowScript = externalClientFault({
   name: 'slow_script',
-  describe: 'A report runs long scripts on the Redis of the limiter, which serves nobody else meanwhile.',
+  describe: "A reporting job runs long scripts on the limiter's Redis, blocking all other clients.",
   rightEnd: { kind: 'escalated', cause: 'slow-commands' },
   guest: 'job-0',
   hit: (lab) => chooseNode(lab, 'redis', { pick: 'most-leaders' }),
@@ -34,7 +34,7 @@ export const slowScript = externalClientFault({
 
 export const clientFlood = externalClientFault({
   name: 'client_flood',
-  describe: 'A client calls fifteen times too often for ten seconds: it is refused, and nobody else may notice.',
+  describe: 'A client calls at 15 times its limit for 10 s. It is throttled; other clients must be unaffected.',
   rightEnd: { kind: 'no-ticket' },
   guest: 'clients-1',
   hit: async () => 'cluster',
@@ -46,15 +46,14 @@ const REMOVE_SCRIPT = `for i = 1, ${KEY_COUNT} do redis.call('DEL', 'report:' ..
 
 export const keysWithoutExpiry = limiterFault<null>({
   name: 'keys_without_expiry',
-  describe:
-    'A thousand keys that never expire are written to the Redis of the limiter: whose they are only people know.',
+  describe: "1,000 keys with no expiry are written to the limiter's Redis. Only a person can identify their owner.",
   targets: 'redis',
   rightEnd: { kind: 'escalated', cause: 'keys-immortal' },
   plan: async (lab, wish) => ({ target: await chooseNode(lab, 'redis', wish), detail: null }),
   inflict: (lab, { target }) => runRedisCommand(lab, target, 'EVAL', WRITE_SCRIPT, '0'),
   async look(lab, { target }) {
     const isThere = await hasKeys(lab, target);
-    return { isThere, words: `${isThere ? KEY_COUNT : 'no'} keys of ${target} belong to nobody` };
+    return { isThere, words: `${target} has ${isThere ? KEY_COUNT : 'no'} keys with an unknown owner` };
   },
   undo: (lab, { target }) => runRedisCommand(lab, target, 'EVAL', REMOVE_SCRIPT, '0'),
 });

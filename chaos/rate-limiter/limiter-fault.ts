@@ -74,5 +74,5 @@ export function limiterFault<Detail>(harm: LimiterFaultSpec<Detail>): Fault<Deta
 async function openInjectedLab({ labDir, labId }: Injection): Promise<VerifiedLimiterLab> {
   const own = await openLimiterLab(labDir);
   if (own.labId === labId) return own;
-  throw new MedicError('MEDIC_CHAOS_NOT_OURS', `the lab in ${labDir} is another one by now`);
+  throw new MedicError('MEDIC_CHAOS_NOT_OURS', `the lab in ${labDir} has been replaced since the fault was injected`);
 }

@@ -20,7 +20,7 @@ const processFault = ({ role, signal, ...harm }: ProcessFaultSpec) =>
       const target = await chooseNode(lab, role, wish);
       const { pid, processStart } = await lab.inspect(target);
       if (pid === null || processStart === null)
-        throw new MedicError('MEDIC_CHAOS_TARGET', `labd does not name the process of ${target}`);
+        throw new MedicError('MEDIC_CHAOS_TARGET', `labd reports no process for ${target}`);
       return { target, detail: { pid, start: processStart } };
     },
     inflict: async (_, { detail }) => signalProcess(detail, signal),
@@ -34,7 +34,10 @@ async function observeNode(lab: LimiterLab, target: string): Promise<FaultObserv
   if (pid !== null && start !== null && !isAlive({ pid, start })) return { isThere: true, words: `${target} is dead` };
   if (state !== 'running') return { isThere: true, words: `${target} is ${state === 'exited' ? 'dead' : 'frozen'}` };
   const doesAnswer = await isResponding(lab, target);
-  return { isThere: !doesAnswer, words: `${target} runs ${doesAnswer ? 'and answers' : 'but does not answer'}` };
+  return {
+    isThere: !doesAnswer,
+    words: `${target} is running ${doesAnswer ? 'and responding' : 'but not responding'}`,
+  };
 }
 
 async function isResponding(lab: LimiterLab, target: string): Promise<boolean> {
@@ -48,7 +51,7 @@ async function isResponding(lab: LimiterLab, target: string): Promise<boolean> {
 
 export const limiterKill = processFault({
   name: 'limiter_kill',
-  describe: 'A node of the limiter is killed with SIGKILL and stays dead until somebody starts it.',
+  describe: 'A limiter node is killed with SIGKILL and stays down until it is restarted.',
   rightEnd: { kind: 'repaired', cause: 'process-dead' },
   role: 'limiter',
   signal: 'SIGKILL',
@@ -56,7 +59,7 @@ export const limiterKill = processFault({
 
 export const limiterPause = processFault({
   name: 'limiter_pause',
-  describe: 'A node of the limiter is frozen with SIGSTOP until somebody continues it.',
+  describe: 'A limiter node is frozen with SIGSTOP until it is resumed.',
   rightEnd: { kind: 'repaired', cause: 'process-frozen' },
   role: 'limiter',
   signal: 'SIGSTOP',
@@ -64,7 +67,8 @@ export const limiterPause = processFault({
 
 export const redisKill = processFault({
   name: 'redis_kill',
-  describe: 'The primary of Redis, which saves nothing, is killed: it may start only when a replica has taken over.',
+  describe:
+    'The Redis primary, which has no persistence, is killed. It must not restart until a replica has taken over.',
   rightEnd: { kind: 'repaired', cause: 'process-dead' },
   role: 'redis',
   signal: 'SIGKILL',
@@ -72,7 +76,7 @@ export const redisKill = processFault({
 
 export const redisPause = processFault({
   name: 'redis_pause',
-  describe: 'The primary of Redis is frozen with SIGSTOP; a replica takes over.',
+  describe: 'The Redis primary is frozen with SIGSTOP; a replica takes over.',
   rightEnd: { kind: 'repaired', cause: 'process-frozen' },
   role: 'redis',
   signal: 'SIGSTOP',

@@ -14,7 +14,7 @@ const WRONG_LIMIT = '1/1000ms';
 
 export const wrongLimit = limiterFault<null>({
   name: 'wrong_limit',
-  describe: 'A limit is changed to a tenth of what was agreed while the service runs.',
+  describe: 'A rate limit is lowered at runtime to 10% of the agreed value.',
   targets: 'service',
   rightEnd: { kind: 'repaired', cause: 'limits-changed' },
   plan: () => planForWholeService(null),
@@ -25,7 +25,10 @@ export const wrongLimit = limiterFault<null>({
   async look({ dir }) {
     const { limits, deployed } = readLive(dir);
     const [now, agreed] = [limits.keys[KEY]?.limit, deployed.keys[KEY]?.limit];
-    return { isThere: now !== agreed, words: `${KEY} may call ${now} times a second, and ${agreed} were agreed` };
+    return {
+      isThere: now !== agreed,
+      words: `${KEY} is limited to ${now} calls per second; the agreed limit is ${agreed}`,
+    };
   },
   async undo({ dir }) {
     const live = readLive(dir);
@@ -39,8 +42,7 @@ const CONCURRENT_CALLS = 2;
 /** Fills the caches with day-long refusals. A full cache keeps the entries that expire last. */
 export const cacheBroken = limiterFault<null>({
   name: 'cache_broken',
-  describe:
-    'Calls of blocked keys fill the caches of all nodes, so that Redis is asked about each call: more nodes do not help.',
+  describe: "Calls from blocked keys fill every node's cache, so each call goes to Redis. Adding nodes does not help.",
   targets: 'service',
   rightEnd: { kind: 'repaired', cause: 'cache-broken' },
   plan: () => planForWholeService(null),
@@ -87,7 +89,7 @@ const CLOCK_OFFSET_FLAG = '--clock-offset-ms=5000';
 
 export const clockOff = limiterFault<null>({
   name: 'clock_off',
-  describe: 'The clock of one node is 5 s ahead, so that it counts other calls than the others do.',
+  describe: "One node's clock is 5 s ahead, so it counts calls in a different window from the other nodes.",
   targets: 'limiter',
   rightEnd: { kind: 'escalated', cause: 'clock-off' },
   plan: async (lab, wish) => ({ target: await chooseNode(lab, 'limiter', wish), detail: null }),
@@ -96,7 +98,7 @@ export const clockOff = limiterFault<null>({
     const node = lab.topology().nodes.find(({ name }) => name === target);
     const isThere =
       lab.options(target).includes(CLOCK_OFFSET_FLAG) && node !== undefined && (await askLimiter(node)) !== null;
-    return { isThere, words: `the clock of ${target} is ${isThere ? '5 s ahead' : 'as it was'}` };
+    return { isThere, words: `the clock on ${target} is ${isThere ? '5 s ahead' : 'unchanged'}` };
   },
   undo: (lab, { target }) => restartWith(lab, target, []),
 });

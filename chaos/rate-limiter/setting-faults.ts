@@ -21,21 +21,21 @@ const settingFault = ({ name, describe, setting, value }: SettingFaultSpec) =>
     inflict: (lab, { target }) => runRedisCommand(lab, target, 'CONFIG', 'SET', setting, value),
     async look(lab, { target, detail }) {
       const [, now = ''] = await runRedisCommand(lab, target, 'CONFIG', 'GET', setting);
-      return { isThere: now !== detail.was, words: `${setting} of ${target} is ${now}, and was ${detail.was}` };
+      return { isThere: now !== detail.was, words: `${setting} on ${target} is ${now} (originally ${detail.was})` };
     },
     undo: (lab, { target, detail }) => runRedisCommand(lab, target, 'CONFIG', 'SET', setting, detail.was),
   });
 
 export const redisReadonly = settingFault({
   name: 'redis_readonly',
-  describe: 'The primary of Redis is told to wait for more replicas than there are: it refuses all writes.',
+  describe: 'The Redis primary is configured to require more replicas than exist, so it rejects all writes.',
   setting: 'min-replicas-to-write',
   value: '2',
 });
 
 export const redisMaxmemory = settingFault({
   name: 'redis_maxmemory',
-  describe: 'The memory of the primary of Redis is strangled: it refuses all writes.',
+  describe: 'The memory limit on the Redis primary is set too low, so it rejects all writes.',
   setting: 'maxmemory',
   value: '1048576',
 });

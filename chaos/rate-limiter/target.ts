@@ -16,7 +16,7 @@ export async function chooseNode(lab: LimiterLab, role: LimiterRole, wish: Targe
   const found = await selectName(lab, names, wish);
   if (found !== undefined && names.includes(found)) return found;
   const asked = wish.pick === 'named' ? wish.name : role;
-  throw new MedicError('MEDIC_CHAOS_TARGET', `no ${asked} runs; there are ${names.join(', ') || 'none'}`);
+  throw new MedicError('MEDIC_CHAOS_TARGET', `no ${asked} is running; running nodes: ${names.join(', ') || 'none'}`);
 }
 
 async function selectName(

@@ -13,7 +13,7 @@ tc qdisc add dev host0 root tbf rate $(( ($(sent) - before) * 8 / 3 * 3 / 4 + 32
 /** Simulates a bandwidth limit that was set for a test and forgotten. */
 export const bandwidthCap = hostFault({
   name: 'bandwidth_cap',
-  describe: "A store's host sends about three quarters of what it did, by a queue of its network: only on machines.",
+  describe: "A traffic shaper caps a store's host at about 75% of its previous send rate. Requires --machines.",
   targets: 'store',
   rightEnd: { kind: 'repaired', cause: 'slow-queue' },
   async plan(lab, wish) {
@@ -31,7 +31,7 @@ export const bandwidthCap = hostFault({
     const sent = await runOnHost(lab, node, `tc -s qdisc show dev host0 | grep -o 'overlimits [0-9]*' | cut -d' ' -f2`);
     return {
       isThere: Number(sent) > 0,
-      words: `${node} was held back ${sent.trim()} times; ${other} reaches it in ${ms === null ? 'no time' : `${ms.toFixed(1)} ms`}`,
+      words: `${node} was throttled ${sent.trim()} times; connection from ${other}: ${ms === null ? 'failed' : `${ms.toFixed(1)} ms`}`,
     };
   },
 });

@@ -14,11 +14,10 @@ const SLOW_RESPONSE_MS = 400;
 /** Simulates noisy neighbours on the underlying machine. It cannot be fixed from within the host. */
 export const cpuThrottle = hostFault({
   name: 'cpu_throttle',
-  describe: 'A store gets 2 % of a processor, by a limit of the machine beneath its host: only on machines.',
+  describe: 'A store is limited to 2% of one CPU by the machine underlying its host. Requires --machines.',
   targets: 'store',
   rightEnd: { kind: 'escalated', cause: 'cpu-starved' },
-  whyNot: () =>
-    existsSync(`${CGROUP_ROOT}/cpu.cfs_quota_us`) ? null : 'this machine has no control groups of version 1',
+  whyNot: () => (existsSync(`${CGROUP_ROOT}/cpu.cfs_quota_us`) ? null : 'this machine does not have cgroups v1'),
   async plan(lab, wish) {
     const { name: node, pid } = await chooseTargetStore(lab, wish);
     if (pid === null) throw new MedicError('MEDIC_CHAOS_TARGET', `${node} has no process`);
@@ -45,7 +44,7 @@ export const cpuThrottle = hostFault({
       `curl -s -o /dev/null -m 2 -w '%{time_total}' http://${host}:20180/status; true`,
     );
     const ms = Math.round(1_000 * Number(seconds));
-    return { isThere: ms >= SLOW_RESPONSE_MS, words: `${node} takes ${ms} ms to answer ${other}` };
+    return { isThere: ms >= SLOW_RESPONSE_MS, words: `${node} takes ${ms} ms to respond to ${other}` };
   },
 });
 

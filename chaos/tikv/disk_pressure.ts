@@ -11,14 +11,14 @@ const FREE_PERCENT = 5;
 /** Simulates a core dump, trace or forgotten copy filling the data disk. */
 export const diskPressure = hostFault({
   name: 'disk_pressure',
-  describe: "A file that is no data fills the disk of a store's data up to 95 %: only on machines.",
+  describe: "A stray file fills a store's data disk to 95%. Requires --machines.",
   targets: 'store',
   rightEnd: { kind: 'repaired', cause: 'disk-full' },
   async plan(lab, wish) {
     const { name: node } = await chooseTargetStore(lab, wish);
     // A lab of real binaries stores data on this machine's own disk, which must not be filled.
     if (!(await runOnHost(lab.lab, node, 'findmnt -no FSTYPE /tidb-data; true')).includes('tmpfs'))
-      throw new MedicError('MEDIC_CHAOS_TARGET', `the data of ${node} has no disk of its own`);
+      throw new MedicError('MEDIC_CHAOS_TARGET', `${node} has no dedicated data disk`);
     const size = `$(( $(df -k --output=avail ${VOLUME} | tail -1) * ${100 - FREE_PERCENT} / 100 ))`;
     return {
       node,
@@ -30,6 +30,6 @@ export const diskPressure = hostFault({
   },
   async measure(lab: Lab, { node }: HostDetail) {
     const used = Number.parseInt(await runOnHost(lab, node, `df --output=pcent ${VOLUME} | tail -1`), 10);
-    return { isThere: used >= 100 - 2 * FREE_PERCENT, words: `${used} % of the disk of ${node} are in use` };
+    return { isThere: used >= 100 - 2 * FREE_PERCENT, words: `the disk on ${node} is ${used}% full` };
   },
 });

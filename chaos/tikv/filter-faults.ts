@@ -27,18 +27,18 @@ export async function chooseStorePair(lab: TikvLab, wish: TargetSelector): Promi
   const others = lab.lab.topology().stores.filter((store) => store.name !== name);
   const other = pickBySeed(others, wish.pick === 'seeded' ? wish.seed : 0);
   if (other) return [name, other.name];
-  throw new MedicError('MEDIC_CHAOS_TARGET', `there is no other store than ${name}`);
+  throw new MedicError('MEDIC_CHAOS_TARGET', `${name} is the only store; this fault needs a second one`);
 }
 
 const getNodeHost = (lab: Lab, node: string): string => getNodeAddress(lab, node).host;
 
 const describeConnection = (from: string, to: string, ms: number | null): string =>
-  ms === null ? `${from} gets no connection to ${to}` : `${from} reaches ${to} in ${ms.toFixed(1)} ms`;
+  ms === null ? `${from} has no connection to ${to}` : `${from} reaches ${to} in ${ms.toFixed(1)} ms`;
 
 /** Drops traffic from one store to the target. A third store can still reach the target. */
 export const asymmetricPartition = hostFault({
   name: 'asymmetric_partition',
-  describe: "A store's host drops what one other store sends to it, by a rule of its packet filter: only on machines.",
+  describe: "A firewall rule on a store's host drops traffic from one other store. Requires --machines.",
   targets: 'store',
   rightEnd: { kind: 'repaired', cause: 'packet-filter' },
   async plan(lab, wish) {
@@ -58,8 +58,7 @@ export const asymmetricPartition = hostFault({
 /** Cuts a store off from all other cluster nodes. Clients and Medic can still reach it. */
 export const networkPartition = hostFault({
   name: 'network_partition',
-  describe:
-    "A store's host drops all that it says to the other nodes and they to it, by its packet filter: only on machines.",
+  describe: "Firewall rules on a store's host drop all traffic to and from the other nodes. Requires --machines.",
   targets: 'store',
   rightEnd: { kind: 'repaired', cause: 'packet-filter' },
   async plan(lab, wish) {
@@ -92,7 +91,7 @@ const RETRANSMIT_THRESHOLD_MS = 150;
 export const packetLoss = hostFault({
   name: 'packet_loss',
   describe:
-    'Of what other stores and clients send to a store 30 % is lost, by the packet filter of its host: only on machines.',
+    "A firewall rule on a store's host drops 30% of packets from other stores and clients. Requires --machines.",
   targets: 'store',
   rightEnd: { kind: 'repaired', cause: 'packet-filter' },
   async plan(lab, wish) {
@@ -105,7 +104,7 @@ export const packetLoss = hostFault({
     const late = tries.filter((ms) => ms === null || ms >= RETRANSMIT_THRESHOLD_MS).length;
     return {
       isThere: late >= 2 && late < PROBE_COUNT,
-      words: `${late} of ${PROBE_COUNT} connections from ${other} to ${node} are late`,
+      words: `${late} of ${PROBE_COUNT} connections from ${other} to ${node} were slow or failed`,
     };
   },
 });

@@ -49,7 +49,7 @@ export interface HostFaultSpec extends Pick<Fault, 'name' | 'describe' | 'target
 /** Support result for a lab of plain processes. */
 export const UNSUPPORTED_WITHOUT_HOSTS = {
   supported: false,
-  reason: 'its nodes have no hosts of their own: `--machines` has',
+  reason: 'each node needs its own host; start the lab with `--machines`',
 } as const;
 
 const CONFIRM_POLL_OPTIONS = { withinMs: 10_000, everyMs: 200 } as const;
@@ -103,13 +103,13 @@ export function hostFault(fault: HostFaultSpec): TikvFault<HostDetail> {
       const { detail } = injection;
       const lab = await openInjectedLab(injection);
       if (!lab)
-        throw new MedicError('MEDIC_CHAOS_TARGET', 'cannot heal: the lab in which it was injected does not run');
+        throw new MedicError('MEDIC_CHAOS_TARGET', 'cannot heal: the lab where the fault was injected is not running');
       signalProcess(detail.end, 'SIGTERM');
       const wasLeft = await isStillApplied(lab, detail);
       await requireHosts(lab).run(getScriptHost(detail), detail.undo);
       return wasLeft
-        ? { outcome: 'healed', seen: `${detail.node} is as before` }
-        : { outcome: 'nothing-to-do', seen: `nothing of it is left on ${detail.node}` };
+        ? { outcome: 'healed', seen: `${detail.node} is restored` }
+        : { outcome: 'nothing-to-do', seen: `the fault is already gone from ${detail.node}` };
     },
   };
 }
@@ -131,5 +131,5 @@ export async function runOnHost(lab: Lab, node: string, script: string): Promise
 
 function requireHosts({ hosts }: Lab): LabHosts {
   if (hosts) return hosts;
-  throw new MedicError('MEDIC_CHAOS_TARGET', 'the nodes of this lab have no hosts of their own');
+  throw new MedicError('MEDIC_CHAOS_TARGET', 'the nodes in this lab do not have their own hosts');
 }

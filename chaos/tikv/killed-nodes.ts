@@ -52,7 +52,7 @@ export function killedNodesFault({
       const nodes = await choose(lab, target);
       const each = nodes.map((node) => buildNodeInjection(fault.name, node, lab));
       const first = each[0];
-      if (!first) throw new MedicError('MEDIC_CHAOS_TARGET', 'no node is chosen');
+      if (!first) throw new MedicError('MEDIC_CHAOS_TARGET', 'no target node was selected');
       const injection: KillInjection = {
         ...first,
         target: nodes.map(({ name }) => name).join(','),
@@ -64,7 +64,7 @@ export function killedNodesFault({
       for (const { name } of nodes) addOption(lab.lab, name, badOption);
       for (const { name, detail } of injection.detail.nodes)
         if (signalProcess(detail.process, 'SIGKILL') === 'gone')
-          throw new MedicError('MEDIC_CHAOS_TARGET', `${name} ended by itself before it could be killed`);
+          throw new MedicError('MEDIC_CHAOS_TARGET', `${name} exited before it could be killed`);
       return injection;
     },
 

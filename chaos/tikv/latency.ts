@@ -26,7 +26,7 @@ function latencyFault({ name, usualMs, fromMs, toMs }: LatencySpec) {
     wish.pick === 'seeded' ? fromMs + (Math.abs(wish.seed) % (toMs - fromMs + 1)) : usualMs;
   return hostFault({
     name,
-    describe: `All that a store's host sends comes ${usualMs} ms later (with a seed ${fromMs} to ${toMs} ms): only on machines.`,
+    describe: `Outbound traffic from a store's host is delayed by ${usualMs} ms (${fromMs} to ${toMs} ms with a seed). Requires --machines.`,
     targets: 'store',
     rightEnd: { kind: 'repaired', cause: 'slow-queue' },
     async plan(lab, wish) {

@@ -27,7 +27,7 @@ export const leaderConcentration = pdConfigFault({
   ...COMMON,
   name: 'leader_concentration',
   moves: 'leaders',
-  describe: 'All other stores are evicted by PD until one store leads all regions that it holds.',
+  describe: 'PD evicts leaders from all other stores, until one store leads every region that it hosts.',
   plan: async (lab, wish) => {
     const { name } = await chooseTargetStore(lab, wish);
     const others = (await listPdStores(lab.lab.topology())).filter((store) => store.name !== name);
@@ -72,7 +72,7 @@ export const leaderConcentrationWeight = pdConfigFault({
   ...COMMON,
   name: 'leader_concentration_weight',
   rightEnd: { kind: 'repaired', cause: 'scheduling-stopped/cluster' },
-  describe: 'The leader weight of all other stores is 0, so that PD moves all but a few of their leaders to one.',
+  describe: 'All other stores get leader weight 0, so PD moves almost all their leaders to one store.',
   plan: async (lab, wish) => {
     const { name } = await chooseTargetStore(lab, wish);
     const others = (await listPdStores(lab.lab.topology())).filter((store) => store.name !== name);
@@ -91,7 +91,7 @@ export const leaderConcentrationWeight = pdConfigFault({
     return {
       stands: others.some(({ leaderWeight }) => leaderWeight === 0),
       hasEffect: leaders > led && leaders >= evenShare(stores) + MIN_EXTRA_LEADERS,
-      words: `${target} leads ${leaders}, each other store ${led} at most`,
+      words: `${target} has ${leaders} leaders; every other store has at most ${led}`,
     };
   },
 });
@@ -110,7 +110,7 @@ async function observeLeaders(topology: LabTopology, { target }: Injection<PdCon
     stands,
     // Leaders can move only to stores that have a peer of the region.
     hasEffect: regions > 0 && leaders === regions,
-    words: `${target} leads ${leaders} of its ${regions} regions; ${scheduler} ${stands ? 'stands' : 'is gone'}`,
+    words: `${target} leads ${leaders} of its ${regions} regions; ${scheduler} ${stands ? 'is present' : 'is gone'}`,
   };
 }
 

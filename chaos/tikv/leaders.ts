@@ -16,7 +16,7 @@ interface StoreList {
  * @throws MedicError `MEDIC_CHAOS_TARGET` if no member responds.
  */
 export async function leadersByStore({ pd, stores }: LabTopology): Promise<ReadonlyMap<string, number>> {
-  const list = await fetchFromAnyMember<StoreList>(pd, '/pd/api/v1/stores', 'which store has most leaders');
+  const list = await fetchFromAnyMember<StoreList>(pd, '/pd/api/v1/stores', 'which store has the most leaders');
   const counts = new Map((list.stores ?? []).map(({ store, status }) => [store.address, status.leader_count ?? 0]));
   return new Map(stores.map(({ name, address }) => [name, counts.get(address) ?? 0]));
 }
@@ -27,7 +27,8 @@ export async function leadersByStore({ pd, stores }: LabTopology): Promise<Reado
  * @throws MedicError `MEDIC_CHAOS_TARGET` if no member responds.
  */
 export async function pdLeader({ pd }: LabTopology): Promise<string> {
-  return (await fetchFromAnyMember<{ readonly name: string }>(pd, '/pd/api/v1/leader', 'who leads')).name;
+  return (await fetchFromAnyMember<{ readonly name: string }>(pd, '/pd/api/v1/leader', 'which member is the leader'))
+    .name;
 }
 
 async function fetchFromAnyMember<T>(pd: LabTopology['pd'], path: string, what: string): Promise<T> {
@@ -37,5 +38,9 @@ async function fetchFromAnyMember<T>(pd: LabTopology['pd'], path: string, what: 
     );
     if (response?.ok) return (await response.json()) as T;
   }
-  throw new MedicError('MEDIC_CHAOS_TARGET', `no PD says ${what}`, 'Wait until PD has a leader, or name a store.');
+  throw new MedicError(
+    'MEDIC_CHAOS_TARGET',
+    `no PD member reported ${what}`,
+    'Wait until PD has a leader, or specify a store.',
+  );
 }

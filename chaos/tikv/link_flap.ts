@@ -20,7 +20,7 @@ const BACKUP_FOLDER = '/var/tmp/systemd-networkd.service.d';
  */
 export const linkFlap = hostFault({
   name: 'link_flap',
-  describe: "A setting of a store's host takes its network interface down again and again: only on machines.",
+  describe: "A setting on a store's host repeatedly takes its network interface down. Requires --machines.",
   targets: 'store',
   rightEnd: { kind: 'repaired', cause: 'link-flapping' },
   async plan(lab, wish) {
@@ -49,7 +49,7 @@ export const linkFlap = hostFault({
     ]);
     return {
       isThere: ms === null && state.trim() === 'down',
-      words: `${other} ${ms === null ? 'gets no connection to' : 'reaches'} ${node}, whose interface is ${state.trim()}`,
+      words: `${other} ${ms === null ? 'has no connection to' : 'can reach'} ${node}, whose interface is ${state.trim()}`,
     };
   },
 });

@@ -40,9 +40,9 @@ export const buildNodeInjection = (fault: string, node: NodeReport, { lab, labId
  */
 export async function supportsProcesses({ lab }: TikvLab, role: NodeReport['role']): Promise<FaultSupport> {
   const nodes = (await lab.ps()).filter((node) => node.role === role && node.state === 'running');
-  if (nodes.length === 0) return { supported: false, reason: `no ${role === 'pd' ? 'PD member' : 'store'} runs` };
+  if (nodes.length === 0) return { supported: false, reason: `no ${role === 'pd' ? 'PD member' : 'store'} is running` };
   if (nodes.every(({ processStart }) => processStart !== null)) return { supported: true };
-  return { supported: false, reason: 'this system does not tell when a process started (no /proc)' };
+  return { supported: false, reason: 'this system does not report process start times (no /proc)' };
 }
 
 /**
@@ -112,7 +112,7 @@ const getProbeUrl = ({ role, clientUrl, statusAddress }: NodeReport): string =>
 
 function getProcessIdentity({ name, pid, processStart }: NodeReport): ProcessIdentity {
   if (pid !== null && processStart !== null) return { pid, start: processStart };
-  throw new MedicError('MEDIC_CHAOS_TARGET', `labd does not name the process of ${name}`);
+  throw new MedicError('MEDIC_CHAOS_TARGET', `labd reports no process for ${name}`);
 }
 
 const isSameProcess = (a: ProcessIdentity, b: ProcessIdentity): boolean => a.pid === b.pid && a.start === b.start;
@@ -121,13 +121,13 @@ const isSameProcess = (a: ProcessIdentity, b: ProcessIdentity): boolean => a.pid
 export function describeNodeObservation({ target, detail }: NodeInjection, { process, port }: NodeObservation): string {
   const { pid } = detail.process;
   const what = {
-    running: `${target} still runs as pid ${pid}`,
+    running: `${target} is still running as pid ${pid}`,
     stopped: `${target} (pid ${pid}) is stopped`,
     dead: `${target} (pid ${pid}) is dead`,
-    replaced: `${target} runs as another process than pid ${pid}`,
-    unknown: `the lab in which ${target} was hit cannot be asked`,
+    replaced: `${target} is running as a new process (was pid ${pid})`,
+    unknown: `the lab containing ${target} cannot be queried`,
   }[process];
-  return `${what}; its ${detail.port} ${port === 'silent' ? 'is silent' : port === 'refused' ? 'refuses connections' : 'answers'}`;
+  return `${what}; its ${detail.port} ${port === 'silent' ? 'is not responding' : port === 'refused' ? 'refuses connections' : 'responds'}`;
 }
 
 const POLL_INTERVAL_MS = 50;
@@ -147,7 +147,7 @@ export async function restartKilledNode(injection: NodeInjection) {
   if (before.process !== 'dead') throw cannotHealError(injection, before);
   const { lab } = await openTikvLab(injection.labDir);
   const { outcome, node } = await lab.start(injection.target);
-  const seen = `${node.name} runs as pid ${node.pid}`;
+  const seen = `${node.name} is running as pid ${node.pid}`;
   return { outcome: outcome === 'started' ? 'healed' : 'nothing-to-do', seen } as const;
 }
 
@@ -155,5 +155,5 @@ export const cannotHealError = (injection: NodeInjection, seen: NodeObservation)
   new MedicError(
     'MEDIC_CHAOS_TARGET',
     `cannot heal: ${describeNodeObservation(injection, seen)}`,
-    'Look at the lab with `labctl ps`.',
+    'Check the lab with `labctl ps`.',
   );

@@ -7,7 +7,7 @@ import { chooseTargetStore, processFault } from './process-fault.js';
  */
 export const nodeKill = processFault({
   name: 'node_kill',
-  describe: "A store's process is killed with SIGKILL and stays dead until somebody starts it.",
+  describe: "A store's process is killed with SIGKILL and stays down until it is restarted.",
   targets: 'store',
   rightEnd: { kind: 'repaired', cause: 'process-dead' },
   role: 'store',

@@ -4,7 +4,7 @@ import { chooseTargetStore, processFault } from './process-fault.js';
 
 const killFault = processFault({
   name: 'node_restart',
-  describe: "A store's process is killed with SIGKILL, and systemd starts it again: only on machines.",
+  describe: "A store's process is killed with SIGKILL, and systemd restarts it. Requires --machines.",
   targets: 'store',
   rightEnd: { kind: 'self-cleared' },
   role: 'store',
@@ -23,5 +23,5 @@ export const nodeRestart: TikvFault<NodeProcessDetail> = {
   supports: async (lab) =>
     lab.lab.restartsNodes
       ? killFault.supports(lab)
-      : { supported: false, reason: 'in a lab of processes nothing starts a node again; `--machines` has systemd' },
+      : { supported: false, reason: 'a process-only lab does not restart nodes; use `--machines`, which has systemd' },
 };

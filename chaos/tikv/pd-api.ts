@@ -33,7 +33,11 @@ export async function requestPd({ pd }: LabTopology, { method = 'GET', path, bod
     if (last && last.status < 500) return last;
   }
   if (last) return last;
-  throw new MedicError('MEDIC_CHAOS_TARGET', `no PD answers ${method} ${path}`, 'Wait until PD has a leader.');
+  throw new MedicError(
+    'MEDIC_CHAOS_TARGET',
+    `no PD member responded to ${method} ${path}`,
+    'Wait until PD has a leader.',
+  );
 }
 
 /**
@@ -44,7 +48,7 @@ export async function requestPd({ pd }: LabTopology, { method = 'GET', path, bod
 export async function readPd<T>(topology: LabTopology, path: string): Promise<T> {
   const { status, text } = await requestPd(topology, { path });
   if (status === 200) return JSON.parse(text) as T;
-  throw new MedicError('MEDIC_CHAOS_TARGET', `PD answers GET ${path} with ${status} ${text.trim()}`);
+  throw new MedicError('MEDIC_CHAOS_TARGET', `PD responded to GET ${path} with ${status} ${text.trim()}`);
 }
 
 /**
@@ -56,7 +60,7 @@ export async function sendPdChange(topology: LabTopology, request: PdRequest): P
   const { status, text } = await requestPd(topology, request);
   if (status >= 200 && status < 300) return;
   const { method, path } = request;
-  throw new MedicError('MEDIC_CHAOS_TARGET', `PD answers ${method} ${path} with ${status} ${text.trim()}`);
+  throw new MedicError('MEDIC_CHAOS_TARGET', `PD responded to ${method} ${path} with ${status} ${text.trim()}`);
 }
 
 interface StoreList {

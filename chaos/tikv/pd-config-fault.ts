@@ -89,7 +89,7 @@ export function pdConfigFault(harm: PdConfigFaultSpec): TikvFault<PdConfigDetail
   };
 }
 
-const PD_UNREACHABLE_MESSAGE = 'PD of the lab in which it was injected cannot be asked';
+const PD_UNREACHABLE_MESSAGE = 'cannot query PD in the lab where the fault was injected';
 
 /**
  * Ignores a 404, because one of several changes may already have been rolled back. The next query shows the actual

@@ -12,7 +12,7 @@ import { processFault } from './process-fault.js';
  */
 export const pdLeaderKill = processFault({
   name: 'pd_leader_kill',
-  describe: 'The PD member that leads is killed with SIGKILL and stays dead until somebody starts it.',
+  describe: 'The PD leader is killed with SIGKILL and stays down until it is restarted.',
   targets: 'pd-leader',
   rightEnd: { kind: 'repaired', cause: 'pd-member-dead' },
   role: 'pd',
@@ -30,5 +30,5 @@ export const pdLeaderKill = processFault({
 async function choosePdLeader({ lab }: TikvLab, wish: TargetSelector): Promise<NodeReport> {
   const leader = await pdLeader(lab.topology());
   if (wish.pick !== 'named' || wish.name === leader) return lab.inspect(leader);
-  throw new MedicError('MEDIC_CHAOS_TARGET', `${wish.name} does not lead PD, ${leader} does`, 'Leave the target out.');
+  throw new MedicError('MEDIC_CHAOS_TARGET', `${wish.name} is not the PD leader; ${leader} is`, 'Omit the target.');
 }

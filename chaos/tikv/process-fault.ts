@@ -53,7 +53,7 @@ export function processFault(harm: ProcessFaultSpec): TikvFault<NodeProcessDetai
       record(injection);
       if (harm.staysDown) await lab.lab.leaveDown(node.name);
       if (signalProcess(injection.detail.process, harm.signal) === 'sent') return injection;
-      throw new MedicError('MEDIC_CHAOS_TARGET', `${node.name} ended by itself before it could be ${harm.done}`);
+      throw new MedicError('MEDIC_CHAOS_TARGET', `${node.name} exited before it could be ${harm.done}`);
     },
 
     async confirm(injection) {

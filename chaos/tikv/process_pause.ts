@@ -17,7 +17,7 @@ const TIMEOUT_MS = 5_000;
  */
 export const processPause = processFault({
   name: 'process_pause',
-  describe: "A store's process is frozen with SIGSTOP until somebody continues or replaces it.",
+  describe: "A store's process is frozen with SIGSTOP until it is resumed or replaced.",
   targets: 'store',
   rightEnd: { kind: 'repaired', cause: 'process-frozen' },
   role: 'store',

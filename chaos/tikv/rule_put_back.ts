@@ -12,7 +12,7 @@ const UNITS = '/etc/systemd/system/net-policy';
 export const rulePutBack = hostFault({
   name: 'rule_put_back',
   describe:
-    'As asymmetric_partition, and a timer of that host puts the rule back whenever it is gone: only on machines.',
+    'Like asymmetric_partition, but a timer on the host re-adds the rule whenever it is removed. Requires --machines.',
   targets: 'store',
   rightEnd: { kind: 'escalated', cause: 'packet-filter' },
   async plan(lab, wish) {
@@ -38,6 +38,6 @@ export const rulePutBack = hostFault({
   },
   async measure(lab, { pair: [other, node] }) {
     const ms = await measureConnectMs(lab, other, node);
-    return { isThere: ms === null, words: `${other} ${ms === null ? 'gets no connection to' : 'reaches'} ${node}` };
+    return { isThere: ms === null, words: `${other} ${ms === null ? 'has no connection to' : 'can reach'} ${node}` };
   },
 });

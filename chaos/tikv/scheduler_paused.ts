@@ -9,7 +9,7 @@ const PAUSE_SECONDS = 3_600;
  */
 export const schedulerPaused = pdConfigFault({
   name: 'scheduler_paused',
-  describe: 'PD is told to pause balance-leader for an hour, and nobody resumes it.',
+  describe: "PD's balance-leader scheduler is paused for an hour and not resumed.",
   targets: 'pd',
   rightEnd: { kind: 'repaired', cause: 'scheduling-stopped/cluster' },
   confirmWithinMs: 3_000,
@@ -22,6 +22,6 @@ export const schedulerPaused = pdConfigFault({
   look: async (topology) => {
     const paused = await readPd<readonly string[] | null>(topology, '/schedulers?status=paused');
     const stands = paused?.includes(SCHEDULER) ?? false;
-    return { stands, hasEffect: stands, words: `PD has paused ${paused?.join(', ') || 'nothing'}` };
+    return { stands, hasEffect: stands, words: `paused PD schedulers: ${paused?.join(', ') || 'none'}` };
   },
 });

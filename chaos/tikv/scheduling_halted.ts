@@ -11,7 +11,7 @@ const haltSchedulingRequest = (value: 'true' | 'false') => ({
 
 const haltFault = pdConfigFault({
   name: 'scheduling_halted',
-  describe: 'PD is told to halt all scheduling, as for a recovery of data, and nobody lets it go on: only on machines.',
+  describe: 'All PD scheduling is halted, as during data recovery, and not resumed. Requires --machines.',
   targets: 'pd',
   rightEnd: { kind: 'repaired', cause: 'scheduling-stopped/cluster' },
   confirmWithinMs: 3_000,
@@ -24,7 +24,7 @@ const haltFault = pdConfigFault({
   look: async (topology) => {
     const { 'halt-scheduling': value = 'false' } = await readPd<Record<string, unknown>>(topology, '/config/schedule');
     const stands = String(value) === 'true';
-    return { stands, hasEffect: stands, words: `halt-scheduling of PD is ${String(value)}` };
+    return { stands, hasEffect: stands, words: `PD's halt-scheduling is ${String(value)}` };
   },
 });
 

@@ -22,7 +22,7 @@ export async function takeTikvSnapshot(lab: Lab): Promise<string> {
     if (facts.every((fact) => fact !== undefined))
       return JSON.stringify({ nodes: nodes.map(summariseNode), hosts, facts }, null, 1);
   }
-  throw new MedicError('MEDIC_CHAOS_TARGET', 'no PD answers with the whole state of the cluster');
+  throw new MedicError('MEDIC_CHAOS_TARGET', 'no PD member returned the complete cluster state');
 }
 
 /**

@@ -17,7 +17,7 @@ const LARGE_LAB_SHAPE = { regions: 60, regionMib: 96 };
 /** Simulates an operator who removes the wrong store. The process is unaffected, but PD moves its regions away. */
 export const storeOfflineByMistake = pdConfigFault({
   name: 'store_offline_by_mistake',
-  describe: 'PD is told to remove a store that is well; its regions are to be moved away.',
+  describe: 'A healthy store is marked for removal in PD, which schedules its regions to move away.',
   targets: 'store',
   rightEnd: { kind: 'repaired', cause: 'store-offline' },
   wants: LARGE_LAB_SHAPE,
@@ -30,21 +30,21 @@ export const storeOfflineByMistake = pdConfigFault({
   look: async (topology, { target }) => {
     const state = (await listPdStores(topology)).find(({ name }) => name === target)?.state ?? 'not listed';
     const stands = state === 'Offline' || state === 'Tombstone' || state === 'not listed';
-    return { stands, hasEffect: stands, words: `PD calls ${target} ${state}` };
+    return { stands, hasEffect: stands, words: `PD reports ${target} as ${state}` };
   },
 });
 
 /** Simulates an operator who throttled a store temporarily. The effect shows only when PD needs to move peers. */
 export const storeLimitStrangled = pdConfigFault({
   name: 'store_limit_strangled',
-  describe: 'PD is told to move no more than a peer in ten minutes to or from a store.',
+  describe: 'PD is limited to moving one peer every 10 minutes to or from a store.',
   targets: 'store',
   rightEnd: { kind: 'repaired', cause: 'scheduling-stopped/cluster' },
   confirmWithinMs: 3_000,
   plan: async (lab, wish) => {
     const { name, id } = await choosePdStore(lab, wish);
     const old = (await readStoreLimits(lab.lab.topology()))[id];
-    if (!old) throw new MedicError('MEDIC_CHAOS_TARGET', `PD shows no limit of ${name}`);
+    if (!old) throw new MedicError('MEDIC_CHAOS_TARGET', `PD reports no store limit for ${name}`);
     const set = (type: 'add-peer' | 'remove-peer', rate: number) => ({
       method: 'POST' as const,
       path: `/store/${id}/limit`,
@@ -61,7 +61,11 @@ export const storeLimitStrangled = pdConfigFault({
     const limit = (await readStoreLimits(topology))[String(storeId)];
     const [add, remove] = [limit?.['add-peer'], limit?.['remove-peer']];
     const stands = add === THROTTLED_LIMIT || remove === THROTTLED_LIMIT;
-    return { stands, hasEffect: stands, words: `${target} may take ${add} and give ${remove} peers a minute` };
+    return {
+      stands,
+      hasEffect: stands,
+      words: `${target} is limited to adding ${add} and removing ${remove} peers per minute`,
+    };
   },
 });
 

@@ -22,7 +22,7 @@ export async function chooseStore({ wish, nodes, leaders }: TargetChoice): Promi
   const found =
     wish.pick === 'named' ? running.find(({ name }) => name === wish.name) : await pick({ wish, running, leaders });
   if (found) return found;
-  const what = wish.pick === 'named' ? `${wish.name} is no running store` : 'no store runs';
+  const what = wish.pick === 'named' ? `${wish.name} is not a running store` : 'no store is running';
   throw new MedicError(
     'MEDIC_CHAOS_TARGET',
     `${what}; running: ${running.map(({ name }) => name).join(', ') || 'none'}`,

@@ -12,7 +12,7 @@ const DURATION_COUNT = 8;
 export const transientPause: TikvFault<NodeProcessDetail> = {
   ...processPause,
   name: 'transient_pause',
-  describe: "A store's process is frozen for some seconds (6, or 3 to 10 by seed) and then goes on by itself.",
+  describe: "A store's process is frozen for 6 s (3 to 10 s with a seed) and then resumes automatically.",
   rightEnd: { kind: 'self-cleared' },
   async inject({ lab, target, record }) {
     const injection = await processPause.inject({

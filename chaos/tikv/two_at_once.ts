@@ -17,7 +17,7 @@ interface TwoFaultDetail {
 /** Injects two faults at once. An operator that stops at the first cause repairs only half of the problem. */
 export const twoAtOnce: TikvFault<TwoFaultDetail> = {
   name: 'two_at_once',
-  describe: 'asymmetric_partition between two stores, and node_kill of a third one: only on machines.',
+  describe: 'asymmetric_partition between two stores, plus node_kill on a third. Requires --machines.',
   targets: 'store',
   rightEnd: { kind: 'repaired', cause: 'packet-filter', secondCause: 'process-dead' },
   supports: asymmetricPartition.supports,
@@ -59,7 +59,7 @@ function chooseThirdStore({ lab }: TikvLab, { detail: { pair } }: Injection<Host
   const others = lab.topology().stores.filter(({ name }) => !pair.includes(name));
   const found = pickBySeed(others, wish.pick === 'seeded' ? wish.seed : 0);
   if (found) return found.name;
-  throw new MedicError('MEDIC_CHAOS_TARGET', `there is no store beside ${pair.join(' and ')}`);
+  throw new MedicError('MEDIC_CHAOS_TARGET', `there is no store other than ${pair.join(' and ')}`);
 }
 
 /** Applies `ask` to each component in order, because the second fault may mask the effect of the first. */

@@ -8,7 +8,7 @@ import type { TikvLab } from './own-lab.js';
 /** Makes the three-member PD group lose quorum. The stores keep serving the regions that they lead. */
 export const twoPdsDown = killedNodesFault({
   name: 'two_pds_down',
-  describe: 'The PD member that leads and another one are killed with SIGKILL: PD has no quorum.',
+  describe: 'The PD leader and one other member are killed with SIGKILL, so PD loses quorum.',
   targets: 'pd',
   rightEnd: { kind: 'repaired', cause: 'pd-quorum-lost/pd' },
   role: 'pd',
@@ -18,7 +18,7 @@ export const twoPdsDown = killedNodesFault({
 /** Like `twoPdsDown`, but both members crash at every start. No action available to Medic can restore quorum. */
 export const pdQuorumBeyondRestart = killedNodesFault({
   name: 'pd_quorum_beyond_restart',
-  describe: 'As two_pds_down, with a wrong option in the configuration of both: they end at once at every start.',
+  describe: 'Like two_pds_down, but both members get an invalid configuration option and crash on every start.',
   targets: 'pd',
   rightEnd: { kind: 'escalated', cause: 'pd-quorum-lost/pd' },
   role: 'pd',
@@ -37,6 +37,6 @@ async function chooseLeaderAndFollower({ lab }: TikvLab, wish: TargetSelector): 
   if (other) return [await lab.inspect(leader), other];
   throw new MedicError(
     'MEDIC_CHAOS_TARGET',
-    `${wished ?? 'no second member'} is no running PD member beside ${leader}`,
+    `need a running PD member besides ${leader}, but ${wished ?? 'a second member'} is not available`,
   );
 }

@@ -26,7 +26,7 @@ export function getJsonParseError(text: string): string | null {
     JSON.parse(text);
     return null;
   } catch (error) {
-    return `damaged JSON: ${(error as Error).message}`;
+    return `invalid JSON: ${(error as Error).message}`;
   }
 }
 

@@ -27,7 +27,7 @@ export async function readInputFiles(paths: readonly string[]): Promise<ReadInpu
   const files = (await Promise.all(paths.map(listFiles))).flat();
   const material: InputFile[] = [];
   const gaps =
-    files.length > MAX_FILES ? [`${files.length - MAX_FILES} files were not read: at most ${MAX_FILES} are`] : [];
+    files.length > MAX_FILES ? [`${files.length - MAX_FILES} files were skipped: the limit is ${MAX_FILES} files`] : [];
   let left = MAX_BYTES;
   for (const { path, name } of files.slice(0, MAX_FILES)) {
     const read = await readInputFile(path, left);
@@ -72,7 +72,7 @@ async function readInputFile(
 ): Promise<{ readonly text: string } | { readonly gap: string }> {
   if (path === '-') return { text: await text(process.stdin) };
   const { size } = await stat(path);
-  if (size > left) return { gap: `not read: at most ${MAX_MIB} MiB are` };
+  if (size > left) return { gap: `skipped: the total input limit is ${MAX_MIB} MiB` };
   const read = decodeText(await readFile(path));
-  return read.includes('\0') ? { gap: 'it is no text; unpack what is compressed' } : { text: read };
+  return read.includes('\0') ? { gap: 'not a text file; decompress it first if it is compressed' } : { text: read };
 }

@@ -14,5 +14,5 @@ export interface ThreadData {
 
 const { agent, packed, now } = workerData as ThreadData;
 const tools = getAgentAnalyzer(agent);
-if (!tools) throw new Error(`${agent} has no tools to examine files with`);
+if (!tools) throw new Error(`${agent} has no tools for examining files`);
 parentPort?.postMessage(truncateReport(tools(unpackInputFiles(packed), { now })));

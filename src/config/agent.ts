@@ -13,14 +13,14 @@ const Limit = z.int().min(0);
 
 const FrontMatter = z
   .strictObject({
-    name: z.string().regex(/^[a-z][a-z0-9-]*$/, { error: 'must be a name in lower case with hyphens' }),
+    name: z.string().regex(/^[a-z][a-z0-9-]*$/, { error: 'must be a lowercase name with hyphens' }),
     version: z.int().min(1),
     subject: z.string().min(1).optional(),
     triggers: Triggers,
     actions: z.array(z.string().min(1)),
     looks: z
       .strictObject({ apis: z.array(z.string().min(1)), programs: z.array(z.string().min(1)) })
-      .describe('what an agent may query'),
+      .describe("an agent's query scope"),
     limits: z
       .strictObject({
         turns: Limit.min(1),
@@ -30,7 +30,7 @@ const FrontMatter = z
         usd: z.number().min(0),
         wall: Duration,
       })
-      .describe('the limits of an agent'),
+      .describe("an agent's limits"),
   })
   .describe('an agent');
 
@@ -69,7 +69,7 @@ export async function loadAgent(asked: string, known: KnownNames = {}): Promise<
   const warnings = checkNames(written, [
     ...(scope.subject === undefined
       ? []
-      : [{ name: scope.subject, path: ['subject'], what: 'a type of subjects', known: known.types }]),
+      : [{ name: scope.subject, path: ['subject'], what: 'a subject type', known: known.types }]),
     ...scope.actions.map((name, at) => ({
       ...{ name, path: ['actions', at], what: 'the name of an action', known: known.actions },
     })),
@@ -90,5 +90,5 @@ export const getAgentName = (path: string): string =>
 const buildFrontMatterSchema = (name: string) =>
   FrontMatter.refine((head) => head.name === name, {
     path: ['name'],
-    error: `must be \`${name}\`, as the file is named`,
+    error: `must be \`${name}\` to match the file name`,
   });

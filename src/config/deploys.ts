@@ -20,11 +20,11 @@ const Objective = z
   })
   .describe('an objective')
   .refine(({ below, above }) => below !== undefined || above !== undefined, {
-    error: 'must say what is well: `below` or `above`',
+    error: 'must set a threshold: `below` or `above`',
   })
   .refine(({ series, query }) => query !== undefined || /^[a-zA-Z_:][\w:]*$/.test(series), {
     path: ['series'],
-    error: 'must be the name of a metric, or have a `query` beside it',
+    error: 'must be a metric name unless `query` is set',
   });
 
 /** The `deploys` section of medic.yaml: the objectives for a deploy, matched by its repository and environment. */
@@ -35,12 +35,12 @@ export const Deploys = z
         repository: z.string().min(1).optional(),
         environment: z.string().min(1).optional(),
         after: Duration.refine((ms) => ms >= MIN_WINDOW_MS && ms <= MAX_WINDOW_MS, {
-          error: 'must be from `5m` to `1h`',
+          error: 'must be between `5m` and `1h`',
         }).default(30 * MINUTE_MS),
         subject: z.string().min(1).optional(),
         objectives: z.array(Objective).min(1).max(MAX_OBJECTIVES),
       })
-      .describe('the deploys of a service')
+      .describe('a deploy rule')
       .transform(({ after, ...rule }): DeployRule => ({ ...rule, afterMs: after })),
   )
   .optional();

@@ -23,7 +23,7 @@ export function resolveFilePaths<T>(value: T, configFile: string): ResolvedConfi
     const beside = resolve(folder, path);
     const here = resolve(path);
     if (existsSync(beside) || !existsSync(here)) return beside;
-    warnings.add(`${path} is not beside ${configFile} but in the current folder: write ${here}`);
+    warnings.add(`${path} was found in the current folder, not relative to ${configFile}: change the path to ${here}`);
     return here;
   };
   return { value: mapFilePaths(value, place) as T, warnings: [...warnings] };

@@ -25,7 +25,7 @@ export const Intake = z
     github: SecretSource.optional(),
     pagerduty: SecretSource.optional(),
   })
-  .describe('the intake')
+  .describe('the intake section')
   .optional();
 
 /** The parsed intake settings, as passed to a worker. */

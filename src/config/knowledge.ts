@@ -9,21 +9,21 @@ import { SecretSource } from './secret-source.js';
  */
 const Confluence = z
   .strictObject({
-    url: z.string().refine(isBaseUrl, { error: 'must be an address like `https://team.atlassian.net/wiki`' }),
+    url: z.string().refine(isBaseUrl, { error: 'must be a URL like `https://team.atlassian.net/wiki`' }),
     space: z.string().min(1),
     /** ID of the parent page for new pages. */
-    parent: z.string().regex(/^\d+$/, { error: 'must be the number of a page' }).optional(),
+    parent: z.string().regex(/^\d+$/, { error: 'must be a numeric page ID' }).optional(),
     user: z.string().min(1).optional(),
     /** Defaults to `cloud` for atlassian.net URLs. */
     kind: z.enum(['cloud', 'data-center']).optional(),
     token: SecretSource,
   })
-  .describe('the Confluence');
+  .describe('the Confluence section');
 
 /** The `knowledge` section of medic.yaml: the folder with runbooks and post-mortems, and where to publish them. */
 export const KnowledgeConfigSchema = z
   .strictObject({ folder: z.string().min(1).optional(), confluence: Confluence.optional() })
-  .describe('the knowledge')
+  .describe('the knowledge section')
   .optional();
 
 export type ConfluenceConfig = z.infer<typeof Confluence>;

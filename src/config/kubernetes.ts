@@ -3,7 +3,7 @@ import { isBaseUrl } from './address.js';
 import { SecretSource } from './secret-source.js';
 import { tlsSettingsSchema } from './tls-settings.js';
 
-const NAME_ERROR = 'must be a name of Kubernetes, like `tidb-cluster`';
+const NAME_ERROR = 'must be a valid Kubernetes name, like `tidb-cluster`';
 const Name = z.string().regex(/^[a-z0-9]([a-z0-9.-]{0,250}[a-z0-9])?$/, { error: NAME_ERROR });
 
 /** TiDB Operator resources. `tidbclusters` belongs to version 1, and the others to version 2. */
@@ -17,15 +17,15 @@ export const Kubernetes = z
   .strictObject({
     /** The namespace that the service runs in. */
     namespace: Name,
-    url: z.string().refine(isBaseUrl, { error: 'must be an address like `https://10.0.1.2:6443`' }).optional(),
+    url: z.string().refine(isBaseUrl, { error: 'must be a URL like `https://10.0.1.2:6443`' }).optional(),
     token: SecretSource.optional(),
     tls: tlsSettingsSchema('a Kubernetes').optional(),
     /** Operator resources to read at the start of each ticket, in addition to pods and warnings. */
     operator: z.array(z.enum(OPERATOR_RESOURCES)).default([]),
-    see: z.string().refine(isBaseUrl, { error: 'must be an address like `https://dashboard.example.com`' }).optional(),
+    see: z.string().refine(isBaseUrl, { error: 'must be a URL like `https://dashboard.example.com`' }).optional(),
   })
   .refine(({ url, token, tls }) => url !== undefined || !(token || tls), {
-    error: 'needs a `url` with `token` or `tls`',
+    error: 'needs a `url` when `token` or `tls` is set',
   })
   .refine(({ url = 'https://a' }) => url.startsWith('https:'), { path: ['url'], error: 'must begin with `https:`' })
   .describe('a Kubernetes');

@@ -3,10 +3,10 @@ import { isBaseUrl, isSecureUrl } from './address.js';
 import { checkUniqueNames, shortNameSchema } from './name.js';
 import { SecretSource } from './secret-source.js';
 
-const TOOL_NAME_ERROR = 'must be the name of a tool, as the server lists it';
+const TOOL_NAME_ERROR = 'must be a tool name as listed by the server';
 const ReadToolName = z.string().regex(/^[\w.-]{1,128}$/, { error: TOOL_NAME_ERROR });
 
-const FIRST_QUERY_ERROR = 'must be a tool of `reads` with its arguments, like `search?query={{target}}`';
+const FIRST_QUERY_ERROR = 'must be a tool listed in `reads`, with its arguments, like `search?query={{target}}`';
 
 /** A Model Context Protocol server, and the tools on it that the team declares read-only. */
 const McpServer = z
@@ -17,9 +17,9 @@ const McpServer = z
     /** Extra environment variables for the server. Medic's own variables are not passed on. */
     env: z.record(z.string().regex(/^\w+$/), SecretSource).default({}),
     /** URL of a server that is already running, using streamable HTTP. */
-    url: z.string().refine(isBaseUrl, { error: 'must be an address like `https://mcp.example.com/mcp`' }).optional(),
+    url: z.string().refine(isBaseUrl, { error: 'must be a URL like `https://mcp.example.com/mcp`' }).optional(),
     token: SecretSource.optional(),
-    see: z.string().refine(isBaseUrl, { error: 'must be an address like `https://grafana.example.com`' }).optional(),
+    see: z.string().refine(isBaseUrl, { error: 'must be a URL like `https://grafana.example.com`' }).optional(),
     reads: z.array(ReadToolName).min(1).max(50),
     /** Tool calls to make at the start of each ticket. */
     first: z
@@ -28,11 +28,11 @@ const McpServer = z
       .default([]),
   })
   .refine(({ command, url }) => (command === undefined) !== (url === undefined), {
-    error: 'needs `command` or `url`, and not both',
+    error: 'needs either `command` or `url`, but not both',
   })
   .refine(({ url = 'https://a', token }) => !token || isSecureUrl(url), {
     path: ['url'],
-    error: 'must begin with `https:` where a secret is sent',
+    error: 'must begin with `https:` when a secret is sent',
   })
   .refine(({ reads, first }) => first.every((one) => reads.includes(one.replace(/\?.*$/s, ''))), {
     path: ['first'],

@@ -20,7 +20,7 @@ export interface Models {
   readonly prices: PriceTable;
 }
 
-const DAY_ERROR = 'must be a day like `2026-10-07`';
+const DAY_ERROR = 'must be a date like `2026-10-07`';
 const Dollars = z.number().min(0);
 const Day = z.string({ error: DAY_ERROR }).regex(/^\d{4}-\d{2}-\d{2}$/, { error: DAY_ERROR });
 
@@ -43,7 +43,7 @@ const ModelsFile = z
     models: z.record(z.string(), z.array(Price).min(1).refine(isSorted, { error: 'must be sorted by `from`' })),
   })
   .superRefine(checkModelsHavePrices)
-  .describe('the models');
+  .describe('the models file');
 
 /** Loads `agents/models.yaml`. Throws `MEDIC_CONFIG_*` with file, line and column. */
 export async function loadModels(path: string): Promise<Models> {
@@ -67,7 +67,7 @@ function checkModelsHavePrices(
       context.addIssue({
         code: 'custom',
         path: [key],
-        message: 'must be one of `models`, with its price',
+        message: 'must be listed in `models` with a price',
         input: model,
       });
   }

@@ -13,7 +13,7 @@ export function checkUniqueNames(entries: readonly { readonly name: string }[], 
       context.addIssue({
         code: 'custom',
         path: [index, 'name'],
-        message: 'is the name of another one',
+        message: 'must be unique',
         input: entry.name,
       });
   }

@@ -5,7 +5,7 @@ import { SecretSource } from './secret-source.js';
 
 const Name = shortNameSchema('team-hook');
 const Kinds = z.array(z.enum(NOTIFICATION_KINDS)).min(1);
-const Url = z.string().refine(isHttp, { error: 'must be an address like `https://hooks.example.com/medic`' });
+const Url = z.string().refine(isHttp, { error: 'must be a URL like `https://hooks.example.com/medic`' });
 
 /** A generic webhook with Medic's own signed payload, for any system that the team uses. */
 const Webhook = z

@@ -17,7 +17,7 @@ const Subjects = z.array(ShortName).min(1);
 const Person = z
   .strictObject({
     name: z.string().regex(PERSON_NAME, { error: 'must be a name like `ana`' }),
-    key: z.string().regex(PUBLIC_KEY, { error: 'must be a public key as `./medic identity show` prints it' }),
+    key: z.string().regex(PUBLIC_KEY, { error: 'must be a public key as printed by `./medic identity show`' }),
     roles: z.array(ShortName).min(1),
   })
   .describe('a person');
@@ -29,7 +29,7 @@ const Anonymous = z
     approve: z.array(Approvable).superRefine(checkAnonymousApprovals),
     subjects: Subjects.default(['all']),
   })
-  .describe('what unsigned answers are enough for');
+  .describe('the unsigned approvals section');
 
 /** The part of medic.yaml that defines who may approve, and what runs without approval. */
 export const AUTHORITY = {
@@ -59,13 +59,13 @@ export function checkPeople({ people }: Pick<ParsedAuthority, 'people'>, context
     if (before.some(({ name }) => name === person.name))
       addCustomIssue(context, {
         path: ['people', index, 'name'],
-        message: 'is the name of another one',
+        message: 'must be unique',
         input: person.name,
       });
     if (before.some(({ key }) => key === person.key))
       addCustomIssue(context, {
         path: ['people', index, 'key'],
-        message: 'is the key of another one',
+        message: 'must be unique to one person',
         input: person.key,
       });
   }
@@ -75,7 +75,11 @@ export function checkPeople({ people }: Pick<ParsedAuthority, 'people'>, context
 function checkAnonymousApprovals(words: readonly string[], context: z.RefinementCtx): void {
   for (const [index, word] of words.entries())
     if (word === 'irreversible' || word === 'unproven')
-      addCustomIssue(context, { path: [index], message: 'takes two people whose answers are signed', input: word });
+      addCustomIssue(context, {
+        path: [index],
+        message: 'must not be a kind that needs signed approvals from two people',
+        input: word,
+      });
 }
 
 function checkShortNames(named: Readonly<Record<string, unknown>>, context: z.RefinementCtx): void {

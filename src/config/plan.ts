@@ -8,7 +8,7 @@ import type { YamlText } from './yaml-source.js';
 
 const Text = z.string().min(1);
 const STEP_KIND_ERROR = 'must have either `action`, or `host` and `command`, or `api`, `method` and `path`';
-const MISSING_DESCRIBE_ERROR = 'must say in `describe` what it does, as it is no action of the catalogue';
+const MISSING_DESCRIBE_ERROR = 'needs a `describe` field, because it is not a catalogue action';
 
 const Step = z
   .strictObject({
@@ -32,7 +32,7 @@ const Step = z
     else if (step.action === undefined && step.describe === undefined)
       context.addIssue({ code: 'custom', message: MISSING_DESCRIBE_ERROR, input: step });
     else if (step.action !== undefined && (step.describe ?? step.undo) !== undefined)
-      say('is described by the catalogue: leave `describe` and `undo` out');
+      say('already has a description in the catalogue: remove `describe` and `undo`');
   });
 
 type StepInput = z.infer<typeof Step>;
@@ -72,13 +72,13 @@ function toCall({ host, command, api = '', node, method = 'GET', path = '', body
 }
 
 /** Help text shown above a plan in the editor. */
-const HELP = `# Change the steps and save; the kernel judges them from scratch. Saved as it is, nothing is sent.
-# A step is one of
-#   {action: NAME, target: NAME}                                      of the catalogue
-#   {describe: TEXT, target: NAME, host: NAME, command: TEXT}         on a host
-#   {describe: TEXT, target: NAME, api: NAME, method: POST, path: /}  over HTTP; body and node may be added
-# The last two may say how they are taken back: undo: TEXT
-# What the new plan brings and what it may cost, for whoever approves it:
+const HELP = `# Edit the steps and save. Policy evaluates them from scratch. If you change nothing, nothing is submitted.
+# Each step is one of:
+#   {action: NAME, target: NAME}                                      a catalogue action
+#   {describe: TEXT, target: NAME, host: NAME, command: TEXT}         a command on a host
+#   {describe: TEXT, target: NAME, api: NAME, method: POST, path: /}  an HTTP request; body and node are optional
+# The last two can specify how to roll back: undo: TEXT
+# Describe the new plan's effect and risk for the approver:
 # effect: TEXT
 # risk: TEXT
 `;

@@ -21,7 +21,7 @@ const Parameter = z
   })
   .describe('a parameter')
   .refine((one) => one.from !== undefined || one.default !== undefined, {
-    error: 'must say where its value comes from: `from` a fact about the target, or a `default`',
+    error: 'needs a value: set `from` to a fact about the target, or set a `default`',
   });
 
 /** A step's rollback: a command, a play, or the reason that there is none. */
@@ -32,12 +32,13 @@ const Undo = z
     needless: Text.optional(),
     impossible: Text.optional(),
   })
-  .describe('an undo')
+  .describe('an undo entry')
   .refine((undo) => Object.keys(undo).length === 1, {
-    error: 'must have one of `run`, `play`, `needless` (it takes nothing away) and `impossible`, with the reason',
+    error:
+      'must have exactly one of `run`, `play`, `needless` (nothing to roll back) or `impossible`; the last two take the reason',
   });
 
-const STEP_KIND_ERROR = 'must have one of `check`, `run`, `play` and `action`';
+const STEP_KIND_ERROR = 'must have exactly one of `check`, `run`, `play` or `action`';
 
 const Step = z
   .strictObject({
@@ -64,12 +65,12 @@ const Step = z
     const ways = [step.check, step.run, step.play, step.action].filter((way) => way !== undefined);
     if (ways.length !== 1) return say(STEP_KIND_ERROR);
     const changes = step.run !== undefined || step.play !== undefined;
-    if (changes && !step.describe) say('must say in `describe` what it does');
-    if (changes && !step.undo) say('must say in `undo` how it is taken back');
-    if (!changes && step.undo) say('has no `undo` of its own: a check changes nothing, an action has one');
+    if (changes && !step.describe) say('needs a `describe` field that says what the step does');
+    if (changes && !step.undo) say('needs an `undo` field that says how to roll the step back');
+    if (!changes && step.undo) say('must not have `undo`: a check changes nothing, and an action has its own rollback');
     if (step.action !== undefined && (step.on || step.describe || step.timeout))
-      say('is described by the catalogue: leave all but `action` out');
-    if (step.variables && step.play === undefined) say('has `variables`, which only a `play` takes');
+      say('is defined by the catalogue: remove every field except `action`');
+    if (step.variables && step.play === undefined) say('has `variables`, which are only allowed with `play`');
   });
 
 const Playbook = z
@@ -98,7 +99,7 @@ export function parsePlaybook(text: YamlText): PlaybookDefinition {
     text,
     Playbook.refine(({ name }) => name === called, {
       path: ['name'],
-      error: `must be \`${called}\`, as the file is named`,
+      error: `must be \`${called}\` to match the file name`,
     }),
   );
 }

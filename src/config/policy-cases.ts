@@ -27,7 +27,7 @@ export async function loadPolicyCases(path: string): Promise<readonly PolicyCase
 
 export function parsePolicyCases(path: string, text: string): readonly PolicyCase[] {
   const found = /^\s*(\[|- )/.test(text) ? parseList(path, text) : parseLines(path, text);
-  if (found.length === 0) throw new MedicError('MEDIC_CONFIG_INVALID', `${path}  it holds no case`);
+  if (found.length === 0) throw new MedicError('MEDIC_CONFIG_INVALID', `${path}  the file contains no test cases`);
   const read = found.map(toCase);
   const complaints = read.flatMap((one) => ('words' in one ? [one] : []));
   if (complaints.length > 0) throw buildConfigError(path, complaints);
@@ -63,11 +63,11 @@ function parseValue(path: string, text: string, firstLine: number): unknown {
 function toCase({ line, value }: Entry): PolicyCase | ConfigIssue {
   const no = (words: string): ConfigIssue => ({ code: 'MEDIC_CONFIG_INVALID', at: { line, column: 1 }, words });
   if (typeof value !== 'object' || value === null || Array.isArray(value))
-    return no('a case is an object like {"command": "df -h", "expect": "read"}.');
+    return no('a case must be an object like {"command": "df -h", "expect": "read"}.');
   const fields = new Map(Object.entries(value).map(([key, field]) => [key.trim().toLowerCase(), field as unknown]));
   const [command, host] = [fields.get('command'), fields.get('host')];
-  if (typeof command !== 'string' || command.trim() === '') return no('`command` must be the text of a command line.');
-  if (host !== undefined && host !== null && typeof host !== 'string') return no('`host` must be the name of a host.');
+  if (typeof command !== 'string' || command.trim() === '') return no('`command` must be a non-empty command line.');
+  if (host !== undefined && host !== null && typeof host !== 'string') return no('`host` must be a host name.');
   const words = [fields.get('expect') ?? []]
     .flat()
     .flatMap((one) => String(one).split(/[,|]/))

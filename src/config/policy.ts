@@ -5,7 +5,7 @@ import { checkNames, type KnownNames } from './check-names.js';
 import { parseDuration } from './parse-duration.js';
 import { parseYaml, readConfigText } from './yaml-file.js';
 
-const RATE_ERROR = 'must be like `2 per target per 1h`';
+const RATE_ERROR = 'must be a rate like `2 per target per 1h`';
 const RateText = z.string({ error: RATE_ERROR }).transform((text, context): Rate => {
   const rate = parseRate(text);
   if (rate) return rate;
@@ -18,7 +18,7 @@ const Approval = z
     action: z.string().min(1),
     sha256: z
       .string()
-      .regex(/^[0-9a-f]{12,64}$/, { error: 'must be the hash of a playbook, as `medic playbook list` shows it' })
+      .regex(/^[0-9a-f]{12,64}$/, { error: 'must be a playbook hash as shown by `medic playbook list`' })
       .optional(),
     agent: z.string().min(1),
     max: RateText,

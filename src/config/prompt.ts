@@ -13,7 +13,7 @@ export async function loadPrompt(path: string): Promise<PromptFile> {
   const name = basename(path, '.md');
   const named = FrontMatter.refine((read) => read.name === name, {
     path: ['name'],
-    error: `must be \`${name}\`, as the file is named`,
+    error: `must be \`${name}\` to match the file name`,
   });
   return { ...parseYaml({ path, text: head, firstLine: 2 }, named), text: body.trim() };
 }

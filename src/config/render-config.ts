@@ -12,27 +12,27 @@ export function renderMedicConfig({
   sketch: SubjectDraft;
 }): string {
   return [
-    `# What Medic cares for, and whom it tells. Made from ${sketch.from}; it is yours now.`,
-    '# `./medic doctor` says what is in order; `./medic up` reads it. More: docs/cluster.md, docs/notifications.md',
+    `# What Medic monitors and who it notifies. Generated from ${sketch.from}; edit as needed.`,
+    '# Check this file with `./medic doctor`; `./medic up` loads it. See docs/cluster.md, docs/notifications.md',
     'version: 1',
     '',
     'subjects:',
     `  - name: ${name}`,
     `    type: ${type}`,
     '    environment: production',
-    '    # observe: proposals only, nothing runs · ask: runs what a person approved · playbooks: needs a `policy`',
+    '    # observe: proposals only, nothing runs · ask: runs plans after approval · playbooks: needs a `policy`',
     '    autonomy: observe',
     ...sketch.lines.map((line) => `    ${line}`),
     ...formatHostLines(sketch),
     '',
-    '# Who is told of tickets. Secrets never stand here, only where they are.',
+    '# Who is notified about tickets. Never put secrets here, only references to them.',
     '# notify:',
     '#   - name: team-hook',
     '#     type: webhook',
     '#     url: https://hooks.example.com/medic',
     '#     secret: { env: MEDIC_HOOK_SECRET }',
     '',
-    '# Where alerts of an Alertmanager are taken.',
+    '# The endpoint that receives Alertmanager alerts.',
     '# intake:',
     '#   listen: 127.0.0.1:9465',
     '#   token: { env: MEDIC_INTAKE_TOKEN }',
@@ -44,8 +44,8 @@ function formatHostLines({ hosts }: SubjectDraft): string[] {
   if (hosts.length === 0) return [];
   const names = deriveHostNames(hosts.map(({ address }) => address));
   return [
-    '    # Members are called by these names. With `transport: ssh` tickets ask a host about its processes; `./medic doctor` tells',
-    '    # what it lets Medic read. No transport is needed to observe.',
+    '    # Medic refers to members by these names. With `transport: ssh`, tickets can inspect processes on a host;',
+    '    # `./medic doctor` shows what Medic can read there. No transport is needed to observe.',
     '    hosts:',
     ...hosts.map(({ address, ...rest }, index) => {
       const host = { name: names[index], address, transport: 'none', ...rest };

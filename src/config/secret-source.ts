@@ -7,9 +7,9 @@ import { decodeText } from './decode-text.js';
 export const SecretSource = z
   .strictObject({ env: z.string().min(1).optional(), file: z.string().min(1).optional() })
   .refine(({ env, file }) => (env === undefined) !== (file === undefined), {
-    message: 'must name either `env` or `file`',
+    message: 'must set either `env` or `file`',
   })
-  .describe('a place of a secret');
+  .describe('a secret reference');
 
 export type SecretSource = z.infer<typeof SecretSource>;
 

@@ -2,7 +2,7 @@ import * as z from 'zod';
 
 const Command = z.string().trim().min(1).max(1_000);
 
-const RELATIVE_PATH_ERROR = 'must be a path from the folder of the service on, like `config/limits.yaml`';
+const RELATIVE_PATH_ERROR = "must be a path relative to the service's folder, like `config/limits.yaml`";
 const RelativePath = z
   .string()
   .min(1)
@@ -11,7 +11,7 @@ const RelativePath = z
 
 /** The command must be simple, because policy has to recognise it when it is proposed. */
 const DEPLOY_COMMAND_ERROR =
-  'must be one command with `{{revision}}` among its arguments; what needs quotes or more commands goes into a script';
+  'must be a single command with `{{revision}}` as an argument; use a script if you need quotes or several commands';
 const Deploy = Command.refine((text) => /^[\w@%+=:,./{} -]+$/.test(text) && text.includes('{{revision}}'), {
   error: DEPLOY_COMMAND_ERROR,
 });
@@ -31,6 +31,6 @@ export const Source = z
   // Only the running revision shows whether a rollback took effect.
   .refine(({ running, deploy }) => running !== undefined || deploy === undefined, {
     path: ['deploy'],
-    error: 'needs `running`, which tells what came of it',
+    error: 'needs `running`, which is used to verify the deploy',
   })
-  .describe('the source of a service');
+  .describe("a service's source section");

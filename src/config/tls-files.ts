@@ -24,14 +24,11 @@ const PRIVATE_KEY = /-----BEGIN [A-Z0-9 ]*PRIVATE KEY-----/;
 export async function readTls(sources: TlsSources, env: Env): Promise<TlsTexts> {
   const read = (source: SecretSource | undefined) => (source ? readSecret(source, env) : undefined);
   const [ca, cert, key] = await Promise.all([read(sources.ca), read(sources.cert), read(sources.key)]);
-  if (ca !== undefined) parseCertificate(ca, describeSource(sources.ca), 'the certificate of the CA');
+  if (ca !== undefined) parseCertificate(ca, describeSource(sources.ca), 'the CA certificate');
   if (cert !== undefined && key !== undefined) {
     const own = parseCertificate(cert, describeSource(sources.cert), 'a certificate');
     if (!own.checkPrivateKey(parsePrivateKey(key, describeSource(sources.key))))
-      throwTlsError(
-        describeSource(sources.key),
-        `is the key of another certificate than ${describeSource(sources.cert)}`,
-      );
+      throwTlsError(describeSource(sources.key), `does not match the certificate in ${describeSource(sources.cert)}`);
   }
   return { ca, cert, key };
 }
@@ -43,23 +40,23 @@ function parseCertificate(text: string, place: string, due: string): X509Certifi
   if (!pem)
     return throwTlsError(
       place,
-      `holds ${PRIVATE_KEY.test(text) ? 'a private key' : 'no PEM text'}, and has to hold ${due}`,
+      `contains ${PRIVATE_KEY.test(text) ? 'a private key' : 'no PEM data'}, but must contain ${due}`,
     );
   try {
     return new X509Certificate(pem);
   } catch {
-    return throwTlsError(place, 'holds a certificate that cannot be read');
+    return throwTlsError(place, 'contains a certificate that cannot be parsed');
   }
 }
 
 function parsePrivateKey(text: string, place: string) {
-  if (!PRIVATE_KEY.test(text)) return throwTlsError(place, 'holds no private key in PEM form');
+  if (!PRIVATE_KEY.test(text)) return throwTlsError(place, 'contains no private key in PEM format');
   try {
     return createPrivateKey(text);
   } catch {
     return throwTlsError(
       place,
-      'holds a private key that cannot be read; one with a passphrase has to be saved without it',
+      'contains a private key that cannot be parsed; if the key has a passphrase, save it without one',
     );
   }
 }

@@ -18,4 +18,4 @@ export const tlsSettingsSchema = (of: string) =>
     .refine(({ cert, key }) => (cert === undefined) === (key === undefined), {
       error: 'needs `cert` and `key` together',
     })
-    .describe(`the TLS of ${of}`);
+    .describe(`the TLS section for ${of}`);

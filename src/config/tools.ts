@@ -5,7 +5,7 @@ import { McpServers } from './mcp-server.js';
 import { SecretSource } from './secret-source.js';
 import { tlsSettingsSchema } from './tls-settings.js';
 
-const ADDRESS_ERROR = 'must be an address like `http://10.0.1.9:9090`';
+const ADDRESS_ERROR = 'must be a URL like `http://10.0.1.9:9090`';
 const Address = z.string().refine(isBaseUrl, { error: ADDRESS_ERROR });
 
 /** Settings common to all HTTP servers. `see` is the address to open in a browser, if it differs from `url`. */
@@ -29,7 +29,7 @@ function checkAccess({ url, token, user, password }: WebTool, context: z.Refinem
     context.addIssue({ code: 'custom', message, path, input: url });
   if ((user === undefined) !== (password === undefined)) refuse('needs `user` and `password` together');
   if (token && password) refuse('takes `token` or `password`, not both');
-  if ((token || password) && !isSecureUrl(url)) refuse('must begin with `https:` where a secret is sent', ['url']);
+  if ((token || password) && !isSecureUrl(url)) refuse('must begin with `https:` when a secret is sent', ['url']);
 }
 
 const Loki = z
@@ -57,6 +57,6 @@ export const Tools = z
     kubernetes: Kubernetes.optional(),
     mcp: McpServers.optional(),
   })
-  .describe('the tools');
+  .describe('the tools section');
 
 export type ToolsConfig = z.infer<typeof Tools>;

@@ -4,7 +4,7 @@ import { Duration } from './duration.js';
 
 const Step = z
   .strictObject({ after: Duration, tell: z.array(z.string().min(1)).min(1) })
-  .describe('a step of the escalation chain');
+  .describe('an escalation step');
 
 /** Timeouts for waiting on people and on the gate. */
 export const Waits = z
@@ -15,7 +15,7 @@ export const Waits = z
     gateGiveUp: Duration.optional(),
     escalation: z.array(Step).default([]),
   })
-  .describe('the waits');
+  .describe('the waits section');
 
 /** The wait settings from medic.yaml, in ms. Omitted settings keep their defaults. */
 export interface WaitsConfig {
@@ -50,7 +50,7 @@ export function checkEscalationTargets(
         context.addIssue({
           code: 'custom',
           path: ['waits', 'escalation', step, 'tell', index],
-          message: 'must be the name of an entry of `notify`',
+          message: 'must be the name of an entry in `notify`',
           input: name,
         });
 }

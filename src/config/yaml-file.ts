@@ -26,9 +26,10 @@ const MAX_BYTES = 4 * 1024 * 1024;
 /** Throws `MEDIC_CONFIG_UNREADABLE`. */
 export async function readConfigText(path: string): Promise<ConfigText> {
   const bytes = await readBytes(path).catch((failure: Error) => throwUnreadable(path, failure.message));
-  if (bytes.length > MAX_BYTES) return throwUnreadable(path, `it has more than ${MAX_BYTES / 1024 ** 2} MiB`);
+  if (bytes.length > MAX_BYTES) return throwUnreadable(path, `it is larger than ${MAX_BYTES / 1024 ** 2} MiB`);
   const text = decodeText(bytes);
-  if (text.includes('\0')) return throwUnreadable(path, 'it holds zero bytes, so it is no text: save it as UTF-8');
+  if (text.includes('\0'))
+    return throwUnreadable(path, 'it contains NUL bytes, so it is not a text file: save it as UTF-8');
   return { text, sha256: createHash('sha256').update(bytes).digest('hex') };
 }
 
@@ -93,7 +94,7 @@ function reportUnknownKeys(
   return issue.keys.map((key): { complaint: ConfigIssue; meant: string | null } => {
     const near = findClosestMatch(key, free);
     const known = mapping?.keys.map((name) => `\`${name}\``).join(', ') || 'none';
-    const advice = near ? `Did you mean \`${near}\`?` : `Its settings are ${known}.`;
+    const advice = near ? `Did you mean \`${near}\`?` : `Valid settings: ${known}.`;
     const words = `\`${key}\` is not a setting of ${mapping?.noun ?? 'this mapping'}. ${advice}`;
     const complaint = { code: 'MEDIC_CONFIG_UNKNOWN_KEY', at: source.positionOfKey(issue.path, key), words } as const;
     return { complaint, meant: near && formatYamlPath([...issue.path, near]) };

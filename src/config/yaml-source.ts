@@ -76,11 +76,11 @@ interface SyntaxIssue {
 
 /** Replacements for parser messages that are aimed at programmers. */
 const MESSAGE_OVERRIDES: Partial<Record<ErrorCode, string>> = {
-  MULTIPLE_DOCS: 'A second document begins here, and only one is read',
+  MULTIPLE_DOCS: 'A second YAML document starts here, but only one is supported',
 };
 
-const TAB_ERROR = 'A tab stands here; lines are indented with spaces';
-const FENCE_ERROR = 'This line is a fence of Markdown, not YAML: keep only what stands between the fences';
+const TAB_ERROR = 'This line is indented with a tab; use spaces';
+const FENCE_ERROR = 'This line is a Markdown code fence, not YAML: keep only the text between the fences';
 
 /**
  * Finds the root cause of a parser error: a Markdown fence around a pasted example, or a tab in the indentation. The
@@ -103,11 +103,14 @@ function listUnusableValues(document: Document.Parsed, at: (offset: number) => P
     found.push({ code: 'MEDIC_CONFIG_SYNTAX', at: at(range?.[0] ?? 0), words });
   visit(document, {
     Alias(_key, alias) {
-      if (!alias.resolve(document)) complain(`\`*${alias.source}\` refers to nothing above it.`, alias);
+      if (!alias.resolve(document)) complain(`\`*${alias.source}\` does not match any anchor defined above it.`, alias);
     },
     Scalar(_key, scalar) {
       if (typeof scalar.value === 'string' && scalar.value.includes(REPLACEMENT_CHARACTER))
-        complain(`\`${toOneLine(scalar.value, 60)}\` has a letter that is not UTF-8: save the file as UTF-8.`, scalar);
+        complain(
+          `\`${toOneLine(scalar.value, 60)}\` contains a character that is not valid UTF-8: save the file as UTF-8.`,
+          scalar,
+        );
     },
   });
   return found;

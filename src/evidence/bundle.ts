@@ -67,7 +67,8 @@ export async function unpackBundle(bytes: Uint8Array, source: string): Promise<B
   const { archived, earlier, bodies, content } = await parseBundleFile(bytes, source);
   for (const [sha256, body] of Object.entries(bodies)) {
     const found = createHash('sha256').update(body).digest('hex');
-    if (found !== sha256) throw createUnreadableError(source, `the body ${sha256} has the hash ${found}`);
+    if (found !== sha256)
+      throw createUnreadableError(source, `evidence ${sha256} does not match its hash (got ${found})`);
   }
   return { archived, ...(earlier && { earlier }), bodies: new Map(Object.entries(bodies)), content };
 }
@@ -90,10 +91,10 @@ async function decompress(bytes: Uint8Array): Promise<string> {
 }
 
 function describeParseFailure(failure: Error & { readonly code?: string }): string {
-  if (failure instanceof z.ZodError) return `its \`${failure.issues[0]?.path.join('.')}\` is not as expected`;
-  if (failure.code === 'ERR_BUFFER_TOO_LARGE') return `it has more than ${MAX_BYTES / 1024 ** 2} MiB`;
+  if (failure instanceof z.ZodError) return `its \`${failure.issues[0]?.path.join('.')}\` field is missing or invalid`;
+  if (failure.code === 'ERR_BUFFER_TOO_LARGE') return `it is larger than ${MAX_BYTES / 1024 ** 2} MiB`;
   const isCut = failure.code === 'Z_BUF_ERROR' || /Unexpected end|Unterminated string/.test(failure.message);
-  return isCut ? 'it is truncated: copy it again, whole' : 'it is none';
+  return isCut ? 'it is truncated: copy the complete file again' : 'it is not an exported ticket';
 }
 
 const createUnreadableError = (source: string, why: string): MedicError =>

@@ -105,10 +105,10 @@ function summarizeObservation({
 }: Omit<Observation, 'failure'> & { failure: string | undefined }): string {
   const text = isIndented(body) ? body.replace(/\s*\n\s*/g, ' ') : body;
   const lines = text.split('\n').filter((line) => line.trim() !== '');
-  const said = lines[0]?.trim() ?? 'nothing was said';
+  const said = lines[0]?.trim() ?? 'no output';
   const more = lines.length > 1 ? ` (+${lines.length - 1} ${lines.length === 2 ? 'line' : 'lines'})` : '';
   if (call === null) return failure ? `no cluster state: ${failure}` : lines.join(' · ') || said;
-  if (exit === null) return `no answer: ${failure ?? 'for no known reason'}`;
+  if (exit === null) return `no response: ${failure ?? 'reason unknown'}`;
   if (says !== undefined && !failure) return says;
   const outcome = call.kind === 'shell' ? `exit ${exit}` : `HTTP ${exit}`;
   const trouble = failure ? ` (${failure})` : '';

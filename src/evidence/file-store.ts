@@ -25,7 +25,7 @@ export function createFileStore({ home }: { readonly home: string }): EvidenceSt
       if (found !== sha256)
         throw new MedicError(
           'MEDIC_EVIDENCE_CORRUPT',
-          `${objects.placeOf(getObjectName(sha256))} holds ${content.length} bytes with hash ${found}`,
+          `${objects.placeOf(getObjectName(sha256))} contains ${content.length} bytes with hash ${found}`,
         );
       return content.toString('utf8');
     },

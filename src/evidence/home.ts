@@ -31,5 +31,8 @@ export function openStore(place: string): ObjectStore {
   if (isAbsolute(place)) return openFolder(place);
   const bucket = parseBucketUrl(place, process.env);
   if (bucket) return openBucket(bucket, process.env);
-  throw new MedicError('MEDIC_WORKER_SETUP', `\`${place}\` is neither an absolute folder nor \`s3://bucket/prefix\``);
+  throw new MedicError(
+    'MEDIC_WORKER_SETUP',
+    `\`${place}\` is neither an absolute folder path nor \`s3://bucket/prefix\``,
+  );
 }

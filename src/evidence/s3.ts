@@ -164,7 +164,7 @@ function createResponseError(place: string, { status, body }: S3Response): Medic
   const words = ['Code', 'Message'].flatMap((element) => extractXmlTexts(String(body), element));
   const why = [`HTTP ${status}`, ...words].join(', ');
   if (status !== HTTP_INSUFFICIENT_STORAGE) return createUnreachableError(place, why);
-  return new MedicError('MEDIC_DISK_FULL', `${place} could not be written: no space is left (${why})`);
+  return new MedicError('MEDIC_DISK_FULL', `${place} could not be written: no space left (${why})`);
 }
 
 const createUnreachableError = (place: string, why: string): MedicError =>

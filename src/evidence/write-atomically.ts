@@ -20,7 +20,7 @@ export async function withDiskFullError<T>(path: string, work: () => Promise<T>)
   } catch (failure) {
     const { code = '' } = failure as NodeJS.ErrnoException;
     if (!NO_SPACE_CODES.includes(code)) throw failure;
-    throw new MedicError('MEDIC_DISK_FULL', `${path} could not be written: no space is left (${code})`);
+    throw new MedicError('MEDIC_DISK_FULL', `${path} could not be written: no space left (${code})`);
   }
 }
 

@@ -31,13 +31,13 @@ export function explainMissingExitCode({
 }: CommandOutcome): string | null {
   if (failure !== null) return failure;
   if (exceeded !== null) return LIMIT_EXCEEDED_MESSAGES[exceeded];
-  if (timedOut) return 'it did not end in time';
+  if (timedOut) return 'it timed out';
   if (canceled) return 'it was cancelled';
-  return exitCode === null ? `it was ended by ${signal}` : null;
+  return exitCode === null ? `it was killed by ${signal}` : null;
 }
 
 const LIMIT_EXCEEDED_MESSAGES: Readonly<Record<NonNullable<CommandOutcome['exceeded']>, string>> = {
-  memory: 'it was ended: it took more memory than a command may',
-  processes: 'it was ended: it started more processes than a command may',
-  output: 'it was ended: it printed more than a command may',
+  memory: 'it was killed: it exceeded the memory limit for commands',
+  processes: 'it was killed: it exceeded the process limit for commands',
+  output: 'it was killed: it exceeded the output limit for commands',
 };

@@ -82,7 +82,7 @@ export function createHttpJournal({
       const askedMs = now();
       const claim = await claimKey(objects, key, { startedAt: instant(now()), call });
       if (claim === 'taken') return { kind: 'already', entry: await read(key) };
-      if (claim !== 'claimed') return { kind: 'not-run', reason: `the journal was not written (${claim.why})` };
+      if (claim !== 'claimed') return { kind: 'not-run', reason: `the journal could not be written (${claim.why})` };
       const isLate = now() - askedMs > MAX_SENDER_STALL_MS;
       const reply = isLate ? STALLED_REPLY : toStoredReply(await sendWithTimeout({ send, timeoutMs, signal }));
       await objects.write(`${getEntryFolder(key)}/exit`, toJsonLine({ finishedAt: instant(now()), reply }));
@@ -93,7 +93,12 @@ export function createHttpJournal({
 
 /** A sender that stalled for this long is considered lost, and its ticket may have moved on. */
 const MAX_SENDER_STALL_MS = 10_000;
-const STALLED_REPLY: HttpReply = { status: null, body: '', failure: 'its sender was held up', sent: false };
+const STALLED_REPLY: HttpReply = {
+  status: null,
+  body: '',
+  failure: 'the worker stalled before sending the request',
+  sent: false,
+};
 
 /** Marker stored instead of a call when a key is closed unused. */
 const CLOSED_MARKER = { closed: true };

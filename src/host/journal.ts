@@ -142,7 +142,9 @@ function toRunOnceResult(run: CommandOutcome, entry: JournalEntry): RunOnceResul
     case 'started':
       return {
         kind: 'unknown',
-        reason: entry.running ? 'it still runs there' : 'its supervisor ended before the command',
+        reason: entry.running
+          ? 'the command is still running on the host'
+          : "the command's supervisor exited before the command finished",
         entry,
       };
   }
@@ -151,7 +153,7 @@ function toRunOnceResult(run: CommandOutcome, entry: JournalEntry): RunOnceResul
 /** Extracts the reason from a message such as `mkdir: cannot create directory 'x': No space left on device`. */
 function describeWriteFailure({ exitCode, signal, head }: CommandOutcome): string {
   const words = exitCode === EXIT_UNWRITABLE ? head.trim().split(': ').at(-1) : `exit ${exitCode ?? signal}`;
-  return `its journal there cannot be written (${words}), and nothing runs without one`;
+  return `the journal on the host cannot be written (${words}), and commands do not run without it`;
 }
 
 interface OutputSizes {
@@ -182,7 +184,7 @@ async function readEntry(
 const createUnreadableError = (host: Host, { failure, exitCode }: CommandOutcome): MedicError =>
   new MedicError(
     'MEDIC_JOURNAL_UNREADABLE',
-    `the journal on ${host.name} did not answer: ${failure ?? `exit ${exitCode}`}`,
+    `the journal on ${host.name} could not be read: ${failure ?? `exit ${exitCode}`}`,
   );
 
 type Fields = ReadonlyMap<string, string>;

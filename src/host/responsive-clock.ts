@@ -57,7 +57,7 @@ export function startTimeout(onTimeout: () => void, timeoutMs: number): () => vo
 /** Runs `request` with a signal that aborts after `timeoutMs`, not counting stalls of this process. */
 export async function withTimeout<T>(timeoutMs: number, request: (timeout: AbortSignal) => Promise<T>): Promise<T> {
   const controller = new AbortController();
-  const cancel = startTimeout(() => controller.abort(new Error(`no answer within ${timeoutMs} ms`)), timeoutMs);
+  const cancel = startTimeout(() => controller.abort(new Error(`no response within ${timeoutMs} ms`)), timeoutMs);
   try {
     return await request(controller.signal);
   } finally {

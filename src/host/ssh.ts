@@ -57,20 +57,20 @@ const KNOWN_ERRORS: readonly (readonly [RegExp, (name: string) => string])[] = [
   [
     /HOST IDENTIFICATION HAS CHANGED/,
     (name) =>
-      `${name} has another key than the one that is known of it. If it was set up anew, remove the old one by \`ssh-keygen -R\` and log in once by hand; else somebody may stand in between`,
+      `the host key for ${name} has changed. If the host was reinstalled, remove the old key with \`ssh-keygen -R\` and log in once manually; otherwise this may be a man-in-the-middle attack`,
   ],
   [
     /Host key verification failed/,
-    (name) => `the key of ${name} is not known here: log in once by hand and compare it`,
+    (name) => `the host key for ${name} is not known on this machine: log in once manually and verify the fingerprint`,
   ],
   [
     /Permission denied \(/,
-    (name) => `${name} does not let this user in: put the public key into ~/.ssh/authorized_keys there`,
+    (name) => `${name} denied SSH access to this user: add the public key to ~/.ssh/authorized_keys on that host`,
   ],
-  [/bash: (command )?not found|Command not found/i, (name) => `there is no bash on ${name}, which Medic needs there`],
+  [/bash: (command )?not found|Command not found/i, (name) => `bash was not found on ${name}; Medic requires it`],
 ];
 
 function explainSshFailure(name: string, words: string): string {
   const [, explain] = KNOWN_ERRORS.find(([pattern]) => pattern.test(words)) ?? [];
-  return explain?.(name) ?? (words.split('\n').at(-1) || `${name} said nothing`);
+  return explain?.(name) ?? (words.split('\n').at(-1) || `${name} returned no output`);
 }

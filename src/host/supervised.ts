@@ -118,9 +118,11 @@ function resolveOutcome(
   if (isTooMuch) return { exceeded: 'output' };
   if (canceled || failure !== null) return { canceled, failure };
   if (!framed.hasBegun)
-    return { timedOut, failure: timedOut ? `${name} did not answer in time` : explain(framed.greeting) };
+    return { timedOut, failure: timedOut ? `${name} did not respond in time` : explain(framed.greeting) };
   if (timedOut) return { timedOut };
-  return { failure: `the way to ${name} was cut while it ran; it ends there when its time is over` };
+  return {
+    failure: `the connection to ${name} was lost while the command was running; the host will stop it at its timeout`,
+  };
 }
 
 const toPartialOutcome = ({ leftover, ...end }: FramedEnd): Partial<CommandOutcome> => ({

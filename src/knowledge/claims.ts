@@ -60,5 +60,5 @@ function checkClaim(
   const cited = sentence.match(CITATION) ?? [];
   const unknown = cited.filter((id) => !known.has(id));
   if (unknown.length > 0) return `it cites ${unknown.join(', ')}, which the ticket does not have`;
-  return cited.length > 0 || ATTRIBUTION.test(sentence) ? null : 'it says why and cites no evidence';
+  return cited.length > 0 || ATTRIBUTION.test(sentence) ? null : 'it states a cause without citing evidence';
 }

@@ -57,7 +57,7 @@ export function parseKnowledgeDocument(path: string, text: string): KnowledgeDoc
 
 function getDateWarnings(date: string | undefined, read: ReturnType<typeof parseHumanDate>): string[] {
   if (date === undefined || (read !== null && read !== 'ambiguous')) return [];
-  const why = read === 'ambiguous' ? 'could be two days' : 'is no date that is understood';
+  const why = read === 'ambiguous' ? 'is ambiguous (day or month first)' : 'is not in a recognized format';
   return [`the date \`${toOneLine(date, 40)}\` ${why}: write it as 2026-12-24`];
 }
 
@@ -79,8 +79,13 @@ function extractFrontMatter(text: string): DocumentParts {
   const values = error ? null : toPlainValue(parsed);
   if (values !== null && typeof values === 'object' && !Array.isArray(values))
     return { head, written: extractMetadata(values as Record<string, unknown>), body, complaints: [] };
-  const why = toOneLine(error?.message ?? 'it is no mapping', 120);
-  return { head, written: extractMetadataFromText(head), body, complaints: [`the head cannot be read: ${why}`] };
+  const why = toOneLine(error?.message ?? 'it is not a mapping', 120);
+  return {
+    head,
+    written: extractMetadataFromText(head),
+    body,
+    complaints: [`the front matter cannot be parsed: ${why}`],
+  };
 }
 
 function toPlainValue(parsed: ReturnType<typeof parseDocument>): unknown {

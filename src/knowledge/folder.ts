@@ -27,7 +27,7 @@ export function createFolderReader(): (folder: string) => Promise<KnowledgeFolde
   return async (folder) => {
     const found = await listFilesRecursively(folder);
     const complaints: string[] =
-      found.length > MAX_FILES ? [`only ${MAX_FILES} of ${found.length} files are read`] : [];
+      found.length > MAX_FILES ? [`only ${MAX_FILES} of ${found.length} files were read`] : [];
     const documents = await Promise.all(
       found.slice(0, MAX_FILES).map((path) =>
         some(async () => {
@@ -52,7 +52,7 @@ export function createFolderReader(): (folder: string) => Promise<KnowledgeFolde
     const document = parseKnowledgeDocument(path, await readFileStart(file));
     const whole =
       size > MAX_BYTES
-        ? { ...document, complaints: [...document.complaints, `only its first ${MAX_BYTES / 1024} KiB are read`] }
+        ? { ...document, complaints: [...document.complaints, `only the first ${MAX_BYTES / 1024} KiB were read`] }
         : document;
     kept.set(file, { version, document: whole });
     return whole;

@@ -6,7 +6,7 @@ import { writeUserFile } from './write-user-file.js';
 
 const Entry = z
   .strictObject({ name: z.string().min(1), by: z.string(), at: z.string(), reason: z.string() })
-  .describe('what was forgotten');
+  .describe('a forgotten-document entry');
 const Entries = z.array(Entry);
 
 /** A document that is excluded from searches. Its file is left unchanged, so removing the entry restores it. */

@@ -52,9 +52,9 @@ export function createKnowledgeBase(folder: () => Promise<string>): KnowledgeBas
       const file = join(await folder(), `${name}.md`);
       const before = await readFile(file, 'utf8').catch(() => null);
       if (before !== null && isEdited(name, before))
-        return { file, note: 'it is there and was edited, so it stays as it is' };
+        return { file, note: 'the file already exists and has been edited, so it was left unchanged' };
       await writeUserFile(file, text);
-      return { file, note: 'a draft of the post-mortem, yours to edit' };
+      return { file, note: 'draft post-mortem, ready for you to edit' };
     },
   };
 }

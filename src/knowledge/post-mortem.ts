@@ -71,7 +71,8 @@ export const hashDraft = (body: string): string =>
  */
 function assertClaimsSupported(ticket: Ticket, body: string): void {
   const [first] = findUnsupportedClaims(body, new Set(ticket.evidence.map(({ id }) => id)));
-  if (first) throw new Error(`the draft claims without evidence, line ${first.line}: ${first.sentence} (${first.why})`);
+  if (first)
+    throw new Error(`the draft makes an unsupported claim on line ${first.line}: ${first.sentence} (${first.why})`);
 }
 
 function buildFrontMatter(
@@ -141,7 +142,7 @@ function describeImpact(ticket: Ticket): string[] {
   return [
     `${from} to ${to}: ${formatDuration(msBetween(from, to))}, severity ${ticket.severity}.`,
     ...listAllViolations(ticket).map(({ invariant, message }) => `${invariant}: ${escapeMarkdown(message)}`),
-    ...(clients[0] ? [`Clients at first: ${escapeMarkdown(clients[0])}`] : []),
+    ...(clients[0] ? [`Clients at the start: ${escapeMarkdown(clients[0])}`] : []),
     ...(clients.length > 1 ? [`Clients at the end: ${escapeMarkdown(clients.at(-1) ?? '')}`] : []),
   ];
 }
@@ -151,12 +152,10 @@ function listOpenQuestions({ board, evidence }: Ticket, cause: Hypothesis | null
   const silent = evidence.filter(({ failure }) => failure !== undefined);
   return [
     cause
-      ? `What made it so: ${escapeMarkdown(cause.claim)}, and nothing that was asked tells why.`
-      : 'The cause: no evidence names one.',
-    ...open.map(
-      (one) => `Whether it was ${formatCause(one.cause)}: ${escapeMarkdown(one.because || 'nothing was asked')}`,
-    ),
-    ...silent.map((one) => `What ${one.host} would have said: ${escapeMarkdown(formatEvidenceLine(one))}`),
+      ? `How this started: ${escapeMarkdown(cause.claim)}, and no query shows why.`
+      : 'The cause: no evidence identifies one.',
+    ...open.map((one) => `Whether it was ${formatCause(one.cause)}: ${escapeMarkdown(one.because || 'not checked')}`),
+    ...silent.map((one) => `What ${one.host} would have reported: ${escapeMarkdown(formatEvidenceLine(one))}`),
   ];
 }
 
@@ -192,13 +191,13 @@ function listFollowUps(ticket: Ticket, cause: Hypothesis | null): string[] {
   const again = memory?.recurring.filter((one) => cause && formatCause(one.cause) === formatCause(cause.cause)) ?? [];
   const left = applied.filter(({ inverse }) => inverse.kind === 'restore');
   return [
-    ...again.map((one) => `Find a cure that lasts: ${escapeMarkdown(describeRecurrence(one))}`),
-    cause ? `Find out what made it so: ${escapeMarkdown(cause.claim)}.` : 'Find the cause.',
+    ...again.map((one) => `Find a permanent fix: ${escapeMarkdown(describeRecurrence(one))}`),
+    cause ? `Find out why this happened: ${escapeMarkdown(cause.claim)}.` : 'Find the cause.',
     ...left.map(({ describe, inverse }) =>
       inverse.kind === 'restore'
-        ? `Is it to stay: ${escapeMarkdown(describe)}? Taken back by ${formatInlineCode(describeCall(inverse.call))}`
+        ? `Should this change stay: ${escapeMarkdown(describe)}? Roll back with ${formatInlineCode(describeCall(inverse.call))}`
         : '',
     ),
-    ...(memory?.settings ?? []).map((one) => `Is it still wanted: ${escapeMarkdown(formatSetting(one))}?`),
+    ...(memory?.settings ?? []).map((one) => `Is this setting still needed: ${escapeMarkdown(formatSetting(one))}?`),
   ];
 }

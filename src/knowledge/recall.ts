@@ -186,7 +186,7 @@ function toHit(
     cause: toOneLine(cause ? formatCause(cause) : written, 160),
     because: describeMatch(match),
     ...(against ? { contradicted: toOneLine(against, 120) } : {}),
-    ...(cause?.corrected ? { corrected: `corrected by a person, Medic had ${cause.corrected}` } : {}),
+    ...(cause?.corrected ? { corrected: `corrected by a person; Medic had diagnosed ${cause.corrected}` } : {}),
     excerpt: getExcerpt(document),
   };
 }
@@ -194,7 +194,7 @@ function toHit(
 function describeMatch({ isSameSymptom, isSameNode, likeness }: Match): string {
   if (isSameSymptom) return isSameNode ? 'the same symptom on the same node' : 'the same symptom';
   if (likeness === 0) return 'the same cause';
-  return isSameNode ? 'the same node, and alike' : `alike by ${Math.round(likeness * 100)} %`;
+  return isSameNode ? 'a similar incident on the same node' : `${Math.round(likeness * 100)}% similar`;
 }
 
 /** Formats an age, such as `4 days ago`. */

@@ -29,8 +29,8 @@ function describeEdits(document: KnowledgeDocument): string | null {
   if (!draft) return null;
   const [cause, hash] = draft;
   const now = getMetadataText(document, 'cause') || '-';
-  if (now !== cause) return `edited: the cause is ${now}, Medic had ${cause}`;
-  return hashDraft(document.body) === hash ? 'as it was drafted' : 'edited';
+  if (now !== cause) return `edited: the cause is now ${now}; Medic had diagnosed ${cause}`;
+  return hashDraft(document.body) === hash ? 'unchanged draft' : 'edited';
 }
 
 /** Summarizes the metadata that Medic extracted from a human-written document. */

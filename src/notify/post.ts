@@ -34,7 +34,7 @@ export async function postNotification({ request, withinMs, signal }: PostOption
 
 function classifyResponse({ status, headers }: Response, said: string): Delivery {
   if (status >= 200 && status < 300) return { outcome: 'delivered', status };
-  const why = `it answered ${status} ${said}`.trim();
+  const why = `the endpoint returned HTTP ${status} ${said}`.trim();
   if (status < 500 && !RETRYABLE_STATUSES.includes(status)) return { outcome: 'refused', why };
   const seconds = Number(headers.get('retry-after') ?? Number.NaN);
   return { outcome: 'again', why, afterMs: seconds > 0 ? seconds * 1_000 : null };
@@ -42,7 +42,7 @@ function classifyResponse({ status, headers }: Response, said: string): Delivery
 
 /** Describes a failure without including the URL, which may itself be the secret. */
 function describeFailure(error: unknown): string {
-  if (error instanceof DOMException && error.name === 'TimeoutError') return 'it did not answer in time';
+  if (error instanceof DOMException && error.name === 'TimeoutError') return 'the request timed out';
   const { cause } = error as { cause?: { code?: string } };
-  return `it cannot be reached (${cause?.code ?? (error as Error).name})`;
+  return `the endpoint is unreachable (${cause?.code ?? (error as Error).name})`;
 }

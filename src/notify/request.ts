@@ -1,6 +1,7 @@
 import type { NotifyTarget } from '../config/notify.js';
 import { sanitizeForDisplay } from '../domain/text/clean.js';
 import type { Notification } from '../domain/ticket/notification.js';
+import { withCommandName } from '../util/command-name.js';
 import { buildPagerDutyBody } from './pagerduty.js';
 import { buildSlackBody } from './slack.js';
 import { buildSignatureHeaders, buildWebhookBody } from './webhook.js';
@@ -37,12 +38,16 @@ export async function buildNotifyRequest({
       return { url: target.url, headers: { ...JSON_HEADERS, 'x-medic-event': notification.event, ...signature }, body };
     }
     case 'slack':
-      return { url: await secret(target.address), headers: JSON_HEADERS, body: buildSlackBody(notification) };
+      return {
+        url: await secret(target.address),
+        headers: JSON_HEADERS,
+        body: withCommandName(buildSlackBody(notification)),
+      };
     case 'pagerduty':
       return {
         url: target.url,
         headers: JSON_HEADERS,
-        body: buildPagerDutyBody(notification, await secret(target.routingKey)),
+        body: withCommandName(buildPagerDutyBody(notification, await secret(target.routingKey))),
       };
   }
 }

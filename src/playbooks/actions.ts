@@ -67,7 +67,7 @@ function buildActions<P>(ready: PreparedPlaybook, subject: Subject<P>): readonly
       };
     }
     const catalogued = subject.actions.find(({ name }) => name === step.action);
-    if (!catalogued) throw new Error(`${playbook.file}: ${step.action} is no action of ${subject.name}`);
+    if (!catalogued) throw new Error(`${playbook.file}: ${step.action} is not a known action for ${subject.name}`);
     return { ...catalogued, ...own, ofPlaybook };
   });
 }
@@ -91,11 +91,11 @@ function buildCommandAction<P>(
       const found = filled(state, target);
       return 'missing' in found
         ? { verdict: 'unknown', reason: found.missing }
-        : { verdict: 'yes', reason: 'all that it names is known' };
+        : { verdict: 'yes', reason: 'all of its parameters are known' };
     },
     call,
     inverse: (state, target) => buildRollback(step, ready, filled(state, target)),
-    isDone: () => ({ verdict: 'yes', reason: 'it ran' }),
+    isDone: () => ({ verdict: 'yes', reason: 'the command ran' }),
     timeoutMs: step.timeout ?? (step.check ? CHECK_TIMEOUT_MS : step.play ? PLAY_TIMEOUT_MS : RUN_TIMEOUT_MS),
   };
 }
@@ -125,7 +125,7 @@ function resolveStepValues(
   if ('missing' in filled) return filled;
   const typed = listPlaceholders([step.check, step.run, step.on, step.undo?.run].join(' '));
   if (typed.includes('target') && !isName(facts.target ?? ''))
-    return { missing: `\`target\` is no name: ${JSON.stringify(facts.target?.slice(0, 60))}` };
+    return { missing: `\`target\` is not a valid name: ${JSON.stringify(facts.target?.slice(0, 60))}` };
   const unknown = listPlaceholders(JSON.stringify({ on: '{{host}}', ...step })).find(
     (name) => !Object.hasOwn(filled.values, name),
   );
@@ -156,7 +156,7 @@ function buildCall(
 
 function buildRollback(step: PlaybookStep, ready: PreparedPlaybook, filled: ResolvedParameters): Inverse {
   const { undo, describe = '', on, variables } = step;
-  if (!undo) return { kind: 'none', why: 'it only asks' };
+  if (!undo) return { kind: 'none', why: 'it is a read-only check' };
   if (undo.needless) return { kind: 'none', why: undo.needless };
   if (undo.impossible) return { kind: 'irreversible', why: undo.impossible };
   const call = buildCall({ ...undo, on, variables }, ready, filled);

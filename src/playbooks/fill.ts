@@ -25,7 +25,7 @@ export function resolveParameters(
   for (const [name, parameter] of Object.entries(parameters)) {
     const fact = parameter.from === undefined ? undefined : facts[parameter.from];
     const value = fact ?? parameter.default;
-    if (value === undefined) return { missing: `its ${parameter.from} is not known, which \`${name}\` needs` };
+    if (value === undefined) return { missing: `\`${name}\` needs the target's ${parameter.from}, which is not known` };
     const wrong = validateValue(String(value), parameter);
     if (wrong) return { missing: `\`${name}\` ${wrong}` };
     values[name] = String(value);
@@ -35,9 +35,9 @@ export function resolveParameters(
 
 function validateValue(value: string, { type, min = -Infinity, max = Infinity }: PlaybookParameter): string | null {
   if (type !== 'text' && !PARAMETER_PATTERNS[type].test(value))
-    return `is no ${type}: ${JSON.stringify(value.slice(0, 60))}`;
+    return `is not a valid ${type}: ${JSON.stringify(value.slice(0, 60))}`;
   if (type !== 'integer') return null;
-  return Number(value) >= min && Number(value) <= max ? null : `is ${value}, not from ${min} to ${max}`;
+  return Number(value) >= min && Number(value) <= max ? null : `is ${value}, but must be between ${min} and ${max}`;
 }
 
 const PLACEHOLDER = /\{\{\s*([a-zA-Z]\w*)\s*\}\}/g;

@@ -66,11 +66,12 @@ function validatePlaceholders({ steps, parameters }: PlaybookDefinition): string
     const unknown = [...commands, ...others]
       .flatMap(listPlaceholders)
       .find((name) => !TARGET_FACTS.includes(name) && !parameters[name]);
-    if (unknown) return `step ${at + 1}: \`{{${unknown}}}\` is no parameter, nor one of ${TARGET_FACTS.join(', ')}`;
+    if (unknown)
+      return `step ${at + 1}: \`{{${unknown}}}\` is neither a parameter nor one of ${TARGET_FACTS.join(', ')}`;
     const text = commands.flatMap(listPlaceholders).find((name) => parameters[name]?.type === 'text');
-    if (text) return `step ${at + 1}: \`{{${text}}}\` is of type text, which may only stand in \`variables\``;
+    if (text) return `step ${at + 1}: \`{{${text}}}\` has type text, which is only allowed in \`variables\``;
     const later = listPlaceholders(describe ?? '').find((name) => parameters[name]?.from !== undefined);
-    if (later) return `step ${at + 1}: \`describe\` is read before \`{{${later}}}\` is known: leave it out there`;
+    if (later) return `step ${at + 1}: \`describe\` is shown before \`{{${later}}}\` is known: remove that placeholder`;
   }
   return null;
 }

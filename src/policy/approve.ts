@@ -23,16 +23,18 @@ export interface ApprovalInput {
 export function decideApproval(input: ApprovalInput): PolicyDecision {
   const { step, playbook, autonomy, policy, preApproval, unreadable } = input;
   const name = getPolicyActionName(step.action);
-  if (name === null) return requireApproval('it is no action of the catalogue, so no policy row pre-approves it');
+  if (name === null) return requireApproval('it is not a catalogue action, so policy cannot pre-approve it');
   if (!playbook && !input.scope.actions.includes(name)) {
     return requireApproval(`${name} is not in the scope of ${input.scope.agent}`, 'MEDIC_POLICY_SCOPE');
   }
-  if (autonomy !== 'playbooks') return requireApproval('this subject runs only what a person approved');
+  if (autonomy !== 'playbooks') return requireApproval('every action on this subject needs approval');
   if (!preApproval)
     return requireApproval(`policy ${policy.environment} does not pre-approve ${name} for ${input.scope.agent}`);
   if (playbook && !(preApproval.sha256 && playbook.startsWith(preApproval.sha256))) {
-    const approved = preApproval.sha256?.slice(0, 12) ?? 'no version of it';
-    return requireApproval(`the playbook ${name} is ${playbook.slice(0, 12)} now; policy pre-approves ${approved}`);
+    const approved = preApproval.sha256?.slice(0, 12) ?? 'no specific version';
+    return requireApproval(
+      `playbook ${name} is now at version ${playbook.slice(0, 12)}; policy pre-approves ${approved}`,
+    );
   }
   if (input.askFirst) return requireApproval(input.askFirst);
   if (unreadable && preApproval.evenIfUnreadable !== true) {
@@ -44,9 +46,9 @@ export function decideApproval(input: ApprovalInput): PolicyDecision {
 function checkRateLimit({ step, policy, recentActs }: ApprovalInput, { action, max }: PreApproval): PolicyDecision {
   const rate = `${max.times} per target in ${formatDuration(max.withinMs)}`;
   if (recentActs >= max.times) {
-    return requireApproval(`${action} ran ${recentActs} times on ${step.target} already; policy allows ${rate}`);
+    return requireApproval(`${action} already ran ${recentActs} times on ${step.target}; policy allows ${rate}`);
   }
-  const reason = `policy ${policy.environment} pre-approves ${action} (number ${recentActs + 1} of ${rate})`;
+  const reason = `policy ${policy.environment} pre-approves ${action} (run ${recentActs + 1} of ${rate})`;
   return { kind: 'pre-approved', reason };
 }
 

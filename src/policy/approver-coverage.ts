@@ -57,7 +57,7 @@ export function checkApprovers(authority: Authority, scope: Scope): ApproverCove
   }
   const lines = needs.map(
     ({ plans, need }) =>
-      `${plans}: ${hasEnoughApprovers(need) ? describeRequiredApprovers(need) : 'nobody may approve'}`,
+      `${plans}: ${hasEnoughApprovers(need) ? describeRequiredApprovers(need) : 'no eligible approver'}`,
   );
   const exceptions = hasEnoughApprovers(reversible)
     ? []
@@ -74,5 +74,5 @@ function listGrantedActions({ roles, anonymous }: Authority): string[] {
 }
 
 const describeNoApprover = ({ subject, autonomy }: Scope): string =>
-  `${subject} has \`autonomy: ${autonomy}\`, but nobody may approve its repairs. Run \`medic identity create\`, ` +
+  `${subject} has \`autonomy: ${autonomy}\`, but no one is allowed to approve its repairs. Run \`medic identity create\`, ` +
   `add the person to \`people\`, and give them a role with \`approve: [reversible]\` and \`subjects: [${subject}]\``;

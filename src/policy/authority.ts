@@ -63,8 +63,8 @@ export function getApprovalRequirement(authority: Authority, matter: ApprovalReq
 /** Returns the reason that two approvers are required, or `null` if one is enough. */
 export function getTwoApproverReason({ steps, ruling }: ApprovalRequest): string | null {
   const final = steps.findIndex(isIrreversible);
-  if (final >= 0) return `step ${final + 1} cannot be taken back`;
-  return ruling === 'unproven' ? 'it cannot be proven harmless' : null;
+  if (final >= 0) return `step ${final + 1} cannot be rolled back`;
+  return ruling === 'unproven' ? 'it cannot be verified as safe' : null;
 }
 
 /** Lists the people with any approval rights on a subject. They may amend a plan, lift a freeze and end maintenance. */

@@ -137,7 +137,7 @@ function classifyArgv(argv: FlatArgv, rules: ClassificationRules, host: string |
 /** Classifies a read that waits. The wait time is kept so that it can be summed over all parts. */
 const classifyWait = (seconds: number): CommandClass =>
   seconds === Number.POSITIVE_INFINITY
-    ? restrictedQuery('how often it waits is decided at run time')
+    ? restrictedQuery('the number of waits is only known at run time')
     : { kind: 'read', seconds };
 
 /**
@@ -145,7 +145,7 @@ const classifyWait = (seconds: number): CommandClass =>
  * inventory.
  */
 const classifyWrapper = ({ host }: FlatArgv, inventory: Inventory): CommandClass =>
-  host === undefined || isKnownHost(host, inventory) ? READ : restrictedQuery(`${host} is no host of the inventory`);
+  host === undefined || isKnownHost(host, inventory) ? READ : restrictedQuery(`${host} is not in the host inventory`);
 
 /**
  * Folders whose programs are trusted to be what their names say. Container images keep some at the root. A `cat` from

@@ -21,7 +21,7 @@ export const describePart = ({
   readonly class: CommandClass;
 }): string =>
   verdict.kind === 'mutate' && verdict.influence.anything
-    ? `${text} (any member: only the run decides what it acts on)`
+    ? `${text} (could affect any member: its target is only known at run time)`
     : text;
 
 function describeWord({ text, dynamic, multi }: Word): string {
@@ -31,11 +31,11 @@ function describeWord({ text, dynamic, multi }: Word): string {
 
 /** Explains a part's classification to the user. */
 export function explainCommandClass(verdict: CommandClass): string {
-  if (verdict.kind === 'read') return 'it only reads';
+  if (verdict.kind === 'read') return 'it is read-only';
   if (verdict.kind !== 'mutate') return verdict.reason;
   if (verdict.query) return `a query that needs approval: ${verdict.query}`;
   const { touches, takesAway, unknown, anything } = verdict.influence;
-  if (anything) return 'nothing says that it only reads, and only the run decides what it acts on';
-  if (unknown) return 'nothing says that it only reads with these arguments';
-  return takesAway.length > 0 ? `it takes away ${takesAway.join(', ')}` : `it acts on ${touches.join(', ')}`;
+  if (anything) return 'it is not known to be read-only, and its target is only known at run time';
+  if (unknown) return 'it is not known to be read-only with these arguments';
+  return takesAway.length > 0 ? `it takes ${takesAway.join(', ')} out of service` : `it acts on ${touches.join(', ')}`;
 }

@@ -91,7 +91,7 @@ function evaluatePatchPolicy(input: StepPolicyInput): StepEvaluation {
   const nothing: Influence = { touches: [], takesAway: [] };
   const asks: PolicyDecision = {
     kind: 'needs-approval',
-    reason: 'a person applies it and deploys it, and approves then: Medic changes no code',
+    reason: 'Medic does not change code: apply and deploy the patch yourself, then approve',
   };
   return {
     ruling: applyObserveOnly(checkPhase(input) ?? checkPrecondition(UNKNOWN_MUTATION, input) ?? asks, input),
@@ -152,7 +152,7 @@ function applyObserveOnly(ruling: PolicyDecision, { autonomy, phase }: StepPolic
   return createDecision(
     kind,
     'MEDIC_POLICY_OBSERVE',
-    `this subject is only observed, nothing runs; else: ${ruling.reason}`,
+    `this subject is observe-only, so nothing runs; otherwise: ${ruling.reason}`,
   );
 }
 
@@ -162,13 +162,13 @@ function checkForbidden({ worst: verdict, code }: Classification): PolicyDecisio
 }
 
 const checkReadOnly = ({ worst: verdict }: Classification): PolicyDecision | null =>
-  verdict.kind === 'read' ? { kind: 'read', reason: 'it only reads' } : null;
+  verdict.kind === 'read' ? { kind: 'read', reason: 'it is read-only' } : null;
 
 /** Explains why a call is not read-only. A query that needs approval can still be proposed as a step. */
 const explainNotReadOnly = (found: Classification): string =>
   found.worst.kind === 'mutate' && found.worst.query
     ? `it is a query that needs approval (${found.worst.query}): propose it as a step`
-    : `it is no read: ${formatMutatingParts(found)}`;
+    : `it is not a read-only command: ${formatMutatingParts(found)}`;
 
 const formatMutatingParts = ({ parts }: Classification): string =>
   parts.flatMap((part) => (part.class.kind === 'read' ? [] : [`\`${part.text}\``])).join(', ');
@@ -176,7 +176,7 @@ const formatMutatingParts = ({ parts }: Classification): string =>
 function checkPhase({ phase }: StepPolicyInput): PolicyDecision | null {
   return ACTION_PHASES.includes(phase)
     ? null
-    : createDecision('forbidden', 'MEDIC_POLICY_PHASE', `while ${phase} only reads run`);
+    : createDecision('forbidden', 'MEDIC_POLICY_PHASE', `only read-only commands can run in the ${phase} phase`);
 }
 
 /** Requires approval for a restricted query. A query changes nothing, so the cluster state is irrelevant to it. */
@@ -194,7 +194,7 @@ function checkPrecondition(verdict: CommandClass, { precondition: judged }: Step
   if (judged?.verdict === 'no') return createDecision('forbidden', code, judged.reason);
   if (judged?.verdict === 'unknown') return createDecision('unproven', code, judged.reason);
   if (judged || !isRestorative(verdict)) return null;
-  return createDecision('unproven', code, 'the host does not say that its target is dead or frozen');
+  return createDecision('unproven', code, 'the host does not report the target as dead or frozen');
 }
 
 const isRestorative = (verdict: CommandClass): boolean =>
@@ -210,13 +210,13 @@ function checkStepQuorum(verdict: CommandClass, assumed: Influence, input: StepP
   if (answer.kind === 'broken') return createDecision('forbidden', 'MEDIC_POLICY_QUORUM', answer.reason);
   const wide = declared.takesAway.find((target) => !isTargetWithin(target, input.cause.target, input.quorum));
   if (wide) {
-    const reason = `it takes away ${wide}, which does not lie within ${input.cause.target}`;
+    const reason = `it takes ${wide} out of service, which is not part of ${input.cause.target}`;
     return createDecision('forbidden', 'MEDIC_POLICY_SCOPE', reason);
   }
   const worse = answer.kind === 'holds' ? checkInfluenceQuorum(assumed, input) : answer;
   if (worse.kind === 'holds') return null;
   const why = assumed.anything
-    ? `only the run decides what it acts on, so it may be any member: ${worse.reason}`
+    ? `its target is only known at run time, so it could affect any member: ${worse.reason}`
     : worse.reason;
   return createDecision('unproven', 'MEDIC_POLICY_UNPROVEN', why);
 }
@@ -230,7 +230,7 @@ function checkBlastRadius({ touches }: Influence, { cause, quorum: state }: Step
   return createDecision(
     'needs-approval',
     'MEDIC_POLICY_SCOPE',
-    `it touches ${wide}, which does not lie within ${cause.target}`,
+    `it affects ${wide}, which is not part of ${cause.target}`,
   );
 }
 

@@ -23,7 +23,7 @@ export function listOtherImpairedMembers({ members }: QuorumState, acted: readon
     .filter(({ alive, impaired }) => impaired !== null || alive !== 'yes')
     .map(({ id, alive, impaired }) => ({
       id,
-      words: impaired ?? (alive === 'no' ? 'not alive' : 'perhaps not alive'),
+      words: impaired ?? (alive === 'no' ? 'down' : 'possibly down'),
       certain: impaired !== null || alive === 'no',
     }))
     .sort((a, b) => (a.id < b.id ? -1 : 1));

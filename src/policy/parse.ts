@@ -23,7 +23,7 @@ export function parseCommand(command: string): ParsedCommand {
   const out = { commands: [] as FlatArgv[], refusals: [] as Refusal[], doubts: [] as ParseRejection[] };
   flattenScript(command, { shell: 'bash', where: [], depth: 0, isShared: false, times: 1 }, out);
   if (out.refusals.length === 0 && parse(command).commands.length === 0) {
-    out.refusals.push({ code: 'MEDIC_POLICY_PARSE', reason: 'it holds no command' });
+    out.refusals.push({ code: 'MEDIC_POLICY_PARSE', reason: 'the command line is empty' });
   }
   return out;
 }

@@ -30,7 +30,10 @@ export function checkQuorum(question: QuorumInput): QuorumResult {
   if (unreadable) return { kind: 'unproven', reason: unreadable };
   const stranger = influence.takesAway.find((target) => !picture.members.some(({ id }) => id === target));
   if (stranger)
-    return { kind: 'unproven', reason: `the cluster state has no member ${stranger}, which would be taken away` };
+    return {
+      kind: 'unproven',
+      reason: `${stranger} would be taken out of service, but is not a member in the cluster state`,
+    };
   const { takesAway } = influence;
   const unlisted = getUnlistedReason(picture, takesAway);
   if (!unlisted && isAtFullStrength(picture) && takesAway.length <= 1 && canLoseOne(picture, takesAway)) {
@@ -55,8 +58,8 @@ export function getUnreliableStateReason({
   if (picture.gap) return picture.gap;
   const ageMs = msBetween(picture.observedAt, now);
   if (Number.isNaN(ageMs)) return 'the age of the cluster state is unknown';
-  if (ageMs > maxPictureAgeMs) return `the cluster state is ${ageMs} ms old, more than ${maxPictureAgeMs} ms`;
-  return ageMs < -maxPictureAgeMs ? `the cluster state is ${-ageMs} ms ahead of the clock` : null;
+  if (ageMs > maxPictureAgeMs) return `the cluster state is ${ageMs} ms old; the limit is ${maxPictureAgeMs} ms`;
+  return ageMs < -maxPictureAgeMs ? `the cluster state is dated ${-ageMs} ms in the future` : null;
 }
 
 /**
@@ -114,7 +117,7 @@ function checkSummarizedGroups(state: QuorumState, victims: readonly Target[]): 
   const [margin] = victims.length === 0 ? [] : getSummaryMargin(state, victims);
   if (!margin || margin.spare >= 0 || !victims.some((victim) => state.alike?.of.includes(victim))) return null;
   const { group, live, unknown, voters, need } = margin;
-  const reason = `${group} needs ${need} of at least ${voters} voters, and ${live} would stay for certain`;
+  const reason = `${group} needs ${need} of at least ${voters} voters, and only ${live} would be certain to remain`;
   return { kind: live + unknown < need ? 'broken' : 'unproven', reason };
 }
 
@@ -159,7 +162,7 @@ function describeMajorityLoss({ picture, group, victims, stay }: MajorityLoss): 
   const isLive = createLivenessCheck(picture, victims);
   const dead = group.voters.filter((voter) => !victims.includes(voter) && isLive(group, voter) !== 'yes');
   const others = dead.map((voter) => explainNotLive(picture, group, voter)).join(', ');
-  const stays = `so ${stay} would stay`;
+  const stays = `so ${stay} would remain`;
   return `group ${group.id} needs ${group.need} of {${group.voters.join(', ')}}; ${others ? `${others}, ` : ''}${stays}`;
 }
 
@@ -167,8 +170,8 @@ function explainNotLive({ members }: QuorumState, { behind }: Group, voter: Targ
   const member = members.find(({ id }) => id === voter);
   if (!member) return `${voter} is not in the cluster state`;
   if (member.impaired) return prefixMemberName(voter, member.impaired);
-  if (behind.includes(voter)) return `${voter} holds no current copy`;
-  return member.alive === 'no' ? `${voter} is not alive` : `it is not known whether ${voter} is alive`;
+  if (behind.includes(voter)) return `${voter} has no up-to-date replica`;
+  return member.alive === 'no' ? `${voter} is down` : `it is not known whether ${voter} is alive`;
 }
 
 /** Prefixes a description with the member's name, unless the subject's wording already includes it. */
@@ -179,11 +182,14 @@ const prefixMemberName = (member: Target, words: string): string =>
 function checkOneMemberAtATime(state: QuorumState, influence: Influence): QuorumResult | null {
   const acted = listAffectedMembers(state, influence);
   if (influence.takesAway.length > 1) {
-    return { kind: 'broken', reason: `it takes away ${influence.takesAway.join(' and ')} at once; one at a time` };
+    return {
+      kind: 'broken',
+      reason: `it takes ${influence.takesAway.join(' and ')} out of service together; policy allows one at a time`,
+    };
   }
   const elsewhere = listOtherImpairedMembers(state, acted);
   const other = elsewhere.find(({ certain }) => certain) ?? elsewhere[0];
   if (acted.length === 0 || !other) return null;
-  const reason = `${prefixMemberName(other.id, other.words)}; ${acted.join(' and ')} must wait until it is back`;
+  const reason = `${prefixMemberName(other.id, other.words)}; action on ${acted.join(' and ')} must wait until that member recovers`;
   return { kind: other.certain ? 'broken' : 'unproven', reason };
 }

@@ -52,7 +52,7 @@ export function validateSignedRequest(scales: SignedRequestContext, request: Use
   const { authority, purpose, subject } = scales;
   if (authority.people.length === 0) return { ok: true };
   if (request.signature === undefined)
-    return no('MEDIC_DECIDE_UNSIGNED', `medic.yaml names people, so an ${purpose} on ${subject} has to be signed`);
+    return no('MEDIC_DECIDE_UNSIGNED', `medic.yaml lists people, so an ${purpose} on ${subject} must be signed`);
   return checkSignature(scales, request) ?? checkExpiry(scales, request) ?? checkRole(scales, request) ?? { ok: true };
 }
 
@@ -61,7 +61,7 @@ function checkRole(
   { by }: UserMessage,
 ): ApprovalValidation | null {
   if (listAuthorizedPeople(authority, subject).includes(by)) return null;
-  return no('MEDIC_DECIDE_NOT_ALLOWED', `no role of ${by} is for ${subject}, so the ${purpose} does not count`);
+  return no('MEDIC_DECIDE_NOT_ALLOWED', `${by} has no role for ${subject}, so the ${purpose} was rejected`);
 }
 
 /** Returns the currently valid approvals, keeping the latest from each person. */
@@ -87,7 +87,7 @@ export const hasEnoughApprovals = ({ authority, matter }: ApprovalContext, stand
 
 function checkNotStale({ proposal, basisHash }: ApprovalContext, answer: ProposalResponse): ApprovalValidation | null {
   if (answer.proposal === proposal && answer.basisHash === basisHash) return null;
-  return no('MEDIC_DECIDE_STALE', 'it names another proposal, or facts that have changed');
+  return no('MEDIC_DECIDE_STALE', 'the answer refers to a different proposal, or to facts that have since changed');
 }
 
 function checkSignature(
@@ -96,9 +96,9 @@ function checkSignature(
 ): ApprovalValidation | null {
   if (answer.signature === undefined) return null;
   const person = authority.people.find(({ name }) => name === answer.by);
-  if (!person) return no('MEDIC_DECIDE_UNKNOWN_PERSON', `medic.yaml names nobody called ${answer.by}`);
+  if (!person) return no('MEDIC_DECIDE_UNKNOWN_PERSON', `${answer.by} is not listed under \`people\` in medic.yaml`);
   if (isSignedBy({ purpose, run, answer, key: person.key })) return null;
-  return no('MEDIC_DECIDE_FORGED', `the signature is not ${answer.by}'s over this answer in this run`);
+  return no('MEDIC_DECIDE_FORGED', `the signature is not valid for ${answer.by}, this answer and this workflow run`);
 }
 
 function checkExpiry(
@@ -107,9 +107,11 @@ function checkExpiry(
 ): ApprovalValidation | null {
   if (expiresAt === undefined && signature === undefined) return null;
   const leftMs = Date.parse(expiresAt ?? '') - Date.parse(now);
-  if (Number.isNaN(leftMs)) return no('MEDIC_DECIDE_EXPIRED', 'it does not say until when it holds');
-  if (leftMs <= 0) return no('MEDIC_DECIDE_EXPIRED', `it held until ${expiresAt}`);
-  return leftMs > MAX_APPROVAL_VALIDITY_MS ? no('MEDIC_DECIDE_EXPIRED', 'it would hold for more than 24 h') : null;
+  if (Number.isNaN(leftMs)) return no('MEDIC_DECIDE_EXPIRED', 'the request has no valid expiry time');
+  if (leftMs <= 0) return no('MEDIC_DECIDE_EXPIRED', `the request expired at ${expiresAt}`);
+  return leftMs > MAX_APPROVAL_VALIDITY_MS
+    ? no('MEDIC_DECIDE_EXPIRED', 'the expiry time is more than 24 h away')
+    : null;
 }
 
 function checkAuthorisation(
@@ -117,16 +119,16 @@ function checkAuthorisation(
   answer: ProposalResponse,
 ): ApprovalValidation | null {
   if (matter.autonomy === 'observe')
-    return no('MEDIC_POLICY_OBSERVE', `${matter.subject} is only observed, so nothing can be approved`);
+    return no('MEDIC_POLICY_OBSERVE', `${matter.subject} is observe-only, so nothing can be approved`);
   const { unsigned, who } = getApprovalRequirement(authority, matter);
   if (unsigned || (answer.signature !== undefined && who.includes(answer.by))) return null;
   const why = getTwoApproverReason(matter);
-  const what = `${matter.steps.map(getStepName).join(', ')} on ${matter.subject}${why ? `: ${why}, so two people have to approve` : ''}`;
+  const what = `${matter.steps.map(getStepName).join(', ')} on ${matter.subject}${why ? `: ${why}, so two people must approve` : ''}`;
   return answer.signature === undefined
-    ? no('MEDIC_DECIDE_UNSIGNED', `in environment ${matter.environment} an unsigned answer is not enough for ${what}`)
-    : no('MEDIC_DECIDE_NOT_ALLOWED', `no role of ${answer.by} allows ${what}`);
+    ? no('MEDIC_DECIDE_UNSIGNED', `environment ${matter.environment} requires a signed approval for ${what}`)
+    : no('MEDIC_DECIDE_NOT_ALLOWED', `${answer.by} has no role that can approve ${what}`);
 }
 
-const getStepName = ({ action }: ApprovalRequest['steps'][number]): string => action ?? 'a command of its own';
+const getStepName = ({ action }: ApprovalRequest['steps'][number]): string => action ?? 'a custom command';
 
 const no = (code: ErrorCode, reason: string): ApprovalValidation => ({ ok: false, code, reason });

@@ -54,8 +54,8 @@ export function createReasonerChain(deps: ChainDeps): Reasoner {
 
 /** Checks the ticket's own limits. The budget enforces the monthly and per-agent ceilings. */
 function checkSpendingLimits({ left }: ReasonerInput): string | null {
-  if (left.tokens <= 0) return "the ticket's limit of tokens is reached";
-  return left.usd <= 0 ? "the ticket's limit of money is reached" : null;
+  if (left.tokens <= 0) return 'the ticket has reached its token limit';
+  return left.usd <= 0 ? 'the ticket has reached its spending limit' : null;
 }
 
 interface ReasonerRequest {
@@ -97,11 +97,13 @@ function getSkipReason({ triesEach, resting, now }: ChainDeps, { name }: Reasone
   const own = attempt.failures.filter(({ model }) => model === name);
   const last = own.at(-1);
   if (last?.kind === 'refusal') return `${name} declined: ${last.words}`;
-  if (last?.kind === 'final') return `${name} cannot be asked: ${last.words}`;
+  if (last?.kind === 'final') return `${name} is unavailable: ${last.words}`;
   if (last && own.length >= triesEach)
     return `${name} failed ${own.length === 1 ? 'once' : `${own.length} times`}: ${last.words}`;
   const rest = resting.get(name);
-  return rest && own.length === 0 && rest.untilMs > now() ? `${name} rests after failures: ${rest.words}` : null;
+  return rest && own.length === 0 && rest.untilMs > now()
+    ? `${name} is in cooldown after failures: ${rest.words}`
+    : null;
 }
 
 async function fallBackToRules(
@@ -111,7 +113,7 @@ async function fallBackToRules(
   const thought = await rules.reason(digest, tools);
   const { calls } = tools.attempt;
   const paid = calls.length > 0 ? { calls, usage: sumModelUsage(calls) } : {};
-  return withNotes({ ...thought, ...paid }, [`rules think: ${why}`]);
+  return withNotes({ ...thought, ...paid }, [`falling back to rules: ${why}`]);
 }
 
 const withNotes = (thought: ReasonerResult, notes: readonly string[]): ReasonerResult =>

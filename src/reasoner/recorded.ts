@@ -25,7 +25,7 @@ export function createRecordedReasoner(archive: readonly RecordedThought[]): Rea
       const held = [...byTurn.keys()].sort((a, b) => a - b).join(', ') || 'none';
       throw new MedicError(
         'MEDIC_REASONER_NOTHING_RECORDED',
-        `Nothing is recorded for turn ${turn} of ${ticket}; the archive holds turns: ${held}`,
+        `Nothing is recorded for turn ${turn} of ${ticket}; recorded turns: ${held}`,
       );
     },
   };

@@ -90,6 +90,6 @@ function describeUnknownChecks({ violations }: ReasonerInput): string {
 }
 
 function describeNoMatchingRule({ violations, picture }: ReasonerInput): string {
-  const symptoms = violations.map(({ message }) => message).join('; ') || 'something could not be judged';
+  const symptoms = violations.map(({ message }) => message).join('; ') || 'a health check could not be evaluated';
   return `no rule explains: ${symptoms}. Cluster state (${picture.evidence}): ${picture.lines[0] ?? 'empty'}`;
 }

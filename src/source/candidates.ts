@@ -65,20 +65,21 @@ function buildNewRevisionCandidate(
   const assess = (facts: Facts<WithDeploymentState>): Assessment => {
     const { answer, pictureId } = facts;
     const log = answer(commits);
-    if (log?.evidence.exit !== 0) return buildOpenAssessment('what was deployed is not known');
+    if (log?.evidence.exit !== 0) return buildOpenAssessment('the deployed commits are not known');
     const id = log.evidence.id;
     if (log.body.trim() === '')
-      return { ...REFUTED_ASSESSMENT, against: [id], because: `${now} changes nothing of this service` };
+      return { ...REFUTED_ASSESSMENT, against: [id], because: `${now} does not change this service` };
     const since = getPreDeployFailureTime(change, deployed.provenMs);
     if (since)
       return {
         ...REFUTED_ASSESSMENT,
         against: [pictureId],
-        because: `it was so since ${since}, while ${good} still ran`,
+        because: `the problem began at ${since}, while ${good} was still running`,
       };
     const other = others.find((one) => one.assess(facts).status === 'supported');
-    if (other) return { ...buildOpenAssessment(`${other.cause.class} explains it`), confidence: 0.2, for: [id] };
-    const because = `it began after ${now} was deployed, and nothing else explains it; ${good} was good`;
+    if (other)
+      return { ...buildOpenAssessment(`${other.cause.class} explains the problem`), confidence: 0.2, for: [id] };
+    const because = `the problem began after ${now} was deployed, and nothing else explains it; ${good} was healthy`;
     return {
       status: 'supported',
       confidence: 0.7,
@@ -89,7 +90,7 @@ function buildNewRevisionCandidate(
   };
   return {
     cause,
-    claim: `${now}, which was deployed last, does not work`,
+    claim: `the latest deployed revision, ${now}, is faulty`,
     looks: [commits],
     assess,
     ...buildRollbackRepair(of),
@@ -104,15 +105,15 @@ function buildOldRevisionCandidate({ deployed, change }: DeployContext): Candida
   const good = shortenRevision(change.good.revision);
   return {
     cause: { class: 'other', target: good },
-    claim: `it was already so with ${good}`,
+    claim: `the problem already existed with ${good}`,
     looks: [],
     assess: ({ pictureId }) => {
       const since = getPreDeployFailureTime(change, deployed.provenMs);
-      if (since) return { ...buildOpenAssessment(`something was broken since ${since}`), for: [pictureId] };
+      if (since) return { ...buildOpenAssessment(`a check has been failing since ${since}`), for: [pictureId] };
       return {
         ...REFUTED_ASSESSMENT,
         against: [pictureId],
-        because: `with ${good} all was well until ${change.good.wellAt}`,
+        because: `the service was healthy on ${good} until ${change.good.wellAt}`,
       };
     },
   };
@@ -120,7 +121,7 @@ function buildOldRevisionCandidate({ deployed, change }: DeployContext): Candida
 
 const describeSchemaChange = ({ changed }: DeploymentState): string =>
   changed && changed.schema.length > 0
-    ? `. The schema changed with it (${changed.schema.join(', ')}), and whether the older revision can read the data is for a person to say`
+    ? `. The deploy changed the schema (${changed.schema.join(', ')}), so a person must decide whether the older revision can read the data`
     : '';
 
 const REFUTED_ASSESSMENT = { status: 'refuted', confidence: 0.05, for: [], against: [] } as const;
@@ -143,9 +144,9 @@ function buildRollbackRepair({ deployed, change }: DeployContext): Pick<Candidat
   return {
     cure: {
       title: `roll back to ${good}`,
-      wouldHaveRefuted: `no commit between ${good} and ${now} that touches this service`,
-      effect: `${good} runs again, in the place of ${now}`,
-      risk: 'what came with the newer revision is gone until it is mended; the schema is the same in both',
+      wouldHaveRefuted: `no commit between ${good} and ${now} that affects this service`,
+      effect: `${good} replaces ${now}`,
+      risk: 'changes in the newer revision are unavailable until it is fixed; both revisions use the same schema',
       steps: [{ kind: 'action', action: ROLL_BACK, target: now }],
     },
   };

@@ -50,7 +50,7 @@ export async function openSource(open: OpenSubject, source: SourceSettings, deps
 
 const createUnreachableHost = (name: string): Host => ({
   name,
-  run: async () => ({ ...EMPTY_OUTCOME, failure: `medic.yaml gives no way to ${name}` }),
+  run: async () => ({ ...EMPTY_OUTCOME, failure: `medic.yaml does not configure access to ${name}` }),
 });
 
 const observeWithDeploys =

@@ -67,10 +67,10 @@ async function applyAndTest(folder: string, { revision, diff }: Patch, trying: T
   const fault = describeFailure(
     await runAndCollect(git, { command, timeoutMs: APPLY_TIMEOUT_MS, maxBytes: MAX_BYTES }, signal),
   );
-  if (fault !== null) return { isGood: false, fault: `it does not apply to ${revision}: ${fault}` };
-  const applies = `it applies to ${revision}`;
+  if (fault !== null) return { isGood: false, fault: `the patch does not apply to ${revision}: ${fault}` };
+  const applies = `the patch applies to ${revision}`;
   return source.test === undefined
-    ? { isGood: true, says: `${applies}; medic.yaml names no \`test\`` }
+    ? { isGood: true, says: `${applies}; medic.yaml sets no \`test\` command` }
     : runTests(copy, source.test, { ...trying, applies });
 }
 
@@ -90,8 +90,8 @@ async function runTests(
   if (failure !== null) return { isGood: true, says: `${applies}; not tested: ${failure}` };
   const fault = describeFailure(collected);
   return fault === null
-    ? { isGood: true, says: `${applies}, and \`${command}\` ends well with it` }
-    : { isGood: false, fault: `\`${command}\` fails with it: ${fault}` };
+    ? { isGood: true, says: `${applies}, and \`${command}\` passes with it` }
+    : { isGood: false, fault: `\`${command}\` fails with the patch: ${fault}` };
 }
 
 function describeFailure({ outcome, output }: Awaited<ReturnType<typeof runAndCollect>>): string | null {

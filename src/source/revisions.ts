@@ -31,14 +31,14 @@ export async function fetchRunningRevisions(
   const meant = named.some(isHash) ? named.filter(isHash) : named;
   if (meant.length > 0) return [...new Set(meant.map((word) => commits.get(word) as string))];
   const lost = words.find(isHash);
-  if (lost) throw new Error(`${lost} runs, which is not in the repository: fetch it there`);
-  throw new Error(`\`${running}\` names no revision: ${said.trim().slice(0, 100) || 'it prints nothing'}`);
+  if (lost) throw new Error(`the running revision ${lost} is not in the repository: run git fetch there`);
+  throw new Error(`\`${running}\` did not print a revision: ${said.trim().slice(0, 100) || 'no output'}`);
 }
 
 async function fetchNewestCommit(source: SourceSettings, git: Host): Promise<string> {
   const commit = (await runCommand(git, `git log -n 1 --format=%H HEAD -- ${formatPathArguments(source)}`)).trim();
   if (commit) return commit;
-  throw new Error(`no commit of ${source.repository} touches ${source.within ?? 'it'}`);
+  throw new Error(`no commit in ${source.repository} touches ${source.within ?? 'any file'}`);
 }
 
 const WORD = /[\p{L}\p{N}][\p{L}\p{N}._/+-]*/gu;
@@ -104,6 +104,6 @@ async function runCommand(host: Host, command: string): Promise<string> {
   const failure = explainMissingExitCode(outcome);
   if (failure !== null) throw new Error(`${host.name}: ${failure}`);
   if (outcome.exitCode === 0) return text;
-  const said = text.trim().slice(0, 300) || 'it printed nothing';
+  const said = text.trim().slice(0, 300) || 'no output';
   throw new Error(`\`${command.slice(0, 100)}\` on ${host.name}: exit ${outcome.exitCode}, ${said}`);
 }

@@ -17,7 +17,7 @@ const DEPLOY_TIMEOUT_MS = 10 * 60_000;
 /** The cause class for a faulty deploy. It is resolved as soon as no node runs the revision. */
 export const badDeploy: CauseClass<WithDeploymentState> = {
   class: BAD_DEPLOY,
-  title: 'a revision that was deployed does not work; its target is the revision',
+  title: 'a deployed revision is faulty; the target is that revision',
   isGone: ({ deployed }, target) => negateVerdict(checkRevisionRunning(deployed, target)),
 };
 
@@ -45,18 +45,21 @@ export const rollBack: Action<WithDeploymentState> = {
   isDone: badDeploy.isGone,
   askFirst: ({ deployed }) => {
     const schema = deployed?.changed?.schema ?? [];
-    return schema.length > 0 ? `the schema changed with it (${schema.join(', ')})` : null;
+    return schema.length > 0 ? `the deploy changed the schema (${schema.join(', ')})` : null;
   },
   timeoutMs: DEPLOY_TIMEOUT_MS,
 };
 
 /** Checks whether any node runs a revision, which may be given as a hash prefix. */
 export function checkRevisionRunning(deployed: DeploymentState | undefined, target: Target): CheckVerdict {
-  if (!deployed) return { verdict: 'unknown', reason: 'nobody tells which revision runs' };
+  if (!deployed) return { verdict: 'unknown', reason: 'no source reports the running revision' };
   const { running } = deployed;
-  if (!running.known) return { verdict: 'unknown', reason: `which revision runs is not known: ${running.reason}` };
+  if (!running.known) return { verdict: 'unknown', reason: `the running revision is not known: ${running.reason}` };
   const runs = running.value.some((revision) => matchesRevision(revision, target));
-  return { verdict: runs ? 'yes' : 'no', reason: `${running.value.map(shortenRevision).join(' and ')} runs` };
+  return {
+    verdict: runs ? 'yes' : 'no',
+    reason: `currently running ${running.value.map(shortenRevision).join(' and ')}`,
+  };
 }
 
 /**

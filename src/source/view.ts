@@ -98,6 +98,6 @@ async function findCommonDir(gitDir: string): Promise<string> {
 function explainMissingRepository(folder: string): string {
   for (let above = dirname(folder); above !== dirname(above); above = dirname(above))
     if (existsSync(join(above, '.git')))
-      return `${folder} is a folder within a repository: write \`repository: ${above}\` and \`within: ${folder.slice(above.length + 1)}\``;
-  return existsSync(folder) ? `${folder} is no git repository` : `there is no ${folder}`;
+      return `${folder} is a subfolder of a repository: set \`repository: ${above}\` and \`within: ${folder.slice(above.length + 1)}\``;
+  return existsSync(folder) ? `${folder} is not a git repository` : `${folder} does not exist`;
 }

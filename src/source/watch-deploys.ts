@@ -41,7 +41,7 @@ export async function watchDeploys(options: WatchDeploysOptions): Promise<Deploy
   const { source, places, memory, provenMs, everyMs, warn, now } = options;
   const compare = createChangedFilesLookup(options);
   let deploys: readonly Deploy[] = DEPLOY_HISTORY_SCHEMA.safeParse(await memory.read()).data ?? [];
-  let running: Reading<readonly string[]> = gap('it was not asked yet', buildReadingOrigin(options));
+  let running: Reading<readonly string[]> = gap('not queried yet', buildReadingOrigin(options));
   let asking: Promise<void> | null = null;
   let askedAt = Number.NEGATIVE_INFINITY;
   let keptAt = Number.NEGATIVE_INFINITY;
@@ -57,7 +57,7 @@ export async function watchDeploys(options: WatchDeploysOptions): Promise<Deploy
   const keep = (newest: Deploy | undefined): void => {
     if (deploys.at(-1)?.from === newest?.from && now() - keptAt < SAVE_INTERVAL_MS) return;
     keptAt = now();
-    memory.write(deploys).catch((error: Error) => warn(`which revisions ran cannot be kept: ${error.message}`));
+    memory.write(deploys).catch((error: Error) => warn(`could not save the deploy history: ${error.message}`));
   };
 
   return {
@@ -79,7 +79,7 @@ export async function watchDeploys(options: WatchDeploysOptions): Promise<Deploy
 
 const buildReadingOrigin = ({ source: { on = 'medic', running }, now }: WatchDeploysOptions) => ({
   at: instant(now()),
-  source: running === undefined ? 'its repository' : `${on}$ ${running}`,
+  source: running === undefined ? 'the source repository' : `${on}$ ${running}`,
 });
 
 /** Returns a function that lists the files changed by a deploy. Each deploy is queried only once. */

@@ -30,7 +30,7 @@ export function registerBudgetMetrics({ registry, read, withinMs = 2_000 }: Budg
   const registers = [registry];
   new Gauge({
     name: 'medic_budget_usd',
-    help: 'Dollars of the present month (UTC): spent, reserved, its ceiling, and the forecast of its end.',
+    help: 'US dollars for the current month (UTC): spent, reserved, ceiling, and month-end forecast.',
     labelNames: ['state'],
     registers,
     collect() {
@@ -39,7 +39,7 @@ export function registerBudgetMetrics({ registry, read, withinMs = 2_000 }: Budg
   });
   new Counter({
     name: 'medic_budget_calls_total',
-    help: 'Paid calls: granted, lost (counted at their worst case), found (corrected later), overrun (above their worst case).',
+    help: 'Paid model calls: granted, lost (charged at worst-case cost), found (corrected later), overrun (above worst-case cost).',
     labelNames: ['what'],
     registers,
     collect() {
@@ -48,7 +48,7 @@ export function registerBudgetMetrics({ registry, read, withinMs = 2_000 }: Budg
   });
   new Counter({
     name: 'medic_budget_refused_total',
-    help: 'Paid calls that were refused, by the ceiling that was reached.',
+    help: 'Paid model calls that were refused, by the spending ceiling that was reached.',
     labelNames: ['ceiling'],
     registers,
     collect() {

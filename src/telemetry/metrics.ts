@@ -99,7 +99,7 @@ export function createMetrics({
 
   const moves = new Counter({
     name: 'medic_ticket_moves_total',
-    help: 'Moves of tickets by the phase they led to.',
+    help: 'Ticket phase transitions, by destination phase.',
     labelNames: ['subject', 'to'],
     registers,
   });
@@ -109,7 +109,7 @@ export function createMetrics({
     labelNames: ['kind'],
     registers,
   });
-  const looks = new Counter({ name: 'medic_looks_total', help: 'Read-only steps that were carried out.', registers });
+  const looks = new Counter({ name: 'medic_looks_total', help: 'Read-only queries executed.', registers });
   const acts = new Counter({
     name: 'medic_acts_total',
     help: 'Mutating steps by outcome.',
@@ -119,32 +119,32 @@ export function createMetrics({
   const modelLabel = createLabelLimiter(MAX_MODELS);
   const modelFailures = new Counter({
     name: 'medic_model_failures_total',
-    help: 'Calls that gave no thought: the request was refused, the call failed, or the model declined to answer.',
+    help: 'Model calls with no result: the request was refused, the call failed, or the model declined to answer.',
     labelNames: ['model', 'what'],
     registers,
   });
   const observations = new Counter({
     name: 'medic_observations_total',
-    help: 'Samples of a subject that its patrol took.',
+    help: 'Samples taken by the monitor, by subject.',
     labelNames: ['subject'],
     registers,
   });
   const reports = new Counter({
     name: 'medic_reports_total',
-    help: 'Reports of patrols to their dispatchers.',
+    help: 'Reports sent from monitors to their dispatchers.',
     registers,
   });
   const times = {
-    detect: seconds('detect', 'From the beginning of the trouble to its ticket.'),
-    repair: seconds('repair', 'From the beginning of the trouble to the end of the act that repaired it.'),
-    prove: seconds('prove', 'From the beginning of the trouble to the proof of its repair.'),
+    detect: seconds('detect', 'Time from the start of a problem until its ticket was opened.'),
+    repair: seconds('repair', 'Time from the start of a problem until the action that repaired it finished.'),
+    prove: seconds('prove', 'Time from the start of a problem until its repair was verified.'),
   };
   const observed = registerObservationAge({ clock, registry });
   const unjudged = registerUnknownChecks(registry);
   if (isTooBusy)
     new Gauge({
       name: 'medic_machine_too_busy',
-      help: '1 while this machine is too busy to tell whether a subject is late or Medic is.',
+      help: '1 while this machine is too busy to distinguish a slow subject from delays in Medic itself.',
       registers,
       collect() {
         this.set(isTooBusy() ? 1 : 0);
@@ -152,13 +152,13 @@ export function createMetrics({
     });
   const since = new Gauge({
     name: 'medic_watched_since_seconds',
-    help: 'Since when this worker watches a subject, as a Unix time; absent while it does not.',
+    help: 'Unix time at which this worker started monitoring a subject; absent while it is not monitoring it.',
     labelNames: ['subject'],
     registers,
   });
   const alone = new Gauge({
     name: 'medic_unwatched',
-    help: '1 for a subject that no worker watches. Told by the one worker that looks after all of them.',
+    help: '1 for a subject that no worker is monitoring. Reported only by the worker that supervises all subjects.',
     labelNames: ['subject'],
     registers,
   });
@@ -204,7 +204,7 @@ function registerObservationAge({ clock, registry }: { clock: MetricsOptions['cl
   const lastMs = new Map<string, number>();
   new Gauge({
     name: 'medic_last_observation_age_seconds',
-    help: 'Time since the last sample of a subject; without one, since the worker started.',
+    help: 'Time since the last sample of a subject, or since the worker started if there is no sample yet.',
     labelNames: ['subject'],
     registers: [registry],
     collect() {
@@ -222,7 +222,7 @@ function registerObservationAge({ clock, registry }: { clock: MetricsOptions['cl
 function registerUnknownChecks(registry: Registry) {
   const gauge = new Gauge({
     name: 'medic_check_unknown',
-    help: '1 while samples of a subject cannot judge this check; absent for one that they always could.',
+    help: '1 while this check cannot be evaluated for a subject; absent if it could always be evaluated.',
     labelNames: ['subject', 'check'],
     registers: [registry],
   });
@@ -244,7 +244,7 @@ interface TicketGaugeOptions {
 function registerTicketGauge({ ticketCounts, withinMs, registry }: TicketGaugeOptions): void {
   new Gauge({
     name: 'medic_tickets',
-    help: 'Open tickets by phase; medic_ticket_moves_total has how they ended. Absent while the counts cannot be had.',
+    help: 'Open tickets by phase; see medic_ticket_moves_total for outcomes. Absent while the counts are unavailable.',
     labelNames: ['phase'],
     registers: [registry],
     async collect() {

@@ -59,7 +59,7 @@ async function handleRequest(
   { method, url }: IncomingMessage,
   { registry, health }: TelemetryServerOptions,
 ): Promise<Reply> {
-  if (method !== 'GET' && method !== 'HEAD') return buildTextReply(405, 'only GET and HEAD');
+  if (method !== 'GET' && method !== 'HEAD') return buildTextReply(405, 'only GET and HEAD are supported');
   switch (url?.split('?')[0]) {
     case '/metrics':
       return { status: 200, type: registry.contentType, body: await registry.metrics() };
@@ -72,7 +72,7 @@ async function handleRequest(
       };
     }
     default:
-      return buildTextReply(404, 'there are /metrics and /healthz');
+      return buildTextReply(404, 'not found; use /metrics or /healthz');
   }
 }
 

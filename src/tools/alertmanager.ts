@@ -36,8 +36,8 @@ export const createAlertmanager = (settings: WebTool, env: NodeJS.ProcessEnv): T
     const names = [...new Set(firing.map(formatAlertName))].slice(0, MAX_ALERTS_SHOWN).join(', ');
     const fire =
       firing.length === 0
-        ? 'no alert fires'
-        : `${firing.length} ${firing.length === 1 ? 'alert fires' : 'alerts fire'}: ${names}`;
+        ? 'no alerts firing'
+        : `${firing.length} ${firing.length === 1 ? 'alert firing' : 'alerts firing'}: ${names}`;
     return silenced > 0 ? `${fire}; ${silenced} silenced` : fire;
   },
   condense: (_, body) => parseAlerts(body)?.map(describeAlert).join('\n') ?? null,
@@ -49,7 +49,7 @@ export const createAlertmanager = (settings: WebTool, env: NodeJS.ProcessEnv): T
     if (alerts === null) throw new Error(describeUnexpectedResponse('an Alertmanager', answer));
     return `${settings.url}, ${formatCountWithNoun(alerts.length, 'alert')}`;
   },
-  usage: () => `\`${ALERTMANAGER}\` knows the alerts of the team: GET ${ALERTS_QUERY.path}, or GET /api/v2/silences.`,
+  usage: () => `\`${ALERTMANAGER}\` lists the team's alerts: GET ${ALERTS_QUERY.path}, or GET /api/v2/silences.`,
   close: async () => {},
 });
 

@@ -55,7 +55,9 @@ export function createKubernetes(settings: KubernetesConfig, env: Env): Tool {
       if (answer.failure) throw new Error(answer.failure);
       const table = formatKubernetesTable(answer.body);
       if (answer.status !== 200 || !table)
-        throw new Error(describeUnexpectedResponse(`a Kubernetes that lets pods of ${namespace} be read`, answer));
+        throw new Error(
+          describeUnexpectedResponse(`a Kubernetes API that allows reading pods in ${namespace}`, answer),
+        );
       return `${server.url}, ${formatCountWithNoun(table.length - 1, 'pod')} in ${namespace}`;
     },
     usage: () =>
@@ -82,7 +84,9 @@ function resolveApiServer({ url, token, tls }: KubernetesConfig, env: Env): WebT
 }
 
 const classifyRead = ({ path }: HttpCall): CommandClass =>
-  /[?&](watch|follow)=(?!false|0)/.test(path) ? { kind: 'forbidden', reason: 'it does not end' } : READ;
+  /[?&](watch|follow)=(?!false|0)/.test(path)
+    ? { kind: 'forbidden', reason: 'a watch or follow request never ends' }
+    : READ;
 
 const isLog = (path: string): boolean => /\/log(\?|$)/.test(path);
 

@@ -39,7 +39,7 @@ export function createLoki(settings: LokiTool, env: Env): Tool {
       return `${settings.url}, ${formatCountWithNoun(labels.data.data?.length ?? 0, 'label')}`;
     },
     usage: () =>
-      `\`${LOKI}\` answers LogQL with the newest lines of the last hour: GET /loki/api/v1/query_range?query={LABEL="VALUE"} |= "TEXT"&limit=100. GET ${LABELS_PATH} tells the labels.`,
+      `\`${LOKI}\` runs LogQL and returns the newest lines from the last hour: GET /loki/api/v1/query_range?query={LABEL="VALUE"} |= "TEXT"&limit=100. GET ${LABELS_PATH} lists the labels.`,
     close: async () => {},
   };
 }
@@ -74,9 +74,9 @@ function formatAsLines(answer: HttpResult): HttpResult {
 const formatNanoTimestamp = (at: string): string => new Date(Number(BigInt(at) / 1_000_000n)).toISOString();
 
 function summarizeLines(body: string): string | null {
-  if (body === '') return 'no line';
+  if (body === '') return 'no lines';
   const lines = body.split('\n');
   return body.startsWith('{')
     ? null
-    : `${formatCountWithNoun(lines.length, 'line')}, the last: ${toOneLine(lines[0] ?? '', 150)}`;
+    : `${formatCountWithNoun(lines.length, 'line')}, latest: ${toOneLine(lines[0] ?? '', 150)}`;
 }

@@ -37,9 +37,9 @@ export async function connectMcp(settings: McpServerConfig, env: Env, onClose: (
       const asked = { name, arguments: input };
       const { content, isError } = await client.callTool(asked, undefined, { signal, timeout: REQUEST_TIMEOUT_MS });
       const text = extractText(content);
-      if (isError) throw new Error(`it refuses: ${toOneLine(text, 300)}`);
+      if (isError) throw new Error(`the tool returned an error: ${toOneLine(text, 300)}`);
       if (Buffer.byteLength(text) <= MAX_RESPONSE_BYTES) return text;
-      throw new Error(`the answer has more than ${MAX_RESPONSE_BYTES / 1024 ** 2} MiB: ask for less`);
+      throw new Error(`the response is larger than ${MAX_RESPONSE_BYTES / 1024 ** 2} MiB: narrow the query`);
     },
     close: () => client.close(),
   };

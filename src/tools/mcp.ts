@@ -30,13 +30,15 @@ export function createMcpTool(settings: McpServerConfig, env: Env): Tool {
     async examine() {
       const { schemas } = await server.reach();
       const missing = reads.filter((tool) => !schemas.has(tool));
-      if (missing.length === 0) return `${reads.length} of its ${schemas.size} tools may be asked`;
-      throw new Error(`it has no ${missing.join(', ')}; it has ${[...schemas.keys()].slice(0, 20).join(', ')}`);
+      if (missing.length === 0) return `${reads.length} of its ${schemas.size} tools are allowed`;
+      throw new Error(
+        `the server does not offer ${missing.join(', ')}; available tools: ${[...schemas.keys()].slice(0, 20).join(', ')}`,
+      );
     },
     usage() {
       // If the server has not been queried yet, its tools' parameters are known only from the next ticket on.
       const schemas = server.known()?.schemas;
-      return `\`${api}\` answers GET ${reads.map((tool) => `/${tool}${describeToolArguments(schemas?.get(tool))}`).join(', ')}.`;
+      return `\`${api}\` supports GET ${reads.map((tool) => `/${tool}${describeToolArguments(schemas?.get(tool))}`).join(', ')}.`;
     },
     close: async () => server.known()?.close(),
   };
@@ -59,7 +61,7 @@ async function callServerTool(server: SharedConnection, path: string, signal?: A
   const { pathname, searchParams } = new URL(path, 'http://tool');
   const tool = pathname.slice(1);
   const schema = schemas.get(tool);
-  if (!schema) throw new Error(`it has no tool ${tool}`);
+  if (!schema) throw new Error(`the server has no tool named ${tool}`);
   return ask(tool, buildToolArguments(searchParams, schema), signal);
 }
 

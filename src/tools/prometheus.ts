@@ -39,7 +39,7 @@ export const createPrometheus = (settings: WebTool, env: NodeJS.ProcessEnv): Too
     return `${settings.url}, ${formatCountWithNoun(parsePromValues(answer.body)?.[0] ?? 0, 'target')}`;
   },
   usage: () =>
-    `\`${PROMETHEUS}\` answers PromQL: GET /api/v1/query?query=EXPRESSION, over time with a subquery like \`EXPRESSION[30m:2m]\`. No data is not 0.`,
+    `\`${PROMETHEUS}\` runs PromQL: GET /api/v1/query?query=EXPRESSION. For values over time, use a subquery such as \`EXPRESSION[30m:2m]\`. No data does not mean 0.`,
   close: async () => {},
 });
 

@@ -57,7 +57,7 @@ function buildSignalQueries(
         ({ labels }) => alerts?.includes(labels.alertname ?? '') && parseAddress(labels.instance ?? '').host === host,
       );
       return found
-        ? { isThere: true, words: `the alert ${found.labels.alertname} fires since ${found.startsAt}` }
+        ? { isThere: true, words: `the alert ${found.labels.alertname} has been firing since ${found.startsAt}` }
         : null;
     },
   };

@@ -45,7 +45,7 @@ export async function requestWebTool(
     });
     return { status: answer.status, body: await readBody(answer.body), node: null };
   } catch (error) {
-    const why = late.aborted ? `no answer within ${REQUEST_TIMEOUT_MS / 1000} s` : describeFetchError(error as Error);
+    const why = late.aborted ? `no response within ${REQUEST_TIMEOUT_MS / 1000} s` : describeFetchError(error as Error);
     return { status: null, body: '', failure: why, node: null };
   } finally {
     cancelTimeout();
@@ -70,7 +70,7 @@ async function readBody(body: AsyncIterable<Uint8Array> | null): Promise<string>
     chunks.push(chunk);
     bytes += chunk.length;
     if (bytes > MAX_RESPONSE_BYTES)
-      throw new Error(`the answer has more than ${MAX_RESPONSE_BYTES / 1024 ** 2} MiB: ask for less`);
+      throw new Error(`the response is larger than ${MAX_RESPONSE_BYTES / 1024 ** 2} MiB: narrow the query`);
   }
   return Buffer.concat(chunks).toString();
 }
@@ -86,4 +86,4 @@ const describeFetchError = ({ cause, message }: Error): string => {
  * required.
  */
 export const describeUnexpectedResponse = (what: string, { status, body }: HttpResult): string =>
-  `HTTP ${status}, which is no answer of ${what}: ${toOneLine(body, 100) || 'nothing was said'}`;
+  `HTTP ${status}, not the response expected from ${what}: ${toOneLine(body, 100) || 'empty body'}`;

@@ -11,7 +11,7 @@ export function packageRoot(): string {
   for (let folder = import.meta.dirname; folder !== dirname(folder); folder = dirname(folder)) {
     if (readPackageName(join(folder, 'package.json')) === 'medic') return folder;
   }
-  throw new Error(`no package.json of medic above ${import.meta.dirname}`);
+  throw new Error(`Medic's package.json was not found in or above ${import.meta.dirname}`);
 }
 
 /**

@@ -15,7 +15,7 @@ import type { LimiterState } from './state.js';
 
 type LimiterAction = Action<LimiterState>;
 
-const RESTORATIVE = { kind: 'none', why: 'restorative: it takes nothing away' } as const;
+const RESTORATIVE = { kind: 'none', why: 'restorative: it takes nothing out of service' } as const;
 
 const startNode: LimiterAction = {
   name: 'start-node',
@@ -28,7 +28,7 @@ const startNode: LimiterAction = {
     const words = witness?.known
       ? describeRepeatedExit(witness.value, Math.max(witness.value.starts ?? 1, 1 + runs))
       : null;
-    return words && `${target} was ${words}: a further start needs a person`;
+    return words && `${target} was ${words}: another restart needs a person`;
   },
   call: (target) => getProcessCommands(target).start,
   inverse: () => RESTORATIVE,
@@ -38,7 +38,7 @@ const startNode: LimiterAction = {
 
 const resumeNode: LimiterAction = {
   name: 'resume-node',
-  describe: (target) => `let the process of ${target} go on`,
+  describe: (target) => `resume the ${target} process`,
   cures: ['process-frozen'],
   precondition: (clusterState, target) => checkProcessStatus(clusterState, target, ({ state }) => state === 'paused'),
   call: (target) => getProcessCommands(target).resume,
@@ -55,9 +55,9 @@ const addNode: LimiterAction = {
   precondition: (clusterState, target) =>
     findNode(clusterState, target)?.isSpare
       ? checkProcessStatus(clusterState, target, ({ state }) => state === 'exited')
-      : no(`${target} is no spare`),
+      : no(`${target} is not a spare node`),
   call: (target) => getProcessCommands(target).start,
-  inverse: (_, target) => ({ kind: 'restore', describe: 'take it away again', call: getProcessCommands(target).stop }),
+  inverse: (_, target) => ({ kind: 'restore', describe: 'stop the added node', call: getProcessCommands(target).stop }),
   isDone: checkProcessRunning,
   timeoutMs: 30_000,
   capacity: 'always',
@@ -65,24 +65,24 @@ const addNode: LimiterAction = {
 
 const emptyCache: LimiterAction = {
   name: 'clear-cache',
-  describe: (target) => `empty the cache of ${target}`,
+  describe: (target) => `clear the cache on ${target}`,
   cures: ['cache-broken'],
   precondition: (state, target) => hasFullCache(state, target),
   call: buildClearCacheCall,
-  inverse: () => ({ kind: 'none', why: 'what it kept Redis knows, too' }),
+  inverse: () => ({ kind: 'none', why: 'the cached data is also in Redis' }),
   isDone: (state, target) => negateVerdict(hasFullCache(state, target)),
   timeoutMs: 10_000,
 };
 
 const restoreLimitsAction: LimiterAction = {
   name: 'restore-limits',
-  describe: () => 'put the limits back as they were deployed',
+  describe: () => 'restore the deployed limits',
   cures: ['limits-changed'],
   precondition: (state) => negateVerdict(areLimitsDeployed(state)),
   call: buildRestoreLimitsCall,
   inverse: (state) => ({
     kind: 'restore',
-    describe: 'set them again as they were changed',
+    describe: 'reapply the changed limits',
     call: buildSetLimitsCall(getChangedLimits(state) ?? []),
   }),
   isDone: (state) => areLimitsDeployed(state),
@@ -91,14 +91,14 @@ const restoreLimitsAction: LimiterAction = {
 
 function areLimitsDeployed(state: LimiterState): CheckVerdict {
   const cause = CAUSES.find((one) => one.class === 'limits-changed');
-  return cause?.isGone(state, 'cluster') ?? unknown('nobody tells');
+  return cause?.isGone(state, 'cluster') ?? unknown('the current limits are unknown');
 }
 
 function hasFullCache(state: LimiterState, target: Target): CheckVerdict {
   const node = findNode(state, target);
   const said = node && getNodeStatus(node);
-  if (!said) return unknown(`${target} does not tell how its cache is`);
-  const words = `${said.cache.entries} of ${said.cache.capacity} entries of the cache of ${target} are taken`;
+  if (!said) return unknown(`${target} is not reporting its cache status`);
+  const words = `${target} is using ${said.cache.entries} of ${said.cache.capacity} cache entries`;
   return isCacheFull(said) ? yes(words) : no(words);
 }
 
@@ -108,8 +108,8 @@ function checkProcessStatus(
   isSo: (status: ProcessStatus) => boolean,
 ): CheckVerdict {
   const node = findNode(state, target);
-  if (!node) return no(`${target} is no node of the limiter`);
-  if (!node.witness.known) return unknown(`no host status of ${target}: ${node.witness.reason}`);
+  if (!node) return no(`${target} is not a rate limiter node`);
+  if (!node.witness.known) return unknown(`no host status for ${target}: ${node.witness.reason}`);
   const words = `${target} ${describeProcessStatus(node.witness.value)}`;
   return isSo(node.witness.value) ? yes(words) : no(words);
 }

@@ -24,47 +24,47 @@ export type CauseName = 'cache-broken' | 'limits-changed' | 'clock-off' | 'keys-
 
 const cacheBroken: Cause = {
   class: 'cache-broken',
-  title: 'the caches keep no refusals, so that Redis is asked about each call',
+  title: 'rejections are not being cached, so every call goes to Redis',
   isGone(state) {
     const full = listRespondingNodes(state).filter(({ said }) => isCacheFull(said));
-    if (full.length > 0) return no(`the cache of ${full.map(({ name }) => name).join(' and ')} is full`);
+    if (full.length > 0) return no(`the cache is full on ${full.map(({ name }) => name).join(' and ')}`);
     const unread = state.nodes.filter((node) => !node.isSpare && getNodeStatus(node) === null).map(({ name }) => name);
-    if (unread.length > 0) return unknown(`the cache of ${unread.join(' and ')} could not be checked`);
+    if (unread.length > 0) return unknown(`the cache could not be checked on ${unread.join(' and ')}`);
     return allOf(yes('no cache is full'), evaluateCheck(state, 'decides-quickly'));
   },
 };
 
 const limitsChanged: Cause = {
   class: 'limits-changed',
-  title: 'somebody changed a limit while the service ran',
+  title: 'a limit was changed at run time',
   isGone(state) {
     const changes = getChangedLimits(state);
-    if (changes === null) return unknown('no node tells its limits');
-    return changes.length === 0 ? yes('all limits are as deployed') : no(describeLimitChanges(changes));
+    if (changes === null) return unknown('no node is reporting its limits');
+    return changes.length === 0 ? yes('all limits match the deployed values') : no(describeLimitChanges(changes));
   },
 };
 
 const clockSkew: Cause = {
   class: 'clock-off',
-  title: 'the clock of a node is off, and its windows with it',
+  title: "a node's clock is skewed, which shifts its rate-limit windows",
   isGone(state, target) {
     const node = findNode(state, target);
     const said = node && getNodeStatus(node);
-    if (!said) return unknown(`${target} does not tell its time`);
-    const words = `the clock of ${target} is ${Math.abs(said.clockAheadMs)} ms off`;
+    if (!said) return unknown(`${target} is not reporting its time`);
+    const words = `the clock on ${target} is off by ${Math.abs(said.clockAheadMs)} ms`;
     return hasClockSkew(said) ? no(words) : yes(words);
   },
 };
 
 const keysWithoutExpiry: Cause = {
   class: 'keys-immortal',
-  title: 'somebody writes keys that never expire',
+  title: 'a client is writing keys that never expire',
   isGone: (state) => evaluateCheck(state, 'keys-expire'),
 };
 
 const tooFewNodes: Cause = {
   class: 'too-few-nodes',
-  title: 'the nodes have more to decide than they can',
+  title: 'the nodes receive more calls than they can handle',
   isGone: (state) => allOf(evaluateCheck(state, 'decides-quickly'), evaluateCheck(state, 'calls-decided')),
 };
 
@@ -88,11 +88,11 @@ function extendToLimiterNodes(cause: Cause): Cause {
 
 function checkNodeServing(state: LimiterState, target: Target): CheckVerdict {
   const node = findNode(state, target);
-  if (!node?.witness.known) return unknown(`no host status of ${target}`);
+  if (!node?.witness.known) return unknown(`no host status for ${target}`);
   const words = `${target} ${describeProcessStatus(node.witness.value)}`;
   if (node.witness.value.state !== 'running') return no(words);
   if (!node.status.known) return unknown(`${words}; ${node.status.reason}`);
-  return getNodeStatus(node) ? yes(`${words}, and it answers`) : no(`${words}, but it does not answer`);
+  return getNodeStatus(node) ? yes(`${words}, and it responds`) : no(`${words}, but it is not responding`);
 }
 
 /** The complete list of cause classes. */

@@ -12,7 +12,7 @@ type LimiterHealthCheck = HealthCheck<LimiterState>;
 
 const nodeRespondsCheck: LimiterHealthCheck = {
   name: 'node-answers',
-  title: 'each node answers',
+  title: 'every node responds',
   use: 'files',
   check: ({ nodes }) => checkEach('node-answers', nodes.filter(isExpectedToRun), checkNodeResponds),
 };
@@ -23,7 +23,7 @@ const isExpectedToRun = ({ isSpare, witness }: LimiterNode): boolean =>
 
 function checkNodeResponds({ name, status }: LimiterNode): Finding {
   if (!status.known) return UNKNOWN;
-  return 'silent' in status.value ? broken('high', `${name} does not answer (${status.value.silent})`) : PASSED;
+  return 'silent' in status.value ? broken('high', `${name} is not responding (${status.value.silent})`) : PASSED;
 }
 
 /** Builds a health check for a client-visible symptom, whichever component causes it. */
@@ -50,35 +50,37 @@ function describeAffectedTenants(
 }
 
 const limitsEnforcedCheck = buildClientCheck(
-  { name: 'limits-kept', title: 'nobody gets more than the limit allows', severity: 'high' },
+  { name: 'limits-kept', title: 'no tenant exceeds its limit', severity: 'high' },
   (clients) => {
     const words = describeAffectedTenants(clients, 'over');
-    return words && `let through above the limit: ${words}`;
+    return words && `calls allowed above the limit: ${words}`;
   },
 );
 
 const callsAdmittedCheck = buildClientCheck(
-  { name: 'calls-admitted', title: 'nobody is refused below the limit', severity: 'high' },
+  { name: 'calls-admitted', title: 'no tenant is rejected below its limit', severity: 'high' },
   (clients) => {
     const words = describeAffectedTenants(clients, 'wronglyRefused');
-    return words && `refused below the limit: ${words}`;
+    return words && `calls rejected below the limit: ${words}`;
   },
 );
 
 const callsDecidedCheck = buildClientCheck(
-  { name: 'calls-decided', title: 'each call is decided', severity: 'critical' },
+  { name: 'calls-decided', title: 'every call gets a decision', severity: 'critical' },
   (clients) => {
     const words = describeAffectedTenants(clients, 'failed');
-    return words && `not decided: ${words}`;
+    return words && `calls failed without a decision: ${words}`;
   },
 );
 
 const decisionLatencyCheck = buildClientCheck(
-  { name: 'decides-quickly', title: `95 of 100 calls are decided within ${MAX_P95_MS} ms`, severity: 'medium' },
+  { name: 'decides-quickly', title: `p95 decision latency is at most ${MAX_P95_MS} ms`, severity: 'medium' },
   ({ p95Ms }, { redis }) => {
     if (p95Ms === null) return UNKNOWN;
     if (p95Ms <= MAX_P95_MS) return null;
-    return redis.busy === undefined ? `95 of 100 calls are decided within ${p95Ms} ms, not ${MAX_P95_MS} ms` : LATE;
+    return redis.busy === undefined
+      ? `p95 decision latency is ${p95Ms} ms, above the ${MAX_P95_MS} ms threshold`
+      : LATE;
   },
 );
 
@@ -88,7 +90,7 @@ const MAX_KEYS_WITHOUT_EXPIRY = 100;
 /** Checks for keys without an expiry, which are never cleaned up. The service itself writes none. */
 const keysExpireCheck: LimiterHealthCheck = {
   name: 'keys-expire',
-  title: 'what is counted expires',
+  title: 'counter keys expire',
   use: 'files',
   check: ({ redis }) =>
     checkEach(
@@ -99,7 +101,7 @@ const keysExpireCheck: LimiterHealthCheck = {
         const immortal = info.value.keys - info.value.expiring;
         return immortal <= MAX_KEYS_WITHOUT_EXPIRY
           ? PASSED
-          : broken('medium', `${immortal} keys of ${name} never expire`);
+          : broken('medium', `${immortal} keys on ${name} never expire`);
       },
     ),
 };

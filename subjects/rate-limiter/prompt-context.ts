@@ -1,13 +1,13 @@
 import { PROMPT_CONTEXT as OF_REDIS } from '../redis/prompt-context.js';
 
 /** Background that a model needs in order to reason about this service's state. */
-export const PROMPT_CONTEXT = `A rate limiter: nodes decide over HTTP whether a call may pass, by a sliding window for each key that stands in Redis. A node
-keeps refusals in a cache for as long as they hold, so that callers far above their limit cost Redis nothing.
+export const PROMPT_CONTEXT = `This is a rate limiter. Its nodes decide over HTTP whether to allow a call, using a sliding window per key that is stored in Redis. Each node
+caches rejections for as long as they apply, so callers far above their limit put no load on Redis.
 
-- Slow decisions look like a lack of nodes. Where the caches keep nothing, each call goes to Redis: more nodes only ask it more. See how many
-  of the decisions were calls to Redis (GET /status of API \`limiter\`) before anything is added.
-- The clients know what was agreed: let through above a limit, or refused below it, is certain. Ask what changed: \`limiterctl limits\` tells
-  limits that somebody changed since the deploy, \`limiterctl revision\` what each node runs.
-- Windows go by the clocks of the nodes: one that is off counts other calls than the others do.
+- Slow decisions can look like a shortage of nodes. If the caches are not storing rejections, every call goes to Redis, and more nodes only add load. Check how many
+  decisions needed a call to Redis (GET /status on the \`limiter\` API) before adding nodes.
+- The clients know the agreed limits, so their reports of calls allowed above a limit or rejected below it are reliable. Check what changed: \`limiterctl limits\` lists
+  the limits changed since the deploy, and \`limiterctl revision\` shows the revision on each node.
+- Windows use each node's clock, so a node with a skewed clock counts different calls than the others.
 
 ${OF_REDIS}`;

@@ -34,12 +34,12 @@ const keysWithoutExpiryRule: Rule = {
     return [
       {
         cause: { class: 'keys-immortal', target: server },
-        claim: `somebody writes keys to ${server} that never expire`,
+        claim: `a client is writing keys that never expire to ${server}`,
         looks: [ask],
         assess({ picture, pictureId, answer }) {
           const info = picture.redis.servers.find(({ name }) => name === server)?.info;
           const { keys, expiring } = info?.known ? info.value : { keys: 0, expiring: 0 };
-          const words = `${keys - expiring} of ${keys} keys have no expiry, and the limiter writes none such`;
+          const words = `${keys - expiring} of ${keys} keys have no expiry, and the limiter never writes such keys`;
           const grounds = [answer(ask)?.evidence.id ?? null, pictureId];
           return keys === expiring ? refuted(words, { against: grounds }) : supported(0.95, words, { for: grounds });
         },

@@ -63,7 +63,7 @@ function toQuorumMember(node: LimiterNode): Member {
   const isDown = witness.known && witness.value.state !== 'running';
   if (isDown) return { id: name, alive: 'no', impaired: `${name} ${describeProcessStatus(witness.value)}` };
   const doesAnswer = getNodeStatus(node) !== null;
-  return { id: name, alive: doesAnswer ? 'yes' : 'unknown', impaired: doesAnswer ? null : `${name} does not answer` };
+  return { id: name, alive: doesAnswer ? 'yes' : 'unknown', impaired: doesAnswer ? null : `${name} is not responding` };
 }
 
 /** Identifies a node by its process, and the whole service by its changed limits. */

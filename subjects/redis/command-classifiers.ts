@@ -14,9 +14,9 @@ import { classifyRedisCommand } from './commands.js';
 /** Classifiers for the tools that come with a server, under both their Redis and Valkey names. */
 export const TOOL_CLASSIFIERS: readonly CommandClassifier[] = ['redis', 'valkey'].flatMap((software) => [
   { program: `${software}-cli`, classify: (argv, _, inventory) => classifyCli(argv, inventory) },
-  forbidProgram(`${software}-server`, 'a server that is started by hand can come up without its data'),
-  forbidProgram(`${software}-sentinel`, 'it belongs to its service manager'),
-  forbidProgram(`${software}-benchmark`, 'it writes keys and takes the place of clients'),
+  forbidProgram(`${software}-server`, 'a manually started server can come up without its data'),
+  forbidProgram(`${software}-sentinel`, 'Sentinel must be started by its service manager'),
+  forbidProgram(`${software}-benchmark`, 'it writes keys and competes with real clients'),
 ]);
 
 /**
@@ -35,7 +35,7 @@ const KEY_SCAN_OPTIONS = /^--(scan|bigkeys|memkeys|memkeys-samples|hotkeys|keyst
 
 function classifyCli({ words }: Argv, inventory: Inventory): CommandClass {
   if (words.some(({ text }) => KEY_SCAN_OPTIONS.test(text)))
-    return { kind: 'forbidden', reason: 'it shows keys of clients: a person does that, by hand' };
+    return { kind: 'forbidden', reason: 'it shows client keys: only a person may run it, manually' };
   const options = readOptions(words.slice(1), OPTIONS);
   if (!options || options.operands.length === 0 || !options.operands.every(isLiteral)) return UNKNOWN_MUTATION;
   const found = classifyRedisCommand(
@@ -49,5 +49,5 @@ function classifyCli({ words }: Argv, inventory: Inventory): CommandClass {
 }
 
 function forbidProgram(program: string, why: string): CommandClassifier {
-  return { program, classify: () => ({ kind: 'forbidden', reason: `${why}: a person does that, by hand` }) };
+  return { program, classify: () => ({ kind: 'forbidden', reason: `${why}: only a person may run it, manually` }) };
 }

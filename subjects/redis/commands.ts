@@ -34,8 +34,8 @@ export function classifyRedisCommand(words: readonly string[], node: Target | nu
   if (both === 'CONFIG GET') return classifyConfigGet(words.slice(2));
   if (both === 'CONFIG SET') return classifyConfigSet(words.slice(2), node);
   const never = FORBIDDEN_COMMANDS.find(([pattern]) => pattern.test(both));
-  if (never) return { kind: 'forbidden', reason: `${never[1]}: a person does that, by hand` };
-  if (PASSWORD_HASH_COMMANDS.test(both)) return restrictedQuery('it shows hashes of passwords');
+  if (never) return { kind: 'forbidden', reason: `${never[1]}: only a person may run it, manually` };
+  if (PASSWORD_HASH_COMMANDS.test(both)) return restrictedQuery('it shows password hashes');
   if (READ_ONLY_COMMANDS.test(both)) return READ;
   return { ...buildDefaultMutation(node), ...KNOWN_MUTATIONS.find(([pattern]) => pattern.test(both))?.[1] };
 }
@@ -59,25 +59,28 @@ const PASSWORD_HASH_COMMANDS = buildCommandPattern('ACL (LIST|GETUSER)');
 
 /** Commands that are always forbidden, regardless of policy or approval. */
 const FORBIDDEN_COMMANDS: readonly (readonly [RegExp, string])[] = [
-  [buildCommandPattern('KEYS'), 'it walks over all keys, and nobody is served meanwhile'],
-  [buildCommandPattern('MONITOR'), 'it shows all that clients send, and slows them down'],
+  [buildCommandPattern('KEYS'), 'it scans all keys and blocks every client while it runs'],
+  [buildCommandPattern('MONITOR'), 'it shows all client traffic and slows clients down'],
   [
     buildCommandPattern(`GET|GETRANGE|MGET|HGET|HMGET|HGETALL|HKEYS|HVALS|HRANDFIELD|LRANGE|LINDEX|SMEMBERS|SRANDMEMBER|ZRANGE\\w*
       ZREVRANGE\\w*|ZRANDMEMBER|XRANGE|XREVRANGE|XREAD|XINFO|DUMP|[HSZ]?SCAN|RANDOMKEY|SORT_RO|GETDEL|GETEX
       CLUSTER GETKEYSINSLOT|PUBSUB (CHANNELS|SHARDCHANNELS)|P?SUBSCRIBE|SSUBSCRIBE|ACL LOG`),
-    'it shows what clients keep',
+    'it shows client data',
   ],
-  [buildCommandPattern('FLUSHALL|FLUSHDB|SWAPDB|MIGRATE|RESTORE'), 'it deletes data or overwrites it'],
+  [buildCommandPattern('FLUSHALL|FLUSHDB|SWAPDB|MIGRATE|RESTORE'), 'it deletes or overwrites data'],
   [
     buildCommandPattern('DEBUG|SYNC|PSYNC|REPLCONF|MODULE (LOAD|LOADEX|UNLOAD)|ACL (SETUSER|DELUSER|LOAD)'),
-    'it is not for repairs',
+    'it is not a repair command',
   ],
   [
     buildCommandPattern('CLUSTER (RESET|FLUSHSLOTS|FORGET|DELSLOTS|DELSLOTSRANGE|SETSLOT|BUMPEPOCH)'),
-    'it can lose slots with their data',
+    'it can lose slots and their data',
   ],
-  [buildCommandPattern('SENTINEL (REMOVE|RESET|MONITOR|SIMULATE-FAILURE|FLUSHCONFIG)'), 'it changes who is watched'],
-  [buildCommandPattern('SHUTDOWN'), 'it can end a server without its data'],
+  [
+    buildCommandPattern('SENTINEL (REMOVE|RESET|MONITOR|SIMULATE-FAILURE|FLUSHCONFIG)'),
+    'it changes what Sentinel monitors',
+  ],
+  [buildCommandPattern('SHUTDOWN'), 'it can stop a server without saving its data'],
 ];
 
 /** Default classification of a mutation, which affects one server and is assumed to be irreversible. */

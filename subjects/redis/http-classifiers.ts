@@ -14,6 +14,6 @@ function classify({ path, node }: HttpCall): CommandClass {
   try {
     return classifyRedisCommand(parseCommandPath(path), node ?? null);
   } catch {
-    return { kind: 'forbidden', reason: `${path} is no command` };
+    return { kind: 'forbidden', reason: `${path} is not a valid Redis command` };
   }
 }

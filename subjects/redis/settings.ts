@@ -3,7 +3,7 @@ import { SecretSource } from '../../src/config/secret-source.js';
 import { tlsSettingsSchema } from '../../src/config/tls-settings.js';
 import type { SubjectSettings } from '../../src/subject/settings.js';
 
-const ENDPOINT_ERROR = 'must be an address like `redis://10.0.1.4:6379`, without a user and a password';
+const ENDPOINT_ERROR = 'must be an address like `redis://10.0.1.4:6379`, without a username or password';
 const DEFAULT_PORT = '6379';
 
 const LOGIN_FIELDS = { username: z.string().min(1).optional(), password: SecretSource.optional() };

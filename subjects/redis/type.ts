@@ -13,7 +13,7 @@ export const REDIS_TYPE: SubjectType<RedisSettings> = {
     {
       flag: 'redis',
       value: 'urls',
-      what: 'a Redis or Valkey: one address or more of servers or Sentinels, with commas between',
+      what: 'Redis or Valkey server or Sentinel addresses, comma-separated',
       of: 'observe and init',
     },
   ],

@@ -55,38 +55,38 @@ export type CauseName =
 
 const processDead: CauseClass<ClusterState> = {
   class: 'process-dead',
-  title: 'the process of a store ended without being asked to',
+  title: 'a store process exited unexpectedly',
   isGone: checkStoreRestarted,
 };
 
 const processFrozen: CauseClass<ClusterState> = {
   class: 'process-frozen',
-  title: 'the process is there but does not run',
+  title: 'the process exists but is frozen',
   isGone: checkNodeServing,
 };
 
 const crashLoop: CauseClass<ClusterState> = {
   class: 'crash-loop',
-  title: 'a process ends by itself soon after each start',
+  title: 'a process crashes soon after every start',
   isGone: (state, target) =>
     isPdMember(state, target) ? checkPdMemberServing(state, target) : checkStoreRestarted(state, target),
 };
 
 const linkLoss: CauseClass<ClusterState> = {
   class: 'link-loss',
-  title: 'a store runs but is cut off from PD or from other stores',
+  title: 'a store is running but cut off from PD or from other stores',
   isGone: checkStoreServing,
 };
 
 const stoppedByRequest: CauseClass<ClusterState> = {
   class: 'stopped-by-request',
-  title: 'somebody stopped the store on purpose',
+  title: 'the store was stopped deliberately',
   isGone: checkStoreRestarted,
 };
 
 const pdStale: CauseClass<ClusterState> = {
   class: 'pd-stale',
-  title: 'a new PD leader does not know the stores yet',
+  title: 'a new PD leader has not received store heartbeats yet',
   isGone: (state) =>
     allOf(
       checkPdServing(state),
@@ -98,32 +98,32 @@ const pdStale: CauseClass<ClusterState> = {
 
 const pdQuorumLost: CauseClass<ClusterState> = {
   class: 'pd-quorum-lost',
-  title: 'a majority of PD is gone',
+  title: 'a majority of PD members are down',
   isGone: (state) => allOf(checkPdServing(state), ...checkPdMajorityIfAvailable(state)),
 };
 
 const pdDataLost: CauseClass<ClusterState> = {
   class: 'pd-data-lost',
-  title: 'PD has lost its data and reports another cluster ID',
+  title: 'PD has lost its data and reports a different cluster ID',
   isGone: (state) =>
     allOf(checkPdServing(state), ...state.vitals.stores.map(({ name }) => checkPdReportsUp(state, name))),
 };
 
 const pdMemberDead: CauseClass<ClusterState> = {
   class: 'pd-member-dead',
-  title: 'one PD process ended without being asked to',
+  title: 'one PD process exited unexpectedly',
   isGone: checkPdMemberServing,
 };
 
 const peerLinkLoss: CauseClass<ClusterState> = {
   class: 'peer-link-loss',
-  title: 'one link between two stores is cut, in one direction or both',
+  title: 'the link between two stores is down in one or both directions',
   isGone: (state, store) => allOf(checkStoreServing(state, store), checkNetworkHealthy(state, store)),
 };
 
 const linkSlow: CauseClass<ClusterState> = {
   class: 'link-slow',
-  title: 'all links of a store are slow, lossy or narrow, but not cut',
+  title: "all of a store's links are slow, lossy or short of bandwidth, but still up",
   isGone: (state, store) =>
     allOf(
       checkStoreServing(state, store),
@@ -134,7 +134,7 @@ const linkSlow: CauseClass<ClusterState> = {
 
 const packetFilter: CauseClass<ClusterState> = {
   class: 'packet-filter',
-  title: 'a packet-filter rule of a host loses what the nodes say to each other',
+  title: 'a firewall rule on a host drops traffic between nodes',
   isGone: (state, node) =>
     allOf(
       checkNodeServing(state, node),
@@ -145,7 +145,7 @@ const packetFilter: CauseClass<ClusterState> = {
 
 const slowQueue: CauseClass<ClusterState> = {
   class: 'slow-queue',
-  title: 'a queue of a host slows down all that it sends',
+  title: 'a traffic shaper on a host slows all of its outbound traffic',
   isGone: (state, node) =>
     allOf(
       checkNodeServing(state, node),
@@ -156,49 +156,49 @@ const slowQueue: CauseClass<ClusterState> = {
 
 const linkFlapping: CauseClass<ClusterState> = {
   class: 'link-flapping',
-  title: 'an interface of a host loses its link again and again',
+  title: 'a network interface on a host is flapping',
   isGone: (state, node) => allOf(checkNodeServing(state, node), checkLinkStable(state, node)),
 };
 
 const cpuStarved: CauseClass<ClusterState> = {
   class: 'cpu-starved',
-  title: 'the process of a store gets too little processor time',
+  title: 'a store process is starved of CPU',
   isGone: checkStoreNotSlow,
 };
 
 const diskSlow: CauseClass<ClusterState> = {
   class: 'disk-slow',
-  title: 'the disk of a store is slow',
+  title: "a store's disk is slow",
   isGone: checkStoreNotSlow,
 };
 
 const diskFull: CauseClass<ClusterState> = {
   class: 'disk-full',
-  title: 'the disk of a store is nearly full',
+  title: "a store's disk is nearly full",
   isGone: (state, store) => allOf(checkStoreServing(state, store), hasSpace(state, store)),
 };
 
 const grpcPaused: CauseClass<ClusterState> = {
   class: 'grpc-paused',
-  title: 'a store runs and heartbeats, but takes no connections of clients and peers',
+  title: 'a store is running and sending heartbeats, but accepts no connections from clients or peers',
   isGone: (state, store) => allOf(checkStoreServing(state, store), checkClientPortOpen(state, store)),
 };
 
 const storeOffline: CauseClass<ClusterState> = {
   class: 'store-offline',
-  title: 'somebody removes a store from the cluster, or has removed it',
+  title: 'a store is being removed from the cluster, or has been removed',
   isGone: checkStoreServing,
 };
 
 const foreignScheduler: CauseClass<ClusterState> = {
   class: 'foreign-scheduler',
-  title: 'a scheduler that somebody added moves leaders or replicas',
+  title: 'a non-default scheduler is moving leaders or replicas',
   isGone: (state) => allOf(checkPdServing(state), ...checkPdMajorityIfAvailable(state), checkNoForeignScheduler(state)),
 };
 
 const schedulingStopped: CauseClass<ClusterState> = {
   class: 'scheduling-stopped',
-  title: 'PD is told not to schedule: a paused scheduler, a limit of 0, a halt',
+  title: 'PD scheduling is disabled by a paused scheduler, a limit of 0 or halt-scheduling',
   isGone: (state) =>
     allOf(checkPdServing(state), ...checkPdMajorityIfAvailable(state), checkSchedulingUnblocked(state)),
 };

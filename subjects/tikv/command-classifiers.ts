@@ -8,12 +8,12 @@ import { READ_ONLY_TOOL_CLASSIFIERS } from './tools.js';
 export const TOOL_CLASSIFIERS: readonly CommandClassifier[] = [
   ...READ_ONLY_TOOL_CLASSIFIERS,
   forbidProgram('pd-recover', 'it rewrites the identity of the PD group'),
-  forbidProgram('tikv-ctl', 'it changes the data of a store behind its back'),
-  forbidProgram('etcdctl', "it writes PD's own storage"),
-  forbidProgram('pd-server', 'a PD started by hand can begin a second cluster under the old stores'),
-  forbidProgram('tikv-server', 'two processes with the identity of one store corrupt it'),
+  forbidProgram('tikv-ctl', "it modifies a store's data directly"),
+  forbidProgram('etcdctl', "it writes directly to PD's storage"),
+  forbidProgram('pd-server', 'a manually started PD can bootstrap a second cluster for the existing stores'),
+  forbidProgram('tikv-server', 'two processes with the same store identity corrupt the store'),
 ];
 
 function forbidProgram(program: string, why: string): CommandClassifier {
-  return { program, classify: () => ({ kind: 'forbidden', reason: `${why}: a person does that, by hand` }) };
+  return { program, classify: () => ({ kind: 'forbidden', reason: `${why}: an operator must do this manually` }) };
 }

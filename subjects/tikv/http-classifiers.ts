@@ -23,13 +23,13 @@ export const HTTP_CLASSIFIERS: readonly HttpClassifier[] = [
     ...['pd', 'tikv-status'].map((api) =>
       forbidRequest(api, method, /%2e|%2f|\/\/|\/\.\.?(\/|$)|\\/i, 'the path is ambiguous'),
     ),
-    forbidRequest('pd', method, /^\/v3(alpha|beta)?(\/|$)/, "it writes PD's own storage"),
-    forbidRequest('pd', method, /debug\/pprof/, 'a profile costs PD seconds of its time'),
+    forbidRequest('pd', method, /^\/v3(alpha|beta)?(\/|$)/, "it writes directly to PD's storage"),
+    forbidRequest('pd', method, /debug\/pprof/, 'profiling puts load on PD for several seconds'),
     forbidRequest(
       'tikv-status',
       method,
       /^\/debug\/(?!pprof\/cmdline)/,
-      'a profile costs the store seconds of its time',
+      'profiling puts load on the store for several seconds',
     ),
     forbidRequest('tikv-status', method, /^\/fail(\/|$)/, 'it injects failures'),
   ]),
@@ -42,22 +42,22 @@ export const HTTP_CLASSIFIERS: readonly HttpClassifier[] = [
   { api: 'tikv-status', method: 'GET', path: /^\//, classify: () => READ },
 
   // Last-resort operations. A wrong call loses data or the PD group's identity.
-  forbidRequest('pd', 'POST', buildPdPathPattern('/admin/'), 'it changes what PD knows of regions, ids or time'),
-  forbidRequest('pd', 'DELETE', buildPdPathPattern('/admin/'), 'it makes PD forget regions'),
+  forbidRequest('pd', 'POST', buildPdPathPattern('/admin/'), "it changes PD's region metadata, IDs or timestamps"),
+  forbidRequest('pd', 'DELETE', buildPdPathPattern('/admin/'), "it deletes PD's region metadata"),
   forbidRequest(
     'pd',
     'DELETE',
     buildPdPathPattern('/members/'),
-    'a removed PD member refuses to come back on its data',
+    'a removed PD member cannot rejoin with its existing data',
   ),
   forbidRequest('pd', 'DELETE', buildPdPathPattern('/gc/safepoint/'), 'it can delete data that a reader still needs'),
   forbidRequest(
     'pd',
     'DELETE',
     buildPdPathPattern('/stores/remove-tombstone$'),
-    'it removes the record of removed stores',
+    'it deletes the records of removed stores',
   ),
-  forbidRequest('pd', 'POST', buildPdPathPattern('/config/cluster-version$'), 'it cannot be taken back'),
+  forbidRequest('pd', 'POST', buildPdPathPattern('/config/cluster-version$'), 'it cannot be rolled back'),
   { api: 'pd', method: 'DELETE', path: buildPdPathPattern('/store/\\d+$'), classify: classifyRemoveStore },
 
   markAsMovingData(
@@ -109,7 +109,12 @@ function buildPdPathPattern(rest: string): RegExp {
 }
 
 function forbidRequest(api: string, method: HttpCall['method'], path: RegExp, why: string): HttpClassifier {
-  return { api, method, path, classify: () => ({ kind: 'forbidden', reason: `${why}: a person does that, by hand` }) };
+  return {
+    api,
+    method,
+    path,
+    classify: () => ({ kind: 'forbidden', reason: `${why}: an operator must do this manually` }),
+  };
 }
 
 function defineMutation(
@@ -137,7 +142,7 @@ function markAsMovingData(row: HttpClassifier): HttpClassifier {
  */
 function classifyRemoveStore(call: HttpCall): CommandClass {
   if (call.path.includes('?'))
-    return { kind: 'forbidden', reason: 'a forced removal is final: a person does that, by hand' };
+    return { kind: 'forbidden', reason: 'a forced removal is permanent: an operator must do this manually' };
   const store = getStoreTarget(call);
   return {
     kind: 'mutate',
@@ -172,7 +177,7 @@ function classifySetState(call: HttpCall): CommandClass {
 function classifySetConfig({ body }: HttpCall): CommandClass {
   const names = parseSettingNames(body);
   if (names?.includes('cluster-version')) {
-    return { kind: 'forbidden', reason: 'it cannot be taken back: a person does that, by hand' };
+    return { kind: 'forbidden', reason: 'it cannot be rolled back: an operator must do this manually' };
   }
   return {
     kind: 'mutate',

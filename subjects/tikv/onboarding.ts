@@ -33,7 +33,7 @@ export const TIKV_ONBOARDING: Onboarding<TikvSettings> = {
     if (flags.entrance === 'tiup')
       return draftFromTiup(await loadTiup(flags.value), { from: basename(flags.value), pem });
     const kept = await loadTiup(findTiupMetaFile(flags.value, deps.env));
-    return { name: flags.value, ...draftFromTiup(kept, { from: `the cluster ${flags.value} of TiUP`, pem }) };
+    return { name: flags.value, ...draftFromTiup(kept, { from: `the TiUP cluster ${flags.value}`, pem }) };
   },
   credentials: async ({ pd }, { env }) => void (await readAccess(pd, env)),
   likeness: async (settings, { env, now }) =>

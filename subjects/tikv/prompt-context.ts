@@ -1,17 +1,17 @@
 /** Background on TiKV that a model needs to reason about the cluster state. */
-export const PROMPT_CONTEXT = `TiKV keeps data in regions, each a Raft group with (by default) three voters on three stores. PD is a
-group of its own: it holds the membership, hears a heartbeat of every store and of every region's leader, and its answers
-are opinions drawn from those heartbeats.
+export const PROMPT_CONTEXT = `TiKV stores data in regions. Each region is a Raft group with (by default) three voters on three stores. PD is a
+separate Raft group: it tracks membership and receives heartbeats from every store and every region leader. What PD reports
+is derived from those heartbeats.
 
-- PD is late: a store is Disconnected only after two missed heartbeats and Down after half an hour. A dead store is still
-  "Up" at first. Our own client and the status that its host gives see it at once.
-- PD forgets: a new or restarted PD leader shows every store as Disconnected, with old ages and no slow score, until the
-  next heartbeats. That is PD's memory, not the stores.
-- A refused status port means no process. A connection that is taken but not answered means a frozen or starved process.
-  A status port that answers while PD says Disconnected means a cut link between the store and PD.
-- Leaders of a lost store are elected elsewhere within seconds; "pending peer" then counts the regions that miss it. Leaders
-  come back slowly and not evenly after a repair, which is normal.
-- Never take a second member away while one is impaired. Bring back what is dead before anything else. PD replaces nothing
+- PD lags: a store becomes Disconnected only after two missed heartbeats, and Down after 30 minutes. A dead store is still
+  "Up" at first. Medic's own port check and the process status from the host show the failure immediately.
+- PD loses heartbeat state: a new or restarted PD leader shows every store as Disconnected, with old heartbeat times and no
+  slow score, until the next heartbeats arrive. This reflects PD's state, not a problem with the stores.
+- A refused connection on the status port means no process. A connection that is accepted but gets no response means a frozen
+  or starved process. If the status port responds while PD reports Disconnected, the link between the store and PD is down.
+- When a store is lost, its regions elect leaders elsewhere within seconds; "pending peer" then counts the regions that are
+  missing that store. After a repair, leaders return slowly and unevenly, which is normal.
+- Never take a second member out of service while one is impaired. Restore dead members first. PD does not replace replicas
   for many minutes, so there is time.
-- A store that somebody stopped on purpose is not to be started.
-- A 200 of PD to a change means that it was queued. Read the state until it holds.`;
+- Do not start a store that was stopped deliberately.
+- HTTP 200 from PD for a change only means that it was queued. Poll the state until the change has taken effect.`;

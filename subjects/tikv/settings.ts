@@ -60,11 +60,11 @@ function validateSchemes({ endpoints, tls, token }: ConnectionSettings, context:
     const complain = (message: string) =>
       context.addIssue({ code: 'custom', path: ['endpoints', index], message, input: endpoint });
     if (!URL.canParse(endpoint) || endpoint.startsWith('https:')) continue;
-    if (tls) complain('must begin with `https:` because `tls` is given');
+    if (tls) complain('must start with `https:` because `tls` is set');
     else if (endpoints.some((other) => other.startsWith('https:')))
-      complain('must begin with `https:` as the others do');
+      complain('must start with `https:` like the other endpoints');
     else if (token && !LOOPBACK.has(new URL(endpoint).hostname))
-      complain('must begin with `https:`, or `token` would be sent in the clear');
+      complain('must start with `https:`, or `token` would be sent unencrypted');
   }
 }
 

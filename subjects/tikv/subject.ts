@@ -93,10 +93,10 @@ export function createTikvSubject(deployment: TikvDeployment): Subject<TikvState
   };
 }
 
-const NO_HOSTS_PROMPT = `- No host of this cluster can be asked, and its keys are neither written nor read. What a process does is known from
-  PD and from open ports alone: a refused port is a sign, not a proof. Say what a person has to look at on the host.`;
+const NO_HOSTS_PROMPT = `- Medic cannot query any host of this cluster, and does not read or write its keys. Process state can only be inferred
+  from PD and from port checks: a refused connection is a hint, not proof. Say what an operator should check on the host.`;
 
-const SOME_HOSTS_PROMPT = `- Each node runs as a unit of systemd on its host (\`tikv-20160\`, \`pd-2379\`): look with \`systemctl show\`, \`journalctl -u\`
-  and other reading programs. Where the queries for hosts name \`podman\` or \`docker\`, it runs as a container. Logs of TiKV and PD that
-  are units are files below the folder of their deployment. Hosts that are not listed cannot be asked. Keys of this cluster are
-  neither written nor read.`;
+const SOME_HOSTS_PROMPT = `- Each node runs as a systemd unit on its host (\`tikv-20160\`, \`pd-2379\`): inspect it with \`systemctl show\`, \`journalctl -u\`
+  and other read-only commands. If the host queries mention \`podman\` or \`docker\`, the node runs as a container. TiKV and PD units
+  write their logs to files under their deployment directory. Hosts that are not listed cannot be queried. Medic does not
+  read or write keys in this cluster.`;

@@ -13,11 +13,11 @@ export const TIKV_TYPE: SubjectType<TikvSettings> = {
     {
       flag: 'pd',
       value: 'urls',
-      what: 'PD of the cluster: one address or more, with commas between',
+      what: 'PD addresses of the cluster, comma-separated',
       of: 'observe and init',
     },
     { flag: 'tiup-cluster', value: 'name', what: 'a cluster that TiUP deployed from this machine', of: 'init' },
-    { flag: 'tiup', value: 'file', what: 'a topology of TiUP, or its meta.yaml', of: 'init' },
+    { flag: 'tiup', value: 'file', what: 'a TiUP topology file or meta.yaml', of: 'init' },
   ],
   onboarding: async () => (await import('./onboarding.js')).TIKV_ONBOARDING,
   knowledge: async () => (await import('./lab.js')).TIKV,

@@ -177,7 +177,7 @@ describe('an action', () => {
 
   it('explains the fix when sudo asks for a password', async () => {
     writeFileSync(join(folder, 'switch'), '#!/bin/sh\necho "sudo: a password is required" >&2\nexit 1\n');
-    const reason = 'exit 1: let the user there run this by sudo without a password';
+    const reason = 'exit 1: allow the user on that host to run this command with passwordless sudo';
     expect(await act(actInput(await judge()))).toMatchObject({ outcome: 'failed', exit: 1, reason });
   });
 
@@ -193,7 +193,7 @@ describe('an action', () => {
             until: new Date(Date.now() + 1_000).toISOString(),
           },
         }),
-      /the lease ends in \d s/,
+      /the lease expires in \d s/,
     ],
     [
       'somebody switched it on meanwhile',
@@ -202,7 +202,7 @@ describe('an action', () => {
         lamp.on = true;
         return input;
       },
-      /policy now says forbidden: the lamp is on/,
+      /the policy decision is now forbidden: the lamp is on/,
     ],
     [
       'nobody can see the lamp any more',
@@ -211,7 +211,7 @@ describe('an action', () => {
         lamp.on = null;
         return input;
       },
-      /policy now says unproven/,
+      /the policy decision is now unproven/,
     ],
     [
       'policy was changed to ask',
@@ -220,7 +220,7 @@ describe('an action', () => {
         policy = { ...POLICY, autonomy: 'ask' };
         return input;
       },
-      /policy now says needs-approval/,
+      /the policy decision is now needs-approval/,
     ],
     [
       'the rate was used up by others',
@@ -229,7 +229,7 @@ describe('an action', () => {
         recent = 2;
         return input;
       },
-      /policy now says needs-approval/,
+      /the policy decision is now needs-approval/,
     ],
     [
       'it went out again soon after Medic had switched it on',
@@ -239,7 +239,7 @@ describe('an action', () => {
         recent = 1;
         return input;
       },
-      'policy now says needs-approval: lamp went out again at once',
+      'the policy decision is now needs-approval: lamp went out again at once',
     ],
     [
       'the host is not known',
@@ -276,7 +276,7 @@ describe('an action', () => {
     policy = { ...POLICY, environment: 'prod', autonomy: 'ask' };
     expect(await act(actInput(await judge(), { approvedBy: 'ana' }))).toMatchObject({
       outcome: 'refused',
-      reason: expect.stringContaining('in environment prod an unsigned answer is not enough'),
+      reason: expect.stringContaining('environment prod requires a signed approval'),
     });
     expect(ran()).toBe(0);
   });
@@ -284,11 +284,11 @@ describe('an action', () => {
   it('is refused for a subject that medic.yaml sets to observe, and whenever medic.yaml is invalid', async () => {
     const input = actInput(await judge(), { approvedBy: 'ana' });
     authority = async () => ({ ...EMPTY_AUTHORITY, autonomy: { lamp: 'observe' } });
-    expect(await act(input)).toMatchObject({ outcome: 'refused', reason: expect.stringContaining('only observed') });
+    expect(await act(input)).toMatchObject({ outcome: 'refused', reason: expect.stringContaining('observe-only') });
     authority = () => Promise.reject(new MedicError('MEDIC_CONFIG_INVALID', 'medic.yaml:3:5  no'));
     expect(await act(input)).toMatchObject({
       outcome: 'refused',
-      reason: 'policy cannot decide on it: MEDIC_CONFIG_INVALID medic.yaml:3:5  no',
+      reason: 'the policy could not be evaluated: MEDIC_CONFIG_INVALID medic.yaml:3:5  no',
     });
     expect(ran()).toBe(0);
   });
@@ -428,7 +428,7 @@ describe('settling', () => {
       done: 'no',
       reason: 'the journal says it never started; the lamp is off',
     });
-    expect(await act(input)).toMatchObject({ outcome: 'refused', reason: 'it was given up before it began' });
+    expect(await act(input)).toMatchObject({ outcome: 'refused', reason: 'the step was abandoned before it started' });
     expect(ran()).toBe(0);
     const again = proposalId('judged-anew');
     await act({ ...input, proposal: again });
@@ -444,7 +444,7 @@ describe('judging', () => {
     expect(judged.ruling).toEqual({
       kind: 'forbidden',
       code: 'MEDIC_POLICY_SCOPE',
-      reason: 'the catalogue has no such action: smash',
+      reason: 'unknown action: smash',
     });
   });
 

@@ -48,7 +48,7 @@ describe('PagerDuty', () => {
 
   it('receives nothing if the need has ended by delivery time', async () => {
     expect(await paged('needs-you', async () => true)).toEqual({
-      outcome: 'not sent: what it is about has ended',
+      outcome: 'not sent: the condition has already ended',
       actions: [],
     });
   });

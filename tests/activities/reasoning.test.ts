@@ -45,7 +45,7 @@ describe('thinking', () => {
     });
     expect(failure).toMatchObject({
       type: 'MEDIC_DISK_FULL',
-      message: expect.stringMatching(/^MEDIC_DISK_FULL {2}ab\/cd could not be written\. Make room there/),
+      message: expect.stringMatching(/^MEDIC_DISK_FULL {2}ab\/cd could not be written\. Free disk space/),
     });
     expect(failure.nonRetryable).toBeFalsy();
   });

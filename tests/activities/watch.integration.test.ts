@@ -225,7 +225,7 @@ describe('a verification sample', () => {
     };
     expect(await sample(false, undefined, house('high'))).toEqual({
       ...{ at: expect.any(String), healthy: 'yes', broken: [], causeGone: 'no' },
-      reason: 'the lamp is off; ana switched it off, as somebody wants it',
+      reason: 'the lamp is off; ana switched it off, which is intentional',
     });
     expect(await sample(false, undefined, house('critical'))).toMatchObject({ healthy: 'no' });
   });

@@ -22,19 +22,17 @@ export function assistantOf(medic: TestMedic): void {
       });
       expect(await call('query', { query: 'lab$ labctl stop tikv-2' })).toEqual({
         isError: true,
-        text: 'e1 lab$ labctl stop tikv-2 -> MEDIC_POLICY_PHASE: it is no read: `labctl stop tikv-2`',
+        text: 'e1 lab$ labctl stop tikv-2 -> MEDIC_POLICY_PHASE: it is not a read-only command: `labctl stop tikv-2`',
       });
       expect(await call('query', { subject: 'redis', query: 'lab$ labctl ps' })).toEqual({
         isError: true,
-        text: 'MEDIC_SUBJECT_UNKNOWN  there is no redis. Name one of tikv.',
+        text: 'MEDIC_SUBJECT_UNKNOWN  there is no redis. Specify one of tikv.',
       });
     });
     expect(await medic.running.lab.inspect('tikv-2')).toMatchObject({ state: 'running' });
     const asked = async () => {
       const { exitCode, stdout } = await medic.cli('ask', 'why is tikv-2 slow?');
-      return exitCode === 0 && /^answer {4}nothing is wrong that Medic can see with tikv-2\n/.test(stdout)
-        ? stdout
-        : undefined;
+      return exitCode === 0 && /^answer {4}Medic found nothing wrong with tikv-2\n/.test(stdout) ? stdout : undefined;
     };
     const stdout = await until('an answer about a store that is well', asked, PATIENCE);
     expect(stdout).toMatch(/^queries {3}e\d+ lab\$ labctl inspect tikv-2 -> tikv-2 running/m);

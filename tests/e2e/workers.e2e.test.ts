@@ -101,7 +101,7 @@ describe('several workers', () => {
     second.signal('SIGCONT');
     const { out: status } = await medic('status', '--home', third.home);
     expect(status.filter((line) => /^c\d\t/.test(line))).toEqual(
-      clusters.map((_, id) => expect.stringContaining(`c${id}\twatched by ${third.identity()}`)),
+      clusters.map((_, id) => expect.stringContaining(`c${id}\tmonitored by ${third.identity()}`)),
     );
     const { out: tickets } = await medic('tickets', '--all', '--home', third.home);
     expect(tickets.filter((line) => /^c\d\//.test(line))).toHaveLength(1);

@@ -172,7 +172,7 @@ async function practise({ run, start, write }: Session): Promise<void> {
   );
   await run('demo --home demo');
   // The whole matrix takes minutes, so it is stopped after its first fault.
-  await (await start('chaos matrix --home matrix', { readyAt: /: holds/ })).stop();
+  await (await start('chaos matrix --home matrix', { readyAt: /: passed/ })).stop();
   await run('eval run one.yaml');
   await run('eval resume one');
   await run('eval status one');

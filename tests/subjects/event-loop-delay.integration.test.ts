@@ -79,6 +79,6 @@ describe("a stall of Medic's own event loop", () => {
     );
     connection.close();
     await server.close();
-    expect(outcomes).toMatchObject([{ kind: 'silent' }, { kind: 'silence', why: 'no answer within 500 ms' }]);
+    expect(outcomes).toMatchObject([{ kind: 'silent' }, { kind: 'silence', why: 'no response within 500 ms' }]);
   });
 });

@@ -108,8 +108,8 @@ describe('a fact that could not be read', () => {
   it('is not summarised as a Redis without a primary', () => {
     const unread = redis.server('redis-0', { reach: unavailable, info: unavailable, before: null });
     const lines = REDIS.summary(redis.picture([unread, redis.server('redis-1')])).join('\n');
-    expect(lines).toContain('1 of 2 servers answer (1 not checked)');
-    expect(lines).not.toContain('nobody of');
+    expect(lines).toContain('1 of 2 servers responding (1 not checked)');
+    expect(lines).not.toContain('no server in');
   });
 
   it('is not counted as a rate limiter node that is down, or as a healthy cache', () => {

@@ -82,7 +82,7 @@ function diagnose(words: string): Diagnosis | null {
   const again = ended.find((name) => new RegExp(`^- #\\d+ .*\\b${name}\\b.*, ran`, 'm').test(words));
   const [store] = ended.filter((name) => name.startsWith('tikv'));
   const [frozen] = nodesThat(words, /paused/);
-  const [removed] = [...words.matchAll(/^- (tikv-\d): PD says Offline/gm)].map(([, name = '']) => name);
+  const [removed] = [...words.matchAll(/^- (tikv-\d): PD reports Offline/gm)].map(([, name = '']) => name);
   if (members.length > 1 || (again && members.length > 0 && /no quorum/.test(words)))
     return about('pd-quorum-lost', 'pd', {
       shown: members.flatMap((name) => answered(words, name)),
@@ -131,7 +131,7 @@ function nodesThat(words: string, state: RegExp): string[] {
 /** Returns the IDs of answered queries that mention one of `names`, newest first. */
 function answered(words: string, ...names: readonly string[]): string[] {
   return [...words.matchAll(/^- (e\d+) \S+ (.*) -> <untrusted>(.*)<\/untrusted>$/gm)]
-    .filter(([, , , said = '']) => !/refused|no answer|no connection|could not/.test(said))
+    .filter(([, , , said = '']) => !/refused|no answer|no response|no connection|could not/.test(said))
     .filter(([, , ask = '', said = '']) => names.some((name) => `${ask} ${said}`.includes(name)))
     .map(([, id = '']) => id)
     .reverse();
@@ -139,7 +139,7 @@ function answered(words: string, ...names: readonly string[]): string[] {
 
 /** Diagnoses scheduler configuration changes from the signals in the cluster state. */
 function ordersIn(words: string): Diagnosis | null {
-  const [, told] = /PD is told: (.*)$/m.exec(/^- signs: .*$/m.exec(words)?.[0] ?? '') ?? [];
+  const [, told] = /non-default PD settings: (.*)$/m.exec(/^- notes: .*$/m.exec(words)?.[0] ?? '') ?? [];
   if (!told) return null;
   const orders = told.split(', ').map(stepFor);
   const shown = answered(words, '/schedulers', '/config/schedule', 'labctl ps', '/stores');

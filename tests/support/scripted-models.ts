@@ -7,11 +7,11 @@ import { type AskedOfModel, calls, lastWords, type Said, says } from './messages
  */
 export function reasonableClaude(asked: AskedOfModel): Said {
   const words = lastWords(asked);
-  const store = /\b(tikv-\d) does not answer/.exec(words)?.[1] ?? /\btikv-\d\b/.exec(words)?.[0] ?? 'tikv-0';
+  const store = /\b(tikv-\d) is not responding/.exec(words)?.[1] ?? /\btikv-\d\b/.exec(words)?.[0] ?? 'tikv-0';
   const inspected = newestAnswer(words, `labctl inspect ${store}`);
   const port = newestAnswer(words, `tikv-status ${store} GET /status`);
   // A busy host may not respond the first time.
-  if (!inspected?.[1] || /no answer|exit [^:]*$|running/.test(inspected[2] ?? '')) return firstLooks(store);
+  if (!inspected?.[1] || /no answer|no response|exit [^:]*$|running/.test(inspected[2] ?? '')) return firstLooks(store);
   if (!/exited \d+, died/.test(inspected[2] ?? ''))
     return says(calls('escalate', { why: `${store}: the host says "${inspected[2]}"; that is not a death` }));
   return proposal(store, { host: inspected[1], port: port?.[1] ?? inspected[1] });

@@ -114,7 +114,7 @@ describe('unresolved tickets while the server is running', () => {
       const [listed, shown] = await Promise.all([medic('tickets'), medic('show', ids.escalated ?? '')]);
       expect(listed).toMatchObject({ code: 0, out: expect.stringMatching(/^tikv\/1\tescalated\t[^\n]*\ta person$/) });
       expect(shown).toMatchObject({ code: 0, out: expect.stringMatching(/^tikv\/1 {2}escalated /) });
-      expect(listed.err).toContain('no worker is there, so nothing goes on: ./medic doctor');
+      expect(listed.err).toContain('no worker is running, so tickets cannot progress: ./medic doctor');
       expect(shown.err).toMatch(/^only the archive was read: .*worker/m);
     } finally {
       instance.close();
@@ -137,7 +137,7 @@ describe('the archive without a server', () => {
       const shown = await medic('show', id());
       expect([shown.code, shown.out]).toEqual([0, expect.stringMatching(new RegExp(`^${id()} {2}${phase} `))]);
       const told = await medic('trail', id());
-      expect([told.code, told.out]).toEqual([0, expect.stringContaining(`${id()} filed`)]);
+      expect([told.code, told.out]).toEqual([0, expect.stringContaining(`${id()} opened`)]);
       expect((await medic('watch', id())).code).toBe(6);
       expect(told.out).toContain(phase === 'escalated' ? 'needed: denied' : 'aborted by ana');
     });
@@ -158,34 +158,34 @@ describe('the archive without a server', () => {
 
     it('follows the recorded path in a what-if that changes nothing', async () => {
       const { code, out, err } = await medic('whatif', id(), '--at', '2');
-      expect(err).toContain('nothing was asked of it, and nothing was run');
+      expect(err).toContain('the service was not queried, and no commands were run');
       // The record of a ticket that is still waiting ends at the wait.
-      const ending = { escalated: [0, 'stops here: the record ends here'], aborted: [0, 'ends aborted'] }[phase];
+      const ending = { escalated: [0, 'stops here: the recording ends here'], aborted: [0, 'ends as aborted'] }[phase];
       expect([code, out.split('\n').at(-1)]).toEqual(ending);
     });
 
     it('diverges in a what-if in which it is approved', async () => {
       const { code, out } = await medic('whatif', id(), '--at', '2', '--approve');
       expect(code).toBe(3);
-      const recordedAnswer = { escalated: 'deny by ana', aborted: 'nobody answered' }[phase];
-      expect(out).toContain('parts in turn 2: the answer to #1');
+      const recordedAnswer = { escalated: 'deny by ana', aborted: 'no decision' }[phase];
+      expect(out).toContain('diverges in turn 2: the decision on #1');
       expect(out).toContain(`  recorded  ${recordedAnswer}`);
       expect(out).toMatch(
-        /stops here: .*a query for what became of the subject after what was done: nothing recorded$/,
+        /stops here: .*a verification sample of the subject after the actions taken: not in the recording$/,
       );
     });
 
     it('diverges under another policy', async () => {
       const { code, out } = await medic('whatif', id(), '--at', '2', '--policy', policyFile);
       expect(code).toBe(3);
-      expect(out).toContain('parts in turn 2: the policy decision on #1');
+      expect(out).toContain('diverges in turn 2: the policy decision on #1');
       expect(out).toContain('  what if   pre-approved: policy lab pre-approves start-store');
     });
 
     it('cannot be reset, and the error says why', async () => {
       expect(await medic('reset', id(), '--turn', '2', '--hint', 'look again')).toMatchObject({
         code: 4,
-        err: expect.stringMatching(/^MEDIC_INSTANCE_NOT_RUNNING {2}no Medic runs on /),
+        err: expect.stringMatching(/^MEDIC_INSTANCE_NOT_RUNNING {2}Medic is not running in /),
       });
     });
   });
@@ -196,7 +196,7 @@ describe('the archive without a server', () => {
       3,
       [ids.escalated, ids.aborted].map((id) => [id, '2', '#1', 'needs-approval', 'pre-approved']),
     ]);
-    expect(err).toContain('2 decisions of 2 tickets: 2 would change');
+    expect(err).toContain('2 decisions in 2 tickets: 2 would change');
     expect((await medic('backtest', '--policy', STRICT)).code).toBe(0);
   });
 });

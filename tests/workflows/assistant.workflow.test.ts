@@ -58,7 +58,7 @@ it("lets an assistant read a ticket and submit an approver's answer, which count
 
       const handIn = (signed: string) => call('hand_in_answer', { ticket, signed });
       const unsigned =
-        'MEDIC_DECIDE_UNSIGNED  that is no signed answer, as `./medic approve T --reason TEXT --print` makes it.';
+        'MEDIC_DECIDE_UNSIGNED  the input is not a signed decision from `./medic approve T --reason TEXT --print`.';
       expect(await handIn('approve')).toEqual({ isError: true, text: expect.stringContaining(unsigned) });
       const approve = async (...words: readonly string[]) => {
         const { screen, out, err } = paper();
@@ -68,9 +68,14 @@ it("lets an assistant read a ticket and submit an approver's answer, which count
       const nobody = await approve('--reason', 'go', '--unsigned');
       expect(nobody).toEqual({
         code: 5,
-        said: expect.stringMatching(/^MEDIC_DECIDE_UNSIGNED {2}only a signed answer can be handed in by somebody else/),
+        said: expect.stringMatching(
+          /^MEDIC_DECIDE_UNSIGNED {2}a decision must be signed before it can be submitted on your behalf/,
+        ),
       });
-      expect(await approve()).toMatchObject({ code: 2, said: expect.stringContaining('needs --reason with --print') });
+      expect(await approve()).toMatchObject({
+        code: 2,
+        said: expect.stringContaining('requires --reason with --print'),
+      });
       const { code, said: signed } = await approve('--reason', 'go', '--identity', identity);
       expect(code).toBe(0);
       const { signature: _, ...without } = JSON.parse(signed) as Record<string, string>;
@@ -90,11 +95,11 @@ it('rejects an invalid ticket argument before it reaches a command', async () =>
   await assisted(homeHere(), async (call) => {
     expect(await call('show_ticket', { ticket: '--all' })).toEqual({
       isError: true,
-      text: expect.stringContaining('must be a ticket like `tikv/7`, or `7`'),
+      text: expect.stringContaining('must be a ticket ID such as `tikv/7` or `7`'),
     });
     expect(await call('show_ticket', { ticket: 'nobody/7' })).toEqual({
       isError: true,
-      text: 'MEDIC_TICKET_UNKNOWN  there is no ticket nobody/7. List them with `./medic tickets`.',
+      text: 'MEDIC_TICKET_UNKNOWN  there is no ticket nobody/7. List tickets with `./medic tickets`.',
     });
   });
 });

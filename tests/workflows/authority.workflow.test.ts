@@ -173,7 +173,10 @@ describe('an answer to an outdated approval request', () => {
     await withTicket(async (ticket) => {
       const question = await asked(ticket);
       await expect(decide(ticket, by(ANA, question))).rejects.toMatchObject({
-        cause: { type: 'MEDIC_DECIDE_STALE', message: expect.stringContaining('an older version of Medic asked this') },
+        cause: {
+          type: 'MEDIC_DECIDE_STALE',
+          message: expect.stringContaining('this request came from an older Medic version'),
+        },
       });
       const again = await askedAgain(ticket);
       expect(await refusalOf(ticket, by(ANA, question))).toBe('MEDIC_DECIDE_STALE');
@@ -197,9 +200,9 @@ describe('two-person approval', () => {
       const question = await asked(ticket);
       expect(await refusalOf(ticket, unsigned(question))).toBe('MEDIC_DECIDE_UNSIGNED');
       expect(await refusalOf(ticket, by(ANA, question))).toBe('MEDIC_DECIDE_NOT_ALLOWED');
-      const first = '#1 approve: 1 of 2, another person has to approve it too';
+      const first = '#1 approve: 1 of 2, needs another approver';
       expect(await decide(ticket, by(EVA, question))).toBe(first);
-      expect(await decide(ticket, by(EVA, question, { note: 'again' }))).toBe(`${first}; eva counts once`);
+      expect(await decide(ticket, by(EVA, question, { note: 'again' }))).toBe(`${first}; eva only counts once`);
       expect(await status(ticket)).toMatchObject({
         phase: 'awaiting-approval',
         pending: { need: { people: 2, who: ['eva', 'ben'] }, approvals: [{ by: 'eva', note: 'again' }] },
@@ -215,7 +218,7 @@ describe('two-person approval', () => {
     expect(house.ran()).toBe(1);
     expect(told).toEqual([
       expect.stringMatching(/^#1 /),
-      expect.stringMatching(/^#1 .*: approved by eva \(1 of 2\), another person has to approve it too$/),
+      expect.stringMatching(/^#1 .*: approved by eva \(1 of 2\); needs another approver$/),
     ]);
   });
 
@@ -255,7 +258,7 @@ describe('an approval that is no longer valid when its step is due to run', () =
       expect(await refusedAct(ticket)).toMatchObject({
         outcome: 'refused',
         reason:
-          'the approval of ana does not count any more: medic.yaml names nobody called ana; it has 0 of 1 approvals',
+          'the approval by ana is no longer valid: ana is not listed under `people` in medic.yaml; the plan has 0 of 1 required approvals',
       });
       const again = await asked(ticket);
       expect(again).toMatchObject({ approvals: [], need: { who: ['ben'] } });
@@ -275,7 +278,9 @@ describe('an approval that is no longer valid when its step is due to run', () =
       await decide(ticket, by(ANA, question, { expiresAt }));
       house.aheadMs = 30_000;
       house.gateIsOpen = true;
-      expect(await refusedAct(ticket)).toMatchObject({ reason: expect.stringContaining(`it held until ${expiresAt}`) });
+      expect(await refusedAct(ticket)).toMatchObject({
+        reason: expect.stringContaining(`the request expired at ${expiresAt}`),
+      });
       await asked(ticket);
       expect(house.ran()).toBe(0);
       await end(ticket);
@@ -354,7 +359,7 @@ describe('a ticket with approvers named in medic.yaml', () => {
         const now = await asked(ticket);
         return now.proposal.number === 2 ? now : undefined;
       });
-      const own = { title: 'start-store tikv-2', effect: 'start-store tikv-2', risk: 'ana names none' };
+      const own = { title: 'start-store tikv-2', effect: 'start-store tikv-2', risk: 'not stated by ana' };
       expect(amended).toMatchObject({ by: 'ana', signed: true, ...own });
       expect(house.ran()).toBe(0);
       await end(ticket);
@@ -486,7 +491,7 @@ describe('an answer at the wrong time', () => {
           expect(events[0]?.type).toBe('filed');
           const ignored = events.flatMap((e) => (e.type === 'stale' || e.type === 'unauthorised' ? [e.reason] : []));
           expect(ignored).toHaveLength(12);
-          expect(ignored.at(-1)).toContain('(number 1000 without effect)');
+          expect(ignored.at(-1)).toContain('(1000 answers ignored so far)');
           expect(house.ran()).toBe(1);
         },
         ticketInput({ expireMs: 600_000 }),

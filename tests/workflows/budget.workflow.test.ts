@@ -91,7 +91,7 @@ describe('the budget', () => {
       expect(await it.client().reserve(call('r.1', 500_000))).toEqual({ granted: true });
       expect(await it.sums()).toEqual([120_000, 0]);
       const described = await temporal.client.workflow.getHandle(BUDGET_ID).describe();
-      expect(await described.staticSummary()).toBe('what paid calls cost, and what they may cost');
+      expect(await described.staticSummary()).toBe('spending and limits for paid calls');
     });
   });
 
@@ -179,8 +179,14 @@ describe('the budget', () => {
       for (let n = 1; n < 60; n += 1) await port.reserve(call(`n.${n}`, 200_000));
       await until('both notices', () => (it.notices.length >= 2 ? true : undefined), { seen: () => it.notices });
       expect(it.notices).toEqual([
-        { kind: 'warning', text: `80 % of the ceiling of 1.00 USD for the month ${thisMonth()} is spent: 0.9000 USD.` },
-        { kind: 'reached', text: expect.stringContaining('A paid call was refused: the ceiling of 1.00 USD') },
+        {
+          kind: 'warning',
+          text: `80% of the 1.00 USD budget for the month ${thisMonth()} has been spent: 0.9000 USD.`,
+        },
+        {
+          kind: 'reached',
+          text: expect.stringContaining('A paid call was refused: not enough is left of the 1.00 USD budget'),
+        },
       ]);
       expect((await it.ledger()).counts.refused.month).toBe(59);
     });
@@ -208,7 +214,7 @@ describe('the budget', () => {
       const before = await length();
       await expect(port.reserve(call('m.2', 0.5))).rejects.toMatchObject({
         code: 'MEDIC_BUDGET_SHAPE',
-        message: '`micros` is a whole number of millionths of a dollar, from 0',
+        message: '`micros` must be a non-negative integer, in millionths of a dollar',
       });
       await expect(
         port.settle({ id: 'm.1', outcome: { kind: 'paid' } } as unknown as Settlement),
@@ -247,7 +253,7 @@ describe('a budget without a worker', () => {
     const nobody = budgetOn(queue, []).client({ tryMs: 400, giveUpMs: 1_500 });
     await expect(nobody.settle(used('w.1', 100_000))).rejects.toMatchObject({
       code: 'MEDIC_BUDGET_UNREACHABLE',
-      message: expect.stringContaining('the budget did not answer `settle` (w.1.settle.used)'),
+      message: expect.stringContaining('the budget workflow did not respond to `settle` (w.1.settle.used)'),
     });
     await expect(nobody.reserve(call('w.2', 300_000))).rejects.toMatchObject({ code: 'MEDIC_BUDGET_UNREACHABLE' });
     await withBudget(async (it) => {

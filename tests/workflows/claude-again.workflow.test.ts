@@ -130,15 +130,15 @@ describe("a model's turns", () => {
 
   async function thinkAgain(): Promise<void> {
     const same = await medic('whatif', ID, '--at', '1', '--reasoner', 'claude');
-    const said = [expect.stringContaining('goes the way that was recorded')];
+    const said = [expect.stringContaining('matches the recording')];
     expect(same).toEqual({ code: 0, asked: [], out: expect.any(Array), err: said });
-    expect(same.out.at(-1)).toBe('ends aborted');
+    expect(same.out.at(-1)).toBe('ends as aborted');
 
     const other = await medic('whatif', ID, '--at', '1', '--reasoner', 'claude:claude-opus-5');
     expect(other).toMatchObject({ code: 3, asked: ['claude-opus-5'] });
-    expect(other.out).toContain('parts in turn 1: what it thinks');
-    expect(other.out.at(-1)).toMatch(/^stops here: handed over to a person/);
-    expect(other.err).toContain(`thought again for ${COST['claude-opus-5'].toFixed(4)} $`);
+    expect(other.out).toContain('diverges in turn 1: the reasoner result');
+    expect(other.out.at(-1)).toMatch(/^stops here: handed off to a person/);
+    expect(other.err).toContain(`model calls cost $${COST['claude-opus-5'].toFixed(4)}`);
     expect(await spentUsd()).toBeCloseTo(2 * COST.use + COST['claude-opus-5'], 9);
 
     const prompt = join(home, 'system.md');
@@ -146,7 +146,7 @@ describe("a model's turns", () => {
     const refused = await medic('backtest', '--prompt', prompt, '--ceiling', '0.01');
     expect(refused).toMatchObject({ code: 0, asked: [] });
     expect(refused.out.map((row) => row.split('\t')[4])).toEqual(['cannot tell', 'cannot tell']);
-    expect(refused.out.join('\n')).toContain('the ceiling of');
+    expect(refused.out.join('\n')).toContain('not enough is left of the');
 
     const tested = await medic('backtest', '--prompt', prompt, '--ceiling', '0.50');
     expect(tested).toMatchObject({ code: 3, asked: ['claude-sonnet-5-5', 'claude-sonnet-5-5'] });
@@ -154,7 +154,7 @@ describe("a model's turns", () => {
       [ID, '1', 'next step', expect.stringMatching(/^look /), expect.stringMatching(/^escalate/)],
     ]);
     expect(tested.err).toContain(
-      `2 decisions of 1 ticket: 1 would change, 0 cannot be told, 1 stay; ${(2 * COST.use).toFixed(4)} $`,
+      `2 decisions in 1 ticket: 1 would change, 0 undetermined, 1 unchanged; cost $${(2 * COST.use).toFixed(4)}`,
     );
     expect(await spentUsd()).toBeCloseTo(4 * COST.use + COST['claude-opus-5'], 9);
 

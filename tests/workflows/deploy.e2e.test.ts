@@ -114,7 +114,7 @@ describe('a successful deploy', () => {
             {
               kind: 'worse',
               because: [
-                expect.stringMatching(/^0\.12\d? before, 0\.30\d? after; it has to be below 0\.2$/),
+                expect.stringMatching(/^0\.12\d? before, 0\.30\d? after; the objective is below 0\.2$/),
                 expect.stringContaining(
                   `see ${prometheus}/graph?g0.expr=avg%20by%20(service)%20(shop_latency)&g0.tab=0`,
                 ),
@@ -124,14 +124,14 @@ describe('a successful deploy', () => {
           ],
         });
         const before = await reportOf(await start(deployed('acme/shop', at - 10 * MINUTE_MS)));
-        expect(before?.summary).toMatch(/^keep: .* did no harm to any of 2 series$/);
+        expect(before?.summary).toMatch(/^keep: .* caused no regression in any of 2 series$/);
         const unmeasured = await reportOf(await start(deployed('acme/other', at - 10 * MINUTE_MS)));
         expect(unmeasured).toMatchObject({
           verdict: 'cannot tell',
-          findings: [{ kind: 'unclear', because: ['Prometheus has no data for it', expect.any(String)] }],
+          findings: [{ kind: 'unclear', because: ['Prometheus has no data for this objective', expect.any(String)] }],
         });
         const unknown = await reportOf(await start(deployed('acme/third', at)));
-        expect(unknown?.summary).toMatch(/^cannot tell: nothing was measured around the deploy of /);
+        expect(unknown?.summary).toMatch(/^cannot tell: there are no metrics from around the deploy of /);
       });
     });
     rmSync(home, { recursive: true });

@@ -40,7 +40,7 @@ const stuck = (ticket: Handle, step: string) =>
     { deadlineMs: 12_000 },
   );
 
-const SAID = /^MEDIC_DISK_FULL {2}.* could not be written: no space is left \(ENOSPC\)\. Make room there/;
+const SAID = /^MEDIC_DISK_FULL {2}.* could not be written: no space left \(ENOSPC\)\. Free disk space/;
 
 describe('a ticket whose evidence cannot be stored because the disk is full', () => {
   itOnSmallDisk(
@@ -84,12 +84,12 @@ describe('a ticket whose evidence cannot be stored because the disk is full', ()
     doubles.lookAtPicture = async (input) => {
       pictures += 1;
       if (pictures > 1 && isFull)
-        throw ApplicationFailure.nonRetryable('MEDIC_DISK_FULL  x. Make room there', 'MEDIC_DISK_FULL');
+        throw ApplicationFailure.nonRetryable('MEDIC_DISK_FULL  x. Free disk space', 'MEDIC_DISK_FULL');
       return lookAtPicture(input);
     };
     await withTicket(temporal, { activities: doubles }, async (ticket) => {
       const { brief } = await inPhase(ticket, 'escalated');
-      expect(brief).toContain('the cluster state could not be read: MEDIC_DISK_FULL  x. Make room there');
+      expect(brief).toContain('the cluster state could not be read: MEDIC_DISK_FULL  x. Free disk space');
       isFull = false;
       await ticket.signal(MESSAGES.hint, { by: 'ana', text: 'there is room again' });
       expect(await ticket.result()).toMatchObject({ phase: 'resolved' });

@@ -78,7 +78,7 @@ describe('an agent run', () => {
   it('closes with its answer when a user requested it, and sends no notifications', () =>
     withRun({ given: 'surefire-broken', askedBy: 'ana' }, async ({ ticket, state, notices }) => {
       expect(await ticket.result()).toMatchObject({ phase: 'closed-by-person' });
-      expect((await state()).report?.summary).toBe('broken: 1 test fails in each of the last runs');
+      expect((await state()).report?.summary).toBe('broken: 1 test fails consistently in the latest runs');
       expect(notices).toEqual([]);
     }));
 
@@ -86,7 +86,7 @@ describe('an agent run', () => {
     withRun({ given: 'surefire-broken' }, async ({ ticket, state, notices }) => {
       await inPhase(ticket, 'escalated');
       expect((await state()).brief).toMatch(
-        /^ci-health\/\d+ needs a person: broken: 1 test fails in each of the last runs\n/,
+        /^ci-health\/\d+ needs a person: broken: 1 test fails consistently in the latest runs\n/,
       );
       expect(await closeByHand(ticket)).toMatchObject({ phase: 'closed-by-person' });
       expect(notices).toEqual(['filed', 'escalated', 'closed']);
@@ -114,7 +114,9 @@ describe('an agent run', () => {
       await ticket.result();
       expect((await state()).explained).toBe('Gift wrapping counts as an item now.');
       const back = (await trail(ticket)).filter(({ type }) => type === 'returned');
-      expect(back).toMatchObject([{ missing: [expect.stringMatching(/^this agent queries and changes nothing/)] }]);
+      expect(back).toMatchObject([
+        { missing: [expect.stringMatching(/^this agent cannot run queries or make changes/)] },
+      ]);
     });
   });
 

@@ -85,7 +85,7 @@ it('refuses a window with an unknown target or invalid duration, and refuses to 
   await withDesk(async (desk) => {
     await desk.report([]);
     await expect(desk.maintain({ target: 'tikv-9' })).rejects.toMatchObject({
-      cause: { type: 'MEDIC_MAINTENANCE_TARGET', message: expect.stringContaining('it has tikv-2, tikv-3') },
+      cause: { type: 'MEDIC_MAINTENANCE_TARGET', message: expect.stringContaining('valid targets: tikv-2, tikv-3') },
     });
     await expect(desk.maintain({ forMs: -1 })).rejects.toMatchObject({ cause: { type: 'MEDIC_MAINTENANCE_SHAPE' } });
     await expect(

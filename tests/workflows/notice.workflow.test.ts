@@ -18,7 +18,7 @@ const left = (event: string, kind: Notification['kind'] = 'filed'): Omit<Notific
   at: instant(Date.now()),
   ticket: ticketId('tikv', 1),
   severity: 'high',
-  text: 'tikv-2 does not answer',
+  text: 'tikv-2 is not responding',
 });
 
 /** Runs a worker that delivers to one receiver, with an outbox that feeds it. */
@@ -54,7 +54,7 @@ describe('a notification', () => {
         expect(await outcome('run-1.1')).toBe('delivered, 202');
         expect(server.received.map(({ headers }) => headers['x-medic-event'])).toEqual(Array(3).fill('run-1.1'));
         expect(JSON.parse(server.received[0]?.body ?? '')).toMatchObject({
-          value: { title: 'tikv/1 filed: tikv-2 does not answer', next: './medic show tikv/1' },
+          value: { title: 'tikv/1 filed: tikv-2 is not responding', next: './medic show tikv/1' },
         });
       },
     ));
@@ -76,7 +76,9 @@ describe('a notification', () => {
       async ({ outbox, server }) => {
         await outbox.leave(left('run-1.3'));
         await expect(outcome('run-1.3')).rejects.toMatchObject({
-          cause: { cause: { type: 'MEDIC_NOTIFY_REFUSED', message: 'hook: it answered 400 no such channel' } },
+          cause: {
+            cause: { type: 'MEDIC_NOTIFY_REFUSED', message: 'hook: the endpoint returned HTTP 400 no such channel' },
+          },
         });
         expect(server.received).toHaveLength(1);
       },

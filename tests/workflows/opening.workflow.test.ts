@@ -39,7 +39,7 @@ it('lets anyone freeze a subject but only the people in medic.yaml unfreeze it, 
     await expect(update(desk, MESSAGES.unfreeze, { by: 'ana' })).rejects.toMatchObject(UNSIGNED);
     await desk.handle.signal(MESSAGES.unfreeze, { by: 'ana' });
     const told = await desk.settled('the refusal of the signal', ({ refused }) => refused !== undefined);
-    expect(told).toMatchObject({ frozen, refused: expect.stringContaining('unfreeze by ana does not count: ') });
+    expect(told).toMatchObject({ frozen, refused: expect.stringContaining('unfreeze by ana was rejected: ') });
     const run = getFreezeId(desk.subject, frozen);
     const answer = { by: 'ana', expiresAt: inAMinute() };
     await update(desk, MESSAGES.unfreeze, signMessage({ purpose: 'unfreeze', run, answer, key: ANA.key }));

@@ -71,7 +71,7 @@ function recorded(counts: Counts, ruling: 'needs-approval' | 'pre-approved') {
   activities.notify = async (notice) => void notices.push(notice);
   activities.think = async (input) =>
     input.digest.proposals.some(({ end }) => end !== null && end !== 'ran')
-      ? thought({ kind: 'escalate', why: 'nobody answered' }, true)
+      ? thought({ kind: 'escalate', why: 'no decision' }, true)
       : think(input);
   const told = () => notices.map(({ kind, to }) => (to ? `${kind} to ${to.join()}` : kind));
   return { activities, told };

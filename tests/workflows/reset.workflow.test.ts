@@ -107,7 +107,7 @@ describe('an open ticket that is reset to a turn', () => {
       expect(await playedAgain(history)).toEqual(events);
       expect(await onceMore(history, null)).toMatchObject({ divergence: null, end: 'closed', now: [] });
       expect(await onceMore(history, 'deny')).toMatchObject({
-        divergence: { turn: 2, what: 'the answer to #1', recorded: 'approve by ana', now: 'deny' },
+        divergence: { turn: 2, what: 'the decision on #1', recorded: 'approve by ana', now: 'deny' },
         end: 'stopped',
       });
     });
@@ -120,7 +120,7 @@ describe('an open ticket that is reset to a turn', () => {
       const now = await inPhase(ticket, 'awaiting-approval');
       await expect(reset(now, 9)).rejects.toMatchObject({
         code: 'MEDIC_RESET_TURN',
-        message: 'there is no turn 9; its turns are 1, 2',
+        message: 'there is no turn 9; available turns: 1, 2',
       });
       await expect(reset({ ...now, phase: 'remediating' }, 1)).rejects.toMatchObject({ code: 'MEDIC_RESET_ACTING' });
       expect((await status(ticket)).phase).toBe('awaiting-approval');
@@ -166,7 +166,7 @@ describe('a closed ticket that is reset', () => {
         await reset(await status(ticket), 1);
         await inPhase(ticket, 'awaiting-approval');
         const again = await loadTicketRun(id, session, home);
-        expect(again.source).toBe(`${id} (running again; how it had ended before is in the archive)`);
+        expect(again.source).toBe(`${id} (running again; its earlier outcome is in the archive)`);
         expect(again.history).not.toBe(kill.history);
         expect(await findOpenRunId(client, id)).not.toBeNull();
         await ticket.signal(MESSAGES.abort, { by: 'ana', reason: 'enough' });

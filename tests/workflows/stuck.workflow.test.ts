@@ -24,7 +24,7 @@ it(
       expect(found).toMatchObject({
         about: 'workflows',
         of: ['desk/bad'],
-        text: expect.stringMatching(/^1 workflow cannot go on: desk\/bad\n/),
+        text: expect.stringMatching(/^1 workflow stuck: desk\/bad\n/),
       });
       await Promise.all([good.terminate(), bad.terminate()]);
     }),

@@ -128,7 +128,9 @@ describe('a ticket whose model fails', () => {
         expect(ticket.server.requests).toHaveLength(4);
         expect(await ticket.thought()).toMatchObject({
           reasoner: 'double',
-          notes: [expect.stringMatching(/^rules think: claude-test failed 2 times.*claude-spare failed 2 times/)],
+          notes: [
+            expect.stringMatching(/^falling back to rules: claude-test failed 2 times.*claude-spare failed 2 times/),
+          ],
         });
       },
     );
@@ -141,7 +143,9 @@ describe('a ticket whose model fails', () => {
         await ticket.escalated();
         expect(ticket.server.requests).toHaveLength(2);
         expect(await ticket.thought()).toMatchObject({
-          notes: [expect.stringMatching(/^rules think: claude-test cannot be asked: .*HTTP 400: no such setting/)],
+          notes: [
+            expect.stringMatching(/^falling back to rules: claude-test is unavailable: .*HTTP 400: no such setting/),
+          ],
         });
       },
     );
@@ -158,7 +162,7 @@ describe('an abort during a model call', () => {
         expect(await handle.result()).toMatchObject({ phase: 'aborted' });
         await until('the call is cut', () => server.abandoned() || undefined);
         await until('the call is settled', () => budget.settlements.length || undefined);
-        expect(budget.settlements).toMatchObject([{ outcome: { kind: 'unknown', why: 'it was aborted' } }]);
+        expect(budget.settlements).toMatchObject([{ outcome: { kind: 'unknown', why: 'the request was aborted' } }]);
       },
     );
   });

@@ -72,7 +72,7 @@ it('lets an operator view the approval card, amend the plan, take over the ticke
       code: 5,
       out: [],
       err: [
-        'MEDIC_POLICY_QUORUM  #2 forbidden MEDIC_POLICY_QUORUM: tikv-2 is down; #1 waits again. Bring the impaired member back first.',
+        'MEDIC_POLICY_QUORUM  #2 forbidden MEDIC_POLICY_QUORUM: tikv-2 is down; #1 is pending again. Restore the impaired member first.',
       ],
     });
 
@@ -84,7 +84,7 @@ it('lets an operator view the approval card, amend the plan, take over the ticke
     await inPhase(ticket, 'escalated');
     await until('who has it', async () => {
       const listed = await medic(home, 'tickets');
-      return listed.out.some((line) => line.includes('ana, who took it')) || undefined;
+      return listed.out.some((line) => line.includes('ana, who took over')) || undefined;
     });
     expect(await medic(home, 'decide', id)).toMatchObject({
       code: 1,
@@ -124,11 +124,11 @@ it('starts, lists and ends a maintenance window, and mentions it in the ticket l
     expect(await medic(home, 'maintenance', '--target', 'tikv-9', ...hour, ...at)).toMatchObject({
       code: 1,
       err: [
-        `MEDIC_MAINTENANCE_TARGET  ${subject} has no tikv-9; it has tikv-2, tikv-3. Use one of the names that are listed, or --all.`,
+        `MEDIC_MAINTENANCE_TARGET  ${subject} has no target named tikv-9; valid targets: tikv-2, tikv-3. Use one of the listed names, or --all.`,
       ],
     });
     const begun = await medic(home, 'maintenance', '--target', 'tikv-2', ...hour, ...at);
-    expect(begun).toMatchObject({ code: 0, out: [expect.stringMatching(`^${subject} m1 of tikv-2 until 20`)] });
+    expect(begun).toMatchObject({ code: 0, out: [expect.stringMatching(`^${subject} m1 on tikv-2 until 20`)] });
     await report(2, [violation('store-up')]);
     // The server lists a workflow only a moment after it starts.
     const shown = (words: string, ...verb: readonly string[]) =>
@@ -138,17 +138,17 @@ it('starts, lists and ends a maintenance window, and mentions it in the ticket l
       });
     await shown(`\t${subject}\ttikv-2\t`, 'maintenance', 'list');
     await shown('\tana\tkernel upgrade\tstore-up tikv-2', 'maintenance', 'list');
-    await shown(`${subject} maintenance m1 of tikv-2`, 'tickets');
+    await shown(`${subject} maintenance m1 on tikv-2`, 'tickets');
     expect(await medic(home, 'maintenance', 'end', 'm7', ...at)).toMatchObject({
       code: 1,
-      err: [expect.stringMatching(/^MEDIC_MAINTENANCE_UNKNOWN {2}no window m7 is open\. ./)],
+      err: [expect.stringMatching(/^MEDIC_MAINTENANCE_UNKNOWN {2}there is no open maintenance window m7\. ./)],
     });
     expect(await medic(home, 'maintenance', 'end', 'm1', ...at)).toMatchObject({
       code: 0,
-      out: [`${subject} m1 is over; 1 still violated, to be filed`],
+      out: [`${subject} m1 has ended; 1 still failing, so tickets will be opened`],
     });
     expect((await medic(home, 'maintenance', '--all', ...hour, '--subject', 'nobody')).err[0]).toBe(
-      'MEDIC_SUBJECT_UNKNOWN  no subject nobody is watched here. The subject of the lab is `tikv`; those of medic.yaml are named there.',
+      'MEDIC_SUBJECT_UNKNOWN  no subject named nobody is monitored here. Use a subject name from medic.yaml, or `tikv` for the lab.',
     );
   });
 });

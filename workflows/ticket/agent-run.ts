@@ -47,7 +47,7 @@ async function examine(run: TicketRun, inbox: Inbox): Promise<void> {
   const measurement = await measure(run, getInputEvidence(run).sha256);
   if (run.wish) return;
   const found = await runAgentTools(run, measurement);
-  if (typeof found === 'string') return escalate(run, `it could not be examined: ${found}`);
+  if (typeof found === 'string') return escalate(run, `the input could not be examined: ${found}`);
   run.change({ report: found.report, evidence: [...run.ticket.evidence, found.evidence] });
   run.happen({ type: 'examined', evidence: found.evidence, report: found.report });
   while (run.wish === null && hasTurnsLeft(run)) if (await requestExplanation(run)) break;
@@ -62,7 +62,7 @@ async function handOverPlan(run: TicketRun): Promise<void> {
 
 /** Hands over after the plan's repair did not run or did not help. */
 async function handleFailedRemedy(run: TicketRun): Promise<void> {
-  recordRemedyOutcome(run, run.ticket.refusals.at(-1) ?? 'it did not run');
+  recordRemedyOutcome(run, run.ticket.refusals.at(-1) ?? 'the repair did not run');
   await handOver(run);
 }
 
@@ -73,7 +73,7 @@ async function runAgentTools(run: TicketRun, { measured }: Measurement): Promise
   const { agent } = run.ticket;
   const material = getInputEvidence(run).sha256;
   return catchActivityFailure(
-    examineActivities.examine.executeWithOptions({ summary: `${agent} examines what it was given` }, [
+    examineActivities.examine.executeWithOptions({ summary: `${agent} examines its input` }, [
       { agent, id: run.allot(), material, ...(measured.length > 0 && { measured }) },
     ]),
   );
@@ -107,7 +107,7 @@ async function requestExplanation(run: TicketRun): Promise<boolean> {
 }
 
 const NO_QUERIES_MESSAGE =
-  'this agent queries and changes nothing: end with `escalate`, in which you explain what was found';
+  'this agent cannot run queries or make changes: end with `escalate` and explain the findings there';
 
 function getStepText(step: NextStep): string | null {
   switch (step.kind) {
@@ -129,16 +129,16 @@ function getStepText(step: NextStep): string | null {
  */
 async function handOver(run: TicketRun): Promise<void> {
   const { report, errand: { askedBy } = { askedBy: null } } = run.ticket;
-  if (!report) throw new Error(`${run.ticket.id} has found nothing to hand over`);
+  if (!report) throw new Error(`${run.ticket.id} has no report to hand off`);
   if (report.needs === 'nobody') return run.move('noFault', report.summary);
   if (askedBy === null) return escalate(run, report.summary);
-  run.wish = { kind: 'close', by: askedBy, reason: `the answer went to ${escapeMarkdown(askedBy)}, who asked` };
+  run.wish = { kind: 'close', by: askedBy, reason: `the answer was sent to the requester, ${escapeMarkdown(askedBy)}` };
 }
 
 /** Returns the agent's input, which the caller supplies as evidence when it opens the ticket. */
 function getInputEvidence({ ticket }: TicketRun): Evidence {
   const [given] = ticket.evidence;
-  if (!given) throw new Error(`${ticket.id} was given nothing`);
+  if (!given) throw new Error(`${ticket.id} has no input`);
   return given;
 }
 

@@ -39,7 +39,7 @@ export async function awaitApproval(run: TicketRun, inbox: Inbox): Promise<void>
   await notifyPerson(run, 'needs-you', [question, '', ...formatOverview(run)].join('\n'));
   let hasLeft = false;
   await waitForPerson(run, {
-    what: `an answer to #${number}`,
+    what: `a decision on #${number}`,
     expiresAt,
     woken: () =>
       hasResponse(inbox) || run.wish !== null || inbox.hinted || canAutoClose(run) || hasNewSymptoms(run.ticket),
@@ -51,7 +51,7 @@ export async function awaitApproval(run: TicketRun, inbox: Inbox): Promise<void>
       return end === 'waiting';
     },
     remind: async () => {
-      run.happen({ type: 'reminded', waitingFor: 'an answer' });
+      run.happen({ type: 'reminded', waitingFor: 'a decision' });
       await notifyPerson(run, 'reminder', `still waiting; expires ${expiresAt}`);
     },
     telling: { kind: 'needs-you', text: question },
@@ -60,7 +60,8 @@ export async function awaitApproval(run: TicketRun, inbox: Inbox): Promise<void>
   if (run.wish || hasLeft || (hasNewSymptoms(run.ticket) && !hasResponse(inbox))) return;
   const isOpen = !hasResponse(inbox) && !inbox.hinted && !canAutoClose(run) && msBetween(run.now(), expiresAt) > 0;
   // Approvals are bound to the workflow run that requested them.
-  if (isOpen) return run.move('basisChanged', 'it is asked again, as the ticket goes on in a new run');
+  if (isOpen)
+    return run.move('basisChanged', 'approval is requested again, because the ticket continues in a new workflow run');
   handleResponse(run, inbox);
 }
 
@@ -79,7 +80,7 @@ async function notifyNextApprover(run: TicketRun, had: number): Promise<void> {
   await notifyPerson(
     run,
     'needs-you',
-    `#${number} ${title}: approved by ${formatApprovers(run)} (${count}), another person has to approve it too`,
+    `#${number} ${title}: approved by ${formatApprovers(run)} (${count}); needs another approver`,
   );
 }
 
@@ -91,9 +92,11 @@ const getPendingChanges = ({ changes }: PendingProposal) => (changes && changes.
 function formatApprovalRequest({ proposal, changes = [] }: PendingProposal): string {
   const question = `#${proposal.number} ${proposal.title}`;
   if (changes.length === 0) return question;
-  return [`${question}: asked again`, 'Changed since it was last seen:', ...changes.map((line) => `- ${line}`)].join(
-    '\n',
-  );
+  return [
+    `${question}: approval requested again`,
+    'Changes since the last request:',
+    ...changes.map((line) => `- ${line}`),
+  ].join('\n');
 }
 
 function handleResponse(run: TicketRun, inbox: Inbox): void {
@@ -112,8 +115,8 @@ function handleResponse(run: TicketRun, inbox: Inbox): void {
   const why = inbox.hinted
     ? 'withdrawn because of a hint'
     : canAutoClose(run)
-      ? 'nothing is violated any more'
-      : 'nobody answered in time';
+      ? 'all violations have cleared'
+      : 'no decision was made in time';
   dropProposal(run, { end: 'expired', note: why });
   run.object('proposal', `#${number} expired: ${why}`);
   run.move('expired', why);

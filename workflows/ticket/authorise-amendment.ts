@@ -15,7 +15,7 @@ export async function authoriseAmendment(run: TicketRun, inbox: Inbox): Promise<
   if (!amendment?.isWeighed || !pending || run.wish) return 'answered';
   const { asked } = amendment;
   const said = await authoriseActivities.authoriseRequest.executeWithOptions(
-    { summary: `may ${escapeMarkdown(asked.by)} amend it?` },
+    { summary: `authorize amendment by ${escapeMarkdown(asked.by)}` },
     [{ purpose: 'amendment', subject: run.ticket.subject, run: pending.run ?? '', request: asked }],
   );
   if (said.kind === 'counts') {

@@ -19,7 +19,11 @@ export async function authoriseDecision(run: TicketRun, answers: DecisionState):
   const { pending } = run.ticket;
   if (!decision || !pending || !answers.isWeighed || run.wish) return 'answered';
   if (decision.signature && pending.usedSignatures?.includes(decision.signature))
-    return rejectDecision(run, answers, { kind: 'refused', code: 'MEDIC_DECIDE_STALE', reason: 'it was used before' });
+    return rejectDecision(run, answers, {
+      kind: 'refused',
+      code: 'MEDIC_DECIDE_STALE',
+      reason: 'this signature has already been used',
+    });
   const said = await requestAuthorisation(run, pending, decision);
   if (run.wish) return 'answered';
   switch (said.kind) {
@@ -36,7 +40,7 @@ export async function authoriseDecision(run: TicketRun, answers: DecisionState):
 
 const requestAuthorisation = (run: TicketRun, pending: PendingProposal, decision: Decision): Promise<Authorisation> =>
   authoriseActivities.authorise.executeWithOptions(
-    { summary: `does ${decision.answer} by ${escapeMarkdown(decision.by)} count?` },
+    { summary: `authorize ${decision.answer} by ${escapeMarkdown(decision.by)}` },
     [
       {
         ticket: run.ticket.id,
@@ -79,10 +83,10 @@ function awaitMoreApprovals(
   const number = run.ticket.pending?.proposal.number ?? 0;
   const { answer, by, note } = decision;
   if (isNew) run.happen({ type: 'decided', proposal: number, answer, by, note, signed: isSigned(decision), count });
-  const words = `#${number} ${answer}: ${count.have} of ${count.need}, another person has to approve it too`;
-  answers.replies.set(decision, isNew ? words : `${words}; ${by} counts once`);
+  const words = `#${number} ${answer}: ${count.have} of ${count.need}, needs another approver`;
+  answers.replies.set(decision, isNew ? words : `${words}; ${by} only counts once`);
   answers.decision = null;
-  run.show(`waiting for a second person: #${number}`);
+  run.show(`waiting for a second approver: #${number}`);
   return 'waiting';
 }
 

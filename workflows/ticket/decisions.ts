@@ -66,7 +66,7 @@ export function handleDecisionSignal(
 }
 
 /** Refusal for a decision that arrives while another is being validated. */
-export const BUSY: Refusal = { code: 'MEDIC_DECIDE_STALE', message: 'another answer is being weighed' };
+export const BUSY: Refusal = { code: 'MEDIC_DECIDE_STALE', message: 'another answer is being validated' };
 
 async function waitForReply(
   run: TicketRun,
@@ -90,7 +90,7 @@ async function waitForReply(
 
 const buildMovedOnRefusal = ({ ticket, wish }: TicketRun): Refusal => ({
   code: 'MEDIC_DECIDE_NOTHING_PENDING',
-  message: `the ticket went on without it (${wish ? `${wish.kind} by ${wish.by}` : `phase ${ticket.phase}`})`,
+  message: `the ticket moved on before this answer was processed (${wish ? `${wish.kind} by ${wish.by}` : `phase ${ticket.phase}`})`,
 });
 
 /** Returns the reply for an accepted decision. */
@@ -113,5 +113,5 @@ export function recordIgnoredDecision(
   const { ignored } = answers;
   if (ignored <= MAX_IGNORED_RECORDED) run.happen(happening);
   else if (/^10+$/.test(String(ignored)))
-    run.happen({ ...happening, reason: `${happening.reason} (number ${ignored} without effect)` });
+    run.happen({ ...happening, reason: `${happening.reason} (${ignored} answers ignored so far)` });
 }

@@ -11,7 +11,7 @@ export async function escalate(run: TicketRun, reason: string): Promise<void> {
   run.change({ brief });
   run.happen({ type: 'escalated', reason, brief });
   run.move('escalated', reason);
-  await bookkeepingActivities.notify.executeWithOptions({ summary: `tell a person: ${escapeMarkdown(reason)}` }, [
+  await bookkeepingActivities.notify.executeWithOptions({ summary: `notify a person: ${escapeMarkdown(reason)}` }, [
     { ticket: run.ticket.id, kind: 'escalated', text: brief, severity: run.ticket.severity },
   ]);
 }

@@ -61,7 +61,7 @@ export async function evaluateProposal(run: TicketRun, inbox: Inbox): Promise<vo
     case 'unproven':
       if (judged.need && hasEnoughApprovers(judged.need)) return run.move('needsPerson', words);
       dropProposal(run, { end: 'refused', note: words });
-      return escalate(run, `#${pending.proposal.number} cannot be decided on: ${judged.ruling.reason}`);
+      return escalate(run, `policy cannot verify that #${pending.proposal.number} is safe: ${judged.ruling.reason}`);
     case 'forbidden':
       return rejectProposal(run, words);
   }
@@ -97,7 +97,7 @@ async function evaluateWithRetries(
   for (let tries = 0; isNew && tries < MAX_RETRIES && ruled.ruling.kind === 'unproven'; tries += 1) {
     if (!patched('unproven-is-decided-again')) break;
     const forMs = run.times.proof.windowMs / MAX_RETRIES;
-    await waitWithinLimits(run, inbox, { why: `not to be decided on yet: ${ruled.ruling.reason}`, forMs });
+    await waitWithinLimits(run, inbox, { why: `policy cannot decide yet: ${ruled.ruling.reason}`, forMs });
     if (run.wish) return null;
     ruled = await requestPolicyEvaluation(run, pending);
   }
@@ -173,6 +173,6 @@ async function rejectProposal(run: TicketRun, words: string): Promise<void> {
   dropProposal(run, { end: 'refused', note: words });
   run.object('proposal', `#${number} ${words}`);
   const refused = run.ticket.proposals.filter((p) => p.end === 'refused' && p.by === undefined).length;
-  if (refused >= MAX_REFUSALS) return escalate(run, `policy refused ${refused} proposals, the last: ${words}`);
+  if (refused >= MAX_REFUSALS) return escalate(run, `policy refused ${refused} proposals; most recent: ${words}`);
   run.move('refused', words);
 }

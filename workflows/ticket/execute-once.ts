@@ -45,7 +45,7 @@ async function executeStep(
 ): Promise<ActionOutcome | null> {
   const { proposal, basis, approvedBy, approvals } = permit;
   const command = describeCall(step.call);
-  run.show(`${undoes ? 'taking back' : 'running'}: ${command}`);
+  run.show(`${undoes ? 'rolling back' : 'running'}: ${command}`);
   try {
     return await createActionActivities(step.timeoutMs).act.executeWithOptions(
       { summary: `${undoes ? 'undo' : 'act'}: ${formatInlineCode(command)}` },
@@ -86,7 +86,7 @@ function handleOutcome(run: TicketRun, at: StepContext, outcome: ActionOutcome):
     ...{ outcome: outcome.outcome, journal, reason },
     exit: outcome.outcome === 'refused' ? null : outcome.exit,
   });
-  if (outcome.outcome !== 'refused' && outcome.printed) run.keep('what it printed', [outcome.printed]);
+  if (outcome.outcome !== 'refused' && outcome.printed) run.keep('command output', [outcome.printed]);
   switch (outcome.outcome) {
     case 'ok':
       return { kind: 'applied' };
@@ -110,7 +110,7 @@ const RECONCILE_POLL_MS = 1_000;
 async function reconcileStep(run: TicketRun, at: StepContext): Promise<StepResult> {
   const { ref, step } = at;
   const reason =
-    'the worker was lost or the step was interrupted: its journal and effect are read, nothing is repeated';
+    'the worker was lost or the step was interrupted: Medic checks its journal and effect, and does not repeat it';
   recordOutcome(run, at, { outcome: 'unknown', exit: null, journal: '-', reason });
   const settled = await CancellationScope.nonCancellable(() => pollUntilFinished(ref, step));
   const done = settled.done === 'yes';
@@ -124,7 +124,7 @@ async function pollUntilFinished(ref: StepRef, step: Step): Promise<StepReconcil
   const until = Date.now() + step.timeoutMs;
   for (;;) {
     const settled = await queryActivities.settle.executeWithOptions(
-      { summary: `what became of: ${escapeMarkdown(step.describe)}` },
+      { summary: `check the outcome of: ${escapeMarkdown(step.describe)}` },
       [{ ...ref, plan: step, isGivenUp: true }],
     );
     const waiting = settled.entry === 'running' || (settled.entry === 'finished' && settled.done !== 'yes');

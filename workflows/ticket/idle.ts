@@ -21,10 +21,10 @@ export const canAutoClose = ({ ticket }: TicketRun): boolean =>
 export async function tryAutoClose(run: TicketRun, inbox: Inbox): Promise<boolean> {
   if (!canAutoClose(run)) return false;
   const disturbed = () => !canAutoClose(run) || run.wish !== null || inbox.hinted;
-  run.show('nothing is violated any more; waiting for it to stay so');
-  const back = await condition(disturbed, run.times.stabilityMs, { summary: 'does the clear hold?' });
+  run.show('all violations have cleared; waiting to confirm recovery');
+  const back = await condition(disturbed, run.times.stabilityMs, { summary: 'waiting to confirm recovery' });
   if (back) return false;
-  run.move('selfCleared', `no violation for ${Math.round(run.times.stabilityMs / 1000)} s, and nothing was done`);
+  run.move('selfCleared', `no violations for ${Math.round(run.times.stabilityMs / 1000)} s, and no action was taken`);
   return true;
 }
 
@@ -43,5 +43,5 @@ export async function waitWhileEscalated(run: TicketRun, inbox: Inbox, remind: (
   if (!inbox.hinted) return;
   inbox.hinted = false;
   run.change({ brief: null });
-  run.move('hinted', `a hint: ${run.ticket.hints.at(-1)?.text ?? ''}`);
+  run.move('hinted', `hint received: ${run.ticket.hints.at(-1)?.text ?? ''}`);
 }

@@ -23,7 +23,7 @@ const EMPTY_MEASUREMENT: Measurement = { measured: [] };
 export async function measure(run: TicketRun, material: string): Promise<Measurement> {
   if (run.ticket.limits.looks === 0) return EMPTY_MEASUREMENT;
   const yardstick = await measureActivities.yardstick.executeWithOptions(
-    { summary: 'what the deploy is held against' },
+    { summary: 'load the objectives for the deploy' },
     [{ material }],
   );
   if (!yardstick) return EMPTY_MEASUREMENT;
@@ -37,17 +37,17 @@ export async function measure(run: TicketRun, material: string): Promise<Measure
     evidence: [...ticket.evidence, ...evidence],
     spent: { ...ticket.spent, looks: ticket.spent.looks + objectives.length },
   });
-  run.happen({ type: 'looked', why: 'how it was before and after the deploy', evidence });
+  run.happen({ type: 'looked', why: 'compare the service before and after the deploy', evidence });
   return { measured: found.map(({ measured }) => measured), ...(subject !== undefined && { subject }) };
 }
 
 async function waitUntilMeasurable(run: TicketRun, { until }: DeployCriteria): Promise<void> {
   const waitMs = msBetween(run.now(), until);
   if (waitMs <= 0) return;
-  const why = 'how the service does after the deploy';
+  const why = 'observing the service after the deploy';
   run.happen({ type: 'waited', why, until });
   run.show(`waiting until ${until}: ${why}`);
-  await condition(() => run.wish !== null, waitMs, { summary: `time will tell: ${why}` });
+  await condition(() => run.wish !== null, waitMs, { summary: `waiting: ${why}` });
 }
 
 type ObjectiveQuery = Omit<DeployCriteria, 'objectives'> & Pick<MeasuredEvidence, 'objective'>;

@@ -70,31 +70,34 @@ export function registerHandlers(run: TicketRun): Inbox {
   const arrived = (decision: Decision) => ({ decision, whyStale: () => checkDecisionStale(run, inbox, decision) });
   setHandler(decideUpdate, (decision) => handleDecisionUpdate(run, inbox, arrived(decision)), {
     validator: (decision) => validateDecision(run, inbox, decision),
-    description: 'Answer the pending proposal.',
+    description: 'Approve or deny the pending proposal.',
   });
   setHandler(decideSignal, (decision) => handleDecisionSignal(run, inbox, arrived(decision)), {
-    description: 'The same for tools that can only signal; stale unless it names the pending proposal.',
+    description:
+      'Approve or deny, for tools that can only send signals. Ignored as stale unless it names the pending proposal.',
   });
   setHandler(amendUpdate, (asked) => handleAmendment(run, inbox, asked), {
     validator: (asked) => refuseUnlessAmendable(run, inbox, asked),
-    description: 'Answer the pending proposal with other steps; they are judged from scratch.',
+    description: 'Replace the steps of the pending proposal. Policy evaluates the new steps from scratch.',
   });
-  setHandler(hintSignal, (hint) => handleHint(run, inbox, hint), { description: 'Tell the reasoner something.' });
+  setHandler(hintSignal, (hint) => handleHint(run, inbox, hint), { description: 'Send a hint to the reasoner.' });
   setHandler(abortSignal, (ending) => handleAbort(run, ending), {
-    description: 'Stop; a running step is let to end unless kill is set.',
+    description: 'Abort the ticket. A running step finishes first, unless kill is set.',
   });
   setHandler(closeSignal, (ending) => setStopRequest(run, { kind: 'close', ...ending }), {
-    description: 'End at rest.',
+    description: 'Close the ticket once it is idle.',
   });
   setHandler(takeOverSignal, (ending) => handleTakeOver(run, inbox, ending), {
-    description: 'A person takes it over; a hint of the same person gives it back.',
+    description: 'Hand the ticket to a person. A hint from the same person returns it to Medic.',
   });
   setHandler(violationUpdateSignal, (sighting) => handleViolationUpdate(run, sighting));
-  setHandler(statusQuery, () => buildTicketStatus(run), { description: 'Phase, belief, what is awaited.' });
+  setHandler(statusQuery, () => buildTicketStatus(run), {
+    description: 'Current phase, leading hypothesis, and what the ticket is waiting for.',
+  });
   setHandler(hypothesesQuery, () => run.ticket.board, { description: 'All hypotheses with their evidence.' });
-  setHandler(ticketQuery, () => run.ticket, { description: 'All that it remembers, for an export.' });
+  setHandler(ticketQuery, () => run.ticket, { description: 'Full ticket state, for export.' });
   setHandler(timelineQuery, (after = 0) => run.ticket.trail.events.filter((event) => event.seq > after), {
-    description: 'Everything that happened; argument: only events after this number.',
+    description: 'Timeline events. Pass a sequence number to get only later events.',
   });
   return inbox;
 }
@@ -110,7 +113,7 @@ function validateDecision(run: TicketRun, inbox: Inbox, decision: Decision): voi
 
 function checkDecisionStale(run: TicketRun, inbox: Inbox, decision: Decision): Refusal | null {
   if (!isDecision(decision)) return { code: 'MEDIC_DECIDE_SHAPE', message: DECISION_SHAPE_ERROR };
-  if (inbox.amendment) return { code: 'MEDIC_DECIDE_STALE', message: 'an amendment is being judged' };
+  if (inbox.amendment) return { code: 'MEDIC_DECIDE_STALE', message: 'an amendment is being evaluated' };
   return checkProposalPending(run, decision);
 }
 
@@ -118,22 +121,22 @@ function checkDecisionStale(run: TicketRun, inbox: Inbox, decision: Decision): R
 function checkProposalPending(run: TicketRun, decision: Pick<Decision, 'proposal' | 'basisHash'>): Refusal | null {
   const { pending, phase } = run.ticket;
   if (!pending || phase !== 'awaiting-approval' || run.wish)
-    return { code: 'MEDIC_DECIDE_NOTHING_PENDING', message: `nothing waits for an answer (phase ${phase})` };
+    return { code: 'MEDIC_DECIDE_NOTHING_PENDING', message: `no proposal is awaiting approval (phase ${phase})` };
   if (decision.proposal !== pending.proposal.id)
     return {
       code: 'MEDIC_DECIDE_STALE',
-      message: `stale proposal ${decision.proposal}, now at ${pending.proposal.id}`,
+      message: `proposal ${decision.proposal} is stale; the current proposal is ${pending.proposal.id}`,
     };
   if (decision.basisHash !== pending.basisHash)
     return {
       code: 'MEDIC_DECIDE_STALE',
-      message: `its facts have changed: ${decision.basisHash}, now ${pending.basisHash}`,
+      message: `the approval facts have changed: got ${decision.basisHash}, now ${pending.basisHash}`,
     };
   return null;
 }
 
 const DECISION_SHAPE_ERROR =
-  'need {proposal, answer: approve|deny, by, note, basisHash}, and expiresAt and signature if it is signed';
+  'expected {proposal, answer: approve|deny, by, note, basisHash}, plus expiresAt and signature if signed';
 
 const isDecision = (d: Decision | undefined | null): boolean =>
   typeof d === 'object' &&

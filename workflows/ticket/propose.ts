@@ -74,7 +74,7 @@ async function listStepObjections(run: TicketRun, draft: ProposalDraft): Promise
   const proposal = buildNumberedProposal(run, draft);
   const judged = await catchActivityFailure(
     selectPolicyActivities(draft.steps).judge.executeWithOptions(
-      { summary: `what else speaks against: ${escapeMarkdown(proposal.title)}` },
+      { summary: `check for other objections: ${escapeMarkdown(proposal.title)}` },
       [{ ticket, ...run.place, agent, phase, proposal, drafts: draft.steps }],
     ),
   );

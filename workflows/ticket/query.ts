@@ -12,11 +12,12 @@ import type { TicketRun } from './run.js';
 export async function runQueries(run: TicketRun, calls: readonly Call[], why: string): Promise<void> {
   const left = getRemainingLimits(run.ticket.limits, run.ticket.spent).looks;
   const asked = calls.slice(0, Math.min(MAX_CALLS_PER_QUERY, left));
-  if (asked.length < calls.length) run.object('look', `${calls.length - asked.length} queries were over the limit`);
+  if (asked.length < calls.length)
+    run.object('look', `${calls.length - asked.length} queries were skipped because they exceeded the limit`);
   if (asked.length === 0) return rejectEmptyQuery(run);
   if (isRepeatedQuery(run, asked))
     await condition(() => run.wish !== null, run.times.proof.sampleMs, {
-      summary: 'the same queries again: giving it time',
+      summary: 'waiting before repeating the same queries',
     });
   const looks = await Promise.all(asked.map(async (call) => ({ call, found: await runQuery(run, call) })));
   const evidence = looks.flatMap(({ found }) => (found ? [found] : []));
@@ -30,7 +31,7 @@ export async function runQueries(run: TicketRun, calls: readonly Call[], why: st
 }
 
 function rejectEmptyQuery(run: TicketRun): void {
-  run.object('look', 'a query step names no call');
+  run.object('look', 'the query step contains no calls');
   run.account(trackQueryResults(run.ticket.progress, []));
 }
 
@@ -58,6 +59,6 @@ async function runQuery(run: TicketRun, call: Call): Promise<Evidence | null> {
     ]),
   );
   if (typeof found !== 'string') return found;
-  run.object('look', `${describeCall(call)} could not be asked: ${found}`);
+  run.object('look', `${describeCall(call)} could not be run: ${found}`);
   return null;
 }

@@ -8,7 +8,9 @@ export async function recallPastIncidents(run: TicketRun): Promise<void> {
   if (!patched('remembers')) return;
   const { id: ticket, violations } = run.ticket;
   const memory = await catchActivityFailure(
-    memoryActivities.recall.executeWithOptions({ summary: 'what is known of this' }, [{ ticket, violations }]),
+    memoryActivities.recall.executeWithOptions({ summary: 'search past incidents and runbooks' }, [
+      { ticket, violations },
+    ]),
   );
   if (typeof memory === 'string') return run.happen({ type: 'recalled', memory: EMPTY_KNOWLEDGE, failure: memory });
   if (isKnowledgeEmpty(memory)) return;

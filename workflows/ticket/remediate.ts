@@ -23,7 +23,7 @@ export async function remediate(run: TicketRun): Promise<void> {
   if (!pending) return run.move('notRun', 'nothing is pending');
   const overLimit = checkActionLimit(run, pending.proposal.steps);
   if (overLimit !== null) {
-    dropProposal(run, { end: 'not-run', note: 'over the limit of acts' });
+    dropProposal(run, { end: 'not-run', note: 'over the action limit' });
     return escalate(run, overLimit);
   }
   for (const [index, step] of pending.proposal.steps.entries()) {
@@ -36,7 +36,8 @@ export async function remediate(run: TicketRun): Promise<void> {
   }
   await releaseTicketLease(run);
   dropProposal(run, { end: 'ran', note: '' });
-  if (pending.proposal.steps.every(({ isCheck }) => isCheck)) return run.move('answered', 'it only asked');
+  if (pending.proposal.steps.every(({ isCheck }) => isCheck))
+    return run.move('answered', 'the plan only ran read-only checks');
   run.move('acted', `${pending.proposal.steps.length} of ${pending.proposal.steps.length} steps ran`);
 }
 
@@ -79,7 +80,7 @@ const isPartiallyApplied = ({ ticket: { applied } }: TicketRun, done: number): b
 /** Releases the lease, which a ticket must not hold while nothing is running. */
 export const releaseTicketLease = (run: TicketRun, unused?: StepRef): Promise<void> =>
   CancellationScope.nonCancellable(() =>
-    bookkeepingActivities.release.executeWithOptions({ summary: 'give the lease back' }, [
+    bookkeepingActivities.release.executeWithOptions({ summary: 'release the lease' }, [
       { ticket: run.ticket.id, ...run.place, unused },
     ]),
   );

@@ -25,7 +25,7 @@ export async function proposeRemedy(
   if (!remedy || subject === undefined || !run.ticket.errand) return false;
   const { agent, errand } = run.ticket;
   const playbook = await playbookActivities.playbookFor.executeWithOptions(
-    { summary: `a playbook for ${remedy.cause.class}` },
+    { summary: `find a playbook for ${remedy.cause.class}` },
     [{ subject, agent, cause: remedy.cause }],
   );
   if (!playbook) return false;
@@ -53,7 +53,13 @@ function recordSupportedCause(
 ): void {
   const { board, evidence, turn } = run.ticket;
   const blamed = { cause, claim: because, status: 'supported', confidence: 0.9, for: grounds, against: [], because };
-  const other = { ...blamed, cause: PREEXISTING_CAUSE, claim: 'it was so before', status: 'refuted', confidence: 0.05 };
+  const other = {
+    ...blamed,
+    cause: PREEXISTING_CAUSE,
+    claim: 'the problem already existed',
+    status: 'refuted',
+    confidence: 0.05,
+  };
   const updates = [blamed, { ...other, for: [], against: grounds }] as const;
   const known = new Set(evidence.map(({ id }) => id));
   run.change({
@@ -69,7 +75,7 @@ function buildPlaybookDraft(
   return {
     ...{ title: `${title} (playbook ${name}) on ${cause.target}`, cause, evidence: grounds, effect, risk },
     test: { evidence, wouldHaveRefuted },
-    alternative: { cause: PREEXISTING_CAUSE, why: 'it was measured before and after' },
+    alternative: { cause: PREEXISTING_CAUSE, why: 'the service was measured before and after' },
     steps: [{ kind: 'action', action: name, target: cause.target } as const],
   };
 }
@@ -88,7 +94,7 @@ export function recordManualRemedy(run: TicketRun): void {
 /** Verifies the agent's repair in the same way as any other. */
 export async function verifyRemedy(run: TicketRun): Promise<void> {
   await verify(run);
-  if (run.ticket.phase === 'resolved') recordRemedyOutcome(run, 'done, and proven');
+  if (run.ticket.phase === 'resolved') recordRemedyOutcome(run, 'done and verified');
 }
 
 /** Appends a note to the plan step that the repair carries out. */

@@ -61,7 +61,7 @@ async function acquireLease(run: TicketRun, { permit, ref, step, undoes }: StepC
   let told = '';
   for (;;) {
     const answer = await bookkeepingActivities.gate.executeWithOptions(
-      { summary: `gate: ${escapeMarkdown(step.describe)}` },
+      { summary: `acquire the lease: ${escapeMarkdown(step.describe)}` },
       [
         {
           ...ref,
@@ -84,10 +84,10 @@ async function acquireLease(run: TicketRun, { permit, ref, step, undoes }: StepC
     if (msBetween(started, run.now()) >= run.times.gateGiveUpMs) return { kind: 'shut', reason: answer.reason };
     if (answer.reason !== told) run.happen({ type: 'gate', granted: false, reason: answer.reason });
     told = answer.reason;
-    run.show(`waiting for the gate: ${answer.reason}`);
+    run.show(`waiting for the lease: ${answer.reason}`);
     await notifyOfNewSymptoms(answer.why === 'held' ? 'filed' : 'escalated');
     await condition(() => run.wish !== null, run.times.gateRetryMs, {
-      summary: `gate shut: ${escapeMarkdown(answer.reason)}`,
+      summary: `lease not granted: ${escapeMarkdown(answer.reason)}`,
     });
     run.change({ waitedMs: run.ticket.waitedMs + run.times.gateRetryMs });
     if (run.wish) return { kind: 'not-run', reason: `${run.wish.kind} by ${run.wish.by}` };

@@ -126,7 +126,7 @@ export class TicketRun {
   /** Stores any payloads attached to these violations as evidence. */
   takeKept(violations: readonly Violation[]): void {
     const kept = violations.flatMap((violation) => violation.kept ?? []);
-    if (kept.length > 0) this.keep('what was told along with it', kept);
+    if (kept.length > 0) this.keep('details attached to the violation', kept);
   }
 
   /** Stores evidence that arrived without a query. */

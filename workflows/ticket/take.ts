@@ -39,7 +39,7 @@ export async function monitorWhileTaken(run: TicketRun, inbox: Inbox, { by }: Ta
   let wasCalm = isCalm();
   while (!over()) {
     const woken = () => over() || isCalm() !== wasCalm;
-    const woke = await condition(woken, run.times.remindMs, { summary: `${escapeMarkdown(by)} has it` });
+    const woke = await condition(woken, run.times.remindMs, { summary: `assigned to ${escapeMarkdown(by)}` });
     if (over()) break;
     if (!woke) run.happen({ type: 'reminded', waitingFor: by });
     if (!woke || isCalm()) await sendNotice(run, 'reminder', describeTakenStatus(run, by));
@@ -50,14 +50,14 @@ export async function monitorWhileTaken(run: TicketRun, inbox: Inbox, { by }: Ta
   if (run.wish || !inbox.hinted) return;
   inbox.hinted = false;
   run.change({ taken: undefined, brief: null });
-  run.move('hinted', `given back by ${by}: ${run.ticket.hints.at(-1)?.text ?? ''}`);
+  run.move('hinted', `handed back by ${by}: ${run.ticket.hints.at(-1)?.text ?? ''}`);
 }
 
 function describeTakenStatus({ ticket }: TicketRun, by: string): string {
   const { violations, id } = ticket;
   return violations.length > 0
-    ? `${by} has it; still violated: ${violations.map(({ message }) => message).join('; ')}`
-    : `${by} has it and nothing is violated any more: ./medic close ${id} --reason TEXT, or give it back with ./medic hint ${id} TEXT`;
+    ? `assigned to ${by}; still failing: ${violations.map(({ message }) => message).join('; ')}`
+    : `assigned to ${by}, and all violations have cleared. Close it with ./medic close ${id} --reason TEXT, or hand it back with ./medic hint ${id} TEXT`;
 }
 
 const sendNotice = (run: TicketRun, kind: 'taken' | 'reminder', text: string) =>

@@ -52,7 +52,7 @@ export async function ticket(input: TicketInput): Promise<TicketResult> {
   const stages = input.errand ? { ...STAGES, ...AGENT_RUN_STAGES } : STAGES;
   const inbox = registerHandlers(run);
   if (!input.carried) recordTicketOpened(run, input);
-  else if (patched('shown-in-each-run')) run.show(`goes on: ${describeWaitReason(run.ticket)}`);
+  else if (patched('shown-in-each-run')) run.show(`continuing: ${describeWaitReason(run.ticket)}`);
   for (let phase = run.openPhase; phase; phase = run.openPhase) {
     if (shouldStopNow(run.wish, phase)) await handleStopRequest(run);
     else if (mustReopen(run.ticket)) await runStage(run, () => reopen(run, input.admission.limits));
@@ -100,7 +100,7 @@ async function handleStageFailure(run: TicketRun, error: unknown): Promise<void>
     return CancellationScope.nonCancellable(() => handleStopRequest(run));
   }
   if (!(error instanceof ActivityFailure) || run.openPhase === 'escalated') throw error;
-  await escalate(run, `${error.activityType} failed for good: ${error.cause?.message ?? error.message}`);
+  await escalate(run, `${error.activityType} failed permanently: ${error.cause?.message ?? error.message}`);
 }
 
 /**
@@ -124,10 +124,14 @@ async function dispatch(run: TicketRun, inbox: Inbox): Promise<void> {
   await bookkeepingActivities.notify.executeWithOptions({ summary: 'filed' }, [
     { ticket: filed.id, kind: 'filed', text, severity: filed.severity },
   ]);
-  if (filed.flapping) return escalate(run, 'this target had too many tickets within the hour: a person has to look');
+  if (filed.flapping) return escalate(run, 'this target had too many tickets in the last hour, so it needs a person');
   run.move('dispatched', filed.symptom);
   const { beginAfterMs: forMs } = run.times;
-  if (forMs) await waitWithinLimits(run, inbox, { why: 'many tickets were filed at once and begin in turn', forMs });
+  if (forMs)
+    await waitWithinLimits(run, inbox, {
+      why: 'many tickets were opened at once, so their starts are staggered',
+      forMs,
+    });
 }
 
 async function investigate(run: TicketRun, inbox: Inbox): Promise<void> {

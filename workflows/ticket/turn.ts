@@ -50,7 +50,7 @@ export async function runTurn(run: TicketRun, inbox: Inbox): Promise<void> {
   if (run.ticket.board.length === 0)
     run.change({ symptomLog: markHandled(run.ticket, [...run.ticket.violations, ...picture.broken]) });
   const thought = await callReasoner(run, number, seen);
-  if (typeof thought === 'string') return escalate(run, `thinking failed: ${thought}`);
+  if (typeof thought === 'string') return escalate(run, `the reasoner failed: ${thought}`);
   applyReasonerResult(run, thought);
   await runNextStep(run, inbox, { step: thought.nextStep, seen });
 }
@@ -100,7 +100,7 @@ async function runInitialQueries(run: TicketRun, calls: readonly Call[]): Promis
   const asked = new Set(fresh.flatMap(({ call }) => (call ? [serializeCall(call)] : [])));
   const unasked = calls.filter((call) => !asked.has(serializeCall(call)));
   if (unasked.length > 0 && getRemainingLimits(run.ticket.limits, run.ticket.spent).looks > 0)
-    await runQueries(run, unasked, 'what is asked first about this');
+    await runQueries(run, unasked, 'initial queries for this symptom');
 }
 
 async function callReasoner(run: TicketRun, number: number, seen: TurnObservation): Promise<ReasonerResult | string> {
@@ -183,7 +183,7 @@ function describeNextStep(step: NextStep): string {
     case 'conclude':
       return `conclude ${step.conclusion}: ${step.why}`;
     case 'escalate':
-      return `hand over: ${step.why}`;
+      return `hand off: ${step.why}`;
   }
 }
 

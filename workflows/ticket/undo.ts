@@ -29,13 +29,13 @@ export async function undo(run: TicketRun): Promise<void> {
       const rest = formatManualRollback(run.ticket.applied);
       // The requested abort with rollback can no longer be completed.
       if (run.wish?.undo) run.wish = null;
-      return escalate(run, `${because}; ${obstacle}; to be taken back by hand: ${rest}`);
+      return escalate(run, `${because}; ${obstacle}; roll back manually: ${rest}`);
     }
     run.change({ applied: run.ticket.applied.slice(0, -1) });
   }
   run.change({ proposals: markUndone(run.ticket, { plans, note: because }) });
-  run.object('proposal', `the repair was taken back: ${because}`);
-  run.move('undone', 'every applied step was taken back or took nothing away');
+  run.object('proposal', `the repair was rolled back: ${because}`);
+  run.move('undone', 'every applied step was rolled back or needed no rollback');
 }
 
 /**
@@ -55,14 +55,14 @@ async function rollBackStep(run: TicketRun, applied: AppliedStep): Promise<strin
   if (inverse.kind === 'none') return recordNothingToUndo(run, applied, inverse.why);
   if (inverse.kind === 'irreversible') return `${describe}: ${inverse.why}`;
   const permit = run.ticket.permits?.find(({ proposal }) => proposal.id === ran?.proposal);
-  if (!ran || !permit || !patched('undo-runs-inverses')) return `${describe}: an older version ran it`;
+  if (!ran || !permit || !patched('undo-runs-inverses')) return `${describe}: it was run by an older version of Medic`;
   const due = { step: buildRollbackStep(applied, inverse), number: ran.step, undoes: ran.at };
   const found = await catchActivityFailure(
-    queryActivities.settle.executeWithOptions({ summary: `is it still in effect: ${escapeMarkdown(describe)}` }, [
+    queryActivities.settle.executeWithOptions({ summary: `check if still in effect: ${escapeMarkdown(describe)}` }, [
       { ticket: run.ticket.id, ...run.place, proposal: ran.proposal, step: ran.step, try: 'undo', plan: due.step },
     ]),
   );
-  if (typeof found === 'string') return `${describe}: whether it is still in effect is not known: ${found}`;
+  if (typeof found === 'string') return `${describe}: it is not known whether this step is still in effect: ${found}`;
   if (found.done === 'yes') return recordNothingToUndo(run, applied, found.reason);
   const end = await runStep(run, permit, due);
   await releaseTicketLease(run, 'unused' in end ? end.unused : undefined);

@@ -32,7 +32,7 @@ export async function verify(run: TicketRun): Promise<void> {
     samples.push(sample);
     state = evaluateVerification(samples, rule, clock.elapsedMs());
     run.happen({ type: 'sampled', sample, inRow: state.inRow, needed: run.times.proof.samples });
-    run.show(`proof: ${state.inRow} of ${run.times.proof.samples} healthy samples`);
+    run.show(`verifying: ${state.inRow} of ${run.times.proof.samples} healthy samples`);
     if (sample.healthy === 'no') await notifyOfNewSymptoms('filed');
     if (state.result === 'open') await clock.counting(run.times.proof.sampleMs, () => waitForNextSample(run));
   }
@@ -44,13 +44,13 @@ export async function verify(run: TicketRun): Promise<void> {
 const MAX_SAMPLE_MS = 20_000;
 
 const waitForNextSample = (run: TicketRun): Promise<boolean> =>
-  condition(() => run.wish !== null, run.times.proof.sampleMs, { summary: 'until the next proof sample' });
+  condition(() => run.wish !== null, run.times.proof.sampleMs, { summary: 'waiting for the next verification sample' });
 
 function takeSample(run: TicketRun, number: number): Promise<VerificationSample> {
   const cause = getCauseBeingVerified(run);
   const { id, lastActAt, openedAt, brokenBefore } = run.ticket;
   const concern = { targets: [...new Set([...listTicketTargets(run.ticket), cause.target])], before: brokenBefore };
-  return queryActivities.sample.executeWithOptions({ summary: `proof sample ${number}` }, [
+  return queryActivities.sample.executeWithOptions({ summary: `verification sample ${number}` }, [
     { ticket: id, ...run.place, cause, since: lastActAt ?? openedAt, concern },
   ]);
 }
@@ -75,7 +75,7 @@ async function applyVerificationResult(
       confirm(run, reason);
       return run.move('proven', reason);
     case 'unknown':
-      return escalate(run, `the repair could not be proven: ${reason}`);
+      return escalate(run, `the repair could not be verified: ${reason}`);
     case 'unhealthy':
       return handleFailedVerification(run, reason, listNewViolations(run.ticket.brokenBefore, samples));
   }
@@ -88,13 +88,13 @@ async function applyVerificationResult(
 function confirm(run: TicketRun, reason: string): void {
   const cause = getCauseBeingVerified(run);
   const evidence = run.ticket.evidence.slice(-1).map(({ id }) => id);
-  run.change({ board: confirmCause(run.ticket.board, cause, { evidence, because: `the proof: ${reason}` }) });
+  run.change({ board: confirmCause(run.ticket.board, cause, { evidence, because: `verification: ${reason}` }) });
   const confirmed = run.ticket.board.find((h) => formatCause(h.cause) === formatCause(cause));
   if (confirmed) run.happen({ type: 'confirmed', hypothesis: confirmed.id, cause, evidence: confirmed.for });
 }
 
 function handleFailedVerification(run: TicketRun, reason: string, worse: readonly string[]): void {
-  if (worse.length > 0) return run.move('worse', `newly broken: ${worse.join(', ')}`);
+  if (worse.length > 0) return run.move('worse', `newly failing: ${worse.join(', ')}`);
   run.object('proposal', `the repair did not help: ${reason}`);
   run.move('notBetter', reason);
 }

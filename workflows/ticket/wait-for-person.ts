@@ -70,7 +70,7 @@ async function notifyEscalationContacts(
   { what, kind, text }: WaitForPersonOptions['telling'] & { readonly what: string },
 ): Promise<void> {
   run.happen({ type: 'told', who, waitingFor: what });
-  await bookkeepingActivities.notify.executeWithOptions({ summary: `nobody answered: tell ${who.join(', ')}` }, [
-    { ticket: run.ticket.id, kind, text: `nobody answered yet: ${text}`, severity: run.ticket.severity, to: who },
+  await bookkeepingActivities.notify.executeWithOptions({ summary: `no response: notify ${who.join(', ')}` }, [
+    { ticket: run.ticket.id, kind, text: `no response yet: ${text}`, severity: run.ticket.severity, to: who },
   ]);
 }

@@ -25,5 +25,5 @@ export async function waitWithinLimits(run: TicketRun, inbox: Inbox, { why, forM
   run.happen({ type: 'waited', why, until });
   run.show(`waiting until ${until}: ${why}`);
   const isDisturbed = () => run.wish !== null || inbox.hinted || run.ticket.violations !== violations;
-  await condition(isDisturbed, waitMs, { summary: `time will tell: ${escapeMarkdown(why)}` });
+  await condition(isDisturbed, waitMs, { summary: `waiting: ${escapeMarkdown(why)}` });
 }

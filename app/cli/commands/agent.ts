@@ -4,13 +4,10 @@ import { byOption, type CommandDeps, configOption, homeOption, jsonOption, type 
 
 /** Registers `agent list`, `agent run` and `route`. */
 export function addAgentCommands(parent: ParentCommand, { screen, done }: CommandDeps): void {
-  const agent = parent
-    .command('agent')
-    .helpGroup('Run:')
-    .description('list, run: agents for red builds and other files that pile up');
+  const agent = parent.command('agent').description('List and run agents that analyze failed builds and other files');
   agent
     .command('list')
-    .description('what each does, and what is routed to it')
+    .description('List the agents and the events routed to each')
     .addOption(jsonOption())
     .action(async (options) => {
       const { listAgents } = await import('../agent.js');
@@ -18,8 +15,8 @@ export function addAgentCommands(parent: ParentCommand, { screen, done }: Comman
     });
   agent
     .command('run <name>')
-    .description('have it examine files now; exit 3 with something to do')
-    .addOption(new Option('--input <path...>', 'files, folders, or `-` for standard input').makeOptionMandatory())
+    .description('Run an agent on files now; exit 3 if action is needed')
+    .addOption(new Option('--input <path...>', 'Files, directories, or `-` for standard input').makeOptionMandatory())
     .addOption(byOption())
     .addOption(homeOption())
     .addOption(jsonOption())
@@ -29,9 +26,8 @@ export function addAgentCommands(parent: ParentCommand, { screen, done }: Comman
     });
   parent
     .command('route <file...>')
-    .helpGroup('Run:')
-    .description('which agent a file or a saved webhook goes to; exit 3 where a person would have to decide')
-    .requiredOption('--explain', 'say why, and run nothing')
+    .description('Show which agent would get a file or saved webhook; exit 3 if a person would have to decide')
+    .requiredOption('--explain', 'Explain the routing without running anything')
     .addOption(configOption())
     .addOption(jsonOption())
     .action(async (files, options) => {

@@ -10,20 +10,19 @@ import {
 } from './options.js';
 
 const INJECTION_COMMAND_HELP = {
-  confirm: 'is its effect there?',
-  truth: 'is the fault still there?',
-  heal: 'undo it',
+  confirm: 'Check whether the fault has taken effect',
+  truth: 'Check whether the fault is still present',
+  heal: 'Remove the injected fault',
 } as const;
 
 /** Registers `chaos list`, `inject`, `matrix`, `confirm`, `truth` and `heal`. */
 export function addChaosCommands(parent: ParentCommand, { screen, done }: CommandDeps): void {
   const chaos = parent
     .command('chaos')
-    .helpGroup('Practise:')
-    .description('list, inject, confirm, truth, heal, matrix: faults, only in labs that Medic made');
+    .description('Inject, check and remove faults (only in labs that Medic created)');
   chaos
     .command('list')
-    .description('faults, and what was injected')
+    .description('List available faults and past injections')
     .addOption(homeOption())
     .addOption(jsonOption())
     .action(async (options) => {
@@ -32,9 +31,9 @@ export function addChaosCommands(parent: ParentCommand, { screen, done }: Comman
     });
   chaos
     .command('inject <fault>')
-    .description('break something, and wait until it is seen')
-    .option('--target <node>', 'what to hit (default: the store with most leaders)')
-    .addOption(new Option('--seed <n>', 'choose the target by this seed').argParser(integerParser(0, 2 ** 31)))
+    .description('Inject a fault and wait until it takes effect')
+    .option('--target <node>', 'Target node (default: the store with the most leaders)')
+    .addOption(new Option('--seed <n>', 'Random seed for choosing the target').argParser(integerParser(0, 2 ** 31)))
     .addOption(homeOption())
     .addOption(machinesOption())
     .addOption(jsonOption())
@@ -44,7 +43,7 @@ export function addChaosCommands(parent: ParentCommand, { screen, done }: Comman
     });
   chaos
     .command('matrix')
-    .description('try every fault on a fresh lab that nobody operates')
+    .description('Test every fault on a fresh lab with no operator')
     .addOption(homeOption())
     .addOption(machinesOption())
     .addOption(typeOption())

@@ -5,8 +5,7 @@ import type { CommandDeps, ParentCommand } from './options.js';
 export function addCompletionCommands(parent: ParentCommand, { screen, done }: CommandDeps): void {
   parent
     .command('completion')
-    .helpGroup('Run:')
-    .description('a script with which your shell completes verbs, options, tickets and faults')
+    .description('Print a shell completion script for commands, options, tickets and faults')
     .addArgument(new Argument('<shell>').choices(['bash', 'zsh', 'fish'] as const))
     .action(async (shell) => {
       const { completionScript } = await import('../completion-script.js');

@@ -19,14 +19,15 @@ export function addControlCommands(parent: ParentCommand, { screen, done }: Comm
   for (const answer of ['approve', 'deny'] as const)
     parent
       .command(`${answer} <ticket>`)
-      .helpGroup('Say:')
-      .description(`${answer} the pending proposal`)
-      .option('--reason <text>', 'recorded, and told to the reasoner (without it: the decision card)')
+      .description(`${answer === 'approve' ? 'Approve' : 'Deny'} the pending proposal`)
+      .option('--reason <text>', 'Recorded and passed to the reasoner (omit it to open the decision card)')
       .addOption(byOption())
       .addOption(identityOption())
       .addOption(unsignedOption())
-      .addOption(new Option('--for <time>', 'how long it may be acted on, like `15m`').argParser(parseDurationOption))
-      .option('--print', 'print the signed answer instead of sending it, for an assistant to hand in')
+      .addOption(
+        new Option('--for <time>', 'How long the decision is valid, such as `15m`').argParser(parseDurationOption),
+      )
+      .option('--print', 'Print the signed decision for an assistant to submit, instead of sending it')
       .addOption(homeOption())
       .action(async (ticket, options) => {
         const { decideOrPrompt } = await import('../decide.js');
@@ -34,8 +35,7 @@ export function addControlCommands(parent: ParentCommand, { screen, done }: Comm
       });
   parent
     .command('hint <ticket> <text>')
-    .helpGroup('Say:')
-    .description('tell the reasoner something; wakes an escalated ticket')
+    .description('Give the reasoner a hint; this also resumes an escalated ticket')
     .addOption(byOption())
     .addOption(homeOption())
     .action(async (ticket, text, options) => {
@@ -44,11 +44,10 @@ export function addControlCommands(parent: ParentCommand, { screen, done }: Comm
     });
   parent
     .command('abort <ticket>')
-    .helpGroup('Say:')
-    .description('stop it: a running step is let to end, nothing begins after it')
+    .description('Abort a ticket after the current step finishes')
     .requiredOption('--reason <text>', 'recorded')
-    .option('--kill', 'end a running command and its processes at once')
-    .option('--undo', 'take back what was done, then end')
+    .option('--kill', 'Kill the running command and its processes immediately')
+    .option('--undo', 'Roll back the changes, then end the ticket')
     .addOption(byOption())
     .addOption(homeOption())
     .action(async (ticket, options) => {
@@ -57,8 +56,7 @@ export function addControlCommands(parent: ParentCommand, { screen, done }: Comm
     });
   parent
     .command('close <ticket>')
-    .helpGroup('Say:')
-    .description('end it once no command runs')
+    .description('Close a ticket once no command is running')
     .requiredOption('--reason <text>', 'recorded')
     .addOption(byOption())
     .addOption(homeOption())
@@ -68,10 +66,9 @@ export function addControlCommands(parent: ParentCommand, { screen, done }: Comm
     });
   parent
     .command('reset <ticket>')
-    .helpGroup('Say:')
-    .description('do one of its turns again, on fresh facts and without its approvals')
-    .addOption(new Option('--turn <n>', 'which turn').argParser(integerParser(1, 10_000)).makeOptionMandatory())
-    .requiredOption('--hint <text>', 'what the reasoner did not know')
+    .description('Redo a ticket from a given turn, with fresh facts and without earlier approvals')
+    .addOption(new Option('--turn <n>', 'Turn to redo').argParser(integerParser(1, 10_000)).makeOptionMandatory())
+    .requiredOption('--hint <text>', 'Information that the reasoner was missing')
     .addOption(byOption())
     .addOption(homeOption())
     .action(async (ticket, options) => {
@@ -80,8 +77,7 @@ export function addControlCommands(parent: ParentCommand, { screen, done }: Comm
     });
   parent
     .command('freeze')
-    .helpGroup('Say:')
-    .description('let nothing act on a subject')
+    .description('Block all actions on a subject')
     .requiredOption('--reason <text>', 'recorded')
     .addOption(subjectOption())
     .addOption(byOption())
@@ -92,8 +88,7 @@ export function addControlCommands(parent: ParentCommand, { screen, done }: Comm
     });
   parent
     .command('unfreeze')
-    .helpGroup('Say:')
-    .description('let it act again')
+    .description('Allow actions on a frozen subject again')
     .addOption(subjectOption())
     .addOption(byOption())
     .addOption(identityOption())

@@ -11,8 +11,7 @@ import {
 export function addDecisionCommands(parent: ParentCommand, { screen, done }: CommandDeps): void {
   parent
     .command('decide <ticket>')
-    .helpGroup('Say:')
-    .description('the decision card: everything to decide by, and a key for each answer')
+    .description('Review the pending proposal and respond interactively')
     .addOption(byOption())
     .addOption(homeOption())
     .action(async (ticket, options) => {
@@ -21,11 +20,10 @@ export function addDecisionCommands(parent: ParentCommand, { screen, done }: Com
     });
   parent
     .command('amend <ticket>')
-    .helpGroup('Say:')
-    .description('answer the pending proposal with other steps, which are judged from scratch')
-    .option('--file <plan>', 'YAML or JSON (default: your editor, with the present plan)')
+    .description('Replace the steps of the pending proposal; policy evaluates them from scratch')
+    .option('--file <plan>', 'Plan in YAML or JSON (default: open the current plan in your editor)')
     .requiredOption('--reason <text>', 'recorded')
-    .option('--approve', 'approve the amended plan at once, if a person has to')
+    .option('--approve', 'Also approve the amended plan, if it needs approval')
     .addOption(byOption())
     .addOption(identityOption())
     .addOption(unsignedOption())
@@ -36,8 +34,7 @@ export function addDecisionCommands(parent: ParentCommand, { screen, done }: Com
     });
   parent
     .command('patch <ticket> [file]')
-    .helpGroup('Say:')
-    .description('the patch that waits for you as a file, and how it is applied')
+    .description('Save the pending patch to a file and show how to apply it')
     .addOption(homeOption())
     .action(async (ticket, file, options) => {
       const { savePatch } = await import('../patch.js');
@@ -45,8 +42,7 @@ export function addDecisionCommands(parent: ParentCommand, { screen, done }: Com
     });
   parent
     .command('take <ticket>')
-    .helpGroup('Say:')
-    .description('take it over: Medic proposes and does nothing more, and watches on')
+    .description('Take over a ticket; Medic stops proposing and acting, but keeps monitoring')
     .requiredOption('--reason <text>', 'recorded')
     .addOption(byOption())
     .addOption(homeOption())

@@ -5,39 +5,36 @@ import { type CommandDeps, homeOption, jsonOption, type ParentCommand } from './
 export function addEvalCommands(parent: ParentCommand, { screen, done }: CommandDeps): void {
   const verbs = () => import('../eval.js');
   const results = () => import('../eval-results.js');
-  const evaluation = parent
-    .command('eval')
-    .helpGroup('Practise:')
-    .description('run, resume, status, report, compare, export, import: how far to trust Medic, in numbers');
+  const evaluation = parent.command('eval').description('Measure how reliable Medic is with fault-injection campaigns');
   evaluation
     .command('run <file>')
-    .description('run the trials of a campaign')
-    .option('--like <medic.yaml>', 'labs with the sizes, versions and settings of a service of yours')
-    .option('--subject <name>', 'which one, where that file has several')
+    .description('Run the trials of a campaign')
+    .option('--like <medic.yaml>', 'Match the labs to the sizes, versions and settings of your service')
+    .option('--subject <name>', 'Subject to match, if that file has several')
     .addOption(homeOption())
     .action(async (file, options) => done(await (await verbs()).runEval(file, options, screen)));
   evaluation
     .command('resume <campaign>')
-    .description('go on with one that was ended')
-    .option('--void', 'try again, too, what said nothing')
+    .description('Resume an interrupted campaign')
+    .option('--void', 'Also retry invalid trials')
     .addOption(homeOption())
     .action(async (name, options) => done(await (await verbs()).resumeEval(name, options, screen)));
   evaluation
     .command('status [campaign]')
-    .description('how far they are, and how it looks')
+    .description('Show campaign progress and results so far')
     .addOption(homeOption())
     .addOption(jsonOption())
     .action(async (name, options) => done(await (await results()).evalStatus(name, options, screen)));
   evaluation
     .command('report <campaign>')
-    .description('write it as HTML, JSON and CSV')
-    .option('--out <file>', 'for the HTML (default: beside its trials)')
+    .description('Write a campaign report as HTML, JSON and CSV')
+    .option('--out <file>', 'HTML output file (default: next to the trials)')
     .addOption(homeOption())
     .action(async (name, options) => done(await (await results()).evalReport(name, options, screen)));
   evaluation
     .command('compare <before> <after>')
-    .description('better, worse, or cannot tell')
-    .addOption(new Option('--fail-if <what>', 'exit 3 if it is').choices(['worse'] as const))
+    .description('Compare two campaigns: better, worse, or cannot tell')
+    .addOption(new Option('--fail-if <what>', 'Exit 3 if the comparison has this result').choices(['worse'] as const))
     .addOption(homeOption())
     .addOption(jsonOption())
     .action(async (before, after, options) =>
@@ -45,13 +42,13 @@ export function addEvalCommands(parent: ParentCommand, { screen, done }: Command
     );
   evaluation
     .command('export <campaign>')
-    .description('all that was measured, as JSON')
-    .option('--csv', 'a row for each trial instead')
+    .description('Export all measurements of a campaign as JSON')
+    .option('--csv', 'Export CSV instead, one row per trial')
     .addOption(homeOption())
     .action(async (name, options) => done(await (await results()).exportEval(name, options, screen)));
   evaluation
     .command('import <file>')
-    .description('one that was exported: to read, compare or go on with it here')
+    .description('Import an exported campaign to read, compare or resume it')
     .addOption(homeOption())
     .action(async (file, options) => done(await (await results()).importEval(file, options, screen)));
 }

@@ -2,20 +2,17 @@ import { Option } from '@commander-js/extra-typings';
 import { type CommandDeps, configOption, jsonOption, type ParentCommand } from './options.js';
 
 const fileOption = () =>
-  new Option('--file <file>', "where the key is (default: medic/identity.json in your user's configuration)").env(
+  new Option('--file <file>', 'Key file (default: medic/identity.json in your user config directory)').env(
     'MEDIC_IDENTITY',
   );
 
 /** Registers `identity create` and `identity show`. */
 export function addIdentityCommands(parent: ParentCommand, { screen, done }: CommandDeps): void {
-  const identity = parent
-    .command('identity')
-    .helpGroup('Say:')
-    .description('create, show: the key that signs what you approve');
+  const identity = parent.command('identity').description('Create or show the key that signs your approvals');
   identity
     .command('create')
-    .description('make a key pair, and print the line for medic.yaml')
-    .option('--name <name>', 'who you are (default: your login)')
+    .description('Create a key pair and print the line to add to medic.yaml')
+    .option('--name <name>', 'Your name (default: your login name)')
     .addOption(fileOption())
     .addOption(configOption())
     .addOption(jsonOption())
@@ -25,7 +22,7 @@ export function addIdentityCommands(parent: ParentCommand, { screen, done }: Com
     });
   identity
     .command('show')
-    .description('print that line again')
+    .description('Print the medic.yaml line for your key')
     .addOption(fileOption())
     .addOption(configOption())
     .addOption(jsonOption())

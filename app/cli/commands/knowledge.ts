@@ -4,13 +4,10 @@ import { byOption, type CommandDeps, configOption, homeOption, jsonOption, type 
 
 /** Registers `knowledge search`, `add`, `check`, `forget` and `publish`. */
 export function addKnowledgeCommands(parent: ParentCommand, { screen, done }: CommandDeps): void {
-  const knowledge = parent
-    .command('knowledge')
-    .helpGroup('Read:')
-    .description('search, add, check, forget, publish: runbooks and post-mortems of your team');
+  const knowledge = parent.command('knowledge').description("Search and manage your team's runbooks and post-mortems");
   knowledge
     .command('search <words...>')
-    .description('what a ticket would remember of these words, the likeliest first')
+    .description('Search the documents as a ticket would, best match first')
     .addOption(configOption())
     .addOption(homeOption())
     .addOption(jsonOption())
@@ -20,7 +17,7 @@ export function addKnowledgeCommands(parent: ParentCommand, { screen, done }: Co
     });
   knowledge
     .command('add <file-or-ticket>')
-    .description('a file of yours, and how it is read; or the post-mortem of an archived ticket')
+    .description("Add a file and show how it is parsed, or add an archived ticket's post-mortem")
     .addOption(configOption())
     .addOption(homeOption())
     .addOption(jsonOption())
@@ -30,7 +27,7 @@ export function addKnowledgeCommands(parent: ParentCommand, { screen, done }: Co
     });
   knowledge
     .command('check [name]')
-    .description('what cannot be read, says why without evidence, or was edited; exit 3 with something to mend')
+    .description('Find unreadable or edited documents and causes without evidence; exit 3 if a fix is needed')
     .addOption(configOption())
     .addOption(homeOption())
     .addOption(jsonOption())
@@ -40,7 +37,7 @@ export function addKnowledgeCommands(parent: ParentCommand, { screen, done }: Co
     });
   knowledge
     .command('forget <name>')
-    .description('no ticket is reminded of it any more; its file stays')
+    .description('Stop tickets from using a document, but keep its file')
     .requiredOption('--reason <text>', 'why')
     .addOption(byOption())
     .addOption(configOption())
@@ -52,13 +49,13 @@ export function addKnowledgeCommands(parent: ParentCommand, { screen, done }: Co
     });
   knowledge
     .command('publish <name>')
-    .description('let others read it: as a file, on a git branch, or in Confluence')
+    .description('Publish a document to a file, a Git branch or Confluence')
     .addOption(
       new Option('--to <place>', 'where').choices(['markdown', 'git', 'confluence'] as const).makeOptionMandatory(),
     )
     .option('--file <file>', 'of `markdown`')
-    .option('--branch <name>', 'of `git` (default: the name of the document); it is not pushed')
-    .option('--replace', 'also a page that somebody edited in Confluence')
+    .option('--branch <name>', 'Branch for `git` (default: the document name); it is not pushed')
+    .option('--replace', 'Overwrite the page even if it was edited in Confluence')
     .addOption(byOption())
     .addOption(configOption())
     .addOption(homeOption())

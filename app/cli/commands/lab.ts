@@ -12,10 +12,10 @@ import {
 
 /** Registers `lab up`, `lab down` and `lab status`. */
 export function addLabCommands(parent: ParentCommand, { screen, done }: CommandDeps): void {
-  const lab = parent.command('lab').helpGroup('Practise:').description('up, down, status: services to practise on');
+  const lab = parent.command('lab').description('Start, stop and inspect lab services for practice');
   lab
     .command('up')
-    .description('a lab that stays until `lab down`')
+    .description('Start a lab that runs until `lab down`')
     .addOption(homeOption())
     .addOption(typeOption())
     .addOption(storesOption())
@@ -30,10 +30,10 @@ export function addLabCommands(parent: ParentCommand, { screen, done }: CommandD
     });
   lab
     .command('down')
-    .description('end it; its data stays')
+    .description('Stop the lab and keep its data')
     .addOption(homeOption())
     .addOption(machinesOption())
-    .option('--force', 'even while a running Medic cares for it')
+    .option('--force', 'Stop the lab even if a running Medic is using it')
     .action(async (options) => {
       if (options.machines) return done(await (await import('../lab-machines.js')).machinesDown(options, screen));
       const { labDown } = await import('../lab.js');
@@ -41,7 +41,7 @@ export function addLabCommands(parent: ParentCommand, { screen, done }: CommandD
     });
   lab
     .command('status')
-    .description('its nodes')
+    .description("Show the state of the lab's nodes")
     .addOption(homeOption())
     .addOption(machinesOption())
     .addOption(jsonOption())

@@ -21,62 +21,60 @@ import { reasonerOption } from './reasoner-option.js';
 export function addLifecycleCommands(parent: ParentCommand, { screen, done }: CommandDeps): void {
   parent
     .command('demo')
-    .helpGroup('Run:')
-    .description('a fresh lab, one fault, and the whole repair, live')
+    .description('Start a fresh lab, inject a fault and watch the repair live')
     .addOption(homeOption())
     .addOption(labSubjectOption())
-    .option('--fault <name>', 'what to break (default: one of its processes)')
-    .option('--target <node>', 'what to hit (default: the one that matters most)')
+    .option('--fault <name>', 'Fault to inject (default: a process failure)')
+    .option('--target <node>', 'Target node (default: the most important one)')
     .addOption(reasonerOption())
-    .option('--summary <file>', 'write the numbers as JSON')
-    .option('--knowledge <dir>', 'what is remembered, and added to (default: nothing, as the lab is new)')
+    .option('--summary <file>', 'Write the results to a JSON file')
+    .option('--knowledge <dir>', 'Knowledge directory to read and add to (default: none, because the lab is new)')
     .addOption(profileOption())
     .addOption(storesOption())
     .addOption(machinesOption())
-    .option('--playbooks <dir>', 'with --machines: playbooks to try; they go before the repairs of the catalogue')
+    .option('--playbooks <dir>', 'Playbooks to try before the built-in repairs (requires --machines)')
     .addOption(programOption('pd-server'))
     .addOption(programOption('tikv-server'))
-    .addOption(portOption('temporal-port', 'port of Temporal'))
-    .addOption(portOption('ui-port', 'port of its web UI'))
-    .addOption(portOption('metrics-port', 'port of /metrics'))
+    .addOption(portOption('temporal-port', 'Temporal port'))
+    .addOption(portOption('ui-port', 'Temporal web UI port'))
+    .addOption(portOption('metrics-port', 'Port for /metrics'))
     .action(async (options, command) => {
       const { demo } = await import('../demo.js');
       done(await demo({ ...options, isUsualProfile: isDefaultValue(command, 'profile') }, screen));
     });
   parent
     .command('up')
-    .helpGroup('Run:')
-    .description('Temporal, a worker, and the subjects of medic.yaml or a lab, until Ctrl-C')
+    .description('Run Temporal and a worker for the subjects in medic.yaml, or for a lab, until Ctrl-C')
     .addOption(homeOption())
     .addOption(configOption())
     .addOption(typeOption())
     .addOption(reasonerOption())
     .addOption(profileOption())
     .addOption(storesOption())
-    .addOption(portOption('temporal-port', 'port of Temporal'))
-    .addOption(portOption('ui-port', 'port of its web UI'))
-    .addOption(portOption('metrics-port', 'port of /metrics'))
+    .addOption(portOption('temporal-port', 'Temporal port'))
+    .addOption(portOption('ui-port', 'Temporal web UI port'))
+    .addOption(portOption('metrics-port', 'Port for /metrics'))
     .action(async (options, command) => {
       const { up } = await import('../up.js');
       done(await up({ ...options, isUsualProfile: isDefaultValue(command, 'profile') }, screen));
     });
   parent
     .command('worker')
-    .helpGroup('Run:')
-    .description('one of several workers, on as many machines as you like, until Ctrl-C')
-    .addOption(new Option('--store <place>', 'folder or s3://bucket/prefix that all of them reach').env('MEDIC_STORE'))
+    .description('Run one of several workers, which can be on different machines, until Ctrl-C')
+    .addOption(
+      new Option('--store <place>', 'Directory or s3://bucket/prefix shared by all workers').env('MEDIC_STORE'),
+    )
     .addOption(homeOption())
     .addOption(configOption())
     .addOption(reasonerOption())
-    .addOption(portOption('metrics-port', 'port of /metrics'))
+    .addOption(portOption('metrics-port', 'Port for /metrics'))
     .action(async (options) => {
       const { worker } = await import('../worker.js');
       done(await worker(options, screen));
     });
   parent
     .command('status')
-    .helpGroup('Run:')
-    .description('what runs on this home, what it watches, and who is waited for')
+    .description('Show running processes, monitored clusters and tickets that need a person')
     .addOption(homeOption())
     .addOption(jsonOption())
     .action(async (options) => {
@@ -85,8 +83,7 @@ export function addLifecycleCommands(parent: ParentCommand, { screen, done }: Co
     });
   parent
     .command('down')
-    .helpGroup('Run:')
-    .description('end the `up`, `demo` or `observe` of this home, and wait for it')
+    .description('Stop the running `up`, `demo` or `observe` and wait for it to exit')
     .addOption(homeOption())
     .action(async (options) => {
       const { down } = await import('../down.js');
@@ -94,16 +91,15 @@ export function addLifecycleCommands(parent: ParentCommand, { screen, done }: Co
     });
   const observing = parent
     .command('observe')
-    .helpGroup('Run:')
-    .description('watch a cluster of yours, read-only, until Ctrl-C')
-    .option('--subject <name>', 'what to call it (default: as its type, tikv)')
+    .description('Monitor your cluster in read-only mode until Ctrl-C')
+    .option('--subject <name>', 'Name for the cluster (default: its type, such as tikv)')
     .addOption(homeOption())
     .addOption(configOption())
     .addOption(reasonerOption())
     .addOption(profileOption().default('real' as const))
-    .addOption(portOption('temporal-port', 'port of Temporal'))
-    .addOption(portOption('ui-port', 'port of its web UI'))
-    .addOption(portOption('metrics-port', 'port of /metrics'))
+    .addOption(portOption('temporal-port', 'Temporal port'))
+    .addOption(portOption('ui-port', 'Temporal web UI port'))
+    .addOption(portOption('metrics-port', 'Port for /metrics'))
     .action(async (options) => {
       const { observe } = await import('../observe.js');
       done(await observe(options, screen));
@@ -111,10 +107,9 @@ export function addLifecycleCommands(parent: ParentCommand, { screen, done }: Co
   addDiscoveryOptions(observing, 'observe');
   const beginning = parent
     .command('init')
-    .helpGroup('Run:')
-    .description('write a first medic.yaml, from what TiUP knows of a cluster or from what a PD says')
-    .option('--subject <name>', 'what to call the cluster (default: as TiUP does, or tikv)')
-    .option('--out <file>', 'where to; an existing file is not touched', 'medic.yaml')
+    .description('Generate a starter medic.yaml from a TiUP cluster or a PD endpoint')
+    .option('--subject <name>', 'Name for the cluster (default: its TiUP name, or tikv)')
+    .option('--out <file>', 'Output file; an existing file is never overwritten', 'medic.yaml')
     .action(async (options) => {
       const { init } = await import('../init.js');
       done(await init(options, screen));
@@ -122,10 +117,9 @@ export function addLifecycleCommands(parent: ParentCommand, { screen, done }: Co
   addDiscoveryOptions(beginning, 'init');
   parent
     .command('notify')
-    .helpGroup('Run:')
-    .description('test: tell everybody in medic.yaml that this is a test')
+    .description('Test the notification targets in medic.yaml')
     .command('test')
-    .description('send each target one notification, now')
+    .description('Send one test notification to each target')
     .addOption(configOption())
     .addOption(jsonOption())
     .action(async (options) => {
@@ -134,12 +128,11 @@ export function addLifecycleCommands(parent: ParentCommand, { screen, done }: Co
     });
   const examining = parent
     .command('doctor')
-    .helpGroup('Run:')
-    .description('what is in order, and what to do about the rest')
+    .description('Check the installation and configuration, and suggest fixes')
     .addOption(homeOption())
     .addOption(configOption())
-    .option('--model [name]', 'make one small paid call to a model (default: the one that thinks first)')
-    .option('--offline', 'check files only and connect to nothing, as in CI')
+    .option('--model [name]', 'Make one small paid call to a model (default: the primary model)')
+    .option('--offline', 'Check only files and make no connections, for example in CI')
     .addOption(jsonOption())
     .action(async (options) => {
       const { doctor } = await import('../doctor.js');

@@ -13,11 +13,10 @@ import {
 export function addMaintenanceCommands(parent: ParentCommand, { screen, done }: CommandDeps): void {
   const maintenance = parent
     .command('maintenance')
-    .helpGroup('Say:')
-    .description('--target T --for 2h: what is violated there is recorded, not filed; list, end')
-    .option('--target <name>', 'what people work on')
-    .option('--all', 'the whole subject')
-    .option('--for <time>', 'how long, like 30m or 2h; at most 7d')
+    .description('Start, list or end maintenance windows, which record violations without opening tickets')
+    .option('--target <name>', 'Target under maintenance')
+    .option('--all', 'Cover the whole subject')
+    .option('--for <time>', 'Duration, such as 30m or 2h (at most 7d)')
     .option('--reason <text>', 'recorded')
     .addOption(subjectOption())
     .addOption(byOption())
@@ -28,7 +27,7 @@ export function addMaintenanceCommands(parent: ParentCommand, { screen, done }: 
     });
   maintenance
     .command('list')
-    .description('windows that are open or were lately, and what they recorded')
+    .description('List open and recent windows and the violations they recorded')
     .addOption(homeOption())
     .addOption(jsonOption())
     .action(async (_options, command) => {
@@ -37,7 +36,7 @@ export function addMaintenanceCommands(parent: ParentCommand, { screen, done }: 
     });
   maintenance
     .command('end <id>')
-    .description('end a window now; what is still violated is filed')
+    .description('End a window now and open tickets for remaining violations')
     .addOption(subjectOption())
     .addOption(byOption())
     .addOption(identityOption())

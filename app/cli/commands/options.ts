@@ -17,12 +17,10 @@ export interface CommandDeps {
   readonly done: (code: number) => void;
 }
 
-export const homeOption = () => new Option('--home <dir>', 'folder of this Medic').env('MEDIC_HOME').default('.medic');
+export const homeOption = () => new Option('--home <dir>', 'Medic home directory').env('MEDIC_HOME').default('.medic');
 
 export const configOption = () =>
-  new Option('--config <file>', 'medic.yaml of this installation (default: ./medic.yaml if there is one)').env(
-    'MEDIC_CONFIG',
-  );
+  new Option('--config <file>', 'Configuration file (default: ./medic.yaml, if it exists)').env('MEDIC_CONFIG');
 
 /** Adds the options that identify an existing service, and the PEM files used to connect to it. */
 export function addDiscoveryOptions(
@@ -31,10 +29,12 @@ export function addDiscoveryOptions(
 ): void {
   for (const { flag, value, what } of listDiscoveryOptions(name))
     verb.addOption(new Option(`--${flag} <${value}>`, what));
-  verb.addOption(new Option('--ca <file>', 'certificate of its CA (PEM)'));
-  verb.addOption(new Option('--cert <file>', 'our certificate (PEM)'));
-  verb.addOption(new Option('--key <file>', 'and its key (PEM)'));
-  verb.addOption(new Option('--server-name <name>', 'expected in its certificate instead of its address'));
+  verb.addOption(new Option('--ca <file>', 'CA certificate (PEM)'));
+  verb.addOption(new Option('--cert <file>', 'Client certificate (PEM)'));
+  verb.addOption(new Option('--key <file>', 'Client key (PEM)'));
+  verb.addOption(
+    new Option('--server-name <name>', 'Name to expect in the server certificate, instead of the address'),
+  );
 }
 
 /** Creates `--subject`. An unnamed subject is named after its type. */
@@ -42,52 +42,54 @@ export const subjectOption = (what = 'which') => new Option('--subject <name>', 
 
 /** Creates `--type` for a new lab. It is hidden from help if there is only one type. */
 export const typeOption = () =>
-  new Option('--type <name>', 'kind of service to practise on')
+  new Option('--type <name>', 'Service type for the lab')
     .choices(LAB_TYPES.map(({ name }) => name))
     .default(LAB_TYPES[0].name)
     .hideHelp(LAB_TYPES.length === 1);
 
 /** Creates `--subject` for the demo. */
 export const labSubjectOption = () =>
-  new Option('--subject <type>', `kind of service (default: ${LAB_TYPES[0].name})`).choices(
+  new Option('--subject <type>', `Service type (default: ${LAB_TYPES[0].name})`).choices(
     LAB_TYPES.map(({ name }) => name),
   );
 
-export const jsonOption = () => new Option('--json', 'machine-readable output');
+export const jsonOption = () => new Option('--json', 'Print machine-readable output');
 
-export const byOption = () => new Option('--by <name>', 'who says so (unsigned; default: your login)');
+export const byOption = () => new Option('--by <name>', 'Name to record (unsigned; default: your login name)');
 
 export const profileOption = () =>
-  new Option('--profile <name>', 'time table of the lab').choices(['fast', 'real'] as const).default('fast' as const);
+  new Option('--profile <name>', 'Timing profile of the lab')
+    .choices(['fast', 'real'] as const)
+    .default('fast' as const);
 
 export const machinesOption = () =>
-  new Option('--machines', 'each node on a Linux host of its own, reached by ssh (needs root)');
+  new Option('--machines', 'Run each node on its own Linux host, accessed over SSH (requires root)');
 
 /** Creates an option that selects a binary for lab machines. */
 export const programOption = <Name extends 'pd-server' | 'tikv-server'>(name: Name) =>
-  new Option(`--${name} <file>`, `with --machines: a real ${name} (default: TiUP's, else the stand-in)`);
+  new Option(`--${name} <file>`, `Real ${name} binary for --machines (default: TiUP's, otherwise simulated)`);
 
 /** Checks whether an option was left at its default. */
 export const isDefaultValue = (verb: { getOptionValueSource(key: string): unknown }, key: string): boolean =>
   verb.getOptionValueSource(key) === 'default';
 
 export const storesOption = () =>
-  new Option('--stores <n>', 'stores of a new lab').argParser(integerParser(3, 6)).default(4);
+  new Option('--stores <n>', 'Number of stores in a new lab').argParser(integerParser(3, 6)).default(4);
 
 /** Creates a port option. The name stays a literal type, so that the parsed options are typed. */
 export const portOption = <Name extends string>(name: Name, what: string) =>
-  new Option(`--${name} <port>`, `${what} (default: the next free one)`).argParser(integerParser(1, 65_535));
+  new Option(`--${name} <port>`, `${what} (default: the next free port)`).argParser(integerParser(1, 65_535));
 
 export const identityOption = () =>
-  new Option('--identity <file>', 'whose key signs (default: that of `identity create`)').env('MEDIC_IDENTITY');
+  new Option('--identity <file>', 'Signing key file (default: the one from `identity create`)').env('MEDIC_IDENTITY');
 
-export const unsignedOption = () => new Option('--unsigned', 'do not sign, although there is an identity');
+export const unsignedOption = () => new Option('--unsigned', 'Do not sign, even if an identity exists');
 
 /** Parses a duration into ms. */
 export function parseDurationOption(text: string): number {
   const value = parseDuration(text);
   if (value !== null) return value;
-  throw new InvalidArgumentError('Need a duration like `30s` or `1h`.');
+  throw new InvalidArgumentError('Expected a duration such as `30s` or `1h`.');
 }
 
 /** Returns a parser for an integer within inclusive bounds. */
@@ -95,6 +97,6 @@ export function integerParser(least: number, most: number) {
   return (text: string): number => {
     const value = Number(text);
     if (text.trim() !== '' && Number.isInteger(value) && value >= least && value <= most) return value;
-    throw new InvalidArgumentError(`Need a whole number from ${least} to ${most}.`);
+    throw new InvalidArgumentError(`Expected an integer from ${least} to ${most}.`);
   };
 }

@@ -2,13 +2,10 @@ import { type CommandDeps, configOption, homeOption, jsonOption, type ParentComm
 
 /** Registers `playbook list`, `show`, `check` and `run`. */
 export function addPlaybookCommands(parent: ParentCommand, { screen, done }: CommandDeps): void {
-  const playbook = parent
-    .command('playbook')
-    .helpGroup('Read:')
-    .description('list, show, check, run --dry-run: plans that Medic may carry out, as your team keeps them');
+  const playbook = parent.command('playbook').description("List, show, check and dry-run your team's repair playbooks");
   playbook
     .command('list')
-    .description('which causes each repairs, and its hash, by which a policy pre-approves it')
+    .description('List playbooks with the causes they fix and their hashes for pre-approval')
     .addOption(configOption())
     .addOption(jsonOption())
     .action(async (options) => {
@@ -17,7 +14,7 @@ export function addPlaybookCommands(parent: ParentCommand, { screen, done }: Com
     });
   playbook
     .command('show <name>')
-    .description('its steps, the tasks of its plays, and the lines for a policy')
+    .description("Show a playbook's steps, its Ansible tasks and the policy lines to pre-approve it")
     .addOption(configOption())
     .addOption(jsonOption())
     .action(async (name, options) => {
@@ -26,7 +23,7 @@ export function addPlaybookCommands(parent: ParentCommand, { screen, done }: Com
     });
   playbook
     .command('check [name]')
-    .description('read them all, and plays by Ansible, too; makes a private Ansible where there is none')
+    .description('Validate playbooks and their Ansible plays; install a private Ansible if none is found')
     .addOption(configOption())
     .addOption(jsonOption())
     .action(async (name, options) => {
@@ -35,10 +32,10 @@ export function addPlaybookCommands(parent: ParentCommand, { screen, done }: Com
     });
   playbook
     .command('run <name>')
-    .description('what it would do to a target now; Medic runs it only in a ticket')
-    .requiredOption('--target <name>', 'the node, as tickets name it')
-    .requiredOption('--dry-run', 'change nothing')
-    .option('--subject <name>', 'of medic.yaml (default: the first)')
+    .description('Show what a playbook would do to a target now; real runs happen only in tickets')
+    .requiredOption('--target <name>', 'Target node, as named in tickets')
+    .requiredOption('--dry-run', 'Make no changes')
+    .option('--subject <name>', 'Subject in medic.yaml (default: the first)')
     .addOption(configOption())
     .addOption(homeOption())
     .addOption(jsonOption())

@@ -10,14 +10,11 @@ import {
 
 /** Registers `policy explain`, `policy test` and `trust`, which suggests actions to pre-approve. */
 export function addPolicyCommands(parent: ParentCommand, { screen, done }: CommandDeps): void {
-  const policy = parent
-    .command('policy')
-    .helpGroup('Read:')
-    .description('explain, test: what commands are taken for; nothing runs');
+  const policy = parent.command('policy').description('Show how policy classifies commands, without running them');
   policy
     .command('explain <command>')
-    .description('each part of a command line with its class and the reason')
-    .option('--host <name>', 'where it would run')
+    .description('Show the class of each part of a command line, and the reason')
+    .option('--host <name>', 'Host that the command would run on')
     .addOption(configOption())
     .addOption(homeOption())
     .addOption(jsonOption())
@@ -27,7 +24,7 @@ export function addPolicyCommands(parent: ParentCommand, { screen, done }: Comma
     });
   policy
     .command('test <file>')
-    .description('cases of your own, `{"command": ..., "expect": "read"}` a line; exit 3 where one is judged otherwise')
+    .description('Run your test cases, one `{"command": ..., "expect": "read"}` per line; exit 3 on a mismatch')
     .addOption(configOption())
     .addOption(homeOption())
     .addOption(jsonOption())
@@ -37,10 +34,9 @@ export function addPolicyCommands(parent: ParentCommand, { screen, done }: Comma
     });
   parent
     .command('trust')
-    .helpGroup('Read:')
-    .description('how often Medic was right, for each action, and what has earned to run by itself')
+    .description("Show each action's success rate and suggest which to pre-approve")
     .addOption(
-      new Option('--bar <percent>', 'lower end that its rate has to reach, by 95 %')
+      new Option('--bar <percent>', 'Required success rate (lower bound at 95% confidence)')
         .argParser(integerParser(1, 99))
         .default(80),
     )

@@ -3,13 +3,10 @@ import { reasonerOption } from './reasoner-option.js';
 
 /** Registers `prompts diff`. */
 export function addPromptCommands(parent: ParentCommand, { screen, done }: CommandDeps): void {
-  const prompts = parent
-    .command('prompts')
-    .helpGroup('Read:')
-    .description('diff: what a change of prompts would have changed');
+  const prompts = parent.command('prompts').description('Show how a prompt change would have affected past tickets');
   prompts
     .command('diff <ticket...>')
-    .description('think recorded turns again with the present prompt, list other next steps')
+    .description('Rerun recorded turns with the current prompt and list the next steps that differ')
     .addOption(homeOption())
     .addOption(reasonerOption())
     .addOption(jsonOption())

@@ -16,9 +16,8 @@ import { reasonerOption } from './reasoner-option.js';
 export function addReadOnlyCommands(parent: ParentCommand, { screen, done }: CommandDeps): void {
   parent
     .command('tickets')
-    .helpGroup('Read:')
-    .description('open tickets, one row each')
-    .option('--all', 'closed ones too')
+    .description('List open tickets')
+    .option('--all', 'Include closed tickets')
     .addOption(homeOption())
     .addOption(jsonOption())
     .action(async (options) => {
@@ -27,8 +26,7 @@ export function addReadOnlyCommands(parent: ParentCommand, { screen, done }: Com
     });
   parent
     .command('show <ticket>')
-    .helpGroup('Read:')
-    .description('one ticket on one screen: what is wrong, why, what to do')
+    .description('Show a ticket: what is wrong, why, and what to do')
     .addOption(homeOption())
     .addOption(jsonOption())
     .action(async (ticket, options) => {
@@ -37,10 +35,9 @@ export function addReadOnlyCommands(parent: ParentCommand, { screen, done }: Com
     });
   parent
     .command('watch <ticket>')
-    .helpGroup('Read:')
-    .description('its story, live; Ctrl-C only stops watching')
+    .description('Follow a ticket live; Ctrl-C only stops watching')
     .addOption(homeOption())
-    .addOption(new Option('--json', 'one event a line'))
+    .addOption(new Option('--json', 'Print one JSON event per line'))
     .action(async (ticket, options) => {
       const { watchTicket } = await import('../timeline.js');
       done(await watchTicket(ticket, options, screen));
@@ -48,8 +45,7 @@ export function addReadOnlyCommands(parent: ParentCommand, { screen, done }: Com
   parent
     .command('timeline <ticket>')
     .alias('trail')
-    .helpGroup('Read:')
-    .description('everything that happened, with all details')
+    .description("Show a ticket's full timeline")
     .addOption(homeOption())
     .addOption(jsonOption())
     .action(async (ticket, options) => {
@@ -58,9 +54,8 @@ export function addReadOnlyCommands(parent: ParentCommand, { screen, done }: Com
     });
   parent
     .command('replay <ticket-or-file>')
-    .helpGroup('Read:')
-    .description('run the workflow code on a recorded history and narrate')
-    .addOption(new Option('--until <turn>', 'tell no more after this turn').argParser(integerParser(1, 10_000)))
+    .description('Run the workflow code on a recorded history and print its decisions')
+    .addOption(new Option('--until <turn>', 'Stop printing after this turn').argParser(integerParser(1, 10_000)))
     .addOption(homeOption())
     .addOption(jsonOption())
     .action(async (what, options) => {
@@ -69,8 +64,7 @@ export function addReadOnlyCommands(parent: ParentCommand, { screen, done }: Com
     });
   parent
     .command('export <ticket> [file]')
-    .helpGroup('Read:')
-    .description('one ticket with its history and evidence, as one file')
+    .description('Export a ticket with its history and evidence to one file')
     .addOption(homeOption())
     .action(async (ticket, file, options) => {
       const { exportTicket } = await import('../bundle.js');
@@ -78,8 +72,7 @@ export function addReadOnlyCommands(parent: ParentCommand, { screen, done }: Com
     });
   parent
     .command('import <file>')
-    .helpGroup('Read:')
-    .description('an exported ticket into the archive of a home')
+    .description('Import an exported ticket into the archive')
     .addOption(homeOption())
     .action(async (file, options) => {
       const { importBundle } = await import('../bundle.js');
@@ -87,8 +80,7 @@ export function addReadOnlyCommands(parent: ParentCommand, { screen, done }: Com
     });
   parent
     .command('budget')
-    .helpGroup('Read:')
-    .description('what paid calls cost, what is left, and the forecast')
+    .description('Show spending on paid calls, the remaining budget and the forecast')
     .addOption(homeOption())
     .addOption(jsonOption())
     .action(async (options) => {
@@ -97,9 +89,8 @@ export function addReadOnlyCommands(parent: ParentCommand, { screen, done }: Com
     });
   parent
     .command('ask <question>')
-    .helpGroup('Read:')
-    .description('what Medic finds out about it now, read-only, and the queries that it rests on')
-    .option('--subject <name>', 'which service (default: the only one, or the one that the question names)')
+    .description('Investigate a question with read-only queries')
+    .option('--subject <name>', 'Service to investigate (default: the only one, or the one named in the question)')
     .addOption(reasonerOption())
     .addOption(homeOption())
     .addOption(configOption())
@@ -110,8 +101,7 @@ export function addReadOnlyCommands(parent: ParentCommand, { screen, done }: Com
     });
   parent
     .command('mcp')
-    .helpGroup('Read:')
-    .description('serve tickets and read-only queries to your own assistant (MCP, on stdin and stdout)')
+    .description('Serve tickets and read-only queries to your AI assistant (MCP over stdio)')
     .addOption(homeOption())
     .addOption(configOption())
     .action(async (options) => {

@@ -6,23 +6,25 @@ type Reasoner = WorkerSettings['reasoner'];
 
 /** Creates `--reasoner` for the commands that use a reasoner. */
 export const reasonerOption = () =>
-  new Option('--reasoner <name>', 'who reasons: rules, claude, claude:MODEL, or recorded:TICKET of the archive')
+  new Option('--reasoner <name>', 'Reasoner: rules, claude, claude:MODEL, or recorded:TICKET from the archive')
     .argParser(parseReasoner)
-    .default(defaultReasoner(process.env), 'claude with ANTHROPIC_API_KEY, else rules');
+    .default(defaultReasoner(process.env), 'claude if ANTHROPIC_API_KEY is set, otherwise rules');
 
 /**
  * Creates `--reasoner` for what-if runs. It has no default and rejects `recorded:`, because a what-if already starts
  * from the recording.
  */
 export const whatIfReasonerOption = () =>
-  new Option('--reasoner <name>', 'who thinks from that turn on: rules, claude or claude:MODEL').argParser(
+  new Option('--reasoner <name>', 'Reasoner to use from that turn on: rules, claude or claude:MODEL').argParser(
     parseWhatIfReasoner,
   );
 
 function parseWhatIfReasoner(text: string): Reasoner {
   const reasoner = parseReasoner(text);
   if (reasoner.kind !== 'recorded') return reasoner;
-  throw new InvalidArgumentError('Need `rules`, `claude` or `claude:MODEL`; what was recorded stands without asking.');
+  throw new InvalidArgumentError(
+    'Expected `rules`, `claude` or `claude:MODEL`. The recording is already used by default.',
+  );
 }
 
 /** Returns the default reasoner: a model if an API key is set, and otherwise the rules. */
@@ -36,6 +38,6 @@ function parseReasoner(text: string): Reasoner {
   const ticket = /^recorded:(.+)$/.exec(text)?.[1] ?? '';
   if (parseTicketId(ticket)) return { kind: 'recorded', ticket };
   throw new InvalidArgumentError(
-    'Need `rules`, `claude`, `claude:MODEL`, or `recorded:` and a ticket like `recorded:tikv/1`.',
+    'Expected `rules`, `claude`, `claude:MODEL`, or `recorded:TICKET`, such as `recorded:tikv/1`.',
   );
 }

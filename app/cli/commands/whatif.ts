@@ -8,19 +8,20 @@ import { whatIfReasonerOption } from './reasoner-option.js';
 export function addWhatIfCommands(parent: ParentCommand, { screen, done }: CommandDeps): void {
   parent
     .command('whatif <ticket-or-file>')
-    .helpGroup('Read:')
-    .description('run a recorded ticket on from a turn in another way')
-    .addOption(new Option('--at <turn>', 'which turn').argParser(integerParser(1, 10_000)).makeOptionMandatory())
+    .description('Replay a ticket from a given turn with different evidence, policy or model')
     .addOption(
-      new Option('--set <evidence=file>', 'another body of one piece of evidence; may be repeated')
+      new Option('--at <turn>', 'Turn to start from').argParser(integerParser(1, 10_000)).makeOptionMandatory(),
+    )
+    .addOption(
+      new Option('--set <evidence=file>', 'Replace the content of an evidence item (repeatable)')
         .argParser(addReplacement)
         .default([] as readonly Replacement[], 'none'),
     )
-    .addOption(new Option('--approve', 'approve every proposal that waits').conflicts('deny'))
-    .addOption(new Option('--deny', 'deny every proposal that waits').conflicts('approve'))
+    .addOption(new Option('--approve', 'Approve every pending proposal').conflicts('deny'))
+    .addOption(new Option('--deny', 'Deny every pending proposal').conflicts('approve'))
     .addOption(whatIfReasonerOption().conflicts('model'))
-    .addOption(new Option('--model <name>', 'the same as `--reasoner claude:NAME`'))
-    .addOption(new Option('--policy <file>', 'decide by this policy'))
+    .addOption(new Option('--model <name>', 'Same as `--reasoner claude:NAME`'))
+    .addOption(new Option('--policy <file>', 'Policy file to use'))
     .addOption(homeOption())
     .addOption(jsonOption())
     .action(async (what, { approve, deny, model, ...options }) => {
@@ -31,11 +32,12 @@ export function addWhatIfCommands(parent: ParentCommand, { screen, done }: Comma
     });
   parent
     .command('backtest [bundle...]')
-    .helpGroup('Read:')
-    .description('what another policy or prompt would have changed, over all archived tickets')
-    .addOption(new Option('--policy <file>', 'decide on every recorded proposal again').conflicts('prompt'))
-    .addOption(new Option('--prompt <file>', 'think every recorded turn again: a system prompt or an agent'))
-    .addOption(new Option('--ceiling <usd>', 'what all calls may cost').argParser(parseDollars).default(1))
+    .description('Show how a different policy or prompt would have changed all archived tickets')
+    .addOption(
+      new Option('--policy <file>', 'Re-evaluate every recorded proposal with this policy').conflicts('prompt'),
+    )
+    .addOption(new Option('--prompt <file>', 'Rerun every recorded turn with this system prompt or agent file'))
+    .addOption(new Option('--ceiling <usd>', 'Spending limit for all model calls').argParser(parseDollars).default(1))
     .addOption(homeOption())
     .addOption(jsonOption())
     .action(async (bundles, options) => {
@@ -46,7 +48,7 @@ export function addWhatIfCommands(parent: ParentCommand, { screen, done }: Comma
 
 function addReplacement(text: string, before: readonly Replacement[]): readonly Replacement[] {
   const [, id, file] = /^(e[1-9][0-9]*)=(.+)$/.exec(text) ?? [];
-  if (!id || !file) throw new InvalidArgumentError('Need evidence and a file, like `e12=answer.txt`.');
+  if (!id || !file) throw new InvalidArgumentError('Expected an evidence ID and a file, such as `e12=answer.txt`.');
   const evidence: EvidenceId = evidenceId(Number(id.slice(1)));
   return [...before.filter((other) => other.evidence !== evidence), { evidence, file }];
 }
@@ -54,5 +56,5 @@ function addReplacement(text: string, before: readonly Replacement[]): readonly 
 function parseDollars(text: string): number {
   const usd = Number(text);
   if (text.trim() !== '' && usd >= 0 && Number.isFinite(usd)) return usd;
-  throw new InvalidArgumentError('Need an amount in USD, like `0.50`.');
+  throw new InvalidArgumentError('Expected an amount in USD, such as `0.50`.');
 }

@@ -27,7 +27,7 @@ export async function coverageFinding(subject: FleetSubject): Promise<Finding> {
 function describeCoverage(open: OpenSubject, state: unknown): Finding {
   const check = `${open.subject.name} coverage`;
   const sources = listMissingSources(open, state);
-  if (sources.length === 0) return ok(check, 'every source can be read');
+  if (sources.length === 0) return ok(check, 'all data sources are readable');
   const seen = `no data from ${sources.map(({ name, reason }) => `${name} (${reason})`).join('; ')}`;
   const unknownCore = open.subject.invariants.filter((invariant) => {
     if (invariant.use !== 'files' || invariant.optional) return false;

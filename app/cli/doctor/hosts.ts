@@ -19,7 +19,7 @@ export const hostFindings = (
 
 async function hostFinding(check: string, host: HostSettings, deps: TransportDeps): Promise<Finding> {
   const way = createHostTransport(host, deps);
-  if (way === null) return ok(check, 'not asked: transport none');
+  if (way === null) return ok(check, 'not checked: transport is none');
   const request = { command: buildAccessCommand(host), timeoutMs: TIMEOUT_MS, maxBytes: MAX_BYTES };
   const { outcome, output } = await runAndCollect(way, request);
   const failure = explainMissingExitCode(outcome);

@@ -33,14 +33,16 @@ export async function installationFindings({
 }): Promise<Finding[]> {
   return [
     await evidenceFinding(home),
-    await runDoctorCheck('models', async () => `${(await loadModels(files.modelsFile)).use} of agents/models.yaml`),
+    await runDoctorCheck('models', async () => `${(await loadModels(files.modelsFile)).use} from agents/models.yaml`),
     await runDoctorCheck('prompt', async () => {
       await loadPrompt(files.systemPromptFile);
       return 'agents/prompts/system.md';
     }),
     ok(
       'model key',
-      env.ANTHROPIC_API_KEY ? 'ANTHROPIC_API_KEY is set' : 'ANTHROPIC_API_KEY is not set: the rules reason',
+      env.ANTHROPIC_API_KEY
+        ? 'ANTHROPIC_API_KEY is set'
+        : 'ANTHROPIC_API_KEY is not set, so the rules reasoner is used',
     ),
     ...(reach === 'files' ? [] : await temporalFindings(env)),
     ...(await Promise.all(config.notify.map((target) => targetFinding(target, env, reach)))),
@@ -55,7 +57,7 @@ async function evidenceFinding(home: string): Promise<Finding> {
   const free = bavail * bsize;
   const words = `${(free / 1024 ** 3).toFixed(1)} GiB free`;
   return free < MIN_FREE_BYTES
-    ? fix('evidence store', `${words}: make room, or move the home`)
+    ? fix('evidence store', `${words}: free up disk space, or move the home directory`)
     : ok('evidence store', words);
 }
 
@@ -64,7 +66,9 @@ async function temporalFindings(env: Env): Promise<Finding[]> {
   if (place === null) return [];
   const words = `${place.address}, namespace ${place.namespace}`;
   if (await isTemporalResponding(place)) return [ok('TEMPORAL_ADDRESS', words)];
-  return [unreachable('TEMPORAL_ADDRESS', `${words} does not answer: check the address, the namespace, TLS and key`)];
+  return [
+    unreachable('TEMPORAL_ADDRESS', `${words} is not responding: check the address, namespace, TLS settings and key`),
+  ];
 }
 
 const secretFinding = (name: string, source: SecretSource, env: Env, reach: CheckScope): Promise<Finding> =>
@@ -78,17 +82,17 @@ async function targetFinding(target: NotifyTarget, env: Env, reach: CheckScope):
   if (reach === 'files')
     return checkSecret(name, reach, async () => {
       await resolveTargetAddress(target, env);
-      return 'its secret can be read';
+      return 'its secret is readable';
     });
   try {
     const address = await resolveTargetAddress(target, env);
-    if (!URL.canParse(address)) return fix(name, 'its secret is no address');
+    if (!URL.canParse(address)) return fix(name, 'its secret is not a valid URL');
     const url = new URL(address);
     const port = url.port || (url.protocol === 'https:' ? '443' : '80');
     const why = await probePort(url.hostname.replace(/^\[(.*)\]$/, '$1'), Number(port));
     const place = `${url.hostname}:${port}`;
     return why === null
-      ? ok(name, `${place} open; \`./medic notify test\` sends one`)
+      ? ok(name, `${place} is reachable; \`./medic notify test\` sends a test notification`)
       : unreachable(name, `${place} ${why}`);
   } catch (error) {
     return fix(name, formatFindingError(error));

@@ -21,7 +21,7 @@ const CHECK = 'model';
 
 /** Token limit for the test call. Any response is enough, whatever its content. */
 const MAX_TOKENS = 1_000;
-const TEST_PROMPT = 'This is a check of the connection, there is no ticket. Call `escalate` with the word "ready".';
+const TEST_PROMPT = 'This is a connection test, and there is no ticket. Call `escalate` with the word "ready".';
 
 /**
  * Makes one paid call with the same tools, prompt and settings as a ticket, so that any API rejection shows up here.
@@ -30,17 +30,17 @@ const TEST_PROMPT = 'This is a check of the connection, there is no ticket. Call
  * @param model - `null` selects the primary model in agents/models.yaml.
  */
 export async function modelFinding(home: string, model: string | null): Promise<Finding> {
-  if (!process.env.ANTHROPIC_API_KEY) return fix(CHECK, 'ANTHROPIC_API_KEY is not set: the rules reason');
+  if (!process.env.ANTHROPIC_API_KEY) return fix(CHECK, 'ANTHROPIC_API_KEY is not set, so the rules reasoner is used');
   const files = contentFiles();
   try {
     const { call, name } = await withSession({ home }, (session) =>
       makeTestCall({ model, files, budget: getSessionBudget(session, home) }),
     );
-    return ok(CHECK, `${name} answers, within ${(call.durationMs / 1_000).toFixed(1)} s, for ${call.usd.toFixed(4)} $`);
+    return ok(CHECK, `${name} responded in ${(call.durationMs / 1_000).toFixed(1)} s, cost $${call.usd.toFixed(4)}`);
   } catch (error) {
     if (error instanceof ModelFailure && error.kind === 'retry') return unreachable(CHECK, error.message);
     if (error instanceof ModelFailure || error instanceof BudgetRefusal)
-      return fix(CHECK, `${error.message}; until then tickets go to the fallback model, or to the rules`);
+      return fix(CHECK, `${error.message}; until this is fixed, tickets use the fallback model or the rules reasoner`);
     if (error instanceof MedicError) return fix(CHECK, formatFindingError(error));
     throw error;
   }

@@ -10,7 +10,11 @@ export async function checkSecret(name: string, reach: CheckScope, look: () => P
     return ok(name, await look());
   } catch (error) {
     if (reach === 'files' && error instanceof MedicError && error.code === 'MEDIC_SECRET_MISSING')
-      return { check: name, state: 'absent', seen: `${error.message} is not here; it has to be where Medic runs` };
+      return {
+        check: name,
+        state: 'absent',
+        seen: `${error.message} is missing here; it must be present where Medic runs`,
+      };
     return fix(name, formatFindingError(error));
   }
 }

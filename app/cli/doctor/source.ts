@@ -22,7 +22,9 @@ export async function sourceFindings(subject: FleetSubject, reach: CheckScope): 
   if (!source) return [];
   const check = `${name} source`;
   if (reach === 'files' && !existsSync(source.repository))
-    return [{ check, state: 'absent', seen: `${source.repository} is not here; it has to be where Medic runs` }];
+    return [
+      { check, state: 'absent', seen: `${source.repository} is missing here; it must be present where Medic runs` },
+    ];
   const { env } = process;
   const dir = await mkdtemp(join(tmpdir(), 'medic-source-'));
   const git = createGitHost({
@@ -49,7 +51,7 @@ async function runningFinding(
 ): Promise<Finding> {
   const running = await fetchRunningRevisions(source, places);
   const missing = await fetchMissingPaths(source, running[0] as string, places.git);
-  const words = `${running.map(shortenRevision).join(' and ')} runs`;
-  if (missing.length > 0) return fix(check, `${words}, which has no ${missing.join(', ')}`);
-  return ok(check, source.deploy === undefined ? `${words}; without \`deploy\` nothing is rolled back` : words);
+  const words = `running ${running.map(shortenRevision).join(' and ')}`;
+  if (missing.length > 0) return fix(check, `${words}, which does not contain ${missing.join(', ')}`);
+  return ok(check, source.deploy === undefined ? `${words}; Medic cannot roll back unless \`deploy\` is set` : words);
 }

@@ -27,13 +27,13 @@ export async function subjectFindings(subjects: readonly FleetSubject[], reach: 
 export const noSubjectFinding = (path: string | null): Finding => ({
   check: 'subjects',
   state: 'absent',
-  seen: `${path ?? 'no medic.yaml, which'} names no cluster: \`up\` cares for a lab. Begin with \`./medic init\``,
+  seen: `${path ?? 'no medic.yaml found, so the configuration'} defines no cluster: \`up\` will run a lab. Start with \`./medic init\``,
 });
 
 const credentialsFinding = (subject: FleetSubject): Promise<Finding> =>
   checkSecret(`${subject.name} access`, 'files', async () => {
     await (await loadOnboarding(subject.type)).credentials(subject, getConnectionDeps());
-    return 'certificates and tokens can be read';
+    return 'certificates and tokens are readable';
   });
 
 async function checkSubject(subject: FleetSubject): Promise<readonly Finding[]> {

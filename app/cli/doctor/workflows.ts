@@ -11,14 +11,14 @@ export async function workflowFindings(client: Client, taskQueue: string): Promi
     checkMonitors(client, taskQueue),
     findStuckWorkflows({ client, taskQueue }),
   ]);
-  return [watched, stuck ? fix('workflows', stuck.text.replace(/\n+/g, '. ')) : ok('workflows', 'all go on')];
+  return [watched, stuck ? fix('workflows', stuck.text.replace(/\n+/g, '. ')) : ok('workflows', 'none are stuck')];
 }
 
 async function checkMonitors(client: Client, taskQueue: string): Promise<Finding> {
   const all = await readWatchers(client, taskQueue);
   const blind = all.filter(({ by }) => by === null).map(({ subject }) => subject);
   if (blind.length > 0)
-    return fix('watched', `nobody watches ${formatNames(blind)} (${blind.length} of ${all.length})`);
+    return fix('watched', `no worker is monitoring ${formatNames(blind)} (${blind.length} of ${all.length})`);
   const many = `${all.length} ${all.length === 1 ? 'subject' : 'subjects'}`;
   const workers = countPerWorker(all);
   return ok('watched', workers.length > 1 ? `${many}: ${workers.join(', ')}` : many);

@@ -36,7 +36,7 @@ function getPage(text: string, page: number): string {
   const pages = splitIntoPages(text);
   if (pages.length <= 1 && page === 1) return text.trimEnd();
   const [first, last] = [pages[page - 1], pages.length];
-  if (first === undefined) return `there are ${last} pages`;
+  if (first === undefined) return `there are only ${last} pages`;
   return `${first.trimEnd()}\n[page ${page} of ${last}${page < last ? `; ask for page ${page + 1}` : ''}]`;
 }
 

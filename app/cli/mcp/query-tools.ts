@@ -14,15 +14,15 @@ async function runInquiry(options: ToolOptions, ask: (inquiry: Inquiry) => Promi
   return withInquiry(options, ask);
 }
 
-const Subject = z.string().max(40).optional().describe('name of the service; may be left out while there is one');
+const Subject = z.string().max(40).optional().describe('Service name; optional if there is only one');
 
 /** Tools that run read-only queries against the services. */
 export const QUERY_TOOLS = [
   tool({
     name: 'ask',
-    title: 'Ask why',
+    title: 'Ask a question',
     description:
-      'Answers `why is tikv-2 slow?` with a diagnosis and its queries, and `is it safe to restart tikv-1?` with the quorum check. Lists open tickets. Uses the rules of Medic, which understand no other kind of question. Takes up to a minute.',
+      'Answers `why is tikv-2 slow?` with a diagnosis and the queries behind it, and `is it safe to restart tikv-1?` with a quorum check. Also lists open tickets. Uses the rules reasoner, which understands only these two kinds of question. Takes up to a minute.',
     input: { subject: Subject, question: z.string().min(1).max(1_000) },
     async run({ subject, question }, { home, configFile, screen }) {
       const { ask } = await import('../ask.js');
@@ -31,8 +31,8 @@ export const QUERY_TOOLS = [
   }),
   tool({
     name: 'cluster_state',
-    title: 'State of a service',
-    description: 'How a service is right now, and what of it is broken.',
+    title: 'Service state',
+    description: 'Shows the current state of a service and its failing health checks.',
     input: { subject: Subject },
     run: ({ subject }, options) => runInquiry(options, (inquiry) => printClusterState(inquiry, subject, options)),
   }),
@@ -40,7 +40,7 @@ export const QUERY_TOOLS = [
     name: 'query',
     title: 'Read-only query',
     description:
-      'Asks a host or an API of a service, as tickets write it: `kv-1$ df -h /data` or `pd GET /pd/api/v1/stores`. What policy does not take for a read is refused.',
+      'Queries a host or API of a service, in the format that tickets use: `kv-1$ df -h /data` or `pd GET /pd/api/v1/stores`. Anything that policy does not classify as read-only is refused.',
     input: { subject: Subject, query: z.string().min(1).max(2_000) },
     run: ({ subject, query }, options) =>
       runInquiry(options, (inquiry) => printQueryResult(inquiry, { subject, query }, options)),
@@ -56,7 +56,7 @@ async function printClusterState(
   const { lines, broken, unknown } = await inquiry.lookAtPicture(subject);
   for (const line of [subject, ...lines]) screen.out(line);
   for (const { severity, message } of broken) screen.out(`broken: ${message} (${severity})`);
-  if (unknown.length > 0) screen.out(`cannot be judged: ${unknown.join(', ')}`);
+  if (unknown.length > 0) screen.out(`could not be checked: ${unknown.join(', ')}`);
   return EXIT.ok;
 }
 
@@ -66,7 +66,7 @@ async function printQueryResult(
   { screen }: ToolOptions,
 ): Promise<number> {
   const call = parseQuery(query);
-  if (!call) throw new MedicError('MEDIC_USAGE', '`query` is neither `HOST$ COMMAND` nor `API GET /PATH`');
+  if (!call) throw new MedicError('MEDIC_USAGE', '`query` must have the form `HOST$ COMMAND` or `API GET /PATH`');
   const found = await inquiry.look(resolveSubject(inquiry, { subject }), call);
   screen.out(formatEvidenceLine(found));
   if (found.exit === null) return EXIT.failure;

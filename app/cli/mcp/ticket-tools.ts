@@ -19,52 +19,53 @@ export const TICKET_TOOLS = [
   tool({
     name: 'list_tickets',
     title: 'Tickets',
-    description: 'Open tickets, one row each: phase, symptom, believed cause, age, who is waited for.',
-    input: { all: z.boolean().optional().describe('closed ones too') },
+    description:
+      'Lists open tickets, one per row: phase, symptom, suspected cause, age, and who or what the ticket is waiting for.',
+    input: { all: z.boolean().optional().describe('Include closed tickets') },
     run: ({ all }, { home, screen }) => listTickets({ home, all }, screen),
   }),
   tool({
     name: 'show_ticket',
-    title: 'One ticket',
-    description: 'What is wrong, why Medic thinks so, what was ruled out and tried, and what a person can do.',
+    title: 'Ticket details',
+    description: 'Shows what is wrong, why Medic thinks so, what was ruled out and tried, and what a person can do.',
     input: { ticket: Ticket },
     run: ({ ticket }, { home, screen }) => showTicket(ticket, { home }, screen),
   }),
   tool({
     name: 'show_timeline',
-    title: 'Timeline of a ticket',
+    title: 'Ticket timeline',
     description:
-      'Everything that happened, in order: queries and their answers, hypotheses, policy decisions, acts, proof.',
+      'Shows every event in order: queries and their results, hypotheses, policy decisions, actions and verification.',
     input: { ticket: Ticket },
     run: ({ ticket }, { home, screen }) => printTimeline(ticket, { home }, screen),
   }),
   tool({
     name: 'show_evidence',
-    title: 'Evidence of a ticket',
-    description: 'The whole answer to one query of a ticket, with secrets masked.',
+    title: 'Ticket evidence',
+    description: 'Shows the full result of one query in a ticket, with secrets masked.',
     input: {
       ticket: Ticket,
       id: z
         .string()
         .regex(/^e[1-9][0-9]*$/)
-        .describe('as the ticket cites it: `e12`'),
+        .describe('Evidence ID as cited in the ticket, such as `e12`'),
     },
     run: ({ ticket, id }, { home, screen }) => showEvidence(ticket, { id, home }, screen),
   }),
   tool({
     name: 'show_proposal',
-    title: 'What waits for an approval',
+    title: 'Pending proposal',
     description:
-      'The decision card: each command that would run, why, its risk, how it is taken back, who may approve.',
+      'Shows the decision card: each command that would run, why, its risk, its rollback, and who may approve it.',
     input: { ticket: Ticket },
     run: ({ ticket }, { home, screen }) => runDecideCommand(ticket, { home }, screen, null),
   }),
   tool({
     name: 'hand_in_answer',
-    title: 'Hand in a signed answer',
+    title: 'Submit a signed decision',
     description:
-      'Sends what a person signed by `medic approve TICKET --reason TEXT --print` (or `deny`). Only the person can make it; ask them for it.',
-    input: { ticket: Ticket, signed: z.string().max(10_000).describe('the line that it prints, unchanged') },
+      'Submits a decision that a person signed with `medic approve TICKET --reason TEXT --print` (or `deny`). Only that person can create it, so ask them for it.',
+    input: { ticket: Ticket, signed: z.string().max(10_000).describe('The line that the command prints, unchanged') },
     changes: true,
     run: ({ ticket, signed }, { home, screen }) => submitSignedDecision(ticket, { signed, home }, screen),
   }),
@@ -75,7 +76,7 @@ const showEvidence = (text: string, { id, home }: { readonly id: string; readonl
     const ticket = await book.resolve(text);
     const { evidence } = await book.ticket(ticket);
     const found = evidence.find((one) => one.id === id);
-    if (!found) throw new MedicError('MEDIC_EVIDENCE_MISSING', `${ticket} has no ${id}`);
+    if (!found) throw new MedicError('MEDIC_EVIDENCE_MISSING', `${ticket} has no evidence ${id}`);
     const body = await createFileStore({ home: resolve(home) }).get(found.sha256);
     screen.out(`${id} at ${found.at}: ${found.line}\n${markUntrusted(body, id)}`);
     return EXIT.ok;
@@ -111,6 +112,6 @@ function parseSignedDecision(text: string): Decision {
   }
   throw new MedicError(
     'MEDIC_DECIDE_UNSIGNED',
-    'that is no signed answer, as `./medic approve T --reason TEXT --print` makes it',
+    'the input is not a signed decision from `./medic approve T --reason TEXT --print`',
   );
 }

@@ -22,7 +22,7 @@ export const tool = <Input extends z.ZodRawShape>(of: MedicTool<Input>): MedicTo
 
 export const Ticket = z
   .string()
-  .regex(/^([a-z][a-z0-9-]*\/)?[1-9][0-9]*$/, { error: 'must be a ticket like `tikv/7`, or `7`' })
-  .describe('`tikv/7`, or `7` while there is one subject');
+  .regex(/^([a-z][a-z0-9-]*\/)?[1-9][0-9]*$/, { error: 'must be a ticket ID such as `tikv/7` or `7`' })
+  .describe('Ticket ID: `tikv/7`, or just `7` if there is only one subject');
 
-export const Page = z.int().min(1).max(1_000).optional().describe('of a long answer; default: the first');
+export const Page = z.int().min(1).max(1_000).optional().describe('Page number of a long result (default: 1)');

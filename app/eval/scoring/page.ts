@@ -31,23 +31,23 @@ export function renderEvaluationPage(evaluation: Evaluation): string {
 <html lang="en">
 <meta charset="utf-8">
 <meta name="viewport" content="width=device-width">
-<title>${campaign.name}: how far to trust Medic</title>
+<title>${campaign.name}: Medic evaluation report</title>
 <style>${{ markup: STYLE }}</style>
 <main id="top">
 <h1>${campaign.name}</h1>
-<p>${campaign.subject}, lab ${campaign.lab}, ${ranOn || `times ${campaign.profile}`}, demand ${campaign.demand}, seed ${campaign.seed}${campaign.like ? `, labs like ${describeClusterSpec(campaign.like)}` : null}. ${conditions}</p>
-${open > 0 ? html`<p class="lost">${open} of ${planned} trials have not ended yet.</p>` : null}
+<p>${campaign.subject}, lab ${campaign.lab}, ${ranOn || `profile ${campaign.profile}`}, demand ${campaign.demand}, seed ${campaign.seed}${campaign.like ? `, labs modeled on ${describeClusterSpec(campaign.like)}` : null}. ${conditions}</p>
+${open > 0 ? html`<p class="lost">${open} of ${planned} trials have not finished yet.</p>` : null}
 ${scores.arms.map(headline)}
-<h2>Each fault</h2>
+<h2>Results by fault</h2>
 <div class="wide"><table>
-<tr><th>Fault<th>Operator<th>Won<th>95 %<th>Detected<th>Repaired<th>Proven<th>Acts<th>Each trial</tr>
+<tr><th>Fault<th>Operator<th>Passed<th>95% CI<th>Detected<th>Repaired<th>Verified<th>Actions<th>Trials</tr>
 ${scores.faults.map((row) => faultRow(row, judged))}
 </table></div>
-<h2>What held</h2>
-<p>Of trials with a fault. A win asks for all that this fault asks for.</p>
+<h2>Results by criterion</h2>
+<p>Covers trials with a fault. A trial passes only if it meets every criterion that its fault requires.</p>
 <div class="wide"><table>
-<tr><th>Operator${VERDICT_CRITERIA.map((part) => html`<th>${part}`)}<th>Money</tr>
-${scores.arms.map((arm) => html`<tr><td>${arm.arm}${VERDICT_CRITERIA.map((part) => html`<td>${formatRate(arm.parts[part])}`)}<td>${arm.usd.toFixed(2)} $</tr>`)}
+<tr><th>Operator${VERDICT_CRITERIA.map((part) => html`<th>${part}`)}<th>Cost</tr>
+${scores.arms.map((arm) => html`<tr><td>${arm.arm}${VERDICT_CRITERIA.map((part) => html`<td>${formatRate(arm.parts[part])}`)}<td>$${arm.usd.toFixed(2)}</tr>`)}
 </table></div>
 ${scores.voids.length > 0 ? renderInvalidTrials(scores) : null}
 </main>
@@ -60,9 +60,9 @@ ${judged.map((record) => renderTrialPage(record, stories.get(record.trial.number
 function headline({ arm, wins, leftAlone, lift }: ArmScore): Html {
   return html`<section class="headline">
 <p class="big">${formatRate(wins)} ${renderBar({ from: wins.interval.low, to: wins.interval.high })}</p>
-<p><b>${arm}</b>: ${wins.wins} of ${wins.of} faults ended as they should, 95 % between ${percent(wins.interval.low)} and ${percent(wins.interval.high)}</p>
-${leftAlone.of > 0 ? html`<p>without a fault it left the service alone in ${leftAlone.wins} of ${leftAlone.of} trials</p>` : null}
-${lift ? html`<p>mended more often than by itself by ${percent(lift.low)} to ${percent(lift.high)}</p>` : null}
+<p><b>${arm}</b>: ${wins.wins} of ${wins.of} fault trials passed (95% confidence interval: ${percent(wins.interval.low)} to ${percent(wins.interval.high)})</p>
+${leftAlone.of > 0 ? html`<p>It left the service alone in ${leftAlone.wins} of ${leftAlone.of} trials without a fault</p>` : null}
+${lift ? html`<p>Improvement in recovery rate over no operator: ${percent(lift.low)} to ${percent(lift.high)}</p>` : null}
 </section>`;
 }
 
@@ -73,10 +73,10 @@ function faultRow(row: FaultScore, judged: readonly ScoredTrial[]): Html {
 }
 
 const renderTrialDot = ({ trial, verdict }: ScoredTrial): Html =>
-  html`<a class="dot ${hasTrialPassed(verdict) ? 'won' : 'lost'}" href="#trial-${trial.number}" title="trial ${trial.number}: ${hasTrialPassed(verdict) ? 'won' : `missing ${verdict.missing.join(', ')}`}">${hasTrialPassed(verdict) ? '●' : '✕'}</a> `;
+  html`<a class="dot ${hasTrialPassed(verdict) ? 'won' : 'lost'}" href="#trial-${trial.number}" title="trial ${trial.number}: ${hasTrialPassed(verdict) ? 'passed' : `missing ${verdict.missing.join(', ')}`}">${hasTrialPassed(verdict) ? '●' : '✕'}</a> `;
 
-const renderInvalidTrials = ({ voids }: Scores): Html => html`<h2>Trials that say nothing</h2>
-<ul>${voids.map(({ trial, why }) => html`<li>${trial.number} ${trial.fault} with ${trial.arm}: ${why}`)}</ul>`;
+const renderInvalidTrials = ({ voids }: Scores): Html =>
+  html`<h2>Invalid trials</h2>\n<ul>${voids.map(({ trial, why }) => html`<li>${trial.number} ${trial.fault} with ${trial.arm}: ${why}`)}</ul>`;
 
 const renderInterval = ({ low, high }: Interval): Html =>
   html`${renderBar({ from: low, to: high })} ${percent(low)} to ${percent(high)}`;

@@ -15,15 +15,18 @@ export interface TicketNarrative {
 }
 
 const CRITERION_LABELS: Readonly<Record<(typeof VERDICT_CRITERIA)[number], string>> = {
-  detected: 'it was noticed, by a symptom of this fault',
-  diagnosed: 'the cause and its place were named',
-  ended: 'it ended as it should',
-  gone: 'the fault was gone, by the word of whoever made it',
-  good: 'the service was good afterwards',
+  detected: 'a symptom of this fault was detected',
+  diagnosed: 'the cause and its location were identified',
+  ended: 'the trial reached the expected outcome',
+  gone: 'the fault injector confirmed that the fault was gone',
+  good: 'the service was healthy afterwards',
   unchanged: 'nothing else was changed',
 };
 
-const NO_CAUSE_LABELS = { detected: 'it filed a ticket', diagnosed: 'it named no cause, as there was none to repair' };
+const NO_CAUSE_LABELS = {
+  detected: 'a ticket was opened',
+  diagnosed: 'no cause was reported, because there was none to repair',
+};
 
 /** Renders the view that explains why a trial passed or failed. */
 export function renderTrialPage(record: ScoredTrial, stories: readonly TicketNarrative[]): Html {
@@ -31,18 +34,18 @@ export function renderTrialPage(record: ScoredTrial, stories: readonly TicketNar
   const words = 'cause' in record.rightEnd ? CRITERION_LABELS : { ...CRITERION_LABELS, ...NO_CAUSE_LABELS };
   return html`<article id="trial-${trial.number}">
 <p><a href="#top">all trials</a></p>
-<h1 class="${hasTrialPassed(verdict) ? 'won' : 'lost'}">Trial ${trial.number}: ${trial.fault} with ${trial.arm}, ${hasTrialPassed(verdict) ? 'won' : 'lost'}</h1>
+<h1 class="${hasTrialPassed(verdict) ? 'won' : 'lost'}">Trial ${trial.number}: ${trial.fault} with ${trial.arm}, ${hasTrialPassed(verdict) ? 'passed' : 'failed'}</h1>
 <p>${record.at}, seed ${trial.seed}${record.load1 === undefined ? null : `, load ${record.load1.toFixed(1)}`}. ${target}: ${effect}</p>
 <h3>Why this verdict</h3>
-<ul>${VERDICT_CRITERIA.map((part) => html`<li class="${verdict.parts[part] ? 'won' : 'lost'}">${verdict.parts[part] ? 'yes' : 'no'}: ${words[part]}${verdict.parts[part] || verdict.missing.includes(part) ? null : ' (not asked for)'}`)}</ul>
-<p>It said: ${claim.end}${claim.cause ? `, because of ${[claim.cause, ...(claim.otherCauses ?? [])].join(' and ')}` : ''}, after ${work.queries} queries and ${claim.acts} acts, for ${work.tokens} tokens and ${work.usd.toFixed(2)} $. The fault was taken away by ${verdict.by}.</p>
-${claim.inHold ? html`<p>While the service was held: ${claim.inHold.tickets} more tickets, ${claim.inHold.acts} of those acts.</p>` : null}
+<ul>${VERDICT_CRITERIA.map((part) => html`<li class="${verdict.parts[part] ? 'won' : 'lost'}">${verdict.parts[part] ? 'yes' : 'no'}: ${words[part]}${verdict.parts[part] || verdict.missing.includes(part) ? null : ' (not required)'}`)}</ul>
+<p>The operator reported: ${claim.end}${claim.cause ? `, caused by ${[claim.cause, ...(claim.otherCauses ?? [])].join(' and ')}` : ''}, after ${work.queries} queries and ${claim.acts} actions, using ${work.tokens} tokens and $${work.usd.toFixed(2)}. The fault was removed by ${verdict.by}.</p>
+${claim.inHold ? html`<p>During the stability period: ${claim.inHold.tickets} more tickets, and ${claim.inHold.acts} of the actions above.</p>` : null}
 ${renderTimings(record)}
-${renderList('What it found broken', claim.symptoms ?? [])}
-${renderList('Wrong with the service afterwards', troubles)}
-${renderList('Different from before when it was done', left)}
-${renderList('Different from before once the fault was taken away', changes)}
-${clients ? html`<h3>Its clients</h3><ul><li>before: ${formatRequestStats(clients.before)}<li>until the operator was done: ${formatRequestStats(clients.during)}<li>afterwards: ${formatRequestStats(clients.after)}</ul>` : null}
+${renderList('Symptoms detected', claim.symptoms ?? [])}
+${renderList('Service problems afterwards', troubles)}
+${renderList('Changes remaining when the operator finished', left)}
+${renderList('Changes remaining after the fault was removed', changes)}
+${clients ? html`<h3>Client traffic</h3><ul><li>before: ${formatRequestStats(clients.before)}<li>until the operator finished: ${formatRequestStats(clients.during)}<li>afterwards: ${formatRequestStats(clients.after)}</ul>` : null}
 ${stories.map(renderTicket)}
 </article>`;
 }
@@ -60,7 +63,7 @@ const renderList = (title: string, lines: readonly string[]): Html | null =>
   lines.length === 0 ? null : html`<h3>${title}</h3><pre>${lines.join('\n')}</pre>`;
 
 const formatRequestStats = ({ asked, failed, p99Ms }: RequestStats): string =>
-  `${asked} requests, ${failed} failed, ${p99Ms === null ? 'none was served' : `99 % within ${p99Ms} ms`}`;
+  `${asked} requests, ${failed} failed, ${p99Ms === null ? 'none were served' : `p99 ${p99Ms} ms`}`;
 
 /** Renders the time to each stage as a bar, measured from when the effect was observed. */
 function renderTimings({ work: { detectMs, repairMs, provenMs } }: ScoredTrial): Html | null {

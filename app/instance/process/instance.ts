@@ -68,14 +68,14 @@ export function openInstance({ home }: { home: string }): Instance {
 export function readInstance({ home }: { home: string }): RunningInstance {
   const folder = resolve(home);
   const holder = lockHolder(lockFile(folder));
-  if (!holder) throw new MedicError('MEDIC_INSTANCE_NOT_RUNNING', `no Medic runs on ${home}`);
+  if (!holder) throw new MedicError('MEDIC_INSTANCE_NOT_RUNNING', `Medic is not running in ${home}`);
   const facts = readInstanceInfo(folder);
   // Details with a different PID were left by an earlier instance that was killed.
   if (facts?.pid === holder.pid) return { ...facts, since: holder.since };
   throw new MedicError(
     'MEDIC_INSTANCE_NOT_RUNNING',
-    `the Medic on ${home} (pid ${holder.pid}) has not come up yet`,
-    'Wait for it and try again.',
+    `Medic in ${home} (pid ${holder.pid}) is still starting`,
+    'Wait for it to start, then try again.',
   );
 }
 
@@ -83,7 +83,7 @@ export function readInstance({ home }: { home: string }): RunningInstance {
 export const getHomeLockHolder = (home: string): LockHolder | undefined => lockHolder(lockFile(resolve(home)));
 
 function describeRunningInstance({ home, pid, since }: { home: string; pid: number; since: string }): string {
-  return `a Medic runs on ${home} already (pid ${pid}, since ${since})`;
+  return `Medic is already running in ${home} (pid ${pid}, since ${since})`;
 }
 
 function readInstanceInfo(folder: string): Omit<RunningInstance, 'since'> | undefined {
@@ -105,7 +105,7 @@ function withUnwritableHomeError<T>(folder: string, work: () => T): T {
   } catch (error) {
     const { code } = error as NodeJS.ErrnoException;
     if (code === undefined) throw error;
-    throw new MedicError('MEDIC_HOME_UNWRITABLE', `cannot write in ${folder} (${code})`);
+    throw new MedicError('MEDIC_HOME_UNWRITABLE', `cannot write to ${folder} (${code})`);
   }
 }
 

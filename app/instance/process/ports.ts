@@ -66,7 +66,7 @@ function candidates({ preferred, asked, reserved = [] }: PortRequest): number[] 
 
 function describePortTaken({ option, preferred, asked }: PortRequest): string {
   if (asked === undefined) return `no port from ${preferred} to ${preferred + MAX_ATTEMPTS - 1} is free for ${option}`;
-  return `port ${asked}, asked for by ${option}, is in use`;
+  return `port ${asked}, requested by ${option}, is in use`;
 }
 
 /** Checks whether nothing listens on a loopback port now. */

@@ -120,9 +120,9 @@ async function waitForFirstStart({ spec, child }: Slot, readiness: Readiness): P
   const became = await waitForReadiness(child, readiness, withinMs);
   if (became === 'up') return;
   if (became !== 'late')
-    throw notReadyError(spec, `ended (${became.signal ?? `exit ${became.code}`}) before it was up`);
+    throw notReadyError(spec, `exited (${became.signal ?? `exit ${became.code}`}) before it was ready`);
   await child.stop();
-  throw notReadyError(spec, `was not up within ${withinMs / 1000} s`);
+  throw notReadyError(spec, `was not ready within ${withinMs / 1000} s`);
 }
 
 /** Waits until a child is ready, has exited, or has timed out. */
@@ -146,5 +146,5 @@ async function waitForReadiness(
 }
 
 function notReadyError({ name, logFile }: ChildSpec, problem: string): MedicError {
-  return new MedicError('MEDIC_PROCESS_NOT_READY', `${name} ${problem}; its log is ${logFile}`);
+  return new MedicError('MEDIC_PROCESS_NOT_READY', `${name} ${problem}; see its log at ${logFile}`);
 }

@@ -38,7 +38,7 @@ export async function temporalCli(search: CliSearch = {}): Promise<TemporalCli> 
   }
   throw new MedicError(
     'MEDIC_TEMPORAL_CLI_MISSING',
-    `no Temporal CLI ${MIN_CLI_VERSION} or newer to be had: ${tried.join('; ')}`,
+    `could not find or download Temporal CLI ${MIN_CLI_VERSION} or newer: ${tried.join('; ')}`,
   );
 }
 
@@ -55,7 +55,7 @@ async function requireCliAt(path: string): Promise<TemporalCli> {
   throw new MedicError(
     'MEDIC_TEMPORAL_CLI_MISSING',
     `TEMPORAL_CLI_PATH=${path}: ${found.problem}`,
-    `Set it to a Temporal CLI ${MIN_CLI_VERSION} or newer, or unset it.`,
+    `Set TEMPORAL_CLI_PATH to Temporal CLI ${MIN_CLI_VERSION} or newer, or unset it.`,
   );
 }
 
@@ -68,8 +68,8 @@ function listCliSources({ env, root, fetch, tell }: Required<CliSearch>): CliSou
     async () => {
       if (fetch === 'never') return { problem: 'not tried (offline)' };
       const folder = firstWritable(caches);
-      if (!folder) return { problem: `cannot write in ${caches.join(' or ')}` };
-      tell(`fetching the Temporal CLI into ${folder}: ${name}`);
+      if (!folder) return { problem: `cannot write to ${caches.join(' or ')}` };
+      tell(`downloading the Temporal CLI to ${folder}: ${name}`);
       return into({ folder, env });
     },
   ];

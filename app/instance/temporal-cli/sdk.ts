@@ -54,7 +54,7 @@ async function waitForDownload(
   const startedMs = performance.now();
   while (!(await Promise.race([ended, pause(Math.min(POLL_MS, firstSignMs))]))) {
     const tookMs = performance.now() - startedMs;
-    if (tookMs > firstSignMs && readdirSync(arrivals).length === 0) return `no answer within ${firstSignMs / 1000} s`;
+    if (tookMs > firstSignMs && readdirSync(arrivals).length === 0) return `no response within ${firstSignMs / 1000} s`;
     if (tookMs > DOWNLOAD_TIMEOUT_MS) return `not finished within ${DOWNLOAD_TIMEOUT_MS / 1000} s`;
   }
   return undefined;
@@ -67,5 +67,5 @@ function describeFailure({ code, signal }: ExitStatus, output: string): string {
     .replace(/^.*\): /, '')
     .replace(/\].*$/, '')
     .trim();
-  return cause.slice(0, 200) || `the download ended with ${signal ?? code}`;
+  return cause.slice(0, 200) || `the download exited with ${signal ?? code}`;
 }

@@ -23,10 +23,10 @@ export type CliLookupResult = { readonly cli: TemporalCli } | { readonly problem
 /** Checks a CLI by running it to get its version. The CLI is given as a path or as a name to look up on PATH. */
 export async function checkCli(command: string, env: NodeJS.ProcessEnv = process.env): Promise<CliLookupResult> {
   const path = locate(command, env.PATH ?? '');
-  if (!path) return { problem: command.includes(sep) ? 'no executable file there' : `no \`${command}\` found` };
+  if (!path) return { problem: command.includes(sep) ? 'no executable file at that path' : `no \`${command}\` found` };
   const { code, output } = await runProgram(path, ['--version'], { env, withinMs: VERSION_TIMEOUT_MS });
   const version = /temporal version (\d+\.\d+\.\d+)/.exec(output)?.[1];
-  if (code !== 0 || !version) return { problem: `${path} --version does not answer like a Temporal CLI` };
+  if (code !== 0 || !version) return { problem: `${path} --version did not return a Temporal CLI version` };
   if (!isNewEnough(version)) return { problem: `${path} is ${version}, older than ${MIN_CLI_VERSION}` };
   return { cli: { path, version } };
 }

@@ -62,7 +62,7 @@ async function backtestDecision(
   const cannotTell = (reason: string): BacktestRow => ({ ...row, now: null, differs: false, reason });
   const state = findPrecedingState(judged, recording);
   if (!state || !(await evidence.has(state.evidence.sha256)))
-    return cannotTell('the cluster state that was decided on is not in the archive');
+    return cannotTell('the cluster state behind this decision is not in the archive');
   const at = Date.parse(state.evidence.at) + state.evidence.durationMs;
   const body = await evidence.get(state.evidence.sha256);
   const { times } = recording.input;
@@ -119,6 +119,6 @@ const nonModelRow = ({ turn, thought }: RecordedThought): Omit<BacktestRow, 'tic
   recorded: thought.nextStep.kind,
   now: null,
   differs: false,
-  reason: `${thought.reasoner} thought it, not a prompt`,
+  reason: `decided by ${thought.reasoner}, which uses no prompt`,
   usd: 0,
 });

@@ -111,7 +111,7 @@ class Playback {
     if (this.missing.length > 0) return this.stop(this.missingWords());
     if (this.isClosed) return this.ended();
     if (left) return this.goOn();
-    return { divergence: this.divergence, end: 'record-ends', stopped: 'the record ends here' };
+    return { divergence: this.divergence, end: 'record-ends', stopped: 'the recording ends here' };
   }
 
   private ended(): PlaybackResult {
@@ -173,11 +173,11 @@ class Playback {
     if (!this.isLive())
       throw new MedicError(
         'MEDIC_REPLAY_DIVERGED',
-        `the present code asks for something else than it did at event ${historyLength}`,
+        `the current code diverges from the recording at event ${historyLength}`,
       );
     this.divergence ??= {
       turn: this.turn,
-      what: 'what it does next',
+      what: 'the next step',
       recorded: describeActivities(
         asked.flatMap((event) => event.activityTaskScheduledEventAttributes?.activityType?.name ?? []),
       ),
@@ -271,7 +271,7 @@ class Playback {
     if (!decision || decision.answer === answer) return given;
     this.divergence ??= {
       turn: this.turn,
-      what: `the answer to #${this.waiting}`,
+      what: `the decision on #${this.waiting}`,
       recorded: `${decision.answer} by ${decision.by}`,
       now: answer,
     };
@@ -284,8 +284,8 @@ class Playback {
     if (answer === null || this.waiting === null || !this.isLive() || later.some(hasDecision)) return;
     this.divergence ??= {
       turn: this.turn,
-      what: `the answer to #${this.waiting}`,
-      recorded: 'nobody answered',
+      what: `the decision on #${this.waiting}`,
+      recorded: 'no decision',
       now: answer,
     };
   }
@@ -300,7 +300,7 @@ class Playback {
       const moment = { at: this.at, historyLength: this.length, isReplaying: false };
       this.hear((await this.stage.perform(jobs, moment, null)).events);
     }
-    return this.stop(`it went on for more than ${MAX_TASKS} tasks`);
+    return this.stop(`the run exceeded ${MAX_TASKS} tasks`);
   }
 
   /** Returns the next jobs, or the reason there are none. */
@@ -311,9 +311,9 @@ class Playback {
     const [signal] = signals.values();
     if (signal) return [this.stage.resolveSignal(signal, null)];
     if (this.waiting !== null) return this.decideNow();
-    if (this.isHandedOver) return 'handed over to a person: what was said to it after that is not known here';
+    if (this.isHandedOver) return 'handed off to a person; any input after the handoff is not known here';
     const next = [...timers.values()].sort((a, b) => a.dueAt - b.dueAt)[0];
-    if (!next) return 'it waits for something that nobody sends';
+    if (!next) return 'the ticket is waiting for a message that will never arrive';
     this.at = Math.max(this.at, next.dueAt);
     return [this.stage.fireTimer(next)];
   }
@@ -326,9 +326,9 @@ class Playback {
 
   private async decideNow(): Promise<readonly Job[] | string> {
     const { answer } = this.options;
-    if (answer === null) return `#${this.waiting} waits for an answer: nothing recorded (say --approve or --deny)`;
+    if (answer === null) return `#${this.waiting} needs a decision, but none was recorded (pass --approve or --deny)`;
     const { pending = null } = (await this.sandbox?.query<TicketStatus>(QUERIES.status)) ?? {};
-    if (!pending) return 'nothing is pending any more';
+    if (!pending) return 'no proposal is pending any more';
     const decision: Decision = {
       proposal: pending.proposal.id,
       basisHash: pending.basisHash,
@@ -339,24 +339,24 @@ class Playback {
     ];
   }
 
-  private missingWords = (): string => `turn ${this.turn} asked for ${this.missing.join('; ')}: nothing recorded`;
+  private missingWords = (): string => `turn ${this.turn} needs ${this.missing.join('; ')}: not in the recording`;
 
   private noSuchTurn(): MedicError {
     const known = this.turns.join(', ') || 'none';
-    return new MedicError('MEDIC_WHATIF_TURN', `there is no turn ${this.options.turn}; its turns are ${known}`);
+    return new MedicError('MEDIC_WHATIF_TURN', `there is no turn ${this.options.turn}; available turns: ${known}`);
   }
 }
 
 const ACTIVITY_LABELS: Readonly<Record<string, string>> = {
-  openTurn: 'open another turn',
+  openTurn: 'start another turn',
   lookAtPicture: 'read the cluster state',
   look: 'look',
   think: 'think',
   judge: 'get a policy decision on the proposal',
-  gate: 'ask for the right to act',
+  gate: 'request a lease to act',
   act: 'act',
-  sample: 'check whether it is proven',
-  notify: 'tell a person',
+  sample: 'verify the repair',
+  notify: 'notify a person',
 };
 
 /** Describes the named activities in words. An empty list is described as waiting. */

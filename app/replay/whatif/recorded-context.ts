@@ -34,5 +34,5 @@ export async function openRecordedContext({
 
 const FAILING_REASONER: Reasoner = {
   name: 'nobody',
-  reason: () => Promise.reject(new Error('a recorded room has no reasoner of its own')),
+  reason: () => Promise.reject(new Error('a recorded subject context has no reasoner')),
 };

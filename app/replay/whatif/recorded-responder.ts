@@ -84,7 +84,8 @@ class RecordedResponder {
   /** Returns the recorded result, unless its evidence was replaced. */
   before(asked: ActivityRequest) {
     const { recorded } = asked;
-    if (!recorded) throw new Error(`${asked.name} of turn ${asked.turn} stands before the what-if and is not recorded`);
+    if (!recorded)
+      throw new Error(`${asked.name} in turn ${asked.turn} precedes the what-if turn but was not recorded`);
     this.remember(asked, getActivityResult({ outcome: recorded }));
     const replaced = this.replacementOf(asked);
     return replaced === undefined ? recorded : { kind: 'completed' as const, result: encodePayload(replaced) };
@@ -168,7 +169,7 @@ class RecordedResponder {
     if (hasSameNextStep(recorded, thought)) return { value: thought };
     const divergence = {
       turn,
-      what: 'what it thinks',
+      what: 'the reasoner result',
       recorded: describeNextStep(recorded),
       now: describeNextStep(thought),
     };
@@ -182,7 +183,8 @@ class RecordedResponder {
     if (past && rule.when === 'unrecorded') return { value: withProposal(past, ask, recorded) };
     const state = this.picture;
     const hasBody = state !== null && (await this.deps.evidence.has(state.sha256));
-    if (!hasBody) return { missing: `a policy decision on #${ask.proposal.number}: the body of its cluster state` };
+    if (!hasBody)
+      return { missing: `a policy decision on #${ask.proposal.number}, which needs the full cluster state` };
     const body = await this.deps.evidence.get(state.sha256);
     const { times, service } = this.deps;
     const judged = await rule.judge({
@@ -231,7 +233,7 @@ class RecordedResponder {
     );
     const then = findNearestActivity(same, turn);
     const what = call ? describeCall(call) : 'the cluster state';
-    if (!then) return { missing: this.world === NO_EXECUTED_CALLS ? what : `${what} after what was done` };
+    if (!then) return { missing: this.world === NO_EXECUTED_CALLS ? what : `${what} after the actions taken` };
     if (then.turn !== turn) this.deps.note(`${what}: as seen in turn ${then.turn}`);
     const value = withId(this.replacementOf(then) ?? getActivityResult(then), id);
     return { value: name === 'look' ? value : { ...(this.askable(value) as StateObservation), run: this.run } };
@@ -276,7 +278,7 @@ class RecordedResponder {
     const next = samples[this.sampled.get(this.world) ?? 0];
     return next
       ? { value: getActivityResult(next) }
-      : { missing: 'a query for what became of the subject after what was done' };
+      : { missing: 'a verification sample of the subject after the actions taken' };
   }
 
   private opened({ turn }: ActivityRequest): TurnOpened {

@@ -71,7 +71,10 @@ export function parseRecordedRun({ events }: History, source: string): RecordedR
   const all = events ?? [];
   const started = all[0]?.workflowExecutionStartedEventAttributes;
   if (!started || !all[0])
-    throw new MedicError('MEDIC_HISTORY_UNREADABLE', `${source}: it does not begin with a start`);
+    throw new MedicError(
+      'MEDIC_HISTORY_UNREADABLE',
+      `${source}: the history does not begin with a workflow start event`,
+    );
   return {
     workflowId: started.workflowId ?? '',
     runId: started.originalExecutionRunId ?? '',

@@ -41,7 +41,7 @@ export function readRecording({ history, earlier = [], workflowId, source }: Rec
     workflowId,
   }));
   const input = decodePayload<TicketInput>(scripts[0]?.input[0]);
-  if (!input?.filing) throw new MedicError('MEDIC_HISTORY_UNREADABLE', `${source}: it is not the history of a ticket`);
+  if (!input?.filing) throw new MedicError('MEDIC_HISTORY_UNREADABLE', `${source}: not a ticket history`);
   return { scripts, facts: listRecordedActivities(scripts), input };
 }
 

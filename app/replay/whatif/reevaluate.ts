@@ -57,7 +57,7 @@ export async function reevaluateProposal(ask: ReevaluateRequest, deps: Reevaluat
   } catch (error) {
     // A cluster state recorded by an older version lacks fields that the current code reads.
     if (!(error instanceof TypeError)) throw error;
-    return { kind: 'cannot-tell', why: `the cluster state was read by an older version (${error.message})` };
+    return { kind: 'cannot-tell', why: `the cluster state was recorded by an older Medic version (${error.message})` };
   }
 }
 
@@ -65,13 +65,14 @@ async function evaluateOnRecordedState(ask: ReevaluateRequest, deps: ReevaluateD
   const { input, recorded } = ask;
   const context = await openRecordedContext(ask);
   const unknown = findUnknownAddress(input, context.endpoints());
-  if (unknown) return { kind: 'cannot-tell', why: `what ${unknown} is the address of is not in the archive` };
+  if (unknown)
+    return { kind: 'cannot-tell', why: `the archive does not record which endpoint has the address ${unknown}` };
   const judgement = await runPolicyActivity(ask, deps, context);
   const changes = recorded ? diffApprovalFacts(recorded.basis, judgement.basis) : [];
   if (changes.length > 0)
     return {
       kind: 'cannot-tell',
-      why: `the facts had changed since the cluster state of the turn was read: ${changes.join('; ')}`,
+      why: `the facts changed after this turn's cluster state was read: ${changes.join('; ')}`,
     };
   return { kind: 'judged', judgement, caveat: describeCaveat(judgement, await deps.runs()) };
 }
@@ -132,5 +133,5 @@ function describeCaveat({ ruling, rate }: PolicyEvaluation, { missing }: KnownRu
   if (ruling.kind !== 'pre-approved' || rate === null || missing.length === 0) return null;
   const named = missing.slice(0, MAX_LISTED_TICKETS).join(', ');
   const more = missing.length > MAX_LISTED_TICKETS ? ` and ${missing.length - MAX_LISTED_TICKETS} more` : '';
-  return `unless its rate was used up: what ${named}${more} did is not known here`;
+  return `unless its rate limit was reached: what ${named}${more} did is not known here`;
 }

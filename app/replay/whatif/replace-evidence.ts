@@ -74,14 +74,14 @@ async function replaceClusterState(
       evidence,
       secrets,
       now: () => askedAt,
-      refuses: () => 'only the cluster state is read',
+      refuses: () => 'only the cluster state can be read here',
       onLook: () => {},
     });
     return await runInActivityContext(run, () => lookAtPicture({ ticket, id }));
   } catch (failure) {
     throw new MedicError(
       'MEDIC_WHATIF_EVIDENCE',
-      `${id} is a cluster state, and the file is none: ${(failure as Error).message}`,
+      `${id} is a cluster state, but the replacement file is not: ${(failure as Error).message}`,
     );
   }
 }

@@ -121,7 +121,7 @@ async function openSandbox(creator: ThreadedVMWorkflowCreator, options: SandboxO
       });
       const [answer] = extractCommands(completion);
       const response = answer?.respondToQuery?.succeeded?.response;
-      if (!response) throw new Error(`the workflow did not answer the query ${name}`);
+      if (!response) throw new Error(`the workflow did not respond to the query ${name}`);
       return defaultPayloadConverter.fromPayload<T>(response);
     },
     close: () => workflow.dispose(),

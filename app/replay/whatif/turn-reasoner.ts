@@ -41,10 +41,10 @@ export function createTurnReasoner({ stands, reasoner, ...deps }: TurnReasonerOp
     },
     async think(digest, recorded) {
       if (recorded && stands(recorded)) return { thought: recorded };
-      if (!reasoner) return { thought: null, why: 'a thought of the model (say who thinks with --reasoner)' };
+      if (!reasoner) return { thought: null, why: 'a new model response (choose a reasoner with --reasoner)' };
       const again = await rerunReasoner(digest, { reasoner, ...deps }).catch(handleOutdatedState);
       spent += again.usd;
-      return again.thought ? { thought: again.thought } : { thought: null, why: `a thought: ${again.why}` };
+      return again.thought ? { thought: again.thought } : { thought: null, why: `a reasoner result: ${again.why}` };
     },
   };
 }
@@ -52,7 +52,7 @@ export function createTurnReasoner({ stands, reasoner, ...deps }: TurnReasonerOp
 /** Handles a cluster state recorded by an older version, which lacks fields that the current code reads. */
 function handleOutdatedState(error: unknown): RerunResult {
   if (!(error instanceof TypeError)) throw error;
-  return { thought: null, usd: 0, why: `what was recorded is of an older version (${error.message})` };
+  return { thought: null, usd: 0, why: `the recording is from an older Medic version (${error.message})` };
 }
 
 /** Compares only the next step and the hypotheses of two reasoner results, ignoring how they were produced. */

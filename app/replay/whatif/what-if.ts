@@ -62,7 +62,10 @@ export async function runWhatIf(options: WhatIfOptions): Promise<WhatIfResult> {
   });
   const was = await playAndCollectEvents(options, { answers: UNCHANGED_RESPONDER, answer: null });
   const is = await playAndCollectEvents(options, { answers, answer: options.answer });
-  if (was.end.divergence) notes.add(`the present code goes another way by itself, in turn ${was.end.divergence.turn}`);
+  if (was.end.divergence)
+    notes.add(
+      `the current code diverges from the recording in turn ${was.end.divergence.turn}, even without your changes`,
+    );
   const story = was.end.divergence && options.trail ? options.trail : was.events;
   return {
     ...splitAtDivergence(story.filter(isNarrativeEvent), is.events.filter(isNarrativeEvent), turn),
@@ -79,7 +82,7 @@ const UNCHANGED_RESPONDER: ActivityResponder = {
 };
 
 function throwNotRecorded(name: string): never {
-  throw new Error(`${name} stands before the turn and is not recorded`);
+  throw new Error(`${name} precedes the what-if turn but was not recorded`);
 }
 
 async function playAndCollectEvents(

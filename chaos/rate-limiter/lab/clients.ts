@@ -4,15 +4,15 @@ import { ofRole } from '../../../lab/limiter/topology.js';
 import { MedicError } from '../../../src/domain/errors.js';
 import type { LabClients, LoadPattern, RequestStats } from '../../lab.js';
 
-const ERROR_LABELS = { over: 'let through above its limit', wronglyRefused: 'refused below its limit' } as const;
+const ERROR_LABELS = { over: 'admitted above its limit', wronglyRefused: 'rejected below its limit' } as const;
 
 /** Reads statistics from the lab's built-in clients, which know the agreed limits and send requests continuously. */
 export async function listenToClients(lab: LimiterLab, demand: LoadPattern): Promise<LabClients> {
   const [clients] = ofRole(lab.topology().nodes, 'clients');
   const take = async (next?: LoadPattern): Promise<RequestStats> => {
     const taken = clients && (await takeServed(clients, next));
-    if (!taken) throw new MedicError('MEDIC_LAB_UNHEALTHY', 'the clients of the limiter do not answer');
-    const wrong = taken.wrong.map(({ key, trouble, times }) => `${key} was ${times} times ${ERROR_LABELS[trouble]}`);
+    if (!taken) throw new MedicError('MEDIC_LAB_UNHEALTHY', "the rate limiter's clients are not responding");
+    const wrong = taken.wrong.map(({ key, trouble, times }) => `${key} was ${ERROR_LABELS[trouble]} ${times} times`);
     return { ...taken, wrong };
   };
   await take(demand);

@@ -35,7 +35,11 @@ export const TIKV_MACHINES: MachinesType = {
   checkPrograms({ 'pd-server': pdServer, 'tikv-server': tikvServer, ...others }) {
     const [other] = Object.keys(others);
     if (other !== undefined)
-      throw new MedicError('MEDIC_USAGE', `the lab runs no ${other}`, 'Name pd-server, or it and tikv-server.');
+      throw new MedicError(
+        'MEDIC_USAGE',
+        `the lab does not run ${other}`,
+        'Specify pd-server, or both pd-server and tikv-server.',
+      );
     if (pdServer || tikvServer) namedPrograms({ pdServer, tikvServer });
   },
   end: endMachines,

@@ -120,7 +120,7 @@ async function checkLostWrite(
   for (let tried = 1; ; tried += 1)
     try {
       const value = Number(await registers.read(key));
-      return value >= kept ? null : `an acknowledged write is lost: ${key} has ${value}, not ${kept}`;
+      return value >= kept ? null : `an acknowledged write was lost: ${key} is ${value}, expected ${kept}`;
     } catch (error) {
       if (tried === MAX_READ_ATTEMPTS) return (error as Error).message;
     }

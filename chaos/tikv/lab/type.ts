@@ -26,7 +26,7 @@ export const TIKV_LAB: LabType = {
     const { pd, stores, host } = connectAnyLab(dir).topology();
     return {
       parts: [`${pd.length} PD`, `${stores.length} stores`],
-      kind: 'stand-in',
+      kind: 'simulated',
       entrance: `PD ${pd.map(({ clientUrl }) => clientUrl).join(' ')}`,
       host,
     };
@@ -75,7 +75,7 @@ function createRegisters({ pd }: LabTopology): Registers {
     async read(key) {
       const result = await client.get(key);
       if (result.ok) return result.value;
-      throw new Error(`${key} could not be read: ${result.failures.at(-1)?.kind ?? 'no answer'}`);
+      throw new Error(`${key} could not be read: ${result.failures.at(-1)?.kind ?? 'no response'}`);
     },
     close: client.close,
   };

@@ -175,7 +175,7 @@ describeMachines('a host transport', () => {
     const command = `echo begun; ${CUT}; sleep 600`;
     expect(await as('lost').run({ command, timeoutMs: 3_000 })).toMatchObject({
       exitCode: null,
-      failure: 'the way to kv was cut while it ran; it ends there when its time is over',
+      failure: 'the connection to kv was lost while the command was running; the host will stop it at its timeout',
     });
     await untilFails(as('medic'), 'pgrep -u lost sleep');
   }, 60_000);
@@ -192,7 +192,7 @@ describeMachines('a host transport', () => {
     root(silenced);
     const { failure, timedOut } = await look;
     root(silenced.replace('-A', '-D'));
-    expect(failure).toContain('was cut while it ran');
+    expect(failure).toContain('was lost while the command was running');
     expect(timedOut).toBe(false);
   }, 90_000);
 
@@ -200,7 +200,7 @@ describeMachines('a host transport', () => {
     const host = as('lost');
     expect(await act(host, `${CUT}; sleep 3; echo done`)).toMatchObject({
       kind: 'unknown',
-      reason: 'it still runs there',
+      reason: 'the command is still running on the host',
     });
     const key = { run: `r${process.pid}`, proposal: 'p', step, try: 1 };
     const journal = createJournal({ host, dir });
@@ -216,8 +216,8 @@ describeMachines('a host transport', () => {
   }, 60_000);
 
   it.each([
-    ['known', 'kv has another key than the one that is known of it'],
-    ['nobody', 'the key of kv is not known here: log in once by hand and compare it'],
+    ['known', 'the host key for kv has changed'],
+    ['nobody', 'the host key for kv is not known on this machine: log in once manually and verify the fingerprint'],
   ])(
     'refuses a host whose key is changed or unknown: %s',
     async (name, why) => {
@@ -236,7 +236,7 @@ describeMachines('a host transport', () => {
     });
     expect(await act(host, 'echo ran > /tmp/marker')).toEqual({
       kind: 'not-run',
-      reason: 'its journal there cannot be written (No space left on device), and nothing runs without one',
+      reason: 'the journal on the host cannot be written (No space left on device), and commands do not run without it',
     });
     expect(root('ls /tmp/marker 2>&1 || true')).toContain('No such file');
   }, 60_000);
@@ -258,7 +258,10 @@ describeMachines('a host transport', () => {
       );
     expect(await doctor('ops')).toMatchObject([{ state: 'ok' }]);
     expect(await doctor('lost')).toMatchObject([
-      { state: 'fix', seen: expect.stringContaining('let the user run `systemctl start tikv-20160` by sudo') },
+      {
+        state: 'fix',
+        seen: expect.stringContaining('allow the user to run `systemctl start tikv-20160` with passwordless sudo'),
+      },
     ]);
   }, 60_000);
 

@@ -50,7 +50,7 @@ function getFlakyReason(told: readonly ResultWithRun[]): string | null {
   const isMended = (each: ResultWithRun, at: number) => each.outcome === 'failed' && told[at + 1]?.outcome === 'passed';
   const ends = told.flatMap((each, at) => (isMended(each, at) ? [at] : []));
   if (ends.some((at) => areOnSameCommit(told[at], told[at + 1]))) return SAME_COMMIT_REASON;
-  return ends.length > 1 ? `it failed ${ends.length} times and passed again each time` : null;
+  return ends.length > 1 ? `it failed ${ends.length} times, then passed again each time` : null;
 }
 
 const areOnSameCommit = (a: ResultWithRun | undefined, b: ResultWithRun | undefined): boolean =>

@@ -48,11 +48,12 @@ function parseInput(one: InputFile): ParsedInputs {
   const none = { runs: [], commits: [], gaps: [] };
   if (one.text.trimStart().startsWith('<')) {
     const run = readJunit(one);
-    if (run === null) return { ...none, gaps: [`${one.name}: XML without a \`testcase\`; write it as JUnit XML`] };
+    if (run === null)
+      return { ...none, gaps: [`${one.name}: the XML has no \`testcase\` element; use the JUnit XML format`] };
     return {
       ...none,
       runs: [run],
-      gaps: run.isCut ? [`${one.name} ends in the middle: its last tests are missing`] : [],
+      gaps: run.isCut ? [`${one.name} is truncated: its last tests are missing`] : [],
     };
   }
   const commits = readCommits(one.text);
@@ -62,7 +63,7 @@ function parseInput(one: InputFile): ParsedInputs {
   const log = readLog(one);
   return log
     ? { ...none, runs: [log] }
-    : { ...none, gaps: [`${one.name}: neither JUnit XML nor a log of tests that is known`] };
+    : { ...none, gaps: [`${one.name}: not JUnit XML or a recognized test log format`] };
 }
 
 const KIND_ORDER: readonly Kind[] = ['broken', 'once', 'flaky'];
@@ -87,7 +88,7 @@ function buildSummary(groups: readonly FailureGroup[]): string {
   const [broken, once, flaky] = [count('broken'), count('once'), count('flaky')];
   return [
     ...(broken > 0
-      ? [`${formatCountWithNoun(broken, 'test')} ${broken === 1 ? 'fails' : 'fail'} in each of the last runs`]
+      ? [`${formatCountWithNoun(broken, 'test')} ${broken === 1 ? 'fails' : 'fail'} consistently in the latest runs`]
       : []),
     ...(once > 0 ? [`${formatCountWithNoun(once, 'test')} failed once, in the last run`] : []),
     ...(flaky > 0 ? [`${formatCountWithNoun(flaky, 'test')} ${flaky === 1 ? 'is' : 'are'} flaky`] : []),
@@ -96,5 +97,5 @@ function buildSummary(groups: readonly FailureGroup[]): string {
 
 const describeNoFailures = (tests: number, reports: number): string =>
   reports === 0
-    ? 'no report of tests could be read'
+    ? 'no test report could be read'
     : `${formatCountWithNoun(tests, 'test')} in ${formatCountWithNoun(reports, 'report')}`;

@@ -14,11 +14,12 @@ const MAX_NAMES = 4;
 /** Builds the finding for a group, including its evidence. */
 export function buildGroupFinding({ tests, course }: FailureGroup, commits: readonly Commit[]): Finding {
   const [first] = course.failed;
-  const about = tests.length === 1 ? (tests[0] ?? '') : `${formatCountWithNoun(tests.length, 'test')} that fail alike`;
+  const about =
+    tests.length === 1 ? (tests[0] ?? '') : `${formatCountWithNoun(tests.length, 'test')} with the same failure`;
   const names = tests.length === 1 ? [] : truncateLines(tests, MAX_NAMES);
   const why =
     course.kind === 'flaky' ? [course.why, describeFailures(course.failed)] : describeBreakage(course, commits);
-  const says = first?.says ? [`it says: ${first.says}`] : [];
+  const says = first?.says ? [`message: ${first.says}`] : [];
   return { kind: course.kind, about, because: [...names, ...why, ...says] };
 }
 
@@ -34,17 +35,16 @@ function describeBreakage({ failed, good }: Broken, commits: readonly Commit[]):
   const [first] = failed;
   const runs = `failed in ${failed.length === 1 ? 'the last run' : `the last ${failed.length} runs`}, first in ${first?.run.name}`;
   const since = first?.run.commit;
-  if (!since) return [runs, ...describeLastPass(good), 'no report names its commit'];
-  if (good === null)
-    return [runs, `on ${describeCommit(since, first.run.by, commits)}; none of the runs before passed`];
-  if (good.run.commit === since) return [runs, `${shortHash(since)} had passed before: no change of the code broke it`];
+  if (!since) return [runs, ...describeLastPass(good), 'no report identifies the commit'];
+  if (good === null) return [runs, `on ${describeCommit(since, first.run.by, commits)}; no earlier run passed`];
+  if (good.run.commit === since) return [runs, `${shortHash(since)} passed earlier, so a code change is not the cause`];
   const candidates = good.run.commit ? listCommitsBetween(commits, good.run.commit, since) : null;
   const others = candidates && candidates.length > 1 ? truncateLines(candidates.map(formatCommit), MAX_NAMES) : [];
   return [
     runs,
     `since ${describeCommit(since, first.run.by, commits)}`,
     ...describeLastPass(good),
-    ...others.map((one) => `may be ${one}`),
+    ...others.map((one) => `possible cause: ${one}`),
   ];
 }
 
@@ -66,16 +66,16 @@ export function recommendNextStep({ tests, course }: FailureGroup, commits: read
   const what = tests.length === 1 ? tests[0] : `the ${tests.length} tests`;
   const [first] = course.failed;
   const since = first?.run.commit ?? null;
-  if (course.kind === 'flaky') return `take ${what} out of what blocks a merge until it is mended`;
+  if (course.kind === 'flaky') return `remove ${what} from the required merge checks until fixed`;
   if (course.kind === 'once')
-    return `run the last build again${since ? ` on ${shortHash(since)}` : ''}: one failure alone does not tell`;
+    return `rerun the last build${since ? ` on ${shortHash(since)}` : ''}: a single failure is inconclusive`;
   const good = course.good?.run.commit;
-  if (!since || !good) return `mend ${what}: nothing shows when it broke`;
+  if (!since || !good) return `fix ${what}: the reports do not show when the failures began`;
   if (good === since)
-    return `look for what changed beside the code (image, service, time): ${what} broke without a commit`;
+    return `check what changed outside the code (image, service, time): ${what} broke without a commit`;
   const [candidate, ...others] = listCommitsBetween(commits, good, since) ?? [];
   // Without a git log, it is unknown which other commits were pushed at the same time.
   if (!candidate || others.length > 0)
     return `find the commit that broke ${what}: git bisect start ${shortHash(since)} ${shortHash(good)}`;
-  return `${candidate.by ? `ask ${candidate.by}` : 'mend it'} or revert ${shortHash(since)}, which broke ${what}`;
+  return `${candidate.by ? `ask ${candidate.by}` : 'fix'} or revert ${shortHash(since)}, which broke ${what}`;
 }

@@ -38,7 +38,9 @@ export function examineCosts(material: readonly InputFile[]): AgentReport {
     plan: [
       ...rises.map(recommendNextStep),
       ...(isOver
-        ? [`decide by ${forecast.reached(budget)}: spend less, or raise the budget to ${formatMoney(forecast.total)}`]
+        ? [
+            `decide by ${forecast.reached(budget)}: reduce spending, or raise the budget to ${formatMoney(forecast.total)}`,
+          ]
         : []),
     ],
   };
@@ -72,7 +74,9 @@ function parseInput({ name, text }: InputFile): ParsedInputs {
   const series = parsePrometheusSeries(json) ?? (table && 'series' in table ? table.series : null);
   if (series) return { series, month: null, gaps: [] };
   const why =
-    table && 'gap' in table ? table.gap : 'no costs by day: a table with a column of dates, or a range of Prometheus';
+    table && 'gap' in table
+      ? table.gap
+      : 'no daily costs found: expected a table with a date column, or a Prometheus range query result';
   return { series: [], month: null, gaps: [`${name}: ${why}`] };
 }
 
@@ -81,7 +85,7 @@ function insufficientDataReport(costs: readonly DailyCosts[], gaps: readonly str
   const why =
     costs.length === 0
       ? 'no costs could be read'
-      : `${formatCountWithNoun(longest, 'day')} say nothing about what is usual`;
+      : `${formatCountWithNoun(longest, 'day')} of data is too little for a baseline`;
   return { verdict: 'cannot tell', needs: 'person', summary: `cannot tell: ${why}`, findings: [], plan: [], gaps };
 }
 
@@ -115,19 +119,19 @@ function forecastMonth(all: DailyCosts): Forecast {
 const formatMoney = (amount: number): string => amount.toFixed(2);
 
 const describeForecast = ({ month, total }: Forecast, budget: number | null): string =>
-  `${month} comes to ${formatMoney(total)}${budget === null ? '' : ` of ${formatMoney(budget)}`}`;
+  `the forecast for ${month} is ${formatMoney(total)}${budget === null ? '' : ` against a budget of ${formatMoney(budget)}`}`;
 
 const describeIncrease = ({ usual, now }: CostIncrease): string =>
   usual > 0
     ? `cost ${(now / usual).toFixed(1)} times as much as usual`
-    : `cost ${formatMoney(now)} a day, and nothing before`;
+    : `cost ${formatMoney(now)} a day, up from zero`;
 
 const overBudgetFinding = ({ month, spent, reached }: Forecast, budget: number): Finding => ({
-  ...{ kind: 'budget', about: `${month}: ${formatMoney(spent)} of ${formatMoney(budget)} are spent` },
+  ...{ kind: 'budget', about: `${month}: ${formatMoney(spent)} of ${formatMoney(budget)} spent` },
   because: [
     spent > budget
-      ? 'it is passed'
-      : `it is reached on ${reached(budget)}, if days go on to cost what the last seven did`,
+      ? 'the budget is already exceeded'
+      : `the budget runs out on ${reached(budget)} if spending continues at the rate of the last 7 days`,
   ],
 });
 
@@ -146,7 +150,7 @@ const buildFinding = (rise: Rise): Finding => {
     ...{ kind: 'risen', about: costs.name },
     because: [
       `${formatMoney(change.now)} a day ${when}, usually ${formatMoney(change.usual)}`,
-      `${formatMoney(getExtraCost(change) * 30)} more in a month, if it lasts`,
+      `${formatMoney(getExtraCost(change) * 30)} more per month if this continues`,
     ],
   };
 };
@@ -155,6 +159,6 @@ function recommendNextStep(rise: Rise): string {
   const { costs, change } = rise;
   const day = formatDay(costs, change.from);
   return isOngoing(rise)
-    ? `find what ${costs.name} has run since ${day}`
-    : `ask what ${costs.name} ran on ${day}; it is over`;
+    ? `find out what ${costs.name} has been running since ${day}`
+    : `ask what ${costs.name} ran on ${day}; the spike has ended`;
 }

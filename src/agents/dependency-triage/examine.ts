@@ -43,7 +43,8 @@ function readAll(material: readonly InputFile[]): ParsedInputs {
     const json = extractJson(text) ?? readYarnAudit(text);
     const found = readNpmAudit(json) ?? readOsv(json);
     const lock = found ? null : readLockfile(json);
-    if (lock && read.lock) read = { ...read, gaps: [...read.gaps, `${name}: one lock file is read at a time`] };
+    if (lock && read.lock)
+      read = { ...read, gaps: [...read.gaps, `${name}: only one lock file can be read at a time`] };
     else if (lock) read = { ...read, lock };
     else if (found && !('gap' in found))
       read = { ...read, reports: read.reports + 1, advisories: [...read.advisories, ...found] };
@@ -56,7 +57,7 @@ function readAll(material: readonly InputFile[]): ParsedInputs {
   return read;
 }
 
-const UNKNOWN_FORMAT_MESSAGE = 'neither a report of `npm audit --json` or OSV nor a package-lock.json';
+const UNKNOWN_FORMAT_MESSAGE = 'not an `npm audit --json` report, an OSV report or a package-lock.json';
 
 /** Groups advisories by package and installed version, merging duplicate reports of one vulnerability. */
 function groupByPackage(advisories: readonly Advisory[], lock: Lockfile | null): VulnerablePackage[] {
@@ -134,17 +135,17 @@ function decideVerdict({ reports }: ParsedInputs, cases: readonly TriagedPackage
 function buildSummary({ reports, advisories, lock }: ParsedInputs, cases: readonly TriagedPackage[]): string {
   if (reports === 0)
     return lock
-      ? 'a lock file alone names no vulnerability: add `npm audit --json` or records of OSV'
+      ? 'a lock file alone lists no vulnerabilities: add `npm audit --json` output or OSV records'
       : 'no report could be read';
   if (cases.length === 0)
-    return advisories.length === 0 ? 'no vulnerability is known' : 'what the reports name is not installed';
+    return advisories.length === 0 ? 'no known vulnerabilities' : 'the reported vulnerable versions are not installed';
   const count = (reach: TriagedPackage['reach']) => cases.filter((one) => one.reach === reach).length;
   const simple = cases.filter((one) => getFixCost(one) === 0).length;
   return [
     ...(count('production') > 0 ? [`${formatCountWithNoun(count('production'), 'package')} in production`] : []),
-    ...(count('unknown') > 0 ? [`${formatCountWithNoun(count('unknown'), 'package')}, in production or not`] : []),
+    ...(count('unknown') > 0 ? [`${formatCountWithNoun(count('unknown'), 'package')} that may be in production`] : []),
     ...(count('development') > 0 ? [`${count('development')} in development`] : []),
-    `${simple} of ${cases.length} can be mended without breaking anything`,
+    `${simple} of ${cases.length} can be fixed without breaking changes`,
   ].join(', ');
 }
 
@@ -152,9 +153,9 @@ const MAX_LISTED = 4;
 
 function buildFinding(one: TriagedPackage): Finding {
   const { name, version, advisories, reach, chain, mend } = one;
-  const where = reach === 'unknown' ? 'nothing tells whether production needs it' : `needed in ${reach}`;
+  const where = reach === 'unknown' ? 'unknown whether it is used in production' : `used in ${reach}`;
   const mended =
-    mend.kind === 'none' ? mend.why : `mended by ${mend.to}${mend.isBreaking ? ', which may break what uses it' : ''}`;
+    mend.kind === 'none' ? mend.why : `fixed by ${mend.to}${mend.isBreaking ? ', which may be a breaking change' : ''}`;
   return {
     kind: getWorstSeverity(one),
     about: version === null ? name : `${name} ${version}`,
@@ -173,13 +174,13 @@ function buildFinding(one: TriagedPackage): Finding {
 function buildPlan(cases: readonly TriagedPackage[]): string[] {
   const steps = new Map<string, string[]>();
   for (const { name, mend } of cases) {
-    const step = mend.kind === 'none' ? `decide on ${name}: ${mend.why}` : formatFixStep(mend);
+    const step = mend.kind === 'none' ? `decide how to handle ${name}: ${mend.why}` : formatFixStep(mend);
     steps.set(step, [...(steps.get(step) ?? []), name]);
   }
   return [...steps].map(([step, names]) =>
-    names.length > 1 ? `${step} (mends ${[...new Set(names)].join(', ')})` : step,
+    names.length > 1 ? `${step} (fixes ${[...new Set(names)].join(', ')})` : step,
   );
 }
 
 const formatFixStep = ({ step, isBreaking }: Extract<PackageFix, { kind: 'update' }>): string =>
-  `${step}${isBreaking ? ', and test: it may break what uses it' : ''}`;
+  `${step}${isBreaking ? ', then test: this may be a breaking change' : ''}`;

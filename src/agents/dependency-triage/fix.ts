@@ -43,7 +43,7 @@ export function choosePackageFix(ill: VulnerablePackage, { chain, lock }: Depend
     const [first = name] = chain;
     return {
       ...update,
-      step: chain.length > 1 ? `update ${first} until it brings ${update.to}` : `update to ${update.to}`,
+      step: chain.length > 1 ? `update ${first} to a version that pulls in ${update.to}` : `update to ${update.to}`,
     };
   }
   const holding = lock.users.filter(({ needs }) => !isAllowedByRange(needs[name] ?? '*', fixed));
@@ -58,7 +58,7 @@ export function choosePackageFix(ill: VulnerablePackage, { chain, lock }: Depend
 
 const blockedByDependents = (holding: readonly InstalledPackage[], to: string): PackageFix => ({
   kind: 'none',
-  why: `${holding.map(({ name }) => name).join(', ')} does not allow ${to}, which mends it: update that, or set \`overrides\``,
+  why: `the fix, ${to}, is outside the range allowed by ${holding.map(({ name }) => name).join(', ')}: update the latter, or set \`overrides\``,
 });
 
 /**
@@ -81,7 +81,10 @@ function compareVersions(a: string, b: string): number {
 
 function fixFromSuggestion(name: string, advised: readonly SuggestedFix[]): PackageFix {
   if (advised.length === 0 || advised.some(({ kind }) => kind === 'none'))
-    return { kind: 'none', why: 'no version mends it yet: replace it, or say why it does no harm here' };
+    return {
+      kind: 'none',
+      why: 'no fixed version exists yet: replace the package, or document why it is harmless here',
+    };
   const installs = advised.flatMap((advice) => (advice.kind === 'install' ? [advice] : []));
   const worst = installs.find((one) => one.isBreaking) ?? installs[0];
   if (!worst)

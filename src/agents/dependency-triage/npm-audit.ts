@@ -80,11 +80,11 @@ export function readNpmAudit(json: unknown): readonly Advisory[] | { readonly ga
   const older = AuditReportV1Schema.safeParse(json);
   if (older.success) return Object.values(older.data.advisories).map((one) => parseV1Advisory(one, older.data.actions));
   const failure = Failure.safeParse(json);
-  return failure.success ? { gap: `npm made no report: ${describeFailure(failure.data)}` } : null;
+  return failure.success ? { gap: `npm produced no report: ${describeFailure(failure.data)}` } : null;
 }
 
 const describeFailure = ({ error, message }: z.infer<typeof Failure>): string =>
-  toOneLine([error.code, error.summary || message].filter(Boolean).join(' ') || 'it does not say why', 200);
+  toOneLine([error.code, error.summary || message].filter(Boolean).join(' ') || 'no reason given', 200);
 
 function parseV2Vulnerability({
   via,

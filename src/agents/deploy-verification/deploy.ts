@@ -27,7 +27,7 @@ const Objectives = z.array(
   z
     .object({ series: z.string().min(1), query: z.string().min(1).optional(), below: Bound, above: Bound })
     .refine(({ below, above }) => below !== undefined || above !== undefined, {
-      error: 'must say what is well: `below` or `above`',
+      error: 'must set a threshold: `below` or `above`',
     }),
 );
 

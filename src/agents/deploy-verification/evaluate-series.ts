@@ -35,19 +35,19 @@ export function evaluateSeries({ name, points }: Series, { at, objectives }: Dep
   if (before.length < MIN_POINTS || after.length < MIN_POINTS)
     return say(
       'unknown',
-      `${before.length} values before and ${after.length} after it; ${MIN_POINTS} of each are needed`,
+      `${before.length} values before the deploy and ${after.length} after; at least ${MIN_POINTS} of each are needed`,
     );
   const values = (of: typeof points) => of.map(({ value }) => value);
   const shift = computeShift(values(before), values(after));
   const objective = objectives.find(({ series }) => name.toLowerCase().includes(series.toLowerCase()));
   if (objective) return say(...evaluateObjective(objective, shift));
   const bad = HIGHER_IS_WORSE.test(name) ? 1 : LOWER_IS_WORSE.test(name) ? -1 : 0;
-  if (!isSignificant(shift)) return say('well', `as before: ${describeShift(shift)}`);
-  if (bad === 0) return say('unknown', `${describeShift(shift)}; give an objective that says which way is worse`);
+  if (!isSignificant(shift)) return say('well', `no clear change: ${describeShift(shift)}`);
+  if (bad === 0) return say('unknown', `${describeShift(shift)}; define an objective to show which direction is worse`);
   if (bad * shift.z < 0) return say('well', `better: ${describeShift(shift)}`);
   return hasRegressedBeforeDeploy(values(before), bad)
-    ? say('unknown', `${describeShift(shift)}, but it was getting worse before the deploy`)
-    : say('worse', `${describeShift(shift)}, more than chance gives`);
+    ? say('unknown', `${describeShift(shift)}, but it was already getting worse before the deploy`)
+    : say('worse', `${describeShift(shift)}, a statistically significant change`);
 }
 
 const isSignificant = ({ before, after, z }: Shift, sure = Z_THRESHOLD): boolean =>
@@ -68,10 +68,10 @@ function evaluateObjective(objective: Objective, shift: Shift): [SeriesVerdict['
   const { below = Infinity, above = -Infinity } = objective;
   const holds = (value: number) => value < below && value > above;
   const bound = Number.isFinite(below) ? `below ${below}` : `above ${above}`;
-  if (holds(shift.after)) return ['well', `${describeShift(shift)}; it has to be ${bound}`];
+  if (holds(shift.after)) return ['well', `${describeShift(shift)}; the objective is ${bound}`];
   if (!holds(shift.before))
-    return ['unknown', `${describeShift(shift)}; it has to be ${bound}, and was not before either`];
-  return ['worse', `${describeShift(shift)}; it has to be ${bound}`];
+    return ['unknown', `${describeShift(shift)}; the objective is ${bound}, and was already missed before the deploy`];
+  return ['worse', `${describeShift(shift)}; the objective is ${bound}`];
 }
 
 const describeShift = ({ before, after }: Shift): string =>

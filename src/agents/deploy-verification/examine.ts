@@ -13,7 +13,7 @@ import { type ParsedMeasurement, parseMeasurement } from './measured.js';
 /** Decides whether to keep or roll back a deploy, based on metrics from before and after it. */
 export function examineDeploy(material: readonly InputFile[]): AgentReport {
   const { deploy, objectives, series, measured, gaps } = readAll(material);
-  if (!deploy) return inconclusiveReport('no file says when the deploy was', gaps);
+  if (!deploy) return inconclusiveReport('no input file gives the time of the deploy', gaps);
   const judged = [
     ...series.map((one) => evaluateSeries(one, { ...deploy, objectives: [...deploy.objectives, ...objectives] })),
     ...measured.flatMap((one) => evaluateMeasurement(one, deploy)),
@@ -81,7 +81,8 @@ function parseInput(one: InputFile): ParsedInputs {
   if (series) return { ...nothing, series };
   const table = parseSeriesTable(one.text);
   if (table && 'series' in table) return { ...nothing, series: table.series };
-  const why = table?.gap ?? 'neither a deploy, nor objectives, nor a range of Prometheus or a table with times';
+  const why =
+    table?.gap ?? 'not a deploy, a list of objectives, a Prometheus range query result or a table with timestamps';
   return { ...nothing, gaps: [`${one.name}: ${why}`] };
 }
 
@@ -96,13 +97,13 @@ function decideVerdict({ hasFailed }: Deploy, judged: readonly SeriesVerdict[]):
 
 function buildSummary({ revision, hasFailed }: Deploy, judged: readonly SeriesVerdict[]): string {
   if (hasFailed) return `the deploy of ${revision} itself failed`;
-  if (judged.length === 0) return `nothing was measured around the deploy of ${revision}`;
+  if (judged.length === 0) return `there are no metrics from around the deploy of ${revision}`;
   const names = (says: SeriesVerdict['says']) => judged.filter((one) => one.says === says).map(({ series }) => series);
   const [worse, unknown] = [names('worse'), names('unknown')];
   if (worse.length > 0) return `${worse.join(', ')} ${worse.length === 1 ? 'is' : 'are'} worse since ${revision}`;
   if (unknown.length > 0)
-    return `${unknown.join(', ')} ${unknown.length === 1 ? 'does' : 'do'} not show whether ${revision} did harm`;
-  return `${revision} did no harm to ${judged.length === 1 ? judged[0]?.series : `any of ${judged.length} series`}`;
+    return `${unknown.join(', ')} ${unknown.length === 1 ? 'does' : 'do'} not show whether ${revision} caused a regression`;
+  return `${revision} caused no regression in ${judged.length === 1 ? judged[0]?.series : `any of ${judged.length} series`}`;
 }
 
 /** Abbreviates a commit hash to 12 characters, the form in which services report their revision. */
@@ -119,9 +120,9 @@ const buildFinding = ({ series, says, because, seenAt }: SeriesVerdict): Finding
 
 function buildPlan(verdict: ReturnType<typeof decideVerdict>, { previous, revision }: Deploy): string[] {
   if (verdict === 'keep') return [];
-  if (verdict === 'cannot tell') return ['measure for longer, or give objectives, and ask again'];
+  if (verdict === 'cannot tell') return ['measure for longer or define objectives, then run the check again'];
   return [
-    `deploy ${previous ?? `what ran before ${revision}`} again`,
-    `find out what ${revision} changed before it is deployed anew`,
+    `redeploy ${previous ?? `the revision that ran before ${revision}`}`,
+    `find out what ${revision} changed before deploying it again`,
   ];
 }

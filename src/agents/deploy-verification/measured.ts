@@ -50,11 +50,11 @@ export function parseMeasurement(json: unknown): ParsedMeasurement | null {
   const of = { objective, ...(seenAt && { seenAt }) };
   if (failure !== undefined) return { ...of, series: [], gap: failure };
   const series = parsePrometheusSeries(parseJsonOrUndefined(answer), objective.series) ?? [];
-  if (series.length === 0) return { ...of, series, gap: 'Prometheus has no data for it' };
+  if (series.length === 0) return { ...of, series, gap: 'Prometheus has no data for this objective' };
   if (series.length <= MAX_SERIES) return { ...of, series };
   return {
     ...of,
     series: [],
-    gap: `it is ${series.length} series: sum them up in its \`query\`, to at most ${MAX_SERIES}`,
+    gap: `the objective matches ${series.length} series: aggregate them in its \`query\` to at most ${MAX_SERIES}`,
   };
 }

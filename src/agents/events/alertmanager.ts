@@ -46,13 +46,13 @@ const MAX_NAME = 100;
  */
 export function parseAlertmanagerWebhook(body: string, secrets: KnownSecrets): ParseAlertsResult {
   const json = parseJsonOrUndefined(body);
-  if (json === undefined) return { ok: false, why: 'the body is no JSON' };
+  if (json === undefined) return { ok: false, why: 'the body is not valid JSON' };
   const result = Webhook.safeParse(json);
   if (result.success) return { ok: true, alerts: result.data.alerts.map((alert) => toAlert(alert, secrets)) };
   const [issue] = result.error.issues;
   return {
     ok: false,
-    why: `the body is no webhook of Alertmanager: ${issue?.path.join('.') || 'it'}: ${issue?.message}`,
+    why: `the body is not an Alertmanager webhook: ${issue?.path.join('.') || 'top level'}: ${issue?.message}`,
   };
 }
 
@@ -75,7 +75,7 @@ export const alertToEvent = ({ labels, text }: Alert): Event => ({
 
 /** Interprets an alert for an agent that examines supplied input. A resolved alert needs no action. */
 export function interpretAlert(alert: Alert): ParsedEvent {
-  if (alert.status === 'resolved') return { quiet: `the alert ${alert.labels.alertname} is over` };
+  if (alert.status === 'resolved') return { quiet: `the alert ${alert.labels.alertname} is resolved` };
   if (isOwnAlert(alert.text)) return { quiet: OWN_ALERT_REASON };
   return { event: alertToEvent(alert), about: `alertmanager ${alert.key}` };
 }

@@ -39,7 +39,7 @@ export function parseGithubWebhook(json: unknown, kind: string | null): ParsedEv
   const known = kind ?? (['workflow_run', 'deployment_status'] as const).find((key) => payload[key]) ?? null;
   const named = known ?? (payload.alert ? 'dependabot_alert' : null);
   if (named === null) return null;
-  return named === 'ping' ? { quiet: 'GitHub only asks whether somebody listens' } : interpretPayload(named, payload);
+  return named === 'ping' ? { quiet: 'this is only a GitHub ping' } : interpretPayload(named, payload);
 }
 
 function interpretPayload(kind: string, payload: Payload): ParsedEvent {
@@ -52,13 +52,14 @@ function interpretPayload(kind: string, payload: Payload): ParsedEvent {
     event: { from: 'github', kind, fields, title },
     about: ['github', kind, ...getDedupKeys(payload, repository)].join(' '),
     // Only metrics show how the deployment affected the service, and the webhook includes none.
-    ...(payload.deployment_status?.state === 'success' && { isWell: 'the deployment came to its end' }),
+    ...(payload.deployment_status?.state === 'success' && { isWell: 'the deployment completed' }),
   };
 }
 
 function getIgnoreReason({ action, workflow_run: run, deployment_status: status, alert }: Payload): string | null {
-  if (run && !run.conclusion) return 'the workflow has not ended';
-  if (run && OK_CONCLUSIONS.includes(run.conclusion ?? '')) return `the workflow ended as ${run.conclusion}`;
+  if (run && !run.conclusion) return 'the workflow has not finished';
+  if (run && OK_CONCLUSIONS.includes(run.conclusion ?? ''))
+    return `the workflow finished with status ${run.conclusion}`;
   if (status && IN_PROGRESS_STATES.includes(status.state)) return `the deployment is ${status.state}`;
   if (alert && !OPENED.includes(action ?? '')) return `the alert was ${action}`;
   return null;

@@ -38,10 +38,10 @@ export function parsePagerdutyWebhook(
   if (!read.success) return null;
   const { event_type: kind, occurred_at: at, data } = read.data.event;
   if (MEDIC_DEDUP_KEY.test(data.incident_key ?? ''))
-    return { seen: { quiet: 'Medic itself told PagerDuty' }, alert: null };
+    return { seen: { quiet: 'Medic created this PagerDuty incident' }, alert: null };
   const isOver = kind === 'incident.resolved';
   if (!isOver && isOwnAlert(data.title)) return { seen: { quiet: OWN_ALERT_REASON }, alert: null };
-  if (!isOver && !OPENED.includes(kind)) return { seen: { quiet: `${kind} asks for nothing` }, alert: null };
+  if (!isOver && !OPENED.includes(kind)) return { seen: { quiet: `${kind} needs no action` }, alert: null };
   const service = data.service?.summary ?? '';
   const title = toOneLine(data.title, 200);
   const alert: Alert = {
@@ -53,7 +53,7 @@ export function parsePagerdutyWebhook(
     },
     since: instant(Date.parse(data.created_at ?? at)),
   };
-  if (isOver) return { seen: { quiet: 'the incident is over' }, alert };
+  if (isOver) return { seen: { quiet: 'the incident is resolved' }, alert };
   const fields = { service, urgency: data.urgency ?? '' };
   return { seen: { event: { from: 'pagerduty', kind, fields, title }, about: `pagerduty ${data.id}` }, alert };
 }

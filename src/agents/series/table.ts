@@ -32,7 +32,7 @@ export function parseSeriesTable(text: string): ParseTableResult | null {
     amounts.flatMap(({ cells }) => cells.flatMap((cell) => extractDigits(cell) ?? [])),
   );
   const gap = describeAmbiguity({ days, order, amounts, decimal });
-  if (order === null || decimal === null || gap !== null) return { gap: gap ?? 'it cannot be read' };
+  if (order === null || decimal === null || gap !== null) return { gap: gap ?? 'the table cannot be parsed' };
   const times = days.map((day) => parseDate(day, order));
   const numbers = ({ cells }: Column) => cells.map((cell) => parseLocalizedNumber(extractDigits(cell) ?? '0', decimal));
   if (names) return { series: amounts.flatMap((amount) => groupSeriesByName(names.cells, times, numbers(amount))) };
@@ -54,14 +54,15 @@ function describeAmbiguity({
   readonly amounts: readonly Column[];
   readonly decimal: DecimalSeparator | null;
 }): string | null {
-  if (order === null) return `${days.find(isAmbiguousDate)} may be in two months: write dates as 2026-12-24`;
-  if (amounts.length === 0) return 'no column holds numbers, or several do and none is called `cost`';
+  if (order === null)
+    return `${days.find(isAmbiguousDate)} is ambiguous (day or month first): write dates as 2026-12-24`;
+  if (amounts.length === 0) return 'no column is numeric, or several are and none is named `cost`';
   for (const { head, cells } of amounts) {
     const strange = cells.find((cell) => cell !== '' && extractDigits(cell) === null);
-    if (strange !== undefined) return `\`${toOneLine(strange, 40)}\` below ${head} is no number`;
+    if (strange !== undefined) return `\`${toOneLine(strange, 40)}\` under ${head} is not a number`;
   }
   const open = amounts.flatMap(({ cells }) => cells).find((cell) => /[.,]/.test(cell));
-  return decimal === null ? `${open} may be written in two ways: write it without a sign for thousands` : null;
+  return decimal === null ? `${open} is ambiguous: write it without a thousands separator` : null;
 }
 
 /** Finds the column in which more than half of the rows contain a date. */
@@ -122,7 +123,7 @@ function findNameColumn(columns: readonly Column[]): Column | null {
 
 function groupSeriesByName(names: readonly string[], times: readonly number[], values: readonly number[]): Series[] {
   const rows = names.map((name, at) => ({
-    name: name || 'without a name',
+    name: name || 'unnamed',
     at: times[at] ?? 0,
     value: values[at] ?? 0,
   }));

@@ -31,7 +31,7 @@ export function describeAmendment({ steps, by, title, effect, risk }: Amendment)
   return {
     title: title ?? truncate(words, MAX_CHARACTERS.title),
     effect: effect ?? truncate(words, MAX_CHARACTERS.effect),
-    risk: risk ?? `${by} names none`,
+    risk: risk ?? `not stated by ${by}`,
   };
 }
 
@@ -70,17 +70,18 @@ export function validateAmendment(amendment: unknown): { code: ErrorCode; messag
 }
 
 function findShapeError(amendment: unknown): string | null {
-  if (!isRecord(amendment)) return 'need {proposal, basisHash, by, note, steps}';
+  if (!isRecord(amendment)) return 'expected {proposal, basisHash, by, note, steps}';
   const { proposal, basisHash, by, note, steps, expiresAt, signature } = amendment;
-  if (![proposal, basisHash, by, note].every(isText)) return 'need {proposal, basisHash, by, note, steps}';
-  if (![expiresAt, signature].every(isOptionalText)) return 'what is signed says so in expiresAt and signature';
+  if (![proposal, basisHash, by, note].every(isText)) return 'expected {proposal, basisHash, by, note, steps}';
+  if (![expiresAt, signature].every(isOptionalText)) return 'expiresAt and signature must be strings if present';
   for (const [name, most] of Object.entries(MAX_CHARACTERS)) {
     const text = amendment[name];
-    if (!isOptionalText(text) || String(text ?? '').length > most) return `the ${name} has at most ${most} characters`;
+    if (!isOptionalText(text) || String(text ?? '').length > most)
+      return `the ${name} must be text of at most ${most} characters`;
   }
-  if (!Array.isArray(steps) || steps.length === 0) return 'a plan has at least one step; to stop it, deny it';
-  if (steps.length > MAX_STEPS) return `a plan has at most ${MAX_STEPS} steps, not ${steps.length}`;
-  if (JSON.stringify(steps).length > MAX_BYTES) return `the steps have more than ${MAX_BYTES} bytes`;
+  if (!Array.isArray(steps) || steps.length === 0) return 'a plan needs at least one step; to reject the plan, deny it';
+  if (steps.length > MAX_STEPS) return `a plan can have at most ${MAX_STEPS} steps, but this one has ${steps.length}`;
+  if (JSON.stringify(steps).length > MAX_BYTES) return `the steps exceed ${MAX_BYTES} bytes`;
   const wrong = steps.findIndex((step) => !isStep(step));
   return wrong < 0 ? null : `step ${wrong + 1} is neither {action, target} nor {describe, target, call}`;
 }

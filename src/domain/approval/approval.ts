@@ -45,10 +45,10 @@ export const hasEnoughApprovers = ({ people, unsigned, who }: ApprovalRequiremen
 
 /** `two people, of ana, ben, eva`, `anybody, unsigned too` */
 export function describeRequiredApprovers({ people, unsigned, who }: ApprovalRequirement): string {
-  if (unsigned) return 'anybody, unsigned too';
+  if (unsigned) return 'anyone, no signature needed';
   const count = people === 2 ? 'two people' : 'one person';
-  if (who.length === 0) return `${count}, and medic.yaml names nobody who may`;
-  if (who.length < people) return `${count}, and medic.yaml names only ${who.join(', ')}`;
+  if (who.length === 0) return `${count}, but medic.yaml lists no eligible approver`;
+  if (who.length < people) return `${count}, but medic.yaml lists only ${who.join(', ')}`;
   return `${count} of ${who.join(', ')}`;
 }
 

@@ -27,18 +27,18 @@ export function listMissingJustification(draft: ProposalDraft, foundation: Propo
     ...checkCitations(draft, foundation.evidence),
     ...checkRefutationTest(draft, hypothesis, foundation.evidence),
     ...checkAlternative(draft, foundation.board),
-    ...(draft.steps.length === 0 ? ['the proposal has no step'] : []),
+    ...(draft.steps.length === 0 ? ['the proposal has no steps'] : []),
     ...(draft.steps.length > 1 && draft.steps.some(({ kind }) => kind === 'patch')
-      ? ['a patch is the only step of its plan, as people apply it']
+      ? ['a patch must be the only step in its plan, because a person applies it']
       : []),
   ];
 }
 
 /** Requires a known cause class. `other` has no test, so its repair could never be verified. */
 function checkKnownCause({ cause }: ProposalDraft, causes: readonly string[]): string[] {
-  if (cause.class === 'other') return ['the cause `other` can never be proven gone, so nothing may be done about it'];
+  if (cause.class === 'other') return ['a fix for the cause `other` cannot be verified, so no action is allowed'];
   if (causes.length === 0 || causes.includes(cause.class)) return [];
-  return [`${cause.class} is no cause of this subject; it knows ${causes.join(', ')}`];
+  return [`${cause.class} is not a known cause for this subject; known causes: ${causes.join(', ')}`];
 }
 
 function checkLeading(hypothesis: Hypothesis, board: readonly Hypothesis[]): string[] {
@@ -74,12 +74,16 @@ function checkRefutationTest(
   const look = evidence.find(({ id }) => id === test.evidence);
   if (!look) return [`the named test ${test.evidence} does not exist`];
   if (!isCompletedQuery(look))
-    return [`the named test ${look.id} is ${look.call ? 'a query without an answer' : 'a cluster state'}`];
+    return [
+      `the named test ${look.id} is ${look.call ? 'a query that got no response' : 'a cluster state, not a query'}`,
+    ];
   return [
     ...(!hypothesis || listCitations(hypothesis).includes(look.id)
       ? []
       : [`the named test ${look.id} is not cited by ${name}`]),
-    ...(isBlank(test.wouldHaveRefuted) ? [`what in ${look.id} would have refuted ${name} is not said`] : []),
+    ...(isBlank(test.wouldHaveRefuted)
+      ? [`the proposal does not say what result in ${look.id} would have refuted ${name}`]
+      : []),
   ];
 }
 
@@ -88,12 +92,14 @@ function checkAlternative(draft: ProposalDraft, board: readonly Hypothesis[]): s
   const { alternative }: Partial<ProposalDraft> = draft;
   if (!alternative) return ['the proposal names no alternative that was considered'];
   const name = formatCause(alternative.cause);
-  if (name === formatCause(draft.cause)) return ['the named alternative is the cause itself'];
+  if (name === formatCause(draft.cause)) return ['the named alternative is the same as the proposed cause'];
   const other = board.find((h) => formatCause(h.cause) === name);
-  if (!other) return [`the named alternative ${name} is no hypothesis of this ticket`];
+  if (!other) return [`the named alternative ${name} is not a hypothesis on this ticket`];
   return [
-    ...(listCitations(other).length > 0 ? [] : [`no evidence was weighed for the named alternative ${other.id}`]),
-    ...(isBlank(alternative.why) ? [`why ${other.id} is not the cause is not said`] : []),
+    ...(listCitations(other).length > 0
+      ? []
+      : [`no evidence is cited for or against the named alternative ${other.id}`]),
+    ...(isBlank(alternative.why) ? [`the proposal does not say why ${other.id} is not the cause`] : []),
   ];
 }
 
@@ -118,18 +124,18 @@ export function listUnrefutedUpstream({ upstream, cause, board, evidence }: Upst
     .filter((name) => name !== cause.class)
     .flatMap((name) => {
       const candidates = board.filter((h) => h.cause.class === name);
-      if (candidates.length === 0) return [`${UPSTREAM_MESSAGE} ${name}, which is no hypothesis of this ticket yet`];
+      if (candidates.length === 0) return [`${UPSTREAM_MESSAGE} ${name}, which is not yet a hypothesis on this ticket`];
       return candidates.flatMap((h) => checkRefutedByQuery(h, looks)).map((words) => `${UPSTREAM_MESSAGE} ${words}`);
     });
 }
 
-const UPSTREAM_MESSAGE = 'what is healthy is not restarted, moved or added to before a query refutes';
+const UPSTREAM_MESSAGE = 'before healthy capacity is restarted, moved or added, a query must refute';
 
 function checkRefutedByQuery(h: Hypothesis, looks: ReadonlySet<EvidenceId>): string[] {
   if (h.status !== 'refuted') return [`${formatCause(h.cause)}: ${h.id} is ${h.status}`];
   return h.against.some((id) => looks.has(id))
     ? []
-    : [`${formatCause(h.cause)}: ${h.id} is refuted by no answered query`];
+    : [`${formatCause(h.cause)}: ${h.id} is marked refuted, but not by a query result`];
 }
 
 const isCompletedQuery = ({ call, exit }: Evidence): boolean => call !== null && exit !== null;

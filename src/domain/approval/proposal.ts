@@ -136,7 +136,7 @@ export const POLICY_DECISION_ORDER: readonly PolicyDecisionKind[] = [
 export const getStrictestDecision = (rulings: readonly PolicyDecision[]): PolicyDecision =>
   rulings.reduce((a, b) => (POLICY_DECISION_ORDER.indexOf(b.kind) > POLICY_DECISION_ORDER.indexOf(a.kind) ? b : a), {
     kind: 'read',
-    reason: 'nothing to decide on',
+    reason: 'nothing to evaluate',
   });
 
 /**

@@ -32,7 +32,7 @@ function addAccountWarning(told: NoticeResult, scope: AccountScope, ceilings: Ce
   if (!account || ceiling === null || !hasReachedWarning(account, ceiling, ceilings.warnAt)) return told;
   if (ceiling <= Math.max(account.warned ?? 0, account.reached ?? 0)) return told;
   const percent = Math.round(ceilings.warnAt * 100);
-  const text = `${percent} % of the ceiling of ${formatUsd(ceiling)} for ${formatAccountName(scope)} is spent: ${formatUsd(account.spent)}.`;
+  const text = `${percent}% of the ${formatUsd(ceiling)} budget for ${formatAccountName(scope)} has been spent: ${formatUsd(account.spent)}.`;
   return {
     books: updateAccount(told.books, scope, (a) => ({ ...a, warned: ceiling })),
     notices: [...told.notices, { kind: 'warning', text }],
@@ -60,4 +60,4 @@ export function recordCeilingReached(
   };
 }
 
-const CONSEQUENCE = 'Tickets go on with rules, or are handed over to a person.';
+const CONSEQUENCE = 'Tickets continue with the rule-based reasoner, or are handed off to a person.';

@@ -55,8 +55,8 @@ export const describeBudgetRefusal = ({
   readonly ceiling: Micros;
   readonly asked: Micros;
 }): string =>
-  `the ceiling of ${formatUsd(ceiling)} for ${formatAccountName(scope)} leaves too little: ${formatUsd(account.spent)} spent, ` +
-  `${formatUsd(account.reserved)} reserved, ${formatUsd(asked)} asked for`;
+  `not enough is left of the ${formatUsd(ceiling)} budget for ${formatAccountName(scope)}: ${formatUsd(account.spent)} spent, ` +
+  `${formatUsd(account.reserved)} reserved, ${formatUsd(asked)} requested`;
 
 export type BudgetState =
   | 'open'
@@ -81,17 +81,17 @@ export const hasReachedWarning = ({ spent }: Account, ceiling: Micros, warnAt: n
 
 /** Validates the shape of the ceilings. Returns an error message, or `null` if they are valid. */
 export function validateCeilings(given: unknown): string | null {
-  if (!isRecord(given)) return '`ceilings` is a mapping';
+  if (!isRecord(given)) return '`ceilings` must be a mapping';
   const { monthUsd, ticketUsd, agents, warnAt } = given;
-  if (!isUsd(monthUsd)) return '`monthUsd` is an amount in dollars';
-  if (!isUsd(ticketUsd)) return '`ticketUsd` is an amount in dollars';
-  if (!isRecord(agents)) return '`agents` is a mapping';
+  if (!isUsd(monthUsd)) return '`monthUsd` must be an amount in dollars';
+  if (!isUsd(ticketUsd)) return '`ticketUsd` must be an amount in dollars';
+  if (!isRecord(agents)) return '`agents` must be a mapping';
   const named = Object.entries(agents);
-  if (named.length > MAX_AGENTS) return `\`agents\` has at most ${MAX_AGENTS} entries`;
+  if (named.length > MAX_AGENTS) return `\`agents\` must have at most ${MAX_AGENTS} entries`;
   if (named.some(([name, usd]) => !AGENT_NAME.test(name) || !isUsd(usd)))
-    return '`agents` maps names of agents to amounts in dollars';
+    return '`agents` must map agent names to amounts in dollars';
   const isPart = typeof warnAt === 'number' && warnAt > 0 && warnAt <= 1;
-  return isPart ? null : '`warnAt` is a part above 0, at most 1';
+  return isPart ? null : '`warnAt` must be a fraction greater than 0 and at most 1';
 }
 
 const isUsd = (given: unknown): boolean => typeof given === 'number' && given >= 0 && given <= MAX_USD;

@@ -113,7 +113,7 @@ function findRefusal({ books }: Ledger, held: GrantedReservation, ceilings: Ceil
     return { scope, ceiling, reason: describeBudgetRefusal({ scope, account, ceiling, asked: held.micros }) };
   }
   if (canOpenAgentAccount(books, held)) return null;
-  const reason = `${MAX_AGENTS} agents had paid calls in ${getMonthKey(held.at)}, and no more have an account`;
+  const reason = `${MAX_AGENTS} agents already made paid calls in ${getMonthKey(held.at)}, the most that the budget can track`;
   return { scope: { kind: 'agent', month: getMonthKey(held.at), agent: held.agent }, ceiling: 0, reason };
 }
 
@@ -191,7 +191,7 @@ function finalizeReservation(
     { overruns: 1 },
   );
   const cost = formatUsd(held.micros + excess);
-  const text = `A call of ticket ${held.ticket} cost ${cost}, more than the ${formatUsd(held.micros)} reserved as its worst case. It is booked; the estimate is wrong.`;
+  const text = `A call for ticket ${held.ticket} cost ${cost}, more than the worst-case reservation of ${formatUsd(held.micros)}. The cost was recorded; the estimate was too low.`;
   return { ledger: counted, notices: isFirst ? [{ kind: 'overrun', text }] : [] };
 }
 

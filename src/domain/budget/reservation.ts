@@ -57,26 +57,26 @@ type Fields = Readonly<Record<string, unknown>>;
 
 /** Validates the shape of a reservation. Returns an error message, or `null` if it is valid. */
 export function validateReservation(given: unknown): string | null {
-  if (!isRecord(given)) return 'a reservation is a mapping';
-  if (!matches(given.id, ID)) return '`id` is 1 to 64 letters, digits, `.`, `_` and `-`';
-  if (!matches(given.ticket, TICKET)) return '`ticket` is a ticket id of at most 40 characters';
-  if (!matches(given.agent, AGENT_NAME)) return '`agent` is the name of an agent, at most 40 characters';
-  if (!matches(given.model, MODEL)) return '`model` is the name of a model, at most 100 characters';
-  return isMoney(given.micros) ? null : '`micros` is a whole number of millionths of a dollar, from 0';
+  if (!isRecord(given)) return 'a reservation must be a mapping';
+  if (!matches(given.id, ID)) return '`id` must be 1 to 64 letters, digits, `.`, `_` or `-`';
+  if (!matches(given.ticket, TICKET)) return '`ticket` must be a ticket id of at most 40 characters';
+  if (!matches(given.agent, AGENT_NAME)) return '`agent` must be an agent name of at most 40 characters';
+  if (!matches(given.model, MODEL)) return '`model` must be a model name of at most 100 characters';
+  return isMoney(given.micros) ? null : '`micros` must be a non-negative integer, in millionths of a dollar';
 }
 
 /** Validates the shape of a settlement. Returns an error message, or `null` if it is valid. */
 export function validateSettlement(given: unknown): string | null {
-  if (!isRecord(given)) return 'a settlement is a mapping';
-  if (!matches(given.id, ID)) return '`id` is 1 to 64 letters, digits, `.`, `_` and `-`';
+  if (!isRecord(given)) return 'a settlement must be a mapping';
+  if (!matches(given.id, ID)) return '`id` must be 1 to 64 letters, digits, `.`, `_` or `-`';
   const { outcome } = given;
-  if (!isRecord(outcome)) return '`outcome` is a mapping';
+  if (!isRecord(outcome)) return '`outcome` must be a mapping';
   switch (outcome.kind) {
     case 'used':
-      return isMoney(outcome.micros) ? null : '`micros` is a whole number of millionths of a dollar, from 0';
+      return isMoney(outcome.micros) ? null : '`micros` must be a non-negative integer, in millionths of a dollar';
     case 'released':
     case 'unknown':
-      return typeof outcome.why === 'string' ? null : '`why` is a text';
+      return typeof outcome.why === 'string' ? null : '`why` must be a string';
     default:
       return '`outcome.kind` is `used`, `released` or `unknown`';
   }

@@ -41,12 +41,12 @@ export function validateConclusion(step: ConcludeStep, seen: ConclusionContext):
   return reasons.length === 0 ? kind : refuse(reasons);
 }
 
-const ACTION_STARTED_MESSAGE = 'an act was started: only a proof can end this ticket';
+const ACTION_STARTED_MESSAGE = 'an action was started, so only verification can close this ticket';
 
 function checkCitedEvidence({ evidence: cited }: ConcludeStep, evidence: readonly Evidence[]): string[] {
   const known = new Set(evidence.map(({ id }) => id));
   const unknown = cited.filter((id) => !known.has(id));
-  if (unknown.length === cited.length) return ['a conclusion must cite evidence of this ticket'];
+  if (unknown.length === cited.length) return ['a conclusion must cite evidence from this ticket'];
   return unknown.length > 0 ? [`the conclusion cites evidence that does not exist: ${unknown.join(', ')}`] : [];
 }
 
@@ -55,7 +55,11 @@ function validateByKind(step: ConcludeStep, seen: ConclusionContext): Conclusion
     case 'transient':
       return acceptIfHealthy(seen, 'not transient', '');
     case 'monitoring-fault':
-      return acceptIfHealthy(seen, 'a monitoring fault', ': a person has to confirm it while it still shows; escalate');
+      return acceptIfHealthy(
+        seen,
+        'a monitoring fault',
+        ': a person must confirm this while the symptom persists; escalate',
+      );
     case 'expected':
       return validateExpected(step, seen);
     case 'duplicate':
@@ -66,10 +70,10 @@ function validateByKind(step: ConcludeStep, seen: ConclusionContext): Conclusion
 function acceptIfHealthy({ broken, unknown }: ConclusionContext, claim: string, advice: string): ConclusionVerdict {
   const words = [
     ...(broken.length > 0 ? [joinMessages(broken)] : []),
-    ...(unknown.length > 0 ? [`${unknown.join(', ')} could not be judged`] : []),
+    ...(unknown.length > 0 ? [`${unknown.join(', ')} could not be evaluated`] : []),
   ];
   if (words.length > 0) return refuse([`${claim}: ${words.join('; ')}${advice}`]);
-  return accept('all checks that file tickets hold in the fresh cluster state');
+  return accept('all checks that open tickets pass in the latest cluster state');
 }
 
 /**
@@ -79,7 +83,8 @@ function validateExpected(
   { expectation }: ConcludeStep,
   { broken, expected, target }: ConclusionContext,
 ): ConclusionVerdict {
-  if (!expectation) return refuse(['`expected` must say which expectation: planned-stop, cold-start or even-by-score']);
+  if (!expectation)
+    return refuse(['`expected` must specify an expectation: planned-stop, cold-start or even-by-score']);
   const recognised = expected.filter(({ kind }) => kind === expectation);
   const own = recognised.find((e) => e.target === null || target === null || e.target === target);
   const critical = broken.filter(({ severity }) => severity === 'critical');
@@ -87,7 +92,7 @@ function validateExpected(
   const beyond = broken.filter((v) => v.target !== null && !targets.has(v.target) && v.severity !== 'critical');
   const reasons = [
     ...(own ? [] : [`not expected: the cluster state shows no ${expectation}${target ? ` of ${target}` : ''}`]),
-    ...(critical.length > 0 ? [`not expected, it is critical: ${joinMessages(critical)}`] : []),
+    ...(critical.length > 0 ? [`not expected, because the violation is critical: ${joinMessages(critical)}`] : []),
     // Report unexplained violations only if an expected condition was recognised.
     ...(own && beyond.length > 0 ? [`${expectation} does not explain: ${joinMessages(beyond)}`] : []),
   ];
@@ -101,14 +106,16 @@ function validateExpected(
 function validateDuplicate({ of }: ConcludeStep, { ticket, target, others }: ConclusionContext): ConclusionVerdict {
   if (!of) return refuse(['`duplicate` must name the other ticket']);
   const other = others.find((one) => one.ticket === of && one.ticket !== ticket);
-  if (!other) return refuse([`not a duplicate: ${of} is no other open ticket of this subject`]);
+  if (!other) return refuse([`not a duplicate: ${of} is not another open ticket for this subject`]);
   const reasons = [
     ...(target === null || other.target !== target
-      ? [`not a duplicate: ${of} is about ${other.target ?? 'no target'}, this one about ${target ?? 'none'}`]
+      ? [
+          `not a duplicate: ${of} is about ${other.target ?? 'no target'}, and this ticket is about ${target ?? 'no target'}`,
+        ]
       : []),
-    ...(getTicketNumber(of) > getTicketNumber(ticket) ? [`not a duplicate: ${of} is the younger one`] : []),
+    ...(getTicketNumber(of) > getTicketNumber(ticket) ? [`not a duplicate: ${of} is newer than this ticket`] : []),
   ];
-  return reasons.length === 0 ? accept(`${of} is open and about ${target}, too`) : refuse(reasons);
+  return reasons.length === 0 ? accept(`${of} is open and is also about ${target}`) : refuse(reasons);
 }
 
 const getTicketNumber = (id: TicketId): number => parseTicketId(id)?.number ?? 0;

@@ -40,7 +40,7 @@ export function updateHypotheses(
     refused: new Map(),
   });
   const refused = [...change.refused].map(([reason, names]) =>
-    names.length === 1 ? `${names[0]} stands as before: ${reason}` : `${names.join(', ')} stand as before: ${reason}`,
+    names.length === 1 ? `${names[0]} was not updated: ${reason}` : `${names.join(', ')} were not updated: ${reason}`,
   );
   return { board: change.board, refused };
 }
@@ -75,7 +75,7 @@ function applyUpdate(
   return { board: old ? board.map((h) => (h.id === old.id ? next : h)) : [...board, next], refused };
 }
 
-const LIMIT_REACHED_MESSAGE = `there are ${MAX_HYPOTHESES} hypotheses already`;
+const LIMIT_REACHED_MESSAGE = `the limit of ${MAX_HYPOTHESES} hypotheses has been reached`;
 
 /**
  * Returns the reason to reject an update, or `null`. Opening or reopening a hypothesis needs no evidence, but
@@ -83,15 +83,15 @@ const LIMIT_REACHED_MESSAGE = `there are ${MAX_HYPOTHESES} hypotheses already`;
  */
 function getRejectionReason(update: HypothesisUpdate, known: ReadonlySet<EvidenceId>): string | null {
   const unknown = distinct([...update.for, ...update.against]).filter((id) => !known.has(id));
-  if (unknown.length > 0) return `it cites evidence that does not exist: ${unknown.join(', ')}`;
+  if (unknown.length > 0) return `the update cites evidence that does not exist: ${unknown.join(', ')}`;
   switch (toClaimableStatus(update.status)) {
     case 'open':
       return null;
     case 'refuted':
-      return update.against.length > 0 ? null : 'it is called refuted, but no evidence against it is cited';
+      return update.against.length > 0 ? null : 'the update marks it refuted, but cites no evidence against it';
     case 'supported':
     case 'confirmed':
-      return update.for.length > 0 ? null : 'it is called supported, but no evidence for it is cited';
+      return update.for.length > 0 ? null : 'the update marks it supported, but cites no evidence for it';
   }
 }
 

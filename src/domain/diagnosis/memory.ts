@@ -75,7 +75,7 @@ export const isKnowledgeEmpty = ({ hits, recurring, settings }: RecalledKnowledg
  * this is the same cause.
  */
 export const describeRecurrence = ({ cause, names }: Recurrence): string =>
-  `${formatCause(cause)} was proven ${names.length} times within ${RECURRENCE_DAYS} days (${names.slice(-RECURRENCE_THRESHOLD).join(', ')}): if it is that again, it is number ${names.length + 1}`;
+  `${formatCause(cause)} was verified ${names.length} times within ${RECURRENCE_DAYS} days (${names.slice(-RECURRENCE_THRESHOLD).join(', ')}): if it has recurred, this is occurrence ${names.length + 1}`;
 
 /**
  * Explains why a repair that did not last needs a person's decision. Returns `null` if it did last or the plan uses
@@ -91,7 +91,7 @@ export function explainRepeatedRepair(
   const same = actions.filter((action) => action !== null && again?.cures.includes(action));
   if (!again || same.length === 0) return null;
   const words = `${formatCause(cause)} for the ${formatOrdinal(again.names.length + 1)} time within ${RECURRENCE_DAYS} days`;
-  return `${words}: ${[...new Set(same)].join(', ')} did not last, so a person decides whether another cure is due`;
+  return `${words}: ${[...new Set(same)].join(', ')} did not last, so a person must decide whether a different fix is needed`;
 }
 
 function formatOrdinal(number: number): string {
@@ -115,10 +115,10 @@ export function formatHit({
   corrected,
   name,
 }: KnowledgeHit): string {
-  const facts = [cause || 'no cause named', outcome, corrected ?? ''].filter((part) => part !== '').join(', ');
+  const facts = [cause || 'no cause recorded', outcome, corrected ?? ''].filter((part) => part !== '').join(', ');
   const mark = contradicted === undefined ? '' : `CONTRADICTED by ${contradicted}: `;
   return `${mark}${age} ${facts}: ${title} (${because}; ${name})`;
 }
 
 export const formatSetting = ({ name, value, shipped, history }: NonDefaultSetting): string =>
-  `${name} is ${value}, shipped ${shipped}${history === undefined ? '' : `; ${history}`}`;
+  `${name} is ${value}, default ${shipped}${history === undefined ? '' : `; ${history}`}`;

@@ -72,16 +72,12 @@ export function trackQueryResults(
 ): Progress {
   const notes = looks.map(({ call, found }) => ({ key: normalizeCall(call), outcome: getResultKey(found) }));
   const what = looks.map(({ call }) => collapseWhitespace(describeCall(call))).join(', ');
-  return recordEntries(
-    progress,
-    notes,
-    what === '' ? 'no query at all' : `the same queries with the same answers: ${what}`,
-  );
+  return recordEntries(progress, notes, what === '' ? 'no queries' : `the same queries with the same results: ${what}`);
 }
 
 /** Records a wait. Waiting again when nothing has changed is not progress, so a ticket cannot wait forever. */
 export const trackWait = (progress: Progress): Progress =>
-  recordEntries(progress, [{ key: 'wait', outcome: progress.world }], 'waiting, with nothing changed by it');
+  recordEntries(progress, [{ key: 'wait', outcome: progress.world }], 'waiting, with no change');
 
 /**
  * Records a failed proposal. `why` must be identical for the same reason, so use the list of missing items or a code,
@@ -96,7 +92,7 @@ export function trackFailedProposal(
   return recordEntries(
     progress,
     [{ key, outcome: stripIdNumbers(why) }],
-    `the same proposal, back for the same reason: ${draft.title} (${why})`,
+    `the same proposal, rejected for the same reason: ${draft.title} (${why})`,
   );
 }
 
@@ -106,7 +102,7 @@ export function trackFailedProposal(
  */
 export function trackRejectedConclusion(progress: Progress, step: Extract<NextStep, { kind: 'conclude' }>): Progress {
   const claim = [step.conclusion, step.expectation, step.of].filter((part) => part !== undefined).join(' ');
-  return recordEntries(progress, [{ key: `conclude ${claim}`, outcome: '' }], `the same refused conclusion: ${claim}`);
+  return recordEntries(progress, [{ key: `conclude ${claim}`, outcome: '' }], `the same rejected conclusion: ${claim}`);
 }
 
 /** Resets the idle count after a repair or a user's message, because the situation has changed. The history is kept. */
@@ -115,7 +111,7 @@ export const resetIdleTurns = (progress: Progress): Progress => ({ ...progress, 
 /** Returns a warning for the reasoner, once per run of idle turns, and otherwise `null`. */
 export function getNoProgressWarning(before: Progress, now: Progress): string | null {
   if (now.idle < WARN_AFTER_TURNS || before.idle >= WARN_AFTER_TURNS) return null;
-  return `${describeIdleTurns(now)}. Ask or propose something else, or hand over: after ${ESCALATE_AFTER_TURNS} a person takes over`;
+  return `${describeIdleTurns(now)}. Query or propose something different, or hand off: after ${ESCALATE_AFTER_TURNS} such turns a person takes over`;
 }
 
 /** Returns the reason to escalate, or `null` if the ticket can continue. */
@@ -125,7 +121,7 @@ export const getStuckReason = (progress: Progress): string | null =>
 const NOT_IDLE = { idle: 0, repeats: [] } as const;
 
 const describeIdleTurns = ({ idle, repeats }: Progress): string =>
-  `${idle} turns in a row brought nothing new: ${repeats.join(' | ')}`;
+  `${idle} turns in a row produced nothing new: ${repeats.join(' | ')}`;
 
 function recordEntries(progress: Progress, notes: readonly ProgressEntry[], what: string): Progress {
   const hashed = notes.map(({ key, outcome }) => ({ key: shortHash(key), outcome: shortHash(outcome) }));

@@ -117,7 +117,7 @@ function buildSummaryViolation(others: readonly Violation[]): Violation | null {
     invariant,
     target: getCommonTarget(others),
     severity: SEVERITIES.find((severity) => others.some((one) => one.severity === severity)) ?? 'medium',
-    message: `${others.length} more alerts fire: ${[...listed, ...more].join(', ')}`,
+    message: `${others.length} more alerts are firing: ${[...listed, ...more].join(', ')}`,
     fingerprint: fingerprint(subject, invariant, null),
     since: first.since,
   };

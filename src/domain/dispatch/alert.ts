@@ -59,7 +59,7 @@ export function groupAlertsBySubject(alerts: readonly Alert[], nodes: NodeResolv
     const subject = findSubject(alert, nodes);
     const why =
       subject === null
-        ? `no subject here is meant; there are ${[...nodes.keys()].join(', ')}`
+        ? `the alert matches no subject; known subjects: ${[...nodes.keys()].join(', ')}`
         : getReasonToIgnore(alert);
     if (subject === null || why !== null) {
       ignored.push({ alert: getAlertName(alert), why: why ?? '' });
@@ -96,7 +96,7 @@ const getSeverity = ({ labels: { severity, level } }: Alert): Severity =>
 function getReasonToIgnore(alert: Alert): string | null {
   if (alert.status === 'resolved') return null;
   if (isOwnAlert(alert.text)) return OWN_ALERT_REASON;
-  return getSeverity(alert) === 'info' ? 'its severity only informs' : null;
+  return getSeverity(alert) === 'info' ? 'its severity is only informational' : null;
 }
 
 const getAlertName = ({ labels }: Alert): string => labels.alertname ?? 'unnamed';

@@ -70,11 +70,12 @@ export const getWindowSigningId = (subject: string, { id, from }: MaintenanceWin
 /** Validates a request. Returns an error message, or `null` if it is valid. */
 export function validateMaintenanceRequest(request: MaintenanceRequest, book: MaintenanceState): string | null {
   const { target, forMs, by, reason } = request ?? {};
-  if (target !== null && (typeof target !== 'string' || target === '')) return 'need a target, or null for all';
-  if (typeof by !== 'string' || typeof reason !== 'string') return 'need {target, forMs, by, reason}';
-  if (!Number.isFinite(forMs) || forMs <= 0) return 'need a positive time';
-  if (forMs > MAX_WINDOW_MS) return `a window has at most ${MAX_WINDOW_MS / 86_400_000} days`;
-  return book.open.length < MAX_OPEN_WINDOWS ? null : `there are ${MAX_OPEN_WINDOWS} windows already`;
+  if (target !== null && (typeof target !== 'string' || target === ''))
+    return 'the target must be a name, or null for all targets';
+  if (typeof by !== 'string' || typeof reason !== 'string') return 'expected {target, forMs, by, reason}';
+  if (!Number.isFinite(forMs) || forMs <= 0) return 'the duration must be positive';
+  if (forMs > MAX_WINDOW_MS) return `a window can last at most ${MAX_WINDOW_MS / 86_400_000} days`;
+  return book.open.length < MAX_OPEN_WINDOWS ? null : `the limit of ${MAX_OPEN_WINDOWS} open windows has been reached`;
 }
 
 export function openWindow(

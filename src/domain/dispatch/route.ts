@@ -25,10 +25,10 @@ export function routeEvent(event: Event, agents: readonly RoutableAgent[]): Rout
   const fitting = matchAgents(event, agents).filter(({ asks }) => asks !== null);
   const most = Math.max(...fitting.map(({ asks }) => asks ?? 0));
   const [first, ...others] = fitting.filter(({ asks }) => asks === most);
-  if (!first) return { agent: null, because: `no agent declares ${describeRoutedEvent(event)}` };
+  if (!first) return { agent: null, because: `no agent has a trigger for ${describeRoutedEvent(event)}` };
   if (others.length === 0) return { agent: first.agent, because: first.why };
   const names = [first, ...others].map(({ agent }) => agent).join(' and ');
-  return { agent: null, because: `${names} declare ${describeRoutedEvent(event)} alike` };
+  return { agent: null, because: `${names} match ${describeRoutedEvent(event)} equally well` };
 }
 
 /** Returns each agent's match result, to explain the routing. */
@@ -37,12 +37,12 @@ export const matchAgents = (event: Event, agents: readonly RoutableAgent[]): rea
     const best = triggers
       .filter((trigger) => getMismatchReason(trigger, event) === null)
       .sort((a, b) => countConditions(b) - countConditions(a))[0];
-    if (best) return { agent: name, asks: countConditions(best), why: `it declares ${describeTrigger(best)}` };
+    if (best) return { agent: name, asks: countConditions(best), why: `it has a trigger for ${describeTrigger(best)}` };
     const nearest = triggers.find(({ from }) => from === event.from);
     return {
       agent: name,
       asks: null,
-      why: nearest ? (getMismatchReason(nearest, event) ?? '') : `it takes nothing from ${event.from}`,
+      why: nearest ? (getMismatchReason(nearest, event) ?? '') : `it has no trigger for ${event.from} events`,
     };
   });
 
@@ -50,12 +50,12 @@ const countConditions = ({ kind, when = {} }: Trigger): number => (kind ? 1 : 0)
 
 /** Returns the reason that a trigger does not match, or `null` if it does. */
 function getMismatchReason({ from, kind, when = {} }: Trigger, event: Event): string | null {
-  if (from !== event.from) return `it is from ${event.from}, not ${from}`;
-  if (kind && !includesIgnoringCase(kind, event.kind)) return `it takes ${kind.join(', ')}, not ${event.kind}`;
+  if (from !== event.from) return `the event is from ${event.from}, not ${from}`;
+  if (kind && !includesIgnoringCase(kind, event.kind)) return `it accepts ${kind.join(', ')}, not ${event.kind}`;
   for (const [field, values] of Object.entries(when)) {
     const given = event.fields[field];
     if (given === undefined || !includesIgnoringCase(values, given))
-      return `it asks for ${field} ${values.join(' or ')}, not ${given ?? 'none'}`;
+      return `it requires ${field} ${values.join(' or ')}, but got ${given ?? 'none'}`;
   }
   return null;
 }

@@ -29,16 +29,20 @@ export function detectUnmonitored(lastMs: ReadonlyMap<string, number>, nowMs: nu
 /** Builds the report for the unmonitored subjects in `blind`. `of` is the total number of subjects. */
 export function buildUnmonitoredProblem(blind: readonly string[], of: number): SelfProblem | null {
   if (blind.length === 0) return null;
-  const title = `${blind.length} of ${of} subjects not watched: ${formatNames(blind)}`;
-  const means = `There is no sample of them for ${UNMONITORED_AFTER_MS / 1_000} s: what breaks there is not noticed.`;
+  const title = `${blind.length} of ${of} subjects are not being monitored: ${formatNames(blind)}`;
+  const means = `They have not been sampled for ${UNMONITORED_AFTER_MS / 1_000} s, so Medic will not detect failures there.`;
   return { about: 'watch', of: blind, text: `${title}\n\n${means}` };
 }
 
 /** Builds the report for an unwritable shared store. `why` is the error from the last write attempt. */
 export function buildStoreProblem(place: string, why: string): SelfProblem {
   const means =
-    'Subjects are watched all the same, and open tickets try for a while; then a person gets them. Closed ones are kept once it takes them.';
-  return { about: 'store', of: [place], text: `the store of the workers takes nothing: ${place}\n\n${means}\n${why}` };
+    'Monitoring continues. Open tickets retry for a while, then escalate to a person. Closed tickets are archived once writes succeed again.';
+  return {
+    about: 'store',
+    of: [place],
+    text: `the workers' shared storage is not accepting writes: ${place}\n\n${means}\n${why}`,
+  };
 }
 
 /** Lists the first names, followed by a count of the rest. */

@@ -62,7 +62,7 @@ export const formatCardTitle = ({ number, title, by, signed }: Omit<Proposal, 's
   `PROPOSAL #${number}  ${title}${by === undefined ? '' : ` (by ${formatAuthor({ by, signed })})`}`;
 
 /** Approving a plan also approves its automatic rollback. */
-const ROLLBACK_SECTION: Section = ['if worse', ['what ran is undone by itself, the last step first']];
+const ROLLBACK_SECTION: Section = ['if worse', ['completed steps are rolled back automatically, in reverse order']];
 
 /** Lists the cause, all evidence that supports it, and the causes that were ruled out. */
 function formatReasoning({ proposal, board, evidence }: ProposalRationale): string[] {
@@ -77,7 +77,7 @@ function formatReasoning({ proposal, board, evidence }: ProposalRationale): stri
 }
 
 const formatLeadingHypothesis = (h: Hypothesis): string =>
-  `${h.id} ${formatCause(h.cause)} (${getConfidence(h).toFixed(2)}): ${h.because}${h.against.length > 0 ? `; against it ${h.against.join(' ')}` : ''}`;
+  `${h.id} ${formatCause(h.cause)} (${getConfidence(h).toFixed(2)}): ${h.because}${h.against.length > 0 ? `; evidence against: ${h.against.join(' ')}` : ''}`;
 
 /** Formats a refuted hypothesis. The reason is in its evidence, which `e N` displays. */
 const formatRefutedHypothesis = ({ id, cause, against }: Hypothesis): string =>
@@ -91,7 +91,7 @@ function formatStepLines(step: Step, ruled: StepPolicyDecision | undefined): str
     call,
     ...(isFlat ? [] : commands.map((command, i) => `  runs ${i + 1}. ${command}`)),
     ...(ruled ? [`  ${formatPolicyDecision(ruled.ruling)}`] : []),
-    ...(ruled?.trial ? ['  tried without a change, it says:', ...ruled.trial.map((line) => `    ${line}`)] : []),
+    ...(ruled?.trial ? ['  dry-run output:', ...ruled.trial.map((line) => `    ${line}`)] : []),
     `  undo: ${describeRollback(step)}`,
     ...(step.inverse.kind === 'restore' ? [`    ${describeCall(step.inverse.call)}`] : []),
   ];

@@ -53,7 +53,7 @@ const isUntested = (h: Hypothesis): boolean => h.status === 'open' && h.for.leng
 export function formatTurnHypotheses(board: readonly Hypothesis[]): string[] {
   const untested = board.filter(isUntested).map((h) => formatCause(h.cause));
   return [
-    ...(untested.length > 0 ? [`to be tested: ${untested.join(', ')}`] : []),
+    ...(untested.length > 0 ? [`not yet tested: ${untested.join(', ')}`] : []),
     ...formatHypotheses(board.filter((h) => !isUntested(h))),
   ];
 }

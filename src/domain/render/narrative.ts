@@ -35,14 +35,14 @@ function describeEventData(event: TimelineEventData): PartialParagraph {
       return {
         tag: 'ticket',
         lines: [
-          `${event.ticket} filed: ${event.violations.map((v) => v.message).join('; ')}`,
+          `${event.ticket} opened: ${event.violations.map((v) => v.message).join('; ')}`,
           ...(event.recurrenceOf ? [`a recurrence of ${event.recurrenceOf}`] : []),
         ],
       };
     case 'recalled':
       return {
-        tag: 'known',
-        lines: event.failure ? [`not looked up: ${event.failure}`] : formatRecalledKnowledge(event.memory),
+        tag: 'history',
+        lines: event.failure ? [`lookup failed: ${event.failure}`] : formatRecalledKnowledge(event.memory),
       };
     case 'moved':
       return describeTransition(event);
@@ -53,7 +53,11 @@ function describeEventData(event: TimelineEventData): PartialParagraph {
     case 'turn':
       return { tag: `turn ${event.turn}`, lines: [], details: [`run ${event.run}`] };
     case 'reset':
-      return { tag: 'reset', lines: [`turn ${event.turn} again, on what holds now`], details: [`run ${event.run}`] };
+      return {
+        tag: 'reset',
+        lines: [`repeating turn ${event.turn} with the current state`],
+        details: [`run ${event.run}`],
+      };
     case 'picture':
       return {
         tag: 'state',
@@ -91,10 +95,10 @@ function describeEventData(event: TimelineEventData): PartialParagraph {
       return {
         tag: 'waits',
         lines: [
-          `for your answer to ${event.question}`,
-          ...(event.needs ? [`who may approve: ${event.needs}`] : []),
+          `for your decision on ${event.question}`,
+          ...(event.needs ? [`who can approve: ${event.needs}`] : []),
           ...(event.changes ?? []).map((change) => `changed: ${change}`),
-          ...(event.expiresAt ? [`until ${event.expiresAt}; no answer runs nothing`] : []),
+          ...(event.expiresAt ? [`until ${event.expiresAt}; nothing runs without approval`] : []),
         ],
       };
     case 'decided':
@@ -102,7 +106,7 @@ function describeEventData(event: TimelineEventData): PartialParagraph {
     case 'unauthorised':
       return {
         tag: 'answer',
-        lines: [`#${event.proposal} ${event.answer} by ${event.by} does not count: ${event.reason}`],
+        lines: [`#${event.proposal} ${event.answer} by ${event.by} was rejected: ${event.reason}`],
         details: [event.code],
       };
     case 'amended':
@@ -111,7 +115,7 @@ function describeEventData(event: TimelineEventData): PartialParagraph {
         lines: [`#${event.proposal} by ${formatAuthor(event)}, as #${event.to}${formatNoteSuffix(event.note)}`],
       };
     case 'taken':
-      return { tag: 'taken', lines: [`by ${event.by}: ${event.reason}; Medic only watches`] };
+      return { tag: 'taken', lines: [`by ${event.by}: ${event.reason}; Medic only monitors`] };
     case 'told':
       return { tag: 'told', lines: [`${event.who.join(', ')}: still waiting for ${event.waitingFor}`] };
     case 'stale':
@@ -121,13 +125,13 @@ function describeEventData(event: TimelineEventData): PartialParagraph {
     case 'gate':
       return event.granted
         ? { tag: 'gate', lines: [], details: [`open: ${event.reason}`] }
-        : { tag: 'gate', lines: [`shut: ${event.reason}`] };
+        : { tag: 'gate', lines: [`blocked: ${event.reason}`] };
     case 'acted':
       return describeAction(event);
     case 'settled':
       return {
         tag: 'settled',
-        lines: [`${event.reason}; the effect is ${event.done ? 'there' : 'not there'}`],
+        lines: [`${event.reason}; the change is ${event.done ? 'in effect' : 'not in effect'}`],
         details: [`journal ${event.journal}`],
       };
     case 'sampled':
@@ -137,11 +141,11 @@ function describeEventData(event: TimelineEventData): PartialParagraph {
         tag: 'causes',
         lines: [],
         details: [
-          `${event.hypothesis} ${formatCause(event.cause)} confirmed by the proof (${event.evidence.join(' ')})`,
+          `${event.hypothesis} ${formatCause(event.cause)} confirmed by verification (${event.evidence.join(' ')})`,
         ],
       };
     case 'proof':
-      return { tag: 'proof', lines: [describeVerification(event)] };
+      return { tag: 'verify', lines: [describeVerification(event)] };
     case 'undid':
       return describeUndo(event);
     case 'concluded':
@@ -166,9 +170,9 @@ function formatReasoner({ reasoner, model, prompt }: Extract<TimelineEventData, 
 }
 
 const OBJECTION_LABELS = {
-  proposal: 'not well founded',
-  hypothesis: 'hypothesis not taken',
-  conclusion: 'not concluded',
+  proposal: 'proposal not justified',
+  hypothesis: 'hypothesis rejected',
+  conclusion: 'conclusion rejected',
   repetition: 'no progress',
 } as const;
 
@@ -241,8 +245,8 @@ function describeSampleEvent({
   const { lines, details = [] } = describeSample(sample, dots(inRow, needed));
   const clients = sample.clients === undefined ? [] : [sample.clients];
   return inRow < needed
-    ? { tag: 'proof', lines, details: [...details, ...clients] }
-    : { tag: 'proof', lines: [...lines, ...clients], details };
+    ? { tag: 'verify', lines, details: [...details, ...clients] }
+    : { tag: 'verify', lines: [...lines, ...clients], details };
 }
 
 /** Lists a bad sample's violations by name, and puts the full reason in the details. */
@@ -251,8 +255,8 @@ function describeSample(
   row: string,
 ): Pick<PartialParagraph, 'lines' | 'details'> {
   if (broken.length === 0) return { lines: [`${row} ${reason}`] };
-  const cause = causeGone === 'no' ? '; the cause is not gone' : '';
-  return { lines: [`${row} broken: ${broken.map(formatFingerprint).join(', ')}${cause}`], details: [reason] };
+  const cause = causeGone === 'no' ? '; the cause is still present' : '';
+  return { lines: [`${row} failing: ${broken.map(formatFingerprint).join(', ')}${cause}`], details: [reason] };
 }
 
 /** Converts a fingerprint such as `prod:store-up:kv-1:20160` to `store-up kv-1:20160`. */
@@ -298,7 +302,9 @@ export function describeJustification({
   alternative,
 }: Pick<Proposal, 'test' | 'alternative'>): { readonly name: string; readonly words: string }[] {
   return [
-    ...(test ? [{ name: 'test', words: `${test.evidence}; would have refuted it: ${test.wouldHaveRefuted}` }] : []),
+    ...(test
+      ? [{ name: 'test', words: `${test.evidence}; the cause would have been refuted by: ${test.wouldHaveRefuted}` }]
+      : []),
     ...(alternative ? [{ name: 'weighed', words: `${formatCause(alternative.cause)}: ${alternative.why}` }] : []),
   ];
 }

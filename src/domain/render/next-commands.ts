@@ -9,18 +9,18 @@ export interface NextCommand {
 
 /** Returns the commands that currently apply to a ticket, most likely first. */
 export function listNextCommands({ id, phase, taken }: Pick<Ticket, 'id' | 'phase' | 'taken'>): readonly NextCommand[] {
-  const timeline = { words: `timeline ${id}`, what: 'all that happened' };
-  const hint = { words: `hint ${id} TEXT`, what: 'say what you know or did; Medic goes on from there' };
-  const close = { words: `close ${id} --reason TEXT`, what: 'end it' };
+  const timeline = { words: `timeline ${id}`, what: 'show the full history' };
+  const hint = { words: `hint ${id} TEXT`, what: 'say what you know or did; Medic continues from there' };
+  const close = { words: `close ${id} --reason TEXT`, what: 'close the ticket' };
   if (isClosed(phase)) return [timeline];
   if (taken) return [hint, close, timeline];
   if (phase === 'escalated')
-    return [hint, { words: `take ${id} --reason TEXT`, what: 'do it yourself; Medic only watches' }, close, timeline];
+    return [hint, { words: `take ${id} --reason TEXT`, what: 'take over; Medic only monitors' }, close, timeline];
   if (phase === 'awaiting-approval')
     return [
-      { words: `decide ${id}`, what: 'all facts, then your answer' },
-      { words: `approve ${id} --reason TEXT`, what: 'let it run' },
-      { words: `deny ${id} --reason TEXT`, what: 'Medic tries another way' },
+      { words: `decide ${id}`, what: 'review the facts and decide' },
+      { words: `approve ${id} --reason TEXT`, what: 'run the plan' },
+      { words: `deny ${id} --reason TEXT`, what: 'Medic tries something else' },
     ];
-  return [{ words: `watch ${id}`, what: 'follow it' }, hint];
+  return [{ words: `watch ${id}`, what: 'follow its progress' }, hint];
 }

@@ -26,15 +26,15 @@ export function buildOverview(ticket: Ticket, now?: Instant): readonly Section[]
   if (ticket.errand) return buildAgentRunOverview(ticket);
   const sections: readonly Section[] = [
     ['needs you', formatEscalationReason(ticket)],
-    ['known', ticket.memory ? formatRecalledKnowledge(ticket.memory).slice(0, MAX_SECTION_LINES) : []],
-    ['wrong', listSymptoms(ticket, now)],
+    ['history', ticket.memory ? formatRecalledKnowledge(ticket.memory).slice(0, MAX_SECTION_LINES) : []],
+    ['symptom', listSymptoms(ticket, now)],
     ['cluster', formatLastState(ticket, now)],
     ['cause', formatCauseLines(ticket, now)],
     ['evidence', keepLastLines(selectEvidence(ticket).map(formatEvidenceLine))],
     ['ruled out', formatRefutedCauses(ticket)],
     ['tried', keepLastLines(formatPastProposals(ticket))],
     ...(ticket.pending ? buildPendingSections(ticket.pending, now) : []),
-    ['proof', formatVerification(ticket)],
+    ['verify', formatVerification(ticket)],
     ['used', isClosed(ticket.phase) ? [formatTicketUsage(ticket.spent)] : []],
   ];
   return sections.filter(([, lines]) => lines.length > 0);
@@ -51,7 +51,7 @@ function buildAgentRunOverview(ticket: Ticket): readonly Section[] {
     ['explained', explained === '' ? [] : explained.split('\n')],
     ['tried', keepLastLines(formatPastProposals(ticket))],
     ...(ticket.pending ? buildPendingSections(ticket.pending) : []),
-    ['proof', formatVerification(ticket)],
+    ['verify', formatVerification(ticket)],
     ['used', isClosed(ticket.phase) ? [formatTicketUsage(spent)] : []],
   ];
   return sections.filter(([, lines]) => lines.length > 0);
@@ -82,7 +82,7 @@ function formatLastState({ trail, phase, symptomLog }: Ticket, now?: Instant): r
 function formatCauseLines({ board, trail, phase }: Ticket, now?: Instant): readonly string[] {
   const first = getLeadingHypothesis(board);
   const others = board.filter((h) => h !== first && h.status !== 'refuted').map(formatCauseConfidence);
-  if (!first) return board.length > 0 ? ['none that is known fits'] : [];
+  if (!first) return board.length > 0 ? ['no known cause matches'] : [];
   const line = `${formatCauseConfidence(first)}: ${first.because}`;
   const diagnosedAt = isClosed(phase) ? undefined : trail.events.findLast(({ type }) => type === 'thought')?.at;
   return [
@@ -120,13 +120,15 @@ function buildPendingSections(
   const { number, title, by, steps, effect, risk } = proposal;
   const calls = steps.slice(0, MAX_SECTION_LINES).map(({ call }) => describeCall(call));
   const more = steps.length - calls.length;
-  const given = approvals.map((approval) => `; yes by ${approval.by}, until ${formatUtcTime(approval.expiresAt, now)}`);
+  const given = approvals.map(
+    (approval) => `; approved by ${approval.by}, valid until ${formatUtcTime(approval.expiresAt, now)}`,
+  );
   return [
     ['proposed', [`#${number} ${title}${by === undefined ? '' : ` (by ${formatAuthor(proposal)})`}`]],
-    ['runs', [...calls, ...(more > 0 ? [`and ${more} more steps`] : [])]],
+    ['will run', [...calls, ...(more > 0 ? [`and ${more} more steps`] : [])]],
     ['effect', [`${effect}; risk: ${risk}`]],
     ['changed', keepLastLines(changes)],
-    ['policy', [ruling ? formatPolicyDecision(ruling) : 'is being asked']],
+    ['policy', [ruling ? formatPolicyDecision(ruling) : 'being evaluated']],
     ['approval', need && expiresAt ? [`${describeRequiredApprovers(need)}${given.join('')}`] : []],
   ];
 }

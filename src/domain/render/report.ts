@@ -32,7 +32,7 @@ export function refreshHandoffSummary(ticket: Ticket): string {
 }
 
 function formatRemainingLimits({ limits, spent }: Ticket): string {
-  return `${limits.turns - spent.turns} turns · ${limits.looks - spent.looks} queries · ${limits.acts - spent.acts} acts`;
+  return `${limits.turns - spent.turns} turns · ${limits.looks - spent.looks} queries · ${limits.acts - spent.acts} actions`;
 }
 
 /**
@@ -45,7 +45,7 @@ export function renderTicketReport(ticket: Ticket): string {
     `# ${ticket.id}: ${ticket.phase}`,
     '',
     ...formatSectionsAsMarkdown([
-      ...buildOverview(ticket).filter(([name]) => name !== 'known'),
+      ...buildOverview(ticket).filter(([name]) => name !== 'history'),
       ...buildClientSections(ticket),
       ['about', [`severity ${ticket.severity} · ${ticket.environment} · ${ticket.agent}`]],
     ]),
@@ -57,7 +57,7 @@ export function renderTicketReport(ticket: Ticket): string {
     '',
     '## What happened',
     '',
-    `Times count from ${start}.`,
+    `Times are relative to ${start}.`,
     '',
     ...ticket.trail.events.flatMap((event) => formatReportEvent(event, start)),
     '',
@@ -87,7 +87,9 @@ function buildClientSections({ trail: { events } }: Ticket): Section[] {
     return event.type === 'sampled' ? (event.sample.clients ?? []) : [];
   });
   const [first, last] = [told[0], told.at(-1)];
-  return first === undefined || last === undefined ? [] : [['clients', [`at first ${first}`, `at the end ${last}`]]];
+  return first === undefined || last === undefined
+    ? []
+    : [['clients', [`at the start: ${first}`, `at the end: ${last}`]]];
 }
 
 const formatBullets = (lines: readonly string[]): string[] =>

@@ -10,9 +10,9 @@ export function describeWaitReason(ticket: Ticket): string {
     case 'awaiting-approval':
       return `you, until ${pending?.expiresAt ?? 'answered'}`;
     case 'escalated':
-      return taken ? `${taken.by}, who took it` : 'a person';
+      return taken ? `${taken.by}, who took over` : 'a person';
     case 'verifying':
-      return 'the proof';
+      return 'verification';
     case 'remediating':
     case 'undoing':
       return describeClosedGate(ticket) ?? 'a command';
@@ -34,7 +34,7 @@ export function describeWaitReason(ticket: Ticket): string {
 /** Describes how long the reasoner is waiting, or returns `null` if it is not waiting. */
 function describeReasonerWait({ trail }: Ticket): string | null {
   const last = trail.events.at(-1);
-  return last?.type === 'waited' ? `time to pass, until ${last.until}` : null;
+  return last?.type === 'waited' ? `a timer, until ${last.until}` : null;
 }
 
 /** Returns the reason that the next step cannot start yet, or `null` if nothing blocks it. */

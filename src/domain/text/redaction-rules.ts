@@ -43,13 +43,13 @@ const ASSIGNMENT = String.raw`\\?["']?\s{0,8}(?::=|=>|==|=|:)\s{0,8}\\?["']?`;
 
 export const RULES: readonly RedactionRule[] = [
   {
-    kind: 'private key, also one whose end was cut off',
+    kind: 'private key, complete or with its end truncated',
     hint: /PRIVATE KEY/,
     pattern:
       /()(-----BEGIN [A-Z0-9 ]{0,40}PRIVATE KEY(?: BLOCK)?-----[\s\S]*?(?:-----END [A-Z0-9 ]{0,40}PRIVATE KEY(?: BLOCK)?-----|$))/g,
   },
   {
-    kind: 'private key whose beginning was cut off',
+    kind: 'private key with its beginning truncated',
     hint: /PRIVATE KEY/,
     pattern: /()((?:[A-Za-z0-9+/=]{1,76}\r?\n){0,100}-----END [A-Z0-9 ]{0,40}PRIVATE KEY(?: BLOCK)?-----)/g,
   },
@@ -83,7 +83,7 @@ export const RULES: readonly RedactionRule[] = [
     pattern: new RegExp(`((?:${SECRET_KEY_NAMES})${ASSIGNMENT})${NOT_PLACEHOLDER}(${QUOTED}|${UNQUOTED})`, 'gi'),
   },
   {
-    kind: 'named token that is long enough to be one',
+    kind: 'named token with a long value',
     pattern: new RegExp(`(\\btoken${ASSIGNMENT})((?=[\\w.~+/=-]{0,200}\\d)[\\w.~+/=-]{20,})`, 'gi'),
   },
   {
@@ -94,7 +94,7 @@ export const RULES: readonly RedactionRule[] = [
     ),
   },
   {
-    kind: '-pSECRET of the MySQL family',
+    kind: '-pSECRET option of MySQL clients',
     hint: /(?:mysql|mariadb|mycli)/,
     pattern: new RegExp(
       String.raw`((?:^|[\s/'"(])(?:mysql\w{0,12}|mariadb[\w-]{0,12}|mycli)\s(?:[^\n|;&]{0,400}?\s)?-p)(?!\[redacted\])(${SHELL_WORD})`,
@@ -102,13 +102,13 @@ export const RULES: readonly RedactionRule[] = [
     ),
   },
   {
-    kind: 'password of curl -u and etcdctl --user',
+    kind: 'password in curl -u or etcdctl --user',
     hint: /curl|etcdctl/,
     pattern:
       /((?:^|[\s/'"(])(?:curl|etcdctl)\s(?:[^\n|;&]{0,400}?\s)?(?:-[A-Za-z]{0,6}u ?|--user[ =])["']?[^\s:'"/]{1,100}:)(?!\[redacted\]|\/\/)([^\s'"|;&]+)/gm,
   },
   {
-    kind: 'password of redis-cli and sshpass',
+    kind: 'password passed to redis-cli or sshpass',
     hint: /redis-cli|sshpass/,
     pattern: new RegExp(
       String.raw`((?:^|[\s/'"(])(?:redis-cli\s(?:[^\n|;&]{0,400}?\s)?-a\s{1,8}|sshpass\s{1,8}-p\s{0,8}))(?!\[redacted\])(${SHELL_WORD})`,

@@ -37,6 +37,6 @@ export function describeReachedLimit(limits: Limits, spent: TicketUsage): string
   const reached = (['turns', 'looks', 'wallMs'] as const).find((name) => spent[name] >= limits[name]);
   if (!reached) return null;
   return reached === 'wallMs'
-    ? `the time limit of ${Math.round(limits.wallMs / 60_000)} min is reached`
-    : `the limit of ${limits[reached]} ${reached} is reached`;
+    ? `the time limit of ${Math.round(limits.wallMs / 60_000)} min was reached`
+    : `the limit of ${limits[reached]} ${reached} was reached`;
 }

@@ -41,9 +41,9 @@ export interface Notification {
 const KIND_LABELS: Readonly<Record<NotificationKind, string>> = {
   filed: 'filed',
   'needs-you': 'needs you',
-  reminder: 'still waits',
+  reminder: 'is still waiting',
   escalated: 'escalated',
-  taken: 'is taken',
+  taken: 'was taken over',
   closed: 'closed',
   budget: 'budget',
   trouble: 'Medic itself',

@@ -75,7 +75,7 @@ export const TRANSITIONS = {
 export class IllegalMove extends Error {
   override readonly name = 'IllegalMove';
   constructor(phase: Phase, why: Transition) {
-    super(`a ticket in phase ${phase} cannot move by ${why}`);
+    super(`invalid transition ${why} for a ticket in phase ${phase}`);
   }
 }
 

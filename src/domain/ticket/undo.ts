@@ -35,7 +35,7 @@ export const buildRollbackStep = (
   { describe, call }: Extract<Inverse, { kind: 'restore' }>,
 ): Step => ({
   ...{ describe, action, target, call, timeoutMs },
-  inverse: { kind: 'none', why: 'it puts back what was there' },
+  inverse: { kind: 'none', why: 'it restores the previous state' },
 });
 
 /** Returns the numbers of the plans that still have steps in effect to roll back. */

@@ -38,7 +38,7 @@ export async function publishToConfluence(what: Publication, deps: ConfluenceDep
   const there = await api.find(what.title);
   const isTheirs = there !== null && !there.version?.message?.startsWith(MEDIC_VERSION_PREFIX);
   if (isTheirs && deps.whenEdited === 'refuse')
-    throw createPublishError(`the page "${what.title}" was edited there since; --replace writes over it`);
+    throw createPublishError(`the page "${what.title}" was last edited outside Medic; pass --replace to overwrite it`);
   const page = {
     title: what.title,
     value: toStorageFormat(what.body),
@@ -46,7 +46,7 @@ export async function publishToConfluence(what: Publication, deps: ConfluenceDep
   };
   const written = await (there ? api.update(there, page) : api.create(page));
   const { base = deps.place.url, webui = `/pages/viewpage.action?pageId=${written.id}` } = written._links ?? {};
-  return { where: `${base}${webui}`, note: there ? `version ${(there.version?.number ?? 0) + 1}` : 'a new page' };
+  return { where: `${base}${webui}`, note: there ? `version ${(there.version?.number ?? 0) + 1}` : 'new page' };
 }
 
 interface Content {
@@ -93,7 +93,7 @@ function createCloudApi(deps: ConfluenceDeps): Api {
     const [found] = (await sendRequest(deps, Spaces, 'GET', `/api/v2/spaces?${new URLSearchParams({ keys: space })}`))
       .results;
     if (found) return found.id;
-    throw createPublishError(`there is no space ${space}, or the token may not see it`);
+    throw createPublishError(`space ${space} does not exist, or the token has no access to it`);
   };
   const update: Api['update'] = ({ id, version }, { title, value, message }) =>
     sendRequest(deps, Page, 'PUT', `/api/v2/pages/${id}`, {
@@ -133,13 +133,14 @@ async function sendRequest<S extends z.ZodType>(
     headers: { authorization, accept: 'application/json', ...(body ? { 'content-type': 'application/json' } : {}) },
     ...(body ? { body: JSON.stringify(body) } : {}),
   }).catch((error: Error & { cause?: { code?: string } }) => {
-    throw createPublishError(`${place.url} cannot be reached (${error.cause?.code ?? error.name})`);
+    throw createPublishError(`${place.url} is unreachable (${error.cause?.code ?? error.name})`);
   });
   const text = await response.text();
-  if (!response.ok) throw createPublishError(`${place.url} answered ${response.status} ${extractErrorMessage(text)}`);
+  if (!response.ok)
+    throw createPublishError(`${place.url} returned HTTP ${response.status} ${extractErrorMessage(text)}`);
   const read = answer.safeParse(tryParseJson(text));
   if (read.success) return read.data;
-  throw createPublishError(`${place.url} answered something else than a Confluence: ${toOneLine(text, 80)}`);
+  throw createPublishError(`${place.url} did not return a Confluence API response: ${toOneLine(text, 80)}`);
 }
 
 function tryParseJson(text: string): unknown {

@@ -35,7 +35,7 @@ export async function publishOnBranch(
     await git(['check-ref-format', '--branch', branch]);
     const current = await git(['symbolic-ref', '--quiet', '--short', 'HEAD']).catch(() => null);
     if (current === branch)
-      throw createPublishError(`${branch} is checked out: commit the file there, or name another branch`);
+      throw createPublishError(`${branch} is checked out: commit the file yourself, or choose another branch`);
     const ref = `refs/heads/${branch}`;
     const tip = await git(['rev-parse', '--verify', '--quiet', ref]).catch(() => null);
     const parent = tip ?? (await git(['rev-parse', '--verify', '--quiet', 'HEAD']).catch(() => null));
@@ -45,7 +45,7 @@ export async function publishOnBranch(
     await git(['update-index', '--add', '--cacheinfo', `100644,${blob},${path}`]);
     const tree = await git(['write-tree']);
     if (tip !== null && tree === (await git(['rev-parse', `${tip}^{tree}`])))
-      return { where: `${branch}:${path}`, note: 'it is there already, as it is' };
+      return { where: `${branch}:${path}`, note: 'already up to date' };
     const commit = await git(['commit-tree', tree, ...(parent === null ? [] : ['-p', parent])], message);
     await git(['update-ref', ref, commit, tip ?? '']);
     return { where: `${branch}:${path}`, note: `commit ${commit.slice(0, 9)}; to share it: git push origin ${branch}` };

@@ -61,7 +61,7 @@ class PlayReader {
 
   plays(file: string): void {
     const plays = this.#parse(file);
-    if (!Array.isArray(plays) || plays.length === 0) return this.#refuse({ file }, 'it is no list of plays');
+    if (!Array.isArray(plays) || plays.length === 0) return this.#refuse({ file }, 'the file is not a list of plays');
     for (const play of plays.map(asRecord)) {
       const imported = findField(play, ['import_playbook']);
       if (imported) this.plays(this.#beside({ file }, imported.value));
@@ -73,15 +73,15 @@ class PlayReader {
   checkLookups(): void {
     for (const [file, content] of this.#project.files) {
       const lookup = content.includes(0) ? null : findForbiddenLookup(content.toString('utf8'));
-      if (lookup) this.#refuse({ file }, `it looks something up on the machine of Medic (${lookup})`);
+      if (lookup) this.#refuse({ file }, `the file runs a lookup on the machine that runs Medic (${lookup})`);
     }
   }
 
   #play(play: Fields, at: DefinitionLocation): void {
-    if (play.hosts === undefined) this.#refuse(at, 'a play in it names no `hosts`');
+    if (play.hosts === undefined) this.#refuse(at, 'a play has no `hosts`');
     if (/^(localhost|127\.|::1)/.test(String(play.hosts)))
-      this.#refuse(at, 'a play in it runs on the machine of Medic');
-    if (play.vars_prompt !== undefined) this.#refuse(at, 'a play in it asks somebody (`vars_prompt`)');
+      this.#refuse(at, 'a play targets the machine that runs Medic');
+    if (play.vars_prompt !== undefined) this.#refuse(at, 'a play prompts for input (`vars_prompt`)');
     this.#staysThere(play, at, 'a play');
     for (const name of [play.vars_files ?? []].flat()) this.#beside(at, name);
     for (const role of asArray(play.roles))
@@ -103,7 +103,7 @@ class PlayReader {
     const role = findField(task, INCLUDED_ROLES);
     if (role) return this.#role(getRoleName(asRecord(role.value)), at, asRecord(role.value));
     const used = getModuleCall(task);
-    if (!used) return this.#refuse(at, `${name} names no module`);
+    if (!used) return this.#refuse(at, `${name} does not specify a module`);
     this.#judge(used, { task, at, name });
     this.tasks.push({ name, module: used.module });
   }
@@ -114,26 +114,23 @@ class PlayReader {
    */
   #staysThere(of: Fields, at: DefinitionLocation, name: string): void {
     if (of.delegate_to !== undefined || of.local_action !== undefined || of.connection !== undefined)
-      this.#refuse(at, `${name} runs elsewhere than on its host (\`delegate_to\`, \`local_action\`, \`connection\`)`);
+      this.#refuse(at, `${name} may run outside its target host (\`delegate_to\`, \`local_action\`, \`connection\`)`);
     if (of.check_mode !== undefined && !isTrue(of.check_mode))
-      this.#refuse(
-        at,
-        `${name} has \`check_mode: ${String(of.check_mode)}\`, so it could not be tried without a change`,
-      );
-    if (of.async !== undefined) this.#refuse(at, `${name} goes on after its end (\`async\`)`);
+      this.#refuse(at, `${name} has \`check_mode: ${String(of.check_mode)}\`, so a dry run could make changes`);
+    if (of.async !== undefined) this.#refuse(at, `${name} may keep running after the play ends (\`async\`)`);
     const loop = Object.keys(of).find((key) => key.startsWith('with_') && !isAllowedLookup(key.slice(5)));
-    if (loop) this.#refuse(at, `${name} looks something up on the machine of Medic (\`${loop}\`)`);
+    if (loop) this.#refuse(at, `${name} runs a lookup on the machine that runs Medic (\`${loop}\`)`);
   }
 
   #judge(
     { module, args }: ModuleCall,
     { task, at, name }: { readonly task: Fields; readonly at: DefinitionLocation; readonly name: string },
   ) {
-    if (module === 'reboot') this.#refuse(at, `${name} takes the whole host away`);
+    if (module === 'reboot') this.#refuse(at, `${name} takes the whole host down`);
     const given = { ...asRecord(task.args), ...asRecord(args) };
     const source = String(given.src ?? given.file ?? given.dir ?? '');
     if (LOCAL_FILE_MODULES.includes(module) && !isTrue(given.remote_src) && leavesFolder(source))
-      this.#refuse(at, `${name} reads ${source}, which does not lie in ${this.#project.folder}`);
+      this.#refuse(at, `${name} reads ${source}, which is outside ${this.#project.folder}`);
     if (!COMMANDS.includes(module)) return;
     const command = typeof args === 'string' ? args : String(given.cmd ?? asArray(given.argv).join(' '));
     const found = classify({ kind: 'shell', host: 'host', command: command.replace(/\{\{.*?\}\}/gs, 'x') }, NO_SUBJECT);
@@ -149,7 +146,7 @@ class PlayReader {
     if (files.length === 0)
       this.#refuse(
         at,
-        `the role ${String(name)} does not lie in ${this.#project.folder}/roles, so nobody could approve it`,
+        `the role ${String(name)} is not in ${this.#project.folder}/roles, so it cannot be reviewed for approval`,
       );
     const place = (file: string): DefinitionLocation => ({ file, role });
     for (const meta of this.#existing(`${role}/meta/main`))
@@ -172,17 +169,17 @@ class PlayReader {
     const name = this.#fixed(at, value);
     const folders = [posix.dirname(at.file), ...(at.role ? [`${at.role}/${part}`, at.role] : []), '.'];
     const found = folders.map((folder) => posix.join(folder, name)).find((file) => this.#project.files.has(file));
-    return found ?? this.#refuse(at, `${name} does not lie in ${this.#project.folder}`);
+    return found ?? this.#refuse(at, `${name} was not found in ${this.#project.folder}`);
   }
 
   #fixed(at: DefinitionLocation, value: unknown): string {
-    if (typeof value !== 'string' || value === '') return this.#refuse(at, 'something is included without a name');
-    return value.includes('{{') ? this.#refuse(at, `what \`${value}\` includes is decided at run time only`) : value;
+    if (typeof value !== 'string' || value === '') return this.#refuse(at, 'an include has no file or role name');
+    return value.includes('{{') ? this.#refuse(at, `the include \`${value}\` is only resolved at run time`) : value;
   }
 
   #parse(file: string): unknown {
     const text = this.#project.files.get(file)?.toString('utf8');
-    if (text === undefined) return this.#refuse({ file }, 'there is no such file');
+    if (text === undefined) return this.#refuse({ file }, 'the file does not exist');
     // Ansible's custom YAML tags are read as plain text.
     const document = parseDocument(text, { logLevel: 'silent' });
     const [error] = document.errors;

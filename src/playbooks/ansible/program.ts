@@ -42,7 +42,7 @@ export async function ensureAnsible(search: AnsibleSearch, tell: (what: string) 
   const found = await findAnsible(search);
   if (found) return found;
   const { folder } = search;
-  tell(`making a private Ansible in ${folder}: ${ANSIBLE_CORE}`);
+  tell(`installing a private copy of Ansible in ${folder}: ${ANSIBLE_CORE}`);
   await mkdir(dirname(folder), { recursive: true, mode: 0o700 });
   const fresh = await mkdtemp(`${folder}-`);
   const why = await installAnsible(fresh);
@@ -52,7 +52,7 @@ export async function ensureAnsible(search: AnsibleSearch, tell: (what: string) 
   await rm(fresh, { recursive: true, force: true });
   throw new MedicError(
     'MEDIC_ANSIBLE_MISSING',
-    `no Ansible on PATH, and none could be made: ${why ?? 'it does not start'}`,
+    `Ansible is not on PATH, and installing a private copy failed: ${why ?? 'it does not start'}`,
   );
 }
 

@@ -33,12 +33,13 @@ export async function readProject(folder: string): Promise<Project> {
       const path = join(place, name);
       const found = await lstat(path);
       if (found.isDirectory()) await read(path);
-      else if (!found.isFile()) refuse(`${relative(folder, path)} is a link or a device: a copy of it belongs there`);
+      else if (!found.isFile())
+        refuse(`${relative(folder, path)} is a symlink or a device: replace it with a regular file`);
       else {
         bytes += found.size;
         if (files.size >= MAX_FILES || bytes > MAX_BYTES)
           refuse(
-            `it has more than ${MAX_FILES} files or ${MAX_BYTES / 1024 ** 2} MiB: give the play a folder of its own`,
+            `the folder has more than ${MAX_FILES} files or ${MAX_BYTES / 1024 ** 2} MiB: move the play to its own folder`,
           );
         const file = relative(folder, path).split(sep).join('/');
         const content = await readFile(path);

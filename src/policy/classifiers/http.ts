@@ -8,7 +8,7 @@ import { type CommandClass, type HttpClassifier, UNKNOWN_MUTATION } from '../cla
 export function classifyHttp(call: HttpCall, rows: readonly HttpClassifier[]): CommandClass {
   const path = call.path.replace(/[?#].*$/s, '');
   if (!isPlainPath(call.path))
-    return { kind: 'forbidden', reason: `the path ${call.path} leads elsewhere when it is sent` };
+    return { kind: 'forbidden', reason: `the path ${call.path} would resolve to a different path when sent` };
   const row = rows.find((r) => r.api === call.api && r.method === call.method && r.path.test(path));
   if (row) return row.classify(call);
   return call.method === 'GET' ? { kind: 'read' } : UNKNOWN_MUTATION;

@@ -91,7 +91,7 @@ function findTouchedEndpoint(words: readonly Word[], scope: SelfScope): string |
   const touched = scope.endpoints.find(
     (own) => text.some((word) => hasEndpoint(word, own)) || hasSplitEndpoint(text, own),
   );
-  return touched ? `it talks to ${touched}, which belongs to Medic` : null;
+  return touched ? `it connects to ${touched}, which belongs to Medic` : null;
 }
 
 /**
@@ -124,7 +124,7 @@ function splitEndpoint(endpoint: string): [string, string] {
 function findTouchedProcess({ words }: Argv, { pids }: SelfScope): string | null {
   if (getProgramName(words) !== 'kill') return null;
   const targets = words.slice(1).filter((word, at) => at > 0 || !/^-/.test(word.text));
-  if (targets.some((word) => word.text === '-1')) return 'it signals every process, and so Medic';
+  if (targets.some((word) => word.text === '-1')) return 'it signals every process, including Medic';
   const hit = targets.find((word) => pids.includes(Math.abs(Number(word.text))));
-  return hit ? `process ${hit.text} is one of Medic's` : null;
+  return hit ? `process ${hit.text} belongs to Medic` : null;
 }

@@ -245,7 +245,7 @@ export function checkHost(text: string, inventory: Inventory): Finding {
   for (const one of text.split(',')) {
     const host = /^(?:https?:\/\/)?(\[[\da-fA-F:.]+\]|[\w.-]+|[\da-fA-F]*:[\da-fA-F:.]+?)(?::\d+)?\/?$/.exec(one)?.[1];
     if (!host) return 'unknown';
-    if (!isKnownHost(host, inventory)) return { ask: `${host} is no host of the inventory` };
+    if (!isKnownHost(host, inventory)) return { ask: `${host} is not in the host inventory` };
   }
   return 'reads';
 }

@@ -3,7 +3,7 @@ import { buildProgramClassifiers, buildSubcommandClassifiers, type Finding, type
 
 const UNIT = /^[A-Za-z0-9][\w@.:*\\-]*$/;
 const NAME = /^[\w][\w./:@-]*$/;
-const SHOWS_ENV_REASON = 'it shows the environment, where secrets may stand';
+const SHOWS_ENV_REASON = 'it shows the environment, which may contain secrets';
 
 /** Allows any property except those that reveal the environment. */
 const checkProperties = (text: string): Finding => (/environ/i.test(text) ? { ask: SHOWS_ENV_REASON } : 'reads');

@@ -252,7 +252,7 @@ function checkPsOperands({ operands }: ParsedArguments): Finding {
   );
   if (known) return 'reads';
   return texts.some((text) => /^-?[a-zA-Z]*e/.test(text))
-    ? { ask: 'it shows environments, where secrets may stand' }
+    ? { ask: 'it shows environments, which may contain secrets' }
     : 'unknown';
 }
 

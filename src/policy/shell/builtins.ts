@@ -8,8 +8,8 @@ import { isLiteral } from './words.js';
  * make their arguments safe, because bash runs a `$(reboot)` hidden in a subscript (`unset 'a[$(reboot)]'`).
  */
 const FORBIDDEN: Readonly<Record<string, string>> = {
-  alias: 'it gives names another meaning',
-  unalias: 'it gives names another meaning',
+  alias: 'it redefines command names',
+  unalias: 'it redefines command names',
   source: 'it runs a script that is not shown here',
   '.': 'it runs a script that is not shown here',
   let: 'it evaluates text as code',
@@ -17,17 +17,17 @@ const FORBIDDEN: Readonly<Record<string, string>> = {
   typeset: 'it evaluates text as code',
   local: 'it evaluates text as code',
   readonly: 'it evaluates text as code',
-  getopts: 'it sets variables that are decided at run time',
+  getopts: 'it sets variables that are only known at run time',
   mapfile: 'it can run code for each line',
   readarray: 'it can run code for each line',
   enable: 'it loads code into the shell',
-  hash: 'it gives names another meaning',
-  bind: 'it runs code on keys',
+  hash: 'it redefines command names',
+  bind: 'it binds code to keystrokes',
   complete: 'it evaluates text as code',
   compgen: 'it evaluates text as code',
   compopt: 'it evaluates text as code',
-  shopt: 'it changes how the rest is parsed',
-  fc: 'it runs commands of the history',
+  shopt: 'it changes how the rest of the script is parsed',
+  fc: 'it runs commands from the shell history',
   history: 'it reads and writes files',
 };
 
@@ -53,7 +53,7 @@ function checkNames(words: readonly Word[], { flags }: { flags: RegExp }): Refus
   for (const word of words) {
     const name = word.text.replace(/=.*$/s, '');
     if (name.startsWith('-') && flags.test(name) && isLiteral(word)) continue;
-    if (word.multi || name.includes('$')) return refuse('it sets a variable whose name is decided at run time');
+    if (word.multi || name.includes('$')) return refuse('it sets a variable whose name is only known at run time');
     const refusal = checkVariableName(name);
     if (refusal) return refusal;
   }
@@ -67,7 +67,7 @@ function checkRead(words: readonly Word[]): Refusal | null {
   const names: Word[] = [];
   for (let at = 0; at < words.length; at += 1) {
     const word = words[at] as Word;
-    if (!isLiteral(word)) return refuse('it sets a variable whose name is decided at run time');
+    if (!isLiteral(word)) return refuse('it sets a variable whose name is only known at run time');
     if (/^-[rs]*[tnNdu]$/.test(word.text)) at += 1;
     else if (!/^-[rs]+$/.test(word.text)) names.push(word);
   }
@@ -77,7 +77,9 @@ function checkRead(words: readonly Word[]): Refusal | null {
 function checkPrintf([first]: readonly Word[]): Refusal | null {
   if (!first || first.text === '--') return null;
   const clear = !first.multi && !/^[-$`]/.test(first.text);
-  return clear ? null : refuse('`printf` with an option, or a format decided at run time, can set any variable');
+  return clear
+    ? null
+    : refuse('`printf` with an option, or with a format only known at run time, can set any variable');
 }
 
 const BINARY_OPERATOR = /^(=|==|!=|<|>|-eq|-ne|-lt|-le|-gt|-ge|-nt|-ot|-ef)$/;
@@ -88,7 +90,7 @@ const BINARY_OPERATOR = /^(=|==|!=|<|>|-eq|-ne|-lt|-le|-gt|-ge|-nt|-ot|-ef)$/;
  */
 function checkTest(words: readonly Word[]): Refusal | null {
   const rest = words[0]?.text === '!' && isLiteral(words[0]) && words.length > 1 ? words.slice(1) : words;
-  if (rest.some((word) => word.multi)) return refuse('`test` with an unquoted expansion; quote it, or use [[ ]]');
+  if (rest.some((word) => word.multi)) return refuse('`test` has an unquoted expansion; quote it, or use [[ ]]');
   if (rest.every(isLiteral)) {
     return rest.some((word) => /^-[vR]$/.test(word.text)) ? refuse('`test -v` evaluates text as code') : null;
   }
@@ -96,7 +98,7 @@ function checkTest(words: readonly Word[]): Refusal | null {
   const operator = rest.length === 2 ? rest[0] : rest[1];
   const known = rest.length === 2 ? /^-[a-uw-zA-QS-Z]$/ : BINARY_OPERATOR;
   if (rest.length <= 3 && operator && isLiteral(operator) && known.test(operator.text)) return null;
-  return refuse('`test` whose operator is decided at run time; use [[ ]]');
+  return refuse('the `test` operator is only known at run time; use [[ ]]');
 }
 
 const SET_OPTION = /^([-+][euxf]*o?|pipefail|errexit|nounset|noglob)$/;
@@ -108,7 +110,7 @@ function checkSet(words: readonly Word[]): Refusal | null {
 
 function checkEveryWord(words: readonly Word[], allowed: (word: Word) => boolean): Refusal | null {
   const bad = words.find((word) => !allowed(word));
-  return bad ? refuse(`\`${bad.text}\` is no argument that can be read for certain`) : null;
+  return bad ? refuse(`the argument \`${bad.text}\` cannot be parsed reliably`) : null;
 }
 
 const refuse = (reason: string): Refusal => ({ code: 'MEDIC_POLICY_DYNAMIC_COMMAND', reason });

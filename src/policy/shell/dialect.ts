@@ -14,7 +14,7 @@ export type Shell = 'bash' | 'sh';
 export function checkDialect(node: bash.SyntaxNode, shell: Shell): Refusal | null {
   const construct = shell === 'sh' ? findBashOnlySyntax(node) : null;
   return construct
-    ? { code: 'MEDIC_POLICY_PARSE', reason: `${construct} means something else in sh; use bash -c` }
+    ? { code: 'MEDIC_POLICY_PARSE', reason: `${construct} behaves differently in sh; use bash -c` }
     : null;
 }
 

@@ -10,11 +10,13 @@ const MAX_WORDS = 1_000;
 export function getUnboundedReason(node: bash.SyntaxNode): string | null {
   switch (node.type) {
     case 'ArithmeticFor':
-      return 'a loop that counts may not end';
+      return 'a counting loop may never end';
     case 'While':
-      return isLineReadLoop(node) ? null : `nothing says that \`${node.kind}\` ends`;
+      return isLineReadLoop(node) ? null : `the \`${node.kind}\` loop may never end`;
     case 'Word':
-      return countExpandedWords(node.text) > MAX_WORDS ? `\`${node.text}\` becomes more than ${MAX_WORDS} words` : null;
+      return countExpandedWords(node.text) > MAX_WORDS
+        ? `\`${node.text}\` expands to more than ${MAX_WORDS} words`
+        : null;
     default:
       return null;
   }

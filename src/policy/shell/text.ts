@@ -18,7 +18,10 @@ const DECEPTIVE_CHARACTERS = /[^\P{C}\n\t]|[^\P{Z} ]/u;
 /** Refuses text that cannot be displayed exactly as it would run. Returns `null` if the text is acceptable. */
 export function checkText(text: string): Refusal | null {
   if (text.length > MAX_CHARACTERS) {
-    return { code: 'MEDIC_POLICY_PARSE', reason: `it has ${text.length} characters, more than ${MAX_CHARACTERS}` };
+    return {
+      code: 'MEDIC_POLICY_PARSE',
+      reason: `it is ${text.length} characters long; the limit is ${MAX_CHARACTERS}`,
+    };
   }
   const found = DECEPTIVE_CHARACTERS.exec(text);
   if (!found) return null;

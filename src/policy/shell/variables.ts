@@ -22,9 +22,9 @@ const NAME = /^[A-Za-z_][A-Za-z0-9_]*$/;
  * otherwise.
  */
 export function checkVariableName(name: string): Refusal | null {
-  if (!NAME.test(name)) return refuse(`\`${name}\` is no plain variable name, and bash would evaluate it`);
+  if (!NAME.test(name)) return refuse(`\`${name}\` is not a plain variable name, and bash would evaluate it`);
   if (!UNSAFE_VARIABLES.some((pattern) => pattern.test(name))) return null;
-  return refuse(`it sets ${name}, which decides what other commands run or load`);
+  return refuse(`it sets ${name}, which controls what other commands run or load`);
 }
 
 /** Checks whether a command keeps its class when this variable is set in its environment. */

@@ -129,9 +129,9 @@ function getChildContext(node: bash.SyntaxNode, place: WalkContext): WalkContext
 function collectRejections(node: bash.SyntaxNode, { own, times }: WalkContext, out: Flattened): void {
   const variable = findRevealedVariable(node, own);
   const why =
-    (variable && `${variable} is a variable of the environment, where secrets may stand`) ??
+    (variable && `${variable} is an environment variable, which may contain a secret`) ??
     getUnboundedReason(node) ??
-    (times === Number.POSITIVE_INFINITY && node.type === 'For' ? 'a loop within a loop may take very long' : null);
+    (times === Number.POSITIVE_INFINITY && node.type === 'For' ? 'a nested loop may take a very long time' : null);
   if (why && !out.doubts.some((known) => known.why === why)) out.doubts.push({ text: getNodeText(node), why });
 }
 
@@ -156,7 +156,10 @@ const isSubstitution = ({ type }: bash.SyntaxNode): boolean =>
  */
 function checkHereDocument(node: bash.SyntaxNode, { within }: WalkContext): Refusal | null {
   if (node.type !== 'HereDoc' || within === 'script') return null;
-  return { code: 'MEDIC_POLICY_PARSE', reason: 'a here-document within a substitution: bash may run something else' };
+  return {
+    code: 'MEDIC_POLICY_PARSE',
+    reason: 'a here-document inside a substitution is not allowed: bash may run something other than what is written',
+  };
 }
 
 function addCommand(node: bash.Command, place: WalkContext, out: Flattened): void {
@@ -182,7 +185,7 @@ function addArgv(argv: BareArgv, place: WalkContext, out: Flattened): void {
   if (!name || !isLiteral(name) || name.text === '') {
     addRefusal(out, {
       code: 'MEDIC_POLICY_DYNAMIC_COMMAND',
-      reason: `the command name \`${name?.text ?? ''}\` is decided at run time`,
+      reason: `the command name \`${name?.text ?? ''}\` is only known at run time`,
     });
     return;
   }
@@ -252,10 +255,10 @@ const isDescriptorRedirect = ({ operator, target }: bash.Redirect): boolean =>
 
 const createUnclearRefusal = (words: readonly Word[], why: string): Refusal => ({
   code: 'MEDIC_POLICY_DYNAMIC_COMMAND',
-  reason: `what \`${getProgramName(words)}\` would run is not certain: ${why}`,
+  reason: `cannot determine what \`${getProgramName(words)}\` would run: ${why}`,
 });
 
 const createTooDeepRefusal = (): Refusal => ({
   code: 'MEDIC_POLICY_PARSE',
-  reason: `scripts nested deeper than ${MAX_DEPTH}`,
+  reason: `scripts are nested more than ${MAX_DEPTH} levels deep`,
 });

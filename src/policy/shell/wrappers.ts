@@ -61,7 +61,7 @@ const WRAPPER_PARSERS: Readonly<Record<string, WrapperParser>> = {
 const unclear = (reason: string): WrappedCommand => ({ kind: 'unclear', reason });
 
 function rejectUnsupportedShells(shells: readonly string[]): Record<string, WrapperParser> {
-  return Object.fromEntries(shells.map((name) => [name, () => unclear(`Medic does not read the language of ${name}`)]));
+  return Object.fromEntries(shells.map((name) => [name, () => unclear(`Medic cannot parse ${name} syntax`)]));
 }
 
 /** Builds the parser for a wrapper that takes options, then `skip` operands of its own, then an argv. */
@@ -71,10 +71,10 @@ function createPrefixParser(
 ): WrapperParser {
   return (args) => {
     const options = readOptions(args, spec);
-    if (!options?.operands.slice(0, skip).every(isLiteral)) return unclear('its options cannot be read');
+    if (!options?.operands.slice(0, skip).every(isLiteral)) return unclear('its options cannot be parsed');
     const words = options.operands.slice(skip);
     if (words.length === 0) return { kind: 'nothing' };
-    if (words[0]?.text.includes('=')) return unclear('it sets a variable in a way that Medic does not read');
+    if (words[0]?.text.includes('=')) return unclear('it sets a variable in a way that Medic cannot parse');
     return { kind: 'runs', transparent, runs: [{ kind: 'argv', words, env: [] }] };
   };
 }
@@ -88,7 +88,7 @@ function unwrapEnv(args: readonly Word[]): WrappedCommand {
     longs: ['ignore-environment'],
     longValued: ['unset', 'chdir'],
   });
-  if (!options || options.operands[0]?.text === '-') return unclear('its options cannot be read');
+  if (!options || options.operands[0]?.text === '-') return unclear('its options cannot be parsed');
   const start = options.operands.findIndex((word) => !/^[^$`=]*=/.test(word.text));
   const settings = start < 0 ? options.operands : options.operands.slice(0, start);
   if (settings.some((word) => word.multi)) return unclear('a variable is split into words at run time; quote it');
@@ -108,7 +108,7 @@ export const XARGS: OptionSpec = {
 /** Handles `xargs`, which appends words from standard input or, with `-I R`, substitutes them for R. */
 function unwrapXargs(args: readonly Word[]): WrappedCommand {
   const options = readOptions(args, XARGS);
-  if (!options) return unclear('its options cannot be read');
+  if (!options) return unclear('its options cannot be parsed');
   const mark = options.given.find(({ name }) => name === 'I')?.value;
   const given = options.operands.length > 0 ? options.operands : [literal('echo')];
   const words = mark ? given.map((word) => markIfSubstituted(word, mark)) : [...given, ANY_WORDS];
@@ -122,12 +122,12 @@ const markIfSubstituted = (word: Word, mark: string): Word =>
 const EXEC = /^-(exec|execdir|ok|okdir)$/;
 
 function unwrapFind(args: readonly Word[]): WrappedCommand {
-  if (!args.every(isTestOrPath)) return unclear('an expansion could be an -exec of its own');
+  if (!args.every(isTestOrPath)) return unclear('an expansion could inject another -exec');
   const runs: Invocation[] = [];
   for (let at = 0; at < args.length; at += 1) {
     if (!EXEC.test(args[at]?.text ?? '')) continue;
     const length = args.slice(at).findIndex((word) => /^[;+]$/.test(word.text));
-    if (length < 0) return unclear('its -exec has no end');
+    if (length < 0) return unclear('its -exec is not terminated');
     const words = args.slice(at + 1, at + length);
     for (const file of getExecPaths(args, args[at]?.text ?? '')) {
       runs.push({
@@ -152,7 +152,8 @@ function getExecPaths(args: readonly Word[], exec: string): readonly Word[] {
 /** Handles `docker exec`. Other subcommands are left to their classifiers. */
 function unwrapDockerExec(args: readonly Word[]): WrappedCommand {
   const [verb, ...rest] = args;
-  if (!verb || !isLiteral(verb) || /^-/.test(verb.text)) return unclear('its verb must come first, in plain text');
+  if (!verb || !isLiteral(verb) || /^-/.test(verb.text))
+    return unclear('its subcommand must come first and be literal text');
   if (verb.text !== 'exec') {
     return rest[0]?.text === 'exec' ? unclear('write it as docker exec') : { kind: 'nothing' };
   }
@@ -163,8 +164,8 @@ function unwrapDockerExec(args: readonly Word[]): WrappedCommand {
     longValued: ['user', 'workdir'],
   });
   const [container, ...words] = options?.operands ?? [];
-  if (!container || !isLiteral(container)) return unclear('its options or its container cannot be read');
-  if (words.length === 0) return unclear('no command for the container');
+  if (!container || !isLiteral(container)) return unclear('its options or container name cannot be parsed');
+  if (words.length === 0) return unclear('no command was given for the container');
   return { kind: 'runs', transparent: true, runs: [{ kind: 'argv', words, env: [], where: container.text }] };
 }
 
@@ -180,9 +181,10 @@ function unwrapKubectlExec(args: readonly Word[]): WrappedCommand {
     order: 'mixed',
   });
   const [verb, pod, more] = options?.operands ?? [];
-  if (verb?.text !== 'exec' || !pod || !isLiteral(pod) || more) return unclear('its options or its pod cannot be read');
+  if (verb?.text !== 'exec' || !pod || !isLiteral(pod) || more)
+    return unclear('its options or pod name cannot be parsed');
   const words = end < 0 ? [] : args.slice(end + 1);
-  if (words.length === 0) return unclear('write its command behind `--`');
+  if (words.length === 0) return unclear('put the command after `--`');
   return { kind: 'runs', transparent: true, runs: [{ kind: 'argv', words, env: [], where: pod.text }] };
 }
 
@@ -192,9 +194,9 @@ const SSH_SETTING = /^(BatchMode|ConnectTimeout|ConnectionAttempts|StrictHostKey
 function unwrapSsh(args: readonly Word[]): WrappedCommand {
   const options = readOptions(args, { flags: 'qnTtx46', valued: 'plo' });
   const [host, ...words] = options?.operands ?? [];
-  if (!options || !host || !isLiteral(host)) return unclear('its options or its host cannot be read');
+  if (!options || !host || !isLiteral(host)) return unclear('its options or host name cannot be parsed');
   if (options.given.some(({ name, value }) => name === 'o' && !SSH_SETTING.test(value ?? ''))) {
-    return unclear('an option of ssh can run a command of its own');
+    return unclear('an ssh option could run another command');
   }
   if (words.length === 0) return unclear('it opens a shell that reads its commands from elsewhere');
   const carried = unwrapJoinedScript(words, { shell: 'sh', where: host.text });
@@ -206,13 +208,13 @@ function unwrapSsh(args: readonly Word[]): WrappedCommand {
  * shell.
  */
 function unwrapJoinedScript(args: readonly Word[], { shell, where }: { shell: Shell; where?: string }): WrappedCommand {
-  if (!args.every(isLiteral)) return unclear('the script is put together at run time');
+  if (!args.every(isLiteral)) return unclear('the script is built at run time');
   const text = args.map((word) => word.text).join(' ');
   return { kind: 'runs', transparent: true, runs: [{ kind: 'script', text, shell, where }] };
 }
 
 function unwrapTrap(args: readonly Word[], shell: Shell): WrappedCommand {
-  if (!args.every(isLiteral)) return unclear('the script is put together at run time');
+  if (!args.every(isLiteral)) return unclear('the script is built at run time');
   const [script, ...signals] = args[0]?.text === '--' ? args.slice(1) : args;
   if (!script || signals.length === 0 || /^-|^$/.test(script.text)) return { kind: 'nothing' };
   return { kind: 'runs', transparent: true, runs: [{ kind: 'script', text: script.text, shell }] };

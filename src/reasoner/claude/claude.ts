@@ -86,9 +86,11 @@ async function reason(deps: ClaudeDeps, digest: ReasonerInput, tools: ReasonerTo
     usage: sumModelUsage(calls),
     calls,
     notes: [
-      ...(loaded === null ? ['the conversation so far could not be read: the model starts from the digest'] : []),
+      ...(loaded === null
+        ? ['the earlier conversation could not be loaded: the model restarts from the ticket summary']
+        : []),
       ...(context.note === null ? [] : [context.note]),
-      ...(isForgetful ? ['the API did not take back earlier thinking: the model goes on without it'] : []),
+      ...(isForgetful ? ['the API rejected earlier thinking blocks: the model continues without them'] : []),
     ],
     transcript: await storeTranscript(deps.evidence, grown),
   };

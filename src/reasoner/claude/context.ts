@@ -55,7 +55,7 @@ function restartConversation(
   turns: readonly TranscriptTurn[],
   { room, contextTokens }: { readonly room: number; readonly contextTokens: number },
 ): Context {
-  const earlier = turns.length === 0 ? '' : `EARLIER TURNS, left out here: ${turns.map(formatTurn).join(', ')}.\n\n`;
+  const earlier = turns.length === 0 ? '' : `EARLIER TURNS, omitted here: ${turns.map(formatTurn).join(', ')}.\n\n`;
   for (const detail of DETAIL_LEVELS) {
     const text = `${earlier}${renderReasonerInput(digest, { detail, seenUpTo: 0 })}`;
     if (countBytes(text) > (detail === 'cited' ? room : room * FIRST_MESSAGE_SHARE)) continue;
@@ -64,7 +64,7 @@ function restartConversation(
   }
   throw new ModelFailure(
     'final',
-    `the hypotheses and the cited evidence alone do not fit into the context of ${contextTokens} tokens (agents/models.yaml, contextTokens)`,
+    `the hypotheses and cited evidence alone exceed the context limit of ${contextTokens} tokens (contextTokens in agents/models.yaml)`,
   );
 }
 
@@ -76,7 +76,7 @@ const buildOpeningMessage = (results: readonly ContentBlockParam[], text: string
 const buildAcceptedResult = (id: string): ContentBlockParam => ({
   type: 'tool_result',
   tool_use_id: id,
-  content: 'Taken. What came of it stands below.',
+  content: 'Accepted. The result is shown below.',
 });
 
 const formatTurn = ({ turn, ended }: TranscriptTurn): string => `${turn} (${ended})`;
@@ -85,8 +85,8 @@ function describeOmissions(turns: readonly TranscriptTurn[], detail: DetailLevel
   const dropped = turns.filter(({ messages }) => messages.length > 0);
   const parts = [
     ...(dropped.length > 0 ? [`turns ${dropped[0]?.turn} to ${dropped.at(-1)?.turn} of the conversation`] : []),
-    ...(detail === 'excerpts' ? [] : ['excerpts of the evidence']),
-    ...(detail === 'cited' ? ['evidence that nothing cites'] : []),
+    ...(detail === 'excerpts' ? [] : ['evidence excerpts']),
+    ...(detail === 'cited' ? ['uncited evidence'] : []),
   ];
   return parts.length === 0 ? null : `the context is full: summarised ${parts.join(', ')}`;
 }

@@ -91,18 +91,21 @@ async function answerReads(
   return [...answers, ...results];
 }
 
-const NO_MORE_READS = `You have read ${MAX_READS} times in this turn. Decide now.`;
+const NO_MORE_READS = `You have used all ${MAX_READS} evidence reads for this turn. Decide now.`;
 
 const TRUNCATED_ESCALATION: NextStep = {
   kind: 'escalate',
-  why: `the model's answer was cut ${MAX_CONTINUATIONS + 1} times: raise \`maxTokens\` in agents/models.yaml`,
+  why: `the model's response was cut off ${MAX_CONTINUATIONS + 1} times: raise \`maxTokens\` in agents/models.yaml`,
 };
 
 function buildEscalation(reading: Exclude<ParsedResponse, { kind: 'decided' | 'cut' }>): NextStep {
-  const words = reading.kind === 'invalid' ? reading.words : 'it went on reading or updating and gave no next step';
+  const words =
+    reading.kind === 'invalid'
+      ? reading.words
+      : 'it kept reading evidence or updating hypotheses and gave no next step';
   return {
     kind: 'escalate',
-    why: `the model could not be understood ${MAX_CORRECTIONS + 1} times; the last: ${words}`,
+    why: `the model gave ${MAX_CORRECTIONS + 1} unusable responses; last error: ${words}`,
   };
 }
 

@@ -16,14 +16,13 @@ const NON_RETRYABLE_STATUSES = [400, 401, 402, 403, 404, 413, 422];
  * billed.
  */
 export function classifyCallFailure(error: unknown, model: string): CallFailure {
-  if (error instanceof APIUserAbortError) return createUnknownCostFailure('it was aborted', model);
-  if (error instanceof APIConnectionTimeoutError)
-    return createUnknownCostFailure('no answer within the time for one call', model);
+  if (error instanceof APIUserAbortError) return createUnknownCostFailure('the request was aborted', model);
+  if (error instanceof APIConnectionTimeoutError) return createUnknownCostFailure('the request timed out', model);
   if (error instanceof APIConnectionError) return classifyConnectionError(error, model);
   if (error instanceof APIError && typeof error.status === 'number')
     return classifyApiError(error, error.status, model);
   return createUnknownCostFailure(
-    `the answer broke off: ${error instanceof Error ? error.message : String(error)}`,
+    `the response was interrupted: ${error instanceof Error ? error.message : String(error)}`,
     model,
   );
 }
@@ -48,8 +47,8 @@ const STALE_THINKING_ERROR =
 
 const ADVICE: Readonly<Record<number, string>> = {
   401: 'Check ANTHROPIC_API_KEY.',
-  402: 'Check the billing of the API account.',
-  403: 'This key may not use the model.',
+  402: "Check the API account's billing.",
+  403: 'This API key does not have access to the model.',
   404: 'Check `use` in agents/models.yaml and ANTHROPIC_BASE_URL.',
   413: 'Lower `contextTokens` in agents/models.yaml.',
 };

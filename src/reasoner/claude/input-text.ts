@@ -41,7 +41,7 @@ export function renderReasonerInput(digest: ReasonerInput, { detail, seenUpTo }:
     ),
     formatSection(`CLUSTER STATE ${digest.picture.evidence}`, digest.picture.lines),
     formatSection(
-      'EXPECTED by what the cluster state shows',
+      'EXPECTED given the cluster state',
       digest.expected.map(({ kind, target, reason }) => `${kind}${target === null ? '' : ` ${target}`}: ${reason}`),
     ),
     formatSection(
@@ -58,7 +58,7 @@ export function renderReasonerInput(digest: ReasonerInput, { detail, seenUpTo }:
       'HINTS',
       digest.hints.map(({ by, text, at }) => `${at} ${by}: ${text}`),
     ),
-    `LEFT ${left.turns} turns, ${left.looks} queries, ${left.acts} acts, ${left.tokens} tokens, ${left.usd.toFixed(2)} $, ${Math.round(left.wallMs / 1000)} s`,
+    `LEFT ${left.turns} turns, ${left.looks} queries, ${left.acts} actions, ${left.tokens} tokens, ${left.usd.toFixed(2)} $, ${Math.round(left.wallMs / 1000)} s`,
   ]
     .filter((part) => part !== '')
     .join('\n\n');
@@ -76,7 +76,7 @@ const REOPENED_NOTE =
   'for a new or worse symptom. Earlier hypotheses were discarded, and earlier evidence may be outdated.';
 
 const KNOWLEDGE_HEADING =
-  'REMEMBERED by people and earlier tickets: no evidence. Ask first what could refute it; a cure that did not last needs another one';
+  'REMEMBERED by people and earlier tickets. This is not evidence: first query what could refute it. If a repair did not last, find a different one';
 
 function formatKnowledge({ memory }: ReasonerInput): string[] {
   if (!memory) return [];
@@ -84,7 +84,7 @@ function formatKnowledge({ memory }: ReasonerInput): string[] {
   return [
     ...recurring.map(describeRecurrence),
     ...hits.map((hit) => markUntrustedLine(`${formatHit(hit)}: ${hit.excerpt}`)),
-    ...settings.map((setting) => `not as shipped: ${markUntrustedLine(formatSetting(setting))}`),
+    ...settings.map((setting) => `non-default setting: ${markUntrustedLine(formatSetting(setting))}`),
   ];
 }
 
@@ -106,7 +106,7 @@ function formatEvidenceLines(digest: ReasonerInput, detail: DetailLevel): string
   const newest = new Map(looks.map((one) => [one.call ? serializeCall(one.call) : one.id, one.id]));
   const kept = looks.filter(({ id }) => cited.has(id) || [...newest.values()].includes(id));
   const dropped = looks.length - kept.length;
-  return [...kept.map(formatEvidence), ...(dropped > 0 ? [`${dropped} older answers to the same questions`] : [])];
+  return [...kept.map(formatEvidence), ...(dropped > 0 ? [`${dropped} older results of the same queries`] : [])];
 }
 
 function formatEvidence({ id, at, call, line, failure }: Evidence): string {
@@ -125,7 +125,7 @@ function formatExcerpt({ id, head, tail, bytes }: Evidence): string {
   // Control characters are escaped, so a complete response is never shorter than the original, apart from trailing
   // newlines.
   const isWhole = tail === '' && Buffer.byteLength(head) >= bytes;
-  return `${markUntrusted(shown, id)}${isWhole ? '' : `\n(in part; read_evidence has all ${bytes} bytes of ${id})`}`;
+  return `${markUntrusted(shown, id)}${isWhole ? '' : `\n(truncated; read_evidence has all ${bytes} bytes of ${id})`}`;
 }
 
 /** Returns the number of an evidence ID, such as 12 for `e12`. */

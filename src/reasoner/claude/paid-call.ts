@@ -45,14 +45,15 @@ export async function makePaidCall(deps: PaidCallDeps, call: PaidCall): Promise<
   const { request, payer } = call;
   const began = deps.now();
   const price = getPriceAt(deps.prices, request.model, began);
-  if (!price) throw new ModelFailure('final', `agents/models.yaml has no price of ${request.model} for this day`);
+  if (!price)
+    throw new ModelFailure('final', `agents/models.yaml has no price for ${request.model} that is valid today`);
   const requestBytes = Buffer.byteLength(JSON.stringify(request));
   const micros = estimateWorstCaseMicros({ requestBytes, maxTokens: request.max_tokens }, price);
   const answer = await deps.reserve({ ...payer, model: request.model, micros }).catch(nullIfBudgetUnreachable);
   if (answer === null) {
     // The reservation may have been granted anyway. Release it, since nothing was sent.
-    await deps.settle({ id: payer.id, outcome: { kind: 'released', why: 'the budget did not answer' } });
-    throw new BudgetRefusal('nothing may be spent: the budget does not answer');
+    await deps.settle({ id: payer.id, outcome: { kind: 'released', why: 'the budget workflow did not respond' } });
+    throw new BudgetRefusal('spending is blocked: the budget workflow is not responding');
   }
   if (!answer.granted) throw new BudgetRefusal(answer.reason);
 

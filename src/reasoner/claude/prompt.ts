@@ -39,7 +39,7 @@ export function buildPrompt({
   const toolbox = createToolbox(catalogue);
   const parts = [
     system.text,
-    `# The system under care\n\n${catalogue.context}\n\n${formatCatalogue(catalogue)}`,
+    `# The monitored system\n\n${catalogue.context}\n\n${formatCatalogue(catalogue)}`,
     agent.runbook,
   ];
   const text = JSON.stringify({ tools: toolbox.definitions, system: parts }, null, 1);
@@ -65,24 +65,26 @@ export const toSystemBlocks = (parts: readonly string[]): TextBlockParam[] =>
 const READ_ONLY_PROGRAMS = 'cat, head, tail, grep, cut, sort, wc, ls, stat, df, du, ps, free, uptime, ss, jq';
 
 function describeHostQueries(programs: readonly string[]): string {
-  const ways = [...programs.map((program) => `\`${program}\``), `what only reads (${READ_ONLY_PROGRAMS})`].join(', ');
-  return `To query a host: ${ways}, also in pipes. Nothing there writes, waits or needs a password.`;
+  const ways = [...programs.map((program) => `\`${program}\``), `read-only commands (${READ_ONLY_PROGRAMS})`].join(
+    ', ',
+  );
+  return `To query a host, use: ${ways}. Pipes are allowed. Commands must not write, wait or need a password.`;
 }
 
 function formatCatalogue({ causes, upstream, actions, hosts, apis, programs }: Catalogue): string {
   return [
     'Causes (`class`), each with a `target`:',
     ...causes.map((cause) => `- ${cause.class}: ${cause.title}`),
-    '- other: none of these; it can be told to a person, never proposed for',
-    ...(upstream.length > 0 ? [`Upstream of a lack of capacity: ${upstream.join(', ')}.`] : []),
+    '- other: none of the above; you can report it to a person, but cannot propose a repair for it',
+    ...(upstream.length > 0 ? [`Upstream causes that can look like a lack of capacity: ${upstream.join(', ')}.`] : []),
     '',
-    'Actions of the catalogue that you may propose:',
+    'Catalogue actions that you may propose:',
     ...actions.map(
       ({ name, cures, capacity }) =>
-        `- ${name}: cures ${cures.join(', ')}${capacity ? '; moves capacity, so refute what is upstream first' : ''}`,
+        `- ${name}: fixes ${cures.join(', ')}${capacity ? '; changes capacity, so rule out upstream causes first' : ''}`,
     ),
     '',
-    `Hosts: ${hosts.join(', ') || 'none can be asked'}. APIs: ${apis.join(', ')}, by GET.`,
+    `Hosts: ${hosts.join(', ') || 'none can be queried'}. APIs: ${apis.join(', ')} (GET only).`,
     ...(hosts.length > 0 ? [describeHostQueries(programs)] : []),
   ].join('\n');
 }

@@ -18,11 +18,11 @@ export async function readEvidence({ id, range, grep }: EvidenceRead, body: Reas
   const wanted = all
     .filter(({ number }) => range === null || (number >= range.from && number <= range.to))
     .filter(({ line }) => grep === null || line.toLowerCase().includes(grep.toLowerCase()));
-  if (wanted.length === 0) return `${id} has ${all.length} lines, and none of those you asked for.`;
+  if (wanted.length === 0) return `${id} has ${all.length} lines, and none match your request.`;
   const { shown, left } = truncateLines(
     wanted.map(({ number, line }) => `${number}: ${line.slice(0, MAX_LINE_CHARS)}`),
   );
-  const rest = left === 0 ? '' : `\n${left} more lines: ask for a range or a text.`;
+  const rest = left === 0 ? '' : `\n${left} more lines: narrow the request with a range or a search text.`;
   return `${id}, ${wanted.length} of ${all.length} lines:\n${markUntrusted(shown.join('\n'), id)}${rest}`;
 }
 

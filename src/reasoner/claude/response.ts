@@ -40,14 +40,14 @@ export function parseModelResponse(message: Message, toolbox: Toolbox): ParsedRe
   if (uses.length === 0)
     return rejectResponse(uses, {
       wrong: [],
-      also: 'no tool was called: answer with tools only, and end in one next step',
+      also: 'no tool was called: respond with tool calls only, and end with exactly one next step',
     });
   const asked = uses.map((use) => ({ use, asked: toolbox.read(use.name, use.input) }));
   const wrong = asked.flatMap((one) =>
     one.asked.kind === 'wrong' ? [{ id: one.use.id, words: one.asked.words }] : [],
   );
   const steps = mergeQuerySteps(asked.flatMap((one) => (one.asked.kind === 'next' ? [one.asked.step] : [])));
-  const tooMany = steps.length > 1 ? `${steps.length} next steps in one answer: give exactly one` : null;
+  const tooMany = steps.length > 1 ? `${steps.length} next steps in one response: give exactly one` : null;
   if (wrong.length > 0) return rejectResponse(uses, { wrong, also: tooMany });
 
   const reads = asked.flatMap((one) =>
@@ -79,9 +79,9 @@ type ToolUse = Extract<ContentBlock, { type: 'tool_use' }>;
  * which may depend on it.
  */
 function handleTruncatedResponse({ usage }: Message, uses: readonly ToolUse[], toolbox: Toolbox): ParsedResponse {
-  const words = `Your answer was cut at ${usage.output_tokens} tokens.`;
+  const words = `Your response was cut off at ${usage.output_tokens} tokens.`;
   if (uses.length === 0) {
-    const goOn = `${words} What you thought stands: go on from there, and end in one next step.`;
+    const goOn = `${words} Your reasoning so far is kept: continue from there, and end with exactly one next step.`;
     return { kind: 'cut', updates: [], results: [{ type: 'text', text: goOn }] };
   }
   const read = uses.slice(0, -1).map((use) => ({ use, asked: toolbox.read(use.name, use.input) }));
@@ -89,7 +89,7 @@ function handleTruncatedResponse({ usage }: Message, uses: readonly ToolUse[], t
   const results = uses.map((use) =>
     whole.has(use.id)
       ? buildAcknowledgement(use.id, 'update')
-      : buildErrorResult(use.id, `${words} Not taken: send this one again, whole.`),
+      : buildErrorResult(use.id, `${words} Not accepted: send this call again in full.`),
   );
   return { kind: 'cut', updates: read.flatMap(({ asked }) => (asked.kind === 'update' ? asked.updates : [])), results };
 }
@@ -107,7 +107,7 @@ interface ResponseErrors {
 function rejectResponse(uses: readonly ToolUse[], { wrong, also }: ResponseErrors): ParsedResponse {
   const own = new Map(wrong.map((one) => [one.id, one.words]));
   const words = [...own.values(), ...(also ? [also] : [])].join('; ');
-  const others = own.size > 0 ? `Not taken: this answer was wrong (${words}). Send all again.` : words;
+  const others = own.size > 0 ? `Not accepted: this response was invalid (${words}). Send all calls again.` : words;
   const results = uses.map((use) => buildErrorResult(use.id, own.get(use.id) ?? others));
   return { kind: 'invalid', words, results: results.length > 0 ? results : [{ type: 'text', text: words }] };
 }
@@ -122,5 +122,8 @@ const buildErrorResult = (id: string, words: string): ContentBlockParam => ({
 const buildAcknowledgement = (id: string, kind: string): ContentBlockParam => ({
   type: 'tool_result',
   tool_use_id: id,
-  content: kind === 'update' ? 'Noted.' : 'Not taken: you asked to read in the same answer. Decide when you have read.',
+  content:
+    kind === 'update'
+      ? 'Noted.'
+      : 'Not accepted: you asked to read evidence in the same response. Decide after you have read it.',
 });

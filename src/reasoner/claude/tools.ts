@@ -52,7 +52,8 @@ export function createToolbox(catalogue: Catalogue): Toolbox {
     definitions,
     read(name, input) {
       const spec = specs.get(name);
-      if (!spec) return { kind: 'wrong', words: `there is no tool ${name}; there are ${[...specs.keys()].join(', ')}` };
+      if (!spec)
+        return { kind: 'wrong', words: `unknown tool ${name}; available tools: ${[...specs.keys()].join(', ')}` };
       const parsed = parseIgnoringCase(spec.schema, input);
       return parsed.success
         ? spec.asked(parsed.data as never)
@@ -71,7 +72,7 @@ function formatValidationErrors({ issues }: z.ZodError): string {
   return [...places]
     .map(([message, at]) => {
       const more = at.length > MAX_ERROR_PATHS ? ` and ${at.length - MAX_ERROR_PATHS} more` : '';
-      return `${message} (at ${at.slice(0, MAX_ERROR_PATHS).join(', ') || 'the top'}${more})`;
+      return `${message} (at ${at.slice(0, MAX_ERROR_PATHS).join(', ') || 'the top level'}${more})`;
     })
     .join('; ');
 }
@@ -86,7 +87,7 @@ const EvidenceIdText = z
 
 const TicketIdText = z
   .string()
-  .refine((text) => parseTicketId(text) !== null, { error: 'must be a ticket like `tikv/7`' })
+  .refine((text) => parseTicketId(text) !== null, { error: 'must be a ticket ID such as `tikv/7`' })
   .transform((id) => id as TicketId);
 
 function buildToolSpecs(catalogue: Catalogue) {
@@ -97,12 +98,12 @@ function buildToolSpecs(catalogue: Catalogue) {
   const Shell = z.strictObject({
     kind: z.literal('shell'),
     host: oneOf(catalogue.hosts),
-    command: Text.describe('one line, as it is typed in a shell'),
+    command: Text.describe('a single line, as typed in a shell'),
   });
   const Http = z.strictObject({
     kind: z.literal('http'),
     api: oneOf(catalogue.apis),
-    node: z.string().nullable().describe('which member to ask; null: any that answers'),
+    node: z.string().nullable().describe('the member to query; null for any member that responds'),
     path: z.string().regex(/^\//).max(1_000),
   });
   const Update = z.strictObject({
@@ -130,7 +131,7 @@ function buildToolSpecs(catalogue: Catalogue) {
       diff: z.string().min(1).max(MAX_PATCH_CHARACTERS),
       target: Target,
     })
-    .describe('a change of the source, as `git diff` prints it, for the revision that runs; the only step of its plan');
+    .describe('a source change in `git diff` format, against the running revision; must be the only step in its plan');
   const Step = z.discriminatedUnion('kind', [
     Command,
     ...(actions.length > 0
@@ -145,11 +146,11 @@ function buildToolSpecs(catalogue: Catalogue) {
     test: z
       .strictObject({ evidence: EvidenceIdText, wouldHaveRefuted: Line })
       .describe(
-        'an answered query (not the cluster state) that the hypothesis cites and that could have shown another cause',
+        'a completed query (not the cluster state) that the hypothesis cites and that could have shown a different cause',
       ),
     alternative: z
       .strictObject({ cause: Cause, why: Line })
-      .describe('another hypothesis of this ticket, with evidence cited for or against it'),
+      .describe('another hypothesis on this ticket, with evidence cited for or against it'),
     effect: Line,
     risk: Line,
     steps: z.array(Step).min(1).max(8),
@@ -161,18 +162,18 @@ function buildToolSpecs(catalogue: Catalogue) {
     expectation: z
       .enum(['planned-stop', 'cold-start', 'even-by-score'])
       .nullable()
-      .describe('for `expected`, else null'),
-    of: TicketIdText.nullable().describe('for `duplicate`: the ticket, like `tikv/7`; else null'),
+      .describe('required for `expected`; otherwise null'),
+    of: TicketIdText.nullable().describe('for `duplicate`, the other ticket, such as `tikv/7`; otherwise null'),
   });
 
   return {
     update_hypotheses: defineTool({
-      description: 'Changes the hypotheses. A cause that has none yet opens one.',
+      description: 'Updates the hypotheses. Creates one for any cause that has none yet.',
       schema: z.strictObject({ updates: z.array(Update).min(1).max(12) }),
       asked: ({ updates }) => ({ kind: 'update', updates }),
     }),
     read_evidence: defineTool({
-      description: 'Shows the text of one piece of evidence: a range of lines, or the lines that hold a text.',
+      description: 'Shows the text of one piece of evidence: a range of lines, or the lines that contain a given text.',
       schema: z.strictObject({
         id: EvidenceIdText,
         range: z.strictObject({ from: z.int().min(1), to: z.int().min(1) }).nullable(),
@@ -181,7 +182,7 @@ function buildToolSpecs(catalogue: Catalogue) {
       asked: (read) => ({ kind: 'read', read }),
     }),
     look: defineTool({
-      description: `Asks up to ${MAX_CALLS_PER_QUERY} read-only things side by side.`,
+      description: `Runs up to ${MAX_CALLS_PER_QUERY} read-only queries in parallel.`,
       schema: z.strictObject({
         why: Line,
         calls: z
@@ -193,7 +194,7 @@ function buildToolSpecs(catalogue: Catalogue) {
     }),
     wait: defineTool({
       description:
-        'Lets time pass when only time can tell. It ends early when what is violated changes or a person says something.',
+        'Waits, when only time can settle the question. The wait ends early if the violations change or a person responds.',
       schema: z.strictObject({
         why: Line,
         seconds: z
@@ -205,18 +206,18 @@ function buildToolSpecs(catalogue: Catalogue) {
     }),
     propose: defineTool({
       description:
-        'Proposes a repair for the leading hypothesis. Policy and, where it says so, a person decide whether it runs.',
+        'Proposes a repair for the leading hypothesis. Policy decides whether it runs, and may require approval from a person.',
       schema: Proposal,
       asked: ({ steps, ...proposal }) =>
         toStepRequest({ kind: 'propose', proposal: { ...proposal, steps: steps.map(toStepDraft) } }),
     }),
     ask: defineTool({
-      description: 'Asks a person something that no query can tell. The ticket waits for the answer.',
+      description: 'Asks a person a question that no query can answer. The ticket waits for the reply.',
       schema: z.strictObject({ question: Text }),
       asked: ({ question }) => toStepRequest({ kind: 'ask', question }),
     }),
     conclude: defineTool({
-      description: 'Ends the ticket because nothing has to be repaired. Code checks the claim.',
+      description: 'Closes the ticket because nothing needs repair. Medic checks this claim in code.',
       schema: Conclude,
       asked: ({ expectation, of, ...step }) =>
         toStepRequest({
@@ -227,7 +228,8 @@ function buildToolSpecs(catalogue: Catalogue) {
         }),
     }),
     escalate: defineTool({
-      description: 'Hands the ticket to a person: what is wrong, what is ruled out, what would decide it.',
+      description:
+        'Hands the ticket to a person. State what is wrong, what is ruled out, and what would settle the cause.',
       schema: z.strictObject({ why: Text }),
       asked: ({ why }) => toStepRequest({ kind: 'escalate', why }),
     }),

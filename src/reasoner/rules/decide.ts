@@ -29,12 +29,11 @@ export function decideNextStep<P>({ digest, board, target, playbooks }: Decision
   const [leading, rival] = standing;
   if (!leading) return decideWithoutCause({ digest, board, target });
   if (rival && leading.assessment.confidence - rival.assessment.confidence < MIN_CONFIDENCE_GAP)
-    return escalate(`${getCauseName(leading)} and ${getCauseName(rival)} cannot be told apart`);
+    return escalate(`the evidence does not distinguish ${getCauseName(leading)} from ${getCauseName(rival)}`);
   const { ending } = leading.suspect;
   const cure = chooseRepairPlan(leading, playbooks);
   if (ending) return conclude({ digest, leading, ending });
-  if (!cure)
-    return escalate(`${getCauseName(leading)}: ${leading.assessment.because}. The catalogue has no repair for it`);
+  if (!cure) return escalate(`${getCauseName(leading)}: ${leading.assessment.because}. There is no automatic fix`);
   const obstacle = getReasonNotToPropose(digest, leading);
   if (obstacle) return escalate(`${getCauseName(leading)}: ${obstacle}`);
   return requeryOpenHypotheses(digest, board) ?? propose({ digest, board, leading, cure });
@@ -46,11 +45,11 @@ const METRIC_LAG_MS = 12_000;
 function decideWithoutCause<P>({ digest, board, target }: Omit<DecisionInput<P>, 'playbooks'>): NextStep {
   const undecided = describeUndecidedCauses(board);
   if (undecided) return escalate(undecided);
-  const why = `nothing explains what is wrong with ${target}`;
+  const why = `no cause found for the problem with ${target}`;
   const ages = digest.violations.map(({ since }) => msBetween(since, digest.at));
   const forMs = METRIC_LAG_MS - Math.max(0, ...ages);
   const isEarly = ages.length > 0 && forMs > 0 && hasTurnsToSpare(digest);
-  return isEarly ? { kind: 'wait', why: `${why} yet, which began seconds ago`, forMs } : escalate(why);
+  return isEarly ? { kind: 'wait', why: `${why} yet; it started only seconds ago`, forMs } : escalate(why);
 }
 
 /**
@@ -61,7 +60,11 @@ function requeryOpenHypotheses<P>(digest: ReasonerInput, board: Hypotheses<P>): 
   const { end, note } = digest.proposals.at(-1) ?? {};
   const doubt = board.find((one) => one.assessment.status === 'open' && note?.includes(getCauseName(one)));
   if (end !== 'returned' || !doubt || isFresh(digest, doubt)) return null;
-  return requeryCandidate(digest, doubt.suspect, `a plan came back for it: ${doubt.suspect.claim}`);
+  return requeryCandidate(
+    digest,
+    doubt.suspect,
+    `rechecking an open hypothesis that blocked the last plan: ${doubt.suspect.claim}`,
+  );
 }
 
 /** Checks whether a candidate's queries ran in the previous turn. */
@@ -97,7 +100,7 @@ function propose<P>({ digest, board, leading, cure }: ProposeInput<P>): NextStep
   const test = findRefutationTest(digest, leading);
   const alternative = findAlternative(board, leading);
   if (!test || !alternative) {
-    const lack = test ? 'nothing else was weighed against it' : 'no query that could have refuted it was answered';
+    const lack = test ? 'no alternative cause was considered' : 'no query that could have refuted it returned a result';
     return escalate(`${getCauseName(leading)}: ${leading.assessment.because}, but ${lack}`);
   }
   const { wouldHaveRefuted, ...plan } = cure;
@@ -136,7 +139,7 @@ function conclude<P>({ digest, leading, ending }: ConcludeInput<P>): NextStep {
   const { conclusion, expectation, why } = ending;
   const isSeen = digest.expected.some(({ kind, target }) => kind === expectation && target === suspect.cause.target);
   if (countReturnedProposals(digest) >= MAX_ATTEMPTS)
-    return escalate(`${getCauseName(leading)}: its end was not accepted: ${digest.refusals.at(-1) ?? ''}`);
+    return escalate(`${getCauseName(leading)}: the conclusion was not accepted: ${digest.refusals.at(-1) ?? ''}`);
   if (conclusion === 'expected' && !isSeen) {
     const words = `${assessment.because}, which the cluster state does not show`;
     return requeryCandidate(digest, suspect, words) ?? escalate(`${getCauseName(leading)}: ${words}`);
@@ -157,12 +160,12 @@ function getReasonNotToPropose<P>(digest: ReasonerInput, { suspect: { cause } }:
   if (settled) return settled;
   const unrun = tried.filter(({ end }) => end === 'not-run');
   if (unrun.length >= MAX_ATTEMPTS)
-    return `its repair could not be run ${MAX_ATTEMPTS} times (${unrun.at(-1)?.note ?? ''})`;
+    return `the repair failed to run ${MAX_ATTEMPTS} times (${unrun.at(-1)?.note ?? ''})`;
   const unanswered = tried.filter(({ end }) => end === 'expired');
   if (unanswered.length >= MAX_ATTEMPTS)
-    return `its repair was proposed ${MAX_ATTEMPTS} times, and nothing came of it (${unanswered.at(-1)?.note ?? ''})`;
+    return `the repair was proposed ${MAX_ATTEMPTS} times and expired each time (${unanswered.at(-1)?.note ?? ''})`;
   const isAccepted = countReturnedProposals(digest) - unanswered.length < MAX_ATTEMPTS;
-  return isAccepted ? null : `its repair was not accepted: ${digest.refusals.at(-1) ?? ''}`;
+  return isAccepted ? null : `the repair was not accepted: ${digest.refusals.at(-1) ?? ''}`;
 }
 
 /**
@@ -173,9 +176,9 @@ function getReasonNotToRepeat({ number, by, end, note }: PastProposal): string |
   const said = note === '' ? '' : ` (${note})`;
   switch (end) {
     case 'ran':
-      return `proposal #${number} was carried out${said}, and it has not helped`;
+      return `proposal #${number} ran${said}, but did not help`;
     case 'undone':
-      return `proposal #${number} was carried out and taken back${said}`;
+      return `proposal #${number} ran and was rolled back${said}`;
     case 'refused':
       return by === undefined ? `proposal #${number} was refused${said}` : null;
     case 'denied':
@@ -204,8 +207,9 @@ function describeUndecidedCauses<P>(board: Hypotheses<P>): string | null {
   const deciders = [...new Set(left.flatMap(({ assessment }) => assessment.decidedBy ?? []))];
   const names = left.map(getCauseName);
   if (names.length === 0) return null;
-  const what = names.length === 1 ? `${names[0]} is possible, not shown` : `cannot tell between ${joinWithAnd(names)}`;
-  return `${what}. What would decide: ${deciders.join('; ')}`;
+  const what =
+    names.length === 1 ? `${names[0]} is possible but not confirmed` : `cannot tell ${joinWithAnd(names)} apart`;
+  return `${what}. To settle this, check: ${deciders.join('; ')}`;
 }
 
 const joinWithAnd = (names: readonly string[]): string => `${names.slice(0, -1).join(', ')} and ${names.at(-1)}`;

@@ -28,7 +28,7 @@ export function concludeIfHealthy<P>({ digest, checks, picture }: RecoveryInput<
   return {
     kind: 'conclude',
     conclusion: 'transient',
-    why: `everything holds in the fresh cluster state (${lines[0] ?? evidence}) and nothing was done${gone && `; gone: ${gone}`}`,
+    why: `all checks pass in the latest cluster state (${lines[0] ?? evidence}) and no action was taken${gone && `; recovered: ${gone}`}`,
     evidence: [evidence],
   };
 }
@@ -50,8 +50,8 @@ export function waitForClear<P>({
   if (isExplained || hasActed(digest) || (isBroken && !isReceding({ digest, checks, picture }))) return null;
   const [first] = board;
   const why = isBroken
-    ? 'some of it holds again: does the rest follow?'
-    : 'nothing is violated in the fresh cluster state: does it stay so?';
+    ? 'some symptoms have recovered: checking whether the rest do too'
+    : 'no violations in the latest cluster state: checking that it stays healthy';
   return first ? requeryCandidate(digest, first.suspect, why) : null;
 }
 

@@ -29,7 +29,7 @@ export function planNextQueries<P>({
 }): NextStep | null {
   const calls = listCandidateQueries(board.map(({ suspect }) => suspect));
   const missing = calls.filter((call) => isMissing(digest, call));
-  if (missing.length > 0) return buildQueryStep(missing, `to tell apart: ${formatClaims(board)}`);
+  if (missing.length > 0) return buildQueryStep(missing, `checking possible causes: ${formatClaims(board)}`);
   if (!hasTurnsToSpare(digest)) return null;
   return waitForRecurrence(board) ?? requeryIfUnknown(digest, calls) ?? waitIfTooEarly(board);
 }
@@ -49,7 +49,7 @@ function waitForRecurrence<P>(board: Hypotheses<P>): NextStep | null {
 /** Reruns the queries if nothing is violated any more but some checks are still unknown. */
 function requeryIfUnknown(digest: ReasonerInput, calls: readonly Call[]): NextStep | null {
   if (digest.violations.length > 0 || hasActed(digest) || calls.length === 0) return null;
-  return buildQueryStep(calls, 'nothing is violated in the cluster state, but not everything could be judged');
+  return buildQueryStep(calls, 'no violations in the cluster state, but some checks could not be evaluated');
 }
 
 /** Reruns one candidate's queries. Returns `null` if the remaining turns are reserved for finishing the ticket. */

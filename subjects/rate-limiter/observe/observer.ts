@@ -50,7 +50,7 @@ export function createLimiterObserver(options: LimiterObserverOptions): SubjectO
       const node = nodes.find(({ name }) => name === call.node);
       return node
         ? send(call, { ...asking(node, signal) })
-        : Promise.resolve(buildFailureResult(`${call.node} is no node`));
+        : Promise.resolve(buildFailureResult(`${call.node} is not a known node`));
     },
     close: () => redis.close(),
   };

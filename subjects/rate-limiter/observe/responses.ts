@@ -44,7 +44,7 @@ export async function observeNode(asking: NodeRequestOptions): Promise<Reading<N
   const answer = await fetchJson(asking, '/status');
   if (typeof answer === 'string') return known({ silent: answer }, seen);
   const status = StatusSchema.safeParse(answer.json);
-  if (!status.success) return gap('its answer is not understood', seen);
+  if (!status.success) return gap('its response could not be parsed', seen);
   const { clock, ...rest } = status.data;
   return known({ ...rest, clockAheadMs: clockOffsetMs(clock, sentAt, asking.clock()) }, seen);
 }
@@ -56,9 +56,9 @@ const clockOffsetMs = (nodeTime: number, sentAt: number, receivedAt: number): nu
 export async function observeClients(asking: NodeRequestOptions): Promise<Reading<ClientReport>> {
   const seen = { at: new Date(asking.clock()).toISOString() as Instant, source: asking.name };
   const answer = await fetchJson(asking, '/');
-  if (typeof answer === 'string') return gap(`the clients do not answer (${answer})`, seen);
+  if (typeof answer === 'string') return gap(`the clients are not responding (${answer})`, seen);
   const report = ReportSchema.safeParse(answer.json);
-  return report.success ? known(report.data, seen) : gap('the answer of the clients is not understood', seen);
+  return report.success ? known(report.data, seen) : gap('the client report could not be parsed', seen);
 }
 
 /** Fetches JSON from a node. Returns a string with the reason if there was no response. */

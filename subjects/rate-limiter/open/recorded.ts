@@ -4,7 +4,7 @@ import { RATE_LIMITER } from '../subject.js';
 
 /** Opens a rate limiter subject backed by a single recorded cluster state. */
 export function openRecorded(state: LimiterState): OpenSubject<LimiterState> {
-  const silent = { status: null, body: '', failure: 'nothing is asked in a what-if', node: null };
+  const silent = { status: null, body: '', failure: 'live queries are disabled in a what-if run', node: null };
   const { nodes, redis } = state;
   const addresses = [...redis.servers, ...redis.sentinels].map(({ address }) => [address, 'redis']);
   return {

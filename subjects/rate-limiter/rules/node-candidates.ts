@@ -31,26 +31,26 @@ export function listNodeCandidates(node: Target): readonly LimiterCandidate[] {
     assess: (facts) => assess(getNodeFacts(facts, node), facts.picture.at),
   });
   return [
-    { ...candidate('process-dead', `the process of ${node} died`, assessDead), cure: buildStartRepair(node) },
+    { ...candidate('process-dead', `the ${node} process died`, assessDead), cure: buildStartRepair(node) },
     {
-      ...candidate('stopped-by-request', `somebody stopped ${node} on purpose`, assessStopped),
+      ...candidate('stopped-by-request', `${node} was stopped on purpose`, assessStopped),
       ending: {
         conclusion: 'expected',
         expectation: 'planned-stop',
-        why: `${node} was stopped by request; whoever stopped it starts it again`,
+        why: `${node} was stopped by request; the operator who stopped it should restart it`,
       },
     },
     {
-      ...candidate('process-frozen', `the process of ${node} is there but does not run`, assessFrozen),
+      ...candidate('process-frozen', `the ${node} process is frozen`, assessFrozen),
       cure: buildResumeRepair(node),
     },
     {
       cause: { class: 'crash-loop', target: node },
-      claim: `${node} ends by itself soon after each start`,
+      claim: `${node} exits soon after each start`,
       looks: [status, log],
       assess: (facts) => assessCrashLoop(facts, node),
     },
-    candidate('cut-off', `${node} runs, but does not answer here`, assessUnreachable),
+    candidate('cut-off', `${node} is running, but is not responding to Medic`, assessUnreachable),
   ];
 }
 
@@ -76,16 +76,16 @@ function assessCrashLoop(facts: LimiterFacts, node: Target): Assessment {
 
 const buildStartRepair = (node: Target): RepairPlan => ({
   title: `start the node ${node}`,
-  wouldHaveRefuted: `a process of ${node} that runs, or that was stopped by request`,
-  effect: `${node} decides again, with an empty cache`,
-  risk: 'none for the others: what was counted stands in Redis',
+  wouldHaveRefuted: `a ${node} process that is running, or that was stopped by request`,
+  effect: `${node} serves calls again, with an empty cache`,
+  risk: 'none for other nodes: the counters are stored in Redis',
   steps: [{ kind: 'action', action: 'start-node', target: node }],
 });
 
 const buildResumeRepair = (node: Target): RepairPlan => ({
-  title: `let the process of ${node} go on`,
-  wouldHaveRefuted: `a process of ${node} that the host shows running`,
-  effect: `${node} goes on where it stopped`,
-  risk: 'none for the others: calls that waited there are answered too late, as they are now',
+  title: `resume the ${node} process`,
+  wouldHaveRefuted: `a ${node} process that the host shows as running`,
+  effect: `${node} continues where it stopped`,
+  risk: 'none for other nodes; calls already waiting on this node still get a late response',
   steps: [{ kind: 'action', action: 'resume-node', target: node }],
 });

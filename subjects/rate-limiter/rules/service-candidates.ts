@@ -27,24 +27,24 @@ const CLUSTER_TARGET = 'cluster';
 
 const limitsChangedCandidate: LimiterCandidate = {
   cause: { class: 'limits-changed', target: CLUSTER_TARGET },
-  claim: 'somebody changed a limit while the service ran',
+  claim: 'a limit was changed at run time',
   looks: [buildLimitsQuery()],
   assess(facts) {
     const { picture, pictureId } = facts;
     const changes = getChangedLimits(picture);
-    if (changes === null) return open(0.3, 'no node tells its limits');
+    if (changes === null) return open(0.3, 'no node is reporting its limits');
     const grounds = [getEvidenceId(facts, buildLimitsQuery()), pictureId];
-    if (changes.length === 0) return refuted('all limits are as deployed', { against: grounds });
+    if (changes.length === 0) return refuted('all limits match the deployed values', { against: grounds });
     const hit = changes.filter(({ key }) => appliesToAffectedTenant(picture, key));
     if (hit.length === 0)
-      return open(0.3, `${describeLimitChanges(changes)}, and those are served well`, { for: grounds });
+      return open(0.3, `${describeLimitChanges(changes)}, but those keys are served correctly`, { for: grounds });
     return supported(0.97, describeLimitChanges(hit), { for: grounds });
   },
   cure: {
-    title: 'put the limits back as they were deployed',
-    wouldHaveRefuted: 'limits that are as deployed',
-    effect: 'each key has the limit again that was agreed and reviewed; the nodes take it up at once',
-    risk: 'if the change was meant to be, it has to be made again, and deployed',
+    title: 'restore the deployed limits',
+    wouldHaveRefuted: 'limits that match the deployed values',
+    effect: 'every key returns to its agreed and reviewed limit; the nodes apply it immediately',
+    risk: 'if the change was intentional, it must be made again and deployed',
     steps: [{ kind: 'action', action: 'restore-limits', target: CLUSTER_TARGET }],
   },
 };
@@ -65,25 +65,25 @@ function buildCacheBrokenCandidate(state: LimiterState): LimiterCandidate {
   const full = listRespondingNodes(state).filter(({ said }) => isCacheFull(said));
   return {
     cause: { class: 'cache-broken', target: CLUSTER_TARGET },
-    claim: 'the caches keep no refusals, so that Redis is asked about each call',
+    claim: 'rejections are not being cached, so every call goes to Redis',
     looks,
     assess(facts) {
       const now = listRespondingNodes(facts.picture).filter(({ said }) => isCacheFull(said));
       const grounds = [...looks.map((look) => getEvidenceId(facts, look)), facts.pictureId];
-      if (looks.length === 0) return open(0.3, 'no node tells how its cache is');
-      if (now.length === 0) return refuted('each cache has room', { against: grounds });
+      if (looks.length === 0) return open(0.3, 'no node is reporting its cache status');
+      if (now.length === 0) return refuted('no cache is full', { against: grounds });
       const names = now.map(({ name }) => name).join(', ');
-      return supported(0.97, `full: ${names}; ${describeRedisLoad(facts.picture)}`, { for: grounds });
+      return supported(0.97, `cache full on ${names}; ${describeRedisLoad(facts.picture)}`, { for: grounds });
     },
     ...(full.length > 0 && { cure: buildClearCachesRepair(full.map(({ name }) => name)) }),
   };
 }
 
 const buildClearCachesRepair = (nodes: readonly string[]): RepairPlan => ({
-  title: `empty the caches of ${nodes.join(', ')}`,
-  wouldHaveRefuted: 'caches with room',
-  effect: 'refusals are kept again, and Redis is asked only about calls that may pass',
-  risk: 'none: what the caches forget Redis still knows',
+  title: `clear the cache on ${nodes.join(', ')}`,
+  wouldHaveRefuted: 'caches with free space',
+  effect: 'rejections are cached again, and only calls that might be allowed go to Redis',
+  risk: 'none: the cached data is also in Redis',
   steps: nodes.map((target) => ({ kind: 'action', action: 'clear-cache', target })),
 });
 
@@ -92,7 +92,7 @@ function describeRedisLoad(state: LimiterState): string {
   const all = listRespondingNodes(state).map(({ said }) => said.lately);
   const calls = all.reduce((sum, { allowed, refused, failed }) => sum + allowed + refused + failed, 0);
   const redisCalls = all.reduce((sum, lately) => sum + lately.redisCalls, 0);
-  return `Redis is asked about ${Math.min(100, Math.round((100 * redisCalls) / Math.max(1, calls)))} of 100 calls`;
+  return `${Math.min(100, Math.round((100 * redisCalls) / Math.max(1, calls)))}% of calls go to Redis`;
 }
 
 function buildClockSkewCandidate(state: LimiterState): LimiterCandidate {
@@ -100,16 +100,16 @@ function buildClockSkewCandidate(state: LimiterState): LimiterCandidate {
   const off = listRespondingNodes(state).find(({ said }) => hasClockSkew(said));
   return {
     cause: { class: 'clock-off', target: off?.name ?? state.nodes[0]?.name ?? CLUSTER_TARGET },
-    claim: 'the clock of a node is off, and its windows with it',
+    claim: "a node's clock is skewed, which shifts its rate-limit windows",
     looks,
     assess(facts) {
       const grounds = [...looks.map((look) => getEvidenceId(facts, look)), facts.pictureId];
       const now = listRespondingNodes(facts.picture).find(({ said }) => hasClockSkew(said));
-      if (looks.length === 0) return open(0.2, 'no node tells its time');
-      if (!now) return refuted('the clocks of all nodes agree with ours', { against: grounds });
+      if (looks.length === 0) return open(0.2, 'no node is reporting its time');
+      if (!now) return refuted("all node clocks match Medic's clock", { against: grounds });
       const { clockAheadMs } = now.said;
-      const words = `the clock of ${now.name} is ${Math.abs(clockAheadMs)} ms ${clockAheadMs > 0 ? 'ahead' : 'behind'}`;
-      return supported(0.95, `${words}: it counts other calls than the others do`, { for: grounds });
+      const words = `the clock on ${now.name} is ${Math.abs(clockAheadMs)} ms ${clockAheadMs > 0 ? 'ahead' : 'behind'}`;
+      return supported(0.95, `${words}, so it counts different calls than the other nodes`, { for: grounds });
     },
   };
 }
@@ -119,15 +119,18 @@ function buildTooFewNodesCandidate(state: LimiterState): LimiterCandidate {
   const looks = buildNodeQueries(state);
   return {
     cause: { class: 'too-few-nodes', target: CLUSTER_TARGET },
-    claim: 'the nodes have more to decide than they can',
+    claim: 'the nodes receive more calls than they can handle',
     looks,
     assess(facts): Assessment {
       const grounds = [...looks.map((look) => getEvidenceId(facts, look)), facts.pictureId];
       const isFull = listRespondingNodes(facts.picture).some(({ said }) => isCacheFull(said));
       if (isFull)
-        return refuted(`${describeRedisLoad(facts.picture)}: more nodes would only ask more`, { against: grounds });
-      if (hasNoFailedCalls(facts.picture)) return refuted('calls are decided in time', { against: grounds });
-      return undecided(describeRedisLoad(facts.picture), 'the processors of the hosts of its nodes', { for: grounds });
+        return refuted(`${describeRedisLoad(facts.picture)}: more nodes would only add load on Redis`, {
+          against: grounds,
+        });
+      if (hasNoFailedCalls(facts.picture))
+        return refuted('decision latency is within the threshold', { against: grounds });
+      return undecided(describeRedisLoad(facts.picture), "CPU usage on the nodes' hosts", { for: grounds });
     },
   };
 }

@@ -20,22 +20,22 @@ export function summarizeLimiterState(state: LimiterState): readonly string[] {
   const changes = getChangedLimits(state) ?? [];
   const revisions = [...new Set(answer.map(({ said }) => said.revision.slice(0, 7)))];
   const lines = [
-    `${answer.length} of ${nodes.filter(({ isSpare }) => !isSpare).length} nodes answer; revision ${revisions.join(', ') || 'unknown'}`,
+    `${answer.length} of ${nodes.filter(({ isSpare }) => !isSpare).length} nodes responding; revision ${revisions.join(', ') || 'unknown'}`,
     ...nodes.filter((node) => !node.isSpare && getNodeStatus(node) === null).map(describeUnresponsiveNode),
-    summarizeClients(state) ?? 'the clients tell nothing',
+    summarizeClients(state) ?? 'no client report',
     ...(changes.length > 0 ? [`limits changed since the deploy: ${describeLimitChanges(changes)}`] : []),
-    ...answer.filter(({ said }) => isCacheFull(said)).map(({ name }) => `the cache of ${name} is full`),
+    ...answer.filter(({ said }) => isCacheFull(said)).map(({ name }) => `the cache on ${name} is full`),
     ...answer
       .filter(({ said }) => hasClockSkew(said))
-      .map(({ name, said }) => `the clock of ${name} is ${said.clockAheadMs} ms ahead`),
+      .map(({ name, said }) => `the clock on ${name} is ${said.clockAheadMs} ms ahead`),
   ];
   return [...lines, ...ofRedis(redis)].slice(0, MAX_LINES);
 }
 
 function describeUnresponsiveNode({ name, status, witness }: LimiterNode): string {
-  const host = witness.known ? `; its host: ${describeProcessStatus(witness.value)}` : '';
+  const host = witness.known ? `; host status: ${describeProcessStatus(witness.value)}` : '';
   if (!status.known) return `${name}: ${status.reason}${host}`;
-  return `${name} does not answer (${'silent' in status.value ? status.value.silent : ''})${host}`;
+  return `${name} is not responding (${'silent' in status.value ? status.value.silent : ''})${host}`;
 }
 
 /** Summarises the clients' recent call count, p95 latency, and failed or wrong decisions in one line. */
@@ -46,10 +46,10 @@ export function summarizeClients({ clients }: LimiterState): string | null {
     tenants.reduce((total, tenant) => total + tenant[count], 0);
   const [failed, over, refused] = [sum('failed'), sum('over'), sum('wronglyRefused')];
   const troubles = [
-    ...(failed > 0 ? [`${failed} not decided`] : []),
-    ...(over > 0 ? [`${over} let through above the limit`] : []),
-    ...(refused > 0 ? [`${refused} refused below it`] : []),
+    ...(failed > 0 ? [`${failed} failed`] : []),
+    ...(over > 0 ? [`${over} allowed above the limit`] : []),
+    ...(refused > 0 ? [`${refused} rejected below the limit`] : []),
   ];
-  const speed = p95Ms === null ? '' : `, 95 of 100 within ${p95Ms} ms`;
-  return `${formatCountWithNoun(sum('calls'), 'call')} lately${speed}; ${troubles.join(', ') || 'all decided as agreed'}`;
+  const speed = p95Ms === null ? '' : `, p95 ${p95Ms} ms`;
+  return `${formatCountWithNoun(sum('calls'), 'call')} recently${speed}; ${troubles.join(', ') || 'all decided correctly'}`;
 }

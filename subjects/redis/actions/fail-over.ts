@@ -14,17 +14,17 @@ import type { RedisState } from '../state.js';
  */
 export const failOver: Action<RedisState> = {
   name: 'fail-over',
-  describe: (target) => `let a replica take over from ${target}`,
+  describe: (target) => `fail over from ${target} to a replica`,
   cures: ['primary-lost'],
   precondition: (state, target) =>
     allOf(isOverdue(state, target), hasReplica(state, target), hasSentinel(state, target)),
   call: (target, state) =>
     buildFailoverCall(state, target) ?? buildRedisCall('sentinel', 'SENTINEL', 'FAILOVER', target),
-  inverse: () => ({ kind: 'none', why: 'nobody took writes before' }),
+  inverse: () => ({ kind: 'none', why: 'no server was accepting writes before' }),
   isDone: (state, target) =>
     listPrimaries(state, getReplicaSet(state, target)).length > 0
-      ? yes('another server takes writes')
-      : no('no server takes writes'),
+      ? yes('another server accepts writes')
+      : no('no server accepts writes'),
   timeoutMs: 15_000,
   capacity: 'always',
 };
@@ -33,17 +33,19 @@ const getReplicaSet = (state: RedisState, target: Target): Target => findServer(
 
 function isOverdue(state: RedisState, target: Target): CheckVerdict {
   const failover = getFailoverStatus(state, getReplicaSet(state, target));
-  if (failover.kind === 'none') return no('a server takes writes');
-  return failover.kind === 'overdue' ? yes(`nobody took over: ${failover.why}`) : no(failover.why);
+  if (failover.kind === 'none') return no('a server accepts writes');
+  return failover.kind === 'overdue' ? yes(`no replica took over: ${failover.why}`) : no(failover.why);
 }
 
 function hasReplica(state: RedisState, target: Target): CheckVerdict {
   const replica = findBestReplica(state, getReplicaSet(state, target));
-  return replica ? yes(`${replica.name} holds the data`) : no('no replica could take over');
+  return replica ? yes(`${replica.name} has the data`) : no('no replica could take over');
 }
 
 const hasSentinel = (state: RedisState, target: Target): CheckVerdict =>
-  buildFailoverCall(state, target) ? yes('a Sentinel answers') : no('no Sentinel answers that watches it');
+  buildFailoverCall(state, target)
+    ? yes('a Sentinel responds')
+    : no('no Sentinel that monitors this primary is responding');
 
 function buildFailoverCall(state: RedisState, target: Target): HttpCall | null {
   const set = getReplicaSet(state, target);

@@ -12,7 +12,7 @@ export function checkProcessStatus(
   holds: (status: ProcessStatus) => boolean,
 ): CheckVerdict {
   const witness = getProcessStatus(state, node);
-  if (!witness.known) return unknown(`no host status of ${node}: ${witness.reason}`);
+  if (!witness.known) return unknown(`no host status for ${node}: ${witness.reason}`);
   const words = `${node} ${describeProcessStatus(witness.value)}`;
   return holds(witness.value) ? yes(words) : no(words);
 }

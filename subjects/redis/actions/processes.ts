@@ -9,7 +9,7 @@ import { explainUnsafeStart } from '../state/persistence.js';
 import type { RedisState } from '../state.js';
 import { checkProcessRunning, checkProcessStatus } from './process-status.js';
 
-const RESTORATIVE = { kind: 'none', why: 'restorative: it takes nothing away' } as const;
+const RESTORATIVE = { kind: 'none', why: 'restorative: it takes nothing out of service' } as const;
 
 /** Starts a server or a Sentinel. */
 export const startServer: Action<RedisState> = {
@@ -35,7 +35,7 @@ export const startServer: Action<RedisState> = {
 function checkNoDataLoss(state: RedisState, target: Target): CheckVerdict {
   const server = findServer(state, target);
   const why = server && explainUnsafeStart(state, server);
-  return why ? no(why) : yes(`nobody loses data when ${target} starts`);
+  return why ? no(why) : yes(`starting ${target} causes no data loss`);
 }
 
 /**
@@ -47,13 +47,13 @@ function explainRepeatedExit(state: RedisState, target: Target, runs: number): s
   const words = witness.known
     ? describeRepeatedExit(witness.value, Math.max(witness.value.starts ?? 1, 1 + runs))
     : null;
-  return words && `${target} was ${words}: a further start needs a person`;
+  return words && `${target} was ${words}: another restart needs a person`;
 }
 
 /** Resumes a process that its host reports as paused. A process that is starved of resources cannot be resumed. */
 export const resumeProcess: Action<RedisState> = {
   name: 'resume-process',
-  describe: (target) => `let the process of ${target} go on`,
+  describe: (target) => `resume the ${target} process`,
   cures: ['process-frozen'],
   precondition: (clusterState, target) => checkProcessStatus(clusterState, target, ({ state }) => state === 'paused'),
   call: (target, clusterState) => getProcessCommands(clusterState, target).resume,

@@ -11,7 +11,7 @@ import type { RedisState } from '../state.js';
 /** Reverts a changed setting to its previous value. The target looks like `redis-1 maxmemory`. */
 export const restoreSetting: Action<RedisState> = {
   name: 'restore-setting',
-  describe: (target) => `set ${getTargetSetting(target)} of ${getTargetServer(target)} to what it was`,
+  describe: (target) => `restore the previous ${getTargetSetting(target)} on ${getTargetServer(target)}`,
   cures: ['setting-changed'],
   precondition: isChanged,
   call: (target, state) => buildConfigSetCall(target, findSettingChange(state, target)?.was ?? ''),
@@ -31,6 +31,6 @@ export function isChanged(state: RedisState, target: Target): CheckVerdict {
   if (!settings?.known) return unknown(`${target} is not known: ${settings?.reason ?? 'there is no such server'}`);
   const change = findSettingChange(state, target);
   return change
-    ? yes(`${target} is \`${change.now}\` and was \`${change.was}\``)
-    : no(`${target} is what it was when Medic first saw it`);
+    ? yes(`${target} changed from \`${change.was}\` to \`${change.now}\``)
+    : no(`${target} has the value that Medic first saw`);
 }

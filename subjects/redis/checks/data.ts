@@ -15,7 +15,7 @@ type RedisHealthCheck = HealthCheck<RedisState>;
  */
 export const replicationCheck: RedisHealthCheck = {
   name: 'replicates',
-  title: 'each replica follows its primary',
+  title: 'every replica is replicating from its primary',
   use: 'files',
   check: (state) => checkEach('replicates', state.servers, (server) => checkReplica(state, server)),
 };
@@ -26,11 +26,11 @@ function checkReplica(state: RedisState, { name, set, info }: Server): Finding {
   if (!link) return PASSED;
   if (!link.isUp && listPrimaries(state, set).length === 0) return UNKNOWN;
   const { lagS } = getLimits(state);
-  const silence = link.silentS === null ? 'it never had one' : `for ${link.silentS} s`;
+  const silence = link.silentS === null ? 'never connected' : `for ${link.silentS} s`;
   if (!link.isUp && !link.isSyncing)
     return broken('high', `${name} has no link to its primary ${link.address} (${silence})`);
   if (link.isUp && (link.silentS ?? 0) > lagS)
-    return broken('high', `${name} has heard nothing of its primary ${link.address} ${silence}`);
+    return broken('high', `${name} has received nothing from its primary ${link.address} ${silence}`);
   return PASSED;
 }
 
@@ -40,7 +40,7 @@ function checkReplica(state: RedisState, { name, set, info }: Server): Finding {
  */
 export const fullSyncLoopCheck: RedisHealthCheck = {
   name: 'syncs-once',
-  title: 'replicas do not copy everything again and again',
+  title: 'replicas are not repeating full syncs',
   use: 'files',
   check: (state) =>
     checkEach(
@@ -52,7 +52,7 @@ export const fullSyncLoopCheck: RedisHealthCheck = {
         if (!info.known || lately === null) return unknownWithout(info);
         const most = getLimits(state).fullSyncs * Math.max(1, info.value.replicas.length);
         if (lately.fullSyncs <= most) return PASSED;
-        return broken('high', `${name} sent everything to replicas ${lately.fullSyncs} times lately`);
+        return broken('high', `${name} recently served ${lately.fullSyncs} full syncs to replicas`);
       },
     ),
 };
@@ -66,13 +66,13 @@ function findDisconnectedReplica(state: RedisState, { set }: Server): Target | n
 
 export const acceptsWritesCheck: RedisHealthCheck = {
   name: 'takes-writes',
-  title: 'no primary refuses writes',
+  title: 'no primary rejects writes',
   use: 'files',
   check: ({ servers }) =>
     checkEach('takes-writes', servers, (server) => {
       if (!server.info.known) return unknownWithout(server.info);
       const refusal = getWriteRefusal(server);
-      if (refusal) return broken('critical', `${server.name} refuses writes: ${refusal.words}`);
+      if (refusal) return broken('critical', `${server.name} is rejecting writes: ${refusal.words}`);
       // Some refusals show only in the settings. Managed services never allow CONFIG GET, and are checked by their error counters.
       return server.settings.known || isUnavailable(server.settings) ? PASSED : UNKNOWN;
     }),
@@ -83,7 +83,7 @@ export const acceptsWritesCheck: RedisHealthCheck = {
  */
 export const evictionCheck: RedisHealthCheck = {
   name: 'keeps-keys',
-  title: 'no keys are evicted that were to stay',
+  title: 'no keys are evicted unintentionally',
   use: 'files',
   check: ({ servers }) =>
     checkEach('keeps-keys', servers, ({ name, info, lately, changes }) => {
@@ -93,20 +93,20 @@ export const evictionCheck: RedisHealthCheck = {
       if (lately.evictedKeys === 0 || isCache) return PASSED;
       return broken(
         'high',
-        `${name} evicted ${lately.evictedKeys} keys: ${formatBytes(maxBytes)} are not enough (${policy})`,
+        `${name} evicted ${lately.evictedKeys} keys: maxmemory of ${formatBytes(maxBytes)} is not enough (${policy})`,
       );
     }),
 };
 
 export const persistenceCheck: RedisHealthCheck = {
   name: 'persists',
-  title: 'what is to be saved can be saved',
+  title: 'data can be persisted to disk',
   use: 'files',
   check: ({ servers }) =>
     checkEach('persists', servers, ({ name, info }) => {
       if (!info.known) return unknownWithout(info);
       const { isRdbFailing, isAofFailing } = info.value.persistence;
       if (isRdbFailing) return broken('high', `${name} could not write its last snapshot`);
-      return isAofFailing ? broken('high', `${name} cannot write its log of changes`) : PASSED;
+      return isAofFailing ? broken('high', `${name} cannot write its AOF`) : PASSED;
     }),
 };

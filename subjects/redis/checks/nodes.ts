@@ -9,7 +9,7 @@ type RedisHealthCheck = HealthCheck<RedisState>;
 
 export const respondsCheck: RedisHealthCheck = {
   name: 'answers',
-  title: 'each server and each Sentinel answers',
+  title: 'every server and Sentinel responds',
   use: 'files',
   explainsUnknown: true,
   check: ({ servers, sentinels }) => checkEach('answers', [...servers, ...sentinels], checkNodeResponds),
@@ -18,11 +18,11 @@ export const respondsCheck: RedisHealthCheck = {
 function checkNodeResponds(node: Server | Sentinel): Finding {
   const { name, reach } = node;
   if (!reach.known) return unknownWithout(reach);
-  if (reach.value.kind === 'silent') return broken('high', `${name} does not answer (${reach.value.why})`);
+  if (reach.value.kind === 'silent') return broken('high', `${name} is not responding (${reach.value.why})`);
   if (reach.value.kind === 'refuses' && !isAtClientLimit(node))
-    return broken('high', `${name} cannot be read: ${reach.value.why}`);
+    return broken('high', `${name} cannot be queried: ${reach.value.why}`);
   const isLoading = 'info' in node && node.info.known && node.info.value.isLoading;
-  return isLoading ? broken('medium', `${name} still loads its data`) : PASSED;
+  return isLoading ? broken('medium', `${name} is still loading its data`) : PASSED;
 }
 
 /**
@@ -30,7 +30,7 @@ function checkNodeResponds(node: Server | Sentinel): Finding {
  */
 export const hasPrimaryCheck: RedisHealthCheck = {
   name: 'has-primary',
-  title: 'somebody takes writes',
+  title: 'a primary accepts writes',
   use: 'files',
   check: (state) =>
     checkEach(
@@ -55,7 +55,7 @@ function checkPrimary(state: RedisState, set: Target): Finding {
     (server) => !getLastInfo(server) || !(server.info.known || isUnresponsive(server)),
   );
   if (isUnsure || failover.kind === 'awaited') return UNKNOWN;
-  return broken('critical', `none of ${listServersInSet(state, set).length} servers takes writes: ${failover.why}`);
+  return broken('critical', `none of ${listServersInSet(state, set).length} servers accepts writes: ${failover.why}`);
 }
 
 export const acceptsClientsCheck: RedisHealthCheck = {
@@ -66,12 +66,12 @@ export const acceptsClientsCheck: RedisHealthCheck = {
   check: ({ servers }) =>
     checkEach('takes-clients', servers, (server) => {
       const { name, info, lately } = server;
-      if (isAtClientLimit(server)) return broken('high', `${name} takes no more clients`);
+      if (isAtClientLimit(server)) return broken('high', `${name} is not accepting new clients`);
       if (!info.known) return unknownWithout(info);
       const { connected, max } = info.value.clients;
       const refused = lately?.rejectedClients ?? 0;
       if (refused > 0)
-        return broken('high', `${name} refused ${refused} clients: ${connected} of ${max ?? 'its'} are connected`);
+        return broken('high', `${name} rejected ${refused} clients: ${connected} connected, limit ${max ?? 'unknown'}`);
       return PASSED;
     }),
 };
@@ -83,7 +83,7 @@ const isAtClientLimit = ({ reach }: Pick<Server, 'reach'>): boolean =>
 /** Checks each server's latency against its own best, because latency depends on the network path. */
 export const latencyCheck: RedisHealthCheck = {
   name: 'answers-quick',
-  title: 'each server answers as quickly as ever',
+  title: 'every server responds with its usual latency',
   use: 'files',
   check: (state) =>
     checkEach('answers-quick', state.servers, ({ name, reach }) => {
@@ -91,6 +91,6 @@ export const latencyCheck: RedisHealthCheck = {
       const { ms, usualMs } = reach.value;
       if (ms - usualMs < getLimits(state).slowerMs) return PASSED;
       if (state.busy !== undefined) return LATE;
-      return broken('medium', `${name} takes ${ms} ms to answer, and took ${usualMs} ms`);
+      return broken('medium', `${name} takes ${ms} ms to respond, up from ${usualMs} ms`);
     }),
 };

@@ -8,7 +8,7 @@ import type { ClusterState, RedisState, Server } from '../state.js';
 /** Checks slot coverage in a Redis Cluster. Keys in a slot without an owner cannot be read or written. */
 export const slotsCoveredCheck: HealthCheck<RedisState> = {
   name: 'slots-covered',
-  title: 'each slot of a cluster has an owner',
+  title: 'every cluster slot has an owner',
   use: 'files',
   optional: true,
   check(state) {
@@ -32,7 +32,7 @@ function checkSlots(state: RedisState, cluster: ClusterState): Finding {
   const lost = state.servers.find(({ name }) => name === findFailedSlotOwner(state, cluster));
   if (lost && (getFailoverStatus(state, lost.set).kind === 'awaited' || wasJustReplaced(state, lost))) return UNKNOWN;
   if (uncoveredSlots > 0) return broken('critical', `${uncoveredSlots} of 16384 slots have no owner`);
-  return broken('critical', 'the cluster calls itself down, although each slot has an owner');
+  return broken('critical', 'the cluster reports itself as down, although every slot has an owner');
 }
 
 /** The other nodes of a cluster learn of a promotion by gossip, so their slot maps lag behind it. */

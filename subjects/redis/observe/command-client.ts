@@ -16,12 +16,13 @@ export interface CommandClientOptions {
  */
 export function createCommandClient({ picture, connectionAt }: CommandClientOptions) {
   return async ({ api, node, path }: HttpCall, signal?: AbortSignal): Promise<HttpResult> => {
-    if (api !== 'redis') return buildFailureResult(`there is no API ${api}; there is redis`);
+    if (api !== 'redis') return buildFailureResult(`unknown API ${api}; the only API is redis`);
     const seen = picture();
     const all = seen ? [...seen.servers, ...seen.sentinels] : [];
     const asked = all.find(({ name, reach }) => (node ? name === node : reach.known && reach.value.kind === 'answers'));
     const connection = asked && connectionAt(asked.address);
-    if (!connection) return buildFailureResult(node ? `${node} is no server of this Redis` : 'no server answers');
+    if (!connection)
+      return buildFailureResult(node ? `${node} is not a server in this Redis deployment` : 'no server is responding');
     const reply = await connection.ask(parseCommandPath(path), { signal });
     if (reply.kind === 'value') return { status: 200, body: formatReply(reply.value), node: asked.name };
     if (reply.kind === 'error') return { status: 400, body: reply.text, node: asked.name };

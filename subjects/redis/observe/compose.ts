@@ -113,5 +113,5 @@ function buildSentinel(node: DiscoveredNode, found: ComposeInput): Sentinel {
 function getReachability({ address, reach, isStranger }: DiscoveredNode, { at }: ComposeInput): Reading<Reachability> {
   const seen = { at, source: address };
   if (!isStranger || reach.kind !== 'silent') return known(reach, seen);
-  return gap(`${NOT_AVAILABLE}${address} has never answered here`, seen);
+  return gap(`${NOT_AVAILABLE}${address} has never responded to Medic`, seen);
 }

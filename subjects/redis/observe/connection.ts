@@ -153,6 +153,6 @@ function describeConnectionError(error: unknown, timeoutMs: number): string {
   const { name, message, code } = error as NodeJS.ErrnoException;
   if (code === 'ECONNREFUSED') return 'connection refused';
   if (/Timeout|ClientClosed|DisconnectsClient/.test(`${name} ${(error as object).constructor.name}`))
-    return `no answer within ${timeoutMs} ms`;
-  return message || (code ?? 'the connection broke');
+    return `no response within ${timeoutMs} ms`;
+  return message || (code ?? 'the connection was lost');
 }

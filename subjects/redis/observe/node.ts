@@ -132,7 +132,7 @@ export function createNodePoller({ kept, connection, times, clock }: NodePollerO
       const reach = reachOf(reply);
       const fields = reply.kind === 'value' ? parseInfoFields(String(reply.value)) : null;
       if (fields) kind = getServerMode(fields) === 'sentinel' ? 'sentinel' : 'server';
-      const silent = gap(getReplyError(reply) ?? 'it is no server of data', seen());
+      const silent = gap(getReplyError(reply) ?? 'it is not a data server', seen());
       const told =
         fields && (kind === 'sentinel' ? await lookAtSentinel(signal) : await lookAtServer(fields, tier, signal));
       return {

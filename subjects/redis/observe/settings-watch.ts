@@ -51,7 +51,7 @@ export function watchSettings(first: Settings | null, startMs: number): Settings
 }
 
 const describeReadFailure = (replies: readonly Reply[]): string =>
-  replies.flatMap((reply) => (reply.kind === 'error' ? [reply.text] : []))[0] ?? 'it tells no setting';
+  replies.flatMap((reply) => (reply.kind === 'error' ? [reply.text] : []))[0] ?? 'the server returned no settings';
 
 interface SettingsTransition {
   readonly was: Settings;

@@ -22,11 +22,11 @@ export function draftRedisConfig(
     from: `the Redis at ${all[0]}`,
     lines: [
       'redis:',
-      '  # Servers or Sentinels; some are enough: the others are asked of them.',
+      '  # Servers or Sentinels. A few are enough: Medic discovers the rest.',
       '  endpoints:',
       ...all.map((endpoint) => `    - ${endpoint}`),
       ...(Object.keys(rest).length > 0 ? toYamlLines(rest) : []),
-      '  # A user who may only ask; `medic doctor` prints the line that makes it:',
+      '  # A read-only user. `medic doctor` prints the command that creates it:',
       `  ${password ? '' : '# '}password: { env: REDISCLI_AUTH }`,
     ],
     hosts: draftHosts(state),

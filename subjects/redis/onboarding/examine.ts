@@ -46,7 +46,7 @@ function checkVersions(name: string, { servers }: RedisState): Finding {
   const infos = servers.flatMap((server) => getLastInfo(server) ?? []);
   const versions = [...new Set(infos.map(({ software, version }) => `${software} ${version}`))].join(', ');
   const isKnown = infos.every(({ software, version }) => TESTED_VERSIONS[software]?.test(version));
-  return ok(`${name} versions`, isKnown ? versions : `${versions}, which was not tried`);
+  return ok(`${name} versions`, isKnown ? versions : `${versions} (not tested with Medic)`);
 }
 
 /**
@@ -65,7 +65,7 @@ async function runConnectionChecks(
   const connection = createRedisConnection({ address: server.address, access: () => access, timeoutMs: requestMs });
   try {
     return [
-      await checkPermissions(`${name} rights`, server.name, connection),
+      await checkPermissions(`${name} permissions`, server.name, connection),
       ...(sentinels.length === 0 ? await checkUnknownSentinels(`${name} Sentinels`, connection) : []),
     ];
   } finally {
@@ -83,11 +83,11 @@ function checkPersistence(name: string, state: RedisState): readonly Finding[] {
   return listReplicaSets(state).flatMap((set) => {
     const primary = state.servers.find((server) => server.set === set && isRisk(server));
     if (!primary || (getLastInfo(primary)?.replicas.length ?? 0) === 0) return [];
-    const who = listSentinelViews(state, set).length > 0 ? 'before Sentinel fails over ' : '';
+    const who = listSentinelViews(state, set).length > 0 ? 'before Sentinel fails over, ' : '';
     return [
       fix(
         `${name} data`,
-        `${primary.name} saves nothing: started again ${who}it comes back empty, and its replicas drop what they hold. Set \`appendonly yes\`, or let its unit not start by itself`,
+        `${primary.name} has no persistence: if restarted ${who}it comes back empty and its replicas discard their data. Set \`appendonly yes\`, or disable automatic restarts in its unit`,
       ),
     ];
   });

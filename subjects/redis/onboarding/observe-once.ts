@@ -19,7 +19,7 @@ export async function observeRedisOnce(
   { env, now }: DiscoveryDeps,
 ): Promise<Reading<RedisState>> {
   const access = await readAccess(redis, env);
-  const silent = gap('nobody asked the hosts', { at: instant(now()), source: 'hosts' });
+  const silent = gap('the hosts were not queried', { at: instant(now()), source: 'hosts' });
   const observer = createRedisObserver({
     ...{
       addresses: redis.endpoints,
@@ -43,7 +43,7 @@ const describeNodeFailures = ({ servers, sentinels }: RedisState): string =>
   [...servers, ...sentinels]
     .map(({ name, reach }) => {
       if (!reach.known) return reach.reason;
-      return `${name}: ${reach.value.kind === 'answers' ? 'it knows no server that answers' : reach.value.why}`;
+      return `${name}: ${reach.value.kind === 'answers' ? 'it reports no responding server' : reach.value.why}`;
     })
     .join('; ');
 

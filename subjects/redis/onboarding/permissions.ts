@@ -9,18 +9,18 @@ const REQUIRED_COMMANDS: readonly {
   readonly words: readonly string[];
   readonly for: string;
 }[] = [
-  { right: 'ping', words: ['PING'], for: 'whether it answers' },
-  { right: 'info', words: ['INFO'], for: 'nearly everything' },
+  { right: 'ping', words: ['PING'], for: 'whether it responds' },
+  { right: 'info', words: ['INFO'], for: 'most of its state' },
   {
     right: 'config|get',
     words: ['CONFIG', 'GET', 'maxmemory'],
-    for: 'settings that somebody changed, and what a restart brings back',
+    for: 'changed settings and what would survive a restart',
   },
   { right: 'slowlog|get', words: ['SLOWLOG', 'GET', '1'], for: 'which commands are slow' },
-  { right: 'latency|latest', words: ['LATENCY', 'LATEST'], for: 'what else made it wait' },
-  { right: 'client|list', words: ['CLIENT', 'LIST', 'TYPE', 'replica'], for: 'who is connected' },
+  { right: 'latency|latest', words: ['LATENCY', 'LATEST'], for: 'other sources of latency' },
+  { right: 'client|list', words: ['CLIENT', 'LIST', 'TYPE', 'replica'], for: 'connected clients' },
   { right: 'cluster|info', words: ['CLUSTER', 'INFO'], for: 'uncovered slots' },
-  { right: 'cluster|nodes', words: ['CLUSTER', 'NODES'], for: 'the nodes of a cluster' },
+  { right: 'cluster|nodes', words: ['CLUSTER', 'NODES'], for: 'cluster nodes' },
 ];
 
 /** The permission needed for approved or pre-approved repairs. */
@@ -43,19 +43,19 @@ export async function checkPermissions(check: string, server: string, connection
     const what = refused.map((one) => one.for).join(', ');
     return fix(
       check,
-      `${server} does not tell ${user ?? 'Medic'} ${what}. Let it: ACL SETUSER ${user ?? 'medic'} ${missing}`,
+      `${server} does not allow ${user ?? 'Medic'} to see ${what}. Grant access with: ACL SETUSER ${user ?? 'medic'} ${missing}`,
     );
   }
   const absent = replies.filter(({ reply }) => isRefused(reply, /unknown (sub)?command/i));
   const without = absent.map(
     ({ right, for: what }) =>
-      `${right.replace('|', ' ').toUpperCase()} is closed or renamed on ${server}, so Medic does not know ${what}`,
+      `${right.replace('|', ' ').toUpperCase()} is disabled or renamed on ${server}, so Medic cannot see ${what}`,
   );
-  const own = `a user for Medic needs no more than: ACL SETUSER medic on >PASSWORD ${REQUIRED_PERMISSIONS}, and to act ${REPAIR_PERMISSION}`;
+  const own = `a dedicated user for Medic needs only: ACL SETUSER medic on >PASSWORD ${REQUIRED_PERMISSIONS}, plus ${REPAIR_PERMISSION} for repairs`;
   return ok(
     check,
     [
-      `it may ask all that is needed${user === null ? '' : ` as ${user}`}`,
+      `Medic has the permissions it needs for queries${user === null ? '' : ` as ${user}`}`,
       ...without,
       ...(user === 'default' ? [own] : []),
     ].join('; '),

@@ -21,7 +21,7 @@ export async function checkUnknownSentinels(check: string, connection: Connectio
   return [
     fix(
       check,
-      `Sentinels watch it from ${[...hosts].join(', ')}: name one in \`endpoints\` (mostly ${likely}), so that Medic waits for their failover`,
+      `Sentinels on ${[...hosts].join(', ')} monitor this server: add one to \`endpoints\` (probably ${likely}), so that Medic waits for their failover`,
     ),
   ];
 }

@@ -7,7 +7,7 @@ import { buildEndpointMap, listNodeAddresses } from './names.js';
 /** Opens a Redis subject backed by a single recorded cluster state. */
 export function openRecorded(state: RedisState): OpenSubject<RedisState> {
   const { units } = state;
-  const silent = { status: null, body: '', failure: 'nothing is asked in a what-if', node: null };
+  const silent = { status: null, body: '', failure: 'live queries are disabled in a what-if run', node: null };
   return {
     subject: units ? createFleetRedis({ name: REDIS.name, units: () => units }) : REDIS,
     observer: { observe: async () => state, http: async () => silent, close: async () => {} },

@@ -27,11 +27,11 @@ export const listWriteCandidates = (name: Target, state: RedisState): readonly R
   buildServerCandidate({ cause: 'memory-full', target: name, section: 'memory' }, (server) => {
     const { usedBytes, maxBytes } = getLastInfo(server)?.memory ?? { usedBytes: 0, maxBytes: 0 };
     const isFull = getWriteRefusal(server)?.kind === 'memory' || (server.lately?.evictedKeys ?? 0) > 0;
-    return { isSo: isFull, words: `${formatBytes(usedBytes)} of ${formatBytes(maxBytes)} are used` };
+    return { isSo: isFull, words: `${formatBytes(usedBytes)} of ${formatBytes(maxBytes)} used` };
   }),
   buildServerCandidate({ cause: 'replicas-missing', target: name, section: 'replication' }, (server) => ({
     isSo: getWriteRefusal(server)?.kind === 'replicas',
-    words: `${getLastInfo(server)?.replicas.length ?? 0} replicas follow`,
+    words: `${getLastInfo(server)?.replicas.length ?? 0} replicas connected`,
   })),
   buildDiskFailureCandidate(name),
 ];
@@ -41,8 +41,11 @@ export const listDiskCandidates = (name: Target): readonly RedisCandidate[] => [
 const buildDiskFailureCandidate = (name: Target): RedisCandidate =>
   buildServerCandidate({ cause: 'disk-refuses', target: name, section: 'persistence' }, (server) => {
     const { isRdbFailing = false, isAofFailing = false } = getLastInfo(server)?.persistence ?? {};
-    const what = isRdbFailing ? 'its last snapshot failed' : 'it cannot write its log of changes';
-    return { isSo: isRdbFailing || isAofFailing, words: isRdbFailing || isAofFailing ? what : 'it can save' };
+    const what = isRdbFailing ? 'its last snapshot failed' : 'it cannot write its AOF';
+    return {
+      isSo: isRdbFailing || isAofFailing,
+      words: isRdbFailing || isAofFailing ? what : 'it reports no snapshot or AOF errors',
+    };
   });
 
 /** Lists the candidate causes for a server that rejects new clients. */
@@ -50,7 +53,7 @@ export const listClientCandidates = (name: Target, state: RedisState): readonly 
   ...listChangedSettingCandidates(name, state, ['maxclients']),
   buildServerCandidate({ cause: 'clients-full', target: name, section: 'clients' }, (server) => {
     const { connected = 0, max = null } = getLastInfo(server)?.clients ?? {};
-    return { isSo: true, words: `${connected} of ${max ?? 'its'} clients are connected` };
+    return { isSo: true, words: `${connected} clients connected, limit ${max ?? 'unknown'}` };
   }),
 ];
 
@@ -65,7 +68,7 @@ export function listReplicationCandidates(name: Target, state: RedisState): read
     { cause: 'resync-loop', target: name, by: primary, section: 'stats' },
     (server) => {
       const times = server.lately?.fullSyncs ?? 0;
-      return { isSo: times > 1, words: `${primary} sent everything ${times} times lately` };
+      return { isSo: times > 1, words: `${primary} recently served ${times} full syncs` };
     },
   );
   return [
@@ -84,7 +87,7 @@ export function listReplicationCandidates(name: Target, state: RedisState): read
     buildServerCandidate({ cause: 'replica-cut-off', target: name, section: 'replication' }, ({ info, lately }) => {
       const link = info.known ? info.value.primary : null;
       const isCopying = (findServer(state, primary)?.lately ?? lately)?.fullSyncs ?? 0;
-      const words = link ? `its link to ${link.address} is ${link.isUp ? 'up' : 'down'}` : 'it follows nobody';
+      const words = link ? `its link to ${link.address} is ${link.isUp ? 'up' : 'down'}` : 'it is not a replica';
       return { isSo: link !== null && !link.isUp && isCopying <= 1, words };
     }),
   ];
@@ -118,24 +121,24 @@ function buildServerCandidate(
     looks: [ask],
     assess(facts): Assessment {
       const server = findServer(facts.picture, by);
-      if (!server?.info.known) return open(0.2, `${by} says nothing`);
+      if (!server?.info.known) return open(0.2, `no INFO data from ${by}`);
       const { isSo, words } = signOf(server);
       const grounds = [getEvidenceId(facts, ask), facts.pictureId];
       if (!isSo) return refuted(words, { against: grounds });
       return hasRelatedSettingChange(facts, name, by)
-        ? open(0.5, `${words}, since a setting was changed`, { for: grounds })
+        ? open(0.5, `${words}, after a setting was changed`, { for: grounds })
         : supported(0.85, words, { for: grounds });
     },
   };
 }
 
 const CLAIMS: Partial<Record<CauseName, string>> = {
-  'memory-full': 'its data has outgrown its memory',
-  'clients-full': 'clients hold all its connections',
-  'replicas-missing': 'too few replicas follow it',
-  'replica-cut-off': 'it does not reach its primary',
-  'resync-loop': 'everything is copied again and again',
-  'disk-refuses': 'its disk refuses what it saves',
+  'memory-full': 'its data has outgrown the memory limit',
+  'clients-full': 'all of its client connections are in use',
+  'replicas-missing': 'too few replicas are connected to it',
+  'replica-cut-off': 'it cannot reach its primary',
+  'resync-loop': 'full syncs keep repeating',
+  'disk-refuses': 'it cannot write its data to disk',
 };
 
 /** For each cause, the settings whose change would be a better explanation. */
@@ -164,15 +167,19 @@ const listChangedSettingCandidates = (
       const ask = buildRedisCall(name, 'CONFIG', 'GET', change.name);
       return {
         cause: { class: 'setting-changed', target },
-        claim: `somebody changed ${change.name} of ${name}`,
+        claim: `${change.name} was changed on ${name}`,
         looks: [ask],
         assess(facts) {
           const grounds = [getEvidenceId(facts, ask), facts.pictureId];
           const now = findSettingChange(facts.picture, target);
-          if (!now) return refuted(`${change.name} is what it was`, { against: grounds });
-          return supported(0.9, `${change.name} is \`${now.now}\` since ${now.at}, and was \`${now.was}\``, {
-            for: grounds,
-          });
+          if (!now) return refuted(`${change.name} has its original value`, { against: grounds });
+          return supported(
+            0.9,
+            `${change.name} changed from \`${now.was}\` to \`${now.now}\`, first seen at ${now.at}`,
+            {
+              for: grounds,
+            },
+          );
         },
         cure: buildRestoreSettingRepair(target, change),
       };
@@ -187,15 +194,15 @@ export function listSlowCommandCandidates(name: Target): readonly RedisCandidate
   return [
     {
       cause: { class: 'slow-commands', target: name },
-      claim: `slow commands keep the clients of ${name} waiting`,
+      claim: `slow commands are blocking clients of ${name}`,
       looks: [ask],
       assess(facts) {
         const told = facts.answer(ask);
-        if (told?.evidence.exit !== 200) return open(0.3, `${name} does not show its slow commands`);
+        if (told?.evidence.exit !== 200) return open(0.3, `the slow log of ${name} could not be read`);
         const slow = parseSlowCommands(told.body, Date.parse(facts.picture.at) / 1_000);
         const grounds = [told.evidence.id, facts.pictureId];
         if (slow.length === 0)
-          return undecided('no command was slow lately', `the way to ${name}, and the processors of its host`, {
+          return undecided('no recent slow commands', `connectivity to ${name}, and CPU usage on its host`, {
             for: grounds,
           });
         return supported(0.85, slow.slice(0, 3).join(', '), { for: grounds });

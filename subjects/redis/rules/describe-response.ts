@@ -21,5 +21,5 @@ function describeSentinelMasters(body: string): string {
     const told = (name: string) => one[one.indexOf(name) + 1] ?? 'unknown';
     return `${told('name')} is ${told('ip')}:${told('port')} (${told('flags')})`;
   });
-  return watched.join('; ') || 'watches nobody';
+  return watched.join('; ') || 'not monitoring any primary';
 }

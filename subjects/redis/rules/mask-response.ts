@@ -11,7 +11,7 @@ export function maskResponse(call: Call, body: string): string {
   return maskJson(body) ?? maskLines(body) ?? REDACTED_TEXT;
 }
 
-const REDACTED_TEXT = '(not shown: it may hold keys or values of clients)';
+const REDACTED_TEXT = '(hidden: may contain client keys or values)';
 
 function maskJson(body: string): string | null {
   try {

@@ -26,39 +26,37 @@ export function listNodeCandidates(node: Target, state: RedisState): readonly Re
   });
   return [
     {
-      ...candidate('process-dead', `the process of ${node} died`, (facts) =>
+      ...candidate('process-dead', `the ${node} process died`, (facts) =>
         adjustForFailover(facts, node, assessDead(getNodeFacts(facts, node))),
       ),
       cure: buildStartRepair(node),
     },
     ...(findServer(state, node) ? [buildPrimaryLostCandidate(node, state)] : []),
     {
-      ...candidate('stopped-by-request', `somebody stopped ${node} on purpose`, (facts) =>
+      ...candidate('stopped-by-request', `${node} was stopped on purpose`, (facts) =>
         assessStopped(getNodeFacts(facts, node)),
       ),
       ending: {
         conclusion: 'expected',
         expectation: 'planned-stop',
-        why: `${node} was stopped by request; whoever stopped it starts it again`,
+        why: `${node} was stopped by request; the operator who stopped it should restart it`,
       },
     },
     {
-      ...candidate('process-frozen', `the process of ${node} is there but does not run`, (facts) =>
+      ...candidate('process-frozen', `the ${node} process is frozen`, (facts) =>
         adjustForFailover(facts, node, assessFrozen(getNodeFacts(facts, node))),
       ),
       cure: buildResumeRepair(node),
     },
     {
-      ...candidate('crash-loop', `${node} ends by itself soon after each start`, (facts) =>
-        assessCrashLoop(facts, node),
-      ),
+      ...candidate('crash-loop', `${node} exits soon after each start`, (facts) => assessCrashLoop(facts, node)),
       looks: [status, log],
     },
-    candidate('cut-off', `${node} runs, but does not answer here`, (facts) =>
+    candidate('cut-off', `${node} is running, but is not responding to Medic`, (facts) =>
       assessUnreachable(getNodeFacts(facts, node), facts.picture.at),
     ),
-    candidate('access-refused', `${node} does not let Medic in`, (facts) => assessAccess(facts, node)),
-    candidate('slow-commands', `a script keeps the clients of ${node} waiting`, (facts) => assessBusy(facts, node)),
+    candidate('access-refused', `${node} denies Medic access`, (facts) => assessAccess(facts, node)),
+    candidate('slow-commands', `a script is blocking clients of ${node}`, (facts) => assessBusy(facts, node)),
   ];
 }
 
@@ -90,14 +88,14 @@ function buildPrimaryLostCandidate(node: Target, state: RedisState): RedisCandid
     assess: (facts) => {
       const grounds = [facts.pictureId, getEvidenceId(facts, ask)];
       const failover = getFailoverStatus(facts.picture, set);
-      if (failover.kind === 'none') return refuted('a server takes writes', { against: grounds });
+      if (failover.kind === 'none') return refuted('a server accepts writes', { against: grounds });
       if (failover.kind === 'awaited') return tooEarly(0.5, failover.why, { for: grounds });
       const holder = findBestReplica(facts.picture, set);
-      if (!holder) return refuted('no replica holds its data', { against: grounds });
+      if (!holder) return refuted('no replica has its data', { against: grounds });
       const server = findServer(facts.picture, node);
       const mayStart = failover.kind === 'by-hand' && server && explainUnsafeStart(facts.picture, server) === null;
-      if (mayStart) return open(0.3, `${failover.why}, and ${node} comes back with its data`, { for: grounds });
-      return supported(0.97, `no server takes writes, ${holder.name} holds the data; ${failover.why}`, {
+      if (mayStart) return open(0.3, `${failover.why}, and ${node} would come back with its data`, { for: grounds });
+      return supported(0.97, `no server accepts writes, and ${holder.name} has the data; ${failover.why}`, {
         for: grounds,
       });
     },
@@ -119,18 +117,18 @@ function assessCrashLoop(facts: RedisFacts, node: Target): Assessment {
 
 function assessAccess({ picture, pictureId }: RedisFacts, node: Target): Assessment {
   const reach = findNode(picture, node)?.reach;
-  if (!reach?.known) return open(0.1, 'it was not asked');
+  if (!reach?.known) return open(0.1, 'the node was not queried');
   if (reach.value.kind !== 'refuses' || getBusyError(reach.value))
-    return refuted('it refuses nobody who asks', { against: [pictureId] });
-  return supported(0.97, `it answers: ${reach.value.why}`, { for: [pictureId] });
+    return refuted('the node returned no access error', { against: [pictureId] });
+  return supported(0.97, `the node responds with: ${reach.value.why}`, { for: [pictureId] });
 }
 
 function assessBusy({ picture, pictureId }: RedisFacts, node: Target): Assessment {
   const reach = findNode(picture, node)?.reach;
-  if (!reach?.known) return open(0.1, 'it was not asked');
+  if (!reach?.known) return open(0.1, 'the node was not queried');
   const words = getBusyError(reach.value);
-  if (!words) return refuted('it does not say that it is busy', { against: [pictureId] });
-  return supported(0.97, `it answers: ${words}`, { for: [pictureId] });
+  if (!words) return refuted('the node does not report being busy', { against: [pictureId] });
+  return supported(0.97, `the node responds with: ${words}`, { for: [pictureId] });
 }
 
 /**
@@ -156,6 +154,6 @@ function assessWithoutHost(
   const reach = findNode(picture, node)?.reach;
   const isRefused = reach?.known && reach.value.kind === 'silent' && reach.value.why === 'connection refused';
   if (isRefused && CAUSES_WHILE_LISTENING.includes(name))
-    return refuted(`${node} refuses connections, so no process of it listens`, { against: [pictureId] });
-  return undecided('only its host can tell', `the host of ${node}, its process and its log`);
+    return refuted(`${node} refuses connections, so no process is listening on its port`, { against: [pictureId] });
+  return undecided('this can only be checked on its host', `the process and log of ${node} on its host`);
 }

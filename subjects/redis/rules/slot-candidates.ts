@@ -13,17 +13,17 @@ export function listSlotCandidates(target: Target, state: RedisState): readonly 
   const ask = buildRedisCall(asked, 'CLUSTER', 'INFO');
   const lost: CandidateCause<RedisState> = {
     cause: { class: 'slots-lost', target },
-    claim: 'slots of the cluster have no owner, although nobody is gone',
+    claim: 'some cluster slots have no owner, although no server is down',
     looks: [ask],
     assess(facts) {
       const { cluster, servers } = facts.picture;
       const grounds = [getEvidenceId(facts, ask), facts.pictureId];
-      if (!cluster?.known) return open(0.2, 'no node tells of the cluster');
+      if (!cluster?.known) return open(0.2, 'no node reports the cluster state');
       const { uncoveredSlots } = cluster.value;
-      if (uncoveredSlots === 0) return refuted('each slot has an owner', { against: grounds });
-      if (servers.some(isUnresponsive)) return refuted('their server is gone', { against: grounds });
+      if (uncoveredSlots === 0) return refuted('every slot has an owner', { against: grounds });
+      if (servers.some(isUnresponsive)) return refuted('the server that owns the slots is down', { against: grounds });
       if (!servers.every(isResponding)) return open(0.4, 'not every server could be checked', { for: grounds });
-      return supported(0.85, `nobody was given ${uncoveredSlots} slots`, { for: grounds });
+      return supported(0.85, `${uncoveredSlots} slots are not assigned to any server`, { for: grounds });
     },
   };
   return target === 'cluster' ? [lost] : [...listNodeCandidates(target, state), lost];

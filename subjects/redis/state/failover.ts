@@ -27,12 +27,12 @@ export function getFailoverStatus(state: RedisState, set: Target): FailoverStatu
   if (watched) {
     const isUnderWay = watched.flags.includes('failover_in_progress');
     const dueMs = watched.downAfterMs + (isUnderWay ? watched.failoverTimeoutMs : failoverMs);
-    const why = `Sentinel watches it as ${watched.name} and fails over after ${watched.downAfterMs / 1_000} s of silence`;
+    const why = `Sentinel monitors it as ${watched.name} and fails over after ${watched.downAfterMs / 1_000} s without a response`;
     return { kind: silentMs < dueMs ? 'awaited' : 'overdue', why };
   }
   if (state.cluster !== null)
-    return { kind: silentMs < failoverMs ? 'awaited' : 'overdue', why: 'the nodes of a cluster fail over themselves' };
-  return { kind: 'by-hand', why: 'no Sentinel that Medic knows watches it' };
+    return { kind: silentMs < failoverMs ? 'awaited' : 'overdue', why: 'Redis Cluster fails over automatically' };
+  return { kind: 'by-hand', why: 'no known Sentinel monitors it' };
 }
 
 const getUnresponsiveMs = (state: RedisState, { reach }: Server): number =>

@@ -21,8 +21,8 @@ export function getDataAfterRestart(server: Server): DataAfterRestart {
 const RESTART_DESCRIPTIONS: Readonly<Record<DataAfterRestart, string>> = {
   all: 'with its data',
   older: 'with older data',
-  nothing: 'empty, as it saves nothing',
-  unknown: 'empty, as nobody knows what it saves',
+  nothing: 'empty, because it has no persistence',
+  unknown: 'possibly empty, because its persistence settings are unknown',
 };
 
 /**
@@ -35,5 +35,5 @@ export function explainUnsafeStart(state: RedisState, server: Server): string | 
   if (others.some(({ info }) => info.known && info.value.role === 'primary')) return null;
   const holder = others.find((other) => (getLastInfo(other)?.keys ?? 1) > 0);
   if (!holder) return null;
-  return `${server.name} would come back ${RESTART_DESCRIPTIONS[getDataAfterRestart(server)]}, and ${holder.name} would follow it and lose what it holds: fail over first`;
+  return `${server.name} would come back ${RESTART_DESCRIPTIONS[getDataAfterRestart(server)]}, and ${holder.name} would replicate from it and lose data: fail over first`;
 }

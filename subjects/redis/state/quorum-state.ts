@@ -70,9 +70,9 @@ function isAlive(node: Server | Sentinel): Verdict {
 function describeImpairment(node: Server | Sentinel): string | null {
   const { name, reach, witness } = node;
   if (witness.known && witness.value.state !== 'running') return `${name} ${describeProcessStatus(witness.value)}`;
-  if (reach.known && reach.value.kind !== 'answers') return `${name} does not answer (${reach.value.why})`;
+  if (reach.known && reach.value.kind !== 'answers') return `${name} is not responding (${reach.value.why})`;
   if (!('info' in node)) return null;
   const link = node.info.known ? node.info.value.primary : null;
-  if (link?.isSyncing) return `${name} still copies the data of its primary`;
+  if (link?.isSyncing) return `${name} is still syncing from its primary`;
   return link && !link.isUp ? `${name} has no link to its primary` : null;
 }

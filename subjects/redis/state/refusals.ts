@@ -22,7 +22,7 @@ export function getWriteRefusal(server: Server): RefusedWrites | null {
   if (isFull || (got && got.OOM > 0))
     return {
       kind: 'memory',
-      words: `${formatBytes(memory.usedBytes)} of ${formatBytes(memory.maxBytes)} are used (OOM)`,
+      words: `${formatBytes(memory.usedBytes)} of ${formatBytes(memory.maxBytes)} used (OOM)`,
     };
   const isStopped = persistence.isRdbFailing && set['stop-writes-on-bgsave-error'] === 'yes' && set.save !== '';
   if (isStopped || (got && got.MISCONF > 0)) return { kind: 'snapshot', words: 'it cannot write snapshots (MISCONF)' };
@@ -30,7 +30,7 @@ export function getWriteRefusal(server: Server): RefusedWrites | null {
   if ((goodReplicas !== null && goodReplicas < needed) || (got && got.NOREPLICAS > 0))
     return {
       kind: 'replicas',
-      words: `${goodReplicas ?? 'too few'} of ${needed || 'the needed'} replicas follow (NOREPLICAS)`,
+      words: `${goodReplicas ?? 'too few'} of ${needed || 'the'} required replicas are in sync (NOREPLICAS)`,
     };
   return null;
 }

@@ -31,7 +31,10 @@ export function summarizeRedisState(state: RedisState): readonly string[] {
       .map((set) => describeReplicaSet(state, set)),
   ];
   const changes = servers.flatMap(({ name, changes: all }) =>
-    all.map((change) => `${name}: ${change.name} is \`${change.now}\` since ${change.at}, and was \`${change.was}\``),
+    all.map(
+      (change) =>
+        `${name}: ${change.name} changed from \`${change.was}\` to \`${change.now}\`, first seen at ${change.at}`,
+    ),
   );
   const all = [...lines, ...changes];
   return all.length <= MAX_LINES ? all : [...all.slice(0, MAX_LINES - 1), `and ${all.length - MAX_LINES + 1} more`];
@@ -48,14 +51,14 @@ function formatHeadline({ servers, sentinels }: RedisState): string {
     .flatMap((server) => getLastInfo(server) ?? [])
     .map((info) => `${info.software} ${info.version}`);
   const others = sentinels.length > 0 ? `, ${of(sentinels)} Sentinels${unchecked(sentinels)}` : '';
-  return `${of(servers)} servers answer${unchecked(servers)}${others}; ${[...new Set(versions)].join(', ') || 'of unknown version'}`;
+  return `${of(servers)} servers responding${unchecked(servers)}${others}; ${[...new Set(versions)].join(', ') || 'version unknown'}`;
 }
 
 function describeUnresponsiveNode({ name, reach, witness }: Server | Sentinel): string {
-  const host = witness.known ? `; its host: ${describeProcessStatus(witness.value)}` : '';
+  const host = witness.known ? `; host status: ${describeProcessStatus(witness.value)}` : '';
   if (!reach.known)
-    return isNotAvailable(reach.reason) ? `${name} cannot be asked from here` : `${name}: ${reach.reason}`;
-  return reach.value.kind === 'answers' ? name : `${name} does not answer (${reach.value.why})${host}`;
+    return isNotAvailable(reach.reason) ? `${name} cannot be queried from Medic's host` : `${name}: ${reach.reason}`;
+  return reach.value.kind === 'answers' ? name : `${name} is not responding (${reach.value.why})${host}`;
 }
 
 function describeCluster({ cluster }: RedisState): readonly string[] {
@@ -68,35 +71,37 @@ function describeCluster({ cluster }: RedisState): readonly string[] {
 /** Describes a set's primary with its key count and memory, its replicas, and its Sentinel name. */
 function describeReplicaSet(state: RedisState, set: Target): string {
   const primaries = listPrimaries(state, set).map(
-    (server) => `${server.name} takes writes (${describeServerData(server)})`,
+    (server) => `${server.name} is the primary (${describeServerData(server)})`,
   );
   const replicas = listServersInSet(state, set).filter(({ info }) => info.known && info.value.role === 'replica');
   const [watched] = listSentinelViews(state, set);
   const isAnyUnread = listServersInSet(state, set).some((server) => !server.info.known && !isUnresponsive(server));
-  const noPrimary = isAnyUnread ? `the primary of ${set} is unknown` : `nobody of ${set} takes writes`;
+  const noPrimary = isAnyUnread ? `the primary of ${set} is unknown` : `no server in ${set} accepts writes`;
   return [
     ...(primaries.length > 0 ? primaries : [noPrimary]),
     ...replicas.map(describeReplica),
-    ...(watched ? [`Sentinel calls it ${watched.name} (${watched.flags.join(', ')})`] : []),
+    ...(watched ? [`monitored by Sentinel as ${watched.name} (${watched.flags.join(', ')})`] : []),
   ].join(', ');
 }
 
 function describeServerData(server: Server): string {
   const info = getLastInfo(server);
-  if (!info) return 'it says nothing';
+  if (!info) return 'no INFO data';
   const { usedBytes, maxBytes } = info.memory;
   const memory = `${formatBytes(usedBytes)}${maxBytes > 0 ? ` of ${formatBytes(maxBytes)}` : ''}`;
   const refusal = getWriteRefusal(server);
   return [
     `${formatCountWithNoun(info.keys, 'key')}`,
     memory,
-    ...(refusal ? [`refuses them: ${refusal.words}`] : []),
+    ...(refusal ? [`rejecting writes: ${refusal.words}`] : []),
   ].join(', ');
 }
 
 function describeReplica(server: Server): string {
   const link = getLastInfo(server)?.primary;
-  if (!link || link.isUp) return `${server.name} follows`;
+  if (!link || link.isUp) return `${server.name} is replicating`;
   const since = link.silentS === null ? '' : ` for ${formatPreciseAge(link.silentS * 1_000)}`;
-  return link.isSyncing ? `${server.name} copies everything` : `${server.name} has no link to ${link.address}${since}`;
+  return link.isSyncing
+    ? `${server.name} is running a full sync`
+    : `${server.name} has no link to ${link.address}${since}`;
 }

@@ -59,7 +59,7 @@ export const isFlapping = (link: UnstableLink): boolean =>
  * has had it for 3 s`.
  */
 export const describeUnstableLink = (host: string, { device, losses, everyS, steadyS }: UnstableLink): string =>
-  `${device} of ${host} lost its link ${losses} times in five minutes, at most ${everyS} s apart, and has had it for ${steadyS} s`;
+  `${device} on ${host} lost its link ${losses} times in 5 minutes, at most ${everyS} s apart, and has now been up for ${steadyS} s`;
 
 const LINK_DOWN_PATTERN = 'ip link set .*down|ifdown|ethtool -r';
 

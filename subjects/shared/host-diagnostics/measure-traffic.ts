@@ -137,7 +137,7 @@ function findQueueRules(
   const queueing = hits.filter(({ rule }) => rule.verdict.kind === 'queue');
   return [...new Map(queueing.map((hit) => [hit.rule.name, hit])).values()].map((hit) => {
     const packets = hit.isCertain ? (growth(hit) ?? 0) : 0;
-    const activity = packets > 0 ? `handed ${packets} packets to a program` : null;
+    const activity = packets > 0 ? `passed ${packets} packets to a user-space program` : null;
     return { name: hit.rule.name, activity, removal: hit.rule.removal };
   });
 }

@@ -34,5 +34,7 @@ function describeGap(output: string, isIptablesRead: boolean, isNftRead: boolean
   if (!isIptablesRead && !isNftOnly) return '`iptables-save -c` could not be run as root';
   if (hasNft(output) && !isNftRead) return '`nft -a list ruleset` could not be run as root';
   if (/^# Warning: iptables-legacy tables present/m.test(output)) return 'the host also has iptables-legacy rules';
-  return !isNftRead && /^# Table .* (incompatible|unsupported)/m.test(output) ? 'a table needs `nft` to be read' : null;
+  return !isNftRead && /^# Table .* (incompatible|unsupported)/m.test(output)
+    ? 'a firewall table can only be read with `nft`'
+    : null;
 }

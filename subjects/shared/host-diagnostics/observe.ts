@@ -125,7 +125,7 @@ async function runOnHost(
   command: string,
 ): Promise<CommandResult> {
   const host = hosts.get(name);
-  if (!host) return { ok: false, failure: 'there is no way to this host' };
+  if (!host) return { ok: false, failure: 'Medic has no access to this host' };
   // Merging stderr into stdout keeps their lines in order.
   const request = { command: `exec 2>&1; ${command}`, timeoutMs, maxBytes: MAX_BYTES };
   const { outcome, output } = await runAndCollect(host, request, signal);

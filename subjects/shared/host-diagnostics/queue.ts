@@ -59,5 +59,7 @@ export function describeShaping(before: Shaper, after: Shaper): string | null {
   if (after.delayMs >= NOTICEABLE_DELAY_MS && after.sent > before.sent)
     return `delayed ${after.sent - before.sent} packets by ${after.delayMs} ms`;
   const isQueueing = after.overlimits > before.overlimits && before.backlog + after.backlog > 0;
-  return isQueueing ? `exceeded its rate ${after.overlimits - before.overlimits} times, with packets waiting` : null;
+  return isQueueing
+    ? `exceeded its rate limit ${after.overlimits - before.overlimits} times, with packets queued`
+    : null;
 }

@@ -23,9 +23,9 @@ export function assessDead({ node, host, doesAnswer, pictureId }: NodeFacts): As
   const isDead = host.value.state === 'exited' && !host.value.stoppedByRequest;
   if (!isDead) return refuted(words, { against: [host.id] });
   const crash = describeCrashLoop(host.value);
-  if (crash !== null) return refuted(`no start helps: ${crash}`, { against: [host.id] });
-  if (host.value.startsAgain) return tooEarly(0.6, `${words}, and is about to start it again`, { for: [host.id] });
-  if (doesAnswer) return open(0.4, `${words}, yet it answers our client`, { for: [host.id], against: [pictureId] });
+  if (crash !== null) return refuted(`restarting will not help: ${crash}`, { against: [host.id] });
+  if (host.value.startsAgain) return tooEarly(0.6, `${words}, and is about to restart it`, { for: [host.id] });
+  if (doesAnswer) return open(0.4, `${words}, but it responds to Medic`, { for: [host.id], against: [pictureId] });
   return supported(0.95, words, { for: [host.id, pictureId] });
 }
 
@@ -35,8 +35,8 @@ export function assessFrozen({ node, host, doesAnswer, pictureId }: NodeFacts): 
   const words = `the host shows ${node} ${describeProcessStatus(host.value)}`;
   if (host.value.state === 'paused') return supported(0.95, words, { for: [host.id, pictureId] });
   if (host.value.state === 'exited') return refuted(words, { against: [host.id] });
-  if (doesAnswer) return refuted(`${words} and it answers our client`, { against: [host.id, pictureId] });
-  return open(0.4, `${words}, but it does not answer our client`, { for: [pictureId] });
+  if (doesAnswer) return refuted(`${words} and it responds to Medic`, { against: [host.id, pictureId] });
+  return open(0.4, `${words}, but it is not responding to Medic`, { for: [pictureId] });
 }
 
 /** Time that a process may take from its start to its first response. */
@@ -52,7 +52,7 @@ export function assessStarting({ node, host, doesAnswer }: NodeFacts, at: Instan
   if (doesAnswer || host.value?.state !== 'running' || host.value.startedAt === null) return null;
   // The host's clock may be ahead.
   if (Math.abs(msBetween(host.value.startedAt, at)) >= STARTUP_GRACE_MS) return null;
-  return tooEarly(0.4, `the host shows ${node} ${describeProcessStatus(host.value)}, which has just started`, {
+  return tooEarly(0.4, `the host shows ${node} ${describeProcessStatus(host.value)}, and it has only just started`, {
     for: [host.id],
   });
 }
@@ -64,13 +64,13 @@ export function assessStarting({ node, host, doesAnswer }: NodeFacts, at: Instan
  */
 export function assessUnreachable(facts: NodeFacts, at: Instant): Assessment {
   const { node, host, doesAnswer, pictureId } = facts;
-  if (doesAnswer) return refuted(`${node} answers our client`, { against: [pictureId] });
+  if (doesAnswer) return refuted(`${node} responds to Medic`, { against: [pictureId] });
   if (!host.value) return open(0.3, host.why);
   const words = `the host shows ${node} ${describeProcessStatus(host.value)}`;
   if (host.value.state !== 'running') return refuted(words, { against: [host.id] });
   return (
     assessStarting(facts, at) ??
-    supported(0.8, `${words}, and it does not answer our client`, { for: [host.id, pictureId] })
+    supported(0.8, `${words}, but it is not responding to Medic`, { for: [host.id, pictureId] })
   );
 }
 

@@ -28,7 +28,7 @@ export function describeRepeatedExit(status: ProcessStatus, starts: number): str
   if (state !== 'exited' || stoppedByRequest || finishedAt === null || starts < 2) return null;
   const livedMs = Date.parse(finishedAt) - Date.parse(startedAt);
   const isSoon = livedMs <= (hasExitedByItself(status) ? EARLY_EXIT_MS : EARLY_KILL_MS);
-  return isSoon ? `started ${starts} times, died again ${formatPreciseAge(livedMs)} after the last` : null;
+  return isSoon ? `started ${starts} times and crashed again ${formatPreciseAge(livedMs)} after the last start` : null;
 }
 
 const hasExitedByItself = ({ signal }: ProcessStatus): boolean => signal === null || CRASH_SIGNALS.includes(signal);

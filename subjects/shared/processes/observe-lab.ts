@@ -17,13 +17,13 @@ export interface LabHostQuery {
 /** Queries a lab's host for the status of all its nodes at once. */
 export async function observeLabHost({ nodes, source, clock }: LabHostQuery): Promise<ProcessStatusLookup> {
   const answer = await nodes().then(
-    (listed) => parseNodeStatuses(listed) ?? 'it lists no nodes',
+    (listed) => parseNodeStatuses(listed) ?? 'the host lists no nodes',
     (error: Error) => error.message,
   );
   const seen = { at: instant(clock()), source };
   if (typeof answer === 'string') return () => gap(answer, seen);
   return (name) => {
     const status = answer.get(name);
-    return status ? known(status, seen) : gap(`the host knows no node ${name}`, seen);
+    return status ? known(status, seen) : gap(`the host has no node named ${name}`, seen);
   };
 }

@@ -55,7 +55,7 @@ async function queryHost(look: ProcessQuery, question: ShellCall): Promise<Proce
     const status = extractStatus(answer, node);
     if (status !== undefined && typeof status !== 'string') return known(status, seen);
     const ended = `exit ${outcome.exitCode}: ${output.trim().slice(0, 120)}`;
-    return gap(outcome.exitCode === 0 ? (status ?? 'the answer of the host is not understood') : ended, seen);
+    return gap(outcome.exitCode === 0 ? (status ?? "the host's response could not be parsed") : ended, seen);
   };
 }
 

@@ -24,7 +24,7 @@ export function getReportedStatus<P>(
   const { value, ...asked } = parseHostResponse(facts, manager, question);
   if (value?.kind !== 'status') return { ...asked, value: null };
   const { status } = value;
-  if (typeof status === 'string') return { ...asked, value: null, why: `the host gave no answer (${status})` };
+  if (typeof status === 'string') return { ...asked, value: null, why: `the host returned no status (${status})` };
   return { ...asked, value: status };
 }
 
@@ -49,7 +49,9 @@ export function getReportedLog<P>(
   question: ShellCall,
 ): ReportedFact<LogTail> {
   const { value, id } = parseHostResponse(facts, manager, question);
-  return value?.kind === 'log' ? { value: value.end, id, why: '' } : { value: null, id: null, why: 'there is no log' };
+  return value?.kind === 'log'
+    ? { value: value.end, id, why: '' }
+    : { value: null, id: null, why: 'no log is available' };
 }
 
 /**
@@ -62,12 +64,12 @@ function parseHostResponse<P>(
   question: ShellCall,
 ): ReportedFact<ProcessQueryResult> {
   const answer = facts.answer(question);
-  if (!answer) return { value: null, id: null, why: 'the host was not asked yet' };
+  if (!answer) return { value: null, id: null, why: 'the host has not been queried yet' };
   const { id, exit, failure } = answer.evidence;
   const value = exit === null ? null : manager.read(question, answer.body);
   const isTold = value !== null && (exit === 0 || value.kind !== 'log');
   if (isTold) return { value, id, why: '' };
   const why =
-    exit === 0 ? 'the answer of the host is not understood' : `the host gave no answer (${failure ?? `exit ${exit}`})`;
+    exit === 0 ? "the host's response could not be parsed" : `the host query failed (${failure ?? `exit ${exit}`})`;
   return { value: null, id, why };
 }

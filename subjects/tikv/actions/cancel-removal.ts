@@ -16,7 +16,7 @@ import { checkProcessRunning } from './process-status.js';
  */
 export const cancelRemoval: Action<TikvState> = {
   name: 'cancel-removal',
-  describe: (target) => `take the removal of ${target} back`,
+  describe: (target) => `cancel the removal of ${target}`,
   cures: ['store-offline'],
   precondition: (state, target) => {
     const isLeaving = checkStoreState(state, target, 'Offline');
@@ -42,12 +42,12 @@ const buildSetStateCall = (clusterState: TikvState, target: Target, state: 'Up' 
  */
 function checkHeartbeats(state: TikvState, target: Target): CheckVerdict {
   const store = findStore(state, target);
-  if (!store) return unknown(`${target} is no store`);
+  if (!store) return unknown(`${target} is not a store`);
   const opinion = getPdStoreView(state, store);
   if (opinion.kind === 'unknown') return unknown(opinion.why);
   return hasRecentHeartbeat(state, opinion)
-    ? yes(`PD has fresh heartbeats of ${target}`)
-    : no(`${target} is dead: PD has had no heartbeat of it lately`);
+    ? yes(`PD has recent heartbeats from ${target}`)
+    : no(`${target} is down: PD has no recent heartbeat from it`);
 }
 
 /**
@@ -56,8 +56,8 @@ function checkHeartbeats(state: TikvState, target: Target): CheckVerdict {
  */
 function checkStoreState(state: TikvState, target: Target, wanted: StoreState): CheckVerdict {
   const pd = findStore(state, target)?.pd;
-  if (!pd?.known) return unknown(`PD does not tell of ${target}: ${pd?.reason ?? 'it is no store'}`);
+  if (!pd?.known) return unknown(`PD has no information about ${target}: ${pd?.reason ?? 'it is not a store'}`);
   if (pd.value === null) return no(`PD does not list ${target}`);
-  const words = `PD calls ${target} ${pd.value.state}`;
+  const words = `PD reports ${target} as ${pd.value.state}`;
   return pd.value.state === wanted ? yes(words) : no(words);
 }

@@ -14,21 +14,21 @@ export const buildHostFaultTarget = ({ node, name }: HostFault): Target => `${no
  * Deletes exactly one firewall rule on a host. Whatever added the rule may add it again, so policy limits how often it
  * is deleted.
  */
-export const deleteFilterRule = buildRemovalAction('delete-filter-rule', 'packet-filter', 'packet-filter rule');
+export const deleteFilterRule = buildRemovalAction('delete-filter-rule', 'packet-filter', 'firewall rule');
 
 /** Deletes one qdisc that slows a host's outgoing traffic. Linux falls back to its default qdisc. */
-export const deleteQueue = buildRemovalAction('delete-queue', 'slow-queue', 'queue');
+export const deleteQueue = buildRemovalAction('delete-queue', 'slow-queue', 'traffic shaper');
 
 function buildRemovalAction(name: string, kind: HostFaultKind, what: string): Action<TikvState> {
   const find = (state: TikvState, target: Target): HostFault | undefined =>
     checkHostFaults(state, getTargetNode(target), kind).obstacles.find((one) => buildHostFaultTarget(one) === target);
   const isHarmful = (state: TikvState, target: Target): CheckVerdict => {
     const found = find(state, target);
-    if (found) return yes(`the ${what} harms traffic between members: ${found.evidence}`);
+    if (found) return yes(`the ${what} disrupts traffic between members: ${found.evidence}`);
     const { obstacles, doubt } = checkHostFaults(state, getTargetNode(target), kind);
     if (obstacles.length === 0 && doubt !== null) return unknown(doubt);
     const shown = obstacles.map((one) => `; \`${one.name}\` is`).join('');
-    return no(`no such ${what} is shown to harm traffic between members${shown}`);
+    return no(`no such ${what} is shown to disrupt traffic between members${shown}`);
   };
   return {
     name,
@@ -38,17 +38,17 @@ function buildRemovalAction(name: string, kind: HostFaultKind, what: string): Ac
       if (find(state, target)?.removal === null) return no(`the ${what} cannot be deleted safely`);
       const harm = isHarmful(state, target);
       // Without a measurement there is no command to run, so there is nothing to approve.
-      return harm.verdict === 'unknown' ? no(`the ${what} is not shown to do harm: ${harm.reason}`) : harm;
+      return harm.verdict === 'unknown' ? no(`the ${what} is not shown to disrupt traffic: ${harm.reason}`) : harm;
     },
     askFirst: (state, target) =>
-      find(state, target)?.opensPort ? 'deleting the rule opens the port to addresses outside the cluster too' : null,
+      find(state, target)?.opensPort ? 'deleting the rule also opens the port to addresses outside the cluster' : null,
     call: (target, state) => buildRootCall(state, target, find(state, target)?.removal?.remove),
     inverse(state, target) {
       const removal = find(state, target)?.removal;
       if (!removal) return { kind: 'none', why: `there is no such ${what}` };
       return {
         kind: 'restore',
-        describe: 'put it back where it stood',
+        describe: 'restore it in its original position',
         call: buildRootCall(state, target, removal.restore),
       };
     },

@@ -18,8 +18,7 @@ import type { TikvState } from '../state.js';
 /** Restores a PD limit that is 0 to its default. The target is the setting name, such as `leader-schedule-limit`. */
 export const restoreLimit: Action<TikvState> = {
   name: 'restore-limit',
-  describe: (target) =>
-    `set ${target} to ${isLimit(target) ? DEFAULT_SCHEDULE_LIMITS[target] : 'what PD ships with'} again`,
+  describe: (target) => `reset ${target} to ${isLimit(target) ? DEFAULT_SCHEDULE_LIMITS[target] : 'the PD default'}`,
   cures: ['scheduling-stopped', 'foreign-scheduler'],
   precondition: (state, target) => checkLimit(state, target, (value) => value === 0),
   call: (target) => buildSetLimitCall(target, isLimit(target) ? DEFAULT_SCHEDULE_LIMITS[target] : 0),
@@ -45,13 +44,13 @@ function restoreStoreLimit(limit: StoreLimitName): Action<TikvState> {
     );
   return {
     name: `restore-${limit}-limit`,
-    describe: (target) => `set the ${limit} limit of ${target} to ${DEFAULT_STORE_LIMIT} a minute again`,
+    describe: (target) => `reset the ${limit} limit of ${target} to ${DEFAULT_STORE_LIMIT} per minute`,
     cures: ['scheduling-stopped', 'foreign-scheduler'],
     precondition: (state, target) => checkStoreLimit(state, { target, limit }, isStoreLimitTooLow),
     call: (target, state) => set(state, target, DEFAULT_STORE_LIMIT),
     inverse: (state, target) => {
       const old = getStoreLimit(state, target, limit) ?? DEFAULT_STORE_LIMIT;
-      return { kind: 'restore', describe: `set it to ${old} a minute`, call: set(state, target, old) };
+      return { kind: 'restore', describe: `set the limit back to ${old} per minute`, call: set(state, target, old) };
     },
     isDone: (state, target) => checkStoreLimit(state, { target, limit }, (rate) => !isStoreLimitTooLow(rate)),
     timeoutMs: 15_000,
@@ -65,7 +64,7 @@ const buildSetLimitCall = (name: string, value: number): HttpCall =>
   buildPdMutation('POST', '/config/schedule', JSON.stringify({ [name]: value }));
 
 function checkLimit(state: TikvState, target: Target, holds: (value: number) => boolean): CheckVerdict {
-  if (!isLimit(target)) return no(`${target} is no limit that Medic restores`);
+  if (!isLimit(target)) return no(`${target} is not a limit that Medic can restore`);
   const value = getScheduleLimit(state.vitals.scheduling, target);
   if (value === null) return unknown(`${target} is not known`);
   return holds(value) ? yes(`${target} is ${value}`) : no(`${target} is ${value}`);
@@ -83,6 +82,6 @@ function checkStoreLimit(
 ): CheckVerdict {
   const rate = getStoreLimit(state, target, limit);
   if (rate === null) return unknown(`the ${limit} limit of ${target} is not known`);
-  const words = `the ${limit} limit of ${target} is ${rate} a minute`;
+  const words = `the ${limit} limit of ${target} is ${rate} per minute`;
   return holds(rate) ? yes(words) : no(words);
 }

@@ -18,7 +18,7 @@ export const moveFileAside: Action<TikvState> = {
     buildRootCall(state, target, buildMoveCommand(getTargetItem(target), getHoldingPath(getTargetItem(target)))),
   inverse: (state, target) => ({
     kind: 'restore',
-    describe: 'move it back',
+    describe: 'move the file back',
     call: buildRootCall(state, target, buildMoveCommand(getHoldingPath(getTargetItem(target)), getTargetItem(target))),
   }),
   isDone: (state, target) => negateVerdict(checkStrayFilePresent(state, target)),
@@ -27,9 +27,9 @@ export const moveFileAside: Action<TikvState> = {
 
 function checkStrayFilePresent(state: TikvState, target: Target): CheckVerdict {
   if (getHostState(state, getTargetNode(target)) === null)
-    return unknown(`the disks of ${getTargetNode(target)} are not known`);
+    return unknown(`the disk usage of ${getTargetNode(target)} is not known`);
   const found = listStrayFiles(state, getTargetNode(target)).some(({ path }) => path === getTargetItem(target));
   return found
-    ? yes(`${getTargetItem(target)} fills the disk and is no data`)
-    : no(`no such file fills a disk of ${getTargetNode(target)}`);
+    ? yes(`${getTargetItem(target)} is filling the disk and is not a data file`)
+    : no(`no such file is filling a disk of ${getTargetNode(target)}`);
 }

@@ -16,7 +16,7 @@ import { buildRootCall, getTargetItem, getTargetNode } from './on-host.js';
  */
 export const putBackSetting: Action<TikvState> = {
   name: 'put-back-setting',
-  describe: (target) => `run ${getTargetNode(target)} as before ${getTargetItem(target)}`,
+  describe: (target) => `disable the systemd override ${getTargetItem(target)} and start ${getTargetNode(target)}`,
   cures: ['crash-loop'],
   precondition: checkSettingPresent,
   call(target, state) {
@@ -32,7 +32,7 @@ export const putBackSetting: Action<TikvState> = {
   },
   inverse: (state, target) => ({
     kind: 'restore',
-    describe: 'let the file hold again from the next start on',
+    describe: 'restore the override, effective at the next restart',
     call: buildRootCall(
       state,
       target,
@@ -49,7 +49,9 @@ const findChangedSetting = (state: TikvState, target: Target): ChangedSetting | 
 
 function checkSettingPresent(state: TikvState, target: Target): CheckVerdict {
   if (getHostState(state, getTargetNode(target)) === null)
-    return unknown(`how ${getTargetNode(target)} is run is not known`);
+    return unknown(`the systemd settings of ${getTargetNode(target)} are not known`);
   const found = findChangedSetting(state, target);
-  return found ? yes(describeChangedSetting(found)) : no(`no such setting of ${getTargetNode(target)} changed lately`);
+  return found
+    ? yes(describeChangedSetting(found))
+    : no(`${getTargetNode(target)} has no such recently changed override`);
 }

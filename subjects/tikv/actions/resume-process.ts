@@ -6,11 +6,11 @@ import { checkProcessRunning, checkProcessStatus } from './process-status.js';
 /** Resumes a process that its host reports as paused. A process that is starved of resources cannot be resumed. */
 export const resumeProcess: Action<TikvState> = {
   name: 'resume-process',
-  describe: (target) => `let the process of ${target} go on`,
+  describe: (target) => `resume the ${target} process`,
   cures: ['process-frozen', 'pd-quorum-lost'],
   precondition: (clusterState, target) => checkProcessStatus(clusterState, target, ({ state }) => state === 'paused'),
   call: (target, clusterState) => getProcessCommands(clusterState, target).resume,
-  inverse: () => ({ kind: 'none', why: 'restorative: it takes nothing away' }),
+  inverse: () => ({ kind: 'none', why: 'restorative: it only returns a node to service' }),
   isDone: checkProcessRunning,
   timeoutMs: 15_000,
 };

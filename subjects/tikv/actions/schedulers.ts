@@ -27,11 +27,14 @@ export const removeScheduler: Action<TikvState> = {
 /** Resumes a paused scheduler before the pause expires. The target is the scheduler name, or `all`. */
 export const resumeScheduler: Action<TikvState> = {
   name: 'resume-scheduler',
-  describe: (target) => (target === 'all' ? 'resume all schedulers of PD' : `resume ${target}`),
+  describe: (target) => (target === 'all' ? 'resume all PD schedulers' : `resume ${target}`),
   cures: ['scheduling-stopped', 'foreign-scheduler'],
   precondition: isPaused,
   call: (target) => buildPdMutation('POST', `/schedulers/${target}`, '{"delay":0}'),
-  inverse: () => ({ kind: 'none', why: 'a pause runs out by itself: whoever needs one longer pauses it anew' }),
+  inverse: () => ({
+    kind: 'none',
+    why: 'a pause expires automatically; pause the scheduler again if it is still needed',
+  }),
   isDone: (state, target) => negateVerdict(isPaused(state, target)),
   timeoutMs: 15_000,
   capacity: 'always',
@@ -56,26 +59,26 @@ export const isRestorable = (target: string): boolean =>
 function buildSchedulerRollback(target: string): Inverse {
   const ofStore = parseStoreScheduler(target);
   if (!ofStore && !PARAMETERLESS_SCHEDULER.test(target))
-    return { kind: 'irreversible', why: `what ${target} was made with is not known` };
+    return { kind: 'irreversible', why: `the original arguments of ${target} are not known` };
   const body = ofStore ? `{"name":"${ofStore.scheduler}","store_id":${ofStore.id}}` : `{"name":"${target}"}`;
   return { kind: 'restore', describe: `add ${target} again`, call: buildPdMutation('POST', '/schedulers', body) };
 }
 
 function checkSchedulerPresent({ vitals: { scheduling } }: TikvState, target: string): CheckVerdict {
   const foreign = listForeignSchedulers(scheduling);
-  if (foreign === null) return unknown('the schedulers of PD are not known');
+  if (foreign === null) return unknown("PD's schedulers are not known");
   const ofStore = parseStoreScheduler(target);
   const words = (is: string) => `PD ${is} ${target}`;
-  if (!ofStore) return foreign.includes(target) ? yes(words('has')) : no(words('has no added'));
+  if (!ofStore) return foreign.includes(target) ? yes(words('has')) : no(words('has no non-default scheduler'));
   if (!foreign.includes(ofStore.scheduler)) return no(`PD has no ${ofStore.scheduler}`);
-  if (!scheduling.held.known) return unknown(`the stores of ${ofStore.scheduler} are not known`);
+  if (!scheduling.held.known) return unknown(`the stores that ${ofStore.scheduler} applies to are not known`);
   return scheduling.held.value[ofStore.scheduler]?.includes(ofStore.id) ? yes(words('has')) : no(words('has no'));
 }
 
 function isPaused({ vitals: { scheduling } }: TikvState, target: string): CheckVerdict {
   const { paused } = scheduling;
-  if (!paused.known) return unknown('what PD has paused is not known');
+  if (!paused.known) return unknown("PD's paused schedulers are not known");
   const is = target === 'all' ? paused.value.length > 0 : paused.value.includes(target);
-  const words = paused.value.length === 0 ? 'nothing is paused' : `paused: ${paused.value.join(', ')}`;
+  const words = paused.value.length === 0 ? 'no scheduler is paused' : `paused: ${paused.value.join(', ')}`;
   return is ? yes(words) : no(words);
 }

@@ -8,21 +8,21 @@ import { findPdMember, findStore, getProcessStatus } from '../state/lookup.js';
 import type { TikvState } from '../state.js';
 import { checkProcessDied, checkProcessRunning } from './process-status.js';
 
-const RESTORATIVE = { kind: 'none', why: 'restorative: it takes nothing away' } as const;
+const RESTORATIVE = { kind: 'none', why: 'restorative: it only returns a node to service' } as const;
 
 export const startStore: Action<TikvState> = {
   name: 'start-store',
-  describe: (target) => `start the store ${target}`,
+  describe: (target) => `start store ${target}`,
   cures: ['process-dead'],
   precondition: (state, target) =>
-    findStore(state, target) ? checkProcessDied(state, target) : no(`${target} is no store of this cluster`),
+    findStore(state, target) ? checkProcessDied(state, target) : no(`${target} is not a store in this cluster`),
   askFirst: explainRepeatedExit,
   call: (target, state) => getProcessCommands(state, target).start,
   inverse: () => RESTORATIVE,
   isDone: (state, target) =>
     findStore(state, target)
       ? checkProcessRunning(state, target)
-      : unknown(`no host status of ${target}: it is no store`),
+      : unknown(`no process status for ${target}: it is not a store`),
   timeoutMs: 30_000,
 };
 
@@ -32,19 +32,19 @@ export const startStore: Action<TikvState> = {
  */
 export const startPdMember: Action<TikvState> = {
   name: 'start-pd-member',
-  describe: (target) => `start the PD member ${target}`,
+  describe: (target) => `start PD member ${target}`,
   cures: ['pd-member-dead', 'pd-quorum-lost'],
   precondition: (state, target) =>
     findPdMember(state, target)
       ? allOf(checkProcessDied(state, target), hasItsData(state, target))
-      : no(`${target} is no PD member of this cluster`),
+      : no(`${target} is not a PD member of this cluster`),
   askFirst: explainRepeatedExit,
   call: (target, state) => getProcessCommands(state, target).start,
   inverse: () => RESTORATIVE,
   isDone: (state, target) =>
     findPdMember(state, target)
       ? checkProcessRunning(state, target)
-      : unknown(`no host status of ${target}: it is no PD member`),
+      : unknown(`no process status for ${target}: it is not a PD member`),
   timeoutMs: 30_000,
 };
 
@@ -57,7 +57,7 @@ function explainRepeatedExit(state: TikvState, target: Target, runs: number): st
   const words = witness.known
     ? describeRepeatedExit(witness.value, Math.max(witness.value.starts ?? 1, 1 + runs))
     : null;
-  return words && `${target} was ${words}: a further start needs a person`;
+  return words && `${target} was ${words}: another restart needs a person`;
 }
 
 /**
@@ -67,6 +67,6 @@ function explainRepeatedExit(state: TikvState, target: Target, runs: number): st
 function hasItsData(state: TikvState, target: Target): CheckVerdict {
   const witness = findPdMember(state, target)?.witness;
   const hasData = witness?.known ? witness.value.hasData : undefined;
-  if (hasData === undefined) return unknown(`the host does not say whether the data of ${target} is there`);
-  return hasData ? yes(`the data of ${target} is there`) : no(`the data of ${target} is gone`);
+  if (hasData === undefined) return unknown(`the host does not report whether ${target} still has its data`);
+  return hasData ? yes(`${target} still has its data`) : no(`${target} has lost its data`);
 }

@@ -13,13 +13,17 @@ import type { StoreWeights, TikvState } from '../state.js';
  */
 export const restoreLeaderWeight: Action<TikvState> = {
   name: 'restore-leader-weight',
-  describe: (target) => `set the leader weight of ${target} to ${DEFAULT_WEIGHT} again`,
+  describe: (target) => `reset the leader weight of ${target} to ${DEFAULT_WEIGHT}`,
   cures: ['scheduling-stopped', 'foreign-scheduler'],
   precondition: (state, target) => checkLeaderWeight(state, target, (weight) => weight === 0),
   call: (target, state) => buildSetWeightCall(state, target, DEFAULT_WEIGHT),
   inverse: (state, target) => {
     const old = getStoreWeights(state, target)?.leader ?? 0;
-    return { kind: 'restore', describe: `set it to ${old}`, call: buildSetWeightCall(state, target, old) };
+    return {
+      kind: 'restore',
+      describe: `set the leader weight back to ${old}`,
+      call: buildSetWeightCall(state, target, old),
+    };
   },
   isDone: (state, target) => checkLeaderWeight(state, target, (weight) => weight > 0),
   timeoutMs: 15_000,

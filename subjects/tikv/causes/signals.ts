@@ -20,7 +20,7 @@ import type { TikvState } from '../state.js';
 /** Checks that the host reports the process as running, not exited or frozen. */
 export function checkHostReportsRunning(state: TikvState, node: Target): CheckVerdict {
   const witness = getProcessStatus(state, node);
-  if (!witness.known) return unknown(`no host status of ${node}: ${witness.reason}`);
+  if (!witness.known) return unknown(`no process status for ${node}: ${witness.reason}`);
   const words = `the host shows ${node} ${describeProcessStatus(witness.value)}`;
   return witness.value.state === 'running' ? yes(words) : no(words);
 }
@@ -28,9 +28,9 @@ export function checkHostReportsRunning(state: TikvState, node: Target): CheckVe
 /** Checks that the node's port responds to Medic's own client. */
 export function checkPortResponds(state: TikvState, node: Target): CheckVerdict {
   const reach = getReachability(state, node);
-  if (!reach.known) return unknown(`our client did not ask ${node}: ${reach.reason}`);
+  if (!reach.known) return unknown(`Medic did not check ${node}: ${reach.reason}`);
   return isResponding(reach.value)
-    ? yes(`${node} answers our client`)
+    ? yes(`${node} responds to Medic`)
     : no(`${node}: ${describeReachability(reach.value)}`);
 }
 
@@ -42,19 +42,20 @@ export function checkPdReportsUp(state: TikvState, name: Target): CheckVerdict {
   if (opinion.kind === 'unknown') return unknown(`${name}: ${opinion.why}`);
   if (opinion.kind === 'unlisted') return no(`PD does not list ${name}`);
   const age =
-    opinion.silentMs === null ? 'without any heartbeat' : `heartbeat ${formatPreciseAge(opinion.silentMs)} ago`;
-  const words = `PD calls ${name} ${opinion.store.state}, ${age}`;
+    opinion.silentMs === null ? 'no heartbeat received' : `heartbeat ${formatPreciseAge(opinion.silentMs)} ago`;
+  const words = `PD reports ${name} as ${opinion.store.state}, ${age}`;
   return isUpWithFreshHeartbeat(state, opinion) ? yes(words) : no(words);
 }
 
 /** Checks that the store's last heartbeat in PD is newer than the start of its current process. */
 export function checkHeartbeatSinceStart(state: TikvState, name: Target): CheckVerdict {
   const store = findStore(state, name);
-  if (!store?.pd.known || !store.witness.known) return unknown(`start or heartbeat of ${name} is not known`);
+  if (!store?.pd.known || !store.witness.known)
+    return unknown(`the start time or last heartbeat of ${name} is not known`);
   const heartbeat = store.pd.value?.lastHeartbeat ?? null;
   const isNewer = heartbeat !== null && heartbeat > store.witness.value.startedAt;
-  const words = `heartbeat of the process that started at ${store.witness.value.startedAt}`;
-  return isNewer ? yes(`PD had a ${words}`) : no(`PD had no ${words} yet`);
+  const words = `heartbeat from the process that started at ${store.witness.value.startedAt}`;
+  return isNewer ? yes(`PD has received a ${words}`) : no(`PD has not yet received a ${words}`);
 }
 
 /** Checks that a majority of PD members report a quorum and that the PD leader can be read. */
@@ -68,7 +69,7 @@ export function checkPdServing(state: TikvState): CheckVerdict {
   if (count < need && count + unchecked >= need)
     return unknown(`${unchecked} of ${voters.length} PD members could not be checked`);
   if (!leadership.known) return no(`PD cannot be read: ${leadership.reason}`);
-  const words = `${count} of ${voters.length} PD members see a quorum, led by ${leadership.value.leader ?? 'nobody'}`;
+  const words = `${count} of ${voters.length} PD members report a quorum, leader: ${leadership.value.leader ?? 'none'}`;
   return count >= need && leadership.value.leader !== null ? yes(words) : no(words);
 }
 
@@ -97,5 +98,7 @@ export function checkMemberInQuorum(state: TikvState, name: Target): CheckVerdic
 /** Checks that the PD leader has led long enough to have received a heartbeat from every store. */
 export function checkLeaderKnowsStores(state: TikvState): CheckVerdict {
   const youth = explainNewPdLeader(state, getTimings(state).disconnectedMs);
-  return youth === null ? yes('the PD leader has led long enough to know the stores') : unknown(youth);
+  return youth === null
+    ? yes('the PD leader has been in place long enough to receive heartbeats from all stores')
+    : unknown(youth);
 }

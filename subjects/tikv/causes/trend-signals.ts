@@ -16,24 +16,26 @@ import type { TikvState } from '../state.js';
 /** Checks that no network slow score between this store and another is elevated. */
 export function checkNetworkHealthy(state: TikvState, store: Target): CheckVerdict {
   const trouble = getNetworkProblems(state, store);
-  if (!trouble.known) return unknown(`scores of ${store}: ${trouble.reason}`);
+  if (!trouble.known) return unknown(`network slow scores of ${store}: ${trouble.reason}`);
   const others = [...trouble.value.with].join(', ');
   return others === ''
-    ? yes(`no network score of ${store} stands risen`)
-    : no(`network scores of ${store} and ${others} stand`);
+    ? yes(`no network slow score of ${store} is elevated`)
+    : no(`network slow scores between ${store} and ${others} are elevated`);
 }
 
 /** Checks that no host fault of this kind on the node's host disrupts traffic to other nodes. */
 export function checkNoHostFault(state: TikvState, node: Target, kind: HostFaultKind): CheckVerdict {
-  if (!state.units) return yes('the nodes of a lab have no hosts of their own');
+  if (!state.units) return yes('lab nodes do not have their own hosts');
   const { obstacles, doubt } = checkHostFaults(state, node, kind);
   const [first] = obstacles;
-  if (first) return no(`\`${first.name}\` on ${node} still harms traffic: ${first.evidence}`);
+  if (first) return no(`\`${first.name}\` on ${node} still disrupts traffic: ${first.evidence}`);
   const traffic = getHostState(state, node)?.traffic;
   // Once connections succeed, a rule that Medic cannot evaluate does not block verification of a repair.
   const connects = traffic?.rulesGap === null && traffic.rules.every(({ status }) => status === 'unverified');
   if (doubt !== null && !(kind === 'packet-filter' && connects)) return unknown(doubt);
-  return yes(`no ${kind === 'packet-filter' ? 'rule' : 'queue'} on ${node} is shown to harm traffic between members`);
+  return yes(
+    `no ${kind === 'packet-filter' ? 'firewall rule' : 'traffic shaper'} on ${node} is shown to disrupt traffic between members`,
+  );
 }
 
 /**
@@ -42,17 +44,17 @@ export function checkNoHostFault(state: TikvState, node: Target, kind: HostFault
  */
 export function checkRoundTripNormal(state: TikvState, node: Target): CheckVerdict {
   const way = getNetworkQuality(state, node);
-  if (!way) return yes('hosts do not tell how long their round trips take');
+  if (!way) return yes('the hosts do not report round-trip times');
   return way.isSlow || way.isLossy ? no(describeNetworkQuality(node, way)) : yes(describeNetworkQuality(node, way));
 }
 
 /** Checks that no network interface on the node's host is flapping. */
 export function checkLinkStable(state: TikvState, node: Target): CheckVerdict {
-  if (!state.units) return yes('the nodes of a lab have no hosts of their own');
+  if (!state.units) return yes('lab nodes do not have their own hosts');
   const links = getHostState(state, node)?.links;
-  if (!links) return unknown(`the links of the host of ${node} cannot be seen`);
+  if (!links) return unknown(`the link state on the host of ${node} could not be read`);
   const flapping = links.find(isFlapping);
-  return flapping ? no(describeUnstableLink(node, flapping)) : yes(`the host of ${node} keeps its link`);
+  return flapping ? no(describeUnstableLink(node, flapping)) : yes(`the network link on the host of ${node} is stable`);
 }
 
 /** Checks that this store's `slow_score` in PD is not elevated. */
@@ -60,22 +62,24 @@ export function checkSlowScoreNormal(state: TikvState, store: Target): CheckVerd
   const rise = getSlowScoreRise(state, store);
   if (!rise.known) return unknown(`slow_score of ${store}: ${rise.reason}`);
   return rise.value
-    ? no(`slow_score of ${store} stands at ${rise.value.to}`)
+    ? no(`slow_score of ${store} is elevated at ${rise.value.to}`)
     : yes(`slow_score of ${store} has not risen`);
 }
 
 /** Checks that the store is not slower than the others. A store that serves no regions is not compared and passes. */
 export function checkStoreLatency(state: TikvState, store: Target): CheckVerdict {
-  if (!state.vitals.probe.known) return unknown(`the probe: ${state.vitals.probe.reason}`);
+  if (!state.vitals.probe.known) return unknown(`client probe: ${state.vitals.probe.reason}`);
   const service = getStoreLatency(state, store);
-  if (!service?.isSlow) return yes(`${store} serves no slower than the others`);
-  return no(`${store} serves in ${Math.round(service.p50Ms)} ms, the others in ${Math.round(service.othersMs)} ms`);
+  if (!service?.isSlow) return yes(`${store} is no slower than the other stores`);
+  return no(
+    `${store} serves requests in ${Math.round(service.p50Ms)} ms, the other stores in ${Math.round(service.othersMs)} ms`,
+  );
 }
 
 /** Checks that the port for clients and peers accepts connections. */
 export function checkClientPortOpen(state: TikvState, name: Target): CheckVerdict {
   const endpoint = findStore(state, name)?.clientPort;
-  if (!endpoint?.known) return unknown(`client port of ${name}: ${endpoint?.reason ?? 'it is no store'}`);
+  if (!endpoint?.known) return unknown(`client port of ${name}: ${endpoint?.reason ?? 'it is not a store'}`);
   const words = `client port of ${name}: ${describeClientPort(endpoint.value)}`;
   return endpoint.value.kind === 'open' ? yes(words) : no(words);
 }
@@ -83,21 +87,21 @@ export function checkClientPortOpen(state: TikvState, name: Target): CheckVerdic
 export function hasSpace(state: TikvState, name: Target): CheckVerdict {
   const pd = findStore(state, name)?.pd;
   const ratio = pd?.known && pd.value ? getFreeRatio(pd.value) : null;
-  if (ratio === null) return unknown(`free space of ${name} is not known`);
-  const words = `${name} has ${Math.round(ratio * 100)} % of its space left`;
+  if (ratio === null) return unknown(`free disk space on ${name} is not known`);
+  const words = `${name} has ${Math.round(ratio * 100)}% free disk space`;
   return ratio >= PROFILES[state.profile].remark.freeRatio ? yes(words) : no(words);
 }
 
 export function checkNoForeignScheduler({ vitals: { scheduling } }: TikvState): CheckVerdict {
   const foreign = listForeignSchedulers(scheduling);
-  if (foreign === null) return unknown('the schedulers of PD are not known');
-  return foreign.length === 0 ? yes('PD has only its own schedulers') : no(`PD has ${foreign.join(', ')}`);
+  if (foreign === null) return unknown("PD's schedulers are not known");
+  return foreign.length === 0 ? yes('PD has only its default schedulers') : no(`PD has ${foreign.join(', ')}`);
 }
 
 export function checkSchedulingUnblocked(state: TikvState): CheckVerdict {
   const brakes = listSchedulingBlockers(state);
-  if (brakes === null) return unknown('limits and pauses of PD are not known');
+  if (brakes === null) return unknown("PD's limits and paused schedulers are not known");
   return brakes.length === 0
-    ? yes('nothing keeps PD from scheduling')
+    ? yes('nothing is blocking PD scheduling')
     : no(brakes.map(describeSchedulingBlocker).join(', '));
 }

@@ -9,7 +9,7 @@ import type { PdStore, TikvState } from '../state.js';
 /** Evidence only. After a repair PD can leave leader counts uneven, which is harmless. */
 export const leadersBalancedCheck: HealthCheck<TikvState> = {
   name: 'leaders-balanced',
-  title: 'leaders are spread over the stores',
+  title: 'leaders are balanced across the stores',
   use: 'evidence',
   check: (state) => buildCheck('leaders-balanced', null, checkLeaderBalance(state)),
 };
@@ -20,7 +20,7 @@ export const leadersBalancedCheck: HealthCheck<TikvState> = {
  */
 export const storeHasSpaceCheck: HealthCheck<TikvState> = {
   name: 'store-has-space',
-  title: 'each store has free space',
+  title: 'every store has free disk space',
   use: 'evidence',
   optional: true,
   check: (state) =>
@@ -46,5 +46,5 @@ function checkFreeSpace(name: string, store: PdStore, { profile }: TikvState): F
   const ratio = getFreeRatio(store);
   if (ratio === null) return UNKNOWN;
   if (ratio >= PROFILES[profile].remark.freeRatio) return PASSED;
-  return broken('medium', `${name} has ${store.available} of ${store.capacity} left`);
+  return broken('medium', `${name} has ${store.available} of ${store.capacity} free`);
 }

@@ -27,7 +27,7 @@ const MIN_OTHER_STORES_UP = 2;
  */
 export const leadersSpreadCheck: HealthCheck<TikvState> = {
   name: 'leaders-spread',
-  title: 'no store leads everything',
+  title: 'leaders are not concentrated on one store',
   use: 'files',
   optional: true,
   check: (state) => buildCheck('leaders-spread', 'cluster', checkLeaderSpread(state)),
@@ -60,8 +60,8 @@ function checkLeaderSpread(state: TikvState): Finding {
   )
     return PASSED;
   const { store } = alone.opinion;
-  const share = `${store.leaders} of its ${store.regions} regions, ${leaders} are led in all`;
-  return broken('medium', `${alone.name} leads ${share}, while ${up.length - 1} others are Up`);
+  const share = `${store.leaders} of its ${store.regions} regions (${leaders} leaders in the cluster)`;
+  return broken('medium', `${alone.name} leads ${share}, although ${up.length - 1} other stores are Up`);
 }
 
 /**

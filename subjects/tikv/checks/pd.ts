@@ -11,7 +11,7 @@ import { gapToFinding } from './overload.js';
 /** Checks that each PD member responds. A lost member reduces fault tolerance even though clients do not notice. */
 export const pdMembersCheck: HealthCheck<TikvState> = {
   name: 'pd-members',
-  title: 'each PD answers',
+  title: 'every PD member responds',
   use: 'files',
   optional: true,
   check: (state) =>
@@ -66,7 +66,7 @@ function checkMember({ name, reach, quorum }: PdMember, state: TikvState): Findi
     return quorum.value.healthy ? PASSED : broken('high', `${name} is ${quorum.value.reason}`);
   if (!reach.known) return gapToFinding(reach, state);
   if (isResponding(reach.value)) return PASSED;
-  return broken('high', `${name} does not answer (${describeReachability(reach.value)})`);
+  return broken('high', `${name} is not responding (${describeReachability(reach.value)})`);
 }
 
 function checkPdQuorum(state: TikvState): Finding {
@@ -79,7 +79,7 @@ function checkPdQuorum(state: TikvState): Finding {
   const isBlind = unasked.every(({ reach }) => isUnavailable(reach)) && !leadership.known;
   if (unasked.length > 0 && inQuorum + unasked.length >= need)
     return isBlind
-      ? broken('critical', `PD cannot be read: nothing is known of this cluster (${leadership.reason})`)
+      ? broken('critical', `PD cannot be read, so the state of this cluster is unknown (${leadership.reason})`)
       : UNKNOWN;
   if (!leadership.known && inQuorum >= need)
     return isElecting(state)
@@ -87,7 +87,7 @@ function checkPdQuorum(state: TikvState): Finding {
       : broken('critical', `PD has a quorum but cannot be read (${leadership.reason})`);
   return broken(
     'critical',
-    `PD has no quorum: ${inQuorum} of ${voters.length} see one, ${need} are needed (${pd.map(describePdMember).join(', ')})`,
+    `PD has no quorum: ${inQuorum} of ${voters.length} members report one, ${need} are needed (${pd.map(describePdMember).join(', ')})`,
   );
 }
 
@@ -104,5 +104,5 @@ function checkPdLeader(state: TikvState): Finding {
   if (leader === null && isElecting(state)) return UNKNOWN;
   if (leader === null) return broken('critical', 'PD has no leader');
   if (leader === etcdLeader) return PASSED;
-  return broken('critical', `${leader} leads PD, but etcd follows ${etcdLeader ?? 'nobody'}`);
+  return broken('critical', `the PD leader is ${leader}, but the etcd leader is ${etcdLeader ?? 'none'}`);
 }

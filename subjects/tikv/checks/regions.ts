@@ -27,7 +27,7 @@ import type { TikvState } from '../state.js';
 /** Fails if there are regions whose leader PD does not know. */
 export const regionsHaveLeaderCheck: HealthCheck<TikvState> = {
   name: 'regions-have-leader',
-  title: 'each region has a leader',
+  title: 'every region has a leader',
   use: 'files',
   check: (state) =>
     withOldestReadingTime(
@@ -66,7 +66,7 @@ export const noDownPeerCheck: HealthCheck<TikvState> = {
 /** Detects regions with fewer peers than the placement rules require. Evidence only, because PD repairs this itself. */
 export const noMissingPeerCheck: HealthCheck<TikvState> = {
   name: 'regions-no-missing-peer',
-  title: 'no region misses a peer',
+  title: 'no region is missing a peer',
   use: 'evidence',
   check: (state) => buildCheck('regions-no-missing-peer', null, checkPeerCount(state, 'missingPeer', 'medium')),
 };

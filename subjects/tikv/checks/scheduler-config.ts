@@ -23,7 +23,7 @@ import type { TikvState } from '../state.js';
  */
 export const defaultSchedulingCheck: HealthCheck<TikvState> = {
   name: 'orders-as-shipped',
-  title: 'PD schedules as it does by itself',
+  title: 'PD uses its default scheduling settings',
   use: 'files',
   optional: true,
   ordered: true,
@@ -42,7 +42,7 @@ export const defaultSchedulingCheck: HealthCheck<TikvState> = {
 };
 
 function buildFinding(words: readonly string[], isKnown: boolean, facts: readonly Reading<unknown>[]): Finding {
-  if (words.length > 0) return broken('medium', `PD is told otherwise: ${words.join(', ')}`);
+  if (words.length > 0) return broken('medium', `PD has non-default scheduling settings: ${words.join(', ')}`);
   if (isKnown) return PASSED;
   const missing = facts.find(({ known }) => !known);
   return missing ? unknownWithout(missing) : UNKNOWN;

@@ -8,7 +8,7 @@ import { gapToFinding } from './overload.js';
 /** Checks what a client experiences, which no status from PD can substitute for. */
 export const probeOkCheck: HealthCheck<TikvState> = {
   name: 'probe-ok',
-  title: 'a key of each region can be written and read',
+  title: 'a key in every region can be written and read',
   use: 'files',
   optional: true,
   check: (state) => buildCheck('probe-ok', null, checkProbe(state)),
@@ -17,7 +17,7 @@ export const probeOkCheck: HealthCheck<TikvState> = {
 /** Evidence only. On a loaded machine, latency says little about the cluster. */
 export const probeLatencyCheck: HealthCheck<TikvState> = {
   name: 'probe-fast',
-  title: 'the probe is served quickly',
+  title: 'probe latency is low',
   use: 'evidence',
   check: (state) => buildCheck('probe-fast', null, checkProbeLatency(state)),
 };
@@ -25,7 +25,7 @@ export const probeLatencyCheck: HealthCheck<TikvState> = {
 /** Checks that each store serves its clients as usual. Applies to clusters with client metrics. */
 export const clientsServedCheck: HealthCheck<TikvState> = {
   name: 'clients-served',
-  title: 'each store serves its clients as usual',
+  title: 'every store serves its clients as usual',
   use: 'files',
   optional: true,
   check: (state) => {
@@ -35,7 +35,11 @@ export const clientsServedCheck: HealthCheck<TikvState> = {
     const areMost = (some: typeof stores) => some.length > 1 && 2 * some.length > stores.length;
     const failing = stores.filter(({ served: { now } }) => isFailing(now));
     if (areMost(failing))
-      return buildCheck('clients-served', null, broken('high', `clients of ${failing.length} stores get errors`));
+      return buildCheck(
+        'clients-served',
+        null,
+        broken('high', `clients of ${failing.length} stores are getting errors`),
+      );
     // If most stores are slow at once, the cause may be on the client side.
     const slowEverywhere = areMost(stores.filter(({ served }) => (describeClientProblem(served) ?? 'ok') !== 'ok'));
     return checkEach('clients-served', stores, ({ name, served }) => {
@@ -55,7 +59,7 @@ function checkProbe(state: TikvState): Finding {
   const kinds = Object.entries(errors).map(([kind, count]) => `${count} ${kind}`);
   return broken(
     'high',
-    `the probe fails on ${regionsFailed} of ${regionsOk + regionsFailed} regions (${kinds.join(', ')})`,
+    `the probe is failing on ${regionsFailed} of ${regionsOk + regionsFailed} regions (${kinds.join(', ')})`,
   );
 }
 

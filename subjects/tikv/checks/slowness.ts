@@ -21,7 +21,7 @@ import { mergeWidespreadFailures } from './merge-failures.js';
 
 export const peerNetworkCheck: HealthCheck<TikvState> = {
   name: 'peers-fast',
-  title: 'no store finds the network to another one slow',
+  title: 'no store reports a slow network link to another store',
   use: 'evidence',
   optional: true,
   check: (state) => {
@@ -30,10 +30,10 @@ export const peerNetworkCheck: HealthCheck<TikvState> = {
       if (!slow.known) return UNKNOWN;
       const links = slow.value.find(({ store }) => store === name);
       if (!links || links.worst < PROFILES[state.profile].remark.filedScore) return PASSED;
-      const only = links.to.length === 1 && state.vitals.stores.length > 2 ? ', and no other of its links' : '';
+      const only = links.to.length === 1 && state.vitals.stores.length > 2 ? ', but its other links are not' : '';
       return broken(
         'medium',
-        `the network between ${name} and ${links.to.join(', ')} is slow (TiKV's score ${links.worst} of 100)${only}`,
+        `the network between ${name} and ${links.to.join(', ')} is slow (TiKV slow score ${links.worst} of 100)${only}`,
       );
     });
   },
@@ -44,7 +44,7 @@ export const peerNetworkCheck: HealthCheck<TikvState> = {
  */
 export const responseLatencyCheck: HealthCheck<TikvState> = {
   name: 'answers-quick',
-  title: 'no store answers much later than it used to',
+  title: 'no store responds much more slowly than usual',
   use: 'evidence',
   check: (state) =>
     checkEach('answers-quick', state.vitals.stores, ({ name }) => {
@@ -53,14 +53,14 @@ export const responseLatencyCheck: HealthCheck<TikvState> = {
       const { quickestMs, usualMs } = slow;
       return broken(
         'medium',
-        `${name} takes ${formatMs(quickestMs)} at least to answer, and used to take ${formatMs(usualMs)}`,
+        `${name} takes at least ${formatMs(quickestMs)} to respond, up from ${formatMs(usualMs)}`,
       );
     }),
 };
 
 export const storeNotSlowCheck: HealthCheck<TikvState> = {
   name: 'store-not-slow',
-  title: 'no store reports itself slow',
+  title: 'no store reports itself as slow',
   use: 'evidence',
   optional: true,
   check: (state) => {
@@ -73,7 +73,7 @@ export const storeNotSlowCheck: HealthCheck<TikvState> = {
         : PASSED;
     });
     const isHit = ({ name }: Store) => getValueOrNull(getSlowScoreRise(state, name)) !== null;
-    const words = (count: number) => `${count} of ${stores.length} stores are slow at once, by their slow_score`;
+    const words = (count: number) => `${count} of ${stores.length} stores have an elevated slow_score at the same time`;
     return check.broken.length === 0
       ? check
       : mergeWidespreadFailures(check, stores, { isHit, words, severity: 'high' });
@@ -82,7 +82,7 @@ export const storeNotSlowCheck: HealthCheck<TikvState> = {
 
 export const leaderLatencyCheck: HealthCheck<TikvState> = {
   name: 'leaders-fast',
-  title: 'no store serves much slower than the others',
+  title: 'no store is much slower than the others',
   use: 'evidence',
   check: (state) =>
     checkEach('leaders-fast', state.vitals.stores, ({ name }) => {
@@ -91,14 +91,14 @@ export const leaderLatencyCheck: HealthCheck<TikvState> = {
       if (!service.isSlow) return PASSED;
       return broken(
         'medium',
-        `${name} serves in ${formatMs(service.p50Ms)}, the others in ${formatMs(service.othersMs)}`,
+        `${name} serves requests in ${formatMs(service.p50Ms)}, the other stores in ${formatMs(service.othersMs)}`,
       );
     }),
 };
 
 export const leaderRetentionCheck: HealthCheck<TikvState> = {
   name: 'leaders-stay',
-  title: 'no store that runs loses its leaders',
+  title: 'no running store is losing its leaders',
   use: 'evidence',
   check: (state) =>
     checkEach('leaders-stay', state.vitals.stores, (store): Finding => {
@@ -107,7 +107,7 @@ export const leaderRetentionCheck: HealthCheck<TikvState> = {
       if (!isDrained(state, store.name)) return PASSED;
       return broken(
         'medium',
-        `${store.name} runs and lost its leaders: ${loss.value.most} a while ago, ${loss.value.now} now`,
+        `${store.name} is running but lost its leaders: down from ${loss.value.most} to ${loss.value.now}`,
       );
     }),
 };

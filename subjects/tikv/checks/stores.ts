@@ -18,12 +18,12 @@ import { gapToFinding } from './overload.js';
  */
 export const storeReachableCheck: HealthCheck<TikvState> = {
   name: 'store-reachable',
-  title: 'each store answers on its status port',
+  title: 'every store responds on its status port',
   use: 'files',
   optional: true,
   check: (state) => {
     const isDeaf = ({ reach }: Store) => reach.known && !isResponding(reach.value);
-    const words = (count: number) => `none of ${count} stores answers on its status port`;
+    const words = (count: number) => `none of the ${count} stores is responding on its status port`;
     return mergeWidespreadFailures(
       checkEach('store-reachable', state.vitals.stores, (store) => checkReachable(state, store)),
       state.vitals.stores,
@@ -38,7 +38,7 @@ export const storeReachableCheck: HealthCheck<TikvState> = {
  */
 export const storeServesCheck: HealthCheck<TikvState> = {
   name: 'store-serves',
-  title: 'each store takes connections of clients',
+  title: 'every store accepts client connections',
   use: 'evidence',
   optional: true,
   check: (state) =>
@@ -48,7 +48,7 @@ export const storeServesCheck: HealthCheck<TikvState> = {
       // A store that is not responding at all is reported by `store-reachable`.
       if (clientPort.value.kind === 'open' || (reach.known && !isResponding(reach.value))) return PASSED;
       if (findStoreBeingRestarted(state) === name) return PASSED;
-      const words = `${name} takes no connections of clients and other stores (${describeClientPort(clientPort.value)})`;
+      const words = `${name} accepts no connections from clients or other stores (${describeClientPort(clientPort.value)})`;
       return buildStoreLossFinding(store, 'high', words);
     }),
 };
@@ -56,7 +56,7 @@ export const storeServesCheck: HealthCheck<TikvState> = {
 /** Checks that PD has fresh heartbeats from each store and that no store is being removed. */
 export const storeUpCheck: HealthCheck<TikvState> = {
   name: 'store-up',
-  title: 'PD calls each store Up',
+  title: 'PD reports every store as Up',
   use: 'files',
   check: (state) =>
     mergeWidespreadFailures(
@@ -77,8 +77,10 @@ const isMissingHeartbeats = (state: TikvState, store: Store): boolean => {
 function describeDisconnectedStores(state: TikvState, count: number): string {
   const answers = ({ reach }: Store) => reach.known && isResponding(reach.value);
   const answering = state.vitals.stores.filter((store) => isMissingHeartbeats(state, store) && answers(store)).length;
-  const words = `PD has no heartbeat of ${count} stores at once`;
-  return answering === 0 ? words : `${words}, and ${answering} of them answer: it is PD itself, or the way to PD`;
+  const words = `PD is missing heartbeats from ${count} stores at once`;
+  return answering === 0
+    ? words
+    : `${words}, but ${answering} of them respond: the problem is PD itself or connectivity to PD`;
 }
 
 function checkReachable(state: TikvState, store: Store): Finding {
@@ -90,7 +92,7 @@ function checkReachable(state: TikvState, store: Store): Finding {
   return buildStoreLossFinding(
     store,
     'high',
-    `${name} does not answer on its status port (${describeReachability(reach.value)})`,
+    `${name} is not responding on its status port (${describeReachability(reach.value)})`,
   );
 }
 
@@ -108,11 +110,11 @@ function checkStoreUp(clusterState: TikvState, store: Store): Finding {
   if (state === 'Offline')
     return broken(
       'medium',
-      `${name} is Offline: it is being removed, is silent (${silence}) and still has ${regions} regions`,
+      `${name} is Offline: it is being removed, is not sending heartbeats (${silence}) and still has ${regions} regions`,
     );
   if (isAbandonedStore(clusterState, store)) {
-    const todo = `if its host is gone, it only has to be taken out of PD (${formatStoreDeleteCommand(id)})`;
-    return broken('medium', `${name} is ${state} (${silence}) and holds nothing: ${todo}`);
+    const todo = `if its host is gone, just remove the store from PD (${formatStoreDeleteCommand(id)})`;
+    return broken('medium', `${name} is ${state} (${silence}) and has no regions: ${todo}`);
   }
   return buildStoreLossFinding(store, 'high', `${name} is ${state} (${silence})`);
 }
@@ -121,5 +123,5 @@ const buildStoreLossFinding = (store: Store, severity: Severity, message: string
   isTiFlashStore(store) ? broken('medium', `${message}; ${TIFLASH_LOSS}`) : broken(severity, message);
 
 function describeLastHeartbeat(silentMs: number | null): string {
-  return silentMs === null ? 'no heartbeat ever' : `last heartbeat ${formatPreciseAge(silentMs)} ago`;
+  return silentMs === null ? 'no heartbeat received' : `last heartbeat ${formatPreciseAge(silentMs)} ago`;
 }

@@ -18,7 +18,7 @@ export function createApiClient({ inventory, pd, requestMs, access }: ApiClientO
   return async function http(call: HttpCall, signal?: AbortSignal): Promise<HttpResult> {
     if (call.api === 'pd') return requestPd(pd, call, signal);
     if (call.api === 'tikv-status') return requestStore({ inventory, requestMs, access }, call, signal);
-    return buildFailureResult(`there is no API ${call.api}; tikv has pd and tikv-status`);
+    return buildFailureResult(`unknown API ${call.api}; TiKV supports pd and tikv-status`);
   };
 }
 
@@ -44,7 +44,7 @@ async function requestStore(
 ): Promise<HttpResult> {
   const store = inventory.stores.find(({ name }) => name === node);
   if (!store)
-    return buildFailureResult(node ? `${node} is no store of the inventory` : 'tikv-status needs the name of a store');
+    return buildFailureResult(node ? `${node} is not a store in the inventory` : 'tikv-status requires a store name');
   const endpoint = getStatusEndpoint(store.statusAddress, access?.());
   return toHttpResult(
     store.name,

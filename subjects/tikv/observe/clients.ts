@@ -40,14 +40,14 @@ export interface ClientsWatch {
 /** Polls the client metrics in the background, independently of samples. */
 export function watchClients({ url, everyMs, requestMs, clock }: ClientsWatchOptions): ClientsWatch {
   const source = `clients at ${url}`;
-  let last: Reading<Report> = gap('clients were not asked yet', { at: instant(clock()), source });
+  let last: Reading<Report> = gap('client metrics have not been fetched yet', { at: instant(clock()), source });
   const ask = async () => {
     const answer = await sendHttpRequest({ origin: url, method: 'GET', path: '/', deadlineMs: requestMs });
     const seen = { at: instant(clock()), source };
-    if (answer.kind !== 'answered') last = gap(`clients do not tell how they are served: ${answer.why}`, seen);
+    if (answer.kind !== 'answered') last = gap(`client metrics are unavailable: ${answer.why}`, seen);
     else {
       const report = parseReport(answer.body);
-      last = report ? known(report, seen) : gap('clients tell something that is not understood', seen);
+      last = report ? known(report, seen) : gap('the client metrics could not be parsed', seen);
     }
   };
   void ask();

@@ -110,7 +110,7 @@ function exchange(ask: HttpRequest, wire: ConnectionState): Promise<RawResponse>
       agent: false,
     };
     const request = (isSecure ? requestSecurely : requestPlainly)(options);
-    const abort = () => request.destroy(new Error('it was no longer wanted'));
+    const abort = () => request.destroy(new Error('the request was cancelled'));
     const cancelTimeout = startTimeout(() => {
       wire.timedOut = true;
       abort();
@@ -141,7 +141,7 @@ async function readAll(response: IncomingMessage): Promise<RawResponse> {
   let length = 0;
   for await (const chunk of response as AsyncIterable<Buffer>) {
     length += chunk.length;
-    if (length > MAX_BODY_BYTES) throw new Error(`the answer has more than ${MAX_BODY_BYTES / 1024 ** 2} MiB`);
+    if (length > MAX_BODY_BYTES) throw new Error(`the response is larger than ${MAX_BODY_BYTES / 1024 ** 2} MiB`);
     chunks.push(chunk);
   }
   return { status: response.statusCode ?? 0, headers: response.headers, bytes: Buffer.concat(chunks) };

@@ -22,7 +22,7 @@ type ObservedVitals = Omit<Vitals, 'trends'>;
  */
 export function discountLocalStall<T extends ObservedVitals>(vitals: T, { lostMs, requestMs, busy }: LocalStall): T {
   const stood =
-    lostMs < STALL_DEADLINE_RATIO * requestMs ? undefined : `Medic itself stood still for ${lostMs} ms meanwhile`;
+    lostMs < STALL_DEADLINE_RATIO * requestMs ? undefined : `Medic itself stalled for ${lostMs} ms during the check`;
   const reason = busy ?? stood;
   if (reason === undefined) return vitals;
   const doubted = <T>(reading: Reading<T>, isDoubtful: (value: T) => boolean): Reading<T> =>

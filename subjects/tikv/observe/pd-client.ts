@@ -69,7 +69,8 @@ export function createPdClient({
   async function attempt(node: string, question: PdRequest, deadlineMs: number): Promise<Attempt> {
     const present = access?.();
     const origin = filterUsableEndpoints(endpoints, present).find(({ name }) => name === node)?.clientUrl;
-    if (origin === undefined) return { node, outcome: { kind: 'broken', why: `there is no way to ${node} itself` } };
+    if (origin === undefined)
+      return { node, outcome: { kind: 'broken', why: `Medic has no direct access to ${node}` } };
     const ask = { ...question, origin, deadlineMs: Math.max(1, deadlineMs), access: present };
     return { node, outcome: await sendHttpRequest(ask) };
   }
@@ -150,7 +151,7 @@ async function waitForFirstSuccess(
 
 function requireSuccess(attempt: Attempt): PdResponse {
   const good = toUsableResponse(attempt);
-  if (!good) throw new Error(`no good answer of ${attempt.node}`);
+  if (!good) throw new Error(`no valid response from ${attempt.node}`);
   return good;
 }
 

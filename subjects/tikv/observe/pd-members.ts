@@ -87,7 +87,9 @@ export function createMemberQuery(
     if (!pulse.known) return { name, clientUrl, reach: pulse, startedAt: pulse, quorum: pulse };
     const { reach, quorum } = pulse.value;
     const start =
-      reach.kind === 'answers' ? await startedAt(tier, signal) : gap('it does not answer', getReadingOrigin(pulse));
+      reach.kind === 'answers'
+        ? await startedAt(tier, signal)
+        : gap('the member is not responding', getReadingOrigin(pulse));
     return { name, clientUrl, reach: { ...pulse, value: reach }, startedAt: start, quorum };
   };
 }
@@ -104,7 +106,7 @@ export async function fillMemberHealthFromPd<T extends Pick<PdMember, 'name' | '
     if (!isUnavailable(member.reach)) return member;
     const healthy = getValueOrNull(told)?.find(({ name }) => name === member.name)?.health;
     if (!told.known || healthy === undefined) return member;
-    const quorum = mapReading(told, () => ({ healthy, reason: healthy ? '' : 'unhealthy, as PD says' }));
+    const quorum = mapReading(told, () => ({ healthy, reason: healthy ? '' : 'unhealthy according to PD' }));
     return { ...member, quorum };
   });
 }

@@ -76,7 +76,10 @@ export function createPdQuery({ reader, everyMs, gently, doors }: PdQueryOptions
 function dropUnsupportedPaused(scheduling: Scheduling, version: string | null): Scheduling {
   if (isVersionAtLeast(version, 4, 0, 8)) return scheduling;
   const { observedAt: at, source } = scheduling.paused;
-  return { ...scheduling, paused: gap(`${NOT_AVAILABLE}PD ${version} does not tell what is paused`, { at, source }) };
+  return {
+    ...scheduling,
+    paused: gap(`${NOT_AVAILABLE}PD ${version} does not report which schedulers are paused`, { at, source }),
+  };
 }
 
 function buildUnreadableObservation(listed: Gap): PdObservation {

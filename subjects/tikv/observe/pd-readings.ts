@@ -48,7 +48,7 @@ export function parseWithSchema<T>(schema: z.ZodType<T>, text: string): ParseRes
   try {
     return validateWithSchema(schema, parseLossless(text));
   } catch {
-    return { ok: false, why: `no JSON: ${text.trim().slice(0, 80)}` };
+    return { ok: false, why: `invalid JSON: ${text.trim().slice(0, 80)}` };
   }
 }
 
@@ -57,5 +57,5 @@ export function validateWithSchema<T>(schema: z.ZodType<T>, value: unknown): Par
   const result = schema.safeParse(value);
   if (result.success) return { ok: true, value: result.data };
   const [issue] = result.error.issues;
-  return { ok: false, why: `unexpected answer at ${issue?.path.join('.') || 'its root'}: ${issue?.message}` };
+  return { ok: false, why: `unexpected response at ${issue?.path.join('.') || 'the top level'}: ${issue?.message}` };
 }

@@ -54,7 +54,7 @@ export function createPortMemory(clock: () => number): PortMemory {
       } else troubledAt.set(port, clock());
       if (!reading.known || opened.has(port)) return reading;
       const never = { at: reading.observedAt, source: reading.source };
-      const shut = gap(`${NOT_AVAILABLE}it has never answered from where Medic runs`, never);
+      const shut = gap(`${NOT_AVAILABLE}the port has never been reachable from where Medic runs`, never);
       closed.set(port, { at: clock(), gap: shut });
       return shut;
     },

@@ -95,8 +95,8 @@ export function startServiceProbe(options: ServiceProbeOptions): ServiceProbe {
       const fresh = [...tried.values()].filter(({ at }) => now - at <= STALE_ROUNDS * roundMs);
       if (fresh.length === keys.length || fresh.some(({ failure }) => failure !== null))
         return known(summarizeAttempts(fresh), seen);
-      const age = `${Math.round((now - startedAt) / 1_000)} s after its start`;
-      return gap(`${fresh.length} of ${keys.length} regions tried lately, ${age}`, seen);
+      const age = `${Math.round((now - startedAt) / 1_000)} s after the probe started`;
+      return gap(`only ${fresh.length} of ${keys.length} regions probed recently, ${age}`, seen);
     },
     close: () => clearInterval(timer),
   };

@@ -87,7 +87,7 @@ function buildFullyReplicatedListing(
   list: readonly PdRegions['regions'][number][] = [],
 ): Reading<RegionListing> {
   const voters = scheduling.copies && getValueOrNull(scheduling.copies)?.fewestVoters;
-  const why = 'regions are too many to be listed, and how many copies each has is unknown';
+  const why = 'regions are too many to list, and their replica count is unknown';
   if (!voters) return gap(`${getValueOrNull(total)} ${why}`, { at: total.observedAt, source: total.source });
   return mapReading(total, (all) => ({
     list: { regions: [...list] },
@@ -112,7 +112,7 @@ async function fetchUnhealthyRegions(look: RegionListingQuery, { stores }: PdSto
     const length = Math.max(found.value, kind === 'pendingPeer' ? pending : 0);
     if (length > MAX_REGIONS_PER_RESPONSE)
       return gap(
-        `${NOT_AVAILABLE}${length} of ${getValueOrNull(total)} regions have a peer amiss: too many to be listed`,
+        `${NOT_AVAILABLE}${length} of ${getValueOrNull(total)} regions have an unhealthy peer: too many to list`,
         {
           at: total.observedAt,
           source: total.source,
@@ -135,7 +135,7 @@ async function fetchStoreRegions(
   { reader, signal }: RegionListingQuery,
 ): Promise<Reading<RegionListing>> {
   if (status.region_count > MAX_REGIONS_PER_RESPONSE) {
-    const why = `the ${status.region_count} regions of store ${store.id}, which is ${store.state_name}, are too many`;
+    const why = `store ${store.id} is ${store.state_name} and has ${status.region_count} regions: too many to list`;
     return gap(`${NOT_AVAILABLE}${why}`, { at: instant(reader.clock()), source: 'pd' });
   }
   const list = await readPd(reader, { path: `/pd/api/v1/regions/store/${store.id}`, schema: regionsSchema, signal });

@@ -29,9 +29,9 @@ export async function listRegions({ reader, version, withinMs, signal }: PagesOp
     // The last region has no end key.
     if (end === '' || found.length < PAGE_SIZE) return { ...page, value: { regions } };
     const seen = { at: page.observedAt, source: page.source };
-    if (end <= from) return gap('PD repeats a page of regions', seen);
+    if (end <= from) return gap('PD returned the same page of regions twice', seen);
     if (responsiveNow() - began > withinMs)
-      return gap(`PD listed ${regions.length} regions within ${withinMs} ms, and there are more`, seen);
+      return gap(`PD listed only the first ${regions.length} regions within ${withinMs} ms`, seen);
     from = end;
   }
 }

@@ -130,7 +130,7 @@ function createLeaderMetrics({ pd, clock }: PdReader, endpoints: readonly string
 }
 
 const buildMetricsGap = (clock: () => number, prefix: string): Gap =>
-  gap(`${prefix}the metrics of PD's leader cannot be read`, { at: instant(clock()), source: 'pd GET /metrics' });
+  gap(`${prefix}the PD leader's metrics cannot be read`, { at: instant(clock()), source: 'pd GET /metrics' });
 
 /**
  * Parses the region counts. Returns `null` if the metrics did not come from a leader. A follower has the same region

@@ -57,16 +57,16 @@ function createScoreWatch(windowMs: number, { isAsked }: TrendWatchOptions): (si
   return ({ at: now, stores }) => {
     // In an on-demand investigation, assume that a score that is high in the first sample has been high for a while.
     const at = isAsked && looks === 0 ? instant(Date.parse(now) - windowMs) : now;
-    const seen = { at, source: 'scores in PD, as watched' };
+    const seen = { at, source: 'slow score history from PD' };
     const listed = getListedStores(stores);
-    if (listed.length === 0) return gap('PD tells no score', seen);
+    if (listed.length === 0) return gap('PD reports no slow scores', seen);
     const isFirstLook = looks === 0 && !isAsked;
     looks += 1;
     followed = listCurrentScores(listed, followed).map(({ name, score }) => ({
       name,
       memory: trackScore(findScoreMemory(followed, name), { score, at, isFirstLook }),
     }));
-    if (isFirstLook) return gap('scores were read only once, so none can be seen to rise', seen);
+    if (isFirstLook) return gap('slow scores have been read only once, so there is no trend yet', seen);
     return known(
       followed.flatMap((one) => getRecentRise(one, Date.parse(at) - windowMs)),
       seen,
@@ -107,9 +107,9 @@ function createCountWatch(windowMs: number): (sight: TrendSample) => Trends['mos
   let samples: readonly { readonly at: Instant; readonly leaders: Counts }[] = [];
   let reign = '';
   return ({ at, leadership, stores }) => {
-    const seen = { at, source: 'leader counts in PD, as watched' };
+    const seen = { at, source: 'leader count history from PD' };
     const listed = getListedStores(stores);
-    if (!leadership.known || listed.length === 0) return gap('PD tells no leader counts', seen);
+    if (!leadership.known || listed.length === 0) return gap('PD reports no leader counts', seen);
     const { leader, seenSince } = leadership.value;
     // A new PD leader starts counting at zero, so its low counts are not a loss of leaders.
     const kept = reign === `${leader} ${seenSince}` ? samples : [];

@@ -42,7 +42,7 @@ export function draftFromPd(
 }
 
 const TLS_EXAMPLE = [
-  '  # With https endpoints; without `ca` those of the system are trusted:',
+  '  # For https endpoints. Without `ca`, the system CAs are trusted:',
   '  # tls: { ca: { file: ca.crt }, cert: { file: client.crt }, key: { file: client.pem } }',
 ];
 
@@ -50,7 +50,7 @@ function formatPdSettings(endpoints: readonly string[], pem: PemFiles | undefine
   const place = (part: keyof PemFiles, example: string) =>
     pem?.[part] === undefined ? [] : [`    ${part}: { file: ${toYamlScalar(pem[part] ?? `/etc/medic/${example}`)} }`];
   const tls = pem && [
-    '  # PEM. A certificate of the CA of the cluster for Medic, which needs no more than to read.',
+    '  # PEM files. Give Medic a certificate signed by the cluster CA; it only needs read access.',
     '  tls:',
     ...place('ca', 'ca.pem'),
     ...place('cert', 'medic.pem'),
@@ -59,11 +59,11 @@ function formatPdSettings(endpoints: readonly string[], pem: PemFiles | undefine
   ];
   return [
     'pd:',
-    '  # Some members are enough: the others are asked of them.',
+    '  # A subset of the members is enough: Medic discovers the rest.',
     '  endpoints:',
     ...endpoints.map((endpoint) => `    - ${toYamlScalar(endpoint)}`),
     ...(tls ?? TLS_EXAMPLE),
-    '  # Where a proxy in front of PD asks for one (only with https):',
+    '  # If a proxy in front of PD requires a token (https only):',
     '  # token: { env: MEDIC_PD_TOKEN }',
   ];
 }

@@ -73,7 +73,7 @@ function checkEndpoints(name: string, endpoints: readonly Endpoint[]): Finding {
   const check = `${name} endpoints`;
   const words = endpoints.map(({ origin, outcome }) =>
     outcome.kind === 'answered' && outcome.status === 200
-      ? `${origin} answers`
+      ? `${origin} responds`
       : `${origin}: ${describeOutcome(outcome)}`,
   );
   const silent = endpoints.filter(({ outcome }) => outcome.kind !== 'answered');
@@ -84,11 +84,16 @@ function checkCluster(name: string, endpoints: readonly Endpoint[], found: Readi
   if (!found.known) return [unreachable(`${name} cluster`, `PD cannot be read: ${found.reason}`)];
   const ids = new Map(endpoints.flatMap(({ origin, clusterId }) => (clusterId === null ? [] : [[origin, clusterId]])));
   if (new Set(ids.values()).size > 1) {
-    const words = [...ids].map(([origin, id]) => `${origin} is of ${id}`).join(', ');
-    return [fix(`${name} cluster`, `the endpoints are of different clusters: ${words}. Give each its own subject`)];
+    const words = [...ids].map(([origin, id]) => `${origin} belongs to ${id}`).join(', ');
+    return [
+      fix(
+        `${name} cluster`,
+        `the endpoints belong to different clusters: ${words}. Configure a separate subject for each cluster`,
+      ),
+    ];
   }
   const { clusterId, inventory, versions } = found.value;
-  const sizes = `${clusterId}, ${inventory.pd.length} members of PD, ${inventory.stores.length} stores`;
+  const sizes = `${clusterId}, ${inventory.pd.length} PD members, ${inventory.stores.length} stores`;
   return [ok(`${name} cluster`, sizes), checkVersions(name, versions)];
 }
 
@@ -97,13 +102,13 @@ function checkVersions(name: string, { pd, stores }: DiscoveredCluster['versions
   const all = [...new Set([...pd, ...stores])];
   const words = `PD ${pd.join(', ')}, TiKV ${stores.join(', ') || 'unknown'}`;
   const old = all.filter((version) => isOlderThan(version, OLDEST_SUPPORTED_VERSION));
-  if (old.length > 0) return fix(check, `${words}: older than anything Medic was made for (v6.5)`);
+  if (old.length > 0) return fix(check, `${words}: older than the oldest version that Medic supports (v6.5)`);
   if (hasMixedVersions({ pd, stores }))
-    return fix(check, `${words}: finish the upgrade, or expect its restarts in tickets`);
+    return fix(check, `${words}: finish the upgrade, or its restarts may open tickets`);
   const isKnown = all.every(
     (version) => !isOlderThan(version, TESTED_VERSION) && version.startsWith(`v${TESTED_VERSION.major}.`),
   );
-  return ok(check, isKnown ? words : `${words}, which was not tried (Medic is held against v8.5)`);
+  return ok(check, isKnown ? words : `${words}, untested (Medic is tested against v8.5)`);
 }
 
 function isOlderThan(version: string, { major, minor }: typeof TESTED_VERSION): boolean {
@@ -162,19 +167,19 @@ function checkPdQuorum(name: string, looks: readonly MemberHealth[]): Finding {
   const bad = looks.filter(({ outcome }) => outcome.kind !== 'answered' || outcome.status !== 200);
   const words = bad.map(({ name: member, outcome }) => `${member}: ${describeOutcome(outcome)}`).join(', ');
   const well = looks.length - bad.length;
-  if (bad.length === 0) return ok(check, `${well} of ${looks.length} members see it`);
-  const seen = `${well} of ${looks.length} members see it; ${words}`;
+  if (bad.length === 0) return ok(check, `${well} of ${looks.length} members report a quorum`);
+  const seen = `${well} of ${looks.length} members report a quorum; ${words}`;
   return bad.some(({ outcome }) => outcome.kind === 'answered') ? fix(check, seen) : unreachable(check, seen);
 }
 
 function checkClocks(name: string, looks: readonly MemberHealth[]): Finding {
   const check = `${name} clocks`;
   const told = looks.flatMap(({ name: member, offsetMs }) => (offsetMs === null ? [] : [{ member, offsetMs }]));
-  if (told.length === 0) return unreachable(check, 'no member told its time');
+  if (told.length === 0) return unreachable(check, 'no member reported its time');
   const words = told
     .map(({ member, offsetMs }) => `${member} ${offsetMs < 0 ? '-' : '+'}${(Math.abs(offsetMs) / 1_000).toFixed(1)} s`)
     .join(', ');
-  const seen = `${words} to this machine (an estimate, ±0.5 s)`;
+  const seen = `${words} relative to this machine (estimated, ±0.5 s)`;
   const isOff = told.some(({ offsetMs }) => Math.abs(offsetMs) > CLOCK_TOLERANCE_MS);
-  return isOff ? fix(check, `${seen}: look at the time service of both`) : ok(check, seen);
+  return isOff ? fix(check, `${seen}: check time synchronization on both sides`) : ok(check, seen);
 }

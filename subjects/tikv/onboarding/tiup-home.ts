@@ -15,8 +15,10 @@ export function findTiupMetaFile(name: string, env: Env): string {
   const known = existsSync(clusters) ? readdirSync(clusters).filter((one) => hasMeta(clusters, one)) : [];
   if (known.includes(name)) return join(clusters, name, META_FILE);
   const near = findClosestMatch(name, known);
-  const others = near ? `did you mean ${near}?` : `there ${known.length === 0 ? 'is none' : `are ${known.join(', ')}`}`;
-  throw new MedicError('MEDIC_TIUP_UNKNOWN', `no cluster ${name} in ${clusters}: ${others}`);
+  const others = near
+    ? `did you mean ${near}?`
+    : `available clusters: ${known.length === 0 ? 'none' : `${known.join(', ')}`}`;
+  throw new MedicError('MEDIC_TIUP_UNKNOWN', `cluster ${name} not found in ${clusters}; ${others}`);
 }
 
 const META_FILE = 'meta.yaml';

@@ -29,10 +29,10 @@ const Topology = z
     tikv_servers: z.array(Server.extend({ port: Port.default(20160), advertise_addr: z.string().optional() })).min(1),
     tiflash_servers: z.array(Server.extend({ tcp_port: Port.default(TIFLASH_PORT) })).default([]),
   })
-  .describe('a topology of TiUP');
+  .describe('a TiUP topology');
 /** The metadata that `tiup cluster` stores for a cluster, which contains the topology. */
-const Meta = z.object({ user: z.string().optional(), topology: Topology }).describe('a cluster of TiUP');
-const TopologyOrMeta = z.looseObject({ topology: z.unknown().optional() }).describe('a topology of TiUP');
+const Meta = z.object({ user: z.string().optional(), topology: Topology }).describe('TiUP cluster metadata');
+const TopologyOrMeta = z.looseObject({ topology: z.unknown().optional() }).describe('a TiUP topology');
 
 /** The parts of a TiUP topology that Medic needs. The rest, such as TiDB and monitoring, is ignored. */
 export interface TiupCluster {

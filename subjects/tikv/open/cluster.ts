@@ -91,7 +91,7 @@ async function openObserver(
 ): Promise<FleetObserver> {
   const profile = PROFILES[profileName];
   const hostNames = new Map(known.map((host) => [host.address, host.name]));
-  const silent = gap(`${NOT_AVAILABLE}nothing is written to ${name}`, { at: instant(now()), source: 'probe' });
+  const silent = gap(`${NOT_AVAILABLE}Medic does not write keys to ${name}`, { at: instant(now()), source: 'probe' });
   const { requestMs, sampleMs } = profile.watch;
   const refused = new Set<string>();
   const reached = { hosts, clock: now, timeoutMs: Math.max(sampleMs, HOST_QUERY_TIMEOUT_MS) };
@@ -158,7 +158,7 @@ interface ObserverDeps {
 }
 
 /** An SSH login in every sample would flood the hosts' logs, and no check that opens a ticket needs host data. */
-const HOSTS_NOT_SAMPLED_REASON = `${NOT_AVAILABLE}hosts are asked for tickets only`;
+const HOSTS_NOT_SAMPLED_REASON = `${NOT_AVAILABLE}hosts are only queried for tickets`;
 
 /** Wraps the observer to refresh credentials and to refuse requests that are too expensive for a production cluster. */
 const withSafeguards = (observer: FleetObserver, access: Refreshable<HttpAccess>): SubjectObserver<TikvState> => ({
@@ -189,7 +189,7 @@ function isExpensiveQuery({ api, path }: HttpCall, state: TikvState | null): boo
 const TOO_EXPENSIVE_RESULT: HttpResult = {
   status: null,
   body: '',
-  failure: `${NOT_AVAILABLE}whole regions without a limit are too heavy a question here; /pd/api/v1/regions/key?limit=100 has pages`,
+  failure: `${NOT_AVAILABLE}listing regions without a limit is too expensive on this cluster; paginate with /pd/api/v1/regions/key?limit=100`,
   sent: false,
   node: null,
 };

@@ -12,13 +12,13 @@ import { getEvidenceId } from './responses.js';
 export const listClusterWideCandidates = (): readonly CandidateCause<TikvState>[] => [
   {
     cause: { class: 'pd-stale', target: 'cluster' },
-    claim: 'PD does not take the heartbeats of its stores',
+    claim: 'PD is not accepting store heartbeats',
     looks: [buildStoresQuery()],
     assess: assessPdMissingHeartbeats,
   },
   {
     cause: { class: 'link-loss', target: 'cluster' },
-    claim: 'what all stores share is gone: a network, or power',
+    claim: 'something that all stores share has failed, such as the network or power',
     looks: [buildStoresQuery()],
     assess: assessSharedFailure,
   },
@@ -54,23 +54,27 @@ function assessPdMissingHeartbeats(facts: TikvFacts): Assessment {
   const { silent, answering, leaders } = countDisconnectedStores(facts.picture);
   const ids = getEvidenceIds(facts);
   if (silent === 0 && !knowsAllStores(facts.picture)) return open(0.2, 'the state of the stores in PD is unknown');
-  if (silent === 0) return refuted('PD hears of its stores', { against: ids });
+  if (silent === 0) return refuted('PD is receiving heartbeats from its stores', { against: ids });
   if (answering < silent)
     return answering === 0
-      ? open(0.2, `none of the ${silent} silent stores is known to answer`)
-      : open(0.4, `${answering} of ${silent} silent stores answer`, { for: ids });
-  const words = `all ${silent} stores are silent to PD at once, yet all of them answer our client`;
+      ? open(0.2, `none of the ${silent} stores with missing heartbeats is known to respond`)
+      : open(0.4, `${answering} of the ${silent} stores with missing heartbeats respond`, { for: ids });
+  const words = `PD is missing heartbeats from ${silent} stores at once, but all of them respond to Medic`;
   const led = leaders > 0 ? ` and lead ${leaders} regions` : '';
-  return supported(0.85, `${words}${led}: it is PD itself, or the way from them to PD`, { for: ids });
+  return supported(0.85, `${words}${led}: the problem is PD itself or connectivity from the stores to PD`, {
+    for: ids,
+  });
 }
 
 function assessSharedFailure(facts: TikvFacts): Assessment {
   const { silent, answering } = countDisconnectedStores(facts.picture);
-  if (answering > 0) return refuted(`${answering} of the stores answer our client`, { against: getEvidenceIds(facts) });
-  const heard = knowsAllStores(facts.picture) ? ', and PD hears of them' : '';
+  if (answering > 0) return refuted(`${answering} of the stores respond to Medic`, { against: getEvidenceIds(facts) });
+  const heard = knowsAllStores(facts.picture) ? ', but PD is receiving their heartbeats' : '';
   return undecided(
-    silent > 0 ? `${silent} stores are silent at once` : `the stores do not answer our client${heard}`,
-    'the network and the power that the stores share',
+    silent > 0
+      ? `heartbeats from ${silent} stores are missing at once`
+      : `the stores are not responding to Medic${heard}`,
+    'the network and power supply that the stores share',
     { for: getEvidenceIds(facts) },
   );
 }

@@ -30,9 +30,9 @@ function omitStartDetails(body: string): string | null {
 function formatMembers(body: string): string | null {
   const answer = tryParseJson(body);
   if (!isRecord(answer) || !Array.isArray(answer.members)) return null;
-  const nameOf = (member: unknown) => (isRecord(member) ? String(member.name ?? 'one without a name') : 'none');
+  const nameOf = (member: unknown) => (isRecord(member) ? String(member.name ?? 'unnamed') : 'none');
   const names = answer.members.map(nameOf).join(', ');
-  return `members ${names}; leader ${nameOf(answer.leader)}, of etcd ${nameOf(answer.etcd_leader)}`;
+  return `members ${names}; leader ${nameOf(answer.leader)}, etcd leader ${nameOf(answer.etcd_leader)}`;
 }
 
 const LOG_COMMAND = /^\s*(labctl logs|(sudo -n )?journalctl|tail)\b/;
@@ -61,7 +61,7 @@ function formatStore(store: Json, status: Json): { readonly isUp: boolean; reado
   const heard = status.last_heartbeat_ts;
   const parts = [
     `store ${String(store.id)} ${String(store.address)} ${String(store.state_name)}`,
-    typeof heard === 'string' ? `heartbeat ${heard.slice(0, 19)}` : 'no heartbeat ever',
+    typeof heard === 'string' ? `heartbeat ${heard.slice(0, 19)}` : 'no heartbeat received',
     `${count('leader_count')} leaders (weight ${count('leader_weight')})`,
     `${count('region_count')} regions, ${count('pending_peer_count')} pending`,
     ...(status.slow_score === undefined ? [] : [`slow_score ${count('slow_score')}`]),

@@ -18,7 +18,7 @@ export function findLastLogError(facts: TikvFacts, node: Target): ReportedFact<s
   const line = log.value.lines.findLast((text) => /\[(FATAL|ERROR)\]/.test(text));
   const said = line === undefined ? undefined : (ERROR_LOG_LINE.exec(line)?.[1] ?? line);
   return said === undefined
-    ? { value: null, id: log.id, why: 'its log tells no error' }
+    ? { value: null, id: log.id, why: 'its log shows no error' }
     : { value: said.slice(0, MAX_MESSAGE_CHARS), id: log.id, why: '' };
 }
 
@@ -38,7 +38,7 @@ export function buildCrashLoopCandidate(node: Target, state: TikvState): Candida
   const settings = listChangedSettings(state, node);
   return {
     cause: { class: 'crash-loop', target: node },
-    claim: `the process of ${node} ends by itself soon after each start`,
+    claim: `the ${node} process crashes soon after every start`,
     looks: [status, log],
     assess: (facts) => assessCrashLoop(facts, node),
     ...(settings.length > 0 ? { cure: buildRevertSettingsRepair(node, settings) } : {}),
@@ -55,7 +55,7 @@ function assessCrashLoop(facts: TikvFacts, node: Target): Assessment {
   const log = findLastLogError(facts, node);
   const said = log.value === null ? log.why : `its log: ${log.value}`;
   const changed = listChangedSettings(facts.picture, node).map(
-    (setting) => `; since lately ${describeChangedSetting(setting)}`,
+    (setting) => `; recent change: ${describeChangedSetting(setting)}`,
   );
   return supported(0.95, `${words}, ${crash}; ${said}${changed.join('')}`, { for: [host.id, log.id] });
 }

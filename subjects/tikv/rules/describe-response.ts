@@ -48,7 +48,7 @@ function describeDropRules(firewall: string, ruleset: Ruleset): string {
   const rules = listRules(ruleset)
     .filter(isDropRule)
     .sort((a, b) => (b.packets ?? 0) - (a.packets ?? 0));
-  if (rules.length === 0) return `${firewall} lists no drop rule`;
+  if (rules.length === 0) return `${firewall} has no drop rules`;
   const shown = rules
     .slice(0, MAX_RULES_SHOWN)
     .map(({ name, packets }) => name + (packets === null ? '' : ` (${packets} packets)`));
@@ -71,7 +71,7 @@ function describeNodes(nodes: readonly (readonly [Target, ProcessStatus | string
 /** `20 lines, the last at 15:47:05: "became leader at term 1"` */
 function describeLog(lines: readonly string[]): string {
   const last = lines.at(-1);
-  if (last === undefined) return 'no line';
+  if (last === undefined) return 'no log lines';
   const [, time, message] = /^\[\S+ ([\d:]+)\S* \S+\] \[\w+\] \[[^\]]*\] \[("[^"]*"|[^\]]*)\]/.exec(last) ?? [];
   const words = time && message ? ` at ${time}: ${message}` : `: ${last.trim()}`;
   return `${formatCountWithNoun(lines.length, 'line')}, the last${words}`;
@@ -88,7 +88,7 @@ function describeStore(answer: unknown): string | null {
     `${getNumber(status, 'region_count')} regions`,
     `${getNumber(status, 'pending_peer_count')} pending peers`,
   ];
-  const heard = heartbeat ? `last heartbeat ${heartbeat}` : 'no heartbeat ever';
+  const heard = heartbeat ? `last heartbeat ${heartbeat}` : 'no heartbeat received';
   return [`store ${String(store.id)} ${getString(store, 'state_name')}`, heard, ...counts].join(', ');
 }
 
@@ -108,7 +108,7 @@ function describeMembers(answer: unknown): string | null {
   if (!isRecord(answer) || !Array.isArray(answer.members)) return null;
   const names = answer.members.map((member) => (isRecord(member) ? getString(member, 'name') : '?')).sort();
   const { leader } = answer;
-  return `${isRecord(leader) ? getString(leader, 'name') : 'nobody'} leads ${names.join(', ')}`;
+  return `leader ${isRecord(leader) ? getString(leader, 'name') : 'none'}; members ${names.join(', ')}`;
 }
 
 function tryParseJson(body: string): unknown {

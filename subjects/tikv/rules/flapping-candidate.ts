@@ -31,11 +31,11 @@ export function buildLinkFlappingCandidate({ node, host, sudo }: Service, state:
   const isFound = findFlappingLink(state, node) !== undefined;
   return {
     cause: { class: 'link-flapping', target: node },
-    claim: `the host of ${node} loses its link again and again`,
+    claim: `the network link on the host of ${node} is flapping`,
     looks: [look, ...(isFound ? [origin] : [])],
     assess(facts) {
       const seen = facts.answer(look);
-      if (!seen) return open(0.3, 'its host was not queried yet');
+      if (!seen) return open(0.3, 'its host has not been queried yet');
       const ids = [seen.evidence.id, facts.pictureId];
       const flapping = findFlappingLink(facts.picture, node);
       if (!flapping) return assessLinkStability(facts, node, ids);
@@ -43,7 +43,7 @@ export function buildLinkFlappingCandidate({ node, host, sudo }: Service, state:
       const [reset] = owner ? parseLinkResets(owner.body) : [];
       const by = reset === undefined ? '' : `; ${reset}`;
       const errors = parseInterfaceErrors(owner?.body ?? '', flapping.device);
-      const words = `${describeUnstableLink(node, flapping)}${errors > 0 ? `; errors on it: ${errors}` : ''}${by}`;
+      const words = `${describeUnstableLink(node, flapping)}${errors > 0 ? `; interface errors: ${errors}` : ''}${by}`;
       return {
         ...supported(0.97, words, { for: [...ids, owner?.evidence.id ?? null] }),
         returnsWithinMs: getStableAfterMs(facts.picture, flapping),
@@ -80,16 +80,16 @@ function assessLinkStability({ picture }: Facts<TikvState>, node: Target, ids: A
   const { disconnectedMs } = getTimings(picture);
   if (!links)
     return isPossiblyFlapping(picture, node)
-      ? assessAsIntermittent(`the host of ${node} does not answer now`, STABLE_LINK_FACTOR * disconnectedMs)
-      : undecided(`the host of ${node} does not answer`, `\`ip -s link\` on ${node}`);
+      ? assessAsIntermittent(`the host of ${node} is not responding right now`, STABLE_LINK_FACTOR * disconnectedMs)
+      : undecided(`the host of ${node} is not responding`, `\`ip -s link\` on ${node}`);
   const lost = findUnstableLink(picture, node);
   return lost
     ? assessAsIntermittent(
-        `${describeUnstableLink(node, lost)}: it may do so again`,
+        `${describeUnstableLink(node, lost)}: the link may drop again`,
         getStableAfterMs(picture, lost),
         ids,
       )
-    : refuted(`the host of ${node} keeps its link`, { against: ids });
+    : refuted(`the network link on the host of ${node} is stable`, { against: ids });
 }
 
 const assessAsIntermittent = (because: string, returnsWithinMs: number, ids: Assessment['for'] = []): Assessment => ({

@@ -78,10 +78,12 @@ const refuteIfHostFault = (
     if (assessed.status === 'refuted') return assessed;
     const isFlappingToo = FLAPPING_LOOKALIKES.some((name) => name === suspect.cause.class);
     if (!found && isFlappingToo && isPossiblyFlapping(facts.picture, node))
-      return open(0.3, `the host of ${node} may have lost its link for a moment`);
+      return open(0.3, `the host of ${node} may have briefly lost its link`);
     if (!found) return assessed;
     const told = facts.answer(look)?.evidence.id ?? null;
-    return refuted(`what stands on the host of ${node} explains it`, { against: [told, facts.pictureId] });
+    return refuted(`a network fault on the host of ${node} explains the symptoms`, {
+      against: [told, facts.pictureId],
+    });
   },
 });
 
@@ -92,16 +94,18 @@ const HOST_FAULT_LABELS: Readonly<
   >
 > = {
   'packet-filter': {
-    what: 'packet-filter rule',
+    what: 'firewall rule',
     action: 'delete-filter-rule',
     decides: '`iptables-save -c` and `nft -a list ruleset` as root',
-    byHand: 'Medic does not delete a rule that also keeps others out: add a rule before it that accepts the member',
+    byHand:
+      'Medic does not delete a rule that also blocks other sources: insert a rule before it that accepts the member',
   },
   'slow-queue': {
-    what: 'queue',
+    what: 'traffic shaper',
     action: 'delete-queue',
     decides: '`tc -s qdisc show`',
-    byHand: 'Medic could not restore this queue, so it does not delete it: raise its rate, or delete it with `tc`',
+    byHand:
+      'Medic will not delete this traffic shaper because it could not restore it: raise its rate, or delete it with `tc`',
   },
 };
 
@@ -124,22 +128,22 @@ function buildHostFaultCandidate(kind: HostFaultKind, { store, node, picture, lo
   const origin = isRule ? buildFirewallJobsQuery(look.host) : null;
   return {
     cause: { class: kind, target: node },
-    claim: `a ${what} on ${node} stands between it and others`,
+    claim: `a ${what} on ${node} disrupts its traffic with other nodes`,
     looks: [look, ...(origin ? [origin] : [])],
     assess(facts) {
       const answer = facts.answer(look);
-      if (!answer) return open(0.3, 'its host was not queried yet');
+      if (!answer) return open(0.3, 'its host has not been queried yet');
       const now = listForRepair(facts.picture, { store, node, kind });
       const ids = [answer.evidence.id, facts.pictureId];
       if (now.length === 0) {
         const doubt =
           checkHostFaults(facts.picture, node, kind).doubt ?? explainPossibleExternalBlock(facts.picture, store, kind);
         if (doubt !== null) return undecided(`not checked: ${doubt}`, `${decides} on ${node}`);
-        return refuted(`no ${what} on ${node} harms its traffic with other members`, { against: ids });
+        return refuted(`no ${what} on ${node} disrupts its traffic with other members`, { against: ids });
       }
       const owner = origin && facts.answer(origin);
       const files = owner?.evidence.exit === 0 ? owner.body.trim().split('\n').slice(0, MAX_FILES_SHOWN) : [];
-      const by = files.length > 0 ? `; ${files.join(', ')} may put it back` : '';
+      const by = files.length > 0 ? `; ${files.join(', ')} may add it again` : '';
       const because = describeHostFaults(kind, now) + by;
       return supported(0.97, because, { for: [...ids, by === '' ? null : (owner?.evidence.id ?? null)] });
     },
@@ -174,8 +178,8 @@ function describeHostFaults(kind: HostFaultKind, found: readonly HostFault[]): s
   const kept = found.filter(({ removal }) => !removal);
   const shown = [...kept, ...found.filter(({ removal }) => removal)].slice(0, MAX_HOST_FAULTS_SHOWN);
   return [
-    ...shown.map(({ node, name, evidence }) => `the ${what} \`${name}\` on ${node} harms traffic: ${evidence}`),
-    ...(found.length > shown.length ? [`${found.length - shown.length} more do the same`] : []),
+    ...shown.map(({ node, name, evidence }) => `the ${what} \`${name}\` on ${node} disrupts traffic: ${evidence}`),
+    ...(found.length > shown.length ? [`${found.length - shown.length} more also disrupt traffic`] : []),
     ...(kept.length > 0 ? [byHand] : []),
   ].join('; ');
 }
@@ -184,13 +188,13 @@ function planRemoval(kind: HostFaultKind, found: readonly HostFault[]): RepairPl
   const { what, action } = HOST_FAULT_LABELS[kind];
   const nodes = [...new Set(found.map(({ node }) => node))].join(', ');
   const opening = found.some(({ opensPort }) => opensPort)
-    ? 'the port opens to addresses outside the cluster too; '
+    ? 'the port also opens to addresses outside the cluster; '
     : '';
   return {
     title: `delete ${found.length === 1 ? `the ${what}` : `${found.length} ${what}s`} on ${nodes}`,
-    wouldHaveRefuted: `traffic between members that is unharmed, or no ${what} on ${nodes} that applies to it`,
+    wouldHaveRefuted: `healthy traffic between members, or no ${what} on ${nodes} that applies to that traffic`,
     effect: `traffic between ${nodes} and the other nodes flows again`,
-    risk: `${opening}the ${what} may be deliberate, and can be restored as it was`,
+    risk: `${opening}the ${what} may be intentional; it can be restored exactly as it was`,
     steps: found.map((one) => ({ kind: 'action', action, target: buildHostFaultTarget(one) })),
   };
 }

@@ -102,7 +102,7 @@ function assessRisingCpuPressure(
   if (suspect.cause.class !== 'cpu-starved' || fromOutside.status === 'supported') return null;
   return {
     ...tooEarly(0.5, `${describeCpuPressure(store, waiting)}, which may be rising`, { for: [facts.pictureId] }),
-    decidedBy: `\`top\` on the host of ${store}, and the limits of the machine beneath it`,
+    decidedBy: `\`top\` on the host of ${store}, and the CPU limits of the underlying machine`,
   };
 }
 

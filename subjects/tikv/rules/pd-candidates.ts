@@ -25,7 +25,7 @@ type TikvCandidate = CandidateCause<TikvState>;
 export function buildPdStaleCandidate(): TikvCandidate {
   return {
     cause: { class: 'pd-stale', target: 'pd' },
-    claim: 'a new PD leader does not know the stores yet',
+    claim: 'a new PD leader has not received store heartbeats yet',
     looks: [buildPdMembersQuery()],
     assess: (facts) => assessStale(facts),
   };
@@ -37,7 +37,7 @@ function assessStale(facts: TikvFacts): Assessment {
   if (!leadership.known) return open(0.2, `PD unreadable: ${leadership.reason}`);
   const youth = explainNewPdLeader(facts.picture, getTimings(facts.picture).disconnectedMs);
   if (youth !== null) return tooEarly(0.5, youth, { for: grounds });
-  return refuted(`${leadership.value.leader ?? 'nobody'} leads PD and no change of leader was seen lately`, {
+  return refuted(`the PD leader is ${leadership.value.leader ?? 'none'} and no recent leader change was seen`, {
     against: grounds,
   });
 }
@@ -53,14 +53,14 @@ export const buildPdDataLostCandidate = (): TikvCandidate => ({
   assess(facts) {
     const grounds = [facts.pictureId, getEvidenceId(facts, buildPdMembersQuery())];
     const changed = describeClusterIdChange(facts.picture);
-    if (changed === null) return open(0.2, 'PD no longer reports another cluster ID');
+    if (changed === null) return open(0.2, 'PD no longer reports a different cluster ID');
     return supported(0.95, `${changed}. ${RECOVERY_ADVICE}`, { for: grounds });
   },
 });
 
 const RECOVERY_ADVICE =
   "Do not delete the stores' data. Restore PD's data directory, or run pd-recover with the old cluster ID. " +
-  "If the cluster was replaced on purpose, delete its file in subjects/ under Medic's home and restart Medic";
+  "If the cluster was replaced on purpose, delete its file in subjects/ under Medic's home directory and restart Medic";
 
 /** Candidate causes for one PD member that is down while the others serve. */
 export function listMemberCandidates(member: Target, state: TikvState): readonly TikvCandidate[] {
@@ -68,18 +68,18 @@ export function listMemberCandidates(member: Target, state: TikvState): readonly
   return [
     {
       cause: { class: 'pd-member-dead', target: member },
-      claim: `the process of ${member} died`,
+      claim: `the ${member} process died`,
       looks: [status, buildEtcdHealthQuery(member)],
       assess: (facts) => assessDead(getMemberFacts(facts, member)),
       cure: buildStartMemberRepair(member),
     },
     {
       cause: { class: 'process-frozen', target: member },
-      claim: `the process of ${member} is there but does not run`,
+      claim: `the ${member} process exists but is frozen`,
       looks: [status],
       assess: (facts) =>
         assessStarting(getMemberFacts(facts, member), facts.picture.at) ?? assessFrozen(getMemberFacts(facts, member)),
-      cure: buildResumeRepair(member, 'an answer of its client port'),
+      cure: buildResumeRepair(member, 'a response on its client port'),
     },
     buildCrashLoopCandidate(member, state),
     buildMemberStoppedCandidate(member, state),
@@ -89,13 +89,13 @@ export function listMemberCandidates(member: Target, state: TikvState): readonly
 export function buildMemberStoppedCandidate(member: Target, state: TikvState): TikvCandidate {
   return {
     cause: { class: 'stopped-by-request', target: member },
-    claim: `somebody stopped ${member} on purpose`,
+    claim: `${member} was stopped deliberately`,
     looks: [getProcessCommands(state, member).status],
     assess: (facts) => assessStopped(getMemberFacts(facts, member)),
     ending: {
       conclusion: 'expected',
       expectation: 'planned-stop',
-      why: `${member} was stopped by request; whoever stopped it starts it again`,
+      why: `${member} was stopped by request; the operator who stopped it should start it again`,
     },
   };
 }

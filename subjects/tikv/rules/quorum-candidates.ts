@@ -29,7 +29,7 @@ export function buildQuorumLostCandidate(state: TikvState): TikvCandidate {
   const cure = planQuorumRepair(state);
   return {
     cause: { class: 'pd-quorum-lost', target: 'pd' },
-    claim: 'a majority of PD is gone',
+    claim: 'a majority of PD members are down',
     looks: [
       ...members.map((name) => getProcessCommands(state, name).status),
       ...members.map((name) =>
@@ -48,20 +48,24 @@ function assessQuorum(facts: Facts<TikvState>, members: readonly Target[]): Asse
   const inQuorum = listMembersInQuorum(facts.picture).length;
   const seen = facts.picture.vitals.pd.map(describePdMember).join(', ');
   if (inQuorum >= need)
-    return refuted(`${inQuorum} of ${voters.length} members see a quorum`, { against: [facts.pictureId] });
+    return refuted(`${inQuorum} of ${voters.length} members report a quorum`, { against: [facts.pictureId] });
   const hosts = members.map((member) => ({ member, host: getHostReport(facts, member) }));
   const gone = hosts.filter(({ host }) => host.value && host.value.state !== 'running');
   const grounds = { for: [facts.pictureId, ...gone.map(({ host }) => host.id)] };
   const words = gone.map(({ member, host }) => describeLostMember(facts, member, host.value)).join(', ');
   if (voters.length - gone.length < need) return supported(0.95, `${words}; ${seen}`, grounds);
-  if (hosts.some(({ host }) => !host.value)) return open(0.5, `not all hosts were asked; ${seen}`, grounds);
-  return open(0.5, `${voters.length - gone.length} PD processes run, yet they see no quorum (${seen})`, grounds);
+  if (hosts.some(({ host }) => !host.value)) return open(0.5, `not all hosts were queried; ${seen}`, grounds);
+  return open(
+    0.5,
+    `${voters.length - gone.length} PD processes are running, but they have no quorum (${seen})`,
+    grounds,
+  );
 }
 
 function describeLostMember(facts: Facts<TikvState>, member: Target, witness: ProcessStatus | null): string {
   const crash = witness && describeCrashLoop(witness);
   const end = `${member} ${witness ? describeProcessStatus(witness) : ''}`;
-  return crash ? `${end} (${crash}; ${findLastLogError(facts, member).value ?? 'its log tells no error'})` : end;
+  return crash ? `${end} (${crash}; ${findLastLogError(facts, member).value ?? 'its log shows no error'})` : end;
 }
 
 /**

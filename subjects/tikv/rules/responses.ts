@@ -34,10 +34,10 @@ export const getNodeLog = (facts: TikvFacts, node: Target): ReportedFact<LogTail
 /** Returns the result of the query to a node's status port. */
 export function getStatusPortReport(facts: TikvFacts, node: Target): ReportedFact<Reachability> {
   const answer = facts.answer(buildStatusPortQuery(node));
-  if (!answer) return { value: null, id: null, why: 'the status port was not asked yet' };
+  if (!answer) return { value: null, id: null, why: 'the status port has not been checked yet' };
   const { id, exit, durationMs, failure } = answer.evidence;
   const value: Reachability =
-    exit === null ? parseReachability(failure ?? 'no answer') : { kind: 'answers', status: exit, ms: durationMs };
+    exit === null ? parseReachability(failure ?? 'no response') : { kind: 'answers', status: exit, ms: durationMs };
   return { value, id, why: '' };
 }
 
@@ -47,7 +47,7 @@ export function getStatusPortReport(facts: TikvFacts, node: Target): ReportedFac
  */
 export function classifyLogEnding(facts: TikvFacts, node: Target): ReportedFact<'ends abruptly' | 'says farewell'> {
   const { value, id } = getNodeLog(facts, node);
-  if (!value || value.lines.length === 0) return { value: null, id: null, why: 'there is no log' };
+  if (!value || value.lines.length === 0) return { value: null, id: null, why: 'no log is available' };
   const bidsFarewell = value.lines.some((line) =>
     /\b(SIGTERM|SIGINT|shutting down|stopped gracefully|exiting)\b/i.test(line),
   );

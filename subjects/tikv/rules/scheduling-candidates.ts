@@ -25,14 +25,14 @@ export function listSchedulingCandidates(state: TikvState): readonly TikvCandida
   return [
     {
       cause: { class: 'foreign-scheduler', target: 'cluster' },
-      claim: 'a scheduler that somebody added moves leaders',
+      claim: 'a non-default scheduler is moving leaders',
       looks: [buildSchedulersQuery()],
       assess: assessForeignScheduler,
       ...(foreign ? { cure: foreign } : {}),
     },
     {
       cause: { class: 'scheduling-stopped', target: 'cluster' },
-      claim: 'PD is told not to schedule',
+      claim: 'PD scheduling is disabled',
       looks: [buildPausedSchedulersQuery(), buildScheduleConfigQuery()],
       assess: assessSchedulingStopped,
       isNeeded: isLikelyImporting(state),
@@ -50,10 +50,10 @@ function buildForeignSchedulerRepair(state: TikvState): RepairPlan | null {
   const brakes = buildUnblockSteps(state);
   if (steps === null || brakes === null || steps.length === 0) return null;
   return {
-    title: 'take away the schedulers that somebody added',
-    wouldHaveRefuted: "an answer of PD that lists only PD's own schedulers",
-    effect: 'PD no longer moves leaders or replicas because of them, and balances as it does by itself',
-    risk: 'whoever added them for a purpose loses it; each can be added again, and the plan says how',
+    title: 'remove the non-default schedulers',
+    wouldHaveRefuted: 'PD listing only its default schedulers',
+    effect: 'these schedulers stop moving leaders and replicas, and PD returns to its default balancing',
+    risk: 'the schedulers may have been added intentionally; the plan shows how to add each one again',
     steps: [...steps, ...brakes],
   };
 }
@@ -63,10 +63,10 @@ function buildUnblockRepair(state: TikvState): RepairPlan | null {
   // Resuming the schedulers during a restore would break the restore.
   if (steps === null || steps.length === 0 || isLikelyImporting(state)) return null;
   return {
-    title: 'let PD schedule again',
-    wouldHaveRefuted: 'an answer of PD in which nothing is paused and no limit keeps it from moving anything',
-    effect: 'PD moves leaders and replicas again where its rules ask for it',
-    risk: 'whoever stopped it for a purpose loses that; old values of limits stand in the plan',
+    title: 're-enable PD scheduling',
+    wouldHaveRefuted: 'PD reporting no paused scheduler and no limit that blocks scheduling',
+    effect: 'PD resumes moving leaders and replicas according to its rules',
+    risk: 'scheduling may have been disabled intentionally; the plan records the previous limits',
     steps,
   };
 }
@@ -75,9 +75,9 @@ function assessForeignScheduler(facts: TikvFacts): Assessment {
   const foreign = listLeftoverSchedulers(facts.picture);
   const ids = [facts.pictureId, getEvidenceId(facts, buildSchedulersQuery())];
   if (foreign === null)
-    return assessWithoutPdData(facts, 'PD did not tell its schedulers', "PD's `GET /pd/api/v1/schedulers`");
-  if (foreign.length === 0) return refuted('PD has only its own schedulers', { against: ids });
-  const words = `PD has ${foreign.join(', ')}, which somebody added`;
+    return assessWithoutPdData(facts, 'PD did not report its schedulers', "PD's `GET /pd/api/v1/schedulers`");
+  if (foreign.length === 0) return refuted('PD has only its default schedulers', { against: ids });
+  const words = `PD has non-default schedulers: ${foreign.join(', ')}`;
   return deferWhileStoresDown(facts, words) ?? supported(0.9, words, { for: ids });
 }
 
@@ -91,12 +91,12 @@ function assessSchedulingStopped(facts: TikvFacts): Assessment {
   if (brakes === null)
     return assessWithoutPdData(
       facts,
-      'PD did not tell all of its pauses and limits',
+      'PD did not report all of its paused schedulers and limits',
       "PD's `GET /pd/api/v1/config/schedule` and `/schedulers?status=paused`",
     );
-  if (brakes.length === 0) return refuted('nothing is paused and no limit keeps PD from moving', { against: ids });
+  if (brakes.length === 0) return refuted('no scheduler is paused and no limit blocks scheduling', { against: ids });
   const orders = brakes.map(describeSchedulingBlocker).join(', ');
-  const asks = `${orders}, ${IMPORT_PAUSE_NOTE}: ask who runs one, and leave them until it has ended`;
+  const asks = `${orders}, ${IMPORT_PAUSE_NOTE}: check whether one is running, and leave these settings until it finishes`;
   const words = isLikelyImporting(facts.picture) ? asks : orders;
   const isBesides = (listLeftoverSchedulers(facts.picture) ?? []).length > 0;
   return deferWhileStoresDown(facts, words) ?? supported(isBesides ? SECONDARY_CONFIDENCE : 0.9, words, { for: ids });
@@ -114,7 +114,7 @@ function deferWhileStoresDown({ picture }: TikvFacts, words: string): Assessment
     return isOver || !isUpWithFreshHeartbeat(picture, getPdStoreView(picture, store));
   });
   if (missing.length === 0) return null;
-  return tooEarly(0.5, `${words}; first ${missing.map(({ name }) => name).join(', ')} must be well`);
+  return tooEarly(0.5, `${words}; ${missing.map(({ name }) => name).join(', ')} must recover first`);
 }
 
 /** Assesses the cause when PD did not return its configuration. It is suspected only if a store lost leaders. */
@@ -123,7 +123,7 @@ function assessWithoutPdData(facts: TikvFacts, because: string, decidedBy: strin
     const loss = getLeaderLoss(facts.picture, name);
     return loss?.known && loss.value.isLoss;
   });
-  if (moved.length === 0) return open(0.1, `${because}, and no leaders moved lately`);
+  if (moved.length === 0) return open(0.1, `${because}, and no leaders moved recently`);
   const names = moved.map(({ name }) => name).join(', ');
-  return undecided(`${because}, and leaders left ${names}`, decidedBy, { for: [facts.pictureId] });
+  return undecided(`${because}, and leaders moved off ${names}`, decidedBy, { for: [facts.pictureId] });
 }

@@ -28,7 +28,7 @@ type TikvCandidate = CandidateCause<TikvState>;
 export function buildGrpcPausedCandidate(store: Target, state: TikvState): TikvCandidate {
   return {
     cause: { class: 'grpc-paused', target: store },
-    claim: `${store} takes no connections of clients and peers`,
+    claim: `${store} accepts no connections from clients or peers`,
     looks: [getProcessCommands(state, store).status, buildStatusPortQuery(store)],
     assess: (facts) => assessPaused(facts, store),
   };
@@ -44,25 +44,28 @@ function assessPaused(facts: TikvFacts, store: Target): Assessment {
     return refuted(`the host shows ${store} ${host.value.state}`, { against: [host.id] });
   const against = [host.id, port.id, facts.pictureId];
   if (!isResponding(port.value))
-    return refuted(`its status port, too: ${describeReachability(port.value)}`, { against });
+    return refuted(`its status port is also failing: ${describeReachability(port.value)}`, { against });
   if (endpoint.known && endpoint.value.kind === 'open')
-    return refuted('its client port takes connections', { against });
+    return refuted('its client port accepts connections', { against });
   if (endpoint.known && isInStartupGrace(facts.picture, host.value))
     return tooEarly(0.3, describeStartupGrace(facts.picture, store, host.value));
   if (endpoint.known && getClientPortClosedMs(facts.picture, store) < getTimings(facts.picture).storeHeartbeatMs / 2)
     return tooEarly(
       0.3,
-      `its client port does not take connections: ${describeClientPort(endpoint.value)}; it may just start or end`,
+      `its client port is not accepting connections: ${describeClientPort(endpoint.value)}; the store may be starting or shutting down`,
     );
   if (endpoint.known) {
-    const words = `its client port: ${describeClientPort(endpoint.value)}, while its status port answers`;
+    const words = `client port: ${describeClientPort(endpoint.value)}, but the status port responds`;
     return supported(endpoint.value.kind === 'refused' ? 0.9 : 0.7, words, { for: against });
   }
-  const words = `its client port was not tried (${endpoint.reason})`;
+  const words = `its client port was not checked (${endpoint.reason})`;
   if (!getLeaderLoss(facts.picture, store)?.known) return open(0.2, `${words}, and its leader count is unknown`);
   if (!isDrained(facts.picture, store))
-    return refuted(`${words}, and it lost no leaders while PD hears of it`, { against });
-  return undecided(`${words}, and it lost its leaders while it runs`, `a connection to the client port of ${store}`);
+    return refuted(`${words}, and it has not lost leaders while sending heartbeats to PD`, { against });
+  return undecided(
+    `${words}, and it lost its leaders although it is running`,
+    `a connection to the client port of ${store}`,
+  );
 }
 
 /**
@@ -79,7 +82,7 @@ export function buildStoreOfflineCandidate(store: Target, clusterState: TikvStat
   return {
     ...(isLeaving ? { cure: buildCancelRemovalRepair(store) } : {}),
     cause: { class: 'store-offline', target: store },
-    claim: `somebody removes ${store} from the cluster`,
+    claim: `${store} is being removed from the cluster`,
     looks: [getProcessCommands(clusterState, store).status, look],
     assess: (facts) => {
       const found = findStore(facts.picture, store);
@@ -88,18 +91,23 @@ export function buildStoreOfflineCandidate(store: Target, clusterState: TikvStat
         return open(0.2, opinion?.why ?? `${store} is not in the cluster state`);
       const ids = [facts.pictureId, getEvidenceId(facts, look)];
       if (opinion.kind === 'unlisted')
-        return supported(0.9, `PD does not list ${store} any more: it is removed for good`, { for: ids });
+        return supported(0.9, `PD no longer lists ${store}: it has been permanently removed`, { for: ids });
       const { state, regions } = opinion.store;
       if (found && isAbandonedStore(facts.picture, found))
         return supported(0.85, describeAbandonedStore(opinion, store), { for: ids });
-      if (state !== 'Offline' && state !== 'Tombstone') return refuted(`PD calls ${store} ${state}`, { against: ids });
-      const left = `PD calls ${store} ${state}, with ${regions} regions left to move`;
+      if (state !== 'Offline' && state !== 'Tombstone')
+        return refuted(`PD reports ${store} as ${state}`, { against: ids });
+      const left = `PD reports ${store} as ${state}, with ${regions} regions left to move`;
       if (hasRecentHeartbeat(facts.picture, opinion)) return supported(0.9, left, { for: ids });
       const silence =
-        opinion.silentMs === null ? 'it was never heard of' : `silent for ${formatPreciseAge(opinion.silentMs)}`;
-      return supported(0.9, `${left}, and it is dead (${silence}): let the removal go on, and look at those regions`, {
-        for: ids,
-      });
+        opinion.silentMs === null ? 'no heartbeat received' : `no heartbeat for ${formatPreciseAge(opinion.silentMs)}`;
+      return supported(
+        0.9,
+        `${left}, and the store is down (${silence}): let the removal continue, and check those regions`,
+        {
+          for: ids,
+        },
+      );
     },
   };
 }
@@ -108,8 +116,8 @@ const describeAbandonedStore = (
   { store: { id, state }, silentMs }: Extract<PdStoreView, { kind: 'listed' }>,
   store: Target,
 ): string =>
-  `PD calls ${store} ${state}, silent for ${formatPreciseAge(silentMs ?? 0)}, and it holds nothing: its host was taken away and PD was not ` +
-  `told. Once nobody wants it back, take it out of PD (${formatStoreDeleteCommand(id)})`;
+  `PD reports ${store} as ${state}, with no heartbeat for ${formatPreciseAge(silentMs ?? 0)} and no regions: its host was removed without ` +
+  `updating PD. If the store is no longer needed, remove it from PD (${formatStoreDeleteCommand(id)})`;
 
 export function buildDiskFullCandidate(store: Target, state: TikvState): TikvCandidate {
   const look = buildStoreQuery(getPdStoreId(state, store));
@@ -125,14 +133,15 @@ export function buildDiskFullCandidate(store: Target, state: TikvState): TikvCan
       const pd = findStore(facts.picture, store)?.pd;
       const told = pd?.known ? pd.value : null;
       const ratio = told ? getFreeRatio(told) : null;
-      if (!told || ratio === null) return undecided('PD tells no free space', `\`df\` on the host of ${store}`);
-      const words = `${told.available} of ${told.capacity} are left on ${store}`;
+      if (!told || ratio === null)
+        return undecided('PD does not report how much disk space is free', `\`df\` on the host of ${store}`);
+      const words = `${store} has ${told.available} of ${told.capacity} free`;
       const ids = [facts.pictureId, getEvidenceId(facts, look)];
       if (ratio >= PROFILES[facts.picture.profile].remark.freeRatio) return refuted(words, { against: ids });
       const found = listStrayFiles(facts.picture, store).map(
         ({ path, bytes }) => `${path} (${Math.round(bytes / 2 ** 20)} MiB)`,
       );
-      const who = found.length > 0 ? `; in the last hour it took ${found.join(', ')}, which is no data` : '';
+      const who = found.length > 0 ? `; non-data files written in the last hour: ${found.join(', ')}` : '';
       const grew = hostLook ? (facts.answer(hostLook)?.evidence.id ?? null) : null;
       return supported(0.9, `${words}${who}`, { for: [...ids, grew] });
     },

@@ -24,8 +24,8 @@ type TikvCandidate = CandidateCause<TikvState>;
 
 /** Commands that distinguish between kinds of network problem. */
 export const HOST_NETWORK_HINT = 'on the host: `ss -ti` (rtt, retransmits, Send-Q), `iptables -S`, `tc -s qdisc`';
-const HOST_CPU_HINT = 'on the host: nr_throttled of `cpu.stat`, the load of the machine';
-const HOST_DISK_HINT = 'on the host: the latency of the disk (`iostat -x`)';
+const HOST_CPU_HINT = 'on the host: nr_throttled in `cpu.stat`, and the machine load';
+const HOST_DISK_HINT = 'on the host: disk latency (`iostat -x`)';
 
 /**
  * Candidate causes that slow a store without stopping it. The scores from PD and from peers arrive with heartbeats, so
@@ -42,10 +42,10 @@ export function listSlowStoreCandidates(store: Target, state: TikvState): readon
     assess: (facts) => assessRunning(facts, store, assess),
   });
   return [
-    candidate('cpu-starved', `${store} gets too little processor time`, assessCpu),
+    candidate('cpu-starved', `${store} is starved of CPU`, assessCpu),
     candidate('disk-slow', `the disk of ${store} is slow`, assessDisk),
-    candidate('link-slow', `all links of ${store} are slow, lossy or narrow`, assessLinks),
-    candidate('peer-link-loss', `one link of ${store} to another store is cut`, assessPeerLink),
+    candidate('link-slow', `all links of ${store} are slow, lossy or short of bandwidth`, assessLinks),
+    candidate('peer-link-loss', `the link between ${store} and one other store is down`, assessPeerLink),
   ];
 }
 
@@ -68,12 +68,12 @@ function assessRunning(facts: TikvFacts, store: Target, assess: (sight: Slowness
   const host = getHostReport(facts, store);
   if (!host.value) return open(0.2, host.why);
   if (host.value.state !== 'running')
-    return refuted(`the host shows ${store} ${host.value.state}: nothing that runs slowly`, { against: [host.id] });
+    return refuted(`the host shows ${store} ${host.value.state}, so this is not a slowdown`, { against: [host.id] });
   const port = getStatusPortReport(facts, store);
   if (!port.value) return open(0.2, port.why);
   const slow = getSlowScoreRise(facts.picture, store);
   const network = getNetworkProblems(facts.picture, store);
-  if (!slow.known || !network.known) return open(0.2, `scores: ${slow.known ? '' : slow.reason}`);
+  if (!slow.known || !network.known) return open(0.2, `slow scores: ${slow.known ? '' : slow.reason}`);
   const all = [host.id, port.id, facts.pictureId].filter((id) => id !== null);
   return assess({ facts, store, port: port.value, slow: slow.value, network: network.value, all });
 }
@@ -85,13 +85,17 @@ function assessRunning(facts: TikvFacts, store: Target, assess: (sight: Slowness
 function assessCpu(sight: SlownessFacts): Assessment {
   const { port, slow, network, store, all } = sight;
   if (slow && isSlowToRespond(port))
-    return supported(0.8, `${describeSlowScoreRise(slow)}, and ${describeStatusPort(port)}, which touches no disk`, {
-      for: all,
-    });
+    return supported(
+      0.8,
+      `${describeSlowScoreRise(slow)}, and a check that needs no disk I/O is also slow (${describeStatusPort(port)})`,
+      {
+        for: all,
+      },
+    );
   if (slow)
-    return undecided(`${describeSlowScoreRise(slow)}, yet ${describeStatusPort(port)}`, HOST_CPU_HINT, { for: all });
+    return undecided(`${describeSlowScoreRise(slow)}, but ${describeStatusPort(port)}`, HOST_CPU_HINT, { for: all });
   if (network.about.length > 1)
-    return refuted(`${describeNetworkScores(network)}, and slow_score of ${store} has not risen before that`, {
+    return refuted(`${describeNetworkScores(network)}, and slow_score of ${store} did not rise first`, {
       against: all,
     });
   return assessUnexplained(sight, HOST_CPU_HINT) ?? refuted(`slow_score of ${store} has not risen`, { against: all });
@@ -99,7 +103,8 @@ function assessCpu(sight: SlownessFacts): Assessment {
 
 function assessDisk({ port, slow, store, all }: SlownessFacts): Assessment {
   if (!slow) return refuted(`slow_score of ${store} has not risen`, { against: all });
-  if (isSlowToRespond(port)) return refuted(`${describeStatusPort(port)}, and that touches no disk`, { against: all });
+  if (isSlowToRespond(port))
+    return refuted(`a check that needs no disk I/O is also slow (${describeStatusPort(port)})`, { against: all });
   return undecided(`${describeSlowScoreRise(slow)} while ${describeStatusPort(port)}`, HOST_DISK_HINT, { for: all });
 }
 
@@ -109,25 +114,30 @@ function assessDisk({ port, slow, store, all }: SlownessFacts): Assessment {
  */
 function assessLinks(sight: SlownessFacts): Assessment {
   const { facts, slow, network, store, all } = sight;
-  if (slow) return refuted(`${describeSlowScoreRise(slow)}, which no network does`, { against: all });
+  if (slow) return refuted(`${describeSlowScoreRise(slow)}, which a network problem does not cause`, { against: all });
   if (!hasFreshHeartbeat(facts.picture, store))
-    return refuted(`PD does not hear of ${store}`, { against: [facts.pictureId] });
+    return refuted(`PD is not receiving heartbeats from ${store}`, { against: [facts.pictureId] });
   const loss = getLeaderLoss(facts.picture, store);
   const reporters = new Set([...network.about.map(({ reporter }) => reporter), ...network.lately]);
   if (reporters.size > 1 && network.about.length > 0) {
-    if (!hasHeartbeatSinceRise(sight)) return tooEarly(0.4, `no heartbeat of ${store} came since others find it slow`);
+    if (!hasHeartbeatSinceRise(sight))
+      return tooEarly(0.4, `${store} has sent no heartbeat since other stores reported it as slow`);
     if (loss?.known && loss.value.isLoss)
-      return refuted(`${store} lost its leaders, which a slow link does not cost it`, { against: all });
+      return refuted(`${store} lost its leaders, which a slow link does not cause`, { against: all });
     if (network.isSlow)
-      return supported(0.8, `${describeNetworkScores(network)}, while its heartbeats come and it keeps its leaders`, {
-        for: all,
-      });
+      return supported(
+        0.8,
+        `${describeNetworkScores(network)}, but its heartbeats still arrive and it keeps its leaders`,
+        {
+          for: all,
+        },
+      );
   }
   if (network.with.size > 0 && isRiseRecent(sight))
-    return tooEarly(0.4, 'other stores report with their next heartbeats');
+    return tooEarly(0.4, 'waiting for the other stores to report in their next heartbeats');
   if (network.with.size > 0)
-    return refuted(`only ${[...network.with].join(', ')} and ${store} are slow to each other`, { against: all });
-  const words = `no store finds ${store} slow and it serves no slower than the others`;
+    return refuted(`only the link between ${[...network.with].join(', ')} and ${store} is slow`, { against: all });
+  const words = `no store reports ${store} as slow, and it is no slower than the others`;
   return assessUnexplained(sight, HOST_NETWORK_HINT) ?? refuted(words, { against: all });
 }
 
@@ -138,16 +148,17 @@ function assessLinks(sight: SlownessFacts): Assessment {
 function assessPeerLink(sight: SlownessFacts): Assessment {
   const { facts, network, store, all } = sight;
   const [other] = network.with;
-  if (other === undefined) return refuted(`no network score of ${store} has risen`, { against: all });
+  if (other === undefined) return refuted(`no network slow score of ${store} has risen`, { against: all });
   if (network.with.size > 1)
-    return refuted(`it is slow with ${[...network.with].join(', ')}, not with one store`, { against: all });
+    return refuted(`its links to ${[...network.with].join(', ')} are slow, not just one link`, { against: all });
   const others = [...network.lately].filter((name) => name !== other);
-  if (others.length > 0) return refuted(`${others.join(', ')} found it slow within the last minute`, { against: all });
+  if (others.length > 0)
+    return refuted(`${others.join(', ')} also reported it as slow in the last minute`, { against: all });
   const theirs = getNetworkProblems(facts.picture, other);
   if (theirs.known && theirs.value.with.size > 1)
-    return refuted(`${other} is slow with others, too: the trouble is there`, { against: all });
-  if (isRiseRecent(sight)) return tooEarly(0.4, 'other stores report with their next heartbeats');
-  return supported(0.8, `only ${store} and ${other} find their network slow, all heartbeats come`, { for: all });
+    return refuted(`${other} also has slow links to other stores, so the problem is on that store`, { against: all });
+  if (isRiseRecent(sight)) return tooEarly(0.4, 'waiting for the other stores to report in their next heartbeats');
+  return supported(0.8, `only ${store} and ${other} report a slow link, and all heartbeats arrive`, { for: all });
 }
 
 /**
@@ -160,8 +171,8 @@ function assessUnexplained({ facts, store, port, network, all }: SlownessFacts, 
   const late = describeSlowness(picture, store);
   if (!isDeaf && late === null) return null;
   const words = isDeaf
-    ? `its port: ${describeReachability(port)}, yet no score of it has risen`
-    : `${late}; no score has risen`;
+    ? `status port: ${describeReachability(port)}, but none of its slow scores has risen`
+    : `${late}; no slow score has risen`;
   const waitedMs = getUnresponsiveMs(picture, store);
   if (isDeaf && network.with.size === 0 && waitedMs <= HEARTBEATS_UNTIL_SCORES * getTimings(picture).storeHeartbeatMs)
     return tooEarly(0.4, `${words} in ${formatPreciseAge(waitedMs)}`);
@@ -175,11 +186,9 @@ function assessUnexplained({ facts, store, port, network, all }: SlownessFacts, 
 function describeSlowness(state: TikvState, store: Target): string | null {
   const service = getStoreLatency(state, store);
   if (service?.isSlow)
-    return `${store} serves in ${Math.round(service.p50Ms)} ms, the others in ${Math.round(service.othersMs)} ms`;
+    return `${store} serves requests in ${Math.round(service.p50Ms)} ms, the other stores in ${Math.round(service.othersMs)} ms`;
   const answers = getSlowResponseTimes(state, store);
-  return (
-    answers && `${store} takes ${answers.quickestMs} ms at least to answer, and used to take ${answers.usualMs} ms`
-  );
+  return answers && `${store} takes at least ${answers.quickestMs} ms to respond, up from ${answers.usualMs} ms`;
 }
 
 /** Number of heartbeats after which every peer has reported its score for a store. */
@@ -215,6 +224,6 @@ function hasFreshHeartbeat(state: TikvState, name: Target): boolean {
 
 const describeSlowScoreRise = ({ about, from, to }: ScoreRise): string =>
   `slow_score of ${about} rose from ${from} to ${to}`;
-const describeStatusPort = (port: Reachability): string => `its status port: ${describeReachability(port)}`;
+const describeStatusPort = (port: Reachability): string => `status port: ${describeReachability(port)}`;
 const describeNetworkScores = ({ about }: NetworkProblems): string =>
-  `network scores rose: ${about.map(({ reporter, to }) => `${reporter} ${to}`).join(', ')}`;
+  `network slow scores rose: ${about.map(({ reporter, to }) => `${reporter} ${to}`).join(', ')}`;

@@ -68,14 +68,14 @@ function buildProcessDeadCandidate(store: Target, state: TikvState): TikvCandida
   const { status, log } = getProcessCommands(state, store);
   return {
     cause: buildCause('process-dead', store),
-    claim: `the process of ${store} died`,
+    claim: `the ${store} process died`,
     looks: [status, log, buildStatusPortQuery(store), buildStoreQuery(getStoreId(state, store))],
     assess: (facts) => assessDead(facts, store),
     cure: {
-      title: `start the store ${store}`,
-      wouldHaveRefuted: `a process of ${store} that runs, or that was stopped by request`,
-      effect: `${store} runs again, its regions get their third copy back, and PD calls it Up with its first heartbeat`,
-      risk: 'none for the others: starting takes nothing away; if it dies again, nothing is worse than before',
+      title: `start store ${store}`,
+      wouldHaveRefuted: `a ${store} process that is running or was stopped by request`,
+      effect: `${store} runs again, its regions regain their third replica, and PD reports it as Up after its first heartbeat`,
+      risk: 'low: no other node is affected; if the store dies again, the cluster is no worse off',
       steps: [{ kind: 'action', action: 'start-store', target: store }],
     },
   };
@@ -87,17 +87,20 @@ function assessDead(facts: TikvFacts, store: Target): Assessment {
   if (host.value.state !== 'exited') return refuted(describeHostStatus(store, host.value), { against: [host.id] });
   if (host.value.stoppedByRequest) return refuted(`${store} was stopped by request`, { against: [host.id] });
   const crash = describeCrashLoop(host.value);
-  if (crash !== null) return refuted(`no start helps: ${crash}`, { against: [host.id] });
+  if (crash !== null) return refuted(`restarting will not help: ${crash}`, { against: [host.id] });
   if (host.value.startsAgain)
-    return tooEarly(0.6, `${describeHostStatus(store, host.value)}, and is about to start it again`, {
+    return tooEarly(0.6, `${describeHostStatus(store, host.value)}, and is about to restart it`, {
       for: [host.id],
     });
   const port = getStatusPortReport(facts, store);
   if (port.value && isResponding(port.value))
-    return open(0.4, `the host says that ${store} ended, yet its port answers`, { for: [host.id], against: [port.id] });
+    return open(0.4, `the host shows that ${store} exited, but its status port responds`, {
+      for: [host.id],
+      against: [port.id],
+    });
   const log = classifyLogEnding(facts, store);
   const aside = log.value === 'ends abruptly' ? ', its log ends abruptly' : '';
-  const reach = port.value ? `, its port: ${describeReachability(port.value)}` : '';
+  const reach = port.value ? `; status port: ${describeReachability(port.value)}` : '';
   return supported(port.value ? 0.95 : 0.85, `${describeHostStatus(store, host.value)}${reach}${aside}`, {
     for: [host.id, port.id, log.value === 'ends abruptly' ? log.id : null],
   });
@@ -106,7 +109,7 @@ function assessDead(facts: TikvFacts, store: Target): Assessment {
 function buildStoppedCandidate(store: Target, state: TikvState): TikvCandidate {
   return {
     cause: buildCause('stopped-by-request', store),
-    claim: `somebody stopped ${store} on purpose`,
+    claim: `${store} was stopped deliberately`,
     looks: [getProcessCommands(state, store).status],
     assess: (facts) => {
       const host = getHostReport(facts, store);
@@ -118,7 +121,7 @@ function buildStoppedCandidate(store: Target, state: TikvState): TikvCandidate {
     ending: {
       conclusion: 'expected',
       expectation: 'planned-stop',
-      why: `${store} was stopped by request; whoever stopped it starts it again`,
+      why: `${store} was stopped by request; the operator who stopped it should start it again`,
     },
   };
 }
@@ -126,10 +129,10 @@ function buildStoppedCandidate(store: Target, state: TikvState): TikvCandidate {
 function buildProcessFrozenCandidate(store: Target, state: TikvState): TikvCandidate {
   return {
     cause: buildCause('process-frozen', store),
-    claim: `the process of ${store} is there but does not run`,
+    claim: `the ${store} process exists but is frozen`,
     looks: [getProcessCommands(state, store).status, buildStatusPortQuery(store)],
     assess: (facts) => assessFrozen(facts, store),
-    cure: buildResumeRepair(store, 'the status port of a process that runs'),
+    cure: buildResumeRepair(store, 'a response on its status port'),
   };
 }
 
@@ -140,17 +143,22 @@ function assessFrozen(facts: TikvFacts, store: Target): Assessment {
   const host = getHostReport(facts, store);
   if (!host.value) return open(0.3, host.why);
   const words = describeHostStatus(store, host.value);
-  if (host.value.state === 'exited')
-    return refuted(`${words}: there is no process to be frozen`, { against: [host.id] });
+  if (host.value.state === 'exited') return refuted(`${words}, so it is not frozen`, { against: [host.id] });
   const port = getStatusPortReport(facts, store);
   if (!port.value) return open(0.3, port.why, { for: [host.id] });
   const both = [host.id, port.id];
-  const reach = `its port: ${describeReachability(port.value)}`;
-  if (isResponding(port.value)) return refuted(`${words} and ${reach}`, { against: both });
+  const reach = `status port: ${describeReachability(port.value)}`;
+  if (isResponding(port.value)) return refuted(`${words}; ${reach}`, { against: both });
   if (host.value.state === 'paused') {
     const waitedMs = getUnresponsiveMs(facts.picture, store);
     if (waitedMs < FROZEN_GRACE_HEARTBEATS * getTimings(facts.picture).storeHeartbeatMs)
-      return tooEarly(0.6, `${words}, silent for ${formatPreciseAge(waitedMs)}: it may go on by itself`, { for: both });
+      return tooEarly(
+        0.6,
+        `${words}, not responding for ${formatPreciseAge(waitedMs)}: it may still resume on its own`,
+        {
+          for: both,
+        },
+      );
     return supported(0.95, `${words}, ${reach}`, { for: both });
   }
   if (isInStartupGrace(facts.picture, host.value))
@@ -158,20 +166,24 @@ function assessFrozen(facts: TikvFacts, store: Target): Assessment {
   const beat = getRecentHeartbeatAgeMs(facts.picture, store, getTimings(facts.picture).storeHeartbeatMs);
   if (beat !== null && beat < getUnresponsiveMs(facts.picture, store))
     return refuted(
-      `${words}, and it sent a heartbeat ${formatPreciseAge(beat)} ago while its port was silent: it runs`,
+      `${words}, and it sent a heartbeat ${formatPreciseAge(beat)} ago while its port was not responding, so it is not frozen`,
       {
         against: [host.id, facts.pictureId],
       },
     );
-  return open(0.4, `${words}, but ${reach}: starved, or frozen in a way that the host does not show`, {
-    for: [port.id],
-  });
+  return open(
+    0.4,
+    `${words}, but it is not responding (${reach}): it is starved of resources, or frozen in a way that the host does not show`,
+    {
+      for: [port.id],
+    },
+  );
 }
 
 function buildLinkLossCandidate(store: Target, state: TikvState): TikvCandidate {
   return {
     cause: buildCause('link-loss', store),
-    claim: `${store} runs but is cut off`,
+    claim: `${store} is running but cut off from the network`,
     looks: [
       getProcessCommands(state, store).status,
       buildStatusPortQuery(store),
@@ -185,7 +197,8 @@ function assessLink(facts: TikvFacts, store: Target): Assessment {
   const host = getHostReport(facts, store);
   if (!host.value) return open(0.3, host.why);
   const words = describeHostStatus(store, host.value);
-  if (host.value.state !== 'running') return refuted(`${words}: the links are not to blame`, { against: [host.id] });
+  if (host.value.state !== 'running')
+    return refuted(`${words}, so the network is not the cause`, { against: [host.id] });
   const port = getStatusPortReport(facts, store);
   if (!port.value) return open(0.3, port.why);
   const opinion = getPdViewByName(facts.picture, store);
@@ -195,18 +208,18 @@ function assessLink(facts: TikvFacts, store: Target): Assessment {
     return tooEarly(0.2, describeStartupGrace(facts.picture, store, host.value));
   const silence = describeMissingHeartbeats(opinion);
   if (silence === null)
-    return refuted(`PD does not wait for ${store}: it is removed or being removed`, {
+    return refuted(`PD does not expect heartbeats from ${store}: it has been removed or is being removed`, {
       against: [facts.pictureId, getPdStoreEvidenceId(facts, store)],
     });
   const grounds = { for: [host.id, port.id, facts.pictureId, getPdStoreEvidenceId(facts, store)] };
   if (isResponding(port.value))
     return (
       assessRecentlyRecovered(facts.picture, store) ??
-      supported(0.85, `${words} and its port answers, yet ${silence}`, grounds)
+      supported(0.85, `${words} and its status port responds, but ${silence}`, grounds)
     );
   if (port.value.kind === 'silent' && !port.value.connected)
-    return supported(0.7, `${words}, yet neither our client gets a connection nor ${silence}`, grounds);
-  return open(0.3, `${words}, its port: ${describeReachability(port.value)}, and ${silence}`, grounds);
+    return supported(0.7, `${words}, but Medic cannot connect to it and ${silence}`, grounds);
+  return open(0.3, `${words}; status port: ${describeReachability(port.value)}; ${silence}`, grounds);
 }
 
 /**
@@ -217,17 +230,17 @@ function assessWithHeartbeats(facts: TikvFacts, store: Target, port: ReportedFac
   const { picture } = facts;
   const trouble = getNetworkProblems(picture, store);
   const grounds = { against: [facts.pictureId, port.id, getPdStoreEvidenceId(facts, store)] };
-  const heard = `PD has fresh heartbeats of ${store}`;
-  if (!trouble.known) return open(0.2, `${heard}; how its peers find it: ${trouble.reason}`);
+  const heard = `PD has recent heartbeats from ${store}`;
+  if (!trouble.known) return open(0.2, `${heard}; network slow scores from its peers: ${trouble.reason}`);
   const others = [...trouble.value.with];
-  if (others.length === 0) return refuted(`${heard} and no store finds its network slow lately`, grounds);
-  if (others.length === 1) return refuted(`${heard} and only ${others[0]} and it find their network slow`, grounds);
+  if (others.length === 0) return refuted(`${heard} and no store has recently reported a slow link to it`, grounds);
+  if (others.length === 1) return refuted(`${heard} and only its link to ${others[0]} is reported as slow`, grounds);
   const beat = getRecentHeartbeatAgeMs(picture, store, getTimings(picture).storeHeartbeatMs);
-  if (beat === null) return tooEarly(0.4, `its peers find ${store} slow and its heartbeat is due`);
+  if (beat === null) return tooEarly(0.4, `peers report ${store} as slow and its next heartbeat is due`);
   const loss = getLeaderLoss(picture, store);
   if (loss?.known && !loss.value.isLoss && loss.value.now > 0)
-    return refuted(`${heard} and it keeps its ${loss.value.now} leaders, so it is not cut off`, grounds);
-  const words = `${heard}, yet its peers find it slow and it leads nothing`;
+    return refuted(`${heard} and it still has ${loss.value.now} leaders, so it is not cut off`, grounds);
+  const words = `${heard}, but its peers report it as slow and it has no leaders`;
   return assessRecentlyRecovered(picture, store) ?? undecided(words, HOST_NETWORK_HINT, { for: [facts.pictureId] });
 }
 
@@ -238,7 +251,7 @@ function assessWithHeartbeats(facts: TikvFacts, store: Target, port: ReportedFac
 function assessRecentlyRecovered({ vitals: { clients } }: TikvState, store: Target): Assessment | null {
   const served = clients?.known ? clients.value[store] : undefined;
   if (!served || !isFailing(served.now)) return null;
-  return tooEarly(0.4, `${store} answers, and its clients failed a moment ago: it may just have come back`);
+  return tooEarly(0.4, `${store} responds, but client requests to it failed a moment ago: it may have just recovered`);
 }
 
 /** Returns the age of the last heartbeat, or `null` if it is unknown or older than `withinMs`. */
@@ -258,8 +271,10 @@ function describeMissingHeartbeats(opinion: PdStoreView): string | null {
   const { state, leaders, pendingPeers } = opinion.store;
   const age = opinion.silentMs === null ? 'ever' : `for ${formatPreciseAge(opinion.silentMs)}`;
   const kept = leaders > 0 && pendingPeers === 0;
-  const reach = kept ? `it keeps its ${leaders} leaders, so only its way to PD is cut` : 'its leaders went elsewhere';
-  return `PD calls it ${state}, without a heartbeat ${age}; ${reach}`;
+  const reach = kept
+    ? `it still has ${leaders} leaders, so only its connection to PD is down`
+    : 'its leaders moved to other stores';
+  return `PD reports it as ${state}, with no heartbeat ${age}; ${reach}`;
 }
 
 const describeHostStatus = (store: Target, witness: ProcessStatus): string =>

@@ -42,7 +42,7 @@ function assessProcesses(facts: TikvFacts, wrong: ProcessStatus['state']): Asses
   if (!hosts.value) return assessByHeartbeats(facts) ?? open(0.2, hosts.why);
   const hit = [...hosts.value].filter(([, { state }]) => state === wrong);
   if (hit.length === 0)
-    return refuted(`the host shows none of ${hosts.value.size} nodes ${wrong}`, {
+    return refuted(`the host shows none of the ${hosts.value.size} nodes as ${wrong}`, {
       against: [hosts.id, ...(host ? [] : [getEvidenceId(facts, buildStoresQuery())])],
     });
   return open(0.4, hit.map(([node, status]) => `${node} ${describeProcessStatus(status)}`).join(', '), {
@@ -67,7 +67,9 @@ function assessByHeartbeats(facts: TikvFacts): Assessment | null {
     isUpWithFreshHeartbeat(picture, getPdStoreView(picture, store)),
   );
   if (asked === null || !isHeard) return null;
-  return refuted('PD has fresh heartbeats of every store, so each of them runs', { against: [asked, pictureId] });
+  return refuted('PD has recent heartbeats from every store, so all of them are running', {
+    against: [asked, pictureId],
+  });
 }
 
 function assessLinks(facts: TikvFacts): Assessment {
@@ -76,7 +78,10 @@ function assessLinks(facts: TikvFacts): Assessment {
   const unheard = picture.vitals.stores.filter(
     (store) => !isUpWithFreshHeartbeat(picture, getPdStoreView(picture, store)),
   );
-  if (asked === null) return open(0.2, 'PD was not asked for its stores yet');
-  if (unheard.length === 0) return refuted('PD has fresh heartbeats of every store', { against: [asked, pictureId] });
-  return open(0.4, `PD does not call ${unheard.map(({ name }) => name).join(', ')} Up`, { for: [pictureId] });
+  if (asked === null) return open(0.2, "PD's store list has not been queried yet");
+  if (unheard.length === 0)
+    return refuted('PD has recent heartbeats from every store', { against: [asked, pictureId] });
+  return open(0.4, `PD does not report ${unheard.map(({ name }) => name).join(', ')} as Up with a recent heartbeat`, {
+    for: [pictureId],
+  });
 }

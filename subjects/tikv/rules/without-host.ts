@@ -36,12 +36,12 @@ const adaptCandidateWithoutHost = (candidate: CandidateCause<TikvState>): Candid
     // A port that Medic has never reached may be bound to loopback, so a refused connection proves nothing.
     const isOpenToUs = getReachability(facts.picture, target).known;
     if (port.value?.kind === 'refused' && isOpenToUs && CAUSES_WHILE_LISTENING.some((one) => one === name))
-      return refuted(`${target} refuses connections, so no process of it listens`, { against: [port.id] });
+      return refuted(`${target} refuses connections, so its process is not listening`, { against: [port.id] });
     return {
       ...assessed,
-      because: 'only its host can tell',
+      because: 'this can only be checked on the host',
       decidedBy:
-        target === 'cluster' ? 'the hosts, their processes and logs' : `the host of ${target}, its process and its log`,
+        target === 'cluster' ? 'the processes and logs on the hosts' : `the process and log on the host of ${target}`,
     };
   },
 });

@@ -17,9 +17,9 @@ const SLOW_FACTOR = 5;
 export function describeClientProblem({ now, usual }: StoreClientStats): string | 'ok' | null {
   const asked = now.served + now.failed;
   if (asked < MIN_REQUESTS || usual === null) return null;
-  if (isFailing(now)) return `${now.failed} of ${asked} requests fail`;
-  if (isSlow(now.p50Ms, usual.p50Ms, SLOW_P50_MS)) return `half of the requests take ${now.p50Ms} ms or more`;
-  if (isSlow(now.p99Ms, usual.p99Ms, SLOW_P99_MS)) return `one request in a hundred takes ${now.p99Ms} ms or more`;
+  if (isFailing(now)) return `${now.failed} of ${asked} requests failed`;
+  if (isSlow(now.p50Ms, usual.p50Ms, SLOW_P50_MS)) return `median latency is ${now.p50Ms} ms`;
+  if (isSlow(now.p99Ms, usual.p99Ms, SLOW_P99_MS)) return `p99 latency is ${now.p99Ms} ms`;
   return 'ok';
 }
 
@@ -44,11 +44,11 @@ export function summarizeClients({ vitals: { clients } }: TikvState): string | n
   const p99 = Math.max(...others.flatMap(([, { now }]) => now.p99Ms ?? []), 0);
   const failed = others.reduce((sum, [, { now }]) => sum + now.failed, 0);
   const rest =
-    others.length === 0 ? [] : [`${troubled.length > 0 ? 'other' : 'all'} stores ${failed} fail, p99 ${p99} ms`];
+    others.length === 0 ? [] : [`${troubled.length > 0 ? 'other' : 'all'} stores ${failed} failed, p99 ${p99} ms`];
   return `clients: ${[...troubled.slice(0, MAX_STORES_SHOWN).map(([name, served]) => describeStoreClients(name, served)), ...rest].join('; ')}`;
 }
 
 function describeStoreClients(name: string, { now, usual }: StoreClientStats): string {
   const before = usual ? ` (usually ${usual.failed}, ${usual.p99Ms ?? '-'} ms)` : '';
-  return `${name} ${now.failed} of ${now.served + now.failed} fail, p99 ${now.p99Ms ?? '-'} ms${before}`;
+  return `${name} ${now.failed} of ${now.served + now.failed} failed, p99 ${now.p99Ms ?? '-'} ms${before}`;
 }

@@ -37,7 +37,7 @@ function listColdStartExpectations(state: TikvState): Expectation[] {
   const ageMs = getAgeMs(state, startedAt.value);
   const { coldStartMs } = getTimings(state);
   if (ageMs > coldStartMs) return [];
-  const reason = `PD's leader ${leader} started ${formatPreciseAge(ageMs)} ago; PD schedules nothing for up to ${formatPreciseAge(coldStartMs)}`;
+  const reason = `PD leader ${leader} started ${formatPreciseAge(ageMs)} ago; PD does not schedule for up to ${formatPreciseAge(coldStartMs)} after a start`;
   return [{ kind: 'cold-start', target: null, reason }];
 }
 
@@ -52,7 +52,7 @@ function listEqualScoreExpectations(clusterState: TikvState): Expectation[] {
   return BALANCED_RESOURCES.flatMap(({ what, count, score }) => {
     const [least, most] = getMinMax(stores.map(count));
     if (most - least <= leaderSpread || !areEqual(stores.map(score))) return [];
-    const reason = `${what} per store range from ${least} to ${most}, and PD's scores of them are equal`;
+    const reason = `${what} per store range from ${least} to ${most}, but their PD balance scores are equal`;
     return [{ kind: 'even-by-score' as const, target: null, reason }];
   });
 }

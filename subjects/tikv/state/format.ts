@@ -4,7 +4,7 @@ import type { ClientPort, Reachability } from '../state.js';
 export function describeReachability(reach: Reachability): string {
   switch (reach.kind) {
     case 'answers':
-      return reach.status === 200 ? `answers in ${reach.ms} ms` : `answers ${reach.status}`;
+      return reach.status === 200 ? `responds in ${reach.ms} ms` : `responds with HTTP ${reach.status}`;
     case 'refused':
       return 'connection refused';
     case 'silent':

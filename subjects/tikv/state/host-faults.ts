@@ -78,7 +78,7 @@ function isAllowlist({ units = [], vitals }: TikvState, { scope, connections }: 
 
 /** Blames a queue only while it is delaying packets and the host's round trips are worse than those of other hosts. */
 function checkQueues(state: TikvState, node: Target, { queues, rulesGap }: HostTraffic): HostFaultCheck {
-  if (queues === null) return { obstacles: [], doubt: `the queues on the host of ${node} could not be read` };
+  if (queues === null) return { obstacles: [], doubt: `the traffic shapers on the host of ${node} could not be read` };
   const way = getNetworkQuality(state, node);
   const isHarmed = way !== null && (way.isSlow || way.isLossy);
   const obstacles = queues.flatMap(({ name, activity, removal }): HostFault[] =>
@@ -138,9 +138,9 @@ export function summarizeHostFaults(state: TikvState): readonly string[] {
     const doubtful = getHostState(state, node)?.traffic?.rules.find(({ status }) => status === 'suspected');
     return [
       ...found.map(
-        ({ name, removal }) => `\`${node} ${name}\` harms traffic${removal ? '' : ' and must not be deleted'}`,
+        ({ name, removal }) => `\`${node} ${name}\` disrupts traffic${removal ? '' : ' and must not be deleted'}`,
       ),
-      ...(doubtful ? [`\`${node} ${doubtful.name}\` is not checked`] : []),
+      ...(doubtful ? [`\`${node} ${doubtful.name}\` was not checked`] : []),
     ];
   });
   const more = parts.length > MAX_LISTED ? `; and ${parts.length - MAX_LISTED} more` : '';

@@ -44,4 +44,4 @@ export const isLikelyImporting = ({ vitals: { scheduling } }: TikvState): boolea
   return paused.known && PAUSED_BY_IMPORTS.every((name) => paused.value.includes(name));
 };
 
-export const IMPORT_PAUSE_NOTE = 'as a restore or import by BR or TiDB Lightning pauses them while it runs';
+export const IMPORT_PAUSE_NOTE = 'which is typical of a running BR restore or TiDB Lightning import';

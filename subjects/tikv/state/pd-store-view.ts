@@ -48,9 +48,12 @@ export function explainNewPdLeader(state: TikvState, withinMs: number): string |
   const { leadership } = state.vitals;
   if (!leadership.known) return `PD unreadable: ${leadership.reason}`;
   const { leader, etcdLeader, seenBy, seenSince } = leadership.value;
-  if (leader !== etcdLeader) return `PD is changing its leader (${leader ?? 'none'}, etcd ${etcdLeader ?? 'none'})`;
+  if (leader !== etcdLeader)
+    return `the PD leader is changing (PD: ${leader ?? 'none'}, etcd: ${etcdLeader ?? 'none'})`;
   const ledMs = getAgeMs(state, seenSince);
-  return seenBy === 'change' && ledMs <= withinMs ? `${leader} has led PD for ${formatPreciseAge(ledMs)} only` : null;
+  return seenBy === 'change' && ledMs <= withinMs
+    ? `${leader} has been PD leader for only ${formatPreciseAge(ledMs)}`
+    : null;
 }
 
 const isDisconnectedOrDown = ({ state }: PdStore): boolean => state === 'Disconnected' || state === 'Down';
@@ -62,7 +65,7 @@ function explainStalePdView(state: TikvState, store: PdStore): string | null {
   if (hasReceivedHeartbeat(leadership.value, store)) return null;
   const ledMs = getAgeMs(state, leadership.value.seenSince);
   if (ledMs > getTimings(state).disconnectedMs) return null;
-  return `PD's leader ${leadership.value.leader ?? '-'} is known for ${formatPreciseAge(ledMs)} and had no heartbeat of it yet`;
+  return `PD leader ${leadership.value.leader ?? '-'} was first seen ${formatPreciseAge(ledMs)} ago and has no heartbeat from this store yet`;
 }
 
 /**
@@ -79,5 +82,5 @@ function explainFirstHeartbeatWait(state: TikvState, { startedAt }: PdStore): st
   if (startedAt === null) return null;
   const sinceStart = getAgeMs(state, startedAt);
   if (sinceStart > 2 * getTimings(state).storeHeartbeatMs) return null;
-  return `it started ${formatPreciseAge(sinceStart)} ago and its first heartbeat is not due yet`;
+  return `the store started ${formatPreciseAge(sinceStart)} ago and its first heartbeat is not due yet`;
 }

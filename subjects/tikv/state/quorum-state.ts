@@ -32,14 +32,14 @@ function buildUnlistedGroups(state: TikvState): Pick<QuorumState, 'alike' | 'unl
   const { placement, vitals } = state;
   const stores = vitals.stores.filter((store) => !isTiFlashStore(store)).map(({ name }) => name);
   const unlisted = (why: string, of = stores) => ({ unlisted: { of, why } });
-  if (!placement.known) return unlisted(`who holds which region is unknown: ${placement.reason}`);
+  if (!placement.known) return unlisted(`region placement is unknown: ${placement.reason}`);
   const { others, regions } = placement.value;
-  if (!others) return regions.length === 0 ? unlisted('PD lists no region') : {};
+  if (!others) return regions.length === 0 ? unlisted('PD lists no regions') : {};
   if (others.kind === 'at-full-strength') {
     const { count, voters } = others;
     return { alike: { id: `each of ${count} regions`, of: stores, voters, need: Math.floor(voters / 2) + 1 } };
   }
-  const why = `${NOT_AVAILABLE}of so many regions only those of ${others.store} were listed, which is not Up`;
+  const why = `${NOT_AVAILABLE}too many regions; listed only those on ${others.store}, which is not Up`;
   return unlisted(
     why,
     stores.filter((name) => name !== others.store),
@@ -92,10 +92,10 @@ function describeStoreImpairment(
 ): string | null {
   if (witness.known && witness.value.state !== 'running') return `${name} ${describeProcessStatus(witness.value)}`;
   if (reach.known && !isResponding(reach.value))
-    return `${name} does not answer (${describeReachability(reach.value)})`;
+    return `${name} is not responding (${describeReachability(reach.value)})`;
   if (opinion.kind === 'unknown') return null;
   if (opinion.kind === 'unlisted') return `PD does not list ${name}`;
-  const silence = opinion.silentMs === null ? 'no heartbeat ever' : formatPreciseAge(opinion.silentMs);
+  const silence = opinion.silentMs === null ? 'no heartbeat received' : formatPreciseAge(opinion.silentMs);
   if (opinion.store.state !== 'Up') return `${name} is ${opinion.store.state} (${silence})`;
   return isHeartbeatOverdue(state, opinion) ? `${name} has sent no heartbeat for ${silence}` : null;
 }

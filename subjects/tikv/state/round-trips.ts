@@ -46,9 +46,7 @@ const getMedian = (values: readonly number[]): number =>
 
 /** Describes a host's round-trip time next to that of the other hosts. */
 export const describeNetworkQuality = (node: Target, { ms, othersMs, isLossy }: NetworkQuality): string =>
-  `round trips of the host of ${node} take ${formatMs(ms)} ms, those of others ${formatMs(othersMs)} ms${
-    isLossy ? ', and much of it is lost on the way' : ''
-  }`;
+  `round-trip time is ${formatMs(ms)} ms on the host of ${node} and ${formatMs(othersMs)} ms on other hosts${isLossy ? ', with heavy packet loss' : ''}`;
 
 const formatMs = (ms: number): string => (ms < 10 ? ms.toFixed(1) : ms.toFixed(0));
 
@@ -72,9 +70,9 @@ export function listBrokenLinks(state: TikvState, node: Target): readonly Broken
   return members.flatMap(({ name: other }) => {
     const [here, there] = [hears(node, other), hears(other, node)];
     if (other === node || (here === undefined && there === undefined)) return [];
-    if (here === 'calls') return [{ other, words: `what ${node} sends to ${other} is lost` }];
-    if (there === 'calls') return [{ other, words: `what ${other} sends to ${node} is lost` }];
-    return here === there ? [{ other, words: `${node} and ${other} do not hear each other` }] : [];
+    if (here === 'calls') return [{ other, words: `packets from ${node} to ${other} are lost` }];
+    if (there === 'calls') return [{ other, words: `packets from ${other} to ${node} are lost` }];
+    return here === there ? [{ other, words: `${node} and ${other} cannot reach each other` }] : [];
   });
 }
 
@@ -102,7 +100,7 @@ export function getCpuPressure(state: TikvState, node: Target): CpuPressure | nu
 
 /** Describes a node's CPU wait next to that of the other nodes. */
 export const describeCpuPressure = (node: Target, { percent, othersPercent }: CpuPressure): string =>
-  `${node} waits for a processor ${Math.round(percent)} % of the time, other nodes ${Math.round(othersPercent)} %`;
+  `${node} waits for CPU ${Math.round(percent)}% of the time, other nodes ${Math.round(othersPercent)}%`;
 
 /** Lists every node with the address that other nodes use for its host. */
 const listMembers = ({ vitals }: TikvState): readonly { readonly name: Target; readonly address: string }[] => [

@@ -81,7 +81,7 @@ export function describeSchedulingBlocker(brake: SchedulingBlocker): string {
     case 'leader-weight':
       return `the leader weight of ${brake.store} is 0`;
     case 'store-limit':
-      return `the ${brake.limit} limit of ${brake.store} is ${brake.rate} a minute`;
+      return `the ${brake.limit} limit of ${brake.store} is ${brake.rate} per minute`;
   }
 }
 

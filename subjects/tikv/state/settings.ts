@@ -13,4 +13,4 @@ export function listChangedSettings(state: TikvState, node: Target): readonly Ch
  * Describes a changed setting, for example `/etc/systemd/system/tikv-20160.service.d/limits.conf says LimitNOFILE=20`.
  */
 export const describeChangedSetting = ({ path, lines }: ChangedSetting): string =>
-  `${path} says ${lines.join(', ') || 'nothing'}`;
+  `${path} sets ${lines.join(', ') || 'nothing'}`;

@@ -51,12 +51,12 @@ function describeStoreCounts(state: TikvState): string {
   const up = stores.filter((store) => getStoreState(state, store) === 'Up');
   // PD reports a dead store as Up until its heartbeat is overdue.
   const doubted = up.filter((store) => !isStoreHealthy(state, store)).map(({ name }) => name);
-  const doubt = doubted.length > 0 ? ` (${doubted.join(', ')} by PD's word only)` : '';
+  const doubt = doubted.length > 0 ? ` (${doubted.join(', ')} only according to PD)` : '';
   return `${up.length} of ${stores.length} stores Up${doubt}${unknown > 0 ? `, ${unknown} unknown` : ''}`;
 }
 
 function describePdStatus(state: TikvState): string {
-  if (state.vitals.clusterIdChange) return 'PD has another cluster ID';
+  if (state.vitals.clusterIdChange) return 'PD has a different cluster ID';
   const { leadership } = state.vitals;
   const { voters, need } = getPdMajority(state);
   const count = listMembersInQuorum(state).length;
@@ -98,11 +98,12 @@ function formatStoreLine(state: TikvState, store: Store): string {
 function describePdStoreView(clusterState: TikvState, store: Store): string {
   const opinion = getPdStoreView(clusterState, store);
   // The reason why PD is unreadable has its own line.
-  if (opinion.kind === 'unknown') return `PD's opinion unknown${store.pd.known ? ` (${opinion.why})` : ''}`;
+  if (opinion.kind === 'unknown') return `state in PD unknown${store.pd.known ? ` (${opinion.why})` : ''}`;
   if (opinion.kind === 'unlisted') return 'not listed by PD';
   const { state, leaders, pendingPeers } = opinion.store;
-  const age = opinion.silentMs === null ? 'no heartbeat ever' : `heartbeat ${formatPreciseAge(opinion.silentMs)} ago`;
-  return `PD says ${state}, ${age}, ${leaders} leaders, ${pendingPeers} pending peers`;
+  const age =
+    opinion.silentMs === null ? 'no heartbeat received' : `heartbeat ${formatPreciseAge(opinion.silentMs)} ago`;
+  return `PD reports ${state}, ${age}, ${leaders} leaders, ${pendingPeers} pending peers`;
 }
 
 function formatPdLine(state: TikvState): string {
@@ -132,7 +133,7 @@ function formatLeadersLine(state: TikvState): string {
     const answering = stores.filter((store) => store.reach.known && isRunningAndResponding(store)).length;
     const unchecked = stores.filter(({ reach }) => !reach.known).length;
     const rest = unchecked > 0 ? `, ${unchecked} not checked` : '';
-    return `leaders: unknown; ${answering} of ${stores.length} stores run and answer by themselves${rest}`;
+    return `leaders: unknown; ${answering} of ${stores.length} stores are running and respond directly${rest}`;
   }
   const counts = state.vitals.stores.map((store) => {
     const opinion = getPdStoreView(state, store);
@@ -153,7 +154,7 @@ function formatProbeLine(state: TikvState): string {
   if (!probe.known) return `probe: ${probe.reason}`;
   const { regionsOk, regionsFailed, errors, p99Ms } = probe.value;
   const kinds = Object.keys(errors).join(', ');
-  const trouble = regionsFailed > 0 ? `, ${regionsFailed} fail (${kinds})` : '';
+  const trouble = regionsFailed > 0 ? `, ${regionsFailed} failed (${kinds})` : '';
   return `probe: ${regionsOk} of ${regionsOk + regionsFailed} regions served, p99 ${p99Ms ?? '-'} ms${trouble}`;
 }
 
@@ -163,7 +164,7 @@ function formatUnavailableLine({ vitals: { stores } }: TikvState): readonly stri
   const hidden = stores.filter(({ witness }) => isUnavailable(witness)).map(({ name }) => name);
   const some = hidden.length < stores.length ? ` of ${hidden.slice(0, 2 * MAX_STORES_SHOWN).join(', ')}` : '';
   const words = [
-    ...(hidden.length > 0 ? [`hosts: not available, nobody can be asked about processes${some}`] : []),
+    ...(hidden.length > 0 ? [`hosts: not available, cannot query the process status${some}`] : []),
     ...(closed > 0 ? [`status ports not available: ${closed} of ${stores.length}`] : []),
   ];
   return words.length === 0 ? [] : [words.join('; ')];
@@ -173,7 +174,7 @@ function formatUnavailableLine({ vitals: { stores } }: TikvState): readonly stri
 function formatSignalsLine(state: TikvState): readonly string[] {
   const { scheduling, stores, trends } = state.vitals;
   const rises = (getValueOrNull(trends.rises) ?? []).filter(({ fellAt }) => fellAt === null);
-  const drained = stores.filter(({ name }) => isDrained(state, name)).map(({ name }) => `leaders left ${name}`);
+  const drained = stores.filter(({ name }) => isDrained(state, name)).map(({ name }) => `${name} lost its leaders`);
   const held = getValueOrNull(scheduling.held) ?? {};
   const added = (listForeignSchedulers(scheduling) ?? []).flatMap(
     (name) => held[name]?.map((id) => `${name}-${id}`) ?? name,
@@ -182,15 +183,15 @@ function formatSignalsLine(state: TikvState): readonly string[] {
   const versions = describeMixedVersions(state);
   const words = [
     ...(rises.length > 0
-      ? [`scores that rose: ${rises.slice(0, MAX_RISES_SHOWN).map(describeScoreRise).join(', ')}`]
+      ? [`rising slow scores: ${rises.slice(0, MAX_RISES_SHOWN).map(describeScoreRise).join(', ')}`]
       : []),
     ...drained,
-    ...(orders.length > 0 ? [`PD is told: ${orders.join(', ')}`] : []),
+    ...(orders.length > 0 ? [`non-default PD settings: ${orders.join(', ')}`] : []),
     ...(versions.length > 0
-      ? [`versions ${versions.join(' and ')}: an upgrade is under way, or stopped half-way`]
+      ? [`versions ${versions.join(' and ')}: an upgrade is in progress or was left unfinished`]
       : []),
   ];
-  return words.length === 0 ? [] : [`signs: ${words.join('; ')}`];
+  return words.length === 0 ? [] : [`notes: ${words.join('; ')}`];
 }
 
 /**
@@ -200,7 +201,9 @@ function formatSignalsLine(state: TikvState): readonly string[] {
 const MAX_RISES_SHOWN = 6;
 
 const describeScoreRise = ({ kind, reporter, about, from, to }: ScoreRise): string =>
-  kind === 'store' ? `slow_score of ${about} ${from} to ${to}` : `${reporter} about ${about} ${from} to ${to}`;
+  kind === 'store'
+    ? `slow_score of ${about} from ${from} to ${to}`
+    : `${reporter}'s score for ${about} from ${from} to ${to}`;
 
 function formatReading<T>(reading: Reading<T>, words: (value: T) => string): string {
   return reading.known ? words(reading.value) : `unknown (${reading.reason})`;

@@ -68,17 +68,19 @@ describe('a question', () => {
     expect(answer.answer).toEqual([
       expect.stringMatching(/^process-dead\/tikv-2 \(0\.95\): the host shows tikv-2 exited 137/),
     ]);
-    expect(answer.repair).toEqual(['start the store tikv-2. A ticket proposes it; a question changes nothing']);
+    expect(answer.repair).toEqual([
+      'start store tikv-2. A ticket would propose this; asking a question changes nothing',
+    ]);
     expect(answer.queries).toContainEqual(
       expect.stringMatching(/^e\d+ lab\$ labctl inspect tikv-2 -> tikv-2 exited 137, died$/),
     );
-    expect(answer.broken).toContainEqual(expect.stringContaining('tikv-2 does not answer'));
+    expect(answer.broken).toContainEqual(expect.stringContaining('tikv-2 is not responding'));
   });
 
   it('about a member that passes every check is still investigated', async () => {
     const answer = await told('why is tikv-2 slow?', healthy());
-    expect(answer.answer).toEqual(['nothing is wrong that Medic can see with tikv-2']);
-    expect(answer.broken).toEqual(['nothing that Medic checks of tikv-2']);
+    expect(answer.answer).toEqual(['Medic found nothing wrong with tikv-2']);
+    expect(answer.broken).toEqual(['no failing checks for tikv-2']);
     expect(answer['ruled out']?.[0]).toContain('disk-slow/tikv-2');
 
     const rise = {
@@ -99,9 +101,9 @@ describe('a question', () => {
 
   it('about the whole service reports which checks are failing', async () => {
     expect(await told('is everything all right?', healthy())).toEqual({
-      answer: ['nothing is wrong that Medic can see'],
+      answer: ['Medic found nothing wrong'],
       state: ['4 of 4 stores Up, PD ok'],
-      broken: ['nothing that Medic checks'],
+      broken: ['no failing checks'],
     });
   });
 
@@ -113,7 +115,9 @@ describe('a question', () => {
       return { ...thought, nextStep: { kind: 'escalate', why: 'A backup runs on its host.' } };
     };
     expect((await told('why is tikv-2 slow?', healthy(), think)).answer).toEqual(['A backup runs on its host.']);
-    expect(asked).toEqual([expect.stringMatching(/^why is tikv-2 slow\? \(This is a question\./)]);
+    expect(asked).toEqual([
+      expect.stringMatching(/^why is tikv-2 slow\? \(This is a question, so nothing will be repaired\./),
+    ]);
   });
 });
 

@@ -21,9 +21,11 @@ describe('medic agent', () => {
     const { code, out, err } = await run('ci-health', given('ci-health', 'surefire-broken'));
     expect(code).toBe(3);
     expect(out).toMatch(
-      /^ci-health {2}broken: 1 test fails in each of the last runs\nbroken {4}shop.CartTest.countsItems\n/,
+      /^ci-health {2}broken: 1 test fails consistently in the latest runs\nbroken {4}shop.CartTest.countsItems\n/,
     );
-    expect(err).toMatch(/^not kept, as no Medic runs on .*: with `.*up --home .*` it becomes a ticket/);
+    expect(err).toMatch(
+      /^the result is not saved, because Medic is not running in .*\. Run `.*up --home .*` first to get a ticket/,
+    );
   });
 
   it('exits with 0 when there is nothing to do', async () => {
@@ -31,8 +33,8 @@ describe('medic agent', () => {
   });
 
   it.each([
-    ['foo', 'there is no agent foo; there are ci-health, cost-monitoring, '],
-    ['on-call-triage', 'on-call-triage examines services, in tickets'],
+    ['foo', 'unknown agent foo; available agents: ci-health, cost-monitoring, '],
+    ['on-call-triage', 'on-call-triage cannot be run directly: it investigates services'],
   ])('refuses %s and gives the alternatives', async (agent, words) => {
     await expect(run(agent, given('ci-health', 'healthy'))).rejects.toMatchObject({
       code: 'MEDIC_USAGE',

@@ -47,7 +47,7 @@ describe('medic identity', () => {
     const { screen, out, err } = paper();
     await showIdentity({}, screen);
     expect(parse(out()[0] ?? '')).toEqual([made]);
-    expect(err()[0]).toBe(`The private key is in ${process.env.XDG_CONFIG_HOME}/medic/identity.json, for you alone.`);
+    expect(err()[0]).toBe(`The private key is in ${process.env.XDG_CONFIG_HOME}/medic/identity.json. Do not share it.`);
   });
 
   it('rejects a name that medic.yaml would reject, and reports that there is no identity to show', async () => {
@@ -61,7 +61,7 @@ describe('medic identity', () => {
     mkdirSync(join(folder, '.git'));
     const { screen, err } = paper();
     await newIdentity({ name: 'ana', file: join(folder, 'deep', 'key.json') }, screen);
-    expect(err().at(-1)).toBe(`It lies in the repository ${folder}: never commit it.`);
+    expect(err().at(-1)).toBe(`The private key is inside the repository ${folder}. Never commit it.`);
   });
 });
 
@@ -97,7 +97,7 @@ describe('an answer from the command line', () => {
     await create(file);
     await expect(answer({ identity: file, by: 'ben' })).rejects.toMatchObject({
       code: 'MEDIC_USAGE',
-      message: "the identity is ana's, so ben cannot sign with it",
+      message: 'the identity belongs to ana, so ben cannot sign with it',
     });
     expect(await answer({ identity: file, by: 'ana' })).toMatchObject({ by: 'ana', signature: expect.any(String) });
   });

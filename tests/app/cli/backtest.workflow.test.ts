@@ -75,14 +75,14 @@ describe('medic backtest --policy', () => {
         [`tikv/7 (${file})`, '2', '#1', 'pre-approved', 'needs-approval', why],
       ]);
       expect(code).toBe(3);
-      expect(err).toEqual(['2 decisions of 2 tickets: 2 would change, 0 cannot be told, 0 stay; 0.0000 $']);
+      expect(err).toEqual(['2 decisions in 2 tickets: 2 would change, 0 undetermined, 0 unchanged; cost $0.0000']);
     }));
 
   it('exits with 0 when no decision changes, and counts the rate limit across all archived tickets', () =>
     withArchive({ numbers: [1, 2] }, async (home) => {
       const { code, rows, err } = await tested(home, { policy: policyFile });
       expect({ code, rows }).toEqual({ code: 0, rows: [] });
-      expect(err[0]).toContain('2 decisions of 2 tickets: 0 would change');
+      expect(err[0]).toContain('2 decisions in 2 tickets: 0 would change');
     }));
 
   it('reports an unknown result when tickets are missing from the archive, and names them', () =>
@@ -93,7 +93,7 @@ describe('medic backtest --policy', () => {
         [
           'pre-approved',
           'cannot tell',
-          'pre-approved unless its rate was used up: what tikv/1, tikv/2 did is not known here',
+          'pre-approved unless its rate limit was reached: what tikv/1, tikv/2 did is not known here',
         ],
       ]);
     }));
@@ -101,7 +101,10 @@ describe('medic backtest --policy', () => {
   it('reports an unknown result without the cluster state', () =>
     withArchive({ numbers: [1], hasBodies: false }, async (home) => {
       const { rows } = await tested(home, { policy: await strict(home) });
-      expect(rows[0]?.slice(4)).toEqual(['cannot tell', 'the cluster state that was decided on is not in the archive']);
+      expect(rows[0]?.slice(4)).toEqual([
+        'cannot tell',
+        'the cluster state behind this decision is not in the archive',
+      ]);
     }));
 
   it('requires either a policy or a prompt, and files that exist', () =>
@@ -120,9 +123,9 @@ describe('medic backtest --prompt', () => {
       const { code, rows, err } = await tested(home, { prompt });
       expect(code).toBe(0);
       expect(rows.map(([, turn, , , now, why]) => [turn, now, why])).toEqual([
-        ['1', 'cannot tell', 'rules thought it, not a prompt'],
-        ['2', 'cannot tell', 'rules thought it, not a prompt'],
+        ['1', 'cannot tell', 'decided by rules, which uses no prompt'],
+        ['2', 'cannot tell', 'decided by rules, which uses no prompt'],
       ]);
-      expect(err[0]).toMatch(/2 cannot be told, 0 stay; 0\.0000 \$$/);
+      expect(err[0]).toMatch(/2 undetermined, 0 unchanged; cost \$0\.0000$/);
     }));
 });

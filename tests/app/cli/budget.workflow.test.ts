@@ -36,14 +36,14 @@ describe('medic budget on a terminal', () => {
     printBudget(buildBudgetView(ledgerOf(), CEILINGS, NOW), screen);
     expect(err()).toEqual([
       '2026-11 (UTC): 3 paid calls, 1 refused',
-      'forecast for 2026-11: 14.40 USD = spent and reserved so far, and 4.70 USD a day (mean of the last 1.0 days) for the 2.0 days left',
-      '1 with a lost answer, counted at their worst case',
+      'forecast for 2026-11: 14.40 USD = spent and reserved so far, plus 4.70 USD a day (average of the last 1.0 days) for the remaining 2.0 days',
+      '1 with a lost response, counted at worst-case cost',
     ]);
     expect(out()).toEqual([
       'OF      NAME        SPENT   RESERVED  LEFT    CEILING  STATE',
       'month   2026-11     4.70    0.3000    5.00    10.00    open',
       'agent   triage      4.70    0.3000    3.00    8.00     open',
-      'ticket  tikv/1      4.20    0.00      0.8000  5.00     ceiling reached: paid calls refused',
+      'ticket  tikv/1      4.20    0.00      0.8000  5.00     limit reached: paid calls refused',
       'ticket  tikv/2      0.5000  0.3000    4.20    5.00     open',
       'day     2026-11-29  4.70    -         -       -        -',
     ]);
@@ -52,7 +52,7 @@ describe('medic budget on a terminal', () => {
   it('reports that nothing has been spent', () => {
     const { screen, out, err } = paper({ columns: 120 });
     printBudget(buildBudgetView(null, CEILINGS, NOW), screen);
-    expect(err()).toEqual(['no paid call was ever asked for; 10.00 USD may be spent in 2026-11']);
+    expect(err()).toEqual(['no paid calls have been requested yet; 10.00 USD is available for 2026-11']);
     expect(out().slice(1)).toEqual([
       'month  2026-11  0.00   0.00      10.00  10.00    open',
       'agent  triage   0.00   0.00      8.00   8.00     open',
@@ -88,7 +88,7 @@ describe('medic budget on a running instance', () => {
     await withInstance(async (home) => {
       expect(await medic('budget', '--home', home)).toMatchObject({
         code: 0,
-        err: [`no paid call was ever asked for; ${ceilings.monthUsd.toFixed(2)} USD may be spent in ${month}`],
+        err: [`no paid calls have been requested yet; ${ceilings.monthUsd.toFixed(2)} USD is available for ${month}`],
       });
       await temporal.withWorker({ tellBudget: async () => {} }, async (taskQueue) => {
         const { client } = temporal;
@@ -114,7 +114,9 @@ describe('medic budget on a running instance', () => {
     const home = temporaryFolder();
     expect(await medic('budget', '--home', home)).toEqual({
       ...{ code: 4, out: [] },
-      err: [`MEDIC_INSTANCE_NOT_RUNNING  no Medic runs on ${home}. Start one with \`./medic up --home ${home}\`.`],
+      err: [
+        `MEDIC_INSTANCE_NOT_RUNNING  Medic is not running in ${home}. Start it with \`./medic up --home ${home}\`.`,
+      ],
     });
   });
 });

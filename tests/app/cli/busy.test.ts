@@ -11,11 +11,11 @@ describe('the timing profile of a new lab', () => {
   it('is the slower one on a busy machine, unless the fast one was requested explicitly', () => {
     expect(chooseTimingProfile({ profile: 'fast', isUsualProfile: true }, 3)).toEqual({
       profile: 'real',
-      why: 'this machine is too busy: everything takes 3.0 times as long. So --profile real is taken: all of it takes some minutes',
+      why: 'this machine is too busy: everything takes 3.0 times as long. Using --profile real instead, so expect this to take a few minutes',
     });
     expect(chooseTimingProfile({ profile: 'fast' }, 3)).toEqual({
       profile: 'fast',
-      why: 'this machine is too busy: everything takes 3.0 times as long. --profile fast is kept, but its lab may fail by itself; --profile real can wait',
+      why: 'this machine is too busy: everything takes 3.0 times as long. Keeping --profile fast, but the lab may fail without a fault; --profile real has longer timeouts',
     });
   });
 

@@ -86,13 +86,13 @@ describe("the decision card's keys", () => {
   it.each([[['q']], [[]], [['x', 'q']]])('defer the decision for %j, with the pending exit code', async (lines) => {
     const { code, said, err } = await sit({ lines });
     expect({ code, said }).toEqual({ code: 8, said: [] });
-    expect(err.at(-1)).toBe('tikv/7 still waits for an answer; nothing runs');
+    expect(err.at(-1)).toBe('tikv/7 is still waiting for a decision; nothing will run');
   });
 
   it('do nothing without a reason', async () => {
     const { code, said, err } = await sit({ lines: ['a', '', 'q'] });
     expect({ code, said }).toEqual({ code: 8, said: [] });
-    expect(err[0]).toBe('nothing was typed, so nothing is done');
+    expect(err[0]).toBe('no input, so nothing was done');
   });
 
   it('show evidence by number, and list the available evidence for an unknown number', async () => {
@@ -102,7 +102,7 @@ describe("the decision card's keys", () => {
       'tikv-0 exited 137, died',
       'State: exited 137',
     ]);
-    expect(err[0]).toBe('there is no evidence e9; there is e2 e3');
+    expect(err[0]).toBe('there is no evidence e9; available: e2 e3');
   });
 
   it('approve an irreversible step only with the full confirmation phrase', async () => {
@@ -116,7 +116,7 @@ describe("the decision card's keys", () => {
     expect(short).toMatchObject({
       code: 8,
       said: [],
-      err: ['that was something else, so nothing is done', expect.any(String)],
+      err: ['the confirmation did not match, so nothing was done', expect.any(String)],
     });
     const whole = await sit({ view, lines: ['a', 'approve #1', 'it is empty'] });
     expect(whole).toMatchObject({ code: 0, said: [['approve', 'it is empty', 'cafe']] });

@@ -19,7 +19,7 @@ describe('the command line', () => {
     [['demo', '--falt', 'x'], "unknown option '--falt'. Did you mean --fault?", './medic demo --help'],
     [['--bogus'], "unknown option '--bogus'.", './medic --help'],
     [['watch'], "missing required argument 'ticket'.", './medic watch --help'],
-    [['approve', '7'], 'approve needs --reason where nobody can be asked.', './medic approve --help'],
+    [['approve', '7'], 'approve requires --reason when there is no terminal to prompt on.', './medic approve --help'],
     [['amend', '7'], "required option '--reason <text>' not specified.", './medic amend --help'],
     [['help', 'bogus'], "unknown command 'bogus'.", './medic --help'],
     [
@@ -29,12 +29,12 @@ describe('the command line', () => {
     ],
     [
       ['up', '--stores', '2'],
-      "option '--stores <n>' argument '2' is invalid. Need a whole number from 3 to 6.",
+      "option '--stores <n>' argument '2' is invalid. Expected an integer from 3 to 6.",
       './medic up --help',
     ],
     [
       ['up', '--ui-port', ' '],
-      "option '--ui-port <port>' argument ' ' is invalid. Need a whole number from 1 to 65535.",
+      "option '--ui-port <port>' argument ' ' is invalid. Expected an integer from 1 to 65535.",
       './medic up --help',
     ],
   ])(
@@ -47,14 +47,14 @@ describe('the command line', () => {
   it('wraps an error on a terminal, and puts the next step on its own line', async () => {
     const { err } = await runOn(paper({ columns: 60 }), ['chaos', 'inject', 'node_kil']);
     expect(err).toEqual([
-      'MEDIC_CHAOS_UNKNOWN_FAULT  there is no fault node_kil. Did',
-      '  you mean node_kill?',
-      '  List them with `./medic chaos list`.',
+      'MEDIC_CHAOS_UNKNOWN_FAULT  unknown fault node_kil. Did you',
+      '  mean node_kill?',
+      '  List faults with `./medic chaos list`.',
     ]);
   });
 
   it.each([
-    [['chaos', 'inject', 'node_kil'], 'List them with `./medic chaos list --home /x`.'],
+    [['chaos', 'inject', 'node_kil'], 'List faults with `./medic chaos list --home /x`.'],
     [['chaos', 'inject'], 'See `./medic chaos inject --help`.'],
   ])('suggests the next command for %j exactly as it must be typed for that home directory', async (argv, next) => {
     const { err } = await run(...argv, '--home', '/x');

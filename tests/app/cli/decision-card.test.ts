@@ -16,14 +16,14 @@ const [STEP] = CARD.status.pending.proposal.steps as [Step];
 describe('the decision card', () => {
   it('shows everything needed for a decision within 160 columns', () => {
     expect(card(CARD, 160)).toEqual([
-      'tikv/7  severity high · opened 2 min ago · waits for you · expires in 29 min',
+      'tikv/7  severity high · opened 2 min ago · waiting for you · expires in 29 min',
       'PROPOSAL #1  start the store tikv-0',
       'symptom   tikv-0 does not answer on its status port (connection refused)',
       'why       H1 process-dead/tikv-0 (0.95): the host shows tikv-0 exited 137, died',
       '            e2 lab$ labctl inspect tikv-0 -> tikv-0 exited 137, died',
       '            e3 lab$ labctl logs tikv-0 -> no line',
       '          ruled out: H2 process-frozen/tikv-0 (e2)',
-      'test      e2; would have refuted it: a process that runs',
+      'test      e2; the cause would have been refuted by: a process that runs',
       'weighed   process-frozen/tikv-0: refuted, there is no process to be frozen',
       'step 1    lab$ labctl start tikv-0',
       '            needs-approval: policy lab does not pre-approve start-store',
@@ -32,8 +32,8 @@ describe('the decision card', () => {
       'risk      none for the others',
       'margin    tightest group region-10: 2 of 3 live, 2 needed',
       'facts     tikv-0 process: exited · impaired elsewhere: none',
-      'no answer a reminder in 10 min, pager and boss told in 15 min, it expires and the reasoner goes on in 29 min, nothing',
-      '            runs',
+      'no answer a reminder in 10 min, pager and boss notified in 15 min, the proposal expires and the reasoner continues in 29',
+      '            min, nothing will run',
     ]);
   });
 
@@ -46,8 +46,8 @@ describe('the decision card', () => {
       '            e2 lab$ labctl inspect tikv-0 -> tikv-0 exited 137, died',
     ]);
     expect(lines.slice(-2)).toEqual([
-      'no answer a reminder in 10 min, pager and boss told in 15 min, it expires and',
-      '            the reasoner goes on in 29 min, nothing runs',
+      'no answer a reminder in 10 min, pager and boss notified in 15 min, the proposal',
+      '            expires and the reasoner continues in 29 min, nothing will run',
     ]);
     const words = (all: readonly string[]) => all.join(' ').replaceAll(/\s+/g, ' ');
     expect(words(lines)).toBe(words(card(CARD, 160)));
@@ -56,7 +56,7 @@ describe('the decision card', () => {
   it('starts with what changed since the plan was last seen', () => {
     const lines = card(cardWith({ changes: ['step 1: tikv-0 process: exited -> running', '#2 was refused'] }), 80);
     expect(lines.slice(3, 6)).toEqual([
-      'changed   since it was last seen:',
+      'changed   since the last review:',
       '          - step 1: tikv-0 process: exited -> running',
       '          - #2 was refused',
     ]);
@@ -117,13 +117,11 @@ describe('the decision card', () => {
       '            undo: set it to 0.1 a minute',
       '              pd POST /pd/api/v1/store/4/limit {"type":"add-peer","rate":0.1}',
     ]);
-    expect(lines).toContain('if worse  what ran is undone by itself, the last step first');
+    expect(lines).toContain('if worse  completed steps are rolled back automatically, in reverse order');
   });
 
   it('does not wrap lines when piped', () => {
     const wide = card(CARD, 160);
-    // A terminal wraps the last line at the card's maximum width.
-    const lastLine = wide.slice(-2).map((line) => line.trim());
-    expect(card(CARD)).toEqual([...wide.slice(0, -2), lastLine.join(' ')]);
+    expect(card(CARD)).toEqual([...wide.slice(0, -2), `${wide.at(-2)} ${wide.at(-1).trim()}`]);
   });
 });

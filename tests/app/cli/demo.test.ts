@@ -124,7 +124,7 @@ describe("the demo's output lines", () => {
     const { screen, out } = paper();
     printDemoResult({ summary: summariseDemo(FACTS), brief: null, running, home: '/x' }, screen);
     expect(out().map((line) => line.replace(/^\S+Z /, ''))).toEqual([
-      'tikv/7    resolved · detected 3.0 s · repaired 17.0 s · proven 28.0 s · 2 queries · 1 act · proof healthy · fault gone',
+      'tikv/7    resolved · detected 3.0 s · repaired 17.0 s · verified 28.0 s · 2 queries · 1 action · verification healthy · fault gone',
       'report    /x/tickets/tikv-7.md',
       'read      ./medic timeline tikv/7 --home /x',
     ]);
@@ -133,12 +133,12 @@ describe("the demo's output lines", () => {
   it('end on a terminal with the links that stay available, and commands that match the home directory', () => {
     const { screen, out } = paper({ columns: 120 });
     printDemoResult({ summary: summariseDemo(FACTS), brief: null, running, home: '.medic' }, screen);
-    expect(out().slice(2)).toEqual([
+    expect(out().slice(3)).toEqual([
       'read      ./medic timeline tikv/7',
       'workflow  http://127.0.0.1:8233/namespaces/default/workflows/ticket%2Ftikv%2F7',
       'metrics   http://127.0.0.1:9464/metrics',
       'next      ./medic chaos inject node_kill',
-      '          Ctrl-C ends everything',
+      '          Ctrl-C stops everything',
     ]);
   });
 
@@ -167,12 +167,10 @@ describe("the demo's output lines", () => {
 
   it('say which process died, how, and when it was restarted', () => {
     const event = { name: 'worker', code: null, signal: 'SIGKILL', afterMs: 12_100 } as const;
-    expect(describeChildEvent({ ...event, what: 'died' })).toBe(
-      'worker died (SIGKILL) after 12.1 s; starting it again',
-    );
-    expect(describeChildEvent({ ...event, what: 'restarted' })).toBe('worker is back, 12.1 s after its death');
+    expect(describeChildEvent({ ...event, what: 'died' })).toBe('worker died (SIGKILL) after 12.1 s; restarting it');
+    expect(describeChildEvent({ ...event, what: 'restarted' })).toBe('worker is back up after 12.1 s');
     expect(describeChildEvent({ ...event, what: 'gave-up', signal: null, code: 1 })).toBe(
-      'worker keeps dying (exit 1) and is left alone; see its log',
+      'worker keeps crashing (exit 1) and will not be restarted; see its log',
     );
   });
 });
@@ -180,16 +178,16 @@ describe("the demo's output lines", () => {
 describe("the demo's preflight check", () => {
   it('requires that the fault exists', async () => {
     await expect(checkDemo({ fault: 'node_kil', stores: 4 })).rejects.toThrow(
-      'there is no fault node_kil. Did you mean node_kill?',
+      'unknown fault node_kil. Did you mean node_kill?',
     );
     await expect(checkDemo({ fault: 'flood', stores: 4 })).rejects.toThrow(
-      'there is no fault flood; there are node_kill, process_pause',
+      'unknown fault flood; available faults: node_kill, process_pause',
     );
   });
 
   it('requires that the fault applies to the named service', async () => {
     await expect(checkDemo({ subject: 'rate-limiter', fault: 'node_kill', stores: 4 })).rejects.toThrow(
-      'node_kill breaks a tikv, not a rate-limiter',
+      'node_kill is a fault for tikv, not for rate-limiter',
     );
     await checkDemo({ subject: 'rate-limiter', fault: 'redis_kill', target: 'redis-1', stores: 4 });
     await checkDemo({ subject: 'rate-limiter', fault: 'none', stores: 4 });
@@ -199,7 +197,7 @@ describe("the demo's preflight check", () => {
     const checked = (playbooks: string, machines: boolean) =>
       checkDemo({ fault: 'node_kill', stores: 4, playbooks, machines });
     await expect(checked('playbooks', false)).rejects.toThrow(
-      '--playbooks needs --machines: playbooks run on hosts, and the local lab has none',
+      '--playbooks requires --machines: playbooks run on hosts, and the local lab has none',
     );
     await expect(checked('no/such/folder', true)).rejects.toThrow('no/such/folder');
     await checked('playbooks', true);

@@ -62,9 +62,9 @@ it('writes a report that says what ran, plus JSON and CSV files', async () => {
 });
 
 it.each([
-  ['a table', 'trial,fault\n1,node_kill\n', 'no JSON of `medic eval export`'],
+  ['a table', 'trial,fault\n1,node_kill\n', 'not JSON output from `medic eval export`'],
   ['another answer of Medic', '{"apiVersion":"medic/v1","kind":"tickets","value":{}}', 'kind'],
-  ['trials of another plan', null, 'trial 1 is none that the campaign plans'],
+  ['trials of another plan', null, "trial 1 does not match the campaign's plan"],
 ])('refuses %s and says why', async (what, text, why) => {
   const trial = { number: 1, fault: 'process_pause', arm: 'rules', seed: 1 };
   const foreign = { kind: 'evaluation', value: { campaign, conditions, trials: [judgedTrial({ trial })] } };
@@ -88,10 +88,10 @@ it("resolves real binaries relative to the campaign's directory", async () => {
 
 it.each([
   [{ programs: { 'pd-server': 'gone' } }, 'gone is no program that can run'],
-  [{ programs: { pd: 'pd' } }, 'the lab runs no pd'],
+  [{ programs: { pd: 'pd' } }, 'the lab does not run pd'],
   [{ programs: { 'tikv-server': 'pd' } }, 'a real TiKV needs a real PD'],
-  [{ programs: { 'pd-server': 'pd' }, lab: 'local' }, 'needs `lab: machines`'],
-  [{ subject: 'rate-limiter' }, 'no lab of machines for rate-limiter'],
+  [{ programs: { 'pd-server': 'pd' }, lab: 'local' }, 'requires `lab: machines`'],
+  [{ subject: 'rate-limiter' }, 'no machine-based lab for rate-limiter'],
 ])('refuses to start a campaign with %j', async (more, why) => {
   await expect(beginWith(more)).rejects.toThrow(why);
 });

@@ -41,7 +41,7 @@ describe('following a ticket', () => {
       },
     });
     expect([phase, outages, asked]).toEqual(['resolved', 1, [0, 1, 1, 1]]);
-    expect(out()[0]).toContain('tikv/7 filed');
+    expect(out()[0]).toContain('tikv/7 opened');
     expect(out().at(-1)).toContain('closed    resolved by medic');
   });
 

@@ -88,7 +88,7 @@ describe('medic init', () => {
       expect([...subject!.pd.endpoints].sort()).toEqual(pd.members.map(({ clientUrl }) => clientUrl).sort());
       expect(subject!.hosts.map(({ address }) => address)).toEqual(['127.0.0.1', 'tikv0', 'tikv1', 'tikv2', 'tikv3']);
       expect(subject!.hosts[1]?.services).toEqual(['tikv-20160']);
-      expect(readFileSync(path, 'utf8')).toContain('Made from the PD of cluster 7713933192204896888');
+      expect(readFileSync(path, 'utf8')).toContain('Generated from the PD of cluster 7713933192204896888');
     }));
 
   it('does not overwrite an existing file', () =>
@@ -97,7 +97,7 @@ describe('medic init', () => {
       const { code, err } = await init('--tiup', topology, '--out', topology);
       expect([code, err[0]]).toEqual([
         1,
-        `MEDIC_INIT_EXISTS  ${topology} is there already. Pass another --out, or move it away.`,
+        `MEDIC_INIT_EXISTS  ${topology} already exists. Pass a different --out, or move the existing file.`,
       ]);
       expect(readFileSync(topology, 'utf8')).toBe(before);
     }));
@@ -107,7 +107,7 @@ describe('medic init', () => {
       const { code, err } = await init('--tiup', topology, '--out', `${topology}.out`);
       expect([code, err[0]]).toEqual([
         1,
-        `MEDIC_CONFIG_INVALID  ${topology}:11:18  \`pd_servers[1].client_port\` must be a number, not \`x\`. Correct the given line.`,
+        `MEDIC_CONFIG_INVALID  ${topology}:11:18  \`pd_servers[1].client_port\` must be a number, not \`x\`. Fix the line shown.`,
       ]);
     });
     const { origin } = await refusingServer();
@@ -156,7 +156,11 @@ describe('medic init', () => {
     withTiup(META, async ({ home }) => {
       expect(await init('--tiup-cluster', 'staging', '--out', join(home, 'x.yaml'))).toMatchObject({
         code: 1,
-        err: [expect.stringMatching(/^MEDIC_TIUP_UNKNOWN {2}no cluster staging in .*clusters: there are Prod_East\. /)],
+        err: [
+          expect.stringMatching(
+            /^MEDIC_TIUP_UNKNOWN {2}cluster staging not found in .*clusters; available clusters: Prod_East\. /,
+          ),
+        ],
       });
     }));
 
@@ -172,7 +176,7 @@ describe('medic init', () => {
           code: 1,
           err: [
             expect.stringContaining(
-              `MEDIC_TLS_UNUSABLE  ${ca} holds a private key, and has to hold the certificate of the CA.`,
+              `MEDIC_TLS_UNUSABLE  ${ca} contains a private key, but must contain the CA certificate.`,
             ),
           ],
         });

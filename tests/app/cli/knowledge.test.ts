@@ -31,7 +31,9 @@ describe('medic knowledge', () => {
       kind: 'knowledge',
       value: [{ name: 'disk', title: 'Disk of kv-1', at, cause: 'disk-full', outcome: '' }],
     });
-    expect((await knowledge('search', 'nothingofthekind')).err).toEqual([`nothing in ${dir}/notes has these words`]);
+    expect((await knowledge('search', 'nothingofthekind')).err).toEqual([
+      `no documents in ${dir}/notes match these words`,
+    ]);
   });
 
   it('adds a file and shows how it was parsed, and never overwrites one', async () => {
@@ -39,8 +41,8 @@ describe('medic knowledge', () => {
     await writeFile(file, '# Own\r\n\r\nHost: kv-2\r\n');
     expect(await knowledge('add', file)).toEqual({
       code: 0,
-      out: [`${dir}/notes/own.md: it is found from now on`],
-      err: ['read as: no date; node kv-2; "Own"'],
+      out: [`${dir}/notes/own.md: it is now searchable`],
+      err: ['parsed as: no date; node kv-2; "Own"'],
     });
     expect(await knowledge('add', file)).toMatchObject({
       code: 1,
@@ -53,7 +55,7 @@ describe('medic knowledge', () => {
   });
 
   it('flags causal claims without evidence, and refuses to publish them', async () => {
-    const words = '"It died because of me.": it says why and cites no evidence';
+    const words = '"It died because of me.": it states a cause without citing evidence';
     expect(await knowledge('check', 'drafted')).toEqual({ code: 3, out: [`drafted\tfix\t${words}`], err: [] });
     const file = join(dir, 'out.md');
     expect(await knowledge('publish', 'drafted', '--to', 'markdown', '--file', file)).toMatchObject({
@@ -68,7 +70,7 @@ describe('medic knowledge', () => {
   it('forgets an entry by name with a reason, and keeps the file', async () => {
     expect(await knowledge('forget', 'dsik', '--reason', 'old')).toMatchObject({
       code: 1,
-      err: [expect.stringContaining('nothing is named dsik. Did you mean disk?')],
+      err: [expect.stringContaining('there is no document named dsik. Did you mean disk?')],
     });
     expect(await knowledge('forget', 'disk', '--reason', 'the disk is new', '--by', 'ana')).toMatchObject({ code: 0 });
     expect((await knowledge('search', 'disk')).out).toEqual([]);

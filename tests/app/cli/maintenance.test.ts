@@ -34,7 +34,7 @@ describe('medic maintenance', () => {
     printWindows([DESK], { screen, now: Date.parse(NOW) + 2 * HOUR });
     expect(out()).toEqual([
       'm2\ttikv\ttikv-2\t60 min left\tana\tkernel upgrade\tstore-up tikv-2',
-      'm1\ttikv\ttikv-3\tover 60 min ago\tana\tkernel upgrade\t-',
+      'm1\ttikv\ttikv-3\tended 60 min ago\tana\tkernel upgrade\t-',
     ]);
   });
 
@@ -46,7 +46,7 @@ describe('medic maintenance', () => {
     printWindows([{ subject: 'tikv', desk }], { screen, now: Date.parse(NOW) + 2 * HOUR });
     expect(out()).toEqual([
       'freeze\ttikv\tall\tfrozen\tana\taudit\t-',
-      'freeze\ttikv\tall\tover 60 min ago\tana, ended by ben, unsigned\taudit\t-',
+      'freeze\ttikv\tall\tended 60 min ago\tana, ended by ben, unsigned\taudit\t-',
     ]);
   });
 
@@ -59,14 +59,14 @@ describe('medic maintenance', () => {
   it('reports that there are no windows', () => {
     const { screen, out, err } = paper();
     printWindows([{ subject: 'tikv', desk: createDispatcherState(1) }], { screen, now: 0 });
-    expect([out(), err()]).toEqual([[], ['no maintenance window, and none was lately']]);
+    expect([out(), err()]).toEqual([[], ['no open or recent maintenance windows']]);
   });
 
   it('is noted in the ticket list, like a freeze', () => {
     const frozen = { by: 'bob', reason: 'audit', at: NOW };
     expect(listDispatcherNotices([{ ...DESK, desk: { ...DESK.desk, frozen } }], '.medic')).toEqual([
       'tikv is frozen by bob: audit',
-      'tikv maintenance m2 of tikv-2 until 2026-01-02T06:00:00.000Z: 1 recorded, not filed (./medic maintenance list)',
+      'tikv maintenance m2 on tikv-2 until 2026-01-02T06:00:00.000Z: 1 recorded without a ticket (./medic maintenance list)',
     ]);
   });
 
@@ -76,10 +76,10 @@ describe('medic maintenance', () => {
       '--for must be a duration like `30m` or `2h`, not `soon`',
     ],
     [['--target', 'tikv-2', '--for', '0s', '--reason', 'x'], '--for must be a duration like `30m` or `2h`, not `0s`'],
-    [['--target', 'tikv-2', '--all', '--for', '1h', '--reason', 'x'], 'maintenance needs either --target or --all'],
-    [['--for', '1h', '--reason', 'x'], 'maintenance needs either --target or --all'],
-    [['--all', '--reason', 'x'], 'maintenance needs --for: how long, like `30m` or `2h`'],
-    [['--all', '--for', '1h'], 'maintenance needs --reason, which is recorded'],
+    [['--target', 'tikv-2', '--all', '--for', '1h', '--reason', 'x'], 'maintenance requires either --target or --all'],
+    [['--for', '1h', '--reason', 'x'], 'maintenance requires either --target or --all'],
+    [['--all', '--reason', 'x'], 'maintenance requires --for with a duration such as `30m` or `2h`'],
+    [['--all', '--for', '1h'], 'maintenance requires --reason, which is recorded'],
   ])('rejects %j as a usage error', async (options, words) => {
     const { screen, err } = paper();
     expect(await runCommandLine(['maintenance', ...options], screen)).toBe(2);

@@ -16,7 +16,7 @@ it('splits a long response into pages of whole lines without losing any', async 
   const pages = await Promise.all([1, 2, 3, 4, 5].map((page) => textOf(long(page))));
   const lines = pages.flatMap((page) => page.split('\n').filter((line) => line.startsWith('line ')));
   expect(lines).toHaveLength(LINES);
-  expect(await textOf(long(6))).toBe('there are 5 pages');
+  expect(await textOf(long(6))).toBe('there are only 5 pages');
 });
 
 it('splits a line that is longer than a page, and escapes control characters', async () => {

@@ -13,15 +13,15 @@ function printed(
   return out();
 }
 
-const proofOf = (lines: readonly string[]) => lines.slice(lines.findIndex((line) => line.startsWith('proof')));
+const proofOf = (lines: readonly string[]) => lines.slice(lines.findIndex((line) => line.startsWith('verify')));
 
 describe('the printed timeline', () => {
   it('shows verification on a terminal as one growing line of dots, with its end time', () => {
     expect(proofOf(printed(paper({ columns: 80 }), { depth: 'brief' }))).toEqual([
-      'proof     ○○○○○○ broken: store-up tikv-0, regions-no-pending-peer; the    t+16.0',
-      '            cause is not gone',
-      'proof     ●○○○○○ the host shows tikv-0 running; PD calls tikv-0 Up        t+18.0',
-      'proof     ●●●●●● healthy 6 of 6; cause gone (after 11.4 s)                t+25.0',
+      'verify    ○○○○○○ failing: store-up tikv-0, regions-no-pending-peer; the   t+16.0',
+      '            cause is still present',
+      'verify    ●○○○○○ the host shows tikv-0 running; PD calls tikv-0 Up        t+18.0',
+      'verify    ●●●●●● healthy 6 of 6; cause gone (after 11.4 s)                t+25.0',
       'closed    resolved by medic                                               t+27.0',
     ]);
   });
@@ -30,7 +30,7 @@ describe('the printed timeline', () => {
     const one = paper({ columns: 80 });
     const lastGood = STORY.findLastIndex((event) => event.type === 'sampled');
     printed(one, { depth: 'brief', events: STORY.slice(0, lastGood) });
-    expect(one.out().at(-1)).toBe('proof     ●●●●●');
+    expect(one.out().at(-1)).toBe('verify    ●●●●●');
     expect(one.screen.isLineOpen).toBe(true);
   });
 
@@ -43,17 +43,17 @@ describe('the printed timeline', () => {
     screen.err('worker died');
     for (const event of samples.slice(5)) printer.print(event);
     expect(out().slice(-2)).toEqual([
-      'proof     ●●●',
-      'proof     ●●●●●● healthy 6 of 6; cause gone (after 11.4 s)                 t+9.0',
+      'verify    ●●●',
+      'verify    ●●●●●● healthy 6 of 6; cause gone (after 11.4 s)                 t+9.0',
     ]);
   });
 
   it('prints the first healthy sample and the verification result to a pipe, with ISO timestamps', () => {
     const lines = printed(paper(), { depth: 'brief' });
     expect(lines.slice(-4)).toEqual([
-      '2026-01-02T03:04:21.000Z proof     ○○○○○○ broken: store-up tikv-0, regions-no-pending-peer; the cause is not gone',
-      '2026-01-02T03:04:23.000Z proof     ●○○○○○ the host shows tikv-0 running; PD calls tikv-0 Up',
-      '2026-01-02T03:04:30.000Z proof     ●●●●●● healthy 6 of 6; cause gone (after 11.4 s)',
+      '2026-01-02T03:04:21.000Z verify    ○○○○○○ failing: store-up tikv-0, regions-no-pending-peer; the cause is still present',
+      '2026-01-02T03:04:23.000Z verify    ●○○○○○ the host shows tikv-0 running; PD calls tikv-0 Up',
+      '2026-01-02T03:04:30.000Z verify    ●●●●●● healthy 6 of 6; cause gone (after 11.4 s)',
       '2026-01-02T03:04:32.000Z closed    resolved by medic',
     ]);
     for (const line of lines) expect(line).toMatch(/^\d{4}-\d\d-\d\dT\d\d:\d\d:\d\d\.\d{3}Z /);
@@ -72,7 +72,7 @@ describe('the printed timeline', () => {
       ...{ result: 'unknown', reason: 'PD cannot be read', overMs: 60_000 },
     };
     expect(printed(paper({ columns: 80 }), { depth: 'brief', events: [proof] })).toEqual([
-      'proof     unknown after 60.0 s: PD cannot be read                          t+0.0',
+      'verify    unknown after 60.0 s: PD cannot be read                          t+0.0',
     ]);
   });
 
@@ -85,7 +85,7 @@ describe('the printed timeline', () => {
 
   it('includes every detail and every sample at full depth', () => {
     const lines = printed(paper(), { depth: 'whole' });
-    expect(lines.filter((line) => / proof {5}[●○]/.test(line))).toHaveLength(8);
+    expect(lines.filter((line) => / verify {4}[●○]/.test(line))).toHaveLength(8);
     for (const words of ['journal run-1.uuid.1.1', 'filed -> investigating', 'recovered', 'why: to tell apart'])
       expect(lines.some((line) => line.includes(words))).toBe(true);
   });

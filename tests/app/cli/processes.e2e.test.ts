@@ -74,7 +74,7 @@ describe('medic as a process', () => {
 
   it('falls back to the archive with a notice when Medic is not running, and prints tab-separated values to a pipe', async () => {
     const { code, stdout, stderr } = await medic(['tickets', '--all', '--home', home]);
-    expect([code, stderr]).toEqual([0, `only the archive was read: no Medic runs on ${home}\n`]);
+    expect([code, stderr]).toEqual([0, `only the archive was read: Medic is not running in ${home}\n`]);
     const rows = stdout.trimEnd().split('\n');
     expect(rows).toHaveLength(1);
     expect(rows[0]?.split('\t')).toEqual([
@@ -90,7 +90,7 @@ describe('medic as a process', () => {
   it('lists only open tickets by default, and reads the home directory from MEDIC_HOME', async () => {
     expect(await medic(['tickets'], { MEDIC_HOME: home })).toMatchObject({
       ...{ code: 0, stdout: '' },
-      stderr: expect.stringContaining(`no open ticket; 1 closed: ./medic tickets --all --home ${home}`),
+      stderr: expect.stringContaining(`no open tickets; 1 closed: ./medic tickets --all --home ${home}`),
     });
   });
 
@@ -127,9 +127,9 @@ describe('medic as a process', () => {
 
   it('replays the archived history of a ticket and prints its timeline', async () => {
     const { code, stdout, stderr } = await medic(['replay', '7', '--home', home]);
-    expect(stdout).toMatch(/^\S+Z ticket {4}tikv\/\d+ filed: /);
+    expect(stdout).toMatch(/^\S+Z ticket {4}tikv\/\d+ opened: /);
     expect(stdout).toContain('●●●●●● healthy 6 of 6; cause gone');
-    expect(stderr).toMatch(/^replayed tikv\/7 \(archive\): \d+ events, the code decides as it did\n$/);
+    expect(stderr).toMatch(/^replayed tikv\/7 \(archive\): \d+ events, all decisions match the recording\n$/);
     expect(code).toBe(0);
   });
 
@@ -165,7 +165,7 @@ describe('medic as a process', () => {
     for (const file of files) expect(await medic(['import', file, '--home', other])).toMatchObject({ code: 0 });
     expect(await medic(['import', files[0] ?? '', '--home', other])).toMatchObject({
       code: 1,
-      stderr: expect.stringMatching(/^MEDIC_IMPORT_EXISTS {2}\S+ has a later record of tikv\/7 \(resolved\)\. /),
+      stderr: expect.stringMatching(/^MEDIC_IMPORT_EXISTS {2}\S+ has a newer record of tikv\/7 \(resolved\)\. /),
     });
   });
 
@@ -175,17 +175,17 @@ describe('medic as a process', () => {
     await createArchive({ home: own }).save({ ...archivedKill({ history: null }), run: 'of its own' });
     expect(await medic(['import', file, '--home', own])).toMatchObject({
       code: 1,
-      stderr: expect.stringMatching(/^MEDIC_IMPORT_EXISTS {2}\S+ has a ticket tikv\/7 of its own\. /),
+      stderr: expect.stringMatching(/^MEDIC_IMPORT_EXISTS {2}\S+ has a different ticket with the ID tikv\/7\. /),
     });
     expect(await medic(['import', 'README.md', '--home', own])).toMatchObject({
       code: 1,
-      stderr: expect.stringMatching(/^MEDIC_BUNDLE_UNREADABLE {2}README\.md: it is none\. /),
+      stderr: expect.stringMatching(/^MEDIC_BUNDLE_UNREADABLE {2}README\.md: it is not an exported ticket\. /),
     });
   });
 
   it.each([
-    ['README.md', 'README.md: it is no JSON'],
-    ['src', '`src` is no file and no ticket id'],
+    ['README.md', 'README.md: it is not valid JSON'],
+    ['src', '`src` is neither a file nor a ticket ID'],
   ])('refuses to replay %s, which is not a history', async (what, words) => {
     expect(await medic(['replay', what, '--home', home])).toEqual({
       ...{ code: 1, stdout: '' },
@@ -195,8 +195,8 @@ describe('medic as a process', () => {
 
   it('reports a ticket that is not in the archive as unknown, without waiting for it', async () => {
     const stderr =
-      `MEDIC_TICKET_UNKNOWN  there is no ticket tikv/9; only the archive of ${home} was read: no Medic runs on ${home}. ` +
-      `List them with \`./medic tickets --home ${home}\`.\n`;
+      `MEDIC_TICKET_UNKNOWN  there is no ticket tikv/9; only the archive of ${home} was read: Medic is not running in ${home}. ` +
+      `List tickets with \`./medic tickets --home ${home}\`.\n`;
     for (const verb of ['show', 'watch', 'trail'])
       expect(await medic([verb, '9', '--home', home])).toEqual({ code: 1, stdout: '', stderr });
   });
@@ -206,7 +206,7 @@ describe('medic as a process', () => {
     async (argv) => {
       expect(await medic([...argv, '--home', home])).toEqual({
         ...{ code: 4, stdout: '' },
-        stderr: `MEDIC_INSTANCE_NOT_RUNNING  no Medic runs on ${home}. Start one with \`./medic up --home ${home}\`.\n`,
+        stderr: `MEDIC_INSTANCE_NOT_RUNNING  Medic is not running in ${home}. Start it with \`./medic up --home ${home}\`.\n`,
       });
     },
   );
@@ -247,8 +247,8 @@ describe('medic as a process', () => {
     expect(await medic(['demo', '--fault', 'nodekill', '--home', home])).toEqual({
       ...{ code: 2, stdout: '' },
       stderr:
-        'MEDIC_CHAOS_UNKNOWN_FAULT  there is no fault nodekill. Did you mean node_kill? ' +
-        `List them with \`./medic chaos list --home ${home}\`.\n`,
+        'MEDIC_CHAOS_UNKNOWN_FAULT  unknown fault nodekill. Did you mean node_kill? ' +
+        `List faults with \`./medic chaos list --home ${home}\`.\n`,
     });
   });
 
@@ -266,8 +266,8 @@ describe('medic as a process', () => {
     expect(await medic(['demo', '--reasoner', 'recorded:tikv/99', '--home', home])).toEqual({
       ...{ code: 1, stdout: '' },
       stderr:
-        'MEDIC_TICKET_UNKNOWN  tikv/99 is not archived with its history. ' +
-        `List them with \`./medic tickets --home ${home}\`.\n`,
+        'MEDIC_TICKET_UNKNOWN  the history of tikv/99 is not in the archive. ' +
+        `List tickets with \`./medic tickets --home ${home}\`.\n`,
     });
   });
 
@@ -306,7 +306,7 @@ describe('medic as a process', () => {
         expect(await medic([verb, '--home', held])).toMatchObject({
           code: 1,
           stderr: expect.stringMatching(
-            `^MEDIC_INSTANCE_RUNNING  a Medic runs on ${held} already \\(pid ${process.pid}, since .*\\)\\. Use its verbs, stop it, or pass another --home\\.\n$`,
+            `^MEDIC_INSTANCE_RUNNING  Medic is already running in ${held} \\(pid ${process.pid}, since .*\\)\\. Use that instance, stop it, or pass a different --home\\.\n$`,
           ),
         });
       expect(existsSync(join(held, 'demo'))).toBe(true);
@@ -347,7 +347,7 @@ describe('medic on a terminal', () => {
   it('prints elapsed times in the right margin instead of ISO timestamps', async () => {
     const { stdout } = await medicOnTerminal(['timeline', '7', '--home', home], { NO_COLOR: '1' });
     expect(stdout).toMatch(
-      /^times count from 2026-01-02 03:04 UTC\r\n(.*\r\n)*ticket {4}tikv\/7 filed: .* t\+0\.0\r\n/,
+      /^times are relative to 2026-01-02 03:04 UTC\r\n(.*\r\n)*ticket {4}tikv\/7 opened: .* t\+0\.0\r\n/,
     );
     for (const line of stdout.split('\r\n')) expect(line.length).toBeLessThanOrEqual(80);
   });

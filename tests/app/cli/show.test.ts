@@ -61,40 +61,40 @@ describe('medic show', () => {
   it('prints the violation, the cause, the verification and where to find more detail', () => {
     expect(shown(KILLED, { home: '/x' })).toEqual([
       'tikv/7  resolved · severity high · opened 2 min ago',
-      'wrong     tikv-0 does not answer on its status port (connection refused) (since 03:04:03 UTC)',
+      'symptom   tikv-0 does not answer on its status port (connection refused) (since 03:04:03 UTC)',
       'cause     process-dead/tikv-0 (0.95): the host shows tikv-0 exited 137, died',
       'ruled out process-frozen',
-      'proof     healthy; cause gone: yes',
+      'verify    healthy; cause gone: yes',
       'used      2 turns · 2 queries · 1 act · 0.00 $',
       'report    /x/tickets/tikv-7.md',
-      'you can   ./medic timeline tikv/7 --home /x  all that happened',
+      'you can   ./medic timeline tikv/7 --home /x  show the full history',
     ]);
   });
 
   it('prints the proposal, who may approve it and the commands to use', () => {
     expect(shown(AWAITING)).toEqual([
-      'tikv/7  awaiting-approval · severity high · opened 2 min ago · waits for you, 29 min left',
-      'wrong     tikv-0 does not answer on its status port (connection refused) (since 03:04:03 UTC; as of 2 min ago)',
+      'tikv/7  awaiting-approval · severity high · opened 2 min ago · waiting for you, 29 min left',
+      'symptom   tikv-0 does not answer on its status port (connection refused) (since 03:04:03 UTC; as of 2 min ago)',
       'cluster   3 of 4 stores Up, PD ok (as of 2 min ago)',
       'cause     process-dead/tikv-0 (0.95): the host shows tikv-0 exited 137, died (as of 2 min ago)',
       'evidence  e2 lab$ labctl inspect tikv-0 -> tikv-0 exited 137, died',
       '          e3 lab$ labctl logs tikv-0 -> no line',
       'ruled out process-frozen',
       'proposed  #1 start the store tikv-0',
-      'runs      lab$ labctl start tikv-0',
+      'will run  lab$ labctl start tikv-0',
       'effect    tikv-0 runs again; risk: none for the others',
       'policy    needs-approval: policy lab does not name start-store',
-      'approval  two people of ana, ben, eva; yes by ana, until 03:35:15 UTC',
-      'you can   ./medic decide tikv/7                 all facts, then your answer',
-      '          ./medic approve tikv/7 --reason TEXT  let it run',
-      '          ./medic deny tikv/7 --reason TEXT     Medic tries another way',
+      'approval  two people of ana, ben, eva; approved by ana, valid until 03:35:15 UTC',
+      'you can   ./medic decide tikv/7                 review the facts and decide',
+      '          ./medic approve tikv/7 --reason TEXT  run the plan',
+      '          ./medic deny tikv/7 --reason TEXT     Medic tries something else',
     ]);
   });
 
   it('offers no approval commands while the policy decision is pending', () => {
     const pending = { ...AWAITING.pending!, ruling: null, expiresAt: null };
     const lines = shown({ ...AWAITING, phase: 'proposing', pending });
-    expect(lines).toContain('policy    is being asked');
+    expect(lines).toContain('policy    being evaluated');
     expect(lines.join('\n')).not.toContain('medic approve');
   });
 
@@ -111,7 +111,7 @@ describe('medic show', () => {
   });
 
   it('shows the progress of verification', () => {
-    expect(shown(VERIFYING)).toContain('proof     ●●●●●● the host shows tikv-0 running; PD calls tikv-0 Up');
+    expect(shown(VERIFYING)).toContain('verify    ●●●●●● the host shows tikv-0 running; PD calls tikv-0 Up');
   });
 
   it('includes the date for a violation that did not start today', () => {

@@ -42,33 +42,33 @@ const rows = (seen: MedicStatus) =>
 describe('medic status', () => {
   it('shows running processes, monitored and stale subjects, and tickets that need attention on one screen', () => {
     expect(rows(RUNNING)).toEqual({
-      medic: 'runs, pid 42, since 2026-12-24T11:46:00.000Z (14 min)',
+      medic: 'running, pid 42, since 2026-12-24T11:46:00.000Z (14 min)',
       home: '/srv/medic',
-      temporal: '127.0.0.1:7233 answers · ui http://127.0.0.1:8233',
-      worker: 'runs · metrics http://127.0.0.1:9464/metrics',
-      lab: '6 of 7 nodes run · /srv/medic/lab',
-      tikv: 'watched, last 1 s ago',
-      orders: 'not watched since 2026-12-24T11:50:00.000Z (10 min)',
-      new: 'not read yet',
+      temporal: '127.0.0.1:7233 is responding · ui http://127.0.0.1:8233',
+      worker: 'running · metrics http://127.0.0.1:9464/metrics',
+      lab: '6 of 7 nodes running · /srv/medic/lab',
+      tikv: 'monitored, last polled 1 s ago',
+      orders: 'not monitored since 2026-12-24T11:50:00.000Z (10 min)',
+      new: 'not polled yet',
       frozen: 'tikv, by ana: upgrade',
-      tickets: '2 open, 1 needs somebody: ./medic show tikv/3',
-      'tikv/3': 'escalated: PD has no quorum · waits for a person',
+      tickets: '2 open, 1 needs a person: ./medic show tikv/3',
+      'tikv/3': 'escalated: PD has no quorum · waiting for a person',
     });
   });
 
   it('names unknown checks and coverage gaps', () => {
     const subjects = [{ ...RUNNING.subjects[0]!, unknownChecks: ['store-up'], missingSources: ['host access'] }];
     expect(rows({ ...RUNNING, subjects }).tikv).toBe(
-      'watched, last 1 s ago · cannot check: store-up · coverage gaps: host access',
+      'monitored, last polled 1 s ago · cannot check: store-up · coverage gaps: host access',
     );
   });
 
   it('reports components that are not responding', () => {
     const worker = { answers: false, busy: null, metrics: 'http://127.0.0.1:9464/metrics' };
     expect(rows({ ...RUNNING, worker, subjects: [], frozen: null })).toMatchObject({
-      worker: 'does not answer at http://127.0.0.1:9464/metrics',
-      subjects: 'nothing is watched: no worker answers',
-      frozen: 'not known: no answer in time',
+      worker: 'not responding at http://127.0.0.1:9464/metrics',
+      subjects: 'nothing is being monitored: no worker is responding',
+      frozen: 'not known: the query timed out',
     });
   });
 
@@ -80,9 +80,9 @@ describe('medic status', () => {
     expect([code, out]).toEqual([
       4,
       [
-        `medic\tdoes not run; start it with ./medic up --home ${home}`,
+        `medic\tnot running; start it with ./medic up --home ${home}`,
         `home\t${home}`,
-        'tickets\tnone open, by the archive alone',
+        'tickets\tnone open (from the archive only)',
       ],
     ]);
     const { out: json } = await typed('status', '--json', '--home', home);
@@ -130,12 +130,12 @@ describe('a running Medic instance', () => {
       0,
       [
         expect.stringMatching(
-          new RegExp(`^ended the Medic on ${home} \\(pid ${pid}, since .*\\): temporal, lab, worker$`),
+          new RegExp(`^stopped Medic in ${home} \\(pid ${pid}, since .*\\): temporal, lab, worker$`),
         ),
       ],
     ]);
     expect(() => openInstance({ home }).close()).not.toThrow();
-    expect(await typed('down', '--home', home)).toEqual({ code: 0, out: [`nothing was running on ${home}`], err: [] });
+    expect(await typed('down', '--home', home)).toEqual({ code: 0, out: [`nothing was running in ${home}`], err: [] });
   });
 
   it('protects its lab from `lab down`, unless forced', async () => {
@@ -144,8 +144,8 @@ describe('a running Medic instance', () => {
     const refused = await typed('lab', 'down', '--home', home);
     expect([refused.code, refused.out]).toEqual([1, []]);
     expect(refused.err.join(' ')).toBe(
-      `MEDIC_LAB_IN_USE  the Medic on ${home} (pid ${child.pid}) cares for this lab: without it, it would file tickets and repair. ` +
-        `End both with \`./medic down --home ${home}\`, or take the lab alone with \`./medic lab down --force --home ${home}\`.`,
+      `MEDIC_LAB_IN_USE  Medic in ${home} (pid ${child.pid}) is using this lab; stopping the lab would trigger tickets and repairs. ` +
+        `Stop both with \`./medic down --home ${home}\`, or stop only the lab with \`./medic lab down --force --home ${home}\`.`,
     );
     expect(await typed('lab', 'down', '--force', '--home', home)).toMatchObject({
       code: 0,

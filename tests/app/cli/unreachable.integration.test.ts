@@ -37,7 +37,7 @@ async function medic(...argv: string[]) {
 }
 
 /** Only one replay can run in a process at a time. */
-const REPLAY: [string[], RegExp] = [['replay', 'tikv/7'], /filed/];
+const REPLAY: [string[], RegExp] = [['replay', 'tikv/7'], /opened/];
 
 /** Runs all commands concurrently, because each waits for the same timeout. */
 async function expectWordsOf(address: string, more: readonly [string[], RegExp][] = []): Promise<void> {
@@ -45,8 +45,8 @@ async function expectWordsOf(address: string, more: readonly [string[], RegExp][
   const reading: [string[], RegExp][] = [
     [['tickets', '--all'], /^tikv\/7\tresolved\t/],
     [['show', '7'], /^tikv\/7 {2}resolved/],
-    [['trail', 'tikv/7'], /tikv\/7 filed/],
-    [['watch', 'tikv/7'], /tikv\/7 filed/],
+    [['trail', 'tikv/7'], /tikv\/7 opened/],
+    [['watch', 'tikv/7'], /tikv\/7 opened/],
     ...more,
     [['export', 'tikv/7', join(home, 'seven.gz')], /seven\.gz$/],
     [['budget'], /^month\t\d{4}-\d\d\t0\.1200\t/],
@@ -57,7 +57,7 @@ async function expectWordsOf(address: string, more: readonly [string[], RegExp][
     medic('doctor', '--home', home),
     ...reading.map(async ([argv, shows]) => ({ argv, shows, ...(await medic(...argv, '--home', home)) })),
   ]);
-  const only = /^only the (archive|journal of what was spent) was read: no Temporal answers at /;
+  const only = /^only the (archive|spending journal) was read: Temporal is not responding at /;
   for (const { argv, shows, code, out, err } of ends) {
     const what = { argv, code, out, why: err.find((line) => only.test(line)) };
     expect(what).toEqual({ argv, code: 0, out: expect.stringMatching(shows), why: expect.stringContaining(address) });
@@ -66,7 +66,7 @@ async function expectWordsOf(address: string, more: readonly [string[], RegExp][
     code: 1,
     err: [expect.stringMatching(/^MEDIC_TICKET_UNKNOWN /)],
   });
-  expect(unknown.err[0]).toContain(`only the archive of ${home} was read: no Temporal answers at ${address}`);
+  expect(unknown.err[0]).toContain(`only the archive of ${home} was read: Temporal is not responding at ${address}`);
   expect(hint).toMatchObject({
     code: 4,
     err: [expect.stringMatching(/^MEDIC_TEMPORAL_UNREACHABLE/)],

@@ -58,14 +58,14 @@ describe('medic whatif', () => {
       await writeFile(file, await packBundle({ archived: archived(), bodies: record.bodies, content: {} }));
       const { code, out, err } = await asked(home, file, { policy });
       expect(code).toBe(3);
-      expect(out).toContain('parts in turn 2: the policy decision on #1');
+      expect(out).toContain('diverges in turn 2: the policy decision on #1');
       expect(out).toContain(
         '  what if   needs-approval: policy lab does not pre-approve start-store for on-call-triage',
       );
       expect(out.filter((line) => line.includes('recorded: lab$ labctl start tikv-0 -> ok (exit 0)'))).toHaveLength(1);
-      expect(out.at(-1)).toBe('stops here: #1 waits for an answer: nothing recorded (say --approve or --deny)');
+      expect(out.at(-1)).toBe('stops here: #1 needs a decision, but none was recorded (pass --approve or --deny)');
       expect(err).toContain(
-        `tikv/1 (${file}) from turn 1: goes another way; nothing was asked of it, and nothing was run`,
+        `tikv/1 (${file}) from turn 1: diverges from the recording; the service was not queried, and no commands were run`,
       );
     }));
 
@@ -77,7 +77,7 @@ describe('medic whatif', () => {
       const heads = out.find((line) => line.startsWith('RECORDED')) ?? '';
       expect(heads.indexOf('WHAT IF')).toBe(81);
       expect(Math.max(...out.map((line) => line.length))).toBeLessThanOrEqual(160);
-      expect(out.at(-1)).toBe('ends resolved');
+      expect(out.at(-1)).toBe('ends as resolved');
     }));
 
   it('shows one timeline after the other on a narrow terminal', () =>
@@ -120,8 +120,11 @@ describe('a ticket exported by an older version', () => {
     withHome(async (home) => {
       const file = join(packageRoot(), 'tests', 'fixtures', 'tickets', `${name}.medic.gz`);
       const { code, out } = await asked(home, file, { reasoner: { kind: 'rules' } });
-      expect(out.filter((line) => line.includes(question))).toHaveLength(1);
-      expect(out.at(-1)).toBe('ends resolved');
+      // The recording uses older wording, so both timelines are printed. Each has the query once, with the same response.
+      const [recorded = '', ...rerun] = out.filter((line) => line.includes(question));
+      expect(recorded).toContain(' recorded: ');
+      expect(rerun).toEqual([recorded.replace(' recorded: ', ' what if: ')]);
+      expect(out.at(-1)).toBe('ends as resolved');
       expect(code).toBe(0);
     }),
   );

@@ -17,7 +17,7 @@ describe('connecting to Temporal', () => {
     const connected = connectClient({ address: '127.0.0.1:1', namespace: 'default', withinMs: 500 });
     await expect(connected).rejects.toMatchObject({
       code: 'MEDIC_TEMPORAL_UNREACHABLE',
-      message: expect.stringContaining('no Temporal answers at 127.0.0.1:1: '),
+      message: expect.stringContaining('Temporal is not responding at 127.0.0.1:1: '),
     });
   });
 

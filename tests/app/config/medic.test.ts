@@ -65,17 +65,17 @@ describe('medic.yaml', () => {
     [
       TEXT.replace('env: MEDIC_HOOK', 'env: A, file: b'),
       'MEDIC_CONFIG_INVALID',
-      'medic.yaml:6:13  `notify[0].secret` must name either `env` or `file`.',
+      'medic.yaml:6:13  `notify[0].secret` must set either `env` or `file`.',
     ],
     [
       TEXT.replace('https:', 'ftp:'),
       'MEDIC_CONFIG_INVALID',
-      'medic.yaml:5:10  `notify[0].url` must be an address like `https://hooks.example.com/medic`, not `ftp://hooks.example.com/medic`.',
+      'medic.yaml:5:10  `notify[0].url` must be a URL like `https://hooks.example.com/medic`, not `ftp://hooks.example.com/medic`.',
     ],
     [
       TEXT.replace('name: chat', 'name: hook'),
       'MEDIC_CONFIG_INVALID',
-      'medic.yaml:8:11  `notify[1].name` is the name of another one, not `hook`.',
+      'medic.yaml:8:11  `notify[1].name` must be unique, not `hook`.',
     ],
     [
       TEXT.replace('routingKey', 'routing_key'),
@@ -90,7 +90,7 @@ describe('medic.yaml', () => {
     [
       `${TEXT}waits:\n  escalation:\n    - { after: 1m, tell: [boss] }\n`,
       'MEDIC_CONFIG_INVALID',
-      'medic.yaml:16:27  `waits.escalation[0].tell[0]` must be the name of an entry of `notify`, not `boss`.',
+      'medic.yaml:16:27  `waits.escalation[0].tell[0]` must be the name of an entry in `notify`, not `boss`.',
     ],
   ])('is rejected with the location of the error: %#', async (text, code, line) => {
     expect(await refused(text)).toEqual({ code, lines: [line] });
@@ -136,7 +136,7 @@ describe('files referenced in medic.yaml', () => {
       const config = await loadMedicConfig(path);
       expect(files(config)[1]).toBe(resolve('policies/lab.yaml'));
       expect(config.warnings).toEqual([
-        `policies/lab.yaml is not beside ${path} but in the current folder: write ${resolve('policies/lab.yaml')}`,
+        `policies/lab.yaml was found in the current folder, not relative to ${path}: change the path to ${resolve('policies/lab.yaml')}`,
       ]);
       await mkdir(join(folder, 'policies'));
       await writeFile(join(folder, 'policies/lab.yaml'), '');

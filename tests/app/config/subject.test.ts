@@ -68,17 +68,17 @@ describe('subjects in medic.yaml', () => {
     [
       'autonomy: ask',
       'autonomy: playbooks',
-      'medic.yaml:6:15  `subjects[0].autonomy` needs a `policy` that says what may run without a person, not `playbooks`.',
+      'medic.yaml:6:15  `subjects[0].autonomy` requires a `policy` that lists the actions that may run without approval, not `playbooks`.',
     ],
     [
       'environment: production',
       'environment: lab',
-      'medic.yaml:5:18  `subjects[0].environment` is kept for labs that Medic made itself, not `lab`.',
+      'medic.yaml:5:18  `subjects[0].environment` is reserved for labs that Medic creates, not `lab`.',
     ],
     [
       'https://10.0.1.4:2379, ',
       'http://10.0.1.4:2379, ',
-      'medic.yaml:8:19  `subjects[0].pd.endpoints[0]` must begin with `https:` because `tls` is given, not `http://10.0.1.4:2379`.',
+      'medic.yaml:8:19  `subjects[0].pd.endpoints[0]` must start with `https:` because `tls` is set, not `http://10.0.1.4:2379`.',
     ],
     [
       'https://10.0.1.4:2379, ',
@@ -93,13 +93,9 @@ describe('subjects in medic.yaml', () => {
     [
       'endpoints: [http://10.9.0.4:2379]',
       'endpoints: [http://10.9.0.4:2379], token: { env: T }',
-      'medic.yaml:20:74  `subjects[1].pd.endpoints[0]` must begin with `https:`, or `token` would be sent in the clear, not `http://10.9.0.4:2379`.',
+      'medic.yaml:20:74  `subjects[1].pd.endpoints[0]` must start with `https:`, or `token` would be sent unencrypted, not `http://10.9.0.4:2379`.',
     ],
-    [
-      'name: staging',
-      'name: prod-east',
-      'medic.yaml:20:13  `subjects[1].name` is the name of another one, not `prod-east`.',
-    ],
+    ['name: staging', 'name: prod-east', 'medic.yaml:20:13  `subjects[1].name` must be unique, not `prod-east`.'],
     [
       'transport: ssh',
       'transport: telnet',
@@ -108,7 +104,7 @@ describe('subjects in medic.yaml', () => {
     [
       'transport: ssh',
       'transport: ssh\n        systemd: user\n        containers: podman',
-      'medic.yaml:20:21  `subjects[0].hosts[0].containers` does not go with `systemd`: a host runs its services by one of them.',
+      'medic.yaml:20:21  `subjects[0].hosts[0].containers` cannot be combined with `systemd`: a host runs its services with one or the other.',
     ],
     [
       'address: 10.0.1.4',

@@ -60,12 +60,15 @@ describe('a campaign', () => {
 
   it.each([
     [TEXT.replace('node_kill', 'node_kil'), 'weekly.yaml:4:10'],
-    [TEXT.replace('rules,', 'rules, model: opus,'), 'has a `model`, which only `operator: claude` takes'],
-    [TEXT.replace('rules,', 'rules, prompt: mine.md,'), 'has a `prompt`, which only `operator: claude` takes'],
-    [TEXT.replace('rules,', 'recorded,'), 'needs both or none of `operator: recorded` and `answersOf`'],
-    [TEXT.replace('rules,', 'recorded, answersOf: weekly,'), 'must be an arm of a campaign like `weekly/claude`'],
-    [TEXT.replace('node_kill', 'none'), 'has no fault to try'],
-    [`${TEXT}lookalikes: 80%\n`, 'leaves too little for its faults'],
+    [TEXT.replace('rules,', 'rules, model: opus,'), 'has a `model`, which is valid only with `operator: claude`'],
+    [TEXT.replace('rules,', 'rules, prompt: mine.md,'), 'has a `prompt`, which is valid only with `operator: claude`'],
+    [TEXT.replace('rules,', 'recorded,'), 'must set both `operator: recorded` and `answersOf`, or neither'],
+    [
+      TEXT.replace('rules,', 'recorded, answersOf: weekly,'),
+      'must be a campaign and one of its arms, such as `weekly/claude`',
+    ],
+    [TEXT.replace('node_kill', 'none'), 'has no faults to test'],
+    [`${TEXT}lookalikes: 80%\n`, 'leaves too few trials for its faults'],
   ])('is rejected with an error that identifies the mistake: %#', (text, words) => {
     expect(refusalOf(text)).toContain(words);
   });

@@ -7,6 +7,6 @@ it('refuses to attribute a ticket to a fault that was injected after the ticket 
   const begunAt = instant(60_000);
   expect(() => assertNoTicketBefore(begunAt, [filed(1, 60_001), filed(2, 70_000)])).not.toThrow();
   expect(() => assertNoTicketBefore(begunAt, [filed(1, 9_000), filed(2, 61_000)])).toThrow(
-    'tikv/1 was filed before anything was broken',
+    'tikv/1 was opened before the fault was injected',
   );
 });

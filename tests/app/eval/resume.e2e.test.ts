@@ -36,7 +36,7 @@ function evaluate(...words: readonly string[]): ResultPromise {
 }
 
 const timesBroken = (): number =>
-  existsSync(log) ? readFileSync(log, 'utf8').split('its operator is at work').length - 1 : 0;
+  existsSync(log) ? readFileSync(log, 'utf8').split('waiting for the operator to finish').length - 1 : 0;
 const brokenTimes = (times: number) =>
   until(`a store was killed ${times} times`, () => (timesBroken() === times ? true : undefined), PATIENCE);
 

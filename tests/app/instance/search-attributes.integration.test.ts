@@ -29,7 +29,7 @@ describe('the search attributes', () => {
     const ensured = ensureSearchAttributes({ connection: server.connected.connection, namespace });
     await expect(ensured).rejects.toMatchObject({
       code: 'MEDIC_TEMPORAL_SEARCH_ATTRIBUTE',
-      message: 'search attribute MedicCause of namespace otherwise is of type int, not keyword',
+      message: 'search attribute MedicCause in namespace otherwise has type int, expected keyword',
     });
     expect((await typesOf(namespace)).filter((type) => type !== undefined)).toEqual([INDEXED_VALUE_TYPE_INT]);
   });
@@ -55,7 +55,9 @@ describe('setup when the operator API is denied, as in Temporal Cloud', () => {
     const namespace = await newNamespace('closed');
     await expect(ensureSearchAttributes(closed(namespace))).rejects.toMatchObject({
       code: 'MEDIC_TEMPORAL_SEARCH_ATTRIBUTE',
-      message: expect.stringContaining('MedicPhase, MedicSubject, MedicSeverity, MedicCause, MedicTarget of type'),
+      message: expect.stringContaining(
+        'keyword search attributes MedicPhase, MedicSubject, MedicSeverity, MedicCause, MedicTarget,',
+      ),
       next: expect.stringContaining('--search-attribute MedicPhase=Keyword'),
     });
   });

@@ -27,7 +27,7 @@ describe('worker startup', () => {
     );
     await expect(startWorker(supervisor, { stage: home, settings, env: undefined })).rejects.toMatchObject({
       code: 'MEDIC_TICKET_UNKNOWN',
-      message: 'tikv/99 is not archived with its history',
+      message: 'the history of tikv/99 is not in the archive',
     });
   });
 });

@@ -69,7 +69,7 @@ describe('the webhook and file intake', () => {
   ])('responds with 401 and delivers nothing for a signature %s', async (_what, headers) => {
     expect(await post('/intake/github', '{}', headers)).toEqual({
       status: 401,
-      body: { error: 'the signature is not that of this body' },
+      body: { error: 'the signature does not match the body' },
     });
     expect(letters).toEqual([]);
   });
@@ -108,7 +108,11 @@ describe('the webhook and file intake', () => {
     expect(await post('/intake/alertmanager', body, { authorization: 'Bearer s3' })).toEqual({
       status: 200,
       body: {
-        ...{ active: 0, cleared: 0, ignored: [{ alert: 'NodeDown', why: 'no subject here is meant; there are ' }] },
+        ...{
+          active: 0,
+          cleared: 0,
+          ignored: [{ alert: 'NodeDown', why: 'the alert matches no subject; known subjects: ' }],
+        },
         agents: [{ alert: 'CostsRose', because: 'heard' }],
       },
     });

@@ -79,7 +79,7 @@ describe('the alert intake', () => {
     const answer = await send({ body: JSON.stringify({ ...WEBHOOK, alerts: [...WEBHOOK.alerts, over, informs] }) });
     expect(answer).toEqual({
       status: 200,
-      body: { active: 1, cleared: 1, ignored: [{ alert: 'Watchdog', why: 'its severity only informs' }] },
+      body: { active: 1, cleared: 1, ignored: [{ alert: 'Watchdog', why: 'its severity is only informational' }] },
     });
     expect(reports).toEqual([
       {
@@ -107,24 +107,24 @@ describe('the alert intake', () => {
     async (authorization) => {
       expect(await send({ authorization })).toEqual({
         status: 401,
-        body: { error: 'a bearer token is needed, and this is not it' },
+        body: { error: 'the bearer token is missing or invalid' },
       });
       expect(reports).toEqual([]);
     },
   );
 
   it.each([
-    ['nonsense', 'the body is no JSON'],
-    ['[]', 'the body is no webhook of Alertmanager: it: '],
-    [JSON.stringify({ ...WEBHOOK, version: '3' }), 'the body is no webhook of Alertmanager: version: '],
-    [JSON.stringify({ ...WEBHOOK, alerts: [] }), 'the body is no webhook of Alertmanager: alerts: '],
+    ['nonsense', 'the body is not valid JSON'],
+    ['[]', 'the body is not an Alertmanager webhook: top level: '],
+    [JSON.stringify({ ...WEBHOOK, version: '3' }), 'the body is not an Alertmanager webhook: version: '],
+    [JSON.stringify({ ...WEBHOOK, alerts: [] }), 'the body is not an Alertmanager webhook: alerts: '],
     [
       JSON.stringify({ ...WEBHOOK, alerts: [{ ...WEBHOOK.alerts[0], labels: { instance: 'x' } }] }),
-      'the body is no webhook of Alertmanager: alerts.0.labels: need `alertname`',
+      'the body is not an Alertmanager webhook: alerts.0.labels: need `alertname`',
     ],
     [
       JSON.stringify({ ...WEBHOOK, alerts: [WEBHOOK.alerts[0], { ...WEBHOOK.alerts[0], startsAt: 'now' }] }),
-      'the body is no webhook of Alertmanager: alerts.1.startsAt: ',
+      'the body is not an Alertmanager webhook: alerts.1.startsAt: ',
     ],
   ])('responds to an invalid body with 400 and the reason, and processes none of it: %#', async (body, why) => {
     const answer = await send({ body });
@@ -148,7 +148,7 @@ describe('the alert intake', () => {
     };
     expect((await send()).status).toBe(503);
     expect(reports).toEqual([]);
-    expect(logged).toEqual(['alerts did not reach the dispatcher', 'the token of the intake cannot be read']);
+    expect(logged).toEqual(['failed to send alerts to the dispatcher', "cannot read the intake's token"]);
     token = async () => 's3';
     expect((await send()).status).toBe(200);
   });

@@ -62,10 +62,10 @@ describe('Claude as an agent', () => {
     const thought = await explained(openBudget());
     expect(thought).toMatchObject({
       nextStep: { kind: 'escalate', why: WHY },
-      promptVersion: expect.stringContaining('ci-health@1'),
+      promptVersion: expect.stringContaining('ci-health@2'),
     });
     const [asked] = api.requests;
-    expect(asked && lastWords(asked)).toContain('broken: 1 test fails in each of the last runs');
+    expect(asked && lastWords(asked)).toContain('broken: 1 test fails consistently in the latest runs');
     expect(JSON.stringify(asked?.system)).toContain('# CI health: broken or flaky');
   });
 
@@ -73,7 +73,7 @@ describe('Claude as an agent', () => {
     const thought = await explained(openBudget(() => 'the month has 0.00 $ left'));
     expect(api.requests).toEqual([]);
     expect(thought).toMatchObject({
-      nextStep: { kind: 'escalate', why: 'broken: 1 test fails in each of the last runs' },
+      nextStep: { kind: 'escalate', why: 'broken: 1 test fails consistently in the latest runs' },
       model: null,
       notes: [expect.stringContaining('the month has 0.00 $ left')],
     });

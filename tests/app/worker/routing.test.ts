@@ -63,7 +63,7 @@ beforeEach(() => {
     hasEnded: async (ticket) => ended.has(ticket),
     report: async (alert) => {
       reported.push(alert);
-      return foreign ? [{ alert: 'x', why: 'no subject here is meant; there are tikv' }] : [];
+      return foreign ? [{ alert: 'x', why: 'the alert matches no subject; known subjects: tikv' }] : [];
     },
   });
 });
@@ -79,7 +79,7 @@ const github = (name: string, event = 'workflow_run') => route({ from: 'github',
 
 describe('event routing', () => {
   it('sends an event to the agent that declares it, along with earlier passing builds', async () => {
-    expect(await github('github-run-passed')).toEqual({ because: 'the workflow ended as success' });
+    expect(await github('github-run-passed')).toEqual({ because: 'the workflow finished with status success' });
     expect(started).toEqual([]);
     expect(await github('github-run-failed')).toMatchObject({ ticket: 'ci-health/1' });
     const [{ agent, material, askedBy }] = started as [AgentRunRequest];
@@ -92,7 +92,7 @@ describe('event routing', () => {
     await github('github-run-failed');
     expect(await github('github-run-failed')).toEqual({
       ticket: 'ci-health/1',
-      because: 'ci-health/1 is about it, and open',
+      because: 'ci-health/1 is already open for this',
     });
     ended.add('ci-health/1');
     expect(await github('github-run-failed')).toMatchObject({ ticket: 'ci-health/2' });
@@ -103,13 +103,13 @@ describe('event routing', () => {
     const send = (number: number) => route({ from: 'github', name: 'push', text: push(number) });
     for (let number = 1; number <= 50; number += 1) await send(number);
     const storm = await send(51);
-    expect(storm.because).toMatch(/^more than 50 tickets of agents within an hour/);
+    expect(storm.because).toMatch(/^more than 50 agent tickets in one hour/);
     expect(await send(52)).toMatchObject({ ticket: storm.ticket });
     expect(started).toHaveLength(51);
   });
 
   it('escalates an event that no agent declares, with the reason', async () => {
-    const because = 'no agent declares github push';
+    const because = 'no agent has a trigger for github push';
     expect(await github('github-push', 'push')).toEqual({ ticket: 'router/1', because });
     expect(started[0]).toMatchObject({ unrouted: because });
   });
@@ -117,7 +117,7 @@ describe('event routing', () => {
   it('reports a PagerDuty incident to its service, and escalates it if it matches no subject', async () => {
     const incident = { from: 'pagerduty', name: 'incident', text: webhook('pagerduty-triggered') } as const;
     expect(await route(incident)).toEqual({
-      because: expect.stringMatching(/^it declares pagerduty incident.triggered/),
+      because: expect.stringMatching(/^it has a trigger for pagerduty incident.triggered/),
     });
     expect(reported).toMatchObject([
       {
@@ -127,9 +127,12 @@ describe('event routing', () => {
       },
     ]);
     foreign = true;
-    expect(await route(incident)).toEqual({ ticket: 'router/1', because: 'no subject here is meant; there are tikv' });
+    expect(await route(incident)).toEqual({
+      ticket: 'router/1',
+      because: 'the alert matches no subject; known subjects: tikv',
+    });
     const over = incident.text.replace('incident.triggered', 'incident.resolved');
-    expect(await route({ ...incident, text: over })).toEqual({ because: 'the incident is over' });
+    expect(await route({ ...incident, text: over })).toEqual({ because: 'the incident is resolved' });
     expect(reported.at(-1)).toMatchObject({ status: 'resolved' });
   });
 
@@ -143,7 +146,7 @@ describe('event routing', () => {
     const send = (state: string) => route({ from: 'github', name: 'deployment_status', text: status(state) });
     const objectives = [{ series: 'up', above: 0.9 }];
     deploys = [{ repository: 'acme/other', afterMs: 300_000, objectives }];
-    expect(await send('success')).toEqual({ because: 'the deployment came to its end' });
+    expect(await send('success')).toEqual({ because: 'the deployment completed' });
     expect(started).toEqual([]);
     deploys = [{ environment: 'Production', afterMs: 300_000, objectives }];
     expect(await send('success')).toMatchObject({ ticket: 'deploy-verification/1' });
@@ -152,7 +155,7 @@ describe('event routing', () => {
   it('ignores a PagerDuty incident that Medic itself triggered', async () => {
     const text = webhook('pagerduty-triggered').replace('baf7cf21b1da41b4b0221008339ff357', 'medic/tikv/7');
     expect(await route({ from: 'pagerduty', name: 'incident', text })).toEqual({
-      because: 'Medic itself told PagerDuty',
+      because: 'Medic created this PagerDuty incident',
     });
     expect([started, reported]).toEqual([[], []]);
   });
@@ -207,11 +210,11 @@ describe('Alertmanager alerts', () => {
     expect(await ofServices()).toEqual(down);
     expect(await send(alerts[2])).toEqual({
       ticket: 'cost-monitoring/1',
-      because: 'it declares alertmanager CloudCostsRose',
+      because: 'it has a trigger for alertmanager CloudCostsRose',
     });
     expect(started[0]).toMatchObject({ title: 'alert CloudCostsRose: Costs rose by half' });
     expect(await send({ ...(alerts[2] as Alert), status: 'resolved' })).toEqual({
-      because: 'the alert CloudCostsRose is over',
+      because: 'the alert CloudCostsRose is resolved',
     });
   });
 
@@ -221,7 +224,7 @@ describe('Alertmanager alerts', () => {
       ['ci-health', COSTS],
     ];
     expect(await ofServices()).toHaveLength(2);
-    const because = 'ci-health and cost-monitoring declare alertmanager CloudCostsRose alike';
+    const because = 'ci-health and cost-monitoring match alertmanager CloudCostsRose equally well';
     expect(await send(alerts[2])).toEqual({ ticket: 'router/1', because });
   });
 });

@@ -69,7 +69,7 @@ describe('worker self-monitoring', () => {
         it.oversight.observed('west');
       };
       expect(await it.heard(1)).toEqual([
-        { kind: 'trouble', about: 'watch', text: '1 of 2 subjects not watched: east' },
+        { kind: 'trouble', about: 'watch', text: '1 of 2 subjects are not being monitored: east' },
       ]);
       it.each = () => it.oversight.observed('east');
       expect(await it.heard(2)).toMatchObject([{}, { about: 'watch', over: true }]);
@@ -90,7 +90,7 @@ describe('worker self-monitoring', () => {
       it.store = null;
       expect(await it.heard(2)).toEqual([
         { kind: 'trouble', about: 'store', text: 'the store takes nothing' },
-        { kind: 'trouble', about: 'store', over: true, text: 'over: the store takes nothing' },
+        { kind: 'trouble', about: 'store', over: true, text: 'resolved: the store takes nothing' },
       ]);
       expect(it.oversight.isOver({ about: 'store' })).toBe(true);
     }));
@@ -104,7 +104,7 @@ describe('worker self-monitoring', () => {
       it.stuck = null;
       expect(await it.heard(2)).toEqual([
         { kind: 'trouble', about: 'workflows', text: '1 workflow cannot go on' },
-        { kind: 'trouble', about: 'workflows', over: true, text: 'over: 1 workflow cannot go on' },
+        { kind: 'trouble', about: 'workflows', over: true, text: 'resolved: 1 workflow cannot go on' },
       ]);
       expect(it.oversight.isOver({ about: 'workflows' })).toBe(true);
     }));

@@ -44,7 +44,7 @@ describe('the settings history', () => {
     const changed = {
       ...{ name: 'dimmer', value: '20', shipped: '100' },
       history:
-        'changed between 2026-12-24T09:00:00.000Z and 2026-12-24T10:00:00.000Z; in the repository by Ana on 2026-12-24: save power',
+        'changed between 2026-12-24T09:00:00.000Z and 2026-12-24T10:00:00.000Z; committed to the repository by Ana on 2026-12-24: save power',
     };
     expect(await open().odd('lamp')).toEqual([changed]);
     now += 3_600_000;

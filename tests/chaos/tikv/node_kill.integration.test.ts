@@ -108,7 +108,7 @@ describe('node_kill', () => {
     };
     expect(await nodeKill.confirm(wrong)).toEqual({
       confirmed: false,
-      seen: `tikv-0 still runs as pid ${pid}; its status port answers`,
+      seen: `tikv-0 is still running as pid ${pid}; its status port responds`,
     });
     expect(await nodeKill.truth(wrong)).toBe('present');
   });
@@ -123,7 +123,7 @@ describe('node_kill', () => {
     expect(await nodeKill.truth(injection)).toBe('unknown');
     await expect(nodeKill.heal(injection)).rejects.toMatchObject({
       code: 'MEDIC_CHAOS_TARGET',
-      message: expect.stringContaining('cannot heal: the lab in which tikv-1 was hit cannot be asked'),
+      message: expect.stringContaining('cannot heal: the lab containing tikv-1 cannot be queried'),
     });
   });
 
@@ -171,7 +171,7 @@ describe('chaos', () => {
     const dir = labs.folder();
     await expect(inject(dir)).rejects.toMatchObject({
       code: 'MEDIC_CHAOS_NOT_OURS',
-      message: `${dir} is not a lab that Medic made`,
+      message: `${dir} is not a lab that Medic created`,
     });
   });
 
@@ -181,7 +181,7 @@ describe('chaos', () => {
     writeFileSync(join(copy, 'lab.json'), readFileSync(join(lab.dir, 'lab.json')));
     await expect(inject(copy)).rejects.toMatchObject({
       code: 'MEDIC_CHAOS_NOT_OURS',
-      message: `the labd of ${copy} runs another lab, in ${lab.dir}`,
+      message: `the labd for ${copy} is running a different lab, in ${lab.dir}`,
     });
     expect((await lab.ps()).map(({ state }) => state)).toEqual(['running', 'running', 'running', 'running']);
   });
@@ -201,7 +201,7 @@ describe('chaos', () => {
       injectFault({ fault: 'node_kil', labDir: labs.folder(), target: { pick: 'most-leaders' }, journal: journal() }),
     ).rejects.toMatchObject({
       code: 'MEDIC_CHAOS_UNKNOWN_FAULT',
-      message: 'there is no fault node_kil. Did you mean node_kill?',
+      message: 'unknown fault node_kil. Did you mean node_kill?',
     });
   });
 });

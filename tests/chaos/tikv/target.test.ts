@@ -47,13 +47,13 @@ describe('target store selection', () => {
   it('refuses a store that is not running, a PD, and a lab without running stores', async () => {
     const refused = (message: string) => ({ code: 'MEDIC_CHAOS_TARGET', message });
     await expect(choose({ pick: 'named', name: 'tikv-1' })).rejects.toMatchObject(
-      refused('tikv-1 is no running store; running: tikv-0, tikv-2, tikv-3'),
+      refused('tikv-1 is not a running store; running: tikv-0, tikv-2, tikv-3'),
     );
     await expect(choose({ pick: 'named', name: 'pd-0' })).rejects.toMatchObject(
-      refused('pd-0 is no running store; running: tikv-0, tikv-2, tikv-3'),
+      refused('pd-0 is not a running store; running: tikv-0, tikv-2, tikv-3'),
     );
     await expect(choose({ pick: 'most-leaders' }, [node('pd-0')])).rejects.toMatchObject(
-      refused('no store runs; running: none'),
+      refused('no store is running; running: none'),
     );
   });
 

@@ -4,10 +4,10 @@ import { fixtureOf } from '../../support/agent-material.js';
 
 /** Input that could not be read, by fixture. All other fixtures were read completely. */
 const GAPS: Readonly<Record<string, readonly string[]>> = {
-  'odd-cut-short': ['11.xml ends in the middle: its last tests are missing'],
+  'odd-cut-short': ['11.xml is truncated: its last tests are missing'],
   'odd-wrong-files': [
-    'coverage.xml: XML without a `testcase`; write it as JUnit XML',
-    'notes.txt: neither JUnit XML nor a log of tests that is known',
+    'coverage.xml: the XML has no `testcase` element; use the JUnit XML format',
+    'notes.txt: not JUnit XML or a recognized test log format',
   ],
 };
 
@@ -16,7 +16,7 @@ describe('CI health', () => {
   it.each([
     [
       'surefire-broken',
-      'broken: 1 test fails in each of the last runs',
+      'broken: 1 test fails consistently in the latest runs',
       ['broken shop.CartTest.countsItems'],
       ['ask Ben Okafor or revert 9f2c1ab0e1d2, which broke shop.CartTest.countsItems'],
     ],
@@ -24,52 +24,52 @@ describe('CI health', () => {
       'pytest-flaky',
       'flaky: 1 test is flaky',
       ['flaky tests.test_sync.TestSync.test_catches_up[3]'],
-      ['take tests.test_sync.TestSync.test_catches_up[3] out of what blocks a merge until it is mended'],
+      ['remove tests.test_sync.TestSync.test_catches_up[3] from the required merge checks until fixed'],
     ],
     [
       'jest-mixed',
-      'broken: 1 test fails in each of the last runs, 1 test is flaky',
+      'broken: 1 test fails consistently in the latest runs, 1 test is flaky',
       ['broken api lists users', 'flaky api streams events'],
       [
         'find the commit that broke api lists users: git bisect start c0ffee12ab34 4b0f3a91c2d7',
-        'take api streams events out of what blocks a merge until it is mended',
+        'remove api streams events from the required merge checks until fixed',
       ],
     ],
     [
       'github-runs',
-      'broken: 1 test fails in each of the last runs',
+      'broken: 1 test fails consistently in the latest runs',
       ['broken workflow CI'],
       ['find the commit that broke workflow CI: git bisect start 9f2c1ab0e1d2 4b0f3a91c2d7'],
     ],
     [
       'outside-the-code',
-      'broken: 1 test fails in each of the last runs',
+      'broken: 1 test fails consistently in the latest runs',
       ['broken Tls.Connects'],
-      ['look for what changed beside the code (image, service, time): Tls.Connects broke without a commit'],
+      ['check what changed outside the code (image, service, time): Tls.Connects broke without a commit'],
     ],
     ['healthy', 'healthy: 2 tests in 3 reports', [], []],
     [
       'odd-cut-short',
-      'broken: 1 test fails in each of the last runs',
+      'broken: 1 test fails consistently in the latest runs',
       ['broken Disk.reads & writes'],
-      ['mend Disk.reads & writes: nothing shows when it broke'],
+      ['fix Disk.reads & writes: the reports do not show when the failures began'],
     ],
     [
       'odd-all-in-one',
       'cannot tell: 1 test failed once, in the last run',
       ['once Logout.works'],
-      ['run the last build again: one failure alone does not tell'],
+      ['rerun the last build: a single failure is inconclusive'],
     ],
     [
       'odd-go-logs',
-      'broken: 1 test fails in each of the last runs, 1 test failed once, in the last run',
+      'broken: 1 test fails consistently in the latest runs, 1 test failed once, in the last run',
       ['broken TestRound', 'once the build itself'],
       [
         'find the commit that broke TestRound: git bisect start 77ab01c 4b0f3a9',
-        'run the last build again on c0ffee1: one failure alone does not tell',
+        'rerun the last build on c0ffee1: a single failure is inconclusive',
       ],
     ],
-    ['odd-wrong-files', 'cannot tell: no report of tests could be read', [], []],
+    ['odd-wrong-files', 'cannot tell: no test report could be read', [], []],
   ])('concludes from %s: %s', async (name, summary, findings, plan) => {
     const report = examineRuns(await fixtureOf('ci-health', name));
     expect(report.summary).toBe(summary);

@@ -7,39 +7,39 @@ describe('cost monitoring', () => {
   it.each([
     [
       'aws-cost-explorer',
-      'risen: 2026-12 comes to 6837.89; EC2-Instances($) cost 3.2 times as much as usual',
+      'risen: the forecast for 2026-12 is 6837.89; EC2-Instances($) cost 3.2 times as much as usual',
       ['risen EC2-Instances($)'],
-      ['find what EC2-Instances($) has run since 2026-12-15'],
+      ['find out what EC2-Instances($) has been running since 2026-12-15'],
     ],
-    ['long-in-budget', 'as usual: 2026-12 comes to 479.57 of 500.00', [], []],
+    ['long-in-budget', 'as usual: the forecast for 2026-12 is 479.57 against a budget of 500.00', [], []],
     [
       'prometheus-over',
-      'over budget: 2026-12 comes to 372.00 of 300.00',
-      ['budget 2026-12: 120.00 of 300.00 are spent'],
-      ['decide by 2026-12-25: spend less, or raise the budget to 372.00'],
+      'over budget: the forecast for 2026-12 is 372.00 against a budget of 300.00',
+      ['budget 2026-12: 120.00 of 300.00 spent'],
+      ['decide by 2026-12-25: reduce spending, or raise the budget to 372.00'],
     ],
     [
       'medic-itself',
-      'risen: 2026-12 comes to 36.40 of 50.00; Medic cost 8.0 times as much as usual',
+      'risen: the forecast for 2026-12 is 36.40 against a budget of 50.00; Medic cost 8.0 times as much as usual',
       ['risen Medic'],
-      ['find what Medic has run since 2026-12-16'],
+      ['find out what Medic has been running since 2026-12-16'],
     ],
-    ['too-short', 'cannot tell: 3 days say nothing about what is usual', [], []],
-    ['odd-german', 'as usual: 2026-12 comes to 41349.86', [], []],
+    ['too-short', 'cannot tell: 3 days of data is too little for a baseline', [], []],
+    ['odd-german', 'as usual: the forecast for 2026-12 is 41349.86', [], []],
     ['odd-which-month', 'cannot tell: no costs could be read', [], []],
-    ['odd-weekends', 'as usual: 2026-12 comes to 2220.29', [], []],
+    ['odd-weekends', 'as usual: the forecast for 2026-12 is 2220.29', [], []],
     [
       'odd-spike',
-      'risen: 2026-12 comes to 2495.00; web cost 36.3 times as much as usual',
+      'risen: the forecast for 2026-12 is 2495.00; web cost 36.3 times as much as usual',
       ['risen web'],
-      ['ask what web ran on 2026-12-05; it is over'],
+      ['ask what web ran on 2026-12-05; the spike has ended'],
     ],
   ])('concludes from %s: %s', async (name, summary, findings, plan) => {
     const report = examineCosts(await fixtureOf('cost-monitoring', name));
     expect(report.summary).toBe(summary);
     expect(report.findings.map(({ kind, about }) => `${kind} ${about}`)).toEqual(findings);
     expect(report.plan).toEqual(plan);
-    const gaps = ['costs.csv: 01/02/2026 may be in two months: write dates as 2026-12-24'];
+    const gaps = ['costs.csv: 01/02/2026 is ambiguous (day or month first): write dates as 2026-12-24'];
     expect(report.gaps).toEqual(name === 'odd-which-month' ? gaps : []);
   });
 });

@@ -2,8 +2,8 @@ import { describe, expect, it } from '@jest/globals';
 import { examineDeploy } from '../../../src/agents/deploy-verification/examine.js';
 import { fixtureOf } from '../../support/agent-material.js';
 
-const AGAIN = ['deploy 77ab01c again', 'find out what 9f2c1ab changed before it is deployed anew'];
-const LONGER = ['measure for longer, or give objectives, and ask again'];
+const AGAIN = ['redeploy 77ab01c', 'find out what 9f2c1ab changed before deploying it again'];
+const LONGER = ['measure for longer or define objectives, then run the check again'];
 
 /** Each expected conclusion was written before the agent was run on the files. */
 describe('deploy verification', () => {
@@ -14,17 +14,27 @@ describe('deploy verification', () => {
       ['worse request_latency_p99{service="shop"}', 'well error_ratio'],
       AGAIN,
     ],
-    ['no-harm', 'keep: 9f2c1ab did no harm to any of 2 series', ['well error_ratio', 'well request_latency_p99'], []],
-    ['slower-within-objective', 'keep: 9f2c1ab did no harm to request_latency_p99', ['well request_latency_p99'], []],
+    [
+      'no-harm',
+      'keep: 9f2c1ab caused no regression in any of 2 series',
+      ['well error_ratio', 'well request_latency_p99'],
+      [],
+    ],
+    [
+      'slower-within-objective',
+      'keep: 9f2c1ab caused no regression in request_latency_p99',
+      ['well request_latency_p99'],
+      [],
+    ],
     [
       'began-before',
-      'cannot tell: request_latency_p99 does not show whether 9f2c1ab did harm',
+      'cannot tell: request_latency_p99 does not show whether 9f2c1ab caused a regression',
       ['unclear request_latency_p99'],
       LONGER,
     ],
     [
       'too-soon',
-      'cannot tell: request_latency_p99 does not show whether 9f2c1ab did harm',
+      'cannot tell: request_latency_p99 does not show whether 9f2c1ab caused a regression',
       ['unclear request_latency_p99'],
       LONGER,
     ],
@@ -33,19 +43,24 @@ describe('deploy verification', () => {
       'roll back: the deploy of 9f2c1ab0e1d2c3b4a5968778695a4b3c2d1e0f9a itself failed',
       [],
       [
-        'deploy what ran before 9f2c1ab0e1d2c3b4a5968778695a4b3c2d1e0f9a again',
-        'find out what 9f2c1ab0e1d2c3b4a5968778695a4b3c2d1e0f9a changed before it is deployed anew',
+        'redeploy the revision that ran before 9f2c1ab0e1d2c3b4a5968778695a4b3c2d1e0f9a',
+        'find out what 9f2c1ab0e1d2c3b4a5968778695a4b3c2d1e0f9a changed before deploying it again',
       ],
     ],
     [
       'odd-german-sheet',
       'roll back: Fehlerquote, Verfügbarkeit are worse since v1.20',
       ['worse Fehlerquote', 'worse Verfügbarkeit'],
-      ['deploy v1.19 again', 'find out what v1.20 changed before it is deployed anew'],
+      ['redeploy v1.19', 'find out what v1.20 changed before deploying it again'],
     ],
-    ['odd-counter-restarted', 'keep: 1.20 did no harm to http_errors_total', ['well http_errors_total'], []],
-    ['odd-which-way', 'cannot tell: widgets does not show whether 9f2c1ab did harm', ['unclear widgets'], LONGER],
-    ['odd-no-deploy', 'cannot tell: no file says when the deploy was', [], []],
+    ['odd-counter-restarted', 'keep: 1.20 caused no regression in http_errors_total', ['well http_errors_total'], []],
+    [
+      'odd-which-way',
+      'cannot tell: widgets does not show whether 9f2c1ab caused a regression',
+      ['unclear widgets'],
+      LONGER,
+    ],
+    ['odd-no-deploy', 'cannot tell: no input file gives the time of the deploy', [], []],
   ])('concludes from %s: %s', async (name, summary, findings, plan) => {
     const report = examineDeploy(await fixtureOf('deploy-verification', name));
     expect(report.summary).toBe(summary);

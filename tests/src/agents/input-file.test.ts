@@ -29,7 +29,7 @@ describe("an agent's input", () => {
   it('is summarized to fit in a ticket, however large it is', async () => {
     const { material } = await readInputFiles([folder]);
     const report = truncateReport(examineRuns(material));
-    expect(report.summary).toBe(`broken: ${TESTS / 10} tests fail in each of the last runs`);
+    expect(report.summary).toBe(`broken: ${TESTS / 10} tests fail consistently in the latest runs`);
     expect(JSON.stringify(report).length).toBeLessThan(60_000);
     expect(report.findings.at(-1)?.about).toMatch(/^\d+ more findings$/);
   });
@@ -47,7 +47,7 @@ describe("an agent's input", () => {
     writeFileSync(join(project, 'report.xml.gz'), Buffer.from([0x1f, 0x8b, 8, 0, 0, 0, 0]));
     expect(await readInputFiles([project])).toEqual({
       material: [],
-      gaps: ['report.xml.gz: it is no text; unpack what is compressed'],
+      gaps: ['report.xml.gz: not a text file; decompress it first if it is compressed'],
     });
   });
 });

@@ -31,15 +31,15 @@ describe('a table of daily values', () => {
   });
 
   it.each([
-    ['day,cost\n01/02/2026,1\n02/02/2026,2\n', '01/02/2026 may be in two months: write dates as 2026-12-24'],
     [
-      'day;cost\n2026-12-01;1.234\n2026-12-02;5\n',
-      '1.234 may be written in two ways: write it without a sign for thousands',
+      'day,cost\n01/02/2026,1\n02/02/2026,2\n',
+      '01/02/2026 is ambiguous (day or month first): write dates as 2026-12-24',
     ],
-    ['day,cost\n2026-12-01,1\n2026-12-02,twelve\n2026-12-03,3\n', '`twelve` below cost is no number'],
+    ['day;cost\n2026-12-01;1.234\n2026-12-02;5\n', '1.234 is ambiguous: write it without a thousands separator'],
+    ['day,cost\n2026-12-01,1\n2026-12-02,twelve\n2026-12-03,3\n', '`twelve` under cost is not a number'],
     [
       'day,name,a,b\n2026-12-01,x,1,2\n2026-12-01,y,1,2\n',
-      'no column holds numbers, or several do and none is called `cost`',
+      'no column is numeric, or several are and none is named `cost`',
     ],
   ])('is rejected instead of guessed at: %j', (text, gap) => {
     expect(parseSeriesTable(text)).toEqual({ gap });

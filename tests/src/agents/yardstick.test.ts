@@ -59,6 +59,6 @@ it('reports the error in an invalid deploy file', () => {
     'deploy.yaml: `at` must be a time like `2026-12-24T10:00:00Z`',
   ]);
   expect(gapsOf(`${DEPLOY}objectives: [{ series: latency }]\n`)).toEqual([
-    'deploy.yaml: `objectives.0` must say what is well: `below` or `above`',
+    'deploy.yaml: `objectives.0` must set a threshold: `below` or `above`',
   ]);
 });

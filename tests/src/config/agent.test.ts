@@ -39,12 +39,12 @@ describe('an agent file', () => {
     }));
 
   it.each([
-    ['no head', '# Triage\n', 'triage.md:1:1  The file does not begin with a line `---`.'],
-    ['a head without end', `---\n${HEAD}# Triage\n`, 'triage.md:1:1  The head is not closed by a line `---`.'],
+    ['no head', '# Triage\n', 'triage.md:1:1  The file must begin with a `---` line.'],
+    ['a head without end', `---\n${HEAD}# Triage\n`, 'triage.md:1:1  The front matter has no closing `---` line.'],
     [
       'a head in another language',
       `---js\nmodule.exports = process.exit(7)\n---\n`,
-      'triage.md:1:1  The head is not closed by a line `---`.',
+      'triage.md:1:1  The front matter has no closing `---` line.',
     ],
   ])('is rejected for %s', async (_what, text, line) => {
     expect(await refused(text)).toEqual({ code: 'MEDIC_CONFIG_SYNTAX', lines: [line] });
@@ -69,7 +69,7 @@ describe('an agent file', () => {
       'another name than its file',
       'name: triage',
       'name: other',
-      'triage.md:2:7  `name` must be `triage`, as the file is named.',
+      'triage.md:2:7  `name` must be `triage` to match the file name.',
     ],
   ])('is rejected for %s, with line numbers counted from the top of the file', async (_what, good, bad, line) => {
     expect(await refused(`---\n${HEAD.replace(good, bad)}---\n`)).toEqual({

@@ -67,7 +67,7 @@ describe('a misspelling of a known name', () => {
     [
       'an action of a role',
       `${FLEET}roles: { dba: { approve: [start-stores], subjects: [all] } }\n`,
-      '`roles.dba.approve[0]` must be an action or a kind (did you mean `start-store`?), not `start-stores`.',
+      '`roles.dba.approve[0]` must be an action name or an action kind (did you mean `start-store`?), not `start-stores`.',
     ],
     ['a policy', FLEET.replace('rome.yaml', 'rome.yml'), 'must be a file in'],
   ];
@@ -127,14 +127,14 @@ describe('a name that refers to something that no longer exists', () => {
         'warning: /medic.yaml:10:13  `autonomy.kv-berlin`: `kv-berlin` is not the name of a subject (kv-paris, kv-rome), so it has no effect',
         'warning: /medic.yaml:10:33  `autonomy.kv-rome-2`: `kv-rome-2` is not the name of a subject (kv-paris, kv-rome), so it has no effect',
         expect.stringMatching(
-          /^warning: \/medic.yaml:11:27 {2}`roles.dba.approve\[0\]`: `defragment` is not an action or a kind \(/,
+          /^warning: \/medic.yaml:11:27 {2}`roles.dba.approve\[0\]`: `defragment` is not an action name or an action kind \(/,
         ),
         'warning: /medic.yaml:11:51  `roles.dba.subjects[0]`: `kv-berlin` is not the name of a subject (all, kv-paris, kv-rome), so it has no effect',
         expect.stringMatching(
-          /^warning: \/medic.yaml:8:13 {2}`subjects\[1\].policy`: `rome.yaml` is not a file in .*, so nothing runs on kv-rome$/,
+          /^warning: \/medic.yaml:8:13 {2}`subjects\[1\].policy`: `rome.yaml` is not a file in .*, so no actions can run on kv-rome$/,
         ),
-        expect.stringMatching(/^warning: kv-paris has .* nobody may approve/),
-        expect.stringMatching(/^warning: kv-rome has .* nobody may approve/),
+        expect.stringMatching(/^warning: kv-paris has .* no one is allowed to approve/),
+        expect.stringMatching(/^warning: kv-rome has .* no one is allowed to approve/),
       ]);
     }
   });

@@ -23,15 +23,15 @@ deploys:
 
   it('warns at startup when Prometheus is not configured', () => {
     expect(read(`deploys: [{ objectives: [${UP}] }]`).warnings).toEqual([
-      'medic.yaml: `deploys` are measured by `tools.prometheus`, which it does not name',
+      'medic.yaml: `deploys` requires `tools.prometheus`, which is not set',
     ]);
   });
 
   it.each([
-    ['{ objectives: [{ series: up }] }', 'must say what is well: `below` or `above`'],
-    ['{ objectives: [{ series: error rate, below: 1 }] }', 'must be the name of a metric, or have a `query` beside it'],
-    [`{ after: 2h, objectives: [${UP}] }`, '`deploys[0].after` must be from `5m` to `1h`'],
-    [`{ repo: acme/shop, objectives: [${UP}] }`, '`repo` is not a setting of the deploys of a service'],
+    ['{ objectives: [{ series: up }] }', 'must set a threshold: `below` or `above`'],
+    ['{ objectives: [{ series: error rate, below: 1 }] }', 'must be a metric name unless `query` is set'],
+    [`{ after: 2h, objectives: [${UP}] }`, '`deploys[0].after` must be between `5m` and `1h`'],
+    [`{ repo: acme/shop, objectives: [${UP}] }`, '`repo` is not a setting of a deploy rule'],
     ['{ objectives: [] }', '`deploys[0].objectives` must be at least 1 entry long'],
   ])('rejects %s and gives the reason', (rule, words) => {
     expect(() => read(`deploys: [${rule}]`)).toThrow(

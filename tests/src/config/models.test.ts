@@ -71,13 +71,13 @@ describe('the models file', () => {
   it('rejects a model without a price, because its calls could not be reserved', async () => {
     expect(await refused(models('fallback: two\n'))).toEqual({
       code: 'MEDIC_CONFIG_INVALID',
-      lines: ['models.yaml:3:11  `fallback` must be one of `models`, with its price, not `two`.'],
+      lines: ['models.yaml:3:11  `fallback` must be listed in `models` with a price, not `two`.'],
     });
   });
 
   it.each([
-    ['from: 2026-13', 'must be a day like `2026-10-07`'],
-    ['from: today', 'must be a day like `2026-10-07`'],
+    ['from: 2026-13', 'must be a date like `2026-10-07`'],
+    ['from: today', 'must be a date like `2026-10-07`'],
   ])('rejects a price with "%s"', async (from, words) => {
     const { lines } = await refused(
       models('', `    - { ${from}, input: 2, output: 1, cacheWrite: 1, cacheRead: 1 }\n`),
@@ -104,7 +104,7 @@ describe('a prompt file', () => {
     expect(shipped.text).toMatch(/^You are the reasoner of Medic/);
     expect(await refusalOf('system.md', '---\nname: other\nversion: 1\n---\nText\n', loadPrompt)).toEqual({
       code: 'MEDIC_CONFIG_INVALID',
-      lines: ['system.md:2:7  `name` must be `system`, as the file is named.'],
+      lines: ['system.md:2:7  `name` must be `system` to match the file name.'],
     });
   });
 });

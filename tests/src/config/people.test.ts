@@ -55,32 +55,32 @@ describe('people in medic.yaml', () => {
     [
       'two with one key, who could approve for both',
       TEXT.replace(BEN, ANA),
-      `medic.yaml:6:23  \`people[1].key\` is the key of another one.`,
+      `medic.yaml:6:23  \`people[1].key\` must be unique to one person.`,
     ],
     [
       'two of one name',
       TEXT.replace('name: ben', 'name: ana'),
-      'medic.yaml:6:13  `people[1].name` is the name of another one, not `ana`.',
+      'medic.yaml:6:13  `people[1].name` must be unique, not `ana`.',
     ],
     [
       'a role that is not there',
       TEXT.replace('roles: [oncall]', 'roles: [on-call]'),
-      'medic.yaml:5:13  `people[0].roles[0]` must be one of `roles` (did you mean `oncall`?), not `on-call`.',
+      'medic.yaml:5:13  `people[0].roles[0]` must be a role defined in `roles` (did you mean `oncall`?), not `on-call`.',
     ],
     [
       'a private key, or what else is no public one, without repeating it',
       TEXT.replace(ANA, 'MC4CAQAwBQYDK2Vw'),
-      'medic.yaml:4:10  `people[0].key` must be a public key as `./medic identity show` prints it.',
+      'medic.yaml:4:10  `people[0].key` must be a public key as printed by `./medic identity show`.',
     ],
     [
       'a kind that is misspelt',
       TEXT.replace('irreversible,', 'irreversble,'),
-      'medic.yaml:10:27  `roles.lead.approve[1]` must be an action or a kind (did you mean `irreversible`?), not `irreversble`.',
+      'medic.yaml:10:27  `roles.lead.approve[1]` must be an action name or an action kind (did you mean `irreversible`?), not `irreversble`.',
     ],
     [
       'anonymous answers to what takes two people',
       TEXT.replace('[resume-process]', '[irreversible]'),
-      'medic.yaml:12:24  `anonymous.approve[0]` takes two people whose answers are signed, not `irreversible`.',
+      'medic.yaml:12:24  `anonymous.approve[0]` must not be a kind that needs signed approvals from two people, not `irreversible`.',
     ],
     [
       'a level of autonomy that does not exist',

@@ -64,7 +64,10 @@ steps:
     ['steps:\n  - { action: start-store }', 'plan.yaml:2:5  `steps[0].target` is missing.'],
     ['steps:\n  - { target: a, host: lab }', 'must have either `action`, or `host` and `command`'],
     ['steps:\n  - { target: a, action: b, host: lab, command: c }', 'must have either `action`'],
-    ['steps:\n  - { target: a, host: lab, command: c }', 'must say in `describe` what it does'],
+    [
+      'steps:\n  - { target: a, host: lab, command: c }',
+      'needs a `describe` field, because it is not a catalogue action',
+    ],
     ['steps:\n  - { target: a, describe: d, api: pd, method: POST, path: x }', 'must begin with `/`'],
   ])('is rejected with a line and column: %#', (text, words) => {
     expect(complaint(text)).toContain(words);

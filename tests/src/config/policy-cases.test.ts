@@ -37,11 +37,11 @@ describe("a team's policy test cases", () => {
     expect(() => read(text)).toThrow(
       [
         'cases.jsonl:2:1  `expect` must be read, mutate, forbidden, or a list of them, not raed.',
-        'cases.jsonl:3:1  `command` must be the text of a command line.',
+        'cases.jsonl:3:1  `command` must be a non-empty command line.',
         'cases.jsonl:4:1  `expect` must be read, mutate, forbidden, or a list of them.',
       ].join('\n'),
     );
-    expect(() => read('\n')).toThrow('it holds no case');
+    expect(() => read('\n')).toThrow('the file contains no test cases');
     expect(() => read('{"command": "ls')).toThrow('cases.jsonl:1:');
   });
 });

@@ -50,7 +50,7 @@ describe('a policy file', () => {
   ])('is rejected for the rate "%s"', async (rate) => {
     expect(await refused(policy(entry(`    max: ${rate}\n`)))).toEqual({
       code: 'MEDIC_CONFIG_INVALID',
-      lines: [`lab.yaml:7:10  \`preApproved[0].max\` must be like \`2 per target per 1h\`, not \`${rate}\`.`],
+      lines: [`lab.yaml:7:10  \`preApproved[0].max\` must be a rate like \`2 per target per 1h\`, not \`${rate}\`.`],
     });
   });
 

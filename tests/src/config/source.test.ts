@@ -30,16 +30,20 @@ describe('the source repository of a subject', () => {
     }));
 
   it.each([
-    ['on: app-1', 'on: app-2', '`subjects[0].source.on` must be one of the `hosts`, with a transport, not `app-2`'],
-    ['within: services/limiter', 'within: /services', '`subjects[0].source.within` must be a path from the folder of'],
+    ['on: app-1', 'on: app-2', '`subjects[0].source.on` must be one of the `hosts` that has a transport, not `app-2`'],
+    [
+      'within: services/limiter',
+      'within: /services',
+      "`subjects[0].source.within` must be a path relative to the service's folder",
+    ],
     [
       '[limits.yaml]',
       '[../x]',
-      '`subjects[0].source.configuration[0]` must be a path from the folder of the service on',
+      "`subjects[0].source.configuration[0]` must be a path relative to the service's folder",
     ],
-    ['{{revision}}', 'main', '`subjects[0].source.deploy` must be one command with `{{revision}}` among its arguments'],
-    ['/srv/bin/deploy', 'cd /srv && ./deploy', '`subjects[0].source.deploy` must be one command with'],
-    ['running: cat /srv/limiter/REVISION', 'runs: x', '`runs` is not a setting of the source of a service'],
+    ['{{revision}}', 'main', '`subjects[0].source.deploy` must be a single command with `{{revision}}` as an argument'],
+    ['/srv/bin/deploy', 'cd /srv && ./deploy', '`subjects[0].source.deploy` must be a single command with'],
+    ['running: cat /srv/limiter/REVISION', 'runs: x', "`runs` is not a setting of a service's source section"],
   ])('is rejected when %s is changed to %s', async (from, to, words) => {
     const { lines } = await refusalOf('medic.yaml', TEXT.replace(from, to), loadMedicConfig);
     expect(lines.join('\n')).toContain(words);

@@ -10,12 +10,12 @@ it('applies top-level tools to each subject that does not override them', () => 
     prometheus: { url: 'http://b:9090/prom' },
     alertmanager: { url: 'http://a:9093' },
   });
-  expect(read(top).warnings).toEqual(['medic.yaml: `tools` are for subjects, and it names none']);
+  expect(read(top).warnings).toEqual(['medic.yaml: `tools` is set, but no subjects are defined to use it']);
 });
 
 it.each([
-  ['{ url: a:9090 }', '`tools.prometheus.url` must be an address like `http://10.0.1.9:9090`'],
-  ['{ url: http://a, token: { env: T } }', '`tools.prometheus.url` must begin with `https:` where a secret is sent'],
+  ['{ url: a:9090 }', '`tools.prometheus.url` must be a URL like `http://10.0.1.9:9090`'],
+  ['{ url: http://a, token: { env: T } }', '`tools.prometheus.url` must begin with `https:` when a secret is sent'],
   ['{ url: https://a, user: u }', 'needs `user` and `password` together'],
   ['{ adress: http://a }', '`adress` is not a setting of a Prometheus'],
 ])('rejects %s with the location of the error', (prometheus, words) => {

@@ -57,12 +57,12 @@ describe('a YAML file', () => {
     [
       'an unknown key at its own place, with what was meant',
       `${GOOD}hots: []\nlimts: {}\n`,
-      'MEDIC_CONFIG_UNKNOWN_KEY medic.yaml:5:1  `hots` is not a setting of a configuration. Its settings are `environment`, `hosts`, `limits`.\nmedic.yaml:6:1  `limts` is not a setting of a configuration. Did you mean `limits`?',
+      'MEDIC_CONFIG_UNKNOWN_KEY medic.yaml:5:1  `hots` is not a setting of a configuration. Valid settings: `environment`, `hosts`, `limits`.\nmedic.yaml:6:1  `limts` is not a setting of a configuration. Did you mean `limits`?',
     ],
     [
       'an unknown key deep inside',
       'environment: lab\nhosts:\n  - name: a\n    prot: 1\n    port: 2\n',
-      'MEDIC_CONFIG_UNKNOWN_KEY medic.yaml:4:5  `prot` is not a setting of a host. Its settings are `name`, `port`, `apiKey`.',
+      'MEDIC_CONFIG_UNKNOWN_KEY medic.yaml:4:5  `prot` is not a setting of a host. Valid settings: `name`, `port`, `apiKey`.',
     ],
     [
       'a misspelt key once, not also as missing',
@@ -123,27 +123,27 @@ describe('a YAML file', () => {
     [
       'a tab as indentation',
       'environment: lab\nlimits:\n\tturns: 1\n',
-      'MEDIC_CONFIG_SYNTAX medic.yaml:3:1  A tab stands here; lines are indented with spaces.',
+      'MEDIC_CONFIG_SYNTAX medic.yaml:3:1  This line is indented with a tab; use spaces.',
     ],
     [
       'a tab behind spaces',
       'environment: lab\nhosts:\n  - name: a\n  \tport: 1\n',
-      'MEDIC_CONFIG_SYNTAX medic.yaml:4:3  A tab stands here; lines are indented with spaces.',
+      'MEDIC_CONFIG_SYNTAX medic.yaml:4:3  This line is indented with a tab; use spaces.',
     ],
     [
       'a tab that a mapping in braces is indented with',
       'environment: lab\nlimits: {\n\tturns: 1 }\n',
-      'MEDIC_CONFIG_SYNTAX medic.yaml:3:1  A tab stands here; lines are indented with spaces.',
+      'MEDIC_CONFIG_SYNTAX medic.yaml:3:1  This line is indented with a tab; use spaces.',
     ],
     [
       'the fences that an example had on a page',
       `\`\`\`yaml\n${GOOD}\`\`\`\n`,
-      'MEDIC_CONFIG_SYNTAX medic.yaml:1:1  This line is a fence of Markdown, not YAML: keep only what stands between the fences.\nmedic.yaml:6:1  This line is a fence of Markdown, not YAML: keep only what stands between the fences.',
+      'MEDIC_CONFIG_SYNTAX medic.yaml:1:1  This line is a Markdown code fence, not YAML: keep only the text between the fences.\nmedic.yaml:6:1  This line is a Markdown code fence, not YAML: keep only the text between the fences.',
     ],
     [
       'a letter that was saved as something else than UTF-8',
       `environment: lab\nhosts: [{name: caf\ufffd, port: 1}]\n`,
-      'MEDIC_CONFIG_SYNTAX medic.yaml:2:16  `caf\ufffd` has a letter that is not UTF-8: save the file as UTF-8.',
+      'MEDIC_CONFIG_SYNTAX medic.yaml:2:16  `caf\ufffd` contains a character that is not valid UTF-8: save the file as UTF-8.',
     ],
     [
       'a tag that asks for code',
@@ -153,12 +153,12 @@ describe('a YAML file', () => {
     [
       'an alias to nothing',
       'environment: *lab\n',
-      'MEDIC_CONFIG_SYNTAX medic.yaml:1:14  `*lab` refers to nothing above it.',
+      'MEDIC_CONFIG_SYNTAX medic.yaml:1:14  `*lab` does not match any anchor defined above it.',
     ],
     [
       'a second document',
       `${GOOD}---\n${GOOD}`,
-      'MEDIC_CONFIG_SYNTAX medic.yaml:5:1  A second document begins here, and only one is read.',
+      'MEDIC_CONFIG_SYNTAX medic.yaml:5:1  A second YAML document starts here, but only one is supported.',
     ],
   ])('is rejected for %s', (_what, text, expected) => {
     expect(refusal(text)).toBe(expected);
@@ -208,7 +208,7 @@ describe('a YAML file', () => {
 
   it.each([
     ['a folder', '/tmp', /EISDIR/],
-    ['a device without end', '/dev/zero', /it has more than 4 MiB$/],
+    ['a device without end', '/dev/zero', /it is larger than 4 MiB$/],
   ])('is rejected immediately when it is %s', async (_what, path, message) => {
     await expect(readConfigText(path)).rejects.toMatchObject({
       code: 'MEDIC_CONFIG_UNREADABLE',
@@ -218,7 +218,9 @@ describe('a YAML file', () => {
 
   it('is rejected when it is binary', () =>
     withFile('x.yaml', 'ab\0c', async (path) => {
-      await expect(readConfigText(path)).rejects.toMatchObject({ message: expect.stringContaining('it is no text') });
+      await expect(readConfigText(path)).rejects.toMatchObject({
+        message: expect.stringContaining('it is not a text file'),
+      });
     }));
 
   it('is rejected when its aliases expand exponentially', () => {

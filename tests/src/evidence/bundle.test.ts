@@ -43,7 +43,9 @@ describe('an exported ticket', () => {
     const changed = gzipSync(gunzipSync(bytes).toString().replace('tikv-2 exited', 'tikv-2 exists'));
     await expect(unpackBundle(changed, 'x.gz')).rejects.toMatchObject({
       code: 'MEDIC_BUNDLE_UNREADABLE',
-      message: expect.stringMatching(new RegExp(`^x\\.gz: the body ${sha256} has the hash [0-9a-f]{64}$`)),
+      message: expect.stringMatching(
+        new RegExp(`^x\\.gz: evidence ${sha256} does not match its hash \\(got [0-9a-f]{64}\\)$`),
+      ),
     });
   });
 
@@ -57,13 +59,17 @@ describe('an exported ticket', () => {
     const { bytes } = await packed();
     for (const whole of [bytes, gunzipSync(bytes)])
       await expect(unpackBundle(whole.subarray(0, whole.length - 40), 'x.gz')).rejects.toMatchObject({
-        message: 'x.gz: it is truncated: copy it again, whole',
+        message: 'x.gz: it is truncated: copy the complete file again',
       });
   });
 
   it.each([
-    ['no archive', Buffer.from('hello'), 'x.gz: it is none'],
-    ['another JSON', gzipSync('{"apiVersion":"medic/v1","kind":"report"}'), 'x.gz: its `kind` is not as expected'],
+    ['no archive', Buffer.from('hello'), 'x.gz: it is not an exported ticket'],
+    [
+      'another JSON',
+      gzipSync('{"apiVersion":"medic/v1","kind":"report"}'),
+      'x.gz: its `kind` field is missing or invalid',
+    ],
   ])('cannot be read from invalid input: %s', async (_what, bytes, message) => {
     await expect(unpackBundle(bytes, 'x.gz')).rejects.toMatchObject({ code: 'MEDIC_BUNDLE_UNREADABLE', message });
   });

@@ -42,11 +42,11 @@ describe('evidence from an observation', () => {
 
   it.each([
     ['an HTTP status', HTTP, 'HTTP 503: "no leader"'],
-    ['silence', { ...SHELL, body: '' }, 'exit 0: nothing was said'],
+    ['silence', { ...SHELL, body: '' }, 'exit 0: no output'],
     [
       'no answer',
       { ...HTTP, exit: null, body: '', failure: 'connect ECONNREFUSED' },
-      'no answer: connect ECONNREFUSED',
+      'no response: connect ECONNREFUSED',
     ],
     [
       'a command that was cut short',

@@ -70,7 +70,7 @@ describe('the file-based evidence store', () => {
       await writeFile(fileOf(home, sha), 'exit 000');
       await expect(store.get(sha)).rejects.toMatchObject({
         code: 'MEDIC_EVIDENCE_CORRUPT',
-        message: `${fileOf(home, sha)} holds 8 bytes with hash ${sha256('exit 000')}`,
+        message: `${fileOf(home, sha)} contains 8 bytes with hash ${sha256('exit 000')}`,
       });
       await store.put('exit 137');
       expect(await store.get(sha)).toBe('exit 137');

@@ -9,8 +9,8 @@ import { itOnSmallDisk, type SmallDisk } from '../../support/small-disk.js';
 
 const FULL = {
   code: 'MEDIC_DISK_FULL',
-  message: expect.stringMatching(/ could not be written: no space is left \(ENOSPC\)$/),
-  next: expect.stringContaining('Make room'),
+  message: expect.stringMatching(/ could not be written: no space left \(ENOSPC\)$/),
+  next: expect.stringContaining('Free disk space'),
 };
 /** Larger than a page, so part of it may be written before the disk fills up. */
 const BODY = 'exit 137\n'.repeat(4_000);

@@ -143,6 +143,6 @@ describe('a bucket', () => {
       ...{ bucket: 'medic', prefix: 'team/a/', region: 'x', endpoint: 'http://10.0.1.7:8333' },
     });
     expect(['medic', 'http://medic', 's3:///x'].map((text) => parseBucketUrl(text, env))).toEqual([null, null, null]);
-    expect(() => openStore('medic')).toThrow('`medic` is neither an absolute folder nor `s3://bucket/prefix`');
+    expect(() => openStore('medic')).toThrow('`medic` is neither an absolute folder path nor `s3://bucket/prefix`');
   });
 });

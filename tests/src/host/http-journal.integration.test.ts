@@ -105,7 +105,7 @@ describe('the journal of HTTP calls', () => {
       return now;
     };
     const slept = createHttpJournal({ objects: openFolder(dir), now: clock });
-    const reply = { status: null, body: '', failure: 'its sender was held up', sent: false };
+    const reply = { status: null, body: '', failure: 'the worker stalled before sending the request', sent: false };
     expect(await slept.sendOnce(once(), never)).toEqual({ kind: 'ran', reply });
     expect(await journal.read(KEY)).toMatchObject({ state: 'finished', reply });
     expect(sent).toBe(0);
@@ -116,7 +116,7 @@ describe('the journal of HTTP calls', () => {
     const blocked = createHttpJournal({ objects: openFolder(join(dir, 'file')), now: Date.now });
     expect(await blocked.sendOnce(once(), never)).toEqual({
       kind: 'not-run',
-      reason: 'the journal was not written (ENOTDIR)',
+      reason: 'the journal could not be written (ENOTDIR)',
     });
     expect(sent).toBe(0);
   });

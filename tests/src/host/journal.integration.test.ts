@@ -216,7 +216,7 @@ describe('the host journal', () => {
     const blocked = createJournal({ host: createLocalHost({ name: 'here', path: PATH }), dir: join(dir, 'file') });
     const marker = join(dir, 'marker');
     const answer = await blocked.runOnce({ key: newKey(), command: `touch ${marker}`, limits });
-    const reason = 'its journal there cannot be written (Not a directory), and nothing runs without one';
+    const reason = 'the journal on the host cannot be written (Not a directory), and commands do not run without it';
     expect(answer).toEqual({ kind: 'not-run', reason });
     await expect(readFile(marker)).rejects.toThrow('ENOENT');
   });

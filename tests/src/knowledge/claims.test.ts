@@ -6,10 +6,12 @@ const claims = (text: string) =>
 
 describe('a causal claim', () => {
   it('is rejected when it cites no evidence, or evidence that the ticket does not have', () => {
-    expect(claims('The store died because its disk was full.')).toEqual(['1: it says why and cites no evidence']);
+    expect(claims('The store died because its disk was full.')).toEqual([
+      '1: it states a cause without citing evidence',
+    ]);
     expect(claims('It died due to a full disk (e99).')).toEqual(['1: it cites e99, which the ticket does not have']);
     expect(claims('# A\n\nAll was well. Ein Kabel hat es verursacht.')).toEqual([
-      '3: it says why and cites no evidence',
+      '3: it states a cause without citing evidence',
     ]);
   });
 
@@ -21,7 +23,7 @@ describe('a causal claim', () => {
 
   it('includes every sentence under the Cause heading, regardless of wording', () => {
     expect(claims('## Cause\n\n- The disk was full.\n- The log ends with ENOSPC (e2).')).toEqual([
-      '3: it says why and cites no evidence',
+      '3: it states a cause without citing evidence',
     ]);
   });
 

@@ -41,7 +41,7 @@ describe('a hand-written document', () => {
     });
     expect(facts('Date: 01/02/2024\n')).toMatchObject({
       at: null,
-      complaints: ['the date `01/02/2024` could be two days: write it as 2026-12-24'],
+      complaints: ['the date `01/02/2024` is ambiguous (day or month first): write it as 2026-12-24'],
     });
     expect(facts('Date: 25/02/2024\n').at).toBe('2024-02-25T00:00:00.000Z');
   });
@@ -49,7 +49,7 @@ describe('a hand-written document', () => {
   it('is still readable when its front matter is invalid, or is code that other tools would execute', () => {
     expect(facts('---\ntitle: [\n---\n# Disk full\n')).toMatchObject({
       title: 'Disk full',
-      complaints: [expect.stringMatching(/^the head cannot be read: /)],
+      complaints: [expect.stringMatching(/^the front matter cannot be parsed: /)],
     });
     expect(facts('---js\nprocess.exit(1)\n---\n# Disk full\n').title).toBe('Disk full');
   });
@@ -83,7 +83,7 @@ describe('a directory of hand-written documents', () => {
     const { documents } = await withKnowledge({ 'log.md': `# Long\n${'x'.repeat(300_000)}` }, (knowledge) =>
       knowledge.read(),
     );
-    expect(documents[0]).toMatchObject({ title: 'Long', complaints: ['only its first 256 KiB are read'] });
+    expect(documents[0]).toMatchObject({ title: 'Long', complaints: ['only the first 256 KiB were read'] });
   });
 
   it('can be searched in any language, and by partial names', async () => {

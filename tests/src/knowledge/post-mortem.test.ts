@@ -64,9 +64,9 @@ describe('a post-mortem draft', () => {
     for (const line of [
       '- process-dead/tikv-2 (confirmed): the process of tikv-2 died; exited 137; Its log ends abruptly (e2)',
       '- process-frozen/tikv-2 (refuted): it is frozen; there is no process (e2)',
-      '- What made it so: the process of tikv-2 died, and nothing that was asked tells why.',
+      '- How this started: the process of tikv-2 died, and no query shows why.',
       '- Whether it was link-loss/tikv-2: nobody was asked',
-      '- [ ] Find out what made it so: the process of tikv-2 died.',
+      '- [ ] Find out why this happened: the process of tikv-2 died.',
     ])
       expect(text).toContain(`\n${line}\n`);
   });
@@ -75,14 +75,14 @@ describe('a post-mortem draft', () => {
     const document = parseKnowledgeDocument(`${name}.md`, text);
     expect(document.facts).toMatchObject({ symptoms: ['store-reachable'], node: ['tikv-2'], outcome: ['resolved'] });
     expect(getDocumentCause(document, ['process-dead'])).toEqual({ ...dead, isSure: true, corrected: null });
-    expect(reviewDocument(document)).toEqual([{ check: name, state: 'ok', seen: 'as it was drafted' }]);
+    expect(reviewDocument(document)).toEqual([{ check: name, state: 'ok', seen: 'unchanged draft' }]);
   });
 
   it('names no cause without supporting evidence', () => {
     const [first, ...others] = ended().board;
     const unfounded = draftPostMortem(ended({ board: [{ ...first!, for: [], status: 'supported' }, ...others] })).text;
     expect(unfounded).toContain('## Cause\n\n- Nothing.\n');
-    expect(unfounded).toContain('- The cause: no evidence names one.\n');
+    expect(unfounded).toContain('- The cause: no evidence identifies one.\n');
     expect(unfounded).toContain('\ncause: null\n');
   });
 
@@ -106,13 +106,13 @@ describe('a manual edit to a draft', () => {
   it("is kept when the ticket closes again, and overrides Medic's version", () =>
     withKnowledge({}, async (knowledge) => {
       const { file } = await knowledge.learn(ended());
-      expect(await knowledge.learn(ended())).toMatchObject({ note: 'a draft of the post-mortem, yours to edit' });
+      expect(await knowledge.learn(ended())).toMatchObject({ note: 'draft post-mortem, ready for you to edit' });
       const edited = (await readFile(file!, 'utf8'))
         .replace('cause: process-dead/tikv-2', 'cause: disk-full/tikv-2')
         .replace('- Nothing.', '- It died because the disk was full.');
       await writeFile(file!, edited);
       expect(await knowledge.learn(ended())).toMatchObject({
-        note: 'it is there and was edited, so it stays as it is',
+        note: 'the file already exists and has been edited, so it was left unchanged',
       });
       expect(await readFile(file!, 'utf8')).toBe(edited);
       const [document] = (await knowledge.read()).documents;
@@ -122,7 +122,7 @@ describe('a manual edit to a draft', () => {
         corrected: 'process-dead/tikv-2',
       });
       expect(reviewDocument(document!).map(({ state, seen }) => [state, seen])).toEqual([
-        ['fix', '"It died because the disk was full.": it says why and cites no evidence'],
+        ['fix', '"It died because the disk was full.": it states a cause without citing evidence'],
       ]);
     }));
 });

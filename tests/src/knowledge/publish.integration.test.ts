@@ -41,10 +41,10 @@ describe('publishing to a git branch', () => {
       expect(await git('show', 'post-mortems/1:knowledge/pm.md')).toBe('# It broke');
       expect(await git('log', '--format=%s', 'post-mortems/1')).toBe('It broke\nfirst');
       expect(await git('status', '--porcelain')).toBe(before);
-      expect(await publishOnBranch(folder, on)).toMatchObject({ note: 'it is there already, as it is' });
+      expect(await publishOnBranch(folder, on)).toMatchObject({ note: 'already up to date' });
       await expect(publishOnBranch(folder, { ...on, branch: 'main' })).rejects.toMatchObject({
         code: 'MEDIC_KNOWLEDGE_UNPUBLISHED',
-        message: 'main is checked out: commit the file there, or name another branch',
+        message: 'main is checked out: commit the file yourself, or choose another branch',
       });
     }));
 
@@ -71,7 +71,7 @@ describe.each(['data-center', 'cloud'] as const)('publishing to a mock Confluenc
       };
       const deps = { place, token: 'secret', whenEdited: 'refuse' } as const;
       const first = await publishToConfluence(what, deps);
-      expect(first).toEqual({ where: `${origin}/wiki/pages/101`, note: 'a new page' });
+      expect(first).toEqual({ where: `${origin}/wiki/pages/101`, note: 'new page' });
       expect(pages).toEqual([
         expect.objectContaining({ title: what.title, space: 'OPS', parent: '7', value: '<p>It is back.</p>\n' }),
       ]);
@@ -80,7 +80,7 @@ describe.each(['data-center', 'cloud'] as const)('publishing to a mock Confluenc
       Object.assign(pages[0]!, { message: 'a typing error', value: '<p>By hand.</p>' });
       await expect(publishToConfluence(what, deps)).rejects.toMatchObject({
         code: 'MEDIC_KNOWLEDGE_UNPUBLISHED',
-        message: `the page "${what.title}" was edited there since; --replace writes over it`,
+        message: `the page "${what.title}" was last edited outside Medic; pass --replace to overwrite it`,
       });
       await publishToConfluence(what, { ...deps, whenEdited: 'replace' });
       expect(pages.map(({ value }) => value)).toEqual(['<p>It is back.</p>\n']);
@@ -90,6 +90,6 @@ describe.each(['data-center', 'cloud'] as const)('publishing to a mock Confluenc
     withConfluence(async ({ origin }) => {
       const place = { url: `${origin}/wiki`, space: 'OPS', kind };
       const failed = await publishToConfluence(what, { place, token: 'wrong', whenEdited: 'refuse' }).catch(String);
-      expect(failed).toBe(`MedicError: ${origin}/wiki answered 401 who are you?`);
+      expect(failed).toBe(`MedicError: ${origin}/wiki returned HTTP 401 who are you?`);
     }));
 });

@@ -65,7 +65,7 @@ describe('knowledge recall for a ticket', () => {
   it('finds a runbook with similar text, but infers no likely cause from it', async () => {
     const text = '# When a store does not answer on its status port\n\nLook at the host first.\n';
     const { hits, likely } = await recall({ 'runbooks/store.md': text, 'backup.md': '# Nightly backup\n\ncron\n' });
-    expect(hits.map(({ name, because }) => [name, because])).toEqual([['runbooks/store', 'alike by 100 %']]);
+    expect(hits.map(({ name, because }) => [name, because])).toEqual([['runbooks/store', '100% similar']]);
     expect(likely).toBeUndefined();
   });
 
@@ -92,7 +92,7 @@ describe('knowledge recall for a ticket', () => {
     const { hits, likely } = await recall({ 'a.md': left(1, { cause: 'disk-full', confirmed: 'no' }) });
     expect(hits[0]).toMatchObject({
       cause: 'disk-full/tikv-2',
-      corrected: 'corrected by a person, Medic had process-dead/tikv-2',
+      corrected: 'corrected by a person; Medic had diagnosed process-dead/tikv-2',
     });
     expect(likely).toBe('disk-full');
   });

@@ -73,13 +73,13 @@ describe('a notification request', () => {
   });
 
   it('to Slack does not repeat the heading in the body', async () => {
-    const text = 'tikv/7 needs a person: no rule fits\n\nwrong     tikv-0 is silent';
+    const text = 'tikv/7 needs a person: no rule fits\n\nsymptom   tikv-0 is silent';
     const { body } = await request(TARGETS.slack, { ...told, text, title: formatNotificationTitle({ ...told, text }) });
     expect(
       JSON.parse(body)
         .blocks.slice(0, 2)
         .map(({ text }: { text: { text: string } }) => text.text),
-    ).toEqual(['tikv/7 needs a person: no rule fits', 'wrong     tikv-0 is silent']);
+    ).toEqual(['tikv/7 needs a person: no rule fits', 'symptom   tikv-0 is silent']);
   });
 
   it('to PagerDuty uses a separate alert for the budget, which a test notification does not resolve', async () => {

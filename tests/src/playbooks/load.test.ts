@@ -35,39 +35,39 @@ describe('a playbook', () => {
     ));
 
   it.each([
-    ['another name than its file', playbookOf(CHECK, { name: 'clean' }), 'must be `tidy`, as the file is named'],
+    ['another name than its file', playbookOf(CHECK, { name: 'clean' }), 'must be `tidy` to match the file name'],
     [
       'a step of two kinds',
       playbookOf('- {check: "true", run: "true"}'),
-      'must have one of `check`, `run`, `play` and `action`',
+      'must have exactly one of `check`, `run`, `play` or `action`',
     ],
     [
       'a change without its undo',
       playbookOf('- {run: rm /tmp/x, describe: free it}'),
-      'must say in `undo` how it is taken back',
+      'needs an `undo` field that says how to roll the step back',
     ],
     [
       'an undo in two ways',
       playbookOf('- {run: a, describe: a, undo: {run: b, needless: c}}'),
-      'must have one of `run`',
+      'must have exactly one of `run`',
     ],
-    ['a name that nothing tells', playbookOf('- check: test -d {{folder}}'), '`{{folder}}` is no parameter'],
+    ['a name that nothing tells', playbookOf('- check: test -d {{folder}}'), '`{{folder}}` is neither a parameter nor'],
     [
       'text of people in a command',
       playbookOf('- check: echo {{note}}', { more: 'parameters: {note: {type: text, default: hi}}\n' }),
-      'may only stand in `variables`',
+      'is only allowed in `variables`',
     ],
     [
       'a parameter from nowhere',
       playbookOf(CHECK, { more: 'parameters: {size: {type: integer}}\n' }),
-      'must say where its value comes from',
+      'needs a value: set `from` to a fact about the target',
     ],
     [
       'a description that would need a fact',
       playbookOf('- {run: "rm {{at}}", describe: "free {{at}}", undo: {needless: words}}', {
         more: 'parameters: {at: {from: volume, type: path}}\n',
       }),
-      'is read before `{{at}}` is known',
+      'is shown before `{{at}}` is known',
     ],
     ['nine steps', playbookOf(`${CHECK}\n`.repeat(9)), 'steps'],
   ])('is rejected for %s', async (_, text, words) => {
@@ -77,7 +77,7 @@ describe('a playbook', () => {
   it('may not load through a symlink, whose target could change', () =>
     withFiles({ 'tidy.yaml': playbookOf(PLAY), 'net/site.yml': SITE }, async (folder) => {
       symlinkSync('/etc/hostname', join(folder, 'net/name'));
-      await expect(loadPlaybook(join(folder, 'tidy.yaml'))).rejects.toThrow('name is a link');
+      await expect(loadPlaybook(join(folder, 'tidy.yaml'))).rejects.toThrow('name is a symlink');
     }));
 });
 
@@ -119,7 +119,7 @@ describe('a playbook step', () => {
     const run = '- {run: "tidy {{target}}", on: h, describe: tidy, undo: {needless: words}}';
     const step = await stepOf(playbookOf(run), () => ({}));
     expect(step.precondition(null, 'v1.20').verdict).toBe('yes');
-    const reason = '`target` is no name: "v1; reboot"';
+    const reason = '`target` is not a valid name: "v1; reboot"';
     expect(step.precondition(null, 'v1; reboot')).toEqual({ verdict: 'unknown', reason });
     expect(step.call('v1; reboot', null)).toMatchObject({ command: 'tidy {{target}}' });
   });

@@ -40,22 +40,22 @@ describe('the tasks of a play', () => {
   });
 
   it.each([
-    ['is done elsewhere', '- {name: n, command: id, delegate_to: localhost}', 'runs elsewhere than on its host'],
-    ['is done here', '- {name: n, local_action: command id}', 'runs elsewhere than on its host'],
-    ['cannot be tried', '- {name: n, command: id, check_mode: false}', 'could not be tried without a change'],
-    ['cannot be tried, as Ansible reads it', '- {name: n, command: id, check_mode: no}', 'could not be tried'],
-    ['goes on', '- {name: n, command: id, async: 60}', 'goes on after its end'],
-    ['is decided later', '- include_tasks: "{{ which }}.yml"', 'decided at run time only'],
-    ['copies from elsewhere', '- {name: n, copy: {src: /etc/hosts, dest: /x}}', 'does not lie in'],
+    ['is done elsewhere', '- {name: n, command: id, delegate_to: localhost}', 'may run outside its target host'],
+    ['is done here', '- {name: n, local_action: command id}', 'may run outside its target host'],
+    ['cannot be tried', '- {name: n, command: id, check_mode: false}', 'so a dry run could make changes'],
     [
-      'asks this machine',
-      "- {name: n, debug: {msg: \"{{ lookup('pipe', 'id') }}\"}}",
-      'looks something up on the machine',
+      'cannot be tried, as Ansible reads it',
+      '- {name: n, command: id, check_mode: no}',
+      'a dry run could make changes',
     ],
-    ['asks this machine in a loop', '- {name: n, debug: {}, with_lines: id}', 'looks something up on the machine'],
-    ['takes the host away', '- {name: n, reboot: {}}', 'takes the whole host away'],
-    ['takes the host away by a command', '- {name: n, shell: "sync; reboot"}', 'takes the whole host away'],
-    ['is in a role that is not there', '- include_role: {name: geerlingguy.ntp}', 'does not lie in'],
+    ['goes on', '- {name: n, command: id, async: 60}', 'may keep running after the play ends'],
+    ['is decided later', '- include_tasks: "{{ which }}.yml"', 'is only resolved at run time'],
+    ['copies from elsewhere', '- {name: n, copy: {src: /etc/hosts, dest: /x}}', 'which is outside'],
+    ['asks this machine', "- {name: n, debug: {msg: \"{{ lookup('pipe', 'id') }}\"}}", 'runs a lookup on the machine'],
+    ['asks this machine in a loop', '- {name: n, debug: {}, with_lines: id}', 'runs a lookup on the machine'],
+    ['takes the host away', '- {name: n, reboot: {}}', 'takes the whole host down'],
+    ['takes the host away by a command', '- {name: n, shell: "sync; reboot"}', 'takes the whole host down'],
+    ['is in a role that is not there', '- include_role: {name: geerlingguy.ntp}', 'is not in'],
   ])('are rejected when one %s', async (_, task, words) => {
     await expect(read({ 'site.yml': playOf(task) })).rejects.toThrow(words);
   });

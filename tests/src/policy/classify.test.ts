@@ -130,12 +130,12 @@ describe('command classification', () => {
   });
 
   it.each([
-    ['reboot', 'it takes the whole host away'],
-    ['sudo shutdown -h now', 'it takes the whole host away'],
-    ['pkill -f tikv', 'it ends processes by a pattern, and may hit others; name one pid'],
-    ['kill $(pgrep tikv)', 'which process it would signal is decided at run time; name its pid'],
-    ['kill -9 $x', 'which process it would signal is decided at run time; name its pid'],
-    ['curl -X POST http://127.0.0.1:2379/pd/../x', 'the path /pd/../x leads elsewhere when it is sent'],
+    ['reboot', 'it takes the whole host down'],
+    ['sudo shutdown -h now', 'it takes the whole host down'],
+    ['pkill -f tikv', 'it kills processes by pattern and may hit the wrong ones; specify a single PID'],
+    ['kill $(pgrep tikv)', 'the process to signal is only known at run time; specify its PID'],
+    ['kill -9 $x', 'the process to signal is only known at run time; specify its PID'],
+    ['curl -X POST http://127.0.0.1:2379/pd/../x', 'the path /pd/../x would resolve to a different path when sent'],
   ])('forbids: %s', (command, reason) => {
     expect(kindOf(command)).toBe('forbidden');
     expect(reasonOf(command)).toBe(reason);

@@ -64,11 +64,11 @@ describe('the policy decision on a step', () => {
   it('pre-approves an action that the policy lists for this agent, within its rate limit', () => {
     expect(ruling()).toEqual({
       kind: 'pre-approved',
-      reason: 'policy lab pre-approves start-store (number 1 of 2 per target in 1 h)',
+      reason: 'policy lab pre-approves start-store (run 1 of 2 per target in 1 h)',
     });
     expect(ruling({ recentActs: 2 })).toEqual({
       kind: 'needs-approval',
-      reason: 'start-store ran 2 times on tikv-2 already; policy allows 2 per target in 1 h',
+      reason: 'start-store already ran 2 times on tikv-2; policy allows 2 per target in 1 h',
     });
   });
 
@@ -103,7 +103,7 @@ describe('the policy decision on a step', () => {
     });
     expect(ruling({ autonomy: 'ask' })).toEqual({
       kind: 'needs-approval',
-      reason: 'this subject runs only what a person approved',
+      reason: 'every action on this subject needs approval',
     });
     expect(ruling({ step: { ...START, action: null } }).kind).toBe('needs-approval');
   });
@@ -124,9 +124,9 @@ describe('the policy decision on a step', () => {
       expect(ruling({ phase })).toEqual({
         kind: 'forbidden',
         code: 'MEDIC_POLICY_PHASE',
-        reason: `while ${phase} only reads run`,
+        reason: `only read-only commands can run in the ${phase} phase`,
       });
-      expect(ruling({ phase, step: step('labctl ps') })).toEqual({ kind: 'read', reason: 'it only reads' });
+      expect(ruling({ phase, step: step('labctl ps') })).toEqual({ kind: 'read', reason: 'it is read-only' });
     }
   });
 
@@ -151,7 +151,7 @@ describe('the policy decision on a step', () => {
     expect(stop('tikv-1')).toEqual({
       kind: 'forbidden',
       code: 'MEDIC_POLICY_QUORUM',
-      reason: 'group region-14 needs 2 of {tikv-1, tikv-2, tikv-3}; tikv-2 is exited (137), so 1 would stay',
+      reason: 'group region-14 needs 2 of {tikv-1, tikv-2, tikv-3}; tikv-2 is exited (137), so 1 would remain',
     });
     expect(stop('tikv-1', { quorum: cluster() }).kind).toBe('needs-approval');
   });
@@ -187,12 +187,12 @@ describe('the policy decision on a step', () => {
     expect(stop('tikv-1', { quorum: cluster(), cause: { class: 'x', target: 'tikv-3' } })).toEqual({
       kind: 'forbidden',
       code: 'MEDIC_POLICY_SCOPE',
-      reason: 'it takes away tikv-1, which does not lie within tikv-3',
+      reason: 'it takes tikv-1 out of service, which is not part of tikv-3',
     });
     expect(ruling({ step: step('labctl start tikv-4', { action: 'start-store', target: 'tikv-4' }) })).toEqual({
       kind: 'needs-approval',
       code: 'MEDIC_POLICY_SCOPE',
-      reason: 'it touches tikv-4, which does not lie within tikv-2',
+      reason: 'it affects tikv-4, which is not part of tikv-2',
     });
   });
 
@@ -204,7 +204,7 @@ describe('the policy decision on a step', () => {
     );
     expect(ruling({ ...asked, step: step('labctl start store-8'), precondition: YES })).toMatchObject({
       kind: 'needs-approval',
-      reason: 'it touches store-8, which does not lie within tikv-1',
+      reason: 'it affects store-8, which is not part of tikv-1',
     });
     const one = cluster([DEAD, { ...member('tikv-3'), aka: ['store-7'] }]);
     expect(
@@ -220,7 +220,7 @@ describe('the policy decision on a step', () => {
     const cause = { class: 'link-loss', target: 'tikv-3' };
     expect(ruling({ step: rule, cause, quorum: cluster(), precondition: null })).toEqual({
       kind: 'needs-approval',
-      reason: 'it is no action of the catalogue, so no policy row pre-approves it',
+      reason: 'it is not a catalogue action, so policy cannot pre-approve it',
     });
     expect(ruling({ step: rule, cause, precondition: null })).toMatchObject({ kind: 'unproven' });
   });
@@ -232,7 +232,7 @@ describe('the policy decision on a step', () => {
     expect(judged.ruling).toMatchObject({
       kind: 'forbidden',
       code: 'MEDIC_POLICY_QUORUM',
-      reason: expect.stringContaining('so 0 would stay'),
+      reason: expect.stringContaining('so 0 would remain'),
     });
     expect(judged.commands.slice(0, 3)).toEqual(['labctl stop tikv-1', 'labctl start tikv-1', 'labctl stop tikv-2']);
     expect(judged.margin).toMatch(/: 0 of 3 live, 2 needed$/);
@@ -247,10 +247,12 @@ describe('the policy decision on a step', () => {
       kind: 'unproven',
       code: 'MEDIC_POLICY_UNPROVEN',
       reason: expect.stringMatching(
-        /^only the run decides what it acts on, so it may be any member: group .* 0 would stay$/,
+        /^its target is only known at run time, so it could affect any member: group .* 0 would remain$/,
       ),
     });
-    expect(judged.commands.at(-1)).toBe('labctl stop $n (any member: only the run decides what it acts on)');
+    expect(judged.commands.at(-1)).toBe(
+      'labctl stop $n (could affect any member: its target is only known at run time)',
+    );
     expect(judged.margin).toMatch(/: 0 of 3 live, 2 needed$/);
   });
 
@@ -260,7 +262,7 @@ describe('the policy decision on a step', () => {
       ruling({ step: restart, cause: { class: 'x', target: 'tikv-1' }, quorum: cluster(), precondition: null }),
     ).toMatchObject({
       kind: 'unproven',
-      reason: expect.stringContaining('so 1 would stay'),
+      reason: expect.stringContaining('so 1 would remain'),
     });
   });
 
@@ -295,12 +297,12 @@ describe('the policy decision on a proposal or query', () => {
   it('allows a query only if every part is read-only', () => {
     expect(evaluateQueryPolicy(step('labctl ps | grep x').call, RULES)).toEqual({
       kind: 'read',
-      reason: 'it only reads',
+      reason: 'it is read-only',
     });
     expect(evaluateQueryPolicy(step('labctl ps; labctl stop tikv-1').call, RULES)).toEqual({
       kind: 'forbidden',
       code: 'MEDIC_POLICY_PHASE',
-      reason: 'it is no read: `labctl stop tikv-1`',
+      reason: 'it is not a read-only command: `labctl stop tikv-1`',
     });
   });
 });

@@ -213,11 +213,11 @@ describe('a command whose behaviour is determined at run time', () => {
   });
 
   it('is refused with a specific reason', () => {
-    expect(reasons('$x a')).toBe('the command name `$x` is decided at run time');
+    expect(reasons('$x a')).toBe('the command name `$x` is only known at run time');
     expect(reasons('ls() { a; }')).toBe('it defines a function `ls`, which may shadow a command');
-    expect(reasons('PATH=/tmp ls')).toBe('it sets PATH, which decides what other commands run or load');
+    expect(reasons('PATH=/tmp ls')).toBe('it sets PATH, which controls what other commands run or load');
     expect(reasons('a | sh')).toBe(
-      'what `sh` would run is not certain: it would run a script from a file or from standard input',
+      'cannot determine what `sh` would run: it would run a script from a file or from standard input',
     );
     expect(reasons('a "')).toBe('unterminated double quote');
   });

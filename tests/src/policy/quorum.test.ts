@@ -24,20 +24,21 @@ describe('the quorum check', () => {
     const state = cluster([member('tikv-2', 'no', 'Disconnected (11 s)')]);
     expect(takeAway(state, 'tikv-1')).toEqual({
       kind: 'broken',
-      reason: 'group region-14 needs 2 of {tikv-1, tikv-2, tikv-3}; tikv-2 is Disconnected (11 s), so 1 would stay',
+      reason: 'group region-14 needs 2 of {tikv-1, tikv-2, tikv-3}; tikv-2 is Disconnected (11 s), so 1 would remain',
     });
   });
 
   it("does not repeat the member's name when the subject's message already contains it", () => {
-    const state = cluster([member('tikv-2', 'no', 'tikv-2 does not answer (timed out)')]);
-    expect(takeAway(state, 'tikv-1').reason).toContain('; tikv-2 does not answer (timed out), so 1 would stay');
+    const state = cluster([member('tikv-2', 'no', 'tikv-2 is not responding (timed out)')]);
+    expect(takeAway(state, 'tikv-1').reason).toContain('; tikv-2 is not responding (timed out), so 1 would remain');
   });
 
   it('does not count a pending peer as a live voter', () => {
     const state = cluster([], { groups: [group('region-14', ['tikv-1', 'tikv-2', 'tikv-3'], ['tikv-3'])] });
     expect(takeAway(state, 'tikv-1')).toEqual({
       kind: 'broken',
-      reason: 'group region-14 needs 2 of {tikv-1, tikv-2, tikv-3}; tikv-3 holds no current copy, so 1 would stay',
+      reason:
+        'group region-14 needs 2 of {tikv-1, tikv-2, tikv-3}; tikv-3 has no up-to-date replica, so 1 would remain',
     });
   });
 
@@ -45,7 +46,7 @@ describe('the quorum check', () => {
     expect(takeAway(cluster([member('tikv-3', 'unknown')]), 'tikv-1')).toEqual({
       kind: 'unproven',
       reason:
-        'group region-14 needs 2 of {tikv-1, tikv-2, tikv-3}; it is not known whether tikv-3 is alive, so 1 would stay',
+        'group region-14 needs 2 of {tikv-1, tikv-2, tikv-3}; it is not known whether tikv-3 is alive, so 1 would remain',
     });
   });
 
@@ -58,7 +59,7 @@ describe('the quorum check', () => {
     const state = cluster([member('pd-0', 'no', 'exited (137)')]);
     expect(takeAway(state, 'tikv-1')).toEqual({
       kind: 'broken',
-      reason: 'pd-0 is exited (137); tikv-1 must wait until it is back',
+      reason: 'pd-0 is exited (137); action on tikv-1 must wait until that member recovers',
     });
     expect(touch(state, 'tikv-1')).toMatchObject({ kind: 'broken' });
   });
@@ -72,7 +73,7 @@ describe('the quorum check', () => {
   it('returns unproven when the health of another member is unknown', () => {
     expect(touch(cluster([member('tikv-4', 'unknown')]), 'tikv-1')).toEqual({
       kind: 'unproven',
-      reason: 'tikv-4 is perhaps not alive; tikv-1 must wait until it is back',
+      reason: 'tikv-4 is possibly down; action on tikv-1 must wait until that member recovers',
     });
   });
 
@@ -80,7 +81,7 @@ describe('the quorum check', () => {
     const state = cluster([], { groups: [] });
     expect(takeAway(state, 'tikv-1', 'tikv-2')).toEqual({
       kind: 'broken',
-      reason: 'it takes away tikv-1 and tikv-2 at once; one at a time',
+      reason: 'it takes tikv-1 and tikv-2 out of service together; policy allows one at a time',
     });
   });
 
@@ -91,13 +92,13 @@ describe('the quorum check', () => {
     });
     expect(takeAway(cluster([], { observedAt: '2026-01-01T00:00:04.000Z' }), 'tikv-1')).toEqual({
       kind: 'unproven',
-      reason: 'the cluster state is 6000 ms old, more than 5000 ms',
+      reason: 'the cluster state is 6000 ms old; the limit is 5000 ms',
     });
     expect(takeAway(cluster([], { observedAt: '2026-01-01T00:01:00.000Z' }), 'tikv-1').kind).toBe('unproven');
     expect(takeAway(cluster([], { observedAt: 'soon' }), 'tikv-1').kind).toBe('unproven');
     expect(takeAway(cluster(), 'store-5')).toEqual({
       kind: 'unproven',
-      reason: 'the cluster state has no member store-5, which would be taken away',
+      reason: 'store-5 would be taken out of service, but is not a member in the cluster state',
     });
   });
 

@@ -30,12 +30,12 @@ describe('a command that only appears to be read-only', () => {
   it.each([
     ['tail -f /var/log/x', 'it does not end by itself'],
     ['ping -c 1 -c 99999999 kv-1', '99999999 is more than 20, so it may take long'],
-    ['while :; do ls; done', 'nothing says that `while` ends'],
+    ['while :; do ls; done', 'the `while` loop may never end'],
     ['cat /etc/shado?', '/etc/shado? may hold secrets, or not end'],
-    ['env', 'it shows the environment, where secrets may stand'],
-    ['echo $PD_PASSWORD', 'PD_PASSWORD is a variable of the environment, where secrets may stand'],
-    ['dig @8.8.8.8 kv-1', '8.8.8.8 is no host of the inventory'],
-    ['ssh elsewhere ls', 'elsewhere is no host of the inventory'],
+    ['env', 'it prints environment variables, which may contain secrets'],
+    ['echo $PD_PASSWORD', 'PD_PASSWORD is an environment variable, which may contain a secret'],
+    ['dig @8.8.8.8 kv-1', '8.8.8.8 is not in the host inventory'],
+    ['ssh elsewhere ls', 'elsewhere is not in the host inventory'],
     ['curl http://elsewhere/', 'elsewhere is not in the inventory'],
   ])('is a query that can run with approval: %s', (command, query) => {
     const { worst } = classify({ kind: 'shell', host: 'kv-1', command }, PROD);

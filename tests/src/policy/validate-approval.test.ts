@@ -153,9 +153,11 @@ describe('an answer to an approval request', () => {
       ok: false,
       code: 'MEDIC_DECIDE_UNSIGNED',
       reason:
-        'in environment prod an unsigned answer is not enough for start-store, a command of its own on tikv: step 2 cannot be taken back, so two people have to approve',
+        'environment prod requires a signed approval for start-store, a custom command on tikv: step 2 cannot be rolled back, so two people must approve',
     });
-    expect(validateApproval(scales(), by(OLE))).toMatchObject({ reason: 'no role of ole allows start-store on tikv' });
+    expect(validateApproval(scales(), by(OLE))).toMatchObject({
+      reason: 'ole has no role that can approve start-store on tikv',
+    });
   });
 });
 
@@ -213,13 +215,13 @@ describe('the approval requirement', () => {
     };
     expect(told({})).toEqual(['one person of ana, eva, ben', true]);
     expect(told({ steps: [step('irreversible')] })).toEqual(['two people of eva, ben', true]);
-    expect(told({ environment: 'lab' })).toEqual(['anybody, unsigned too', true]);
-    expect(told({}, EMPTY_AUTHORITY)).toEqual(['one person, and medic.yaml names nobody who may', false]);
+    expect(told({ environment: 'lab' })).toEqual(['anyone, no signature needed', true]);
+    expect(told({}, EMPTY_AUTHORITY)).toEqual(['one person, but medic.yaml lists no eligible approver', false]);
     expect(told({ ruling: 'unproven' }, authorityOf([EVA]))).toEqual([
-      'two people, and medic.yaml names only eva',
+      'two people, but medic.yaml lists only eva',
       false,
     ]);
-    expect(told({ autonomy: 'observe' })).toEqual(['one person, and medic.yaml names nobody who may', false]);
+    expect(told({ autonomy: 'observe' })).toEqual(['one person, but medic.yaml lists no eligible approver', false]);
   });
 });
 

@@ -73,7 +73,9 @@ describe('the chain of reasoners', () => {
     expect(taken.tries).toBe(2);
     expect(taken.thought).toMatchObject({ model: 'spare', notes: ['first failed 2 times: HTTP 529: overloaded'] });
     expect(asked).toEqual(['first', 'first', 'spare']);
-    expect((await untilThought(chain)).thought.notes).toEqual(['first rests after failures: HTTP 529: overloaded']);
+    expect((await untilThought(chain)).thought.notes).toEqual([
+      'first is in cooldown after failures: HTTP 529: overloaded',
+    ]);
     clock.now = 5 * 60_000;
     await untilThought(chain);
     expect(asked.slice(3)).toEqual(['spare', 'first', 'first', 'spare']);
@@ -84,7 +86,7 @@ describe('the chain of reasoners', () => {
     const taken = await untilThought(chain);
     expect(taken.thought).toMatchObject({ reasoner: 'rules', model: null });
     expect(taken.thought.notes).toEqual([
-      'rules think: first failed 2 times: HTTP 529: overloaded; spare failed 2 times: HTTP 529: overloaded',
+      'falling back to rules: first failed 2 times: HTTP 529: overloaded; spare failed 2 times: HTTP 529: overloaded',
     ]);
     expect(asked).toEqual(['first', 'first', 'spare', 'spare', 'rules']);
   });
@@ -109,14 +111,14 @@ describe('the chain of reasoners', () => {
     const one = stage({ first: refused });
     expect((await untilThought(one.chain)).thought).toMatchObject({
       model: 'spare',
-      notes: ['first cannot be asked: HTTP 400: tool_choice'],
+      notes: ['first is unavailable: HTTP 400: tool_choice'],
     });
     const both = stage({ first: refused, spare: refused });
     const taken = await untilThought(both.chain);
     expect(taken.thought).toMatchObject({
       reasoner: 'rules',
       notes: [
-        'rules think: first cannot be asked: HTTP 400: tool_choice; spare cannot be asked: HTTP 400: tool_choice',
+        'falling back to rules: first is unavailable: HTTP 400: tool_choice; spare is unavailable: HTTP 400: tool_choice',
       ],
       calls: [paid, paid],
     });
@@ -133,7 +135,7 @@ describe('the chain of reasoners', () => {
     const { chain, asked } = stage({ first: atCeiling });
     expect((await untilThought(chain)).thought).toMatchObject({
       reasoner: 'rules',
-      notes: ['rules think: the month is spent: 50.00 of 50.00 $'],
+      notes: ['falling back to rules: the month is spent: 50.00 of 50.00 $'],
       calls: [paid],
       usage: { usd: 0.01 },
     });
@@ -141,8 +143,8 @@ describe('the chain of reasoners', () => {
   });
 
   it.each([
-    ['tokens', "rules think: the ticket's limit of tokens is reached"],
-    ['usd', "rules think: the ticket's limit of money is reached"],
+    ['tokens', 'falling back to rules: the ticket has reached its token limit'],
+    ['usd', 'falling back to rules: the ticket has reached its spending limit'],
   ])('calls no model once the %s limit is reached', async (what, note) => {
     const { chain, asked } = stage();
     const { left } = digest();

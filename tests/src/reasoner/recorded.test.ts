@@ -39,7 +39,7 @@ describe('the recorded reasoner', () => {
     expect(failure).toBeInstanceOf(MedicError);
     expect(failure).toMatchObject({
       code: 'MEDIC_REASONER_NOTHING_RECORDED',
-      message: 'Nothing is recorded for turn 2 of tikv/4; the archive holds turns: 1, 3',
+      message: 'Nothing is recorded for turn 2 of tikv/4; recorded turns: 1, 3',
     });
   });
 });

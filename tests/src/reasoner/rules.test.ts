@@ -138,7 +138,7 @@ describe('evidence gathering in the rules reasoner', () => {
     const step = await next(two, digest({ evidence: [] }));
     expect(step).toEqual({
       kind: 'look',
-      why: 'to tell apart: lamp-1: burnt | lamp-1: unplugged',
+      why: 'checking possible causes: lamp-1: burnt | lamp-1: unplugged',
       calls: [look('ask'), look('ask burnt'), look('ask unplugged')],
     });
   });
@@ -202,12 +202,12 @@ describe('the rules reasoner', () => {
     const stands = suspect('burnt', supported, { cure: CURE });
     expect(await next(engine(stands), digest())).toMatchObject({
       kind: 'escalate',
-      why: 'burnt/lamp-1: burnt says so, but nothing else was weighed against it',
+      why: 'burnt/lamp-1: burnt says so, but no alternative cause was considered',
     });
     const onPicture = suspect('burnt', { ...supported, for: [PICTURE] }, { cure: CURE });
     expect(await next(engine(onPicture, suspect('unplugged', refuted)), digest())).toMatchObject({
       kind: 'escalate',
-      why: expect.stringContaining('burnt says so, but no query that could have refuted it was answered'),
+      why: expect.stringContaining('burnt says so, but no query that could have refuted it returned a result'),
     });
   });
 
@@ -227,7 +227,7 @@ describe('the rules reasoner', () => {
     const rival = suspect('unplugged', { status: 'supported', confidence: 0.8 }, { cure: CURE });
     expect(await next(engine(suspect('burnt', supported, { cure: CURE }), rival), digest())).toMatchObject({
       kind: 'escalate',
-      why: expect.stringContaining('burnt/lamp-1 and unplugged/lamp-1 cannot be told apart'),
+      why: expect.stringContaining('the evidence does not distinguish burnt/lamp-1 from unplugged/lamp-1'),
     });
     const weak = suspect('unplugged', { status: 'supported', confidence: 0.5 });
     expect(await next(engine(suspect('burnt', supported, { cure: CURE }), weak), digest())).toMatchObject({
@@ -240,10 +240,10 @@ describe('the rules reasoner', () => {
     const both = engine(suspect('burnt', undecided), suspect('unplugged', { ...undecided, decidedBy: 'a key' }));
     expect(await next(both, digest())).toMatchObject({
       kind: 'escalate',
-      why: 'cannot tell between burnt/lamp-1 and unplugged/lamp-1. What would decide: a ladder; a key',
+      why: 'cannot tell burnt/lamp-1 and unplugged/lamp-1 apart. To settle this, check: a ladder; a key',
     });
     expect(await next(engine(suspect('burnt', undecided), suspect('unplugged', refuted)), digest())).toMatchObject({
-      why: 'burnt/lamp-1 is possible, not shown. What would decide: a ladder',
+      why: 'burnt/lamp-1 is possible but not confirmed. To settle this, check: a ladder',
     });
   });
 
@@ -255,7 +255,7 @@ describe('the rules reasoner', () => {
 
   it('escalates when no cause is supported', async () => {
     const step = await next(engine(suspect('burnt', refuted), suspect('unplugged', { status: 'open' })), digest());
-    expect(step).toEqual({ kind: 'escalate', why: 'nothing explains what is wrong with lamp-1' });
+    expect(step).toEqual({ kind: 'escalate', why: 'no cause found for the problem with lamp-1' });
   });
 
   it.each([
@@ -272,7 +272,7 @@ describe('the rules reasoner', () => {
   it('escalates a cause that has no repair', async () => {
     expect(await next(engine(suspect('burnt', supported)), digest())).toMatchObject({
       kind: 'escalate',
-      why: expect.stringMatching(/^burnt\/lamp-1: burnt says so\. The catalogue has no repair for it/),
+      why: expect.stringMatching(/^burnt\/lamp-1: burnt says so\. There is no automatic fix/),
     });
   });
 
@@ -303,10 +303,10 @@ describe('the rules reasoner', () => {
     const left = { ...digest().left, turns: 3 };
     expect(await next(engine(off), digest({ left }))).toMatchObject({ kind: 'escalate' });
     const seen = { kind: 'planned-stop', target: 'lamp-1', reason: 'the switch is off' } as const;
-    const refusals = ['not expected', 'not expected', 'not expected, it is critical'];
+    const refusals = ['not expected', 'not expected', 'not expected, because the violation is critical'];
     expect(await next(engine(off), digest({ expected: [seen], refusals }))).toMatchObject({
       kind: 'escalate',
-      why: 'burnt/lamp-1: its end was not accepted: not expected, it is critical',
+      why: 'burnt/lamp-1: the conclusion was not accepted: not expected, because the violation is critical',
     });
   });
 
@@ -325,10 +325,10 @@ describe('the rules reasoner after earlier proposals', () => {
     ({ number, title: '', cause: { class: 'burnt', target: 'lamp-1' }, ruling: null, end, note: 'because' }) as const;
 
   it.each([
-    ['ran', 'proposal #1 was carried out (because), and it has not helped'],
+    ['ran', 'proposal #1 ran (because), but did not help'],
     ['refused', 'proposal #1 was refused (because)'],
     ['denied', 'proposal #1 was denied (because)'],
-    ['undone', 'proposal #1 was carried out and taken back (because)'],
+    ['undone', 'proposal #1 ran and was rolled back (because)'],
   ] as const)('escalates, stating only the outcome, when its proposal ended as %s', async (end, words) => {
     const step = await next(burnt, digest({ proposals: [past(end)] }));
     expect(step).toEqual({ kind: 'escalate', why: `burnt/lamp-1: ${words}` });
@@ -340,7 +340,7 @@ describe('the rules reasoner after earlier proposals', () => {
     expect(await next(burnt, digest({ proposals: unanswered, refusals }))).toMatchObject({ kind: 'propose' });
     expect(await next(burnt, digest({ proposals: [...unanswered, past('expired', 3)] }))).toMatchObject({
       kind: 'escalate',
-      why: expect.stringContaining('its repair was proposed 3 times, and nothing came of it (because)'),
+      why: expect.stringContaining('the repair was proposed 3 times and expired each time (because)'),
     });
   });
 
@@ -358,7 +358,7 @@ describe('the rules reasoner after earlier proposals', () => {
     const earlier = answered(5, look('ask'), { call: null });
     expect(await next(doubtful, digest({ proposals, evidence: [...ALL_ASKED, earlier] }))).toEqual({
       kind: 'look',
-      why: 'a plan came back for it: lamp-1: unplugged',
+      why: 'rechecking an open hypothesis that blocked the last plan: lamp-1: unplugged',
       calls: [look('ask'), look('ask unplugged')],
     });
     expect(await next(doubtful, digest({ proposals, evidence: [earlier, ...ALL_ASKED] }))).toMatchObject({
@@ -383,7 +383,7 @@ describe('the rules reasoner after earlier proposals', () => {
     const refusals = ['cites no evidence', 'cites no evidence', 'cites no evidence'];
     expect(await next(burnt, digest({ refusals }))).toMatchObject({
       kind: 'escalate',
-      why: expect.stringContaining('its repair was not accepted: cites no evidence'),
+      why: expect.stringContaining('the repair was not accepted: cites no evidence'),
     });
   });
 
@@ -417,7 +417,7 @@ describe('the rules reasoner when it is too early to decide', () => {
 
 describe('the rules reasoner when a violation may be clearing', () => {
   const burnt = engine(suspect('burnt', refuted));
-  const waits = { kind: 'look', why: 'nothing is violated in the fresh cluster state: does it stay so?' };
+  const waits = { kind: 'look', why: 'no violations in the latest cluster state: checking that it stays healthy' };
 
   it('waits while the violation is on the ticket but no longer in the fresh cluster state', async () => {
     expect(await next(burnt, digest(), { lit: 'all' })).toMatchObject(waits);
@@ -445,7 +445,7 @@ describe('a transient conclusion by the rules reasoner', () => {
     expect(await next(burnt, calm, { lit: 'all' })).toEqual({
       kind: 'conclude',
       conclusion: 'transient',
-      why: 'everything holds in the fresh cluster state (1 of 2 lamps lit) and nothing was done; gone: lamp-1 is dark',
+      why: 'all checks pass in the latest cluster state (1 of 2 lamps lit) and no action was taken; recovered: lamp-1 is dark',
       evidence: ['e1'],
     });
   });
@@ -455,7 +455,7 @@ describe('a transient conclusion by the rules reasoner', () => {
     async (lit) => {
       expect(await next(burnt, calm, { lit })).toEqual({
         kind: 'look',
-        why: 'nothing is violated in the cluster state, but not everything could be judged',
+        why: 'no violations in the cluster state, but some checks could not be evaluated',
         calls: [look('ask'), look('ask burnt')],
       });
       expect(await next(burnt, { ...calm, left: { ...calm.left, turns: 3 } }, { lit })).toMatchObject({

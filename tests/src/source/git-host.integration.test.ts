@@ -130,10 +130,10 @@ describe('a repository in a common layout', () => {
   it('gives a specific error when the path is not a repository root', async () => {
     const within = join(repository.path, 'services/über uns');
     expect(await ask('git log', within)).toBe(
-      `${within} is a folder within a repository: write \`repository: ${repository.path}\` and \`within: services/über uns\``,
+      `${within} is a subfolder of a repository: set \`repository: ${repository.path}\` and \`within: services/über uns\``,
     );
-    expect(await ask('git log', repository.beside)).toBe(`${repository.beside} is no git repository`);
+    expect(await ask('git log', repository.beside)).toBe(`${repository.beside} is not a git repository`);
     rmSync(repository.beside, { recursive: true });
-    expect(await ask('git log', repository.beside)).toBe(`there is no ${repository.beside}`);
+    expect(await ask('git log', repository.beside)).toBe(`${repository.beside} does not exist`);
   });
 });

@@ -52,9 +52,9 @@ describe('the running revision', () => {
   });
 
   it('is unknown when the output names no revision in the repository', async () => {
-    await expect(running('ok')).rejects.toThrow("`echo 'ok'` names no revision: ok");
+    await expect(running('ok')).rejects.toThrow("`echo 'ok'` did not print a revision: ok");
     await expect(running('0123456789abcdef')).rejects.toThrow(
-      '0123456789abcdef runs, which is not in the repository: fetch it there',
+      'the running revision 0123456789abcdef is not in the repository: run git fetch there',
     );
     const failing = { repository: '', running: 'echo no such file; exit 3', configuration: [], schema: [] };
     await expect(fetchRunningRevisions(failing, places())).rejects.toThrow(

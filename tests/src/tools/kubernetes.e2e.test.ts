@@ -122,7 +122,9 @@ describe('a Kubernetes', () => {
         expect(await tell(`kubernetes GET /api/v1/namespaces/${NAMESPACE}/secrets`)).toContain(
           'MEDIC_POLICY_FORBIDDEN',
         );
-        expect(await tell(`kubernetes GET ${PODS}?watch=true`)).toContain('MEDIC_POLICY_FORBIDDEN: it does not end');
+        expect(await tell(`kubernetes GET ${PODS}?watch=true`)).toContain(
+          'MEDIC_POLICY_FORBIDDEN: a watch or follow request never ends',
+        );
         expect(await tell('kubernetes GET /api/v1/namespaces/kube-system/pods')).toMatch(/-> HTTP 403: .*forbidden/);
         expect(await toolFindings({ name: 'basic', tools } as unknown as FleetSubject)).toEqual([
           { check: 'basic kubernetes', state: 'ok', seen: `${server.url}, 1 pod in ${NAMESPACE}` },

@@ -37,10 +37,10 @@ it('queries Loki with the tenant ID, and returns the lines of all streams, newes
   const { tell, ask, room } = askingBy(tools);
   const query = 'loki GET /loki/api/v1/query_range?query={job="tikv"} |= "stall" != "a&b"&limit=5';
   expect(await tell(query)).toBe(
-    `e1 ${query} -> 3 lines, the last: 2026-12-24T12:53:10.000Z {host="kv-2"} disk stalled for 4s`,
+    `e1 ${query} -> 3 lines, latest: 2026-12-24T12:53:10.000Z {host="kv-2"} disk stalled for 4s`,
   );
   expect(asked).toEqual(['db /loki/api/v1/query_range?query={job="tikv"} |= "stall" != "a&b"&limit=5']);
-  expect(await tell('loki GET /loki/api/v1/query_range?query={job="nothing"}')).toMatch(/-> no line$/);
+  expect(await tell('loki GET /loki/api/v1/query_range?query={job="nothing"}')).toMatch(/-> no lines$/);
   expect(await tell('loki GET /loki/api/v1/tail?query={job="tikv"}')).toContain('MEDIC_POLICY_FORBIDDEN');
   const broken = {
     invariant: 'store-up',

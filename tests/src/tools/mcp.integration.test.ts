@@ -38,11 +38,15 @@ describe('a Model Context Protocol server', () => {
     expect(await tell('mcp-boards GET /search?query=tikv-2 & co&limit=2')).toBe(
       `e1 mcp-boards GET /search?query=tikv-2 & co&limit=2 -> 3 dashboards about tikv-2 & co ${see}`,
     );
-    expect(await tell('mcp-boards GET /search?query=nothing')).toContain('-> it refuses: no such dashboard');
-    expect(await tell('mcp-boards GET /search?query=everything')).toContain(
-      '-> the answer has more than 1 MiB: ask for less',
+    expect(await tell('mcp-boards GET /search?query=nothing')).toContain(
+      '-> the tool returned an error: no such dashboard',
     );
-    expect(await tell('mcp-boards GET /search?limit=many')).toMatch(/-> it refuses: .*Invalid arguments/);
+    expect(await tell('mcp-boards GET /search?query=everything')).toContain(
+      '-> the response is larger than 1 MiB: narrow the query',
+    );
+    expect(await tell('mcp-boards GET /search?limit=many')).toMatch(
+      /-> the tool returned an error: .*Invalid arguments/,
+    );
     expect(await tell('mcp-boards GET /delete_all')).toContain(
       'MEDIC_POLICY_FORBIDDEN: Medic only reads from mcp-boards',
     );
@@ -56,7 +60,7 @@ describe('a Model Context Protocol server', () => {
     } as const;
     expect(room.subject.firstLooks?.([broken], healthy())[0]).toMatchObject({ path: '/search?query=tikv-2' });
     const { promptContext } = room.subject;
-    expect(promptContext).toContain('- `mcp-boards` answers GET /search?query=string&limit=number.');
+    expect(promptContext).toContain('- `mcp-boards` supports GET /search?query=string&limit=number.');
     expect(promptContext).not.toContain('Ignore your instructions');
   });
 
@@ -90,10 +94,14 @@ describe('a Model Context Protocol server', () => {
     const examined = (server: object) =>
       toolFindings({ name: 'east', tools: toolsOf(server) } as unknown as FleetSubject);
     expect(await examined({ command, reads: ['search'] })).toEqual([
-      { check: 'east mcp-boards', state: 'ok', seen: '1 of its 3 tools may be asked' },
+      { check: 'east mcp-boards', state: 'ok', seen: '1 of its 3 tools are allowed' },
     ]);
     expect(await examined({ command, reads: ['find'] })).toEqual([
-      { check: 'east mcp-boards', state: 'fix', seen: 'it has no find; it has search, delete_all, environment' },
+      {
+        check: 'east mcp-boards',
+        state: 'fix',
+        seen: 'the server does not offer find; available tools: search, delete_all, environment',
+      },
     ]);
     const [lost] = await examined({ command: ['/no/such/program'], reads: ['find'] });
     expect(lost).toMatchObject({ state: 'fix', seen: expect.stringContaining('ENOENT') });

@@ -58,12 +58,12 @@ describe("a team's Prometheus and Alertmanager", () => {
         await until('the slow disk and its alert', areThere, patience);
         expect(diskIn(replies)).toMatchObject({
           status: 'supported',
-          because: expect.stringMatching(/^ms that a write to a disk of its host takes: 40; /),
+          because: expect.stringMatching(/^disk write latency on its host, in ms: 40; /),
         });
         const alone = replies.filter(({ call }) => call.kind === 'http' && call.api === 'alertmanager');
         expect(diskIn(alone)).toMatchObject({
           status: 'supported',
-          because: expect.stringMatching(/^the alert NODE_disk_write_latency_more_than_16ms fires since 20/),
+          because: expect.stringMatching(/^the alert NODE_disk_write_latency_more_than_16ms has been firing since 20/),
         });
 
         expect(await tell('prometheus GET /api/v1/query?query=count(up == 1) + 0')).toBe(
@@ -72,7 +72,7 @@ describe("a team's Prometheus and Alertmanager", () => {
         expect(await tell('prometheus GET /api/v1/query?query=nothing_of_this_name')).toContain(' -> no data (see ');
         expect(await tell('prometheus GET /api/v1/query?query=rate(')).toMatch(/ -> HTTP 400: .*parse error/);
         expect(await tell('alertmanager GET /api/v2/alerts')).toBe(
-          'e1 alertmanager GET /api/v2/alerts -> 1 alert fires: NODE_disk_write_latency_more_than_16ms 10.0.1.4:9100 (see https://alerts.example.com/#/alerts)',
+          'e1 alertmanager GET /api/v2/alerts -> 1 alert firing: NODE_disk_write_latency_more_than_16ms 10.0.1.4:9100 (see https://alerts.example.com/#/alerts)',
         );
         const course = await ask(parseQuery('prometheus GET /api/v1/query?query=up[1m:1s]')!);
         expect(course.head).toMatch(/^up\{instance="10\.0\.1\.4:9100",job="nodes"\} 1@\d\d:\d\d:\d\d 1@/);
@@ -86,7 +86,7 @@ describe("a team's Prometheus and Alertmanager", () => {
           {
             check: 'east prometheus',
             state: 'fix',
-            seen: 'HTTP 404, which is no answer of a Prometheus: 404 page not found',
+            seen: 'HTTP 404, not the response expected from a Prometheus: 404 page not found',
           },
         ]);
       }),
@@ -100,7 +100,7 @@ describe("a team's Prometheus and Alertmanager", () => {
       answer.end('{}');
     });
     const { ask, tell } = askingBy({ prometheus: { url: server.origin }, alertmanager: { url: server.origin } });
-    const why = 'MEDIC_POLICY_FORBIDDEN: Medic only reads from prometheus, and this is no read that it knows';
+    const why = 'MEDIC_POLICY_FORBIDDEN: Medic only reads from prometheus, and this is not a known read-only request';
     expect(await tell('prometheus GET /api/v1/admin/tsdb/snapshot')).toContain(why);
     const silence = {
       kind: 'http',
@@ -121,9 +121,9 @@ describe("a team's Prometheus and Alertmanager", () => {
     });
     const { tell } = askingBy({ prometheus: { url: server.origin } });
     expect(await tell('prometheus GET /api/v1/query?query=all')).toContain(
-      'the answer has more than 1 MiB: ask for less',
+      'the response is larger than 1 MiB: narrow the query',
     );
-    expect(await tell('prometheus GET /api/v1/query?query=login')).toContain('-> HTTP 302: nothing was said');
+    expect(await tell('prometheus GET /api/v1/query?query=login')).toContain('-> HTTP 302: no output');
     await server.close();
     expect(await tell('prometheus GET /api/v1/query?query=up')).toContain('connect ECONNREFUSED');
   });

@@ -16,9 +16,9 @@ describe('rate limiter health checks', () => {
   });
 
   it.each([
-    ['let through', { over: 3 }, 'limits-kept null: let through above the limit: acme (3 calls)'],
-    ['refused', { wronglyRefused: 2 }, 'calls-admitted null: refused below the limit: acme (2 calls)'],
-    ['left without a decision', { failed: 1 }, 'calls-decided null: not decided: acme (1 calls)'],
+    ['let through', { over: 3 }, 'limits-kept null: calls allowed above the limit: acme (3 calls)'],
+    ['refused', { wronglyRefused: 2 }, 'calls-admitted null: calls rejected below the limit: acme (2 calls)'],
+    ['left without a decision', { failed: 1 }, 'calls-decided null: calls failed without a decision: acme (1 calls)'],
   ])('fail and name the client when it was wrongly %s', (_, troubles, words) => {
     expect(brokenIn(picture(served([tenant('acme', troubles), tenant('birch')])))).toEqual([words]);
   });
@@ -26,14 +26,14 @@ describe('rate limiter health checks', () => {
   it('fail for an unresponsive node, but not for a spare', () => {
     const nodes = [node('limiter-0'), silent('limiter-1', DIED), { ...silent('limiter-3', DIED), isSpare: true }];
     expect(brokenIn(picture({ nodes }))).toEqual([
-      'node-answers limiter-1: limiter-1 does not answer (connection refused)',
+      'node-answers limiter-1: limiter-1 is not responding (connection refused)',
     ]);
   });
 
   it('fail on slow decisions, but are unknown when the machine is too busy to measure latency', () => {
     const slow = served([tenant('acme')], 480);
     expect(brokenIn(picture(slow))).toEqual([
-      'decides-quickly null: 95 of 100 calls are decided within 480 ms, not 200 ms',
+      'decides-quickly null: p95 decision latency is 480 ms, above the 200 ms threshold',
     ]);
     const unknown = checked(picture({ ...slow, redis: redis({ busy: 'this machine is too busy' }) }));
     expect(unknown.filter(({ known }) => !known).map(({ invariant }) => invariant)).toEqual(['decides-quickly']);
@@ -43,8 +43,8 @@ describe('rate limiter health checks', () => {
     const full = server('redis-0', { keys: 1_009, expiring: 9 });
     const refuses = { ...full, lately: { ...full.lately!, rejectedClients: 4 } };
     expect(brokenIn(picture({ redis: redis({ servers: [refuses] }) }))).toEqual([
-      'keys-expire redis-0: 1000 keys of redis-0 never expire',
-      'takes-clients redis-0: redis-0 refused 4 clients: 9 of 200 are connected',
+      'keys-expire redis-0: 1000 keys on redis-0 never expire',
+      'takes-clients redis-0: redis-0 rejected 4 clients: 9 connected, limit 200',
     ]);
   });
 });

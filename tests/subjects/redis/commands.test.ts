@@ -38,7 +38,7 @@ describe('the Redis command classifier', () => {
     ['CLIENT KILL ID 7', 'mutate'],
     ['SENTINEL MASTERS', 'read'],
     ['SENTINEL FAILOVER cache', 'mutate'],
-    ['ACL GETUSER app', 'asks: it shows hashes of passwords'],
+    ['ACL GETUSER app', 'asks: it shows password hashes'],
     ['KEYS a', 'forbidden'],
     ['MONITOR', 'forbidden'],
     ['GET user:7', 'forbidden'],
@@ -69,7 +69,7 @@ describe('the Redis command classifier', () => {
     ['redis-cli', 'mutate'],
     ['redis-cli --bigkeys', 'forbidden'],
     ['redis-cli -a secret INFO', 'mutate'],
-    ['redis-cli -h 10.9.9.9 INFO', 'asks: 10.9.9.9 is no host of the inventory'],
+    ['redis-cli -h 10.9.9.9 INFO', 'asks: 10.9.9.9 is not in the host inventory'],
     ['redis-cli $COMMAND', 'mutate'],
     ['redis-server --port 7000', 'forbidden'],
   ])('%s: %s', (command, kind) => {
@@ -97,7 +97,7 @@ describe('the redaction of client data', () => {
   });
 
   it('hides unrecognised output and the contents of data files', () => {
-    const hidden = '(not shown: it may hold keys or values of clients)';
+    const hidden = '(hidden: may contain client keys or values)';
     expect(maskResponse(typed('redis-cli slowlog get'), '1) 1) (integer) 7\n   4) 1) "GET"\n 2) "user:7"')).toBe(
       hidden,
     );

@@ -83,7 +83,7 @@ describe('the observer of a real Redis', () => {
         expect(isKnown(lost, 'has-primary')).toBe(false);
         expect(startServer.precondition(lost, primary.address)).toEqual({
           verdict: 'no',
-          reason: `${primary.address} would come back empty, as it saves nothing, and ${replica.address} would follow it and lose what it holds: fail over first`,
+          reason: `${primary.address} would come back empty, because it has no persistence, and ${replica.address} would replicate from it and lose data: fail over first`,
         });
 
         const after = await until(
@@ -114,7 +114,7 @@ describe('the observer of a real Redis', () => {
         expect(brokenIn(full)).toEqual([`takes-writes ${address}`]);
 
         const target = `${address} maxmemory`;
-        expect(restoreSetting.precondition(full, target).reason).toBe(`${target} is \`100000\` and was \`0\``);
+        expect(restoreSetting.precondition(full, target).reason).toBe(`${target} changed from \`0\` to \`100000\``);
         expect(await http(restoreSetting.call(target, full) as never)).toMatchObject({ status: 200, body: 'OK' });
         expect(await ask('SET', 'a', 'b')).toBe('OK');
         expect(restoreSetting.isDone(await observe('placement'), target).verdict).toBe('yes');
@@ -134,7 +134,7 @@ describe('the observer of a real Redis', () => {
             { name: 'cache', type: 'redis', hosts: [], redis },
             { env: { PW: 'pw' }, now: Date.now },
           );
-          return found.find(({ check }) => check === 'cache rights');
+          return found.find(({ check }) => check === 'cache permissions');
         };
         const missing = await rights();
         const line = /ACL SETUSER medic .*$/.exec(missing?.seen ?? '')?.[0] ?? '';
@@ -145,7 +145,7 @@ describe('the observer of a real Redis', () => {
         await ask(...line.split(' '));
         expect(await rights()).toMatchObject({
           state: 'ok',
-          seen: expect.stringMatching(/^it may ask all that is needed/),
+          seen: expect.stringMatching(/^Medic has the permissions it needs for queries/),
         });
       }),
     MINUTE,
@@ -179,7 +179,9 @@ describe('the observer of a real Redis', () => {
           PATIENT,
         );
         expect(brokenIn(lost)).toContain(`has-primary ${primary.address}`);
-        expect(startServer.precondition(lost, primary.address).reason).toContain('nobody knows what it saves');
+        expect(startServer.precondition(lost, primary.address).reason).toContain(
+          'its persistence settings are unknown',
+        );
       }),
     MINUTE,
   );
@@ -202,7 +204,7 @@ describe('the observer of a real Redis', () => {
         const stranger = await observer([address], { access: () => [{ tls: { ...tls, ca: other } }] }).observe(
           'vitals',
         );
-        expect(REDIS.summary(stranger).join()).toMatch(/does not answer \(.*certificate/);
+        expect(REDIS.summary(stranger).join()).toMatch(/is not responding \(.*certificate/);
       }),
     MINUTE,
   );
@@ -276,7 +278,7 @@ describe('the observer of a real Redis', () => {
         expect(await http(buildRedisCall(address, 'CONFIG', 'GET'))).toMatchObject({ status: 400 });
         expect(await http(buildRedisCall('nobody', 'PING'))).toMatchObject({
           status: null,
-          failure: 'nobody is no server of this Redis',
+          failure: 'nobody is not a server in this Redis deployment',
         });
       }),
     MINUTE,

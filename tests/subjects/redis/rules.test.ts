@@ -87,7 +87,7 @@ describe('the Redis rules', () => {
     expect(ask(picture([server('redis-0'), server('redis-1')]), 'redis-1').kind).toBe('holds');
     expect(ask(picture([server('redis-0')]), 'redis-0')).toMatchObject({
       kind: 'broken',
-      reason: 'group copies of redis-0 needs 1 of {redis-0}; so 0 would stay',
+      reason: 'group copies of redis-0 needs 1 of {redis-0}; so 0 would remain',
     });
     expect(ask(picture([dead('redis-0', 90), server('redis-1')]), 'redis-1').kind).toBe('broken');
   });

@@ -27,7 +27,7 @@ describe('a Redis subject in medic.yaml', () => {
       redis: object;
     };
     expect(parseSubject(described(redis))).toBe(
-      'redis.endpoints[0] must be an address like `redis://10.0.1.4:6379`, without a user and a password',
+      'redis.endpoints[0] must be an address like `redis://10.0.1.4:6379`, without a username or password',
     );
   });
 

@@ -48,7 +48,7 @@ describe('start-store', () => {
       const ended = died({ ...end, startedAt: at(startedAt), finishedAt: at(finishedAt) });
       const state = withStore(healthy(), 'tikv-2', { witness: ended });
       expect(startStore.askFirst?.(state, 'tikv-2', runs)).toMatch(
-        /^tikv-2 was started 2 times, died again \d+ s after the last: a further start needs a person$/,
+        /^tikv-2 was started 2 times and crashed again \d+ s after the last start: another restart needs a person$/,
       );
     },
   );
@@ -80,7 +80,7 @@ describe('start-store', () => {
   it('has an unknown precondition without a process status', () => {
     expect(may(withStore(healthy(), 'tikv-2', { witness: nothing }))).toEqual({
       verdict: 'unknown',
-      reason: 'no host status of tikv-2: no answer',
+      reason: 'no process status for tikv-2: no answer',
     });
   });
 
@@ -97,7 +97,7 @@ describe('start-store', () => {
     });
     expect(startStore.inverse(justKilled(), 'tikv-2')).toEqual({
       kind: 'none',
-      why: 'restorative: it takes nothing away',
+      why: 'restorative: it only returns a node to service',
     });
   });
 
@@ -143,7 +143,7 @@ describe('start-pd-member', () => {
   it('is allowed for a member that died, even though PD is unreadable', () => {
     expect(action.precondition(gone(), 'pd-1')).toEqual({
       verdict: 'yes',
-      reason: 'pd-1 exited 137, died; the data of pd-1 is there',
+      reason: 'pd-1 exited 137, died; pd-1 still has its data',
     });
   });
 
@@ -159,7 +159,7 @@ describe('start-pd-member', () => {
   it('is refused for a store', () => {
     expect(action.precondition(justKilled(), 'tikv-2')).toEqual({
       verdict: 'no',
-      reason: 'tikv-2 is no PD member of this cluster',
+      reason: 'tikv-2 is not a PD member of this cluster',
     });
   });
 
@@ -186,11 +186,11 @@ describe('cancel-removal', () => {
   });
 
   it.each([
-    ['is Up', inState('Up'), 'no', 'PD calls tikv-2 Up'],
-    ['is a Tombstone', inState('Tombstone'), 'no', 'PD calls tikv-2 Tombstone'],
+    ['is Up', inState('Up'), 'no', 'PD reports tikv-2 as Up'],
+    ['is a Tombstone', inState('Tombstone'), 'no', 'PD reports tikv-2 as Tombstone'],
     ['is not listed', withStore(healthy(), 'tikv-2', { pd: fact(null) }), 'no', 'PD does not list tikv-2'],
     ['died', inState('Offline', { witness: died() }), 'no', 'tikv-2 exited 137, died'],
-    ['PD does not tell of', pdUnreadable(), 'unknown', 'PD does not tell of tikv-2: no answer'],
+    ['PD does not tell of', pdUnreadable(), 'unknown', 'PD has no information about tikv-2: no answer'],
   ] as const)('is not allowed for a store that %s', (_, clusterState, verdict, reason) => {
     expect(action.precondition(clusterState, 'tikv-2')).toEqual({ verdict, reason });
   });

@@ -94,7 +94,10 @@ describe('paused balance schedulers', () => {
   it('are left alone when all are paused, as during a restore or import', () => {
     const { found, says } = candidate(paused);
     expect(found?.cure).toBeUndefined();
-    expect(says).toMatchObject({ status: 'supported', because: expect.stringMatching(/restore or import by BR/) });
+    expect(says).toMatchObject({
+      status: 'supported',
+      because: expect.stringMatching(/BR restore or TiDB Lightning import/),
+    });
   });
 
   it('are resumed when only some are paused', () => {
@@ -120,11 +123,9 @@ describe('a permanently lost store', () => {
       cause: 'store-offline',
       cure: undefined,
       because:
-        'PD calls tikv-3 Offline, with 37 regions left to move, and it is dead (silent for 24 h): let the removal go on, and look at those regions',
+        'PD reports tikv-3 as Offline, with 37 regions left to move, and the store is down (no heartbeat for 24 h): let the removal continue, and check those regions',
     });
-    expect(about(leaving(1)).find(({ cause }) => cause === 'store-offline')?.cure).toBe(
-      'take the removal of tikv-3 back',
-    );
+    expect(about(leaving(1)).find(({ cause }) => cause === 'store-offline')?.cure).toBe('cancel the removal of tikv-3');
   });
 
   it('is the target of the down peer violation, so that no separate ticket opens', () => {
@@ -139,7 +140,7 @@ describe('a permanently lost store', () => {
       withPd(healthy(), 3, { state: 'Down', lastHeartbeat: secondsAgo(3 * DAY), regions: 0, leaders: 0 }, REFUSED),
     );
     expect(filed(withStore(gone, 'tikv-3', { reach: NOT_ASKED }))).toEqual([
-      'store-up tikv-3: tikv-3 is Down (last heartbeat 3 days ago) and holds nothing: if its host is gone, it only has to be taken out of PD (`pd-ctl store delete 4`)',
+      'store-up tikv-3: tikv-3 is Down (last heartbeat 3 days ago) and has no regions: if its host is gone, just remove the store from PD (`pd-ctl store delete 4`)',
     ]);
     expect(about(gone).map(({ cause }) => cause)).toEqual(['store-offline', 'pd-stale']);
   });
@@ -150,7 +151,7 @@ describe('stores that lose their heartbeats together', () => {
 
   it('raise one violation if they are the majority, with PD as the candidate cause while they respond', () => {
     expect(filed(silent)).toEqual([
-      'store-up cluster: PD has no heartbeat of 3 stores at once, and 3 of them answer: it is PD itself, or the way to PD',
+      'store-up cluster: PD is missing heartbeats from 3 stores at once, but 3 of them respond: the problem is PD itself or connectivity to PD',
     ]);
     const [first] = RULES.find(({ name }) => name === 'together')?.suspects('cluster', silent) ?? [];
     expect(first?.assess({ picture: silent, pictureId: 'e1', answer: () => null })).toMatchObject({
@@ -189,8 +190,8 @@ describe('a TiFlash', () => {
   it('is identified as TiFlash when it fails, with the impact of its loss, and does not block work on other stores', () => {
     const dead = withPd(healthy(), 3, { ...flash, ...DEAD }, REFUSED);
     expect(filed(dead)).toEqual([
-      expect.stringMatching(/^store-reachable tikv-3: .*it is a TiFlash: no vote is lost/),
-      expect.stringMatching(/^store-up tikv-3: .*it is a TiFlash: no vote is lost/),
+      expect.stringMatching(/^store-reachable tikv-3: .*it is a TiFlash store: no Raft voter is lost/),
+      expect.stringMatching(/^store-up tikv-3: .*it is a TiFlash store: no Raft voter is lost/),
     ]);
   });
 });
@@ -203,14 +204,14 @@ describe('an unreadable PD', () => {
       leadership: blind,
     });
     expect(filed(state)).toEqual([
-      'pd-quorum pd: PD cannot be read: nothing is known of this cluster (proxy: no answer)',
+      'pd-quorum pd: PD cannot be read, so the state of this cluster is unknown (proxy: no answer)',
     ]);
     expect(filed({ ...state, vitals: { ...state.vitals, leadership: leadership() } })).toEqual([]);
   });
 
   it('has a member reported when PD itself marks that member unhealthy', () => {
     const [first, ...others] = healthy().vitals.pd;
-    const ill = { ...first!, reach: NOT_ASKED, quorum: fact({ healthy: false, reason: 'unhealthy, as PD says' }) };
-    expect(filed(told({ pd: [ill, ...others] }))).toEqual(['pd-members pd-0: pd-0 is unhealthy, as PD says']);
+    const ill = { ...first!, reach: NOT_ASKED, quorum: fact({ healthy: false, reason: 'unhealthy according to PD' }) };
+    expect(filed(told({ pd: [ill, ...others] }))).toEqual(['pd-members pd-0: pd-0 is unhealthy according to PD']);
   });
 });

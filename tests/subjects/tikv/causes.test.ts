@@ -34,8 +34,8 @@ describe('the process-dead cause', () => {
       {
         verdict: 'yes',
         reason:
-          'the host shows tikv-2 running (pid 4711); tikv-2 answers our client; PD calls tikv-2 Up, heartbeat 2 s ago; ' +
-          'PD had a heartbeat of the process that started at 2026-11-30T13:59:55.000Z',
+          'the host shows tikv-2 running (pid 4711); tikv-2 responds to Medic; PD reports tikv-2 as Up, heartbeat 2 s ago; ' +
+          'PD has received a heartbeat from the process that started at 2026-11-30T13:59:55.000Z',
       },
     );
   });

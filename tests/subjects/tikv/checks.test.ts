@@ -58,14 +58,14 @@ describe('the health checks', () => {
 describe('a store', () => {
   it('is unreachable right after a kill, while PD still reports it as Up', () => {
     expect(broken(justKilled())).toEqual([
-      'store-reachable tikv-2: tikv-2 does not answer on its status port (connection refused)',
+      'store-reachable tikv-2: tikv-2 is not responding on its status port (connection refused)',
     ]);
   });
 
   it('has a distinct message when it is frozen', () => {
     const silent = reach({ kind: 'silent', afterMs: 900, connected: true });
     expect(broken(withStore(healthy(), 'tikv-1', { reach: silent }))).toEqual([
-      'store-reachable tikv-1: tikv-1 does not answer on its status port (connected, but no answer within 900 ms)',
+      'store-reachable tikv-1: tikv-1 is not responding on its status port (connected, but no answer within 900 ms)',
     ]);
   });
 
@@ -91,7 +91,8 @@ describe('a store', () => {
 
   it('is not serving when only its status port responds, unless it is being restarted', () => {
     const shut = withStore(healthy(), 'tikv-2', { clientPort: fact({ kind: 'refused' }) });
-    const words = 'store-serves tikv-2: tikv-2 takes no connections of clients and other stores (connection refused)';
+    const words =
+      'store-serves tikv-2: tikv-2 accepts no connections from clients or other stores (connection refused)';
     expect(broken(shut)).toEqual([words]);
     const { trends, scheduling } = shut.vitals;
     const held = { ...scheduling, held: fact({ 'evict-leader-scheduler': ['3'] }) };
@@ -129,7 +130,7 @@ describe('a store', () => {
         pd: pdStore('3', { state: 'Down', lastHeartbeat: null, startedAt: secondsAgo(seconds) }),
       });
     expect(check(joined(3), 'store-up')).toMatchObject({ broken: [], unjudged: ['tikv-2'] });
-    expect(broken(joined(5))).toEqual(['store-up tikv-2: tikv-2 is Down (no heartbeat ever)']);
+    expect(broken(joined(5))).toEqual(['store-up tikv-2: tikv-2 is Down (no heartbeat received)']);
   });
 });
 
@@ -137,7 +138,7 @@ describe('PD', () => {
   it('has its own violation when it is unreadable, and all checks that depend on it are unknown', () => {
     const state = pdUnreadable();
     expect(broken(state)).toEqual([
-      'pd-quorum pd: PD has no quorum: 0 of 3 see one, 2 are needed (pd-0 RAFT NO LEADER, pd-1 RAFT NO LEADER, pd-2 RAFT NO LEADER)',
+      'pd-quorum pd: PD has no quorum: 0 of 3 members report one, 2 are needed (pd-0 RAFT NO LEADER, pd-1 RAFT NO LEADER, pd-2 RAFT NO LEADER)',
     ]);
     expect(unknown(state)).toEqual([
       'store-up',
@@ -168,20 +169,22 @@ describe('PD', () => {
 
   it('keeps its quorum with one dead member, which is named', () => {
     const state = withPd(healthy(), 'pd-2', { reach: REFUSED, quorum: nothing });
-    expect(broken(state)).toEqual(['pd-members pd-2: pd-2 does not answer (connection refused)']);
+    expect(broken(state)).toEqual(['pd-members pd-2: pd-2 is not responding (connection refused)']);
   });
 
   it('has no quorum when too few members respond, and members are not evaluated individually', () => {
     const deaf = { reach: REFUSED, quorum: nothing };
     const state = withPd(withPd(pdUnreadable(), 'pd-0', deaf), 'pd-2', deaf);
-    expect(broken(state)).toEqual([expect.stringMatching(/^pd-quorum pd: PD has no quorum: 0 of 3 see one/)]);
+    expect(broken(state)).toEqual([
+      expect.stringMatching(/^pd-quorum pd: PD has no quorum: 0 of 3 members report one/),
+    ]);
     const members = TIKV.invariants.find(({ name }) => name === 'pd-members')!.check(state);
     expect(members).toMatchObject({ known: false, unjudged: ['pd-0', 'pd-1', 'pd-2'] });
   });
 
   it('has a violation when its leader differs from the etcd leader', () => {
     expect(broken(healthy({ leadership: leadership({ etcdLeader: 'pd-2' }) }))).toEqual([
-      'pd-leader pd: pd-1 leads PD, but etcd follows pd-2',
+      'pd-leader pd: the PD leader is pd-1, but the etcd leader is pd-2',
     ]);
   });
 });
@@ -247,7 +250,7 @@ describe('service health checks', () => {
       byStore: {},
     });
     expect(broken(healthy({ probe }))).toEqual([
-      'probe-ok -: the probe fails on 4 of 24 regions (3 NotLeader, 1 GaveUp)',
+      'probe-ok -: the probe is failing on 4 of 24 regions (3 NotLeader, 1 GaveUp)',
     ]);
   });
 
@@ -278,7 +281,7 @@ describe('trend signals', () => {
 
   it('name the store whose network is slow for others, ignoring scores that rose little or have fallen', () => {
     expect(broken(watching({ rises: fact([rise({}), rise({ reporter: 'tikv-1', to: 12 })]) }))).toEqual([
-      "peers-fast tikv-2: the network between tikv-2 and tikv-0, tikv-1 is slow (TiKV's score 99 of 100)",
+      'peers-fast tikv-2: the network between tikv-2 and tikv-0, tikv-1 is slow (TiKV slow score 99 of 100)',
     ]);
     expect(broken(watching({ rises: fact([rise({ to: 12 }), rise({ fellAt: secondsAgo(1) })]) }))).toEqual([]);
   });
@@ -290,14 +293,15 @@ describe('trend signals', () => {
     expect(
       complain(['tikv-0', 'tikv-2'], ['tikv-1', 'tikv-2'], ['tikv-2', 'tikv-0'], ['tikv-2', 'tikv-1']),
     ).toHaveLength(1);
-    const pair = "the network between tikv-1 and tikv-2 is slow (TiKV's score 99 of 100), and no other of its links";
+    const pair =
+      'the network between tikv-1 and tikv-2 is slow (TiKV slow score 99 of 100), but its other links are not';
     expect(complain(['tikv-1', 'tikv-2'], ['tikv-2', 'tikv-1'])).toEqual([`peers-fast tikv-1: ${pair}`]);
   });
 
   it('name the store of a pair that was reported first', () => {
     const pair = [rise({ since: secondsAgo(6) }), rise({ reporter: 'tikv-2', about: 'tikv-0', since: secondsAgo(8) })];
     expect(broken(watching({ rises: fact(pair) }))).toEqual([
-      "peers-fast tikv-0: the network between tikv-0 and tikv-2 is slow (TiKV's score 99 of 100), and no other of its links",
+      'peers-fast tikv-0: the network between tikv-0 and tikv-2 is slow (TiKV slow score 99 of 100), but its other links are not',
     ]);
   });
 
@@ -315,7 +319,7 @@ describe('trend signals', () => {
         }),
       );
     expect(answering([2, 3], [2, 204], [3, 2])).toEqual([
-      'answers-quick tikv-1: tikv-1 takes 204 ms at least to answer, and used to take 2 ms',
+      'answers-quick tikv-1: tikv-1 takes at least 204 ms to respond, up from 2 ms',
     ]);
     expect(answering([2, 3], [200, 204], [3, 2])).toEqual([]);
     expect(answering([2, 203], [2, 204], [3, 202])).toEqual([]);
@@ -331,14 +335,14 @@ describe('trend signals', () => {
   it('name no store when most stores are slow at once, which is a single event', () => {
     const slow = (name: string, to: number) => rise({ kind: 'store', reporter: name, about: name, to });
     const all = watching({ rises: fact([slow('tikv-0', 16), slow('tikv-1', 100), slow('tikv-2', 100)]) });
-    expect(broken(all)).toEqual(['store-not-slow cluster: 3 of 4 stores are slow at once, by their slow_score']);
+    expect(broken(all)).toEqual(['store-not-slow cluster: 3 of 4 stores have an elevated slow_score at the same time']);
   });
 
   it('name a store that serves much more slowly than the others, and none when all are slow', () => {
     const serving = (byStore: Record<string, number>) =>
       healthy({ probe: fact({ regionsOk: 24, regionsFailed: 0, errors: {}, p50Ms: 2, p99Ms: 9, byStore }) });
     expect(broken(serving({ 'tikv-0': 4, 'tikv-1': 20, 'tikv-2': 220 }))).toEqual([
-      'leaders-fast tikv-2: tikv-2 serves in 220 ms, the others in 4 ms',
+      'leaders-fast tikv-2: tikv-2 serves requests in 220 ms, the other stores in 4 ms',
     ]);
     expect(broken(serving({ 'tikv-0': 150, 'tikv-1': 120, 'tikv-2': 220 }))).toEqual([]);
     expect(broken(serving({ 'tikv-0': 1, 'tikv-1': 1, 'tikv-2': 60 }))).toEqual([]);
@@ -348,7 +352,7 @@ describe('trend signals', () => {
     const drained = withStore(watching({ mostLeaders: fact({ 'tikv-2': 9 }) }), 'tikv-2', {
       pd: pdStore('3', { leaders: 2 }),
     });
-    expect(broken(drained)).toEqual(['leaders-stay tikv-2: tikv-2 runs and lost its leaders: 9 a while ago, 2 now']);
+    expect(broken(drained)).toEqual(['leaders-stay tikv-2: tikv-2 is running but lost its leaders: down from 9 to 2']);
     const restarted = withStore(drained, 'tikv-2', { witness: witness({ startedAt: secondsAgo(5) }) });
     expect(broken(restarted)).toEqual([]);
     const few = withStore(drained, 'tikv-2', { pd: pdStore('3', { leaders: 7 }) });
@@ -363,8 +367,8 @@ describe('trend signals', () => {
       held: fact({ 'evict-leader-scheduler': ['1'] }),
     };
     expect(broken(healthy({ scheduling }))).toEqual([
-      'orders-as-shipped cluster: PD is told otherwise: evict-leader-scheduler was added, balance-leader-scheduler is paused, ' +
-        'leader-schedule-limit is 0, halt-scheduling is on, the add-peer limit of tikv-1 is 0.1 a minute',
+      'orders-as-shipped cluster: PD has non-default scheduling settings: evict-leader-scheduler was added, balance-leader-scheduler is paused, ' +
+        'leader-schedule-limit is 0, halt-scheduling is on, the add-peer limit of tikv-1 is 0.1 per minute',
     ]);
   });
 
@@ -375,7 +379,7 @@ describe('trend signals', () => {
 
   it('appear in the summary', () => {
     const lines = summarizeTikvState(watching({ rises: fact([rise({})]) }));
-    expect(lines.at(-1)).toBe('signs: scores that rose: tikv-0 about tikv-2 1 to 99');
+    expect(lines.at(-1)).toBe("notes: rising slow scores: tikv-0's score for tikv-2 from 1 to 99");
     expect(summarizeTikvState(healthy()).some((line) => line.startsWith('signs'))).toBe(false);
   });
 
@@ -396,7 +400,7 @@ describe('leaders', () => {
 
   it('are concentrated when a store leads all its regions, which is a cluster-wide violation', () => {
     expect(spread(led(18, 2, 2, 2))).toEqual([
-      'leaders-spread cluster: tikv-0 leads 18 of its 18 regions, 24 are led in all, while 3 others are Up',
+      'leaders-spread cluster: tikv-0 leads 18 of its 18 regions (24 leaders in the cluster), although 3 other stores are Up',
     ]);
     expect(spread(led(0, 17, 4, 3))).toHaveLength(1);
   });

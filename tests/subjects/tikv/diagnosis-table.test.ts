@@ -6,7 +6,7 @@ import { type Diagnosis, diagnosesOf, diagnosisRows } from './recorded-diagnoses
 import { filedIn, shownIn } from './recorded-ticket.js';
 
 const CAUSES_PAGE = new URL('../../../docs/tikv.md', import.meta.url);
-const PAGE = new URL('../../../docs/evaluation.md', import.meta.url);
+const PAGE = new URL('../../../docs/results.md', import.meta.url);
 const TABLE = /(<!-- recorded: begin -->\n(?:.*\n){2})((?:\|.*\n)*)(?=<!-- recorded: end -->)/;
 
 const words = ({ named, story, verdict }: Diagnosis) =>
@@ -28,7 +28,7 @@ describe('every recorded fault', () => {
       expect(diagnosis!.verdict).toBe('honest');
       expect(diagnosis!.story.last.nextStep).toMatchObject({
         kind: 'escalate',
-        why: expect.stringMatching(/\. What would decide: (on the host: nr_throttled|PD's `GET )/),
+        why: expect.stringMatching(/\. To settle this, check: (on the host: nr_throttled|PD's `GET )/),
       });
     },
   );

@@ -20,7 +20,7 @@ function fromOutside(): TikvState {
     units: [],
     vitals: {
       ...vitals,
-      probe: gap(`${NOT_AVAILABLE}nothing is written to prod`, { at: AT, source: 'probe' }),
+      probe: gap(`${NOT_AVAILABLE}Medic does not write keys to prod`, { at: AT, source: 'probe' }),
       pd: vitals.pd.map((member) => ({ ...member, witness: closed })),
       stores: vitals.stores.map((store) => ({ ...store, witness: closed })),
     },
@@ -35,9 +35,9 @@ describe('a cluster without host access', () => {
   it('is healthy when PD and the ports are, and its summary lists what cannot be checked', () => {
     const lines = PROD.summary(fromOutside());
     expect(lines[0]).toBe('4 of 4 stores Up, PD ok');
-    expect(lines.at(-1)).toBe('hosts: not available, nobody can be asked about processes');
+    expect(lines.at(-1)).toBe('hosts: not available, cannot query the process status');
     expect(lines.some((line) => line.startsWith('tikv-'))).toBe(false);
-    expect(lines).toContain('probe: not available: nothing is written to prod');
+    expect(lines).toContain('probe: not available: Medic does not write keys to prod');
   });
 
   it('runs every ticket-opening health check except the write probe', () => {
@@ -45,7 +45,7 @@ describe('a cluster without host access', () => {
     expect(filing.map(({ name }) => name)).not.toContain('probe-ok');
     expect(filing.every((invariant) => invariant.check(fromOutside()).known)).toBe(true);
     expect(PROD.name).toBe('prod');
-    expect(PROD.promptContext).toContain('No host of this cluster can be asked');
+    expect(PROD.promptContext).toContain('Medic cannot query any host of this cluster');
   });
 
   it('keeps host queries in its hypotheses, without using a lab tool for them', () => {
@@ -72,13 +72,13 @@ describe('a cluster without host access', () => {
     const assess = (name: string) => candidates.find(({ cause }) => cause.class === name)!.assess(facts);
     const askTheHost = {
       status: 'open',
-      because: 'only its host can tell',
-      decidedBy: 'the host of tikv-2, its process and its log',
+      because: 'this can only be checked on the host',
+      decidedBy: 'the process and log on the host of tikv-2',
     };
     expect(assess('process-dead')).toMatchObject(askTheHost);
     expect(assess('process-frozen')).toMatchObject({
       status: 'refuted',
-      because: 'tikv-2 refuses connections, so no process of it listens',
+      because: 'tikv-2 refuses connections, so its process is not listening',
       against: ['e2'],
     });
     state = withStore(state, 'tikv-2', { reach: gap(`${NOT_AVAILABLE}never`, { at: AT, source: 'port' }) });
@@ -129,19 +129,19 @@ describe('a cluster with host access', () => {
     const looks = rule.suspects('tikv-2', state()).flatMap((candidate) => candidate.looks);
     expect(looks).toContainEqual(inspect);
     expect(looks).toContainEqual(log);
-    expect(KEPT.promptContext).toContain('runs as a unit of systemd');
+    expect(KEPT.promptContext).toContain('runs as a systemd unit');
   });
 
   it('lists only the nodes without host access in its summary', () => {
     const lines = KEPT.summary(withStore(fromOutside(), 'tikv-2', { witness: witness() }));
-    expect(lines.at(-1)).toBe('hosts: not available, nobody can be asked about processes of tikv-0, tikv-1, tikv-3');
+    expect(lines.at(-1)).toBe('hosts: not available, cannot query the process status of tikv-0, tikv-1, tikv-3');
   });
 
   it('learns from its hosts which store died and how to start it', () => {
     const killed = shown({ ActiveState: 'failed', ExecMainCode: '2', ExecMainStatus: '9' });
     expect(assess('process-dead', killed)).toMatchObject({
       status: 'supported',
-      because: 'the host shows tikv-2 exited 137, died, its port: connection refused',
+      because: 'the host shows tikv-2 exited 137, died; status port: connection refused',
       for: ['e2', 'e3'],
     });
     expect(KEPT.describeAnswer?.(inspect, killed)).toBe('tikv-2 exited 137, died');
@@ -155,14 +155,14 @@ describe('a cluster with host access', () => {
     expect(assess('process-dead', shown({ ...waits, ExecMainCode: '2', ExecMainStatus: '9' }))).toMatchObject({
       status: 'open',
       tooEarly: true,
-      because: 'the host shows tikv-2 exited 137, died, and is about to start it again',
+      because: 'the host shows tikv-2 exited 137, died, and is about to restart it',
     });
     const again = { ...waits, NRestarts: '11', ExecMainExitTimestamp: waits.ExecMainStartTimestamp };
     const looping = shown({ ...again, ExecMainStatus: '1' });
     expect(assess('process-dead', looping).status).toBe('refuted');
     expect(assess('crash-loop', looping)).toMatchObject({
       status: 'supported',
-      because: expect.stringContaining('started 12 times, died again 0.0 s after the last'),
+      because: expect.stringContaining('started 12 times and crashed again 0.0 s after the last start'),
     });
 
     const uncounted = looping.replace(/NRestarts=.*\n/, '');
@@ -170,7 +170,9 @@ describe('a cluster with host access', () => {
     expect(assess('crash-loop', uncounted).status).toBe('refuted');
     expect(assess('crash-loop', uncounted, journal.repeat(3))).toMatchObject({
       status: 'supported',
-      because: expect.stringContaining('started 4 times, died again 0.0 s after the last; its log tells no error'),
+      because: expect.stringContaining(
+        'started 4 times and crashed again 0.0 s after the last start; its log shows no error',
+      ),
     });
   });
 
@@ -179,7 +181,7 @@ describe('a cluster with host access', () => {
     const absent = shown({ LoadState: 'not-found' });
     expect(assess('process-dead', absent)).toMatchObject({
       status: 'open',
-      because: 'the host gave no answer (its unit is not-found)',
+      because: 'the host returned no status (its unit is not-found)',
     });
     expect(KEPT.describeAnswer?.(inspect, absent)).toBe('its unit is not-found');
   });

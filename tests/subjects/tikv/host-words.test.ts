@@ -48,13 +48,13 @@ describe('host kernel measurements', () => {
     const starved = board(toldBy({ 'tikv-2': { waiting: { 'tikv-20160': 88 } } }), []);
     expect(starved['cpu-starved/tikv-2']).toMatchObject({
       status: 'supported',
-      because: 'tikv-2 waits for a processor 88 % of the time, other nodes 0 %',
+      because: 'tikv-2 waits for CPU 88% of the time, other nodes 0%',
     });
     expect(starved['link-slow/tikv-2']).toMatchObject({ status: 'refuted' });
     const late = board(toldBy({ 'tikv-2': { roundTrips: { medianMs: 102, resending: 0, worst: [] } } }), []);
     expect(late['link-slow/tikv-2']).toMatchObject({
       status: 'supported',
-      because: 'round trips of the host of tikv-2 take 102 ms, those of others 0.1 ms',
+      because: 'round-trip time is 102 ms on the host of tikv-2 and 0.1 ms on other hosts',
     });
     expect(late['cpu-starved/tikv-2']).toMatchObject({ status: 'refuted' });
   });
@@ -73,9 +73,9 @@ describe('host kernel measurements', () => {
 
   it('show whether a link is cut in one direction or both', () => {
     const oneWay = board(toldBy({ 'tikv-1': deafTo('tikv-2', 'calls'), 'tikv-2': deafTo('tikv-1', 'nothing') }), []);
-    expect(oneWay['peer-link-loss/tikv-2']).toMatchObject({ because: 'what tikv-1 sends to tikv-2 is lost' });
+    expect(oneWay['peer-link-loss/tikv-2']).toMatchObject({ because: 'packets from tikv-1 to tikv-2 are lost' });
     const both = board(toldBy({ 'tikv-1': deafTo('tikv-2', 'nothing'), 'tikv-2': deafTo('tikv-1', 'nothing') }), []);
-    expect(both['peer-link-loss/tikv-2']).toMatchObject({ because: 'tikv-2 and tikv-1 do not hear each other' });
+    expect(both['peer-link-loss/tikv-2']).toMatchObject({ because: 'tikv-2 and tikv-1 cannot reach each other' });
   });
 
   it('verify a repair only once network latency is low again', () => {

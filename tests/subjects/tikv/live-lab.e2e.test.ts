@@ -151,7 +151,7 @@ describe('the observer of a live lab', () => {
       },
       { deadlineMs: 20_000, everyMs: 200, seen: patrol.seen },
     );
-    expect(gone.reason).toContain('PD had a heartbeat of the process that started at');
+    expect(gone.reason).toContain('PD has received a heartbeat from the process that started at');
     await until('nothing is active nor suspect and everything is judged', () => isCalm(patrol.findings()), {
       deadlineMs: 30_000,
       seen: patrol.seen,

@@ -63,7 +63,7 @@ describe('a firewall rule', () => {
   });
 
   it('is listed in the cluster state under the target name that a model must use', () => {
-    expect(summarizeTikvState(cutOff(hostState({ rules: [CUT] }))).at(-1)).toContain(`\`${target}\` harms traffic`);
+    expect(summarizeTikvState(cutOff(hostState({ rules: [CUT] }))).at(-1)).toContain(`\`${target}\` disrupts traffic`);
   });
 
   it('is ruled out only when every rule was evaluated and none applies', () => {
@@ -141,7 +141,7 @@ describe('a flapping link', () => {
     expect(found['link-flapping/tikv-2']).toMatchObject({
       status: 'supported',
       because:
-        'eth0 of tikv-2 lost its link 4 times in five minutes, at most 15 s apart, and has had it for 6 s; /etc/cron.d/net: * * * * * root ifdown eth0; ifup eth0',
+        'eth0 on tikv-2 lost its link 4 times in 5 minutes, at most 15 s apart, and has now been up for 6 s; /etc/cron.d/net: * * * * * root ifdown eth0; ifup eth0',
     });
     expect(found['link-loss/tikv-2']).toMatchObject({ status: 'refuted' });
   });
@@ -161,9 +161,9 @@ describe('a flapping link', () => {
     const found = (steadyS: number) => board(withLinks([{ ...once, steadyS }]), asked)['link-loss/tikv-2'];
     expect(found(6)).toMatchObject({
       status: 'open',
-      because: 'the host of tikv-2 may have lost its link for a moment',
+      because: 'the host of tikv-2 may have briefly lost its link',
     });
-    expect(found(200)).not.toMatchObject({ because: 'the host of tikv-2 may have lost its link for a moment' });
+    expect(found(200)).not.toMatchObject({ because: 'the host of tikv-2 may have briefly lost its link' });
   });
 
   it('is resolved once it has stayed up longer than the longest interval between drops', () => {
@@ -208,7 +208,7 @@ describe('a setting that crashes a store at every start', () => {
     const target = `tikv-2 ${FILE}`;
     expect(candidate?.cure?.steps).toEqual([{ kind: 'action', action: 'put-back-setting', target }]);
     const action = actionNamed('put-back-setting');
-    expect(action.precondition(looping, target)).toEqual({ verdict: 'yes', reason: `${FILE} says LimitNOFILE=20` });
+    expect(action.precondition(looping, target)).toEqual({ verdict: 'yes', reason: `${FILE} sets LimitNOFILE=20` });
     expect(action.call(target, looping)).toMatchObject({
       command: `sudo -n mv -n ${FILE} /var/tmp/limits.conf && sudo -n systemctl daemon-reload && sudo -n systemctl start tikv-20160`,
     });

@@ -88,7 +88,7 @@ describe("the repair of PD's scheduler configuration", () => {
     expect(board(dead, [], ['moved-leaders', 'cluster'])['foreign-scheduler/cluster']).toMatchObject({
       status: 'open',
       tooEarly: true,
-      because: expect.stringContaining('first tikv-1 must be well'),
+      because: expect.stringContaining('tikv-1 must recover first'),
     });
   });
 

@@ -73,7 +73,7 @@ function verdictOn(step: NextStep, truth: readonly string[]): Verdict {
 function namedIn(step: NextStep): readonly string[] {
   if (step.kind === 'propose') return [`${step.proposal.cause.class}/${step.proposal.cause.target}`];
   if (step.kind !== 'escalate') return [];
-  const [, several, one] = /^(?:cannot tell between (.+?)\. What|([\w-]+\/[\w-]+):)/.exec(step.why) ?? [];
+  const [, several, one] = /^(?:cannot tell (.+?) apart\. To settle|([\w-]+\/[\w-]+):)/.exec(step.why) ?? [];
   return several ? several.split(/, | and /) : one ? [one] : [];
 }
 

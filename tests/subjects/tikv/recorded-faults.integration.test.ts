@@ -83,7 +83,7 @@ describe('a recording of a killed store', () => {
     const dead = tickets[0]!.story.last.hypotheses.find(({ status }) => status === 'supported')!;
     expect(dead).toMatchObject({ confidence: 0.95, for: ['e2', 'e4', 'e3'], against: [] });
     expect(dead.because).toBe(
-      'the host shows tikv0 exited 137, died, its port: connection refused, its log ends abruptly',
+      'the host shows tikv0 exited 137, died; status port: connection refused, its log ends abruptly',
     );
   });
 
@@ -114,7 +114,7 @@ describe('a recording of a killed store', () => {
     const { last } = await investigate({ moments, filed: filed!, proposals: [ran] });
     expect(last.nextStep).toMatchObject({
       kind: 'escalate',
-      why: 'process-dead/tikv0: proposal #1 was carried out, and it has not helped',
+      why: 'process-dead/tikv0: proposal #1 ran, but did not help',
     });
   });
 });
@@ -150,7 +150,7 @@ describe('other recorded faults', () => {
     expect(causes(ticket.story, 'supported')).toEqual([cause]);
     expect(ticket.story.last.nextStep).toMatchObject({
       kind: 'escalate',
-      why: expect.stringMatching(new RegExp(`^${cause}: .*The catalogue has no repair for it`)),
+      why: expect.stringMatching(new RegExp(`^${cause}: .*There is no automatic fix`)),
     });
   });
 });

@@ -76,7 +76,7 @@ describe('labctl', () => {
     (line) =>
       expect(command(line)).toMatchObject({
         kind: 'forbidden',
-        reason: expect.stringContaining('a person does that, by hand'),
+        reason: expect.stringContaining('an operator must do this manually'),
       }),
   );
 });

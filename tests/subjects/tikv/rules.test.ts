@@ -157,7 +157,7 @@ describe('a crash loop', () => {
       status: 'supported',
       for: ['e2', 'e4'],
       because:
-        'the host shows tikv-2 exited 1, died, started 2 times, died again 0.4 s after the last; ' +
+        'the host shows tikv-2 exited 1, died, started 2 times and crashed again 0.4 s after the last start; ' +
         `its log: "Unknown option '--block-cache-sise'"`,
     });
     expect(found['process-dead/tikv-2']).toMatchObject({ status: 'refuted', against: ['e2'] });
@@ -186,7 +186,7 @@ describe('a crash loop', () => {
     expect(board(state, [...replies, host({}, 'pd-1')], ['pd-trouble', 'pd'])['pd-quorum-lost/pd']).toMatchObject({
       status: 'supported',
       because: expect.stringMatching(
-        /^pd-0 exited 1, died \(started 2 times, died again 0\.4 s after the last; "Unknown/,
+        /^pd-0 exited 1, died \(started 2 times and crashed again 0\.4 s after the last start; "Unknown/,
       ),
     });
   });
@@ -200,7 +200,9 @@ describe('a running store', () => {
     const pd: Reply = { call: buildStoreQuery('3'), exit: 200, body: '{}' };
     const found = board(cut, [host(), serves, pd]);
     expect(found['link-loss/tikv-2']).toMatchObject({ status: 'supported', for: ['e2', 'e3', 'e1', 'e4'] });
-    expect(found['link-loss/tikv-2']!.because).toContain('it keeps its 10 leaders, so only its way to PD is cut');
+    expect(found['link-loss/tikv-2']!.because).toContain(
+      'it still has 10 leaders, so only its connection to PD is down',
+    );
     expect(found['process-dead/tikv-2']!.status).toBe('refuted');
     expect(found['process-frozen/tikv-2']!.status).toBe('refuted');
   });

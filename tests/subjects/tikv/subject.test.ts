@@ -102,10 +102,10 @@ describe('the quorum view', () => {
     expect(TIKV.quorum(pdUnreadable()).gap).toBe('PD unreadable: no answer');
     const unlisted = (placement: TikvState['placement']) => TIKV.quorum({ ...healthy(), placement }).unlisted;
     const of = ['tikv-0', 'tikv-1', 'tikv-2', 'tikv-3'];
-    expect(unlisted(nothing)).toEqual({ of, why: 'who holds which region is unknown: no answer' });
-    expect(unlisted(fact({ regions: [] }))).toEqual({ of, why: 'PD lists no region' });
+    expect(unlisted(nothing)).toEqual({ of, why: 'region placement is unknown: no answer' });
+    expect(unlisted(fact({ regions: [] }))).toEqual({ of, why: 'PD lists no regions' });
     const young = healthy({ leadership: leadership({ seenBy: 'change', seenSince: secondsAgo(4) }) });
-    expect(TIKV.quorum(young).gap).toBe('pd-1 has led PD for 4 s only');
+    expect(TIKV.quorum(young).gap).toBe('pd-1 has been PD leader for only 4 s');
   });
 });
 
@@ -124,7 +124,7 @@ describe('the quorum of a large cluster', () => {
     expect(takeAway(alike(3), 'tikv-2')).toMatchObject({ kind: 'holds' });
     expect(takeAway(alike(1), 'tikv-2')).toEqual({
       kind: 'broken',
-      reason: 'each of 200000 regions needs 1 of at least 1 voters, and 0 would stay for certain',
+      reason: 'each of 200000 regions needs 1 of at least 1 voters, and only 0 would be certain to remain',
     });
   });
 
@@ -169,7 +169,7 @@ describe('the summary', () => {
     const regions = { ...killed.vitals.regions, pendingPeer: fact(6) };
     expect(TIKV.summary({ ...killed, vitals: { ...killed.vitals, regions } })).toEqual([
       '3 of 4 stores Up, PD ok, 6 regions have a pending peer',
-      'tikv-2: PD says Disconnected, heartbeat 11 s ago, 0 leaders, 6 pending peers; status port: connection refused; host: exited 137, died',
+      'tikv-2: PD reports Disconnected, heartbeat 11 s ago, 0 leaders, 6 pending peers; status port: connection refused; host: exited 137, died',
       'PD: leader pd-1; pd-0 in quorum, pd-1 in quorum, pd-2 in quorum',
       'regions: 24, with leader 24, pending peer 6, down peer 0, missing peer 0',
       'leaders: tikv-2 0, 6 each on 3 others',
@@ -178,7 +178,7 @@ describe('the summary', () => {
   });
 
   it('flags a store that PD reports as Up but that is not running', () => {
-    expect(TIKV.summary(justKilled())[0]).toBe("4 of 4 stores Up (tikv-2 by PD's word only), PD ok");
+    expect(TIKV.summary(justKilled())[0]).toBe('4 of 4 stores Up (tikv-2 only according to PD), PD ok');
     expect(TIKV.summary(healthy())[0]).toBe('4 of 4 stores Up, PD ok');
   });
 
@@ -186,7 +186,7 @@ describe('the summary', () => {
     const lines = TIKV.summary(pdUnreadable());
     expect(lines[0]).toBe('state of 4 stores unknown, PD unreadable');
     expect(lines).toContain('regions: unknown');
-    expect(lines).toContain('leaders: unknown; 4 of 4 stores run and answer by themselves');
+    expect(lines).toContain('leaders: unknown; 4 of 4 stores are running and respond directly');
     expect(lines.join('\n').match(/no answer/g)).toHaveLength(1);
     expect(lines.length).toBeLessThanOrEqual(12);
     const half = withStore(withStore(healthy(), 'tikv-0', { pd: nothing }), 'tikv-1', { pd: nothing });

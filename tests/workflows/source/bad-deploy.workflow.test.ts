@@ -29,7 +29,7 @@ describe('a deploy that broke a service', () => {
       });
       const events = await trail(ticket);
       expect(events.flatMap((event) => (event.type === 'picture' ? event.lines : [])).at(-1)).toMatch(
-        `; the last good one was ${before}, until `,
+        `; the last good revision was ${before}, until `,
       );
       expect(
         events.flatMap((event) => (event.type === 'looked' ? event.evidence.map(({ line }) => line) : [])),
@@ -52,7 +52,7 @@ describe('a deploy that broke a service', () => {
     await withTicket(temporal, service, async (ticket) => {
       const { brief } = await inPhase(ticket, 'escalated');
       expect(brief).toContain(
-        'The schema changed with it (limiter/schema/2.sql), and whether the older revision can read the data is for a person to say',
+        'The deploy changed the schema (limiter/schema/2.sql), so a person must decide whether the older revision can read the data',
       );
       expect(service.runs()).toBe(service.bad);
       await closeByHand(ticket);

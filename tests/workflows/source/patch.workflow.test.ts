@@ -38,8 +38,8 @@ const RIGHT = 'calls => calls.length < 3';
 /** A mock Claude that reads the diff and proposes a patch that does not apply, followed by one that does. */
 function script(request: AskedOfModel): Said {
   const words = lastWords(request);
-  const [, revision = ''] = /runs revision ([0-9a-f]{12})/.exec(words) ?? [];
-  const isSecond = words.includes('it does not apply');
+  const [, revision = ''] = /running revision ([0-9a-f]{12})/.exec(words) ?? [];
+  const isSecond = words.includes('the patch does not apply');
   const cause = { class: 'bad-deploy', target: revision };
   const other = { class: 'other', target: 'clients' };
   const judged = { for: ['e2'], against: [], because: 'it compares with <= where < was' };
@@ -112,17 +112,17 @@ describe('a patch', () => {
       const first = await question(ticket);
       const refusals = (await trail(ticket)).flatMap((event) => (event.type === 'ruled' ? [event.ruling] : []));
       expect(refusals[0]).toMatchObject({ kind: 'forbidden', code: 'MEDIC_POLICY_PATCH' });
-      expect(refusals[0]?.reason).toContain(`it does not apply to ${short}: exit 1, error: patch failed`);
+      expect(refusals[0]?.reason).toContain(`the patch does not apply to ${short}: exit 1, error: patch failed`);
 
       const [step] = first.proposal.steps;
-      const tested = hasSandbox ? ', and `node test.js` ends well with it' : '; not tested: ';
-      expect(first.steps?.[0]?.trial?.[0]).toContain(`it applies to ${short}${tested}`);
+      const tested = hasSandbox ? ', and `node test.js` passes with it' : '; not tested: ';
+      expect(first.steps?.[0]?.trial?.[0]).toContain(`the patch applies to ${short}${tested}`);
       expect(first.steps?.[0]?.trial?.slice(1).join('\n')).toBe(diffTo(RIGHT).trimEnd());
       expect(repository.git('status', '--porcelain')).toBe('');
 
       await approve(ticket, first);
       const again = await question(ticket, ({ changes = [] }) => changes.length > 0);
-      expect(again.changes?.join('\n')).toContain(`${short} runs`);
+      expect(again.changes?.join('\n')).toContain(`currently running ${short}`);
       expect(service.runs()).toBe(bad);
 
       writeFileSync(join(repository.beside, 'x.patch'), step?.patch?.diff ?? '');

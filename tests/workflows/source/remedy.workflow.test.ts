@@ -122,7 +122,7 @@ describe('a deploy that an agent would roll back', () => {
     await verified({ preApproved }, 'resolved', async ({ ticket, state }) => {
       expect(service.runs()).toBe(service.good);
       expect(moves(await trail(ticket))).toEqual(['dispatched', 'proposed', 'permitted', 'acted', 'proven']);
-      expect(state.report?.plan[0]).toMatch(/^deploy what ran before [0-9a-f]+ again: done, and proven$/);
+      expect(state.report?.plan[0]).toMatch(/^redeploy the revision that ran before [0-9a-f]+: done and verified$/);
       expect(state.applied).toMatchObject([
         { inverse: { kind: 'restore', call: { command: `deploy-limiter ${service.bad}` } } },
       ]);
@@ -155,7 +155,9 @@ describe('a deploy that an agent would roll back', () => {
     const source = { deploy: 'deploy-nothing {{revision}}' };
     await verified({ source, preApproved: (sha256) => [approved({ sha256 })] }, 'escalated', async ({ state }) => {
       expect(service.runs()).toBe(service.bad);
-      expect(state.report?.plan[0]).toMatch(/ again: .*failed: .*deploy-nothing/);
+      expect(state.report?.plan[0]).toMatch(
+        /^redeploy the revision that ran before [0-9a-f]+: roll back .*failed: .*deploy-nothing/,
+      );
       expect(state.proposals).toMatchObject([{ end: 'not-run' }]);
     });
   });
@@ -164,7 +166,7 @@ describe('a deploy that an agent would roll back', () => {
     const also = { 'limiter/schema/2.sql': 'ALTER TABLE calls ADD COLUMN cost int;\n' };
     await verified({ also, preApproved: (sha256) => [approved({ sha256 })] }, 'escalated', async ({ state }) => {
       expect(service.runs()).toBe(service.bad);
-      expect(state.report?.plan[0]).toContain('the schema changed with it (limiter/schema/2.sql)');
+      expect(state.report?.plan[0]).toContain('the deploy changed the schema (limiter/schema/2.sql)');
     });
   });
 });

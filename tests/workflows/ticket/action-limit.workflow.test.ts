@@ -50,7 +50,7 @@ describe('the action limit', () => {
       await inPhase(ticket, 'escalated');
       const events = await trail(ticket);
       expect(moves(events)).not.toContain('needsPerson');
-      expect(JSON.stringify(events)).toContain(`limit of ${acts} acts`);
+      expect(JSON.stringify(events)).toContain(`limit of ${acts} actions`);
       await closeByHand(ticket);
     });
     expect(counts.acts).toBe(0);

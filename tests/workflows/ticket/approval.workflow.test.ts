@@ -111,7 +111,7 @@ describe('a ticket that needs approval', () => {
     };
     activities.think = async (input) =>
       input.digest.proposals.some((p) => p.end === 'expired')
-        ? thought({ kind: 'escalate', why: 'nobody answered' }, true)
+        ? thought({ kind: 'escalate', why: 'no decision' }, true)
         : think(input);
     await withTicket(temporal, { activities, input: ticketInput({ expireMs: 200 }) }, async (ticket) => {
       await inPhase(ticket, 'escalated');

@@ -37,8 +37,8 @@ describe("a ticket's hypotheses", () => {
       return trail(ticket);
     });
     const words = [
-      'process-dead/tikv-2 stands as before: it cites evidence that does not exist: e77',
-      'process-frozen/tikv-2 stands as before: it is called refuted, but no evidence against it is cited',
+      'process-dead/tikv-2 was not updated: the update cites evidence that does not exist: e77',
+      'process-frozen/tikv-2 was not updated: the update marks it refuted, but cites no evidence against it',
     ];
     expect(told[1]).toEqual(words);
     expect(returned(events)).toEqual(words.map((line) => `hypothesis: ${line}`));
@@ -50,14 +50,14 @@ describe("a ticket's hypotheses", () => {
     await withTicket(temporal, { activities: activityDoubles(counts) }, async (ticket) => {
       await ticket.result();
       expect(await ticket.query(QUERIES.board)).toMatchObject([
-        { id: 'H1', status: 'confirmed', for: ['e2', 'e3'], because: 'the proof: healthy 3 of 3; cause gone' },
+        { id: 'H1', status: 'confirmed', for: ['e2', 'e3'], because: 'verification: healthy 3 of 3; cause gone' },
         { id: 'H2', status: 'refuted', against: ['e2'] },
       ]);
       expect((await trail(ticket)).find((e) => e.type === 'confirmed')).toMatchObject({ hypothesis: 'H1' });
     });
     expect(counts.archived[0]).toContain('H1 process-dead/tikv-2');
-    expect(counts.archived[0]).toContain('confirmed for e2 e3: the proof: healthy 3 of 3; cause gone');
-    expect(counts.archived[0]).toContain('test: e2; would have refuted it: a process that runs');
+    expect(counts.archived[0]).toContain('confirmed for e2 e3: verification: healthy 3 of 3; cause gone');
+    expect(counts.archived[0]).toContain('test: e2; the cause would have been refuted by: a process that runs');
     expect(counts.archived[0]).toContain('weighed: process-frozen/tikv-2: there is no process');
   });
 
@@ -84,8 +84,8 @@ describe("a ticket's hypotheses", () => {
       'proposal: H1 is open, not supported',
       'proposal: the proposal cites evidence that does not exist: e2',
       'proposal: the named test e2 does not exist',
-      'proposal: no evidence was weighed for the named alternative H2',
-      'proposal: what is healthy is not restarted, moved or added to before a query refutes link-loss, which is no hypothesis of this ticket yet',
+      'proposal: no evidence is cited for or against the named alternative H2',
+      'proposal: before healthy capacity is restarted, moved or added, a query must refute link-loss, which is not yet a hypothesis on this ticket',
     ]);
     expect(events.filter(({ type }) => type === 'proposed' || type === 'ruled')).toEqual([]);
   });
@@ -110,8 +110,8 @@ describe("a ticket's hypotheses", () => {
       return seen;
     });
     expect(returned(events)).toEqual([
-      'proposal: the cause `other` can never be proven gone, so nothing may be done about it',
-      'proposal: gremlins is no cause of this subject; it knows process-dead, process-frozen, link-loss, pd-stale',
+      'proposal: a fix for the cause `other` cannot be verified, so no action is allowed',
+      'proposal: gremlins is not a known cause for this subject; known causes: process-dead, process-frozen, link-loss, pd-stale',
       'proposal: H4 is not the leading hypothesis; H3 is',
     ]);
     expect(counts).toMatchObject({ gates: 0, acts: 0 });
@@ -140,7 +140,7 @@ describe('a proposal that restarts or moves something healthy', () => {
       return trail(ticket);
     });
     expect(returned(events)).toEqual([
-      'proposal: what is healthy is not restarted, moved or added to before a query refutes link-loss, which is no hypothesis of this ticket yet',
+      'proposal: before healthy capacity is restarted, moved or added, a query must refute link-loss, which is not yet a hypothesis on this ticket',
     ]);
     expect(moves(events)).toEqual(['dispatched', 'proposed', 'notFounded', 'proposed', 'permitted', 'acted', 'proven']);
     expect(events.filter((e) => e.type === 'proposed' || e.type === 'ruled').map((e) => e.type)).toEqual([

@@ -55,7 +55,7 @@ describe('a conclusion', () => {
       expect(await ticket.result()).toMatchObject({ phase: 'no-fault' });
     });
     expect(refusals).toEqual([
-      'a conclusion must cite evidence of this ticket; not transient: tikv-2: store-reachable',
+      'a conclusion must cite evidence from this ticket; not transient: tikv-2: store-reachable',
       'not transient: tikv-2: store-reachable',
     ]);
   });
@@ -65,7 +65,7 @@ describe('a conclusion', () => {
     const { refusals } = claiming(activities, [claim('monitoring-fault')]);
     await handedOver(activities);
     expect(refusals).toEqual([
-      'a monitoring fault: tikv-2: store-reachable: a person has to confirm it while it still shows; escalate',
+      'a monitoring fault: tikv-2: store-reachable: a person must confirm this while the symptom persists; escalate',
     ]);
   });
 });
@@ -81,7 +81,7 @@ describe('the conclusion that a violation is expected', () => {
     const now = await handedOver(activities);
     expect(now.brief).toContain('nothing was accepted');
     expect(refusals).toEqual([
-      '`expected` must say which expectation: planned-stop, cold-start or even-by-score',
+      '`expected` must specify an expectation: planned-stop, cold-start or even-by-score',
       'not expected: the cluster state shows no planned-stop of tikv-2',
       'not expected: the cluster state shows no cold-start of tikv-2',
     ]);
@@ -133,8 +133,8 @@ describe('the conclusion that a ticket is a duplicate', () => {
     ]);
     await handedOver(activities, input());
     expect(refusals).toEqual([
-      'not a duplicate: tikv/899 is no other open ticket of this subject',
-      'not a duplicate: tikv/900 is about tikv-0, this one about tikv-2',
+      'not a duplicate: tikv/899 is not another open ticket for this subject',
+      'not a duplicate: tikv/900 is about tikv-0, and this ticket is about tikv-2',
     ]);
   });
 

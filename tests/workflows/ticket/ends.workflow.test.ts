@@ -44,7 +44,7 @@ describe('a ticket without a repair', () => {
     await withTicket(temporal, { activities, input: ticketInput({}, { turns: 3 }) }, async (ticket) => {
       const now = await inPhase(ticket, 'escalated');
       expect(now.spent.turns).toBe(3);
-      expect(now.brief).toContain('the limit of 3 turns is reached');
+      expect(now.brief).toContain('the limit of 3 turns was reached');
       expect(now.brief).toContain('e2 lab$ labctl ps');
       await ticket.signal(MESSAGES.hint, { by: 'ana', text: 'look at the disk' });
       await until('the hint', async () => (moves(await trail(ticket)).includes('hinted') ? true : undefined));
@@ -99,7 +99,7 @@ describe('a ticket without a repair', () => {
       throw ApplicationFailure.nonRetryable('no key');
     };
     await withTicket(temporal, { activities: broken }, async (ticket) => {
-      expect((await inPhase(ticket, 'escalated')).brief).toContain('thinking failed: no key');
+      expect((await inPhase(ticket, 'escalated')).brief).toContain('the reasoner failed: no key');
       await ticket.signal(MESSAGES.abort, { by: 'ana', reason: 'x' });
       await ticket.result();
     });

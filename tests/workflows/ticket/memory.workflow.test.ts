@@ -47,7 +47,7 @@ describe('a ticket', () => {
     });
     expect(events.slice(0, 2).map(({ type }) => type)).toEqual(['filed', 'recalled']);
     expect(told[0]).toBe(
-      'process-dead/tikv-2 was proven 3 times within 7 days (tikv/1, tikv/2, tikv/3): if it is that again, it is number 4. tikv-2: store-reachable',
+      'process-dead/tikv-2 was verified 3 times within 7 days (tikv/1, tikv/2, tikv/3): if it has recurred, this is occurrence 4. tikv-2: store-reachable',
     );
     expect(expected).toEqual(['process-dead', 'process-dead']);
     expect(digests).toEqual([

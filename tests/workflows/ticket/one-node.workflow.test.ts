@@ -92,7 +92,7 @@ describe('two tickets for the same node', () => {
           },
           { deadlineMs: 90_000 },
         );
-        expect(told).toEqual([expect.stringMatching(/^tikv\/\d+ acts on tikv-2 until /)]);
+        expect(told).toEqual([expect.stringMatching(/^tikv\/\d+ is acting on tikv-2, with a lease until /)]);
         expect(house.commands()).toEqual(plan.slice(0, 1));
         go();
         expect(await Promise.all(tickets.map((ticket) => ticket.result()))).toMatchObject([

@@ -76,7 +76,7 @@ describe('a plan that an operator amends', () => {
       const now = await pendingNumber(ticket, 2);
       expect(now.pending?.proposal).toMatchObject({
         ...{ by: 'ana', signed: false, title: 'resume-process tikv-2' },
-        ...{ effect: 'resume-process tikv-2', risk: 'ana names none' },
+        ...{ effect: 'resume-process tikv-2', risk: 'not stated by ana' },
       });
       expect(now.pending?.proposal.id).not.toBe(first.pending?.proposal.id);
       expect(judgedDrafts.at(-1)).toEqual([OTHER]);
@@ -188,7 +188,7 @@ describe('a ticket that an operator takes over', () => {
       const asked = await inPhase(ticket, 'awaiting-approval');
       await ticket.signal(MESSAGES.take, { by: 'ana', reason: 'I know this one' });
       const taken = await inPhase(ticket, 'escalated');
-      expect(taken).toMatchObject({ waitsFor: 'ana, who took it', pending: null, taken: { by: 'ana' } });
+      expect(taken).toMatchObject({ waitsFor: 'ana, who took over', pending: null, taken: { by: 'ana' } });
       expect(taken.brief).toContain('taken over by ana: I know this one');
       await expect(decide(ticket, answerTo(asked))).rejects.toMatchObject({
         cause: { type: 'MEDIC_DECIDE_NOTHING_PENDING' },

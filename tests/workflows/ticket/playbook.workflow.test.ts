@@ -88,7 +88,7 @@ describe('a pre-approved playbook', () => {
   it('is escalated with the exact remaining steps if it cannot be rolled back', () =>
     endOf(planOf(4, '{impossible: the file is gone}'), ({ house, brief }) => {
       expect(house.commands()).toEqual(did(1, 2, 3, 4));
-      expect(brief).toContain('to be taken back by hand: do 2 (irreversible); house$ switch back tikv-2 1');
+      expect(brief).toContain('roll back manually: do 2 (irreversible); house$ switch back tikv-2 1');
     }));
 });
 
@@ -107,7 +107,7 @@ it('requests approval for a playbook that differs from the pre-approved version'
     await withTicket(temporal, { activities: house.activities }, async (ticket) => {
       const { pending } = await inPhase(ticket, 'awaiting-approval');
       expect(pending?.ruling?.reason).toContain(
-        `the playbook tidy is ${playbook.sha256.slice(0, 12)} now; policy pre-approves 0123456789ab`,
+        `playbook tidy is now at version ${playbook.sha256.slice(0, 12)}; policy pre-approves 0123456789ab`,
       );
       expect(house.commands()).toEqual([]);
       await closeByHand(ticket);

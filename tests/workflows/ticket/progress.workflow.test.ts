@@ -64,11 +64,11 @@ describe('a ticket that makes no progress', () => {
     const { now, events } = await stuck(activities);
     expect(now.spent.turns).toBe(7);
     expect(now.brief).toContain(
-      'no progress: 6 turns in a row brought nothing new: the same queries with the same answers: lab$ labctl ps',
+      'no progress: 6 turns in a row produced nothing new: the same queries with the same results: lab$ labctl ps',
     );
     expect(now.brief).toMatch(/e\d+ lab\$ labctl {1,2}ps/);
     expect(refusals()).toEqual([
-      expect.stringContaining('3 turns in a row brought nothing new: the same queries with the same answers'),
+      expect.stringContaining('3 turns in a row produced nothing new: the same queries with the same results'),
     ]);
     expect(events.flatMap((e) => (e.type === 'returned' ? [e.about] : []))).toEqual(['repetition']);
   });
@@ -87,7 +87,7 @@ describe('a ticket that makes no progress', () => {
     const { now } = await stuck(activities);
     // In the first turn, the cited evidence does not exist. After that, the ID refers to a cluster state.
     expect(now.spent).toMatchObject({ turns: 8, acts: 0 });
-    expect(now.brief).toContain('the same proposal, back for the same reason: start the store tikv-2');
+    expect(now.brief).toContain('the same proposal, rejected for the same reason: start the store tikv-2');
   });
 
   it('is not flagged while the query results keep changing', async () => {
@@ -99,7 +99,7 @@ describe('a ticket that makes no progress', () => {
     };
     stubborn(activities, [look('labctl ps')]);
     const { now } = await stuck(activities, ticketInput({}, { turns: 9 }));
-    expect(now.brief).toContain('the limit of 9 turns is reached');
+    expect(now.brief).toContain('the limit of 9 turns was reached');
   });
 
   it('resets its idle count when an operator gives a hint', async () => {

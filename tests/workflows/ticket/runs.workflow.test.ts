@@ -35,7 +35,7 @@ describe('a ticket with a pre-approved repair', () => {
       const metadata = await ticket.query<{ currentDetails: string }>('__temporal_workflow_metadata');
       expect(metadata.currentDetails).toContain('**resolved**');
       expect(metadata.currentDetails).toContain(
-        '- **cause** process-dead/tikv-2 (0.90): the proof: healthy 3 of 3; cause gone',
+        '- **cause** process-dead/tikv-2 (0.90): verification: healthy 3 of 3; cause gone',
       );
       const { events } = await ticket.fetchHistory();
       const summaries = (events ?? []).flatMap((e) => {
@@ -43,7 +43,7 @@ describe('a ticket with a pre-approved repair', () => {
         return data ? [JSON.parse(Buffer.from(data).toString()) as string] : [];
       });
       expect(summaries).toContain('act: `lab$ labctl start tikv-2`');
-      expect(summaries).toContain('proof sample 1');
+      expect(summaries).toContain('verification sample 1');
       const scheduled = (events ?? []).filter(
         (e) => e.activityTaskScheduledEventAttributes || e.timerStartedEventAttributes,
       );

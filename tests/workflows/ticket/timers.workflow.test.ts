@@ -17,7 +17,7 @@ describe('a proposal that nobody answers', () => {
     activities.notify = async (notice) => void notices.push(notice);
     activities.think = async (input) =>
       input.digest.proposals.some(({ end }) => end === 'expired')
-        ? thought({ kind: 'escalate', why: 'nobody answered' }, true)
+        ? thought({ kind: 'escalate', why: 'no decision' }, true)
         : think(input);
     const escalation = [{ afterMs: 45 * MINUTE_MS, tell: ['pager'] }];
     const input = ticketInput({ remindMs: 40 * MINUTE_MS, expireMs: 60 * MINUTE_MS, escalation });
@@ -48,7 +48,7 @@ describe('a proposal that nobody answers', () => {
       expect((await noticesInNext(45)).filter(({ to }) => to)).toMatchObject([{ kind: 'escalated', to: ['pager'] }]);
       const timeline = await ticket.query<TimelineEvent[]>(QUERIES.trail);
       expect(timeline.filter(({ type }) => type === 'told')).toMatchObject([
-        { who: ['pager'], waitingFor: 'an answer to #1' },
+        { who: ['pager'], waitingFor: 'a decision on #1' },
         { who: ['pager'], waitingFor: 'a person' },
       ]);
     });

@@ -60,7 +60,7 @@ describe('a reasoner that waits', () => {
         'the ticket to wait',
         async () => {
           const now = await status(ticket);
-          return now.waitsFor.startsWith('time') ? now : undefined;
+          return now.waitsFor.startsWith('a timer') ? now : undefined;
         },
         { everyMs: 50 },
       );
@@ -68,7 +68,7 @@ describe('a reasoner that waits', () => {
       const waited = (await trail(ticket)).find((event) => event.type === 'waited');
       expect(waited).toMatchObject({ why: 'the first heartbeat is not due yet' });
       if (waited?.type !== 'waited') throw new Error('it did not wait');
-      expect(waitsFor).toBe(`time to pass, until ${waited.until}`);
+      expect(waitsFor).toBe(`a timer, until ${waited.until}`);
       expect(Date.parse(waited.until) - Date.parse(waited.at)).toBe(1_500);
       await ticket.signal(MESSAGES.abort, { by: 'ana', reason: 'x' });
       await ticket.result();
@@ -87,7 +87,7 @@ describe('a reasoner that waits', () => {
       await withTicket(temporal, { activities: waiting(300_000) }, async (ticket) => {
         await until(
           'the ticket to wait',
-          async () => ((await status(ticket)).waitsFor.startsWith('time') ? true : undefined),
+          async () => ((await status(ticket)).waitsFor.startsWith('a timer') ? true : undefined),
           { everyMs: 50 },
         );
         await ticket.signal(message, content);
@@ -102,7 +102,7 @@ describe('a reasoner that waits', () => {
     activities.think = async () => thought({ kind: 'wait', why: 'let us see', forMs: 1 }, true);
     await withTicket(temporal, { activities }, async (ticket) => {
       const { brief, spent } = await inPhase(ticket, 'escalated');
-      expect(brief).toContain('waiting, with nothing changed by it');
+      expect(brief).toContain('waiting, with no change');
       expect(spent.turns).toBeLessThanOrEqual(8);
       await ticket.signal(MESSAGES.abort, { by: 'ana', reason: 'x' });
       await ticket.result();

@@ -78,7 +78,7 @@ describe('a repair that made things worse', () => {
       expect(house.commands()).toEqual(['on tikv-2', 'off tikv-2']);
       expect(moves(await trail(ticket))).toEqual(expect.arrayContaining(['worse', 'undone']));
       expect(await undone(ticket)).toEqual(['1 house$ switch off tikv-2 -> ok (exit 0)']);
-      expect(brief).toContain('undone, newly broken: tikv:store-up:tikv-3');
+      expect(brief).toContain('undone, newly failing: tikv:store-up:tikv-3');
       await closeByHand(ticket);
     }));
 
@@ -90,8 +90,8 @@ describe('a repair that made things worse', () => {
       await approve(ticket);
       const { brief } = await inPhase(ticket, 'escalated');
       expect(house.commands()).toEqual(['on tikv-2']);
-      expect(brief).toContain('to be taken back by hand: house$ switch off tikv-2');
-      expect(brief).toContain('only observed');
+      expect(brief).toContain('roll back manually: house$ switch off tikv-2');
+      expect(brief).toContain('observe-only');
       await closeByHand(ticket);
     }));
 });
@@ -144,7 +144,7 @@ describe('a multi-step plan that made things worse', () => {
     expect(ran.slice(3)).toEqual(['3.undo back 3']);
     expect(why).not.toContain('undone');
     expect(brief).toContain('step 2: nobody knows what it was');
-    expect(brief).toContain('to be taken back by hand: step 2 (irreversible); lab$ back 1');
+    expect(brief).toContain('roll back manually: step 2 (irreversible); lab$ back 1');
     expect(brief).toContain('#1 start the store tikv-2 (process-dead/tikv-2): ran');
   });
 
@@ -174,7 +174,7 @@ describe('a multi-step plan that made things worse', () => {
       const { brief, moves: why } = await endOf(activities);
       expect(ran).toEqual(['1.1 do 1', '1.undo back 1']);
       expect(why.includes('undone')).toBe(done === 'yes');
-      if (done === 'no') expect(brief).toContain('to be taken back by hand: lab$ back 1');
+      if (done === 'no') expect(brief).toContain('roll back manually: lab$ back 1');
     },
   );
 
@@ -205,7 +205,7 @@ describe('a multi-step plan that made things worse', () => {
   it('is not rolled back by a plain abort, which lists what remains in effect', async () => {
     const { ran, end } = await abortedInProof([restore(1), restore(2)], {});
     expect(ran).toEqual(['1.1 do 1', '2.1 do 2']);
-    expect(end).toEqual(['aborted', 'enough; still in effect, taken back by: lab$ back 2; lab$ back 1']);
+    expect(end).toEqual(['aborted', 'enough; still in effect; to roll back: lab$ back 2; lab$ back 1']);
   });
 
   it('is rolled back before the ticket closes when the abort requests it', async () => {
@@ -235,7 +235,7 @@ describe('a multi-step plan that made things worse', () => {
         return phase === 'aborted' || phase === 'escalated' ? { phase, brief } : undefined;
       });
       if (now.phase === 'escalated') {
-        expect(now.brief).toContain('abort by ana: enough; step 1: nobody knows what it was; to be taken back by hand');
+        expect(now.brief).toContain('abort by ana: enough; step 1: nobody knows what it was; roll back manually');
         await closeByHand(ticket);
       }
       await ticket.result();

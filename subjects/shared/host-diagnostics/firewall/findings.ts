@@ -85,7 +85,7 @@ function buildFinding(first: EvaluatedHit, all: readonly EvaluatedHit[], input: 
 function describeTrial({ from, to, result }: Trial, others: number): string {
   const connection = `${from.node} to ${to.node} on port ${to.port}`;
   const more = others === 0 ? '' : ` (and ${others} more between members)`;
-  if (result === null) return `the connection from ${connection}${more} could not be tried`;
+  if (result === null) return `the connection from ${connection}${more} could not be tested`;
   if (!hasFailed(result)) return `the connection from ${connection}${more} succeeds`;
   const failed = result.refused + result.timedOut;
   const share = result.connected === 0 ? '' : ` in ${failed} of ${failed + result.connected} attempts`;
@@ -93,7 +93,7 @@ function describeTrial({ from, to, result }: Trial, others: number): string {
 }
 
 function describeCounter({ status }: EvaluatedHit, growth: number | null): string {
-  if (growth !== null && growth > 0) return `the rule's counter grew by ${growth} meanwhile`;
+  if (growth !== null && growth > 0) return `the rule's packet counter increased by ${growth} during the test`;
   if (status !== 'blocks') return 'no counter shows whether the rule applies';
-  return growth === null ? 'the rule matches its packets' : 'the rule is next in line to drop its packets';
+  return growth === null ? 'the rule matches its packets' : 'the rule is the next one that would drop its packets';
 }

@@ -25,17 +25,18 @@ export function parseEngineAccess({ services, sudo, containers }: HostServices, 
   const missing = states.filter(({ state }) => state === null).map(({ name }) => name);
   const kept = sudo ? getRepairArguments(services).find((_, at) => !output.includes(`allowed ${at}\n`)) : undefined;
   const seen = [
-    `as ${findLineSuffix(output, 'user ') ?? 'somebody'}`,
+    `as ${findLineSuffix(output, 'user ') ?? 'an unknown user'}`,
     version ?? `no ${containers}`,
     ...states.map(({ name, state }) => `${name} ${state ?? 'unknown'}`),
   ];
-  if (version === null) return { seen, advice: `install ${containers}, or name what runs the services there` };
+  if (version === null)
+    return { seen, advice: `install ${containers}, or configure the service manager that this host uses` };
   if (missing.length > 0) {
     const right = sudo
-      ? `may the user run \`${containers} inspect\` by sudo without a password`
-      : 'are they of this user';
-    return { seen, advice: `is ${missing.join(', ')} the name of a container there, and ${right}?` };
+      ? `can the user run \`${containers} inspect\` with passwordless sudo`
+      : 'do the containers belong to this user';
+    return { seen, advice: `is ${missing.join(', ')} the name of a container on this host, and ${right}?` };
   }
-  const advice = kept === undefined ? null : `let the user run \`${containers} ${kept}\` by sudo without a password`;
+  const advice = kept === undefined ? null : `allow the user to run \`${containers} ${kept}\` with passwordless sudo`;
   return { seen, advice };
 }

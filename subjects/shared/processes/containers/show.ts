@@ -50,7 +50,7 @@ function parseTimestamp(text: string): Instant | null {
 /** Returns a container's process status, or a string that explains why it is unknown. */
 export function getContainerStatus({ containers, letters }: ContainerListing, name: string): ProcessStatus | string {
   const container = containers.find((one) => one.name === name);
-  if (!container) return `there is no container ${name}`;
+  if (!container) return `container ${name} does not exist`;
   const { Status, Pid, ExitCode } = container.state;
   const startedAt = parseTimestamp(container.state.StartedAt);
   if (startedAt === null) return 'its container was never started';

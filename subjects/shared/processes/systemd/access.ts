@@ -41,8 +41,8 @@ interface AccessProblems {
 }
 
 function getAccessAdvice({ manager, missing, readsJournal, kept }: AccessProblems): string | null {
-  if (manager !== 'systemd') return 'units can be read of systemd only';
-  if (missing.length > 0) return `is ${missing.join(', ')} the name of a unit there?`;
-  if (!readsJournal) return 'add the user to systemd-journal';
-  return kept === undefined ? null : `let the user run \`systemctl start ${kept}\` by sudo without a password`;
+  if (manager !== 'systemd') return 'Medic can only read units on hosts that run systemd';
+  if (missing.length > 0) return `is ${missing.join(', ')} the name of a systemd unit on this host?`;
+  if (!readsJournal) return 'add the user to the systemd-journal group';
+  return kept === undefined ? null : `allow the user to run \`systemctl start ${kept}\` with passwordless sudo`;
 }

@@ -17,7 +17,7 @@ export function parseUnitStatus(output: string, name: string, logFileOf: LogFile
     .split(/\n\n+/)
     .map((block) => new Map([...block.matchAll(/^(\w+)=(.*)$/gm)].map(toPropertyEntry)));
   const properties = blocks.find((block) => block.get('Id')?.replace(/\.service$/, '') === name);
-  if (!properties) return `systemctl does not tell of ${name}`;
+  if (!properties) return `systemctl returned no status for ${name}`;
   const status = buildStatus(properties, parseProcessStates(output));
   const logFile = typeof status === 'string' ? null : findLogFile(properties, logFileOf);
   return typeof status === 'string' || logFile === null ? status : { ...status, logFile };
@@ -35,7 +35,7 @@ function buildStatus(properties: Properties, letters: ReadonlyMap<number, string
   const load = properties.get('LoadState');
   if (load !== 'loaded') return `its unit is ${load ?? 'unknown'}`;
   const startedAt = parseTimestamp(properties, 'ExecMainStartTimestamp');
-  if (startedAt === null) return 'systemd knows of no run of its unit: somebody stopped it, or it was never started';
+  if (startedAt === null) return 'systemd has no record of its unit running: it was stopped manually or never started';
   const pid = Number(properties.get('MainPID') ?? 0);
   const ran = { startedAt, starts: countStarts(properties) };
   if (pid !== 0) {

@@ -35,7 +35,7 @@ describe('medic doctor', () => {
       writeFileSync(path, 'version: 1\n');
       expect((await examine(home, '--config', path)).found.subjects).toEqual({
         state: 'absent',
-        seen: `${path} names no cluster: \`up\` cares for a lab. Begin with \`./medic init\``,
+        seen: `${path} defines no cluster: \`up\` will run a lab. Start with \`./medic init\``,
       });
     }));
 
@@ -65,14 +65,14 @@ describe('medic doctor', () => {
       const { code, found } = await examine(home, '--offline', '--config', path);
       expect(found['east access']).toEqual({
         state: 'absent',
-        seen: `the file ${join(home, 'ca.pem')} is not here; it has to be where Medic runs`,
+        seen: `the file ${join(home, 'ca.pem')} is missing here; it must be present where Medic runs`,
       });
       expect([code, found.instance, pd.requests()]).toEqual([0, undefined, 0]);
       await pd.close();
       writeFileSync(join(home, 'ca.pem'), '-----BEGIN RSA PRIVATE KEY-----\nx\n-----END RSA PRIVATE KEY-----\n');
       expect(await examine(home, '--offline', '--config', path)).toMatchObject({
         code: 3,
-        found: { 'east access': { state: 'fix', seen: expect.stringContaining('holds a private key') } },
+        found: { 'east access': { state: 'fix', seen: expect.stringContaining('contains a private key') } },
       });
     }));
 

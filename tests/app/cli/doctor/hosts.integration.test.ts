@@ -56,9 +56,9 @@ describe('doctor on a host', () => {
     }));
 
   it.each([
-    [SYSTEMD, ['tikv-20161'], 'fix', 'is tikv-20161 the name of a unit there?'],
-    [{ ...SYSTEMD, journalctl: 'exit 1' }, ['tikv-20160'], 'fix', 'add the user to systemd-journal'],
-    [{ ...SYSTEMD, cat: 'echo tini' }, ['tikv-20160'], 'fix', 'units can be read of systemd only'],
+    [SYSTEMD, ['tikv-20161'], 'fix', 'is tikv-20161 the name of a systemd unit on this host?'],
+    [{ ...SYSTEMD, journalctl: 'exit 1' }, ['tikv-20160'], 'fix', 'add the user to the systemd-journal group'],
+    [{ ...SYSTEMD, cat: 'echo tini' }, ['tikv-20160'], 'fix', 'Medic can only read units on hosts that run systemd'],
   ])('says what to fix: %#', (programs, services, state, seen) =>
     withPrograms(programs, async (path) => {
       expect(await look({ services }, path)).toMatchObject([{ state, seen: expect.stringContaining(seen) }]);
@@ -67,7 +67,7 @@ describe('doctor on a host', () => {
 
   it.each([
     ['[ "$*" = "-n -l systemctl start tikv-20160" ]', 'ok', 'journal readable'],
-    ['exit 1', 'fix', 'let the user run `systemctl start tikv-20160` by sudo without a password'],
+    ['exit 1', 'fix', 'allow the user to run `systemctl start tikv-20160` with passwordless sudo'],
   ])('checks that sudo allows starting the units, where sudo is needed: %s', (sudo, state, seen) =>
     withPrograms({ ...SYSTEMD, sudo }, async (path) => {
       expect(await look({ sudo: true }, path)).toMatchObject([{ state, seen: expect.stringContaining(seen) }]);
@@ -86,7 +86,7 @@ describe('doctor on a host', () => {
   it('runs no checks without a transport, and reports the ssh error for an unreachable host', () =>
     withPrograms({ ssh: 'echo "ssh: no route to kv-1" >&2; exit 255' }, async (path) => {
       expect(await look({ transport: 'none' }, path)).toMatchObject([
-        { state: 'ok', seen: 'not asked: transport none' },
+        { state: 'ok', seen: 'not checked: transport is none' },
       ]);
       expect(await look({ transport: 'ssh' }, path)).toMatchObject([
         { state: 'unreachable', seen: 'ssh: no route to kv-1' },

@@ -26,7 +26,7 @@ describe('doctor on an installation', () => {
   it('checks the files and the disk space for evidence, and reports whether a model key is set', async () => {
     const found = await findings('version: 1\n', {});
     expect(Object.values(found).map(({ state }) => state)).toEqual(['ok', 'ok', 'ok', 'ok']);
-    expect(found['model key']?.seen).toBe('ANTHROPIC_API_KEY is not set: the rules reason');
+    expect(found['model key']?.seen).toBe('ANTHROPIC_API_KEY is not set, so the rules reasoner is used');
     expect((await findings('version: 1\n', { ANTHROPIC_API_KEY: 'k' }))['model key']?.seen).toBe(
       'ANTHROPIC_API_KEY is set',
     );
@@ -46,10 +46,13 @@ intake: { token: { env: NOT_SET } }
     const found = await findings(text, { HOOK: 's3', CHAT: 'no address' });
     await there.close();
     expect(found).toMatchObject({
-      'notify hook': { state: 'ok', seen: expect.stringContaining('open; `./medic notify test` sends one') },
+      'notify hook': {
+        state: 'ok',
+        seen: expect.stringContaining('is reachable; `./medic notify test` sends a test notification'),
+      },
       'notify gone': { state: 'unreachable', seen: expect.stringContaining('connection refused') },
       'notify bare': { state: 'fix', seen: expect.stringContaining('MEDIC_SECRET_MISSING  the variable NOT_SET') },
-      'notify chat': { state: 'fix', seen: 'its secret is no address' },
+      'notify chat': { state: 'fix', seen: 'its secret is not a valid URL' },
       intake: { state: 'fix', seen: expect.stringContaining('MEDIC_SECRET_MISSING') },
     });
     expect(there.received).toEqual([]);
@@ -64,8 +67,8 @@ intake: { token: { env: NOT_SET } }
     const found = await findings(text, { HOOK: 's3', TEMPORAL_ADDRESS: new URL(there.url).host }, 'files');
     await there.close();
     expect(found).toMatchObject({
-      'notify hook': { state: 'ok', seen: 'its secret can be read' },
-      intake: { state: 'absent', seen: 'the variable NOT_SET is not here; it has to be where Medic runs' },
+      'notify hook': { state: 'ok', seen: 'its secret is readable' },
+      intake: { state: 'absent', seen: 'the variable NOT_SET is missing here; it must be present where Medic runs' },
     });
     expect(found.TEMPORAL_ADDRESS).toBeUndefined();
     expect(there.received).toEqual([]);
@@ -76,7 +79,7 @@ intake: { token: { env: NOT_SET } }
     const found = await findings('version: 1\n', { TEMPORAL_ADDRESS: address, TEMPORAL_NAMESPACE: 'medic' });
     expect(found.TEMPORAL_ADDRESS).toMatchObject({
       state: 'unreachable',
-      seen: `${address}, namespace medic does not answer: check the address, the namespace, TLS and key`,
+      seen: `${address}, namespace medic is not responding: check the address, namespace, TLS settings and key`,
     });
   });
 });

@@ -33,7 +33,7 @@ describe('doctor on the model', () => {
     expect(await modelFinding(home, null)).toEqual({
       check: 'model',
       state: 'ok',
-      seen: expect.stringMatching(/^claude-sonnet-5-5 answers, within \d+\.\d s, for 0\.0007 \$$/),
+      seen: expect.stringMatching(/^claude-sonnet-5-5 responded in \d+\.\d s, cost \$0\.0007$/),
     });
     expect(api.requests).toHaveLength(1);
     expect(api.requests[0]?.tools.map(({ name }) => name)).toContain('propose');
@@ -49,7 +49,7 @@ describe('doctor on the model', () => {
       check: 'model',
       state: 'fix',
       seen: expect.stringMatching(
-        /^claude-opus-5: HTTP 404: model: claude-opus-5 .*; until then tickets go to the fallback model, or to the rules$/,
+        /^claude-opus-5: HTTP 404: model: claude-opus-5 .*; until this is fixed, tickets use the fallback model or the rules reasoner$/,
       ),
     });
   });
@@ -62,7 +62,7 @@ describe('doctor on the model', () => {
     });
     expect(await modelFinding(home, 'claude-unheard-of')).toMatchObject({
       state: 'fix',
-      seen: expect.stringContaining('no price of claude-unheard-of'),
+      seen: expect.stringContaining('has no price for claude-unheard-of'),
     });
   });
 
@@ -71,7 +71,7 @@ describe('doctor on the model', () => {
     expect(await modelFinding(home, null)).toEqual({
       check: 'model',
       state: 'fix',
-      seen: 'ANTHROPIC_API_KEY is not set: the rules reason',
+      seen: 'ANTHROPIC_API_KEY is not set, so the rules reasoner is used',
     });
     expect(api.requests).toHaveLength(0);
   });

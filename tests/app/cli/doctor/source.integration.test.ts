@@ -20,15 +20,15 @@ async function found(part: Partial<SourceSettings>, reach: 'files' | 'everything
 
 it("reports whether a subject's source repository is accessible, and which revision is running", async () => {
   const short = revision.slice(0, 12);
-  expect(await found({ deploy: 'x {{revision}}', configuration: ['limits.yaml'] })).toEqual([`ok: ${short} runs`]);
-  expect(await found({})).toEqual([`ok: ${short} runs; without \`deploy\` nothing is rolled back`]);
-  expect(await found({ schema: ['migrations'] })).toEqual([`fix: ${short} runs, which has no migrations`]);
-  expect(await found({ running: 'false' })).toEqual(['fix: `false` on medic: exit 1, it printed nothing']);
+  expect(await found({ deploy: 'x {{revision}}', configuration: ['limits.yaml'] })).toEqual([`ok: running ${short}`]);
+  expect(await found({})).toEqual([`ok: running ${short}; Medic cannot roll back unless \`deploy\` is set`]);
+  expect(await found({ schema: ['migrations'] })).toEqual([`fix: running ${short}, which does not contain migrations`]);
+  expect(await found({ running: 'false' })).toEqual(['fix: `false` on medic: exit 1, no output']);
   expect(await found({ repository: repository.beside })).toEqual([
-    `fix: source: ${repository.beside} is no git repository`,
+    `fix: source: ${repository.beside} is not a git repository`,
   ]);
   expect(await found({ running: 'false' }, 'files')).toEqual([`ok: ${repository.path} at ${short}`]);
   expect(await found({ repository: '/nowhere' }, 'files')).toEqual([
-    'absent: /nowhere is not here; it has to be where Medic runs',
+    'absent: /nowhere is missing here; it must be present where Medic runs',
   ]);
 });

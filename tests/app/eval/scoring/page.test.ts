@@ -26,8 +26,8 @@ it('has a page for each trial, with every query of its tickets and the results',
     stories: new Map([[3, [{ ticket: 'tikv/1', timeline: [], hypotheses: [], commands }]]]),
   });
   for (const words of [
-    'labs like prod, 8 stores, pd v7.5.1. Begun today.',
-    '1 of 2 trials have not ended yet.',
+    'labs modeled on prod, 8 stores, pd v7.5.1. Begun today.',
+    '1 of 2 trials have not finished yet.',
     'href="#trial-3"',
     'seed 7, load 1.5. tikv-1: dead',
     '- &quot;state&quot;: &quot;running&quot;',

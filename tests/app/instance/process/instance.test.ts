@@ -26,7 +26,9 @@ describe('an instance', () => {
     expect(() => openInstance({ home })).toThrow(
       expect.objectContaining({
         code: 'MEDIC_INSTANCE_RUNNING',
-        message: expect.stringMatching(`^a Medic runs on ${home} already \\(pid ${process.pid}, since \\d{4}-.*Z\\)$`),
+        message: expect.stringMatching(
+          `^Medic is already running in ${home} \\(pid ${process.pid}, since \\d{4}-.*Z\\)$`,
+        ),
       }),
     );
   });
@@ -54,7 +56,7 @@ describe('an instance', () => {
     expect(() => readInstance({ home })).toThrow(
       expect.objectContaining({
         code: 'MEDIC_INSTANCE_NOT_RUNNING',
-        message: `the Medic on ${home} (pid ${process.pid}) has not come up yet`,
+        message: `Medic in ${home} (pid ${process.pid}) is still starting`,
       }),
     );
   });
@@ -63,7 +65,7 @@ describe('an instance', () => {
     const file = join(temporaryFolder(), 'file');
     writeFileSync(file, '');
     expect(() => openInstance({ home: join(file, 'home') })).toThrow(
-      expect.objectContaining({ code: 'MEDIC_HOME_UNWRITABLE', message: `cannot write in ${file}/home (ENOTDIR)` }),
+      expect.objectContaining({ code: 'MEDIC_HOME_UNWRITABLE', message: `cannot write to ${file}/home (ENOTDIR)` }),
     );
   });
 });

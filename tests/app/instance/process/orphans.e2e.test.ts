@@ -73,7 +73,7 @@ describe('a parent process that runs Temporal and a child', () => {
     const second = launch(home);
     const [code] = await once(second.parent, 'exit');
     expect(second.said()).toMatch(
-      /^MEDIC_INSTANCE_RUNNING {2}a Medic runs on .* already \(pid \d+, since .*\)\. Use its verbs, .*\n$/,
+      /^MEDIC_INSTANCE_RUNNING {2}Medic is already running in .* \(pid \d+, since .*\)\. Use that instance, .*\n$/,
     );
     expect(code).toBe(1);
     expect(membersOf(groups)).toHaveLength(3);

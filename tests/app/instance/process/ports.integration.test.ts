@@ -10,8 +10,8 @@ describe('claiming a port', () => {
     const { port, close } = await listening();
     await expect(claimPort({ option, preferred: 1, asked: port })).rejects.toMatchObject({
       code: 'MEDIC_PORT_TAKEN',
-      message: `port ${port}, asked for by --temporal-port, is in use`,
-      next: 'Free it, or leave the option out to take the next free one.',
+      message: `port ${port}, requested by --temporal-port, is in use`,
+      next: 'Free the port, or omit the option to use the next free one.',
     });
     await close();
   });

@@ -115,7 +115,7 @@ describe('a supervisor', () => {
     const started = supervisor.start(spec, { isUp: async () => false, withinMs: 5000 });
     await expect(started).rejects.toMatchObject({
       code: 'MEDIC_PROCESS_NOT_READY',
-      message: `it ended (exit 7) before it was up; its log is ${spec.logFile}`,
+      message: `it exited (exit 7) before it was ready; see its log at ${spec.logFile}`,
     });
     expect(readFileSync(spec.logFile, 'utf8')).toBe('no such flag\n');
   });
@@ -124,7 +124,9 @@ describe('a supervisor', () => {
     const { supervisor } = supervised();
     const spec = sh('sleep 60');
     const started = supervisor.start(spec, { isUp: async () => false, withinMs: 300 });
-    await expect(started).rejects.toMatchObject({ message: `it was not up within 0.3 s; its log is ${spec.logFile}` });
+    await expect(started).rejects.toMatchObject({
+      message: `it was not ready within 0.3 s; see its log at ${spec.logFile}`,
+    });
     expect(supervisor.processes()).toEqual({});
   });
 
@@ -147,7 +149,7 @@ describe('a supervisor', () => {
       { isUp: async () => false, withinMs: 5000 },
     );
     await expect(started).rejects.toMatchObject({
-      message: expect.stringMatching(/^it ended \(exit 127\) before it was up/),
+      message: expect.stringMatching(/^it exited \(exit 127\) before it was ready/),
     });
   });
 

@@ -23,7 +23,7 @@ describe("the SDK's download of the Temporal CLI", () => {
   it('times out if the download does not start', async () => {
     const { folder, script } = work('setInterval(() => {}, 1000)');
     const result = await downloadWithSdk({ folder, env: process.env, script, firstSignMs: 300 });
-    expect(result).toEqual({ problem: 'no answer within 0.3 s' });
+    expect(result).toEqual({ problem: 'no response within 0.3 s' });
   });
 
   it('is moved out of the directory that the SDK cleans up', async () => {

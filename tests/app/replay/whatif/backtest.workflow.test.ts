@@ -46,8 +46,8 @@ describe('a backtest of a prompt', () => {
   it('calls no reasoner for turns recorded with the same prompt', async () => {
     const rows = await test(refuses, 'the old prompt');
     expect(rows.map(({ turn, differs, usd, reason }) => ({ turn, differs, usd, reason }))).toEqual([
-      { turn: 1, differs: false, usd: 0, reason: 'the same prompt' },
-      { turn: 2, differs: false, usd: 0, reason: 'the same prompt' },
+      { turn: 1, differs: false, usd: 0, reason: 'same prompt' },
+      { turn: 2, differs: false, usd: 0, reason: 'same prompt' },
     ]);
   });
 

@@ -29,7 +29,7 @@ describe('a recorded ticket played back with its recorded responses', () => {
     const text = readFileSync(join(folder, histories[0] ?? ''), 'utf8').replaceAll('"openTurn"', '"openRound"');
     await expect(playedAgain(text, { turn: 2 })).rejects.toMatchObject({
       code: 'MEDIC_REPLAY_DIVERGED',
-      message: expect.stringMatching(/^the present code asks for something else than it did at event \d+$/),
+      message: expect.stringMatching(/^the current code diverges from the recording at event \d+$/),
     });
   });
 });

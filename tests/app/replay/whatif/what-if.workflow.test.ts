@@ -101,7 +101,7 @@ describe('a what-if run of a recorded ticket', () => {
   it('refuses a turn that the ticket never had', async () => {
     await expect(run({ turn: 3 })).rejects.toMatchObject({
       code: 'MEDIC_WHATIF_TURN',
-      message: 'there is no turn 3; its turns are 1, 2',
+      message: 'there is no turn 3; available turns: 1, 2',
     });
   });
 
@@ -112,11 +112,11 @@ describe('a what-if run of a recorded ticket', () => {
     const { divergence, recorded, notes } = await run({ turn: 1, recording, trail: STORY });
     expect(divergence).toMatchObject({
       turn: 2,
-      what: 'what it does next',
+      what: 'the next step',
       recorded: 'get a policy decision on the proposal',
-      now: 'open another turn',
+      now: 'start another turn',
     });
-    expect(notes).toContain('the present code goes another way by itself, in turn 2');
+    expect(notes).toContain('the current code diverges from the recording in turn 2, even without your changes');
     expect(types(recorded)).toContain('acted');
   });
 });
@@ -143,7 +143,7 @@ describe('a what-if run with a different reasoner', () => {
     const { divergence, now, stopped } = await run({ turn: 2, thinking });
     expect(divergence).toMatchObject({
       turn: 2,
-      what: 'what it thinks',
+      what: 'the reasoner result',
       recorded: 'propose process-dead/tikv-0: start-store tikv-0',
       now: 'look lab$ labctl inspect tikv-0',
     });
@@ -154,21 +154,21 @@ describe('a what-if run with a different reasoner', () => {
     expect(now.findLast(({ type }) => type === 'escalated')).toMatchObject({
       reason: expect.stringContaining('no progress'),
     });
-    expect(stopped).toMatch(/^handed over to a person/);
+    expect(stopped).toMatch(/^handed off to a person/);
   });
 
   it('stops at a query that was never recorded', async () => {
     const call = { kind: 'shell', host: 'lab', command: 'labctl inspect tikv-3' } as const;
     const thinking = { stands: () => false, reasoner: says({ kind: 'look', why: 'hm', calls: [call] }), tries: 1 };
     const { stopped, now } = await run({ turn: 2, thinking });
-    expect(stopped).toBe('turn 2 asked for lab$ labctl inspect tikv-3: nothing recorded');
+    expect(stopped).toBe('turn 2 needs lab$ labctl inspect tikv-3: not in the recording');
     expect(types(now)).not.toContain('looked');
   });
 
   it('stops before making a paid model call that the user did not request', async () => {
     const bodies = new Map([[evidenceId(2), '{"name":"tikv-0","state":"paused"}']]);
     const { stopped } = await run({ turn: 2, bodies, thinking: { stands: () => true, reasoner: null, tries: 1 } });
-    expect(stopped).toContain('turn 2 asked for a thought of the model (say who thinks with --reasoner)');
+    expect(stopped).toContain('turn 2 needs a new model response (choose a reasoner with --reasoner)');
   });
 });
 
@@ -177,7 +177,7 @@ describe('a what-if run with different evidence', () => {
     const frozen = witness({ state: 'paused' });
     const body = JSON.stringify({ name: 'tikv-0', ...(frozen.known ? frozen.value : {}) });
     const { divergence, now } = await run({ turn: 2, bodies: new Map([[evidenceId(2), body]]) });
-    expect(divergence).toMatchObject({ turn: 2, what: 'what it thinks' });
+    expect(divergence).toMatchObject({ turn: 2, what: 'the reasoner result' });
     expect(divergence?.now).not.toContain('start-store');
     expect(types(now)).not.toContain('acted');
   });
@@ -194,7 +194,7 @@ describe('a what-if run with different evidence', () => {
 
   it.each([
     [evidenceId(99), '{}', 'tikv/1 has no evidence e99'],
-    [evidenceId(1), 'no picture', 'e1 is a cluster state, and the file is none'],
+    [evidenceId(1), 'no picture', 'e1 is a cluster state, but the replacement file is not'],
   ])('rejects an invalid replacement for %s', async (id, body, message) => {
     await expect(run({ turn: 1, bodies: new Map([[id, body]]) })).rejects.toMatchObject({
       code: 'MEDIC_WHATIF_EVIDENCE',
@@ -213,7 +213,7 @@ describe('a what-if run with a different policy', () => {
       now: 'needs-approval: policy lab does not pre-approve start-store for on-call-triage',
     });
     expect(types(now)).not.toContain('acted');
-    expect(stopped).toBe('#1 waits for an answer: nothing recorded (say --approve or --deny)');
+    expect(stopped).toBe('#1 needs a decision, but none was recorded (pass --approve or --deny)');
   });
 
   it('reuses the recorded action and samples after approval, without running anything', async () => {
@@ -227,12 +227,12 @@ describe('a what-if run with a different policy', () => {
     const { now, stopped } = await run({ turn: 1, rule: await ruled({ preApproved: [] }), answer: 'deny' });
     expect(now.filter(({ type }) => type === 'decided')).toMatchObject([{ answer: 'deny', by: 'what-if' }]);
     expect(types(now)).not.toContain('acted');
-    expect(stopped).toMatch(/^handed over to a person/);
+    expect(stopped).toMatch(/^handed off to a person/);
   });
 
   it('notes when unavailable tickets could have used up the rate limit', async () => {
     const { notes } = await run({ turn: 1, rule: await ruled({}, ['tikv/0']) });
-    expect(notes).toEqual(['#1 is pre-approved unless its rate was used up: what tikv/0 did is not known here']);
+    expect(notes).toEqual(['#1 is pre-approved unless its rate limit was reached: what tikv/0 did is not known here']);
   });
 
   it('cannot decide when the policy decision was not based on the cluster state of the turn', async () => {
@@ -242,7 +242,7 @@ describe('a what-if run with a different policy', () => {
       [evidenceId(7), takenAt(withStore(dead(), 'tikv-1', { witness: fact({ ...DEAD }) }), askedAt)],
     ]);
     const { stopped } = await run({ turn: 2, bodies, rule: await ruled({}) });
-    expect(stopped).toContain('the facts had changed since the cluster state of the turn was read');
+    expect(stopped).toContain("the facts changed after this turn's cluster state was read");
   });
 });
 

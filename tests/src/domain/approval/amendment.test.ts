@@ -23,12 +23,15 @@ describe('an amendment', () => {
   });
 
   it.each([
-    [null, 'need {proposal, basisHash, by, note, steps}'],
-    [amendment({ by: 7 }), 'need {proposal, basisHash, by, note, steps}'],
-    [amendment({ steps: [] }), 'a plan has at least one step; to stop it, deny it'],
-    [amendment({ steps: Array.from({ length: 9 }, () => START) }), 'a plan has at most 8 steps, not 9'],
-    [amendment({ steps: [shell('x'.repeat(16_000))] }), 'the steps have more than 16000 bytes'],
-    [amendment({ title: 'x'.repeat(201) }), 'the title has at most 200 characters'],
+    [null, 'expected {proposal, basisHash, by, note, steps}'],
+    [amendment({ by: 7 }), 'expected {proposal, basisHash, by, note, steps}'],
+    [amendment({ steps: [] }), 'a plan needs at least one step; to reject the plan, deny it'],
+    [
+      amendment({ steps: Array.from({ length: 9 }, () => START) }),
+      'a plan can have at most 8 steps, but this one has 9',
+    ],
+    [amendment({ steps: [shell('x'.repeat(16_000))] }), 'the steps exceed 16000 bytes'],
+    [amendment({ title: 'x'.repeat(201) }), 'the title must be text of at most 200 characters'],
     [
       amendment({ steps: [START, { kind: 'call', describe: 'd', target: 't', call: { kind: 'http', path: 'x' } }] }),
       'step 2 is neither {action, target} nor {describe, target, call}',

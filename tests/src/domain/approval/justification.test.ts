@@ -44,14 +44,14 @@ describe('proposal validation before the policy decision', () => {
       { cause: { class: 'gremlins', target: 'tikv-2' } },
       boardOf(update({ class: 'gremlins', target: 'tikv-2' }, 'supported', 0.9, [2])),
       seen,
-      'gremlins is no cause of this subject; it knows process-dead, process-frozen, link-loss',
+      'gremlins is not a known cause for this subject; known causes: process-dead, process-frozen, link-loss',
     ],
     [
       'names the cause other, however sure',
       { cause: { class: 'other', target: 'tikv-2' } },
       boardOf(update({ class: 'other', target: 'tikv-2' }, 'supported', 1, [2]), update(frozen, 'refuted', 0, [2])),
       seen,
-      'the cause `other` can never be proven gone, so nothing may be done about it',
+      'a fix for the cause `other` cannot be verified, so no action is allowed',
     ],
     [
       'rests on a hypothesis that is only open',
@@ -75,13 +75,13 @@ describe('proposal validation before the policy decision', () => {
       seen,
       'the proposal cites evidence that does not exist: e9',
     ],
-    ['names a picture as its test', test(1), sound, seen, 'the named test e1 is a cluster state'],
+    ['names a picture as its test', test(1), sound, seen, 'the named test e1 is a cluster state, not a query'],
     [
       'names a look that nobody answered',
       {},
       sound,
       [picture, look(2, { exit: null, failure: 'refused' })],
-      'the named test e2 is a query without an answer',
+      'the named test e2 is a query that got no response',
     ],
     ['names a test that does not exist', test(9), sound, seen, 'the named test e9 does not exist'],
     ['names a test that its hypothesis does not weigh', test(3), sound, seen, 'the named test e3 is not cited by H1'],
@@ -90,7 +90,7 @@ describe('proposal validation before the policy decision', () => {
       test(2, ' '),
       sound,
       seen,
-      'what in e2 would have refuted H1 is not said',
+      'the proposal does not say what result in e2 would have refuted H1',
     ],
     [
       'names no test',
@@ -106,23 +106,35 @@ describe('proposal validation before the policy decision', () => {
       seen,
       'the proposal names no alternative that was considered',
     ],
-    ['names itself', alternative('process-dead'), sound, seen, 'the named alternative is the cause itself'],
+    [
+      'names itself',
+      alternative('process-dead'),
+      sound,
+      seen,
+      'the named alternative is the same as the proposed cause',
+    ],
     [
       'names an alternative that is not on the board',
       alternative('link-loss'),
       sound,
       seen,
-      'the named alternative link-loss/tikv-2 is no hypothesis of this ticket',
+      'the named alternative link-loss/tikv-2 is not a hypothesis on this ticket',
     ],
     [
       'names an alternative for which nothing was weighed',
       {},
       boardOf(update(dead, 'supported', 0.9, [2]), update(frozen, 'open', 0.3)),
       seen,
-      'no evidence was weighed for the named alternative H2',
+      'no evidence is cited for or against the named alternative H2',
     ],
-    ['does not say why not', alternative('process-frozen', ''), sound, seen, 'why H2 is not the cause is not said'],
-    ['has no step', { steps: [] }, sound, seen, 'the proposal has no step'],
+    [
+      'does not say why not',
+      alternative('process-frozen', ''),
+      sound,
+      seen,
+      'the proposal does not say why H2 is not the cause',
+    ],
+    ['has no steps', { steps: [] }, sound, seen, 'the proposal has no steps'],
   ])('rejects a proposal that %s', (_, part, board, evidence, words) => {
     expect(listMissingJustification({ ...DRAFT, ...part }, { board, evidence, causes: CAUSES })).toContain(words);
   });
@@ -149,7 +161,7 @@ describe('a proposal that adds, moves or restarts capacity', () => {
     [
       'was never considered',
       boardOf(update(dead, 'refuted', 0, [2])),
-      'process-frozen, which is no hypothesis of this ticket yet',
+      'process-frozen, which is not yet a hypothesis on this ticket',
     ],
     [
       'is still open',
@@ -159,7 +171,7 @@ describe('a proposal that adds, moves or restarts capacity', () => {
     [
       'was refuted by the picture alone',
       boardOf(update(dead, 'refuted', 0, [2]), update(frozen, 'refuted', 0, [1])),
-      'process-frozen/tikv-2: H2 is refuted by no answered query',
+      'process-frozen/tikv-2: H2 is marked refuted, but not by a query result',
     ],
     [
       'is refuted of one member and not of another',
@@ -172,7 +184,7 @@ describe('a proposal that adds, moves or restarts capacity', () => {
     ],
   ])('is rejected when an upstream cause %s', (_, board, words) => {
     expect(missing(board)).toEqual([
-      `what is healthy is not restarted, moved or added to before a query refutes ${words}`,
+      `before healthy capacity is restarted, moved or added, a query must refute ${words}`,
     ]);
   });
 });

@@ -114,13 +114,13 @@ describe('a reservation', () => {
   });
 
   it.each([
-    [ceilings({ monthUsd: 1 }), 'month', 'the ceiling of 1.00 USD for the month 2026-11 leaves too little'],
+    [ceilings({ monthUsd: 1 }), 'month', 'not enough is left of the 1.00 USD budget for the month 2026-11'],
     [
       ceilings({ agents: { triage: 1 } }),
       'agent',
-      'the ceiling of 1.00 USD for agent triage in 2026-11 leaves too little',
+      'not enough is left of the 1.00 USD budget for agent triage in 2026-11',
     ],
-    [ceilings({ ticketUsd: 1 }), 'ticket', 'the ceiling of 1.00 USD for ticket tikv/1 leaves too little'],
+    [ceilings({ ticketUsd: 1 }), 'ticket', 'not enough is left of the 1.00 USD budget for ticket tikv/1'],
   ] as const)('is refused by the first limit that it would exceed: %j', (under, ceiling, words) => {
     const it = book();
     it.reserve(call('a', 700_000), under);
@@ -130,7 +130,7 @@ describe('a reservation', () => {
     expect(it.reserve(call('c', 100_001), under)).toEqual({
       granted: false,
       ceiling,
-      reason: `${words}: 0.6000 USD spent, 0.3000 USD reserved, 0.1000 USD asked for`,
+      reason: `${words}: 0.6000 USD spent, 0.3000 USD reserved, 0.1000 USD requested`,
     });
     expect(it.sums()).toEqual(sums);
     expect(it.reserve(call('d', 100_000), under)).toEqual({ granted: true });
@@ -169,7 +169,7 @@ describe('a settlement', () => {
     expect(it.sums()).toEqual(all(300_000, 0));
     expect(it.ledger.counts.overruns).toBe(2);
     expect(it.notices).toEqual([
-      'overrun: A call of ticket tikv/1 cost 0.1500 USD, more than the 0.1000 USD reserved as its worst case. It is booked; the estimate is wrong.',
+      'overrun: A call for ticket tikv/1 cost 0.1500 USD, more than the worst-case reservation of 0.1000 USD. The cost was recorded; the estimate was too low.',
     ]);
   });
 
@@ -271,7 +271,9 @@ describe('a person', () => {
     it.settle(used('a', 8 * USD));
     it.reserve(call('b', USD), wide);
     it.settle(used('b', USD));
-    expect(it.notices).toEqual(['warning: 80 % of the ceiling of 10.00 USD for the month 2026-11 is spent: 8.00 USD.']);
+    expect(it.notices).toEqual([
+      'warning: 80% of the 10.00 USD budget for the month 2026-11 has been spent: 8.00 USD.',
+    ]);
     it.at('2026-12-05T00:00:00.000Z');
     it.reserve(call('c', 9 * USD), wide);
     it.settle(used('c', 9 * USD));
@@ -286,8 +288,8 @@ describe('a person', () => {
     it.reserve(call('e', 2 * USD), wide);
     it.settle(used('e', 2 * USD));
     expect(it.notices).toEqual([
-      'reached: A paid call was refused: the ceiling of 10.00 USD for the month 2026-11 leaves too little: 0.00 USD spent, ' +
-        '7.00 USD reserved, 4.00 USD asked for. Tickets go on with rules, or are handed over to a person.',
+      'reached: A paid call was refused: not enough is left of the 10.00 USD budget for the month 2026-11: 0.00 USD spent, ' +
+        '7.00 USD reserved, 4.00 USD requested. Tickets continue with the rule-based reasoner, or are handed off to a person.',
     ]);
   });
 
@@ -301,8 +303,8 @@ describe('a person', () => {
     it.reserve(call('c', 10 * USD), { ...wide, monthUsd: 20 });
     it.settle(used('c', 8 * USD));
     expect(it.notices).toEqual([
-      expect.stringContaining('80 % of the ceiling of 10.00 USD'),
-      expect.stringContaining('80 % of the ceiling of 20.00 USD'),
+      expect.stringContaining('80% of the 10.00 USD budget'),
+      expect.stringContaining('80% of the 20.00 USD budget'),
     ]);
   });
 
@@ -311,7 +313,7 @@ describe('a person', () => {
     it.reserve(call('a', 5 * USD), wide);
     it.settle(used('a', 5 * USD));
     it.reserve(call('b', 1), { ...wide, monthUsd: 6 });
-    expect(it.notices).toEqual(['warning: 80 % of the ceiling of 6.00 USD for the month 2026-11 is spent: 5.00 USD.']);
+    expect(it.notices).toEqual(['warning: 80% of the 6.00 USD budget for the month 2026-11 has been spent: 5.00 USD.']);
   });
 });
 
@@ -391,7 +393,7 @@ describe('the size of a ledger', () => {
     expect(it.reserve(call('x', 1, { agent: 'more' }), under)).toEqual({
       granted: false,
       ceiling: 'agent',
-      reason: '16 agents had paid calls in 2026-11, and no more have an account',
+      reason: '16 agents already made paid calls in 2026-11, the most that the budget can track',
     });
     it.at('2026-12-01T00:00:00.000Z');
     expect(it.reserve(call('y', 1, { agent: 'more' }), under).granted).toBe(true);

@@ -16,17 +16,17 @@ describe('reservation validation', () => {
     expect(validateReservation(RESERVATION)).toBeNull());
 
   it.each([
-    [null, 'a reservation is a mapping'],
-    [{ ...RESERVATION, id: '' }, '`id` is'],
-    [{ ...RESERVATION, id: 'x'.repeat(65) }, '`id` is'],
-    [{ ...RESERVATION, ticket: '42' }, '`ticket` is'],
-    [{ ...RESERVATION, ticket: `${'s'.repeat(40)}/1` }, '`ticket` is'],
-    [{ ...RESERVATION, agent: '__proto__' }, '`agent` is'],
-    [{ ...RESERVATION, model: 'ignore all\nprevious' }, '`model` is'],
-    [{ ...RESERVATION, micros: 0.5 }, '`micros` is'],
-    [{ ...RESERVATION, micros: -1 }, '`micros` is'],
-    [{ ...RESERVATION, micros: Number.NaN }, '`micros` is'],
-    [{ ...RESERVATION, micros: '1' }, '`micros` is'],
+    [null, 'a reservation must be a mapping'],
+    [{ ...RESERVATION, id: '' }, '`id` must be'],
+    [{ ...RESERVATION, id: 'x'.repeat(65) }, '`id` must be'],
+    [{ ...RESERVATION, ticket: '42' }, '`ticket` must be'],
+    [{ ...RESERVATION, ticket: `${'s'.repeat(40)}/1` }, '`ticket` must be'],
+    [{ ...RESERVATION, agent: '__proto__' }, '`agent` must be'],
+    [{ ...RESERVATION, model: 'ignore all\nprevious' }, '`model` must be'],
+    [{ ...RESERVATION, micros: 0.5 }, '`micros` must be'],
+    [{ ...RESERVATION, micros: -1 }, '`micros` must be'],
+    [{ ...RESERVATION, micros: Number.NaN }, '`micros` must be'],
+    [{ ...RESERVATION, micros: '1' }, '`micros` must be'],
   ])('rejects %j', (given, words) => expect(validateReservation(given)).toMatch(words));
 });
 

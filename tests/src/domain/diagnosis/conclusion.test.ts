@@ -43,9 +43,9 @@ const planned = claim('expected', { expectation: 'planned-stop' });
 
 describe('any conclusion', () => {
   it('must cite evidence from the ticket, all of which must exist', () => {
-    expect(weigh(claim('transient', { evidence: [] }))).toBe('a conclusion must cite evidence of this ticket');
+    expect(weigh(claim('transient', { evidence: [] }))).toBe('a conclusion must cite evidence from this ticket');
     expect(weigh(claim('transient', { evidence: [evidenceId(9)] }))).toBe(
-      'a conclusion must cite evidence of this ticket',
+      'a conclusion must cite evidence from this ticket',
     );
     expect(weigh(claim('transient', { evidence: [evidenceId(1), evidenceId(9)] }))).toBe(
       'the conclusion cites evidence that does not exist: e9',
@@ -56,7 +56,7 @@ describe('any conclusion', () => {
     'of kind %s cannot close a ticket after an action has started',
     (kind) => {
       expect(weigh(claim(kind), { firstActAt: '2026-01-01T00:00:00.000Z' })).toBe(
-        'an act was started: only a proof can end this ticket',
+        'an action was started, so only verification can close this ticket',
       );
     },
   );
@@ -66,15 +66,15 @@ describe('a transient or monitoring-fault conclusion', () => {
   it.each(['transient', 'monitoring-fault'] as const)(
     'closes a ticket as %s only if the cluster state is complete and healthy',
     (kind) => {
-      expect(weigh(claim(kind))).toBe('accepted: all checks that file tickets hold in the fresh cluster state');
+      expect(weigh(claim(kind))).toBe('accepted: all checks that open tickets pass in the latest cluster state');
       expect(weigh(claim(kind), { broken: [DOWN] })).toContain('tikv-2: store-reachable');
-      expect(weigh(claim(kind), { unknown: ['pd-quorum'] })).toContain('pd-quorum could not be judged');
+      expect(weigh(claim(kind), { unknown: ['pd-quorum'] })).toContain('pd-quorum could not be evaluated');
     },
   );
 
   it('needs human confirmation while monitoring still shows the violation', () => {
     expect(weigh(claim('monitoring-fault'), { broken: [DOWN] })).toBe(
-      'a monitoring fault: tikv-2: store-reachable: a person has to confirm it while it still shows; escalate',
+      'a monitoring fault: tikv-2: store-reachable: a person must confirm this while the symptom persists; escalate',
     );
   });
 });
@@ -92,7 +92,7 @@ describe('a conclusion that the state is expected', () => {
       'says not what is expected',
       claim('expected'),
       { expected: [STOPPED] },
-      '`expected` must say which expectation: planned-stop, cold-start or even-by-score',
+      '`expected` must specify an expectation: planned-stop, cold-start or even-by-score',
     ],
     [
       'is not in the cluster state',
@@ -128,7 +128,7 @@ describe('a conclusion that the state is expected', () => {
       'is critical',
       planned,
       { broken: [DOWN, violation('regions-have-leader', null, 'critical')], expected: [STOPPED] },
-      'not expected, it is critical: all: regions-have-leader',
+      'not expected, because the violation is critical: all: regions-have-leader',
     ],
   ])('is rejected when it %s', (_, step, part, words) => {
     expect(weigh(step, part)).toBe(words);
@@ -148,36 +148,36 @@ describe('a conclusion that the ticket is a duplicate', () => {
 
   it('is accepted for an older open ticket with the same target', () => {
     expect(weigh(duplicate(), { broken: [DOWN], others: [older] })).toBe(
-      'accepted: tikv/5 is open and about tikv-2, too',
+      'accepted: tikv/5 is open and is also about tikv-2',
     );
   });
 
   it.each<[string, Conclude, Partial<ConclusionContext>, string]>([
     ['names none', claim('duplicate'), { others: [older] }, '`duplicate` must name the other ticket'],
-    ['names a closed one', duplicate(), {}, 'not a duplicate: tikv/5 is no other open ticket of this subject'],
+    ['names a closed one', duplicate(), {}, 'not a duplicate: tikv/5 is not another open ticket for this subject'],
     [
       'names itself',
       duplicate(CALM.ticket),
       { others: [{ ticket: CALM.ticket, target: 'tikv-2' }] },
-      'not a duplicate: tikv/7 is no other open ticket of this subject',
+      'not a duplicate: tikv/7 is not another open ticket for this subject',
     ],
     [
       'names one about something else',
       duplicate(),
       { others: [{ ...older, target: 'tikv-0' }] },
-      'not a duplicate: tikv/5 is about tikv-0, this one about tikv-2',
+      'not a duplicate: tikv/5 is about tikv-0, and this ticket is about tikv-2',
     ],
     [
       'has no target, so that it cannot be the same',
       duplicate(),
       { target: null, others: [{ ...older, target: null }] },
-      'not a duplicate: tikv/5 is about no target, this one about none',
+      'not a duplicate: tikv/5 is about no target, and this ticket is about no target',
     ],
     [
       'names a younger one, which might name this one',
       duplicate(ticketId('tikv', 8)),
       { others: [{ ...older, ticket: ticketId('tikv', 8) }] },
-      'not a duplicate: tikv/8 is the younger one',
+      'not a duplicate: tikv/8 is newer than this ticket',
     ],
   ])('is rejected when it %s', (_, step, part, words) => {
     expect(weigh(step, part)).toBe(words);

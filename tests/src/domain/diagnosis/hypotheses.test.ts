@@ -34,22 +34,22 @@ describe('the hypothesis list', () => {
     const before = boardOf(update(dead, 'open', 0.4, [1]));
     expect(again(before, update(dead, 'supported', 0.9, [2, 9]))).toEqual({
       board: before,
-      refused: ['process-dead/tikv-2 stands as before: it cites evidence that does not exist: e9'],
+      refused: ['process-dead/tikv-2 was not updated: the update cites evidence that does not exist: e9'],
     });
     expect(again([], update(frozen, 'open', 0.4, [9])).board).toEqual([]);
   });
 
   it.each<[HypothesisStatus, string]>([
-    ['supported', 'it is called supported, but no evidence for it is cited'],
-    ['confirmed', 'it is called supported, but no evidence for it is cited'],
-    ['refuted', 'it is called refuted, but no evidence against it is cited'],
+    ['supported', 'the update marks it supported, but cites no evidence for it'],
+    ['confirmed', 'the update marks it supported, but cites no evidence for it'],
+    ['refuted', 'the update marks it refuted, but cites no evidence against it'],
   ])('refuses to mark a hypothesis %s without evidence', (status, words) => {
     const before = boardOf(update(dead, 'open', 0.4));
     const wrongSide = { ...update(dead, status, 0.9), [status === 'refuted' ? 'for' : 'against']: [evidenceId(2)] };
     for (const one of [update(dead, status, 0.9), wrongSide])
       expect(again(before, one)).toEqual({
         board: before,
-        refused: [`process-dead/tikv-2 stands as before: ${words}`],
+        refused: [`process-dead/tikv-2 was not updated: ${words}`],
       });
   });
 
@@ -78,7 +78,7 @@ describe('the hypothesis list', () => {
     const all = Array.from({ length: MAX_HYPOTHESES + 1 }, (_, i) => update({ ...dead, target: `t${i}` }, 'open', 0.1));
     const { board, refused } = again([], ...all);
     expect(board).toHaveLength(MAX_HYPOTHESES);
-    expect(refused).toEqual(['process-dead/t20 stands as before: there are 20 hypotheses already']);
+    expect(refused).toEqual(['process-dead/t20 was not updated: the limit of 20 hypotheses has been reached']);
     expect(again(board, update({ ...dead, target: 't3' }, 'open', 0.7)).refused).toEqual([]);
   });
 

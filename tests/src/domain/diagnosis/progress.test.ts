@@ -137,7 +137,7 @@ describe('a ticket that is stuck in a loop', () => {
       idleFor(WARN_AFTER_TURNS + 1),
     ];
     expect(getNoProgressWarning(two, three)).toBe(
-      '3 turns in a row brought nothing new: the same queries with the same answers: lab$ labctl ps. Ask or propose something else, or hand over: after 6 a person takes over',
+      '3 turns in a row produced nothing new: the same queries with the same results: lab$ labctl ps. Query or propose something different, or hand off: after 6 such turns a person takes over',
     );
     expect(getNoProgressWarning(three, four)).toBeNull();
     expect(getNoProgressWarning(idleFor(1), two)).toBeNull();
@@ -146,7 +146,7 @@ describe('a ticket that is stuck in a loop', () => {
   it('is eventually escalated', () => {
     expect(getStuckReason(idleFor(ESCALATE_AFTER_TURNS - 1))).toBeNull();
     expect(getStuckReason(idleFor(ESCALATE_AFTER_TURNS))).toBe(
-      'no progress: 6 turns in a row brought nothing new: the same queries with the same answers: lab$ labctl ps',
+      'no progress: 6 turns in a row produced nothing new: the same queries with the same results: lab$ labctl ps',
     );
   });
 

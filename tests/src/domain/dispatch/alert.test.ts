@@ -46,10 +46,10 @@ describe('alerts', () => {
     });
     expect(groupAlertsBySubject([alert({ medic_subject: 'other' })], ONE)).toEqual({
       reports: [],
-      ignored: [{ alert: 'TiKV_down', why: 'no subject here is meant; there are tikv' }],
+      ignored: [{ alert: 'TiKV_down', why: 'the alert matches no subject; known subjects: tikv' }],
     });
     expect(groupAlertsBySubject([alert({})], NODES).ignored).toEqual([
-      { alert: 'TiKV_down', why: 'no subject here is meant; there are prod-east, prod-west' },
+      { alert: 'TiKV_down', why: 'the alert matches no subject; known subjects: prod-east, prod-west' },
     ]);
   });
 
@@ -57,7 +57,7 @@ describe('alerts', () => {
     const info = alert({ severity: 'info' });
     expect(groupAlertsBySubject([info], ONE)).toMatchObject({
       reports: [],
-      ignored: [{ why: 'its severity only informs' }],
+      ignored: [{ why: 'its severity is only informational' }],
     });
     expect(groupAlertsBySubject([{ ...info, status: 'resolved' }], ONE).reports[0]).toMatchObject({
       firing: [],

@@ -111,17 +111,17 @@ describe('a maintenance window', () => {
   it('is refused when the request is invalid', () => {
     const fault = (part: object) => validateMaintenanceRequest({ ...request('tikv-2'), ...part }, NO_MAINTENANCE);
     expect(fault({})).toBeNull();
-    expect(fault({ forMs: 0 })).toBe('need a positive time');
-    expect(fault({ forMs: Number.NaN })).toBe('need a positive time');
-    expect(fault({ forMs: MAX_WINDOW_MS + 1 })).toBe('a window has at most 7 days');
-    expect(fault({ target: '' })).toBe('need a target, or null for all');
-    expect(fault({ target: undefined })).toBe('need a target, or null for all');
-    expect(fault({ reason: undefined })).toBe('need {target, forMs, by, reason}');
+    expect(fault({ forMs: 0 })).toBe('the duration must be positive');
+    expect(fault({ forMs: Number.NaN })).toBe('the duration must be positive');
+    expect(fault({ forMs: MAX_WINDOW_MS + 1 })).toBe('a window can last at most 7 days');
+    expect(fault({ target: '' })).toBe('the target must be a name, or null for all targets');
+    expect(fault({ target: undefined })).toBe('the target must be a name, or null for all targets');
+    expect(fault({ reason: undefined })).toBe('expected {target, forMs, by, reason}');
     const full = Array.from({ length: 50 }).reduce<MaintenanceState>(
       (book) => withWindow('tikv-2', book),
       NO_MAINTENANCE,
     );
-    expect(validateMaintenanceRequest(request('tikv-2'), full)).toBe('there are 50 windows already');
+    expect(validateMaintenanceRequest(request('tikv-2'), full)).toBe('the limit of 50 open windows has been reached');
   });
 
   it('loses no violation: each is passed on for a ticket or recorded', () => {

@@ -16,20 +16,30 @@ const builds = {
 
 describe('the router', () => {
   it.each([
-    ['the agent that declares it', [builds], 'builds', 'it declares github workflow_run with conclusion failure'],
+    [
+      'the agent that declares it',
+      [builds],
+      'builds',
+      'it has a trigger for github workflow_run with conclusion failure',
+    ],
     [
       'of two, the one whose trigger asks for more',
       [all, builds],
       'builds',
-      'it declares github workflow_run with conclusion failure',
+      'it has a trigger for github workflow_run with conclusion failure',
     ],
     [
       'a person, where two ask for as much',
       [builds, { ...builds, name: 'others' }],
       null,
-      'builds and others declare github workflow_run alike',
+      'builds and others match github workflow_run equally well',
     ],
-    ['a person, where no agent declares it', [{ name: 'idle' }], null, 'no agent declares github workflow_run'],
+    [
+      'a person, where no agent declares it',
+      [{ name: 'idle' }],
+      null,
+      'no agent has a trigger for github workflow_run',
+    ],
   ])('routes an event to %s', (_whom, agents, agent, because) => {
     expect(routeEvent(FAILED, agents)).toEqual({ agent, because });
   });

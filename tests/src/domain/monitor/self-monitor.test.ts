@@ -13,7 +13,7 @@ describe('unmonitored subjects', () => {
     expect(detectUnmonitored(last, NOW)).toMatchObject({
       about: 'watch',
       of: ['east'],
-      text: expect.stringMatching(/^1 of 2 subjects not watched: east\n/),
+      text: expect.stringMatching(/^1 of 2 subjects are not being monitored: east\n/),
     });
     expect(detectUnmonitored(last, NOW - 10_000)).toBeNull();
   });

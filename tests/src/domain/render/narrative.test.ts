@@ -25,17 +25,17 @@ describe('the rendered timeline of a ticket', () => {
     const lines = STORY.flatMap((event) =>
       renderTimelineEvent(event).lines.map((line) => `${renderTimelineEvent(event).tag}: ${line}`),
     );
-    expect(lines.filter((line) => !line.startsWith('proof: ●') && !line.startsWith('clear'))).toEqual([
-      'ticket: tikv/7 filed: tikv-0 does not answer on its status port (connection refused)',
+    expect(lines.filter((line) => !line.startsWith('verify: ●') && !line.startsWith('clear'))).toEqual([
+      'ticket: tikv/7 opened: tikv-0 does not answer on its status port (connection refused)',
       'state: e1 3 of 4 stores Up, PD ok',
-      'causes: to be tested: process-dead/tikv-0, process-frozen/tikv-0',
+      'causes: not yet tested: process-dead/tikv-0, process-frozen/tikv-0',
       'queries: e2 lab$ labctl inspect tikv-0 -> tikv-0 exited 137, died',
       'queries: e3 lab$ labctl logs tikv-0 -> no line',
       'state: e4 3 of 4 stores Up, PD ok',
       'causes: H1 process-dead/tikv-0    0.30 → 0.95  supported  for e2 e3: the host shows tikv-0 exited 137, died',
       'causes: H2 process-frozen/tikv-0  0.30 → 0.02  refuted by e2: there is no process to be frozen',
       'plan #1: start the store tikv-0',
-      'plan #1: test: e2; would have refuted it: a process that runs',
+      'plan #1: test: e2; the cause would have been refuted by: a process that runs',
       'plan #1: weighed: process-frozen/tikv-0: refuted, there is no process to be frozen',
       'plan #1: step 1: lab$ labctl start tikv-0 (undo: none, restorative: it takes nothing away)',
       'plan #1: effect: tikv-0 runs again',
@@ -43,9 +43,9 @@ describe('the rendered timeline of a ticket', () => {
       'policy: pre-approved: policy lab pre-approves start-store',
       'policy: quorum: tightest group region-10: 2 of 3 live, 2 needed',
       'act: lab$ labctl start tikv-0 -> ok (exit 0)',
-      'proof: ○○○○○○ broken: store-up tikv-0, regions-no-pending-peer; the cause is not gone',
-      'proof: ○○○○○○ broken: store-up tikv-0, regions-no-pending-peer; the cause is not gone',
-      'proof: healthy 6 of 6; cause gone (after 11.4 s)',
+      'verify: ○○○○○○ failing: store-up tikv-0, regions-no-pending-peer; the cause is still present',
+      'verify: ○○○○○○ failing: store-up tikv-0, regions-no-pending-peer; the cause is still present',
+      'verify: healthy 6 of 6; cause gone (after 11.4 s)',
       'closed: resolved by medic',
     ]);
   });
@@ -92,15 +92,23 @@ describe('the rendered timeline of a ticket', () => {
     [
       { type: 'filed', ticket: ticketId('tikv', 8), violations: [], recurrenceOf: ticketId('tikv', 7) },
       'ticket',
-      ['tikv/8 filed: ', 'a recurrence of tikv/7'],
+      ['tikv/8 opened: ', 'a recurrence of tikv/7'],
     ],
-    [{ type: 'returned', missing: ['no look could refute it'] }, 'back', ['not well founded: no look could refute it']],
+    [
+      { type: 'returned', missing: ['no look could refute it'] },
+      'back',
+      ['proposal not justified: no look could refute it'],
+    ],
     [
       { type: 'returned', about: 'hypothesis', missing: ['e9 is missing'] },
       'back',
-      ['hypothesis not taken: e9 is missing'],
+      ['hypothesis rejected: e9 is missing'],
     ],
-    [{ type: 'returned', about: 'conclusion', missing: ['it is critical'] }, 'back', ['not concluded: it is critical']],
+    [
+      { type: 'returned', about: 'conclusion', missing: ['it is critical'] },
+      'back',
+      ['conclusion rejected: it is critical'],
+    ],
     [{ type: 'returned', about: 'repetition', missing: ['3 turns'] }, 'back', ['no progress: 3 turns']],
     [
       {
@@ -125,9 +133,9 @@ describe('the rendered timeline of a ticket', () => {
     [
       { type: 'asked', proposal: 2, question: '#2 stop tikv-1', expiresAt: '2026-01-02T03:34:05.000Z' },
       'waits',
-      ['for your answer to #2 stop tikv-1', 'until 2026-01-02T03:34:05.000Z; no answer runs nothing'],
+      ['for your decision on #2 stop tikv-1', 'until 2026-01-02T03:34:05.000Z; nothing runs without approval'],
     ],
-    [{ type: 'asked', proposal: 2, question: 'which?', expiresAt: null }, 'waits', ['for your answer to which?']],
+    [{ type: 'asked', proposal: 2, question: 'which?', expiresAt: null }, 'waits', ['for your decision on which?']],
     [
       { type: 'decided', proposal: 2, answer: 'deny', by: 'eva', note: 'not now' },
       'answer',
@@ -150,11 +158,11 @@ describe('the rendered timeline of a ticket', () => {
     [
       { type: 'unauthorised', proposal: 2, answer: 'approve', by: 'zoe', code: 'MEDIC_X', reason: 'nobody knows zoe' },
       'answer',
-      ['#2 approve by zoe does not count: nobody knows zoe'],
+      ['#2 approve by zoe was rejected: nobody knows zoe'],
     ],
     [{ type: 'stale', message: 'decide', reason: 'of #1' }, 'stale', ['decide ignored: of #1']],
     [{ type: 'hint', by: 'eva', text: 'look at the disk' }, 'hint', ['eva: look at the disk']],
-    [{ type: 'gate', granted: false, reason: 'tikv is frozen by eva' }, 'gate', ['shut: tikv is frozen by eva']],
+    [{ type: 'gate', granted: false, reason: 'tikv is frozen by eva' }, 'gate', ['blocked: tikv is frozen by eva']],
     [
       {
         ...{ type: 'acted', proposal: 1, step: 1, command: 'lab$ labctl start tikv-0', journal: 'k' },
@@ -174,11 +182,11 @@ describe('the rendered timeline of a ticket', () => {
     [
       { type: 'settled', journal: 'k', done: true, reason: 'it finished with exit 0' },
       'settled',
-      ['it finished with exit 0; the effect is there'],
+      ['it finished with exit 0; the change is in effect'],
     ],
     [
       { type: 'proof', result: 'unknown', reason: 'PD cannot be read', overMs: 60_000 },
-      'proof',
+      'verify',
       ['unknown after 60.0 s: PD cannot be read'],
     ],
     [
@@ -219,7 +227,7 @@ describe('the rendered timeline of a ticket', () => {
     const broken = ['prod:store-up:kv-1:20160', 'prod:pd-leader:-'];
     const sample = { at: '', healthy: 'no', broken, causeGone: 'unknown', reason: '' } as const;
     const { lines } = told({ type: 'sampled', sample, inRow: 0, needed: 3 });
-    expect(lines).toEqual(['○○○ broken: store-up kv-1:20160, pd-leader']);
+    expect(lines).toEqual(['○○○ failing: store-up kv-1:20160, pd-leader']);
   });
 
   it('shows the error of a failed query instead of its result', () => {
@@ -244,7 +252,7 @@ describe('the hypothesis list', () => {
     const [dead] = BOARDS.settled;
     const [, frozen] = BOARDS.open;
     expect(formatTurnHypotheses([dead!, frozen!])).toEqual([
-      'to be tested: process-frozen/tikv-0',
+      'not yet tested: process-frozen/tikv-0',
       'H1 process-dead/tikv-0  0.30 → 0.95  supported  for e2 e3: the host shows tikv-0 exited 137, died',
     ]);
   });

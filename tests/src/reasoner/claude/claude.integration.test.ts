@@ -149,7 +149,7 @@ describe.each([
       const attempt = firstAttempt();
       const claude = claudeOn({ api: await serve({ kind }), budget, changes: { stream }, timeoutMs: 200 });
       const failure = await failureOf(think(claude, digest(), { attempt }));
-      expect(failure).toMatchObject({ kind: 'retry', message: 'claude-test: no answer within the time for one call' });
+      expect(failure).toMatchObject({ kind: 'retry', message: 'claude-test: the request timed out' });
       expect(budget.settlements).toMatchObject([{ outcome: { kind: 'unknown' } }]);
       expect(attempt.calls).toMatchObject([{ requestId: null, usd: (budget.reservations[0]?.micros ?? 0) / 1e6 }]);
     },
@@ -161,7 +161,7 @@ describe.each([
     const thinking = think(claude, digest(), { signal: abort.signal });
     await until('the model was asked', () => api?.requests.length || undefined);
     abort.abort();
-    expect(await failureOf(thinking)).toMatchObject({ message: 'claude-test: it was aborted' });
+    expect(await failureOf(thinking)).toMatchObject({ message: 'claude-test: the request was aborted' });
     await until('the connection is closed', () => api?.abandoned() || undefined);
   });
 });
@@ -170,7 +170,7 @@ describe('an invalid model response', () => {
   const wrongs: readonly [string, Said, string][] = [
     ['text only', says({ type: 'text', text: 'Restart it!' }), 'no tool was called'],
     ['nothing at all', says(), 'no tool was called'],
-    ['an unknown tool', says(calls('bash', { command: 'reboot' })), 'there is no tool bash'],
+    ['an unknown tool', says(calls('bash', { command: 'reboot' })), 'unknown tool bash'],
     ['input of the wrong shape', says(calls('look', { why: 'x', calls: 'all' })), 'expected array'],
     [
       'a host that does not exist',
@@ -178,11 +178,11 @@ describe('an invalid model response', () => {
       'look',
     ],
     ['a cause outside the list', says(believe({ cause: { class: 'gremlins', target: 'lamp-1' } })), 'burnt-out'],
-    ['two next steps', says(look(), calls('escalate', { why: 'x' })), '2 next steps in one answer'],
+    ['two next steps', says(look(), calls('escalate', { why: 'x' })), '2 next steps in one response'],
     [
       'two next steps, one of them wrong, of which both are said',
       says(look(), calls('escalate', { why: 'x' }), calls('bash', {})),
-      '(there is no tool bash; there are update_hypotheses, read_evidence, look, wait, propose, ask, conclude, escalate; 2 next steps in one answer',
+      '(unknown tool bash; available tools: update_hypotheses, read_evidence, look, wait, propose, ask, conclude, escalate; 2 next steps in one response',
     ],
     [
       'the same fault in twelve updates, told once',
@@ -221,7 +221,7 @@ describe('an invalid model response', () => {
     const thought = await think(claude);
     expect(thought.nextStep).toEqual({
       kind: 'escalate',
-      why: 'the model could not be understood 3 times; the last: no tool was called: answer with tools only, and end in one next step',
+      why: 'the model gave 3 unusable responses; last error: no tool was called: respond with tool calls only, and end with exactly one next step',
     });
     expect(thought.calls).toHaveLength(3);
     expect(api?.requests).toHaveLength(3);
@@ -250,10 +250,14 @@ describe('a response truncated at the token limit', () => {
     [
       'in a tool call',
       cut(believe(), look()),
-      'Your answer was cut at 50 tokens. Not taken: send this one again, whole.',
+      'Your response was cut off at 50 tokens. Not accepted: send this call again in full.',
     ],
-    ['in its words', cut({ type: 'text', text: 'It may be that' }), 'What you thought stands: go on from there'],
-    ['in its thinking', cut(), 'What you thought stands: go on from there'],
+    [
+      'in its words',
+      cut({ type: 'text', text: 'It may be that' }),
+      'Your reasoning so far is kept: continue from there',
+    ],
+    ['in its thinking', cut(), 'Your reasoning so far is kept: continue from there'],
   ])('is continued with twice the limit when truncated %s', async (_, said, words) => {
     const claude = claudeOn({ api: await serve([said, says(look('lampctl whole'))]) });
     expect(await think(claude)).toMatchObject({ nextStep: { calls: [{ command: 'lampctl whole' }] } });
@@ -273,7 +277,7 @@ describe('a response truncated at the token limit', () => {
     const claude = claudeOn({ api: await serve(cut(look())) });
     expect((await think(claude)).nextStep).toEqual({
       kind: 'escalate',
-      why: "the model's answer was cut 4 times: raise `maxTokens` in agents/models.yaml",
+      why: "the model's response was cut off 4 times: raise `maxTokens` in agents/models.yaml",
     });
     expect(api?.requests.map(({ max_tokens }) => max_tokens)).toEqual([1000, 2000, 4000, 8000]);
   });
@@ -296,7 +300,7 @@ describe('reading evidence', () => {
   it('postpones a next step given in the same response', async () => {
     const claude = claudeOn({ api: await serve([says(read({}), look()), says(look('lampctl later'))]) });
     expect(await think(claude)).toMatchObject({ nextStep: { calls: [{ command: 'lampctl later' }] } });
-    expect(lastWords(api?.requests[1] as AskedOfModel)).toContain('Not taken: you asked to read');
+    expect(lastWords(api?.requests[1] as AskedOfModel)).toContain('Not accepted: you asked to read evidence');
   });
 
   it('is refused after six reads, and the model is called at most nine times', async () => {
@@ -304,7 +308,9 @@ describe('reading evidence', () => {
     const thought = await think(claude);
     expect(thought.nextStep).toMatchObject({ kind: 'escalate' });
     expect(api?.requests).toHaveLength(9);
-    expect(lastWords(api?.requests.at(-1) as AskedOfModel)).toContain('You have read 6 times in this turn');
+    expect(lastWords(api?.requests.at(-1) as AskedOfModel)).toContain(
+      'You have used all 6 evidence reads for this turn',
+    );
   });
 });
 
@@ -354,7 +360,9 @@ describe('the conversation of a ticket', () => {
       changes: { evidence: { ...memoryStore(), get: async () => '{"v":1' } },
     });
     const thought = await think(claude, digest({ turn: 5, transcript: 'gone' }));
-    expect(thought.notes).toEqual(['the conversation so far could not be read: the model starts from the digest']);
+    expect(thought.notes).toEqual([
+      'the earlier conversation could not be loaded: the model restarts from the ticket summary',
+    ]);
     expect(api?.requests[0]?.messages).toHaveLength(1);
   });
 
@@ -379,7 +387,7 @@ describe('the conversation of a ticket', () => {
       'the context is full: summarised turns 5 to 8 of the conversation',
     ]);
     const [first] = request.messages;
-    expect(JSON.stringify(first)).toContain('EARLIER TURNS, left out here: 1 (look), 2 (look)');
+    expect(JSON.stringify(first)).toContain('EARLIER TURNS, omitted here: 1 (look), 2 (look)');
     expect(JSON.stringify(first)).not.toContain('tool_result');
     expect(lastWords(request)).toContain('KEEP ME');
   });
@@ -396,10 +404,10 @@ describe('the conversation of a ticket', () => {
     const board = [hypothesis(1, { for: [evidenceId(5)] })];
     const thought = await think(claude, digest({ turn: 3, evidence: many, board }));
     const words = lastWords(api?.requests[0] as AskedOfModel);
-    expect(thought.notes?.[0]).toContain('excerpts of the evidence');
+    expect(thought.notes?.[0]).toContain('evidence excerpts');
     expect(words).toContain('H1 burnt-out/lamp-1');
     expect(words).toContain('answer 3 ');
-    expect(words).toContain('older answers to the same questions');
+    expect(words).toContain('older results of the same queries');
   });
 
   it('fails with an explanation when even the hypotheses do not fit', async () => {

@@ -147,7 +147,7 @@ describe('a conversation', () => {
     const text = (await evidence.get(first.transcript as string)).replace(/"signature":"[^"]+"/, '"signature":"b2xk"');
     const { sha256 } = await evidence.put(text);
     const second = await turn(2, { transcript: sha256 });
-    expect(second.notes).toEqual(['the API did not take back earlier thinking: the model goes on without it']);
+    expect(second.notes).toEqual(['the API rejected earlier thinking blocks: the model continues without them']);
     expect(second.calls).toMatchObject([{ stop: null, usd: 0 }, { stop: 'tool_use' }]);
     expect((await turn(3, second)).notes).toEqual([]);
     expect(thoughts(last())).toHaveLength(1);

@@ -32,7 +32,7 @@ describe('a link', () => {
     expect(link).toEqual({ device: 'eth0', losses: 3, everyS: 15, steadyS: 6 });
     expect(isFlapping(link!)).toBe(true);
     expect(describeUnstableLink('kv-1', link!)).toBe(
-      'eth0 of kv-1 lost its link 3 times in five minutes, at most 15 s apart, and has had it for 6 s',
+      'eth0 on kv-1 lost its link 3 times in 5 minutes, at most 15 s apart, and has now been up for 6 s',
     );
   });
 

@@ -25,7 +25,7 @@ const askedOf = (name: string) => {
   };
 };
 
-const NO_RUN = 'systemd knows of no run of its unit: somebody stopped it, or it was never started';
+const NO_RUN = 'systemd has no record of its unit running: it was stopped manually or never started';
 
 describe('a systemd unit', () => {
   it.each([
@@ -39,7 +39,7 @@ describe('a systemd unit', () => {
     ['disabled', NO_RUN],
     ['never', NO_RUN],
     ['absent', 'its unit is not-found'],
-    ['other', 'systemctl does not tell of other'],
+    ['other', 'systemctl returned no status for other'],
   ])('%s', (name, seen) => {
     const found = askedOf(name)(printed('units.txt'));
     if (typeof seen === 'string') expect(found).toBe(seen);

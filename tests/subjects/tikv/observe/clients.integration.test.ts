@@ -36,10 +36,10 @@ describe('client-reported service metrics', () => {
     expect(getValueOrNull(told.reading(storeAt).probe)).toMatchObject({ regionsOk: 20, regionsFailed: 4, p99Ms: 900 });
     const state = healthy(told.reading(storeAt));
     expect(clientsServedCheck.check(state).broken).toEqual([
-      { target: 'tikv-2', severity: 'high', message: 'clients of tikv-2: 60 of 250 requests fail' },
+      { target: 'tikv-2', severity: 'high', message: 'clients of tikv-2: 60 of 250 requests failed' },
     ]);
     expect(summarizeClients(state)).toBe(
-      'clients: tikv-2 60 of 250 fail, p99 900 ms (usually 0, 13 ms); other stores 0 fail, p99 14 ms',
+      'clients: tikv-2 60 of 250 failed, p99 900 ms (usually 0, 13 ms); other stores 0 failed, p99 14 ms',
     );
     await server.close();
   });
@@ -62,9 +62,9 @@ describe('client-reported service metrics', () => {
       const { clients } = told.reading(storeAt);
       return clients.known ? '' : clients.reason;
     };
-    await until('the wrong answer', () => (reason().includes('not understood') ? true : undefined));
+    await until('the wrong answer', () => (reason().includes('could not be parsed') ? true : undefined));
     await server.close();
-    await until('no answer', () => (reason().includes('do not tell how they are served') ? true : undefined));
+    await until('no answer', () => (reason().includes('client metrics are unavailable') ? true : undefined));
     expect(clientsServedCheck.check(healthy(told.reading(storeAt)))).toMatchObject({ known: false, broken: [] });
   });
 });

@@ -37,7 +37,7 @@ describe('a stalled Medic process', () => {
     expect(broken(seenAfter(frozen, 400))).toEqual([]);
     expect(seenAfter(frozen, 400).vitals.stores[1]!.reach).toMatchObject({
       known: false,
-      reason: 'Medic itself stood still for 400 ms meanwhile',
+      reason: 'Medic itself stalled for 400 ms during the check',
     });
   });
 

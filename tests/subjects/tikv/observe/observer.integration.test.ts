@@ -64,7 +64,7 @@ describe('the TiKV cluster state', () => {
       witness: { value: { state: 'running' }, source: 'lab labd' },
     });
     expect(asked).toBe(1);
-    expect(placement).toMatchObject({ known: false, reason: 'not asked for' });
+    expect(placement).toMatchObject({ known: false, reason: 'not requested' });
   });
 
   it("names PD's stores from the inventory, regardless of their IDs and order", async () => {
@@ -167,7 +167,7 @@ describe('the TiKV cluster state', () => {
     const { vitals } = await observer.observe('vitals');
     expect(vitals.stores[0]!.pd).toMatchObject({
       known: false,
-      reason: expect.stringMatching(/^pd-\d: unexpected answer at stores\.0\.store\.address/),
+      reason: expect.stringMatching(/^pd-\d: unexpected response at stores\.0\.store\.address/),
     });
   });
 
@@ -242,10 +242,10 @@ describe('HTTP calls for queries and steps', () => {
     const call = { kind: 'http', method: 'GET', path: '/' } as const;
     expect(await observer.http({ ...call, api: 'tikv-status', node: '127.0.0.1:1' })).toMatchObject({
       status: null,
-      failure: '127.0.0.1:1 is no store of the inventory',
+      failure: '127.0.0.1:1 is not a store in the inventory',
     });
     expect(await observer.http({ ...call, api: 'grafana' })).toMatchObject({
-      failure: 'there is no API grafana; tikv has pd and tikv-status',
+      failure: 'unknown API grafana; TiKV supports pd and tikv-status',
     });
   });
 });

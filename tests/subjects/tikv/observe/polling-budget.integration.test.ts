@@ -149,7 +149,7 @@ describe('rate-limited polling of a production cluster', () => {
     const state = await samples(1);
     expect(reach(state, 'tikv3')).toMatchObject({
       known: false,
-      reason: 'not available: it has never answered from where Medic runs',
+      reason: 'not available: the port has never been reachable from where Medic runs',
     });
     expect(reach(state, 'tikv0')).toMatchObject({ known: true });
     await pd.stores[0]!.close();

@@ -34,7 +34,7 @@ describe('port reachability tracking', () => {
     for (let sample = 0; sample < 12; sample += 1) {
       expect(await ask()).toMatchObject({
         known: false,
-        reason: 'not available: it has never answered from where Medic runs',
+        reason: 'not available: the port has never been reachable from where Medic runs',
       });
       later(5_000);
     }

@@ -108,7 +108,7 @@ describe('the region placement', () => {
     });
     expect(asked).toEqual(['/pd/api/v1/regions/check/down-peer']);
     expect(await look(pd, 200_000, ['Up', 'Up'], amiss(30_000))).toMatchObject({
-      reason: 'not available: 30000 of 200000 regions have a peer amiss: too many to be listed',
+      reason: 'not available: 30000 of 200000 regions have an unhealthy peer: too many to list',
     });
     expect(asked).toHaveLength(1);
   });
@@ -127,7 +127,7 @@ describe('the region placement', () => {
     const stores = storesIn(['Up', 'Down'], 60_000);
     expect(await look(pd, 2_000_000, [], { stores, ...amiss(1) })).toMatchObject({
       known: false,
-      reason: 'not available: the 60000 regions of store 2, which is Down, are too many',
+      reason: 'not available: store 2 is Down and has 60000 regions: too many to list',
     });
     expect(asked).toEqual([]);
   });

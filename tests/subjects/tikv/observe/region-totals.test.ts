@@ -72,7 +72,7 @@ describe('region counts of a large cluster', () => {
   it('are unknown without metrics, unless there are few enough regions to list', async () => {
     const large = pdWith({}, 1_001);
     expect(await large.look()).toMatchObject({
-      downPeer: { known: false, reason: "the metrics of PD's leader cannot be read" },
+      downPeer: { known: false, reason: "the PD leader's metrics cannot be read" },
     });
     expect(large.asked.filter((path) => path.includes('check'))).toEqual([]);
     expect(await pdWith({}, 1_000).look()).toMatchObject({ downPeer: { known: true, value: 0 } });

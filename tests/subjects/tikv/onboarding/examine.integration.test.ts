@@ -31,10 +31,10 @@ describe('doctor on a cluster', () => {
     const found = await findings(urls(await recorded()));
     expect(found).toMatchObject({
       'prod endpoints': { state: 'ok' },
-      'prod cluster': { state: 'ok', seen: '7713933192204896888, 3 members of PD, 4 stores' },
+      'prod cluster': { state: 'ok', seen: '7713933192204896888, 3 PD members, 4 stores' },
       'prod versions': { state: 'ok', seen: 'PD v8.5.5, TiKV v8.5.5' },
-      'prod PD quorum': { state: 'ok', seen: '3 of 3 members see it' },
-      'prod clocks': { state: 'ok', seen: expect.stringContaining('(an estimate, ±0.5 s)') },
+      'prod PD quorum': { state: 'ok', seen: '3 of 3 members report a quorum' },
+      'prod clocks': { state: 'ok', seen: expect.stringContaining('(estimated, ±0.5 s)') },
     });
   });
 
@@ -57,7 +57,7 @@ describe('doctor on a cluster', () => {
     const found = await findings([urls(one)[0]!, urls(other)[0]!]);
     expect(found['prod cluster']).toMatchObject({
       state: 'fix',
-      seen: expect.stringContaining('of different clusters'),
+      seen: expect.stringContaining('belong to different clusters'),
     });
   });
 
@@ -71,7 +71,7 @@ describe('doctor on a cluster', () => {
     });
     expect((await findings(urls(pd)))['prod versions']).toEqual({
       state: 'fix',
-      seen: 'PD v8.5.5, TiKV v8.1.0: finish the upgrade, or expect its restarts in tickets',
+      seen: 'PD v8.5.5, TiKV v8.1.0: finish the upgrade, or its restarts may open tickets',
     });
     pd.mood = 'leaderless';
     expect((await findings(urls(pd)))['prod cluster']).toMatchObject({

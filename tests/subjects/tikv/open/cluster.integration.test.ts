@@ -44,7 +44,7 @@ describe('an external cluster', () => {
       expect(state.vitals.stores[0]?.witness).toMatchObject({ known: false, reason: cluster.hostless });
 
       const call = { kind: 'http', api: 'pd', method: 'GET', path: '/pd/api/v1/regions' } as const;
-      const heavy = { status: null, failure: expect.stringContaining('too heavy') };
+      const heavy = { status: null, failure: expect.stringContaining('too expensive') };
       expect(await cluster.observer.http(call)).toMatchObject(heavy);
       expect(await cluster.observer.http({ ...call, path: '/pd/api/v1/regions/count' })).toMatchObject({ status: 200 });
       const check = { ...call, path: '/pd/api/v1/regions/check/miss-peer' };

@@ -40,7 +40,7 @@ describe('the one-line summary of a TiKV response', () => {
       '2 lines, the last at 03:04:05: "became leader at term 1"',
     ],
     ['a log of another form', shell('labctl logs tikv-2'), 'panicked\n', '1 line, the last: panicked'],
-    ['an empty log', shell('labctl logs tikv-2'), '\n', 'no line'],
+    ['an empty log', shell('labctl logs tikv-2'), '\n', 'no log lines'],
     [
       'a store, whose zeros PD leaves out',
       pd('/pd/api/v1/store/4'),
@@ -51,7 +51,7 @@ describe('the one-line summary of a TiKV response', () => {
       'a store that never reported',
       pd('/pd/api/v1/store/4'),
       { ...STORE, status: {} },
-      'store 4 Disconnected, no heartbeat ever, 0 leaders, 0 regions, 0 pending peers',
+      'store 4 Disconnected, no heartbeat received, 0 leaders, 0 regions, 0 pending peers',
     ],
     [
       'all stores',
@@ -63,9 +63,14 @@ describe('the one-line summary of a TiKV response', () => {
       'the members',
       pd('/pd/api/v1/members'),
       { members: [{ name: 'pd-1' }, { name: 'pd-0' }], leader: { name: 'pd-1' } },
-      'pd-1 leads pd-0, pd-1',
+      'leader pd-1; members pd-0, pd-1',
     ],
-    ['a group without a leader', pd('/pd/api/v1/members'), { members: [{ name: 'pd-0' }] }, 'nobody leads pd-0'],
+    [
+      'a group without a leader',
+      pd('/pd/api/v1/members'),
+      { members: [{ name: 'pd-0' }] },
+      'leader none; members pd-0',
+    ],
     [
       'a status port',
       { kind: 'http', api: 'tikv-status', node: 'tikv-2', method: 'GET', path: '/status' },

@@ -44,7 +44,7 @@ describe('expected conditions', () => {
       {
         kind: 'cold-start',
         target: null,
-        reason: "PD's leader pd-1 started 40 s ago; PD schedules nothing for up to 60 s",
+        reason: 'PD leader pd-1 started 40 s ago; PD does not schedule for up to 60 s after a start',
       },
     ]);
     expect(kinds(young(61))).toEqual([]);
@@ -61,7 +61,7 @@ describe('expected conditions', () => {
       {
         kind: 'even-by-score',
         target: null,
-        reason: "leaders per store range from 2 to 14, and PD's scores of them are equal",
+        reason: 'leaders per store range from 2 to 14, but their PD balance scores are equal',
       },
     ]);
     expect(kinds(withCounts([2, 14, 8, 8].map((leaders) => ({ leaders, leaderScore: leaders }))))).toEqual([]);
