@@ -15,11 +15,11 @@ export interface FaultRow {
 }
 
 const HEAD = [
-  '| fault | right end | reached | detected | repaired | proven | acts | at commit | on |',
+  '| fault | expected outcome | passed | detected | repaired | verified | actions | commit | date |',
   '|---|---|---|---|---|---|---|---|---|',
 ];
 
-/** Renders the table committed in `docs/evaluation.md`. Times are medians, in seconds since the fault was confirmed. */
+/** Renders the table committed in `docs/results.md`. Times are medians, in seconds since the fault was confirmed. */
 export function faultsTable(rows: readonly FaultRow[]): string {
   return [...HEAD, ...rows.map(lineOf), ''].join('\n');
 }

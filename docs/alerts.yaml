@@ -1,4 +1,5 @@
-# Rules for Prometheus: what nobody is told by a Medic that does not run. Route them to people, not to Medic's own intake.
+# Prometheus alerting rules for Medic itself, which cannot report its own outage.
+# Route these alerts to people, not to Medic's intake.
 groups:
   - name: medic
     rules:

@@ -1,11 +1,11 @@
-# What paid calls to a model may cost, in US dollars. In force from the next call on; see docs/agents.md.
+# Spending limits for model calls, in US dollars. Changes apply from the next call. See docs/claude.md.
 version: 1
-# All agents together, in one calendar month (UTC).
+# Limit for all agents combined, per calendar month (UTC).
 month: 50
-# One agent, in the same month. An agent that is not named here is bounded by the month alone.
+# Monthly limit per agent. An unlisted agent is subject only to `month`.
 agents:
   on-call-triage: 40
-# One ticket, over its whole life. Its agent's own limit (`usd` in agents/NAME/runbook.md) holds as well.
+# Limit per ticket, over its lifetime. The agent's own limit (`usd` in agents/NAME/runbook.md) also applies.
 ticket: 2
-# A person is told once when this part of a ceiling is spent, and once when a call is refused.
+# Medic notifies a person once when this share of a ceiling is spent, and once when a call is refused.
 warnAt: 80%

@@ -1,27 +1,28 @@
-# What may run in the lab without a person. In force from the next policy decision on; each names the hash of this file.
+# Actions that may run in the lab without approval. Changes apply from the next policy decision.
+# Each decision records the hash of this file.
 version: 1
 environment: lab
-# observe: proposals only · ask: what a person approved · playbooks: also what stands below
+# observe: only propose. ask: run what a person approves. playbooks: also run the pre-approved entries below.
 autonomy: playbooks
 preApproved:
-  # Takes nothing away: it starts a store whose process died, never one that somebody stopped (the action's precondition).
+  # Takes nothing out of service. Its precondition allows starting a crashed store, but never one that was stopped on purpose.
   - action: start-store
     agent: on-call-triage
     max: 2 per target per 1h
-    # PD may be the patient: the host's own word that the process died is enough to start it.
+    # PD itself may be down, so the host's report that the process died is sufficient.
     evenIfUnreadable: true
-  # Takes nothing away: SIGCONT to a process that the host shows stopped.
+  # Takes nothing out of service. Sends SIGCONT to a process that the host reports as stopped.
   - action: resume-process
     agent: on-call-triage
     max: 2 per target per 1h
     evenIfUnreadable: true
-  # As start-store, for a member of PD whose data is still there. PD is the patient.
+  # Like start-store, for a PD member that still has its data. PD may be unreadable while the member is down.
   - action: start-pd-member
     agent: on-call-triage
     max: 2 per target per 1h
     evenIfUnreadable: true
-  # In the lab nobody maintains anything: whatever was added, paused or strangled is put back as PD ships it. Elsewhere
-  # each of these may be somebody's work, so no other policy should name them lightly.
+  # The lab has no planned maintenance, so PD's scheduling is always restored to its defaults. Elsewhere such a change may
+  # be deliberate, so think carefully before pre-approving these actions in another policy.
   - action: cancel-removal
     agent: on-call-triage
     max: 2 per target per 1h
@@ -43,8 +44,8 @@ preApproved:
   - action: restore-leader-weight
     agent: on-call-triage
     max: 2 per target per 1h
-  # Covers only a rule that is measured to block members and that keeps no other address out. The rate applies to each rule, so a
-  # person is asked about one that keeps coming back. Outside a lab such a rule may be deliberate: leave these two entries out.
+  # Covers only a rule that is measured to block cluster members and that blocks no other address. The rate limit is per
+  # rule, so a rule that keeps coming back needs approval. Outside a lab the rule may be deliberate: omit these two entries.
   - action: delete-filter-rule
     agent: on-call-triage
     max: 2 per target per 1h
@@ -53,11 +54,11 @@ preApproved:
     agent: on-call-triage
     max: 2 per target per 1h
     evenIfUnreadable: true
-  # Nothing is deleted: what is no data is moved to another disk of the host.
+  # Deletes nothing. Moves a non-data file to another disk on the same host.
   - action: move-file-aside
     agent: on-call-triage
     max: 2 per target per 1h
-  # Redis: only once it costs nobody his data (the action's precondition).
+  # Redis. The precondition allows a start only when it cannot cause data loss.
   - action: start-server
     agent: on-call-triage
     max: 2 per target per 1h
@@ -66,14 +67,14 @@ preApproved:
     agent: on-call-triage
     max: 2 per target per 1h
     evenIfUnreadable: true
-  # In the lab nobody tunes anything: what was changed while it ran is put back.
+  # Nothing in the lab is tuned by hand, so settings that changed at run time are restored.
   - action: restore-setting
     agent: on-call-triage
     max: 2 per target per 1h
   - action: restore-limits
     agent: on-call-triage
     max: 2 per target per 1h
-  # The nodes of the rate limiter keep nothing that Redis does not know.
+  # Rate limiter nodes are stateless: all of their data is in Redis.
   - action: start-node
     agent: on-call-triage
     max: 2 per target per 1h
@@ -85,11 +86,11 @@ preApproved:
   - action: clear-cache
     agent: on-call-triage
     max: 2 per target per 1h
-  # The unit is run as before somebody changed it; the file that changed it is kept.
+  # Restores the systemd unit's previous configuration, and keeps the file that changed it.
   - action: put-back-setting
     agent: on-call-triage
     max: 2 per target per 1h
-  # Playbooks that come with Medic, each as it is now: a changed one is for a person.
+  # Bundled playbooks, pinned by hash. A modified playbook needs approval.
   - { action: reassert-network-settings, sha256: 268e04b8862d, agent: on-call-triage, max: 2 per target per 1h }
   - { action: free-disk-space, sha256: e015c16833d8, agent: on-call-triage, max: 2 per target per 1h }
   - { action: restore-schedule-settings, sha256: 0dcc28118b29, agent: on-call-triage, max: 2 per target per 1h }

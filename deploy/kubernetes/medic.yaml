@@ -1,7 +1,8 @@
-# Medic beside a TiKV cluster, read-only. Set the image, the address of PD and, where it is another one, the namespace `tidb-cluster`, then
+# Runs Medic in read-only mode next to a TiKV cluster. Set the image and the PD address, and replace the namespace
+# `tidb-cluster` if yours differs. Then run:
 #   kubectl apply --filename medic.yaml
 #   kubectl exec medic-0 -- medic tickets
-#   kubectl port-forward medic-0 8233            the Temporal UI of a Medic without TEMPORAL_ADDRESS
+#   kubectl port-forward medic-0 8233            # the Temporal UI, if TEMPORAL_ADDRESS is not set
 apiVersion: v1
 kind: ConfigMap
 metadata:
@@ -19,7 +20,7 @@ data:
         pd:
           endpoints: [http://basic-pd.tidb-cluster:2379]
         tools:
-          # `operator: [clusters, pdgroups, tikvgroups]` for version 2 of TiDB Operator.
+          # For TiDB Operator 2, use `operator: [clusters, pdgroups, tikvgroups]`.
           kubernetes: { namespace: tidb-cluster, operator: [tidbclusters] }
 ---
 apiVersion: v1
@@ -28,7 +29,7 @@ metadata:
   name: medic
   labels: { app.kubernetes.io/name: medic }
 ---
-# All that Medic may do there is to look. Nothing here shows a secret.
+# Read-only access. This role does not allow reading Secrets.
 apiVersion: rbac.authorization.k8s.io/v1
 kind: Role
 metadata:
@@ -53,7 +54,7 @@ metadata:
   namespace: tidb-cluster
   labels: { app.kubernetes.io/name: medic }
 roleRef: { apiGroup: rbac.authorization.k8s.io, kind: Role, name: medic }
-# The namespace is that of Medic itself.
+# Set `namespace` to the namespace that Medic runs in.
 subjects: [{ kind: ServiceAccount, name: medic, namespace: default }]
 ---
 apiVersion: v1
@@ -67,7 +68,7 @@ spec:
   ports:
     - { name: metrics, port: 9464, targetPort: metrics }
 ---
-# One namespace of Temporal is for one Medic: never more than one replica.
+# A Temporal namespace supports only one Medic instance, so never run more than one replica.
 apiVersion: apps/v1
 kind: StatefulSet
 metadata:
@@ -83,7 +84,7 @@ spec:
       labels: { app.kubernetes.io/name: medic }
     spec:
       serviceAccountName: medic
-      # Whatever outlives its parent is reaped by the pause container.
+      # Lets the pause container reap orphaned processes.
       shareProcessNamespace: true
       terminationGracePeriodSeconds: 60
       securityContext:
@@ -99,9 +100,9 @@ spec:
           env:
             - { name: MEDIC_HOME, value: /var/lib/medic/home }
             - { name: MEDIC_CONFIG, value: /etc/medic/medic.yaml }
-            # Beyond loopback, for the probes and for Prometheus.
+            # Listen on all interfaces, so that the probes and Prometheus can connect.
             - { name: MEDIC_METRICS_HOST, value: 0.0.0.0 }
-          # ANTHROPIC_API_KEY, TEMPORAL_ADDRESS and what medic.yaml reads from the environment.
+          # Supplies ANTHROPIC_API_KEY, TEMPORAL_ADDRESS and any variables that medic.yaml refers to.
           envFrom:
             - secretRef: { name: medic, optional: true }
           ports:
@@ -110,7 +111,7 @@ spec:
             httpGet: { path: /healthz, port: metrics }
             periodSeconds: 5
             failureThreshold: 36
-          # Medic starts a worker again by itself; only one that stays away for a minute is the pod's concern.
+          # Medic restarts a failed worker itself. Restart the pod only if the worker stays down for a minute.
           livenessProbe:
             httpGet: { path: /healthz, port: metrics }
             periodSeconds: 10

@@ -1,6 +1,6 @@
-# A Temporal cluster on one machine with PostgreSQL, for Medic and whoever else uses it. Bring it up with
+# A single-machine Temporal cluster on PostgreSQL, for Medic and any other clients. Start it with:
 #   POSTGRES_PASSWORD=... docker compose -f deploy/temporal/compose.yaml up -d
-# Only loopback is published: put a proxy with TLS in front of it before other machines use it. See docs/cluster.md.
+# Ports are published on loopback only. Add a TLS proxy before other machines connect. See docs/cluster.md.
 name: medic-temporal
 
 x-postgres: &postgres
@@ -24,7 +24,7 @@ services:
       interval: 5s
       retries: 30
 
-  # Makes both databases, and brings their schemas up to the version of the image. Harmless to run again.
+  # Creates both databases and migrates their schemas to the image's version. Safe to run again.
   schema:
     image: temporalio/admin-tools:1.31.0
     restart: "no"
@@ -56,7 +56,7 @@ services:
       interval: 5s
       retries: 30
 
-  # A namespace of its own, whose history outlives every ticket that somebody may want to do again.
+  # Creates a dedicated namespace. It retains histories for 30 days, so that closed tickets can still be rerun.
   namespace:
     image: temporalio/admin-tools:1.31.0
     restart: on-failure:10

@@ -1,4 +1,5 @@
-# The server takes ten updates in flight on one workflow by default; a dispatcher or a budget with many workers needs more.
+# By default, the server allows ten in-flight updates per workflow. With many workers, the dispatcher and budget
+# workflows need more.
 history.maxInFlightUpdates:
   - value: 100
     constraints: {}

@@ -1,9 +1,10 @@
-# Three workers, the store that they share, and Temporal on PostgreSQL, with the image of deploy/Dockerfile:
+# Three workers, a shared object store, and Temporal on PostgreSQL. Uses the image built from deploy/Dockerfile:
 #   POSTGRES_PASSWORD=... MEDIC_STORE_KEY=... MEDIC_CONFIG=$PWD/medic.yaml \
 #     docker compose -f deploy/temporal/compose.yaml -f deploy/workers/compose.yaml up -d
-# All of it is one machine, for a try: on several, run `medic worker` on each, and keep server and store elsewhere. See docs/workers.md.
+# This runs on one machine, for evaluation. To use several machines, run `medic worker` on each, and host Temporal and
+# the store separately. See docs/workers.md.
 services:
-  # Makes its bucket when the first worker writes.
+  # The store creates the bucket on the first write from a worker.
   store:
     image: chrislusf/seaweedfs:4.18
     restart: unless-stopped
@@ -18,7 +19,7 @@ services:
       interval: 5s
       retries: 30
 
-  # Each has a home of its own: the volume of the image.
+  # Each worker has its own home directory, in the volume that the image declares.
   worker:
     image: medic:0.1.0
     init: true
@@ -40,7 +41,7 @@ services:
       ANTHROPIC_API_KEY:
     volumes:
       - ${MEDIC_CONFIG:?say where medic.yaml is}:/etc/medic/medic.yaml:ro
-      # Runbooks and post-mortems, for all of them.
+      # Runbooks and post-mortems, shared by all workers.
       - knowledge:/etc/medic/knowledge
 
 volumes:

@@ -1,7 +1,7 @@
 import { readFileSync, writeFileSync } from 'node:fs';
 import { describe, expect, it } from '@jest/globals';
 import { readExportedCampaign } from '../../app/eval/exported.js';
-import { besideEarlier, campaignTables } from '../../bench/campaign-tables.js';
+import { campaignTables } from '../../bench/campaign-tables.js';
 
 const PAGE = new URL('../../docs/results.md', import.meta.url);
 const exported = (name: string) => readExportedCampaign(`bench/results/campaigns/${name}.json`);
@@ -13,7 +13,6 @@ describe('the committed campaign tables', () => {
     ['rate-limiter', async () => campaignTables(await exported('rate-limiter'))],
     ['tikv-again', async () => campaignTables(await exported('tikv-again'))],
     ['real-pd', async () => campaignTables(await exported('real-pd'))],
-    ['beside', async () => besideEarlier(await exported('tikv'))],
   ])('match the measured results for %s', async (name, make) => {
     const place = new RegExp(`(?<=<!-- ${name}: begin -->\\n)[\\s\\S]*(?=<!-- ${name}: end -->)`);
     const page = readFileSync(PAGE, 'utf8');

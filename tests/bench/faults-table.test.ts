@@ -4,7 +4,7 @@ import { type FaultRow, faultsTable } from '../../bench/faults-table.js';
 import { FAULTS } from '../../chaos/tikv/faults.js';
 import { ONLY_ON_MACHINES } from '../subjects/tikv/fault-scenes.js';
 
-const PAGE = new URL('../../docs/evaluation.md', import.meta.url);
+const PAGE = new URL('../../docs/results.md', import.meta.url);
 const tableOf = (name: string) => new RegExp(`(?<=<!-- ${name}: begin -->\\n)[\\s\\S]*(?=<!-- ${name}: end -->)`);
 const rowsOf = (file: string) =>
   (JSON.parse(readFileSync(`bench/results/${file}`, 'utf8')) as { rows: readonly FaultRow[] }).rows;
