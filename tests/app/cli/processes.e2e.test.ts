@@ -165,7 +165,9 @@ describe('medic as a process', () => {
     for (const file of files) expect(await medic(['import', file, '--home', other])).toMatchObject({ code: 0 });
     expect(await medic(['import', files[0] ?? '', '--home', other])).toMatchObject({
       code: 1,
-      stderr: expect.stringMatching(/^MEDIC_IMPORT_EXISTS {2}\S+ has a newer record of tikv\/7 \(resolved\)\. /),
+      stderr: expect.stringMatching(
+        /^MEDIC_IMPORT_EXISTS {2}\S+ already has a newer record of tikv\/7 \(resolved\)\. /,
+      ),
     });
   });
 
@@ -175,7 +177,9 @@ describe('medic as a process', () => {
     await createArchive({ home: own }).save({ ...archivedKill({ history: null }), run: 'of its own' });
     expect(await medic(['import', file, '--home', own])).toMatchObject({
       code: 1,
-      stderr: expect.stringMatching(/^MEDIC_IMPORT_EXISTS {2}\S+ has a different ticket with the ID tikv\/7\. /),
+      stderr: expect.stringMatching(
+        /^MEDIC_IMPORT_EXISTS {2}\S+ already has a different ticket with the ID tikv\/7\. /,
+      ),
     });
     expect(await medic(['import', 'README.md', '--home', own])).toMatchObject({
       code: 1,

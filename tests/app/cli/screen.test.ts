@@ -158,7 +158,7 @@ describe('age formatting', () => {
     [120_000, '2 min'],
     [7_140_000, '119 min'],
     [7_200_000, '2 h'],
-    [172_800_000, '2 days'],
+    [172_800_000, '2 d'],
   ])('formats %d ms as %s', (ms, words) => {
     expect(formatAge(ms)).toBe(words);
   });

@@ -140,7 +140,7 @@ describe('a permanently lost store', () => {
       withPd(healthy(), 3, { state: 'Down', lastHeartbeat: secondsAgo(3 * DAY), regions: 0, leaders: 0 }, REFUSED),
     );
     expect(filed(withStore(gone, 'tikv-3', { reach: NOT_ASKED }))).toEqual([
-      'store-up tikv-3: tikv-3 is Down (last heartbeat 3 days ago) and has no regions: if its host is gone, just remove the store from PD (`pd-ctl store delete 4`)',
+      'store-up tikv-3: tikv-3 is Down (last heartbeat 3 d ago) and has no regions: if its host is gone, just remove the store from PD (`pd-ctl store delete 4`)',
     ]);
     expect(about(gone).map(({ cause }) => cause)).toEqual(['store-offline', 'pd-stale']);
   });
