@@ -17,7 +17,7 @@ import { stopOnSignals } from './stop-on-signals.js';
 export interface UpOptions {
   readonly home: string;
   readonly profile: ProfileName;
-  /** True if the profile is the default and not the user's choice. A busy machine then uses the slower profile. */
+  /** True if the user chose no profile. Medic may then switch from `fast` to `real` timers on a busy machine. */
   readonly isUsualProfile?: boolean;
   readonly stores: number;
   /** The lab's service type. */

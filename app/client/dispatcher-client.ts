@@ -25,7 +25,7 @@ export interface DispatcherClientOptions {
   readonly now: () => number;
 }
 
-/** The server allows ten in-flight updates per workflow, across all clients. */
+/** The server allows ten in-flight updates per workflow across all clients, so each client takes only a share. */
 const MAX_UPDATES_IN_FLIGHT = 4;
 /** Timeout for listing other open tickets. They are optional context, so a turn does not wait longer. */
 const QUERY_TIMEOUT_MS = 3_000;

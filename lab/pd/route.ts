@@ -43,7 +43,7 @@ export interface Change {
   readonly pauses?: readonly PauseOrder[];
   /** Regions to drop from the PD leader's cache until their own leaders report again. */
   readonly forgottenRegions?: readonly number[];
-  /** Operators to start or cancel in the leader's memory. */
+  /** Scheduling operators to start or cancel. Only the PD leader tracks them, and it does not persist them. */
   readonly operators?: readonly OperatorOrder[];
   /** PD's response if an operator is refused or a command fails to commit. */
   readonly refusedAnswer?: Answer;

@@ -55,7 +55,7 @@ export interface Mutation {
 }
 
 export type CommandClass =
-  /** A read-only command. `seconds` is how long it waits. */
+  /** A read-only command. `seconds` is how long it runs by design, as `sleep 3` or `iostat 1 3` does. */
   | { readonly kind: 'read'; readonly seconds?: number }
   | Mutation
   | { readonly kind: 'self'; readonly reason: string }

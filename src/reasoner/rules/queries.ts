@@ -12,7 +12,7 @@ export function listCandidateQueries<P>(candidates: readonly CandidateCause<P>[]
   return [...new Map(candidates.flatMap(({ looks }) => looks).map((call) => [serializeCall(call), call])).values()];
 }
 
-/** Attempts per shell query. A host that fails to run a command may only be busy, so one failure is not final. */
+/** Attempts per shell query. A host that fails to run a command may just be busy, so one failure is not final. */
 const MAX_ATTEMPTS = 2;
 /** Turns reserved for finishing the ticket, which are not spent on waiting. */
 const TURNS_IN_RESERVE = 3;

@@ -4,8 +4,7 @@ import type { RepairPlan } from '../diagnosis-rule.js';
 /** Optional support for repairs that are defined in playbook files. */
 export interface PlaybookSupport<P> {
   /**
-   * Returns a target's playbook parameters, such as its `host`, `unit` and `address`. Unknown values are left out. If
-   * omitted, only the target's name is available.
+   * Returns a target's playbook parameters, such as its `host`, `unit` and `address`. Unknown values are left out. Without this method, only the name is known.
    */
   parametersOf?(state: P, target: Target): Readonly<Record<string, string>>;
   /**
