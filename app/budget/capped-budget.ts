@@ -17,7 +17,7 @@ export function capBudget(budget: BudgetPort, { micros, onRefused }: CapOptions)
   let spent = 0;
   const inUse = () => [...open.values()].reduce((sum, part) => sum + part, spent);
   const refusal = ({ micros: asked }: Reservation) =>
-    `the spending limit of ${formatUsd(micros)}: ${formatUsd(inUse())} used, ${formatUsd(asked)} requested`;
+    `not enough is left of the ${formatUsd(micros)} spending limit: ${formatUsd(inUse())} used, ${formatUsd(asked)} requested`;
 
   async function ask(request: Reservation): Promise<ReserveResult> {
     if (inUse() + request.micros > micros) return { granted: false, ceiling: 'ticket', reason: refusal(request) };

@@ -24,7 +24,9 @@ describe('a budget with its own limit', () => {
     expect(await budget.reserve(asked('a', 60))).toEqual({ granted: true });
     expect(await budget.reserve(asked('b', 60))).toMatchObject({ granted: false });
     expect(below.reservations.map(({ id }) => id)).toEqual(['a']);
-    expect(reasons).toEqual(['the spending limit of 0.0001 USD: 0.0001 USD used, 0.0001 USD requested']);
+    expect(reasons).toEqual([
+      'not enough is left of the 0.0001 USD spending limit: 0.0001 USD used, 0.0001 USD requested',
+    ]);
   });
 
   it('counts a settled call at its cost, one of unknown cost at its worst case, and a released one not at all', async () => {
