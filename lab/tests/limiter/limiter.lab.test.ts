@@ -89,7 +89,7 @@ describe('the rate limiter lab', () => {
     async () => {
       const open = openLab(dir, { profile: 'fast', now: Date.now });
       const start = ACTIONS.find(({ name }) => name === 'start-server');
-      const mayStart = async () => start?.precondition(await open.eyes.observe('placement'), 'redis-0').verdict;
+      const mayStart = async () => start?.precondition(await open.observer.observe('placement'), 'redis-0').verdict;
       await until('redis-0 and its replica are known', async () => ((await mayStart()) === 'no' ? true : undefined));
       const { pid, processStart } = await lab.inspect('redis-0');
       signalProcess({ pid: pid ?? 0, start: processStart ?? '' }, 'SIGKILL');
@@ -100,7 +100,7 @@ describe('the rate limiter lab', () => {
       await until('a replica has taken over', async () => ((await mayStart()) === 'yes' ? true : undefined), PATIENCE);
       await lab.start('redis-0');
       await served();
-      await open.eyes.close();
+      await open.observer.close();
     },
     TEST_MS,
   );
