@@ -14,7 +14,7 @@ const CHECKS = {
   'biome: format and lint': tool('@biomejs/biome', 'biome', ['check', '--error-on-warnings', '.']),
   'eslint: the rules that need types': tool('eslint', 'eslint', ['--max-warnings', '0', '.']),
   'tsc: types': tool('typescript-7', 'tsc', ['-p', 'tsconfig.json']),
-  'dependency-cruiser: arrows between rooms': checkBoundaries,
+  'dependency-cruiser: import rules': checkBoundaries,
   'knip: dead code and dependencies': tool('knip', 'knip', ['--no-progress']),
 };
 

@@ -6,7 +6,7 @@ import { filesBelow } from '../setup/stamp.mjs';
 import { namings } from './namings.mjs';
 import { binaryOf } from './tool.mjs';
 
-const ROOMS = ['src', 'workflows', 'activities', 'subjects', 'lab', 'chaos', 'app', 'bench', 'tests'];
+const FOLDERS = ['src', 'workflows', 'activities', 'subjects', 'lab', 'chaos', 'app', 'bench', 'tests'];
 
 /**
  * Checks the import rules in .dependency-cruiser.cjs, and that every TypeScript file was analysed. The second check is
@@ -15,10 +15,10 @@ const ROOMS = ['src', 'workflows', 'activities', 'subjects', 'lab', 'chaos', 'ap
  * Also searches the core's source text for service names, which import rules cannot detect.
  */
 export async function checkBoundaries({ root }) {
-  const rooms = ROOMS.filter((room) => existsSync(join(root, room)));
-  const files = rooms.flatMap((room) => filesBelow(join(root, room), (name) => name.endsWith('.ts')));
+  const folders = FOLDERS.filter((folder) => existsSync(join(root, folder)));
+  const files = folders.flatMap((folder) => filesBelow(join(root, folder), (name) => name.endsWith('.ts')));
   if (files.length === 0) return { ok: false, output: 'no TypeScript files found: nothing was checked' };
-  const { report, output } = await cruise(root, rooms);
+  const { report, output } = await cruise(root, folders);
   if (!report) return { ok: false, output };
   const seen = new Set(report.modules.map(({ source }) => source));
   const unseen = files.map((file) => relative(root, file)).filter((file) => !seen.has(file));
@@ -29,11 +29,20 @@ export async function checkBoundaries({ root }) {
   return { ok: problems.length === 0, output: problems.join('\n') };
 }
 
-async function cruise(root, rooms) {
+async function cruise(root, folders) {
   const folder = mkdtempSync(join(tmpdir(), 'medic-arrows-'));
   const file = join(folder, 'report.json');
   const binary = binaryOf(root, 'dependency-cruiser', 'depcruise');
-  const args = [binary, '--config', '.dependency-cruiser.cjs', '--output-type', 'json', '--output-to', file, ...rooms];
+  const args = [
+    binary,
+    '--config',
+    '.dependency-cruiser.cjs',
+    '--output-type',
+    'json',
+    '--output-to',
+    file,
+    ...folders,
+  ];
   try {
     const { output } = await run(process.execPath, args, { cwd: root });
     return { output, report: existsSync(file) ? JSON.parse(readFileSync(file, 'utf8')) : undefined };
