@@ -11,7 +11,8 @@ const LISTEN = '0A';
  */
 export function isForeignListener({ port, group }: { readonly port: number; readonly group: number }): boolean {
   try {
-    const sockets = getListeningSockets(port);
+    // The kernel lists sockets in several reads, and can skip one if others close in between.
+    const sockets = [...getListeningSockets(port), ...getListeningSockets(port)];
     const members = readdirSync('/proc').filter(
       (name) => /^\d+$/.test(name) && getProcessGroup(Number(name)) === group,
     );
@@ -37,13 +38,17 @@ function isOnLoopback(local: string, port: number): boolean {
 }
 
 function getOpenFiles(pid: string): readonly string[] {
-  return readdirSync(`/proc/${pid}/fd`).flatMap((descriptor) => {
-    try {
-      return readlinkSync(`/proc/${pid}/fd/${descriptor}`);
-    } catch (error) {
-      // The descriptor was closed after the folder was listed.
-      if ((error as NodeJS.ErrnoException).code === 'ENOENT') return [];
-      throw error;
-    }
-  });
+  return unlessGone(() => readdirSync(`/proc/${pid}/fd`)).flatMap((descriptor) =>
+    unlessGone(() => [readlinkSync(`/proc/${pid}/fd/${descriptor}`)]),
+  );
+}
+
+/** A process may exit, or close a descriptor, between being listed and being read. A child that lost its port does just that. */
+function unlessGone(read: () => readonly string[]): readonly string[] {
+  try {
+    return read();
+  } catch (error) {
+    if (['ENOENT', 'ESRCH'].includes((error as NodeJS.ErrnoException).code ?? '')) return [];
+    throw error;
+  }
 }
