@@ -41,6 +41,7 @@ export async function measureTraffic(options: MeasureOptions): Promise<ReadonlyM
     return reading ? getScope(hit, members, reading) : 'other';
   };
   const rules = evaluateRules({ trials, growth, scope });
+  const skipped = connections.slice(MAX_CONNECTIONS);
   return new Map(
     [...readings].map(([host, reading]) => {
       const own = members.filter((member) => member.host === host);
@@ -51,7 +52,7 @@ export async function measureTraffic(options: MeasureOptions): Promise<ReadonlyM
       );
       const traffic: HostTraffic = {
         rules: rules.flatMap(({ host: where, ...finding }) => (where === host ? [finding] : [])),
-        rulesGap: reading.rulesetGap ?? describeGap(own, reading, connections.slice(MAX_CONNECTIONS)),
+        rulesGap: reading.rulesetGap ?? describeGap(own, reading, skipped),
         mayBlockOutsiders: own.some((member) => mayBlockOutsiders(member, reading)),
         queues: shapers && [...shapers, ...programs],
       };
