@@ -116,7 +116,7 @@ export interface LaunchedMachines {
 export interface LabDescription {
   /** The lab's components, such as `3 PD` and `4 stores`. */
   readonly parts: readonly string[];
-  /** How real it is: `stand-in`, or the name of a real program. */
+  /** Says whether the service is `simulated`, or names the real program that it uses. */
   readonly kind: string;
   /** The client entry point, such as `PD http://127.0.0.1:1234`. */
   readonly entrance: string;
