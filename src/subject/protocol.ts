@@ -6,6 +6,7 @@ import type { Action } from './action.js';
 import type { DefaultSettings } from './capabilities/default-settings.js';
 import type { Integrations } from './capabilities/integrations.js';
 import type { Investigation } from './capabilities/investigation.js';
+import type { NodeListing } from './capabilities/nodes.js';
 import type { PlaybookSupport } from './capabilities/playbooks.js';
 import type { ResponseFormatting } from './capabilities/response-formatting.js';
 import type { StatusReporting } from './capabilities/status-reporting.js';
@@ -21,6 +22,7 @@ import type { CauseClass, HealthCheck } from './health-check.js';
 export interface Subject<P>
   extends SubjectCore<P>,
     Investigation<P>,
+    NodeListing<P>,
     PlaybookSupport<P>,
     Integrations,
     DefaultSettings,

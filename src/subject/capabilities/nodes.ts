@@ -1,0 +1,18 @@
+import type { Target } from '../../domain/ids.js';
+
+/** Optional list of a subject's nodes. Checks that are defined in YAML are evaluated once for each node. */
+export interface NodeListing<P> {
+  /** Lists the nodes that are supposed to be in service. If omitted, only checks of the whole cluster can be defined. */
+  nodes?(state: P): readonly SubjectNode[];
+}
+
+export interface SubjectNode {
+  readonly name: Target;
+  /** For example `store`, `pd` or `replica`. A check or a source can be limited to some roles. */
+  readonly role: string;
+  /**
+   * Values for the `{{placeholders}}` in a source, such as `address` (`host:port`), `hostname` and `port`. `host` is the
+   * name of the entry in `hosts` that runs the node. Unknown values are left out.
+   */
+  readonly parameters: Readonly<Record<string, string>>;
+}
