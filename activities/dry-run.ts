@@ -27,7 +27,7 @@ export async function withDryRun(
   if (step.patch) return withPatchDryRun(context, { patch: step.patch, ruled }, deps);
   const { subject, hosts } = context;
   const { secrets, signal } = deps;
-  const tried = subject.actions.find(({ name }) => name === step.action)?.ofPlaybook?.preview?.(step.target, picture);
+  const tried = subject.actions.find(({ name }) => name === step.action)?.playbookStep?.preview?.(step.target, picture);
   const host = tried?.kind === 'shell' ? hosts.get(tried.host) : undefined;
   if (tried?.kind !== 'shell' || !host || ruled.ruling.kind === 'forbidden') return ruled;
   const { outcome, output } = await runAndCollect(

@@ -163,7 +163,7 @@ function toStep(
       call: action.call(draft.target, picture),
       inverse: action.inverse(picture, draft.target),
       timeoutMs: action.timeoutMs,
-      ...(action.ofPlaybook?.isCheck ? { isCheck: true as const } : {}),
+      ...(action.playbookStep?.isCheck ? { isCheck: true as const } : {}),
     }) ??
     null
   );

@@ -24,5 +24,4 @@ export const listIncompleteChecks = <P>(subject: Subject<P>, state: P): CheckRes
     .map((invariant) => invariant.check(state))
     .filter((check) => !isFullyEvaluated(check));
 
-const listTicketingChecks = <P>(subject: Subject<P>) =>
-  subject.invariants.filter((invariant) => invariant.use === 'files');
+const listTicketingChecks = <P>(subject: Subject<P>) => subject.checks.filter((invariant) => invariant.use === 'files');

@@ -112,7 +112,7 @@ export async function buildPolicyInput(
     : await countRecentActions(desk, context, policyFile, { step: ask.step, agent: scope.name, except: ask.key });
   return {
     step: ask.step,
-    playbook: action?.ofPlaybook?.sha256,
+    playbook: action?.playbookStep?.sha256,
     phase: ask.phase,
     cause: ask.cause,
     scope: { agent: scope.name, actions: scope.actions },
@@ -124,7 +124,7 @@ export async function buildPolicyInput(
     precondition:
       checkPatchPrecondition(context, ask) ?? action?.[isUndo ? 'isDone' : 'precondition'](picture, target) ?? null,
     recentActs: runs,
-    askFirst: isUndo ? null : (action?.askFirst?.(picture, target, runs) ?? ask.askFirst ?? null),
+    askFirst: isUndo ? null : (action?.requiresApproval?.(picture, target, runs) ?? ask.askFirst ?? null),
     now: instant(now()),
     maxPictureAgeMs: MAX_STATE_AGE_SAMPLES * context.watch.sampleMs,
     targetFacts: context.subject.identity(picture, target),

@@ -43,8 +43,8 @@ export function createQueryActivities(deps: QueryDeps): Pick<QueryActivities, 'l
       const answer = redactResponse(context, call, await runQuery(deps, context, call));
       deps.onLook(call);
       const isAnswer = isSuccessful(call, answer);
-      const says = isAnswer ? context.subject.describeAnswer?.(call, answer.body) : null;
-      const excerpt = isAnswer ? context.subject.condenseAnswer?.(call, answer.body) : null;
+      const says = isAnswer ? context.subject.describeResponse?.(call, answer.body) : null;
+      const excerpt = isAnswer ? context.subject.condenseResponse?.(call, answer.body) : null;
       const seenAt = context.seenAt?.(call);
       return describe({
         id,
@@ -107,7 +107,7 @@ function chooseInitialQueries(
 ): readonly Call[] {
   const isKnown = expects !== undefined && reasoner.name === 'rules';
   const expected = isKnown ? listExpectedCauseQueries(subject, { violations, picture, expects }) : null;
-  return expected ?? subject.firstLooks?.(violations, picture) ?? [];
+  return expected ?? subject.initialQueries?.(violations, picture) ?? [];
 }
 
 /** Checks whether the response is complete and has exit code 0 or an HTTP 2xx status. */
@@ -119,7 +119,7 @@ function isSuccessful(call: Call, { exit, failure }: QueryResponse): boolean {
 /** Redacts customer data from the response. */
 const redactResponse = ({ subject }: SubjectContext, call: Call, answer: QueryResponse): QueryResponse => ({
   ...answer,
-  body: subject.maskAnswer?.(call, answer.body) ?? answer.body,
+  body: subject.maskResponse?.(call, answer.body) ?? answer.body,
 });
 
 type QueryResponse = Pick<Parameters<typeof describeEvidence>[0], 'host' | 'exit' | 'body' | 'failure'>;
@@ -149,7 +149,7 @@ async function runShellQuery(
   call: Extract<Call, { kind: 'shell' }>,
 ): Promise<QueryResponse> {
   const host = context.hosts.get(call.host);
-  if (!host) return failedResponse(call.host, context.hostless ?? `no host named ${call.host}`);
+  if (!host) return failedResponse(call.host, context.noHostReason ?? `no host named ${call.host}`);
   const refused = deps.refuses(context, call);
   if (refused) return failedResponse(call.host, refused);
   const { outcome, output } = await runAndCollect(

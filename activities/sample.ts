@@ -59,7 +59,7 @@ const ALL_TARGETS: TicketScope = { targets: [], before: [] };
  */
 function isCountedAgainstRepair({ subject }: SubjectContext, concern: TicketScope, violation: Violation): boolean {
   if (isInTicketScope(concern, violation)) return true;
-  const isOrdered = subject.invariants.some(({ name, ordered }) => ordered && name === violation.invariant);
+  const isOrdered = subject.checks.some(({ name, configOnly }) => configOnly && name === violation.invariant);
   return !isOrdered && isPossibleSideEffect(concern, violation);
 }
 

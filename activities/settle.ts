@@ -92,7 +92,7 @@ async function checkStepEffect(
 ): Promise<CheckVerdict> {
   const action = context.subject.actions.find((a) => a.name === plan.action);
   if (!action) return { verdict: 'unknown', reason: 'the effect of an ad hoc call cannot be checked' };
-  if (action.ofPlaybook?.endTells) return verdictFromExit(found);
+  if (action.playbookStep?.endTells) return verdictFromExit(found);
   const effect = action.isDone(await context.observer.observe('placement', getCancellationSignal()), plan.target);
   // A rollback is done when the effect of the original step is gone.
   return isUndo ? negateVerdict(effect) : effect;

@@ -85,7 +85,7 @@ async function watchSubject(
   histories: Map<string, CheckHistories>,
 ): Promise<void> {
   const subject = subjectContext.subject.name;
-  const definitions = subjectContext.subject.invariants.filter(({ use }) => use === 'files');
+  const definitions = subjectContext.subject.checks.filter(({ use }) => use === 'files');
   const context = Context.current();
   const tell = createReporter(deps, subjectContext.subject);
   let state = INITIAL_WATCH_STATE;

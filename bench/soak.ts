@@ -104,7 +104,7 @@ const conditions = (profile: ProfileName, note: string | undefined) => ({
   lab: 'stand-in, 3 PDs, 4 stores, 24 regions',
   machine: { cores: availableParallelism(), node: process.version, platform: process.platform },
   note,
-  invariants: TIKV.invariants.filter((i) => i.use === 'files').map((i) => i.name),
+  invariants: TIKV.checks.filter((i) => i.use === 'files').map((i) => i.name),
 });
 
 async function soak(running: RunningMedic, { minutes, ops }: { minutes: number; ops: number }) {
@@ -156,7 +156,7 @@ const deskOf = (running: RunningMedic): Promise<DispatcherState> =>
 
 /** Waits until the dispatcher reports that every ticket-opening health check has been evaluated and passes. */
 async function quiet(running: RunningMedic, withinMs: number): Promise<void> {
-  const filing = TIKV.invariants.filter((i) => i.use === 'files').length;
+  const filing = TIKV.checks.filter((i) => i.use === 'files').length;
   const until = Date.now() + withinMs;
   while (Date.now() < until) {
     const last = (await deskOf(running).catch(() => null))?.lastReport;

@@ -9,7 +9,7 @@ import type { Fault, Symptoms } from './protocol.js';
 export interface LabSubjectType extends KnownType {
   lab(): Promise<LabType>;
   /** Opens a lab, ready for monitoring and repair, with its own client that writes and reads. */
-  openLab(dir: string, deps: Pick<OpenDeps, 'profile' | 'now' | 'isAsked'>): Promise<OpenSubject>;
+  openLab(dir: string, deps: Pick<OpenDeps, 'profile' | 'now' | 'isOnDemand'>): Promise<OpenSubject>;
 }
 
 /** A kind of service that Medic can run locally as a practice lab, and the faults that can be injected into it. */

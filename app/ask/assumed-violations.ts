@@ -25,15 +25,17 @@ export interface AssumptionInput<P> {
  * suggests none.
  */
 export function buildAssumedViolations<P>(
-  { name, doubts }: Pick<Subject<P>, 'name' | 'doubts'>,
+  { name, checkAliases }: Pick<Subject<P>, 'name' | 'checkAliases'>,
   { text, target, picture }: AssumptionInput<P>,
 ): readonly Violation[] {
   const words = splitWords(text);
-  const possible = doubts?.(picture, target) ?? [];
-  const meant = possible.find((doubt) => doubt.words?.some((word) => words.includes(word))) ?? possible[0];
+  const possible = checkAliases?.(picture, target) ?? [];
+  const meant = possible.find((doubt) => doubt.keywords?.some((word) => words.includes(word))) ?? possible[0];
   if (!meant) return [];
-  const { invariant } = meant;
+  const { check } = meant;
   const message = `a user asked: ${text}`;
   const since = instant(Date.now());
-  return [{ invariant, fingerprint: fingerprint(name, invariant, target), target, severity: 'medium', message, since }];
+  return [
+    { invariant: check, fingerprint: fingerprint(name, check, target), target, severity: 'medium', message, since },
+  ];
 }

@@ -87,7 +87,7 @@ export async function withInquiry<T>(options: InquiryOptions, ask: (inquiry: Inq
       {
         ...{ evidence, secrets, now: Date.now, files: contentFiles(), env: process.env, warn: options.warn },
         archive: createArchive({ home: settings.home }),
-        ...{ budget, isAsked: true },
+        ...{ budget, isOnDemand: true },
       },
     );
     try {

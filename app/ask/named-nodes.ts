@@ -41,9 +41,9 @@ export function findNamedNodes<P>(text: string, subject: Subject<P>, state: P): 
 const affectsWholeHost = (text: string, host: string): boolean =>
   /\b(?:host|machine|box|vm)s?\b/i.test(text) || (/\b(?:reboot|power)/i.test(text) && !isLoopback(host));
 
-function listNodes<P>({ quorum, parametersOf }: Subject<P>, state: P): Node[] {
+function listNodes<P>({ quorum, getParameters }: Subject<P>, state: P): Node[] {
   return quorum(state).members.map(({ id, aka = [] }) => {
-    const { host, address } = parametersOf?.(state, id) ?? {};
+    const { host, address } = getParameters?.(state, id) ?? {};
     return { id, names: toLowerCase([id, ...aka, address]), hosts: toLowerCase([host, address?.replace(/:\d+$/, '')]) };
   });
 }

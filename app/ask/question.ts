@@ -117,7 +117,7 @@ async function startInvestigation(inquiry: Inquiry, question: Question): Promise
     ...{ intent, quorum, brokenElsewhere, notChecked: picture.unknown },
     ticket: ticketId(name, Math.floor(Date.now() / 1000)),
     pictures: [picture.evidence],
-    queries: await runQueries(inquiry, name, subject.firstLooks?.(about, seen) ?? []),
+    queries: await runQueries(inquiry, name, subject.initialQueries?.(about, seen) ?? []),
     ...{ board: [], transcript: null, usd: 0 },
   };
 }

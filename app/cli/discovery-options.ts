@@ -27,7 +27,7 @@ export interface DiscoveryTarget {
  */
 export const listDiscoveryOptions = (verb: 'observe' | 'init' | 'doctor') =>
   SUBJECT_TYPES.flatMap((type) =>
-    (type.entrances ?? [])
+    (type.discoveryOptions ?? [])
       .filter(({ of }) => verb === 'init' || of !== 'init')
       .map((entrance) => ({ type, ...entrance })),
   );
@@ -50,7 +50,7 @@ export function parseDiscoveryTarget(
   return {
     type: given.type,
     flags: {
-      entrance: given.flag,
+      flag: given.flag,
       value: String(options[flagToPropertyName(given.flag)]),
       ...Object.fromEntries(files),
       ...(serverName ? { serverName } : {}),

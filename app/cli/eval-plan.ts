@@ -100,7 +100,7 @@ async function observeClusterSpec(
     const what = found ? `has several matching subjects: ${there}` : `has no ${missing}; available: ${there}`;
     throw new MedicError('MEDIC_USAGE', `${like} ${what}`, 'Choose one with `--subject NAME`.');
   }
-  const likeness = (await loadOnboarding(type)).likeness;
+  const likeness = (await loadOnboarding(type)).readClusterSpec;
   if (!likeness) throw new MedicError('MEDIC_USAGE', `labs cannot be modeled on a ${type} service`);
   return { name: found.name, ...(await likeness(found, getConnectionDeps())) };
 }

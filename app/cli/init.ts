@@ -44,7 +44,7 @@ export async function init(options: InitOptions & DiscoveryCliOptions, screen: S
   parseMedicConfig({ path, text });
   await writeNewFile(path, text);
   screen.out(options.out);
-  screen.err(`${name}: ${sketch.words}, ${formatCountWithNoun(sketch.hosts.length, 'host')}, autonomy observe`);
+  screen.err(`${name}: ${sketch.summary}, ${formatCountWithNoun(sketch.hosts.length, 'host')}, autonomy observe`);
   const config = path === getDefaultConfigFile() ? undefined : options.out;
   screen.err(`next: ${['doctor', 'up'].map((verb) => formatCliCommand(verb, { config })).join(' · ')}`);
   return EXIT.ok;
@@ -53,7 +53,7 @@ export async function init(options: InitOptions & DiscoveryCliOptions, screen: S
 async function buildConfigDraft(entered: DiscoveryTarget): Promise<SubjectDraft> {
   const { type, flags } = entered;
   // Validate options that `observe` also accepts as a subject, so that errors use the medic.yaml wording.
-  const isObservable = listDiscoveryOptions('observe').some(({ flag }) => flag === flags.entrance);
+  const isObservable = listDiscoveryOptions('observe').some(({ flag }) => flag === flags.flag);
   if (isObservable) await buildSubjectFromFlags(type.name, entered, 'init');
   return (await loadOnboarding(type.name)).sketch(flags, getConnectionDeps());
 }

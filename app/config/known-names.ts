@@ -17,9 +17,9 @@ export function knownNames(): Promise<KnownNames> {
 
 async function readNames(): Promise<KnownNames> {
   const types = SUBJECT_TYPES.map(({ name }) => name);
-  const subjects: Awaited<ReturnType<KnownType['knowledge']>>[] = [];
+  const subjects: Awaited<ReturnType<KnownType['describe']>>[] = [];
   // Load sequentially, because they share much of their code.
-  for (const type of KNOWN_TYPES) subjects.push(await type.knowledge());
+  for (const type of KNOWN_TYPES) subjects.push(await type.describe());
   return {
     subjects: KNOWN_TYPES.map(({ name }) => name),
     types,

@@ -35,7 +35,7 @@ export async function loadOfflineRules({
     })),
   );
   const self = { paths: listOwnPaths(home, config), endpoints: [], programs: ['medic', 'temporal', 'labd'], pids: [] };
-  const lab = await SUBJECT_TYPES[0].knowledge();
+  const lab = await SUBJECT_TYPES[0].describe();
   return (host) => {
     const found = host === undefined ? known[0] : known.find(({ hosts }) => hosts.includes(host));
     if (found) return { host: host ?? found.hosts[0] ?? 'hosts', rules: { ...found.rules, hosts: found.hosts, self } };

@@ -24,7 +24,7 @@ export interface GateOptions {
  */
 export const adaptTypeForMachines = (type: LabSubjectType): LabSubjectType => ({
   ...type,
-  knowledge: async () => (await (await type.lab()).machines?.())?.knowledge() ?? type.knowledge(),
+  describe: async () => (await (await type.lab()).machines?.())?.knowledge() ?? type.describe(),
 });
 
 /**
@@ -33,8 +33,8 @@ export const adaptTypeForMachines = (type: LabSubjectType): LabSubjectType => ({
  */
 export async function waitForHealthyBaseline(watched: GateOptions): Promise<{ judged: number; tookMs: number }> {
   const began = performance.now();
-  const { invariants } = await watched.type.knowledge();
-  const filing = invariants.filter(({ use }) => use === 'files').length;
+  const { checks } = await watched.type.describe();
+  const filing = checks.filter(({ use }) => use === 'files').length;
   const last = await poll(watched, ({ lastReport }) => lastReport?.quiet === true && lastReport.judged >= filing);
   return { judged: last.lastReport?.judged ?? 0, tookMs: performance.now() - began };
 }

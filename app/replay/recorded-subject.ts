@@ -23,7 +23,7 @@ export async function rebuildSubject(
   const { admission, times } = recording.input;
   const service = getServiceType(recording.input);
   const type = inferSubjectType(service);
-  const builtIn = await type.knowledge();
+  const builtIn = await type.describe();
   const stateSha = listReasonerCalls(recording)[0]?.input.pictureSha;
   const picture = stateSha && (await evidence.has(stateSha)) ? await evidence.get(stateSha) : null;
   const subject =
@@ -36,7 +36,10 @@ export async function rebuildSubject(
   const promptContext = builtIn.promptContext + extraContext;
   return {
     forRules: subject,
-    forPrompt: { hosts, subject: { ...subject, tools, playbooks, promptContext, hostLooks: () => hostQueries } },
+    forPrompt: {
+      hosts,
+      subject: { ...subject, tools, playbooks, promptContext, exampleHostCommands: () => hostQueries },
+    },
   };
 }
 

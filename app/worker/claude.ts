@@ -23,7 +23,7 @@ export interface LiveClaudeDeps {
   readonly files: Pick<ContentFiles, 'modelsFile' | 'systemPromptFile' | 'agentFile'>;
   readonly subject: Pick<
     Subject<never>,
-    'name' | 'causes' | 'upstream' | 'actions' | 'hostLooks' | 'tools' | 'promptContext'
+    'name' | 'causes' | 'upstream' | 'actions' | 'exampleHostCommands' | 'tools' | 'promptContext'
   > &
     Partial<Pick<PromptInputs, 'playbooks'>>;
   readonly hosts: readonly string[];
@@ -103,7 +103,7 @@ function buildCatalogue({ subject, hosts }: Pick<LiveClaudeDeps, 'subject' | 'ho
     ],
     hosts,
     apis: [...agent.looks.apis, ...(subject.tools ?? [])],
-    programs: [...new Set([...(subject.hostLooks?.() ?? []), ...agent.looks.programs])],
+    programs: [...new Set([...(subject.exampleHostCommands?.() ?? []), ...agent.looks.programs])],
     context: subject.promptContext,
   };
 }

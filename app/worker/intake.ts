@@ -50,7 +50,7 @@ export async function openIntake(options: OpenIntakeOptions): Promise<ListeningS
     keep: (lines) => storeAlertLines(lines, options),
   });
   const report = (alerts: AlertReport) => take(retargetAlerts(alerts, subjectContexts));
-  const nodes = new Map([...subjectContexts].map(([name, { nodeAt }]) => [name, nodeAt ?? (() => null)]));
+  const nodes = new Map([...subjectContexts].map(([name, { findNodeAt }]) => [name, findNodeAt ?? (() => null)]));
   const server = await startIntake({
     ...intake.listen,
     ...{ token: () => readSecret(intake.token, process.env), signers: buildSigners(intake) },
@@ -100,7 +100,7 @@ function buildRouter(
  * based on the original name.
  */
 function retargetAlerts(alerts: AlertReport, subjectContexts: SubjectContexts): AlertReport {
-  const aboutOf = subjectContexts.get(alerts.subject)?.aboutOf;
+  const aboutOf = subjectContexts.get(alerts.subject)?.getAlertTarget;
   if (!aboutOf) return alerts;
   const meant = (violation: Violation): Violation => ({ ...violation, target: aboutOf(violation) });
   return { ...alerts, firing: alerts.firing.map(({ key, violation }) => ({ key, violation: meant(violation) })) };

@@ -11,10 +11,10 @@ export interface Deployment {
 
 /** Collects what a deployment adds to the prompt, so that a ticket can be replayed without its medic.yaml. */
 export async function capturePromptInputs({ subject, hosts, type }: Deployment): Promise<PromptInputs> {
-  const { promptContext: builtIn } = await inferSubjectType(type).knowledge();
+  const { promptContext: builtIn } = await inferSubjectType(type).describe();
   return {
     hosts,
-    hostQueries: subject.hostLooks?.() ?? [],
+    hostQueries: subject.exampleHostCommands?.() ?? [],
     tools: subject.tools ?? [],
     playbooks: (subject.playbooks ?? []).map(({ name, cures }) => ({ name, cures })),
     extraContext: subject.promptContext.replace(builtIn, ''),

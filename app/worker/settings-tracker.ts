@@ -75,11 +75,11 @@ async function readNonDefaultSettings({
   subject,
   observer,
 }: SubjectContext): Promise<readonly Omit<NonDefaultSetting, 'history'>[] | null> {
-  const { shippedSettings } = subject;
-  if (!shippedSettings) return null;
-  const answers = await Promise.all(shippedSettings.asks.map((ask) => observer.http(ask)));
+  const { defaultSettings } = subject;
+  if (!defaultSettings) return null;
+  const answers = await Promise.all(defaultSettings.queries.map((ask) => observer.http(ask)));
   if (answers.some(({ status }) => status !== 200)) return null;
-  return shippedSettings.compare(answers.map(({ body }) => JSON.parse(body)));
+  return defaultSettings.compare(answers.map(({ body }) => JSON.parse(body)));
 }
 
 function updateSnapshot(

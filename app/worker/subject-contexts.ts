@@ -27,7 +27,7 @@ type Deps = Omit<ReasonerDeps, 'subject' | 'hosts'> & {
   readonly env: Env;
   readonly warn: (why: string) => void;
   /** See `OpenDeps`. */
-  readonly isAsked?: true;
+  readonly isOnDemand?: true;
 };
 
 /**

@@ -37,7 +37,7 @@ export interface OneMedic {
 
 const EVERY_MS = 250;
 const PATIENCE_MS = 180_000;
-const FILING = TIKV.invariants.filter(({ use }) => use === 'files').length;
+const FILING = TIKV.checks.filter(({ use }) => use === 'files').length;
 
 /** Timeouts of a few seconds, so that an outage outlasts all of them. */
 const WAITS = { remindMs: 5_000, expireMs: 20_000, gateRetryMs: 500, gateGiveUpMs: 10_000 };

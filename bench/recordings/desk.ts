@@ -23,7 +23,7 @@ export interface Filed {
 }
 
 const { watch } = PROFILES.real;
-const { invariants } = createFleetTikv({ name: 'played', units: () => [], hosts: [] });
+const { checks: invariants } = createFleetTikv({ name: 'played', units: () => [], hosts: [] });
 
 /**
  * Returns the tickets that the monitor and the dispatcher would open for these cluster states at their usual sample

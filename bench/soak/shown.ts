@@ -6,7 +6,7 @@ import { TIKV } from '../../subjects/tikv/lab.js';
 import { ownEyes } from './own-eyes.js';
 import { startRounds } from './rounds.js';
 
-const SHOWN = TIKV.invariants.filter(({ use }) => use === 'evidence');
+const SHOWN = TIKV.checks.filter(({ use }) => use === 'evidence');
 
 /** Results of one evidence-only health check on a healthy lab. */
 interface Shown {

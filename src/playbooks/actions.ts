@@ -53,7 +53,7 @@ function buildActions<P>(ready: PreparedPlaybook, subject: Subject<P>): readonly
   const { playbook } = ready;
   return playbook.steps.map((step, at): Action<P> => {
     const own = { name: `${playbook.name}/${at + 1}`, cures: playbook.cures };
-    const ofPlaybook = {
+    const playbookStep = {
       sha256: playbook.sha256,
       endTells: step.action === undefined,
       isCheck: step.check !== undefined,
@@ -63,12 +63,12 @@ function buildActions<P>(ready: PreparedPlaybook, subject: Subject<P>): readonly
       return {
         ...own,
         ...action,
-        ofPlaybook: { ...ofPlaybook, ...(step.play && { preview: buildDryRunCall(action) }) },
+        playbookStep: { ...playbookStep, ...(step.play && { preview: buildDryRunCall(action) }) },
       };
     }
     const catalogued = subject.actions.find(({ name }) => name === step.action);
     if (!catalogued) throw new Error(`${playbook.file}: ${step.action} is not a known action for ${subject.name}`);
-    return { ...catalogued, ...own, ofPlaybook };
+    return { ...catalogued, ...own, playbookStep };
   });
 }
 
@@ -82,7 +82,7 @@ function buildCommandAction<P>(
   subject: Subject<P>,
 ): Omit<Action<P>, 'name' | 'cures'> {
   const filled = (state: P, target: Target) =>
-    resolveStepValues(step, ready, { ...subject.parametersOf?.(state, target), target });
+    resolveStepValues(step, ready, { ...subject.getParameters?.(state, target), target });
   const call = (target: Target, state: P) => buildCall(step, ready, filled(state, target));
   return {
     describe: (target) =>

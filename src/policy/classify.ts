@@ -66,14 +66,14 @@ export function classify(call: Call, rules: ClassificationRules): Classification
 }
 
 function classifyShellCall({ command, host }: ShellCall, rules: ClassificationRules): ClassifiedPart[] {
-  const { commands, refusals, doubts } = parseCommand(command);
+  const { commands, refusals, checkAliases } = parseCommand(command);
   const seen = commands.filter(
     (argv) => argv.words.length > 0 || argv.env.length + argv.reads.length + argv.writes.length > 0,
   );
   const parts = [
     ...refusals.map((refusal) => toRefusedPart(command, refusal)),
     ...seen.map((argv) => classifyArgvPart(argv, { rules, host })),
-    ...doubts.map(({ text, why }) => ({ text, class: restrictedQuery(why), code: null })),
+    ...checkAliases.map(({ text, why }) => ({ text, class: restrictedQuery(why), code: null })),
   ];
   return parts.some(({ code }) => code !== null)
     ? parts

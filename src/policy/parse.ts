@@ -8,7 +8,7 @@ export interface ParsedCommand {
   /** Empty if the command list is known to be complete. Any refusal makes the command `forbidden`. */
   readonly refusals: readonly Refusal[];
   /** Reasons that an otherwise read-only command line needs approval. */
-  readonly doubts: readonly ParseRejection[];
+  readonly checkAliases: readonly ParseRejection[];
 }
 
 /**
@@ -20,7 +20,7 @@ export interface ParsedCommand {
  * run or redefine something outside the list. A refused command may still list what was found, for display.
  */
 export function parseCommand(command: string): ParsedCommand {
-  const out = { commands: [] as FlatArgv[], refusals: [] as Refusal[], doubts: [] as ParseRejection[] };
+  const out = { commands: [] as FlatArgv[], refusals: [] as Refusal[], checkAliases: [] as ParseRejection[] };
   flattenScript(command, { shell: 'bash', where: [], depth: 0, isShared: false, times: 1 }, out);
   if (out.refusals.length === 0 && parse(command).commands.length === 0) {
     out.refusals.push({ code: 'MEDIC_POLICY_PARSE', reason: 'the command line is empty' });

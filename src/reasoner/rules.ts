@@ -13,7 +13,7 @@ import { concludeIfHealthy, waitForClear } from './rules/no-violations.js';
 import { listCandidateQueries, planNextQueries } from './rules/queries.js';
 
 /** The parts of a subject that the rule engine needs. */
-export type RuleSet<P> = Pick<Subject<P>, 'rules' | 'invariants' | 'rulesVersion' | 'playbooks'> & RepairCatalogue;
+export type RuleSet<P> = Pick<Subject<P>, 'rules' | 'checks' | 'rulesVersion' | 'playbooks'> & RepairCatalogue;
 
 /**
  * Creates the offline reasoner, which is deterministic, free, and held to the same standard of evidence as a model. It
@@ -57,7 +57,7 @@ async function runRules<P>({
   tools,
 }: Turn<P>): Promise<Pick<ReasonerResult, 'nextStep' | 'hypotheses'>> {
   const picture = JSON.parse(await tools.body(digest.picture.evidence)) as P;
-  const calm = concludeIfHealthy({ digest, checks: ruleSet.invariants, picture });
+  const calm = concludeIfHealthy({ digest, checks: ruleSet.checks, picture });
   if (calm) return { nextStep: calm, hypotheses: [] };
 
   if (digest.violations.length > 0 && digest.violations.every(({ unknown }) => unknown))
@@ -65,12 +65,12 @@ async function runRules<P>({
 
   const followed = findMatchingRule(ruleSet.rules, getSymptoms(digest));
   if (!followed) return { nextStep: { kind: 'escalate', why: describeNoMatchingRule(digest) }, hypotheses: [] };
-  const candidates = followed.rule.suspects(followed.target, picture);
+  const candidates = followed.rule.candidates(followed.target, picture);
   const facts = await gatherFacts({ digest, picture, calls: listCandidateQueries(candidates), body: tools.body });
   const board = assessCandidates(candidates, facts);
   const step =
     planNextQueries({ digest, board: selectHypothesesToQuery(board, digest.expects, ruleSet) }) ??
-    waitForClear({ digest, checks: ruleSet.invariants, picture, board }) ??
+    waitForClear({ digest, checks: ruleSet.checks, picture, board }) ??
     decideNextStep({ digest, board, target: followed.target, playbooks: ruleSet.playbooks ?? [] });
   // Do not escalate until every available query has been run.
   const nextStep = step.kind === 'escalate' ? (planNextQueries({ digest, board }) ?? step) : step;

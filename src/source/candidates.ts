@@ -22,12 +22,13 @@ type Rule = DiagnosisRule<WithDeploymentState>;
 export const withDeployCandidates = (rules: readonly Rule[]): readonly Rule[] => [
   ...rules.map((rule) => ({
     ...rule,
-    suspects: (target: string, state: WithDeploymentState) => addDeployCandidates(rule.suspects(target, state), state),
+    suspects: (target: string, state: WithDeploymentState) =>
+      addDeployCandidates(rule.candidates(target, state), state),
   })),
   {
     name: 'since-a-deploy',
     matches: (violations) => (violations.length > 0 ? 'cluster' : null),
-    suspects: (_, state) => addDeployCandidates([], state),
+    candidates: (_, state) => addDeployCandidates([], state),
   },
 ];
 
@@ -63,8 +64,8 @@ function buildNewRevisionCandidate(
   const commits = buildCommitsQuery(deployed, change);
   const cause = { class: BAD_DEPLOY, target: now };
   const assess = (facts: Facts<WithDeploymentState>): Assessment => {
-    const { answer, pictureId } = facts;
-    const log = answer(commits);
+    const { getResponse, stateId } = facts;
+    const log = getResponse(commits);
     if (log?.evidence.exit !== 0) return buildOpenAssessment('the deployed commits are not known');
     const id = log.evidence.id;
     if (log.body.trim() === '')
@@ -73,7 +74,7 @@ function buildNewRevisionCandidate(
     if (since)
       return {
         ...REFUTED_ASSESSMENT,
-        against: [pictureId],
+        against: [stateId],
         because: `the problem began at ${since}, while ${good} was still running`,
       };
     const other = others.find((one) => one.assess(facts).status === 'supported');
@@ -83,7 +84,7 @@ function buildNewRevisionCandidate(
     return {
       status: 'supported',
       confidence: 0.7,
-      for: [id, pictureId],
+      for: [id, stateId],
       against: [],
       because: because + describeSchemaChange(deployed),
     };
@@ -91,7 +92,7 @@ function buildNewRevisionCandidate(
   return {
     cause,
     claim: `the latest deployed revision, ${now}, is faulty`,
-    looks: [commits],
+    queries: [commits],
     assess,
     ...buildRollbackRepair(of),
   };
@@ -106,13 +107,13 @@ function buildOldRevisionCandidate({ deployed, change }: DeployContext): Candida
   return {
     cause: { class: 'other', target: good },
     claim: `the problem already existed with ${good}`,
-    looks: [],
-    assess: ({ pictureId }) => {
+    queries: [],
+    assess: ({ stateId }) => {
       const since = getPreDeployFailureTime(change, deployed.provenMs);
-      if (since) return { ...buildOpenAssessment(`a check has been failing since ${since}`), for: [pictureId] };
+      if (since) return { ...buildOpenAssessment(`a check has been failing since ${since}`), for: [stateId] };
       return {
         ...REFUTED_ASSESSMENT,
-        against: [pictureId],
+        against: [stateId],
         because: `the service was healthy on ${good} until ${change.good.wellAt}`,
       };
     },
@@ -137,12 +138,12 @@ const buildOpenAssessment = (because: string): Assessment => ({
  * Returns the rollback repair. There is none if the older revision might be unable to read the newer one's data, or if
  * no deploy command is configured.
  */
-function buildRollbackRepair({ deployed, change }: DeployContext): Pick<CandidateCause<WithDeploymentState>, 'cure'> {
+function buildRollbackRepair({ deployed, change }: DeployContext): Pick<CandidateCause<WithDeploymentState>, 'repair'> {
   const { source, changed } = deployed;
   if (!source.deploy || !changed || changed.schema.length > 0) return {};
   const [now, good] = [shortenRevision(change.now.revision), shortenRevision(change.good.revision)];
   return {
-    cure: {
+    repair: {
       title: `roll back to ${good}`,
       wouldHaveRefuted: `no commit between ${good} and ${now} that affects this service`,
       effect: `${good} replaces ${now}`,

@@ -67,7 +67,7 @@ const observeWithDeploys =
  * Checks whether the subject is healthy. Returns `null` if nothing is known to be broken but some checks could not be
  * evaluated.
  */
-function isSubjectHealthy({ invariants }: Subject<unknown>, state: unknown): boolean | null {
+function isSubjectHealthy({ checks: invariants }: Subject<unknown>, state: unknown): boolean | null {
   const checks = invariants.filter(({ use }) => use === 'files').map((invariant) => invariant.check(state));
   if (checks.some(({ broken }) => broken.length > 0)) return false;
   return checks.every(isFullyEvaluated) ? true : null;

@@ -43,7 +43,7 @@ export const rollBack: Action<WithDeploymentState> = {
     ),
   }),
   isDone: badDeploy.isGone,
-  askFirst: ({ deployed }) => {
+  requiresApproval: ({ deployed }) => {
     const schema = deployed?.changed?.schema ?? [];
     return schema.length > 0 ? `the deploy changed the schema (${schema.join(', ')})` : null;
   },

@@ -27,13 +27,16 @@ export function withSource<P>(subject: Subject<P>, deployCommand: string | undef
     ],
     rules: withDeployCandidates(own.rules),
     rulesVersion: `${own.rulesVersion} ${RULES_VERSION}`,
-    firstLooks: (violations, state) => [...listChangeQueries(state), ...(own.firstLooks?.(violations, state) ?? [])],
+    initialQueries: (violations, state) => [
+      ...listChangeQueries(state),
+      ...(own.initialQueries?.(violations, state) ?? []),
+    ],
     summary: (state) => [...own.summary(state), ...summarizeDeployment(state)],
-    describeAnswer: (call, body) =>
+    describeResponse: (call, body) =>
       call.kind === 'shell' && call.host === SOURCE_HOST
         ? describeDiff(call.command, body)
-        : (own.describeAnswer?.(call, body) ?? null),
-    hostLooks: () => [...(own.hostLooks?.() ?? []), ...EXAMPLE_QUERIES],
+        : (own.describeResponse?.(call, body) ?? null),
+    exampleHostCommands: () => [...(own.exampleHostCommands?.() ?? []), ...EXAMPLE_QUERIES],
     promptContext: `${own.promptContext}\n\n${PROMPT_CONTEXT}`,
   };
   return known as unknown as Subject<P>;

@@ -18,7 +18,7 @@ export interface Action<P> {
    *
    * @param runs - Number of times Medic recently ran the action on this target.
    */
-  askFirst?(state: P, target: Target, runs: number): string | null;
+  requiresApproval?(state: P, target: Target, runs: number): string | null;
   /**
    * Builds the call. The cluster state only supplies values for it, such as IDs and previous settings. The precondition
    * decides whether it may run.
@@ -31,7 +31,7 @@ export interface Action<P> {
   /** Set if the action adds, moves or restarts capacity. */
   readonly capacity?: Capacity;
   /** Set if the action is a playbook step. */
-  readonly ofPlaybook?: PlaybookStep<P>;
+  readonly playbookStep?: PlaybookStep<P>;
 }
 
 /** The extra properties that a playbook step has compared with other actions. */

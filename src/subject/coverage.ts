@@ -3,10 +3,10 @@ import type { MissingSource } from './capabilities/status-reporting.js';
 import type { OpenSubject } from './type.js';
 
 /** Lists the sources that gave no data in this sample, including the hosts if Medic has access to none. */
-export function listMissingSources<P>({ subject, hosts, hostless }: OpenSubject<P>, state: P): MissingSource[] {
-  const noHosts = hostless !== undefined && hosts.size === 0;
+export function listMissingSources<P>({ subject, hosts, noHostReason }: OpenSubject<P>, state: P): MissingSource[] {
+  const noHosts = noHostReason !== undefined && hosts.size === 0;
   return [
     ...(subject.missingSources?.(state) ?? []),
-    ...(noHosts ? [{ name: 'host access', reason: hostless.replace(NOT_AVAILABLE, ''), unavailable: true }] : []),
+    ...(noHosts ? [{ name: 'host access', reason: noHostReason.replace(NOT_AVAILABLE, ''), unavailable: true }] : []),
   ];
 }

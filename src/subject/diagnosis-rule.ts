@@ -20,21 +20,21 @@ export interface DiagnosisRule<P> {
    * Lists all candidate causes, most likely first. Each can be refuted by its queries. The cluster state only supplies
    * names and IDs for the queries, and must not be used to assess the causes.
    */
-  suspects(target: Target, state: P): readonly CandidateCause<P>[];
+  candidates(target: Target, state: P): readonly CandidateCause<P>[];
 }
 
 export interface CandidateCause<P> {
   readonly cause: Cause;
   readonly claim: string;
   /** Queries that could support or refute the cause. A query shared by several causes runs once. */
-  readonly looks: readonly Call[];
+  readonly queries: readonly Call[];
   assess(facts: Facts<P>): Assessment;
   /** The repair to apply if this cause is confirmed. If omitted, a person has to decide. */
-  readonly cure?: RepairPlan;
+  readonly repair?: RepairPlan;
   /** True if the current state is needed for now, so that no playbook changes it either. */
   readonly isNeeded?: boolean;
   /** The way the ticket ends if this cause is confirmed and needs no repair. */
-  readonly ending?: CandidateOutcome;
+  readonly outcome?: CandidateOutcome;
 }
 
 export interface CandidateOutcome {
@@ -79,11 +79,11 @@ export interface Assessment {
 
 /** The facts available for assessing a candidate cause. */
 export interface Facts<P> {
-  readonly picture: P;
+  readonly state: P;
   /** Evidence ID of that cluster state. */
-  readonly pictureId: EvidenceId;
+  readonly stateId: EvidenceId;
   /** Returns this ticket's latest response to a call, with its full body, or `null` if the call has not been made. */
-  answer(call: Call): QueryResponse | null;
+  getResponse(call: Call): QueryResponse | null;
 }
 
 export interface QueryResponse {

@@ -11,7 +11,7 @@ export interface HealthCheck<P> {
    */
   readonly use: 'files' | 'evidence';
   /** Set if only a configuration change can fail this check, so an unrelated repair is never blamed. */
-  readonly ordered?: true;
+  readonly configOnly?: true;
   /**
    * Medic can do without this check. If its source has never worked, that is a coverage gap. A check without this flag is a core check,
    * which opens a ticket whenever it stays unknown.

@@ -24,14 +24,16 @@ export const liftCause = <Whole, Part>(
 });
 
 export function liftAction<Whole, Part>(action: Action<Part>, partOf: PartSelector<Whole, Part>): Action<Whole> {
-  const { askFirst, ofPlaybook: _, ...rest } = action;
+  const { requiresApproval, playbookStep: _, ...rest } = action;
   return {
     ...rest,
     precondition: (whole, target) => action.precondition(partOf(whole), target),
     call: (target, whole) => action.call(target, partOf(whole)),
     inverse: (whole, target) => action.inverse(partOf(whole), target),
     isDone: (whole, target) => action.isDone(partOf(whole), target),
-    ...(askFirst && { askFirst: (whole: Whole, target, runs) => askFirst(partOf(whole), target, runs) }),
+    ...(requiresApproval && {
+      requiresApproval: (whole: Whole, target, runs) => requiresApproval(partOf(whole), target, runs),
+    }),
   };
 }
 
@@ -40,8 +42,8 @@ export const liftRule = <Whole, Part>(
   partOf: PartSelector<Whole, Part>,
 ): DiagnosisRule<Whole> => ({
   ...rule,
-  suspects: (target, whole) =>
-    rule.suspects(target, partOf(whole)).map((candidate) => liftCandidate(candidate, partOf)),
+  candidates: (target, whole) =>
+    rule.candidates(target, partOf(whole)).map((candidate) => liftCandidate(candidate, partOf)),
 });
 
 const liftCandidate = <Whole, Part>(
@@ -49,5 +51,5 @@ const liftCandidate = <Whole, Part>(
   partOf: PartSelector<Whole, Part>,
 ): CandidateCause<Whole> => ({
   ...candidate,
-  assess: (facts) => candidate.assess({ ...facts, picture: partOf(facts.picture) }),
+  assess: (facts) => candidate.assess({ ...facts, state: partOf(facts.state) }),
 });

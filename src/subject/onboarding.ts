@@ -32,7 +32,7 @@ export interface Onboarding<Settings extends SubjectSettings> {
    * Returns the cluster spec that a lab needs to resemble this service. Throws the `unreadable` error if the service
    * cannot be read. Omitted if there is no such lab.
    */
-  likeness?(settings: Settings, deps: DiscoveryDeps): Promise<ClusterSpec>;
+  readClusterSpec?(settings: Settings, deps: DiscoveryDeps): Promise<ClusterSpec>;
   /** Checks whether the service can be read and reports its problems. The caller checks the hosts. */
   examine(settings: Settings, deps: DiscoveryDeps): Promise<readonly Finding[]>;
 }
@@ -52,7 +52,7 @@ export interface DiscoveryOption {
 
 /** The starting flag that was given, and the TLS flags common to all types. File paths are absolute. */
 export interface DiscoveryFlags {
-  readonly entrance: string;
+  readonly flag: string;
   readonly value: string;
   readonly ca?: string;
   readonly cert?: string;
@@ -75,7 +75,7 @@ export interface SubjectDraft {
   readonly lines: readonly string[];
   readonly hosts: readonly HostDraft[];
   /** Summary of the findings to show the user, such as `3 PD endpoints`. */
-  readonly words: string;
+  readonly summary: string;
 }
 
 /** A host entry for medic.yaml that does not have a name or an access method yet. */

@@ -32,7 +32,7 @@ export interface Subject<P>
 /** The members that every subject must have. */
 export interface SubjectCore<P> {
   readonly name: string;
-  readonly invariants: readonly HealthCheck<P>[];
+  readonly checks: readonly HealthCheck<P>[];
   /** The complete list of cause classes, excluding `other`. */
   readonly causes: readonly CauseClass<P>[];
   readonly actions: readonly Action<P>[];

@@ -24,7 +24,7 @@ export interface KnownType {
   readonly title: string;
   readonly watch: Readonly<Record<ProfileName, WatchTimings>>;
   /** Returns the knowledge about this service that applies wherever it runs, in the form used for a lab. */
-  knowledge(): Promise<Subject<unknown>>;
+  describe(): Promise<Subject<unknown>>;
   /**
    * Opens a subject from one recorded cluster state, for a what-if run. `replaceClusterState` is the value that its
    * observer returned.
@@ -37,7 +37,7 @@ export interface SubjectType<Settings extends SubjectSettings = SubjectSettings>
   /** Returns the schema of this type's own subject settings in medic.yaml, in addition to the common ones. */
   settings?(): Promise<z.ZodRawShape>;
   /** Mutually exclusive options that `observe` and `init` can start from, such as `--pd URLS` or `--tiup FILE`. */
-  readonly entrances?: readonly DiscoveryOption[];
+  readonly discoveryOptions?: readonly DiscoveryOption[];
   onboarding?(): Promise<Onboarding<Settings>>;
   /**
    * Opens a service that Medic did not create, ready for monitoring and repair. Never throws because the service is not
@@ -74,7 +74,7 @@ export interface OpenDeps {
    * Set for an on-demand investigation with no monitoring history. Values that are already high then count as having
    * risen.
    */
-  readonly isAsked?: true;
+  readonly isOnDemand?: true;
 }
 
 /** Persistent storage for one JSON value per subject. */
@@ -92,7 +92,7 @@ export interface OpenSubject<P = unknown> {
   /** Hosts by the name that shell calls use. */
   readonly hosts: ReadonlyMap<string, Host>;
   /** Explains why a host that is not in `hosts` cannot be queried. If omitted, such a host does not exist. */
-  readonly hostless?: string;
+  readonly noHostReason?: string;
   /**
    * Returns the current mapping from `host:port` to API name. It is used to recognize HTTP requests in command lines.
    */
@@ -104,12 +104,12 @@ export interface OpenSubject<P = unknown> {
   /** Support for patching the source code. Omitted if the source is not accessible. */
   readonly patches?: PatchVerifier;
   /** Finds the node that an external address refers to. Returns `null` if no node or several nodes match. */
-  nodeAt?(address: string): Target | null;
+  findNodeAt?(address: string): Target | null;
   /**
    * Returns the real target of an external alert whose named node only reported the problem. If omitted, the named node
    * is always the target.
    */
-  aboutOf?(alert: Violation): Target | null;
+  getAlertTarget?(alert: Violation): Target | null;
 }
 
 /** Tests patches to a service's source code, and detects whether they have been deployed. */

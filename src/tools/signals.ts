@@ -16,19 +16,19 @@ export type AvailableTools = ReadonlySet<string>;
  * open. Evidence from the service and its hosts takes precedence.
  */
 export function withSignals<P>(
-  { rules, signs = [], parametersOf }: Pick<Subject<P>, 'rules' | 'signs' | 'parametersOf'>,
+  { rules, signals = [], getParameters }: Pick<Subject<P>, 'rules' | 'signals' | 'getParameters'>,
   tools: AvailableTools,
 ): readonly DiagnosisRule<P>[] {
-  const usable = signs.filter(
+  const usable = signals.filter(
     ({ alerts, query }) => (alerts && tools.has(ALERTMANAGER)) || (query && tools.has(PROMETHEUS)),
   );
   if (usable.length === 0) return rules;
   return rules.map((rule) => ({
     ...rule,
-    suspects: (target, state) =>
-      rule.suspects(target, state).map((candidate) => {
+    candidates: (target, state) =>
+      rule.candidates(target, state).map((candidate) => {
         const own = usable.filter(({ cause }) => cause === candidate.cause.class);
-        const known = parametersOf?.(state, candidate.cause.target) ?? {};
+        const known = getParameters?.(state, candidate.cause.target) ?? {};
         const looked = own.flatMap((sign) => buildSignalQueries(sign, known, tools));
         return looked.length > 0 ? attachSignals(candidate, looked) : candidate;
       }),
@@ -44,7 +44,7 @@ interface SignalQuery {
 
 /** Builds the queries for a signal. Returns none if the target's address is unknown. */
 function buildSignalQueries(
-  { query, above, alerts, says, refutes }: MetricSignal,
+  { query, above, alerts, label, refutes }: MetricSignal,
   { address }: TargetParameters,
   tools: AvailableTools,
 ): readonly SignalQuery[] {
@@ -68,7 +68,7 @@ function buildSignalQueries(
       if (values === null) return null;
       const worst = Math.max(...values);
       const isThere = worst > (above ?? 0);
-      return isThere || refutes ? { isThere, words: `${says} ${Number(worst.toPrecision(3))}` } : null;
+      return isThere || refutes ? { isThere, words: `${label} ${Number(worst.toPrecision(3))}` } : null;
     },
   });
   return [
@@ -82,7 +82,7 @@ const escapePromRegex = (text: string): string => text.replaceAll(/[.[\]]/g, '\\
 
 const attachSignals = <P>(candidate: CandidateCause<P>, looked: readonly SignalQuery[]): CandidateCause<P> => ({
   ...candidate,
-  looks: [...candidate.looks, ...looked.map(({ call }) => call)],
+  queries: [...candidate.queries, ...looked.map(({ call }) => call)],
   assess: (facts) => {
     const assessed = candidate.assess(facts);
     return assessed.status === 'open' ? (assessBySignals(assessed, looked, facts) ?? assessed) : assessed;
@@ -103,10 +103,10 @@ const REFUTED_CONFIDENCE = 0.05;
 function assessBySignals<P>(
   assessed: Assessment,
   looked: readonly SignalQuery[],
-  { answer }: Facts<P>,
+  { getResponse }: Facts<P>,
 ): Assessment | null {
   const told = looked.flatMap(({ call, read }) => {
-    const found = answer(call);
+    const found = getResponse(call);
     const said = found && found.evidence.exit === 200 ? read(found) : null;
     return said && found ? [{ ...said, id: found.evidence.id }] : [];
   });

@@ -43,17 +43,17 @@ function extendSubject(subject: Subject<unknown>, { tools, toolOf }: ToolLookup)
     httpClassifiers: [...tools.flatMap(buildToolClassifiers), ...subject.httpClassifiers],
     rules: withSignals(subject, names),
     rulesVersion: `${subject.rulesVersion} ${RULES_VERSION}`,
-    firstLooks: (violations, state) => [
+    initialQueries: (violations, state) => [
       ...buildInitialQueries(tools, getTemplateValues(subject, violations, state)).slice(0, MAX_INITIAL_QUERIES),
-      ...(subject.firstLooks?.(violations, state) ?? []),
+      ...(subject.initialQueries?.(violations, state) ?? []),
     ],
-    describeAnswer: (call, body) => {
+    describeResponse: (call, body) => {
       const tool = toolOf(call);
-      return tool ? tool.describe(call as HttpCall, body) : (subject.describeAnswer?.(call, body) ?? null);
+      return tool ? tool.describe(call as HttpCall, body) : (subject.describeResponse?.(call, body) ?? null);
     },
-    condenseAnswer: (call, body) => {
+    condenseResponse: (call, body) => {
       const tool = toolOf(call);
-      return tool ? tool.condense(call as HttpCall, body) : (subject.condenseAnswer?.(call, body) ?? null);
+      return tool ? tool.condense(call as HttpCall, body) : (subject.condenseResponse?.(call, body) ?? null);
     },
     tools: [...names],
     // Recomputed for each reasoner call, because some tools reveal their parameters only later.
@@ -68,12 +68,12 @@ const MAX_INITIAL_QUERIES = MAX_CALLS_PER_QUERY / 2;
 
 /** Returns the template values for the first violation that has a target. */
 function getTemplateValues(
-  { name, parametersOf }: Subject<unknown>,
+  { name, getParameters }: Subject<unknown>,
   violations: readonly Violation[],
   state: unknown,
 ): Readonly<Record<string, string>> {
   const target = violations.find((violation) => violation.target !== null)?.target;
-  return target ? { ...parametersOf?.(state, target), target } : { target: name };
+  return target ? { ...getParameters?.(state, target), target } : { target: name };
 }
 
 /** Builds the tools' initial queries, skipping any with an unfilled placeholder. */

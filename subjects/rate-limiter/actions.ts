@@ -23,7 +23,7 @@ const startNode: LimiterAction = {
   cures: ['process-dead'],
   precondition: (clusterState, target) =>
     checkProcessStatus(clusterState, target, ({ state, stoppedByRequest }) => state === 'exited' && !stoppedByRequest),
-  askFirst(clusterState, target, runs) {
+  requiresApproval(clusterState, target, runs) {
     const witness = findNode(clusterState, target)?.witness;
     const words = witness?.known
       ? describeRepeatedExit(witness.value, Math.max(witness.value.starts ?? 1, 1 + runs))

@@ -22,25 +22,25 @@ const findViolationTarget = (violations: readonly Violation[], name: string): Ta
 const nodeUnresponsiveRule: Rule = {
   name: 'limiter-silent',
   matches: (violations) => findViolationTarget(violations, 'node-answers'),
-  suspects: listNodeCandidates,
+  candidates: listNodeCandidates,
 };
 
 /** Diagnoses keys that never expire. There is no repair, because only a person can tell who owns the keys. */
 const keysWithoutExpiryRule: Rule = {
   name: 'keys-immortal',
   matches: (violations) => findViolationTarget(violations, 'keys-expire'),
-  suspects(server) {
+  candidates(server) {
     const ask = buildRedisCall(server, 'INFO', 'keyspace');
     return [
       {
         cause: { class: 'keys-immortal', target: server },
         claim: `a client is writing keys that never expire to ${server}`,
-        looks: [ask],
-        assess({ picture, pictureId, answer }) {
-          const info = picture.redis.servers.find(({ name }) => name === server)?.info;
+        queries: [ask],
+        assess({ state, stateId, getResponse }) {
+          const info = state.redis.servers.find(({ name }) => name === server)?.info;
           const { keys, expiring } = info?.known ? info.value : { keys: 0, expiring: 0 };
           const words = `${keys - expiring} of ${keys} keys have no expiry, and the limiter never writes such keys`;
-          const grounds = [answer(ask)?.evidence.id ?? null, pictureId];
+          const grounds = [getResponse(ask)?.evidence.id ?? null, stateId];
           return keys === expiring ? refuted(words, { against: grounds }) : supported(0.95, words, { for: grounds });
         },
       },
@@ -57,7 +57,7 @@ const clientSymptomsRule: Rule = {
   name: 'seen-by-clients',
   matches: (violations) =>
     violations.some(({ invariant }) => CLIENT_CHECK_NAMES.includes(invariant)) ? 'cluster' : null,
-  suspects(_, state) {
+  candidates(_, state) {
     const silent = state.redis.servers.find(isUnresponsive);
     if (silent) return listRedisCandidates('node-silent', silent.name, state);
     const [primary] = listReplicaSets(state.redis).flatMap((set) => listPrimaries(state.redis, set));
@@ -69,7 +69,7 @@ const clientSymptomsRule: Rule = {
 };
 
 const listRedisCandidates = (rule: string, server: Target, state: LimiterState) =>
-  REDIS_RULES.find(({ name }) => name === rule)?.suspects(server, state) ?? [];
+  REDIS_RULES.find(({ name }) => name === rule)?.candidates(server, state) ?? [];
 
 /** The diagnosis rules. The first match is used. */
 export const RULES: readonly Rule[] = [nodeUnresponsiveRule, ...REDIS_RULES, keysWithoutExpiryRule, clientSymptomsRule];
@@ -82,10 +82,10 @@ export const RULES_VERSION = `limiter-rules-3, ${REDIS_VERSION}`;
  * matching rule.
  */
 export function getInitialQueries(violations: readonly Violation[], state: LimiterState): readonly Call[] {
-  for (const { matches, suspects } of RULES) {
+  for (const { matches, candidates } of RULES) {
     const target = matches(violations);
     if (target === null) continue;
-    const looks = suspects(target, state).flatMap((candidate) => candidate.looks);
+    const looks = candidates(target, state).flatMap((candidate) => candidate.queries);
     return [...new Map(looks.map((call) => [serializeCall(call), call])).values()];
   }
   return [];

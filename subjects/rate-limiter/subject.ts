@@ -22,7 +22,7 @@ import type { LimiterNode, LimiterState } from './state.js';
 /** A three-node rate limiter that stores its counters in Redis. */
 export const RATE_LIMITER: Subject<LimiterState> = {
   name: 'rate-limiter',
-  invariants: HEALTH_CHECKS,
+  checks: HEALTH_CHECKS,
   causes: CAUSES,
   upstream: UPSTREAM_CAUSES,
   actions: ACTIONS,
@@ -32,7 +32,7 @@ export const RATE_LIMITER: Subject<LimiterState> = {
   rulesVersion: RULES_VERSION,
   quorum: buildQuorumState,
   identity: getIdentityFacts,
-  firstLooks: getInitialQueries,
+  initialQueries: getInitialQueries,
   expectations: listExpectations,
   clients: summarizeClients,
   missingSources: ({ nodes, clients, redis }) => [
@@ -41,9 +41,9 @@ export const RATE_LIMITER: Subject<LimiterState> = {
     ...listMissingRedisSources(redis),
   ],
   summary: summarizeLimiterState,
-  describeAnswer: REDIS.describeAnswer,
-  maskAnswer: REDIS.maskAnswer,
-  hostLooks: () => [...LABCTL.looks(), 'limiterctl revision', 'limiterctl limits'],
+  describeResponse: REDIS.describeResponse,
+  maskResponse: REDIS.maskResponse,
+  exampleHostCommands: () => [...LABCTL.looks(), 'limiterctl revision', 'limiterctl limits'],
   promptContext: PROMPT_CONTEXT,
 };
 

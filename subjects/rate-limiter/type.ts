@@ -7,6 +7,6 @@ export const RATE_LIMITER_TYPE: KnownType = {
   name: 'rate-limiter',
   title: 'Rate limiter',
   watch: WATCH_TIMINGS,
-  knowledge: async () => (await import('./subject.js')).RATE_LIMITER,
+  describe: async () => (await import('./subject.js')).RATE_LIMITER,
   openRecorded: async (state) => (await import('./open/recorded.js')).openRecorded(state as LimiterState),
 };

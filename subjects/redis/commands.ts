@@ -43,7 +43,7 @@ export function classifyRedisCommand(words: readonly string[], node: Target | nu
 const buildCommandPattern = (commands: string): RegExp =>
   new RegExp(`^(${commands.replaceAll(/\s*\n\s*/g, '|')})( |$)`);
 
-/** Read-only commands. They either show no customer data or have it redacted by `maskAnswer`. */
+/** Read-only commands. They either show no customer data or have it redacted by `maskResponse`. */
 const READ_ONLY_COMMANDS = buildCommandPattern(`PING|INFO|ROLE|TIME|LASTSAVE|DBSIZE|COMMAND
   (SLOWLOG|COMMANDLOG) (GET|LEN|HELP)
   LATENCY (LATEST|HISTORY|DOCTOR|GRAPH|HISTOGRAM|HELP)

@@ -15,10 +15,10 @@ import type { RedisState } from './state.js';
 
 type Rule = DiagnosisRule<RedisState>;
 
-const defineRule = (name: string, invariants: readonly string[], suspects: Rule['suspects']): Rule => ({
+const defineRule = (name: string, invariants: readonly string[], candidates: Rule['candidates']): Rule => ({
   name,
   matches: (violations) => findViolationTarget(violations, invariants),
-  suspects,
+  candidates,
 });
 
 /** The diagnosis rules. The first match is used. */
@@ -51,10 +51,10 @@ function findViolationTarget(violations: readonly Violation[], invariants: reado
  * matching rule.
  */
 export function getInitialQueries(violations: readonly Violation[], state: RedisState): readonly Call[] {
-  for (const { matches, suspects } of RULES) {
+  for (const { matches, candidates } of RULES) {
     const target = matches(violations);
     if (target === null) continue;
-    const looks = suspects(target, state).flatMap((candidate) => candidate.looks);
+    const looks = candidates(target, state).flatMap((candidate) => candidate.queries);
     return [...new Map(looks.map((call) => [serializeCall(call), call])).values()];
   }
   return [];

@@ -36,7 +36,7 @@ export function createFleetRedis({ name, units }: FleetOptions): Subject<RedisSt
 export function createRedisSubject(name: string, manager: ProcessManager): Subject<RedisState> {
   return {
     name,
-    invariants: REDIS_HEALTH_CHECKS,
+    checks: REDIS_HEALTH_CHECKS,
     causes: CAUSES,
     actions: ACTIONS,
     commandClassifiers: [...manager.rows, ...TOOL_CLASSIFIERS],
@@ -45,22 +45,22 @@ export function createRedisSubject(name: string, manager: ProcessManager): Subje
     rulesVersion: RULES_VERSION,
     quorum: buildQuorumState,
     identity: getIdentityFacts,
-    parametersOf: getPlaybookParameters,
-    doubts: () => [
-      { invariant: 'answers' },
-      { invariant: 'answers-quick', words: ['slow', 'slowly', 'late', 'latency'] },
-      { invariant: 'takes-writes', words: ['write', 'writes', 'memory', 'full'] },
-      { invariant: 'takes-clients', words: ['client', 'clients', 'connections'] },
-      { invariant: 'replicates', words: ['replica', 'replicate', 'replication', 'lag'] },
-      { invariant: 'persists', words: ['save', 'saved', 'disk', 'aof', 'rdb'] },
+    getParameters: getPlaybookParameters,
+    checkAliases: () => [
+      { check: 'answers' },
+      { check: 'answers-quick', keywords: ['slow', 'slowly', 'late', 'latency'] },
+      { check: 'takes-writes', keywords: ['write', 'writes', 'memory', 'full'] },
+      { check: 'takes-clients', keywords: ['client', 'clients', 'connections'] },
+      { check: 'replicates', keywords: ['replica', 'replicate', 'replication', 'lag'] },
+      { check: 'persists', keywords: ['save', 'saved', 'disk', 'aof', 'rdb'] },
     ],
-    firstLooks: getInitialQueries,
+    initialQueries: getInitialQueries,
     expectations: listExpectations,
     missingSources: listMissingRedisSources,
     summary: summarizeRedisState,
-    describeAnswer: createResponseDescriber(manager),
-    maskAnswer: maskResponse,
-    hostLooks: manager.looks,
+    describeResponse: createResponseDescriber(manager),
+    maskResponse: maskResponse,
+    exampleHostCommands: manager.looks,
     promptContext: PROMPT_CONTEXT,
   };
 }

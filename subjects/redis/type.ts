@@ -9,7 +9,7 @@ export const REDIS_TYPE: SubjectType<RedisSettings> = {
   title: 'Redis',
   watch: { real: PROFILES.real.watch, fast: PROFILES.fast.watch },
   settings: async () => (await import('./settings.js')).REDIS_SETTINGS,
-  entrances: [
+  discoveryOptions: [
     {
       flag: 'redis',
       value: 'urls',
@@ -18,7 +18,7 @@ export const REDIS_TYPE: SubjectType<RedisSettings> = {
     },
   ],
   onboarding: async () => (await import('./onboarding.js')).REDIS_ONBOARDING,
-  knowledge: async () => (await import('./lab.js')).REDIS,
+  describe: async () => (await import('./lab.js')).REDIS,
   open: async (settings, deps) => (await import('./open/service.js')).openRedis(settings, deps),
   rules: async (settings, memory) => (await import('./open/offline.js')).loadOfflineRules(settings, memory),
   openRecorded: async (state) => (await import('./open/recorded.js')).openRecorded(state as RedisState),

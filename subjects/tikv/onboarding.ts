@@ -23,20 +23,19 @@ export const TIKV_ONBOARDING: Onboarding<TikvSettings> = {
   },
   async sketch(flags, deps) {
     const pem = getPemFiles(flags);
-    if (flags.entrance === 'pd') {
+    if (flags.flag === 'pd') {
       const given = TIKV_SETTINGS.pd.parse(buildPdSettings(flags));
       const found = await discoverCluster({ pd: given, hosts: [] }, deps);
       if (!found.known) throw new MedicError('MEDIC_PD_UNREADABLE', found.reason);
       return draftFromPd(found.value, { given, pem });
     }
     await readTls(getTlsSources(flags), deps.env);
-    if (flags.entrance === 'tiup')
-      return draftFromTiup(await loadTiup(flags.value), { from: basename(flags.value), pem });
+    if (flags.flag === 'tiup') return draftFromTiup(await loadTiup(flags.value), { from: basename(flags.value), pem });
     const kept = await loadTiup(findTiupMetaFile(flags.value, deps.env));
     return { name: flags.value, ...draftFromTiup(kept, { from: `the TiUP cluster ${flags.value}`, pem }) };
   },
   credentials: async ({ pd }, { env }) => void (await readAccess(pd, env)),
-  likeness: async (settings, { env, now }) =>
+  readClusterSpec: async (settings, { env, now }) =>
     fetchClusterSpec(settings, { access: await readAccess(settings.pd, env), now }),
   examine: (settings, { env, now }) => examineCluster(settings, { access: ({ pd }) => readAccess(pd, env), now }),
 };

@@ -32,7 +32,7 @@ const manyStoresDownRule: Rule = {
     )
       ? 'cluster'
       : null,
-  suspects: listClusterWideCandidates,
+  candidates: listClusterWideCandidates,
 };
 
 /** Matches when one store is not serving. A problem that only PD reports is ignored while PD itself is unhealthy. */
@@ -44,7 +44,7 @@ const storeFailureRule: Rule = {
     if (deaf !== null) return deaf;
     return findViolationTarget(violations, 'pd-quorum') === null ? findViolationTarget(violations, 'store-up') : null;
   },
-  suspects: (store, state) => [...listStoreCandidates(store, state), buildPdStaleCandidate()],
+  candidates: (store, state) => [...listStoreCandidates(store, state), buildPdStaleCandidate()],
 };
 
 /** Matches when PD itself is unhealthy. */
@@ -55,7 +55,7 @@ const pdFailureRule: Rule = {
     findViolationTarget(violations, 'pd-quorum') ??
     findViolationTarget(violations, 'pd-leader') ??
     findViolationTarget(violations, 'pd-members'),
-  suspects: (target, state) => (target === 'pd' ? listPdGroupCandidates(state) : listMemberCandidates(target, state)),
+  candidates: (target, state) => (target === 'pd' ? listPdGroupCandidates(state) : listMemberCandidates(target, state)),
 };
 
 /**
@@ -70,7 +70,7 @@ const slowStoreRule: Rule = {
     findViolationTarget(violations, 'answers-quick') ??
     findViolationTarget(violations, 'leaders-fast') ??
     findFailingStoreWithSpace(violations),
-  suspects: (target, state) => [
+  candidates: (target, state) => [
     ...listStoreCandidates(
       findMostBlamedStore(state) ?? (target === 'cluster' ? findSlowestStore(state) : null) ?? target,
       state,
@@ -101,7 +101,7 @@ const movedLeadersRule: Rule = {
     findViolationTarget(violations, 'leaders-spread') ??
     findViolationTarget(violations, 'leaders-stay') ??
     findViolationTarget(violations, 'orders-as-shipped'),
-  suspects: (target, state) => [
+  candidates: (target, state) => [
     ...listSchedulingCandidates(state),
     ...(findStore(state, target) ? listStoreCandidates(target, state) : listUpstreamCandidates(state)),
     buildPdStaleCandidate(),
@@ -111,7 +111,7 @@ const movedLeadersRule: Rule = {
 const fullDiskRule: Rule = {
   name: 'full-disk',
   matches: (violations) => findViolationTarget(violations, 'store-has-space'),
-  suspects: (store, state) => [buildDiskFullCandidate(store, state), buildPdStaleCandidate()],
+  candidates: (store, state) => [buildDiskFullCandidate(store, state), buildPdStaleCandidate()],
 };
 
 /** Matches when down or pending peers are the only remaining sign of a lost store. */
@@ -120,7 +120,7 @@ const lostPeersRule: Rule = {
   matches: (violations) =>
     findViolationTarget(violations, 'regions-no-down-peer') ??
     findViolationTarget(violations, 'regions-no-pending-peer'),
-  suspects: storeFailureRule.suspects,
+  candidates: storeFailureRule.candidates,
 };
 
 /** Matches when no violation has a target, and investigates the store that stands out in the cluster state. */
@@ -128,7 +128,7 @@ const symptomsOnlyRule: Rule = {
   name: 'symptoms-only',
   matches: (violations) =>
     violations.length > 0 && violations.every(({ target }) => target === null) ? 'cluster' : null,
-  suspects: (_, state) => {
+  candidates: (_, state) => {
     const store = findOutlierStore(state);
     if (store === null)
       return [...listSchedulingCandidates(state), ...listUpstreamCandidates(state), buildPdStaleCandidate()];

@@ -64,7 +64,7 @@ export function createTikvSubject(deployment: TikvDeployment): Subject<TikvState
   const { name, manager, clientData, hostClassifiers = [], hostPrompt } = deployment;
   return {
     name,
-    invariants: buildHealthChecks(clientData),
+    checks: buildHealthChecks(clientData),
     causes: CAUSES,
     upstream: UPSTREAM_CAUSES,
     actions: ACTIONS,
@@ -74,21 +74,21 @@ export function createTikvSubject(deployment: TikvDeployment): Subject<TikvState
     rulesVersion: RULES_VERSION,
     quorum: buildQuorumState,
     identity: getIdentityFacts,
-    parametersOf: getPlaybookParameters,
-    doubts: ({ vitals }, target) =>
+    getParameters: getPlaybookParameters,
+    checkAliases: ({ vitals }, target) =>
       vitals.pd.some((member) => member.name === target)
-        ? [{ invariant: 'pd-members' }]
-        : [{ invariant: 'store-reachable' }, { invariant: 'store-has-space', words: ['space', 'full'] }],
-    signs: METRIC_SIGNALS,
-    firstLooks: getInitialQueries,
+        ? [{ check: 'pd-members' }]
+        : [{ check: 'store-reachable' }, { check: 'store-has-space', keywords: ['space', 'full'] }],
+    signals: METRIC_SIGNALS,
+    initialQueries: getInitialQueries,
     expectations: listExpectations,
     clients: summarizeClients,
-    shippedSettings: DEFAULT_SETTINGS_CHECK,
+    defaultSettings: DEFAULT_SETTINGS_CHECK,
     missingSources: listMissingTikvSources,
     summary: summarizeTikvState,
-    describeAnswer: createResponseDescriber(manager),
-    condenseAnswer: condenseResponse,
-    hostLooks: manager.looks,
+    describeResponse: createResponseDescriber(manager),
+    condenseResponse: condenseResponse,
+    exampleHostCommands: manager.looks,
     promptContext: hostPrompt ? `${PROMPT_CONTEXT}\n${hostPrompt}` : PROMPT_CONTEXT,
   };
 }

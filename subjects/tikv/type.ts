@@ -9,7 +9,7 @@ export const TIKV_TYPE: SubjectType<TikvSettings> = {
   title: 'TiKV',
   watch: { real: PROFILES.real.watch, fast: PROFILES.fast.watch },
   settings: async () => (await import('./settings.js')).TIKV_SETTINGS,
-  entrances: [
+  discoveryOptions: [
     {
       flag: 'pd',
       value: 'urls',
@@ -20,7 +20,7 @@ export const TIKV_TYPE: SubjectType<TikvSettings> = {
     { flag: 'tiup', value: 'file', what: 'a TiUP topology file or meta.yaml', of: 'init' },
   ],
   onboarding: async () => (await import('./onboarding.js')).TIKV_ONBOARDING,
-  knowledge: async () => (await import('./lab.js')).TIKV,
+  describe: async () => (await import('./lab.js')).TIKV,
   open: async (settings, deps) => (await import('./open/cluster.js')).openCluster(settings, deps),
   rules: async (settings, memory) => (await import('./open/offline.js')).loadOfflineRules(settings, memory),
   openRecorded: async (state) => (await import('./open/recorded.js')).openRecorded(state as TikvState),

@@ -31,7 +31,7 @@ const lampIsOn = (lamp: Lamp): CheckResult => ({
 
 export const LAMP_SUBJECT: Subject<Lamp> = {
   name: 'lamp',
-  invariants: [{ name: 'lamp-on', title: 'the lamp is on', use: 'files', check: lampIsOn }],
+  checks: [{ name: 'lamp-on', title: 'the lamp is on', use: 'files', check: lampIsOn }],
   causes: [{ class: 'lamp-dark', title: 'it is dark', isGone: (lamp) => verdict(lamp, true) }],
   actions: [
     {
@@ -39,7 +39,8 @@ export const LAMP_SUBJECT: Subject<Lamp> = {
       describe: (target) => `switch ${target} on`,
       cures: ['lamp-dark'],
       precondition: (lamp) => verdict(lamp, false),
-      askFirst: ({ flickers }, target, runs) => (flickers && runs > 0 ? `${target} went out again at once` : null),
+      requiresApproval: ({ flickers }, target, runs) =>
+        flickers && runs > 0 ? `${target} went out again at once` : null,
       call: (target) => ({ kind: 'shell', host: 'house', command: `switch on ${target}` }),
       inverse: () => ({ kind: 'none', why: 'light harms nobody' }),
       isDone: (lamp) => verdict(lamp, true),

@@ -179,25 +179,25 @@ describe('a verification sample', () => {
   it('is marked late when it is unknown only because the machine is busy', async () => {
     const tell = (late?: true) => {
       const room = lampRoom({ on: true, serial: 's' }, '/nowhere');
-      const invariants = room.subject.invariants.map((each) => ({
+      const checks = room.subject.checks.map((each) => ({
         ...each,
         check: () => ({ invariant: each.name, known: false, broken: [], ...(late && { late }) }),
       }));
-      return sample(true, undefined, new Map([['lamp', { ...room, subject: { ...room.subject, invariants } }]]));
+      return sample(true, undefined, new Map([['lamp', { ...room, subject: { ...room.subject, checks } }]]));
     };
     expect(await tell(true)).toMatchObject({ healthy: 'unknown', late: true });
     expect(await tell()).not.toHaveProperty('late');
   });
 
   it("counts the ticket's targets and possible side effects, but not earlier failures elsewhere or configuration-only checks", async () => {
-    const tell = async (target: string, before: readonly string[], ordered?: true) => {
+    const tell = async (target: string, before: readonly string[], configOnly?: true) => {
       const room = lampRoom({ on: true, serial: 's' }, '/nowhere');
       const broken = [{ target, severity: 'high' as const, message: 'dark' }];
-      const invariants = room.subject.invariants.map((each) => ({
-        ...{ ...each, ...(ordered && { ordered }) },
+      const checks = room.subject.checks.map((each) => ({
+        ...{ ...each, ...(configOnly && { configOnly }) },
         check: () => ({ invariant: each.name, known: true, broken }),
       }));
-      const subjectContexts = new Map([['lamp', { ...room, subject: { ...room.subject, invariants } }]]);
+      const subjectContexts = new Map([['lamp', { ...room, subject: { ...room.subject, checks } }]]);
       const cause = { class: 'lamp-dark', target: 'lamp' };
       const asked = { ticket: ticketId('lamp', 1), cause, since: 'now', concern: { targets: ['lamp'], before } };
       const { healthy } = await new MockActivityEnvironment().run(() =>
@@ -217,11 +217,11 @@ describe('a verification sample', () => {
     const house = (severity: 'high' | 'critical') => {
       const room = lampRoom(off, '/nowhere');
       const broken = [{ target: 'lamp', severity, message: 'the lamp is off' }];
-      const invariants = room.subject.invariants.map((each) => ({
+      const checks = room.subject.checks.map((each) => ({
         ...each,
         check: () => ({ invariant: each.name, known: true, broken }),
       }));
-      return new Map([['lamp', { ...room, subject: { ...room.subject, expectations, invariants } }]]);
+      return new Map([['lamp', { ...room, subject: { ...room.subject, expectations, checks } }]]);
     };
     expect(await sample(false, undefined, house('high'))).toEqual({
       ...{ at: expect.any(String), healthy: 'yes', broken: [], causeGone: 'no' },

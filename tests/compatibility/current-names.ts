@@ -120,9 +120,9 @@ function listPatchIds(): string[] {
 async function listSubjectIds(): Promise<string[]> {
   const ids: string[] = [];
   for (const type of KNOWN_TYPES) {
-    const { invariants, causes, actions } = await type.knowledge();
+    const { checks, causes, actions } = await type.describe();
     ids.push(
-      ...invariants.map(({ name }) => `${type.name} check ${name}`),
+      ...checks.map(({ name }) => `${type.name} check ${name}`),
       ...causes.map((cause) => `${type.name} cause ${cause.class}`),
       ...actions.map(({ name }) => `${type.name} action ${name}`),
     );

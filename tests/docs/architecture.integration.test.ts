@@ -98,7 +98,7 @@ describe('the service that the tutorial adds', () => {
     expect(await think([answer])).toMatchObject({ kind: 'escalate', why: expect.stringContaining('moving the disk') });
   });
 
-  const check = async () => relay.subject.invariants[0]?.check(await relay.observer.observe('vitals'));
+  const check = async () => relay.subject.checks[0]?.check(await relay.observer.observe('vitals'));
   const run = ({ command }: ShellCall) => runAndCollect(host, { command, timeoutMs: 5_000, maxBytes: 1_024 });
 
   async function answered(call: ShellCall): Promise<Evidence & { readonly body: string }> {
@@ -110,7 +110,7 @@ describe('the service that the tutorial adds', () => {
   /** Runs one turn of the rules on the relay's current state. */
   async function think(evidence: readonly (Evidence & { readonly body: string })[]) {
     const clusterState = await relay.observer.observe('placement');
-    const [broken] = relay.subject.invariants[0]?.check(clusterState).broken ?? [];
+    const [broken] = relay.subject.checks[0]?.check(clusterState).broken ?? [];
     const violation = { ...broken, invariant: 'forwards', fingerprint: fingerprint('relay', 'forwards', 'relay') };
     const digest = {
       ...{ ticket: ticketId('relay', 1), subject: 'relay', turn: 1, at: instant(Date.now()) },

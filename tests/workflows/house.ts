@@ -125,7 +125,7 @@ function roomOf(house: House, folder: string): SubjectContext {
   const [switchOn] = context.subject.actions;
   if (!switchOn) throw new Error('the lamp has no switch');
   const action = { ...switchOn, name: 'start-store', inverse: () => house.inverse, timeoutMs: 20_000 };
-  const known = { ...context.subject, name: 'tikv', actions: [action], parametersOf: () => ({ host: 'house' }) };
+  const known = { ...context.subject, name: 'tikv', actions: [action], getParameters: () => ({ host: 'house' }) };
   const subject = withPlaybooks(known, house.playbooks);
   // Use a long sample interval so that the cluster state never gets too old for a policy decision, even on a slow
   // machine.

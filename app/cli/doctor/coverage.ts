@@ -15,7 +15,7 @@ export async function coverageFinding(subject: FleetSubject): Promise<Finding> {
     memory: { read: async () => null, write: async () => {} },
     warn: () => {},
     now: Date.now,
-    isAsked: true,
+    isOnDemand: true,
   });
   try {
     return describeCoverage(open, await open.observer.observe('vitals'));
@@ -29,7 +29,7 @@ function describeCoverage(open: OpenSubject, state: unknown): Finding {
   const sources = listMissingSources(open, state);
   if (sources.length === 0) return ok(check, 'all data sources are readable');
   const seen = `no data from ${sources.map(({ name, reason }) => `${name} (${reason})`).join('; ')}`;
-  const unknownCore = open.subject.invariants.filter((invariant) => {
+  const unknownCore = open.subject.checks.filter((invariant) => {
     if (invariant.use !== 'files' || invariant.optional) return false;
     const { known, unavailable } = invariant.check(state);
     return !known && !unavailable;

@@ -57,7 +57,7 @@ async function makeTestCall({
   files,
   budget,
 }: TestCallOptions): Promise<{ readonly name: string; readonly call: ModelCall }> {
-  const subject = await SUBJECT_TYPES[0].knowledge();
+  const subject = await SUBJECT_TYPES[0].describe();
   const [models, prompt] = await Promise.all([
     loadModels(files.modelsFile),
     currentPrompt({ files, subject, hosts: [] }),

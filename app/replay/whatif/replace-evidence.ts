@@ -52,10 +52,10 @@ async function replaceQueryResult(
   activity: RecordedActivity,
   body: string,
 ): Promise<Evidence> {
-  const subject = await inferSubjectType(service).knowledge();
+  const subject = await inferSubjectType(service).describe();
   const recorded = getActivityResult<Evidence>(activity) as Evidence;
   const { failure: _, ...seen } = recorded;
-  const says = recorded.call ? subject.describeAnswer?.(recorded.call, body) : null;
+  const says = recorded.call ? subject.describeResponse?.(recorded.call, body) : null;
   return describeEvidence({ ...seen, body, ...(says ? { says } : {}) }, { store: evidence, known: secrets });
 }
 

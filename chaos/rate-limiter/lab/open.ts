@@ -39,6 +39,6 @@ export function openLab(dir: string, { profile, now }: Pick<OpenDeps, 'profile' 
         ...limiters.map(({ address }) => [address, 'limiter']),
         ...addresses.map((address) => [address, 'redis']),
       ]),
-    nodeAt: (address) => nodes.find((node) => node.address === address)?.name ?? null,
+    findNodeAt: (address) => nodes.find((node) => node.address === address)?.name ?? null,
   };
 }

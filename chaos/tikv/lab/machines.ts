@@ -45,6 +45,6 @@ export const TIKV_MACHINES: MachinesType = {
   end: endMachines,
   knowledge() {
     const subject = createFleetTikv({ name: 'tikv', units: () => [], hosts: [], hasClients: true });
-    return { ...subject, invariants: subject.invariants.filter(({ name }) => PER_SAMPLE_CHECKS.test(name)) };
+    return { ...subject, checks: subject.checks.filter(({ name }) => PER_SAMPLE_CHECKS.test(name)) };
   },
 };

@@ -19,7 +19,7 @@ const PROBE_ATTEMPT_MS = 500;
 /** Opens a simulated cluster as a subject and starts its probe. */
 export function openLab(
   dir: string,
-  { profile: name, now, isAsked }: Pick<OpenDeps, 'profile' | 'now' | 'isAsked'>,
+  { profile: name, now, isOnDemand }: Pick<OpenDeps, 'profile' | 'now' | 'isOnDemand'>,
 ): OpenSubject<TikvState> {
   const profile = PROFILES[name];
   const lab = connectLab(dir);
@@ -41,7 +41,7 @@ export function openLab(
   });
   const nodes = () => lab.ps({ timeoutMs: profile.watch.sampleMs });
   const askHosts = () => observeLabHost({ nodes, source: `${host} labd`, clock: now });
-  const observer = createTikvObserver({ inventory, profile, askHosts, probe, clock: now, isBeside: true, isAsked });
+  const observer = createTikvObserver({ inventory, profile, askHosts, probe, clock: now, isBeside: true, isOnDemand });
   return {
     subject: TIKV,
     observer: {
@@ -54,6 +54,6 @@ export function openLab(
     },
     hosts: new Map([[host, local]]),
     endpoints: () => buildEndpointMap(inventory),
-    nodeAt: (address) => findNodeByAddress(inventory, address),
+    findNodeAt: (address) => findNodeByAddress(inventory, address),
   };
 }

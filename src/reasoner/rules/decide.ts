@@ -30,9 +30,9 @@ export function decideNextStep<P>({ digest, board, target, playbooks }: Decision
   if (!leading) return decideWithoutCause({ digest, board, target });
   if (rival && leading.assessment.confidence - rival.assessment.confidence < MIN_CONFIDENCE_GAP)
     return escalate(`the evidence does not distinguish ${getCauseName(leading)} from ${getCauseName(rival)}`);
-  const { ending } = leading.suspect;
+  const { outcome } = leading.suspect;
   const cure = chooseRepairPlan(leading, playbooks);
-  if (ending) return conclude({ digest, leading, ending });
+  if (outcome) return conclude({ digest, leading, ending: outcome });
   if (!cure) return escalate(`${getCauseName(leading)}: ${leading.assessment.because}. There is no automatic fix`);
   const obstacle = getReasonNotToPropose(digest, leading);
   if (obstacle) return escalate(`${getCauseName(leading)}: ${obstacle}`);
@@ -69,7 +69,7 @@ function requeryOpenHypotheses<P>(digest: ReasonerInput, board: Hypotheses<P>): 
 
 /** Checks whether a candidate's queries ran in the previous turn. */
 function isFresh<P>({ evidence, picture }: ReasonerInput, { suspect }: ScoredCause<P>): boolean {
-  const calls = new Set(suspect.looks.map(serializeCall));
+  const calls = new Set(suspect.queries.map(serializeCall));
   const answer = evidence.findLastIndex(({ call }) => call !== null && calls.has(serializeCall(call)));
   const before = evidence.findLastIndex(({ id, call }) => call === null && id !== picture.evidence);
   return answer > before;
@@ -77,11 +77,11 @@ function isFresh<P>({ evidence, picture }: ReasonerInput, { suspect }: ScoredCau
 
 /** Chooses the repair. A team's own playbook comes first, then the catalogue's repair, then a built-in playbook. */
 function chooseRepairPlan<P>({ suspect }: ScoredCause<P>, playbooks: readonly Playbook[]): RepairPlan | undefined {
-  const { cause, cure, isNeeded } = suspect;
+  const { cause, repair, isNeeded } = suspect;
   if (isNeeded) return undefined;
   const made = playbooks.filter(({ cures }) => cures.includes(cause.class));
-  const playbook = made.find(({ isShipped }) => !isShipped) ?? (cure ? undefined : made[0]);
-  if (!playbook) return cure;
+  const playbook = made.find(({ isShipped }) => !isShipped) ?? (repair ? undefined : made[0]);
+  if (!playbook) return repair;
   const { name, title, wouldHaveRefuted, effect, risk } = playbook;
   const steps = [{ kind: 'action', action: name, target: cause.target } as const];
   return { title: `${title} (playbook ${name}) on ${cause.target}`, wouldHaveRefuted, effect, risk, steps };

@@ -24,8 +24,8 @@ export function prioritizeExpectedCause<P>(
   const expected = candidates.filter(({ cause }) => cause.class === expects);
   if (expected.length === 0) return null;
   const moving = new Set(actions.flatMap(({ name, capacity }) => (capacity === 'always' ? [name] : [])));
-  const isMoving = expected.some(({ cure }) =>
-    cure?.steps.some((step) => step.kind !== 'action' || moving.has(step.action)),
+  const isMoving = expected.some(({ repair }) =>
+    repair?.steps.some((step) => step.kind !== 'action' || moving.has(step.action)),
   );
   const others = isMoving
     ? candidates.filter(({ cause }) => cause.class !== expects && upstream.includes(cause.class))
@@ -70,9 +70,9 @@ export function listExpectedCauseQueries<P>(
     picture,
     expects,
   }: { readonly violations: readonly Violation[]; readonly picture: P; readonly expects: string },
-): readonly CandidateCause<P>['looks'][number][] | null {
+): readonly CandidateCause<P>['queries'][number][] | null {
   const followed = findMatchingRule(subject.rules, violations);
   if (!followed) return null;
-  const first = prioritizeExpectedCause(followed.rule.suspects(followed.target, picture), expects, subject);
+  const first = prioritizeExpectedCause(followed.rule.candidates(followed.target, picture), expects, subject);
   return first && listCandidateQueries(first);
 }

@@ -25,7 +25,11 @@ export async function gatherFacts<P>({ digest, picture, calls, body }: GatherFac
     const evidence = getLatestEvidence(digest, call);
     if (evidence) answers.set(serializeCall(call), { evidence, body: await body(evidence.id) });
   }
-  return { picture, pictureId: digest.picture.evidence, answer: (call) => answers.get(serializeCall(call)) ?? null };
+  return {
+    state: picture,
+    stateId: digest.picture.evidence,
+    getResponse: (call) => answers.get(serializeCall(call)) ?? null,
+  };
 }
 
 /** Returns the newest fresh evidence for a call. A missing response also counts as evidence. */

@@ -9,7 +9,7 @@ import type { Hypotheses } from './hypotheses.js';
 
 /** Returns the queries of all candidate causes, without duplicates. */
 export function listCandidateQueries<P>(candidates: readonly CandidateCause<P>[]): readonly Call[] {
-  return [...new Map(candidates.flatMap(({ looks }) => looks).map((call) => [serializeCall(call), call])).values()];
+  return [...new Map(candidates.flatMap(({ queries }) => queries).map((call) => [serializeCall(call), call])).values()];
 }
 
 /** Attempts per shell query. A host that fails to run a command may just be busy, so one failure is not final. */
@@ -54,7 +54,7 @@ function requeryIfUnknown(digest: ReasonerInput, calls: readonly Call[]): NextSt
 
 /** Reruns one candidate's queries. Returns `null` if the remaining turns are reserved for finishing the ticket. */
 export function requeryCandidate<P>(digest: ReasonerInput, candidate: CandidateCause<P>, why: string): NextStep | null {
-  return hasTurnsToSpare(digest) && candidate.looks.length > 0 ? buildQueryStep(candidate.looks, why) : null;
+  return hasTurnsToSpare(digest) && candidate.queries.length > 0 ? buildQueryStep(candidate.queries, why) : null;
 }
 
 function waitIfTooEarly<P>(board: Hypotheses<P>): NextStep | null {

@@ -4,7 +4,7 @@ export interface Integrations {
    * Signals in monitoring systems that indicate the subject's causes. They are used only if such a system is connected.
    * If omitted, there are none.
    */
-  readonly signs?: readonly MetricSignal[];
+  readonly signals?: readonly MetricSignal[];
   /** Names of external tools that can be queried like the service's own APIs. If omitted, there are none. */
   readonly tools?: readonly string[];
 }
@@ -21,7 +21,7 @@ export interface MetricSignal {
   /** The signal is present if any value exceeds this threshold. */
   readonly above?: number;
   /** Label printed before the value, such as `ms that a write takes:`. */
-  readonly says: string;
+  readonly label: string;
   /** Set if a value at or below the threshold refutes the cause. */
   readonly refutes?: true;
   /** Names of alerts that indicate the cause when their `instance` is on that host. */

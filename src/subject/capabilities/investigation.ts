@@ -15,25 +15,25 @@ export interface Investigation<P> {
    * eight are run. They run before the first reasoner call, so no model turn is spent requesting them. If omitted,
    * there are none.
    */
-  firstLooks?(violations: readonly Violation[], state: P): readonly Call[];
+  initialQueries?(violations: readonly Violation[], state: P): readonly Call[];
   /** Lists conditions in the cluster state that look wrong but are expected. If omitted, there are none. */
   expectations?(state: P): readonly Expectation[];
   /**
    * Lists the checks that a user may mean when asking about a member that passes all checks. The rules then investigate
    * as if that check had failed. The first is used if no keyword matches. If omitted, there are none.
    */
-  doubts?(state: P, target: Target): readonly CheckAlias[];
+  checkAliases?(state: P, target: Target): readonly CheckAlias[];
   /**
    * Lists host commands that report process status, as shown to a model, such as `labctl inspect NODE`. Called again
    * for each reasoner call. If omitted, there are none.
    */
-  hostLooks?(): readonly string[];
+  exampleHostCommands?(): readonly string[];
 }
 
 /** A health check and the keywords that users refer to it by. */
 export interface CheckAlias {
   /** Name of a health check. */
-  readonly invariant: string;
+  readonly check: string;
   /** Lower-case keywords. If omitted, no keyword is needed. */
-  readonly words?: readonly string[];
+  readonly keywords?: readonly string[];
 }

@@ -6,7 +6,7 @@ export interface PlaybookSupport<P> {
   /**
    * Returns a target's playbook parameters, such as its `host`, `unit` and `address`. Unknown values are left out. Without this method, only the name is known.
    */
-  parametersOf?(state: P, target: Target): Readonly<Record<string, string>>;
+  getParameters?(state: P, target: Target): Readonly<Record<string, string>>;
   /**
    * The installation's playbooks. Their steps are listed among the actions as `NAME/1`, `NAME/2` and so on. If omitted,
    * there are none.

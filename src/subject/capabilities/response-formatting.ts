@@ -7,14 +7,14 @@ export interface ResponseFormatting {
    * died`. Called only for successful responses (exit 0 or HTTP 2xx). If `null` or omitted, the response's first line
    * is used.
    */
-  describeAnswer?(call: Call, body: string): string | null;
+  describeResponse?(call: Call, body: string): string | null;
   /**
    * Redacts customer data from a response before it is shown or stored. Omitted if responses contain no customer data.
    */
-  maskAnswer?(call: Call, body: string): string;
+  maskResponse?(call: Call, body: string): string;
   /**
    * Extracts the important lines of a long response, most informative first. About 1 KiB is shown. Called under the
-   * same conditions as `describeAnswer`. If `null` or omitted, the first and last lines are used.
+   * same conditions as `describeResponse`. If `null` or omitted, the first and last lines are used.
    */
-  condenseAnswer?(call: Call, body: string): string | null;
+  condenseResponse?(call: Call, body: string): string | null;
 }

@@ -27,14 +27,14 @@ export function listNodeCandidates(node: Target): readonly LimiterCandidate[] {
     claim: string,
     assess: (facts: NodeFacts, at: Instant) => Assessment,
   ): LimiterCandidate => ({
-    ...{ cause: { class: name, target: node }, claim, looks: [status] },
-    assess: (facts) => assess(getNodeFacts(facts, node), facts.picture.at),
+    ...{ cause: { class: name, target: node }, claim, queries: [status] },
+    assess: (facts) => assess(getNodeFacts(facts, node), facts.state.at),
   });
   return [
-    { ...candidate('process-dead', `the ${node} process died`, assessDead), cure: buildStartRepair(node) },
+    { ...candidate('process-dead', `the ${node} process died`, assessDead), repair: buildStartRepair(node) },
     {
       ...candidate('stopped-by-request', `${node} was stopped on purpose`, assessStopped),
-      ending: {
+      outcome: {
         conclusion: 'expected',
         expectation: 'planned-stop',
         why: `${node} was stopped by request; the operator who stopped it should restart it`,
@@ -42,12 +42,12 @@ export function listNodeCandidates(node: Target): readonly LimiterCandidate[] {
     },
     {
       ...candidate('process-frozen', `the ${node} process is frozen`, assessFrozen),
-      cure: buildResumeRepair(node),
+      repair: buildResumeRepair(node),
     },
     {
       cause: { class: 'crash-loop', target: node },
       claim: `${node} exits soon after each start`,
-      looks: [status, log],
+      queries: [status, log],
       assess: (facts) => assessCrashLoop(facts, node),
     },
     candidate('cut-off', `${node} is running, but is not responding to Medic`, assessUnreachable),
@@ -55,9 +55,9 @@ export function listNodeCandidates(node: Target): readonly LimiterCandidate[] {
 }
 
 function getNodeFacts(facts: LimiterFacts, node: Target): NodeFacts {
-  const found = findNode(facts.picture, node);
+  const found = findNode(facts.state, node);
   return {
-    ...{ node, pictureId: facts.pictureId },
+    ...{ node, pictureId: facts.stateId },
     host: getReportedStatus(facts, LABCTL, getProcessCommands(node).status),
     doesAnswer: found !== null && getNodeStatus(found) !== null,
   };

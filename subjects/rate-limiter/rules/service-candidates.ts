@@ -28,19 +28,19 @@ const CLUSTER_TARGET = 'cluster';
 const limitsChangedCandidate: LimiterCandidate = {
   cause: { class: 'limits-changed', target: CLUSTER_TARGET },
   claim: 'a limit was changed at run time',
-  looks: [buildLimitsQuery()],
+  queries: [buildLimitsQuery()],
   assess(facts) {
-    const { picture, pictureId } = facts;
-    const changes = getChangedLimits(picture);
+    const { state, stateId } = facts;
+    const changes = getChangedLimits(state);
     if (changes === null) return open(0.3, 'no node is reporting its limits');
-    const grounds = [getEvidenceId(facts, buildLimitsQuery()), pictureId];
+    const grounds = [getEvidenceId(facts, buildLimitsQuery()), stateId];
     if (changes.length === 0) return refuted('all limits match the deployed values', { against: grounds });
-    const hit = changes.filter(({ key }) => appliesToAffectedTenant(picture, key));
+    const hit = changes.filter(({ key }) => appliesToAffectedTenant(state, key));
     if (hit.length === 0)
       return open(0.3, `${describeLimitChanges(changes)}, but those keys are served correctly`, { for: grounds });
     return supported(0.97, describeLimitChanges(hit), { for: grounds });
   },
-  cure: {
+  repair: {
     title: 'restore the deployed limits',
     wouldHaveRefuted: 'limits that match the deployed values',
     effect: 'every key returns to its agreed and reviewed limit; the nodes apply it immediately',
@@ -61,21 +61,21 @@ function appliesToAffectedTenant({ clients }: LimiterState, changed: string): bo
  * Redis.
  */
 function buildCacheBrokenCandidate(state: LimiterState): LimiterCandidate {
-  const looks = buildNodeQueries(state);
+  const queries = buildNodeQueries(state);
   const full = listRespondingNodes(state).filter(({ said }) => isCacheFull(said));
   return {
     cause: { class: 'cache-broken', target: CLUSTER_TARGET },
     claim: 'rejections are not being cached, so every call goes to Redis',
-    looks,
+    queries,
     assess(facts) {
-      const now = listRespondingNodes(facts.picture).filter(({ said }) => isCacheFull(said));
-      const grounds = [...looks.map((look) => getEvidenceId(facts, look)), facts.pictureId];
-      if (looks.length === 0) return open(0.3, 'no node is reporting its cache status');
+      const now = listRespondingNodes(facts.state).filter(({ said }) => isCacheFull(said));
+      const grounds = [...queries.map((look) => getEvidenceId(facts, look)), facts.stateId];
+      if (queries.length === 0) return open(0.3, 'no node is reporting its cache status');
       if (now.length === 0) return refuted('no cache is full', { against: grounds });
       const names = now.map(({ name }) => name).join(', ');
-      return supported(0.97, `cache full on ${names}; ${describeRedisLoad(facts.picture)}`, { for: grounds });
+      return supported(0.97, `cache full on ${names}; ${describeRedisLoad(facts.state)}`, { for: grounds });
     },
-    ...(full.length > 0 && { cure: buildClearCachesRepair(full.map(({ name }) => name)) }),
+    ...(full.length > 0 && { repair: buildClearCachesRepair(full.map(({ name }) => name)) }),
   };
 }
 
@@ -96,16 +96,16 @@ function describeRedisLoad(state: LimiterState): string {
 }
 
 function buildClockSkewCandidate(state: LimiterState): LimiterCandidate {
-  const looks = buildNodeQueries(state);
+  const queries = buildNodeQueries(state);
   const off = listRespondingNodes(state).find(({ said }) => hasClockSkew(said));
   return {
     cause: { class: 'clock-off', target: off?.name ?? state.nodes[0]?.name ?? CLUSTER_TARGET },
     claim: "a node's clock is skewed, which shifts its rate-limit windows",
-    looks,
+    queries,
     assess(facts) {
-      const grounds = [...looks.map((look) => getEvidenceId(facts, look)), facts.pictureId];
-      const now = listRespondingNodes(facts.picture).find(({ said }) => hasClockSkew(said));
-      if (looks.length === 0) return open(0.2, 'no node is reporting its time');
+      const grounds = [...queries.map((look) => getEvidenceId(facts, look)), facts.stateId];
+      const now = listRespondingNodes(facts.state).find(({ said }) => hasClockSkew(said));
+      if (queries.length === 0) return open(0.2, 'no node is reporting its time');
       if (!now) return refuted("all node clocks match Medic's clock", { against: grounds });
       const { clockAheadMs } = now.said;
       const words = `the clock on ${now.name} is ${Math.abs(clockAheadMs)} ms ${clockAheadMs > 0 ? 'ahead' : 'behind'}`;
@@ -116,21 +116,21 @@ function buildClockSkewCandidate(state: LimiterState): LimiterCandidate {
 
 /** The obvious explanation for a slow service. It is considered only if nothing else is delaying the nodes. */
 function buildTooFewNodesCandidate(state: LimiterState): LimiterCandidate {
-  const looks = buildNodeQueries(state);
+  const queries = buildNodeQueries(state);
   return {
     cause: { class: 'too-few-nodes', target: CLUSTER_TARGET },
     claim: 'the nodes receive more calls than they can handle',
-    looks,
+    queries,
     assess(facts): Assessment {
-      const grounds = [...looks.map((look) => getEvidenceId(facts, look)), facts.pictureId];
-      const isFull = listRespondingNodes(facts.picture).some(({ said }) => isCacheFull(said));
+      const grounds = [...queries.map((look) => getEvidenceId(facts, look)), facts.stateId];
+      const isFull = listRespondingNodes(facts.state).some(({ said }) => isCacheFull(said));
       if (isFull)
-        return refuted(`${describeRedisLoad(facts.picture)}: more nodes would only add load on Redis`, {
+        return refuted(`${describeRedisLoad(facts.state)}: more nodes would only add load on Redis`, {
           against: grounds,
         });
-      if (hasNoFailedCalls(facts.picture))
+      if (hasNoFailedCalls(facts.state))
         return refuted('decision latency is within the threshold', { against: grounds });
-      return undecided(describeRedisLoad(facts.picture), "CPU usage on the nodes' hosts", { for: grounds });
+      return undecided(describeRedisLoad(facts.state), "CPU usage on the nodes' hosts", { for: grounds });
     },
   };
 }
@@ -144,6 +144,6 @@ const buildNodeQueries = (state: LimiterState): readonly Call[] =>
 
 /** Returns the evidence ID of a successful query, or `null` if it did not succeed. */
 function getEvidenceId(facts: LimiterFacts, call: Call): EvidenceId | null {
-  const { id, exit } = facts.answer(call)?.evidence ?? { id: null, exit: null };
+  const { id, exit } = facts.getResponse(call)?.evidence ?? { id: null, exit: null };
   return exit === (call.kind === 'http' ? 200 : 0) ? id : null;
 }

@@ -25,7 +25,7 @@ export const startServer: Action<RedisState> = {
       ),
       checkNoDataLoss(clusterState, target),
     ),
-  askFirst: explainRepeatedExit,
+  requiresApproval: explainRepeatedExit,
   call: (target, clusterState) => getProcessCommands(clusterState, target).start,
   inverse: () => RESTORATIVE,
   isDone: checkProcessRunning,

@@ -30,7 +30,7 @@ export function draftRedisConfig(
       `  ${password ? '' : '# '}password: { env: REDISCLI_AUTH }`,
     ],
     hosts: draftHosts(state),
-    words: [
+    summary: [
       formatCountWithNoun(servers.length, 'server'),
       ...(sentinels.length > 0 ? [formatCountWithNoun(sentinels.length, 'Sentinel')] : []),
     ].join(', '),

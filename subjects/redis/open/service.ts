@@ -23,7 +23,7 @@ export async function openRedis(settings: RedisSettings, deps: OpenDeps): Promis
   const { hosts, now, memory, profile, warn, env } = deps;
   const access = createRefreshable({ first: [{}], read: () => readAccess(redis, env), warn, clock: now });
   await access.refresh();
-  const hostless = `${NOT_AVAILABLE}Medic has no access to ${hosts.size === 0 ? 'the hosts' : 'this host'} of ${name}`;
+  const noHostReason = `${NOT_AVAILABLE}Medic has no access to ${hosts.size === 0 ? 'the hosts' : 'this host'} of ${name}`;
   let last: RedisState | null = null;
   const observer = createRedisObserver({
     ...{ addresses: redis.endpoints, access: access.current, nameOf: createNodeNamer(known), profile, clock: now },
@@ -34,7 +34,7 @@ export async function openRedis(settings: RedisSettings, deps: OpenDeps): Promis
       observeProcesses({
         manager: createServicesManager(() => (tier === 'placement' ? mapNodesToUnits(nodes, known) : [])),
         ...{ hosts, clock: now, timeoutMs: HOST_QUERY_TIMEOUT_MS, signal },
-        otherwise: tier === 'placement' || hosts.size === 0 ? hostless : HOSTS_NOT_SAMPLED_REASON,
+        otherwise: tier === 'placement' || hosts.size === 0 ? noHostReason : HOSTS_NOT_SAMPLED_REASON,
       }),
   });
   return {
@@ -47,9 +47,9 @@ export async function openRedis(settings: RedisSettings, deps: OpenDeps): Promis
         return last;
       },
     },
-    ...{ hosts, hostless },
+    ...{ hosts, noHostReason },
     endpoints: () => buildEndpointMap([...redis.endpoints, ...(last ? listNodeAddresses(last) : [])]),
-    nodeAt: (address) => last && findNodeByAddress(last, address),
+    findNodeAt: (address) => last && findNodeByAddress(last, address),
   };
 }
 

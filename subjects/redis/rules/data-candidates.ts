@@ -75,7 +75,7 @@ export function listReplicationCandidates(name: Target, state: RedisState): read
     ...listChangedSettingCandidates(primary, state, ['client-output-buffer-limit', 'repl-backlog-size']),
     {
       ...resyncs,
-      looks: [...resyncs.looks, log],
+      queries: [...resyncs.queries, log],
       assess(facts) {
         const assessed = resyncs.assess(facts);
         const said = getNodeLog(facts, name).value?.lines.findLast((line) => /can't|error|fail|closed/i.test(line));
@@ -118,12 +118,12 @@ function buildServerCandidate(
   return {
     cause: { class: name, target },
     claim: `${target}: ${CLAIMS[name] ?? name}`,
-    looks: [ask],
+    queries: [ask],
     assess(facts): Assessment {
-      const server = findServer(facts.picture, by);
+      const server = findServer(facts.state, by);
       if (!server?.info.known) return open(0.2, `no INFO data from ${by}`);
       const { isSo, words } = signOf(server);
-      const grounds = [getEvidenceId(facts, ask), facts.pictureId];
+      const grounds = [getEvidenceId(facts, ask), facts.stateId];
       if (!isSo) return refuted(words, { against: grounds });
       return hasRelatedSettingChange(facts, name, by)
         ? open(0.5, `${words}, after a setting was changed`, { for: grounds })
@@ -149,9 +149,9 @@ const RELATED_SETTINGS: Partial<Record<CauseName, readonly SettingName[]>> = {
   'resync-loop': ['client-output-buffer-limit', 'repl-backlog-size'],
 };
 
-const hasRelatedSettingChange = ({ picture }: RedisFacts, name: CauseName, target: Target): boolean =>
+const hasRelatedSettingChange = ({ state }: RedisFacts, name: CauseName, target: Target): boolean =>
   (RELATED_SETTINGS[name] ?? []).some(
-    (setting) => findSettingChange(picture, buildSettingTarget({ name: target }, setting)) !== null,
+    (setting) => findSettingChange(state, buildSettingTarget({ name: target }, setting)) !== null,
   );
 
 /** Returns a candidate cause for each of the given settings that was changed. */
@@ -168,10 +168,10 @@ const listChangedSettingCandidates = (
       return {
         cause: { class: 'setting-changed', target },
         claim: `${change.name} was changed on ${name}`,
-        looks: [ask],
+        queries: [ask],
         assess(facts) {
-          const grounds = [getEvidenceId(facts, ask), facts.pictureId];
-          const now = findSettingChange(facts.picture, target);
+          const grounds = [getEvidenceId(facts, ask), facts.stateId];
+          const now = findSettingChange(facts.state, target);
           if (!now) return refuted(`${change.name} has its original value`, { against: grounds });
           return supported(
             0.9,
@@ -181,7 +181,7 @@ const listChangedSettingCandidates = (
             },
           );
         },
-        cure: buildRestoreSettingRepair(target, change),
+        repair: buildRestoreSettingRepair(target, change),
       };
     });
 
@@ -195,12 +195,12 @@ export function listSlowCommandCandidates(name: Target): readonly RedisCandidate
     {
       cause: { class: 'slow-commands', target: name },
       claim: `slow commands are blocking clients of ${name}`,
-      looks: [ask],
+      queries: [ask],
       assess(facts) {
-        const told = facts.answer(ask);
+        const told = facts.getResponse(ask);
         if (told?.evidence.exit !== 200) return open(0.3, `the slow log of ${name} could not be read`);
-        const slow = parseSlowCommands(told.body, Date.parse(facts.picture.at) / 1_000);
-        const grounds = [told.evidence.id, facts.pictureId];
+        const slow = parseSlowCommands(told.body, Date.parse(facts.state.at) / 1_000);
+        const grounds = [told.evidence.id, facts.stateId];
         if (slow.length === 0)
           return undecided('no recent slow commands', `connectivity to ${name}, and CPU usage on its host`, {
             for: grounds,

@@ -21,7 +21,7 @@ type RedisCandidate = CandidateCause<RedisState>;
 export function listNodeCandidates(node: Target, state: RedisState): readonly RedisCandidate[] {
   const { status, log } = getProcessCommands(state, node);
   const candidate = (name: CauseName, claim: string, assess: RedisCandidate['assess']): RedisCandidate => ({
-    ...{ cause: { class: name, target: node }, claim, looks: [status, buildRedisCall(node, 'PING')] },
+    ...{ cause: { class: name, target: node }, claim, queries: [status, buildRedisCall(node, 'PING')] },
     assess: (facts) => assessWithoutHost(facts, node, name, assess(facts)),
   });
   return [
@@ -29,14 +29,14 @@ export function listNodeCandidates(node: Target, state: RedisState): readonly Re
       ...candidate('process-dead', `the ${node} process died`, (facts) =>
         adjustForFailover(facts, node, assessDead(getNodeFacts(facts, node))),
       ),
-      cure: buildStartRepair(node),
+      repair: buildStartRepair(node),
     },
     ...(findServer(state, node) ? [buildPrimaryLostCandidate(node, state)] : []),
     {
       ...candidate('stopped-by-request', `${node} was stopped on purpose`, (facts) =>
         assessStopped(getNodeFacts(facts, node)),
       ),
-      ending: {
+      outcome: {
         conclusion: 'expected',
         expectation: 'planned-stop',
         why: `${node} was stopped by request; the operator who stopped it should restart it`,
@@ -46,14 +46,14 @@ export function listNodeCandidates(node: Target, state: RedisState): readonly Re
       ...candidate('process-frozen', `the ${node} process is frozen`, (facts) =>
         adjustForFailover(facts, node, assessFrozen(getNodeFacts(facts, node))),
       ),
-      cure: buildResumeRepair(node),
+      repair: buildResumeRepair(node),
     },
     {
       ...candidate('crash-loop', `${node} exits soon after each start`, (facts) => assessCrashLoop(facts, node)),
-      looks: [status, log],
+      queries: [status, log],
     },
     candidate('cut-off', `${node} is running, but is not responding to Medic`, (facts) =>
-      assessUnreachable(getNodeFacts(facts, node), facts.picture.at),
+      assessUnreachable(getNodeFacts(facts, node), facts.state.at),
     ),
     candidate('access-refused', `${node} denies Medic access`, (facts) => assessAccess(facts, node)),
     candidate('slow-commands', `a script is blocking clients of ${node}`, (facts) => assessBusy(facts, node)),
@@ -64,13 +64,13 @@ export function listNodeCandidates(node: Target, state: RedisState): readonly Re
  * Defers a diagnosis while a failover is in progress, because acting would interfere with it. Lowers the confidence if
  * a start would destroy data that only replicas hold.
  */
-function adjustForFailover({ picture }: RedisFacts, node: Target, assessed: Assessment): Assessment {
-  const server = findServer(picture, node);
+function adjustForFailover({ state }: RedisFacts, node: Target, assessed: Assessment): Assessment {
+  const server = findServer(state, node);
   if (assessed.status !== 'supported' || !server) return assessed;
   const grounds = { for: assessed.for };
-  const failover = getFailoverStatus(picture, server.set);
+  const failover = getFailoverStatus(state, server.set);
   if (failover.kind === 'awaited') return tooEarly(0.6, `${assessed.because}; ${failover.why}`, grounds);
-  const why = assessed.because.includes('paused') ? null : explainUnsafeStart(picture, server);
+  const why = assessed.because.includes('paused') ? null : explainUnsafeStart(state, server);
   return why ? supported(0.7, `${assessed.because}; ${why}`, grounds) : assessed;
 }
 
@@ -84,22 +84,22 @@ function buildPrimaryLostCandidate(node: Target, state: RedisState): RedisCandid
   return {
     cause: { class: 'primary-lost', target: node },
     claim: `${node} was the primary, and no replica took over`,
-    looks: [ask],
+    queries: [ask],
     assess: (facts) => {
-      const grounds = [facts.pictureId, getEvidenceId(facts, ask)];
-      const failover = getFailoverStatus(facts.picture, set);
+      const grounds = [facts.stateId, getEvidenceId(facts, ask)];
+      const failover = getFailoverStatus(facts.state, set);
       if (failover.kind === 'none') return refuted('a server accepts writes', { against: grounds });
       if (failover.kind === 'awaited') return tooEarly(0.5, failover.why, { for: grounds });
-      const holder = findBestReplica(facts.picture, set);
+      const holder = findBestReplica(facts.state, set);
       if (!holder) return refuted('no replica has its data', { against: grounds });
-      const server = findServer(facts.picture, node);
-      const mayStart = failover.kind === 'by-hand' && server && explainUnsafeStart(facts.picture, server) === null;
+      const server = findServer(facts.state, node);
+      const mayStart = failover.kind === 'by-hand' && server && explainUnsafeStart(facts.state, server) === null;
       if (mayStart) return open(0.3, `${failover.why}, and ${node} would come back with its data`, { for: grounds });
       return supported(0.97, `no server accepts writes, and ${holder.name} has the data; ${failover.why}`, {
         for: grounds,
       });
     },
-    ...(replica && listSentinelViews(state, set).length > 0 ? { cure: buildFailoverRepair(node, replica.name) } : {}),
+    ...(replica && listSentinelViews(state, set).length > 0 ? { repair: buildFailoverRepair(node, replica.name) } : {}),
   };
 }
 
@@ -115,20 +115,20 @@ function assessCrashLoop(facts: RedisFacts, node: Target): Assessment {
   });
 }
 
-function assessAccess({ picture, pictureId }: RedisFacts, node: Target): Assessment {
-  const reach = findNode(picture, node)?.reach;
+function assessAccess({ state, stateId }: RedisFacts, node: Target): Assessment {
+  const reach = findNode(state, node)?.reach;
   if (!reach?.known) return open(0.1, 'the node was not queried');
   if (reach.value.kind !== 'refuses' || getBusyError(reach.value))
-    return refuted('the node returned no access error', { against: [pictureId] });
-  return supported(0.97, `the node responds with: ${reach.value.why}`, { for: [pictureId] });
+    return refuted('the node returned no access error', { against: [stateId] });
+  return supported(0.97, `the node responds with: ${reach.value.why}`, { for: [stateId] });
 }
 
-function assessBusy({ picture, pictureId }: RedisFacts, node: Target): Assessment {
-  const reach = findNode(picture, node)?.reach;
+function assessBusy({ state, stateId }: RedisFacts, node: Target): Assessment {
+  const reach = findNode(state, node)?.reach;
   if (!reach?.known) return open(0.1, 'the node was not queried');
   const words = getBusyError(reach.value);
-  if (!words) return refuted('the node does not report being busy', { against: [pictureId] });
-  return supported(0.97, `the node responds with: ${words}`, { for: [pictureId] });
+  if (!words) return refuted('the node does not report being busy', { against: [stateId] });
+  return supported(0.97, `the node responds with: ${words}`, { for: [stateId] });
 }
 
 /**
@@ -145,15 +145,15 @@ const CAUSES_WHILE_LISTENING: readonly CauseName[] = ['process-frozen', 'cut-off
  * check the rest.
  */
 function assessWithoutHost(
-  { picture, pictureId }: RedisFacts,
+  { state, stateId }: RedisFacts,
   node: Target,
   name: CauseName,
   assessed: Assessment,
 ): Assessment {
   if (assessed.status !== 'open' || !assessed.because.includes(NOT_AVAILABLE)) return assessed;
-  const reach = findNode(picture, node)?.reach;
+  const reach = findNode(state, node)?.reach;
   const isRefused = reach?.known && reach.value.kind === 'silent' && reach.value.why === 'connection refused';
   if (isRefused && CAUSES_WHILE_LISTENING.includes(name))
-    return refuted(`${node} refuses connections, so no process is listening on its port`, { against: [pictureId] });
+    return refuted(`${node} refuses connections, so no process is listening on its port`, { against: [stateId] });
   return undecided('this can only be checked on its host', `the process and log of ${node} on its host`);
 }

@@ -11,24 +11,24 @@ export type RedisFacts = Facts<RedisState>;
 
 /** Collects the host's process status and the result from Medic's client for one server or Sentinel. */
 export function getNodeFacts(facts: RedisFacts, node: Target): NodeFacts {
-  const { picture, pictureId } = facts;
-  const found = findNode(picture, node);
+  const { state, stateId } = facts;
+  const found = findNode(state, node);
   return {
-    ...{ node, pictureId },
-    host: getReportedStatus(facts, getProcessManager(picture), getProcessCommands(picture, node).status),
+    ...{ node, pictureId: stateId },
+    host: getReportedStatus(facts, getProcessManager(state), getProcessCommands(state, node).status),
     doesAnswer: found !== null && isResponding(found),
   };
 }
 
 /** Returns the last lines of a node's log. */
 export const getNodeLog = (facts: RedisFacts, node: Target) =>
-  getReportedLog(facts, getProcessManager(facts.picture), getProcessCommands(facts.picture, node).log);
+  getReportedLog(facts, getProcessManager(facts.state), getProcessCommands(facts.state, node).log);
 
 /**
  * Returns the evidence ID of a server's response, to cite alongside the cluster state that shows the same. Returns
  * `null` if the query did not succeed.
  */
 export function getEvidenceId(facts: RedisFacts, call: HttpCall): EvidenceId | null {
-  const answer = facts.answer(call);
+  const answer = facts.getResponse(call);
   return answer && answer.evidence.exit === 200 ? answer.evidence.id : null;
 }

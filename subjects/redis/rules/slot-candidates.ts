@@ -14,10 +14,10 @@ export function listSlotCandidates(target: Target, state: RedisState): readonly 
   const lost: CandidateCause<RedisState> = {
     cause: { class: 'slots-lost', target },
     claim: 'some cluster slots have no owner, although no server is down',
-    looks: [ask],
+    queries: [ask],
     assess(facts) {
-      const { cluster, servers } = facts.picture;
-      const grounds = [getEvidenceId(facts, ask), facts.pictureId];
+      const { cluster, servers } = facts.state;
+      const grounds = [getEvidenceId(facts, ask), facts.stateId];
       if (!cluster?.known) return open(0.2, 'no node reports the cluster state');
       const { uncoveredSlots } = cluster.value;
       if (uncoveredSlots === 0) return refuted('every slot has an owner', { against: grounds });

@@ -63,7 +63,7 @@ function parseHostResponse<P>(
   manager: ProcessManager,
   question: ShellCall,
 ): ReportedFact<ProcessQueryResult> {
-  const answer = facts.answer(question);
+  const answer = facts.getResponse(question);
   if (!answer) return { value: null, id: null, why: 'the host has not been queried yet' };
   const { id, exit, failure } = answer.evidence;
   const value = exit === null ? null : manager.read(question, answer.body);

@@ -40,7 +40,7 @@ function buildRemovalAction(name: string, kind: HostFaultKind, what: string): Ac
       // Without a measurement there is no command to run, so there is nothing to approve.
       return harm.verdict === 'unknown' ? no(`the ${what} is not shown to disrupt traffic: ${harm.reason}`) : harm;
     },
-    askFirst: (state, target) =>
+    requiresApproval: (state, target) =>
       find(state, target)?.opensPort ? 'deleting the rule also opens the port to addresses outside the cluster' : null,
     call: (target, state) => buildRootCall(state, target, find(state, target)?.removal?.remove),
     inverse(state, target) {

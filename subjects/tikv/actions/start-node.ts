@@ -16,7 +16,7 @@ export const startStore: Action<TikvState> = {
   cures: ['process-dead'],
   precondition: (state, target) =>
     findStore(state, target) ? checkProcessDied(state, target) : no(`${target} is not a store in this cluster`),
-  askFirst: explainRepeatedExit,
+  requiresApproval: explainRepeatedExit,
   call: (target, state) => getProcessCommands(state, target).start,
   inverse: () => RESTORATIVE,
   isDone: (state, target) =>
@@ -38,7 +38,7 @@ export const startPdMember: Action<TikvState> = {
     findPdMember(state, target)
       ? allOf(checkProcessDied(state, target), hasItsData(state, target))
       : no(`${target} is not a PD member of this cluster`),
-  askFirst: explainRepeatedExit,
+  requiresApproval: explainRepeatedExit,
   call: (target, state) => getProcessCommands(state, target).start,
   inverse: () => RESTORATIVE,
   isDone: (state, target) =>

@@ -26,7 +26,7 @@ export const defaultSchedulingCheck: HealthCheck<TikvState> = {
   title: 'PD uses its default scheduling settings',
   use: 'files',
   optional: true,
-  ordered: true,
+  configOnly: true,
   check: (state) => {
     const { schedulers, paused, limits } = state.vitals.scheduling;
     const foreign = listLeftoverSchedulers(state);

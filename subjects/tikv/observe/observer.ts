@@ -69,7 +69,7 @@ export interface TikvObserverOptions {
   /** Set if the cluster runs on the same machine as Medic, so load that delays Medic also delays the cluster. */
   readonly isBeside?: true;
   /** See `OpenDeps`. */
-  readonly isAsked?: true;
+  readonly isOnDemand?: true;
   /** Measures how overloaded this machine is. Closed together with the observer. If omitted, a new one is started. */
   readonly slowdown?: SlowdownWatch;
 }
@@ -92,14 +92,14 @@ export function createTikvObserver(options: TikvObserverOptions): SubjectObserve
     gently,
     ports = EVERY_PORT_IS_OPEN,
   } = options;
-  const { isBeside, isAsked, lookOnHosts, slowdown = startSlowdownWatch() } = options;
+  const { isBeside, isOnDemand, lookOnHosts, slowdown = startSlowdownWatch() } = options;
   const { requestMs } = profile.watch;
   const given = gently?.endpoints ?? [];
   const endpoints = gently ? listPdEndpoints(inventory.pd, given) : inventory.pd;
   const pd = createPdClient({ endpoints: endpoints, requestMs, access });
   const reader: PdReader = { pd, clock };
   const leadershipOf = createLeaderWatch();
-  const trendsOf = createTrendWatch(profile.cluster.regionHeartbeatMs, { isAsked });
+  const trendsOf = createTrendWatch(profile.cluster.regionHeartbeatMs, { isOnDemand });
   const lookAtPd = createPdQuery({
     reader,
     everyMs: profile.cluster.storeHeartbeatMs,

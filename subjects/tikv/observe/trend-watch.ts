@@ -15,7 +15,7 @@ export interface TrendSample {
 
 export interface TrendWatchOptions {
   /** See `OpenDeps`. */
-  readonly isAsked?: true;
+  readonly isOnDemand?: true;
 }
 
 /**
@@ -51,16 +51,19 @@ interface TrackedScore {
   readonly memory: ScoreMemory;
 }
 
-function createScoreWatch(windowMs: number, { isAsked }: TrendWatchOptions): (sight: TrendSample) => Trends['rises'] {
+function createScoreWatch(
+  windowMs: number,
+  { isOnDemand }: TrendWatchOptions,
+): (sight: TrendSample) => Trends['rises'] {
   let followed: readonly TrackedScore[] = [];
   let looks = 0;
   return ({ at: now, stores }) => {
     // In an on-demand investigation, assume that a score that is high in the first sample has been high for a while.
-    const at = isAsked && looks === 0 ? instant(Date.parse(now) - windowMs) : now;
+    const at = isOnDemand && looks === 0 ? instant(Date.parse(now) - windowMs) : now;
     const seen = { at, source: 'slow score history from PD' };
     const listed = getListedStores(stores);
     if (listed.length === 0) return gap('PD reports no slow scores', seen);
-    const isFirstLook = looks === 0 && !isAsked;
+    const isFirstLook = looks === 0 && !isOnDemand;
     looks += 1;
     followed = listCurrentScores(listed, followed).map(({ name, score }) => ({
       name,

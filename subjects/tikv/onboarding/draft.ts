@@ -18,7 +18,7 @@ export const draftFromTiup = (
   from,
   lines: formatPdSettings(endpoints, tls && { ...tls, ...pem }),
   hosts,
-  words: formatCountWithNoun(endpoints.length, 'PD endpoint'),
+  summary: formatCountWithNoun(endpoints.length, 'PD endpoint'),
 });
 
 /**
@@ -37,7 +37,7 @@ export function draftFromPd(
     from: `the PD of cluster ${clusterId}`,
     lines: formatPdSettings(endpoints, given.tls && pem, given.tls?.serverName),
     hosts: draftHosts(inventory),
-    words: formatCountWithNoun(endpoints.length, 'PD endpoint'),
+    summary: formatCountWithNoun(endpoints.length, 'PD endpoint'),
   };
 }
 

@@ -48,10 +48,10 @@ export async function openCluster(settings: TikvSettings, deps: OpenDeps): Promi
     read: () => readAccess(settings.pd, deps.env),
   });
   await access.refresh();
-  const hostless = `${NOT_AVAILABLE}Medic has no access to ${hosts.size === 0 ? 'the hosts' : 'this host'} of ${settings.name}`;
+  const noHostReason = `${NOT_AVAILABLE}Medic has no access to ${hosts.size === 0 ? 'the hosts' : 'this host'} of ${settings.name}`;
   const { requestMs, sampleMs: everyMs } = PROFILES[deps.profile].watch;
   const clients = settings.clients && watchClients({ url: settings.clients, everyMs, requestMs, clock: deps.now });
-  const observer = await openObserver(settings, { ...deps, access, hostless, clients: clients || null });
+  const observer = await openObserver(settings, { ...deps, access, noHostReason, clients: clients || null });
   return {
     subject: createFleetTikv({
       name: settings.name,
@@ -67,10 +67,10 @@ export async function openCluster(settings: TikvSettings, deps: OpenDeps): Promi
       },
     },
     hosts,
-    hostless,
+    noHostReason,
     endpoints: () => buildEndpointMap(observer.inventory()),
-    nodeAt: (address) => findNodeByAddress(observer.inventory(), address),
-    aboutOf: (alert) => resolveAlertTarget(alert, observer.last()),
+    findNodeAt: (address) => findNodeByAddress(observer.inventory(), address),
+    getAlertTarget: (alert) => resolveAlertTarget(alert, observer.last()),
   };
 }
 
@@ -84,9 +84,9 @@ async function openObserver(
     watched,
     access,
     hosts,
-    hostless,
+    noHostReason,
     clients,
-    isAsked,
+    isOnDemand,
   }: OpenDeps & ObserverDeps,
 ): Promise<FleetObserver> {
   const profile = PROFILES[profileName];
@@ -111,7 +111,7 @@ async function openObserver(
           ...reached,
           otherwise:
             (tier === 'placement' && services.length === units.length) || hosts.size === 0
-              ? hostless
+              ? noHostReason
               : HOSTS_NOT_SAMPLED_REASON,
           signal,
         }).then((statusOf) => withMemberData(statusOf, members, { ...reached, signal })),
@@ -127,7 +127,7 @@ async function openObserver(
           signal,
         }),
       ...(sharesMachine && { isBeside: true }),
-      isAsked,
+      isOnDemand,
       clock: now,
       access: access.current,
       ports,
@@ -153,7 +153,7 @@ async function openObserver(
 
 interface ObserverDeps {
   readonly access: Refreshable<HttpAccess>;
-  readonly hostless: string;
+  readonly noHostReason: string;
   readonly clients: ClientsWatch | null;
 }
 

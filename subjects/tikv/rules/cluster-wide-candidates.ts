@@ -13,13 +13,13 @@ export const listClusterWideCandidates = (): readonly CandidateCause<TikvState>[
   {
     cause: { class: 'pd-stale', target: 'cluster' },
     claim: 'PD is not accepting store heartbeats',
-    looks: [buildStoresQuery()],
+    queries: [buildStoresQuery()],
     assess: assessPdMissingHeartbeats,
   },
   {
     cause: { class: 'link-loss', target: 'cluster' },
     claim: 'something that all stores share has failed, such as the network or power',
-    looks: [buildStoresQuery()],
+    queries: [buildStoresQuery()],
     assess: assessSharedFailure,
   },
   buildPdStaleCandidate(),
@@ -48,12 +48,12 @@ function countDisconnectedStores(state: TikvState): DisconnectedCounts {
 const knowsAllStores = (state: TikvState): boolean =>
   state.vitals.stores.every((store) => getPdStoreView(state, store).kind !== 'unknown');
 
-const getEvidenceIds = (facts: TikvFacts) => [facts.pictureId, getEvidenceId(facts, buildStoresQuery())];
+const getEvidenceIds = (facts: TikvFacts) => [facts.stateId, getEvidenceId(facts, buildStoresQuery())];
 
 function assessPdMissingHeartbeats(facts: TikvFacts): Assessment {
-  const { silent, answering, leaders } = countDisconnectedStores(facts.picture);
+  const { silent, answering, leaders } = countDisconnectedStores(facts.state);
   const ids = getEvidenceIds(facts);
-  if (silent === 0 && !knowsAllStores(facts.picture)) return open(0.2, 'the state of the stores in PD is unknown');
+  if (silent === 0 && !knowsAllStores(facts.state)) return open(0.2, 'the state of the stores in PD is unknown');
   if (silent === 0) return refuted('PD is receiving heartbeats from its stores', { against: ids });
   if (answering < silent)
     return answering === 0
@@ -67,9 +67,9 @@ function assessPdMissingHeartbeats(facts: TikvFacts): Assessment {
 }
 
 function assessSharedFailure(facts: TikvFacts): Assessment {
-  const { silent, answering } = countDisconnectedStores(facts.picture);
+  const { silent, answering } = countDisconnectedStores(facts.state);
   if (answering > 0) return refuted(`${answering} of the stores respond to Medic`, { against: getEvidenceIds(facts) });
-  const heard = knowsAllStores(facts.picture) ? ', but PD is receiving their heartbeats' : '';
+  const heard = knowsAllStores(facts.state) ? ', but PD is receiving their heartbeats' : '';
   return undecided(
     silent > 0
       ? `heartbeats from ${silent} stores are missing at once`

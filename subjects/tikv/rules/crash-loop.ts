@@ -39,9 +39,9 @@ export function buildCrashLoopCandidate(node: Target, state: TikvState): Candida
   return {
     cause: { class: 'crash-loop', target: node },
     claim: `the ${node} process crashes soon after every start`,
-    looks: [status, log],
+    queries: [status, log],
     assess: (facts) => assessCrashLoop(facts, node),
-    ...(settings.length > 0 ? { cure: buildRevertSettingsRepair(node, settings) } : {}),
+    ...(settings.length > 0 ? { repair: buildRevertSettingsRepair(node, settings) } : {}),
   };
 }
 
@@ -54,7 +54,7 @@ function assessCrashLoop(facts: TikvFacts, node: Target): Assessment {
   if (crash === null) return refuted(`${words}, started ${formatOccurrences(starts)}`, { against: [host.id] });
   const log = findLastLogError(facts, node);
   const said = log.value === null ? log.why : `its log: ${log.value}`;
-  const changed = listChangedSettings(facts.picture, node).map(
+  const changed = listChangedSettings(facts.state, node).map(
     (setting) => `; recent change: ${describeChangedSetting(setting)}`,
   );
   return supported(0.95, `${words}, ${crash}; ${said}${changed.join('')}`, { for: [host.id, log.id] });

@@ -32,21 +32,21 @@ export function buildLinkFlappingCandidate({ node, host, sudo }: Service, state:
   return {
     cause: { class: 'link-flapping', target: node },
     claim: `the network link on the host of ${node} is flapping`,
-    looks: [look, ...(isFound ? [origin] : [])],
+    queries: [look, ...(isFound ? [origin] : [])],
     assess(facts) {
-      const seen = facts.answer(look);
+      const seen = facts.getResponse(look);
       if (!seen) return open(0.3, 'its host has not been queried yet');
-      const ids = [seen.evidence.id, facts.pictureId];
-      const flapping = findFlappingLink(facts.picture, node);
+      const ids = [seen.evidence.id, facts.stateId];
+      const flapping = findFlappingLink(facts.state, node);
       if (!flapping) return assessLinkStability(facts, node, ids);
-      const owner = facts.answer(origin);
+      const owner = facts.getResponse(origin);
       const [reset] = owner ? parseLinkResets(owner.body) : [];
       const by = reset === undefined ? '' : `; ${reset}`;
       const errors = parseInterfaceErrors(owner?.body ?? '', flapping.device);
       const words = `${describeUnstableLink(node, flapping)}${errors > 0 ? `; interface errors: ${errors}` : ''}${by}`;
       return {
         ...supported(0.97, words, { for: [...ids, owner?.evidence.id ?? null] }),
-        returnsWithinMs: getStableAfterMs(facts.picture, flapping),
+        returnsWithinMs: getStableAfterMs(facts.state, flapping),
       };
     },
   };
@@ -75,18 +75,18 @@ export const isPossiblyFlapping = (state: TikvState, node: Target): boolean =>
 const getStableAfterMs = (state: TikvState, link: UnstableLink): number =>
   Math.max(STABLE_LINK_FACTOR * getTimings(state).disconnectedMs, getStableAfterSeconds(link) * 1_000);
 
-function assessLinkStability({ picture }: Facts<TikvState>, node: Target, ids: Assessment['for']): Assessment {
-  const links = getHostState(picture, node)?.links;
-  const { disconnectedMs } = getTimings(picture);
+function assessLinkStability({ state }: Facts<TikvState>, node: Target, ids: Assessment['for']): Assessment {
+  const links = getHostState(state, node)?.links;
+  const { disconnectedMs } = getTimings(state);
   if (!links)
-    return isPossiblyFlapping(picture, node)
+    return isPossiblyFlapping(state, node)
       ? assessAsIntermittent(`the host of ${node} is not responding right now`, STABLE_LINK_FACTOR * disconnectedMs)
       : undecided(`the host of ${node} is not responding`, `\`ip -s link\` on ${node}`);
-  const lost = findUnstableLink(picture, node);
+  const lost = findUnstableLink(state, node);
   return lost
     ? assessAsIntermittent(
         `${describeUnstableLink(node, lost)}: the link may drop again`,
-        getStableAfterMs(picture, lost),
+        getStableAfterMs(state, lost),
         ids,
       )
     : refuted(`the network link on the host of ${node} is stable`, { against: ids });

@@ -71,18 +71,16 @@ const refuteIfHostFault = (
   ...suspect,
   assess(facts) {
     const assessed = suspect.assess(facts);
-    const isObstructed = HOST_FAULT_KINDS.some(
-      (kind) => listHostFaultsAffecting(facts.picture, store, kind).length > 0,
-    );
-    const found = isObstructed || findFlappingLink(facts.picture, node);
+    const isObstructed = HOST_FAULT_KINDS.some((kind) => listHostFaultsAffecting(facts.state, store, kind).length > 0);
+    const found = isObstructed || findFlappingLink(facts.state, node);
     if (assessed.status === 'refuted') return assessed;
     const isFlappingToo = FLAPPING_LOOKALIKES.some((name) => name === suspect.cause.class);
-    if (!found && isFlappingToo && isPossiblyFlapping(facts.picture, node))
+    if (!found && isFlappingToo && isPossiblyFlapping(facts.state, node))
       return open(0.3, `the host of ${node} may have briefly lost its link`);
     if (!found) return assessed;
-    const told = facts.answer(look)?.evidence.id ?? null;
+    const told = facts.getResponse(look)?.evidence.id ?? null;
     return refuted(`a network fault on the host of ${node} explains the symptoms`, {
-      against: [told, facts.pictureId],
+      against: [told, facts.stateId],
     });
   },
 });
@@ -129,25 +127,25 @@ function buildHostFaultCandidate(kind: HostFaultKind, { store, node, picture, lo
   return {
     cause: { class: kind, target: node },
     claim: `a ${what} on ${node} disrupts its traffic with other nodes`,
-    looks: [look, ...(origin ? [origin] : [])],
+    queries: [look, ...(origin ? [origin] : [])],
     assess(facts) {
-      const answer = facts.answer(look);
+      const answer = facts.getResponse(look);
       if (!answer) return open(0.3, 'its host has not been queried yet');
-      const now = listForRepair(facts.picture, { store, node, kind });
-      const ids = [answer.evidence.id, facts.pictureId];
+      const now = listForRepair(facts.state, { store, node, kind });
+      const ids = [answer.evidence.id, facts.stateId];
       if (now.length === 0) {
         const doubt =
-          checkHostFaults(facts.picture, node, kind).doubt ?? explainPossibleExternalBlock(facts.picture, store, kind);
+          checkHostFaults(facts.state, node, kind).doubt ?? explainPossibleExternalBlock(facts.state, store, kind);
         if (doubt !== null) return undecided(`not checked: ${doubt}`, `${decides} on ${node}`);
         return refuted(`no ${what} on ${node} disrupts its traffic with other members`, { against: ids });
       }
-      const owner = origin && facts.answer(origin);
+      const owner = origin && facts.getResponse(origin);
       const files = owner?.evidence.exit === 0 ? owner.body.trim().split('\n').slice(0, MAX_FILES_SHOWN) : [];
       const by = files.length > 0 ? `; ${files.join(', ')} may add it again` : '';
       const because = describeHostFaults(kind, now) + by;
       return supported(0.97, because, { for: [...ids, by === '' ? null : (owner?.evidence.id ?? null)] });
     },
-    ...(found.length > 0 && found.every(({ removal }) => removal) ? { cure: planRemoval(kind, found) } : {}),
+    ...(found.length > 0 && found.every(({ removal }) => removal) ? { repair: planRemoval(kind, found) } : {}),
   };
 }
 

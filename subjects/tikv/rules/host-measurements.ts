@@ -46,15 +46,15 @@ interface AssessmentInput {
 
 function assessByHosts({ facts, store, suspect }: AssessmentInput): Assessment {
   const fromOutside = suspect.assess(facts);
-  const witness = getProcessStatus(facts.picture, store);
+  const witness = getProcessStatus(facts.state, store);
   if (!witness.known || witness.value.state !== 'running') return fromOutside;
-  const found = diagnoseFromHosts(facts.picture, store);
-  if (found?.cause === suspect.cause.class) return supported(0.9, found.because, { for: [facts.pictureId] });
+  const found = diagnoseFromHosts(facts.state, store);
+  if (found?.cause === suspect.cause.class) return supported(0.9, found.because, { for: [facts.stateId] });
   const rising = found ? null : assessRisingCpuPressure({ facts, store, suspect }, fromOutside);
   if (rising) return rising;
   if (fromOutside.status === 'refuted') return fromOutside;
-  const against = found?.because ?? explainRuledOut(facts.picture, store, fromOutside, suspect.cause.class);
-  return against ? refuted(against, { against: [facts.pictureId] }) : fromOutside;
+  const against = found?.because ?? explainRuledOut(facts.state, store, fromOutside, suspect.cause.class);
+  return against ? refuted(against, { against: [facts.stateId] }) : fromOutside;
 }
 
 interface HostDiagnosis {
@@ -95,13 +95,13 @@ function assessRisingCpuPressure(
   { facts, store, suspect }: AssessmentInput,
   fromOutside: Assessment,
 ): Assessment | null {
-  const [way, waiting] = [getNetworkQuality(facts.picture, store), getCpuPressure(facts.picture, store)];
+  const [way, waiting] = [getNetworkQuality(facts.state, store), getCpuPressure(facts.state, store)];
   if (!way || !isOnlyNodeWaitingForCpu(waiting)) return null;
   if (suspect.cause.class === 'link-slow')
-    return refuted(describeNetworkQuality(store, way), { against: [facts.pictureId] });
+    return refuted(describeNetworkQuality(store, way), { against: [facts.stateId] });
   if (suspect.cause.class !== 'cpu-starved' || fromOutside.status === 'supported') return null;
   return {
-    ...tooEarly(0.5, `${describeCpuPressure(store, waiting)}, which may be rising`, { for: [facts.pictureId] }),
+    ...tooEarly(0.5, `${describeCpuPressure(store, waiting)}, which may be rising`, { for: [facts.stateId] }),
     decidedBy: `\`top\` on the host of ${store}, and the CPU limits of the underlying machine`,
   };
 }

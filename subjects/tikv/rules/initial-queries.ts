@@ -12,7 +12,7 @@ export function getInitialQueries(violations: readonly Violation[], state: TikvS
   for (const rule of RULES) {
     const target = rule.matches(violations);
     if (target === null) continue;
-    const looks = rule.suspects(target, state).flatMap((candidate) => candidate.looks);
+    const looks = rule.candidates(target, state).flatMap((candidate) => candidate.queries);
     return [
       ...new Map(
         [...looks, buildPdMembersQuery(), buildSchedulersQuery()].map((call) => [serializeCall(call), call]),

@@ -26,16 +26,16 @@ export function buildPdStaleCandidate(): TikvCandidate {
   return {
     cause: { class: 'pd-stale', target: 'pd' },
     claim: 'a new PD leader has not received store heartbeats yet',
-    looks: [buildPdMembersQuery()],
+    queries: [buildPdMembersQuery()],
     assess: (facts) => assessStale(facts),
   };
 }
 
 function assessStale(facts: TikvFacts): Assessment {
-  const { leadership } = facts.picture.vitals;
-  const grounds = [facts.pictureId, getEvidenceId(facts, buildPdMembersQuery())];
+  const { leadership } = facts.state.vitals;
+  const grounds = [facts.stateId, getEvidenceId(facts, buildPdMembersQuery())];
   if (!leadership.known) return open(0.2, `PD unreadable: ${leadership.reason}`);
-  const youth = explainNewPdLeader(facts.picture, getTimings(facts.picture).disconnectedMs);
+  const youth = explainNewPdLeader(facts.state, getTimings(facts.state).disconnectedMs);
   if (youth !== null) return tooEarly(0.5, youth, { for: grounds });
   return refuted(`the PD leader is ${leadership.value.leader ?? 'none'} and no recent leader change was seen`, {
     against: grounds,
@@ -49,10 +49,10 @@ function assessStale(facts: TikvFacts): Assessment {
 export const buildPdDataLostCandidate = (): TikvCandidate => ({
   cause: { class: 'pd-data-lost', target: 'pd' },
   claim: 'PD has lost its data, or belongs to another cluster',
-  looks: [buildPdMembersQuery()],
+  queries: [buildPdMembersQuery()],
   assess(facts) {
-    const grounds = [facts.pictureId, getEvidenceId(facts, buildPdMembersQuery())];
-    const changed = describeClusterIdChange(facts.picture);
+    const grounds = [facts.stateId, getEvidenceId(facts, buildPdMembersQuery())];
+    const changed = describeClusterIdChange(facts.state);
     if (changed === null) return open(0.2, 'PD no longer reports a different cluster ID');
     return supported(0.95, `${changed}. ${RECOVERY_ADVICE}`, { for: grounds });
   },
@@ -69,17 +69,17 @@ export function listMemberCandidates(member: Target, state: TikvState): readonly
     {
       cause: { class: 'pd-member-dead', target: member },
       claim: `the ${member} process died`,
-      looks: [status, buildEtcdHealthQuery(member)],
+      queries: [status, buildEtcdHealthQuery(member)],
       assess: (facts) => assessDead(getMemberFacts(facts, member)),
-      cure: buildStartMemberRepair(member),
+      repair: buildStartMemberRepair(member),
     },
     {
       cause: { class: 'process-frozen', target: member },
       claim: `the ${member} process exists but is frozen`,
-      looks: [status],
+      queries: [status],
       assess: (facts) =>
-        assessStarting(getMemberFacts(facts, member), facts.picture.at) ?? assessFrozen(getMemberFacts(facts, member)),
-      cure: buildResumeRepair(member, 'a response on its client port'),
+        assessStarting(getMemberFacts(facts, member), facts.state.at) ?? assessFrozen(getMemberFacts(facts, member)),
+      repair: buildResumeRepair(member, 'a response on its client port'),
     },
     buildCrashLoopCandidate(member, state),
     buildMemberStoppedCandidate(member, state),
@@ -90,9 +90,9 @@ export function buildMemberStoppedCandidate(member: Target, state: TikvState): T
   return {
     cause: { class: 'stopped-by-request', target: member },
     claim: `${member} was stopped deliberately`,
-    looks: [getProcessCommands(state, member).status],
+    queries: [getProcessCommands(state, member).status],
     assess: (facts) => assessStopped(getMemberFacts(facts, member)),
-    ending: {
+    outcome: {
       conclusion: 'expected',
       expectation: 'planned-stop',
       why: `${member} was stopped by request; the operator who stopped it should start it again`,
@@ -102,9 +102,9 @@ export function buildMemberStoppedCandidate(member: Target, state: TikvState): T
 
 /** Collects what the member's host and Medic's own client report about it. */
 function getMemberFacts(facts: TikvFacts, member: Target): NodeFacts {
-  const seen = findPdMember(facts.picture, member);
+  const seen = findPdMember(facts.state, member);
   return {
-    ...{ node: member, host: getHostReport(facts, member), pictureId: facts.pictureId },
+    ...{ node: member, host: getHostReport(facts, member), pictureId: facts.stateId },
     doesAnswer: seen?.reach.known === true && isResponding(seen.reach.value),
   };
 }

@@ -26,11 +26,11 @@ export const listQuorumCandidates = (state: TikvState): readonly TikvCandidate[]
 
 export function buildQuorumLostCandidate(state: TikvState): TikvCandidate {
   const members = state.vitals.pd.map(({ name }) => name);
-  const cure = planQuorumRepair(state);
+  const repair = planQuorumRepair(state);
   return {
     cause: { class: 'pd-quorum-lost', target: 'pd' },
     claim: 'a majority of PD members are down',
-    looks: [
+    queries: [
       ...members.map((name) => getProcessCommands(state, name).status),
       ...members.map((name) =>
         getMemberProcessStatus(state, name)?.state === 'exited'
@@ -39,19 +39,19 @@ export function buildQuorumLostCandidate(state: TikvState): TikvCandidate {
       ),
     ],
     assess: (facts) => assessQuorum(facts, members),
-    ...(cure ? { cure } : {}),
+    ...(repair ? { repair } : {}),
   };
 }
 
 function assessQuorum(facts: Facts<TikvState>, members: readonly Target[]): Assessment {
-  const { voters, need } = getPdMajority(facts.picture);
-  const inQuorum = listMembersInQuorum(facts.picture).length;
-  const seen = facts.picture.vitals.pd.map(describePdMember).join(', ');
+  const { voters, need } = getPdMajority(facts.state);
+  const inQuorum = listMembersInQuorum(facts.state).length;
+  const seen = facts.state.vitals.pd.map(describePdMember).join(', ');
   if (inQuorum >= need)
-    return refuted(`${inQuorum} of ${voters.length} members report a quorum`, { against: [facts.pictureId] });
+    return refuted(`${inQuorum} of ${voters.length} members report a quorum`, { against: [facts.stateId] });
   const hosts = members.map((member) => ({ member, host: getHostReport(facts, member) }));
   const gone = hosts.filter(({ host }) => host.value && host.value.state !== 'running');
-  const grounds = { for: [facts.pictureId, ...gone.map(({ host }) => host.id)] };
+  const grounds = { for: [facts.stateId, ...gone.map(({ host }) => host.id)] };
   const words = gone.map(({ member, host }) => describeLostMember(facts, member, host.value)).join(', ');
   if (voters.length - gone.length < need) return supported(0.95, `${words}; ${seen}`, grounds);
   if (hosts.some(({ host }) => !host.value)) return open(0.5, `not all hosts were queried; ${seen}`, grounds);

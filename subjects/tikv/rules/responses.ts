@@ -18,22 +18,22 @@ export type TikvFacts = Facts<TikvState>;
 
 /** Returns one node's process status as reported by its host. */
 export const getHostReport = (facts: TikvFacts, node: Target): ReportedFact<ProcessStatus> =>
-  getReportedStatus(facts, getProcessManager(facts.picture), getProcessCommands(facts.picture, node).status);
+  getReportedStatus(facts, getProcessManager(facts.state), getProcessCommands(facts.state, node).status);
 
 /** Returns the process statuses of all nodes, as reported by the single host that runs them. */
 export const getSingleHostReport = (
   facts: TikvFacts,
   question: ShellCall,
 ): ReportedFact<ReadonlyMap<Target, ProcessStatus>> =>
-  getReportedStatuses(facts, getProcessManager(facts.picture), question);
+  getReportedStatuses(facts, getProcessManager(facts.state), question);
 
 /** Returns the tail of a node's log. */
 export const getNodeLog = (facts: TikvFacts, node: Target): ReportedFact<LogTail> =>
-  getReportedLog(facts, getProcessManager(facts.picture), getProcessCommands(facts.picture, node).log);
+  getReportedLog(facts, getProcessManager(facts.state), getProcessCommands(facts.state, node).log);
 
 /** Returns the result of the query to a node's status port. */
 export function getStatusPortReport(facts: TikvFacts, node: Target): ReportedFact<Reachability> {
-  const answer = facts.answer(buildStatusPortQuery(node));
+  const answer = facts.getResponse(buildStatusPortQuery(node));
   if (!answer) return { value: null, id: null, why: 'the status port has not been checked yet' };
   const { id, exit, durationMs, failure } = answer.evidence;
   const value: Reachability =
@@ -56,6 +56,6 @@ export function classifyLogEnding(facts: TikvFacts, node: Target): ReportedFact<
 
 /** Returns the evidence ID of a successful query, to cite alongside the cluster state that shows the same fact. */
 export function getEvidenceId(facts: TikvFacts, call: Call): EvidenceId | null {
-  const answer = facts.answer(call);
+  const answer = facts.getResponse(call);
   return answer && answer.evidence.exit === 200 ? answer.evidence.id : null;
 }

@@ -26,17 +26,17 @@ export function listSchedulingCandidates(state: TikvState): readonly TikvCandida
     {
       cause: { class: 'foreign-scheduler', target: 'cluster' },
       claim: 'a non-default scheduler is moving leaders',
-      looks: [buildSchedulersQuery()],
+      queries: [buildSchedulersQuery()],
       assess: assessForeignScheduler,
-      ...(foreign ? { cure: foreign } : {}),
+      ...(foreign ? { repair: foreign } : {}),
     },
     {
       cause: { class: 'scheduling-stopped', target: 'cluster' },
       claim: 'PD scheduling is disabled',
-      looks: [buildPausedSchedulersQuery(), buildScheduleConfigQuery()],
+      queries: [buildPausedSchedulersQuery(), buildScheduleConfigQuery()],
       assess: assessSchedulingStopped,
       isNeeded: isLikelyImporting(state),
-      ...(brakes ? { cure: brakes } : {}),
+      ...(brakes ? { repair: brakes } : {}),
     },
   ];
 }
@@ -72,8 +72,8 @@ function buildUnblockRepair(state: TikvState): RepairPlan | null {
 }
 
 function assessForeignScheduler(facts: TikvFacts): Assessment {
-  const foreign = listLeftoverSchedulers(facts.picture);
-  const ids = [facts.pictureId, getEvidenceId(facts, buildSchedulersQuery())];
+  const foreign = listLeftoverSchedulers(facts.state);
+  const ids = [facts.stateId, getEvidenceId(facts, buildSchedulersQuery())];
   if (foreign === null)
     return assessWithoutPdData(facts, 'PD did not report its schedulers', "PD's `GET /pd/api/v1/schedulers`");
   if (foreign.length === 0) return refuted('PD has only its default schedulers', { against: ids });
@@ -82,9 +82,9 @@ function assessForeignScheduler(facts: TikvFacts): Assessment {
 }
 
 function assessSchedulingStopped(facts: TikvFacts): Assessment {
-  const brakes = listSchedulingBlockers(facts.picture);
+  const brakes = listSchedulingBlockers(facts.state);
   const ids = [
-    facts.pictureId,
+    facts.stateId,
     getEvidenceId(facts, buildPausedSchedulersQuery()),
     getEvidenceId(facts, buildScheduleConfigQuery()),
   ];
@@ -97,8 +97,8 @@ function assessSchedulingStopped(facts: TikvFacts): Assessment {
   if (brakes.length === 0) return refuted('no scheduler is paused and no limit blocks scheduling', { against: ids });
   const orders = brakes.map(describeSchedulingBlocker).join(', ');
   const asks = `${orders}, ${IMPORT_PAUSE_NOTE}: check whether one is running, and leave these settings until it finishes`;
-  const words = isLikelyImporting(facts.picture) ? asks : orders;
-  const isBesides = (listLeftoverSchedulers(facts.picture) ?? []).length > 0;
+  const words = isLikelyImporting(facts.state) ? asks : orders;
+  const isBesides = (listLeftoverSchedulers(facts.state) ?? []).length > 0;
   return deferWhileStoresDown(facts, words) ?? supported(isBesides ? SECONDARY_CONFIDENCE : 0.9, words, { for: ids });
 }
 
@@ -108,10 +108,10 @@ const SECONDARY_CONFIDENCE = 0.6;
 /**
  * Defers the assessment while any store is dead or unresponsive. Replicas and leaders move only among healthy stores.
  */
-function deferWhileStoresDown({ picture }: TikvFacts, words: string): Assessment | null {
-  const missing = picture.vitals.stores.filter((store) => {
+function deferWhileStoresDown({ state }: TikvFacts, words: string): Assessment | null {
+  const missing = state.vitals.stores.filter((store) => {
     const isOver = store.witness.known && store.witness.value.state !== 'running';
-    return isOver || !isUpWithFreshHeartbeat(picture, getPdStoreView(picture, store));
+    return isOver || !isUpWithFreshHeartbeat(state, getPdStoreView(state, store));
   });
   if (missing.length === 0) return null;
   return tooEarly(0.5, `${words}; ${missing.map(({ name }) => name).join(', ')} must recover first`);
@@ -119,11 +119,11 @@ function deferWhileStoresDown({ picture }: TikvFacts, words: string): Assessment
 
 /** Assesses the cause when PD did not return its configuration. It is suspected only if a store lost leaders. */
 function assessWithoutPdData(facts: TikvFacts, because: string, decidedBy: string): Assessment {
-  const moved = facts.picture.vitals.stores.filter(({ name }) => {
-    const loss = getLeaderLoss(facts.picture, name);
+  const moved = facts.state.vitals.stores.filter(({ name }) => {
+    const loss = getLeaderLoss(facts.state, name);
     return loss?.known && loss.value.isLoss;
   });
   if (moved.length === 0) return open(0.1, `${because}, and no leaders moved recently`);
   const names = moved.map(({ name }) => name).join(', ');
-  return undecided(`${because}, and leaders moved off ${names}`, decidedBy, { for: [facts.pictureId] });
+  return undecided(`${because}, and leaders moved off ${names}`, decidedBy, { for: [facts.stateId] });
 }

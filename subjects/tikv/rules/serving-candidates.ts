@@ -29,7 +29,7 @@ export function buildGrpcPausedCandidate(store: Target, state: TikvState): TikvC
   return {
     cause: { class: 'grpc-paused', target: store },
     claim: `${store} accepts no connections from clients or peers`,
-    looks: [getProcessCommands(state, store).status, buildStatusPortQuery(store)],
+    queries: [getProcessCommands(state, store).status, buildStatusPortQuery(store)],
     assess: (facts) => assessPaused(facts, store),
   };
 }
@@ -37,19 +37,19 @@ export function buildGrpcPausedCandidate(store: Target, state: TikvState): TikvC
 function assessPaused(facts: TikvFacts, store: Target): Assessment {
   const host = getHostReport(facts, store);
   const port = getStatusPortReport(facts, store);
-  const endpoint = findStore(facts.picture, store)?.clientPort;
+  const endpoint = findStore(facts.state, store)?.clientPort;
   if (!host.value || !port.value || !endpoint)
     return open(0.2, host.why || port.why || `${store} is not in the cluster state`);
   if (host.value.state !== 'running')
     return refuted(`the host shows ${store} ${host.value.state}`, { against: [host.id] });
-  const against = [host.id, port.id, facts.pictureId];
+  const against = [host.id, port.id, facts.stateId];
   if (!isResponding(port.value))
     return refuted(`its status port is also failing: ${describeReachability(port.value)}`, { against });
   if (endpoint.known && endpoint.value.kind === 'open')
     return refuted('its client port accepts connections', { against });
-  if (endpoint.known && isInStartupGrace(facts.picture, host.value))
-    return tooEarly(0.3, describeStartupGrace(facts.picture, store, host.value));
-  if (endpoint.known && getClientPortClosedMs(facts.picture, store) < getTimings(facts.picture).storeHeartbeatMs / 2)
+  if (endpoint.known && isInStartupGrace(facts.state, host.value))
+    return tooEarly(0.3, describeStartupGrace(facts.state, store, host.value));
+  if (endpoint.known && getClientPortClosedMs(facts.state, store) < getTimings(facts.state).storeHeartbeatMs / 2)
     return tooEarly(
       0.3,
       `its client port is not accepting connections: ${describeClientPort(endpoint.value)}; the store may be starting or shutting down`,
@@ -59,8 +59,8 @@ function assessPaused(facts: TikvFacts, store: Target): Assessment {
     return supported(endpoint.value.kind === 'refused' ? 0.9 : 0.7, words, { for: against });
   }
   const words = `its client port was not checked (${endpoint.reason})`;
-  if (!getLeaderLoss(facts.picture, store)?.known) return open(0.2, `${words}, and its leader count is unknown`);
-  if (!isDrained(facts.picture, store))
+  if (!getLeaderLoss(facts.state, store)?.known) return open(0.2, `${words}, and its leader count is unknown`);
+  if (!isDrained(facts.state, store))
     return refuted(`${words}, and it has not lost leaders while sending heartbeats to PD`, { against });
   return undecided(
     `${words}, and it lost its leaders although it is running`,
@@ -80,25 +80,25 @@ export function buildStoreOfflineCandidate(store: Target, clusterState: TikvStat
   const lives = before !== null && hasRecentHeartbeat(clusterState, getPdStoreView(clusterState, before));
   const isLeaving = lives && pd?.known && pd.value?.state === 'Offline';
   return {
-    ...(isLeaving ? { cure: buildCancelRemovalRepair(store) } : {}),
+    ...(isLeaving ? { repair: buildCancelRemovalRepair(store) } : {}),
     cause: { class: 'store-offline', target: store },
     claim: `${store} is being removed from the cluster`,
-    looks: [getProcessCommands(clusterState, store).status, look],
+    queries: [getProcessCommands(clusterState, store).status, look],
     assess: (facts) => {
-      const found = findStore(facts.picture, store);
-      const opinion = found ? getPdStoreView(facts.picture, found) : null;
+      const found = findStore(facts.state, store);
+      const opinion = found ? getPdStoreView(facts.state, found) : null;
       if (!opinion || opinion.kind === 'unknown')
         return open(0.2, opinion?.why ?? `${store} is not in the cluster state`);
-      const ids = [facts.pictureId, getEvidenceId(facts, look)];
+      const ids = [facts.stateId, getEvidenceId(facts, look)];
       if (opinion.kind === 'unlisted')
         return supported(0.9, `PD no longer lists ${store}: it has been permanently removed`, { for: ids });
       const { state, regions } = opinion.store;
-      if (found && isAbandonedStore(facts.picture, found))
+      if (found && isAbandonedStore(facts.state, found))
         return supported(0.85, describeAbandonedStore(opinion, store), { for: ids });
       if (state !== 'Offline' && state !== 'Tombstone')
         return refuted(`PD reports ${store} as ${state}`, { against: ids });
       const left = `PD reports ${store} as ${state}, with ${regions} regions left to move`;
-      if (hasRecentHeartbeat(facts.picture, opinion)) return supported(0.9, left, { for: ids });
+      if (hasRecentHeartbeat(facts.state, opinion)) return supported(0.9, left, { for: ids });
       const silence =
         opinion.silentMs === null ? 'no heartbeat received' : `no heartbeat for ${formatPreciseAge(opinion.silentMs)}`;
       return supported(
@@ -127,22 +127,22 @@ export function buildDiskFullCandidate(store: Target, state: TikvState): TikvCan
   return {
     cause: { class: 'disk-full', target: store },
     claim: `the disk of ${store} is nearly full`,
-    looks: [look, ...(hostLook ? [hostLook] : [])],
-    ...(strays.length > 0 ? { cure: buildMoveFilesRepair(store, strays) } : {}),
+    queries: [look, ...(hostLook ? [hostLook] : [])],
+    ...(strays.length > 0 ? { repair: buildMoveFilesRepair(store, strays) } : {}),
     assess: (facts) => {
-      const pd = findStore(facts.picture, store)?.pd;
+      const pd = findStore(facts.state, store)?.pd;
       const told = pd?.known ? pd.value : null;
       const ratio = told ? getFreeRatio(told) : null;
       if (!told || ratio === null)
         return undecided('PD does not report how much disk space is free', `\`df\` on the host of ${store}`);
       const words = `${store} has ${told.available} of ${told.capacity} free`;
-      const ids = [facts.pictureId, getEvidenceId(facts, look)];
-      if (ratio >= PROFILES[facts.picture.profile].remark.freeRatio) return refuted(words, { against: ids });
-      const found = listStrayFiles(facts.picture, store).map(
+      const ids = [facts.stateId, getEvidenceId(facts, look)];
+      if (ratio >= PROFILES[facts.state.profile].remark.freeRatio) return refuted(words, { against: ids });
+      const found = listStrayFiles(facts.state, store).map(
         ({ path, bytes }) => `${path} (${Math.round(bytes / 2 ** 20)} MiB)`,
       );
       const who = found.length > 0 ? `; non-data files written in the last hour: ${found.join(', ')}` : '';
-      const grew = hostLook ? (facts.answer(hostLook)?.evidence.id ?? null) : null;
+      const grew = hostLook ? (facts.getResponse(hostLook)?.evidence.id ?? null) : null;
       return supported(0.9, `${words}${who}`, { for: [...ids, grew] });
     },
   };

@@ -34,11 +34,11 @@ const HOST_DISK_HINT = 'on the host: disk latency (`iostat -x`)';
 export function listSlowStoreCandidates(store: Target, state: TikvState): readonly TikvCandidate[] {
   const pd = findStore(state, store)?.pd;
   const id = pd?.known ? (pd.value?.id ?? null) : null;
-  const looks = [getProcessCommands(state, store).status, buildStatusPortQuery(store), buildStoreQuery(id)];
+  const queries = [getProcessCommands(state, store).status, buildStatusPortQuery(store), buildStoreQuery(id)];
   const candidate = (name: string, claim: string, assess: (sight: SlownessFacts) => Assessment): TikvCandidate => ({
     cause: { class: name, target: store },
     claim,
-    looks,
+    queries,
     assess: (facts) => assessRunning(facts, store, assess),
   });
   return [
@@ -71,10 +71,10 @@ function assessRunning(facts: TikvFacts, store: Target, assess: (sight: Slowness
     return refuted(`the host shows ${store} ${host.value.state}, so this is not a slowdown`, { against: [host.id] });
   const port = getStatusPortReport(facts, store);
   if (!port.value) return open(0.2, port.why);
-  const slow = getSlowScoreRise(facts.picture, store);
-  const network = getNetworkProblems(facts.picture, store);
+  const slow = getSlowScoreRise(facts.state, store);
+  const network = getNetworkProblems(facts.state, store);
   if (!slow.known || !network.known) return open(0.2, `slow scores: ${slow.known ? '' : slow.reason}`);
-  const all = [host.id, port.id, facts.pictureId].filter((id) => id !== null);
+  const all = [host.id, port.id, facts.stateId].filter((id) => id !== null);
   return assess({ facts, store, port: port.value, slow: slow.value, network: network.value, all });
 }
 
@@ -115,9 +115,9 @@ function assessDisk({ port, slow, store, all }: SlownessFacts): Assessment {
 function assessLinks(sight: SlownessFacts): Assessment {
   const { facts, slow, network, store, all } = sight;
   if (slow) return refuted(`${describeSlowScoreRise(slow)}, which a network problem does not cause`, { against: all });
-  if (!hasFreshHeartbeat(facts.picture, store))
-    return refuted(`PD is not receiving heartbeats from ${store}`, { against: [facts.pictureId] });
-  const loss = getLeaderLoss(facts.picture, store);
+  if (!hasFreshHeartbeat(facts.state, store))
+    return refuted(`PD is not receiving heartbeats from ${store}`, { against: [facts.stateId] });
+  const loss = getLeaderLoss(facts.state, store);
   const reporters = new Set([...network.about.map(({ reporter }) => reporter), ...network.lately]);
   if (reporters.size > 1 && network.about.length > 0) {
     if (!hasHeartbeatSinceRise(sight))
@@ -154,7 +154,7 @@ function assessPeerLink(sight: SlownessFacts): Assessment {
   const others = [...network.lately].filter((name) => name !== other);
   if (others.length > 0)
     return refuted(`${others.join(', ')} also reported it as slow in the last minute`, { against: all });
-  const theirs = getNetworkProblems(facts.picture, other);
+  const theirs = getNetworkProblems(facts.state, other);
   if (theirs.known && theirs.value.with.size > 1)
     return refuted(`${other} also has slow links to other stores, so the problem is on that store`, { against: all });
   if (isRiseRecent(sight)) return tooEarly(0.4, 'waiting for the other stores to report in their next heartbeats');
@@ -166,15 +166,15 @@ function assessPeerLink(sight: SlownessFacts): Assessment {
  * first.
  */
 function assessUnexplained({ facts, store, port, network, all }: SlownessFacts, decidedBy: string): Assessment | null {
-  const { picture } = facts;
+  const { state } = facts;
   const isDeaf = !isResponding(port);
-  const late = describeSlowness(picture, store);
+  const late = describeSlowness(state, store);
   if (!isDeaf && late === null) return null;
   const words = isDeaf
     ? `status port: ${describeReachability(port)}, but none of its slow scores has risen`
     : `${late}; no slow score has risen`;
-  const waitedMs = getUnresponsiveMs(picture, store);
-  if (isDeaf && network.with.size === 0 && waitedMs <= HEARTBEATS_UNTIL_SCORES * getTimings(picture).storeHeartbeatMs)
+  const waitedMs = getUnresponsiveMs(state, store);
+  if (isDeaf && network.with.size === 0 && waitedMs <= HEARTBEATS_UNTIL_SCORES * getTimings(state).storeHeartbeatMs)
     return tooEarly(0.4, `${words} in ${formatPreciseAge(waitedMs)}`);
   return undecided(words, decidedBy, { for: all });
 }
@@ -196,8 +196,8 @@ const HEARTBEATS_UNTIL_SCORES = 3;
 
 /** Checks whether the latest rise is so recent that other stores may still report one. */
 function isRiseRecent({ facts, network }: SlownessFacts): boolean {
-  const ages = [...network.about, ...network.by].map(({ since }) => getAgeMs(facts.picture, since));
-  return Math.min(...ages) <= 1.5 * getTimings(facts.picture).storeHeartbeatMs;
+  const ages = [...network.about, ...network.by].map(({ since }) => getAgeMs(facts.state, since));
+  return Math.min(...ages) <= 1.5 * getTimings(facts.state).storeHeartbeatMs;
 }
 
 /**
@@ -205,7 +205,7 @@ function isRiseRecent({ facts, network }: SlownessFacts): boolean {
  * not cut off.
  */
 function hasHeartbeatSinceRise({ facts, store, network }: SlownessFacts): boolean {
-  const pd = findStore(facts.picture, store)?.pd;
+  const pd = findStore(facts.state, store)?.pd;
   const heartbeat = pd?.known ? (pd.value?.lastHeartbeat ?? null) : null;
   const first = network.about.map(({ since }) => since).sort()[0];
   return heartbeat !== null && first !== undefined && heartbeat > first;

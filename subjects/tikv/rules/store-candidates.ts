@@ -69,9 +69,9 @@ function buildProcessDeadCandidate(store: Target, state: TikvState): TikvCandida
   return {
     cause: buildCause('process-dead', store),
     claim: `the ${store} process died`,
-    looks: [status, log, buildStatusPortQuery(store), buildStoreQuery(getStoreId(state, store))],
+    queries: [status, log, buildStatusPortQuery(store), buildStoreQuery(getStoreId(state, store))],
     assess: (facts) => assessDead(facts, store),
-    cure: {
+    repair: {
       title: `start store ${store}`,
       wouldHaveRefuted: `a ${store} process that is running or was stopped by request`,
       effect: `${store} runs again, its regions regain their third replica, and PD reports it as Up after its first heartbeat`,
@@ -110,7 +110,7 @@ function buildStoppedCandidate(store: Target, state: TikvState): TikvCandidate {
   return {
     cause: buildCause('stopped-by-request', store),
     claim: `${store} was stopped deliberately`,
-    looks: [getProcessCommands(state, store).status],
+    queries: [getProcessCommands(state, store).status],
     assess: (facts) => {
       const host = getHostReport(facts, store);
       if (!host.value) return open(0.2, host.why);
@@ -118,7 +118,7 @@ function buildStoppedCandidate(store: Target, state: TikvState): TikvCandidate {
       const isStopped = host.value.state === 'exited' && host.value.stoppedByRequest;
       return isStopped ? supported(0.97, words, { for: [host.id] }) : refuted(words, { against: [host.id] });
     },
-    ending: {
+    outcome: {
       conclusion: 'expected',
       expectation: 'planned-stop',
       why: `${store} was stopped by request; the operator who stopped it should start it again`,
@@ -130,9 +130,9 @@ function buildProcessFrozenCandidate(store: Target, state: TikvState): TikvCandi
   return {
     cause: buildCause('process-frozen', store),
     claim: `the ${store} process exists but is frozen`,
-    looks: [getProcessCommands(state, store).status, buildStatusPortQuery(store)],
+    queries: [getProcessCommands(state, store).status, buildStatusPortQuery(store)],
     assess: (facts) => assessFrozen(facts, store),
-    cure: buildResumeRepair(store, 'a response on its status port'),
+    repair: buildResumeRepair(store, 'a response on its status port'),
   };
 }
 
@@ -150,8 +150,8 @@ function assessFrozen(facts: TikvFacts, store: Target): Assessment {
   const reach = `status port: ${describeReachability(port.value)}`;
   if (isResponding(port.value)) return refuted(`${words}; ${reach}`, { against: both });
   if (host.value.state === 'paused') {
-    const waitedMs = getUnresponsiveMs(facts.picture, store);
-    if (waitedMs < FROZEN_GRACE_HEARTBEATS * getTimings(facts.picture).storeHeartbeatMs)
+    const waitedMs = getUnresponsiveMs(facts.state, store);
+    if (waitedMs < FROZEN_GRACE_HEARTBEATS * getTimings(facts.state).storeHeartbeatMs)
       return tooEarly(
         0.6,
         `${words}, not responding for ${formatPreciseAge(waitedMs)}: it may still resume on its own`,
@@ -161,14 +161,14 @@ function assessFrozen(facts: TikvFacts, store: Target): Assessment {
       );
     return supported(0.95, `${words}, ${reach}`, { for: both });
   }
-  if (isInStartupGrace(facts.picture, host.value))
-    return tooEarly(0.2, `${describeStartupGrace(facts.picture, store, host.value)}, ${reach}`);
-  const beat = getRecentHeartbeatAgeMs(facts.picture, store, getTimings(facts.picture).storeHeartbeatMs);
-  if (beat !== null && beat < getUnresponsiveMs(facts.picture, store))
+  if (isInStartupGrace(facts.state, host.value))
+    return tooEarly(0.2, `${describeStartupGrace(facts.state, store, host.value)}, ${reach}`);
+  const beat = getRecentHeartbeatAgeMs(facts.state, store, getTimings(facts.state).storeHeartbeatMs);
+  if (beat !== null && beat < getUnresponsiveMs(facts.state, store))
     return refuted(
       `${words}, and it sent a heartbeat ${formatPreciseAge(beat)} ago while its port was not responding, so it is not frozen`,
       {
-        against: [host.id, facts.pictureId],
+        against: [host.id, facts.stateId],
       },
     );
   return open(
@@ -184,7 +184,7 @@ function buildLinkLossCandidate(store: Target, state: TikvState): TikvCandidate 
   return {
     cause: buildCause('link-loss', store),
     claim: `${store} is running but cut off from the network`,
-    looks: [
+    queries: [
       getProcessCommands(state, store).status,
       buildStatusPortQuery(store),
       buildStoreQuery(getStoreId(state, store)),
@@ -201,20 +201,20 @@ function assessLink(facts: TikvFacts, store: Target): Assessment {
     return refuted(`${words}, so the network is not the cause`, { against: [host.id] });
   const port = getStatusPortReport(facts, store);
   if (!port.value) return open(0.3, port.why);
-  const opinion = getPdViewByName(facts.picture, store);
+  const opinion = getPdViewByName(facts.state, store);
   if (opinion.kind === 'unknown') return open(0.3, opinion.why);
-  if (isUpWithFreshHeartbeat(facts.picture, opinion)) return assessWithHeartbeats(facts, store, port);
-  if (isInStartupGrace(facts.picture, host.value))
-    return tooEarly(0.2, describeStartupGrace(facts.picture, store, host.value));
+  if (isUpWithFreshHeartbeat(facts.state, opinion)) return assessWithHeartbeats(facts, store, port);
+  if (isInStartupGrace(facts.state, host.value))
+    return tooEarly(0.2, describeStartupGrace(facts.state, store, host.value));
   const silence = describeMissingHeartbeats(opinion);
   if (silence === null)
     return refuted(`PD does not expect heartbeats from ${store}: it has been removed or is being removed`, {
-      against: [facts.pictureId, getPdStoreEvidenceId(facts, store)],
+      against: [facts.stateId, getPdStoreEvidenceId(facts, store)],
     });
-  const grounds = { for: [host.id, port.id, facts.pictureId, getPdStoreEvidenceId(facts, store)] };
+  const grounds = { for: [host.id, port.id, facts.stateId, getPdStoreEvidenceId(facts, store)] };
   if (isResponding(port.value))
     return (
-      assessRecentlyRecovered(facts.picture, store) ??
+      assessRecentlyRecovered(facts.state, store) ??
       supported(0.85, `${words} and its status port responds, but ${silence}`, grounds)
     );
   if (port.value.kind === 'silent' && !port.value.connected)
@@ -227,21 +227,21 @@ function assessLink(facts: TikvFacts, store: Target): Assessment {
  * not noticed yet, or no cut at all.
  */
 function assessWithHeartbeats(facts: TikvFacts, store: Target, port: ReportedFact<unknown>): Assessment {
-  const { picture } = facts;
-  const trouble = getNetworkProblems(picture, store);
-  const grounds = { against: [facts.pictureId, port.id, getPdStoreEvidenceId(facts, store)] };
+  const { state } = facts;
+  const trouble = getNetworkProblems(state, store);
+  const grounds = { against: [facts.stateId, port.id, getPdStoreEvidenceId(facts, store)] };
   const heard = `PD has recent heartbeats from ${store}`;
   if (!trouble.known) return open(0.2, `${heard}; network slow scores from its peers: ${trouble.reason}`);
   const others = [...trouble.value.with];
   if (others.length === 0) return refuted(`${heard} and no store has recently reported a slow link to it`, grounds);
   if (others.length === 1) return refuted(`${heard} and only its link to ${others[0]} is reported as slow`, grounds);
-  const beat = getRecentHeartbeatAgeMs(picture, store, getTimings(picture).storeHeartbeatMs);
+  const beat = getRecentHeartbeatAgeMs(state, store, getTimings(state).storeHeartbeatMs);
   if (beat === null) return tooEarly(0.4, `peers report ${store} as slow and its next heartbeat is due`);
-  const loss = getLeaderLoss(picture, store);
+  const loss = getLeaderLoss(state, store);
   if (loss?.known && !loss.value.isLoss && loss.value.now > 0)
     return refuted(`${heard} and it still has ${loss.value.now} leaders, so it is not cut off`, grounds);
   const words = `${heard}, but its peers report it as slow and it has no leaders`;
-  return assessRecentlyRecovered(picture, store) ?? undecided(words, HOST_NETWORK_HINT, { for: [facts.pictureId] });
+  return assessRecentlyRecovered(state, store) ?? undecided(words, HOST_NETWORK_HINT, { for: [facts.stateId] });
 }
 
 /**
@@ -291,5 +291,5 @@ function getStoreId(state: TikvState, name: Target): string | null {
 }
 
 function getPdStoreEvidenceId(facts: TikvFacts, store: Target) {
-  return getEvidenceId(facts, buildStoreQuery(getStoreId(facts.picture, store)));
+  return getEvidenceId(facts, buildStoreQuery(getStoreId(facts.state, store)));
 }

@@ -17,11 +17,11 @@ import { getEvidenceId, getSingleHostReport } from './responses.js';
  */
 export function listUpstreamCandidates(state: TikvState): readonly CandidateCause<TikvState>[] {
   const host = buildSingleHostQuery(state);
-  const looks = [...(host ? [host] : []), buildStoresQuery()];
+  const queries = [...(host ? [host] : []), buildStoresQuery()];
   const candidate = (name: CauseName, claim: string, assess: (facts: TikvFacts) => Assessment) => ({
     cause: { class: name, target: 'cluster' },
     claim,
-    looks,
+    queries,
     assess,
   });
   return [
@@ -37,7 +37,7 @@ function buildSingleHostQuery(state: TikvState) {
 }
 
 function assessProcesses(facts: TikvFacts, wrong: ProcessStatus['state']): Assessment {
-  const host = buildSingleHostQuery(facts.picture);
+  const host = buildSingleHostQuery(facts.state);
   const hosts = host ? getSingleHostReport(facts, host) : getStatusesFromState(facts);
   if (!hosts.value) return assessByHeartbeats(facts) ?? open(0.2, hosts.why);
   const hit = [...hosts.value].filter(([, { state }]) => state === wrong);
@@ -51,8 +51,8 @@ function assessProcesses(facts: TikvFacts, wrong: ProcessStatus['state']): Asses
 }
 
 /** Returns the process statuses from the cluster state, for which each host was already queried. */
-function getStatusesFromState({ picture, pictureId: id }: TikvFacts): ReportedFact<ReadonlyMap<string, ProcessStatus>> {
-  const nodes = [...picture.vitals.pd, ...picture.vitals.stores];
+function getStatusesFromState({ state, stateId: id }: TikvFacts): ReportedFact<ReadonlyMap<string, ProcessStatus>> {
+  const nodes = [...state.vitals.pd, ...state.vitals.stores];
   const hidden = nodes.map(({ witness }) => witness).find(({ known }) => !known);
   if (hidden && !hidden.known) return { value: null, id, why: hidden.reason };
   const known = nodes.flatMap(({ name, witness }) => (witness.known ? [[name, witness.value] as const] : []));
@@ -62,26 +62,21 @@ function getStatusesFromState({ picture, pictureId: id }: TikvFacts): ReportedFa
 /** Fallback for when no host data is available. A process that just sent a heartbeat is running. */
 function assessByHeartbeats(facts: TikvFacts): Assessment | null {
   const asked = getEvidenceId(facts, buildStoresQuery());
-  const { picture, pictureId } = facts;
-  const isHeard = picture.vitals.stores.every((store) =>
-    isUpWithFreshHeartbeat(picture, getPdStoreView(picture, store)),
-  );
+  const { state, stateId } = facts;
+  const isHeard = state.vitals.stores.every((store) => isUpWithFreshHeartbeat(state, getPdStoreView(state, store)));
   if (asked === null || !isHeard) return null;
   return refuted('PD has recent heartbeats from every store, so all of them are running', {
-    against: [asked, pictureId],
+    against: [asked, stateId],
   });
 }
 
 function assessLinks(facts: TikvFacts): Assessment {
-  const { picture, pictureId } = facts;
+  const { state, stateId } = facts;
   const asked = getEvidenceId(facts, buildStoresQuery());
-  const unheard = picture.vitals.stores.filter(
-    (store) => !isUpWithFreshHeartbeat(picture, getPdStoreView(picture, store)),
-  );
+  const unheard = state.vitals.stores.filter((store) => !isUpWithFreshHeartbeat(state, getPdStoreView(state, store)));
   if (asked === null) return open(0.2, "PD's store list has not been queried yet");
-  if (unheard.length === 0)
-    return refuted('PD has recent heartbeats from every store', { against: [asked, pictureId] });
+  if (unheard.length === 0) return refuted('PD has recent heartbeats from every store', { against: [asked, stateId] });
   return open(0.4, `PD does not report ${unheard.map(({ name }) => name).join(', ')} as Up with a recent heartbeat`, {
-    for: [pictureId],
+    for: [stateId],
   });
 }

@@ -12,7 +12,7 @@ import { getStatusPortReport } from './responses.js';
  */
 export const withNoHostFallback = (rule: DiagnosisRule<TikvState>): DiagnosisRule<TikvState> => ({
   ...rule,
-  suspects: (target, state) => rule.suspects(target, state).map(adaptCandidateWithoutHost),
+  candidates: (target, state) => rule.candidates(target, state).map(adaptCandidateWithoutHost),
 });
 
 /** Causes that are possible only while the node's process is listening on its ports. */
@@ -34,7 +34,7 @@ const adaptCandidateWithoutHost = (candidate: CandidateCause<TikvState>): Candid
     const { class: name, target } = candidate.cause;
     const port = getStatusPortReport(facts, target);
     // A port that Medic has never reached may be bound to loopback, so a refused connection proves nothing.
-    const isOpenToUs = getReachability(facts.picture, target).known;
+    const isOpenToUs = getReachability(facts.state, target).known;
     if (port.value?.kind === 'refused' && isOpenToUs && CAUSES_WHILE_LISTENING.some((one) => one === name))
       return refuted(`${target} refuses connections, so its process is not listening`, { against: [port.id] });
     return {

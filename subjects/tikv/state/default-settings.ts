@@ -13,7 +13,7 @@ const NOT_COMPARED = /^(store-limit|schedulers-|max-merge-region-keys$|dashboard
 
 /** Compares PD's current settings with its defaults, both of which PD serves. */
 export const DEFAULT_SETTINGS_CHECK: DefaultSettingsCheck = {
-  asks: [buildPdQuery('/pd/api/v1/config'), buildPdQuery('/pd/api/v1/config/default')],
+  queries: [buildPdQuery('/pd/api/v1/config'), buildPdQuery('/pd/api/v1/config/default')],
   compare: ([now, shipped]) =>
     SECTIONS.flatMap((section) => {
       const [ours, theirs] = [getSection(now, section), getSection(shipped, section)];

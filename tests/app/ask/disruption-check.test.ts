@@ -12,7 +12,7 @@ const check = <P extends { at: string }>(text: string, subject: Subject<P>, pict
   checkDisruption(text, { subject, picture, now: picture.at, maxPictureAgeMs: 15_000 });
 
 /** `tikv-1` and `pd-1` share the host `kv-1`, and so on. */
-const ON_HOSTS: Subject<TikvState> = { ...TIKV, parametersOf: (_, node) => ({ host: `kv-${node.at(-1)}` }) };
+const ON_HOSTS: Subject<TikvState> = { ...TIKV, getParameters: (_, node) => ({ host: `kv-${node.at(-1)}` }) };
 
 describe('the intent of a question', () => {
   it.each([

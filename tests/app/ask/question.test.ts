@@ -27,7 +27,7 @@ function inquiryInto(state: TikvState, think?: Inquiry['think'], isFrozen = fals
   const add = async (call: Call | null, { exit, body, failure }: ReturnType<typeof answerTo>) => {
     const id = evidenceId(++asked);
     const isGood = exit === 0 || exit === 200;
-    const says = call && isGood ? TIKV.describeAnswer?.(call, body) : null;
+    const says = call && isGood ? TIKV.describeResponse?.(call, body) : null;
     const seen = { id, at: new Date().toISOString(), host: 'lab', call, exit, durationMs: 1, body };
     const found = await describeEvidence(
       { ...seen, ...(says ? { says } : {}), ...(failure ? { failure } : {}) },
@@ -172,12 +172,12 @@ it('matches member names case-insensitively, and infers the suspected check from
 
 it.each([
   [TIKV, ['store-reachable', 'store-has-space', 'pd-members']],
-  [REDIS, REDIS.doubts?.({} as RedisState, 'r-1').map(({ invariant }) => invariant) ?? []],
-])('maps each suspected problem to a health check that a rule investigates', ({ invariants, rules }, names) => {
+  [REDIS, REDIS.checkAliases?.({} as RedisState, 'r-1').map(({ check }) => check) ?? []],
+])('maps each suspected problem to a health check that a rule investigates', ({ checks, rules }, names) => {
   const about = { fingerprint: 'f', target: 'm-1', severity: 'high', message: '', since: '' } as const;
   const followed = names.filter((invariant) =>
     rules.some(({ matches }) => matches([{ invariant, ...about }]) === 'm-1'),
   );
   expect(followed).toEqual(names);
-  expect(invariants.map(({ name }) => name)).toEqual(expect.arrayContaining([...names]));
+  expect(checks.map(({ name }) => name)).toEqual(expect.arrayContaining([...names]));
 });

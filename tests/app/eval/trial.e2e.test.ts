@@ -110,7 +110,7 @@ it("builds a lab that matches the size and PD settings of a user's cluster", asy
   const endpoints = topology.pd.map(({ clientUrl }) => clientUrl);
   await order(8);
   const settings = { name: 'prod', type: 'tikv', hosts: [], pd: { endpoints } } as unknown as TikvSettings;
-  const like = await TIKV_ONBOARDING.likeness?.(settings, { env: {}, now: Date.now });
+  const like = await TIKV_ONBOARDING.readClusterSpec?.(settings, { env: {}, now: Date.now });
   expect(like).toMatchObject({
     shape: { pds: 3, stores: 4 },
     versions: { pd: ['v8.5.5'], tikv: ['v8.5.8'] },

@@ -11,8 +11,8 @@ function dimmed(dimmer: { value: string | null }): SubjectContext {
     ...context,
     subject: {
       ...context.subject,
-      shippedSettings: {
-        asks: [ask],
+      defaultSettings: {
+        queries: [ask],
         compare: ([value]) => (value === 100 ? [] : [{ name: 'dimmer', value: `${value}`, shipped: '100' }]),
       },
     },

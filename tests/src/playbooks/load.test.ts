@@ -103,10 +103,10 @@ describe('the bundled playbooks', () => {
 });
 
 describe('a playbook step', () => {
-  const stepOf = (text: string, parametersOf: () => Record<string, string>) =>
+  const stepOf = (text: string, getParameters: () => Record<string, string>) =>
     withFiles({ 'tidy.yaml': text }, async (folder) => {
       const playbook = await loadPlaybook(join(folder, 'tidy.yaml'));
-      const subject = { actions: [], parametersOf } as unknown as Subject<null>;
+      const subject = { actions: [], getParameters } as unknown as Subject<null>;
       return withPlaybooks(subject, [{ playbook, plays: new Map() }]).actions[0]!;
     });
 

@@ -255,7 +255,7 @@ describe('text with deceptive characters', () => {
     expect(parseCommand(command)).toEqual({
       commands: [],
       refusals: [{ code: 'MEDIC_POLICY_CONTROL_CHARACTER', reason: `character ${where}` }],
-      doubts: [],
+      checkAliases: [],
     });
   });
 

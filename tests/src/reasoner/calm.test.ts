@@ -23,6 +23,6 @@ it.each([
     proposals: [],
     left: { turns: 20 },
   };
-  const board = [{ suspect: { looks: [look] }, assessment: { status } }];
+  const board = [{ suspect: { queries: [look] }, assessment: { status } }];
   expect(waitForClear({ digest, checks, picture: null, board })?.kind).toBe(kind);
 });

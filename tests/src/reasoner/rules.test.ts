@@ -32,7 +32,7 @@ function suspect(name: string, says: Says, more: Partial<CandidateCause<Lamps>> 
   return {
     cause: { class: name, target: 'lamp-1' },
     claim: `lamp-1: ${name}`,
-    looks: [look('ask'), look(`ask ${name}`)],
+    queries: [look('ask'), look(`ask ${name}`)],
     assess: () => ({
       confidence: 0.9,
       for: [evidenceId(2), PICTURE],
@@ -59,11 +59,11 @@ function engine(...candidates: readonly CandidateCause<Lamps>[]) {
   const rule: DiagnosisRule<Lamps> = {
     name: 'dark',
     matches: (violations) => violations[0]?.target ?? null,
-    suspects: () => candidates,
+    candidates: () => candidates,
   };
   const ruleSet: RuleSet<Lamps> = {
     rules: [rule],
-    invariants: [
+    checks: [
       {
         name: 'lit',
         title: 'all lamps are lit',
@@ -132,7 +132,7 @@ const next = async (reasoner: ReturnType<typeof engine>, given: ReasonerInput, s
   (await think(reasoner, given, state)).nextStep;
 
 describe('evidence gathering in the rules reasoner', () => {
-  const two = engine(suspect('burnt', supported, { cure: CURE }), suspect('unplugged', refuted));
+  const two = engine(suspect('burnt', supported, { repair: CURE }), suspect('unplugged', refuted));
 
   it('runs each query of every candidate cause once', async () => {
     const step = await next(two, digest({ evidence: [] }));
@@ -158,7 +158,7 @@ describe('evidence gathering in the rules reasoner', () => {
   it('queries a host twice before accepting that it is not responding', async () => {
     const silence = answered(2, look('ask'), { exit: null, failure: 'no answer' });
     const evidence = [silence, ...ALL_ASKED.slice(1)];
-    const seen = suspect('burnt', { ...supported, for: [evidenceId(3)] }, { cure: CURE });
+    const seen = suspect('burnt', { ...supported, for: [evidenceId(3)] }, { repair: CURE });
     const two = engine(seen, suspect('unplugged', refuted));
     expect(await next(two, digest({ evidence }))).toMatchObject({ calls: [look('ask')] });
     expect(await next(two, digest({ evidence: [...evidence, { ...silence, id: evidenceId(9) }] }))).toMatchObject({
@@ -183,7 +183,7 @@ describe('evidence gathering in the rules reasoner', () => {
 describe('the rules reasoner', () => {
   it('proposes the repair for the supported cause', async () => {
     const step = await next(
-      engine(suspect('unplugged', refuted), suspect('burnt', supported, { cure: CURE })),
+      engine(suspect('unplugged', refuted), suspect('burnt', supported, { repair: CURE })),
       digest(),
     );
     expect(step).toEqual({
@@ -199,12 +199,12 @@ describe('the rules reasoner', () => {
   });
 
   it('escalates a cause that no query could have refuted, or that has no alternative', async () => {
-    const stands = suspect('burnt', supported, { cure: CURE });
+    const stands = suspect('burnt', supported, { repair: CURE });
     expect(await next(engine(stands), digest())).toMatchObject({
       kind: 'escalate',
       why: 'burnt/lamp-1: burnt says so, but no alternative cause was considered',
     });
-    const onPicture = suspect('burnt', { ...supported, for: [PICTURE] }, { cure: CURE });
+    const onPicture = suspect('burnt', { ...supported, for: [PICTURE] }, { repair: CURE });
     expect(await next(engine(onPicture, suspect('unplugged', refuted)), digest())).toMatchObject({
       kind: 'escalate',
       why: expect.stringContaining('burnt says so, but no query that could have refuted it returned a result'),
@@ -215,7 +215,7 @@ describe('the rules reasoner', () => {
     const weak = suspect('loose', { status: 'open', confidence: 0.4 });
     const evidence = [...ALL_ASKED, answered(5, look('ask loose'))];
     const step = await next(
-      engine(suspect('burnt', supported, { cure: CURE }), suspect('unplugged', refuted), weak),
+      engine(suspect('burnt', supported, { repair: CURE }), suspect('unplugged', refuted), weak),
       digest({ evidence }),
     );
     expect(step).toMatchObject({
@@ -224,13 +224,13 @@ describe('the rules reasoner', () => {
   });
 
   it('escalates causes that it cannot distinguish', async () => {
-    const rival = suspect('unplugged', { status: 'supported', confidence: 0.8 }, { cure: CURE });
-    expect(await next(engine(suspect('burnt', supported, { cure: CURE }), rival), digest())).toMatchObject({
+    const rival = suspect('unplugged', { status: 'supported', confidence: 0.8 }, { repair: CURE });
+    expect(await next(engine(suspect('burnt', supported, { repair: CURE }), rival), digest())).toMatchObject({
       kind: 'escalate',
       why: expect.stringContaining('the evidence does not distinguish burnt/lamp-1 from unplugged/lamp-1'),
     });
     const weak = suspect('unplugged', { status: 'supported', confidence: 0.5 });
-    expect(await next(engine(suspect('burnt', supported, { cure: CURE }), weak), digest())).toMatchObject({
+    expect(await next(engine(suspect('burnt', supported, { repair: CURE }), weak), digest())).toMatchObject({
       kind: 'propose',
     });
   });
@@ -278,8 +278,8 @@ describe('the rules reasoner', () => {
 
   it('closes a ticket without acting when the state is expected', async () => {
     const off = suspect('burnt', supported, {
-      cure: CURE,
-      ending: { conclusion: 'expected', expectation: 'planned-stop', why: 'somebody switched it off' },
+      repair: CURE,
+      outcome: { conclusion: 'expected', expectation: 'planned-stop', why: 'somebody switched it off' },
     });
     const seen = { kind: 'planned-stop', target: 'lamp-1', reason: 'the switch is off' } as const;
     expect(await next(engine(off), digest({ expected: [seen] }))).toEqual({
@@ -293,7 +293,7 @@ describe('the rules reasoner', () => {
 
   it('queries again, and eventually escalates, when the cluster state does not show the expected condition', async () => {
     const off = suspect('burnt', supported, {
-      ending: { conclusion: 'expected', expectation: 'planned-stop', why: 'somebody switched it off' },
+      outcome: { conclusion: 'expected', expectation: 'planned-stop', why: 'somebody switched it off' },
     });
     expect(await next(engine(off), digest())).toEqual({
       kind: 'look',
@@ -320,7 +320,7 @@ describe('the rules reasoner', () => {
 });
 
 describe('the rules reasoner after earlier proposals', () => {
-  const burnt = engine(suspect('burnt', supported, { cure: CURE }), suspect('unplugged', refuted));
+  const burnt = engine(suspect('burnt', supported, { repair: CURE }), suspect('unplugged', refuted));
   const past = (end: 'ran' | 'returned' | 'refused' | 'denied' | 'expired' | 'undone' | 'not-run' | null, number = 1) =>
     ({ number, title: '', cause: { class: 'burnt', target: 'lamp-1' }, ruling: null, end, note: 'because' }) as const;
 
@@ -351,7 +351,7 @@ describe('the rules reasoner after earlier proposals', () => {
 
   it('repeats the queries that a proposal was returned for before proposing it again', async () => {
     const doubtful = engine(
-      suspect('burnt', { ...supported, against: [] }, { cure: CURE }),
+      suspect('burnt', { ...supported, against: [] }, { repair: CURE }),
       suspect('unplugged', { status: 'open' }),
     );
     const proposals = [{ ...past('returned'), note: 'a query has to refute unplugged/lamp-1 first' }];
@@ -410,7 +410,7 @@ describe('the rules reasoner when it is too early to decide', () => {
   });
 
   it('does not wait when another cause is supported', async () => {
-    const step = await next(engine(early, suspect('unplugged', supported, { cure: CURE })), digest());
+    const step = await next(engine(early, suspect('unplugged', supported, { repair: CURE })), digest());
     expect(step).toMatchObject({ kind: 'propose' });
   });
 });

@@ -117,7 +117,9 @@ describe('a Kubernetes', () => {
         expect(pod.head).toMatch(/^NAME +READY +STATUS/);
         expect(pod.head).not.toContain('hunter2');
 
-        const firsts = room.subject.firstLooks?.([], healthy()).map((call) => (call.kind === 'http' ? call.path : ''));
+        const firsts = room.subject
+          .initialQueries?.([], healthy())
+          .map((call) => (call.kind === 'http' ? call.path : ''));
         expect(firsts).toContain(`/apis/pingcap.com/v1alpha1/namespaces/${NAMESPACE}/tidbclusters`);
         expect(await tell(`kubernetes GET /api/v1/namespaces/${NAMESPACE}/secrets`)).toContain(
           'MEDIC_POLICY_FORBIDDEN',

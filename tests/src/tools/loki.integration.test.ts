@@ -50,7 +50,7 @@ it('queries Loki with the tenant ID, and returns the lines of all streams, newes
     message: '',
     since: '',
   } as const;
-  const [first] = room.subject.firstLooks?.([broken], healthy()) ?? [];
+  const [first] = room.subject.initialQueries?.([broken], healthy()) ?? [];
   expect(first).toMatchObject({
     path: `/loki/api/v1/query_range?query=${encodeURIComponent('{host="kv-2"} |= "ERROR"')}`,
   });

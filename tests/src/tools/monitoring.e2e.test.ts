@@ -42,8 +42,8 @@ describe("a team's Prometheus and Alertmanager", () => {
         const rules = room.subject.rules as readonly DiagnosisRule<TikvState>[];
         const looks = rules
           .find(({ name }) => name === 'store-trouble')!
-          .suspects('tikv-2', state)
-          .flatMap((one) => one.looks);
+          .candidates('tikv-2', state)
+          .flatMap((one) => one.queries);
         const mine = looks.filter((call) => call.kind === 'http' && ['prometheus', 'alertmanager'].includes(call.api));
         const diskIn = (replies: readonly Reply[]) =>
           board(state, replies, ['store-trouble', 'tikv-2'], rules)['disk-slow/tikv-2'];

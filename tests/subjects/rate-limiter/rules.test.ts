@@ -23,13 +23,13 @@ function answer(seen: LimiterState, call: Call) {
 function explained(seen: LimiterState): readonly string[] {
   const violations = listViolations(RATE_LIMITER, seen, AT);
   const rule = RULES.find(({ matches }) => matches(violations) !== null);
-  const candidates = rule?.suspects(rule.matches(violations) ?? '', seen) ?? [];
-  const facts = { picture: seen, pictureId: evidenceId(1), answer: (call: Call) => answer(seen, call) };
+  const candidates = rule?.candidates(rule.matches(violations) ?? '', seen) ?? [];
+  const facts = { state: seen, stateId: evidenceId(1), getResponse: (call: Call) => answer(seen, call) };
   const standing = candidates.filter(({ assess }) => assess(facts).status === 'supported');
-  return standing.map(({ cause, cure }) =>
+  return standing.map(({ cause, repair }) =>
     [
       `${cause.class}/${cause.target}`,
-      ...(cure?.steps ?? []).map((step) => ('action' in step ? `${step.action} ${step.target}` : '')),
+      ...(repair?.steps ?? []).map((step) => ('action' in step ? `${step.action} ${step.target}` : '')),
     ].join(' > '),
   );
 }

@@ -20,12 +20,12 @@ const PATIENT = { deadlineMs: 30_000 };
  * Lists violations by check and target. Skips the latency check, which mostly measures the machine that runs the tests.
  */
 const brokenIn = (state: RedisState): readonly string[] =>
-  REDIS.invariants
+  REDIS.checks
     .filter(({ name }) => name !== 'answers-quick')
     .flatMap(({ name, check }) => check(state).broken.map(({ target }) => `${name} ${target}`));
 
 const isKnown = (state: RedisState, name: string): boolean =>
-  REDIS.invariants.find((invariant) => invariant.name === name)?.check(state).known ?? false;
+  REDIS.checks.find((invariant) => invariant.name === name)?.check(state).known ?? false;
 
 const silence = ({ address }: TestServer): string => `answers ${address}`;
 
@@ -217,7 +217,7 @@ describe('the observer of a real Redis', () => {
         await ask('CLUSTER', 'ADDSLOTSRANGE', '0', '16000');
         const { observe } = observer([address]);
         const state = await observe('vitals');
-        const { broken } = REDIS.invariants.find(({ name }) => name === 'slots-covered')?.check(state) ?? {};
+        const { broken } = REDIS.checks.find(({ name }) => name === 'slots-covered')?.check(state) ?? {};
         expect(broken).toEqual([
           { target: 'cluster', severity: 'critical', message: '383 of 16384 slots have no owner' },
         ]);

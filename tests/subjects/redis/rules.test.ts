@@ -21,20 +21,20 @@ const answersOf =
 
 /** Returns the supported or pending causes from the rule that matches the violations, highest confidence first. */
 function standing(seen: RedisState) {
-  const violations = REDIS.invariants.flatMap(({ name, check }) =>
+  const violations = REDIS.checks.flatMap(({ name, check }) =>
     check(seen).broken.map((one) => ({ ...one, invariant: name, fingerprint: name, since: seen.at })),
   );
   const rule = REDIS.rules.find(({ matches }) => matches(violations) !== null);
   const target = rule?.matches(violations) ?? '';
-  return (rule?.suspects(target, seen) ?? [])
+  return (rule?.candidates(target, seen) ?? [])
     .map((suspect) => ({
       suspect,
-      assessed: suspect.assess({ picture: seen, pictureId: evidenceId(1), answer: answersOf(seen) }),
+      assessed: suspect.assess({ state: seen, stateId: evidenceId(1), getResponse: answersOf(seen) }),
     }))
     .filter(({ assessed }) => assessed.status === 'supported' || assessed.tooEarly)
     .sort((a, b) => b.assessed.confidence - a.assessed.confidence)
     .map(({ suspect, assessed }) => {
-      const step = suspect.cure?.steps[0];
+      const step = suspect.repair?.steps[0];
       const end = assessed.tooEarly ? 'wait' : step?.kind === 'action' ? step.action : 'a person';
       return `${suspect.cause.class}: ${end}`;
     });

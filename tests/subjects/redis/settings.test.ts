@@ -20,10 +20,7 @@ describe('a Redis subject in medic.yaml', () => {
   });
 
   it('rejects a password in an address without echoing it', () => {
-    const { redis } = REDIS_ONBOARDING.fromCommandLine(
-      { entrance: 'redis', value: 'redis://u:geheim@10.0.1.4' },
-      {},
-    ) as {
+    const { redis } = REDIS_ONBOARDING.fromCommandLine({ flag: 'redis', value: 'redis://u:geheim@10.0.1.4' }, {}) as {
       redis: object;
     };
     expect(parseSubject(described(redis))).toBe(
@@ -32,7 +29,7 @@ describe('a Redis subject in medic.yaml', () => {
   });
 
   it('takes the user from the address and the password from REDISCLI_AUTH', () => {
-    const flags = { entrance: 'redis', value: 'redis://medic@10.0.1.4', ca: '/ca.pem' };
+    const flags = { flag: 'redis', value: 'redis://medic@10.0.1.4', ca: '/ca.pem' };
     expect(REDIS_ONBOARDING.fromCommandLine(flags, { REDISCLI_AUTH: 'geheim' })).toEqual({
       redis: {
         ...{ endpoints: ['redis://10.0.1.4'], username: 'medic', password: { env: 'REDISCLI_AUTH' } },

@@ -47,18 +47,18 @@ describe('start-store', () => {
       const at = (time: string) => `2026-11-30T14:0${time}.000Z`;
       const ended = died({ ...end, startedAt: at(startedAt), finishedAt: at(finishedAt) });
       const state = withStore(healthy(), 'tikv-2', { witness: ended });
-      expect(startStore.askFirst?.(state, 'tikv-2', runs)).toMatch(
+      expect(startStore.requiresApproval?.(state, 'tikv-2', runs)).toMatch(
         /^tikv-2 was started 2 times and crashed again \d+ s after the last start: another restart needs a person$/,
       );
     },
   );
 
   it('requires no approval after a first exit, or if the store was serving before it was killed', () => {
-    expect(startStore.askFirst?.(justKilled(), 'tikv-2', 0)).toBeNull();
+    expect(startStore.requiresApproval?.(justKilled(), 'tikv-2', 0)).toBeNull();
     const times = { startedAt: '2026-11-30T14:00:00.000Z', finishedAt: '2026-11-30T14:00:20.000Z' };
     const hit = withStore(healthy(), 'tikv-2', { witness: died({ ...times, signal: 'SIGKILL' }) });
-    expect(startStore.askFirst?.(hit, 'tikv-2', 1)).toBeNull();
-    expect(startStore.askFirst?.(withStore(healthy(), 'tikv-2', { witness: nothing }), 'tikv-2', 1)).toBeNull();
+    expect(startStore.requiresApproval?.(hit, 'tikv-2', 1)).toBeNull();
+    expect(startStore.requiresApproval?.(withStore(healthy(), 'tikv-2', { witness: nothing }), 'tikv-2', 1)).toBeNull();
   });
 
   it('is allowed while PD is unreadable, because only the process status matters', () => {

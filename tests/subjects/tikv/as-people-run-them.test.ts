@@ -8,7 +8,7 @@ import { ANSWERS, fact, healthy, leadership, pdStore, REFUSED, secondsAgo, withS
 
 /** Lists every violation that would open a ticket, as `invariant target: message`. */
 const filed = (state: TikvState): string[] =>
-  TIKV.invariants
+  TIKV.checks
     .filter(({ use }) => use === 'files')
     .flatMap(({ name, check }) => check(state).broken.map(({ target, message }) => `${name} ${target}: ${message}`));
 
@@ -85,15 +85,15 @@ describe('a leader eviction', () => {
 describe('paused balance schedulers', () => {
   const paused = ['balance-hot-region-scheduler', 'balance-leader-scheduler', 'balance-region-scheduler'];
   const candidate = (names: readonly string[]) => {
-    const picture = fromOutside(ordered({ paused: fact(names) }));
+    const state = fromOutside(ordered({ paused: fact(names) }));
     const rule = RULES.find(({ name }) => name === 'moved-leaders');
-    const found = rule?.suspects('cluster', picture).find(({ cause }) => cause.class === 'scheduling-stopped');
-    return { found, says: found?.assess({ picture, pictureId: 'e1', answer: () => null }) };
+    const found = rule?.candidates('cluster', state).find(({ cause }) => cause.class === 'scheduling-stopped');
+    return { found, says: found?.assess({ state, stateId: 'e1', getResponse: () => null }) };
   };
 
   it('are left alone when all are paused, as during a restore or import', () => {
     const { found, says } = candidate(paused);
-    expect(found?.cure).toBeUndefined();
+    expect(found?.repair).toBeUndefined();
     expect(says).toMatchObject({
       status: 'supported',
       because: expect.stringMatching(/BR restore or TiDB Lightning import/),
@@ -101,17 +101,17 @@ describe('paused balance schedulers', () => {
   });
 
   it('are resumed when only some are paused', () => {
-    expect(candidate(paused.slice(0, 1)).found?.cure?.steps).toHaveLength(1);
+    expect(candidate(paused.slice(0, 1)).found?.repair?.steps).toHaveLength(1);
   });
 });
 
 describe('a permanently lost store', () => {
   const DAY = 86_400;
-  const about = (picture: TikvState) =>
-    (RULES[0]?.suspects('tikv-3', picture) ?? []).map((candidate) => ({
+  const about = (state: TikvState) =>
+    (RULES[0]?.candidates('tikv-3', state) ?? []).map((candidate) => ({
       cause: candidate.cause.class,
-      cure: candidate.cure?.title,
-      because: candidate.assess({ picture, pictureId: 'e1', answer: () => null }).because,
+      cure: candidate.repair?.title,
+      because: candidate.assess({ state, stateId: 'e1', getResponse: () => null }).because,
     }));
 
   it('stays in removal, which is cancelled only for a live store', () => {
@@ -153,8 +153,8 @@ describe('stores that lose their heartbeats together', () => {
     expect(filed(silent)).toEqual([
       'store-up cluster: PD is missing heartbeats from 3 stores at once, but 3 of them respond: the problem is PD itself or connectivity to PD',
     ]);
-    const [first] = RULES.find(({ name }) => name === 'together')?.suspects('cluster', silent) ?? [];
-    expect(first?.assess({ picture: silent, pictureId: 'e1', answer: () => null })).toMatchObject({
+    const [first] = RULES.find(({ name }) => name === 'together')?.candidates('cluster', silent) ?? [];
+    expect(first?.assess({ state: silent, stateId: 'e1', getResponse: () => null })).toMatchObject({
       status: 'supported',
     });
   });

@@ -9,8 +9,8 @@ const violation = (invariant: string, target: string | null): Violation => ({
   ...{ invariant, target, severity: 'high', message: invariant, fingerprint: `tikv:${invariant}:${target}` },
   since: '2026-01-01T00:00:00.000Z',
 });
-const asked = (...[violations, state]: Parameters<NonNullable<typeof TIKV.firstLooks>>) =>
-  TIKV.firstLooks?.(violations, state).map(describeCall) ?? [];
+const asked = (...[violations, state]: Parameters<NonNullable<typeof TIKV.initialQueries>>) =>
+  TIKV.initialQueries?.(violations, state).map(describeCall) ?? [];
 
 describe('the initial queries', () => {
   it('cover the process, log tail, port and PD entry of an unresponsive store, plus members and schedulers', () => {
@@ -40,7 +40,7 @@ describe('the initial queries', () => {
 describe('a long response', () => {
   const PD = { kind: 'http', api: 'pd', method: 'GET' } as const;
   const condensed = (call: Call, body: unknown) =>
-    TIKV.condenseAnswer?.(call, typeof body === 'string' ? body : JSON.stringify(body, null, 2));
+    TIKV.condenseResponse?.(call, typeof body === 'string' ? body : JSON.stringify(body, null, 2));
   const entry = (id: number, state_name: string) => ({
     store: { id, address: `127.0.0.1:2016${id}`, state_name, version: '8.5.0', start_timestamp: 1 },
     status: { leader_count: 6, leader_weight: 1, region_count: 18, last_heartbeat_ts: '2026-01-01T00:00:00.123Z' },

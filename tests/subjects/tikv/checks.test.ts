@@ -19,7 +19,7 @@ import {
   witness,
 } from './pictures.js';
 
-const checks = (state: TikvState) => TIKV.invariants.map((invariant) => invariant.check(state));
+const checks = (state: TikvState) => TIKV.checks.map((invariant) => invariant.check(state));
 const check = (state: TikvState, name: string) => checks(state).find(({ invariant }) => invariant === name)!;
 
 const broken = (state: TikvState) =>
@@ -39,7 +39,7 @@ describe('the health checks', () => {
   });
 
   it('open tickets for everything except latency, balance, disk space, missing peers and trend signals', () => {
-    expect(TIKV.invariants.filter(({ use }) => use === 'files').map(({ name }) => name)).toEqual([
+    expect(TIKV.checks.filter(({ use }) => use === 'files').map(({ name }) => name)).toEqual([
       'store-reachable',
       'store-up',
       'pd-members',
@@ -178,7 +178,7 @@ describe('PD', () => {
     expect(broken(state)).toEqual([
       expect.stringMatching(/^pd-quorum pd: PD has no quorum: 0 of 3 members report one/),
     ]);
-    const members = TIKV.invariants.find(({ name }) => name === 'pd-members')!.check(state);
+    const members = TIKV.checks.find(({ name }) => name === 'pd-members')!.check(state);
     expect(members).toMatchObject({ known: false, unjudged: ['pd-0', 'pd-1', 'pd-2'] });
   });
 

@@ -41,7 +41,7 @@ describe('a cluster without host access', () => {
   });
 
   it('runs every ticket-opening health check except the write probe', () => {
-    const filing = PROD.invariants.filter(({ use }) => use === 'files');
+    const filing = PROD.checks.filter(({ use }) => use === 'files');
     expect(filing.map(({ name }) => name)).not.toContain('probe-ok');
     expect(filing.every((invariant) => invariant.check(fromOutside()).known)).toBe(true);
     expect(PROD.name).toBe('prod');
@@ -50,8 +50,8 @@ describe('a cluster without host access', () => {
 
   it('keeps host queries in its hypotheses, without using a lab tool for them', () => {
     const rule = PROD.rules.find((one) => one.matches(SICK) !== null)!;
-    const candidates = rule.suspects('tikv-2', fromOutside());
-    const shell = candidates.flatMap(({ looks }) => looks).filter(({ kind }) => kind === 'shell');
+    const candidates = rule.candidates('tikv-2', fromOutside());
+    const shell = candidates.flatMap(({ queries }) => queries).filter(({ kind }) => kind === 'shell');
     expect(shell).toContainEqual({ kind: 'shell', host: 'hosts', command: 'inspect tikv-2' });
     expect(shell.every((call) => call.kind === 'shell' && call.host === 'hosts')).toBe(true);
 
@@ -59,11 +59,11 @@ describe('a cluster without host access', () => {
     let port = 'connection refused';
     let state = fromOutside();
     const facts = {
-      get picture() {
+      get state() {
         return state;
       },
-      pictureId: 'e1',
-      answer: (call: Call) => {
+      stateId: 'e1',
+      getResponse: (call: Call) => {
         asked.push(call);
         const failure = call.kind === 'shell' ? `${NOT_AVAILABLE}no access to the hosts of prod` : port;
         return { evidence: { id: 'e2', exit: null, failure, call }, body: '' };
@@ -108,9 +108,9 @@ describe('a cluster with host access', () => {
   /** Builds facts from the systemd unit status, the log tail and a port that refuses connections. */
   const told = (shown: string, logged: string) =>
     ({
-      picture: state(),
-      pictureId: 'e1',
-      answer: (call: Call) =>
+      state: state(),
+      stateId: 'e1',
+      getResponse: (call: Call) =>
         call.kind === 'shell' && call.command === inspect.command
           ? { evidence: { id: 'e2', exit: 0 }, body: shown }
           : call.kind === 'shell' && call.command === log.command
@@ -121,12 +121,12 @@ describe('a cluster with host access', () => {
     }) as unknown as Facts<TikvState>;
   const assess = (name: string, shown: string, logged = '') =>
     rule
-      .suspects('tikv-2', state())
+      .candidates('tikv-2', state())
       .find(({ cause }) => cause.class === name)!
       .assess(told(shown, logged));
 
   it('uses the queries of its own service manager', () => {
-    const looks = rule.suspects('tikv-2', state()).flatMap((candidate) => candidate.looks);
+    const looks = rule.candidates('tikv-2', state()).flatMap((candidate) => candidate.queries);
     expect(looks).toContainEqual(inspect);
     expect(looks).toContainEqual(log);
     expect(KEPT.promptContext).toContain('runs as a systemd unit');
@@ -144,7 +144,7 @@ describe('a cluster with host access', () => {
       because: 'the host shows tikv-2 exited 137, died; status port: connection refused',
       for: ['e2', 'e3'],
     });
-    expect(KEPT.describeAnswer?.(inspect, killed)).toBe('tikv-2 exited 137, died');
+    expect(KEPT.describeResponse?.(inspect, killed)).toBe('tikv-2 exited 137, died');
     const start = KEPT.actions.find(({ name }) => name === 'start-store')!;
     const command = 'systemctl start tikv-20160';
     expect(start.call('tikv-2', state())).toEqual({ kind: 'shell', host: 'kv-3', command });
@@ -183,7 +183,7 @@ describe('a cluster with host access', () => {
       status: 'open',
       because: 'the host returned no status (its unit is not-found)',
     });
-    expect(KEPT.describeAnswer?.(inspect, absent)).toBe('its unit is not-found');
+    expect(KEPT.describeResponse?.(inspect, absent)).toBe('its unit is not-found');
   });
 });
 
@@ -206,7 +206,7 @@ it('reports a filling disk even when the machine is too busy', () => {
   const full = withStore(healthy(), 'tikv-0', {
     pd: { ...pd, value: { ...pd.value, capacity: '100GiB', available: '4GiB' } },
   });
-  const space = PROD.invariants.find(({ name }) => name === 'store-has-space');
+  const space = PROD.checks.find(({ name }) => name === 'store-has-space');
   expect(space?.use).toBe('files');
   expect(space?.check({ ...full, late: 'too busy' }).broken).toMatchObject([{ target: 'tikv-0' }]);
 });

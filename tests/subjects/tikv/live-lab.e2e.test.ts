@@ -28,7 +28,7 @@ import { systemdHost } from '../../support/systemd-host.js';
 import { until } from '../../support/until.js';
 
 const { watch } = PROFILES.fast;
-const FILING = TIKV.invariants.filter(({ use }) => use === 'files');
+const FILING = TIKV.checks.filter(({ use }) => use === 'files');
 
 /** The tests share one lab and one store kill. Each test continues from the previous one. */
 describe('the observer of a live lab', () => {
@@ -106,7 +106,7 @@ describe('the observer of a live lab', () => {
       gently: computePollingBudget(PROFILES.fast, { members: inventory.pd.length, endpoints }),
     });
     const subject = createFleetTikv({ name: 'prod', hosts: [], units: () => [] });
-    const filing = subject.invariants.filter(({ use }) => use === 'files');
+    const filing = subject.checks.filter(({ use }) => use === 'files');
     let seen: unknown;
     await until(
       'a picture from outside in which everything that files is judged and holds',

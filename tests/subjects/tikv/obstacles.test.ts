@@ -187,8 +187,8 @@ describe('a full disk', () => {
   };
   const cureOf = (state: TikvState) =>
     RULES.find(({ name }) => name === 'full-disk')
-      ?.suspects('tikv-2', state)
-      .find(({ cause }) => cause.class === 'disk-full')?.cure?.steps;
+      ?.candidates('tikv-2', state)
+      .find(({ cause }) => cause.class === 'disk-full')?.repair?.steps;
 
   it('is repaired by moving a non-data file aside, which can be rolled back', () => {
     const [action, target] = ['move-file-aside', 'tikv-2 /data/core.4711'];
@@ -206,7 +206,7 @@ describe('a setting that crashes a store at every start', () => {
   it("is reverted to the unit's own value, which can be rolled back", () => {
     const [candidate] = listStoreCandidates('tikv-2', looping).filter(({ cause }) => cause.class === 'crash-loop');
     const target = `tikv-2 ${FILE}`;
-    expect(candidate?.cure?.steps).toEqual([{ kind: 'action', action: 'put-back-setting', target }]);
+    expect(candidate?.repair?.steps).toEqual([{ kind: 'action', action: 'put-back-setting', target }]);
     const action = actionNamed('put-back-setting');
     expect(action.precondition(looping, target)).toEqual({ verdict: 'yes', reason: `${FILE} sets LimitNOFILE=20` });
     expect(action.call(target, looping)).toMatchObject({
@@ -221,6 +221,6 @@ describe('a setting that crashes a store at every start', () => {
   it('is reverted only if it changed recently', () => {
     const old = healthyBut(`${FILE}:LimitNOFILE=20`);
     const [candidate] = listStoreCandidates('tikv-2', old).filter(({ cause }) => cause.class === 'crash-loop');
-    expect(candidate?.cure).toBeUndefined();
+    expect(candidate?.repair).toBeUndefined();
   });
 });

@@ -26,9 +26,9 @@ const ORDERS: readonly [string, string] = ['moved-leaders', 'cluster'];
 
 /** Returns the repair that a rule has for a cause in this cluster state. */
 function cureOf(state: TikvState, cause: string, [rule, target] = ORDERS) {
-  const candidates = RULES.find(({ name }) => name === rule)!.suspects(target, state);
+  const candidates = RULES.find(({ name }) => name === rule)!.candidates(target, state);
   const candidate = candidates.find((one) => one.cause.class === cause)!;
-  const drafts = candidate.cure?.steps ?? [];
+  const drafts = candidate.repair?.steps ?? [];
   return {
     cause: candidate.cause,
     steps: drafts.flatMap((draft) => (draft.kind === 'action' ? [`${draft.action} ${draft.target}`] : [])),

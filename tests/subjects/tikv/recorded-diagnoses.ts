@@ -116,7 +116,7 @@ function signsIn(moments: readonly Moment[], untilS: number): readonly string[] 
   const runs = new Map<string, number>();
   const signs = new Map<string, number>();
   for (const { s, picture } of moments.filter((moment) => moment.s >= 0 && moment.s <= untilS)) {
-    const broken = TIKV.invariants
+    const broken = TIKV.checks
       .filter(({ name }) => name !== 'leaders-balanced')
       .flatMap((invariant) => invariant.check(picture).broken.map(({ target }) => signOf(invariant.name, target)));
     for (const sign of [...runs.keys()]) if (!broken.includes(sign)) runs.delete(sign);

@@ -61,7 +61,7 @@ function watched(moments: readonly Moment[], by: Filed['by']): readonly Filed[] 
  * informational.
  */
 const invariantsFor = (by: Filed['by']) =>
-  TIKV.invariants.filter(({ name, use }) => use === 'files' || (by === 'shown' && DIAGNOSED.has(name)));
+  TIKV.checks.filter(({ name, use }) => use === 'files' || (by === 'shown' && DIAGNOSED.has(name)));
 
 const DIAGNOSED = new Set(['peers-fast', 'store-not-slow', 'leaders-fast', 'leaders-stay', 'store-has-space']);
 
@@ -69,7 +69,7 @@ const DIAGNOSED = new Set(['peers-fast', 'store-not-slow', 'leaders-fast', 'lead
  * Excludes the scheduler configuration check, because most recordings did not query that configuration. A live PD
  * provides it.
  */
-const ANSWERED = TIKV.invariants.filter(({ name }) => name !== 'orders-as-shipped');
+const ANSWERED = TIKV.checks.filter(({ name }) => name !== 'orders-as-shipped');
 
 /** The outcome of an investigation. */
 export interface Story {
@@ -93,7 +93,7 @@ export interface Investigation {
  * query first waits for one sample.
  */
 export async function investigate({ moments, filed, proposals = [] }: Investigation): Promise<Story> {
-  const reasoner = createRulesReasoner({ ...TIKV, invariants: ANSWERED });
+  const reasoner = createRulesReasoner({ ...TIKV, checks: ANSWERED });
   const bodies = new Map<EvidenceId, string>();
   const evidence: Evidence[] = [];
   const steps: NextStep[] = [];

@@ -199,7 +199,7 @@ describe('the queries of the rules', () => {
     const calls = Object.entries(targets).flatMap(([name, list]) =>
       list.flatMap((target) => {
         const rule = TIKV.rules.find((one) => one.name === name);
-        return (rule?.suspects(target, healthy()) ?? []).flatMap(({ looks }) => looks);
+        return (rule?.candidates(target, healthy()) ?? []).flatMap(({ queries }) => queries);
       }),
     );
     expect(calls.length).toBeGreaterThan(10);

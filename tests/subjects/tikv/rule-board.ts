@@ -18,11 +18,11 @@ export interface Reply {
 }
 
 /** Builds facts in which evidence e1 is the cluster state and the replies follow in order from e2. */
-function factsOf(picture: TikvState, replies: readonly Reply[]): Facts<TikvState> {
+function factsOf(state: TikvState, replies: readonly Reply[]): Facts<TikvState> {
   return {
-    picture,
-    pictureId: evidenceId(1),
-    answer: (call) => {
+    state,
+    stateId: evidenceId(1),
+    getResponse: (call) => {
       const index = replies.findIndex((reply) => serializeCall(reply.call) === serializeCall(call));
       const reply = replies[index];
       if (!reply) return null;
@@ -58,7 +58,7 @@ export function board(
 ) {
   const rule = rules.find(({ name }) => name === ruleName)!;
   const entries = rule
-    .suspects(target, state)
+    .candidates(target, state)
     .map(({ cause, assess }): [string, Assessment] => [formatCause(cause), assess(factsOf(state, replies))]);
   return Object.fromEntries(entries);
 }

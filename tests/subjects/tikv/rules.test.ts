@@ -40,7 +40,7 @@ function followed(...violations: readonly Violation[]): string | null {
 
 function suspected(state: TikvState): string[] {
   const symptoms = RULES.find(({ name }) => name === 'symptoms-only')!;
-  return symptoms.suspects('cluster', state).map(({ cause }) => formatCause(cause));
+  return symptoms.candidates('cluster', state).map(({ cause }) => formatCause(cause));
 }
 
 describe('rule selection', () => {
@@ -107,9 +107,11 @@ describe('a dead store', () => {
     const found = board(justKilled(), [dead({ stoppedByRequest: true, exitCode: 0 }), refuses]);
     expect(found['process-dead/tikv-2']).toMatchObject({ status: 'refuted', against: ['e2'] });
     expect(found['stopped-by-request/tikv-2']).toMatchObject({ status: 'supported', for: ['e2'] });
-    const stopped = RULES[0]!.suspects('tikv-2', healthy()).find(({ cause }) => cause.class === 'stopped-by-request')!;
-    expect(stopped).toMatchObject({ ending: { conclusion: 'expected' } });
-    expect(stopped.cure).toBeUndefined();
+    const stopped = RULES[0]!
+      .candidates('tikv-2', healthy())
+      .find(({ cause }) => cause.class === 'stopped-by-request')!;
+    expect(stopped).toMatchObject({ outcome: { conclusion: 'expected' } });
+    expect(stopped.repair).toBeUndefined();
   });
 
   it('stays an open hypothesis while the host gives no usable response', () => {
@@ -176,8 +178,8 @@ describe('a crash loop', () => {
   it('of PD members leaves the lost quorum to an operator, quoting their last log lines', () => {
     const looping = { witness: died(again) };
     const state = withPd(withPd(pdUnreadable(), 'pd-0', looping), 'pd-2', looping);
-    const [lost, ...rivals] = RULES.find(({ name }) => name === 'pd-trouble')!.suspects('pd', state);
-    expect(lost!.cure).toBeUndefined();
+    const [lost, ...rivals] = RULES.find(({ name }) => name === 'pd-trouble')!.candidates('pd', state);
+    expect(lost!.repair).toBeUndefined();
     expect(rivals).toEqual([]);
     const replies = ['pd-0', 'pd-2'].flatMap((name) => [
       host(died(again).value, name),
@@ -274,8 +276,8 @@ describe('a PD failure', () => {
   const twoGone = (changes: Parameters<typeof died>[0] = {}) =>
     withPd(withPd(pdUnreadable(), 'pd-0', { witness: died() }), 'pd-2', { witness: died(changes) });
   const cureOf = (state: TikvState) => {
-    const [lost] = RULES.find(({ name }) => name === 'pd-trouble')!.suspects('pd', state);
-    return lost?.cure?.steps.map((step) => (step.kind === 'action' ? `${step.action} ${step.target}` : ''));
+    const [lost] = RULES.find(({ name }) => name === 'pd-trouble')!.candidates('pd', state);
+    return lost?.repair?.steps.map((step) => (step.kind === 'action' ? `${step.action} ${step.target}` : ''));
   };
 
   it('repairs a lost quorum by restoring, one at a time, each member that was not stopped on request', () => {

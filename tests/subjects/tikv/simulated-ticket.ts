@@ -56,8 +56,8 @@ export async function simulate(scene: Scene, origin: string): Promise<SimulatedE
 
   const add = async (call: Call | null, { exit, body, failure }: ReturnType<typeof answerTo>) => {
     const isGood = call !== null && (exit === 0 || exit === 200);
-    const says = isGood ? TIKV.describeAnswer?.(call, body) : null;
-    const excerpt = isGood ? TIKV.condenseAnswer?.(call, body) : null;
+    const says = isGood ? TIKV.describeResponse?.(call, body) : null;
+    const excerpt = isGood ? TIKV.condenseResponse?.(call, body) : null;
     const seen = { id: evidenceId(evidence.length + 1), at: instant(Date.parse(AT)), host: 'lab', call, exit, body };
     const more = { durationMs: 5, ...(says ? { says } : {}), ...(excerpt ? { excerpt } : {}) };
     const found = await describeEvidence({ ...seen, ...more, ...(failure ? { failure } : {}) }, { store, known: [] });
@@ -78,7 +78,7 @@ export async function simulate(scene: Scene, origin: string): Promise<SimulatedE
     if (violations.length === 0 && turn > 1) return { kind: 'self-cleared', steps, cause: cause(), turns: turn - 1 };
     const pictureId = await add(null, { exit: 0, body: JSON.stringify(state) });
     if (turn === 1)
-      for (const call of TIKV.firstLooks?.(violations, state) ?? []) await add(call, answerTo(call, state));
+      for (const call of TIKV.initialQueries?.(violations, state) ?? []) await add(call, answerTo(call, state));
     const digest: ReasonerInput = {
       ...{
         ticket: ticketId('tikv', 1),

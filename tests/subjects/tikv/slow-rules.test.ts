@@ -139,8 +139,8 @@ describe('a store that is being removed', () => {
       const state = withStore(healthy(), 'tikv-2', { pd });
       expect(supportedIn(state)).toEqual(['store-offline/tikv-2']);
     }
-    const candidate = RULES[0]!.suspects('tikv-2', healthy()).find(({ cause }) => cause.class === 'store-offline')!;
-    expect(candidate.cure).toBeUndefined();
+    const candidate = RULES[0]!.candidates('tikv-2', healthy()).find(({ cause }) => cause.class === 'store-offline')!;
+    expect(candidate.repair).toBeUndefined();
   });
 });
 

@@ -44,7 +44,7 @@ interface Served {
 
 const LIMITER: Subject<Served> = {
   name: 'limiter',
-  invariants: [
+  checks: [
     {
       ...{ name: 'limit-kept', title: 'no more is admitted than the limit', use: 'files' },
       check: ({ admitted }) => ({

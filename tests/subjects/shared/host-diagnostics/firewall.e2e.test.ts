@@ -36,10 +36,10 @@ describeNamespaces('real firewalls and shapers', () => {
     const stores = network.names.map((name) => ({ ...base.vitals.stores[0], name }));
     const picture = { ...base, vitals: { ...base.vitals, stores }, units, hosts };
     const rival = { cause: { class: 'cpu-starved', target: 'kv-1' }, assess: () => ({ status: 'supported' }) };
-    const facts = { picture, pictureId: 'e1', answer: () => ({ evidence: { id: 'e2', exit: 1 }, body: '' }) };
+    const facts = { state: picture, stateId: 'e1', getResponse: () => ({ evidence: { id: 'e2', exit: 1 }, body: '' }) };
     const judged = withHostFaultCandidates('kv-1', picture, [rival]).map((candidate) => [
       candidate.cause.class,
-      { ...candidate.assess(facts), cure: candidate.cure },
+      { ...candidate.assess(facts), cure: candidate.repair },
     ]);
     return { picture, ...Object.fromEntries(judged) };
   }
@@ -173,7 +173,7 @@ describeNamespaces('real firewalls and shapers', () => {
         'packet-filter': { cure },
       } = await diagnose();
       const action = ACTIONS.find(({ name }) => name === 'delete-filter-rule');
-      expect(action.askFirst(picture, cure.steps[0].target, 0) !== null).toBe(asks);
+      expect(action.requiresApproval(picture, cure.steps[0].target, 0) !== null).toBe(asks);
     },
   );
 

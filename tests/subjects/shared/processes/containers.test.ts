@@ -15,7 +15,7 @@ const CONTAINERS = [
   container('kv-4', 'docker', false),
 ];
 const MANAGER = createServicesManager(() => CONTAINERS);
-const { commandClassifiers, httpClassifiers, hostLooks } = createFleetTikv({
+const { commandClassifiers, httpClassifiers, exampleHostCommands } = createFleetTikv({
   ...{ name: 'prod', hosts: CONTAINERS.map(({ host }) => host), units: () => CONTAINERS },
 });
 
@@ -36,7 +36,7 @@ describe('the classification of container engine commands', () => {
 
   it('treats status polling and the commands suggested to the model as read-only', () => {
     for (const { command, host } of MANAGER.everyNode()) expect(judged(command, host)).toEqual({ kind: 'read' });
-    const looks = hostLooks?.() ?? [];
+    const looks = exampleHostCommands?.() ?? [];
     expect(looks).toContain('sudo -n podman logs --tail 50 CONTAINER');
     for (const look of looks) expect(judged(look.replace('CONTAINER', 'tikv-20160'))).toEqual({ kind: 'read' });
   });

@@ -12,7 +12,7 @@ const UNITS: Service[] = [
   { ...unit('kv-4:20160', 'kv-4'), systemd: 'user' },
 ];
 const SYSTEMD = createServicesManager(() => UNITS);
-const { commandClassifiers, httpClassifiers, hostLooks } = createFleetTikv({
+const { commandClassifiers, httpClassifiers, exampleHostCommands } = createFleetTikv({
   ...{ name: 'prod', hosts: ['kv-1', 'kv-2', 'kv-4'], units: () => UNITS },
 });
 
@@ -43,7 +43,7 @@ describe('the classification of systemctl commands', () => {
   });
 
   it('treats the commands suggested to the model as read-only, and suggests no lab commands', () => {
-    const looks = hostLooks?.() ?? [];
+    const looks = exampleHostCommands?.() ?? [];
     expect(looks.map((look) => look.split(' ').slice(0, 3).join(' '))).toEqual([
       'systemctl show UNIT',
       'journalctl -q -n',

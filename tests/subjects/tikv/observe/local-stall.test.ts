@@ -25,7 +25,7 @@ const seenAfter = (state: TikvState, lostMs: number): TikvState => ({
 });
 
 const broken = (state: TikvState) =>
-  TIKV.invariants
+  TIKV.checks
     .map((invariant) => invariant.check(state))
     .flatMap((check) => check.broken.map(({ target }) => `${check.invariant} ${target ?? '-'}`));
 
@@ -78,7 +78,7 @@ describe('Medic on an overloaded machine', () => {
   it('does not report a loss of PD quorum in a lab on the same machine', () => {
     expect(broken(quorumLost())).toContain('pd-quorum pd');
     expect(broken(late(quorumLost()))).toEqual([]);
-    const quorum = TIKV.invariants.find(({ name }) => name === 'pd-quorum')!;
+    const quorum = TIKV.checks.find(({ name }) => name === 'pd-quorum')!;
     expect(quorum.check(late(quorumLost()))).toEqual({ invariant: 'pd-quorum', known: false, broken: [], late: true });
   });
 
@@ -87,7 +87,7 @@ describe('Medic on an overloaded machine', () => {
   });
 
   it('marks a check as late only if the load made its result unknown', () => {
-    const reachable = TIKV.invariants.find(({ name }) => name === 'store-reachable')!;
+    const reachable = TIKV.checks.find(({ name }) => name === 'store-reachable')!;
     const told = (state: TikvState) => reachable.check(late(state));
     expect(told(withStore(healthy(), 'tikv-1', { reach: SILENT }))).toMatchObject({ unjudged: ['tikv-1'], late: true });
     expect(told(withStore(healthy(), 'tikv-1', { reach: nothing }))).not.toHaveProperty('late');
@@ -107,8 +107,8 @@ describe('Medic on an overloaded machine', () => {
   });
 
   it('still reports a healthy cluster as healthy', () => {
-    expect(TIKV.invariants.map((invariant) => invariant.check(late(healthy())))).toEqual(
-      TIKV.invariants.map((invariant) => invariant.check(healthy())),
+    expect(TIKV.checks.map((invariant) => invariant.check(late(healthy())))).toEqual(
+      TIKV.checks.map((invariant) => invariant.check(healthy())),
     );
   });
 });

@@ -38,10 +38,10 @@ describe('an external cluster', () => {
         'tikv2:20160',
         'tikv3:20160',
       ]);
-      expect(cluster.nodeAt?.('tikv1:20160')).toBe('kv-b:20160');
+      expect(cluster.findNodeAt?.('tikv1:20160')).toBe('kv-b:20160');
       expect(Object.values(cluster.endpoints())).toContain('tikv-status');
-      expect(cluster.hostless).toBe('not available: Medic has no access to the hosts of prod');
-      expect(state.vitals.stores[0]?.witness).toMatchObject({ known: false, reason: cluster.hostless });
+      expect(cluster.noHostReason).toBe('not available: Medic has no access to the hosts of prod');
+      expect(state.vitals.stores[0]?.witness).toMatchObject({ known: false, reason: cluster.noHostReason });
 
       const call = { kind: 'http', api: 'pd', method: 'GET', path: '/pd/api/v1/regions' } as const;
       const heavy = { status: null, failure: expect.stringContaining('too expensive') };
@@ -74,7 +74,7 @@ describe('an external cluster', () => {
       const violations = listViolations(subject, after, after.at);
       expect(violations).toMatchObject([{ invariant: 'pd-cluster-id', severity: 'critical' }]);
       const rule = subject.rules.find(({ matches }) => matches(violations) !== null)!;
-      expect(rule.suspects('pd', after).map(({ cause, cure }) => [cause.class, cure])).toEqual([
+      expect(rule.candidates('pd', after).map(({ cause, repair }) => [cause.class, repair])).toEqual([
         ['pd-data-lost', undefined],
       ]);
     }));
@@ -92,7 +92,7 @@ describe('an external cluster', () => {
       const state = await second.observer.observe('vitals');
       expect(state.vitals.pd.map(({ name }) => name).sort()).toEqual(['pd0', 'pd1', 'pd2']);
       expect(state.vitals.stores).toHaveLength(4);
-      const quorum = second.subject.invariants.find(({ name }) => name === 'pd-quorum')!;
+      const quorum = second.subject.checks.find(({ name }) => name === 'pd-quorum')!;
       expect(quorum.check(state)).toMatchObject({ known: true, broken: [{ target: 'pd', severity: 'critical' }] });
       await second.observer.close();
     }));

@@ -14,6 +14,6 @@ describe('a subject opened from a recorded cluster state', () => {
     const state = { ...healthy(), ...seen };
     const { subject } = openRecorded(state);
     expect(subject.actions.find(({ name }) => name === 'start-store')?.call('tikv-2', state)).toEqual(call);
-    expect(subject.invariants.find(({ name }) => name === 'probe-ok')?.use).toBe(probe);
+    expect(subject.checks.find(({ name }) => name === 'probe-ok')?.use).toBe(probe);
   });
 });

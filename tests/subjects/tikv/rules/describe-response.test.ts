@@ -5,7 +5,7 @@ import { TIKV } from '../../../../subjects/tikv/lab.js';
 const shell = (command: string): Call => ({ kind: 'shell', host: 'lab', command });
 const pd = (path: string): Call => ({ kind: 'http', api: 'pd', method: 'GET', path });
 const said = (call: Call, body: unknown) =>
-  TIKV.describeAnswer?.(call, typeof body === 'string' ? body : JSON.stringify(body, null, 2));
+  TIKV.describeResponse?.(call, typeof body === 'string' ? body : JSON.stringify(body, null, 2));
 
 const DEAD = {
   name: 'tikv-2',
