@@ -1,6 +1,6 @@
 import { setTimeout as pause } from 'node:timers/promises';
 import { MedicError } from '../../src/domain/errors.js';
-import { isAlive } from '../instance/process/identity.js';
+import { isAlive } from '../../src/util/process-identity.js';
 import { getHomeLockHolder, readInstance } from '../instance/process/instance.js';
 import { EXIT } from './exit-codes.js';
 import type { Screen } from './screen.js';

@@ -10,7 +10,7 @@ import { type LabFile, labPaths, readLabFile, readStateFile, writeLabFile } from
 import { startGuardian } from './guardian.js';
 import type { LabKind } from './kind.js';
 import { claimPorts } from './ports.js';
-import { isAlive, lookAtProcess, type ProcessIdentity } from './process-look.js';
+import { lookAtProcess, type ProcessIdentity } from './process-look.js';
 import { createSupervisor, endLeftovers } from './supervisor.js';
 import { writeTool } from './tool.js';
 
@@ -51,7 +51,7 @@ export async function startLabd<Shape extends object, Role extends string>(
 ): Promise<Labd> {
   const { dir, profile } = place;
   const self = identityOfSelf();
-  lockFolder(dir, self);
+  lockFolder(dir);
   const before = readLabFile(dir);
   const shape = agreeShape(kind, { made: before?.shape as Shape | undefined, wished: place.wished });
   const saved = readStateFile(dir);
@@ -91,10 +91,10 @@ function identityOfSelf(): ProcessIdentity {
   return { pid: process.pid, start: lookAtProcess(process.pid)?.start ?? '' };
 }
 
-function lockFolder(dir: string, self: ProcessIdentity): void {
+function lockFolder(dir: string): void {
   const lock = withReason(dir, () => {
     mkdirSync(dir, { recursive: true, mode: 0o700 });
-    return acquireLock({ file: labPaths(dir).lock, isAlive }, self);
+    return acquireLock(labPaths(dir).lock);
   });
   if (!lock.taken) throw new MedicError('MEDIC_LAB_RUNNING', `labd ${lock.holder.pid} already runs the lab in ${dir}`);
 }

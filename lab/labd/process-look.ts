@@ -1,4 +1,4 @@
-import { readFileSync } from 'node:fs';
+import { isAlive as isProcessAlive, readProcessStat } from '../../src/util/process-identity.js';
 
 /** Identifies a process unambiguously. PIDs are reused, but a PID plus its start time is unique until the next boot. */
 export interface ProcessIdentity {
@@ -18,18 +18,13 @@ export interface ProcessLook extends ProcessIdentity {
  * systems.
  */
 export function lookAtProcess(pid: number): ProcessLook | undefined {
-  const stat = readStat(pid);
-  if (stat === undefined) return undefined;
-  // The command name in the second field may contain spaces and parentheses.
-  const fields = stat.slice(stat.lastIndexOf(')') + 2).split(' ');
-  const [state, start] = [fields[0], fields[19]];
-  return state === undefined || start === undefined ? undefined : { pid, state, start };
+  const stat = readProcessStat(pid);
+  return stat && { pid, state: stat.state, start: stat.startTime };
 }
 
 /** Checks whether this exact process is still running. Zombies do not count. */
 export function isAlive({ pid, start }: ProcessIdentity): boolean {
-  const look = lookAtProcess(pid);
-  return look !== undefined && look.start === start && !['Z', 'X'].includes(look.state);
+  return start !== '' && isProcessAlive({ pid, startTime: start });
 }
 
 /** Sends a signal to this exact process. Returns `gone` if it has exited or its PID has been reused. */
@@ -41,13 +36,5 @@ export function signalProcess(target: ProcessIdentity, signal: NodeJS.Signals): 
   } catch (error) {
     if ((error as NodeJS.ErrnoException).code === 'ESRCH') return 'gone';
     throw error;
-  }
-}
-
-function readStat(pid: number): string | undefined {
-  try {
-    return readFileSync(`/proc/${pid}/stat`, 'utf8');
-  } catch {
-    return undefined;
   }
 }

@@ -8,7 +8,7 @@ import { filesBelow, hashOf, readStamp } from './stamp.mjs';
  * Compiles the sources into dist/ and bundles the workflows, unless dist/.built already contains the hash of the
  * current sources. Throws MEDIC_SETUP_BUILD on failure.
  *
- * Non-TypeScript files (.proto, Markdown, YAML) are not copied, because the code reads them from the package root.
+ * Other files (.proto, Markdown, YAML) are not copied, because the code reads them from the package root.
  */
 export async function requireBuild({ root, env, tell }) {
   const stamp = join(root, 'dist', '.built');
@@ -42,7 +42,7 @@ function sourcesOf(root) {
   const { include, exclude = settings('tsconfig.json').exclude ?? [] } = settings('tsconfig.build.json');
   const left = exclude.map((folder) => join(root, folder, '/'));
   return include
-    .flatMap((folder) => filesBelow(join(root, folder), (name) => name.endsWith('.ts')))
+    .flatMap((folder) => filesBelow(join(root, folder), (name) => /\.[jt]s$/.test(name)))
     .filter((file) => !left.some((folder) => file.startsWith(folder)));
 }
 
@@ -56,7 +56,7 @@ function settingsOf(root) {
 // tsc never deletes the output of a removed source file, and imports would still resolve to the stale module.
 function removeOrphans(root, sources) {
   const dist = join(root, 'dist');
-  const expected = new Set(sources.map((file) => relative(root, file).replace(/\.ts$/, '')));
+  const expected = new Set(sources.map((file) => relative(root, file).replace(/\.[jt]s$/, '')));
   for (const file of filesBelow(dist, (name) => /\.(js|js\.map|d\.ts)$/.test(name))) {
     if (!expected.has(relative(dist, file).replace(/\.(js|js\.map|d\.ts)$/, ''))) rmSync(file);
   }

@@ -4,6 +4,7 @@ import { tmpdir } from 'node:os';
 import { dirname, join } from 'node:path';
 import { afterEach } from '@jest/globals';
 
+const COPIED = ['scripts', 'src/util/process-lock.js', 'src/util/process-identity.js', 'tsconfig.build.json'];
 const made: string[] = [];
 
 afterEach(() => {
@@ -17,9 +18,11 @@ afterEach(() => {
 export function fixtureRoot(files: Record<string, string> = {}): string {
   const root = mkdtempSync(join(tmpdir(), 'medic-root-'));
   made.push(root);
-  for (const name of ['scripts', 'tsconfig.build.json']) cpSync(name, join(root, name), { recursive: true });
+  for (const name of COPIED) cpSync(name, join(root, name), { recursive: true });
   // Loading Node's types takes 75% of the compiler's time.
-  writeFileSync(join(root, 'tsconfig.json'), readFileSync('tsconfig.json', 'utf8').replace('["node"]', '[]'));
+  const tsconfig = JSON.parse(readFileSync('tsconfig.json', 'utf8'));
+  Object.assign(tsconfig.compilerOptions, { types: [], checkJs: false });
+  writeFileSync(join(root, 'tsconfig.json'), JSON.stringify(tsconfig));
   for (const [path, text] of Object.entries({ ...PACKAGE, ...files })) {
     mkdirSync(dirname(join(root, path)), { recursive: true });
     writeFileSync(join(root, path), text, { mode: path.startsWith('bin/') ? 0o755 : 0o644 });

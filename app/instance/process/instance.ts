@@ -1,7 +1,7 @@
 import { mkdirSync, readFileSync, renameSync, writeFileSync } from 'node:fs';
 import { join, resolve } from 'node:path';
 import { MedicError } from '../../../src/domain/errors.js';
-import { type LockHolder, lockHolder, takeLock } from './lock-file.js';
+import { acquireLock, type LockHolder, readLockHolder } from '../../../src/util/process-lock.js';
 
 /** Details of a running instance that other CLI commands need. */
 export interface InstanceInfo {
@@ -47,7 +47,7 @@ export function openInstance({ home }: { home: string }): Instance {
   const folder = resolve(home);
   const lock = withUnwritableHomeError(folder, () => {
     mkdirSync(folder, { recursive: true, mode: 0o700 });
-    return takeLock(lockFile(folder));
+    return acquireLock(lockFile(folder));
   });
   if (!lock.taken) throw new MedicError('MEDIC_INSTANCE_RUNNING', describeRunningInstance({ home, ...lock.holder }));
   return {
@@ -67,7 +67,7 @@ export function openInstance({ home }: { home: string }): Instance {
  */
 export function readInstance({ home }: { home: string }): RunningInstance {
   const folder = resolve(home);
-  const holder = lockHolder(lockFile(folder));
+  const holder = readLockHolder(lockFile(folder));
   if (!holder) throw new MedicError('MEDIC_INSTANCE_NOT_RUNNING', `Medic is not running in ${home}`);
   const facts = readInstanceInfo(folder);
   // Details with a different PID were left by an earlier instance that was killed.
@@ -80,7 +80,7 @@ export function readInstance({ home }: { home: string }): RunningInstance {
 }
 
 /** Returns the process that holds the lock on `home`, even while it is starting or stopping. */
-export const getHomeLockHolder = (home: string): LockHolder | undefined => lockHolder(lockFile(resolve(home)));
+export const getHomeLockHolder = (home: string): LockHolder | undefined => readLockHolder(lockFile(resolve(home)));
 
 function describeRunningInstance({ home, pid, since }: { home: string; pid: number; since: string }): string {
   return `Medic is already running in ${home} (pid ${pid}, since ${since})`;

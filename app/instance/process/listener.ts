@@ -1,5 +1,5 @@
 import { readdirSync, readFileSync, readlinkSync } from 'node:fs';
-import { getProcessGroup } from './identity.js';
+import { readProcessStat } from '../../../src/util/process-identity.js';
 
 /** The state of a listening socket in /proc/net/tcp. */
 const LISTEN = '0A';
@@ -14,7 +14,7 @@ export function isForeignListener({ port, group }: { readonly port: number; read
     // The kernel lists sockets in several reads, and can skip one if others close in between.
     const sockets = [...getListeningSockets(port), ...getListeningSockets(port)];
     const members = readdirSync('/proc').filter(
-      (name) => /^\d+$/.test(name) && getProcessGroup(Number(name)) === group,
+      (name) => /^\d+$/.test(name) && readProcessStat(Number(name))?.group === group,
     );
     return sockets.length > 0 && !members.flatMap(getOpenFiles).some((file) => sockets.includes(file));
   } catch {

@@ -13,19 +13,23 @@ describe('two setup runs in one checkout', () => {
   it('run one after the other', async () => {
     const root = rootWithCache();
     const order: string[] = [];
+    let note = (): void => undefined;
+    const isSecondWaiting = new Promise<void>((resolve) => {
+      note = resolve;
+    });
     const slow = withSetupLock({ root, tell: quiet }, async () => {
       order.push('first begins');
-      await new Promise((resolve) => setTimeout(resolve, 300));
+      await isSecondWaiting;
       order.push('first ends');
     });
-    const second = withSetupLock({ root, tell: quiet }, async () => order.push('second begins'));
+    const second = withSetupLock({ root, tell: { note } }, async () => order.push('second begins'));
     await Promise.all([slow, second]);
     expect(order).toEqual(['first begins', 'first ends', 'second begins']);
   });
 
   it('take over the lock of a killed run immediately, without a waiting message', async () => {
     const root = rootWithCache();
-    writeFileSync(join(root, '.cache/setup.lock'), '999999999 123');
+    writeFileSync(join(root, '.cache/setup.lock'), JSON.stringify({ pid: 999_999_999, startTime: '123' }));
     const notes: string[] = [];
     const tell = { note: (text: string) => notes.push(text) };
     await expect(withSetupLock({ root, tell }, async () => 'ran')).resolves.toBe('ran');
@@ -34,7 +38,7 @@ describe('two setup runs in one checkout', () => {
 
   it('take over the lock of a killed run whose PID has been reused', async () => {
     const root = rootWithCache();
-    writeFileSync(join(root, '.cache/setup.lock'), `${process.pid} 1`);
+    writeFileSync(join(root, '.cache/setup.lock'), JSON.stringify({ pid: process.pid, startTime: '1' }));
     await expect(withSetupLock({ root, tell: quiet }, async () => 'ran')).resolves.toBe('ran');
   });
 
