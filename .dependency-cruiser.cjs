@@ -24,8 +24,9 @@ const ONE_SERVICE = '^subjects/(?!shared/)[^/]+/|^chaos/[^/]+/|^lab/';
 const PURE_SUBJECT = [
   '^src/subject/(protocol|health-check|action|diagnosis-rule|observer|settings|address|lift)\\.ts$',
   '^src/subject/capabilities/',
+  '^src/util/median\\.ts$',
   '^src/checks/outcome\\.ts$',
-  '^subjects/shared/(verdicts/|(processes|host-diagnostics)/(?!observe))',
+  '^subjects/shared/(verdicts/|initial-queries|(processes|host-diagnostics)/(?!observe))',
   '^subjects/[^/]+/(state|checks|causes|actions|rules|profiles|services|processes|prompt-context)\\.ts$',
   '^subjects/[^/]+/(commands|command-classifiers|http-classifiers|subject|lab|tools|signals)\\.ts$',
   '^subjects/[^/]+/(state|checks|causes|actions|rules)/',

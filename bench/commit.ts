@@ -1,6 +1,6 @@
-import { execFileSync } from 'node:child_process';
+import { execaSync } from 'execa';
 
-const git = (...args: readonly string[]): string => execFileSync('git', args, { encoding: 'utf8' }).trim();
+const git = (...args: readonly string[]): string => execaSync('git', args).stdout;
 
 /**
  * Returns the commit being measured, such as `82ce96f`. Appends `-changed` if any file other than results and Markdown

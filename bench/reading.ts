@@ -1,9 +1,9 @@
-import { execFile } from 'node:child_process';
 import { mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { availableParallelism, loadavg, tmpdir } from 'node:os';
 import { dirname, join } from 'node:path';
 import { setTimeout as pause } from 'node:timers/promises';
-import { parseArgs, promisify } from 'node:util';
+import { parseArgs } from 'node:util';
+import { execa } from 'execa';
 import { startAgentRun } from '../app/agents/agent-run.js';
 import { parseSubject } from '../app/config/subject.js';
 import { bringUpFleet, type RunningFleet } from '../app/instance/bring-up-fleet.js';
@@ -133,7 +133,7 @@ interface Took {
 async function timeOf(home: string, verb: string): Promise<Took> {
   const script = `TIMEFORMAT='%R %U %S'; time "$0" "$@" > /dev/null 2>&1 || true`;
   const words = ['-c', script, process.execPath, compiledFile('app/cli/main.ts'), verb, '--home', home];
-  const { stderr } = await promisify(execFile)('bash', words);
+  const { stderr } = await execa('bash', words);
   const [wall = 0, user = 0, system = 0] = stderr.trim().split(' ').map(Number);
   return { wallMs: Math.round(1_000 * wall), cpuMs: Math.round(1_000 * (user + system)) };
 }

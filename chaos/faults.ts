@@ -1,5 +1,5 @@
-import { findClosestMatch } from '../src/domain/closest.js';
 import { MedicError } from '../src/domain/errors.js';
+import { findClosestMatch } from '../src/util/closest.js';
 import type { LabSubjectType } from './lab-type.js';
 import { LAB_TYPES } from './labs.js';
 import type { Fault, Injection } from './protocol.js';

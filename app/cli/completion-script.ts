@@ -1,8 +1,8 @@
 import { join } from 'node:path';
+import { quoteIfNeeded } from '../../src/host/quote.js';
 import { MEDIC } from '../../src/util/command-name.js';
 import { packageRoot } from '../../src/util/package-root.js';
 import { EXIT } from './exit-codes.js';
-import { quoteIfNeeded } from './format-command.js';
 import type { Screen } from './screen.js';
 
 export type Shell = 'bash' | 'zsh' | 'fish';

@@ -1,4 +1,4 @@
-import { quote } from '../../src/host/quote.js';
+import { quoteIfNeeded } from '../../src/host/quote.js';
 import { MEDIC } from '../../src/util/command-name.js';
 
 /** The options that locate an instance. Default or omitted values are left out of printed commands. */
@@ -18,6 +18,3 @@ export function formatCliCommand(words: string, place: string | InstanceLocation
   ];
   return `${MEDIC} ${words}${options.join('')}`;
 }
-
-/** Quotes a shell word if necessary. */
-export const quoteIfNeeded = (text: string): string => (/^[\w./:=@%+,-]+$/.test(text) ? text : quote(text));

@@ -1,7 +1,6 @@
 import { existsSync } from 'node:fs';
 import { basename, join, resolve } from 'node:path';
 import { resolveKnowledgeFolder } from '../../src/config/knowledge.js';
-import { findClosestMatch } from '../../src/domain/closest.js';
 import { MedicError } from '../../src/domain/errors.js';
 import { instant, parseTicketId, type TicketId } from '../../src/domain/ids.js';
 import { createArchive } from '../../src/evidence/archive.js';
@@ -9,9 +8,10 @@ import { getMetadataText, type KnowledgeDocument, parseKnowledgeDocument } from 
 import { readFileStart } from '../../src/knowledge/folder.js';
 import { forgetDocument } from '../../src/knowledge/forgotten.js';
 import { createKnowledgeBase, type KnowledgeBase } from '../../src/knowledge/knowledge.js';
-import { formatAge } from '../../src/knowledge/recall.js';
+import { formatDaysAgo } from '../../src/knowledge/recall.js';
 import { reviewDocument } from '../../src/knowledge/review.js';
 import { writeUserFile } from '../../src/knowledge/write-user-file.js';
+import { findClosestMatch } from '../../src/util/closest.js';
 import { loadMedicConfig } from '../config/medic.js';
 import { resolveConfigFile } from './config-file.js';
 import { EXIT } from './exit-codes.js';
@@ -51,7 +51,7 @@ export async function searchKnowledge(words: string, options: KnowledgeOptions, 
   const now = instant(Date.now());
   const found = search.find(words).slice(0, MAX_RESULTS);
   const told = found.map(({ document }) => ({
-    ...{ name: document.name, title: document.title, at: document.at, age: formatAge(document.at, now) },
+    ...{ name: document.name, title: document.title, at: document.at, age: formatDaysAgo(document.at, now) },
     ...{ cause: getMetadataText(document, 'cause'), outcome: getMetadataText(document, 'outcome') },
   }));
   if (options.json) printJson(screen, 'knowledge', told);

@@ -1,7 +1,8 @@
 import { writeFile } from 'node:fs/promises';
 import { MedicError } from '../../src/domain/errors.js';
+import { quoteIfNeeded } from '../../src/host/quote.js';
 import { EXIT } from './exit-codes.js';
-import { formatCliCommand, quoteIfNeeded } from './format-command.js';
+import { formatCliCommand } from './format-command.js';
 import type { Screen } from './screen.js';
 import { withSession } from './session.js';
 

@@ -1,3 +1,5 @@
+import wrapAnsi from 'wrap-ansi';
+
 /** Maximum line widths for wrapped text, in columns. */
 export interface WrapWidths {
   readonly first: number;
@@ -15,17 +17,10 @@ export const MIN_WRAP_WIDTH = 20;
 export function wrap(line: string, { first, rest = first }: WrapWidths): string[] {
   const indent = /^ */.exec(line)?.[0] ?? '';
   const hang = `${indent}  `;
-  const lines: string[] = [];
-  let current = indent;
-  for (const token of line.slice(indent.length).match(/ *[^ ]+/g) ?? []) {
-    const width = Math.max(MIN_WRAP_WIDTH, lines.length === 0 ? first : rest);
-    const isEmpty = current.trim() === '';
-    if (isEmpty || current.length + token.length <= width) {
-      current += isEmpty ? token.trimStart() : token;
-    } else {
-      lines.push(current);
-      current = hang + token.trimStart();
-    }
-  }
-  return [...lines, current];
+  const [head = '', ...overflow] = wrapWords(line.slice(indent.length), first, indent);
+  const tail = overflow.length === 0 ? [] : wrapWords(overflow.join(' '), rest, hang);
+  return [indent + head, ...tail.map((row) => hang + row)];
 }
+
+const wrapWords = (text: string, width: number, indent: string): string[] =>
+  wrapAnsi(text, Math.max(1, Math.max(MIN_WRAP_WIDTH, width) - indent.length)).split('\n');

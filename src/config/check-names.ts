@@ -1,4 +1,4 @@
-import { editDistance } from '../domain/closest.js';
+import { editDistance } from '../util/closest.js';
 import { buildConfigError } from './config-issue.js';
 import { formatYamlPath, parseYamlSource, type YamlPath, type YamlText } from './yaml-source.js';
 

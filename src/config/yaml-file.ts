@@ -1,10 +1,10 @@
 import { createHash } from 'node:crypto';
 import { createReadStream } from 'node:fs';
 import type * as z from 'zod';
-import { findClosestMatch } from '../domain/closest.js';
 import { MedicError } from '../domain/errors.js';
 import { toOneLine } from '../domain/text/plain-text.js';
 import { isSecretName } from '../evidence/own-secrets.js';
+import { findClosestMatch } from '../util/closest.js';
 import { validateWithCoercion } from './coerce.js';
 import type { ConfigIssue } from './config-issue.js';
 import { buildConfigError } from './config-issue.js';

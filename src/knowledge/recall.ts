@@ -181,7 +181,7 @@ function toHit(
     name: document.name,
     title: document.title,
     at: document.at,
-    age: formatAge(document.at, now),
+    age: formatDaysAgo(document.at, now),
     outcome: toOneLine(getMetadataText(document, 'outcome'), 80),
     cause: toOneLine(cause ? formatCause(cause) : written, 160),
     because: describeMatch(match),
@@ -198,7 +198,7 @@ function describeMatch({ isSameSymptom, isSameNode, likeness }: Match): string {
 }
 
 /** Formats an age, such as `4 days ago`. */
-export function formatAge(at: Instant | null, now: Instant): string {
+export function formatDaysAgo(at: Instant | null, now: Instant): string {
   if (at === null) return 'of unknown age:';
   const days = Math.floor(msBetween(at, now) / DAY_MS);
   if (days < 1) return 'today';

@@ -1,4 +1,4 @@
-import { type Call, serializeCall } from '../../src/domain/diagnosis/query.js';
+import type { Call } from '../../src/domain/diagnosis/query.js';
 import type { Target } from '../../src/domain/ids.js';
 import type { Violation } from '../../src/domain/monitor/violation.js';
 import type { DiagnosisRule } from '../../src/subject/diagnosis-rule.js';
@@ -6,6 +6,7 @@ import { liftRule } from '../../src/subject/lift.js';
 import { buildRedisCall } from '../redis/commands.js';
 import { RULES as OF_REDIS, RULES_VERSION as REDIS_VERSION } from '../redis/rules.js';
 import { isUnresponsive, listPrimaries, listReplicaSets } from '../redis/state/lookup.js';
+import { listRuleQueries } from '../shared/initial-queries.js';
 import { refuted, supported } from '../shared/verdicts/assessment.js';
 import { listNodeCandidates } from './rules/node-candidates.js';
 import { listServiceCandidates } from './rules/service-candidates.js';
@@ -82,11 +83,5 @@ export const RULES_VERSION = `limiter-rules-3, ${REDIS_VERSION}`;
  * matching rule.
  */
 export function getInitialQueries(violations: readonly Violation[], state: LimiterState): readonly Call[] {
-  for (const { matches, candidates } of RULES) {
-    const target = matches(violations);
-    if (target === null) continue;
-    const looks = candidates(target, state).flatMap((candidate) => candidate.queries);
-    return [...new Map(looks.map((call) => [serializeCall(call), call])).values()];
-  }
-  return [];
+  return listRuleQueries(RULES, { violations, state });
 }

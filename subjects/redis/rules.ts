@@ -1,7 +1,8 @@
-import { type Call, serializeCall } from '../../src/domain/diagnosis/query.js';
+import type { Call } from '../../src/domain/diagnosis/query.js';
 import type { Target } from '../../src/domain/ids.js';
 import type { Violation } from '../../src/domain/monitor/violation.js';
 import type { DiagnosisRule } from '../../src/subject/diagnosis-rule.js';
+import { listRuleQueries } from '../shared/initial-queries.js';
 import {
   listClientCandidates,
   listDiskCandidates,
@@ -51,11 +52,5 @@ function findViolationTarget(violations: readonly Violation[], invariants: reado
  * matching rule.
  */
 export function getInitialQueries(violations: readonly Violation[], state: RedisState): readonly Call[] {
-  for (const { matches, candidates } of RULES) {
-    const target = matches(violations);
-    if (target === null) continue;
-    const looks = candidates(target, state).flatMap((candidate) => candidate.queries);
-    return [...new Map(looks.map((call) => [serializeCall(call), call])).values()];
-  }
-  return [];
+  return listRuleQueries(RULES, { violations, state });
 }

@@ -1,3 +1,5 @@
+import { setTimeout as sleep } from 'node:timers/promises';
+
 /** Timeout and polling interval for `until`. */
 export interface UntilOptions {
   readonly deadlineMs?: number;
@@ -23,6 +25,6 @@ export async function until<T>(
     if (found !== undefined) return found;
     if (performance.now() >= end)
       throw new Error(`not within ${deadlineMs} ms: ${what}${seen ? `; seen: ${JSON.stringify(seen())}` : ''}`);
-    await new Promise((later) => setTimeout(later, everyMs));
+    await sleep(everyMs);
   }
 }

@@ -1,3 +1,4 @@
+import { setTimeout as sleep } from 'node:timers/promises';
 import { expect, it } from '@jest/globals';
 import { type CampaignInput, type CampaignTally, WORKFLOWS } from '../../workflows/contract.js';
 import { withTemporal } from '../support/temporal.js';
@@ -15,7 +16,7 @@ it.each([
     begun.push(number);
     now += 1;
     most = Math.max(most, now);
-    await new Promise((later) => setTimeout(later, 200));
+    await sleep(200);
     now -= 1;
     return number === 2 ? 'lost' : 'won';
   };

@@ -2,6 +2,7 @@ import { execFileSync } from 'node:child_process';
 import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
+import { setTimeout as sleep } from 'node:timers/promises';
 import { afterAll, beforeAll, expect, it } from '@jest/globals';
 import { getInjectedFault } from '../../../chaos/faults.js';
 import { openChaosJournal } from '../../../chaos/journal.js';
@@ -64,7 +65,7 @@ describeMachines('a cluster on machines', () => {
     const target = { pick: 'named', name: 'tikv-1' } as const;
     const { injection } = await injectFault({ fault: 'node_kill', labDir: dir, target, journal });
     // Wait longer than systemd's restart delay.
-    await new Promise((later) => setTimeout(later, 5_000));
+    await sleep(5_000);
     expect(await lab.inspect('tikv-1')).toMatchObject({ state: 'exited', signal: 'SIGKILL', stoppedByRequest: false });
     expect(await healInjection({ injection, journal })).toMatchObject({ outcome: 'healed' });
     expect(await stateOf('tikv-1')).toBe('running');

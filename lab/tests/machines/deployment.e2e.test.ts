@@ -1,6 +1,7 @@
 import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
+import { setTimeout as sleep } from 'node:timers/promises';
 import { afterAll, beforeAll, expect, it } from '@jest/globals';
 import { type ConnectedClient, connectClient } from '../../../app/client/connection.js';
 import { readWatchers, type Watcher } from '../../../app/client/watchers.js';
@@ -15,7 +16,6 @@ const CACHES = [6379, 6380, ...(isOnPostgres ? [6381] : [])];
 
 /** Maximum time from the loss of a worker until other workers monitor its subjects. */
 const TAKEN_OVER_MS = 30_000;
-const pause = (ms: number) => new Promise((later) => setTimeout(later, ms));
 
 describeMachines(
   `three workers, their store and Temporal (${isOnPostgres ? 'on PostgreSQL' : 'its dev server'}), each on a machine`,
@@ -97,13 +97,13 @@ describeMachines(
       const both = ['temporal', 'store'] as const;
       await loseCache(6380);
       await Promise.all(both.map(medic.fill));
-      await pause(10_000);
+      await sleep(10_000);
       await Promise.all(both.map(medic.makeRoom));
       // After a full disk, SeaweedFS accepts no writes until it is restarted.
       await Promise.all(both.map(medic.kill));
       await repairBegins(6380);
       await Promise.all(both.map(medic.cut));
-      await pause(15_000);
+      await sleep(15_000);
       await medic.join('temporal');
       await toldOfStore(false);
       await medic.join('store');
@@ -119,12 +119,12 @@ describeMachines(
     it('keep working when the database runs out of space, is killed, and is partitioned during a repair', async () => {
       await loseCache(6381);
       await medic.fill('postgres');
-      await pause(20_000);
+      await sleep(20_000);
       await medic.makeRoom('postgres');
       await medic.kill('postgres');
       await repairBegins(6381);
       await medic.cut('postgres');
-      await pause(15_000);
+      await sleep(15_000);
       await medic.join('postgres');
       await expectRepairedOnce(6381);
     }, 900_000);

@@ -1,8 +1,8 @@
 import { existsSync, readdirSync } from 'node:fs';
 import { homedir } from 'node:os';
 import { join } from 'node:path';
-import { findClosestMatch } from '../../../src/domain/closest.js';
 import { MedicError } from '../../../src/domain/errors.js';
+import { findClosestMatch } from '../../../src/util/closest.js';
 import type { Env } from '../../../src/util/env.js';
 
 /**

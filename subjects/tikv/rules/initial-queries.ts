@@ -1,5 +1,6 @@
-import { type Call, serializeCall } from '../../../src/domain/diagnosis/query.js';
+import type { Call } from '../../../src/domain/diagnosis/query.js';
 import type { Violation } from '../../../src/domain/monitor/violation.js';
+import { listRuleQueries } from '../../shared/initial-queries.js';
 import { RULES } from '../rules.js';
 import { buildPdMembersQuery, buildSchedulersQuery } from '../services.js';
 import type { TikvState } from '../state.js';
@@ -9,15 +10,5 @@ import type { TikvState } from '../state.js';
  * rule, followed by queries for the PD leader and its schedulers. Duplicates are removed.
  */
 export function getInitialQueries(violations: readonly Violation[], state: TikvState): readonly Call[] {
-  for (const rule of RULES) {
-    const target = rule.matches(violations);
-    if (target === null) continue;
-    const looks = rule.candidates(target, state).flatMap((candidate) => candidate.queries);
-    return [
-      ...new Map(
-        [...looks, buildPdMembersQuery(), buildSchedulersQuery()].map((call) => [serializeCall(call), call]),
-      ).values(),
-    ];
-  }
-  return [];
+  return listRuleQueries(RULES, { violations, state }, [buildPdMembersQuery(), buildSchedulersQuery()]);
 }

@@ -1,5 +1,6 @@
 import type { Target } from '../../../src/domain/ids.js';
 import { parseAddress } from '../../../src/subject/address.js';
+import { lowerMedian } from '../../../src/util/median.js';
 import { isMuchSlower } from '../../shared/host-diagnostics/round-trips.js';
 import type { TikvState } from '../state.js';
 import { getHostState } from './volumes.js';
@@ -31,8 +32,8 @@ export function getNetworkQuality(clusterState: TikvState, node: Target): Networ
     name !== host && state.known && state.value.roundTrips ? [state.value.roundTrips] : [],
   );
   if (!own || others.length < 2) return null;
-  const othersMs = getMedian(others.map(({ medianMs }) => medianMs));
-  const othersResend = getMedian(others.map(({ resending }) => resending));
+  const othersMs = lowerMedian(others.map(({ medianMs }) => medianMs)) ?? 0;
+  const othersResend = lowerMedian(others.map(({ resending }) => resending)) ?? 0;
   return {
     ms: own.medianMs,
     othersMs,
@@ -40,9 +41,6 @@ export function getNetworkQuality(clusterState: TikvState, node: Target): Networ
     isLossy: own.resending >= LOSSY_RATIO && own.resending >= SLOW_FACTOR * othersResend,
   };
 }
-
-const getMedian = (values: readonly number[]): number =>
-  [...values].sort((a, b) => a - b)[Math.floor((values.length - 1) / 2)] ?? 0;
 
 /** Describes a host's round-trip time next to that of the other hosts. */
 export const describeNetworkQuality = (node: Target, { ms, othersMs, isLossy }: NetworkQuality): string =>
@@ -93,7 +91,7 @@ export function getCpuPressure(state: TikvState, node: Target): CpuPressure | nu
   });
   const own = shares.find((share) => share.node === node);
   if (!own) return null;
-  const othersPercent = getMedian(shares.filter((share) => share !== own).map(({ percent }) => percent));
+  const othersPercent = lowerMedian(shares.filter((share) => share !== own).map(({ percent }) => percent)) ?? 0;
   const isStarved = own.percent >= STARVED_PERCENT && own.percent >= 2 * othersPercent;
   return { percent: own.percent, othersPercent, isStarved };
 }

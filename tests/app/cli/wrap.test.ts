@@ -26,6 +26,10 @@ describe('a wrapped line', () => {
     expect(wrap(`journal ${id} there`, { first: 30 })).toEqual(['journal', `  ${id}`, '  there']);
   });
 
+  it('counts a wide character as two columns', () => {
+    expect(wrap('集群集群集群 集群集群集群', { first: 20 })).toEqual(['集群集群集群', '  集群集群集群']);
+  });
+
   it('stays one line when it is empty', () => {
     expect(wrap('', { first: 30 })).toEqual(['']);
   });

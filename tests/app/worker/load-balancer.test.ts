@@ -1,3 +1,4 @@
+import { setTimeout as sleep } from 'node:timers/promises';
 import { describe, expect, it } from '@jest/globals';
 import { createWatchLoadBalancer, type WatchLoadBalancer } from '../../../app/worker/load-balancer.js';
 import { until } from '../../support/until.js';
@@ -36,7 +37,7 @@ describe("a worker's share of subjects", () => {
   it('includes every subject while the number of workers is unknown', () =>
     watchingSix({ workers: () => Promise.reject(new Error('no answer')) }, async (share, clock) => {
       clock.now += 91_000;
-      await new Promise((later) => setTimeout(later, 20));
+      await sleep(20);
       expect(share.isOneTooMany()).toBe(false);
     }));
 });

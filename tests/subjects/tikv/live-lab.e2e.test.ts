@@ -1,3 +1,4 @@
+import { setTimeout as sleep } from 'node:timers/promises';
 import { afterAll, beforeAll, describe, expect, it } from '@jest/globals';
 import type { LabTopology } from '../../../lab/labd/topology.js';
 import { createStoreClient, type StoreClient } from '../../../lab/store/client.js';
@@ -205,7 +206,7 @@ function startPatrol(observer: SubjectObserver<TikvState>): Patrol {
     while (!isOver) {
       const next = performance.now() + watch.sampleMs;
       await sample();
-      await new Promise((later) => setTimeout(later, Math.max(0, next - performance.now())));
+      await sleep(Math.max(0, next - performance.now()));
     }
   };
   const running = run();

@@ -1,4 +1,4 @@
-import { quote } from '../../../../src/host/quote.js';
+import { quoteIfNeeded } from '../../../../src/host/quote.js';
 import { readIptablesMatches } from './iptables-matches.js';
 import { ALWAYS } from './packet.js';
 import { type Chain, type Hook, numberDuplicates, type Rule, type Ruleset, type Verdict } from './ruleset.js';
@@ -102,5 +102,3 @@ const nameRule = ({ table, chain }: Location, spec: string): string =>
 /** `iptables-save` puts free text in double quotes, and escapes quotes and backslashes inside them. */
 const splitWords = (spec: string): readonly string[] =>
   [...spec.matchAll(/"((?:[^"\\]|\\.)*)"|\S+/g)].map(([word, quoted]) => quoted?.replace(/\\(.)/g, '$1') ?? word);
-
-const quoteIfNeeded = (word: string): string => (/^(!|[\w./:,=+-]+)$/.test(word) ? word : quote(word));

@@ -1,6 +1,6 @@
 import { describe, expect, it } from '@jest/globals';
 import fc from 'fast-check';
-import { editDistance, findClosestMatch } from '../../../src/domain/closest.js';
+import { editDistance, findClosestMatch } from '../../../src/util/closest.js';
 
 describe('the spelling suggestion', () => {
   it.each([
@@ -11,6 +11,15 @@ describe('the spelling suggestion', () => {
     ['pre-approved', 'preApproved'],
   ])('for %s is %s', (word, meant) => {
     expect(findClosestMatch(word, ['version', 'environment', 'autonomy', 'preApproved'])).toBe(meant);
+  });
+
+  it('restores a missing prefix', () => {
+    expect(findClosestMatch('leader_kill', ['node_kill', 'pd_leader_kill'])).toBe('pd_leader_kill');
+  });
+
+  it('is null for a word that is much shorter or longer than every candidate', () => {
+    expect(findClosestMatch('xxxxx', ['leader_concentration'])).toBeNull();
+    expect(findClosestMatch('x'.repeat(1_000_000), ['version'])).toBeNull();
   });
 
   it('is null when no word is close', () => {
