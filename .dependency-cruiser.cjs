@@ -64,7 +64,7 @@ module.exports = {
       '^src/(domain|policy)/',
       ...PURE_SUBJECT,
       // These only build or parse text.
-      '^subjects/[^/]+/observe/(json|pd-schemas)\\.ts$',
+      '^subjects/[^/]+/observe/pd-schemas\\.ts$',
       '^src/host/quote\\.ts$',
     ]),
     allowOnly('workflows-are-sandboxed', 'Workflow code is bundled and replayed.', '^workflows/', [

@@ -1,8 +1,9 @@
-import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
+import { mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { availableParallelism, loadavg, tmpdir } from 'node:os';
 import { dirname, join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { parseArgs } from 'node:util';
+import { Worker } from 'node:worker_threads';
 import { bringUp, type RunningMedic } from '../app/instance/bring-up.js';
 import type { ChildEvent } from '../app/instance/process/supervisor.js';
 import { connectLab } from '../lab/labd/client.js';
@@ -14,8 +15,14 @@ import { TIKV } from '../subjects/tikv/lab.js';
 import { getDispatcherId, QUERIES } from '../workflows/contract.js';
 import { measuredCommit } from './commit.js';
 import { watchBasis } from './soak/basis.js';
-import { keepBusy } from './soak/busy.js';
 import { watchShown } from './soak/shown.js';
+
+const EVERY_MS = 1_000;
+/** Weight of the newest sample in the moving average, which covers about ten seconds. */
+const NEWEST = 0.1;
+
+/** Returns the number of runnable tasks from the fourth field of `/proc/loadavg`, such as `3/412`. */
+const runnable = (): number => Number.parseInt(readFileSync('/proc/loadavg', 'utf8').split(' ')[3] ?? '0', 10);
 
 /*
  * Runs a complete Medic against a healthy lab under load and checks for false tickets.
@@ -176,3 +183,21 @@ const middle = (values: readonly number[]): number =>
   [...values].sort((a, b) => a - b)[Math.floor(values.length / 2)] ?? 0;
 
 await main();
+
+/** Runs enough CPU-bound threads to hold the machine's load average at `load`, until `end` is called. */
+function keepBusy(load: number): { end(): Promise<void> } {
+  const threads: Worker[] = [];
+  let others = 0;
+  const timer = setInterval(() => {
+    others += NEWEST * (runnable() - threads.length - others);
+    const wanted = Math.max(0, Math.round(load - others));
+    while (threads.length < wanted) threads.push(new Worker('for (;;);', { eval: true }));
+    for (const tooMany of threads.splice(wanted)) void tooMany.terminate();
+  }, EVERY_MS);
+  return {
+    async end() {
+      clearInterval(timer);
+      await Promise.all(threads.map((thread) => thread.terminate()));
+    },
+  };
+}

@@ -1,4 +1,5 @@
 import { randomUUID } from 'node:crypto';
+import { existsSync } from 'node:fs';
 import { cp, mkdtemp, readdir, rm } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join, resolve } from 'node:path';
@@ -21,12 +22,13 @@ import { getProcessIdentity } from '../../src/util/process-identity.js';
 import type { StateObservation } from '../../workflows/activity-contract.js';
 import { contentFiles } from '../config/content.js';
 import { loadMedicConfig } from '../config/medic.js';
-import { readRunningSettings } from '../instance/running-settings.js';
+import { type RunningInstance, readInstance } from '../instance/process/instance.js';
 import { NAMESPACE } from '../instance/start-temporal.js';
 import { buildWorkerSettings } from '../instance/start-worker.js';
 import { runInActivityContext } from '../replay/whatif/activity-context.js';
 import { buildSelfScope, createReadOnlyCheck } from '../worker/self-scope.js';
 import type { WorkerSettings } from '../worker/settings.js';
+import { readWorkerSettings } from '../worker/settings.js';
 import { openSubjectContexts } from '../worker/subject-contexts.js';
 
 export interface InquiryOptions {
@@ -179,5 +181,25 @@ async function removeAbandoned(): Promise<void> {
     const pid = Number.parseInt(name.slice(TEMP_DIR_PREFIX.length), 10);
     if (name.startsWith(TEMP_DIR_PREFIX) && pid > 0 && !getProcessIdentity(pid))
       await rm(join(tmpdir(), name), { recursive: true, force: true }).catch(() => {});
+  }
+}
+
+/** Returns the settings of the worker that is running in a home directory, or `null` if none is. */
+function readRunningSettings(home: string): WorkerSettings | null {
+  const instance = tryReadInstance(home);
+  if (!instance) return null;
+  // A demo has its own folder, and the settings file from an earlier `up` may still exist beside it.
+  const told = ['.', 'demo']
+    .map((stage) => join(resolve(home), stage, 'worker.json'))
+    .filter((file) => existsSync(file));
+  return told.map(readWorkerSettings).find(({ metricsPort }) => metricsPort === instance.ports.metrics) ?? null;
+}
+
+function tryReadInstance(home: string): RunningInstance | null {
+  try {
+    return readInstance({ home });
+  } catch (error) {
+    if (error instanceof MedicError) return null;
+    throw error;
   }
 }

@@ -3,10 +3,12 @@ import { formatErrorLine, MedicError } from '../../src/domain/errors.js';
 import { toConnectionError } from './connection-errors.js';
 import { EXIT, getExitCode } from './exit-codes.js';
 import { findSubcommand } from './find-command.js';
-import { formatNextStep } from './next-step.js';
+import { formatCliCommand } from './format-command.js';
 import { createProgram, getCommandPath } from './program.js';
 import type { Screen } from './screen.js';
 import { wrap } from './wrap.js';
+
+const COMMAND_PATTERN = /`\.\/medic ([^`]+)`/g;
 
 /** Runs one command line and returns its exit code. Every failure becomes a message and an exit code. */
 export async function runCommandLine(argv: readonly string[], screen: Screen): Promise<number> {
@@ -73,3 +75,26 @@ const formatUsageError = ({ message }: CommanderError): string =>
     .replace(/^error: /, '')
     .replace(/\n\((Did you mean .*\?)\)$/, '. $1')
     .trim();
+
+/**
+ * Rewrites the commands in an error's next step to use the same home directory and medic.yaml as the command that
+ * failed.
+ */
+function formatNextStep(
+  next: string,
+  { program, verb }: { readonly program: Command; readonly verb: Command },
+): string {
+  const given = (option: string, words: string) => {
+    const value = verb.getOptionValue(option);
+    return typeof value === 'string' && acceptsOption(program, words, option) ? { [option]: value } : {};
+  };
+  return next.replace(
+    COMMAND_PATTERN,
+    (_, words: string) => `\`${formatCliCommand(words, { ...given('home', words), ...given('config', words) })}\``,
+  );
+}
+
+function acceptsOption(program: Command, words: string, option: string): boolean {
+  if (words.includes(` --${option}`) || / --help\b/.test(words)) return false;
+  return findSubcommand(program, words.split(' ')).verb.options.some(({ long }) => long === `--${option}`);
+}

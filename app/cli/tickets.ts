@@ -1,11 +1,11 @@
+import { getMaintenanceState } from '../../src/domain/dispatch/dispatcher.js';
 import { formatAge } from '../../src/domain/text/age.js';
 import type { TicketRow } from '../../workflows/contract.js';
 import { allSettled } from '../client/all-settled.js';
-import { readDispatchersWithHolds } from '../client/dispatcher-states.js';
+import { type NamedDispatcher, readDispatchersWithHolds } from '../client/dispatcher-states.js';
 import { countPollers } from '../client/pollers.js';
 import type { TicketRepository } from '../client/ticket-repository.js';
 import { fetchWorkerLists } from '../worker/worker-client.js';
-import { listDispatcherNotices } from './dispatcher-notices.js';
 import { EXIT } from './exit-codes.js';
 import { formatCliCommand } from './format-command.js';
 import { printJson, type Screen } from './screen.js';
@@ -86,4 +86,18 @@ export function describeWaitingFor(
   now: number,
 ): string {
   return pending?.expiresAt ? `you, ${formatAge(Date.parse(pending.expiresAt) - now)} left` : words;
+}
+
+/**
+ * Returns one line per freeze and per open maintenance window, to explain why there are fewer tickets or actions than
+ * expected.
+ */
+export function listDispatcherNotices(desks: readonly NamedDispatcher[], home: string): string[] {
+  return desks.flatMap(({ subject, desk }) => [
+    ...(desk.frozen ? [`${subject} is frozen by ${desk.frozen.by}: ${desk.frozen.reason}`] : []),
+    ...getMaintenanceState(desk).open.map(
+      (window) =>
+        `${subject} maintenance ${window.id} on ${window.target ?? 'all'} until ${window.until}: ${window.recorded.length} recorded without a ticket (${formatCliCommand('maintenance list', home)})`,
+    ),
+  ]);
 }

@@ -1,10 +1,21 @@
+import { InterceptingCall, type Interceptor } from '@grpc/grpc-js';
 import { Client, Connection, defaultGrpcRetryOptions, makeGrpcRetryInterceptor } from '@temporalio/client';
 import { MedicError } from '../../src/domain/errors.js';
 import { listEnvSecrets } from '../../src/evidence/own-secrets.js';
 import { isLoopback } from '../../src/host/proxy-fetch.js';
-import { createDeadlineInterceptor } from './call-deadline.js';
 import { createRedactingConverter } from './redact-payloads.js';
 import { getTemporalSecurity } from './temporal-env.js';
+
+const CALL_TIMEOUT_MS = 15_000;
+
+/** Long-poll methods. The server holds these open for up to 30 s before returning an empty result. */
+const LONG_POLL_METHODS = [
+  'GetWorkflowExecutionHistory',
+  'PollWorkflowExecutionUpdate',
+  'UpdateWorkflowExecution',
+  'QueryWorkflow',
+];
+const LONG_POLL_TIMEOUT_MS = 60_000;
 
 const CONNECT_TIMEOUT_MS = 5000;
 
@@ -66,4 +77,19 @@ function createConnection({ address, withinMs = CONNECT_TIMEOUT_MS }: ConnectOpt
     // The deadline wraps the retries, so it bounds all attempts together.
     interceptors: [createDeadlineInterceptor(), makeGrpcRetryInterceptor(defaultGrpcRetryOptions())],
   });
+}
+
+/**
+ * Sets a deadline on every call that lacks one: 15 s, or 60 s for long polls. Otherwise a call to a dead server would
+ * wait for as long as the connection is retried.
+ */
+export function createDeadlineInterceptor({
+  callMs = CALL_TIMEOUT_MS,
+  longPollMs = LONG_POLL_TIMEOUT_MS,
+} = {}): Interceptor {
+  return (options, nextCall) => {
+    const method = options.method_definition.path.split('/').at(-1) ?? '';
+    const waitMs = LONG_POLL_METHODS.includes(method) ? longPollMs : callMs;
+    return new InterceptingCall(nextCall({ ...options, deadline: options.deadline ?? Date.now() + waitMs }));
+  };
 }

@@ -2,13 +2,14 @@ import type { Client } from '@temporalio/client';
 import pLimit from 'p-limit';
 import { MedicError } from '../../src/domain/errors.js';
 import { parseTicketId, type TicketId, ticketId, ticketWorkflowId } from '../../src/domain/ids.js';
+import { describeWaitReason } from '../../src/domain/render/wait-reason.js';
 import { isClosed, type Phase } from '../../src/domain/ticket/phases.js';
+import { buildCommonStatus } from '../../src/domain/ticket/status.js';
 import type { Ticket } from '../../src/domain/ticket/ticket.js';
 import type { TimelineEvent } from '../../src/domain/ticket/timeline.js';
-import type { Archive, ArchivedTicket } from '../../src/evidence/archive.js';
+import type { Archive, ArchivedSummary, ArchivedTicket } from '../../src/evidence/archive.js';
 import { MEMO_KEYS, QUERIES, type TicketRow, type TicketStatus } from '../../workflows/contract.js';
 import { allSettled } from './all-settled.js';
-import { archivedStatus } from './archived-status.js';
 import { findOpenRunId, isNotFound } from './open-run.js';
 
 export interface TicketRepositoryOptions {
@@ -164,4 +165,13 @@ async function listKnownTickets(client: Client): Promise<Map<TicketId, boolean>>
     if (parseTicketId(id)) listed.set(id, listed.get(id) === true || status.name === 'RUNNING');
   }
   return listed;
+}
+
+/** Builds a ticket's status from its last archived state. */
+export function archivedStatus({ ticket, closedAt }: Pick<ArchivedSummary, 'ticket' | 'closedAt'>): TicketStatus {
+  return {
+    ...buildCommonStatus(ticket),
+    waitsFor: isClosed(ticket.phase) ? '-' : `${describeWaitReason(ticket)}, as of ${closedAt}`,
+    pending: null,
+  };
 }

@@ -1,10 +1,20 @@
 import { join } from 'node:path';
+import type { Connection } from '@temporalio/client';
+import { msNumberToTs } from '@temporalio/common/lib/time.js';
 import { type ConnectedClient, connectClient } from '../client/connection.js';
 import { devServerChild } from './process/dev-server.js';
 import type { ChildEvent, Supervisor } from './process/supervisor.js';
-import { setRetention } from './retention.js';
 import { ensureSearchAttributes } from './search-attributes.js';
 import { temporalCli } from './temporal-cli/provide.js';
+
+const DAY_MS = 86_400_000;
+
+/** Retention period for the history of a namespace's closed workflows. */
+interface Retention {
+  readonly connection: Connection;
+  readonly namespace: string;
+  readonly days: number;
+}
 
 /** Namespace of Medic's own dev server. */
 export const NAMESPACE = 'default';
@@ -60,4 +70,13 @@ async function connectOnce(address: string): Promise<true | null> {
   } catch {
     return null;
   }
+}
+
+/**
+ * Sets a namespace's retention period. The dev server creates namespaces with one day and has no option to change that,
+ * but resetting a closed ticket needs its history.
+ */
+export async function setRetention({ connection, namespace, days }: Retention): Promise<void> {
+  const config = { workflowExecutionRetentionTtl: msNumberToTs(days * DAY_MS) };
+  await connection.workflowService.updateNamespace({ namespace, config });
 }

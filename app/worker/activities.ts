@@ -25,12 +25,15 @@ import { loadAgent } from '../../src/config/agent.js';
 import { readSecret } from '../../src/config/secret-source.js';
 import { instant } from '../../src/domain/ids.js';
 import type { Coverage } from '../../src/domain/monitor/unknown-checks.js';
+import type { PromptInputs } from '../../src/domain/ticket/ticket.js';
 import type { Archive } from '../../src/evidence/archive.js';
 import { openHomeStore } from '../../src/evidence/home.js';
 import type { EvidenceStore } from '../../src/evidence/store.js';
 import { createHttpJournal } from '../../src/host/http-journal.js';
 import { createKnowledgeBase } from '../../src/knowledge/knowledge.js';
+import type { Subject } from '../../src/subject/protocol.js';
 import type { Metrics } from '../../src/telemetry/metrics.js';
+import { inferSubjectType } from '../../subjects/registry.js';
 import type {
   ActionActivities,
   AuthoriseActivities,
@@ -54,12 +57,18 @@ import type { Outbox } from '../client/outbox.js';
 import { agentsFolder } from '../config/content.js';
 import { knownNames } from '../config/known-names.js';
 import { loadMedicConfig, type MedicConfig } from '../config/medic.js';
-import { capturePromptInputs } from './prompt-inputs.js';
 import type { SelfMonitor } from './self-monitor.js';
 import { buildSelfScope, createReadOnlyCheck } from './self-scope.js';
 import type { WorkerSettings } from './settings.js';
 import type { SettingsTracker } from './settings-tracker.js';
 import { loadSubjectPolicy } from './subject-policy.js';
+
+interface Deployment {
+  readonly subject: Subject<unknown>;
+  readonly hosts: readonly string[];
+  /** The kind of service, such as `redis`. */
+  readonly type: string;
+}
 
 export interface ActivityDeps {
   readonly settings: WorkerSettings;
@@ -218,3 +227,15 @@ export const createWatchQueueActivities = (
     },
     warn: (message, fields) => log.warn(fields, message),
   });
+
+/** Collects what a deployment adds to the prompt, so that a ticket can be replayed without its medic.yaml. */
+export async function capturePromptInputs({ subject, hosts, type }: Deployment): Promise<PromptInputs> {
+  const { promptContext: builtIn } = await inferSubjectType(type).describe();
+  return {
+    hosts,
+    hostQueries: subject.exampleHostCommands?.() ?? [],
+    tools: subject.tools ?? [],
+    playbooks: (subject.playbooks ?? []).map(({ name, cures }) => ({ name, cures })),
+    extraContext: subject.promptContext.replace(builtIn, ''),
+  };
+}

@@ -1,6 +1,9 @@
+import { createHash } from 'node:crypto';
 import type { Client } from '@temporalio/client';
 import type { Logger } from 'pino';
 import type { SubjectContexts } from '../../activities/subject-context.js';
+import { type GithubRun, parseCompletedRun } from '../../src/agents/ci-health/workflow-runs.js';
+import type { InputFile } from '../../src/agents/input-file.js';
 import type { IntakeConfig } from '../../src/config/intake.js';
 import { readSecret } from '../../src/config/secret-source.js';
 import { type AlertReport, groupAlertsBySubject } from '../../src/domain/dispatch/alert.js';
@@ -10,6 +13,7 @@ import type { Report, Violation } from '../../src/domain/monitor/violation.js';
 import { createArchive } from '../../src/evidence/archive.js';
 import { type DescribeDeps, describeEvidence } from '../../src/evidence/describe.js';
 import { getSharedStoreLocation } from '../../src/evidence/home.js';
+import type { SubjectStateStore } from '../../src/subject/type.js';
 import type { ListeningServer } from '../../src/telemetry/listen.js';
 import type { DispatcherPort } from '../../workflows/contract.js';
 import { type AgentRunDeps, startAgentRun } from '../agents/agent-run.js';
@@ -17,9 +21,11 @@ import { loadAgents } from '../agents/agents.js';
 import { hasEnded } from '../client/has-ended.js';
 import { createAlertTracker } from '../intake/alert-tracker.js';
 import { type IntakeOptions, startIntake } from '../intake/server.js';
-import { createBuildRecorder } from './builds.js';
 import { openJsonStore } from './json-store.js';
 import { createRouting, filterServiceAlerts, type RoutingDeps } from './routing.js';
+
+/** Maximum number of runs stored per workflow and branch. */
+const MAX_RUNS = 50;
 
 export interface OpenIntakeOptions {
   readonly intake: IntakeConfig | null;
@@ -129,3 +135,20 @@ async function storeAlertLines(
   const { id: _, ...kept } = await describeEvidence(seen, evidence);
   return { ...kept, line: `all ${lines.length} firing alerts`, tainted: true };
 }
+
+/**
+ * Stores the runs that GitHub reports, including successful ones, because a single failure does not show when the
+ * failures began. Returns all known runs of the workflow as a file for an agent.
+ */
+export const createBuildRecorder =
+  (memory: (name: string) => SubjectStateStore) =>
+  async (payload: unknown): Promise<InputFile | null> => {
+    const told = parseCompletedRun(payload);
+    if (!told) return null;
+    const { repository, run } = told;
+    const key = JSON.stringify([repository, run.name, run.head_branch]);
+    const kept = memory(`builds/${createHash('sha256').update(key).digest('hex').slice(0, 24)}.json`);
+    const runs = [...(((await kept.read()) ?? []) as GithubRun[]), run].slice(-MAX_RUNS);
+    await kept.write(runs);
+    return { name: `${repository}: workflow runs`, text: JSON.stringify({ workflow_runs: runs }) };
+  };

@@ -2,14 +2,26 @@ import { performance } from 'node:perf_hooks';
 import type { ClusterTimes } from '../../subjects/tikv/profiles.js';
 import type { Group } from './group.js';
 import { Leadership, type Sight, type Wish } from './leadership.js';
-import type { Log } from './log.js';
+import type { Log, LogLine } from './log.js';
 import { newClusterId } from './members.js';
 import type { Peers } from './peers.js';
 import { wallMs } from './process-view.js';
 import type { Confirmed } from './reads.js';
-import { operatorLine } from './schedule/operator-line.js';
+import type { Operator, Status } from './schedule/operator.js';
+import { stepText } from './schedule/step-text.js';
 import type { Command } from './state.js';
 import { Tenure, type TenureOptions } from './tenure.js';
+
+/** PD's log messages for operator status changes (PD: `operator_controller.go`). */
+const MESSAGES: Readonly<Record<Status, string>> = {
+  CREATED: 'add operator',
+  STARTED: 'add operator',
+  SUCCESS: 'operator finish',
+  CANCEL: 'operator canceled',
+  REPLACE: 'replace old operator',
+  EXPIRED: 'operator expired',
+  TIMEOUT: 'operator timeout',
+};
 
 export interface ReignOptions {
   readonly self: string;
@@ -159,4 +171,20 @@ export class Reign {
 function nameCluster(): Command {
   const clusterId = newClusterId({ unixSeconds: Math.floor(wallMs() / 1000), random: Math.random() });
   return { kind: 'name-cluster', clusterId };
+}
+
+/** Builds the log line for an operator that started or ended. */
+function operatorLine({ desc, brief, regionId, steps, currentStep, status, reason }: Operator): LogLine {
+  return {
+    level: 'INFO',
+    source: 'operator_controller.go:1',
+    message: MESSAGES[status],
+    fields: {
+      'region-id': regionId,
+      operator: `${desc} {${brief}}`,
+      steps: steps.map(stepText).join('; '),
+      'current-step': currentStep,
+      ...(reason === null ? {} : { reason }),
+    },
+  };
 }

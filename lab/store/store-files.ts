@@ -1,5 +1,5 @@
-import { join } from 'node:path';
-import { readJson, writeJson } from './json-file.js';
+import { closeSync, fsyncSync, mkdirSync, openSync, readFileSync, renameSync, writeSync } from 'node:fs';
+import { dirname, join } from 'node:path';
 import type { RegionMeta } from './layout.js';
 
 /** The identity of a store. It is written once and never changes, because PD permanently binds an address to an ID. */
@@ -43,4 +43,28 @@ export function storeFiles(dataDir: string): StoreFiles {
     addresses: () => readJson(file('addresses.json')) ?? {},
     saveAddresses: (book) => writeJson(file('addresses.json'), book),
   };
+}
+
+/** Reads a JSON file. Returns `null` if it does not exist. */
+function readJson<T>(file: string): T | null {
+  try {
+    return JSON.parse(readFileSync(file, 'utf8')) as T;
+  } catch (error) {
+    if ((error as NodeJS.ErrnoException).code === 'ENOENT') return null;
+    throw error;
+  }
+}
+
+/**
+ * Writes a JSON file atomically (write, sync, rename), so that a kill at any point leaves either the old file or the
+ * new one.
+ */
+function writeJson(file: string, value: unknown): void {
+  mkdirSync(dirname(file), { recursive: true });
+  const draft = `${file}.new`;
+  const fd = openSync(draft, 'w');
+  writeSync(fd, JSON.stringify(value));
+  fsyncSync(fd);
+  closeSync(fd);
+  renameSync(draft, file);
 }

@@ -3,11 +3,32 @@ import { readdir } from 'node:fs/promises';
 import { basename, dirname, join } from 'node:path';
 import * as z from 'zod';
 import type { Agent } from '../domain/agents/agent.js';
+import { SOURCES } from '../domain/dispatch/event.js';
 import { checkNames, type KnownNames } from './check-names.js';
 import { Duration } from './duration.js';
 import { splitFrontMatter } from './front-matter.js';
-import { Triggers } from './trigger.js';
 import { parseYaml, readConfigText } from './yaml-file.js';
+
+const StringList = z.union([
+  z
+    .string()
+    .min(1)
+    .transform((word) => [word]),
+  z.array(z.string().min(1)).min(1),
+]);
+
+/** An agent's `triggers`, which select the events routed to it. */
+const Triggers = z
+  .array(
+    z
+      .strictObject({
+        from: z.enum(SOURCES),
+        kind: StringList.optional(),
+        when: z.record(z.string(), StringList).optional(),
+      })
+      .describe('a trigger'),
+  )
+  .optional();
 
 const Limit = z.int().min(0);
 

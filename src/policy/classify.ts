@@ -1,3 +1,4 @@
+import { parse } from 'unbash';
 import { type Call, describeCall, type HttpCall, type ShellCall } from '../domain/diagnosis/query.js';
 import type { ErrorCode } from '../domain/errors.js';
 import type { Target } from '../domain/ids.js';
@@ -14,18 +15,39 @@ import {
 import { buildHttpClientClassifiers } from './classifiers/curl.js';
 import { classifyHttp } from './classifiers/http.js';
 import { OTHER_CLASSIFIERS } from './classifiers/other-classifiers.js';
-import { READ_CLASSIFIERS } from './classifiers/read-classifiers.js';
 import { isReadable } from './classifiers/restricted-paths.js';
 import { findSelfAccess, isOwnEndpoint, type SelfScope } from './classifiers/self.js';
 import { describeArgv } from './display.js';
 import { type Inventory, isKnownHost } from './inventory.js';
-import { parseCommand } from './parse.js';
-import { MAX_WAIT_SECONDS, resolveRelativePath } from './readers/reader.js';
+import { FILE_READERS } from './readers/files.js';
+import { FIND_CLASSIFIER } from './readers/find.js';
+import { NETWORK_CLASSIFIERS, NETWORK_READERS } from './readers/network.js';
+import { buildProgramClassifiers, MAX_WAIT_SECONDS, resolveRelativePath } from './readers/reader.js';
+import { SERVICE_CLASSIFIERS } from './readers/services.js';
+import { SYSTEM_READERS } from './readers/system.js';
 import { checkText, type Refusal } from './shell/text.js';
 import { isFormattingVariable } from './shell/variables.js';
 import type { FlatArgv } from './shell/walk.js';
+import { flattenScript, type ParseRejection } from './shell/walk.js';
 import { isLiteral, literal } from './shell/words.js';
 import { getProgramName } from './shell/wrappers.js';
+
+/** Every argv that a command line would run, and any reasons to refuse it. */
+interface ParsedCommand {
+  readonly commands: readonly FlatArgv[];
+  /** Empty if the command list is known to be complete. Any refusal makes the command `forbidden`. */
+  readonly refusals: readonly Refusal[];
+  /** Reasons that an otherwise read-only command line needs approval. */
+  readonly checkAliases: readonly ParseRejection[];
+}
+
+/** Classifiers for programs that are read-only for any subject. */
+const READ_CLASSIFIERS: readonly CommandClassifier[] = [
+  ...buildProgramClassifiers({ ...FILE_READERS, ...SYSTEM_READERS, ...NETWORK_READERS }),
+  FIND_CLASSIFIER,
+  ...NETWORK_CLASSIFIERS,
+  ...SERVICE_CLASSIFIERS,
+];
 
 /** All the rules used to classify a call. */
 export interface ClassificationRules extends Inventory {
@@ -238,3 +260,20 @@ function getStrictestCapacity(parts: readonly (Capacity | undefined)[]): { reado
 }
 
 const distinct = (targets: readonly Target[]): Target[] => [...new Set(targets)].sort();
+
+/**
+ * Flattens a command line into every argv that would run. This covers pipes, lists, loops, substitutions, and scripts
+ * inside `sh -c`, `docker exec`, `ssh`, `env`, `xargs`, `trap` and similar. The line is parsed as bash parses it, so it
+ * must be run unchanged by `bash --noprofile --norc -c`.
+ *
+ * Fails closed. The parser is tolerant, so any error at any nesting level is a refusal. So is any construct that could
+ * run or redefine something outside the list. A refused command may still list what was found, for display.
+ */
+export function parseCommand(command: string): ParsedCommand {
+  const out = { commands: [] as FlatArgv[], refusals: [] as Refusal[], checkAliases: [] as ParseRejection[] };
+  flattenScript(command, { shell: 'bash', where: [], depth: 0, isShared: false, times: 1 }, out);
+  if (out.refusals.length === 0 && parse(command).commands.length === 0) {
+    out.refusals.push({ code: 'MEDIC_POLICY_PARSE', reason: 'the command line is empty' });
+  }
+  return out;
+}

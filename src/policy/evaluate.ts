@@ -10,7 +10,7 @@ import {
 import type { Cause } from '../domain/diagnosis/cause.js';
 import type { Call } from '../domain/diagnosis/query.js';
 import type { ErrorCode } from '../domain/errors.js';
-import type { Instant } from '../domain/ids.js';
+import type { Instant, Target } from '../domain/ids.js';
 import type { Verdict } from '../domain/monitor/reading.js';
 import type { Phase } from '../domain/ticket/phases.js';
 import { prefixStepFacts } from '../domain/ticket/rest-of-plan.js';
@@ -21,7 +21,6 @@ import { type CommandClass, type Influence, UNKNOWN_MUTATION } from './classifie
 import { type Classification, type ClassificationRules, classify } from './classify.js';
 import { describePart } from './display.js';
 import { isTargetWithin } from './impaired.js';
-import { resolveMemberAliases } from './member-aliases.js';
 import type { Autonomy, PolicyFile, Rate } from './policy-file.js';
 import { checkQuorum, getUnreliableStateReason } from './quorum.js';
 import type { QuorumState } from './quorum-state.js';
@@ -247,3 +246,22 @@ const createDecision = (kind: PolicyDecisionKind, code: ErrorCode, reason: strin
   code,
   reason,
 });
+
+/**
+ * Translates member aliases into the names used in the cluster state. A classifier sees only the call, and an API may
+ * use a different name for a member. Unrecognized names are left unchanged.
+ */
+export function resolveMemberAliases(found: Classification, { members }: QuorumState): Classification {
+  const own = new Map(members.flatMap(({ id, aka = [] }) => aka.map((other): [Target, Target] => [other, id])));
+  return own.size === 0 ? found : { ...found, worst: renameTargets(found.worst, own) };
+}
+
+function renameTargets(verdict: CommandClass, own: ReadonlyMap<Target, Target>): CommandClass {
+  if (verdict.kind !== 'mutate') return verdict;
+  const named = (targets: readonly Target[]) => targets.map((target) => own.get(target) ?? target);
+  const { influence } = verdict;
+  return {
+    ...verdict,
+    influence: { ...influence, touches: named(influence.touches), takesAway: named(influence.takesAway) },
+  };
+}

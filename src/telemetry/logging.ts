@@ -2,9 +2,11 @@ import type { Logger } from 'pino';
 import { pino, stdTimeFunctions } from 'pino';
 import { MedicError } from '../domain/errors.js';
 import { maskSecrets } from '../domain/text/clean.js';
+import { escapeControls } from '../domain/text/plain-text.js';
 import type { Env } from '../util/env.js';
-import type { LogRecord } from './log-line.js';
-import { formatLogLine } from './log-line.js';
+
+/** One log record as pino writes it. */
+type LogRecord = Readonly<Record<string, unknown>>;
 
 export const LOG_LEVELS = ['trace', 'debug', 'info', 'warn', 'error', 'fatal', 'silent'] as const;
 export type LogLevel = (typeof LOG_LEVELS)[number];
@@ -58,3 +60,19 @@ export function getLogLevel(env: Env): LogLevel {
     'Correct or unset it.',
   );
 }
+
+/**
+ * Formats a record for a terminal, for example `03:04:05.000 WARN worker message ticket=tikv/1`. Any stack trace
+ * follows below.
+ */
+function formatLogLine({ time, level, name, pid: _pid, msg, err, ...rest }: LogRecord): string {
+  const clock = String(time).slice(11, 23);
+  const fields = Object.entries(rest).map(([key, value]) => `${key}=${formatValue(value)}`);
+  const line = [`${clock} ${String(level).toUpperCase().padEnd(5)} ${name}`, msg ?? '', ...fields]
+    .filter(Boolean)
+    .join('  ');
+  const { stack } = (err ?? {}) as { stack?: string };
+  return escapeControls(stack ? `${line}\n  ${stack.replaceAll('\n', '\n  ')}\n` : `${line}\n`);
+}
+
+const formatValue = (value: unknown): string => (typeof value === 'string' ? value : JSON.stringify(value));

@@ -1,7 +1,9 @@
+import type { Call } from '../../src/domain/diagnosis/query.js';
 import type { Target } from '../../src/domain/ids.js';
 import { getValueOrNull } from '../../src/domain/monitor/reading.js';
 import type { Violation } from '../../src/domain/monitor/violation.js';
 import type { CandidateCause, DiagnosisRule } from '../../src/subject/diagnosis-rule.js';
+import { listRuleQueries } from '../shared/initial-queries.js';
 import { listClusterWideCandidates } from './rules/cluster-wide-candidates.js';
 import { buildPdDataLostCandidate, buildPdStaleCandidate, listMemberCandidates } from './rules/pd-candidates.js';
 import { buildQuorumLostCandidate, listQuorumCandidates } from './rules/quorum-candidates.js';
@@ -10,6 +12,7 @@ import { buildDiskFullCandidate } from './rules/serving-candidates.js';
 import { listStoreCandidates } from './rules/store-candidates.js';
 import { listUpstreamCandidates } from './rules/upstream-candidates.js';
 import { withNoHostFallback } from './rules/without-host.js';
+import { buildPdMembersQuery, buildSchedulersQuery } from './services.js';
 import { findStore, getTimings, isResponding } from './state/lookup.js';
 import { getPdMajority, listMembersInQuorum } from './state/pd-quorum.js';
 import {
@@ -205,4 +208,12 @@ function findStoreWithMostPending({ vitals }: TikvState): Target | null {
   const missed = vitals.stores.map(({ name, pd }) => ({ name, peers: (pd.known && pd.value?.pendingPeers) || 0 }));
   const most = missed.reduce((a, b) => (b.peers > a.peers ? b : a), { name: '', peers: 0 });
   return most.peers > 0 ? most.name : null;
+}
+
+/**
+ * Implements `Subject.firstLooks`. Returns the queries that distinguish the candidate causes of the first matching
+ * rule, followed by queries for the PD leader and its schedulers. Duplicates are removed.
+ */
+export function getInitialQueries(violations: readonly Violation[], state: TikvState): readonly Call[] {
+  return listRuleQueries(RULES, { violations, state }, [buildPdMembersQuery(), buildSchedulersQuery()]);
 }

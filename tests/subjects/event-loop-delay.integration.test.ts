@@ -4,8 +4,8 @@ import { hasClockSkew } from '../../subjects/rate-limiter/state/lookup.js';
 import type { NodeStatus } from '../../subjects/rate-limiter/state.js';
 import { latencyCheck } from '../../subjects/redis/checks/nodes.js';
 import { createRedisConnection } from '../../subjects/redis/observe/connection.js';
-import { probeClientPort } from '../../subjects/tikv/observe/client-port.js';
 import { sendHttpRequest } from '../../subjects/tikv/observe/http.js';
+import { probeClientPort } from '../../subjects/tikv/observe/store-queries.js';
 import { serveHttp, serveSilence } from '../support/http-server.js';
 import { withServers } from './redis/servers.js';
 

@@ -1,6 +1,6 @@
 import type { ScoredTrial } from '../../app/eval/scoring/record.js';
 import { scoreTrial } from '../../app/eval/scoring/verdict.js';
-import { SYMPTOMS } from '../../chaos/tikv/symptoms.js';
+import { SYMPTOMS } from '../../chaos/tikv/lab/type.js';
 
 /**
  * Builds a trial in which a store was killed and the operator restarted it. With `truth: 'present'`, the operator only

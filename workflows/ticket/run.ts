@@ -6,8 +6,16 @@ import { addObjections, type Objection } from '../../src/domain/diagnosis/object
 import { getNoProgressWarning, type Progress } from '../../src/domain/diagnosis/progress.js';
 import { type EvidenceId, evidenceId, type Instant, instant } from '../../src/domain/ids.js';
 import type { Violation } from '../../src/domain/monitor/violation.js';
+import { buildOverview } from '../../src/domain/render/overview.js';
+import { formatSectionsAsMarkdown } from '../../src/domain/render/report.js';
+import { escapeMarkdown } from '../../src/domain/text/markdown.js';
 import { isClosed, nextPhase, type OpenPhase, type Transition } from '../../src/domain/ticket/phases.js';
-import { getIncidentStart, getTicketTarget, type Ticket } from '../../src/domain/ticket/ticket.js';
+import {
+  getIncidentStart,
+  getTicketTarget,
+  type PendingProposal,
+  type Ticket,
+} from '../../src/domain/ticket/ticket.js';
 import { appendTimelineEvent, type TimelineEventData } from '../../src/domain/ticket/timeline.js';
 import type { ScheduledWaitEvent } from '../../src/domain/ticket/waits.js';
 import type { StepRef } from '../activity-contract.js';
@@ -15,7 +23,6 @@ import { MEMO_KEYS, type NarrativeSinks, type StopSignal, type TicketTimes } fro
 import { createMemoWriter } from '../memo.js';
 import { buildTicketRow } from '../ticket-row.js';
 import { ATTRIBUTES, toSearchKeyword } from '../ticket-start.js';
-import { formatTicketDetails } from './details.js';
 
 const { story } = proxySinks<NarrativeSinks>();
 
@@ -167,3 +174,18 @@ export class TicketRun {
     if (warning) this.sendBack('repetition', warning);
   }
 }
+
+/**
+ * Renders Markdown for the Temporal UI: a one-screen summary of the ticket, and the values that a `decide` update must
+ * include.
+ */
+function formatTicketDetails(ticket: Ticket, awaiting: string): string {
+  return [
+    `**${ticket.phase}** (${ticket.severity}): ${escapeMarkdown(awaiting)}`,
+    formatSectionsAsMarkdown(buildOverview(ticket).filter(([, [first]]) => first !== awaiting)).join('\n'),
+    ...(ticket.pending?.expiresAt ? [formatDecideInstructions(ticket.pending)] : []),
+  ].join('\n\n');
+}
+
+const formatDecideInstructions = ({ proposal, basisHash }: PendingProposal): string =>
+  `Update \`decide\`: proposal \`${proposal.id}\`, basisHash \`${basisHash}\``;

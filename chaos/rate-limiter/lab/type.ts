@@ -3,12 +3,38 @@ import { connectLimiter } from '../../../lab/limiter/client.js';
 import { launchLimiter } from '../../../lab/limiter/launch.js';
 import { type LimiterRole, ofRole, planLimiter } from '../../../lab/limiter/topology.js';
 import { redisProgram } from '../../../lab/redis/program.js';
+import type { Decoys } from '../../lab.js';
 import type { LabType } from '../../lab-type.js';
-import { DECOYS } from '../decoys.js';
+import type { Symptoms } from '../../protocol.js';
 import { FAULTS } from '../faults.js';
 import { takeLimiterSnapshot } from '../snapshot.js';
-import { SYMPTOMS } from '../symptoms.js';
 import { listenToClients } from './clients.js';
+
+const NODE_DOWN_SYMPTOMS = { there: ['node-answers', 'answers'] };
+
+const SYMPTOMS: Symptoms = {
+  'process-dead': NODE_DOWN_SYMPTOMS,
+  'process-frozen': NODE_DOWN_SYMPTOMS,
+  'setting-changed': { there: ['takes-writes'], anywhere: ['calls-decided'] },
+  'limits-changed': { anywhere: ['calls-admitted'] },
+  'bad-deploy': { anywhere: ['limits-kept'] },
+  'clock-off': { anywhere: ['limits-kept', 'calls-admitted'] },
+  // Limiter nodes time out when Redis is slow.
+  'cache-broken': { anywhere: ['calls-decided', 'decides-quickly'] },
+  'slow-commands': { anywhere: ['calls-decided', 'decides-quickly', 'answers-quick'] },
+  'keys-immortal': { anywhere: ['keys-expire'] },
+};
+
+const DECOYS: Decoys = {
+  alike: [
+    ['limiter_kill', 'limiter_pause'],
+    ['redis_kill', 'redis_pause', 'slow_script'],
+    ['redis_readonly', 'redis_maxmemory'],
+    ['cache_broken', 'slow_script'],
+    ['bad_deploy', 'clock_off'],
+  ],
+  passing: ['client_flood'],
+};
 
 /** The rate limiter lab in `lab/limiter`, which has a fixed size. */
 export const LIMITER_LAB: LabType = {

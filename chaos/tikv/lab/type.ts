@@ -5,13 +5,64 @@ import { DEFAULT_SHAPE, type LabTopology, planNodes } from '../../../lab/labd/to
 import { createStoreClient } from '../../../lab/store/client.js';
 import { regionKey } from '../../../lab/store/layout.js';
 import type { ClusterSpec, LabShape } from '../../../src/subject/onboarding.js';
+import type { Decoys } from '../../lab.js';
 import type { LabType } from '../../lab-type.js';
-import { DECOYS } from '../decoys.js';
+import type { Symptoms } from '../../protocol.js';
 import { FAULTS } from '../faults.js';
 import { readPd, sendPdChange } from '../pd-api.js';
 import { takeTikvSnapshot } from '../snapshot.js';
-import { SYMPTOMS } from '../symptoms.js';
 import { type Registers, startRegisterClients } from './registers.js';
+
+const STORE_DOWN_CHECKS = ['store-reachable', 'store-up', 'store-serves'];
+const STORE_DEGRADED_CHECKS = [
+  ...STORE_DOWN_CHECKS,
+  'clients-served',
+  'peers-fast',
+  'answers-quick',
+  'store-not-slow',
+  'leaders-fast',
+];
+
+export const SYMPTOMS: Symptoms = {
+  'process-dead': { there: STORE_DOWN_CHECKS },
+  'process-frozen': { there: STORE_DOWN_CHECKS },
+  'crash-loop': { there: STORE_DOWN_CHECKS },
+  'disk-full': { there: ['store-has-space'] },
+  'pd-member-dead': { there: ['pd-members'] },
+  'pd-quorum-lost': { anywhere: ['pd-quorum', 'pd-leader'] },
+  'store-offline': { there: ['store-up'], anywhere: ['orders-as-shipped'] },
+  'scheduling-stopped': { anywhere: ['orders-as-shipped'] },
+  'foreign-scheduler': { anywhere: ['leaders-spread', 'orders-as-shipped'] },
+  // A broken link affects both of its ends.
+  'packet-filter': { there: STORE_DEGRADED_CHECKS, anywhere: ['peers-fast', 'regions-no-pending-peer'] },
+  'slow-queue': { there: STORE_DEGRADED_CHECKS },
+  'link-flapping': { there: STORE_DEGRADED_CHECKS },
+  'cpu-starved': { there: STORE_DEGRADED_CHECKS },
+};
+
+const LOCAL_DECOYS: Decoys = {
+  alike: [
+    ['node_kill', 'process_pause', 'crash_loop'],
+    ['pd_leader_kill', 'two_pds_down', 'pd_quorum_beyond_restart'],
+    ['scheduler_paused', 'scheduling_halted', 'store_limit_strangled'],
+    ['leader_concentration', 'leader_concentration_grant', 'leader_concentration_weight'],
+  ],
+  passing: ['transient_pause'],
+};
+
+/** Decoy faults for each lab environment. */
+const DECOYS: Readonly<Record<'local' | 'machines', Decoys>> = {
+  local: LOCAL_DECOYS,
+  machines: {
+    alike: [
+      ...LOCAL_DECOYS.alike,
+      ['node_kill', 'process_pause', 'crash_loop', 'setting_changed', 'network_partition'],
+      ['latency_high', 'packet_loss', 'bandwidth_cap', 'cpu_throttle', 'link_flap'],
+      ['asymmetric_partition', 'rule_put_back'],
+    ],
+    passing: [...LOCAL_DECOYS.passing, 'node_restart'],
+  },
+};
 
 /** The simulated cluster in `lab/`. */
 export const TIKV_LAB: LabType = {

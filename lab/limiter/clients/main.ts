@@ -4,12 +4,18 @@ import { LOOPBACK } from '../../labd/topology.js';
 import { endWithLabd } from '../end-with-labd.js';
 import { countLately } from '../lately.js';
 import { FLOOD, keepsToIt, TENANTS, type Tenant } from '../tenants.js';
-import { answeredWithin } from './answered-within.js';
 import { DEMANDS, type Demand, rateOf } from './demand.js';
 import { createGateway } from './gateway.js';
 import type { ClientsReport } from './report.js';
 import { countServed } from './served.js';
 import { createTenantTally, TROUBLES, type Trouble } from './tally.js';
+
+/** Tracks call latencies over the last two seconds. */
+interface Times {
+  add(ms: number): void;
+  /** Returns the p95 latency, or `null` if no call completed. */
+  p95(): number | null;
+}
 
 /**
  * Simulates the limiter's customers, each with its own key, and checks every response against the agreed limits.
@@ -91,3 +97,20 @@ createServer((request, response) => {
   response.setHeader('content-type', 'application/json');
   response.end(JSON.stringify(answer(request)));
 }).listen(Number(values.listen), LOOPBACK);
+
+function answeredWithin(now: () => number): Times {
+  let taken: readonly { readonly at: number; readonly ms: number }[] = [];
+  const recent = () => taken.filter(({ at }) => at > now() - 2_000);
+  return {
+    add(ms) {
+      taken = [...recent(), { at: now(), ms }];
+    },
+    p95() {
+      const sorted = recent()
+        .map(({ ms }) => ms)
+        .sort((a, b) => a - b);
+      const found = sorted[Math.floor(sorted.length * 0.95)];
+      return found === undefined ? null : Math.round(found);
+    },
+  };
+}

@@ -1,5 +1,7 @@
 import type { RegionReport } from '../model.js';
 import { checkerPause } from '../pauses.js';
+import { holesIn, type RegionCache, reportedShare } from '../regions.js';
+import { runningEntry } from '../scheduler-entries.js';
 import type { Command } from '../state.js';
 import { checkJointState } from './checkers/joint-state.js';
 import { checkRule } from './checkers/rule.js';
@@ -8,15 +10,70 @@ import { StoreLimits } from './limits.js';
 import type { Operator } from './operator.js';
 import { type Added, Operators } from './operators.js';
 import type { Order } from './order.js';
-import { knowsEnough } from './prepare.js';
-import { Rests } from './rests.js';
 import { type RunningScheduler, runningOf } from './running.js';
 import type { ScheduleView } from './schedule-view.js';
 import type { Round } from './scheduler.js';
-import { EVICT_SLOW_STORE } from './schedulers/slow-store.js';
-import { SlowStoreWatch } from './slow-store-watch.js';
+import { EVICT_SLOW_STORE, heldStore, storeToHold } from './schedulers/slow-store.js';
 import { type Scene, Survey } from './survey.js';
 import { type ScheduleTimes, scheduleTimes } from './times.js';
+
+const TYPE = 'evict-slow-store';
+
+/**
+ * Tracks when a slow store's eviction began, in one leader's memory (PD: `lastSlowStoreCaptureTS`). The evicted store
+ * is recorded in the Raft log, so the next leader continues the eviction. That leader does not know the start time, so
+ * it ends the eviction as soon as the store recovers.
+ */
+export class SlowStoreWatch {
+  #sinceNs = 0n;
+
+  /** Returns the command that starts or ends an eviction, or `null` if nothing should change. */
+  look(survey: Survey, { recoveryMs }: ScheduleTimes): Command | null {
+    const entry = runningEntry(survey.scene.state.schedulers, EVICT_SLOW_STORE);
+    if (entry === undefined) return null;
+    const restMs = entry.recoverySeconds === undefined ? recoveryMs : entry.recoverySeconds * 1_000;
+    const heldNs = survey.scene.nowNs - this.#sinceNs;
+    const held = heldStore(survey);
+    const wanted = storeToHold(survey, { hasRested: heldNs >= BigInt(Math.round(restMs * 1e6)) });
+    if (wanted === held) return null;
+    this.#sinceNs = wanted === null ? 0n : survey.scene.nowNs;
+    return { kind: 'hold-store', type: TYPE, storeIds: wanted === null ? [] : [wanted] };
+  }
+}
+
+/** Factor by which the backoff interval grows (PD: `scheduleIntervalFactor`). */
+const GROWTH = 1.3;
+
+interface Rest {
+  readonly ms: number;
+  readonly untilMs: number;
+}
+
+/** Exponential backoff, up to a maximum, for schedulers that find no work. Finding work resets the backoff. */
+class Rests {
+  readonly #times: Pick<ScheduleTimes, 'roundMs' | 'longestRestMs'>;
+  readonly #rests = new Map<string, Rest>();
+
+  constructor(times: Pick<ScheduleTimes, 'roundMs' | 'longestRestMs'>) {
+    this.#times = times;
+  }
+
+  isResting(name: string, nowMs: number): boolean {
+    return nowMs < (this.#rests.get(name)?.untilMs ?? 0);
+  }
+
+  note(name: string, { found, nowMs }: { readonly found: boolean; readonly nowMs: number }): void {
+    const { roundMs, longestRestMs } = this.#times;
+    const ms = found ? 0 : Math.min(longestRestMs, Math.max(roundMs, (this.#rests.get(name)?.ms ?? 0) * GROWTH));
+    this.#rests.set(name, { ms, untilMs: nowMs + ms });
+  }
+}
+
+/**
+ * Fraction of regions, overall and per store, that must have reported before PD starts scheduling (PD:
+ * `collectFactor`).
+ */
+const PREPARED_SHARE = 0.8;
 
 export interface SchedulingOptions {
   /** Returns the leader's current view of the cluster. */
@@ -184,4 +241,19 @@ export class Scheduling implements ScheduleView {
 function isAlive(survey: Survey, storeId: number): boolean {
   const store = survey.store(storeId);
   return store !== undefined && store.meta.state !== 'Tombstone' && store.hearing !== 'down';
+}
+
+/**
+ * Checks whether the PD leader knows enough about its regions to schedule. After `coldStartMs`, it schedules
+ * regardless.
+ *
+ * A key range with no known region also counts as unreported. This happens in a new lab, where all regions exist from
+ * the start and report one by one.
+ */
+export function knowsEnough(
+  regions: RegionCache,
+  { ledForMs, coldStartMs }: { readonly ledForMs: number; readonly coldStartMs: number },
+): boolean {
+  if (ledForMs >= coldStartMs) return true;
+  return reportedShare(regions) >= PREPARED_SHARE && holesIn(regions).length === 0;
 }

@@ -12,7 +12,7 @@ import { takeTikvSnapshot } from '../../../chaos/tikv/snapshot.js';
 import { createLocalHost } from '../../../src/host/local.js';
 import { createSshHost } from '../../../src/host/ssh.js';
 import { observeHostStates } from '../../../subjects/shared/host-diagnostics/observe.js';
-import { listConnections } from '../../../subjects/tikv/observe/connections.js';
+import { listConnections } from '../../../subjects/tikv/open/cluster.js';
 import { ordinaryFirewalls } from '../../../tests/support/firewalls.js';
 import { until } from '../../../tests/support/until.js';
 import type { ClientsReport } from '../../clients/tally.js';

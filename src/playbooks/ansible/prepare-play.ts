@@ -2,12 +2,37 @@ import { createHash } from 'node:crypto';
 import { existsSync } from 'node:fs';
 import { mkdir, mkdtemp, rename, rm, writeFile } from 'node:fs/promises';
 import { dirname, join, posix, relative, sep } from 'node:path';
+import { stringify } from 'yaml';
 import { quote } from '../../host/quote.js';
 import type { HostSettings } from '../../subject/settings.js';
-import { buildAnsibleInventory } from './inventory.js';
 import type { Project } from './project.js';
-import { REQUIRE_HOST_PLUGIN } from './require-host.js';
 import { restrictAnsibleConfig } from './settings.js';
+
+/**
+ * A callback plugin that makes `ansible-playbook` exit with 1 when no task reached a host. Ansible itself exits with 0 when the host of
+ * `--limit` is in no group that a play names, and has no setting that changes this.
+ */
+const REQUIRE_HOST_PLUGIN = {
+  path: 'plugins/callback/medic_require_host.py',
+  source: `import sys
+
+from ansible.plugins.callback import CallbackBase
+
+
+class CallbackModule(CallbackBase):
+    CALLBACK_VERSION = 2.0
+    CALLBACK_TYPE = "aggregate"
+    CALLBACK_NAME = "medic_require_host"
+    CALLBACK_NEEDS_ENABLED = False
+
+    def v2_playbook_on_stats(self, stats):
+        if not stats.processed:
+            # Ansible turns ordinary exceptions of a callback into warnings.
+            sys.exit("No task ran on the target host. Check that \`hosts\` of the play matches it in the inventory.")
+`,
+};
+
+type Variables = Record<string, string | number | boolean>;
 
 /** A play that is ready to run from a copy, separate from the files that users edit. */
 export interface PreparedPlay {
@@ -83,4 +108,30 @@ async function storeFiles(
   }
   await rename(fresh, place).catch(() => rm(fresh, { recursive: true, force: true }));
   return place;
+}
+
+/**
+ * Converts the hosts in medic.yaml into an Ansible inventory with the same connection settings. Hosts without a
+ * transport are omitted.
+ */
+function buildAnsibleInventory(hosts: readonly HostSettings[]): string {
+  const reached = hosts.filter(({ transport }) => transport !== 'none');
+  return stringify({
+    all: { hosts: Object.fromEntries(reached.map((host) => [host.name, buildHostVariables(host)])) },
+  });
+}
+
+function buildHostVariables({ address, transport, ssh = {}, sudo }: HostSettings): Variables {
+  const become: Variables = sudo ? { ansible_become: true } : {};
+  // Use the Python that runs Ansible, as Ansible itself does for localhost.
+  if (transport === 'local')
+    return { ansible_connection: 'local', ansible_python_interpreter: '{{ ansible_playbook_python }}', ...become };
+  return {
+    ansible_host: ssh.address ?? address,
+    ...(ssh.port === undefined ? {} : { ansible_port: ssh.port }),
+    ...(ssh.user === undefined ? {} : { ansible_user: ssh.user }),
+    ...(ssh.identity === undefined ? {} : { ansible_ssh_private_key_file: ssh.identity }),
+    ...(ssh.config === undefined ? {} : { ansible_ssh_common_args: `-F ${ssh.config}` }),
+    ...become,
+  };
 }

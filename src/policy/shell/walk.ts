@@ -5,12 +5,11 @@ import { checkArithmetic } from './arithmetic.js';
 import { checkBuiltin } from './builtins.js';
 import { checkConstruct } from './constructs.js';
 import { checkDialect, type Shell } from './dialect.js';
-import { findRevealedVariable, listScriptVariables } from './environment.js';
 import { expandWord, type KnownVariables, MAX_EXPANSIONS } from './expand.js';
 import { getLoopPattern, listLoopIterations } from './loops.js';
 import { countIterations, getUnboundedReason } from './termination.js';
 import { checkText, type Refusal } from './text.js';
-import { checkVariableName } from './variables.js';
+import { checkVariableName, isPublicVariable } from './variables.js';
 import { formatAssignment, getSampleValue, isLiteral, isPidLookup, literal, readWord } from './words.js';
 import { inferWorkingDirectory } from './working-directory.js';
 import type { Invocation } from './wrapped-command.js';
@@ -263,3 +262,28 @@ const createTooDeepRefusal = (): Refusal => ({
   code: 'MEDIC_POLICY_PARSE',
   reason: `scripts are nested more than ${MAX_DEPTH} levels deep`,
 });
+
+/** Returns the variables that a script sets itself. */
+function listScriptVariables(script: bash.SyntaxNode): ReadonlySet<string> {
+  const names = new Set<string>();
+  const collect = (node: bash.SyntaxNode): void => {
+    for (const name of listAssignedNames(node)) names.add(name);
+    forEachChild(node, collect);
+  };
+  collect(script);
+  return names;
+}
+
+function listAssignedNames(node: bash.SyntaxNode): readonly string[] {
+  if (node.type === 'Assignment') return [node.name];
+  if (node.type === 'For') return [node.name.value];
+  if (node.type !== 'Command' || node.name?.value !== 'read') return [];
+  return node.args.map(({ text }) => text);
+}
+
+/** Returns the environment variable that an expansion reveals if it may contain a secret, and otherwise `null`. */
+function findRevealedVariable(node: bash.SyntaxNode, own: ReadonlySet<string>): string | null {
+  const name =
+    node.type === 'SimpleExpansion' ? node.text.slice(1) : node.type === 'ParameterExpansion' ? node.parameter : null;
+  return name === null || own.has(name) || isPublicVariable(name) ? null : name;
+}

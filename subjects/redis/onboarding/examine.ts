@@ -1,6 +1,7 @@
 import { type Finding, fix, formatFindingError, ok, unreachable } from '../../../src/domain/finding.js';
+import { formatAddress, parseAddress } from '../../../src/subject/address.js';
 import type { DiscoveryDeps } from '../../../src/subject/onboarding.js';
-import { createRedisConnection, type RedisAccess } from '../observe/connection.js';
+import { type Connection, createRedisConnection, type RedisAccess } from '../observe/connection.js';
 import { readAccess } from '../open/access.js';
 import { PROFILES } from '../profiles.js';
 import type { RedisSettings } from '../settings.js';
@@ -9,7 +10,9 @@ import { getDataAfterRestart } from '../state/persistence.js';
 import type { RedisState, Server } from '../state.js';
 import { describeDeployment, observeRedisOnce } from './observe-once.js';
 import { checkPermissions } from './permissions.js';
-import { checkUnknownSentinels } from './unknown-sentinels.js';
+
+/** The default Sentinel port. Sentinels give a server their name but not their listening port. */
+const DEFAULT_SENTINEL_PORT = '26379';
 
 /** Versions that Medic was tested with. Others may work too. */
 const TESTED_VERSIONS: Readonly<Record<string, RegExp>> = { redis: /^(6\.2|7\.|8\.)/, valkey: /^[789]\./ };
@@ -91,4 +94,25 @@ function checkPersistence(name: string, state: RedisState): readonly Finding[] {
       ),
     ];
   });
+}
+
+/**
+ * Reports Sentinels that monitor a server although medic.yaml names none. Medic would not know to wait for their
+ * failover.
+ */
+async function checkUnknownSentinels(check: string, connection: Connection): Promise<readonly Finding[]> {
+  const reply = await connection.ask(['CLIENT', 'LIST', 'TYPE', 'normal']);
+  if (reply.kind !== 'value') return [];
+  const lines = String(reply.value)
+    .split('\n')
+    .filter((line) => /\bname=sentinel-\w+-cmd\b/.test(line));
+  const hosts = new Set(lines.map((line) => parseAddress(/\baddr=(\S+)/.exec(line)?.[1] ?? '').host));
+  if (hosts.size === 0) return [];
+  const likely = [...hosts].map((host) => `redis://${formatAddress({ host, port: DEFAULT_SENTINEL_PORT })}`).join(', ');
+  return [
+    fix(
+      check,
+      `Sentinels on ${[...hosts].join(', ')} monitor this server: add one to \`endpoints\` (probably ${likely}), so that Medic waits for their failover`,
+    ),
+  ];
 }

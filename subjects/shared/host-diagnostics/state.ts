@@ -2,11 +2,22 @@ import type { ShellCall } from '../../../src/domain/diagnosis/query.js';
 import type { Service } from '../processes/manager.js';
 import { LIST_NFT, NFT } from './firewall/nftables.js';
 import { FIND_RESETS_COMMAND, LINK_STATUS_COMMAND, parseUnstableLinks, type UnstableLink } from './link.js';
-import { CPU_PRESSURE_COMMAND, parseCpuPressure } from './pressure.js';
 import { parseRoundTrips, ROUND_TRIPS_COMMAND, type RoundTrips } from './round-trips.js';
 import { type ChangedSetting, DROP_IN_SETTINGS_COMMAND, parseChangedSettings } from './setting.js';
 import type { HostTraffic } from './traffic.js';
 import { buildFindStraysCommand, HOLDING_DIR, parseVolumes, type StrayFile, type Volume } from './volume.js';
+
+/** Paths of the pressure files, for hosts with only cgroup v2 and for hybrid hosts that also have v1. */
+const PRESSURE_FILES = ['/sys/fs/cgroup', '/sys/fs/cgroup/unified'].map(
+  (tree) => `${tree}/system.slice/*.service/cpu.pressure`,
+);
+
+/** Command that reads how long each unit waits for CPU. Requires Linux 4.20 or later. */
+const CPU_PRESSURE_COMMAND = `grep -s some ${PRESSURE_FILES.join(' ')}`;
+
+const PRESSURE_LINE = /\/([^/]+)\.service\/cpu\.pressure:some avg10=([\d.]+)/g;
+/** Minimum CPU pressure worth reporting, in percent. Lower values are normal. */
+const MIN_PRESSURE_PERCENT = 20;
 
 /**
  * Host conditions that may disrupt its services or their traffic. Plain data, because it is stored in the cluster
@@ -102,3 +113,12 @@ export function parseHostState(output: string): HostState {
 /** Keeps only volumes that hold data or that files could be moved to, because cluster states are stored. */
 const isRelevantVolume = ({ data, mount }: Volume): boolean =>
   data.length > 0 || mount === '/' || HOLDING_DIR.startsWith(mount);
+
+/**
+ * Returns the CPU pressure of units that waited a lot, as a percentage of the last 10 seconds. Returns `null` if the
+ * host does not track it.
+ */
+export function parseCpuPressure(output: string): Readonly<Record<string, number>> | null {
+  const units = [...output.matchAll(PRESSURE_LINE)].map(([, unit = '', share]) => [unit, Number(share)] as const);
+  return units.length === 0 ? null : Object.fromEntries(units.filter(([, share]) => share >= MIN_PRESSURE_PERCENT));
+}

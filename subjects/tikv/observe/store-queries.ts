@@ -1,16 +1,24 @@
+import { connect } from 'node:net';
 import { instant } from '../../../src/domain/ids.js';
 import { gap, known, mapReading, type Reading } from '../../../src/domain/monitor/reading.js';
-import { resolveReachableAddress } from '../../../src/subject/address.js';
+import { startTimeout } from '../../../src/host/responsive-clock.js';
+import { parseAddress, resolveReachableAddress } from '../../../src/subject/address.js';
 import type { ProcessStatusLookup } from '../../shared/processes/observe.js';
 import type { InventoryStore, TikvInventory } from '../inventory.js';
 import { isResponding } from '../state/lookup.js';
 import type { ClientPort, Reachability, Store } from '../state.js';
-import { probeClientPort } from './client-port.js';
 import { getStatusEndpoint, type HttpAccess, sendHttpRequest } from './http.js';
 import { toReachability, withProcessStatus } from './pd-members.js';
 import type { PdStoreEntry } from './pd-schemas.js';
 import { readStores, type StoreNames } from './pd-stores.js';
 import type { PortMemory } from './port-memory.js';
+
+interface PortProbeOptions {
+  /** `host:port` */
+  readonly address: string;
+  readonly deadlineMs: number;
+  readonly signal?: AbortSignal;
+}
 
 export interface StorePortOptions {
   readonly inventory: TikvInventory;
@@ -109,4 +117,22 @@ function getStorePorts(ports: ReadonlyMap<string, StorePorts>, name: string): St
     source: 'inventory',
   });
   return ports.get(name) ?? { reach: stranger, clientPort: stranger };
+}
+
+/** Opens a TCP connection and closes it without sending anything. Never throws. */
+export function probeClientPort({ address, deadlineMs, signal }: PortProbeOptions): Promise<ClientPort> {
+  const { host, port } = parseAddress(address);
+  const socket = connect({ host, port: Number(port), signal });
+  return new Promise((resolve) => {
+    const end = (found: ClientPort) => {
+      cancelTimeout();
+      socket.destroy();
+      resolve(found);
+    };
+    const cancelTimeout = startTimeout(() => end({ kind: 'silent', afterMs: deadlineMs }), deadlineMs);
+    socket.once('connect', () => end({ kind: 'open' }));
+    socket.on('error', ({ code, message }: NodeJS.ErrnoException) =>
+      end(code === 'ECONNREFUSED' ? { kind: 'refused' } : { kind: 'broken', why: message }),
+    );
+  });
 }

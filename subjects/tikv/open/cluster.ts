@@ -3,14 +3,16 @@ import { NOT_AVAILABLE } from '../../../src/domain/diagnosis/evidence.js';
 import type { HttpCall } from '../../../src/domain/diagnosis/query.js';
 import { instant } from '../../../src/domain/ids.js';
 import { gap } from '../../../src/domain/monitor/reading.js';
+import { parseAddress } from '../../../src/subject/address.js';
 import type { HttpResult, SubjectObserver } from '../../../src/subject/observer.js';
 import type { OpenDeps, OpenSubject } from '../../../src/subject/type.js';
 import { observeHostStates } from '../../shared/host-diagnostics/observe.js';
+import type { Connection, Member } from '../../shared/host-diagnostics/traffic.js';
+import type { Service } from '../../shared/processes/manager.js';
 import { observeProcesses } from '../../shared/processes/observe.js';
 import { resolveAlertTarget } from '../checks/alerts.js';
-import { buildEndpointMap, findNodeByAddress } from '../inventory.js';
+import { buildEndpointMap, findNodeByAddress, type TikvInventory } from '../inventory.js';
 import { type ClientsWatch, watchClients } from '../observe/clients.js';
-import { listConnections } from '../observe/connections.js';
 import { buildInitialInventory, discover } from '../observe/discover.js';
 import {
   createFleetObserver,
@@ -193,3 +195,23 @@ const TOO_EXPENSIVE_RESULT: HttpResult = {
   sent: false,
   node: null,
 };
+
+/** Lists the cluster's members and the connections that stores need: to each other store, and to each PD member. */
+export function listConnections(
+  inventory: TikvInventory,
+  units: readonly Service[],
+): { readonly members: readonly Member[]; readonly connections: readonly Connection[] } {
+  const hosts = new Map(units.map(({ node, host }) => [node, host]));
+  const toMember = (node: string, endpoint: string, others: readonly string[] = []): Member => ({
+    node,
+    host: hosts.get(node) ?? null,
+    address: parseAddress(endpoint).host,
+    port: Number(parseAddress(endpoint).port),
+    otherPorts: others.map((other) => Number(parseAddress(other).port)),
+  });
+  const stores = inventory.stores.map(({ name, address, statusAddress }) => toMember(name, address, [statusAddress]));
+  const pd = inventory.pd.map(({ name, clientUrl }) => toMember(name, new URL(clientUrl).host));
+  const members = [...stores, ...pd].filter(({ port }) => port > 0);
+  const connections = stores.flatMap((from) => members.flatMap((to) => (to === from ? [] : [{ from, to }])));
+  return { members, connections };
+}

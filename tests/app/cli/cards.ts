@@ -1,5 +1,5 @@
 import type { CardView } from '../../../app/cli/decision-card.js';
-import { archivedStatus } from '../../../app/client/archived-status.js';
+import { archivedStatus } from '../../../app/client/ticket-repository.js';
 import { evidenceId } from '../../../src/domain/ids.js';
 import { archivedKill, BOARDS, KILLED_STORE, PROPOSAL, STORY } from '../../support/killed-store.js';
 

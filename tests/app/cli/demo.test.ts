@@ -5,7 +5,7 @@ import { describeChildEvent } from '../../../app/cli/child-events.js';
 import { checkDemo } from '../../../app/cli/demo-checks.js';
 import { printDemoResult, printHeading } from '../../../app/cli/demo-lines.js';
 import { type DemoFacts, hasDemoPassed, summariseDemo, summariseNoTicketDemo } from '../../../app/cli/demo-summary.js';
-import { archivedStatus } from '../../../app/client/archived-status.js';
+import { archivedStatus } from '../../../app/client/ticket-repository.js';
 import type { FaultPresence } from '../../../chaos/protocol.js';
 import { archivedKill, KILLED_STORE, STORY } from '../../support/killed-store.js';
 import { temporaryFolder } from '../instance/process/temporary.js';

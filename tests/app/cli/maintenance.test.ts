@@ -1,7 +1,7 @@
 import { describe, expect, it } from '@jest/globals';
 import { runCommandLine } from '../../../app/cli/command-line.js';
-import { listDispatcherNotices } from '../../../app/cli/dispatcher-notices.js';
 import { printWindows } from '../../../app/cli/maintenance.js';
+import { listDispatcherNotices } from '../../../app/cli/tickets.js';
 import { createDispatcherState } from '../../../src/domain/dispatch/dispatcher.js';
 import {
   closeWindow,

@@ -1,7 +1,7 @@
 import { describe, expect, it } from '@jest/globals';
 import { printTicket } from '../../../app/cli/show.js';
 import { describeWaitingFor, ticketTable } from '../../../app/cli/tickets.js';
-import { archivedStatus } from '../../../app/client/archived-status.js';
+import { archivedStatus } from '../../../app/client/ticket-repository.js';
 import { renderHandoffSummary } from '../../../src/domain/render/report.js';
 import { describeWaitReason as waitsForWords } from '../../../src/domain/render/wait-reason.js';
 import type { Ticket } from '../../../src/domain/ticket/ticket.js';

@@ -1,6 +1,6 @@
 import type { InterceptingCall, InterceptorOptions, NextCall } from '@grpc/grpc-js';
 import { describe, expect, it } from '@jest/globals';
-import { createDeadlineInterceptor } from '../../../app/client/call-deadline.js';
+import { createDeadlineInterceptor } from '../../../app/client/connection.js';
 
 const SERVICE = '/temporal.api.workflowservice.v1.WorkflowService';
 

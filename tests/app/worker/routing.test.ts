@@ -2,7 +2,7 @@ import { readFileSync } from 'node:fs';
 import { beforeEach, describe, expect, it } from '@jest/globals';
 import type { AgentRunRequest } from '../../../app/agents/agent-run.js';
 import { loadAgents } from '../../../app/agents/agents.js';
-import { createBuildRecorder } from '../../../app/worker/builds.js';
+import { createBuildRecorder } from '../../../app/worker/intake.js';
 import { createRouting, filterServiceAlerts } from '../../../app/worker/routing.js';
 import { parseAlertmanagerWebhook } from '../../../src/agents/events/alertmanager.js';
 import type { Agent } from '../../../src/domain/agents/agent.js';

@@ -2,9 +2,8 @@ import { mkdir, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { describe, expect, it } from '@jest/globals';
 import { execa } from 'execa';
-import { publishToConfluence } from '../../../src/knowledge/publish/confluence.js';
+import { publishToConfluence, toStorageFormat } from '../../../src/knowledge/publish/confluence.js';
 import { publishOnBranch } from '../../../src/knowledge/publish/git-branch.js';
-import { toStorageFormat } from '../../../src/knowledge/publish/storage-format.js';
 import { withHome } from '../evidence/home.js';
 import { withConfluence } from './confluence-stand-in.js';
 

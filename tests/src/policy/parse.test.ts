@@ -1,6 +1,6 @@
 // biome-ignore-all lint/suspicious/noTemplateCurlyInString: the strings hold bash
 import { describe, expect, it } from '@jest/globals';
-import { parseCommand } from '../../../src/policy/parse.js';
+import { parseCommand } from '../../../src/policy/classify.js';
 
 /**
  * Formats each argv as `place: words`. A `?` follows a word determined at run time, and a `*` follows one that may

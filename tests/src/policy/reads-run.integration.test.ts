@@ -9,8 +9,7 @@ import { join } from 'node:path';
 import { promisify } from 'node:util';
 import { gzipSync } from 'node:zlib';
 import { afterAll, beforeAll, describe, expect, it } from '@jest/globals';
-import { type ClassificationRules, classify } from '../../../src/policy/classify.js';
-import { parseCommand } from '../../../src/policy/parse.js';
+import { type ClassificationRules, classify, parseCommand } from '../../../src/policy/classify.js';
 import { casesOf, PROD } from './cases.js';
 
 /**

@@ -1,7 +1,7 @@
 import { describe, expect, it } from '@jest/globals';
 import { bareReport } from '../../../pd/model.js';
 import { RegionCache } from '../../../pd/regions.js';
-import { knowsEnough } from '../../../pd/schedule/prepare.js';
+import { knowsEnough } from '../../../pd/schedule/scheduling.js';
 import { report } from '../samples.js';
 
 const COLD = { ledForMs: 0, coldStartMs: 300_000 };

@@ -2,7 +2,7 @@ import { describe, expect, it } from '@jest/globals';
 import { type OperatorClaim, scoreTrial, type TrialObservations } from '../../../../app/eval/scoring/verdict.js';
 import { LAB_TYPES } from '../../../../chaos/labs.js';
 import type { ExpectedOutcome } from '../../../../chaos/protocol.js';
-import { SYMPTOMS } from '../../../../chaos/tikv/symptoms.js';
+import { SYMPTOMS } from '../../../../chaos/tikv/lab/type.js';
 
 const judge = (seen: TrialObservations) => scoreTrial(seen, SYMPTOMS);
 

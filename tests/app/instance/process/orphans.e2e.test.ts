@@ -5,7 +5,7 @@ import { afterEach, describe, expect, it } from '@jest/globals';
 import { connectClient } from '../../../../app/client/connection.js';
 import { isTemporalResponding } from '../../../../app/instance/process/dev-server.js';
 import { type RunningInstance, readInstance } from '../../../../app/instance/process/instance.js';
-import { setRetention } from '../../../../app/instance/retention.js';
+import { setRetention } from '../../../../app/instance/start-temporal.js';
 import { packageRoot } from '../../../../src/util/package-root.js';
 import { until } from '../../../support/until.js';
 import { membersOf, untilEmpty } from './process-groups.js';

@@ -3,7 +3,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, beforeAll, describe, expect, it } from '@jest/globals';
 import type { Argv, Word } from '../../../../src/policy/classifier.js';
-import { parseCommand } from '../../../../src/policy/parse.js';
+import { parseCommand } from '../../../../src/policy/classify.js';
 import { randomScript } from './random-script.js';
 import { linkReal, runInBash } from './real-bash.js';
 

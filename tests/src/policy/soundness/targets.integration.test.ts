@@ -6,7 +6,7 @@ import { afterAll, beforeAll, describe, expect, it } from '@jest/globals';
 import type { Target } from '../../../../src/domain/ids.js';
 import { getBlastRadius } from '../../../../src/policy/blast-radius.js';
 import { classify } from '../../../../src/policy/classify.js';
-import { resolveMemberAliases } from '../../../../src/policy/member-aliases.js';
+import { resolveMemberAliases } from '../../../../src/policy/evaluate.js';
 import type { QuorumState } from '../../../../src/policy/quorum-state.js';
 import { createFleetTikv } from '../../../../subjects/tikv/subject.js';
 import { NO_SELF } from '../../../support/no-self.js';

@@ -1,5 +1,5 @@
 import { observeHostStates } from '../../../../subjects/shared/host-diagnostics/observe.js';
-import { listConnections } from '../../../../subjects/tikv/observe/connections.js';
+import { listConnections } from '../../../../subjects/tikv/open/cluster.js';
 import { PORT } from '../../../support/namespaces.js';
 
 /** Runs Medic's own host query against hosts in namespaces. Each host has one store, named like the host. */

@@ -3,7 +3,7 @@ import { EMPTY_OUTCOME } from '../../../../src/host/host.js';
 import { LIST_NFT, NFT } from '../../../../subjects/shared/host-diagnostics/firewall/nftables.js';
 import { END_OF_READING } from '../../../../subjects/shared/host-diagnostics/network-reading.js';
 import { observeHostStates } from '../../../../subjects/shared/host-diagnostics/observe.js';
-import { listConnections } from '../../../../subjects/tikv/observe/connections.js';
+import { listConnections } from '../../../../subjects/tikv/open/cluster.js';
 
 const LOCAL = 'local 10.0.1.1 dev lo src 10.0.1.1 uid 0';
 const REFUSAL = 'sudo: a password is required';

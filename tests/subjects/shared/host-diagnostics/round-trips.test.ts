@@ -1,6 +1,6 @@
 import { expect, it } from '@jest/globals';
-import { parseCpuPressure } from '../../../../subjects/shared/host-diagnostics/pressure.js';
 import { parseRoundTrips } from '../../../../subjects/shared/host-diagnostics/round-trips.js';
+import { parseCpuPressure } from '../../../../subjects/shared/host-diagnostics/state.js';
 
 /** Shortened `ss` output. */
 const SHOWN = `ESTAB 0      0      10.0.0.1:20160 10.0.0.2:42876 bbr wscale:10,10 rto:204 rtt:102.5/0.009 ato:40 mss:1448 retrans:0/3 minrtt:0.024

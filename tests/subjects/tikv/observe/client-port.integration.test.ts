@@ -1,6 +1,6 @@
 import { createServer, type Server } from 'node:net';
 import { afterEach, describe, expect, it } from '@jest/globals';
-import { probeClientPort } from '../../../../subjects/tikv/observe/client-port.js';
+import { probeClientPort } from '../../../../subjects/tikv/observe/store-queries.js';
 
 const servers: Server[] = [];
 afterEach(() => {

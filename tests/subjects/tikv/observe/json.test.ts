@@ -1,6 +1,6 @@
 import { describe, expect, it } from '@jest/globals';
 import fc from 'fast-check';
-import { parseLossless } from '../../../../subjects/tikv/observe/json.js';
+import { parseLossless } from '../../../../subjects/tikv/observe/pd-readings.js';
 
 describe("PD's JSON", () => {
   it('keeps every digit of IDs above 2^53 and parses other numbers as numbers', () => {
