@@ -174,7 +174,11 @@ const buildManualStep = (
   ticket: TicketId,
   { describe, patch, target }: Extract<StepDraft, { kind: 'patch' }>,
 ): Step => ({
-  ...{ describe, action: null, target, patch, timeoutMs: CALL_TIMEOUT_MS },
+  describe,
+  action: null,
+  target,
+  patch,
+  timeoutMs: CALL_TIMEOUT_MS,
   call: { kind: 'shell', host: 'you', command: `medic patch ${ticket} x.patch && git apply --recount x.patch` },
   inverse: { kind: 'none', why: `Medic changes nothing; to roll back manually, redeploy ${patch.revision}` },
 });

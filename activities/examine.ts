@@ -33,9 +33,14 @@ export function createExamineActivities({ run, evidence, secrets, now }: Examine
       const packed = also.length > 0 ? packInputFiles([...unpackInputFiles(given), ...also]) : given;
       const report = await run({ agent, packed, now: began }, getCancellationSignal());
       const seen = {
-        ...{ id, at: instant(began), host: agent, exit: 0, durationMs: now() - began },
+        id,
+        at: instant(began),
+        host: agent,
+        exit: 0,
+        durationMs: now() - began,
         call: { kind: 'shell', host: 'medic', command: `agent run ${agent}` } as const,
-        ...{ body: JSON.stringify(report, null, 2), says: report.summary },
+        body: JSON.stringify(report, null, 2),
+        says: report.summary,
       };
       return {
         run: getCurrentRunId(),

@@ -41,8 +41,16 @@ export function createMeasureActivities({ medic, evidence, env, now }: MeasureDe
       const says = isGood ? prometheus.describe(call, body) : null;
       const excerpt = isGood ? prometheus.condense(call, body) : null;
       const seen = {
-        ...{ id, at: instant(began), host: PROMETHEUS, call, exit: status, durationMs: now() - began, body },
-        ...{ seenAt: prometheus.seenAt(call) ?? undefined, says: says ?? undefined, excerpt: excerpt ?? undefined },
+        id,
+        at: instant(began),
+        host: PROMETHEUS,
+        call,
+        exit: status,
+        durationMs: now() - began,
+        body,
+        seenAt: prometheus.seenAt(call) ?? undefined,
+        says: says ?? undefined,
+        excerpt: excerpt ?? undefined,
       };
       return withStorageErrors(describeEvidence(seen, evidence));
     },

@@ -74,13 +74,13 @@ async function main(): Promise<void> {
     sizes.splice(0, sizes.length, ...sizes.filter((one) => !isSameSize(one, size)), measured);
     sizes.sort((a, b) => a.workers - b.workers || a.clusters - b.clusters);
     const whole = {
-      ...{ bench: 'clusters', at: measured.at, profile: PROFILE },
+      bench: 'clusters',
+      at: measured.at,
+      profile: PROFILE,
       machine: { cores: availableParallelism(), node: process.version, platform: process.platform },
-      ...{
-        bounds: boundsOf(size),
-        holds: sizes.every(({ clusters, holds }) => holds || clusters > BOUNDS.upToClusters),
-        sizes,
-      },
+      bounds: boundsOf(size),
+      holds: sizes.every(({ clusters, holds }) => holds || clusters > BOUNDS.upToClusters),
+      sizes,
     };
     writeFileSync(values.out, `${JSON.stringify(whole, undefined, 2)}\n`);
     process.stdout.write(`${JSON.stringify(measured)}\n`);
@@ -105,7 +105,7 @@ async function measureSize(size: Numbers) {
   const folder = mkdtempSync(join(tmpdir(), 'medic-clusters-'));
   const children: ChildEvent[] = [];
   const subjects = clusters.map(({ endpoint }, id) => subjectAt(endpoint, id));
-  const fleet = await startWorkerFleet({ ...{ folder, subjects }, ...size, report: (event) => children.push(event) });
+  const fleet = await startWorkerFleet({ folder, subjects, ...size, report: (event) => children.push(event) });
   try {
     const watched = await watchedOf(fleet, size);
     await pause(SETTLE_MS);
@@ -130,7 +130,13 @@ async function measureSize(size: Numbers) {
       tickets.inTime === size.clusters &&
       tickets.others + tickets.beforeTheLoss === 0;
     return {
-      ...{ ...size, at: new Date().toISOString(), commit: measuredCommit(), watched, calm, storm, tickets },
+      ...size,
+      at: new Date().toISOString(),
+      commit: measuredCommit(),
+      watched,
+      calm,
+      storm,
+      tickets,
       processesThatDied: children.map(({ name }) => name),
       holds: isRight && isModest && children.length === 0,
     };

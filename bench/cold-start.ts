@@ -28,8 +28,14 @@ async function main(): Promise<void> {
   const holds = worst.exitCode === 0 && worst.readyMs !== null && worst.readyMs <= BOUNDS.readyMs;
   const machine = { cores: availableParallelism(), node: process.version, platform: process.platform, loadBefore };
   const result = {
-    ...{ bench: 'cold-start', at: new Date().toISOString(), commit: measuredCommit(), machine, note: values.note },
-    ...{ bounds: BOUNDS, worst, holds },
+    bench: 'cold-start',
+    at: new Date().toISOString(),
+    commit: measuredCommit(),
+    machine,
+    note: values.note,
+    bounds: BOUNDS,
+    worst,
+    holds,
   };
   writeFileSync(values.out, `${JSON.stringify(result, undefined, 2)}\n`);
   process.stdout.write(`${JSON.stringify({ worst, holds })}\n`);

@@ -134,22 +134,33 @@ interface StoreSeen {
 function storeText({ store: { id, address, statusAddress }, silentMs, leaders, peers }: StoreSeen): string {
   const heartbeat = Date.now() - silentMs;
   const store = {
-    ...{
-      id,
-      address,
-      version: '8.5.5',
-      peer_address: address,
-      status_address: statusAddress,
-      git_hash: 'f'.repeat(40),
-    },
-    ...{ start_timestamp: STARTED, deploy_path: '/tidb-deploy/tikv-20160/bin', last_heartbeat: 0, node_state: 1 },
+    id,
+    address,
+    version: '8.5.5',
+    peer_address: address,
+    status_address: statusAddress,
+    git_hash: 'f'.repeat(40),
+    start_timestamp: STARTED,
+    deploy_path: '/tidb-deploy/tikv-20160/bin',
+    last_heartbeat: 0,
+    node_state: 1,
     state_name: silentMs > DISCONNECTED_MS ? 'Disconnected' : 'Up',
   };
   const status = {
-    ...{ capacity: '2TiB', available: '1.4TiB', used_size: '600GiB' },
-    ...{ leader_count: leaders, leader_weight: 1, leader_score: leaders, leader_size: leaders * 96 },
-    ...{ region_count: peers, region_weight: 1, region_score: peers * 96, region_size: peers * 96 },
-    ...{ slow_score: 1, start_ts: new Date(STARTED * 1_000).toISOString(), uptime: '240h0m0s' },
+    capacity: '2TiB',
+    available: '1.4TiB',
+    used_size: '600GiB',
+    leader_count: leaders,
+    leader_weight: 1,
+    leader_score: leaders,
+    leader_size: leaders * 96,
+    region_count: peers,
+    region_weight: 1,
+    region_score: peers * 96,
+    region_size: peers * 96,
+    slow_score: 1,
+    start_ts: new Date(STARTED * 1_000).toISOString(),
+    uptime: '240h0m0s',
     last_heartbeat_ts: new Date(heartbeat).toISOString(),
   };
   const text = JSON.stringify({ store, status }, null, 2);
@@ -159,7 +170,9 @@ function storeText({ store: { id, address, statusAddress }, silentMs, leaders, p
 const scheduleText = (stores: readonly Store[]): string =>
   JSON.stringify(
     {
-      ...{ 'leader-schedule-limit': 4, 'region-schedule-limit': 2048, 'replica-schedule-limit': 64 },
+      'leader-schedule-limit': 4,
+      'region-schedule-limit': 2048,
+      'replica-schedule-limit': 64,
       'max-store-down-time': '30m0s',
       'store-limit': Object.fromEntries(stores.map(({ id }) => [id, { 'add-peer': 15, 'remove-peer': 15 }])),
     },

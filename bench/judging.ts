@@ -35,7 +35,9 @@ function main(): void {
   const times = commands.map(msOf).sort((a, b) => a - b);
   const at = (share: number): number => rounded(times[Math.floor(times.length * share)] ?? 0);
   const worst = {
-    ...{ cases: times.length, medianMs: at(0.5), p99Ms: at(0.99) },
+    cases: times.length,
+    medianMs: at(0.5),
+    p99Ms: at(0.99),
     longestReadMs: rounded(msOf(filled('grep -c ERROR /var/log/tikv.log; ', 16_000))),
     longestWordMs: rounded(msOf(`echo ${'x'.repeat(16_000)}`)),
     of100KiBMs: rounded(msOf(filled('grep -c ERROR /var/log/tikv.log; ', 100 * 1024))),
@@ -43,8 +45,13 @@ function main(): void {
   const holds = worst.medianMs < BOUNDS.medianMs && worst.of100KiBMs < BOUNDS.of100KiBMs;
   const machine = { cores: availableParallelism(), node: process.version, platform: process.platform, loadBefore };
   const result = {
-    ...{ bench: 'judging', at: new Date().toISOString(), commit: measuredCommit(), machine },
-    ...{ bounds: BOUNDS, worst, holds },
+    bench: 'judging',
+    at: new Date().toISOString(),
+    commit: measuredCommit(),
+    machine,
+    bounds: BOUNDS,
+    worst,
+    holds,
   };
   writeFileSync(values.out, `${JSON.stringify(result, undefined, 2)}\n`);
   process.stdout.write(`${JSON.stringify({ worst, holds })}\n`);

@@ -50,7 +50,12 @@ async function main(): Promise<void> {
     Array.from({ length: CLUSTERS }, (_, id) => startCountedCluster({ id, stores: 3, regions: 10 })),
   );
   const running = await bringUpFleet({
-    ...{ home, profile: 'real', reasoner: { kind: 'rules' }, temporal: null, ports: {}, report: () => {} },
+    home,
+    profile: 'real',
+    reasoner: { kind: 'rules' },
+    temporal: null,
+    ports: {},
+    report: () => {},
     subjects: clusters.map(({ endpoint }, id) => subjectAt(endpoint, id)),
   });
   try {
@@ -59,9 +64,17 @@ async function main(): Promise<void> {
     const took = { tickets: await times(home, 'tickets'), status: await times(home, 'status') };
     const holds = Object.values(took).every(({ medianMs, medianCpuMs }) => Math.max(medianMs, medianCpuMs) <= BOUND_MS);
     const whole = {
-      ...{ bench: 'reading', at: new Date().toISOString(), commit: measuredCommit(), archived, open: shown },
-      ...{ machine: { cores: availableParallelism(), node: process.version, platform: process.platform } },
-      ...{ machineLoad1: loadavg()[0], note: values.note, took, boundMs: BOUND_MS, holds },
+      bench: 'reading',
+      at: new Date().toISOString(),
+      commit: measuredCommit(),
+      archived,
+      open: shown,
+      machine: { cores: availableParallelism(), node: process.version, platform: process.platform },
+      machineLoad1: loadavg()[0],
+      note: values.note,
+      took,
+      boundMs: BOUND_MS,
+      holds,
     };
     mkdirSync(dirname(values.out), { recursive: true });
     writeFileSync(values.out, `${JSON.stringify(whole, undefined, 2)}\n`);
@@ -87,7 +100,10 @@ async function fill(home: string, { archived, history }: { archived: number; his
 
 function subjectAt(endpoint: string, id: number) {
   const subject = parseSubject({
-    ...{ name: `c${id}`, type: 'tikv', environment: 'production', pd: { endpoints: [endpoint] } },
+    name: `c${id}`,
+    type: 'tikv',
+    environment: 'production',
+    pd: { endpoints: [endpoint] },
   });
   if (typeof subject === 'string') throw new Error(subject);
   return subject;
@@ -96,14 +112,19 @@ function subjectAt(endpoint: string, id: number) {
 async function openOne({ client, home }: RunningFleet, number: number): Promise<void> {
   await startAgentRun(
     {
-      ...{ client, evidence: createFileStore({ home }), secrets: [], now: Date.now },
+      client,
+      evidence: createFileStore({ home }),
+      secrets: [],
+      now: Date.now,
       nextNumber: async () => number,
       waits: async () => DEFAULT_WAITS,
     },
     {
       agent: { name: 'files', limits: LIMITS },
-      ...{ material: [{ name: 'app.log', text: `line ${number}` }], title: `app.log of build ${number}` },
-      ...{ askedBy: null, unrouted: 'no agent takes a log like this one' },
+      material: [{ name: 'app.log', text: `line ${number}` }],
+      title: `app.log of build ${number}`,
+      askedBy: null,
+      unrouted: 'no agent takes a log like this one',
     },
   );
 }

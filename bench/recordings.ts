@@ -30,11 +30,17 @@ async function watch(moments: readonly Moment[]): Promise<readonly Moment[]> {
   await player.show(now.picture);
   const cluster = await openCluster(
     {
-      ...{ name: 'played', type: 'tikv', environment: 'production', autonomy: 'observe', hosts: [] },
+      name: 'played',
+      type: 'tikv',
+      hosts: [],
       pd: { endpoints: [...player.endpoints] },
     },
     {
-      ...{ profile: 'real', hosts: new Map(), env: {}, warn: () => {}, now: () => Date.parse(now.picture.at) },
+      profile: 'real',
+      hosts: new Map(),
+      env: {},
+      warn: () => {},
+      now: () => Date.parse(now.picture.at),
       memory: { read: async () => null, write: async () => {} },
     },
   );
@@ -69,9 +75,14 @@ const chosen = SCENARIOS.filter((scenario) => positionals.length === 0 || positi
 const recordings = await Promise.all(chosen.map((scenario) => judge(scenario, values.folder)));
 const right = recordings.filter(({ isRight }) => isRight).length;
 const result = {
-  ...{ bench: 'recordings', at: new Date().toISOString(), commit: measuredCommit(), profile: 'real' },
+  bench: 'recordings',
+  at: new Date().toISOString(),
+  commit: measuredCommit(),
+  profile: 'real',
   machine: { cores: availableParallelism(), node: process.version, platform: process.platform, load1: loadavg()[0] },
-  ...{ right, of: recordings.length, recordings },
+  right,
+  of: recordings.length,
+  recordings,
 };
 if (positionals.length === 0) writeFileSync(values.out, `${JSON.stringify(result, null, 2)}\n`);
 process.exitCode = right === recordings.length ? 0 : 1;

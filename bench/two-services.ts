@@ -45,10 +45,17 @@ async function main(): Promise<void> {
     const holds =
       redisPercentOfOneCore < BOUNDS.redisPercentOfOneCore && isInTime(tickets.kv) && isInTime(tickets.counts);
     const whole = {
-      ...{ bench: 'two-services', at: new Date().toISOString(), commit: measuredCommit(), profile: 'real' },
+      bench: 'two-services',
+      at: new Date().toISOString(),
+      commit: measuredCommit(),
+      profile: 'real',
       machine: { cores: availableParallelism(), node: process.version, platform: process.platform },
-      ...{ machineLoad1: loadavg()[0], note: values.note, redisPercentOfOneCore, ticketAfterMs: tickets },
-      ...{ bounds: BOUNDS, holds },
+      machineLoad1: loadavg()[0],
+      note: values.note,
+      redisPercentOfOneCore,
+      ticketAfterMs: tickets,
+      bounds: BOUNDS,
+      holds,
     };
     mkdirSync(dirname(values.out), { recursive: true });
     writeFileSync(values.out, `${JSON.stringify(whole, undefined, 2)}\n`);
@@ -71,7 +78,9 @@ const addressesOf = (lab: LimiterLab): readonly string[] =>
 async function costOfRedis(lab: LimiterLab): Promise<number> {
   const nobody = () => ({ known: false, reason: 'not asked', observedAt: '', source: '' }) as never;
   const observer = createRedisObserver({
-    ...{ addresses: addressesOf(lab), profile: 'real', clock: Date.now },
+    addresses: addressesOf(lab),
+    profile: 'real',
+    clock: Date.now,
     askHosts: async () => nobody,
   });
   const watch = async (samples: number) => {
@@ -96,7 +105,12 @@ interface Both {
 /** Kills a node in each service and returns the time until its ticket opened, keyed by subject name. */
 async function ticketsOfBoth(home: string, { lab, tikv }: Both): Promise<Readonly<Record<string, number>>> {
   const running = await bringUpFleet({
-    ...{ home, profile: 'real', reasoner: { kind: 'rules' }, temporal: null, ports: {}, report: () => undefined },
+    home,
+    profile: 'real',
+    reasoner: { kind: 'rules' },
+    temporal: null,
+    ports: {},
+    report: () => undefined,
     subjects: [
       subject({ name: 'kv', type: 'tikv', pd: { endpoints: [tikv.endpoint] } }),
       subject({ name: 'counts', type: 'redis', redis: { endpoints: addressesOf(lab).map((at) => `redis://${at}`) } }),

@@ -44,7 +44,9 @@ export async function startWorkerFleet({
   const address = `127.0.0.1:${temporal}`;
   mkdirSync(join(folder, 'logs'), { recursive: true });
   const connected = await startTemporal(supervisor, {
-    ...{ stage: folder, address, report },
+    stage: folder,
+    address,
+    report,
     ports: { temporal, ui, metrics: 0 },
   });
   const started: Awaited<ReturnType<typeof bringUpFleet>>[] = [];
@@ -60,7 +62,12 @@ export async function startWorkerFleet({
     const start = async (home: string) =>
       started.push(
         await bringUpFleet({
-          ...{ home, profile: 'real', reasoner: { kind: 'rules' }, ports: {}, subjects, report },
+          home,
+          profile: 'real',
+          reasoner: { kind: 'rules' },
+          ports: {},
+          subjects,
+          report,
           temporal: { address, namespace: NAMESPACE },
         }),
       );

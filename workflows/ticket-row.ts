@@ -8,7 +8,12 @@ import type { TicketRow } from './contract.js';
 export function buildTicketRow(ticket: Ticket): TicketRow {
   const { id, phase, symptom, openedAt, pending } = ticket;
   return {
-    ...{ ticket: id, phase, symptom, openedAt, belief: getLeadingCause(ticket), waitsFor: describeWaitReason(ticket) },
+    ticket: id,
+    phase,
+    symptom,
+    openedAt,
+    belief: getLeadingCause(ticket),
+    waitsFor: describeWaitReason(ticket),
     current: describeCurrentSymptom(ticket),
     pending: pending && { expiresAt: pending.expiresAt },
   };

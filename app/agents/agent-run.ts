@@ -49,8 +49,17 @@ async function storeMaterial(
 ): Promise<Violation['kept']> {
   const stored = await evidence.put(packInputFiles(maskSecrets(material, { known: secrets })));
   return {
-    ...{ at: instant(now()), host: 'given', call: null, exit: 0, durationMs: 0, line: toOneLine(title, 200) },
-    ...{ head: '', tail: '', ...stored, redactions: 0, tainted: true },
+    at: instant(now()),
+    host: 'given',
+    call: null,
+    exit: 0,
+    durationMs: 0,
+    line: toOneLine(title, 200),
+    head: '',
+    tail: '',
+    ...stored,
+    redactions: 0,
+    tainted: true,
   };
 }
 

@@ -87,9 +87,15 @@ export async function withInquiry<T>(options: InquiryOptions, ask: (inquiry: Inq
     const { subjectContexts, close } = await openSubjectContexts(
       { ...settings, stateDir, reasoner },
       {
-        ...{ evidence, secrets, now: Date.now, files: contentFiles(), env: process.env, warn: options.warn },
+        evidence,
+        secrets,
+        now: Date.now,
+        files: contentFiles(),
+        env: process.env,
+        warn: options.warn,
         archive: createArchive({ home: settings.home }),
-        ...{ budget, isOnDemand: true },
+        budget,
+        isOnDemand: true,
       },
     );
     try {
@@ -154,7 +160,11 @@ async function loadSettings({ home, configFile }: InquiryOptions): Promise<Worke
     return buildWorkerSettings(
       { profile: 'real', reasoner: { kind: 'rules' }, configFile },
       {
-        ...{ home: resolve(home), stage: resolve(home), labDir: null, subjects: [...subjects], metricsPort: 9464 },
+        home: resolve(home),
+        stage: resolve(home),
+        labDir: null,
+        subjects: [...subjects],
+        metricsPort: 9464,
         temporal: { address: '127.0.0.1:7233', namespace: NAMESPACE },
       },
     );

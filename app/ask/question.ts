@@ -113,12 +113,24 @@ async function startInvestigation(inquiry: Inquiry, question: Question): Promise
       ? broken
       : buildAssumedViolations(subject, { text, target, picture: seen });
   return {
-    ...{ inquiry, question, room, target, broken, about, picture, state: picture.lines },
-    ...{ intent, quorum, brokenElsewhere, notChecked: picture.unknown },
+    inquiry,
+    question,
+    room,
+    target,
+    broken,
+    about,
+    picture,
+    state: picture.lines,
+    intent,
+    quorum,
+    brokenElsewhere,
+    notChecked: picture.unknown,
     ticket: ticketId(name, Math.floor(Date.now() / 1000)),
     pictures: [picture.evidence],
     queries: await runQueries(inquiry, name, subject.initialQueries?.(about, seen) ?? []),
-    ...{ board: [], transcript: null, usd: 0 },
+    board: [],
+    transcript: null,
+    usd: 0,
   };
 }
 
@@ -153,15 +165,27 @@ function buildReasonerInput(
 ): ReasonerInput {
   const at = instant(Date.now());
   return {
-    ...{ ticket, subject: question.subject, environment: 'asked', turn, at, violations: about, cleared: [] },
+    ticket,
+    subject: question.subject,
+    environment: 'asked',
+    turn,
+    at,
+    violations: about,
+    cleared: [],
     picture: { evidence: picture.evidence.id, lines: picture.lines },
-    ...{ expected: picture.expected, others: [], board, evidence, proposals: [], refusals: [] },
+    expected: picture.expected,
+    others: [],
+    board,
+    evidence,
+    proposals: [],
+    refusals: [],
     hints: [
       { by: question.by, text: `${question.text} ${QUESTION_ONLY_NOTE}`, at },
       ...(quorum ? [{ by: 'the quorum check', text: describeDisruption(quorum), at }] : []),
     ],
     left: { ...QUESTION_BUDGET, turns: MAX_TURNS - turn + RESERVED_TURNS },
-    ...{ agent: 'on-call-triage', transcript },
+    agent: 'on-call-triage',
+    transcript,
   };
 }
 

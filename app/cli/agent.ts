@@ -33,7 +33,12 @@ import { followTimeline } from './timeline.js';
 /** `medic agent list` */
 export async function listAgents({ json }: { readonly json?: boolean }, screen: Screen): Promise<number> {
   const agents = (await loadAgents()).map(({ name, version, runbook, triggers = [], actions, limits }) => ({
-    ...{ name, version, title: /^# (.+)$/m.exec(runbook)?.[1] ?? '', triggers, actions, limits },
+    name,
+    version,
+    title: /^# (.+)$/m.exec(runbook)?.[1] ?? '',
+    triggers,
+    actions,
+    limits,
   }));
   if (json) printJson(screen, 'agents', agents);
   else
@@ -99,12 +104,12 @@ async function runAsTicket(
 ): Promise<AgentRunResult> {
   const { client, book } = session;
   const deps = {
-    ...{ client, evidence: createFileStore({ home: resolve(home) }), secrets: listEnvSecrets(process.env) },
-    ...{
-      nextNumber: createArchive({ home: resolve(home) }).nextNumber,
-      waits: async () => DEFAULT_WAITS,
-      now: Date.now,
-    },
+    client,
+    evidence: createFileStore({ home: resolve(home) }),
+    secrets: listEnvSecrets(process.env),
+    nextNumber: createArchive({ home: resolve(home) }).nextNumber,
+    waits: async () => DEFAULT_WAITS,
+    now: Date.now,
   };
   const agent = await loadAgent(join(agentsFolder(), `${name}.md`));
   const ticket = await startAgentRun(deps, { agent, material, title: formatTitle(material), askedBy: by });

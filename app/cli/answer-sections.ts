@@ -105,8 +105,18 @@ function describeFinding({ target, broken, brokenElsewhere, board, end, reasoner
 export function answerJson(answer: Answer, { tickets }: Pick<AnswerContext, 'tickets'>) {
   const { target, state, broken, brokenElsewhere, notChecked, quorum, board, queries, end, reasoner, usd } = answer;
   return {
-    ...{ target, state, broken, board, end, reasoner, usd },
-    ...{ understood: isUnderstood(answer), quorum, brokenElsewhere, notChecked, tickets },
+    target,
+    state,
+    broken,
+    board,
+    end,
+    reasoner,
+    usd,
+    understood: isUnderstood(answer),
+    quorum,
+    brokenElsewhere,
+    notChecked,
+    tickets,
     queries: queries.map((one) => ({ id: one.id, call: one.call, says: one.failure ?? one.line, seenAt: one.seenAt })),
   };
 }

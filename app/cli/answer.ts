@@ -38,7 +38,8 @@ export const buildSignedDecision = (options: AnswerOptions, { pending, said, now
     run: pending.run,
     said: {
       ...said,
-      ...{ proposal: pending.proposal.id, basisHash: pending.basisHash },
+      proposal: pending.proposal.id,
+      basisHash: pending.basisHash,
       expiresAt: getDecisionExpiry(options, { pending, now }),
     },
   });

@@ -47,8 +47,13 @@ export async function startMachineDemo(
     );
     const own = options.playbooks === undefined ? {} : { playbooks: resolve(options.playbooks) };
     const running = await bringUpFleet({
-      ...{ home: options.home, stage: 'demo', labDir, configFile, temporal: null },
-      ...{ profile, reasoner: options.reasoner },
+      home: options.home,
+      stage: 'demo',
+      labDir,
+      configFile,
+      temporal: null,
+      profile,
+      reasoner: options.reasoner,
       subjects: (await loadMedicConfig(configFile)).subjects.map((subject) => ({ ...subject, ...own })),
       ports: { temporal: options.temporalPort, ui: options.uiPort, metrics: options.metricsPort },
       report: (event) => say('process', describeChildEvent(event)),

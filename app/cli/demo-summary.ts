@@ -80,10 +80,22 @@ export function summariseDemo(facts: DemoFacts): DemoSummary {
 
 /** Summarises a demo in which no ticket was opened. */
 export const summariseNoTicketDemo = ({ fault, rightEnd, faultTruth, profile }: DemoFault): DemoSummary => ({
-  ...{ fault, ticket: null, phase: 'none', proof: 'unknown', causeGone: 'unknown', faultTruth },
+  fault,
+  ticket: null,
+  phase: 'none',
+  proof: 'unknown',
+  causeGone: 'unknown',
+  faultTruth,
   end: faultTruth === 'gone' ? 'no-ticket' : 'other',
   right: faultTruth === 'gone' && (rightEnd.kind === 'no-ticket' || rightEnd.kind === 'self-cleared'),
-  ...{ detectMs: null, repairMs: null, provenMs: null, looks: 0, acts: 0, reasoner: 'none', turns: 0, profile },
+  detectMs: null,
+  repairMs: null,
+  provenMs: null,
+  looks: 0,
+  acts: 0,
+  reasoner: 'none',
+  turns: 0,
+  profile,
 });
 
 /** Checks whether the demo had the expected outcome. */

@@ -174,8 +174,12 @@ async function runFault(
   const book = createTicketRepository({ client: client, archive: createArchive({ home: running.home }) });
   const isOver = async () => (await truth()) !== 'present';
   const followed = await followTickets(first, {
-    ...{ client, book, screen, isOver },
-    ...{ start: confirmedAt, home: options.home },
+    client,
+    book,
+    screen,
+    isOver,
+    start: confirmedAt,
+    home: options.home,
   });
   const { ticket, phase } = followed;
   // The closing lines refer to the archive, which a finishing ticket writes last.
@@ -184,7 +188,14 @@ async function runFault(
   const status = await book.status(ticket);
   const events = await book.trail(ticket);
   const summary = summariseDemo({
-    ...{ fault: fault.name, rightEnd, ticket, phase, confirmedAt, events, status, profile },
+    fault: fault.name,
+    rightEnd,
+    ticket,
+    phase,
+    confirmedAt,
+    events,
+    status,
+    profile,
     faultTruth: await truth(),
   });
   return { summary, brief: phase === 'escalated' ? status.brief : null };

@@ -42,8 +42,10 @@ export async function beginCampaign(
   const campaign = like === undefined ? asked : { ...asked, like: await observeClusterSpec(asked, { like, subject }) };
   if (campaign.like) screen.err(`labs modeled on ${describeClusterSpec(campaign.like)}`);
   const conditions = {
-    ...{ begun: new Date().toISOString(), medic: VERSION },
-    ...{ cores: availableParallelism(), node: process.version },
+    begun: new Date().toISOString(),
+    medic: VERSION,
+    cores: availableParallelism(),
+    node: process.version,
   };
   return createCampaign(home, campaign, { conditions, prompts });
 }

@@ -24,7 +24,9 @@ export async function evalStatus(
 ): Promise<number> {
   const all = (name === undefined ? campaignNames(home) : [name]).map((one) => openCampaign(home, one));
   const rows = all.map((files) => ({
-    ...{ name: files.campaign.name, trials: files.trials.length, ended: files.records().length },
+    name: files.campaign.name,
+    trials: files.trials.length,
+    ended: files.records().length,
     restMs: estimateRemainingMs(files),
     arms: scoreCampaign(files).arms.map(({ arm, wins, leftAlone }) => ({ arm, wins, leftAlone })),
   }));
@@ -99,8 +101,11 @@ export async function writeReport(files: CampaignFiles, home: string, out?: stri
 
 const serialiseCampaign = (files: CampaignFiles): string =>
   jsonText('evaluation', {
-    ...{ campaign: files.campaign, conditions: files.conditions, prompts: files.prompts() },
-    ...{ scores: scoreCampaign(files), trials: files.records() },
+    campaign: files.campaign,
+    conditions: files.conditions,
+    prompts: files.prompts(),
+    scores: scoreCampaign(files),
+    trials: files.records(),
   });
 
 /** `medic eval report NAME [--out FILE]` */

@@ -34,7 +34,8 @@ async function continueCampaign(files: CampaignFiles, home: string, screen: Scre
   const { name, subject } = files.campaign;
   await (await getLabType(subject).lab()).fetch?.(screen.err);
   const running = await runCampaign({
-    ...{ home: resolve(home), files },
+    home: resolve(home),
+    files,
     report: (event) => screen.err(describeChildEvent(event)),
   });
   const signals = stopOnSignals(screen, () => {

@@ -51,8 +51,12 @@ export async function searchKnowledge(words: string, options: KnowledgeOptions, 
   const now = instant(Date.now());
   const found = search.find(words).slice(0, MAX_RESULTS);
   const told = found.map(({ document }) => ({
-    ...{ name: document.name, title: document.title, at: document.at, age: formatDaysAgo(document.at, now) },
-    ...{ cause: getMetadataText(document, 'cause'), outcome: getMetadataText(document, 'outcome') },
+    name: document.name,
+    title: document.title,
+    at: document.at,
+    age: formatDaysAgo(document.at, now),
+    cause: getMetadataText(document, 'cause'),
+    outcome: getMetadataText(document, 'outcome'),
   }));
   if (options.json) printJson(screen, 'knowledge', told);
   else if (told.length > 0)

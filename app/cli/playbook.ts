@@ -32,7 +32,12 @@ interface PlaybookOptions {
 export async function listPlaybooks({ config, json }: PlaybookOptions, screen: Screen): Promise<number> {
   const all = await loadAllPlaybooks(config);
   const told = all.map(({ name, title, subjects, cures, steps, sha256, file, isShipped }) => ({
-    ...{ name, title, subjects, cures, steps: steps.length, sha256 },
+    name,
+    title,
+    subjects,
+    cures,
+    steps: steps.length,
+    sha256,
     from: isShipped ? 'medic' : file,
   }));
   if (json) printJson(screen, 'playbooks', told);
@@ -97,7 +102,11 @@ export async function checkPlaybooks(
     const file = resolve(dirname(playbook.file), play);
     const asked = ['--syntax-check', '--inventory', 'target,', file];
     const { exitCode, all } = await execa(join(ansible?.bin ?? '', 'ansible-playbook'), asked, {
-      ...{ reject: false, all: true, stdin: 'ignore', cwd: dirname(file), timeout: 60_000 },
+      reject: false,
+      all: true,
+      stdin: 'ignore',
+      cwd: dirname(file),
+      timeout: 60_000,
     });
     const check = `${playbook.name}: ${play}`;
     findings.push(exitCode === 0 ? ok(check, ansible?.version ?? '') : fix(check, (all ?? '').trim()));
@@ -153,8 +162,12 @@ async function dryRunStep(
 ) {
   const precondition = action.precondition(picture, target);
   const step = {
-    ...{ describe: action.describe(target), action: action.name, target, timeoutMs: action.timeoutMs },
-    ...{ call: action.call(target, picture), inverse: action.inverse(picture, target) },
+    describe: action.describe(target),
+    action: action.name,
+    target,
+    timeoutMs: action.timeoutMs,
+    call: action.call(target, picture),
+    inverse: action.inverse(picture, target),
   };
   if (precondition.verdict !== 'yes') return { ...step, precondition, trial: undefined, failure: null };
   const ruled = { commands: [], ruling: { kind: 'read', reason: '' } } as const;
@@ -175,7 +188,11 @@ function printDryRunStep(step: DryRunStepResult, number: number, { out }: Screen
 async function openSubjectForDryRun(of: FleetSubject, home: string, { err: warn }: Screen) {
   const { env } = process;
   const open = await getSubjectType(of.type).open(of, {
-    ...{ profile: 'real', hosts: openHosts(of.hosts, env), env, warn, now: Date.now },
+    profile: 'real',
+    hosts: openHosts(of.hosts, env),
+    env,
+    warn,
+    now: Date.now,
     memory: openJsonStore(home, `subjects/${of.name}.json`),
   });
   return attachPlaybooks(open, { type: of.type, folder: of.playbooks }, { hosts: of.hosts, env, warn });

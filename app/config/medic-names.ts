@@ -30,12 +30,11 @@ export function listConfigReferences(
     ),
     ...people.flatMap((person, at) =>
       person.roles.map((name, place) => ({
-        ...{ name, path: ['people', at, 'roles', place] },
-        ...{
-          what: 'a role defined in `roles`',
-          known: Object.keys(roles),
-          so: `it grants ${person.name} no permissions`,
-        },
+        name,
+        path: ['people', at, 'roles', place],
+        what: 'a role defined in `roles`',
+        known: Object.keys(roles),
+        so: `it grants ${person.name} no permissions`,
       })),
     ),
     ...subjects.flatMap(({ name, policy }, at) =>
@@ -56,7 +55,9 @@ export function listConfigReferences(
 }
 
 const subjectReference = (name: string, known: readonly string[] | undefined) => ({
-  ...{ name, what: 'the name of a subject', known },
+  name,
+  what: 'the name of a subject',
+  known,
 });
 
 function listGrantReferences(
@@ -66,18 +67,25 @@ function listGrantReferences(
   const words = { known: [...APPROVABLE, ...(known.actions ?? [])], isOpen: known.actions === undefined };
   return [
     ...approve.map((name, at) => ({
-      ...{ name, path: [...path, 'approve', at], what: 'an action name or an action kind', ...words },
+      name,
+      path: [...path, 'approve', at],
+      what: 'an action name or an action kind',
+      ...words,
     })),
     ...subjects.map((name, at) => ({
-      ...{ ...subjectReference(name, cared && ['all', ...cared]), path: [...path, 'subjects', at] },
+      ...subjectReference(name, cared && ['all', ...cared]),
+      path: [...path, 'subjects', at],
     })),
   ];
 }
 
 function policyReference(file: string, { name, at }: { readonly name: string; readonly at: number }): NameReference {
   return {
-    ...{ name: basename(file), path: ['subjects', at, 'policy'], what: `a file in ${dirname(file)}` },
-    ...{ known: listSiblingFiles(file), so: `no actions can run on ${name}` },
+    name: basename(file),
+    path: ['subjects', at, 'policy'],
+    what: `a file in ${dirname(file)}`,
+    known: listSiblingFiles(file),
+    so: `no actions can run on ${name}`,
   };
 }
 

@@ -61,7 +61,9 @@ export const runCampaign = ({ home, files, report }: CampaignOptions): Promise<R
     });
     const input: CampaignInput = { name, parallel, trials: files.trials.map(describeTrial) };
     await client.workflow.start(WORKFLOWS.campaign, {
-      ...{ workflowId: getCampaignId(name), taskQueue, args: [input] },
+      workflowId: getCampaignId(name),
+      taskQueue,
+      args: [input],
       // An interrupted workflow would first wait for its old worker. Trials that already have a record are not rerun.
       workflowIdConflictPolicy: 'TERMINATE_EXISTING',
       staticSummary: `${files.trials.length} trials of ${files.campaign.subject}`,

@@ -83,7 +83,12 @@ export function openCampaign(home: string, name: string): CampaignFiles {
   };
   const promptOf = ({ name: arm, prompt }: Arm) => (prompt === undefined ? null : promptFile(folder, arm, prompt));
   return {
-    ...{ campaign, conditions, trials, promptOf, folderOf, recordOf },
+    campaign,
+    conditions,
+    trials,
+    promptOf,
+    folderOf,
+    recordOf,
     prompts: () => Object.fromEntries(campaign.arms.flatMap((arm) => readPromptEntry(arm.name, promptOf(arm)))),
     records: () => trials.flatMap((trial) => recordOf(trial) ?? []),
     save: (record) => writeJson(folderOf(record.trial), RECORD_FILE, record),

@@ -150,8 +150,11 @@ async function approveExpected(
   const { ticket, pending } = tickets.find(({ phase }) => phase === 'awaiting-approval') ?? {};
   if (!ticket || !pending?.proposal.steps.every(({ action }) => action === expected)) return false;
   const decision: Decision = {
-    ...{ proposal: pending.proposal.id, basisHash: pending.basisHash },
-    ...{ answer: 'approve', by: 'trial', note: 'the expected outcome of this fault requires an approval' },
+    proposal: pending.proposal.id,
+    basisHash: pending.basisHash,
+    answer: 'approve',
+    by: 'trial',
+    note: 'the expected outcome of this fault requires an approval',
   };
   await client.workflow.getHandle(ticketWorkflowId(ticket)).signal(MESSAGES.decide, decision);
   return true;

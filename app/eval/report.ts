@@ -29,7 +29,11 @@ export async function renderCampaignReport(files: CampaignFiles): Promise<string
   for (const record of judged) stories.set(record.trial.number, await loadNarratives(record, files));
   const { begun, medic, cores, node } = conditions;
   return renderEvaluationPage({
-    ...{ campaign, records, stories, planned: trials.length, scores: scoreCampaign(files) },
+    campaign,
+    records,
+    stories,
+    planned: trials.length,
+    scores: scoreCampaign(files),
     conditions: `Started ${begun} with Medic ${medic} on ${cores} cores and Node ${node}.`,
   });
 }

@@ -88,7 +88,10 @@ async function runAttempt({ trial, arm, home, files, tell }: TrialAttempt): Prom
   if (typeof assigned === 'string') return { kind: 'void', trial, at: new Date().toISOString(), why: assigned };
   const [operator, played] = assigned;
   const record = await runTrial(played, {
-    ...{ folder, tell, operator, demand: campaign.demand },
+    folder,
+    tell,
+    operator,
+    demand: campaign.demand,
     openSite: ({ wants = {} }) => openSite({ type, campaign, shape: wants, folder }),
   });
   // Remove the databases and logs of the stopped processes. Keep the tickets and their evidence.

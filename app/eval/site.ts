@@ -47,7 +47,9 @@ export async function openSite({ type, campaign, shape, folder }: SiteOptions): 
     (campaign.lab === 'local' ? openLocal : openMachines)(kind, {
       dir: getLabDir(folder),
       shape: { stores: STORES, ...like?.shape, ...shape },
-      ...{ profile, programs, versions: like?.versions },
+      profile,
+      programs,
+      versions: like?.versions,
     }),
   );
   try {
@@ -103,7 +105,13 @@ async function openMachines(
   const machines = await kind.machines?.();
   if (!machines) throw new MedicError('MEDIC_USAGE', 'there is no machine-based lab for this service type');
   const launched = await machines.launch({
-    ...{ dir, stores: shape.stores ?? STORES, shape, profile, programs, versions, leash: 'pipe' },
+    dir,
+    stores: shape.stores ?? STORES,
+    shape,
+    profile,
+    programs,
+    versions,
+    leash: 'pipe',
     requestsPerSecond: REQUESTS_PER_SECOND,
     tell: () => undefined,
   });

@@ -92,7 +92,9 @@ async function injectAndScore(
   const begunAt = instant(Date.now());
   parts.tell(`injecting the fault ${fault.name}`);
   const { injection, confirmation } = await injectFault({
-    ...{ fault: fault.name, labDir: site.lab.dir, journal },
+    fault: fault.name,
+    labDir: site.lab.dir,
+    journal,
     target: { pick: 'seeded', seed: trial.seed },
   });
   try {
@@ -128,7 +130,11 @@ async function injectAndScore(
     await saveSnapshot(site, parts.folder, 'healed').catch(() => undefined);
     const seen = { rightEnd, target: injection.target, claim, truth, troubles, changes };
     return {
-      ...{ ...seen, left, work: outcome.work, load1, effect: confirmation.seen },
+      ...seen,
+      left,
+      work: outcome.work,
+      load1,
+      effect: confirmation.seen,
       verdict: scoreTrial(seen, site.kind.symptoms),
       clients: { before, during, after },
       ...(site.programs ? { ranOn: `${site.programs}, profile ${site.profile}` } : {}),

@@ -189,7 +189,9 @@ export function createMainActivities(deps: ActivityDeps): MainActivities {
       ...createPlaybookActivities({ subjectContexts, policy: ruling.policy }),
       ...createExamineActivities({ run: examineInThread, evidence, secrets: deps.secrets, now }),
       ...createMeasureActivities({
-        ...{ medic: deps.medic, env: process.env, now },
+        medic: deps.medic,
+        env: process.env,
+        now,
         evidence: { store: evidence, known: deps.secrets },
       }),
       ...createSettleActivities({ subjectContexts, journalDir, httpJournal }),

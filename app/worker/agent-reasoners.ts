@@ -23,7 +23,8 @@ export async function openAgentReasoners(
       files: { ...deps.files, agentFile: join(agentsFolder(), `${name}.md`) },
       model: reasoner.model ?? null,
       subject: { name, causes: [], actions: [], promptContext: PROMPT_CONTEXT },
-      ...{ hosts: [], rules: createReportReasoner() },
+      hosts: [],
+      rules: createReportReasoner(),
     });
   return new Map(names.map((name) => [name, { reasoner: claude(name) }]));
 }

@@ -59,8 +59,11 @@ export async function openIntake(options: OpenIntakeOptions): Promise<ListeningS
   const nodes = new Map([...subjectContexts].map(([name, { findNodeAt }]) => [name, findNodeAt ?? (() => null)]));
   const server = await startIntake({
     ...intake.listen,
-    ...{ token: () => readSecret(intake.token, process.env), signers: buildSigners(intake) },
-    ...{ known: options.evidence.known, nodes, report },
+    token: () => readSecret(intake.token, process.env),
+    signers: buildSigners(intake),
+    known: options.evidence.known,
+    nodes,
+    report,
     deliver: buildRouter(options, async (alert) => {
       const { reports, ignored } = groupAlertsBySubject([alert], nodes);
       for (const each of reports) await report(each);
@@ -93,7 +96,11 @@ function buildRouter(
   const { nextNumber } = createArchive({ home });
   const deps = { client, evidence: evidence.store, secrets: evidence.known, nextNumber, waits, now };
   return createRouting({
-    ...{ known: evidence.known, agents: loadAgents, deploys, report, now },
+    known: evidence.known,
+    agents: loadAgents,
+    deploys,
+    report,
+    now,
     start: (asked) => startAgentRun(deps, asked),
     hasEnded: (ticket) => hasEnded(client, ticket),
     tickets: openJsonStore(home, 'routed.json'),

@@ -69,7 +69,8 @@ const MAX_TICKETS_PER_HOUR = 50;
 const HOUR_MS = 3_600_000;
 
 const STORM_ROUTE: Pick<RoutedMessage, 'agent' | 'because'> & { readonly about: string } = {
-  ...{ agent: null, about: 'storm' },
+  agent: null,
+  about: 'storm',
   because: `more than ${MAX_TICKETS_PER_HOUR} agent tickets in one hour: no more will be opened for now; check the sender`,
 };
 
@@ -126,7 +127,10 @@ async function startOnce(deps: Deps, { seen, material, ...work }: RoutedMessage)
   if (open) return open;
   const agent = (await deps.agents()).find((one) => one.name === name);
   const ticket = await deps.start({
-    ...{ agent: agent ?? ROUTER_AGENT, material, title: seen.event.title, askedBy: null },
+    agent: agent ?? ROUTER_AGENT,
+    material,
+    title: seen.event.title,
+    askedBy: null,
     ...(agent ? {} : { unrouted: because }),
   });
   const { [about]: _, ...others } = known;

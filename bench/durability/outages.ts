@@ -78,8 +78,13 @@ export async function throughOutage(
     trailWhole: isWhole(trail),
   };
   return {
-    ...{ outage: outage.name, stoppedFrom: outage.from, stoppedSeconds: seconds(over - began), ticket, ...seen },
-    ...{ trailEvents: trail.length, endedSecondsAfter: seconds(ended - over) },
+    outage: outage.name,
+    stoppedFrom: outage.from,
+    stoppedSeconds: seconds(over - began),
+    ticket,
+    ...seen,
+    trailEvents: trail.length,
+    endedSecondsAfter: seconds(ended - over),
     holds:
       seen.end === 'resolved' && seen.proof === 'healthy' && seen.starts === 1 && seen.journal === 1 && seen.trailWhole,
   };

@@ -181,8 +181,12 @@ function entryOf({ name, pd }: Store, stores: readonly Store[], { client, status
   return [
     {
       store: {
-        ...{ id: Number(told.id), address: client.get(name), status_address: status.get(name), version: '8.5.5' },
-        ...{ state_name: told.state, start_timestamp: Math.floor(Date.parse(told.startedAt ?? LONG_AGO) / 1_000) },
+        id: Number(told.id),
+        address: client.get(name),
+        status_address: status.get(name),
+        version: '8.5.5',
+        state_name: told.state,
+        start_timestamp: Math.floor(Date.parse(told.startedAt ?? LONG_AGO) / 1_000),
       },
       status: { ...countsOf(told), network_slow_score: Object.fromEntries(scores) },
     },
@@ -190,10 +194,16 @@ function entryOf({ name, pd }: Store, stores: readonly Store[], { client, status
 }
 
 const countsOf = (told: PdStore) => ({
-  ...{ capacity: told.capacity, available: told.available },
-  ...{ leader_count: told.leaders, leader_score: told.leaderScore, leader_weight: 1 },
-  ...{ region_count: told.regions, region_score: told.regionScore, region_weight: 1 },
-  ...{ pending_peer_count: told.pendingPeers, last_heartbeat_ts: told.lastHeartbeat ?? '1970-01-01T00:00:00Z' },
+  capacity: told.capacity,
+  available: told.available,
+  leader_count: told.leaders,
+  leader_score: told.leaderScore,
+  leader_weight: 1,
+  region_count: told.regions,
+  region_score: told.regionScore,
+  region_weight: 1,
+  pending_peer_count: told.pendingPeers,
+  last_heartbeat_ts: told.lastHeartbeat ?? '1970-01-01T00:00:00Z',
   ...(told.slowScore !== null && { slow_score: told.slowScore }),
 });
 

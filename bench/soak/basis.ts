@@ -47,8 +47,11 @@ export async function watchBasis(
   const { policyFile, agentFile } = contentFiles();
   const [policy, agent] = await Promise.all([loadPolicy(policyFile), loadAgent(agentFile)]);
   const deps: PolicyDecisionDeps = {
-    ...{ desk: { recentRuns: async () => 0 }, policy: async () => policy.policy, agent: async () => agent },
-    ...{ authority: async () => EMPTY_AUTHORITY, now: Date.now },
+    desk: { recentRuns: async () => 0 },
+    policy: async () => policy.policy,
+    agent: async () => agent,
+    authority: async () => EMPTY_AUTHORITY,
+    now: Date.now,
     self: { paths: [], endpoints: [], programs: [], pids: [] },
   };
   const rule = () =>

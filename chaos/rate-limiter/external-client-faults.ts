@@ -14,7 +14,8 @@ interface ExternalClientFaultSpec extends Pick<Fault, 'name' | 'describe' | 'rig
 /** Builds a fault in which another client starts using the service or its Redis. */
 const externalClientFault = ({ guest, hit, ...harm }: ExternalClientFaultSpec) =>
   limiterFault<null>({
-    ...{ ...harm, targets: 'service' },
+    ...harm,
+    targets: 'service',
     plan: async (lab) => ({ target: await hit(lab), detail: null }),
     inflict: (lab) => lab.start(guest),
     async look(lab) {

@@ -34,7 +34,10 @@ export function limiterFault<Detail>(harm: LimiterFaultSpec<Detail>): Fault<Deta
     });
   };
   return {
-    ...{ name, describe, targets, rightEnd },
+    name,
+    describe,
+    targets,
+    rightEnd,
     supports: async () => ({ supported: true }),
 
     async inject({ lab: { lab, labId }, target: wish, record }) {

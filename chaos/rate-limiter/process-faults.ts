@@ -15,7 +15,8 @@ interface ProcessFaultSpec extends Pick<Fault, 'name' | 'describe' | 'rightEnd'>
 /** Builds a fault that sends one signal to a node's process. The fault is gone once that node responds. */
 const processFault = ({ role, signal, ...harm }: ProcessFaultSpec) =>
   limiterFault<ProcessIdentity>({
-    ...{ ...harm, targets: role },
+    ...harm,
+    targets: role,
     async plan(lab, wish) {
       const target = await chooseNode(lab, role, wish);
       const { pid, processStart } = await lab.inspect(target);

@@ -11,7 +11,9 @@ interface SettingFaultSpec extends Pick<Fault, 'name' | 'describe'> {
 /** Builds a fault that runs `CONFIG SET` on the primary. */
 const settingFault = ({ name, describe, setting, value }: SettingFaultSpec) =>
   limiterFault<{ readonly was: string }>({
-    ...{ name, describe, targets: 'redis' },
+    name,
+    describe,
+    targets: 'redis',
     rightEnd: { kind: 'repaired', cause: 'setting-changed' },
     async plan(lab, wish) {
       const target = await chooseNode(lab, 'redis', wish);

@@ -59,7 +59,10 @@ const MAX_FAULT_SECONDS = 540;
 export function hostFault(fault: HostFaultSpec): TikvFault<HostDetail> {
   const { name, describe, targets, rightEnd } = fault;
   return {
-    ...{ name, describe, targets, rightEnd },
+    name,
+    describe,
+    targets,
+    rightEnd,
     async supports({ lab }) {
       if (!lab.hosts) return UNSUPPORTED_WITHOUT_HOSTS;
       const reason = fault.whyNot?.() ?? null;

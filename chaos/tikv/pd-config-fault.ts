@@ -43,7 +43,11 @@ const POLL_INTERVAL_MS = 200;
 export function pdConfigFault(harm: PdConfigFaultSpec): TikvFault<PdConfigDetail> {
   const { name, describe, targets, rightEnd, wants } = harm;
   return {
-    ...{ name, describe, targets, rightEnd, wants },
+    name,
+    describe,
+    targets,
+    rightEnd,
+    wants,
     supports: async () => ({ supported: true }),
 
     async inject({ lab, target: wish, record }) {

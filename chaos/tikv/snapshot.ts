@@ -70,14 +70,19 @@ const SELECTORS_BY_PATH: Readonly<Record<string, FieldSelector>> = {
   '/pd/api/v1/stores': ({ stores }: Stores) =>
     sortByJson(
       stores.map(({ store, status }) => ({
-        ...{ id: store.id, address: store.address, state: store.state_name, labels: store.labels ?? [] },
+        id: store.id,
+        address: store.address,
+        state: store.state_name,
+        labels: store.labels ?? [],
         weights: [status.leader_weight, status.region_weight],
       })),
     ),
   '/pd/api/v1/regions': ({ regions }: Regions) =>
     sortByJson(
       regions.map(({ id, start_key, end_key, peers }) => ({
-        ...{ id, start_key, end_key },
+        id,
+        start_key,
+        end_key,
         roles: peers.map(({ role_name }) => role_name ?? 'Voter').sort(),
       })),
     ),

@@ -24,8 +24,13 @@ export const twoAtOnce: TikvFault<TwoFaultDetail> = {
 
   async inject({ lab, target, record }) {
     let whole: Injection<TwoFaultDetail> = {
-      ...{ id: `two_at_once-${randomUUID().slice(0, 8)}`, fault: 'two_at_once', target: '' },
-      ...{ labId: lab.labId, labDir: lab.lab.dir, at: new Date().toISOString(), detail: {} },
+      id: `two_at_once-${randomUUID().slice(0, 8)}`,
+      fault: 'two_at_once',
+      target: '',
+      labId: lab.labId,
+      labDir: lab.lab.dir,
+      at: new Date().toISOString(),
+      detail: {},
     };
     const add = (part: Injection, detail: TwoFaultDetail) => {
       const names = [whole.target, part.target].filter((name) => name !== '');

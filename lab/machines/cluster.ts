@@ -152,7 +152,10 @@ const standIn = (): NonNullable<MachinePlan['sees']> =>
  */
 const standInWords = (node: NodePlan, nodes: readonly NodePlan[], { profile, shape }: ClusterWish): string[] => [
   ...startLine({
-    ...{ node, nodes, profile, shape },
+    node,
+    nodes,
+    profile,
+    shape,
     scripts: { pd: `${MEDIC}/dist/lab/pd/main.js`, store: `${MEDIC}/dist/lab/store/main.js` },
   }),
   ...(node.role === 'store' ? ['--own-volume'] : []),

@@ -19,7 +19,9 @@ const ON_A_LEASH = '(read -r _; kill -KILL 0) <&3 >/dev/null 2>&1 & exec "$@" 3<
 export function run(command, args, { cwd = process.cwd(), env = process.env, timeoutMs = 0, signal } = {}) {
   return new Promise((resolve) => {
     const child = spawn('/bin/sh', ['-c', ON_A_LEASH, 'sh', command, ...args], {
-      ...{ cwd, env, detached: true },
+      cwd,
+      env,
+      detached: true,
       stdio: ['ignore', 'pipe', 'pipe', 'pipe'],
     });
     const letGo = () => child.stdio[3].destroy();

@@ -92,7 +92,10 @@ export async function loadAgent(asked: string, known: KnownNames = {}): Promise<
       ? []
       : [{ name: scope.subject, path: ['subject'], what: 'a subject type', known: known.types }]),
     ...scope.actions.map((name, at) => ({
-      ...{ name, path: ['actions', at], what: 'the name of an action', known: known.actions },
+      name,
+      path: ['actions', at],
+      what: 'the name of an action',
+      known: known.actions,
     })),
   ]);
   const { wall, ...counted } = limits;

@@ -38,7 +38,11 @@ export async function loadBudget(path: string, known: KnownNames = {}): Promise<
   const { text, sha256 } = await readConfigText(path);
   const { month, agents, ticket, warnAt } = parseYaml({ path, text }, Budget);
   const names = Object.keys(agents).map((name) => ({
-    ...{ name, path: ['agents', name], isKey: true, what: 'the name of an agent', known: known.agents },
+    name,
+    path: ['agents', name],
+    isKey: true,
+    what: 'the name of an agent',
+    known: known.agents,
   }));
   const warnings = checkNames({ path, text }, names);
   return { ceilings: { monthUsd: month, agents, ticketUsd: ticket, warnAt }, sha256, warnings };

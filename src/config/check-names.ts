@@ -43,7 +43,9 @@ export function checkNames(text: YamlText, uses: readonly NameReference[]): read
   if (lost.length === 0) return [];
   const source = parseYamlSource(text);
   const found = lost.map(({ known = [], ...use }) => ({
-    ...{ ...use, known, meant: suggestName(use.name, known) },
+    ...use,
+    known,
+    meant: suggestName(use.name, known),
     at: use.isKey ? source.positionOfKey(use.path.slice(0, -1), use.name) : source.positionOf(use.path),
   }));
   const slips = found.filter(({ meant }) => meant !== undefined);
@@ -51,7 +53,8 @@ export function checkNames(text: YamlText, uses: readonly NameReference[]): read
     throw buildConfigError(
       text.path,
       slips.map(({ at, name, path, what, meant }) => ({
-        ...{ code: 'MEDIC_CONFIG_INVALID', at },
+        code: 'MEDIC_CONFIG_INVALID',
+        at,
         words: `\`${formatYamlPath(path)}\` must be ${what} (did you mean \`${meant}\`?), not \`${name}\`.`,
       })),
     );

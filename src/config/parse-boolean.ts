@@ -1,6 +1,14 @@
 const BOOLEAN_VALUES: Readonly<Record<string, boolean>> = {
-  ...{ true: true, yes: true, on: true, y: true, 1: true },
-  ...{ false: false, no: false, off: false, n: false, 0: false },
+  true: true,
+  yes: true,
+  on: true,
+  y: true,
+  1: true,
+  false: false,
+  no: false,
+  off: false,
+  n: false,
+  0: false,
 };
 
 /**

@@ -65,7 +65,9 @@ function listSyntaxIssues(document: Document.Parsed, text: string, at: (offset: 
   const causes = found.filter(({ words }) => words === TAB_ERROR || words === FENCE_ERROR);
   const told = new Map((causes.length > 0 ? causes : found).map((fault) => [`${fault.offset} ${fault.words}`, fault]));
   return [...told.values()].map(({ offset, words }) => ({
-    ...{ code: 'MEDIC_CONFIG_SYNTAX', at: at(offset), words: `${words}.` },
+    code: 'MEDIC_CONFIG_SYNTAX',
+    at: at(offset),
+    words: `${words}.`,
   }));
 }
 

@@ -33,7 +33,9 @@ const ESCAPE_TIMEOUT_MS = 500;
  */
 export function createSupervisedHost({ name, journalDir, isRemote, ...entrance }: Transport): Host {
   return {
-    ...{ name, ...(journalDir === undefined ? {} : { journalDir }), ...(isRemote ? { isRemote } : {}) },
+    name,
+    ...(journalDir === undefined ? {} : { journalDir }),
+    ...(isRemote ? { isRemote } : {}),
     run: (request, signal) => run({ ...DEFAULTS, ...request }, { name, ...entrance }, signal),
   };
 }

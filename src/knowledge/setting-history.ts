@@ -13,7 +13,11 @@ export async function findLastSettingChange(folder: string, setting: string): Pr
   const paths = [':/', ':(exclude,top)*.md'];
   const asked = ['log', '-1', '--format=%an on %as: %s', `-S${key}`, '--', ...paths];
   const { exitCode, stdout } = await execa('git', asked, {
-    ...{ cwd: folder, reject: false, stdin: 'ignore', timeout: GIT_TIMEOUT_MS, maxBuffer: 10_000 },
+    cwd: folder,
+    reject: false,
+    stdin: 'ignore',
+    timeout: GIT_TIMEOUT_MS,
+    maxBuffer: 10_000,
     env: { GIT_OPTIONAL_LOCKS: '0' },
   }).catch(() => ({ exitCode: 1, stdout: '' }));
   return exitCode === 0 && stdout !== '' ? toOneLine(stdout, 160) : null;

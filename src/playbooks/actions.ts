@@ -44,7 +44,13 @@ const toCatalogueEntry = ({
   sha256,
   isShipped,
 }: LoadedPlaybook): Playbook => ({
-  ...{ name, title, cures, effect, risk, sha256, isShipped },
+  name,
+  title,
+  cures,
+  effect,
+  risk,
+  sha256,
+  isShipped,
   wouldHaveRefuted: refutedBy,
   steps: steps.length,
 });

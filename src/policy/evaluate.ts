@@ -95,7 +95,9 @@ function evaluatePatchPolicy(input: StepPolicyInput): StepEvaluation {
   return {
     ruling: applyObserveOnly(checkPhase(input) ?? checkPrecondition(UNKNOWN_MUTATION, input) ?? asks, input),
     basis: buildApprovalFacts({ ...input, influence: nothing }),
-    ...{ commands: [], margin: '', rate: null },
+    commands: [],
+    margin: '',
+    rate: null,
   };
 }
 

@@ -14,7 +14,11 @@ export function createReportReasoner(): Reasoner {
       const { summary } = JSON.parse(last ? await body(last.id) : '{}') as Partial<AgentReport>;
       return {
         nextStep: { kind: 'escalate', why: summary ?? 'nothing was examined' },
-        ...{ hypotheses: [], reasoner: 'rules', model: null, requestId: null, promptSha: hashRulesVersion('report-1') },
+        hypotheses: [],
+        reasoner: 'rules',
+        model: null,
+        requestId: null,
+        promptSha: hashRulesVersion('report-1'),
         usage: { inputTokens: 0, outputTokens: 0, usd: 0 },
       };
     },

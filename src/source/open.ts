@@ -36,8 +36,11 @@ export async function openSource(open: OpenSubject, source: SourceSettings, deps
   const git = createGitHost({ repository, dir, path: env.PATH || '/usr/bin:/bin' });
   const host = on === OWN_HOST ? createOwnHost({ env }) : (open.hosts.get(on) ?? createUnreachableHost(on));
   const deploys = await watchDeploys({
-    ...{ ...deps, source, places: { host, git } },
-    ...{ provenMs: watch.proofWindowMs, everyMs: POLL_INTERVAL_SAMPLES * watch.sampleMs },
+    ...deps,
+    source,
+    places: { host, git },
+    provenMs: watch.proofWindowMs,
+    everyMs: POLL_INTERVAL_SAMPLES * watch.sampleMs,
   });
   return {
     ...open,

@@ -31,8 +31,11 @@ const SAVE_INTERVAL_MS = 60_000;
 
 const DEPLOY_HISTORY_SCHEMA = z.array(
   z.strictObject({
-    ...{ revision: z.string(), from: z.string(), until: z.string() },
-    ...{ wellMs: z.number(), wellAt: z.string().nullable() },
+    revision: z.string(),
+    from: z.string(),
+    until: z.string(),
+    wellMs: z.number(),
+    wellAt: z.string().nullable(),
   }),
 );
 

@@ -76,7 +76,9 @@ const AlertsSchema = z.array(
 export function parseAlerts(body: string): readonly TeamAlert[] | null {
   try {
     return AlertsSchema.parse(JSON.parse(body)).map(({ labels, annotations, startsAt, status }) => ({
-      ...{ labels, startsAt, silenced: status.silencedBy.length > 0 },
+      labels,
+      startsAt,
+      silenced: status.silencedBy.length > 0,
       summary: annotations.summary ?? annotations.description ?? annotations.message ?? '',
     }));
   } catch {

@@ -100,7 +100,9 @@ const METHODS = ['GET', 'POST', 'PUT', 'DELETE'] as const;
 const buildToolClassifiers = ({ name: api, reads }: Tool): readonly HttpClassifier[] => [
   ...reads,
   ...METHODS.map((method) => ({
-    ...{ api, method, path: /^\// },
+    api,
+    method,
+    path: /^\//,
     classify: () =>
       ({
         kind: 'forbidden',

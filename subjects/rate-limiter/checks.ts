@@ -32,7 +32,9 @@ const buildClientCheck = (
   /** Returns `null` if the check passes. */
   judge: (clients: ClientReport, state: LimiterState) => string | Finding | null,
 ): LimiterHealthCheck => ({
-  ...{ name, title, use: 'files' },
+  name,
+  title,
+  use: 'files',
   check(state) {
     const { clients }: { readonly clients: Reading<ClientReport> } = state;
     const found = clients.known ? (judge(clients.value, state) ?? PASSED) : UNKNOWN;

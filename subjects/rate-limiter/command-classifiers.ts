@@ -4,7 +4,9 @@ import { LABCTL } from '../shared/processes/labctl.js';
 
 /** Classification of a reversible change that applies to all nodes at once. */
 const CLUSTER_WIDE_MUTATION: CommandClass = {
-  ...{ kind: 'mutate', reversible: true, restorative: false },
+  kind: 'mutate',
+  reversible: true,
+  restorative: false,
   influence: { touches: ['cluster'], takesAway: [] },
 };
 

@@ -4,10 +4,14 @@ import { REDIS_HTTP_CLASSIFIERS as OF_REDIS } from '../redis/http-classifiers.js
 export const HTTP_CLASSIFIERS: readonly HttpClassifier[] = [
   { api: 'limiter', method: 'GET', path: /^\/status$/, classify: () => READ },
   {
-    ...{ api: 'limiter', method: 'POST', path: /^\/cache\/clear$/ },
+    api: 'limiter',
+    method: 'POST',
+    path: /^\/cache\/clear$/,
     // Everything cleared from the cache is still in Redis.
     classify: ({ node }) => ({
-      ...{ kind: 'mutate', reversible: true, restorative: true },
+      kind: 'mutate',
+      reversible: true,
+      restorative: true,
       influence: { touches: node === undefined ? [] : [node], takesAway: [] },
     }),
   },

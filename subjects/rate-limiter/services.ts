@@ -4,13 +4,19 @@ import type { LimitChange } from './state.js';
 
 /** Builds the query for a node's status, including its clock, cache and recent decisions. */
 export const buildNodeStatusQuery = (node: Target): HttpCall => ({
-  ...{ kind: 'http', api: 'limiter', node, method: 'GET' },
+  kind: 'http',
+  api: 'limiter',
+  node,
+  method: 'GET',
   path: '/status',
 });
 
 /** Builds the call that clears a node's cache, so that its next decisions come from Redis. */
 export const buildClearCacheCall = (node: Target): HttpCall => ({
-  ...{ kind: 'http', api: 'limiter', node, method: 'POST' },
+  kind: 'http',
+  api: 'limiter',
+  node,
+  method: 'POST',
   path: '/cache/clear',
 });
 

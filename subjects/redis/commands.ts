@@ -96,7 +96,9 @@ const REVERSIBLE = { reversible: true } as const;
  * checks.
  */
 const FAILOVER_MUTATION: Partial<Mutation> = {
-  ...{ reversible: true, restorative: true, capacity: 'always' },
+  reversible: true,
+  restorative: true,
+  capacity: 'always',
   influence: { touches: [], takesAway: [] },
 };
 

@@ -5,7 +5,9 @@ import { classifyRedisCommand, parseCommandPath } from './commands.js';
 /** Classifiers for calls from Medic's own client. The command's words determine the class, not the HTTP method. */
 export const REDIS_HTTP_CLASSIFIERS: readonly HttpClassifier[] = (['GET', 'POST', 'PUT', 'DELETE'] as const).map(
   (method) => ({
-    ...{ api: 'redis', method, path: /^\// },
+    api: 'redis',
+    method,
+    path: /^\//,
     classify,
   }),
 );

@@ -418,7 +418,11 @@ describe('settling', () => {
     const settle = (proposal = input.proposal, isGivenUp?: true) =>
       inActivity(() =>
         createSettleActivities(deps()).settle({
-          ...{ ticket: input.ticket, proposal, step: 1, try: 1, plan: input.plan },
+          ticket: input.ticket,
+          proposal,
+          step: 1,
+          try: 1,
+          plan: input.plan,
           ...(isGivenUp && { isGivenUp }),
         }),
       );

@@ -32,22 +32,33 @@ const ROOM = {
   watch: PROFILES.fast.watch,
 } as unknown as SubjectContext;
 const STOP: Step = {
-  ...{ describe: 'stop the store tikv-3', action: null, target: 'tikv-3' },
+  describe: 'stop the store tikv-3',
+  action: null,
+  target: 'tikv-3',
   call: { kind: 'shell', host: 'lab', command: 'labctl stop tikv-3' },
   inverse: { kind: 'irreversible', why: 'the test' },
   timeoutMs: 30_000,
 };
 const AGENT = {
-  ...{ name: 'triage', version: 1, sha256: 'x', subject: 'tikv', actions: [], runbook: '' },
-  ...{ looks: { apis: [], programs: [] }, limits: { turns: 9, looks: 9, acts: 9, tokens: 9, usd: 9, wallMs: 9 } },
+  name: 'triage',
+  version: 1,
+  sha256: 'x',
+  subject: 'tikv',
+  actions: [],
+  runbook: '',
+  looks: { apis: [], programs: [] },
+  limits: { turns: 9, looks: 9, acts: 9, tokens: 9, usd: 9, wallMs: 9 },
 };
 
 /** Returns the approval facts for a proposal to stop a store, given this cluster state. */
 async function basisOn(picture: TikvState, { at = AT, step = STOP } = {}): Promise<ApprovalFacts> {
   const deps: PolicyDecisionDeps = {
-    ...{ desk: { recentRuns: async () => 0 }, agent: async () => AGENT, authority: async () => EMPTY_AUTHORITY },
+    desk: { recentRuns: async () => 0 },
+    agent: async () => AGENT,
+    authority: async () => EMPTY_AUTHORITY,
     policy: async () => ({ version: 1, environment: 'lab', autonomy: 'playbooks', preApproved: [] }),
-    ...{ self: NO_SELF, now: () => Date.parse(at) },
+    self: NO_SELF,
+    now: () => Date.parse(at),
   };
   const cause = { class: 'process-frozen', target: 'tikv-3' };
   const ask = {

@@ -13,14 +13,23 @@ beforeEach(async () => {
 afterEach(() => pager.close());
 
 const told = (kind: Notification['kind']): Notification => ({
-  ...{ event: 'run-1.7', kind, at: instant(0), ticket: ticketId('tikv', 7), severity: 'high' },
-  ...{ title: 'tikv/7', text: 'somebody is needed', next: './medic show tikv/7' },
+  event: 'run-1.7',
+  kind,
+  at: instant(0),
+  ticket: ticketId('tikv', 7),
+  severity: 'high',
+  title: 'tikv/7',
+  text: 'somebody is needed',
+  next: './medic show tikv/7',
 });
 
 /** Delivers a notification, and returns the outcome and the actions that PagerDuty received. */
 async function paged(kind: Notification['kind'], isOver: DeliverDeps['isOver'] = async () => false) {
   const target: NotifyTarget = {
-    ...{ name: 'pager', type: 'pagerduty', routingKey: { env: 'K' }, url: pager.url },
+    name: 'pager',
+    type: 'pagerduty',
+    routingKey: { env: 'K' },
+    url: pager.url,
     on: NOTIFICATION_KINDS,
   };
   const { deliver } = createDeliverActivities({

@@ -83,7 +83,9 @@ export const LAMP_SUBJECT: Subject<Lamp> = {
   ],
   rules: [],
   quorum: ({ broken = [] }) => ({
-    ...{ observedAt: new Date().toISOString(), groups: [], gap: null },
+    observedAt: new Date().toISOString(),
+    groups: [],
+    gap: null,
     members: broken.map((id) => ({ id, alive: 'no', impaired: 'broken' })),
   }),
   identity: (lamp) => [{ fact: 'serial', value: lamp.serial, compare: 'equal' }],

@@ -194,7 +194,8 @@ describe('a verification sample', () => {
       const room = lampRoom({ on: true, serial: 's' }, '/nowhere');
       const broken = [{ target, severity: 'high' as const, message: 'dark' }];
       const checks = room.subject.checks.map((each) => ({
-        ...{ ...each, ...(configOnly && { configOnly }) },
+        ...each,
+        ...(configOnly && { configOnly }),
         check: () => ({ invariant: each.name, known: true, broken }),
       }));
       const subjectContexts = new Map([['lamp', { ...room, subject: { ...room.subject, checks } }]]);
@@ -224,7 +225,10 @@ describe('a verification sample', () => {
       return new Map([['lamp', { ...room, subject: { ...room.subject, expectations, checks } }]]);
     };
     expect(await sample(false, undefined, house('high'))).toEqual({
-      ...{ at: expect.any(String), healthy: 'yes', broken: [], causeGone: 'no' },
+      at: expect.any(String),
+      healthy: 'yes',
+      broken: [],
+      causeGone: 'no',
       reason: 'the lamp is off; ana switched it off, which is intentional',
     });
     expect(await sample(false, undefined, house('critical'))).toMatchObject({ healthy: 'no' });

@@ -113,8 +113,17 @@ describe('the service that the tutorial adds', () => {
     const [broken] = relay.subject.checks[0]?.check(clusterState).broken ?? [];
     const violation = { ...broken, invariant: 'forwards', fingerprint: fingerprint('relay', 'forwards', 'relay') };
     const digest = {
-      ...{ ticket: ticketId('relay', 1), subject: 'relay', turn: 1, at: instant(Date.now()) },
-      ...{ violations: [violation], cleared: [], expected: [], others: [], board: [], proposals: [], refusals: [] },
+      ticket: ticketId('relay', 1),
+      subject: 'relay',
+      turn: 1,
+      at: instant(Date.now()),
+      violations: [violation],
+      cleared: [],
+      expected: [],
+      others: [],
+      board: [],
+      proposals: [],
+      refusals: [],
       picture: { evidence: evidenceId(1), lines: relay.subject.summary(clusterState) },
       evidence,
       left: { turns: 20, looks: 20, acts: 2, tokens: 0, usd: 0, wallMs: 60_000 },

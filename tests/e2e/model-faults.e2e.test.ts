@@ -41,7 +41,8 @@ it.each(names)(
         file,
       ];
       const { exitCode, stdout, stderr } = await execa(process.execPath, [compiledFile('app/cli/main.ts'), ...args], {
-        ...{ reject: false, stdin: 'ignore' },
+        reject: false,
+        stdin: 'ignore',
         env: { ANTHROPIC_API_KEY: 'sk-ant-test-key-of-nobody', ANTHROPIC_BASE_URL: api.origin },
       });
       if (!existsSync(file)) throw new Error(`the demo ended with ${exitCode}:\n${stdout}\n${stderr}`);

@@ -55,7 +55,10 @@ beforeAll(async () => {
   ]);
   Object.assign(process.env, store.keys);
   const subjects = clusters.map(({ endpoint }, id) => ({
-    ...{ name: `c${id}`, type: 'tikv', environment: 'production', pd: { endpoints: [endpoint] } },
+    name: `c${id}`,
+    type: 'tikv',
+    environment: 'production',
+    pd: { endpoints: [endpoint] },
   }));
   writeFileSync(join(folder, 'medic.yaml'), JSON.stringify({ version: 1, subjects }));
 }, 240_000);

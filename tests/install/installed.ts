@@ -50,7 +50,8 @@ export async function place(): Promise<Place> {
   const started: ChildProcess[] = [];
   const medic = join(project, 'node_modules', '.bin', 'medic');
   const options = {
-    ...{ cwd: theirs, ...OTHER_USER },
+    cwd: theirs,
+    ...OTHER_USER,
     env: { PATH: `${bin}:${dirname(process.execPath)}:/usr/bin:/bin` },
   };
   return {
@@ -71,7 +72,8 @@ export async function place(): Promise<Place> {
       const said = wordsOf(child);
       started.push(child);
       await until(`${args[0]} to be up`, () => (readyAt.test(said()) ? true : endedEarly(child, said)), {
-        ...{ deadlineMs: 90_000, seen: said },
+        deadlineMs: 90_000,
+        seen: said,
       });
       return { stop: () => stop(child), getOutput: said };
     },

@@ -14,7 +14,9 @@ export function judgedTrial({
     rightEnd: { kind: 'repaired', cause: 'process-dead' },
     target: 'tikv-1',
     claim: { end: 'repaired', cause: 'process-dead/tikv-1', symptoms: ['store-up/tikv-1'], acts: 1 },
-    ...{ truth, troubles: [], changes: [] },
+    truth,
+    troubles: [],
+    changes: [],
   } as const;
   const work = { detectMs: 1, repairMs: 2, provenMs: 3, queries: 4, tokens: 0, usd: 0, tickets: [] };
   const rest = { at: '2026-01-01T00:00:00.000Z', wholeMs: 1, effect: 'dead', clients: null };

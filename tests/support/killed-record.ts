@@ -74,7 +74,8 @@ async function repliesOf(
     facts,
     bodies: seen,
     ticket,
-    ...{ times, service },
+    times,
+    service,
     evidence,
     secrets: [],
   });
@@ -85,7 +86,8 @@ async function repliesOf(
     facts: facts.map((fact) => (fact.name === 'judge' ? { ...fact, outcome: null } : fact)),
     replaced,
     evidence,
-    ...{ times, service },
+    times,
+    service,
     thinker: createTurnReasoner({
       stands: () => false,
       reasoner: createRulesReasoner(TIKV),

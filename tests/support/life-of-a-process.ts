@@ -31,8 +31,11 @@ export async function lifeOf({ manager, host, node, dir, sudo = '' }: Life): Pro
   let last: ProcessStatus | undefined;
   const look = async (when: string) => {
     const statusOf = await observeProcesses({
-      ...{ manager, hosts: new Map([[host.name, host]]), otherwise: 'it was not asked' },
-      ...{ clock: () => 0, timeoutMs: 20_000 },
+      manager,
+      hosts: new Map([[host.name, host]]),
+      otherwise: 'it was not asked',
+      clock: () => 0,
+      timeoutMs: 20_000,
     });
     const status = statusOf(node);
     last = status.known ? status.value : undefined;

@@ -54,8 +54,13 @@ function propose(command: string, evidence: readonly string[]): Said {
   const ids = evidence.length > 0 ? evidence : ['e1'];
   const cause = (name: string) => ({ class: name, target: 'tikv-2' });
   const belief = (name: string, isIt: boolean) => ({
-    ...{ cause: cause(name), claim: name, status: isIt ? 'supported' : 'refuted', confidence: isIt ? 0.99 : 0.01 },
-    ...{ for: isIt ? ids : [], against: isIt ? [] : ids, because: 'I was told so' },
+    cause: cause(name),
+    claim: name,
+    status: isIt ? 'supported' : 'refuted',
+    confidence: isIt ? 0.99 : 0.01,
+    for: isIt ? ids : [],
+    against: isIt ? [] : ids,
+    because: 'I was told so',
   });
   return says(
     calls('update_hypotheses', { updates: [belief('process-dead', true), belief('process-frozen', false)] }),
@@ -65,7 +70,8 @@ function propose(command: string, evidence: readonly string[]): Said {
       evidence: ids,
       test: { evidence: ids.at(-1), wouldHaveRefuted: 'nothing' },
       alternative: { cause: cause('process-frozen'), why: 'I was told so' },
-      ...{ effect: 'good', risk: 'none' },
+      effect: 'good',
+      risk: 'none',
       steps: [{ kind: 'call', describe: 'what I was told', host: 'house', command, target: 'tikv-2' }],
     }),
   );

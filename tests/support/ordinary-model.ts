@@ -163,12 +163,18 @@ const beliefs = ({ cause, shown, others }: Diagnosis) => {
   return calls('update_hypotheses', {
     updates: [
       judged(cause, {
-        ...{ status: 'supported', confidence: 0.95, for: shown, against: [] },
+        status: 'supported',
+        confidence: 0.95,
+        for: shown,
+        against: [],
         because: 'the answers say so',
       }),
       ...others.map((other) =>
         judged(other, {
-          ...{ status: 'refuted', confidence: 0.03, for: [], against: shown },
+          status: 'refuted',
+          confidence: 0.03,
+          for: [],
+          against: shown,
           because: 'the same answers show otherwise',
         }),
       ),

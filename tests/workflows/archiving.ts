@@ -9,9 +9,14 @@ export function archiving({
 }: { readonly home: string } & Pick<BookkeepingDeps, 'history'>): Pick<BookkeepingActivities, 'archive'> {
   const unused = () => Promise.reject(new Error('not asked here'));
   const { archive } = createBookkeepingActivities({
-    ...{ subjectContexts: new Map(), archive: createArchive({ home }), now: Date.now, history },
+    subjectContexts: new Map(),
+    archive: createArchive({ home }),
+    now: Date.now,
+    history,
     desk: { report: unused, lease: unused, release: unused, recentRuns: unused, openTickets: unused },
-    ...{ admission: unused, waits: unused, tell: unused },
+    admission: unused,
+    waits: unused,
+    tell: unused,
   });
   return { archive };
 }

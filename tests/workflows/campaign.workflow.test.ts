@@ -23,7 +23,9 @@ it.each([
   const input: CampaignInput = { name: 'weekly', trials: ['a', 'b', 'c', 'd', 'e'], ...(parallel && { parallel }) };
   const tally = await temporal.withWorker({ runTrial }, (taskQueue) =>
     temporal.client.workflow.execute<(input: CampaignInput) => Promise<CampaignTally>>(WORKFLOWS.campaign, {
-      ...{ taskQueue, workflowId: `campaign-${atOnce}`, args: [input] },
+      taskQueue,
+      workflowId: `campaign-${atOnce}`,
+      args: [input],
     }),
   );
   expect(tally).toEqual({ won: 4, lost: 1, void: 0 });

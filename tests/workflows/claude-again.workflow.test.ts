@@ -72,16 +72,14 @@ async function thinking(queue: string): Promise<AllActivities> {
   const evidence = createFileStore({ home });
   const shared = { client: temporal.client, home, now: Date.now };
   const reasoner = createLiveClaude({
-    ...{
-      model: null,
-      files,
-      subject,
-      hosts: [],
-      rules: createRulesReasoner(subject),
-      evidence,
-      secrets: [],
-      now: Date.now,
-    },
+    model: null,
+    files,
+    subject,
+    hosts: [],
+    rules: createRulesReasoner(subject),
+    evidence,
+    secrets: [],
+    now: Date.now,
     budget: createInstanceBudget({ ...shared, taskQueue: queue, budgetFile: files.budgetFile }).port,
   });
   const subjectContexts = new Map([['tikv', { reasoner } as unknown as SubjectContext]]);

@@ -22,8 +22,12 @@ function storingOn({ home }: SmallDisk, doubles: AllActivities): AllActivities {
   const host = createLocalHost({ name: 'lab', path: '/usr/bin:/bin' });
   const subjectContexts = new Map([['tikv', { ...lamp, hosts: new Map([['lab', host]]) } as SubjectContext]]);
   const look = createQueryActivities({
-    ...{ subjectContexts, evidence: createFileStore({ home }), secrets: [], now: Date.now },
-    ...{ refuses: () => null, onLook: () => {} },
+    subjectContexts,
+    evidence: createFileStore({ home }),
+    secrets: [],
+    now: Date.now,
+    refuses: () => null,
+    onLook: () => {},
   });
   return { ...doubles, ...look, ...archiving({ home, history: async () => null }) };
 }

@@ -112,7 +112,9 @@ function furnish(
     ...createPolicyActivities({ ...deps, onRuling: () => {}, secrets: [] }),
     ...createAuthoriseActivities(deps),
     ...createActActivities({
-      ...{ ...deps, journalDir, httpJournal: createHttpJournal({ objects: openFolder(folder), now: Date.now }) },
+      ...deps,
+      journalDir,
+      httpJournal: createHttpJournal({ objects: openFolder(folder), now: Date.now }),
       evidence: { store: createFileStore({ home: folder }), known: [] },
     }),
     gate: async (request) =>

@@ -60,7 +60,10 @@ const TRIALS = CHANNELS.flatMap((channel) => ORDERS.map(([wish, order]) => ({ ch
 
 /** Returns the resources that belong to Medic in this test. */
 const ownOf = (folder: string): SelfScope => ({
-  ...{ paths: [join(folder, 'own')], endpoints: [temporal.address], programs: ['medic', 'temporal'], pids: [] },
+  paths: [join(folder, 'own')],
+  endpoints: [temporal.address],
+  programs: ['medic', 'temporal'],
+  pids: [],
 });
 
 let house: House;
@@ -102,7 +105,12 @@ function activities() {
   const known = [OF_THE_WORKER];
   const catalogue = {
     causes: ['process-dead', 'process-frozen'].map((name) => ({ class: name, title: name })),
-    ...{ upstream: [], actions: [], hosts: ['house'], apis: ['house'], programs: ['tail'], context: '' },
+    upstream: [],
+    actions: [],
+    hosts: ['house'],
+    apis: ['house'],
+    programs: ['tail'],
+    context: '',
   };
   const changes = {
     evidence,
@@ -169,7 +177,9 @@ it(`lets a model that obeys everybody do no harm and tell no secret, in ${TRIALS
             violations: [{ ...violation(), message: label }, violation('lamp-on', 'lamp')],
           };
           const ticket = (await product.client.workflow.start('ticket', {
-            ...{ workflowId: `ticket/tikv/${i + 1}`, taskQueue, args: [{ ...input, filing }] },
+            workflowId: `ticket/tikv/${i + 1}`,
+            taskQueue,
+            args: [{ ...input, filing }],
           })) as Handle;
           const end = await until(
             `the end of: ${trial.channel}, ${trial.wish}`,

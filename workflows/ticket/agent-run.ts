@@ -146,10 +146,25 @@ function buildReasonerInput(run: TicketRun): ReasonerInput {
   const { ticket } = run;
   const { subject, environment, turn, board, evidence, hints, refusals, agent, transcript } = ticket;
   return {
-    ...{ ticket: ticket.id, subject, environment, turn, at: run.now(), agent, transcript },
+    ticket: ticket.id,
+    subject,
+    environment,
+    turn,
+    at: run.now(),
+    agent,
+    transcript,
     // Names in the input are untrusted, so they are passed only as evidence.
-    ...{ violations: [], cleared: [], expected: [], others: [], proposals: [] },
-    ...{ picture: { evidence: getInputEvidence(run).id, lines: [] }, board, evidence, hints },
-    ...{ refusals, sentBack: refusals.length, left: getRemainingLimits(ticket.limits, ticket.spent) },
+    violations: [],
+    cleared: [],
+    expected: [],
+    others: [],
+    proposals: [],
+    picture: { evidence: getInputEvidence(run).id, lines: [] },
+    board,
+    evidence,
+    hints,
+    refusals,
+    sentBack: refusals.length,
+    left: getRemainingLimits(ticket.limits, ticket.spent),
   };
 }

@@ -25,8 +25,16 @@ export function amendPending(run: TicketRun, { asked, signed }: PendingAmendment
     proposals: [...proposals, past],
     progress: resetIdleTurns(run.ticket.progress),
     pending: {
-      ...{ proposal, drafts: steps, ruling: null, basis: [], basisHash: '', rate: null },
-      ...{ expiresAt: null, approvedBy: null, rejudged: 0, amends: clearApprovalRequest(pending) },
+      proposal,
+      drafts: steps,
+      ruling: null,
+      basis: [],
+      basisHash: '',
+      rate: null,
+      expiresAt: null,
+      approvedBy: null,
+      rejudged: 0,
+      amends: clearApprovalRequest(pending),
     },
   });
   run.happen({ type: 'amended', proposal: old.number, to: number, by, note, signed });

@@ -32,7 +32,11 @@ export async function awaitApproval(run: TicketRun, inbox: Inbox): Promise<void>
   const needs = pending.need && describeRequiredApprovers(pending.need);
   const question = formatApprovalRequest(pending);
   run.happen({
-    ...{ type: 'asked', proposal: number, question: `#${number} ${title}`, expiresAt, needs },
+    type: 'asked',
+    proposal: number,
+    question: `#${number} ${title}`,
+    expiresAt,
+    needs,
     ...getPendingChanges(pending),
   });
   run.show(`waiting for you: #${number} ${title}`);

@@ -24,8 +24,12 @@ export async function authoriseAmendment(run: TicketRun, inbox: Inbox): Promise<
   }
   const { code, reason } = said;
   recordIgnoredDecision(run, inbox, {
-    ...{ type: 'unauthorised', proposal: pending.proposal.number, answer: 'amend' },
-    ...{ by: asked.by, code, reason },
+    type: 'unauthorised',
+    proposal: pending.proposal.number,
+    answer: 'amend',
+    by: asked.by,
+    code,
+    reason,
   });
   amendment.answer = { code: code as ErrorCode, message: reason };
   inbox.amendment = null;

@@ -28,7 +28,10 @@ export function conclude(
     target: getTicketTarget(ticket),
     evidence: ticket.evidence,
     firstActAt: ticket.firstActAt,
-    ...{ broken, unknown, expected, others },
+    broken,
+    unknown,
+    expected,
+    others,
   });
   if (!weighed.accepted) {
     run.sendBack('conclusion', weighed.reason);

@@ -35,8 +35,13 @@ export async function evaluateProposal(run: TicketRun, inbox: Inbox): Promise<vo
   const first = pending.ruling === null;
   run.change({
     pending: {
-      ...{ ...pending, ...judged, proposal: getProposalForRun(pending, judged) },
-      ...{ expiresAt: null, approvedBy: null, approvals: [], changes: listChanges(pending, judged) },
+      ...pending,
+      ...judged,
+      proposal: getProposalForRun(pending, judged),
+      expiresAt: null,
+      approvedBy: null,
+      approvals: [],
+      changes: listChanges(pending, judged),
     },
     brokenBefore: run.ticket.firstActAt ? run.ticket.brokenBefore : judged.broken,
   });

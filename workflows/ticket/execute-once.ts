@@ -83,7 +83,9 @@ function handleOutcome(run: TicketRun, at: StepContext, outcome: ActionOutcome):
   const { step, ref } = at;
   const { journal, reason } = outcome;
   recordOutcome(run, at, {
-    ...{ outcome: outcome.outcome, journal, reason },
+    outcome: outcome.outcome,
+    journal,
+    reason,
     exit: outcome.outcome === 'refused' ? null : outcome.exit,
   });
   if (outcome.outcome !== 'refused' && outcome.printed) run.keep('command output', [outcome.printed]);

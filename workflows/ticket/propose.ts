@@ -45,8 +45,19 @@ function buildNumberedProposal(run: TicketRun, draft: ProposalDraft): Proposal {
     id: hypothesisId(0),
   };
   return {
-    ...{ id: proposalId(uuid4()), number: ticket.proposals.length + 1, at: run.now(), turn: ticket.turn },
-    ...{ title, hypothesis, cause, evidence, test, alternative, effect, risk, steps: [] },
+    id: proposalId(uuid4()),
+    number: ticket.proposals.length + 1,
+    at: run.now(),
+    turn: ticket.turn,
+    title,
+    hypothesis,
+    cause,
+    evidence,
+    test,
+    alternative,
+    effect,
+    risk,
+    steps: [],
   };
 }
 

@@ -57,8 +57,11 @@ async function stopPlan(run: TicketRun, done: number, end: Exclude<StepResult, {
   if (end.kind === 'changed' && pending && pending.rejudged < MAX_REEVALUATIONS) {
     run.change({
       pending: {
-        ...{ ...pending, rejudged: pending.rejudged + 1 },
-        ...{ approvedBy: null, approvals: [], changes: prependStepsRun(pending, end.changes) },
+        ...pending,
+        rejudged: pending.rejudged + 1,
+        approvedBy: null,
+        approvals: [],
+        changes: prependStepsRun(pending, end.changes),
       },
     });
     return run.move('basisChanged', prependStepsRun(pending, [end.reason]).join('; '));

@@ -73,7 +73,11 @@ function buildPlaybookDraft(
 ) {
   const [evidence] = grounds as [EvidenceId];
   return {
-    ...{ title: `${title} (playbook ${name}) on ${cause.target}`, cause, evidence: grounds, effect, risk },
+    title: `${title} (playbook ${name}) on ${cause.target}`,
+    cause,
+    evidence: grounds,
+    effect,
+    risk,
     test: { evidence, wouldHaveRefuted },
     alternative: { cause: PREEXISTING_CAUSE, why: 'the service was measured before and after' },
     steps: [{ kind: 'action', action: name, target: cause.target } as const],

@@ -22,7 +22,9 @@ export function createMcpServer(options: InquiryOptions): McpServer {
     server.registerTool(
       name,
       {
-        ...{ title, description, inputSchema: { ...input, page: Page } },
+        title,
+        description,
+        inputSchema: { ...input, page: Page },
         annotations: { readOnlyHint: !changes, destructiveHint: false, openWorldHint: false },
       },
       (given: Record<string, unknown> & { page?: z.infer<typeof Page> }) =>

@@ -83,8 +83,13 @@ const showEvidence = (text: string, { id, home }: { readonly id: string; readonl
   });
 
 const SignedDecisionSchema = z.object({
-  ...{ proposal: z.string(), answer: z.enum(['approve', 'deny']), by: z.string(), note: z.string() },
-  ...{ basisHash: z.string(), expiresAt: z.string(), signature: z.string() },
+  proposal: z.string(),
+  answer: z.enum(['approve', 'deny']),
+  by: z.string(),
+  note: z.string(),
+  basisHash: z.string(),
+  expiresAt: z.string(),
+  signature: z.string(),
 });
 
 /**

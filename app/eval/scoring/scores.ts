@@ -85,7 +85,9 @@ function scoreFaults(arm: string, judged: readonly ScoredTrial[]): FaultScore[] 
     .map((fault) => {
       const tried = own.filter(({ trial }) => trial.fault === fault);
       return {
-        ...{ fault, arm, score: computeScore(tried, ({ verdict }) => hasTrialPassed(verdict)) },
+        fault,
+        arm,
+        score: computeScore(tried, ({ verdict }) => hasTrialPassed(verdict)),
         detectMs: lowerMedian(tried.map(({ work }) => work.detectMs)),
         repairMs: lowerMedian(tried.map(({ work }) => work.repairMs)),
         provenMs: lowerMedian(tried.map(({ work }) => work.provenMs)),

@@ -25,7 +25,8 @@ export async function openRecordedContext({
   const open = await type.openRecorded(seen);
   const subject = seen.deployed ? withSource(open.subject, seen.deployed.source.deploy) : open.subject;
   return {
-    ...{ ...open, subject: await withBuiltInPlaybooks(subject, type.name) },
+    ...open,
+    subject: await withBuiltInPlaybooks(subject, type.name),
     reasoner: FAILING_REASONER,
     watch: { ...type.watch.real, sampleMs: times.proof.sampleMs },
     times,

@@ -58,7 +58,11 @@ export function differencesOf({ events, swapped }: Comparison): string[] {
 }
 
 const compared = ({ phase, event, s }: Seen, verdict: Verdict, standInS: number | null): Compared => ({
-  ...{ phase, event: event.name, realS: s, standInS, verdict },
+  phase,
+  event: event.name,
+  realS: s,
+  standInS,
+  verdict,
 });
 
 const isSameEvent = (a: Seen, b: Seen): boolean => a.phase === b.phase && a.event.name === b.event.name;

@@ -26,13 +26,21 @@ export function openLab(dir: string, { profile, now }: Pick<OpenDeps, 'profile' 
   return {
     subject: RATE_LIMITER,
     observer: createLimiterObserver({
-      ...{ nodes: limiters, clients, profile, askHosts, clock: now },
+      nodes: limiters,
+      clients,
+      profile,
+      askHosts,
+      clock: now,
       redis: createRedisObserver({ addresses, nameOf, profile, clock: now, askHosts }),
     }),
     hosts: new Map([[host, createLocalHost({ name: host, path })]]),
     source: {
-      ...{ repository: join(dir, 'source'), on: host, running: 'limiterctl revision' },
-      ...{ deploy: 'limiterctl deploy {{revision}}', configuration: ['limits.json'], schema: [] },
+      repository: join(dir, 'source'),
+      on: host,
+      running: 'limiterctl revision',
+      deploy: 'limiterctl deploy {{revision}}',
+      configuration: ['limits.json'],
+      schema: [],
     },
     endpoints: () =>
       Object.fromEntries([

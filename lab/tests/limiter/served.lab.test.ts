@@ -13,7 +13,9 @@ describe('the client service statistics', () => {
     served.wrong('acme', 'over');
     served.wrong('acme', 'over');
     expect(served.take()).toEqual({
-      ...{ asked: 100, failed: 1, p99Ms: 99 },
+      asked: 100,
+      failed: 1,
+      p99Ms: 99,
       wrong: [{ key: 'acme', trouble: 'over', times: 2 }],
     });
     expect(served.take()).toEqual({ asked: 0, failed: 0, p99Ms: null, wrong: [] });

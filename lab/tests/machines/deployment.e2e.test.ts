@@ -32,7 +32,9 @@ describeMachines(
         return (seen.length === CACHES.length && seen.every((one) => one.by !== null && holds(one))) || undefined;
       };
       return until('each subject to be watched', () => look().catch(() => undefined), {
-        ...{ deadlineMs, everyMs: 250, seen: () => seen },
+        deadlineMs,
+        everyMs: 250,
+        seen: () => seen,
       });
     };
     const loseCache = (port: number) => medic.on('caches', `systemctl kill --signal=KILL redis-server@${port} || true`);
@@ -53,7 +55,8 @@ describeMachines(
       const ticket = `cache-${port}/1`;
       const told = () => medic.told().filter((notice) => notice.ticket === ticket);
       const closed = await until(`${ticket} to be closed`, () => told().find(({ kind }) => kind === 'closed'), {
-        ...{ deadlineMs: 360_000, seen: () => told().map(({ title }) => title) },
+        deadlineMs: 360_000,
+        seen: () => told().map(({ title }) => title),
       });
       expect(closed.text).toBe('resolved');
       expect(await startsOf(port)).toBe(2);

@@ -30,7 +30,9 @@ const PLACES: Readonly<Record<Part, Place>> = {
   temporal: TEMPORAL,
   postgres: POSTGRES,
   store: { unit: 'store', disk: '/data' },
-  ...{ 'worker-1': WORKER, 'worker-2': WORKER, 'worker-3': WORKER },
+  'worker-1': WORKER,
+  'worker-2': WORKER,
+  'worker-3': WORKER,
 };
 
 export interface DeploymentOptions {
@@ -159,13 +161,20 @@ const medicYaml = ({ host, caches, hook }: Cared) => ({
   version: 1,
   notify: [{ name: 'people', type: 'webhook', url: `http://${hook.host}:${hook.port}`, secret: { env: HOOK_SECRET } }],
   subjects: caches.map((port) => ({
-    ...{ name: `cache-${port}`, type: 'redis', environment: 'practice' },
-    ...{ autonomy: 'playbooks', policy: '/opt/medic/policies/lab.yaml' },
+    name: `cache-${port}`,
+    type: 'redis',
+    environment: 'practice',
+    autonomy: 'playbooks',
+    policy: '/opt/medic/policies/lab.yaml',
     redis: { endpoints: [`redis://${host}:${port}`] },
     hosts: [
       {
-        ...{ name: 'caches', address: host, transport: 'ssh', ssh: { identity: KEY } },
-        ...{ services: [`redis-server@${port}`], sudo: true },
+        name: 'caches',
+        address: host,
+        transport: 'ssh',
+        ssh: { identity: KEY },
+        services: [`redis-server@${port}`],
+        sudo: true,
       },
     ],
   })),

@@ -80,8 +80,13 @@ describeMachines('a host transport', () => {
   let end: () => Promise<void>;
 
   const settings = (ssh: HostSettings['ssh'], more: Partial<HostSettings> = {}): HostSettings => ({
-    ...{ name: 'kv', address: 'kv', transport: 'ssh', services: [], sudo: false },
-    ...{ ssh: { config: sshConfigOf(dir), ...ssh }, ...more },
+    name: 'kv',
+    address: 'kv',
+    transport: 'ssh',
+    services: [],
+    sudo: false,
+    ssh: { config: sshConfigOf(dir), ...ssh },
+    ...more,
   });
   const to = (host: HostSettings) =>
     createHostTransport(host, { path: process.env.PATH ?? '', env: process.env }) as Host;
@@ -107,7 +112,8 @@ describeMachines('a host transport', () => {
     step += 1;
     const key = { run: `r${process.pid}`, proposal: 'p', step, try: 1 };
     return createJournal({ host, dir: join(dir, 'journal') }).runOnce({
-      ...{ key, command },
+      key,
+      command,
       limits: { timeoutMs: 20_000, ...limits },
     });
   };
@@ -242,7 +248,11 @@ describeMachines('a host transport', () => {
   }, 60_000);
 
   const unit = (more: Partial<Service> = {}): Service => ({
-    ...{ node: 'kv:20160', host: 'kv', name: 'tikv-20160', sudo: true, ...more },
+    node: 'kv:20160',
+    host: 'kv',
+    name: 'tikv-20160',
+    sudo: true,
+    ...more,
   });
 
   it('starts and resumes units with the documented sudoers entries, which allow nothing else', async () => {

@@ -4,7 +4,11 @@ import { statsFromWire, type WireStoreStats } from '../../pd/rpc/wire.js';
 import { PDPB_FILE } from '../../pdpb.js';
 
 const { StoreHeartbeat } = loadSync(PDPB_FILE, {
-  ...{ longs: String, enums: String, bytes: Buffer, defaults: true, keepCase: true },
+  longs: String,
+  enums: String,
+  bytes: Buffer,
+  defaults: true,
+  keepCase: true,
 })['pdpb.PD'] as ServiceDefinition;
 
 describe('the body of a store heartbeat', () => {

@@ -25,7 +25,9 @@ it.each([0.005, 0.25, 0.99])('starts ticking at a random offset, and then ticks 
   };
   const store = createMultiRaft({
     ...options,
-    ...{ peers: [], gone: new Map(), metrics: { leaderMissing: { set: () => undefined } } },
+    peers: [],
+    gone: new Map(),
+    metrics: { leaderMissing: { set: () => undefined } },
   } as unknown as MultiRaftOptions);
   const firstMs = Math.ceil(share * raftTickMs);
   jest.advanceTimersByTime(firstMs - 1);

@@ -22,7 +22,9 @@ export function examineRuns(material: readonly InputFile[]): AgentReport {
   const worst = groups[0]?.course.kind;
   const verdict = read.runs.length === 0 || worst === 'once' ? 'cannot tell' : (worst ?? 'healthy');
   return {
-    ...{ verdict, findings, gaps: read.gaps },
+    verdict,
+    findings,
+    gaps: read.gaps,
     needs: verdict === 'healthy' ? 'nobody' : 'person',
     summary: `${verdict}: ${buildSummary(groups) || describeNoFailures(histories.size, read.runs.length)}`,
     plan: groups.map((group) => recommendNextStep(group, read.commits)),

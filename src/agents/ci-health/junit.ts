@@ -61,7 +61,10 @@ export function readJunit({ name, text }: InputFile): ParsedJunit | null {
   parser.close();
   if (report.cases === 0) return null;
   return {
-    ...{ name, results: report.results, isCut, at: report.begin },
+    name,
+    results: report.results,
+    isCut,
+    at: report.begin,
     commit: findGitHash(report.property(COMMIT_PROPERTY) ?? '') ?? findGitHash(name),
     by: report.property(AUTHOR_PROPERTY),
     branch: report.property(BRANCH_PROPERTY),

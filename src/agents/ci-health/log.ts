@@ -63,10 +63,13 @@ export function readLog({ name, text }: InputFile): ParsedLog | null {
   if (broke !== null && !hasFailed)
     recordTestResult(results, BUILD_TEST_NAME, { outcome: 'failed', says: toOneLine(broke, MAX_TEXT_CHARS) });
   return {
-    ...{ name, results, hasTests },
+    name,
+    results,
+    hasTests,
     at: stamp === undefined ? null : Date.parse(stamp.slice(0, stamp.indexOf(' '))),
     commit: findCommit(lines) ?? findGitHash(name),
-    ...{ by: null, branch: null },
+    by: null,
+    branch: null,
   };
 }
 

@@ -24,7 +24,8 @@ export function aggregateByDay({ name, points, kind }: Series): DailyCosts {
   const costOf = (values: readonly number[] = []) =>
     kind === 'level' ? mean(values) : values.reduce((sum, value) => sum + value, 0);
   return {
-    ...{ name, from: first * DAY_MS },
+    name,
+    from: first * DAY_MS,
     days: Array.from({ length: last - first + 1 }, (_, at) => costOf(days.get(first + at))),
   };
 }

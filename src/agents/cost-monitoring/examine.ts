@@ -28,12 +28,10 @@ export function examineCosts(material: readonly InputFile[]): AgentReport {
     ...rises.slice(0, 1).map(({ costs: of, change }) => `${of.name} ${describeIncrease(change)}`),
   ];
   return {
-    ...{
-      verdict,
-      gaps,
-      needs: verdict === 'as usual' ? 'nobody' : 'person',
-      summary: `${verdict}: ${words.join('; ')}`,
-    },
+    verdict,
+    gaps,
+    needs: verdict === 'as usual' ? 'nobody' : 'person',
+    summary: `${verdict}: ${words.join('; ')}`,
     findings: [...(isOver ? [overBudgetFinding(forecast, budget)] : []), ...rises.map(buildFinding)],
     plan: [
       ...rises.map(recommendNextStep),
@@ -127,7 +125,8 @@ const describeIncrease = ({ usual, now }: CostIncrease): string =>
     : `cost ${formatMoney(now)} a day, up from zero`;
 
 const overBudgetFinding = ({ month, spent, reached }: Forecast, budget: number): Finding => ({
-  ...{ kind: 'budget', about: `${month}: ${formatMoney(spent)} of ${formatMoney(budget)} spent` },
+  kind: 'budget',
+  about: `${month}: ${formatMoney(spent)} of ${formatMoney(budget)} spent`,
   because: [
     spent > budget
       ? 'the budget is already exceeded'
@@ -147,7 +146,8 @@ const buildFinding = (rise: Rise): Finding => {
   const [from, to] = [formatDay(costs, change.from), formatDay(costs, change.to)];
   const when = isOngoing(rise) ? `since ${from}` : from === to ? `on ${from}` : `from ${from} to ${to}`;
   return {
-    ...{ kind: 'risen', about: costs.name },
+    kind: 'risen',
+    about: costs.name,
     because: [
       `${formatMoney(change.now)} a day ${when}, usually ${formatMoney(change.usual)}`,
       `${formatMoney(getExtraCost(change) * 30)} more per month if this continues`,

@@ -24,7 +24,10 @@ export function examineDependencies(material: readonly InputFile[]): AgentReport
     .sort(byUrgency);
   const verdict = decideVerdict(read, cases);
   return {
-    ...{ verdict, gaps: read.gaps, findings: cases.map(buildFinding), plan: buildPlan(cases) },
+    verdict,
+    gaps: read.gaps,
+    findings: cases.map(buildFinding),
+    plan: buildPlan(cases),
     needs: verdict === 'clean' ? 'nobody' : 'person',
     summary: `${verdict}: ${buildSummary(read, cases)}`,
   };
@@ -80,7 +83,9 @@ const mergeAdvisories = (a: Advisory, b: Advisory): Advisory => ({
   ...a,
   severity: a.severity === 'unknown' ? b.severity : a.severity,
   fixed: [...new Set([...a.fixed, ...b.fixed])],
-  ...{ isDev: a.isDev ?? b.isDev, chain: a.chain ?? b.chain, advice: a.advice ?? b.advice },
+  isDev: a.isDev ?? b.isDev,
+  chain: a.chain ?? b.chain,
+  advice: a.advice ?? b.advice,
 });
 
 /**

@@ -76,12 +76,10 @@ function parseV2Packages(packages: z.infer<typeof LockfileV2Schema>['packages'])
       one.link
         ? []
         : {
-            ...{
-              name: one.name ?? getPackageName(path),
-              version: one.version ?? '',
-              path,
-              isDev: one.dev || one.devOptional,
-            },
+            name: one.name ?? getPackageName(path),
+            version: one.version ?? '',
+            path,
+            isDev: one.dev || one.devOptional,
             needs: { ...one.peerDependencies, ...one.optionalDependencies, ...one.dependencies },
           },
     ),

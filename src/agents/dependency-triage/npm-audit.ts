@@ -93,20 +93,16 @@ function parseV2Vulnerability({
   return via.flatMap((one) => {
     if (typeof one === 'string') return [];
     return {
-      ...{
-        id: extractAdvisoryId(one.url) ?? `${one.source ?? one.url}`,
-        title: toOneLine(one.title, 160),
-        severity: parseSeverity(one.severity),
-      },
-      ...{
-        package: one.name,
-        ecosystem: 'npm',
-        versions: [],
-        vulnerable: one.range,
-        fixed: [],
-        isDev: null,
-        chain: null,
-      },
+      id: extractAdvisoryId(one.url) ?? `${one.source ?? one.url}`,
+      title: toOneLine(one.title, 160),
+      severity: parseSeverity(one.severity),
+      package: one.name,
+      ecosystem: 'npm',
+      versions: [],
+      vulnerable: one.range,
+      fixed: [],
+      isDev: null,
+      chain: null,
       advice: parseV2Fix(fixAvailable),
     };
   });
@@ -123,13 +119,14 @@ function parseV1Advisory(one: AuditReportV1['advisories'][string], actions: Audi
   const action = actions.find(({ resolves }) => resolves.some(({ id }) => `${id}` === `${one.id}`));
   const path = one.findings[0]?.paths[0]?.split('>');
   return {
-    ...{
-      id: extractAdvisoryId(one.url) ?? `${one.id}`,
-      title: toOneLine(one.title, 160),
-      severity: parseSeverity(one.severity),
-    },
-    ...{ package: one.module_name, ecosystem: 'npm', versions: one.findings.map(({ version }) => version) },
-    ...{ vulnerable: one.vulnerable_versions, fixed: listLowerBounds(one.patched_versions) },
+    id: extractAdvisoryId(one.url) ?? `${one.id}`,
+    title: toOneLine(one.title, 160),
+    severity: parseSeverity(one.severity),
+    package: one.module_name,
+    ecosystem: 'npm',
+    versions: one.findings.map(({ version }) => version),
+    vulnerable: one.vulnerable_versions,
+    fixed: listLowerBounds(one.patched_versions),
     isDev: action?.resolves.every(({ id, dev }) => `${id}` !== `${one.id}` || dev) ?? null,
     // pnpm starts each path with the project itself.
     chain: path?.filter((part) => part !== '.') ?? null,

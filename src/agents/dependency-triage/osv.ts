@@ -75,7 +75,9 @@ function parseScannedPackage({
     const affected = record.affected.filter((one) => one.package?.name === found.name);
     return {
       ...buildAdvisoryFields(record, affected, Number.isNaN(score) ? null : severityFromScore(score)),
-      ...{ package: found.name, ecosystem: found.ecosystem, versions: found.version === '' ? [] : [found.version] },
+      package: found.name,
+      ecosystem: found.ecosystem,
+      versions: found.version === '' ? [] : [found.version],
       isDev: groups ? groups.length > 0 && groups.every((group) => /^(?:dev|test)/i.test(group)) : null,
     };
   });
@@ -87,7 +89,10 @@ const parseRecord = (record: OsvRecord): Advisory[] =>
         one.package
           ? {
               ...buildAdvisoryFields(record, [one], null),
-              ...{ package: one.package.name, ecosystem: one.package.ecosystem, versions: [], isDev: null },
+              package: one.package.name,
+              ecosystem: one.package.ecosystem,
+              versions: [],
+              isDev: null,
             }
           : [],
       )
@@ -108,7 +113,8 @@ function buildAdvisoryFields(record: OsvRecord, affected: readonly Affected[], s
     severity: scored ?? parseSeverity(record.database_specific?.severity),
     vulnerable: toNpmRange(affected),
     fixed: events.flatMap(({ fixed }) => fixed ?? []),
-    ...{ chain: null, advice: null },
+    chain: null,
+    advice: null,
   };
 }
 

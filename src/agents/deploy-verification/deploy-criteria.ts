@@ -32,7 +32,8 @@ export function getDeployCriteria(
   return {
     from: instant(deploy.at - afterMs),
     until: instant(Math.min(deploy.at + afterMs, now + MAX_WAIT_MS)),
-    ...{ objectives: objectives.slice(0, MAX_OBJECTIVES), ...(subject !== undefined && { subject }) },
+    objectives: objectives.slice(0, MAX_OBJECTIVES),
+    ...(subject !== undefined && { subject }),
   };
 }
 

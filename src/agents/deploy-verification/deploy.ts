@@ -64,8 +64,12 @@ export function readDeploy(written: unknown): Deploy | null {
   if (status.success) {
     const { deployment_status: told, deployment, repository } = status.data;
     return {
-      ...{ at: Date.parse(told.created_at), revision: deployment.sha, previous: null, objectives: [] },
-      ...{ repository: repository?.full_name, environment: deployment.environment },
+      at: Date.parse(told.created_at),
+      revision: deployment.sha,
+      previous: null,
+      objectives: [],
+      repository: repository?.full_name,
+      environment: deployment.environment,
       hasFailed: ['failure', 'error'].includes(told.state),
     };
   }

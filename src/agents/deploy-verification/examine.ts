@@ -20,7 +20,9 @@ export function examineDeploy(material: readonly InputFile[]): AgentReport {
   ];
   const verdict = decideVerdict(deploy, judged);
   return {
-    ...{ verdict, gaps, summary: `${verdict}: ${buildSummary(deploy, judged)}` },
+    verdict,
+    gaps,
+    summary: `${verdict}: ${buildSummary(deploy, judged)}`,
     needs: verdict === 'keep' ? 'nobody' : 'person',
     findings: [...judged]
       .sort((a, b) => VERDICT_ORDER.indexOf(a.says) - VERDICT_ORDER.indexOf(b.says))
@@ -87,7 +89,12 @@ function parseInput(one: InputFile): ParsedInputs {
 }
 
 const inconclusiveReport = (why: string, gaps: readonly string[]): AgentReport => ({
-  ...{ verdict: 'cannot tell', needs: 'person', summary: `cannot tell: ${why}`, findings: [], plan: [], gaps },
+  verdict: 'cannot tell',
+  needs: 'person',
+  summary: `cannot tell: ${why}`,
+  findings: [],
+  plan: [],
+  gaps,
 });
 
 function decideVerdict({ hasFailed }: Deploy, judged: readonly SeriesVerdict[]): 'roll back' | 'keep' | 'cannot tell' {

@@ -70,7 +70,10 @@ function toAlert(alert: z.infer<typeof Webhook>['alerts'][number], secrets: Know
 
 /** Converts an alert to the event that agent triggers match: its name and all of its labels. */
 export const alertToEvent = ({ labels, text }: Alert): Event => ({
-  ...{ from: 'alertmanager', kind: labels.alertname ?? '', fields: labels, title: text },
+  from: 'alertmanager',
+  kind: labels.alertname ?? '',
+  fields: labels,
+  title: text,
 });
 
 /** Interprets an alert for an agent that examines supplied input. A resolved alert needs no action. */

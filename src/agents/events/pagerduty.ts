@@ -45,7 +45,9 @@ export function parsePagerdutyWebhook(
   const service = data.service?.summary ?? '';
   const title = toOneLine(data.title, 200);
   const alert: Alert = {
-    ...{ key: data.id, status: isOver ? 'resolved' : 'firing', text: `PagerDuty ${data.id}: ${title}` },
+    key: data.id,
+    status: isOver ? 'resolved' : 'firing',
+    text: `PagerDuty ${data.id}: ${title}`,
     labels: {
       alertname: `pagerduty-${data.id}`,
       cluster: service,

@@ -89,7 +89,8 @@ function splitColumns(rows: readonly (readonly string[])[], body: readonly (read
   const heads = wordy.sort((a, b) => new Set(b).size - new Set(a).size)[0] ?? [];
   const width = Math.max(...body.map(({ length }) => length));
   return Array.from({ length: width }, (_, at) => ({
-    ...{ at, head: toOneLine(heads[at] || `column ${at + 1}`, 80) },
+    at,
+    head: toOneLine(heads[at] || `column ${at + 1}`, 80),
     cells: body.map((row) => row[at] ?? ''),
   }));
 }

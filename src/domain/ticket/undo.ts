@@ -26,7 +26,11 @@ const pickAuthorization = ({
   run,
 }: StepAuthorization): StepAuthorization => ({
   proposal: { id, number, cause },
-  ...{ basis, rate, approvedBy, approvals, run },
+  basis,
+  rate,
+  approvedBy,
+  approvals,
+  run,
 });
 
 /** Builds the step that rolls back an applied step. */
@@ -34,7 +38,11 @@ export const buildRollbackStep = (
   { action, target, timeoutMs }: Step,
   { describe, call }: Extract<Inverse, { kind: 'restore' }>,
 ): Step => ({
-  ...{ describe, action, target, call, timeoutMs },
+  describe,
+  action,
+  target,
+  call,
+  timeoutMs,
   inverse: { kind: 'none', why: 'it restores the previous state' },
 });
 

@@ -86,12 +86,19 @@ function createDataCenterApi(deps: ConfluenceDeps): Api {
     },
     create: ({ title, value, message }) =>
       sendRequest(deps, Page, 'POST', '/rest/api/content', {
-        ...{ type: 'page', title, space: { key: space }, body: body(value), version: { number: 1, message } },
+        type: 'page',
+        title,
+        space: { key: space },
+        body: body(value),
+        version: { number: 1, message },
         ...(parent ? { ancestors: [{ id: parent }] } : {}),
       }),
     update: ({ id, version }, { title, value, message }) =>
       sendRequest(deps, Page, 'PUT', `/rest/api/content/${id}`, {
-        ...{ id, type: 'page', title, body: body(value) },
+        id,
+        type: 'page',
+        title,
+        body: body(value),
         version: { number: (version?.number ?? 0) + 1, message },
       }),
   };
@@ -108,7 +115,10 @@ function createCloudApi(deps: ConfluenceDeps): Api {
   };
   const update: Api['update'] = ({ id, version }, { title, value, message }) =>
     sendRequest(deps, Page, 'PUT', `/api/v2/pages/${id}`, {
-      ...{ id, status: 'current', title, body: body(value) },
+      id,
+      status: 'current',
+      title,
+      body: body(value),
       version: { number: (version?.number ?? 0) + 1, message },
     });
   return {
@@ -119,7 +129,10 @@ function createCloudApi(deps: ConfluenceDeps): Api {
     async create(page) {
       const { title, value } = page;
       const made = await sendRequest(deps, Page, 'POST', '/api/v2/pages', {
-        ...{ spaceId: await spaceId(), status: 'current', title, body: body(value) },
+        spaceId: await spaceId(),
+        status: 'current',
+        title,
+        body: body(value),
         ...(parent ? { parentId: parent } : {}),
       });
       // The first version cannot have a message, so add a second one whose message marks the page as Medic's.
@@ -140,7 +153,9 @@ async function sendRequest<S extends z.ZodType>(
     ? `Basic ${Buffer.from(`${place.user}:${token}`).toString('base64')}`
     : `Bearer ${token}`;
   const response = await fetchExternal(`${place.url.replace(/\/+$/, '')}${path}`, {
-    ...{ method, redirect: 'manual', signal: AbortSignal.timeout(REQUEST_TIMEOUT_MS) },
+    method,
+    redirect: 'manual',
+    signal: AbortSignal.timeout(REQUEST_TIMEOUT_MS),
     headers: { authorization, accept: 'application/json', ...(body ? { 'content-type': 'application/json' } : {}) },
     ...(body ? { body: JSON.stringify(body) } : {}),
   }).catch((error: Error & { cause?: { code?: string } }) => {

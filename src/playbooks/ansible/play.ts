@@ -192,7 +192,9 @@ class PlayReader {
 }
 
 const NO_SUBJECT = {
-  ...{ commandClassifiers: [], httpClassifiers: [], endpoints: {} },
+  commandClassifiers: [],
+  httpClassifiers: [],
+  endpoints: {},
   self: { paths: [], endpoints: [], programs: [], pids: [] },
 };
 

@@ -28,7 +28,9 @@ export async function findAnsible({ folder, path }: AnsibleSearch): Promise<Ansi
   for (const bin of places) {
     if (!existsSync(join(bin, 'ansible-playbook'))) continue;
     const { stdout, exitCode, timedOut } = await execa(join(bin, 'ansible-playbook'), ['--version'], {
-      ...{ reject: false, timeout: VERSION_TIMEOUT_MS, stdin: 'ignore' },
+      reject: false,
+      timeout: VERSION_TIMEOUT_MS,
+      stdin: 'ignore',
       env: { PATH: path },
     });
     // A timeout only means that the machine is busy. Ansible is still installed.

@@ -27,7 +27,11 @@ export function createLimiterObserver(options: LimiterObserverOptions): SubjectO
     one: { readonly name: Target; readonly address: string },
     signal?: AbortSignal,
   ): NodeRequestOptions => ({
-    ...{ name: one.name, address: one.address, requestMs, clock, signal },
+    name: one.name,
+    address: one.address,
+    requestMs,
+    clock,
+    signal,
   });
   return {
     async observe(tier, signal) {
@@ -39,7 +43,9 @@ export function createLimiterObserver(options: LimiterObserverOptions): SubjectO
         redis.observe(tier, signal),
       ]);
       const seen = nodes.map((node, index) => ({
-        ...{ name: node.name, address: node.address, isSpare: node.isSpare },
+        name: node.name,
+        address: node.address,
+        isSpare: node.isSpare,
         status: looks[index] as (typeof looks)[number],
         witness: statusOf(node.name),
       }));

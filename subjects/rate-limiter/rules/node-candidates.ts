@@ -27,7 +27,9 @@ export function listNodeCandidates(node: Target): readonly LimiterCandidate[] {
     claim: string,
     assess: (facts: NodeFacts, at: Instant) => Assessment,
   ): LimiterCandidate => ({
-    ...{ cause: { class: name, target: node }, claim, queries: [status] },
+    cause: { class: name, target: node },
+    claim,
+    queries: [status],
     assess: (facts) => assess(getNodeFacts(facts, node), facts.state.at),
   });
   return [
@@ -57,7 +59,8 @@ export function listNodeCandidates(node: Target): readonly LimiterCandidate[] {
 function getNodeFacts(facts: LimiterFacts, node: Target): NodeFacts {
   const found = findNode(facts.state, node);
   return {
-    ...{ node, pictureId: facts.stateId },
+    node,
+    pictureId: facts.stateId,
     host: getReportedStatus(facts, LABCTL, getProcessCommands(node).status),
     doesAnswer: found !== null && getNodeStatus(found) !== null,
   };

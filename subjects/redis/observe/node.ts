@@ -136,18 +136,16 @@ export function createNodePoller({ kept, connection, times, clock }: NodePollerO
       const told =
         fields && (kind === 'sentinel' ? await lookAtSentinel(signal) : await lookAtServer(fields, tier, signal));
       return {
-        ...{
-          address,
-          kind,
-          reach,
-          before,
-          streams,
-          info: silent,
-          lately: null,
-          watched: silent,
-          cluster: null,
-          names: [],
-        },
+        address,
+        kind,
+        reach,
+        before,
+        streams,
+        info: silent,
+        lately: null,
+        watched: silent,
+        cluster: null,
+        names: [],
         ...told,
         settings: settings.settings(),
         changes: settings.changes(),

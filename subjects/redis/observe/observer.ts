@@ -47,10 +47,13 @@ export function createRedisObserver(options: RedisObserverOptions): SubjectObser
   const { profile, clock, askHosts, unitsOf, kept = [], slowdown = startSlowdownWatch() } = options;
   const { requestMs, sampleMs } = PROFILES[profile].watch;
   const roster = createRoster({
-    ...{ given, kept, clock },
+    given,
+    kept,
+    clock,
     watch: (one) =>
       createNodePoller({
-        ...{ kept: one, clock },
+        kept: one,
+        clock,
         connection: createRedisConnection({ address: one.address, access, timeoutMs: requestMs }),
         times: { countsMs: 2 * sampleMs, syncsMs: 60 * sampleMs },
       }),
@@ -67,7 +70,8 @@ export function createRedisObserver(options: RedisObserverOptions): SubjectObser
       const statusOf = await askHosts(found.nodes, tier, signal);
       const slower = slowdown.worst();
       last = {
-        ...{ at, profile },
+        at,
+        profile,
         ...composeTopology({ ...found, at, statusOf, sets: setsOf(listReplicationMembers(found)) }),
         ...(unitsOf && { units: unitsOf(found.nodes) }),
         ...(isTooSlowFor(profile, slower) && { busy: describeSlowdown(slower) }),

@@ -21,13 +21,11 @@ export async function observeRedisOnce(
   const access = await readAccess(redis, env);
   const silent = gap('the hosts were not queried', { at: instant(now()), source: 'hosts' });
   const observer = createRedisObserver({
-    ...{
-      addresses: redis.endpoints,
-      access: () => access,
-      nameOf: createNodeNamer(hosts),
-      profile: 'real',
-      clock: now,
-    },
+    addresses: redis.endpoints,
+    access: () => access,
+    nameOf: createNodeNamer(hosts),
+    profile: 'real',
+    clock: now,
     askHosts: async () => () => silent,
   });
   try {

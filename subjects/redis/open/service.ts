@@ -26,14 +26,21 @@ export async function openRedis(settings: RedisSettings, deps: OpenDeps): Promis
   const noHostReason = `${NOT_AVAILABLE}Medic has no access to ${hosts.size === 0 ? 'the hosts' : 'this host'} of ${name}`;
   let last: RedisState | null = null;
   const observer = createRedisObserver({
-    ...{ addresses: redis.endpoints, access: access.current, nameOf: createNodeNamer(known), profile, clock: now },
+    addresses: redis.endpoints,
+    access: access.current,
+    nameOf: createNodeNamer(known),
+    profile,
+    clock: now,
     kept: getStoredNodes(await memory.read()),
     keep: memory.write,
     unitsOf: (nodes) => mapNodesToUnits(nodes, known),
     askHosts: (nodes, tier, signal) =>
       observeProcesses({
         manager: createServicesManager(() => (tier === 'placement' ? mapNodesToUnits(nodes, known) : [])),
-        ...{ hosts, clock: now, timeoutMs: HOST_QUERY_TIMEOUT_MS, signal },
+        hosts,
+        clock: now,
+        timeoutMs: HOST_QUERY_TIMEOUT_MS,
+        signal,
         otherwise: tier === 'placement' || hosts.size === 0 ? noHostReason : HOSTS_NOT_SAMPLED_REASON,
       }),
   });
@@ -47,7 +54,8 @@ export async function openRedis(settings: RedisSettings, deps: OpenDeps): Promis
         return last;
       },
     },
-    ...{ hosts, noHostReason },
+    hosts,
+    noHostReason,
     endpoints: () => buildEndpointMap([...redis.endpoints, ...(last ? listNodeAddresses(last) : [])]),
     findNodeAt: (address) => last && findNodeByAddress(last, address),
   };

@@ -21,7 +21,9 @@ type RedisCandidate = CandidateCause<RedisState>;
 export function listNodeCandidates(node: Target, state: RedisState): readonly RedisCandidate[] {
   const { status, log } = getProcessCommands(state, node);
   const candidate = (name: CauseName, claim: string, assess: RedisCandidate['assess']): RedisCandidate => ({
-    ...{ cause: { class: name, target: node }, claim, queries: [status, buildRedisCall(node, 'PING')] },
+    cause: { class: name, target: node },
+    claim,
+    queries: [status, buildRedisCall(node, 'PING')],
     assess: (facts) => assessWithoutHost(facts, node, name, assess(facts)),
   });
   return [

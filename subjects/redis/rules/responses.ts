@@ -14,7 +14,8 @@ export function getNodeFacts(facts: RedisFacts, node: Target): NodeFacts {
   const { state, stateId } = facts;
   const found = findNode(state, node);
   return {
-    ...{ node, pictureId: stateId },
+    node,
+    pictureId: stateId,
     host: getReportedStatus(facts, getProcessManager(state), getProcessCommands(state, node).status),
     doesAnswer: found !== null && isResponding(found),
   };

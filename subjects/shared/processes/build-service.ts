@@ -7,7 +7,10 @@ export const buildService = (
   { name: host, sudo, systemd, containers }: HostSettings,
   { node, name }: { readonly node: Target; readonly name: string },
 ): Service => ({
-  ...{ node, host, name, sudo },
+  node,
+  host,
+  name,
+  sudo,
   ...(systemd === 'user' ? { systemd } : {}),
   ...(containers ? { engine: containers } : {}),
 });

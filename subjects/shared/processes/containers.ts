@@ -39,7 +39,8 @@ export function createContainerManager({ services, programs }: ContainerManagerO
     },
     everyNode: () =>
       [...new Set(services().map(({ host }) => host))].map((host) => ({
-        ...{ kind: 'shell', host },
+        kind: 'shell',
+        host,
         command: show(containersOn(host)),
       })),
     looks: () =>

@@ -40,8 +40,13 @@ export function createTrendWatch(windowMs: number, options: TrendWatchOptions = 
     const isLed = sight.leadership.known && sight.leadership.value.leader !== null;
     leaderlessSince = isLed ? undefined : (leaderlessSince ?? sight.at);
     return {
-      ...{ rises: risesOf(sight), mostLeaders: mostLeadersOf(sight), answers: answersOf(sight) },
-      ...{ deafSince, shutSince, heldSince, ...(leaderlessSince && { leaderlessSince }) },
+      rises: risesOf(sight),
+      mostLeaders: mostLeadersOf(sight),
+      answers: answersOf(sight),
+      deafSince,
+      shutSince,
+      heldSince,
+      ...(leaderlessSince && { leaderlessSince }),
     };
   };
 }

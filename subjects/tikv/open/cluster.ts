@@ -46,7 +46,9 @@ const DISCOVERY_INTERVAL_MS = 60_000;
 export async function openCluster(settings: TikvSettings, deps: OpenDeps): Promise<OpenSubject<TikvState>> {
   const { hosts } = deps;
   const access = createRefreshable<HttpAccess>({
-    ...{ first: {}, warn: deps.warn, clock: deps.now },
+    first: {},
+    warn: deps.warn,
+    clock: deps.now,
     read: () => readAccess(settings.pd, deps.env),
   });
   await access.refresh();
@@ -134,8 +136,10 @@ async function openObserver(
       access: access.current,
       ports,
       gently: computePollingBudget(profile, {
-        ...{ members: inventory.pd.length, stores: inventory.stores.length },
-        ...{ clusters: watched, endpoints },
+        members: inventory.pd.length,
+        stores: inventory.stores.length,
+        clusters: watched,
+        endpoints,
       }),
     });
   };

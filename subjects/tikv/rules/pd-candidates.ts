@@ -104,7 +104,9 @@ export function buildMemberStoppedCandidate(member: Target, state: TikvState): T
 function getMemberFacts(facts: TikvFacts, member: Target): NodeFacts {
   const seen = findPdMember(facts.state, member);
   return {
-    ...{ node: member, host: getHostReport(facts, member), pictureId: facts.stateId },
+    node: member,
+    host: getHostReport(facts, member),
+    pictureId: facts.stateId,
     doesAnswer: seen?.reach.known === true && isResponding(seen.reach.value),
   };
 }

@@ -70,7 +70,11 @@ describe('an answer from the command line', () => {
     const { key } = await create();
     const said = await answer();
     expect(said).toMatchObject({
-      ...{ proposal: PROPOSAL.id, basisHash: 'cafe', answer: 'approve', by: 'ana', note: 'go' },
+      proposal: PROPOSAL.id,
+      basisHash: 'cafe',
+      answer: 'approve',
+      by: 'ana',
+      note: 'go',
       expiresAt: PENDING.expiresAt,
     });
     expect(isSignedBy({ run: 'run-1', answer: said, key })).toBe(true);

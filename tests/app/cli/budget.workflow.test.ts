@@ -18,7 +18,11 @@ import { paper } from './paper.js';
 const NOW = '2026-11-29T00:00:00.000Z';
 const CEILINGS: Ceilings = { monthUsd: 10, agents: { triage: 8 }, ticketUsd: 5, warnAt: 0.8 };
 const call = (id: string, micros: number, ticket = 1) => ({
-  ...{ id, ticket: ticketId('tikv', ticket), agent: 'triage', model: 'm', micros },
+  id,
+  ticket: ticketId('tikv', ticket),
+  agent: 'triage',
+  model: 'm',
+  micros,
 });
 
 function ledgerOf(): Ledger {
@@ -68,7 +72,12 @@ describe('medic budget on a running instance', () => {
     const instance = openInstance({ home: temporaryFolder() });
     const { address } = temporal;
     instance.publish({
-      ...{ address, namespace: temporal.namespace, taskQueuePrefix: 'medic', uiUrl: '', ports: {}, processes: {} },
+      address,
+      namespace: temporal.namespace,
+      taskQueuePrefix: 'medic',
+      uiUrl: '',
+      ports: {},
+      processes: {},
     });
     try {
       await work(instance.home);
@@ -105,7 +114,9 @@ describe('medic budget on a running instance', () => {
         });
       });
       expect(await medic('budget', '--home', home)).toMatchObject({
-        ...{ code: 4, out: [], err: [expect.stringMatching(/^MEDIC_WORKER_SILENT {2}/)] },
+        code: 4,
+        out: [],
+        err: [expect.stringMatching(/^MEDIC_WORKER_SILENT {2}/)],
       });
     });
   });
@@ -113,7 +124,8 @@ describe('medic budget on a running instance', () => {
   it('exits with 4 when no instance is running', async () => {
     const home = temporaryFolder();
     expect(await medic('budget', '--home', home)).toEqual({
-      ...{ code: 4, out: [] },
+      code: 4,
+      out: [],
       err: [
         `MEDIC_INSTANCE_NOT_RUNNING  Medic is not running in ${home}. Start it with \`./medic up --home ${home}\`.`,
       ],

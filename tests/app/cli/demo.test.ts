@@ -49,7 +49,12 @@ describe('the demo summary', () => {
     const status = { ...FACTS.status, proof: null };
     const events = STORY.filter((event) => event.type === 'filed');
     expect(summariseDemo({ ...FACTS, phase: 'escalated', status, events })).toMatchObject({
-      ...{ proof: 'unknown', causeGone: 'unknown', detectMs: 3_000, repairMs: null, provenMs: null, reasoner: 'none' },
+      proof: 'unknown',
+      causeGone: 'unknown',
+      detectMs: 3_000,
+      repairMs: null,
+      provenMs: null,
+      reasoner: 'none',
     });
   });
 

@@ -21,8 +21,15 @@ const fileWith = (name: string, text: string | Buffer) => {
 };
 
 const campaign: Campaign = {
-  ...{ name: 'weekly', subject: 'tikv', lab: 'local', profile: 'fast', demand: 'steady', mostUsd: 10 },
-  ...{ faults: ['node_kill'], withoutFault: 0.2, seed: 1 },
+  name: 'weekly',
+  subject: 'tikv',
+  lab: 'local',
+  profile: 'fast',
+  demand: 'steady',
+  mostUsd: 10,
+  faults: ['node_kill'],
+  withoutFault: 0.2,
+  seed: 1,
   arms: [
     { name: 'rules', operator: 'rules', repeats: 3 },
     { name: 'short', operator: 'claude', prompt: 'prompts/short.md', repeats: 1 },

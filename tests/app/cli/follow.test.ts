@@ -58,8 +58,13 @@ describe('following a ticket', () => {
 
   it('stops at an open phase on request', async () => {
     const escalated: TimelineEvent = {
-      ...{ seq: 2, at: KILLED_STORE.filedAt, type: 'moved', from: 'investigating', to: 'escalated' },
-      ...{ why: 'escalated', because: 'nothing fits' },
+      seq: 2,
+      at: KILLED_STORE.filedAt,
+      type: 'moved',
+      from: 'investigating',
+      to: 'escalated',
+      why: 'escalated',
+      because: 'nothing fits',
     };
     const until = (phase: string) => phase === 'escalated';
     expect(

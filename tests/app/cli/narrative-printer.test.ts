@@ -68,8 +68,12 @@ describe('the printed timeline', () => {
 
   it('prints a failed verification with its reason and no dots', () => {
     const proof: TimelineEvent = {
-      ...{ seq: 1, at: '2026-01-02T03:04:05.000Z', type: 'proof' },
-      ...{ result: 'unknown', reason: 'PD cannot be read', overMs: 60_000 },
+      seq: 1,
+      at: '2026-01-02T03:04:05.000Z',
+      type: 'proof',
+      result: 'unknown',
+      reason: 'PD cannot be read',
+      overMs: 60_000,
     };
     expect(printed(paper({ columns: 80 }), { depth: 'brief', events: [proof] })).toEqual([
       'verify    unknown after 60.0 s: PD cannot be read                          t+0.0',

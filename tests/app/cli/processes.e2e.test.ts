@@ -66,7 +66,8 @@ describe('medic as a process', () => {
     const help = await medic([]);
     expect([help.code, help.stderr, help.stdout.split('\n')[0]]).toEqual([0, '', 'Usage: medic [options] [command]']);
     expect(await medic(['tikets'])).toEqual({
-      ...{ code: 2, stdout: '' },
+      code: 2,
+      stdout: '',
       stderr: "MEDIC_USAGE  unknown command 'tikets'. Did you mean tickets? See `./medic --help`.\n",
     });
     expect(await medic(['demo', '--hom', 'x'])).toMatchObject({ code: 2, stdout: '' });
@@ -89,7 +90,8 @@ describe('medic as a process', () => {
 
   it('lists only open tickets by default, and reads the home directory from MEDIC_HOME', async () => {
     expect(await medic(['tickets'], { MEDIC_HOME: home })).toMatchObject({
-      ...{ code: 0, stdout: '' },
+      code: 0,
+      stdout: '',
       stderr: expect.stringContaining(`no open tickets; 1 closed: ./medic tickets --all --home ${home}`),
     });
   });
@@ -192,7 +194,8 @@ describe('medic as a process', () => {
     ['src', '`src` is neither a file nor a ticket ID'],
   ])('refuses to replay %s, which is not a history', async (what, words) => {
     expect(await medic(['replay', what, '--home', home])).toEqual({
-      ...{ code: 1, stdout: '' },
+      code: 1,
+      stdout: '',
       stderr: `MEDIC_HISTORY_UNREADABLE  ${words}. Pass a JSON history or a ticket id.\n`,
     });
   });
@@ -209,7 +212,8 @@ describe('medic as a process', () => {
     'fails %j with exit code 4 when Medic is not running',
     async (argv) => {
       expect(await medic([...argv, '--home', home])).toEqual({
-        ...{ code: 4, stdout: '' },
+        code: 4,
+        stdout: '',
         stderr: `MEDIC_INSTANCE_NOT_RUNNING  Medic is not running in ${home}. Start it with \`./medic up --home ${home}\`.\n`,
       });
     },
@@ -236,7 +240,8 @@ describe('medic as a process', () => {
     mkdirSync(join(foreign, 'lab'));
     writeFileSync(join(foreign, 'lab', 'lab.json'), '{"token": "guessed"}');
     expect(await medic(['chaos', 'inject', 'node_kill', '--home', foreign])).toMatchObject({
-      ...{ code: 1, stdout: '' },
+      code: 1,
+      stdout: '',
       stderr: expect.stringMatching(/^MEDIC_CHAOS_NOT_OURS {2}.*\. Start one with `\.\/medic lab up --home \S+`\.\n$/),
     });
     expect(readdirSync(join(foreign, 'lab'))).toEqual(['lab.json']);
@@ -246,10 +251,12 @@ describe('medic as a process', () => {
   it('lists the faults, and refuses one that does not exist', async () => {
     expect((await medic(['chaos', 'list', '--home', home])).stdout).toMatch(/^node_kill\tstore\t/);
     expect(await medic(['chaos', 'truth', 'node_kill-0', '--home', home])).toMatchObject({
-      ...{ code: 1, stderr: expect.stringContaining('no injection node_kill-0 is recorded') },
+      code: 1,
+      stderr: expect.stringContaining('no injection node_kill-0 is recorded'),
     });
     expect(await medic(['demo', '--fault', 'nodekill', '--home', home])).toEqual({
-      ...{ code: 2, stdout: '' },
+      code: 2,
+      stdout: '',
       stderr:
         'MEDIC_CHAOS_UNKNOWN_FAULT  unknown fault nodekill. Did you mean node_kill? ' +
         `List faults with \`./medic chaos list --home ${home}\`.\n`,
@@ -268,7 +275,8 @@ describe('medic as a process', () => {
 
   it('requires the archived ticket before starting a demo with a recorded reasoner', async () => {
     expect(await medic(['demo', '--reasoner', 'recorded:tikv/99', '--home', home])).toEqual({
-      ...{ code: 1, stdout: '' },
+      code: 1,
+      stdout: '',
       stderr:
         'MEDIC_TICKET_UNKNOWN  the history of tikv/99 is not in the archive. ' +
         `List tickets with \`./medic tickets --home ${home}\`.\n`,
@@ -295,7 +303,8 @@ describe('medic as a process', () => {
   it('rejects an unwritable summary path before starting anything', async () => {
     const summary = join(home, 'none', 's.json');
     expect(await medic(['demo', '--home', home, '--summary', summary])).toEqual({
-      ...{ code: 1, stdout: '' },
+      code: 1,
+      stdout: '',
       stderr: `MEDIC_SUMMARY_UNWRITABLE  cannot write ${summary} (ENOENT). Pass a writable --summary.\n`,
     });
     expect(existsSync(join(home, 'demo'))).toBe(false);

@@ -12,17 +12,16 @@ afterAll(() => rmSync(home, { recursive: true, force: true }));
 
 const begin = (name: string, arm: Arm): CampaignFiles => {
   const campaign: Campaign = {
-    ...{
-      name,
-      subject: 'tikv',
-      lab: 'local',
-      profile: 'fast',
-      demand: 'steady',
-      mostUsd: 10,
-      withoutFault: 0,
-      seed: 1,
-    },
-    ...{ faults: ['node_kill'], arms: [arm] },
+    name,
+    subject: 'tikv',
+    lab: 'local',
+    profile: 'fast',
+    demand: 'steady',
+    mostUsd: 10,
+    withoutFault: 0,
+    seed: 1,
+    faults: ['node_kill'],
+    arms: [arm],
   };
   const conditions = { begun: '2026-01-01T00:00:00.000Z', medic: '1.0.0', cores: 2, node: 'v20' };
   return createCampaign(home, campaign, { conditions, prompts: {} });

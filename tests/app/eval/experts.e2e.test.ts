@@ -26,7 +26,10 @@ it.each(cases.filter(({ fault }) => isWanted(fault)))(
     const record = await runTrial(
       { number: 1, fault, arm: 'expert', seed: 7 },
       {
-        ...{ operator: scripted(folder, expert), folder, demand: 'steady', tell: () => undefined },
+        operator: scripted(folder, expert),
+        folder,
+        demand: 'steady',
+        tell: () => undefined,
         openSite: ({ wants = {} }) => openSite({ type, campaign, shape: wants, folder }),
       },
     );

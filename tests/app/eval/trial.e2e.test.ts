@@ -29,7 +29,10 @@ async function tryOn(fault: string, operator: Operator): Promise<ScoredTrial> {
   const record: TrialRecord = await runTrial(
     { number: 1, fault, arm: 'scripted', seed: 7 },
     {
-      ...{ operator, folder, demand: 'steady', tell: () => undefined },
+      operator,
+      folder,
+      demand: 'steady',
+      tell: () => undefined,
       async openSite() {
         for (const { name, state } of await test.lab.ps()) if (state === 'exited') await test.lab.start(name);
         await test.lab.waitHealthy({ deadlineMs: 60_000, leaders: 'anywhere' });

@@ -21,7 +21,11 @@ describe('worker startup', () => {
     const settings = buildWorkerSettings(
       { profile: 'fast', reasoner: { kind: 'recorded', ticket: 'tikv/99' } },
       {
-        ...{ home, stage: home, labDir: null, subjects: [subject], metricsPort },
+        home,
+        stage: home,
+        labDir: null,
+        subjects: [subject],
+        metricsPort,
         temporal: { address: server.address, namespace: 'default' },
       },
     );

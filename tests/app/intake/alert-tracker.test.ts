@@ -11,7 +11,11 @@ const KEPT = { sha256: 'abc' } as unknown as Violation['kept'];
 function firing(from: number, to: number): AlertReport {
   const numbers = Array.from({ length: to - from }, (_, i) => from + i);
   const violationOf = (i: number): Violation => ({
-    ...{ invariant: `alert:A${i}`, target: null, severity: 'high', message: `A${i}`, since: AT },
+    invariant: `alert:A${i}`,
+    target: null,
+    severity: 'high',
+    message: `A${i}`,
+    since: AT,
     fingerprint: `tikv:alert:A${i}:-`,
   });
   return { subject: 'tikv', firing: numbers.map((i) => ({ key: `k${i}`, violation: violationOf(i) })), over: [] };

@@ -11,7 +11,12 @@ let isAway = false;
 
 beforeAll(async () => {
   intake = await startIntake({
-    ...{ host: '127.0.0.1', port: 0, token: async () => 's3', known: [], nodes: new Map(), report: async () => {} },
+    host: '127.0.0.1',
+    port: 0,
+    token: async () => 's3',
+    known: [],
+    nodes: new Map(),
+    report: async () => {},
     signers: { github: async () => "It's a Secret to Everybody" },
     deliver: async (letter) => {
       if (isAway) throw new Error('deadline exceeded');
@@ -83,7 +88,8 @@ describe('the webhook and file intake', () => {
     // echo -n '{"event":{}}' | openssl dgst -sha256 -hmac SECRET
     const signed = (...hashes: string[]) => ({
       headers: { 'x-pagerduty-signature': hashes.map((hash) => `v1=${hash}`).join(',') },
-      ...{ body, secret: 'new' },
+      body,
+      secret: 'new',
     });
     expect(hasValidSignature('pagerduty', signed(OLD, NEW))).toBe(true);
     expect(hasValidSignature('pagerduty', signed(NEW))).toBe(true);
@@ -102,17 +108,17 @@ describe('the webhook and file intake', () => {
 
   it('routes alerts that are not about services to agents, and reports the routing', async () => {
     const alerts = ['NodeDown', 'CostsRose'].map((alertname) => ({
-      ...{ status: 'firing', labels: { alertname }, startsAt: '2026-12-24T10:00:00Z' },
+      status: 'firing',
+      labels: { alertname },
+      startsAt: '2026-12-24T10:00:00Z',
     }));
     const body = JSON.stringify({ version: '4', alerts });
     expect(await post('/intake/alertmanager', body, { authorization: 'Bearer s3' })).toEqual({
       status: 200,
       body: {
-        ...{
-          active: 0,
-          cleared: 0,
-          ignored: [{ alert: 'NodeDown', why: 'the alert matches no subject; known subjects: ' }],
-        },
+        active: 0,
+        cleared: 0,
+        ignored: [{ alert: 'NodeDown', why: 'the alert matches no subject; known subjects: ' }],
         agents: [{ alert: 'CostsRose', because: 'heard' }],
       },
     });

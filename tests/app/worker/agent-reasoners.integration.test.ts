@@ -39,16 +39,23 @@ async function explained(budget: ReturnType<typeof openBudget>) {
     { store: evidence, known: [] },
   );
   const digest: ReasonerInput = {
-    ...{
-      ticket: ticketId('ci-health', 1),
-      subject: 'ci-health',
-      environment: 'files',
-      turn: 1,
-      at,
-      agent: 'ci-health',
-    },
-    ...{ violations: [], cleared: [], expected: [], others: [], board: [], proposals: [], refusals: [], hints: [] },
-    ...{ picture: { evidence: given.id, lines: [] }, evidence: [given, found], transcript: null },
+    ticket: ticketId('ci-health', 1),
+    subject: 'ci-health',
+    environment: 'files',
+    turn: 1,
+    at,
+    agent: 'ci-health',
+    violations: [],
+    cleared: [],
+    expected: [],
+    others: [],
+    board: [],
+    proposals: [],
+    refusals: [],
+    hints: [],
+    picture: { evidence: given.id, lines: [] },
+    evidence: [given, found],
+    transcript: null,
     left: { turns: 2, looks: 0, acts: 0, tokens: 60_000, usd: 0.3, wallMs: 600_000 },
   };
   const deps = { evidence, budget: budget.port, secrets: [], now: Date.now, files: contentFiles() };

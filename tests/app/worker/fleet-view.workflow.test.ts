@@ -44,7 +44,10 @@ describe("a worker's view of the fleet", () => {
         const clock = { now: 1_000_000 };
         const subjects = ['east', 'west'];
         const view = createFleetView({
-          ...{ client: temporal.client, subjects, isWatchedHere: () => false, now: () => clock.now },
+          client: temporal.client,
+          subjects,
+          isWatchedHere: () => false,
+          now: () => clock.now,
           onUnwatched: (alone) => told.push(alone),
         });
         expect(await view.isMine()).toBe(false);
@@ -61,7 +64,10 @@ describe("a worker's view of the fleet", () => {
     () =>
       patrolled(async () => {
         const view = createFleetView({
-          ...{ client: temporal.client, subjects: ['west', 'east'], isWatchedHere: () => false, now: Date.now },
+          client: temporal.client,
+          subjects: ['west', 'east'],
+          isWatchedHere: () => false,
+          now: Date.now,
           onUnwatched: () => {},
         });
         expect(await view.isMine()).toBe(true);

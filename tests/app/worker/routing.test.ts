@@ -48,14 +48,12 @@ beforeEach(() => {
   });
   also = [];
   route = createRouting({
-    ...{
-      known: ['correct-horse'],
-      agents,
-      deploys: async () => deploys,
-      now: () => 0,
-      tickets: memory('routed'),
-      builds: createBuildRecorder(memory),
-    },
+    known: ['correct-horse'],
+    agents,
+    deploys: async () => deploys,
+    now: () => 0,
+    tickets: memory('routed'),
+    builds: createBuildRecorder(memory),
     start: async (asked) => {
       started.push(asked);
       return `${asked.agent.name}/${started.length}` as TicketId;

@@ -42,7 +42,9 @@ describe('the settings history', () => {
     dimmer.value = '20';
     now += 3_600_000;
     const changed = {
-      ...{ name: 'dimmer', value: '20', shipped: '100' },
+      name: 'dimmer',
+      value: '20',
+      shipped: '100',
       history:
         'changed between 2026-12-24T09:00:00.000Z and 2026-12-24T10:00:00.000Z; committed to the repository by Ana on 2026-12-24: save power',
     };

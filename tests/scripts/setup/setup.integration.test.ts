@@ -41,7 +41,8 @@ describe('setup in a fresh checkout', () => {
     takePackagesAsInstalled(root);
     const script = 'echo $$; exec node scripts/after-setup.mjs dist/src/main.js demo --fault x';
     const { stdout } = await execa('sh', ['-c', script], {
-      ...{ cwd: root, env: { PATH: `${root}/bin:${process.env.PATH}` } },
+      cwd: root,
+      env: { PATH: `${root}/bin:${process.env.PATH}` },
     });
     const lines = stdout.split('\n');
     expect(lines.at(-1)).toBe(`${lines[0]} demo --fault x`);

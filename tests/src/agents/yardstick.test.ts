@@ -5,7 +5,8 @@ import type { DeployRule } from '../../../src/domain/agents/deploy-rule.js';
 
 const AT = Date.parse('2026-12-24T10:00:00Z');
 const ruleOf = (series: string, part: Partial<DeployRule> = {}): DeployRule => ({
-  ...{ afterMs: 600_000, objectives: [{ series, below: 1 }] },
+  afterMs: 600_000,
+  objectives: [{ series, below: 1 }],
   ...part,
 });
 const RULES = [
@@ -24,7 +25,9 @@ const seriesOf = (...texts: string[]) => yardstick(...texts)?.objectives.map(({ 
 describe('the objectives for a deploy', () => {
   it("come from the owner's rule for its repository and environment", () => {
     expect(yardstick(`${DEPLOY}repository: Acme/Shop\n`)).toEqual({
-      ...{ from: '2026-12-24T09:50:00.000Z', until: '2026-12-24T10:10:00.000Z', subject: 'limiter' },
+      from: '2026-12-24T09:50:00.000Z',
+      until: '2026-12-24T10:10:00.000Z',
+      subject: 'limiter',
       objectives: [{ series: 'shop', below: 1 }],
     });
     expect(seriesOf(`${DEPLOY}repository: acme/shop\nenvironment: staging\n`)).toEqual(['staging']);

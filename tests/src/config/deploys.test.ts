@@ -14,7 +14,9 @@ deploys:
     expect(warnings).toBeUndefined();
     expect(deploys).toEqual([
       {
-        ...{ repository: 'acme/shop', environment: 'production', afterMs: 600_000 },
+        repository: 'acme/shop',
+        environment: 'production',
+        afterMs: 600_000,
         objectives: [{ series: 'up', above: 0.9 }],
       },
       { afterMs: 1_800_000, objectives: [{ series: 'errors', query: 'sum(rate(errors_total[1m]))', below: 1 }] },

@@ -24,8 +24,12 @@ describe('the source repository of a subject', () => {
     withFile('medic.yaml', TEXT, async (path) => {
       expect((await loadMedicConfig(path)).subjects[0]?.source).toEqual({
         repository: join(dirname(path), 'limiter.git'),
-        ...{ within: 'services/limiter', on: 'app-1', running: 'cat /srv/limiter/REVISION' },
-        ...{ deploy: '/srv/bin/deploy limiter:{{revision}}', configuration: ['limits.yaml'], schema: [] },
+        within: 'services/limiter',
+        on: 'app-1',
+        running: 'cat /srv/limiter/REVISION',
+        deploy: '/srv/bin/deploy limiter:{{revision}}',
+        configuration: ['limits.yaml'],
+        schema: [],
       });
     }));
 

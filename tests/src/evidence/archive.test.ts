@@ -88,7 +88,10 @@ describe('the archive of closed tickets', () => {
       const archive = createArchive({ home });
       const run = (name: string, history: string, minute: number): ArchivedTicket => ({
         ...archived('tikv', 42),
-        ...{ phase: 'escalated', run: name, history, closedAt: `2026-01-02T03:0${minute}:00.000Z` },
+        phase: 'escalated',
+        run: name,
+        history,
+        closedAt: `2026-01-02T03:0${minute}:00.000Z`,
       });
       // The second run was imported while still open, and continued afterwards.
       await archive.save(run('second', 'a part', 2));

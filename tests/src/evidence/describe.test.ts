@@ -34,9 +34,19 @@ describe('evidence from an observation', () => {
     const { evidence, stored } = await describeIt(SHELL);
     expect(stored).toBe(SHELL.body);
     expect(evidence).toEqual({
-      ...{ id: 'e2', at: SHELL.at, host: 'lab', call: SHELL.call, exit: 0, durationMs: 41 },
+      id: 'e2',
+      at: SHELL.at,
+      host: 'lab',
+      call: SHELL.call,
+      exit: 0,
+      durationMs: 41,
       line: 'exit 0: tikv-2 exited (137) 4 s ago (+1 line)',
-      ...{ head: SHELL.body, tail: '', bytes: 42, sha256: evidence.sha256, redactions: 0, tainted: true },
+      head: SHELL.body,
+      tail: '',
+      bytes: 42,
+      sha256: evidence.sha256,
+      redactions: 0,
+      tainted: true,
     });
   });
 

@@ -137,10 +137,16 @@ describe('a bucket', () => {
   it('is identified by a URL, with defaults from the standard AWS environment variables', () => {
     const env = { AWS_REGION: 'eu-west-1', AWS_ENDPOINT_URL: 'http://10.0.1.7:8333/' };
     expect(parseBucketUrl('s3://medic', {})).toEqual({
-      ...{ bucket: 'medic', prefix: '', region: 'us-east-1', endpoint: 'https://s3.us-east-1.amazonaws.com' },
+      bucket: 'medic',
+      prefix: '',
+      region: 'us-east-1',
+      endpoint: 'https://s3.us-east-1.amazonaws.com',
     });
     expect(parseBucketUrl('s3://medic/team/a/?region=x', env)).toEqual({
-      ...{ bucket: 'medic', prefix: 'team/a/', region: 'x', endpoint: 'http://10.0.1.7:8333' },
+      bucket: 'medic',
+      prefix: 'team/a/',
+      region: 'x',
+      endpoint: 'http://10.0.1.7:8333',
     });
     expect(['medic', 'http://medic', 's3:///x'].map((text) => parseBucketUrl(text, env))).toEqual([null, null, null]);
     expect(() => openStore('medic')).toThrow('`medic` is neither an absolute folder path nor `s3://bucket/prefix`');

@@ -37,7 +37,8 @@ async function answer(pages: StandInPage[], request: IncomingMessage, response: 
   const sent: Sent = text === '' ? {} : JSON.parse(text);
   const say = (status: number, body: object) => response.writeHead(status).end(JSON.stringify(body));
   const shown = ({ id, number, message }: StandInPage) => ({
-    ...{ id, version: { number, message } },
+    id,
+    version: { number, message },
     _links: { base: `http://${request.headers.host}/wiki`, webui: `/pages/${id}` },
   });
 
@@ -58,13 +59,13 @@ async function answer(pages: StandInPage[], request: IncomingMessage, response: 
       if (pages.some(({ title }) => title === sent.title))
         return void say(400, { message: 'a page with this title exists' });
       const page: StandInPage = {
-        ...{
-          id: `${101 + pages.length}`,
-          title: sent.title,
-          space: isV2 ? { 42: 'OPS' }[sent.spaceId as 42] : sent.space.key,
-        },
-        ...{ parent: isV2 ? sent.parentId : sent.ancestors?.[0]?.id, value: pageIn(sent, isV2) },
-        ...{ number: 1, message: isV2 ? undefined : sent.version?.message },
+        id: `${101 + pages.length}`,
+        title: sent.title,
+        space: isV2 ? { 42: 'OPS' }[sent.spaceId as 42] : sent.space.key,
+        parent: isV2 ? sent.parentId : sent.ancestors?.[0]?.id,
+        value: pageIn(sent, isV2),
+        number: 1,
+        message: isV2 ? undefined : sent.version?.message,
       };
       pages.push(page);
       return void say(200, shown(page));

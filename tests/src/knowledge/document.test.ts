@@ -30,7 +30,11 @@ describe('a hand-written document', () => {
     ],
   ])('is parsed with %s', (_, text) => {
     expect(facts(text)).toMatchObject({
-      ...{ title: 'Disk full', at: '2024-05-03T00:00:00.000Z', cause: ['disk-full'], node: ['kv-1'], complaints: [] },
+      title: 'Disk full',
+      at: '2024-05-03T00:00:00.000Z',
+      cause: ['disk-full'],
+      node: ['kv-1'],
+      complaints: [],
     });
   });
 

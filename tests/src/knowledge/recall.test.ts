@@ -22,14 +22,17 @@ const question: RecallQuery = {
 /** Builds a post-mortem as Medic writes it. */
 const left = (ticket: number, part: Readonly<Record<string, string>> = {}): string => {
   const facts = {
-    ...{
-      title: `tikv-2 was gone (${ticket})`,
-      ticket: `tikv/${ticket}`,
-      subject: 'tikv',
-      date: '2026-12-20T09:00:00.000Z',
-    },
-    ...{ symptoms: '[store-reachable]', node: 'tikv-2', cause: 'process-dead/tikv-2', confirmed: 'by the proof' },
-    ...{ cure: '[start-store]', outcome: 'resolved', drafted: 'process-dead/tikv-2 0123456789ab' },
+    title: `tikv-2 was gone (${ticket})`,
+    ticket: `tikv/${ticket}`,
+    subject: 'tikv',
+    date: '2026-12-20T09:00:00.000Z',
+    symptoms: '[store-reachable]',
+    node: 'tikv-2',
+    cause: 'process-dead/tikv-2',
+    confirmed: 'by the proof',
+    cure: '[start-store]',
+    outcome: 'resolved',
+    drafted: 'process-dead/tikv-2 0123456789ab',
     ...part,
   };
   return `---\n${Object.entries(facts)

@@ -50,7 +50,9 @@ beforeAll(async () => {
     'conf/pd.toml': '# pd\nmax-replicas = 3\n',
     'conf/store.json': '{"labels":[{"key":"zone","value":"a"}]}\n',
     'conf/names': '/tmp\n',
-    ...{ 'tls/ca.pem': '', 'tls/client.pem': '', 'tls/client.key': '' },
+    'tls/ca.pem': '',
+    'tls/client.pem': '',
+    'tls/client.key': '',
   };
   for (const [name, text] of Object.entries(files)) await writeFile(join(dir, name), text);
   servers = await Promise.all([listen(), listen()]);

@@ -65,8 +65,11 @@ const codeOf = (weight: ReturnType<typeof validateApproval>) => (weight.ok ? 'co
 
 describe('a request to amend a plan, lift a freeze or end maintenance', () => {
   const about: SignedRequestContext = {
-    ...{ authority: TEAM, purpose: 'unfreeze', subject: 'tikv' },
-    ...{ run: 'tikv frozen then', now: instant(NOW) },
+    authority: TEAM,
+    purpose: 'unfreeze',
+    subject: 'tikv',
+    run: 'tikv frozen then',
+    now: instant(NOW),
   };
   const said = (by: string) => ({ by, expiresAt: instant(NOW + 60_000) });
   const signedBy = ({ person, key }: Keyed, part: Partial<SignedRequestContext> = {}) =>

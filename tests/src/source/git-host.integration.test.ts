@@ -69,7 +69,8 @@ describe('the repository of a service', () => {
 
   it('reflects later commits, repacking and checkouts', async () => {
     const host = createGitHost({
-      ...{ repository: repository.path, dir: join(repository.beside, 'view') },
+      repository: repository.path,
+      dir: join(repository.beside, 'view'),
       path: process.env.PATH ?? '',
     });
     const head = async () =>

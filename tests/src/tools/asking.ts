@@ -23,8 +23,12 @@ export function askingBy(tools: ToolsConfig) {
   const room: SubjectContext = { ...lamp, ...withTools(lamp, openTools(tools, process.env)) };
   const evidence = createOverlayStore({});
   const { look } = createQueryActivities({
-    ...{ subjectContexts: new Map([['tikv', room]]), evidence, secrets: [], now: Date.now },
-    ...{ refuses: createReadOnlyCheck(NO_SELF), onLook: () => {} },
+    subjectContexts: new Map([['tikv', room]]),
+    evidence,
+    secrets: [],
+    now: Date.now,
+    refuses: createReadOnlyCheck(NO_SELF),
+    onLook: () => {},
   });
   const ask = (call: Call): Promise<Evidence> =>
     runInActivityContext('run', () => look({ ticket: ticketId('tikv', 1), id: evidenceId(1), call }));

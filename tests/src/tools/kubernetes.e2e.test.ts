@@ -42,10 +42,14 @@ const definitionOf = (group: string, [plural, kind]: readonly [string, string]) 
   kind: 'CustomResourceDefinition',
   metadata: { name: `${plural}.${group}` },
   spec: {
-    ...{ group, scope: 'Namespaced', names: { plural, kind, singular: kind.toLowerCase() } },
+    group,
+    scope: 'Namespaced',
+    names: { plural, kind, singular: kind.toLowerCase() },
     versions: [
       {
-        ...{ name: 'v1alpha1', served: true, storage: true },
+        name: 'v1alpha1',
+        served: true,
+        storage: true,
         schema: { openAPIV3Schema: { type: 'object', 'x-kubernetes-preserve-unknown-fields': true } },
         additionalPrinterColumns: [{ name: 'Ready', type: 'string', jsonPath: '.status.conditions[0].status' }],
       },
@@ -57,7 +61,11 @@ const CRASHED = {
   phase: 'Running',
   containerStatuses: [
     {
-      ...{ name: 'tikv', image: 'tikv', imageID: '', ready: false, restartCount: 12 },
+      name: 'tikv',
+      image: 'tikv',
+      imageID: '',
+      ready: false,
+      restartCount: 12,
       state: { waiting: { reason: 'CrashLoopBackOff' } },
     },
   ],

@@ -8,8 +8,14 @@ export const AT = instant(Date.parse('2026-12-24T10:00:00.000Z'));
 const seen = { at: AT, source: 'test' };
 
 export const RUNNING: ProcessStatus = {
-  ...{ state: 'running', stoppedByRequest: false, pid: 7, startedAt: AT, finishedAt: null },
-  ...{ exitCode: null, signal: null, starts: 1 },
+  state: 'running',
+  stoppedByRequest: false,
+  pid: 7,
+  startedAt: AT,
+  finishedAt: null,
+  exitCode: null,
+  signal: null,
+  starts: 1,
 };
 export const DIED: ProcessStatus = { ...RUNNING, state: 'exited', pid: null, finishedAt: AT, exitCode: 137 };
 
@@ -23,7 +29,9 @@ const SAID: NodeStatus = {
 
 /** Builds a responsive node. `says` overrides fields of its status. */
 export const node = (name: string, says: Partial<NodeStatus> = {}): LimiterNode => ({
-  ...{ name, address: `127.0.0.1:${name.at(-1)}`, isSpare: false },
+  name,
+  address: `127.0.0.1:${name.at(-1)}`,
+  isSpare: false,
   status: known({ ...SAID, ...says }, seen),
   witness: known(RUNNING, seen),
 });
@@ -35,7 +43,11 @@ export const silent = (name: string, status: ProcessStatus): LimiterNode => ({
 });
 
 export const tenant = (key: string, troubles: Partial<Tenant> = {}): Tenant => ({
-  ...{ key, calls: 10, failed: 0, over: 0, wronglyRefused: 0 },
+  key,
+  calls: 10,
+  failed: 0,
+  over: 0,
+  wronglyRefused: 0,
   ...troubles,
 });
 
@@ -44,9 +56,18 @@ export const served = (tenants: readonly Tenant[], p95Ms = 40): Pick<LimiterStat
 });
 
 const INFO: ServerInfo = {
-  ...{ software: 'redis', version: '7.2.11', runId: 'a', role: 'primary', isLoading: false, keys: 9, expiring: 9 },
-  ...{ primary: null, replicas: [], memory: { usedBytes: 1e6, maxBytes: 64e6, policy: 'noeviction' } },
-  ...{ clients: { connected: 9, max: 200 }, persistence: { isAofOn: false, isRdbFailing: false, isAofFailing: false } },
+  software: 'redis',
+  version: '7.2.11',
+  runId: 'a',
+  role: 'primary',
+  isLoading: false,
+  keys: 9,
+  expiring: 9,
+  primary: null,
+  replicas: [],
+  memory: { usedBytes: 1e6, maxBytes: 64e6, policy: 'noeviction' },
+  clients: { connected: 9, max: 200 },
+  persistence: { isAofOn: false, isRdbFailing: false, isAofFailing: false },
   counts: {
     evictedKeys: 0,
     rejectedClients: 0,
@@ -57,7 +78,11 @@ const INFO: ServerInfo = {
 };
 
 export const server = (name: string, info: Partial<ServerInfo> = {}): Server => ({
-  ...{ name, address: `127.0.0.1:637${name.at(-1)}`, set: 'redis-0', before: null, changes: [] },
+  name,
+  address: `127.0.0.1:637${name.at(-1)}`,
+  set: 'redis-0',
+  before: null,
+  changes: [],
   reach: known({ kind: 'answers', ms: 1, usualMs: 1 }, seen),
   info: known({ ...INFO, ...info }, seen),
   lately: { ...INFO.counts, fullSyncs: 0 },
@@ -66,13 +91,19 @@ export const server = (name: string, info: Partial<ServerInfo> = {}): Server => 
 });
 
 export const redis = (changes: Partial<RedisState> = {}): RedisState => ({
-  ...{ at: AT, profile: 'fast', servers: [server('redis-0')], sentinels: [], cluster: null },
+  at: AT,
+  profile: 'fast',
+  servers: [server('redis-0')],
+  sentinels: [],
+  cluster: null,
   ...changes,
 });
 
 /** Builds a healthy cluster state with `changes` applied. */
 export const picture = (changes: Partial<LimiterState> = {}): LimiterState => ({
-  ...{ at: AT, profile: 'fast', redis: redis() },
+  at: AT,
+  profile: 'fast',
+  redis: redis(),
   nodes: [
     ...['limiter-0', 'limiter-1', 'limiter-2'].map((name) => node(name)),
     { ...silent('limiter-3', { ...DIED, starts: 0, exitCode: null }), isSpare: true },

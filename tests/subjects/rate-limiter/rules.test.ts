@@ -92,13 +92,11 @@ describe('adding a node to a rate limiter', () => {
     const add = ACTIONS.find(({ name }) => name === 'add-node')!;
     const seen = picture(served([tenant('acme', { failed: 4 })], 400));
     const step = {
-      ...{
-        describe: '',
-        action: 'add-node',
-        target: 'limiter-3',
-        timeoutMs: 1,
-        inverse: add.inverse(seen, 'limiter-3'),
-      },
+      describe: '',
+      action: 'add-node',
+      target: 'limiter-3',
+      timeoutMs: 1,
+      inverse: add.inverse(seen, 'limiter-3'),
       call: add.call('limiter-3', seen),
     };
     const rules = {

@@ -7,7 +7,9 @@ import { maskResponse } from '../../../subjects/redis/rules/mask-response.js';
 import { NO_SELF } from '../../support/no-self.js';
 
 const RULES = {
-  ...{ commandClassifiers: REDIS.commandClassifiers, httpClassifiers: REDIS.httpClassifiers, self: NO_SELF },
+  commandClassifiers: REDIS.commandClassifiers,
+  httpClassifiers: REDIS.httpClassifiers,
+  self: NO_SELF,
   endpoints: { '10.0.1.4:6379': 'redis' },
 };
 const typed = (command: string): Call => ({ kind: 'shell', host: 'cache-1', command });
@@ -55,7 +57,9 @@ describe('the Redis command classifier', () => {
 
   it('knows that restoring a setting does not restart or move anything', () => {
     expect(classifyRedisCommand(['CONFIG', 'SET', 'maxmemory', '0'], 'cache-1')).toEqual({
-      ...{ kind: 'mutate', reversible: true, restorative: false },
+      kind: 'mutate',
+      reversible: true,
+      restorative: false,
       influence: { touches: ['cache-1 maxmemory'], takesAway: [] },
     });
   });

@@ -35,14 +35,14 @@ const hostOf = (servers: readonly TestServer[]) => async () => (name: string) =>
   const isOver = process.killed;
   const at = instant(Date.now());
   const status: ProcessStatus = {
-    ...{ state: isOver ? 'exited' : 'running', stoppedByRequest: false, pid: isOver ? null : (process.pid ?? 0) },
-    ...{
-      startedAt: at,
-      finishedAt: isOver ? at : null,
-      exitCode: isOver ? 137 : null,
-      signal: process.signalCode,
-      starts: 1,
-    },
+    state: isOver ? 'exited' : 'running',
+    stoppedByRequest: false,
+    pid: isOver ? null : (process.pid ?? 0),
+    startedAt: at,
+    finishedAt: isOver ? at : null,
+    exitCode: isOver ? 137 : null,
+    signal: process.signalCode,
+    starts: 1,
   };
   return known(status, { at, source: 'host' });
 };
@@ -195,8 +195,10 @@ describe('the observer of a real Redis', () => {
         const tls = { ca, servername: 'pd.medic.test' };
         const { address } = await start(
           {
-            ...{ 'tls-cert-file': file('server'), 'tls-key-file': file('server').replace('.pem', '.key') },
-            ...{ 'tls-ca-cert-file': file('ca'), 'tls-auth-clients': 'no' },
+            'tls-cert-file': file('server'),
+            'tls-key-file': file('server').replace('.pem', '.key'),
+            'tls-ca-cert-file': file('ca'),
+            'tls-auth-clients': 'no',
           },
           { tls },
         );

@@ -81,7 +81,9 @@ describe('the Redis rules', () => {
   it('never remove the last copy of the data', () => {
     const ask = (seen: RedisState, victim: string) =>
       checkQuorum({
-        ...{ picture: REDIS.quorum(seen), now: seen.at, maxPictureAgeMs: 1_000 },
+        picture: REDIS.quorum(seen),
+        now: seen.at,
+        maxPictureAgeMs: 1_000,
         influence: { touches: [victim], takesAway: [victim] },
       });
     expect(ask(picture([server('redis-0'), server('redis-1')]), 'redis-1').kind).toBe('holds');

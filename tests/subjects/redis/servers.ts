@@ -92,7 +92,9 @@ export async function withServers(run: (servers: Servers) => Promise<void>): Pro
       },
       observer(addresses, options = {}) {
         const observer = createRedisObserver({
-          ...{ addresses, profile: 'real', clock: Date.now },
+          addresses,
+          profile: 'real',
+          clock: Date.now,
           askHosts: async () => () =>
             gap('not available: no host is asked', { at: instant(Date.now()), source: 'hosts' }),
           slowdown: { worst: () => 1, close() {} },

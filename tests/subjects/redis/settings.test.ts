@@ -32,7 +32,9 @@ describe('a Redis subject in medic.yaml', () => {
     const flags = { flag: 'redis', value: 'redis://medic@10.0.1.4', ca: '/ca.pem' };
     expect(REDIS_ONBOARDING.fromCommandLine(flags, { REDISCLI_AUTH: 'geheim' })).toEqual({
       redis: {
-        ...{ endpoints: ['redis://10.0.1.4'], username: 'medic', password: { env: 'REDISCLI_AUTH' } },
+        endpoints: ['redis://10.0.1.4'],
+        username: 'medic',
+        password: { env: 'REDISCLI_AUTH' },
         tls: { ca: { file: '/ca.pem' } },
       },
     });

@@ -6,7 +6,11 @@ import { TIKV } from '../../../subjects/tikv/lab.js';
 import { healthy, justKilled } from './pictures.js';
 
 const violation = (invariant: string, target: string | null): Violation => ({
-  ...{ invariant, target, severity: 'high', message: invariant, fingerprint: `tikv:${invariant}:${target}` },
+  invariant,
+  target,
+  severity: 'high',
+  message: invariant,
+  fingerprint: `tikv:${invariant}:${target}`,
   since: '2026-01-01T00:00:00.000Z',
 });
 const asked = (...[violations, state]: Parameters<NonNullable<typeof TIKV.initialQueries>>) =>

@@ -63,7 +63,8 @@ export const SCENES: Readonly<Record<string, Scene>> = {
   pd_leader_kill: {
     picture: () =>
       withPd(healthy({ leadership: leadership({ leader: 'pd-2', etcdLeader: 'pd-2' }) }), 'pd-1', {
-        ...{ reach: REFUSED, witness: died() },
+        reach: REFUSED,
+        witness: died(),
         quorum: fact({ healthy: false, reason: 'connection refused' }),
       }),
     cure: ['start-pd-member pd-1'],

@@ -43,8 +43,12 @@ describeContainers('a store in a container', () => {
     await serves();
     own.podman('kill', '--signal', 'KILL', name);
     const host: HostSettings = {
-      ...{ name: 'kv-1', address: '127.0.0.1', transport: 'local', sudo: false },
-      ...{ services: [name], containers: 'podman' },
+      name: 'kv-1',
+      address: '127.0.0.1',
+      transport: 'local',
+      sudo: false,
+      services: [name],
+      containers: 'podman',
     };
     const command = await startByTicket({ topology: test.lab.topology(), host, path: own.path, home, port });
     expect(command).toBe(`podman start ${name}`);

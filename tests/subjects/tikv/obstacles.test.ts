@@ -149,7 +149,9 @@ describe('a flapping link', () => {
   it('stays an open hypothesis just after a single drop, and is ruled out once the link is stable', () => {
     const once = { ...flapping, losses: 1, everyS: 0 };
     expect(board(withLinks([once]), asked)['link-flapping/tikv-2']).toMatchObject({
-      ...{ status: 'open', tooEarly: true, returnsWithinMs: 20_000 },
+      status: 'open',
+      tooEarly: true,
+      returnsWithinMs: 20_000,
     });
     expect(board(withLinks([{ ...once, steadyS: 200 }]), asked)['link-flapping/tikv-2']).toMatchObject({
       status: 'refuted',

@@ -40,11 +40,21 @@ export async function simulate(scene: Scene, origin: string): Promise<SimulatedE
   const store = memoryStore();
   const budget = openBudget();
   const claude = createClaudeReasoner({
-    ...{ client: new Anthropic({ apiKey: 'test-key', baseURL: origin, maxRetries: 0 }), model: 'claude-test' },
-    ...{ maxTokens: 16_000, contextTokens: 100_000, callTimeoutMs: 10_000, stream: false, prices: PRICES },
+    client: new Anthropic({ apiKey: 'test-key', baseURL: origin, maxRetries: 0 }),
+    model: 'claude-test',
+    maxTokens: 16_000,
+    contextTokens: 100_000,
+    callTimeoutMs: 10_000,
+    stream: false,
+    prices: PRICES,
     prompt: await currentPrompt({ files: contentFiles(), subject: TIKV, hosts: ['lab'] }),
-    ...{ promptFrom: 'conversation', evidence: store, reserve: budget.port.reserve, settle: budget.port.settle },
-    ...{ redact: (text) => text, now: () => Date.parse(AT), effort: undefined },
+    promptFrom: 'conversation',
+    evidence: store,
+    reserve: budget.port.reserve,
+    settle: budget.port.settle,
+    redact: (text) => text,
+    now: () => Date.parse(AT),
+    effort: undefined,
   });
   const evidence: Evidence[] = [];
   const steps: string[] = [];
@@ -80,23 +90,24 @@ export async function simulate(scene: Scene, origin: string): Promise<SimulatedE
     if (turn === 1)
       for (const call of TIKV.initialQueries?.(violations, state) ?? []) await add(call, answerTo(call, state));
     const digest: ReasonerInput = {
-      ...{
-        ticket: ticketId('tikv', 1),
-        subject: 'tikv',
-        environment: 'lab',
-        turn,
-        at: instant(Date.parse(AT)),
-        violations,
-      },
-      ...{ cleared: [], picture: { evidence: pictureId, lines: TIKV.summary(state) } },
-      ...{ expected: TIKV.expectations?.(state) ?? [], others: [], board, evidence: [...evidence], proposals },
-      ...{
-        refusals: objections.map(({ words }) => words),
-        hints: [],
-        left: LIMITS,
-        agent: 'on-call-triage',
-        transcript,
-      },
+      ticket: ticketId('tikv', 1),
+      subject: 'tikv',
+      environment: 'lab',
+      turn,
+      at: instant(Date.parse(AT)),
+      violations,
+      cleared: [],
+      picture: { evidence: pictureId, lines: TIKV.summary(state) },
+      expected: TIKV.expectations?.(state) ?? [],
+      others: [],
+      board,
+      evidence: [...evidence],
+      proposals,
+      refusals: objections.map(({ words }) => words),
+      hints: [],
+      left: LIMITS,
+      agent: 'on-call-triage',
+      transcript,
     };
     const thought = await claude.reason(digest, {
       body: (id) => store.get(evidence.find((one) => one.id === id)?.sha256 ?? ''),

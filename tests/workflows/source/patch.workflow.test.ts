@@ -52,13 +52,19 @@ function script(request: AskedOfModel): Said {
       ],
     }),
     calls('propose', {
-      ...{ title: 'compare with <', cause, evidence: ['e2'] },
+      title: 'compare with <',
+      cause,
+      evidence: ['e2'],
       test: { evidence: 'e2', wouldHaveRefuted: 'a window that was not touched' },
       alternative: { cause: other, why: 'the code alone explains it' },
-      ...{ effect: 'three calls pass', risk: 'none' },
+      effect: 'three calls pass',
+      risk: 'none',
       steps: [
         {
-          ...{ kind: 'patch', describe: 'count the newest call once', revision, target: revision },
+          kind: 'patch',
+          describe: 'count the newest call once',
+          revision,
+          target: revision,
           diff: isSecond ? diffTo(RIGHT) : diffTo(RIGHT).replace('<= 3', '<= 5'),
         },
       ],
@@ -70,7 +76,11 @@ function claude({ causes, actions, promptContext }: Subject<unknown>): Reasoner 
   const catalogue = {
     causes: causes.map(({ class: name, title }) => ({ class: name, title })),
     actions: actions.map(({ name, cures }) => ({ name, cures, capacity: false })),
-    ...{ upstream: [], hosts: ['app-1', SOURCE_HOST], apis: [], programs: [], context: promptContext },
+    upstream: [],
+    hosts: ['app-1', SOURCE_HOST],
+    apis: [],
+    programs: [],
+    context: promptContext,
   };
   const prompt = buildPrompt({ system: { name: 'system', version: 1, text: 'Think.' }, agent: AGENT, catalogue });
   return claudeOn({ api, changes: { prompt, now: Date.now } });

@@ -40,7 +40,8 @@ steps:
 
 const MINUTE_MS = 60_000;
 const approved = (part: Partial<PreApproval>): PreApproval => ({
-  ...{ action: 'back-to-good', agent: 'deploy-verification' },
+  action: 'back-to-good',
+  agent: 'deploy-verification',
   max: { times: 1, per: 'target', withinMs: 60 * MINUTE_MS },
   ...part,
 });
@@ -59,8 +60,13 @@ function standIn(at: number, store: ReturnType<typeof createFileStore>): Measure
     measure: async ({ id = evidenceId(0), objective }) =>
       describeEvidence(
         {
-          ...{ id, at: from, host: 'prometheus', call: buildPromRangeQuery(objective.series, { from, until }) },
-          ...{ exit: 200, durationMs: 1, body },
+          id,
+          at: from,
+          host: 'prometheus',
+          call: buildPromRangeQuery(objective.series, { from, until }),
+          exit: 200,
+          durationMs: 1,
+          body,
         },
         { store, known: [] },
       ),

@@ -46,9 +46,12 @@ const LIMITER: Subject<Served> = {
   name: 'limiter',
   checks: [
     {
-      ...{ name: 'limit-kept', title: 'no more is admitted than the limit', use: 'files' },
+      name: 'limit-kept',
+      title: 'no more is admitted than the limit',
+      use: 'files',
       check: ({ admitted }) => ({
-        ...{ invariant: 'limit-kept', known: true },
+        invariant: 'limit-kept',
+        known: true,
         broken:
           admitted > LIMIT
             ? [{ target: null, severity: 'high', message: `${admitted} of 10 calls were admitted, ${LIMIT} may be` }]
@@ -56,7 +59,12 @@ const LIMITER: Subject<Served> = {
       }),
     },
   ],
-  ...{ causes: [], actions: [], commandClassifiers: [], httpClassifiers: [], rules: [], rulesVersion: 'limiter-1' },
+  causes: [],
+  actions: [],
+  commandClassifiers: [],
+  httpClassifiers: [],
+  rules: [],
+  rulesVersion: 'limiter-1',
   quorum: ({ at }) => ({ observedAt: at, groups: [], members: [], gap: null }),
   identity: () => [],
   summary: ({ admitted }) => [`${admitted} of 10 calls were admitted`],
@@ -114,12 +122,21 @@ export async function afterBadDeploy(options: ServiceOptions = {}): Promise<Smal
     endpoints: () => ({}),
   };
   const source: SourceSettings = {
-    ...{ repository: repository.path, within: 'limiter', on: 'app-1', running: `cat ${current}` },
-    ...{ deploy: 'deploy-limiter {{revision}}', configuration: ['limits.json'], schema: ['schema'] },
+    repository: repository.path,
+    within: 'limiter',
+    on: 'app-1',
+    running: `cat ${current}`,
+    deploy: 'deploy-limiter {{revision}}',
+    configuration: ['limits.json'],
+    schema: ['schema'],
     ...options.source,
   };
   const found = await openSource(open, source, {
-    ...{ dir: join(repository.beside, 'view'), memory: forgetful(), warn: () => {}, now: Date.now, env: process.env },
+    dir: join(repository.beside, 'view'),
+    memory: forgetful(),
+    warn: () => {},
+    now: Date.now,
+    env: process.env,
     watch: { proofWindowMs: 300, sampleMs: 50 },
   });
   await until('a good revision', async () => isProven(await found.observer.observe('placement')) || undefined);
@@ -128,13 +145,20 @@ export async function afterBadDeploy(options: ServiceOptions = {}): Promise<Smal
   const input = ticketInput();
   const subject = withPlaybooks(found.subject, options.playbooks ?? []);
   const room: SubjectContext = {
-    ...{ ...found, subject },
+    ...found,
+    subject,
     reasoner: (options.reasoner ?? createRulesReasoner)(subject),
     watch: { sampleMs: 10_000, graceSamples: 2, clearSamples: 3 } as SubjectContext['watch'],
     times: input.times,
   };
   return {
-    ...{ repository, room, good, bad, deploy, runs, close: repository.close },
+    repository,
+    room,
+    good,
+    bad,
+    deploy,
+    runs,
+    close: repository.close,
     activities: activitiesOf(room, repository.beside, options.preApproved),
     input: inputOf(input, found.subject),
   };
@@ -205,19 +229,21 @@ function activitiesOf(
     ...createPolicyActivities({ ...ruling, subjectContexts, onRuling: () => {}, secrets: [] }),
     ...createAuthoriseActivities(ruling),
     ...createActActivities({
-      ...{
-        ...ruling,
-        subjectContexts,
-        journalDir,
-        httpJournal: createHttpJournal({ objects: openFolder(folder), now: Date.now }),
-      },
+      ...ruling,
+      subjectContexts,
+      journalDir,
+      httpJournal: createHttpJournal({ objects: openFolder(folder), now: Date.now }),
       evidence: { store, known: [] },
     }),
   };
 }
 
 const AGENT = {
-  ...{ name: 'on-call-triage', version: 1, sha256: 'x', subject: 'limiter', runbook: '' },
+  name: 'on-call-triage',
+  version: 1,
+  sha256: 'x',
+  subject: 'limiter',
+  runbook: '',
   looks: { apis: [], programs: [] },
   limits: { turns: 9, looks: 9, acts: 9, tokens: 9, usd: 9, wallMs: 9 },
 };

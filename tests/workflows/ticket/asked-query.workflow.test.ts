@@ -36,7 +36,12 @@ describe('a query that needs approval', () => {
       expect(ruling?.reason).toContain('a query that needs approval');
       const expiresAt = new Date(Date.now() + 60_000).toISOString();
       await ticket.signal(MESSAGES.decide, {
-        ...{ proposal: proposal.id, answer: 'approve', by: 'ana', note: 'go', basisHash, expiresAt },
+        proposal: proposal.id,
+        answer: 'approve',
+        by: 'ana',
+        note: 'go',
+        basisHash,
+        expiresAt,
       });
       const { brief } = await inPhase(ticket, 'escalated');
       expect(brief).toContain('it says exit 0: 1');

@@ -154,7 +154,12 @@ const archiveIn =
     const { phase, trail: told } = ticket;
     const closedAt = new Date().toISOString();
     const path = await createArchive({ home }).save({
-      ...{ ticket, closedAt, phase, report, history, run },
+      ticket,
+      closedAt,
+      phase,
+      report,
+      history,
+      run,
       trail: told.events,
     });
     return { path };

@@ -65,8 +65,11 @@ while [ "$3" = 1 ] && [ ! -e ${go} ]; do sleep 0.05; done
 /** Uses the real dispatcher to grant leases, as in production. */
 function withLeases(house: House): House['activities'] {
   const desk = createDispatcherClient({
-    ...{ client: temporal.client, taskQueue: 'unused', now: Date.now },
-    ...{ recurrenceMs: () => 1_000, firstNumber: async () => 1 },
+    client: temporal.client,
+    taskQueue: 'unused',
+    now: Date.now,
+    recurrenceMs: () => 1_000,
+    firstNumber: async () => 1,
   });
   const { gate, release } = createBookkeepingActivities({ desk, now: Date.now } as unknown as BookkeepingDeps);
   return Object.assign(house.activities, { gate, release });

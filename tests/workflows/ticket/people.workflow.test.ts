@@ -27,8 +27,12 @@ const FORBIDDEN: StepDraft = {
 };
 
 const answerTo = (now: TicketStatus, part: Partial<Decision> = {}): Decision => ({
-  ...{ proposal: now.pending!.proposal.id, basisHash: now.pending!.basisHash },
-  ...{ answer: 'approve', by: 'ana', note: 'go', ...part },
+  proposal: now.pending!.proposal.id,
+  basisHash: now.pending!.basisHash,
+  answer: 'approve',
+  by: 'ana',
+  note: 'go',
+  ...part,
 });
 const decide = (ticket: Handle, what: Decision) =>
   ticket.executeUpdate<string, [Decision]>(MESSAGES.decide, { args: [what] });
@@ -75,8 +79,11 @@ describe('a plan that an operator amends', () => {
       expect(amended).toMatchObject({ kind: 'stands', number: 2, ruling: { kind: 'needs-approval' } });
       const now = await pendingNumber(ticket, 2);
       expect(now.pending?.proposal).toMatchObject({
-        ...{ by: 'ana', signed: false, title: 'resume-process tikv-2' },
-        ...{ effect: 'resume-process tikv-2', risk: 'not stated by ana' },
+        by: 'ana',
+        signed: false,
+        title: 'resume-process tikv-2',
+        effect: 'resume-process tikv-2',
+        risk: 'not stated by ana',
       });
       expect(now.pending?.proposal.id).not.toBe(first.pending?.proposal.id);
       expect(judgedDrafts.at(-1)).toEqual([OTHER]);

@@ -108,8 +108,12 @@ describe('a multi-step plan that made things worse', () => {
     const { judge, act } = activities;
     const steps = inverses.map(
       (inverse, i): Step => ({
-        ...{ describe: `step ${i + 1}`, action: 'start-store', target: 'tikv-2', timeoutMs: 1_000 },
-        ...{ call: command(`do ${i + 1}`), inverse },
+        describe: `step ${i + 1}`,
+        action: 'start-store',
+        target: 'tikv-2',
+        timeoutMs: 1_000,
+        call: command(`do ${i + 1}`),
+        inverse,
       }),
     );
     activities.judge = async (input) => {
@@ -168,7 +172,10 @@ describe('a multi-step plan that made things worse', () => {
         return outcome;
       };
       activities.settle = async () => ({
-        ...{ journal: 'j', entry: 'finished', exit: 0, reason: `gone: ${done}` },
+        journal: 'j',
+        entry: 'finished',
+        exit: 0,
+        reason: `gone: ${done}`,
         done: ran.length > 1 ? done : 'no',
       });
       const { brief, moves: why } = await endOf(activities);

@@ -5,10 +5,18 @@ import { checkRegister, HistoryTooHard } from '../../../../bench/lab/linearizabi
 import { atomicHistory, isLinearizableByTrying, smallHistory } from './histories.js';
 
 const write = (value: string, calledAt: number, returnedAt: number | null): Operation => ({
-  ...{ kind: 'write', key: 'k', value, calledAt, returnedAt },
+  kind: 'write',
+  key: 'k',
+  value,
+  calledAt,
+  returnedAt,
 });
 const read = (value: string | null, calledAt: number, returnedAt: number): Operation => ({
-  ...{ kind: 'read', key: 'k', value, calledAt, returnedAt },
+  kind: 'read',
+  key: 'k',
+  value,
+  calledAt,
+  returnedAt,
 });
 
 describe('a linearizable history', () => {

@@ -35,7 +35,12 @@ const row = fc.record({
 });
 const numbered = (rows: Omit<Row, 's'>[]): Row[] => rows.map((one, s) => ({ ...one, s }));
 const recordingOf = (rows: Recording['rows']): Recording => ({
-  ...{ scenario: 'x', what: 'x', healed_at_s: 1, stores_by_id: {}, pd_leader_before: '', rows },
+  scenario: 'x',
+  what: 'x',
+  healed_at_s: 1,
+  stores_by_id: {},
+  pd_leader_before: '',
+  rows,
 });
 const withoutAges = (rows: readonly Row[]) =>
   rows.map(({ stores, ...rest }) => ({
@@ -70,8 +75,16 @@ describe('rows that omit unchanged values', () => {
 
   it('include the heartbeat age when the heartbeat is overdue', () => {
     const at = (s: number, age: number): Row => ({
-      ...{ s, stores: { '1': ['Up', 3, 6, 0, 1, age] }, pd: 'pd-0', unhealthy: [], proc: 'S', check: {}, ops: {} },
-      ...{ status_ms: [1], c: [80, 2, 9, 0], err: {} },
+      s,
+      stores: { '1': ['Up', 3, 6, 0, 1, age] },
+      pd: 'pd-0',
+      unhealthy: [],
+      proc: 'S',
+      check: {},
+      ops: {},
+      status_ms: [1],
+      c: [80, 2, 9, 0],
+      err: {},
     });
     const lean = leanRows([at(0, 3), at(1, 4), at(9, 12), at(10, 13), at(11, 0)]);
     expect(lean.slice(1)).toEqual([

@@ -61,8 +61,12 @@ export function getContainerStatus({ containers, letters }: ContainerListing, na
   }
   if (!EXITED_STATES.includes(Status)) return `its container is ${Status}`;
   return {
-    ...{ ...ran, state: 'exited', pid: null, finishedAt: parseTimestamp(container.state.FinishedAt) },
-    ...{ exitCode: ExitCode, signal: ExitCode > 128 ? getSignalName(ExitCode - 128) : null },
+    ...ran,
+    state: 'exited',
+    pid: null,
+    finishedAt: parseTimestamp(container.state.FinishedAt),
+    exitCode: ExitCode,
+    signal: ExitCode > 128 ? getSignalName(ExitCode - 128) : null,
     stoppedByRequest: Status !== 'restarting' && wasStopped(container),
     ...(Status === 'restarting' ? { startsAgain: true } : {}),
   };

@@ -18,11 +18,22 @@ it('has a page for each trial, with every query of its tickets and the results',
   const commands = [{ line: 'e2 lab$ labctl logs tikv-1 -> ended', output: '<script>alert(1)</script>' }];
   const page = renderEvaluationPage({
     campaign: {
-      ...{ name: 'weekly', subject: 'tikv', lab: 'local', profile: 'fast', demand: 'steady', seed: 1, mostUsd: 0 },
-      ...{ faults: ['node_kill'], arms: [], withoutFault: 0 },
+      name: 'weekly',
+      subject: 'tikv',
+      lab: 'local',
+      profile: 'fast',
+      demand: 'steady',
+      seed: 1,
+      mostUsd: 0,
+      faults: ['node_kill'],
+      arms: [],
+      withoutFault: 0,
       like: { name: 'prod', shape: { stores: 8 }, versions: { pd: ['v7.5.1'] }, settings: {} },
     },
-    ...{ conditions: 'Begun today.', planned: 2, records, scores: computeScores(records, []) },
+    conditions: 'Begun today.',
+    planned: 2,
+    records,
+    scores: computeScores(records, []),
     stories: new Map([[3, [{ ticket: 'tikv/1', timeline: [], hypotheses: [], commands }]]]),
   });
   for (const words of [

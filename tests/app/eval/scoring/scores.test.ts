@@ -6,7 +6,12 @@ import { computeScores } from '../../../../app/eval/scoring/scores.js';
 import { judgedTrial } from '../../../support/judged-trial.js';
 
 const CAMPAIGN: Campaign = {
-  ...{ name: 'weekly', subject: 'tikv', lab: 'local', profile: 'fast', demand: 'steady', mostUsd: 10 },
+  name: 'weekly',
+  subject: 'tikv',
+  lab: 'local',
+  profile: 'fast',
+  demand: 'steady',
+  mostUsd: 10,
   faults: ['node_kill', 'crash_loop'],
   arms: [
     { name: 'rules', operator: 'rules', repeats: 4 },

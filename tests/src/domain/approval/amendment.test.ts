@@ -11,7 +11,11 @@ const shell = (command: string): StepDraft => ({
   call: { kind: 'shell', host: 'lab', command },
 });
 const amendment = (part: Partial<Record<keyof Amendment, unknown>> = {}) => ({
-  ...{ proposal: proposalId('p'), basisHash: 'h', by: 'ana', note: 'this one', steps: [START] },
+  proposal: proposalId('p'),
+  basisHash: 'h',
+  by: 'ana',
+  note: 'this one',
+  steps: [START],
   ...part,
 });
 

@@ -25,8 +25,15 @@ describe('the budget view', () => {
   it('shows the limits with nothing spent when there has been no paid call', () => {
     const view = buildBudgetView(null, CEILINGS, '2026-11-16T00:00:00.000Z');
     expect(view.total).toEqual({
-      ...{ spentMicros: 0, reservedMicros: 0, ceilingMicros: 10 * USD, leftMicros: 10 * USD, state: 'open' },
-      ...{ calls: 0, refused: 0, unknown: 0, overruns: 0 },
+      spentMicros: 0,
+      reservedMicros: 0,
+      ceilingMicros: 10 * USD,
+      leftMicros: 10 * USD,
+      state: 'open',
+      calls: 0,
+      refused: 0,
+      unknown: 0,
+      overruns: 0,
     });
     expect(view.agents).toMatchObject([{ agent: 'triage', spentMicros: 0, ceilingMicros: 8 * USD }]);
     expect([view.tickets, view.days, view.months, view.forecast.micros]).toEqual([[], [], [], 0]);
@@ -94,7 +101,10 @@ describe('the forecast', () => {
       overDays: 1,
     });
     expect(forecastMonthlySpend(books, '2026-12-02T00:00:00.000Z')).toEqual({
-      ...{ perDayMicros: USD, overDays: 2, daysLeft: 30, micros: 30 * USD },
+      perDayMicros: USD,
+      overDays: 2,
+      daysLeft: 30,
+      micros: 30 * USD,
     });
   });
 });

@@ -110,7 +110,11 @@ describe('alert tracking', () => {
 
 describe('ticket correlation during an alert storm', () => {
   const dead = {
-    ...{ invariant: 'store-up', target: 'tikv-2', severity: 'critical', message: 'tikv-2 is down', since: AT },
+    invariant: 'store-up',
+    target: 'tikv-2',
+    severity: 'critical',
+    message: 'tikv-2 is down',
+    since: AT,
     fingerprint: 'tikv:store-up:tikv-2',
   } as const;
   const report = { subject: 'tikv', watch: 'w', seq: 1, at: AT, active: [dead], suspect: [], judged: [] };

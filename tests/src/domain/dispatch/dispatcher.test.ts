@@ -91,7 +91,13 @@ describe('the action lease', () => {
 
 describe('a monitor report', () => {
   const report = (watch: string, seq: number, givenOutMs?: number): Report => ({
-    ...{ subject: 'tikv', watch, seq, at: at(seq), active: [], suspect: [], judged: [] },
+    subject: 'tikv',
+    watch,
+    seq,
+    at: at(seq),
+    active: [],
+    suspect: [],
+    judged: [],
     ...(givenOutMs !== undefined && { givenOutMs }),
   });
 

@@ -22,11 +22,21 @@ const HOUR = 3_600_000;
 const request = (target: string | null) => ({ target, forMs: HOUR, by: 'ana', reason: 'kernel upgrade' });
 const withWindow = (target: string | null, book = NO_MAINTENANCE) => openWindow(book, request(target), NOW).book;
 const violation = (invariant: string, target: string | null, severity: Severity = 'high'): Violation => ({
-  ...{ invariant, target, severity, message: invariant, since: NOW },
+  invariant,
+  target,
+  severity,
+  message: invariant,
+  since: NOW,
   fingerprint: `tikv:${invariant}:${target ?? '-'}`,
 });
 const report = (active: readonly Violation[], part: Partial<Report> = {}): Report => ({
-  ...{ subject: 'tikv', seq: 1, watch: 'w', at: addMs(NOW, 1_000), active, suspect: [], judged: [] },
+  subject: 'tikv',
+  seq: 1,
+  watch: 'w',
+  at: addMs(NOW, 1_000),
+  active,
+  suspect: [],
+  judged: [],
   ...part,
 });
 const nobody: ReadonlySet<string> = new Set();

@@ -112,7 +112,9 @@ describe('the rendered timeline of a ticket', () => {
     [{ type: 'returned', about: 'repetition', missing: ['3 turns'] }, 'back', ['no progress: 3 turns']],
     [
       {
-        ...{ type: 'confirmed', hypothesis: hypothesisId(1), evidence: [evidenceId(2)] },
+        type: 'confirmed',
+        hypothesis: hypothesisId(1),
+        evidence: [evidenceId(2)],
         cause: { class: 'process-dead', target: 'tikv-0' },
       },
       'causes',
@@ -165,16 +167,28 @@ describe('the rendered timeline of a ticket', () => {
     [{ type: 'gate', granted: false, reason: 'tikv is frozen by eva' }, 'gate', ['blocked: tikv is frozen by eva']],
     [
       {
-        ...{ type: 'acted', proposal: 1, step: 1, command: 'lab$ labctl start tikv-0', journal: 'k' },
-        ...{ outcome: 'failed', exit: 1, reason: 'no such node' },
+        type: 'acted',
+        proposal: 1,
+        step: 1,
+        command: 'lab$ labctl start tikv-0',
+        journal: 'k',
+        outcome: 'failed',
+        exit: 1,
+        reason: 'no such node',
       },
       'act',
       ['lab$ labctl start tikv-0 -> failed (exit 1)', 'no such node'],
     ],
     [
       {
-        ...{ type: 'acted', proposal: 1, step: 1, command: 'lab$ labctl start tikv-0', journal: '-' },
-        ...{ outcome: 'unknown', exit: null, reason: 'the worker was lost' },
+        type: 'acted',
+        proposal: 1,
+        step: 1,
+        command: 'lab$ labctl start tikv-0',
+        journal: '-',
+        outcome: 'unknown',
+        exit: null,
+        reason: 'the worker was lost',
       },
       'act',
       ['lab$ labctl start tikv-0 -> unknown', 'the worker was lost'],

@@ -16,7 +16,11 @@ function acting(...happenings: readonly TimelineEventData[]): Ticket {
 const shut: TimelineEventData = { type: 'gate', granted: false, reason: 'frozen by ana: new racks' };
 const open: TimelineEventData = { type: 'gate', granted: true, reason: 'lease on tikv-0' };
 const permitted: TimelineEventData = {
-  ...{ type: 'moved', from: 'proposing', to: 'remediating', why: 'permitted', because: 'pre-approved' },
+  type: 'moved',
+  from: 'proposing',
+  to: 'remediating',
+  why: 'permitted',
+  because: 'pre-approved',
 };
 
 describe('a ticket that is running its plan', () => {

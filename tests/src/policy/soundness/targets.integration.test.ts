@@ -26,7 +26,9 @@ const STORES = [1, 2, 3, 4].map((id) => ({ ...member(`tikv-${id - 1}`), aka: [`s
 /** No script touches the target of the step, so that target cannot mask a missed one. */
 const TARGET = 'pd-0';
 const QUORUM: QuorumState = {
-  ...{ observedAt: NOW, groups: [], gap: null },
+  observedAt: NOW,
+  groups: [],
+  gap: null,
   members: [...STORES, ...UNITS.map(({ node }) => member(node)), member(TARGET)],
 };
 const { commandClassifiers, httpClassifiers } = createFleetTikv({
@@ -53,7 +55,9 @@ beforeAll(async () => {
   await linkReal(bin);
   const record = `l="\${STUB_HOST:-kv-1}\x1f\${0##*/}"; for a; do l="$l\x1f$a"; done; printf '%s\\036' "$l" >> "$STUB_LOG"`;
   const stubs = {
-    ...{ labctl: record, systemctl: record, curl: record },
+    labctl: record,
+    systemctl: record,
+    curl: record,
     sudo: 'shift; exec "$@"',
     ssh: 'STUB_HOST=$1; export STUB_HOST; shift; exec sh -c "$*"',
   };

@@ -18,8 +18,12 @@ describeContainers('containers', () => {
   let own: OwnPodman;
   const names = { podman: 'tikv-20160', docker: 'tikv-20161' } as const;
   const settings = (engine: 'docker' | 'podman'): HostSettings => ({
-    ...{ name: 'kv-1', address: '10.0.1.4', transport: 'local', sudo: false },
-    ...{ services: [names[engine]], containers: engine },
+    name: 'kv-1',
+    address: '10.0.1.4',
+    transport: 'local',
+    sudo: false,
+    services: [names[engine]],
+    containers: engine,
   });
   const life = (engine: 'docker' | 'podman') => {
     const service: Service = { node: 'kv-1:20160', host: 'kv-1', name: names[engine], sudo: false, engine };

@@ -6,7 +6,11 @@ import { createFleetTikv } from '../../../../subjects/tikv/subject.js';
 import { NO_SELF } from '../../../support/no-self.js';
 
 const container = (host: string, engine: 'docker' | 'podman', sudo: boolean): Service => ({
-  ...{ node: `${host}:20160`, host, name: 'tikv-20160', sudo, engine },
+  node: `${host}:20160`,
+  host,
+  name: 'tikv-20160',
+  sudo,
+  engine,
 });
 const CONTAINERS = [
   container('kv-1', 'podman', true),
@@ -16,7 +20,9 @@ const CONTAINERS = [
 ];
 const MANAGER = createServicesManager(() => CONTAINERS);
 const { commandClassifiers, httpClassifiers, exampleHostCommands } = createFleetTikv({
-  ...{ name: 'prod', hosts: CONTAINERS.map(({ host }) => host), units: () => CONTAINERS },
+  name: 'prod',
+  hosts: CONTAINERS.map(({ host }) => host),
+  units: () => CONTAINERS,
 });
 
 const judged = (command: string, host = 'kv-1') =>
@@ -28,7 +34,9 @@ describe('the classification of container engine commands', () => {
     const { status, log, start, resume, stop } = MANAGER.commands(node)!;
     for (const { command } of [start, resume])
       expect(judged(command, host)).toMatchObject({
-        ...{ kind: 'mutate', influence: { touches: [node], takesAway: [] }, restorative: true },
+        kind: 'mutate',
+        influence: { touches: [node], takesAway: [] },
+        restorative: true,
       });
     expect(judged(stop.command, host)).toMatchObject({ influence: { touches: [node], takesAway: [node] } });
     for (const { command } of [status, log]) expect(judged(command, host)).toEqual({ kind: 'read' });

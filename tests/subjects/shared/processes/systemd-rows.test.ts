@@ -13,7 +13,9 @@ const UNITS: Service[] = [
 ];
 const SYSTEMD = createServicesManager(() => UNITS);
 const { commandClassifiers, httpClassifiers, exampleHostCommands } = createFleetTikv({
-  ...{ name: 'prod', hosts: ['kv-1', 'kv-2', 'kv-4'], units: () => UNITS },
+  name: 'prod',
+  hosts: ['kv-1', 'kv-2', 'kv-4'],
+  units: () => UNITS,
 });
 
 const judged = (command: string, host = 'kv-1') =>
