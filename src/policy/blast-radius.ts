@@ -6,17 +6,23 @@ import type { Member, QuorumState } from './quorum-state.js';
 /**
  * Returns everything that a step may act on. If no classifier knows this for certain, it assumes the worst: the target
  * and every member named in the command stop serving. If the names are decided at run time, it assumes all members.
+ *
+ * @param host - The host of a shell command. Its members are assumed to stop serving too, unless the target is one of them.
  */
 export function getBlastRadius(
   { worst: verdict, parts }: Classification,
   target: Target,
   quorum: QuorumState,
+  host?: string,
 ): Influence {
   if (verdict.kind !== 'mutate') return { touches: [], takesAway: [] };
   const { influence } = verdict;
   if (!influence.unknown) return influence;
   const texts = parts.map(({ text }) => text);
-  const isMeant = (member: Member) => influence.anything || member.id === target || isNamedIn(texts, member);
+  const onHost = quorum.members.filter((member) => host !== undefined && member.host === host);
+  const exposed = onHost.some(({ id }) => id === target) ? [] : onHost;
+  const isMeant = (member: Member) =>
+    influence.anything || member.id === target || exposed.includes(member) || isNamedIn(texts, member);
   const members = quorum.members.filter(isMeant).map(({ id }) => id);
   return {
     ...influence,

@@ -122,6 +122,9 @@ export interface CommandClassifier {
   classify(argv: Argv, host: string | null, inventory: Inventory): CommandClass | null;
 }
 
+/** The `program` of a classifier that sees every command and redirection first. Only a `forbidden` result from it counts. */
+export const EVERY_PROGRAM = '*';
+
 /** Classifies HTTP calls by method and path, regardless of which program sends them. */
 export interface HttpClassifier {
   readonly api: string;

@@ -7,6 +7,7 @@ import {
   type Capacity,
   type CommandClass,
   type CommandClassifier,
+  EVERY_PROGRAM,
   type HttpClassifier,
   READ,
   restrictedQuery,
@@ -146,6 +147,11 @@ function classifyArgvPart(argv: FlatArgv, { rules, host }: ArgvContext): Classif
 }
 
 function classifyArgv(argv: FlatArgv, rules: ClassificationRules, host: string | null): CommandClass {
+  const refusal = rules.commandClassifiers
+    .filter(({ program }) => program === EVERY_PROGRAM)
+    .map((guard) => guard.classify(argv, host, rules))
+    .find((verdict) => verdict?.kind === 'forbidden');
+  if (refusal) return refusal;
   const own =
     argv.transparent || argv.words.length === 0 ? classifyWrapper(argv, rules) : applyClassifiers(argv, rules, host);
   if (own.kind === 'forbidden') return own;

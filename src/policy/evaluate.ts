@@ -72,7 +72,8 @@ export interface StepEvaluation {
 export function evaluateStepPolicy(input: StepPolicyInput): StepEvaluation {
   if (input.step.patch) return evaluatePatchPolicy(input);
   const found = resolveMemberAliases(classify(input.step.call, input.rules), input.quorum);
-  const influence = getBlastRadius(found, input.step.target, input.quorum);
+  const { call, target } = input.step;
+  const influence = getBlastRadius(found, target, input.quorum, call.kind === 'shell' ? call.host : undefined);
   return {
     ruling: applyObserveOnly(runChecks(found, influence, input), input),
     basis: buildApprovalFacts({ ...input, influence }),

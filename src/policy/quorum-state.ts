@@ -22,6 +22,8 @@ export interface Member {
   readonly id: Target;
   /** Aliases by which a call may refer to the member, such as an ID in a path. */
   readonly aka?: readonly Target[];
+  /** The host that runs the member. If set, a command of unknown effect on that host is assumed to stop the member. */
+  readonly host?: string;
   /**
    * Based on both a fresh heartbeat and the process status that Medic reads from the host. `unknown` if either is
    * missing or they disagree.

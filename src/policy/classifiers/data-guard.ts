@@ -1,0 +1,90 @@
+import type { Argv, Word } from '../classifier.js';
+import { resolveRelativePath } from '../readers/reader.js';
+import { literal } from '../shell/words.js';
+import { getProgramName } from '../shell/wrappers.js';
+import { getStaticPathPrefix, isWithin, normalisePath } from './paths.js';
+
+/**
+ * Returns the data directory that a command could delete or overwrite, or `null` if none is detected. It recognises redirections and
+ * the usual file tools. Any other program remains a mutation of unknown effect.
+ */
+export function findDataDestruction(argv: Argv, directories: readonly string[]): string | null {
+  const redirections = argv.writes.map((text) => ({ ...literal(text), dynamic: /[$`]/.test(text) }));
+  const paths = [...redirections, ...listDestroyedPaths(argv.words)].map((word) =>
+    resolveRelativePath(word, argv.folder),
+  );
+  return directories.find((directory) => paths.some((path) => canOverlap(path, directory))) ?? null;
+}
+
+function listDestroyedPaths(words: readonly Word[]): readonly Word[] {
+  const program = getProgramName(words);
+  const args = words.slice(1);
+  const hasOption = (pattern: RegExp) => args.some(({ text }) => pattern.test(text));
+  const operands = args.filter(({ text }) => !text.startsWith('-'));
+  if (/^(rm|rmdir|unlink|shred|truncate|tee|fallocate|gzip|bzip2|xz)$/.test(program)) return operands;
+  if (/^(cp|install|ln|rsync|scp|mv)$/.test(program)) {
+    const removesSources = program === 'mv' || hasOption(/^--remove-source-files$/);
+    return listCopyTargets(args, { removesSources, mirrors: hasOption(/^(-T|--no-target-directory|--del\S*)$/) });
+  }
+  if (program === 'dd') return listOptionValues(args, /^of=/);
+  if (program === 'sed') return hasOption(/^(-[a-zA-Z]*i|--in-place)/) ? operands.filter(isNotSedScript) : [];
+  if (program === 'find')
+    return hasOption(/^(-delete|(\S*\/)?(rm|shred|truncate|mv|unlink))$/) ? listFindRoots(args) : [];
+  if (program === 'tar')
+    return /^-?[a-zA-Z]*x/.test(args[0]?.text ?? '') || hasOption(/^(-[a-zA-Z]*x[a-zA-Z]*|--extract|--remove-files)$/)
+      ? [...operands, ...listOptionValues(args, /^--directory=/)]
+      : [];
+  return [];
+}
+
+const isNotSedScript = ({ text }: Word): boolean => !/^\/.*\/[dp]$/.test(text);
+
+const listOptionValues = (args: readonly Word[], prefix: RegExp): readonly Word[] =>
+  args.filter(({ text }) => prefix.test(text)).map((word) => ({ ...word, text: word.text.replace(prefix, '') }));
+
+function listFindRoots(args: readonly Word[]): readonly Word[] {
+  const rest = args.filter(({ text }) => !/^-[HLP]$/.test(text));
+  const roots = rest.slice(
+    0,
+    rest.findIndex(({ text }) => /^[-(!]/.test(text)),
+  );
+  return roots.length > 0 ? roots : [literal('.')];
+}
+
+/** Lists what a copy or move replaces. Copying from a data directory, as a backup does, replaces nothing in it. */
+function listCopyTargets(
+  args: readonly Word[],
+  { removesSources, mirrors }: { readonly removesSources: boolean; readonly mirrors: boolean },
+): readonly Word[] {
+  const operands = args.filter(({ text }) => !text.startsWith('-'));
+  const named = args.find((_, index) => /^(-[a-zA-Z]*t|--target-directory)$/.test(args[index - 1]?.text ?? ''));
+  const attached = listOptionValues(args, /^--target-directory=/);
+  // `-t` names the destination for `cp` and `mv`, but preserves times for `rsync`, so both readings count.
+  const destinations = [...attached, ...(named ? [named] : []), ...(attached.length > 0 ? [] : operands.slice(-1))];
+  const sources = operands.filter((word) => !destinations.includes(word));
+  const copies = destinations.flatMap((destination) =>
+    mirrors || sources.length === 0
+      ? [destination]
+      : sources.map((source) => ({
+          text: `${destination.text}/${source.text.split('/').at(-1)}`,
+          dynamic: destination.dynamic || source.dynamic,
+          multi: destination.multi || source.multi,
+        })),
+  );
+  return [...copies, ...(removesSources ? sources : [])];
+}
+
+/** Checks whether a path could be the directory, be inside it, or contain it. */
+function canOverlap(word: Word, directory: string): boolean {
+  if (!word.text.startsWith('/')) return false;
+  const fixed = getStaticPathPrefix(word);
+  if (isWithin(fixed, directory)) return true;
+  if (!isWithin(directory, fixed)) return false;
+  // A pattern such as `/var/lib/*.old` can only match names with its fixed beginning and end.
+  const depth = fixed === '/' ? 1 : fixed.split('/').length;
+  const pattern = normalisePath(word.text).split('/')[depth];
+  const name = directory.split('/')[depth] ?? '';
+  if (pattern === undefined || word.dynamic || /[[(]/.test(pattern)) return true;
+  const parts = pattern.split(/[*?]/);
+  return name.startsWith(parts[0] ?? '') && name.endsWith(parts.at(-1) ?? '');
+}
