@@ -1,12 +1,14 @@
 import type { KnownType, SubjectType } from '../src/subject/type.js';
 import { RATE_LIMITER_TYPE } from './rate-limiter/type.js';
 import { REDIS_TYPE } from './redis/type.js';
+import { SERVICE_TYPE } from './service/type.js';
 import { TIKV_TYPE } from './tikv/type.js';
 
 /** Subject types that medic.yaml can name. */
 export const SUBJECT_TYPES: readonly [SubjectType, ...SubjectType[]] = [
   TIKV_TYPE as SubjectType,
   REDIS_TYPE as SubjectType,
+  SERVICE_TYPE as SubjectType,
 ];
 
 /** Every service type that Medic supports. */

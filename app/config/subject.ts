@@ -91,11 +91,15 @@ export interface FleetSubject extends SubjectSettings {
 }
 
 const [first, ...others] = await Promise.all(
-  SUBJECT_TYPES.map(async ({ name: type, settings }) =>
+  SUBJECT_TYPES.map(async ({ name: type, settings, validate }) =>
     z
       .strictObject({ ...COMMON_FIELDS, type: z.literal(type), ...(await settings?.()) })
       .superRefine(validateAutonomy)
       .superRefine(validateDeployHost)
+      .superRefine((subject, context) => {
+        for (const { path, message, value = {} } of validate?.(subject) ?? [])
+          context.addIssue({ code: 'custom', path: [...path], message, input: value });
+      })
       .describe('a subject'),
   ),
 );

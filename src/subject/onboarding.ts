@@ -1,6 +1,7 @@
 import type { ErrorCode } from '../domain/errors.js';
 import type { Finding } from '../domain/finding.js';
 import type { Reading } from '../domain/monitor/reading.js';
+import type { Host } from '../host/host.js';
 import type { Env } from '../util/env.js';
 import type { HostSettings, SubjectSettings } from './settings.js';
 
@@ -33,8 +34,12 @@ export interface Onboarding<Settings extends SubjectSettings> {
    * cannot be read. Omitted if there is no such lab.
    */
   readClusterSpec?(settings: Settings, deps: DiscoveryDeps): Promise<ClusterSpec>;
+  /** Returns the hosts with the units or containers to check on each, if the type does not take them from `hosts[].services`. */
+  listHosts?(settings: Settings): readonly HostSettings[];
   /** Checks whether the service can be read and reports its problems. The caller checks the hosts. */
   examine(settings: Settings, deps: DiscoveryDeps): Promise<readonly Finding[]>;
+  /** Checks what this type needs on its hosts, besides access to their service managers. */
+  examineHosts?(settings: Settings, hosts: ReadonlyMap<string, Host>): Promise<readonly Finding[]>;
 }
 
 /** A flag that gives `observe` or `init` its starting point. */

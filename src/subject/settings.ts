@@ -6,6 +6,16 @@ export interface SubjectSettings {
   readonly source?: SourceSettings;
 }
 
+/** A mistake in a subject's settings. */
+export interface SettingsProblem {
+  /** The keys and list positions that lead from the subject to the setting. */
+  readonly path: readonly (string | number)[];
+  /** Completes the sentence "`setting` ...", for example `must be one of the hosts`. */
+  readonly message: string;
+  /** The value received. If omitted, the message does not show one. */
+  readonly value?: string | number;
+}
+
 /** The location of a service's source code and the way its revisions are deployed. */
 export interface SourceSettings {
   /** Path of a git repository on Medic's machine. It may be a normal checkout, a worktree or a bare repository. */

@@ -10,7 +10,7 @@ import type { CheckVerdict } from './health-check.js';
 import type { SubjectObserver } from './observer.js';
 import type { DiscoveryOption, Onboarding } from './onboarding.js';
 import type { Subject } from './protocol.js';
-import type { SourceSettings, SubjectSettings } from './settings.js';
+import type { SettingsProblem, SourceSettings, SubjectSettings } from './settings.js';
 
 /**
  * A kind of service that Medic supports. The core sees a service only through this interface, via
@@ -36,6 +36,8 @@ export interface KnownType {
 export interface SubjectType<Settings extends SubjectSettings = SubjectSettings> extends KnownType {
   /** Returns the schema of this type's own subject settings in medic.yaml, in addition to the common ones. */
   settings?(): Promise<z.ZodRawShape>;
+  /** Lists mistakes that involve several settings, such as a reference to a host that is not defined. */
+  validate?(settings: Settings): readonly SettingsProblem[];
   /** Mutually exclusive options that `observe` and `init` can start from, such as `--pd URLS` or `--tiup FILE`. */
   readonly discoveryOptions?: readonly DiscoveryOption[];
   onboarding?(): Promise<Onboarding<Settings>>;

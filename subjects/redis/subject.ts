@@ -1,7 +1,7 @@
 import type { Expectation } from '../../src/domain/diagnosis/expectation.js';
 import type { Subject } from '../../src/subject/protocol.js';
+import { listPlannedStop } from '../shared/processes/actions.js';
 import type { ProcessManager, Service } from '../shared/processes/manager.js';
-import { describeProcessStatus } from '../shared/processes/status.js';
 import { ACTIONS } from './actions.js';
 import { CAUSES } from './causes.js';
 import { REDIS_HEALTH_CHECKS } from './checks.js';
@@ -67,8 +67,4 @@ export function createRedisSubject(name: string, manager: ProcessManager): Subje
 
 /** Lists planned stops, which are processes that their host reports as stopped by request. */
 const listExpectations = ({ servers, sentinels }: RedisState): readonly Expectation[] =>
-  [...servers, ...sentinels].flatMap(({ name, witness }) =>
-    witness.known && witness.value.state === 'exited' && witness.value.stoppedByRequest
-      ? [{ kind: 'planned-stop', target: name, reason: `${name} ${describeProcessStatus(witness.value)}` }]
-      : [],
-  );
+  [...servers, ...sentinels].flatMap(({ name, witness }) => listPlannedStop(name, witness));

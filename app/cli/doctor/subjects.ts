@@ -1,5 +1,5 @@
 import type { Finding } from '../../../src/domain/finding.js';
-import type { HostSettings } from '../../../src/subject/settings.js';
+import { openHosts } from '../../config/hosts.js';
 import type { FleetSubject } from '../../config/subject.js';
 import { getConnectionDeps, loadOnboarding } from '../discovery-options.js';
 import { coverageFinding } from './coverage.js';
@@ -38,12 +38,14 @@ const credentialsFinding = (subject: FleetSubject): Promise<Finding> =>
 
 async function checkSubject(subject: FleetSubject): Promise<readonly Finding[]> {
   const { env } = process;
-  const hosts: readonly HostSettings[] = subject.hosts;
-  const [service, ofHosts] = await Promise.all([
-    (await loadOnboarding(subject.type)).examine(subject, getConnectionDeps()),
+  const onboarding = await loadOnboarding(subject.type);
+  const hosts = onboarding.listHosts?.(subject) ?? subject.hosts;
+  const [service, ofHosts, ofNodes = []] = await Promise.all([
+    onboarding.examine(subject, getConnectionDeps()),
     hostFindings({ name: subject.name, hosts }, { path: env.PATH || '/usr/bin:/bin', env }),
+    onboarding.examineHosts?.(subject, openHosts(hosts, env)),
   ]);
   // A service that cannot be read is already reported, and a second attempt would only wait for the same timeouts.
   const isReadable = service.some(({ state }) => state === 'ok');
-  return [...service, ...(isReadable ? [await coverageFinding(subject)] : []), ...ofHosts];
+  return [...service, ...(isReadable ? [await coverageFinding(subject)] : []), ...ofHosts, ...ofNodes];
 }

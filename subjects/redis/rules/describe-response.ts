@@ -1,18 +1,13 @@
 import type { Call } from '../../../src/domain/diagnosis/query.js';
+import { describeProcessResponse } from '../../shared/processes/describe-response.js';
 import type { ProcessManager } from '../../shared/processes/manager.js';
-import { describeProcessStatus } from '../../shared/processes/status.js';
 
 /** Implements `Subject.describeAnswer` for responses from hosts and Sentinels. Other responses need no summary. */
 export const createResponseDescriber =
   (manager: ProcessManager) =>
   (call: Call, body: string): string | null => {
     if (call.kind === 'http') return call.path === '/SENTINEL/MASTERS' ? describeSentinelMasters(body) : null;
-    const answer = manager.read(call, body);
-    if (answer?.kind === 'status')
-      return typeof answer.status === 'string'
-        ? answer.status
-        : `${answer.node} ${describeProcessStatus(answer.status)}`;
-    return answer?.kind === 'log' ? (answer.end.lines.at(-1) ?? 'its log is empty') : null;
+    return describeProcessResponse(manager, call, body);
   };
 
 /** Summarises `SENTINEL MASTERS`, for example `mymaster is 10.0.1.4:6379 (master, s_down)`. */

@@ -1,7 +1,13 @@
 import { NOT_AVAILABLE } from '../../../src/domain/diagnosis/evidence.js';
 import type { Target } from '../../../src/domain/ids.js';
 import type { Assessment, CandidateCause } from '../../../src/subject/diagnosis-rule.js';
-import { assessDead, assessFrozen, assessStopped, assessUnreachable } from '../../shared/processes/assess.js';
+import {
+  assessDead,
+  assessFrozen,
+  assessStopped,
+  assessUnreachable,
+  buildPlannedStopOutcome,
+} from '../../shared/processes/assess.js';
 import { describeCrashLoop } from '../../shared/processes/crash-loop.js';
 import { describeProcessStatus } from '../../shared/processes/status.js';
 import { open, refuted, supported, tooEarly, undecided } from '../../shared/verdicts/assessment.js';
@@ -38,11 +44,7 @@ export function listNodeCandidates(node: Target, state: RedisState): readonly Re
       ...candidate('stopped-by-request', `${node} was stopped on purpose`, (facts) =>
         assessStopped(getNodeFacts(facts, node)),
       ),
-      outcome: {
-        conclusion: 'expected',
-        expectation: 'planned-stop',
-        why: `${node} was stopped by request; the operator who stopped it should restart it`,
-      },
+      outcome: buildPlannedStopOutcome(node),
     },
     {
       ...candidate('process-frozen', `the ${node} process is frozen`, (facts) =>

@@ -1,5 +1,5 @@
 import { type EvidenceId, type Instant, msBetween, type Target } from '../../../src/domain/ids.js';
-import type { Assessment } from '../../../src/subject/diagnosis-rule.js';
+import type { Assessment, CandidateOutcome } from '../../../src/subject/diagnosis-rule.js';
 import { open, refuted, supported, tooEarly } from '../verdicts/assessment.js';
 import { describeCrashLoop } from './crash-loop.js';
 import type { ReportedFact } from './reported.js';
@@ -81,3 +81,10 @@ export function assessStopped({ node, host }: Pick<NodeFacts, 'node' | 'host'>):
   const isStopped = host.value.state === 'exited' && host.value.stoppedByRequest;
   return isStopped ? supported(0.97, words, { for: [host.id] }) : refuted(words, { against: [host.id] });
 }
+
+/** Returns the way that a ticket ends when its node was stopped deliberately. */
+export const buildPlannedStopOutcome = (node: Target): CandidateOutcome => ({
+  conclusion: 'expected',
+  expectation: 'planned-stop',
+  why: `${node} was stopped by request; the operator who stopped it should restart it`,
+});

@@ -1,6 +1,7 @@
 import type { ShellCall } from '../../../src/domain/diagnosis/query.js';
 import { buildContainerClassifiers, RESUME_COMMAND } from './containers/classifiers.js';
 import { getContainerStatus, parseContainers } from './containers/show.js';
+import { buildProcessStatesCommand } from './kernel.js';
 import { type ProcessCommands, type ProcessManager, type Service, splitNonEmptyLines } from './manager.js';
 
 export interface ContainerManagerOptions {
@@ -16,7 +17,7 @@ export interface ContainerManagerOptions {
 /** Creates a process manager for Docker and Podman containers, which accept the same commands. */
 export function createContainerManager({ services, programs }: ContainerManagerOptions): ProcessManager {
   const show = (containers: readonly Service[]) =>
-    `ps -o pid=,stat= -C ${programs.join()}; ${getEngineCommand(containers[0])} inspect --type container --format '${INSPECT_FORMAT}' ${containers.map(({ name }) => name).join(' ')}`;
+    `${buildProcessStatesCommand(programs)}; ${getEngineCommand(containers[0])} inspect --type container --format '${INSPECT_FORMAT}' ${containers.map(({ name }) => name).join(' ')}`;
   const commandsFor = (service: Service): ProcessCommands => {
     const { host, name } = service;
     const engine = getEngineCommand(service);

@@ -12,6 +12,13 @@ const SIGNALS: Readonly<Record<number, string>> = {
 
 export const getSignalName = (number: number): string => SIGNALS[number] ?? `signal ${number}`;
 
+/**
+ * Builds the command that lists the state of these programs' processes. Without programs, it lists every process that a signal has
+ * stopped.
+ */
+export const buildProcessStatesCommand = (programs: readonly string[]): string =>
+  programs.length > 0 ? `ps -o pid=,stat= -C ${programs.join()}` : 'ps -e -o pid=,stat= | grep T';
+
 /** Extracts each process's state letters from `ps -o pid=,stat=` lines anywhere in the output. */
 export const parseProcessStates = (output: string): ReadonlyMap<number, string> =>
   new Map([...output.matchAll(/^ *(\d+) +(\S+)$/gm)].map(([, pid, letters = '']) => [Number(pid), letters]));

@@ -17,6 +17,8 @@ export interface ProcessStatus {
   readonly starts: number | null;
   /** Set if the process has exited and will soon be restarted automatically. */
   readonly startsAgain?: true;
+  /** Set if the last start failed before the main process ran. */
+  readonly failedToStart?: true;
   /** Whether the data directory is non-empty. Omitted if the host does not report it. */
   readonly hasData?: boolean;
   /** Path of the process's own log file. Omitted if none is known. */
@@ -24,7 +26,9 @@ export interface ProcessStatus {
 }
 
 /** Describes a status, for example `running (pid 4711)`, `exited 137, died` or `exited 0, stopped by request`. */
-export function describeProcessStatus({ state, pid, exitCode, stoppedByRequest }: ProcessStatus): string {
+export function describeProcessStatus(status: ProcessStatus): string {
+  const { state, pid, exitCode, stoppedByRequest, failedToStart } = status;
+  if (failedToStart) return 'failed to start';
   if (state !== 'exited') return `${state} (pid ${pid ?? '-'})`;
   return `exited ${exitCode ?? '-'}, ${stoppedByRequest ? 'stopped by request' : 'died'}`;
 }

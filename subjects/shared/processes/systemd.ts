@@ -1,4 +1,5 @@
 import type { ShellCall } from '../../../src/domain/diagnosis/query.js';
+import { buildProcessStatesCommand } from './kernel.js';
 import {
   type LogTail,
   type ProcessCommands,
@@ -8,7 +9,7 @@ import {
   splitNonEmptyLines,
 } from './manager.js';
 import { buildSystemctlClassifiers } from './systemd/classifiers.js';
-import { type LogFileResolver, parseUnitStatus } from './systemd/show.js';
+import { type LogFileResolver, parseUnitStatus, START_ATTEMPT_PROPERTY } from './systemd/show.js';
 
 export interface SystemdOptions {
   /** Returns the currently known units that run nodes. */
@@ -19,12 +20,16 @@ export interface SystemdOptions {
    */
   readonly programsOf: (units: readonly Service[]) => readonly string[];
   readonly logFileOf: LogFileResolver;
+  /** Also queries when a unit was last asked to start, which reveals a start that failed before the main process ran. */
+  readonly detectsFailedStarts?: true;
 }
 
 /** Creates a process manager for systemd units. Supports systemd 219 and later. */
-export function createSystemdManager({ services, programsOf, logFileOf }: SystemdOptions): ProcessManager {
+export function createSystemdManager(options: SystemdOptions): ProcessManager {
+  const { services, programsOf, logFileOf } = options;
+  const extra = options.detectsFailedStarts ? [START_ATTEMPT_PROPERTY] : [];
   const show = (units: readonly Service[], properties: readonly string[]) =>
-    buildShowUnitsCommand({ units, programs: programsOf(units), properties });
+    buildShowUnitsCommand({ units, programs: programsOf(units), properties: [...properties, ...extra] });
   const commandsFor = (service: Service): ProcessCommands => {
     const { host, name, sudo } = service;
     const on = (command: string): ShellCall => ({ kind: 'shell', host, command });
@@ -105,7 +110,7 @@ interface ShowUnitsOptions {
  * exact command text, so it must not change.
  */
 const buildShowUnitsCommand = ({ units, programs, properties }: ShowUnitsOptions): string =>
-  `ps -o pid=,stat= -C ${programs.join()}; TZ=UTC systemctl${getUserFlag(units[0])} show ${units.map(({ name }) => name).join(' ')} -p ${properties.join()}`;
+  `${buildProcessStatesCommand(programs)}; TZ=UTC systemctl${getUserFlag(units[0])} show ${units.map(({ name }) => name).join(' ')} -p ${properties.join()}`;
 
 /** Returns the `--user` flag for a user unit. The user's own systemd instance is queried without `sudo`. */
 export const getUserFlag = (unit: { readonly systemd?: 'system' | 'user' } | undefined): string =>

@@ -1,7 +1,7 @@
 import type { Target } from '../../../src/domain/ids.js';
 import type { Action } from '../../../src/subject/action.js';
 import type { CheckVerdict } from '../../../src/subject/health-check.js';
-import { describeRepeatedExit } from '../../shared/processes/crash-loop.js';
+import { explainRepeatedExit } from '../../shared/processes/actions.js';
 import { allOf, no, unknown, yes } from '../../shared/verdicts/verdict.js';
 import { getProcessCommands } from '../processes.js';
 import { findPdMember, findStore, getProcessStatus } from '../state/lookup.js';
@@ -16,7 +16,7 @@ export const startStore: Action<TikvState> = {
   cures: ['process-dead'],
   precondition: (state, target) =>
     findStore(state, target) ? checkProcessDied(state, target) : no(`${target} is not a store in this cluster`),
-  requiresApproval: explainRepeatedExit,
+  requiresApproval: (state, target, runs) => explainRepeatedExit(target, getProcessStatus(state, target), runs),
   call: (target, state) => getProcessCommands(state, target).start,
   inverse: () => RESTORATIVE,
   isDone: (state, target) =>
@@ -38,7 +38,7 @@ export const startPdMember: Action<TikvState> = {
     findPdMember(state, target)
       ? allOf(checkProcessDied(state, target), hasItsData(state, target))
       : no(`${target} is not a PD member of this cluster`),
-  requiresApproval: explainRepeatedExit,
+  requiresApproval: (state, target, runs) => explainRepeatedExit(target, getProcessStatus(state, target), runs),
   call: (target, state) => getProcessCommands(state, target).start,
   inverse: () => RESTORATIVE,
   isDone: (state, target) =>
@@ -47,18 +47,6 @@ export const startPdMember: Action<TikvState> = {
       : unknown(`no process status for ${target}: it is not a PD member`),
   timeoutMs: 30_000,
 };
-
-/**
- * Requires approval if the process is in a crash loop. It would crash again after another start, so an operator must
- * investigate first.
- */
-function explainRepeatedExit(state: TikvState, target: Target, runs: number): string | null {
-  const witness = getProcessStatus(state, target);
-  const words = witness.known
-    ? describeRepeatedExit(witness.value, Math.max(witness.value.starts ?? 1, 1 + runs))
-    : null;
-  return words && `${target} was ${words}: another restart needs a person`;
-}
 
 /**
  * Checks that the PD member still has its data. A member that starts without it has forgotten its earlier votes and

@@ -1,6 +1,10 @@
 import { findLineSuffix, type HostAccess, type HostServices } from '../manager.js';
 import { getUserFlag } from '../systemd.js';
 
+/** Returns the `systemctl` arguments that sudo has to allow. */
+const getRepairArguments = (services: readonly string[]): readonly string[] =>
+  services.flatMap((unit) => [`start ${unit}`, `kill --signal=CONT ${unit}`]);
+
 export function buildSystemdAccessCommand(host: HostServices): string {
   const { services, sudo } = host;
   const manager = getUserFlag(host);
@@ -10,7 +14,9 @@ export function buildSystemdAccessCommand(host: HostServices): string {
   );
   const [first] = services;
   const journal = first ? [`journalctl${manager} -q -n 1 -u ${first} >/dev/null 2>&1 && echo 'journal yes'`] : [];
-  const starts = services.map((unit) => `sudo -n -l systemctl start ${unit} >/dev/null 2>&1 && echo 'start ${unit}'`);
+  const starts = getRepairArguments(services).map(
+    (repair) => `sudo -n -l systemctl ${repair} >/dev/null 2>&1 && echo '${repair}'`,
+  );
   const known = ['echo "user $(id -un)"', 'echo "manager $(cat /proc/1/comm)"', ...states, ...journal];
   return [...known, ...(sudo ? starts : []), 'true'].join('; ');
 }
@@ -22,7 +28,7 @@ export function parseSystemdAccess({ services, sudo }: HostServices, output: str
   const states = services.map((unit) => ({ unit, state: findLineSuffix(output, `unit ${unit} ActiveState=`) }));
   const readsJournal = output.includes('journal yes\n');
   const missing = states.filter(({ state }) => state === null || state === 'inactive').map(({ unit }) => unit);
-  const kept = sudo ? services.find((unit) => !output.includes(`start ${unit}\n`)) : undefined;
+  const kept = sudo ? getRepairArguments(services).find((repair) => !output.includes(`${repair}\n`)) : undefined;
   return {
     seen: [
       ...seen,
@@ -44,5 +50,5 @@ function getAccessAdvice({ manager, missing, readsJournal, kept }: AccessProblem
   if (manager !== 'systemd') return 'Medic can only read units on hosts that run systemd';
   if (missing.length > 0) return `is ${missing.join(', ')} the name of a systemd unit on this host?`;
   if (!readsJournal) return 'add the user to the systemd-journal group';
-  return kept === undefined ? null : `allow the user to run \`systemctl start ${kept}\` with passwordless sudo`;
+  return kept === undefined ? null : `allow the user to run \`systemctl ${kept}\` with passwordless sudo`;
 }

@@ -35,6 +35,8 @@ function buildStatus(properties: Properties, letters: ReadonlyMap<number, string
   const load = properties.get('LoadState');
   if (load !== 'loaded') return `its unit is ${load ?? 'unknown'}`;
   const startedAt = parseTimestamp(properties, 'ExecMainStartTimestamp');
+  const failedStart = startedAt === null ? getFailedStart(properties) : null;
+  if (failedStart) return failedStart;
   if (startedAt === null) return 'systemd has no record of its unit running: it was stopped manually or never started';
   const pid = Number(properties.get('MainPID') ?? 0);
   const ran = { startedAt, starts: countStarts(properties) };
@@ -53,6 +55,32 @@ function buildStatus(properties: Properties, letters: ReadonlyMap<number, string
   };
 }
 
+/** The time at which systemd last began to start a unit. */
+export const START_ATTEMPT_PROPERTY = 'InactiveExitTimestamp';
+
+/**
+ * Returns the status of a unit whose start failed before it had a main process. That happens when `ExecStartPre` fails, or when a
+ * forking daemon rejects its configuration.
+ */
+function getFailedStart(properties: Properties): ProcessStatus | null {
+  const attemptedAt = parseTimestamp(properties, START_ATTEMPT_PROPERTY);
+  const starts = countStarts(properties);
+  const isRetrying = properties.get('ActiveState') === 'activating' && (starts ?? 1) > 1;
+  if (attemptedAt === null || (properties.get('ActiveState') !== 'failed' && !isRetrying)) return null;
+  return {
+    state: 'exited',
+    stoppedByRequest: false,
+    failedToStart: true,
+    pid: null,
+    startedAt: attemptedAt,
+    finishedAt: attemptedAt,
+    exitCode: null,
+    signal: null,
+    starts,
+    ...(isRetrying ? { startsAgain: true } : {}),
+  };
+}
+
 function countStarts(properties: Properties): number | null {
   const restarts = properties.get('NRestarts');
   return restarts === undefined ? null : 1 + Number(restarts);
@@ -60,11 +88,12 @@ function countStarts(properties: Properties): number | null {
 
 /**
  * Checks whether a unit was stopped deliberately. systemd reports `inactive` after a stop or an exit with code 0, and
- * `failed` after any other exit. A stop that takes too long also fails, with the result `timeout`. That is the only
- * timeout that a TiUP unit has.
+ * `failed` after any other exit. A stop that takes too long also fails, with the result `timeout`. A unit that
+ * systemd is about to restart after a timeout was not stopped.
  */
 const wasStopped = (properties: Properties): boolean =>
-  properties.get('ActiveState') === 'inactive' || properties.get('Result') === 'timeout';
+  properties.get('ActiveState') === 'inactive' ||
+  (properties.get('Result') === 'timeout' && properties.get('ActiveState') !== 'activating');
 
 /** `CLD_EXITED` from wait(2). Other codes mean that a signal ended the process. */
 const CLD_EXITED = '1';

@@ -1,0 +1,29 @@
+import type { Target } from '../../src/domain/ids.js';
+import type { Action } from '../../src/subject/action.js';
+import { buildResumeAction, buildStartAction, type ProcessLookup } from '../shared/processes/actions.js';
+import { getProcessCommands } from './processes.js';
+import { findNode, getProcessStatus } from './state/nodes.js';
+import type { ServiceState } from './state.js';
+
+const PROCESSES: ProcessLookup<ServiceState> = { getStatus: getProcessStatus, getCommands: getProcessCommands };
+const START = buildStartAction(PROCESSES);
+
+export const ACTIONS: readonly Action<ServiceState>[] = [
+  {
+    ...START,
+    name: 'start-node',
+    requiresApproval: (state, target, runs) =>
+      explainMissingData(state, target) ?? START.requiresApproval(state, target, runs),
+    // `systemctl start` waits until the service is ready, which systemd allows 90 seconds for by default.
+    timeoutMs: 100_000,
+  },
+  buildResumeAction(PROCESSES),
+];
+
+/** A node that starts without its data may initialise an empty store, and then serve or replicate it. */
+function explainMissingData(state: ServiceState, target: Target): string | null {
+  const [directory] = findNode(state, target)?.emptyDataDirs ?? [];
+  return directory
+    ? `the data directory ${directory} is missing or empty, so ${target} would start without its data`
+    : null;
+}

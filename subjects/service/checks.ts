@@ -1,0 +1,50 @@
+import type { HealthCheck } from '../../src/subject/health-check.js';
+import { broken, checkEach, type Finding, PASSED, unknownWithout } from '../shared/verdicts/check.js';
+import {
+  describeOutage,
+  describePortProblem,
+  describeProcessProblem,
+  describeRestarts,
+  isRestarting,
+} from './state/nodes.js';
+import type { ServiceNode, ServiceState } from './state.js';
+
+interface NodeCheck {
+  readonly name: string;
+  readonly title: string;
+  readonly source: 'process' | 'connection';
+  readonly describeProblem: (node: ServiceNode) => string | null;
+}
+
+/** Builds a check of every node. A failure is critical if fewer nodes remain than must stay up, or if none remains. */
+const defineCheck = ({ name, title, source, describeProblem }: NodeCheck): HealthCheck<ServiceState> => ({
+  name,
+  title,
+  use: 'files',
+  explainsUnknown: true,
+  check({ nodes, minUp }) {
+    const remaining = nodes.filter((node) => describeOutage(node) === null).length;
+    const severity = remaining < Math.max(minUp, 1) ? 'critical' : 'high';
+    return checkEach(name, nodes, (node): Finding => {
+      if (!node[source].known) return unknownWithout(node[source]);
+      const problem = describeProblem(node);
+      return problem === null ? PASSED : broken(severity, problem);
+    });
+  },
+});
+
+/** The checks that every service has without configuration. */
+export const SERVICE_HEALTH_CHECKS: readonly HealthCheck<ServiceState>[] = [
+  defineCheck({
+    name: 'process-running',
+    title: "every node's process is running",
+    source: 'process',
+    describeProblem: (node) => (isRestarting(node) ? describeRestarts(node) : describeProcessProblem(node)),
+  }),
+  defineCheck({
+    name: 'port-open',
+    title: 'every node accepts connections',
+    source: 'connection',
+    describeProblem: describePortProblem,
+  }),
+];

@@ -1,0 +1,26 @@
+import type { ShellCall } from '../../src/domain/diagnosis/query.js';
+import { quote } from '../../src/host/quote.js';
+import type { NodeLayout } from './state.js';
+
+/** Quotes a path only if it needs quotes, because people read these commands. */
+export const formatPath = (path: string): string => (/^[\w@+./-]+$/.test(path) ? path : quote(path));
+
+const buildQueries = ({ host, hasHostAccess }: NodeLayout, commands: readonly string[]): readonly ShellCall[] =>
+  hasHostAccess ? commands.map((command) => ({ kind: 'shell', host, command })) : [];
+
+export const listLogQueries = (node: NodeLayout): readonly ShellCall[] =>
+  buildQueries(
+    node,
+    node.logFiles.map((file) => `tail -n 50 ${formatPath(file)}`),
+  );
+
+/** The queries leave out comments and empty lines, which make up most of a packaged configuration file. */
+export const listConfigQueries = (node: NodeLayout): readonly ShellCall[] =>
+  buildQueries(
+    node,
+    node.configFiles.map((file) => `grep -nEv '^[[:space:]]*(#|$)' ${formatPath(file)}`),
+  );
+
+/** Returns one query for the free space of all data directories, or none if the node has none. */
+export const listDiskQueries = (node: NodeLayout): readonly ShellCall[] =>
+  buildQueries(node, node.dataDirs.length > 0 ? [`df -Pk ${node.dataDirs.map(formatPath).join(' ')}`] : []);

@@ -1,0 +1,46 @@
+import { formatAddress } from '../../src/subject/address.js';
+import type { HostSettings } from '../../src/subject/settings.js';
+import { buildService } from '../shared/processes/build-service.js';
+import type { NodeSettings, ServiceSettings } from './settings.js';
+import type { NodeLayout, ServiceLayout } from './state.js';
+
+/** Lists the nodes with the subject's defaults applied. A node's own `unit` or `container` replaces both defaults. */
+export function listNodeSettings(settings: ServiceSettings): readonly NodeSettings[] {
+  const { hosts, unit, container, port, logFiles, configFiles, dataDirs } = settings;
+  const nodes: readonly NodeSettings[] = settings.nodes ?? hosts.map(({ name }) => ({ name, host: name }));
+  return nodes.map((node) => ({
+    port,
+    logFiles,
+    configFiles,
+    dataDirs,
+    ...((node.unit ?? node.container) ? {} : { unit, container }),
+    ...node,
+  }));
+}
+
+/** Resolves validated settings into the description that the cluster state stores. */
+export function buildLayout(settings: ServiceSettings): ServiceLayout {
+  const nodes = listNodeSettings(settings).flatMap((node) => {
+    const host = settings.hosts.find(({ name }) => name === node.host);
+    return host ? [buildNodeLayout(node, host)] : [];
+  });
+  return { name: settings.name, minUp: settings.minUp ?? nodes.length - 1, nodes };
+}
+
+function buildNodeLayout(node: NodeSettings, host: HostSettings): NodeLayout {
+  const { name, role = 'node', port, logFiles = [], configFiles = [], dataDirs = [] } = node;
+  const processName = node.unit ?? node.container;
+  const hasHostAccess = host.transport !== 'none';
+  return {
+    name,
+    role,
+    host: host.name,
+    hostname: host.address,
+    hasHostAccess,
+    ...(port === undefined ? {} : { port, address: formatAddress({ host: host.address, port: String(port) }) }),
+    ...(hasHostAccess && processName ? { service: buildService(host, { node: name, name: processName }) } : {}),
+    logFiles,
+    configFiles,
+    dataDirs,
+  };
+}

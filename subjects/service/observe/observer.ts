@@ -1,0 +1,102 @@
+import { NOT_AVAILABLE } from '../../../src/domain/diagnosis/evidence.js';
+import { instant, type Target } from '../../../src/domain/ids.js';
+import { gap, known, type Reading } from '../../../src/domain/monitor/reading.js';
+import type { SubjectObserver } from '../../../src/subject/observer.js';
+import type { OpenDeps } from '../../../src/subject/type.js';
+import { hasDied } from '../../shared/processes/actions.js';
+import { observeProcesses } from '../../shared/processes/observe.js';
+import { createProcessManager } from '../processes.js';
+import { PROFILES } from '../profiles.js';
+import { describeOutage } from '../state/nodes.js';
+import type { Connection, NodeLayout, ServiceLayout, ServiceNode, ServiceState } from '../state.js';
+import { findEmptyDataDirs } from './data-dirs.js';
+import { probePort } from './port.js';
+import { countRestarts, NO_RESTARTS, type RestartHistory } from './restarts.js';
+
+export type ServiceObserverDeps = Pick<OpenDeps, 'hosts' | 'profile' | 'now'>;
+
+/** Timeout for a host query, which has to allow for an SSH login. */
+export const HOST_QUERY_TIMEOUT_MS = 8_000;
+
+/**
+ * Creates the observer of a service. Ports are probed in every sample. Hosts are polled too, because the port of a frozen process stays
+ * open, but less often while their nodes look healthy.
+ */
+export function createServiceObserver(layout: ServiceLayout, deps: ServiceObserverDeps): SubjectObserver<ServiceState> {
+  const { hosts, now, profile } = deps;
+  const { hostPollMs, stableMs } = PROFILES[profile];
+  const latest = new Map<Target, ServiceNode>();
+  const restarts = new Map<Target, RestartHistory>();
+
+  function needsPoll({ name }: NodeLayout, connection: Reading<Connection>): boolean {
+    const before = latest.get(name);
+    if (!before?.process.known || before.recentRestarts > 0 || describeOutage({ ...before, connection }) !== null)
+      return true;
+    return Math.abs(now() - Date.parse(before.process.observedAt)) >= hostPollMs;
+  }
+
+  async function observeHost(nodes: readonly NodeLayout[], isForTicket: boolean, signal?: AbortSignal) {
+    const probed = await Promise.all(nodes.map(async (node) => ({ ...node, connection: await probeNode(node, deps) })));
+    const isDue = isForTicket || probed.some((node) => node.service && needsPoll(node, node.connection));
+    const getStatus = await observeProcesses({
+      manager: createProcessManager({ nodes: isDue ? nodes : [] }),
+      hosts,
+      clock: now,
+      timeoutMs: HOST_QUERY_TIMEOUT_MS,
+      signal,
+      otherwise: `${NOT_AVAILABLE}${nodes[0]?.hasHostAccess ? 'no `unit` or `container` is set' : 'Medic has no access to the host'}`,
+    });
+    return probed.map((node): ServiceNode => {
+      const process = (isDue ? undefined : latest.get(node.name)?.process) ?? getStatus(node.name);
+      const history = countRestarts(restarts.get(node.name) ?? NO_RESTARTS, process, { nowMs: now(), stableMs });
+      const observed = { ...node, process, recentRestarts: process.known ? history.recent : 0 };
+      restarts.set(node.name, history);
+      latest.set(node.name, observed);
+      return observed;
+    });
+  }
+
+  async function withDataDirs(node: ServiceNode, signal?: AbortSignal): Promise<ServiceNode> {
+    const host = hosts.get(node.host);
+    if (!host || node.dataDirs.length === 0 || !node.process.known || !hasDied(node.process.value)) return node;
+    return {
+      ...node,
+      emptyDataDirs: await findEmptyDataDirs(node, host, { timeoutMs: HOST_QUERY_TIMEOUT_MS, signal }),
+    };
+  }
+
+  return {
+    async observe(tier, signal, proving) {
+      const at = instant(now());
+      const byHost = [...new Set(layout.nodes.map(({ host }) => host))].map((name) => {
+        const nodes = layout.nodes.filter(({ host }) => host === name);
+        const isForTicket = proving ? nodes.some((node) => node.name === proving.target) : tier === 'placement';
+        return observeHost(nodes, isForTicket, signal);
+      });
+      const observed = new Map((await Promise.all(byHost)).flat().map((node) => [node.name, node]));
+      const nodes = layout.nodes.flatMap(({ name }) => observed.get(name) ?? []);
+      return {
+        ...layout,
+        at,
+        nodes: tier === 'placement' ? await Promise.all(nodes.map((node) => withDataDirs(node, signal))) : nodes,
+      };
+    },
+    http: async () => ({
+      status: null,
+      body: '',
+      failure: 'run `curl` on the host of a node instead',
+      sent: false,
+      node: null,
+    }),
+    close: async () => {},
+  };
+}
+
+async function probeNode(
+  { hostname, port }: NodeLayout,
+  { now, profile }: ServiceObserverDeps,
+): Promise<Reading<Connection>> {
+  const origin = { at: instant(now()), source: 'TCP probe' };
+  if (port === undefined) return gap(`${NOT_AVAILABLE}no \`port\` is set`, origin);
+  return known(await probePort(hostname, port, PROFILES[profile].watch.requestMs), origin);
+}

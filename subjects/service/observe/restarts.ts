@@ -1,0 +1,28 @@
+import type { Reading } from '../../../src/domain/monitor/reading.js';
+import type { ProcessStatus } from '../../shared/processes/status.js';
+
+/** A node's automatic restarts, as counted between samples. */
+export interface RestartHistory {
+  /** The service manager's count of starts in the last sample that had one. */
+  readonly starts: number | null;
+  readonly recent: number;
+  /** When the count last rose, by Medic's clock. */
+  readonly lastRestartMs: number;
+}
+
+export const NO_RESTARTS: RestartHistory = { starts: null, recent: 0, lastRestartMs: 0 };
+
+/** Counts the restarts that follow each other within `stableMs`. A manual start resets the service manager's count, and this one. */
+export function countRestarts(
+  history: RestartHistory,
+  process: Reading<ProcessStatus>,
+  { nowMs, stableMs }: { readonly nowMs: number; readonly stableMs: number },
+): RestartHistory {
+  // After a gap in the readings, it is not known when the restarts happened.
+  if (!process.known) return { ...history, starts: null };
+  const { starts, stoppedByRequest } = process.value;
+  const added = starts === null || history.starts === null ? 0 : starts - history.starts;
+  if (added < 0 || stoppedByRequest) return { ...NO_RESTARTS, starts };
+  const recent = nowMs - history.lastRestartMs > stableMs ? 0 : history.recent;
+  return { starts, recent: recent + added, lastRestartMs: added > 0 ? nowMs : history.lastRestartMs };
+}

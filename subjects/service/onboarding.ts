@@ -1,0 +1,99 @@
+import { MedicError } from '../../src/domain/errors.js';
+import { type Finding, fix, ok, unreachable } from '../../src/domain/finding.js';
+import { instant } from '../../src/domain/ids.js';
+import { gap, known } from '../../src/domain/monitor/reading.js';
+import { formatCountWithNoun } from '../../src/domain/render/narrative.js';
+import { runAndCollect } from '../../src/host/collect.js';
+import type { Host } from '../../src/host/host.js';
+import type { Onboarding } from '../../src/subject/onboarding.js';
+import { formatPath } from './commands.js';
+import { buildLayout } from './layout.js';
+import { HOST_QUERY_TIMEOUT_MS } from './observe/observer.js';
+import { probePort } from './observe/port.js';
+import { PROFILES } from './profiles.js';
+import type { ServiceSettings } from './settings.js';
+import type { NodeLayout, ServiceLayout } from './state.js';
+
+/** Checks a service for `medic up` and `medic doctor`. A service cannot be discovered, so it has no command-line flags. */
+export const SERVICE_ONBOARDING: Onboarding<ServiceSettings> = {
+  unreadable: 'MEDIC_SERVICE_UNREADABLE',
+  fromCommandLine: rejectDiscovery,
+  sketch: rejectDiscovery,
+  async meet(settings, { now }) {
+    const { state, seen } = await checkPorts(buildLayout(settings));
+    const origin = { at: instant(now()), source: 'TCP probe' };
+    return state === 'ok' ? known(seen, origin) : gap(seen, origin);
+  },
+  credentials: async () => {},
+  listHosts(settings) {
+    const services = buildLayout(settings).nodes.flatMap(({ service }) => service ?? []);
+    return settings.hosts.map((host) => ({
+      ...host,
+      services: services.filter((service) => service.host === host.name).map(({ name }) => name),
+    }));
+  },
+  examine: async (settings) => [await checkPorts(buildLayout(settings))],
+  async examineHosts(settings, hosts) {
+    const { name, nodes } = buildLayout(settings);
+    const findings = nodes.map((node) => {
+      const host = hosts.get(node.host);
+      return host
+        ? checkNodeAccess(`${name} node ${node.name}`, node, { host, repairs: settings.autonomy !== 'observe' })
+        : [];
+    });
+    return (await Promise.all(findings)).flat();
+  },
+};
+
+function rejectDiscovery(): never {
+  throw new MedicError(
+    'MEDIC_USAGE',
+    'a service cannot be discovered',
+    'Describe it in medic.yaml: see docs/services.md.',
+  );
+}
+
+async function checkPorts({ name, nodes, minUp }: ServiceLayout): Promise<Finding> {
+  const failures = await Promise.all(
+    nodes.map(async ({ name: node, hostname, port, address }) => {
+      const connection = port === undefined ? null : await probePort(hostname, port, PROFILES.real.watch.requestMs);
+      return connection && connection.kind !== 'open' ? [`${node} at ${address}: ${connection.reason}`] : [];
+    }),
+  );
+  const seen = [`${formatCountWithNoun(nodes.length, 'node')}, ${minUp} must stay up`, ...failures.flat()].join('; ');
+  return (failures.flat().length === 0 ? ok : unreachable)(`${name} nodes`, seen);
+}
+
+/** Checks the paths that a node declares, and whether a repair could run. An unreachable host is reported by the host check. */
+async function checkNodeAccess(
+  check: string,
+  { logFiles, configFiles, dataDirs, service }: NodeLayout,
+  { host, repairs }: { readonly host: Host; readonly repairs: boolean },
+): Promise<readonly Finding[]> {
+  const files = [...logFiles, ...configFiles];
+  const needsRoot = repairs && service && !service.sudo && !service.engine && !service.systemd;
+  const tests = [
+    ...files.map((file) => ({
+      test: `test -f ${formatPath(file)} -a -r ${formatPath(file)}`,
+      advice: `${file} is missing or not readable: correct the path, or add the user to the file's group (often adm)`,
+    })),
+    ...dataDirs.map((directory) => ({
+      test: `! LC_ALL=C ls -d ${formatPath(directory)} 2>&1 | grep -q 'No such file'`,
+      advice: `the data directory ${directory} does not exist`,
+    })),
+    ...(needsRoot
+      ? [{ test: 'test "$(id -u)" = 0', advice: `only root can start ${service.name}: set \`sudo: true\` on the host` }]
+      : []),
+  ];
+  if (tests.length === 0) return [];
+  const command = tests.map(({ test }, index) => `${test} || echo "failed ${index}"`).join('; ');
+  const { outcome, output } = await runAndCollect(host, {
+    command,
+    timeoutMs: 2 * HOST_QUERY_TIMEOUT_MS,
+    maxBytes: 4_096,
+  });
+  if (outcome.exitCode !== 0) return [];
+  const failed = tests.filter((_, index) => output.split('\n').includes(`failed ${index}`));
+  if (failed.length > 0) return [fix(check, failed.map(({ advice }) => advice).join('; '))];
+  return [ok(check, `${formatCountWithNoun(files.length, 'file')} readable`)];
+}

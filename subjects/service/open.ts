@@ -1,0 +1,60 @@
+import { NOT_AVAILABLE } from '../../src/domain/diagnosis/evidence.js';
+import type { Target } from '../../src/domain/ids.js';
+import { parseAddress } from '../../src/subject/address.js';
+import type { OpenDeps, OpenSubject, SubjectRules } from '../../src/subject/type.js';
+import { SERVICE_API } from './command-classifiers.js';
+import { buildLayout } from './layout.js';
+import { createServiceObserver } from './observe/observer.js';
+import type { ServiceSettings } from './settings.js';
+import type { ServiceLayout, ServiceState } from './state.js';
+import { createServiceSubject } from './subject.js';
+
+/** Opens a service for monitoring and repair. */
+export function openService(settings: ServiceSettings, deps: OpenDeps): OpenSubject<ServiceState> {
+  const layout = buildLayout(settings);
+  const observer = createServiceObserver(layout, deps);
+  let latest: ServiceState | null = null;
+  return {
+    subject: createServiceSubject(layout, () => latest),
+    observer: {
+      ...observer,
+      async observe(...args) {
+        latest = await observer.observe(...args);
+        return latest;
+      },
+    },
+    hosts: deps.hosts,
+    noHostReason: `${NOT_AVAILABLE}Medic has no access to ${deps.hosts.size === 0 ? 'the hosts' : 'this host'} of ${layout.name}`,
+    endpoints: () => listEndpoints(layout),
+    findNodeAt: (address) => findNodeByAddress(layout, address),
+  };
+}
+
+/** Opens a service from one recorded cluster state. */
+export function openRecorded(state: ServiceState): OpenSubject<ServiceState> {
+  const refusal = { status: null, body: '', failure: 'live queries are disabled in a what-if run', node: null };
+  return {
+    subject: createServiceSubject(state, () => state),
+    observer: { observe: async () => state, http: async () => refusal, close: async () => {} },
+    hosts: new Map(),
+    endpoints: () => listEndpoints(state),
+  };
+}
+
+/** Builds the command classifiers from medic.yaml alone. */
+export function loadOfflineRules(settings: ServiceSettings): SubjectRules {
+  const layout = buildLayout(settings);
+  const { commandClassifiers, httpClassifiers } = createServiceSubject(layout);
+  return { commandClassifiers, httpClassifiers, endpoints: listEndpoints(layout) };
+}
+
+const listEndpoints = ({ nodes }: ServiceLayout): Readonly<Record<string, string>> =>
+  Object.fromEntries(nodes.flatMap(({ address }) => (address ? [[address, SERVICE_API]] : [])));
+
+/** Finds a node by its name or address, or by its host if that host has only one node. */
+function findNodeByAddress({ nodes }: ServiceLayout, address: string): Target | null {
+  const exact = nodes.find((node) => node.address === address || node.name === address);
+  const { host } = parseAddress(address);
+  const [first, second] = nodes.filter((node) => node.hostname.toLowerCase() === host || node.host === host);
+  return exact?.name ?? (first && !second ? first.name : null);
+}

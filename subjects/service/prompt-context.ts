@@ -1,0 +1,39 @@
+import type { NodeLayout, ServiceLayout } from './state.js';
+
+const BACKGROUND = `This service is described in medic.yaml. Medic has no built-in knowledge of its software: use what you know about it, and confirm that with queries.
+
+- Medic observes each node's process through its service manager, connects to its port, and evaluates the team's own checks.
+- An open port does not show that a node works. The kernel accepts connections for a frozen process too.
+- Start a node that died, and resume one that is frozen. Leave a node that was stopped by request alone.
+- If a node fails to start or keeps crashing, another start will not help. Find the deciding line in its log and escalate with it.
+- Query a node with shell commands on its host. \`curl\` may read /health, /metrics and /status on a node's port.
+- A step that could stop a node is refused while another node is down, or if too few nodes would remain.
+- Commands that delete or overwrite anything in a data directory are refused.`;
+
+const MAX_LISTED_NODES = 20;
+
+/** Builds the background that a model needs, followed by the description of this service. */
+export function buildPromptContext({ name, minUp, nodes }: ServiceLayout): string {
+  if (nodes.length === 0) return BACKGROUND;
+  const omitted = nodes.length - MAX_LISTED_NODES;
+  return [
+    `${BACKGROUND}\n`,
+    `Of the ${nodes.length} nodes of ${name}, ${minUp} must stay up:`,
+    ...nodes.slice(0, MAX_LISTED_NODES).map(describeNode),
+    ...(omitted > 0 ? [`- ${omitted} more nodes are in the cluster state.`] : []),
+  ].join('\n');
+}
+
+function describeNode(node: NodeLayout): string {
+  const { name, role, host, hostname, address, service, hasHostAccess } = node;
+  const paths = { logs: node.logFiles, configuration: node.configFiles, data: node.dataDirs };
+  const facts = [
+    `role ${role}`,
+    `host ${host}${hasHostAccess ? '' : ' (no access)'}`,
+    `address ${address ?? hostname}`,
+    ...(service ? [`${service.engine ? `${service.engine} container` : 'unit'} ${service.name}`] : []),
+    ...(service?.sudo ? ['changes need `sudo -n`'] : []),
+    ...Object.entries(paths).flatMap(([label, list]) => (list.length > 0 ? [`${label} ${list.join(', ')}`] : [])),
+  ];
+  return `- ${name}: ${facts.join('; ')}`;
+}

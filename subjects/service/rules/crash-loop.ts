@@ -1,0 +1,67 @@
+import type { EvidenceId } from '../../../src/domain/ids.js';
+import type { Assessment, Facts } from '../../../src/subject/diagnosis-rule.js';
+import { parseVolumes } from '../../shared/host-diagnostics/volume.js';
+import type { NodeFacts } from '../../shared/processes/assess.js';
+import { describeCrashLoop } from '../../shared/processes/crash-loop.js';
+import { splitNonEmptyLines } from '../../shared/processes/manager.js';
+import { describeProcessStatus } from '../../shared/processes/status.js';
+import { open, refuted, supported } from '../../shared/verdicts/assessment.js';
+import { listDiskQueries, listLogQueries } from '../commands.js';
+import { getProcessCommands } from '../processes.js';
+import { describeRestarts, isRestarting } from '../state/nodes.js';
+import type { ServiceNode, ServiceState } from '../state.js';
+import { findErrorLine, findLastLine } from './log-errors.js';
+
+/** Describes why another start would not help, or returns `null` if nothing shows that. */
+export function describeFailingStarts(node: ServiceNode, { host }: NodeFacts): string | null {
+  if (!host.value || host.value.stoppedByRequest || host.value.state === 'paused') return null;
+  if (host.value.failedToStart) return `${node.name} failed to start`;
+  const crash = describeCrashLoop(host.value);
+  if (crash !== null) return `${node.name} was ${crash}`;
+  return isRestarting(node) ? describeRestarts(node) : null;
+}
+
+export function assessCrashLoop(facts: Facts<ServiceState>, node: ServiceNode, nodeFacts: NodeFacts): Assessment {
+  const { host } = nodeFacts;
+  if (!host.value) return open(0.2, host.why);
+  const failing = describeFailingStarts(node, nodeFacts);
+  if (failing === null)
+    return refuted(`the host shows ${node.name} ${describeProcessStatus(host.value)}`, { against: [host.id] });
+  const clues = [describeLog(facts, node), ...describeFullDisks(facts, node)];
+  return supported(0.95, [failing, ...clues.map(({ text }) => text)].join('; '), {
+    for: [host.id, ...clues.map(({ id }) => id)],
+  });
+}
+
+interface Clue {
+  readonly text: string;
+  readonly id: EvidenceId | null;
+}
+
+/** Quotes the deciding line. The journal or container log comes first, because a log file may end with errors of an earlier run. */
+function describeLog(facts: Facts<ServiceState>, node: ServiceNode): Clue {
+  const logs = [getProcessCommands(facts.state, node.name).log, ...listLogQueries(node)]
+    .flatMap((query) => facts.getResponse(query) ?? [])
+    .filter(({ evidence }) => evidence.exit === 0);
+  for (const [label, find] of [
+    ['its log', findErrorLine],
+    ['its last log line', findLastLine],
+  ] as const)
+    for (const { body, evidence } of logs) {
+      const line = find(splitNonEmptyLines(body));
+      if (line !== null) return { text: `${label}: ${line}`, id: evidence.id };
+    }
+  return { text: logs.length > 0 ? 'it logged nothing' : 'its log could not be read', id: null };
+}
+
+const FULL_DISK_FREE_RATIO = 0.01;
+
+const describeFullDisks = (facts: Facts<ServiceState>, node: ServiceNode): readonly Clue[] =>
+  listDiskQueries(node)
+    .flatMap((query) => facts.getResponse(query) ?? [])
+    .flatMap(({ body, evidence }) =>
+      parseVolumes(body)
+        .filter(({ free, size }) => free < FULL_DISK_FREE_RATIO * size)
+        .slice(0, 1)
+        .map(({ mount }) => ({ text: `its data disk ${mount} has less than 1% free`, id: evidence.id })),
+    );

@@ -1,0 +1,39 @@
+const FATAL = /\b(fatal|panic|emerg|crit|critical)\b/i;
+const ERROR = /error|exception|\b(err|failed|cannot|can't|unable|invalid|denied|no space)\b/i;
+
+/** Matches what systemd itself writes to a unit's journal. Those lines say that the process exited, but not why. */
+const SYSTEMD_LINE = / systemd\[\d+\]: /;
+const START_LINE = / systemd\[\d+\]: Start(ing|ed) /;
+const JOURNAL_PREFIX = /^\S+ +\d+ [\d:]{8} \S+ [^\s:]+: /;
+const MAX_LINE_CHARS = 300;
+
+/**
+ * Finds the log line that most likely explains an exit. That is the last fatal line, or else the last error, of the latest run that
+ * logged either.
+ */
+export function findErrorLine(lines: readonly string[]): string | null {
+  for (const run of splitRuns(lines).reverse()) {
+    const line = run.findLast((text) => FATAL.test(text)) ?? run.findLast((text) => ERROR.test(text));
+    if (line !== undefined) return shorten(line);
+  }
+  return null;
+}
+
+/** Returns the last line that the process itself wrote. */
+export function findLastLine(lines: readonly string[]): string | null {
+  const line = splitRuns(lines).flat().at(-1);
+  return line === undefined ? null : shorten(line);
+}
+
+function splitRuns(lines: readonly string[]): string[][] {
+  const runs: string[][] = [[]];
+  for (const line of lines) {
+    if (START_LINE.test(line)) runs.push([]);
+    else if (!SYSTEMD_LINE.test(line)) runs.at(-1)?.push(line.replace(JOURNAL_PREFIX, '').trim());
+  }
+  return runs;
+}
+
+/** Keeps both ends of a long line, because structured logs put the message near the start and the error at the end. */
+const shorten = (line: string): string =>
+  line.length <= MAX_LINE_CHARS ? line : `${line.slice(0, MAX_LINE_CHARS / 2)} … ${line.slice(-MAX_LINE_CHARS / 2)}`;

@@ -1,0 +1,95 @@
+import type { Target } from '../../../src/domain/ids.js';
+import type { Assessment, CandidateCause, Facts, RepairPlan } from '../../../src/subject/diagnosis-rule.js';
+import {
+  assessDead,
+  assessFrozen,
+  assessStopped,
+  assessUnreachable,
+  buildPlannedStopOutcome,
+  type NodeFacts,
+} from '../../shared/processes/assess.js';
+import { getReportedStatus } from '../../shared/processes/reported.js';
+import { refuted, undecided } from '../../shared/verdicts/assessment.js';
+import type { CauseName } from '../causes.js';
+import { listDiskQueries, listLogQueries } from '../commands.js';
+import { createProcessManager, getProcessCommands } from '../processes.js';
+import { findNode } from '../state/nodes.js';
+import type { ServiceNode, ServiceState } from '../state.js';
+import { assessCrashLoop, describeFailingStarts } from './crash-loop.js';
+
+type Candidate = CandidateCause<ServiceState>;
+
+/** Lists the mutually exclusive reasons why a node may be down, most likely first. */
+export function listNodeCandidates(target: Target, state: ServiceState): readonly Candidate[] {
+  const node = findNode(state, target);
+  if (!node) return [];
+  const { status, log } = getProcessCommands(state, target);
+  const candidate = (name: CauseName, claim: string): Candidate => ({
+    cause: { class: name, target },
+    claim,
+    queries: node.service ? [status] : [],
+    assess: (facts) => assessCause(name, facts, findNode(facts.state, target) ?? node),
+  });
+  return [
+    { ...candidate('process-dead', `the ${target} process died`), repair: buildStartRepair(target) },
+    {
+      ...candidate('stopped-by-request', `${target} was stopped on purpose`),
+      outcome: buildPlannedStopOutcome(target),
+    },
+    { ...candidate('process-frozen', `the ${target} process is frozen`), repair: buildResumeRepair(target) },
+    {
+      ...candidate('crash-loop', `${target} fails to start, or exits soon after each start`),
+      queries: node.service ? [status, log, ...listLogQueries(node), ...listDiskQueries(node)] : [],
+    },
+    candidate('cut-off', `${target} is running, but Medic cannot connect to it`),
+  ];
+}
+
+function assessCause(name: CauseName, facts: Facts<ServiceState>, node: ServiceNode): Assessment {
+  if (!node.service) return assessWithoutProcess(name, facts, node);
+  const nodeFacts = getNodeFacts(facts, node);
+  if (name === 'crash-loop') return assessCrashLoop(facts, node, nodeFacts);
+  const failing = describeFailingStarts(node, nodeFacts);
+  if (failing !== null) return refuted(failing, { against: [nodeFacts.host.id] });
+  switch (name) {
+    case 'process-dead':
+      return assessDead(nodeFacts);
+    case 'stopped-by-request':
+      return assessStopped(nodeFacts);
+    case 'process-frozen':
+      return assessFrozen(nodeFacts);
+    case 'cut-off':
+      return assessUnreachable(nodeFacts, facts.state.at);
+  }
+}
+
+function getNodeFacts(facts: Facts<ServiceState>, { name, connection }: ServiceNode): NodeFacts {
+  const { state, stateId } = facts;
+  const host = getReportedStatus(facts, createProcessManager(state), getProcessCommands(state, name).status);
+  // A node without a port has only its process status.
+  const doesAnswer = connection.known ? connection.value.kind === 'open' : host.value?.state === 'running';
+  return { node: name, pictureId: stateId, host, doesAnswer };
+}
+
+/** Without the process status, a refused connection rules out a frozen process, whose port would stay open. A person checks the rest. */
+function assessWithoutProcess(name: CauseName, { stateId }: Facts<ServiceState>, node: ServiceNode): Assessment {
+  if (name === 'process-frozen' && node.connection.known && node.connection.value.kind === 'refused')
+    return refuted(`${node.name} refuses connections`, { against: [stateId] });
+  return undecided('this can only be checked on its host', `the process and log of ${node.name} on its host`);
+}
+
+const buildStartRepair = (node: Target): RepairPlan => ({
+  title: `start ${node}`,
+  wouldHaveRefuted: `a ${node} process that is running, or that was stopped by request`,
+  effect: `${node} runs again`,
+  risk: `nothing is taken out of service; Medic does not know whether another node has taken over the role of ${node}`,
+  steps: [{ kind: 'action', action: 'start-node', target: node }],
+});
+
+const buildResumeRepair = (node: Target): RepairPlan => ({
+  title: `resume the ${node} process`,
+  wouldHaveRefuted: `a ${node} process that the host shows as running`,
+  effect: `${node} continues where it stopped`,
+  risk: `nothing is taken out of service; Medic does not know whether another node has taken over the role of ${node}`,
+  steps: [{ kind: 'action', action: 'resume-process', target: node }],
+});

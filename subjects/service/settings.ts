@@ -1,0 +1,72 @@
+import * as z from 'zod';
+import { checkUniqueNames, shortNameSchema } from '../../src/config/name.js';
+import { normalisePath } from '../../src/policy/classifiers/paths.js';
+import { isReadable } from '../../src/policy/classifiers/restricted-paths.js';
+import { literal } from '../../src/policy/shell/words.js';
+import type { SubjectSettings } from '../../src/subject/settings.js';
+
+const MAX_NODES = 200;
+const MAX_PATHS = 8;
+
+const processName = (error: string) => z.string().regex(/^[A-Za-z0-9_][A-Za-z0-9_.@-]{0,254}$/, { error });
+
+const HostPath = z
+  .string()
+  .regex(/^\/[^\p{Cc}*?]{1,1000}$/u, { error: 'must be an absolute path on the host, without wildcards' })
+  .transform(normalisePath)
+  .refine((path) => path !== '/', { error: 'must not be the root directory' });
+
+const ReadableFile = HostPath.refine((path) => isReadable(literal(path)), {
+  error: 'must be a file that Medic may read; policy treats this path as a secret',
+});
+
+/** The settings that a subject gives to all of its nodes, and that a node can override. */
+const NODE_DEFAULTS = {
+  unit: processName('must be a systemd unit name, such as `nginx`')
+    .transform((name) => name.replace(/\.service$/, ''))
+    .optional()
+    .describe('The systemd unit that runs the node.'),
+  container: processName('must be a container name, such as `web`')
+    .optional()
+    .describe('The container that runs the node. Its host must set `containers`.'),
+  port: z.int().min(1).max(65_535).optional().describe("The TCP port that Medic connects to, at the host's address."),
+  logFiles: z.array(ReadableFile).max(MAX_PATHS).optional().describe('Log files that Medic reads during an incident.'),
+  configFiles: z
+    .array(ReadableFile)
+    .max(MAX_PATHS)
+    .optional()
+    .describe('Configuration files that Medic reads during an incident.'),
+  dataDirs: z
+    .array(HostPath)
+    .max(MAX_PATHS)
+    .optional()
+    .describe('Data directories. Commands that delete or overwrite them are forbidden.'),
+};
+
+const Node = z
+  .strictObject({
+    name: shortNameSchema('web-1').optional().describe("The node's name. Defaults to the name of its host."),
+    host: z.string().describe('The name of the entry in `hosts` that runs the node.'),
+    role: shortNameSchema('replica').optional().describe('A label that checks can select. Defaults to `node`.'),
+    ...NODE_DEFAULTS,
+  })
+  .describe('a node')
+  .transform((node) => ({ ...node, name: node.name ?? node.host }));
+
+/** The medic.yaml settings specific to subjects of type `service`. */
+export const SERVICE_SETTINGS = {
+  ...NODE_DEFAULTS,
+  nodes: z
+    .array(Node)
+    .min(1)
+    .max(MAX_NODES)
+    .superRefine(checkUniqueNames)
+    .optional()
+    .describe('The nodes of the service. Defaults to one node on each host.'),
+  minUp: z.int().min(0).optional().describe('The number of nodes that must stay up. Defaults to all but one.'),
+};
+
+export type NodeSettings = z.output<typeof Node>;
+export type ServiceSettings = SubjectSettings & { readonly autonomy?: string } & z.output<
+    z.ZodObject<typeof SERVICE_SETTINGS>
+  >;

@@ -1,0 +1,47 @@
+import type { Instant, Target } from '../../src/domain/ids.js';
+import type { Reading } from '../../src/domain/monitor/reading.js';
+import type { Service } from '../shared/processes/manager.js';
+import type { ProcessStatus } from '../shared/processes/status.js';
+
+/** A service as medic.yaml describes it. */
+export interface ServiceLayout<Node extends NodeLayout = NodeLayout> {
+  readonly name: string;
+  /** The number of nodes that must stay up. */
+  readonly minUp: number;
+  readonly nodes: readonly Node[];
+}
+
+export interface NodeLayout {
+  readonly name: Target;
+  readonly role: string;
+  /** The name of the node's entry in `hosts`. */
+  readonly host: string;
+  /** The address of that host. */
+  readonly hostname: string;
+  readonly hasHostAccess: boolean;
+  readonly port?: number;
+  /** `hostname:port`. Omitted if the node has no port. */
+  readonly address?: string;
+  /** The node's unit or container. Omitted if it has none, or if Medic has no access to the host. */
+  readonly service?: Service;
+  readonly logFiles: readonly string[];
+  readonly configFiles: readonly string[];
+  readonly dataDirs: readonly string[];
+}
+
+/** The cluster state of a service. It includes the layout, so that a recorded ticket can be replayed without medic.yaml. */
+export interface ServiceState extends ServiceLayout<ServiceNode> {
+  readonly at: Instant;
+}
+
+export interface ServiceNode extends NodeLayout {
+  readonly connection: Reading<Connection>;
+  readonly process: Reading<ProcessStatus>;
+  /** The number of automatic restarts in quick succession. It returns to 0 when the process stays up. */
+  readonly recentRestarts: number;
+  /** The data directories that are missing or empty. They are only checked for a ticket, while the process is down. */
+  readonly emptyDataDirs?: readonly string[];
+}
+
+/** The result of a TCP connection from Medic to a node's port. */
+export type Connection = { readonly kind: 'open' } | { readonly kind: 'refused' | 'failed'; readonly reason: string };

@@ -1,0 +1,49 @@
+import { getCheckOutcomes } from '../../../src/checks/outcome.js';
+import type { Target } from '../../../src/domain/ids.js';
+import { gap, isUnavailable, type Reading, type Verdict } from '../../../src/domain/monitor/reading.js';
+import { describeProcessStatus, type ProcessStatus } from '../../shared/processes/status.js';
+import type { NodeLayout, ServiceLayout, ServiceNode, ServiceState } from '../state.js';
+
+export const findNode = <Node extends NodeLayout>({ nodes }: ServiceLayout<Node>, name: Target): Node | undefined =>
+  nodes.find((node) => node.name === name);
+
+export const getProcessStatus = (state: ServiceState, name: Target): Reading<ProcessStatus> =>
+  findNode(state, name)?.process ?? gap(`it is not a node of ${state.name}`, { at: state.at, source: 'medic.yaml' });
+
+const CRASH_LOOP_RESTARTS = 3;
+
+/** Checks whether the service manager keeps restarting a node. Such a node can look healthy in any one sample. */
+export const isRestarting = ({ recentRestarts }: ServiceNode): boolean => recentRestarts >= CRASH_LOOP_RESTARTS;
+
+export const describeRestarts = ({ name, recentRestarts }: ServiceNode): string =>
+  `${name} was restarted ${recentRestarts} times in quick succession`;
+
+export const describeProcessProblem = ({ name, process }: ServiceNode): string | null =>
+  process.known && process.value.state !== 'running' ? `${name} ${describeProcessStatus(process.value)}` : null;
+
+export const describePortProblem = ({ name, address, connection }: ServiceNode): string | null =>
+  connection.known && connection.value.kind !== 'open'
+    ? `${name} is not accepting connections on ${address} (${connection.value.reason})`
+    : null;
+
+/** Describes what is wrong with a node's process or port, or returns `null` if nothing is known to be. */
+export const describeOutage = (node: ServiceNode): string | null =>
+  describeProcessProblem(node) ?? (isRestarting(node) ? describeRestarts(node) : describePortProblem(node));
+
+export interface NodeHealth {
+  readonly isUp: Verdict;
+  /** What is wrong with the node, or `null` if nothing is known to be. */
+  readonly problem: string | null;
+}
+
+/** A node is up if its process runs, its port is open and its critical checks pass. A source that is not configured does not count. */
+export function getNodeHealth(state: ServiceState, node: ServiceNode): NodeHealth {
+  const critical = getCheckOutcomes(state, node.name).filter(({ severity }) => severity === 'critical');
+  const failing = critical.find(({ verdict }) => verdict === 'failing');
+  const problem = describeOutage(node) ?? (failing ? `${node.name} fails the critical check ${failing.id}` : null);
+  if (problem !== null) return { isUp: 'no', problem };
+  const sources = [node.process, node.connection].filter((reading) => !isUnavailable(reading));
+  const isCertain =
+    sources.length > 0 && sources.every(({ known }) => known) && critical.every(({ verdict }) => verdict === 'passing');
+  return { isUp: isCertain ? 'yes' : 'unknown', problem: null };
+}

@@ -1,0 +1,38 @@
+import type { ApprovalFact } from '../../../src/domain/approval/proposal.js';
+import type { Target } from '../../../src/domain/ids.js';
+import type { Member, QuorumState } from '../../../src/policy/quorum-state.js';
+import type { ServiceNode, ServiceState } from '../state.js';
+import { findNode, getNodeHealth } from './nodes.js';
+
+/** Builds the facts for the quorum check. All nodes form one group, of which `minUp` must stay up. */
+export function buildQuorumState(state: ServiceState): QuorumState {
+  const { at, name, minUp, nodes } = state;
+  return {
+    observedAt: at,
+    groups: [{ id: `${name} nodes`, voters: nodes.map((node) => node.name), need: minUp, behind: [] }],
+    members: nodes.map((node) => toMember(state, node)),
+    gap: null,
+  };
+}
+
+function toMember(state: ServiceState, node: ServiceNode): Member {
+  const { name, host, hostname, address } = node;
+  const { isUp, problem } = getNodeHealth(state, node);
+  const isAlone = state.nodes.every((other) => other === node || other.hostname !== hostname);
+  const aliases = [...(address ? [address] : []), ...(isAlone ? [host, hostname] : [])];
+  return { id: name, aka: aliases.filter((alias) => !findNode(state, alias)), host, alive: isUp, impaired: problem };
+}
+
+/** Identifies a node by its place and its process, so that an approval does not apply to a process that was started later. */
+export function getIdentityFacts(state: ServiceState, target: Target): readonly ApprovalFact[] {
+  const node = findNode(state, target);
+  if (!node) return [buildFact('target', target)];
+  const { role, address, hostname, process } = node;
+  return [
+    buildFact('target', `${target} (${role}, ${address ?? hostname})`),
+    buildFact('process', process.known ? `${process.value.state}, started ${process.value.startedAt}` : 'unknown'),
+    ...(process.known ? [buildFact('stopped by request', String(process.value.stoppedByRequest))] : []),
+  ];
+}
+
+const buildFact = (fact: string, value: string): ApprovalFact => ({ fact, value, compare: 'equal' });

@@ -1,0 +1,40 @@
+import { isUnavailable } from '../../../src/domain/monitor/reading.js';
+import type { MissingSource } from '../../../src/subject/capabilities/status-reporting.js';
+import { describeProcessStatus } from '../../shared/processes/status.js';
+import { listIfMissingOnNodes } from '../../shared/verdicts/missing-sources.js';
+import type { ServiceNode, ServiceState } from '../state.js';
+import { getNodeHealth, type NodeHealth } from './nodes.js';
+
+const MAX_NODE_LINES = 8;
+const ORDER = ['no', 'unknown', 'yes'] as const;
+
+/** Summarises the service in a headline and one line for each node. Nodes that are not up come first. */
+export function summarizeServiceState(state: ServiceState): readonly string[] {
+  const nodes = state.nodes.map((node) => ({ node, health: getNodeHealth(state, node) }));
+  const [down = [], unknown = [], up = []] = ORDER.map((verdict) =>
+    nodes.filter(({ health }) => health.isUp === verdict),
+  );
+  const omitted = nodes.length - MAX_NODE_LINES;
+  return [
+    `${up.length} of ${nodes.length} nodes up${unknown.length > 0 ? `, ${unknown.length} unknown` : ''}, ${state.minUp} required`,
+    ...[...down, ...unknown, ...up].slice(0, MAX_NODE_LINES).map(({ node, health }) => describeNode(node, health)),
+    ...(omitted > 0 ? [`${omitted} more nodes are not shown`] : []),
+  ];
+}
+
+function describeNode({ name, role, port, process, connection }: ServiceNode, { problem }: NodeHealth): string {
+  const processText = process.known
+    ? describeProcessStatus(process.value)
+    : `process ${isUnavailable(process) ? 'not observed' : `unknown (${process.reason})`}`;
+  const portText = connection.known
+    ? [`port ${port} ${connection.value.kind === 'open' ? 'open' : 'not reachable'}`]
+    : [];
+  const problemText = problem === null || problem === `${name} ${processText}` ? '' : `; ${problem}`;
+  return `${name} (${role}): ${[processText, ...portText].join(', ')}${problemText}`;
+}
+
+/** Lists the sources that gave no data. If Medic has access to no host at all, the core reports that instead. */
+export const listMissingServiceSources = ({ nodes }: ServiceState): readonly MissingSource[] =>
+  nodes.some(({ hasHostAccess }) => hasHostAccess)
+    ? listIfMissingOnNodes('the process status', nodes, ({ process }) => process)
+    : [];

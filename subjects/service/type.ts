@@ -1,0 +1,19 @@
+import type { SubjectType } from '../../src/subject/type.js';
+import { PROFILES } from './profiles.js';
+import type { ServiceSettings } from './settings.js';
+import type { ServiceState } from './state.js';
+import { validateService } from './validate.js';
+
+/** The subject type for any service that medic.yaml describes. */
+export const SERVICE_TYPE: SubjectType<ServiceSettings> = {
+  name: 'service',
+  title: 'Service',
+  watch: { real: PROFILES.real.watch, fast: PROFILES.fast.watch },
+  settings: async () => (await import('./settings.js')).SERVICE_SETTINGS,
+  validate: validateService,
+  onboarding: async () => (await import('./onboarding.js')).SERVICE_ONBOARDING,
+  describe: async () => (await import('./subject.js')).createServiceSubject({ name: 'service', minUp: 0, nodes: [] }),
+  open: async (settings, deps) => (await import('./open.js')).openService(settings, deps),
+  rules: async (settings) => (await import('./open.js')).loadOfflineRules(settings),
+  openRecorded: async (state) => (await import('./open.js')).openRecorded(state as ServiceState),
+};

@@ -1,0 +1,81 @@
+import type { SettingsProblem } from '../../src/subject/settings.js';
+import { listNodeSettings } from './layout.js';
+import type { NodeSettings, ServiceSettings } from './settings.js';
+
+/** Lists the mistakes in a service's description that involve more than one setting. */
+export function validateService(settings: ServiceSettings): readonly SettingsProblem[] {
+  if (settings.hosts.length === 0) return [{ path: ['hosts'], message: 'must list at least one host' }];
+  const nodes = listNodeSettings(settings);
+  const problems = [
+    ...checkHostServices(settings),
+    ...checkMinUp(settings, nodes.length),
+    ...nodes.flatMap((node, index) => checkNode(settings, { node, index, earlier: nodes.slice(0, index) }) ?? []),
+  ];
+  // A wrong default is wrong for every node, and is reported once.
+  return [...new Map(problems.map((problem) => [problem.path.join(), problem])).values()];
+}
+
+const checkHostServices = ({ hosts }: ServiceSettings): readonly SettingsProblem[] =>
+  hosts.flatMap(({ services }, index) =>
+    services.length > 0
+      ? [
+          {
+            path: ['hosts', index, 'services'],
+            message: 'is not used by `type: service`: set `unit` or `container` instead',
+          },
+        ]
+      : [],
+  );
+
+const checkMinUp = ({ minUp = 0 }: ServiceSettings, count: number): readonly SettingsProblem[] =>
+  minUp > count
+    ? [{ path: ['minUp'], message: `must be at most the number of nodes, which is ${count}`, value: minUp }]
+    : [];
+
+interface NodeInList {
+  readonly node: NodeSettings;
+  readonly index: number;
+  readonly earlier: readonly NodeSettings[];
+}
+
+/** Returns a node's first problem, located where the user wrote the setting. */
+function checkNode(settings: ServiceSettings, { node, index, earlier }: NodeInList): SettingsProblem | null {
+  const written = settings.nodes?.[index];
+  const path = [written ? 'nodes' : 'hosts', index];
+  const pathOf = (key: 'unit' | 'container') => (written?.[key] === undefined ? [key] : [...path, key]);
+  const host = settings.hosts.find(({ name }) => name === node.host);
+  if (!host) {
+    const names = settings.hosts.slice(0, MAX_LISTED_HOSTS).map(({ name }) => name);
+    return { path: [...path, 'host'], message: `must be the name of a host (${names.join(', ')})`, value: node.host };
+  }
+  if (node.name === 'cluster')
+    return { path, message: 'cannot be named `cluster`, which stands for the whole service' };
+  if (node.unit && node.container) return { path: pathOf('container'), message: 'cannot be combined with `unit`' };
+  if (node.container && !host.containers && host.transport !== 'none')
+    return {
+      path: pathOf('container'),
+      message: `needs \`containers: docker\` or \`containers: podman\` on host ${host.name}`,
+    };
+  if (node.unit && host.containers)
+    return {
+      path: pathOf('unit'),
+      message: `cannot be used on host ${host.name}, which sets \`containers\`: use \`container\``,
+    };
+  const message = explainUnobservable(node, host.transport !== 'none') ?? explainDuplicate(node, earlier);
+  return message === null ? null : { path, message };
+}
+
+const MAX_LISTED_HOSTS = 8;
+
+const explainUnobservable = ({ port, unit, container }: NodeSettings, hasHostAccess: boolean): string | null =>
+  port !== undefined || (hasHostAccess && (unit ?? container))
+    ? null
+    : 'cannot be monitored: set `port`, or set `unit` or `container` and give its host a `transport`';
+
+function explainDuplicate(node: NodeSettings, earlier: readonly NodeSettings[]): string | null {
+  for (const key of ['unit', 'container', 'port'] as const) {
+    const other = earlier.find((one) => one.host === node.host && node[key] !== undefined && one[key] === node[key]);
+    if (other) return `has the same host and \`${key}\` as ${other.name}`;
+  }
+  return null;
+}

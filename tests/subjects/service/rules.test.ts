@@ -1,0 +1,145 @@
+import { describe, expect, it } from '@jest/globals';
+import { type Evidence, NOT_AVAILABLE } from '../../../src/domain/diagnosis/evidence.js';
+import type { Call } from '../../../src/domain/diagnosis/query.js';
+import { evidenceId } from '../../../src/domain/ids.js';
+import { gap, known } from '../../../src/domain/monitor/reading.js';
+import { evaluateQueryPolicy } from '../../../src/policy/evaluate.js';
+import { countRestarts, NO_RESTARTS } from '../../../subjects/service/observe/restarts.js';
+import type { ServiceNode, ServiceState } from '../../../subjects/service/state.js';
+import { createServiceSubject } from '../../../subjects/service/subject.js';
+import { RULES } from '../../src/policy/rules.js';
+import { buildState, DEAD, NOW, REFUSED, RUNNING, THREE_NODES } from './states.js';
+
+const UNIT = {
+  Id: 'db.service',
+  LoadState: 'loaded',
+  ActiveState: 'active',
+  Result: 'success',
+  MainPID: '4711',
+  NRestarts: '0',
+  ExecMainStartTimestamp: 'Thu 2026-01-01 10:00:00 UTC',
+  InactiveExitTimestamp: 'Thu 2026-01-01 10:00:00 UTC',
+};
+const EXITED = { MainPID: '0', ActiveState: 'failed', ExecMainExitTimestamp: 'Thu 2026-01-01 11:59:00 UTC' };
+const KILLED = { ...EXITED, Result: 'signal', ExecMainCode: '2', ExecMainStatus: '9' };
+
+const JOURNAL = [
+  'Jan 01 11:00:00 db-1 systemd[1]: Starting db.service...',
+  'Jan 01 11:00:00 db-1 db[10]: FATAL: an earlier problem',
+  'Jan 01 11:58:00 db-1 systemd[1]: Starting db.service...',
+  'Jan 01 11:58:00 db-1 db[11]: error: unknown option "cahce"',
+  'Jan 01 11:58:00 db-1 db[11]: shutting down',
+  "Jan 01 11:58:00 db-1 systemd[1]: db.service: Failed with result 'exit-code'.",
+].join('\n');
+
+interface HostOutput {
+  readonly unit?: Readonly<Record<string, string>>;
+  readonly ps?: string;
+  readonly journal?: string;
+  readonly log?: string;
+  readonly df?: string;
+}
+
+/** Assesses every candidate cause for db-1, given what its host prints. */
+function assess(state: ServiceState, { unit, ps = '', journal = JOURNAL, log = '', df = '' }: HostOutput = {}) {
+  const properties = Object.entries({ ...UNIT, ...unit }).map(([name, value]) => `${name}=${value}`);
+  const bodies: Readonly<Record<string, string>> = {
+    ps: [ps, ...properties].join('\n'),
+    journalctl: journal,
+    tail: log,
+    df,
+  };
+  const getResponse = (call: Call) => ({
+    evidence: { id: evidenceId(2), exit: 0 } as Evidence,
+    body: bodies[call.kind === 'shell' ? (call.command.split(' ')[0] ?? '') : ''] ?? '',
+  });
+  return (createServiceSubject(state).rules[0]?.candidates('db-1', state) ?? []).map((candidate) => ({
+    cause: candidate.cause.class,
+    repair: candidate.repair?.title,
+    ...candidate.assess({ state, stateId: evidenceId(1), getResponse }),
+  }));
+}
+
+const diagnose = (node: Partial<ServiceNode>, output: HostOutput) =>
+  assess(buildState({ 'db-1': node }), output).filter(({ status }) => status === 'supported');
+
+const listViolations = (state: ServiceState) =>
+  createServiceSubject(state).checks.flatMap(({ name, check }) =>
+    check(state).broken.map((failure) => ({ ...failure, invariant: name, fingerprint: name, since: NOW })),
+  );
+
+describe('the rules for a service', () => {
+  it.each<[string, Partial<ServiceNode>, HostOutput, string, string | undefined]>([
+    ['a killed process', DEAD, { unit: KILLED }, 'process-dead', 'start db-1'],
+    ['a frozen process whose port is open', {}, { ps: ' 4711 Tsl' }, 'process-frozen', 'resume the db-1 process'],
+    ['a deliberate stop', DEAD, { unit: { ...KILLED, ActiveState: 'inactive' } }, 'stopped-by-request', undefined],
+    ['a running process whose port is closed', { connection: REFUSED }, {}, 'cut-off', undefined],
+    ['a process that is running between two crashes', { recentRestarts: 3 }, {}, 'crash-loop', undefined],
+    ['a start that failed early', DEAD, { unit: { ...EXITED, ExecMainStartTimestamp: '' } }, 'crash-loop', undefined],
+  ])('recognise %s', (_, node, output, cause, repair) => {
+    expect(diagnose(node, output)).toMatchObject([{ cause, repair }]);
+  });
+
+  it('quote the error of the latest run in a crash loop', () => {
+    expect(diagnose({ recentRestarts: 3 }, {})[0]?.because).toContain('its log: error: unknown option "cahce"');
+  });
+
+  it('fall back to the declared log file, and mention a full data disk', () => {
+    const output = { journal: '', log: 'PANIC: could not write\nexiting', df: '/dev/sdb 1000 1000 0 100% /var/lib' };
+    expect(diagnose({ recentRestarts: 3 }, output)[0]?.because).toMatch(
+      /PANIC: could not write; .*\/var\/lib has less than 1%/,
+    );
+  });
+
+  it('support no cause without host access', () => {
+    const process = gap(`${NOT_AVAILABLE}no access`, { at: NOW, source: 'hosts' });
+    const lines = THREE_NODES.map((line) => line.replace('transport: ssh', 'transport: none'));
+    const state = buildState({ 'db-1': { process, connection: REFUSED } }, lines);
+    expect(listViolations(state).map(({ invariant }) => invariant)).toEqual(['port-open']);
+    expect(assess(state).map(({ status }) => status)).toEqual(['open', 'open', 'refuted', 'open', 'open']);
+    expect(createServiceSubject(state).initialQueries?.(listViolations(state), state)).toEqual([]);
+  });
+
+  it('raise the severity when too few nodes remain', () => {
+    expect(listViolations(buildState({ 'db-1': DEAD }))[0]?.severity).toBe('high');
+    expect(listViolations(buildState({ 'db-1': DEAD, 'db-2': DEAD }))[0]?.severity).toBe('critical');
+  });
+
+  it('ask before starting a node whose data is gone', () => {
+    const state = buildState({ 'db-1': { ...DEAD, emptyDataDirs: ['/var/lib/db'] }, 'db-2': DEAD });
+    const start = createServiceSubject(state).actions.find(({ name }) => name === 'start-node');
+    expect(start?.requiresApproval?.(state, 'db-1', 0)).toContain('/var/lib/db is missing or empty');
+    expect(start?.requiresApproval?.(state, 'db-2', 0)).toBeNull();
+  });
+
+  it('first read the status, the journal and the declared files, all of which policy allows', () => {
+    const state = buildState({ 'db-2': DEAD }, [...THREE_NODES.slice(0, -1), `dataDirs: ["/srv/it's data"]`]);
+    const subject = createServiceSubject(state);
+    const queries = subject.initialQueries?.(listViolations(state), state) ?? [];
+    expect(queries).toMatchObject(
+      ['systemctl show db', 'journalctl', '/var/log/db/db.log', '/etc/db/db.conf', String.raw`'/srv/it'\''s data'`].map(
+        (text) => ({ host: 'db-2', command: expect.stringContaining(text) }),
+      ),
+    );
+    const rules = { ...subject, self: RULES.self, endpoints: {} };
+    expect(new Set(queries.map((query) => evaluateQueryPolicy(query, rules).kind))).toEqual(new Set(['read']));
+  });
+});
+
+describe('the count of recent restarts', () => {
+  /** Feeds samples of the start count, 15 seconds apart. */
+  const count = (...samples: readonly number[]) =>
+    samples.reduce(
+      (history, starts, index) =>
+        countRestarts(history, known({ ...RUNNING, starts }, { at: NOW, source: 'test' }), {
+          nowMs: index * 15_000,
+          stableMs: 60_000,
+        }),
+      NO_RESTARTS,
+    ).recent;
+
+  it('ignores restarts from before Medic started', () => expect(count(40, 40)).toBe(0));
+  it('adds up restarts in quick succession', () => expect(count(1, 2, 2, 4)).toBe(3));
+  it('returns to 0 once the process stays up', () => expect(count(1, 4, 4, 4, 4, 4, 4)).toBe(0));
+  it('returns to 0 after a manual start', () => expect(count(2, 6, 1)).toBe(0));
+});
