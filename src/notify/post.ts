@@ -22,13 +22,19 @@ const RETRYABLE_STATUSES = [408, 425, 429];
 /** Sends one request without retrying. Redirects are not followed, because they could leak a secret. */
 export async function postNotification({ request, withinMs, signal }: PostOptions): Promise<Delivery> {
   const { url, headers, body } = request;
+  // Not `AbortSignal.timeout()`: Node 20 garbage-collects it inside `AbortSignal.any()`, and it then never fires.
+  const timeout = new AbortController();
+  const timer = setTimeout(() => timeout.abort(), withinMs);
   try {
-    const limit = AbortSignal.any([signal, AbortSignal.timeout(withinMs)]);
+    const limit = AbortSignal.any([signal, timeout.signal]);
     const answer = await fetchExternal(url, { method: 'POST', headers, body, redirect: 'manual', signal: limit });
     const said = (await answer.text()).slice(0, MAX_RESPONSE_CHARACTERS);
     return classifyResponse(answer, said);
   } catch (error) {
-    return { outcome: 'again', why: describeFailure(error), afterMs: null };
+    const why = timeout.signal.aborted ? 'the request timed out' : describeFailure(error);
+    return { outcome: 'again', why, afterMs: null };
+  } finally {
+    clearTimeout(timer);
   }
 }
 
@@ -42,7 +48,6 @@ function classifyResponse({ status, headers }: Response, said: string): Delivery
 
 /** Describes a failure without including the URL, which may itself be the secret. */
 function describeFailure(error: unknown): string {
-  if (error instanceof DOMException && error.name === 'TimeoutError') return 'the request timed out';
   const { cause } = error as { cause?: { code?: string } };
   return `the endpoint is unreachable (${cause?.code ?? (error as Error).name})`;
 }
