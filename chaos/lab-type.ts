@@ -74,6 +74,8 @@ export interface MachinesType {
   launch(options: MachinesOptions): Promise<LaunchedMachines>;
   /** Throws `MEDIC_USAGE` if a lab cannot run with these programs. */
   checkPrograms(programs: MachinesOptions['programs']): void;
+  /** Checks whether the machines of a folder are running. */
+  isRunning(dir: string): boolean;
   /** Stops the machines of a folder, whichever process started them. */
   end(dir: string, how?: { readonly atOnce: boolean }): Promise<'ended' | 'not-running'>;
   /** Returns the subject definition, with the health checks that every sample of such a cluster can evaluate. */

@@ -287,6 +287,9 @@ export interface TicketStatus {
 export interface TicketRow
   extends Pick<TicketStatus, 'ticket' | 'phase' | 'symptom' | 'openedAt' | 'belief' | 'waitsFor' | 'current'> {
   readonly pending: { readonly expiresAt: Instant | null } | null;
+  /** Missing in the memo of a ticket that an older version started, as is `taken`. */
+  readonly severity?: string;
+  readonly taken?: Pick<Takeover, 'by'>;
 }
 
 /**

@@ -6,7 +6,7 @@ import type { TicketRow } from './contract.js';
 
 /** Builds a ticket's row for lists. */
 export function buildTicketRow(ticket: Ticket): TicketRow {
-  const { id, phase, symptom, openedAt, pending } = ticket;
+  const { id, phase, symptom, openedAt, pending, severity, taken } = ticket;
   return {
     ticket: id,
     phase,
@@ -16,5 +16,7 @@ export function buildTicketRow(ticket: Ticket): TicketRow {
     waitsFor: describeWaitReason(ticket),
     current: describeCurrentSymptom(ticket),
     pending: pending && { expiresAt: pending.expiresAt },
+    severity,
+    taken: taken && { by: taken.by },
   };
 }

@@ -138,7 +138,10 @@ function printAgentResult(name: string, { ticket, report, explained }: AgentRunR
     ...formatReportSections(report),
     ...(explained === undefined ? [] : [['explained', explained.split('\n')] as const]),
   ];
-  const [head = '', ...lines] = fitToScreen({ head: `${ticket ?? name}  ${report.summary}`, sections }, screen);
+  const [head = '', ...lines] = fitToScreen(
+    { head: [`${ticket ?? name}  ${report.summary}`], groups: [sections] },
+    screen,
+  );
   screen.out(screen.paint.bold(head));
   for (const line of lines) screen.out(line);
 }

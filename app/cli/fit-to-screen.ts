@@ -1,43 +1,68 @@
 import type { Section } from '../../src/domain/render/card.js';
-import { formatTag, MARGIN, textWidth } from './paragraph.js';
+import { formatSectionsAsText, getLabelWidth } from '../../src/domain/render/overview.js';
+import { MAX_WIDTH } from './paragraph.js';
 import type { Screen } from './screen.js';
 import { wrap } from './wrap.js';
 
-/** Limits on the rows per line, tried in order from most readable to most compact. */
-const ROWS_PER_LINE_LIMITS = [4, 3, 2, 1];
+/** The content of one screen. */
+export interface Page {
+  /** Unlabelled lines at the top. */
+  readonly head: readonly string[];
+  /** Groups of labelled sections. If there are several, blank lines set them apart while there is room. */
+  readonly groups: readonly (readonly Section[])[];
+  /** Unlabelled lines at the bottom, which are never shortened. */
+  readonly foot?: readonly string[];
+}
+
+interface Density {
+  readonly isSpaced: boolean;
+  readonly rowsPerLine: number;
+  readonly linesPerSection: number;
+}
+
+const UNLIMITED = Number.POSITIVE_INFINITY;
+/** Layouts in the order that they are tried, from most readable to most compact. */
+const DENSITIES: readonly Density[] = [
+  { isSpaced: true, rowsPerLine: 4, linesPerSection: UNLIMITED },
+  ...[4, 3, 2, 1].map((rowsPerLine) => ({ isSpaced: false, rowsPerLine, linesPerSection: UNLIMITED })),
+  { isSpaced: false, rowsPerLine: 1, linesPerSection: 2 },
+];
 /** Rows reserved for the shell prompt below the output. */
 const RESERVED_ROWS = 2;
 
-/**
- * Lays out a heading and labelled sections to fit the terminal's height. Truncated lines end in `…`. Piped output is
- * never truncated.
- */
-export function fitToScreen(
-  { head, sections }: { readonly head: string; readonly sections: readonly Section[] },
-  screen: Screen,
-): readonly string[] {
-  const whole = [head, ...sections.flatMap(([name, lines]) => labelLines(name, lines))];
-  if (!screen.isTty) return whole;
-  const layouts = ROWS_PER_LINE_LIMITS.map((most) => [
-    ...truncateLine(head, { width: screen.columns, most }),
-    ...sections.flatMap(([name, lines]) =>
-      labelLines(
-        name,
-        lines.flatMap((line) => truncateLine(line, { width: textWidth(screen), most })),
-      ),
-    ),
-  ]);
-  return layouts.find(({ length }) => length <= screen.rows - RESERVED_ROWS) ?? layouts.at(-1) ?? whole;
+/** Lays out a page to fit the terminal's height. Shortened lines end in `…`. Piped output is never shortened. */
+export function fitToScreen(page: Page, screen: Screen): readonly string[] {
+  if (!screen.isTty) return layOut(page, { isSpaced: true, format: (lines) => lines });
+  const width = Math.min(screen.columns, MAX_WIDTH);
+  const layouts = DENSITIES.map(({ isSpaced, rowsPerLine, linesPerSection }) =>
+    layOut(page, {
+      isSpaced,
+      format: (lines, margin) =>
+        limitLines(lines, linesPerSection).flatMap((line) => truncateLine(line, width - margin, rowsPerLine)),
+    }),
+  );
+  return layouts.find(({ length }) => length <= screen.rows - RESERVED_ROWS) ?? layouts.at(-1) ?? [];
 }
 
-const labelLines = (name: string, lines: readonly string[]): string[] =>
-  lines.map((line, i) => (i === 0 ? formatTag(name) : MARGIN) + line);
-
-function truncateLine(
-  line: string,
-  { width, most }: { readonly width: number; readonly most: number },
+function layOut(
+  { head, groups, foot = [] }: Page,
+  { isSpaced, format }: { isSpaced: boolean; format: (lines: readonly string[], margin: number) => readonly string[] },
 ): readonly string[] {
+  const margin = getLabelWidth(groups.flat());
+  const fitSection = ([name, lines]: Section): Section => [name, format(lines, margin)];
+  const blocks = [format(head, 0), ...groups.map((group) => formatSectionsAsText(group.map(fitSection), margin)), foot];
+  return blocks
+    .filter(({ length }) => length > 0)
+    .flatMap((block, i) => (isSpaced && groups.length > 1 && i > 0 ? ['', ...block] : block));
+}
+
+const limitLines = (lines: readonly string[], limit: number): readonly string[] =>
+  lines.length <= limit ? lines : [...lines.slice(0, limit - 1), `${lines[limit - 1]} …`];
+
+function truncateLine(line: string, width: number, maxRows: number): readonly string[] {
   const rows = wrap(line, { first: width });
-  if (rows.length <= most) return rows;
-  return [...rows.slice(0, most - 1), `${rows[most - 1]?.slice(0, width - 2)} …`];
+  if (rows.length <= maxRows) return rows;
+  const room = width - ' …'.length;
+  const [last = ''] = wrap(rows[maxRows - 1] ?? '', { first: room });
+  return [...rows.slice(0, maxRows - 1), `${last.slice(0, room)} …`];
 }

@@ -1,9 +1,11 @@
+import { existsSync } from 'node:fs';
 import type { LabNode } from '../../chaos/lab.js';
 import { connectToLab, getLabType, LAB_TYPES } from '../../chaos/labs.js';
 import { MedicError } from '../../src/domain/errors.js';
 import type { ProfileName } from '../../src/domain/profile.js';
 import { getHomeLockHolder } from '../instance/process/instance.js';
 import { EXIT } from './exit-codes.js';
+import { formatCliCommand } from './format-command.js';
 import { machinesDir, resolveLabDir, standaloneLabDir } from './lab-dir.js';
 import { printJson, type Screen } from './screen.js';
 import { printTable } from './table.js';
@@ -51,8 +53,19 @@ export async function labDown({ home, force }: LabDownOptions, screen: Screen): 
       `Medic in ${home} (pid ${holder.pid}) is using this lab; stopping the lab would trigger tickets and repairs`,
     );
   const outcomes = await Promise.all(LAB_TYPES.map(async (type) => (await type.lab()).end(dir)));
-  screen.out(outcomes.includes('ended') ? 'lab down' : 'no lab was running');
+  const hasStopped = outcomes.includes('ended');
+  if (await areMachinesRunning(home)) {
+    screen.out(hasStopped ? 'the local lab is down' : 'no local lab was running');
+    screen.out(`a lab on machines is still running; stop it with: ${formatCliCommand('lab down --machines', home)}`);
+  } else screen.out(hasStopped ? 'lab down' : 'no lab was running');
   return EXIT.ok;
+}
+
+async function areMachinesRunning(home: string): Promise<boolean> {
+  const dir = machinesDir(home);
+  if (!existsSync(dir)) return false;
+  for (const type of LAB_TYPES) if ((await (await type.lab()).machines?.())?.isRunning(dir)) return true;
+  return false;
 }
 
 /** `medic lab status` */

@@ -17,7 +17,7 @@ const TAG_WIDTH = 9;
 export const MARGIN = ' '.repeat(TAG_WIDTH + 1);
 const RIGHT_WIDTH = 8;
 /** Maximum line width. Longer lines are hard to follow, and right-aligned text gets overlooked. */
-const MAX_WIDTH = 120;
+export const MAX_WIDTH = 120;
 
 /**
  * Prints a paragraph, wrapped to the terminal's width. In a pipe, prints unwrapped lines with an ISO timestamp and no

@@ -1,17 +1,20 @@
 import { join, resolve } from 'node:path';
 import type { Section } from '../../src/domain/render/card.js';
-import { buildOverview } from '../../src/domain/render/overview.js';
+import { listNextCommands } from '../../src/domain/render/next-commands.js';
+import { buildOverviewParts } from '../../src/domain/render/overview.js';
 import { formatAge } from '../../src/domain/text/age.js';
 import { isClosed } from '../../src/domain/ticket/phases.js';
 import type { Ticket } from '../../src/domain/ticket/ticket.js';
 import type { TicketStatus } from '../../workflows/contract.js';
 import { allSettled } from '../client/all-settled.js';
-import { formatTicketCommands } from './command-hints.js';
 import { EXIT } from './exit-codes.js';
 import { fitToScreen } from './fit-to-screen.js';
+import { formatCliCommand } from './format-command.js';
 import { printJson, type Screen } from './screen.js';
 import { withSession } from './session.js';
-import { describeWaitingFor } from './tickets.js';
+import { describeStatus } from './tickets.js';
+
+const GAP = '   ';
 
 export interface ShowOptions {
   readonly home: string;
@@ -38,23 +41,48 @@ export interface TicketView {
 
 /** Prints the output of `medic show`, truncated to fit a terminal but complete in a pipe. */
 export function printTicket(view: TicketView, screen: Screen): void {
-  const { ticket, now } = view;
-  const sections = [...buildOverview(ticket, new Date(now).toISOString()), ...buildFooterSections(view)];
-  const [head = '', ...lines] = fitToScreen({ head: headline(view), sections }, screen);
-  screen.out(screen.paint.bold(head));
+  const { ticket, home, now } = view;
+  const { problem, diagnosis, response } = buildOverviewParts(ticket, new Date(now).toISOString());
+  const [status = '', ...lines] = fitToScreen(
+    {
+      head: [formatStatusLine(view), ...problem.flatMap(([, symptoms]) => symptoms)],
+      groups: [diagnosis, [...response, ...buildReportSection(view)]],
+      foot: packCommands(
+        listNextCommands(ticket).map(({ words }) => formatCliCommand(words, home)),
+        screen.isTty ? screen.columns : 0,
+      ),
+    },
+    screen,
+  );
+  screen.out(screen.paint.bold(status));
   for (const line of lines) screen.out(line);
 }
 
-function headline({ status, ticket, now }: TicketView): string {
-  const { id, phase, severity, openedAt } = ticket;
-  const waits = isClosed(phase) ? '' : ` · waiting for ${describeWaitingFor(status, now)}`;
-  return `${id}  ${phase} · severity ${severity} · opened ${formatAge(now - Date.parse(openedAt))} ago${waits}`;
+function formatStatusLine(view: TicketView): string {
+  const { ticket, now } = view;
+  const opened = `opened ${formatAge(now - Date.parse(ticket.openedAt))} ago`;
+  const facts = [describeStatus(ticket).toUpperCase(), ticket.severity, opened, ...describeWait(view)];
+  return `${ticket.id}  ${facts.join(GAP)}`;
 }
 
-function buildFooterSections({ ticket, home }: TicketView): readonly Section[] {
-  const { id, phase } = ticket;
-  return [
-    ...(isClosed(phase) ? [['report', [join(resolve(home), 'tickets', `${id.replace('/', '-')}.md`)]] as const] : []),
-    ['you can', formatTicketCommands(ticket, home)],
-  ];
+/** Describes what the ticket is waiting for, unless its status already says so. */
+function describeWait({ status: { pending, waitsFor }, ticket: { phase, taken }, now }: TicketView): string[] {
+  if (phase === 'awaiting-approval')
+    return pending?.expiresAt ? [`expires in ${formatAge(Date.parse(pending.expiresAt) - now)}`] : [];
+  if (phase === 'escalated') return taken ? [`owner ${taken.by}`] : [];
+  return isClosed(phase) || phase === 'verifying' ? [] : [`waiting for ${waitsFor}`];
+}
+
+const buildReportSection = ({ ticket: { id, phase }, home }: TicketView): readonly Section[] =>
+  isClosed(phase) ? [['Report', [join(resolve(home), 'tickets', `${id.replace('/', '-')}.md`)]]] : [];
+
+/** Puts as many whole commands on each line as fit in `width` columns, and at least one. */
+function packCommands(commands: readonly string[], width: number): readonly string[] {
+  const lines: string[] = [];
+  for (const command of commands) {
+    const joined = `${lines.at(-1)}${GAP}${command}`;
+    if (lines.length > 0 && joined.length <= width) lines[lines.length - 1] = joined;
+    else lines.push(command);
+  }
+  return lines;
 }

@@ -10,7 +10,7 @@ import { EXIT } from './exit-codes.js';
 import { formatCliCommand } from './format-command.js';
 import { printJson, type Screen } from './screen.js';
 import { archiveOnlyNotice, createArchiveRepository, withSession } from './session.js';
-import { printTable } from './table.js';
+import { printTable, type Table } from './table.js';
 
 export interface TicketsOptions {
   readonly home: string;
@@ -50,7 +50,7 @@ async function printTickets(
   screen: Screen,
 ): Promise<void> {
   if (json) printJson(screen, 'tickets', shown);
-  else if (shown.length > 0) printTable(screen, ticketTable(shown, Date.now()));
+  else if (shown.length > 0) printTable(screen, (screen.isTty ? ticketTable : pipedTicketTable)(shown, Date.now()));
   if (shown.length === 0) screen.err(describeEmptyList(await book.count(), home));
 }
 
@@ -64,8 +64,27 @@ async function loadTickets(book: TicketRepository, { all, json }: TicketsOptions
 const describeEmptyList = (hidden: number, home: string): string =>
   hidden > 0 ? `no open tickets; ${hidden} closed: ${formatCliCommand('tickets --all', home)}` : 'no tickets yet';
 
-/** Builds the `medic tickets` table. `now` is in epoch ms. */
-export const ticketTable = (tickets: readonly TicketRow[], now: number) => ({
+/** Builds the `medic tickets` table for a terminal. `now` is in epoch ms. */
+export const ticketTable = (tickets: readonly TicketRow[], now: number): Table => ({
+  heads: ['TICKET', 'STATUS', 'SEVERITY', 'AGE', 'SUMMARY'],
+  rows: tickets.map((t) => [
+    t.ticket,
+    describeStatus(t),
+    t.severity ?? '-',
+    formatAge(now - Date.parse(t.openedAt)),
+    t.current ?? t.symptom,
+  ]),
+});
+
+/** Describes a ticket's phase in terms of what it needs from the reader, such as `needs approval`. */
+export function describeStatus({ phase, taken }: Pick<TicketRow, 'phase' | 'taken'>): string {
+  if (phase === 'awaiting-approval') return 'needs approval';
+  if (phase === 'escalated') return taken ? 'taken over' : 'needs you';
+  return phase;
+}
+
+/** Builds the table for a pipe. Scripts read its columns by position, so they must not change. */
+export const pipedTicketTable = (tickets: readonly TicketRow[], now: number): Table => ({
   heads: ['TICKET', 'PHASE', 'SYMPTOM', 'CAUSE (BELIEF)', 'AGE', 'WAITING FOR'],
   rows: tickets.map((t) => [
     t.ticket,
@@ -75,13 +94,12 @@ export const ticketTable = (tickets: readonly TicketRow[], now: number) => ({
     formatAge(now - Date.parse(t.openedAt)),
     describeWaitingFor(t, now),
   ]),
-  cut: ['SYMPTOM', 'CAUSE (BELIEF)'],
 });
 
 /**
  * Returns text such as `you, 29 m left` while a proposal awaits approval, and otherwise the ticket's own description.
  */
-export function describeWaitingFor(
+function describeWaitingFor(
   { pending, waitsFor: words }: Pick<TicketRow, 'pending' | 'waitsFor'>,
   now: number,
 ): string {

@@ -79,3 +79,9 @@ export async function endMachines(folder: string, { atOnce = false } = {}): Prom
   if (keeper) signalProcess(keeper, 'SIGKILL');
   return (await removeLeftovers(dir)) || wasAsked ? 'ended' : 'not-running';
 }
+
+/** Checks whether a directory's machines are running, whichever process started them. */
+export function areMachinesRunning(folder: string): boolean {
+  const keeper = readRecord(resolve(folder))?.keeper;
+  return keeper !== undefined && isAlive(keeper);
+}

@@ -114,7 +114,7 @@ describe('the interface for operators and scrapers', () => {
     const rows = (JSON.parse(listed.stdout) as { value: { ticket: string; phase: string }[] }).value;
     expect(rows.map((row) => row.phase).sort()).toEqual(['no-fault', 'resolved', 'resolved']);
     const shown = await medic.cli('show', '1');
-    expect(shown.stdout).toContain('tikv/1  no-fault');
+    expect(shown.stdout).toContain('tikv/1  NO-FAULT');
     const replayed = await medic.cli('replay', 'tikv/2');
     expect(replayed).toMatchObject({ exitCode: 0 });
     expect(replayed.stdout).toContain('resolved');

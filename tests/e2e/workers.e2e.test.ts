@@ -88,7 +88,7 @@ describe('several workers', () => {
       'the ticket goes on without the first worker',
       async () => {
         const { out } = await medic('show', 'c0/1', '--home', second.home);
-        return out.join('\n').includes('escalated') ? out : undefined;
+        return out.join('\n').includes('NEEDS YOU') ? out : undefined;
       },
       { deadlineMs: 90_000, everyMs: 1_000 },
     );

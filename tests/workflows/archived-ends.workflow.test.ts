@@ -113,7 +113,7 @@ describe('unresolved tickets while the server is running', () => {
     try {
       const [listed, shown] = await Promise.all([medic('tickets'), medic('show', ids.escalated ?? '')]);
       expect(listed).toMatchObject({ code: 0, out: expect.stringMatching(/^tikv\/1\tescalated\t[^\n]*\ta person$/) });
-      expect(shown).toMatchObject({ code: 0, out: expect.stringMatching(/^tikv\/1 {2}escalated /) });
+      expect(shown).toMatchObject({ code: 0, out: expect.stringMatching(/^tikv\/1 {2}NEEDS YOU /) });
       expect(listed.err).toContain('no worker is running, so tickets cannot progress: ./medic doctor');
       expect(shown.err).toMatch(/^only the archive was read: .*worker/m);
     } finally {
@@ -135,7 +135,8 @@ describe('the archive without a server', () => {
 
     it('can be shown with its timeline', async () => {
       const shown = await medic('show', id());
-      expect([shown.code, shown.out]).toEqual([0, expect.stringMatching(new RegExp(`^${id()} {2}${phase} `))]);
+      const label = phase === 'escalated' ? 'NEEDS YOU' : 'ABORTED';
+      expect([shown.code, shown.out]).toEqual([0, expect.stringMatching(new RegExp(`^${id()} {2}${label} `))]);
       const told = await medic('trail', id());
       expect([told.code, told.out]).toEqual([0, expect.stringContaining(`${id()} opened`)]);
       expect((await medic('watch', id())).code).toBe(6);

@@ -48,7 +48,7 @@ it("lets an assistant read a ticket and submit an approver's answer, which count
     assisted(home, async (call) => {
       await asked(running);
       expect((await call('list_tickets')).text).toContain(`${ticket}\tawaiting-approval`);
-      expect((await call('show_ticket', { ticket })).text).toMatch(/^proposed {2,}#1 start the store tikv-2/m);
+      expect((await call('show_ticket', { ticket })).text).toMatch(/^Plan #1 {2,}start the store tikv-2/m);
       expect((await call('show_timeline', { ticket })).text).toContain('waits');
       const card = await call('show_proposal', { ticket });
       expect(card).toEqual({

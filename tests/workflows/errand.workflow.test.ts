@@ -96,8 +96,9 @@ describe('an agent run', () => {
     withRun({ given: 'odd-wrong-files', unrouted: 'no agent declares it' }, async ({ ticket, state }) => {
       await inPhase(ticket, 'escalated');
       expect(buildOverview(await state())).toEqual([
-        ['needs you', ['no agent declares it']],
-        ['given', ['odd-wrong-files']],
+        ['Input', ['odd-wrong-files']],
+        ['Why you', ['no agent declares it']],
+        ['Next', [expect.any(String)]],
       ]);
       await closeByHand(ticket);
     }));

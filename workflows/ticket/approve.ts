@@ -69,9 +69,9 @@ export async function awaitApproval(run: TicketRun, inbox: Inbox): Promise<void>
   handleResponse(run, inbox);
 }
 
-/** Returns the ticket overview without the plan, which the approval request already names. */
+/** Returns the ticket overview without the changes to the plan, which the approval request already lists. */
 const formatOverview = ({ ticket }: TicketRun): string[] =>
-  formatSectionsAsText(buildOverview(ticket).filter(([name]) => name !== 'proposed' && name !== 'changed'));
+  formatSectionsAsText(buildOverview(ticket).filter(([name]) => name.trim() !== 'Changed'));
 
 const countApprovals = (pending: PendingProposal | null): number => pending?.approvals?.length ?? 0;
 

@@ -119,9 +119,14 @@ export class TicketRun {
     ]);
     setCurrentDetails(formatTicketDetails(this.state, awaiting));
     const row = buildTicketRow(this.state);
-    // Each change of `current` writes the memo again, which histories recorded without that field do not expect.
+    // Each change of a field writes the memo again, which histories recorded without that field do not expect.
     const isCurrentListed = row.current !== undefined && patched('current-symptom-in-memo');
-    this.list(isCurrentListed ? row : { ...row, current: undefined });
+    const isSeverityListed = patched('severity-in-memo');
+    this.list({
+      ...row,
+      ...(!isCurrentListed && { current: undefined }),
+      ...(!isSeverityListed && { severity: undefined, taken: undefined }),
+    });
   }
 
   /** Updates the Temporal UI and ticket lists after the symptoms changed. */

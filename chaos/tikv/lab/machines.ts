@@ -1,5 +1,5 @@
 import { sshConfigOf } from '../../../lab/machines/access.js';
-import { endMachines, launchMachines } from '../../../lab/machines/launch.js';
+import { areMachinesRunning, endMachines, launchMachines } from '../../../lab/machines/launch.js';
 import { medicYamlOf } from '../../../lab/machines/medic-yaml.js';
 import { namedPrograms, programWords, wishFor } from '../../../lab/machines/programs.js';
 import { MedicError } from '../../../src/domain/errors.js';
@@ -42,6 +42,7 @@ export const TIKV_MACHINES: MachinesType = {
       );
     if (pdServer || tikvServer) namedPrograms({ pdServer, tikvServer });
   },
+  isRunning: areMachinesRunning,
   end: endMachines,
   knowledge() {
     const subject = createFleetTikv({ name: 'tikv', units: () => [], hosts: [], hasClients: true });

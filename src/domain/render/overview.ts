@@ -1,5 +1,6 @@
 import { formatReportSections } from '../agents/agent-report.js';
 import { describeRequiredApprovers } from '../approval/approval.js';
+import type { Step } from '../approval/proposal.js';
 import { formatCause } from '../diagnosis/cause.js';
 import type { Evidence } from '../diagnosis/evidence.js';
 import { getConfidence, getLeadingHypothesis } from '../diagnosis/hypotheses.js';
@@ -7,89 +8,104 @@ import type { Hypothesis } from '../diagnosis/hypothesis.js';
 import { formatRecalledKnowledge } from '../diagnosis/memory.js';
 import { describeCall } from '../diagnosis/query.js';
 import type { Instant } from '../ids.js';
+import { formatViolationName } from '../monitor/violation.js';
 import { isClosed } from '../ticket/phases.js';
 import type { PendingProposal, Ticket } from '../ticket/ticket.js';
 import type { Section } from './card.js';
 import { formatUtcTime } from './format-time.js';
-import { dots, formatAuthor, formatEvidenceLine, formatPolicyDecision, formatTicketUsage } from './narrative.js';
+import {
+  describeRollback,
+  dots,
+  formatAuthor,
+  formatCountWithNoun,
+  formatEvidenceLine,
+  formatPolicyDecision,
+  formatTicketUsage,
+} from './narrative.js';
 import { listSymptoms, withAge } from './symptom-lines.js';
 
 /** Maximum number of lines per section. The rest are only counted. */
 const MAX_SECTION_LINES = 3;
+const MIN_LABEL_WIDTH = 10;
 
 /**
- * Summarises a ticket for someone who has just been paged: what is wrong and since when, the reasoning, and what is
- * proposed or was done. The CLI, reports, notifications and Temporal's UI all use it. Without `now`, every time
- * includes its date.
+ * Summarises a ticket for someone who has just been paged: what is wrong and since when, its impact, the diagnosis, the
+ * plan, and what the reader has to do. The CLI, reports, notifications and Temporal's UI all use it. Without `now`,
+ * every time includes its date.
  */
-export function buildOverview(ticket: Ticket, now?: Instant): readonly Section[] {
-  if (ticket.errand) return buildAgentRunOverview(ticket);
-  const sections: readonly Section[] = [
-    ['needs you', formatEscalationReason(ticket)],
-    ['history', ticket.memory ? formatRecalledKnowledge(ticket.memory).slice(0, MAX_SECTION_LINES) : []],
-    ['symptom', listSymptoms(ticket, now)],
-    ['cluster', formatLastState(ticket, now)],
-    ['cause', formatCauseLines(ticket, now)],
-    ['evidence', keepLastLines(selectEvidence(ticket).map(formatEvidenceLine))],
-    ['ruled out', formatRefutedCauses(ticket)],
-    ['tried', keepLastLines(formatPastProposals(ticket))],
-    ...(ticket.pending ? buildPendingSections(ticket.pending, now) : []),
-    ['verify', formatVerification(ticket)],
-    ['used', isClosed(ticket.phase) ? [formatTicketUsage(ticket.spent)] : []],
-  ];
-  return sections.filter(([, lines]) => lines.length > 0);
+export const buildOverview = (ticket: Ticket, now?: Instant): readonly Section[] =>
+  Object.values(buildOverviewParts(ticket, now)).flat();
+
+/** Returns the overview in the parts that a screen separates with blank lines. Empty sections are left out. */
+export function buildOverviewParts(ticket: Ticket, now?: Instant) {
+  const { errand, symptom, phase, spent } = ticket;
+  return {
+    problem: dropEmpty([errand ? ['Input', [symptom]] : ['Symptom', listSymptoms(ticket, now)]]),
+    diagnosis: dropEmpty(errand ? buildAgentFindings(ticket) : buildDiagnosis(ticket, now)),
+    response: dropEmpty([
+      ['Tried', keepLastLines(formatPastProposals(ticket))],
+      ...buildPlan(ticket),
+      ['Verify', formatVerification(ticket)],
+      ...buildRequest(ticket, now),
+      ['Used', isClosed(phase) ? [formatTicketUsage(spent)] : []],
+    ]),
+  };
 }
 
-/** Summarises an agent run's input and findings. */
-function buildAgentRunOverview(ticket: Ticket): readonly Section[] {
-  const { report, explained = '', symptom, spent } = ticket;
-  const sections: readonly Section[] = [
-    ['needs you', formatEscalationReason(ticket).filter((why) => why !== report?.summary)],
-    ['given', [symptom]],
-    ['found', report ? [report.summary] : []],
-    ...(report ? formatReportSections(report) : []),
-    ['explained', explained === '' ? [] : explained.split('\n')],
-    ['tried', keepLastLines(formatPastProposals(ticket))],
-    ...(ticket.pending ? buildPendingSections(ticket.pending) : []),
-    ['verify', formatVerification(ticket)],
-    ['used', isClosed(ticket.phase) ? [formatTicketUsage(spent)] : []],
-  ];
-  return sections.filter(([, lines]) => lines.length > 0);
-}
+const dropEmpty = (sections: readonly Section[]): readonly Section[] =>
+  sections.filter(([, lines]) => lines.length > 0);
+
+const buildDiagnosis = (ticket: Ticket, now?: Instant): readonly Section[] => [
+  ['Impact', formatImpact(ticket, now)],
+  ['Cause', formatCauseLines(ticket, now)],
+  ['Evidence', keepLastLines(selectEvidence(ticket).map(formatEvidenceLine))],
+  ['Ruled out', formatRefutedCauses(ticket)],
+  ['Not checked', formatUncheckedCauses(ticket)],
+  ['History', ticket.memory ? formatRecalledKnowledge(ticket.memory).slice(0, MAX_SECTION_LINES) : []],
+];
+
+const buildAgentFindings = ({ report, explained = '' }: Ticket): readonly Section[] => [
+  ['Found', report ? [report.summary] : []],
+  ...(report ? formatReportSections(report) : []).map(([name, lines]): Section => [capitalise(name), lines]),
+  ['Explained', explained === '' ? [] : explained.split('\n')],
+];
+
+const capitalise = (text: string): string => text.charAt(0).toUpperCase() + text.slice(1);
+
+/** Returns the width of the column of section names, including the space after it. */
+export const getLabelWidth = (sections: readonly Section[]): number =>
+  Math.max(MIN_LABEL_WIDTH, ...sections.map(([name]) => name.length + 1));
 
 /** Formats sections as text, with their names in a column. */
-export const formatSectionsAsText = (sections: readonly Section[]): string[] =>
-  sections.flatMap(([name, lines]) => lines.map((line, i) => `${(i === 0 ? name : '').padEnd(9)} ${line}`));
+export const formatSectionsAsText = (sections: readonly Section[], labelWidth = getLabelWidth(sections)): string[] =>
+  sections.flatMap(([name, lines]) => lines.map((line, i) => (i === 0 ? name : '').padEnd(labelWidth) + line));
 
 function keepLastLines(lines: readonly string[]): readonly string[] {
   const more = lines.length - MAX_SECTION_LINES;
   return more > 0 ? [`${more} earlier`, ...lines.slice(-MAX_SECTION_LINES)] : lines;
 }
 
-/** Returns the reason for the escalation, which is the first line of the handoff summary. */
-function formatEscalationReason({ id, phase, brief }: Ticket): readonly string[] {
-  const [first = ''] = brief?.split('\n') ?? [];
-  return phase === 'escalated' && first !== '' ? [first.replace(`${id} needs a person: `, '')] : [];
-}
-
-/** Returns the first line of the most recent cluster state. */
-function formatLastState({ trail, phase, symptomLog }: Ticket, now?: Instant): readonly string[] {
+/** Describes the most recent cluster state, and how clients were served in it. */
+function formatImpact({ trail, phase, symptomLog }: Ticket, now?: Instant): readonly string[] {
   const last = trail.events.findLast((event) => event.type === 'picture');
   if (last?.type !== 'picture' || isClosed(phase) || last.at < (symptomLog?.reopenedAt ?? '')) return [];
-  return last.lines.slice(0, 1).map((line) => withAge(line, last.at, now));
+  const facts = [last.lines[0], last.clients].filter((fact) => fact !== undefined);
+  return facts.length > 0 ? [withAge(facts.join('; '), last.at, now)] : [];
 }
 
 function formatCauseLines({ board, trail, phase }: Ticket, now?: Instant): readonly string[] {
   const first = getLeadingHypothesis(board);
-  const others = board.filter((h) => h !== first && h.status !== 'refuted').map(formatCauseConfidence);
   if (!first) return board.length > 0 ? ['no known cause matches'] : [];
-  const line = `${formatCauseConfidence(first)}: ${first.because}`;
+  const others = board.filter((h) => h !== first && h.status !== 'refuted' && !isUnchecked(h));
+  const line = `${first.status === 'open' ? 'possibly ' : ''}${formatCauseConfidence(first)}: ${first.because}`;
   const diagnosedAt = isClosed(phase) ? undefined : trail.events.findLast(({ type }) => type === 'thought')?.at;
   return [
     diagnosedAt ? withAge(line, diagnosedAt, now) : line,
-    ...(others.length > 0 ? [`or ${others.join(', ')}`] : []),
+    ...(others.length > 0 ? [`or ${others.map(formatCauseConfidence).join(', ')}`] : []),
   ];
 }
+
+const isUnchecked = (h: Hypothesis): boolean => h.status === 'open' && h.for.length + h.against.length === 0;
 
 const formatCauseConfidence = (h: Hypothesis): string => `${formatCause(h.cause)} (${getConfidence(h).toFixed(2)})`;
 
@@ -100,11 +116,30 @@ function selectEvidence({ board, evidence: all, symptomLog }: Ticket): readonly 
   return cited.length > 0 ? cited : queries;
 }
 
-/** Lists the refuted causes in one line. The target is omitted if it is the same as the leading cause's. */
+/** Lists the refuted causes in one line, each with the evidence against it. */
 function formatRefutedCauses({ board }: Ticket): readonly string[] {
+  const refuted = board.filter(({ status }) => status === 'refuted');
+  return listCauses(refuted, board, ({ against }) => against.join(' '));
+}
+
+/** Lists the other causes that have no evidence for or against them, each with the reason. */
+function formatUncheckedCauses({ board }: Ticket): readonly string[] {
+  const leading = getLeadingHypothesis(board);
+  const unchecked = board.filter((h) => h !== leading && isUnchecked(h));
+  return listCauses(unchecked, board, ({ because }) => because);
+}
+
+/** Lists causes in one line. The target is omitted if it is the same as the leading cause's. */
+function listCauses(
+  listed: readonly Hypothesis[],
+  board: readonly Hypothesis[],
+  getNote: (hypothesis: Hypothesis) => string,
+): readonly string[] {
   const target = getLeadingHypothesis(board)?.cause.target;
-  const refuted = board.filter(({ status }) => status === 'refuted').map(({ cause: one }) => one);
-  const names = refuted.map((one) => (one.target === target ? one.class : formatCause(one)));
+  const names = listed.map((h) => {
+    const name = h.cause.target === target ? h.cause.class : formatCause(h.cause);
+    return getNote(h) === '' ? name : `${name} (${getNote(h)})`;
+  });
   return names.length > 0 ? [names.join(', ')] : [];
 }
 
@@ -113,23 +148,56 @@ const formatPastProposals = ({ proposals }: Ticket): readonly string[] =>
     .filter(({ end }) => end !== null)
     .map((p) => `#${p.number} ${p.title} (${formatCause(p.cause)}): ${p.end}${p.note ? `, ${p.note}` : ''}`);
 
-function buildPendingSections(
-  { proposal, ruling, need, approvals = [], expiresAt, changes = [] }: PendingProposal,
-  now?: Instant,
-): Section[] {
+function buildPlan({ pending, phase, violations }: Ticket): readonly Section[] {
+  if (!pending) return [];
+  const { proposal, ruling, changes = [] } = pending;
   const { number, title, by, steps, effect, risk } = proposal;
-  const calls = steps.slice(0, MAX_SECTION_LINES).map(({ call }) => describeCall(call));
-  const more = steps.length - calls.length;
-  const given = approvals.map(
-    (approval) => `; approved by ${approval.by}, valid until ${formatUtcTime(approval.expiresAt, now)}`,
-  );
+  const shown = steps.slice(0, MAX_SECTION_LINES);
+  const checks = violations.map(formatViolationName).join(', ');
+  const isVerificationAhead = phase !== 'verifying' && checks !== '';
   return [
-    ['proposed', [`#${number} ${title}${by === undefined ? '' : ` (by ${formatAuthor(proposal)})`}`]],
-    ['will run', [...calls, ...(more > 0 ? [`and ${more} more steps`] : [])]],
-    ['effect', [`${effect}; risk: ${risk}`]],
-    ['changed', keepLastLines(changes)],
-    ['policy', [ruling ? formatPolicyDecision(ruling) : 'being evaluated']],
-    ['approval', need && expiresAt ? [`${describeRequiredApprovers(need)}${given.join('')}`] : []],
+    [`Plan #${number}`, [`${title}${by === undefined ? '' : ` (by ${formatAuthor(proposal)})`}`]],
+    ...shown.map(({ call }, i): Section => [`  Step ${i + 1}`, [describeCall(call)]]),
+    ['  Then', steps.length > shown.length ? [formatCountWithNoun(steps.length - shown.length, 'more step')] : []],
+    ['  Effect', [effect]],
+    ['  Verify', isVerificationAhead ? [`the cause is gone and these checks pass: ${checks}`] : []],
+    ['  Undo', formatRollbacks(steps)],
+    ['  Risk', [risk]],
+    ['  Changed', keepLastLines(changes)],
+    ['  Policy', phase === 'awaiting-approval' ? [] : [ruling ? formatPolicyDecision(ruling) : 'being evaluated']],
+  ];
+}
+
+/** Describes the rollback of every step in one line. Steps are numbered only if their rollbacks differ. */
+function formatRollbacks(steps: readonly Step[]): readonly string[] {
+  const rollbacks = steps.map(describeRollback);
+  if (new Set(rollbacks).size <= 1) return rollbacks.slice(0, 1);
+  return [rollbacks.map((rollback, i) => `step ${i + 1}: ${rollback}`).join('; ')];
+}
+
+/** Explains why the ticket needs a person and what that person should do. Empty if it does not need one. */
+function buildRequest({ id, phase, pending, brief, report, taken }: Ticket, now?: Instant): readonly Section[] {
+  if (phase === 'awaiting-approval' && pending) return buildApprovalRequest(pending, now);
+  // The first line of the handoff summary is the reason for the escalation.
+  const reason = brief?.split('\n')[0]?.replace(`${id} needs a person: `, '');
+  if (phase !== 'escalated' || !reason) return [];
+  const next = taken
+    ? `Medic only monitors until ${taken.by} gives it a hint or closes the ticket.`
+    : 'Fix the problem yourself, or give Medic a hint so that it tries again.';
+  return [
+    ['Why you', reason === report?.summary ? [] : [reason]],
+    ['Next', [next]],
+  ];
+}
+
+function buildApprovalRequest({ ruling, need, approvals = [] }: PendingProposal, now?: Instant): readonly Section[] {
+  const given = approvals.map(
+    ({ by, expiresAt }) => `; approved by ${by}, valid until ${formatUtcTime(expiresAt, now)}`,
+  );
+  const approvers = need ? ` Approvers: ${describeRequiredApprovers(need)}${given.join('')}` : '';
+  return [
+    ['Why you', ruling ? [ruling.reason] : []],
+    ['Next', [`Approve or deny the plan.${approvers}`]],
   ];
 }
 

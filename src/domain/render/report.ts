@@ -20,7 +20,7 @@ export function renderHandoffSummary(ticket: Ticket, reason: string): string {
   return [
     `${ticket.id} needs a person: ${reason}`,
     '',
-    ...formatSectionsAsText([...buildOverview(ticket), ['left', [formatRemainingLimits(ticket)]], ['you can', verbs]]),
+    ...formatSectionsAsText([...buildOverview(ticket), ['Left', [formatRemainingLimits(ticket)]], ['Commands', verbs]]),
   ].join('\n');
 }
 
@@ -45,9 +45,9 @@ export function renderTicketReport(ticket: Ticket): string {
     `# ${ticket.id}: ${ticket.phase}`,
     '',
     ...formatSectionsAsMarkdown([
-      ...buildOverview(ticket).filter(([name]) => name !== 'history'),
+      ...buildOverview(ticket).filter(([name]) => name !== 'History'),
       ...buildClientSections(ticket),
-      ['about', [`severity ${ticket.severity} · ${ticket.environment} · ${ticket.agent}`]],
+      ['About', [`severity ${ticket.severity} · ${ticket.environment} · ${ticket.agent}`]],
     ]),
     '',
     ...(ticket.memory ? ['## Known before', '', ...formatBullets(formatRecalledKnowledge(ticket.memory)), ''] : []),
@@ -73,7 +73,7 @@ export function renderTicketReport(ticket: Ticket): string {
 /** Formats sections as a Markdown list with labelled entries. */
 export const formatSectionsAsMarkdown = (sections: readonly Section[]): string[] =>
   sections.flatMap(([name, [first = '', ...rest]]) => [
-    `- **${name}** ${escapeMarkdown(first)}`,
+    `- **${name.trim()}** ${escapeMarkdown(first)}`,
     ...rest.map((line) => `  - ${escapeMarkdown(line)}`),
   ]);
 
@@ -89,7 +89,7 @@ function buildClientSections({ trail: { events } }: Ticket): Section[] {
   const [first, last] = [told[0], told.at(-1)];
   return first === undefined || last === undefined
     ? []
-    : [['clients', [`at the start: ${first}`, `at the end: ${last}`]]];
+    : [['Clients', [`at the start: ${first}`, `at the end: ${last}`]]];
 }
 
 const formatBullets = (lines: readonly string[]): string[] =>

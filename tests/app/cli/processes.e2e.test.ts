@@ -345,14 +345,14 @@ describe('medic on a terminal', () => {
   it('prints tables with headers, in colour', async () => {
     const { code, stdout } = await medicOnTerminal(['tickets', '--all', '--home', home]);
     expect(code).toBe(0);
-    expect(stdout).toMatch(/\u001b\[1mTICKET {2}PHASE {5}SYMPTOM/);
+    expect(stdout).toMatch(/\u001b\[1mTICKET {2}STATUS {4}SEVERITY/);
   });
 
   it.each([{ NO_COLOR: '1' }, { TERM: 'dumb' }])('prints tables without colour under %j', async (env) => {
     const { stdout } = await medicOnTerminal(['tickets', '--all', '--home', home], env);
     const [head = '', row = ''] = stdout.split('\r\n');
-    expect(head).toMatch(/^TICKET {2}PHASE {5}SYMPTOM/);
-    expect(row).toMatch(/^tikv\/7 {2}resolved {2}tikv-0 .*… {2}process-dead\/tikv-0 \(0\.95\)/);
+    expect(head).toMatch(/^TICKET {2}STATUS {4}SEVERITY/);
+    expect(row).toMatch(/^tikv\/7 {2}resolved {2}high +\d+ d {2}tikv-0 /);
     expect(row.length).toBeLessThanOrEqual(80);
     expect(stdout).not.toContain('\u001b');
   });

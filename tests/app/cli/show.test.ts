@@ -1,10 +1,11 @@
 import { describe, expect, it } from '@jest/globals';
 import { printTicket } from '../../../app/cli/show.js';
-import { describeWaitingFor, ticketTable } from '../../../app/cli/tickets.js';
+import { pipedTicketTable, ticketTable } from '../../../app/cli/tickets.js';
 import { archivedStatus } from '../../../app/client/ticket-repository.js';
 import { renderHandoffSummary } from '../../../src/domain/render/report.js';
 import { describeWaitReason as waitsForWords } from '../../../src/domain/render/wait-reason.js';
 import type { Ticket } from '../../../src/domain/ticket/ticket.js';
+import { buildTicketRow } from '../../../workflows/ticket-row.js';
 import { archivedKill, BOARDS, KILLED_STORE, PROPOSAL } from '../../support/killed-store.js';
 import { paper } from './paper.js';
 
@@ -60,58 +61,90 @@ function shown(ticket: Ticket, { columns, home = '.medic' }: { columns?: number;
 describe('medic show', () => {
   it('prints the violation, the cause, the verification and where to find more detail', () => {
     expect(shown(KILLED, { home: '/x' })).toEqual([
-      'tikv/7  resolved · severity high · opened 2 min ago',
-      'symptom   tikv-0 does not answer on its status port (connection refused) (since 03:04:03 UTC)',
-      'cause     process-dead/tikv-0 (0.95): the host shows tikv-0 exited 137, died',
-      'ruled out process-frozen',
-      'verify    healthy; cause gone: yes',
-      'used      2 turns · 2 queries · 1 act · 0.00 $',
-      'report    /x/tickets/tikv-7.md',
-      'you can   ./medic timeline tikv/7 --home /x  show the full history',
+      'tikv/7  RESOLVED   high   opened 2 min ago',
+      'tikv-0 does not answer on its status port (connection refused) (since 03:04:03 UTC)',
+      '',
+      'Cause     process-dead/tikv-0 (0.95): the host shows tikv-0 exited 137, died',
+      'Ruled out process-frozen (e2)',
+      '',
+      'Verify    healthy; cause gone: yes',
+      'Used      2 turns · 2 queries · 1 act · 0.00 $',
+      'Report    /x/tickets/tikv-7.md',
+      '',
+      './medic timeline tikv/7 --home /x',
     ]);
   });
 
   it('prints the proposal, who may approve it and the commands to use', () => {
     expect(shown(AWAITING)).toEqual([
-      'tikv/7  awaiting-approval · severity high · opened 2 min ago · waiting for you, 29 min left',
-      'symptom   tikv-0 does not answer on its status port (connection refused) (since 03:04:03 UTC; as of 2 min ago)',
-      'cluster   3 of 4 stores Up, PD ok (as of 2 min ago)',
-      'cause     process-dead/tikv-0 (0.95): the host shows tikv-0 exited 137, died (as of 2 min ago)',
-      'evidence  e2 lab$ labctl inspect tikv-0 -> tikv-0 exited 137, died',
+      'tikv/7  NEEDS APPROVAL   high   opened 2 min ago   expires in 29 min',
+      'tikv-0 does not answer on its status port (connection refused) (since 03:04:03 UTC; as of 2 min ago)',
+      '',
+      'Impact    3 of 4 stores Up, PD ok (as of 2 min ago)',
+      'Cause     process-dead/tikv-0 (0.95): the host shows tikv-0 exited 137, died (as of 2 min ago)',
+      'Evidence  e2 lab$ labctl inspect tikv-0 -> tikv-0 exited 137, died',
       '          e3 lab$ labctl logs tikv-0 -> no line',
-      'ruled out process-frozen',
-      'proposed  #1 start the store tikv-0',
-      'will run  lab$ labctl start tikv-0',
-      'effect    tikv-0 runs again; risk: none for the others',
-      'policy    needs-approval: policy lab does not name start-store',
-      'approval  two people of ana, ben, eva; approved by ana, valid until 03:35:15 UTC',
-      'you can   ./medic decide tikv/7                 review the facts and decide',
-      '          ./medic approve tikv/7 --reason TEXT  run the plan',
-      '          ./medic deny tikv/7 --reason TEXT     Medic tries something else',
+      'Ruled out process-frozen (e2)',
+      '',
+      'Plan #1   start the store tikv-0',
+      '  Step 1  lab$ labctl start tikv-0',
+      '  Effect  tikv-0 runs again',
+      '  Verify  the cause is gone and these checks pass: store-reachable tikv-0',
+      '  Undo    none, restorative: it takes nothing away',
+      '  Risk    none for the others',
+      'Why you   policy lab does not name start-store',
+      'Next      Approve or deny the plan. Approvers: two people of ana, ben, eva; approved by ana, valid until 03:35:15 UTC',
+      '',
+      './medic decide tikv/7',
+      './medic approve tikv/7 --reason TEXT',
+      './medic deny tikv/7 --reason TEXT',
     ]);
   });
 
   it('offers no approval commands while the policy decision is pending', () => {
     const pending = { ...AWAITING.pending!, ruling: null, expiresAt: null };
     const lines = shown({ ...AWAITING, phase: 'proposing', pending });
-    expect(lines).toContain('policy    being evaluated');
+    expect(lines).toContain('  Policy  being evaluated');
     expect(lines.join('\n')).not.toContain('medic approve');
   });
 
-  it('states the escalation reason once at the top, and ends with the available commands', () => {
+  it('states the escalation reason once, and ends with the available commands', () => {
     const lines = shown(ESCALATED);
-    expect(lines[1]).toBe('needs you it died three times');
+    expect(lines[0]).toContain('NEEDS YOU');
+    expect(lines).toContain('Why you   it died three times');
     expect(lines.filter((line) => line.includes('it died three times'))).toHaveLength(1);
-    expect(lines.slice(-4).map((line) => line.slice(10, 30))).toEqual([
-      './medic hint tikv/7 ',
-      './medic take tikv/7 ',
-      './medic close tikv/7',
-      './medic timeline tik',
+    expect(lines.slice(-4)).toEqual([
+      './medic hint tikv/7 TEXT',
+      './medic take tikv/7 --reason TEXT',
+      './medic close tikv/7 --reason TEXT',
+      './medic timeline tikv/7',
     ]);
   });
 
+  it('keeps causes that were not checked apart from those that were ruled out', () => {
+    const unchecked = {
+      ...OPEN.board[0]!,
+      id: 'H3',
+      cause: { class: 'link-loss', target: 'tikv-0' },
+      status: 'open',
+      for: [],
+      against: [],
+      because: 'no access to the host',
+    } as const;
+    const lines = shown({ ...OPEN, board: [...OPEN.board, unchecked] });
+    expect(lines.filter((line) => /link-loss|process-frozen/.test(line))).toEqual([
+      'Ruled out   process-frozen (e2)',
+      'Not checked link-loss (no access to the host)',
+    ]);
+  });
+
+  it('names the person who took the ticket over', () => {
+    const taken = { by: 'ana', reason: 'mine', at: EXPIRES };
+    expect(shown({ ...ESCALATED, taken })[0]).toBe('tikv/7  TAKEN OVER   high   opened 2 min ago   owner ana');
+  });
+
   it('shows the progress of verification', () => {
-    expect(shown(VERIFYING)).toContain('verify    ●●●●●● the host shows tikv-0 running; PD calls tikv-0 Up');
+    expect(shown(VERIFYING)).toContain('Verify    ●●●●●● the host shows tikv-0 running; PD calls tikv-0 Up');
   });
 
   it('includes the date for a violation that did not start today', () => {
@@ -138,16 +171,27 @@ describe('medic show', () => {
 });
 
 describe('medic tickets', () => {
-  it('prints one row per ticket, with the leading hypothesis and what the ticket is waiting for', () => {
+  it('shows the status, severity, age and symptom of each ticket on a terminal', () => {
+    expect(ticketTable([AWAITING, ESCALATED].map(buildTicketRow), NOW).rows).toEqual([
+      ['tikv/7', 'needs approval', 'high', '2 min', KILLED.symptom],
+      ['tikv/7', 'needs you', 'high', '2 min', KILLED.symptom],
+    ]);
+  });
+
+  it('shows no severity for a ticket that an older version listed', () => {
+    expect(ticketTable([{ ...buildTicketRow(OPEN), severity: undefined }], NOW).rows[0]?.[2]).toBe('-');
+  });
+
+  it('prints one row per ticket to a pipe, with the leading hypothesis and what the ticket is waiting for', () => {
     const pending = { expiresAt: EXPIRES } as never;
     const waiting = { ...CLOSED, phase: 'awaiting-approval', belief: null, pending };
-    expect(ticketTable([CLOSED, waiting], NOW).rows).toEqual([
+    expect(pipedTicketTable([CLOSED, waiting], NOW).rows).toEqual([
       ['tikv/7', 'resolved', CLOSED.symptom, 'process-dead/tikv-0 (0.95)', '2 min', '-'],
       ['tikv/7', 'awaiting-approval', CLOSED.symptom, '-', '2 min', 'you, 29 min left'],
     ]);
   });
 
   it('uses the wait reason from the ticket when no approval is pending', () => {
-    expect(describeWaitingFor({ ...CLOSED, waitsFor: 'the proof' }, NOW)).toBe('the proof');
+    expect(pipedTicketTable([{ ...CLOSED, waitsFor: 'the proof' }], NOW).rows[0]?.at(-1)).toBe('the proof');
   });
 });

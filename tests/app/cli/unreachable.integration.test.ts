@@ -44,7 +44,7 @@ async function expectWordsOf(address: string, more: readonly [string[], RegExp][
   const home = await homeOf(address);
   const reading: [string[], RegExp][] = [
     [['tickets', '--all'], /^tikv\/7\tresolved\t/],
-    [['show', '7'], /^tikv\/7 {2}resolved/],
+    [['show', '7'], /^tikv\/7 {2}RESOLVED/],
     [['trail', 'tikv/7'], /tikv\/7 opened/],
     [['watch', 'tikv/7'], /tikv\/7 opened/],
     ...more,

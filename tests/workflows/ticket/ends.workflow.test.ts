@@ -59,7 +59,7 @@ describe('a ticket without a repair', () => {
     activities.think = async () => thought({ kind: 'escalate', why: 'no rule' }, false);
     await withTicket(temporal, { activities }, async (ticket) => {
       await until('the archive', async () => counts.archived[0]);
-      expect(counts.archived[0]).toMatch(/^# tikv\/\d+: escalated\n[\s\S]*\*\*needs you\*\* no rule/);
+      expect(counts.archived[0]).toMatch(/^# tikv\/\d+: escalated\n[\s\S]*\*\*Why you\*\* no rule/);
       await ticket.signal(MESSAGES.close, { by: 'ana', reason: 'x' });
       await ticket.result();
     });

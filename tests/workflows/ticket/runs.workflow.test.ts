@@ -35,7 +35,7 @@ describe('a ticket with a pre-approved repair', () => {
       const metadata = await ticket.query<{ currentDetails: string }>('__temporal_workflow_metadata');
       expect(metadata.currentDetails).toContain('**resolved**');
       expect(metadata.currentDetails).toContain(
-        '- **cause** process-dead/tikv-2 (0.90): verification: healthy 3 of 3; cause gone',
+        '- **Cause** process-dead/tikv-2 (0.90): verification: healthy 3 of 3; cause gone',
       );
       const { events } = await ticket.fetchHistory();
       const summaries = (events ?? []).flatMap((e) => {

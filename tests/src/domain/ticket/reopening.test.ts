@@ -66,11 +66,11 @@ describe('the overview of a ticket that has been waiting', () => {
     });
     const cleared = [{ violation: symptom('persists', 3, 0), at: at(60) }];
     expect(Object.fromEntries(buildOverview({ ...TICKET, phase: 'escalated', trail, cleared }, at(360)))).toEqual({
-      symptom: [
+      Symptom: [
         'tikv-2: replicates (since 00:00:00 UTC; as of 6 min ago)',
         'recovered at 00:01:00 UTC: tikv-2: persists',
       ],
-      cluster: ['2 of 2 servers answer (as of 6 min ago)'],
+      Impact: ['2 of 2 servers answer (as of 6 min ago)'],
     });
   });
 });

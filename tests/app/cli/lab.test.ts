@@ -1,0 +1,32 @@
+import { mkdirSync } from 'node:fs';
+import { describe, expect, it } from '@jest/globals';
+import { labDown } from '../../../app/cli/lab.js';
+import { machinesDir } from '../../../app/cli/lab-dir.js';
+import { type MachinesRecord, writeRecord } from '../../../lab/machines/record.js';
+import { readProcessStat } from '../../../src/util/process-identity.js';
+import { temporaryFolder } from '../instance/process/temporary.js';
+import { paper } from './paper.js';
+
+/** Runs `lab down` in a home whose machines belong to this PID with the given start time. */
+async function runLabDown(start: string | undefined): Promise<string[]> {
+  const home = temporaryFolder();
+  mkdirSync(machinesDir(home));
+  const record = { kind: 'medic-machines', version: 1, keeper: { pid: process.pid, start } };
+  writeRecord(machinesDir(home), record as MachinesRecord);
+  const { screen, out } = paper({});
+  await labDown({ home }, screen);
+  return out();
+}
+
+describe('medic lab down', () => {
+  it('says that a lab on machines is still running, and how to stop it', async () => {
+    expect(await runLabDown(readProcessStat(process.pid)?.startTime)).toEqual([
+      'no local lab was running',
+      expect.stringContaining('medic lab down --machines --home '),
+    ]);
+  });
+
+  it('does not mention machines that have stopped', async () => {
+    expect(await runLabDown('1')).toEqual(['no lab was running']);
+  });
+});
