@@ -2,7 +2,7 @@ import { randomUUID } from 'node:crypto';
 import { MockActivityEnvironment } from '@temporalio/testing';
 import { workflowBundlePath } from '../../app/replay/replay.js';
 import { createSandboxFactory, type Job, type Sandbox } from '../../app/replay/whatif/sandbox.js';
-import { encodePayload, SimulatedServer } from '../../app/replay/whatif/simulated-server.js';
+import { encodePayload, SimulatedServer, signalJob } from '../../app/replay/whatif/simulated-server.js';
 
 interface VirtualRunOptions {
   readonly workflowType: string;
@@ -16,6 +16,8 @@ interface VirtualRunOptions {
 export interface VirtualWorkflow {
   /** Moves the clock forward, firing each timer that becomes due and running the activities that follow it. */
   advance(ms: number): Promise<void>;
+  /** Delivers a signal and runs the activities that follow it, without moving the clock. */
+  signal(name: string, argument: unknown): Promise<void>;
   query<T>(name: string): Promise<T>;
 }
 
@@ -66,5 +68,9 @@ async function start(
   }
 
   await runUntilIdle([]);
-  return { advance: (ms) => advanceTo(now + ms), query: (name) => sandbox.query(name) };
+  return {
+    advance: (ms) => advanceTo(now + ms),
+    signal: (name, argument) => runUntilIdle([signalJob(name, [encodePayload(argument)])]),
+    query: (name) => sandbox.query(name),
+  };
 }

@@ -2,6 +2,7 @@ import { setTimeout as sleep } from 'node:timers/promises';
 import { expect, it } from '@jest/globals';
 import { type CampaignInput, type CampaignTally, WORKFLOWS } from '../../workflows/contract.js';
 import { withTemporal } from '../support/temporal.js';
+import { until } from '../support/until.js';
 
 const temporal = withTemporal();
 
@@ -16,6 +17,8 @@ it.each([
     begun.push(number);
     now += 1;
     most = Math.max(most, now);
+    await until(`${atOnce} trials to run at once`, () => most >= atOnce || undefined);
+    // Gives the workflow time to start too many trials.
     await sleep(200);
     now -= 1;
     return number === 2 ? 'lost' : 'won';

@@ -5,6 +5,7 @@ import { withTemporal } from '../../support/temporal.js';
 import { until } from '../../support/until.js';
 import { activityDoubles, noCounts, thought, ticketInput, violation } from '../ticket-double.js';
 import { inPhase, moves, status, trail, withTicket } from '../ticket-run.js';
+import { withVirtualTicket } from '../virtual-ticket.js';
 
 const temporal = withTemporal();
 
@@ -12,10 +13,12 @@ describe('a ticket without a repair', () => {
   it('closes automatically only if its violations stay cleared and no action was taken', async () => {
     const activities = activityDoubles(noCounts());
     activities.think = async () => thought({ kind: 'escalate', why: 'no rule' }, false);
-    await withTicket(temporal, { activities }, async (ticket) => {
-      await inPhase(ticket, 'escalated');
+    await withVirtualTicket({ activities, input: ticketInput({ stabilityMs: 30_000 }) }, async (ticket) => {
       await ticket.signal(MESSAGES.sighting, { at: new Date().toISOString(), added: [], cleared: [violation()] });
-      expect(await ticket.result()).toMatchObject({ phase: 'self-cleared' });
+      await ticket.advance(29_000);
+      expect((await ticket.status()).phase).toBe('escalated');
+      await ticket.advance(1_000);
+      expect((await ticket.status()).phase).toBe('self-cleared');
     });
   });
 
@@ -26,14 +29,15 @@ describe('a ticket without a repair', () => {
       const { hypotheses, ...rest } = thought({ kind: 'wait', why: 'it may do so again', forMs: 300 }, false);
       return { ...rest, hypotheses: hypotheses.map((one) => ({ ...one, ...(isOver || { returnsWithinMs: 1_000 }) })) };
     };
-    await withTicket(temporal, { activities }, async (ticket) => {
-      await until('a wait', async () => ((await status(ticket)).spent.turns > 0 ? true : undefined));
+    await withVirtualTicket({ activities }, async (ticket) => {
       await ticket.signal(MESSAGES.sighting, { at: new Date().toISOString(), added: [], cleared: [violation()] });
-      const { spent } = await status(ticket);
-      await until('more turns', async () => ((await status(ticket)).spent.turns > spent.turns + 1 ? true : undefined));
-      expect((await status(ticket)).phase).toBe('investigating');
+      const { spent } = await ticket.status();
+      await ticket.advance(700);
+      expect((await ticket.status()).spent.turns).toBeGreaterThan(spent.turns + 1);
+      expect((await ticket.status()).phase).toBe('investigating');
       isOver = true;
-      expect(await ticket.result()).toMatchObject({ phase: 'self-cleared' });
+      await ticket.advance(1_000);
+      expect((await ticket.status()).phase).toBe('self-cleared');
     });
   });
 

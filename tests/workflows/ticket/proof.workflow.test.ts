@@ -1,5 +1,5 @@
 import { describe, expect, it } from '@jest/globals';
-import { withTemporal } from '../../support/temporal.js';
+import type { TicketStatus } from '../../../workflows/contract.js';
 import {
   type AllActivities,
   activityDoubles,
@@ -10,9 +10,8 @@ import {
   ticketInput,
   violation,
 } from '../ticket-double.js';
-import { closeByHand, inPhase, moves, trail, withTicket } from '../ticket-run.js';
-
-const temporal = withTemporal();
+import { moves } from '../ticket-run.js';
+import { withVirtualTicket } from '../virtual-ticket.js';
 
 describe('a proof', () => {
   const proofOf = (sample: ReturnType<typeof goodSample>, counts = noCounts()) => {
@@ -25,13 +24,16 @@ describe('a proof', () => {
         : think(input);
     return activities;
   };
-  const endOf = (activities: AllActivities) =>
-    withTicket(temporal, { activities, input: ticketInput(BRIEF_PROOF) }, async (ticket) => {
-      const now = await inPhase(ticket, 'escalated');
-      const events = await trail(ticket);
-      await closeByHand(ticket);
-      return { now, moves: moves(events) };
+  async function endOf(activities: AllActivities) {
+    let end!: { now: TicketStatus; moves: ReturnType<typeof moves> };
+    const input = ticketInput(BRIEF_PROOF);
+    await withVirtualTicket({ activities, input }, async (ticket) => {
+      await ticket.advance(10 * input.times.proof.deadlineMs);
+      end = { now: await ticket.status(), moves: moves(await ticket.timeline()) };
     });
+    expect(end.now.phase).toBe('escalated');
+    return end;
+  }
 
   it('escalates and never resolves if its result stays unknown', async () => {
     const { now, moves: why } = await endOf(

@@ -1,10 +1,7 @@
 import { describe, expect, it } from '@jest/globals';
-import { ticketWorkflowId } from '../../../src/domain/ids.js';
-import type { TimelineEvent } from '../../../src/domain/ticket/timeline.js';
 import type { TicketNotice } from '../../../workflows/activity-contract.js';
-import { QUERIES, type TicketStatus } from '../../../workflows/contract.js';
-import { withVirtualTime } from '../../support/temporal-virtual-time.js';
 import { activityDoubles, noCounts, thought, ticketInput } from '../ticket-double.js';
+import { withVirtualTicket } from '../virtual-ticket.js';
 
 const MINUTE_MS = 60_000;
 
@@ -21,10 +18,9 @@ describe('a proposal that nobody answers', () => {
         : think(input);
     const escalation = [{ afterMs: 45 * MINUTE_MS, tell: ['pager'] }];
     const input = ticketInput({ remindMs: 40 * MINUTE_MS, expireMs: 60 * MINUTE_MS, escalation });
-    const options = { workflowType: 'ticket', workflowId: ticketWorkflowId(input.filing.id), input, activities };
 
-    await withVirtualTime(options, async (ticket) => {
-      const status = () => ticket.query<TicketStatus>(QUERIES.status);
+    await withVirtualTicket({ activities, input }, async (ticket) => {
+      const { status } = ticket;
       const noticesInNext = async (minutes: number) => {
         notices.length = 0;
         await ticket.advance(minutes * MINUTE_MS);
@@ -46,7 +42,7 @@ describe('a proposal that nobody answers', () => {
 
       // The chain starts again for the escalated ticket.
       expect((await noticesInNext(45)).filter(({ to }) => to)).toMatchObject([{ kind: 'escalated', to: ['pager'] }]);
-      const timeline = await ticket.query<TimelineEvent[]>(QUERIES.trail);
+      const timeline = await ticket.timeline();
       expect(timeline.filter(({ type }) => type === 'told')).toMatchObject([
         { who: ['pager'], waitingFor: 'a decision on #1' },
         { who: ['pager'], waitingFor: 'a person' },

@@ -5,9 +5,9 @@ import { instant } from '../../../src/domain/ids.js';
 import type { TimelineEvent } from '../../../src/domain/ticket/timeline.js';
 import { MESSAGES } from '../../../workflows/contract.js';
 import { withTemporal } from '../../support/temporal.js';
-import { until } from '../../support/until.js';
 import { type AllActivities, activityDoubles, noCounts, PROPOSE, thought, violation } from '../ticket-double.js';
-import { inPhase, status, trail, withTicket } from '../ticket-run.js';
+import { trail, withTicket } from '../ticket-run.js';
+import { withVirtualTicket } from '../virtual-ticket.js';
 
 const temporal = withTemporal();
 
@@ -55,23 +55,15 @@ describe('a reasoner that waits', () => {
   };
 
   it('is shown with the reason and end time of the wait, and resumes automatically', async () => {
-    await withTicket(temporal, { activities: waiting(1_500) }, async (ticket) => {
-      const { waitsFor } = await until(
-        'the ticket to wait',
-        async () => {
-          const now = await status(ticket);
-          return now.waitsFor.startsWith('a timer') ? now : undefined;
-        },
-        { everyMs: 50 },
-      );
-      await inPhase(ticket, 'escalated');
-      const waited = (await trail(ticket)).find((event) => event.type === 'waited');
-      expect(waited).toMatchObject({ why: 'the first heartbeat is not due yet' });
-      if (waited?.type !== 'waited') throw new Error('it did not wait');
-      expect(waitsFor).toBe(`a timer, until ${waited.until}`);
-      expect(Date.parse(waited.until) - Date.parse(waited.at)).toBe(1_500);
-      await ticket.signal(MESSAGES.abort, { by: 'ana', reason: 'x' });
-      await ticket.result();
+    await withVirtualTicket({ activities: waiting(60_000) }, async (ticket) => {
+      const waited = (await ticket.timeline()).find((event) => event.type === 'waited');
+      if (waited?.type !== 'waited') throw new Error('the ticket did not wait');
+      expect(waited.why).toBe('the first heartbeat is not due yet');
+      expect(Date.parse(waited.until) - Date.parse(waited.at)).toBe(60_000);
+      await ticket.advance(59_999);
+      expect((await ticket.status()).waitsFor).toBe(`a timer, until ${waited.until}`);
+      await ticket.advance(1);
+      expect((await ticket.status()).phase).toBe('escalated');
     });
   });
 
@@ -84,28 +76,22 @@ describe('a reasoner that waits', () => {
       [MESSAGES.hint, { by: 'ana', text: 'look at the switch' }],
     ] as const;
     for (const [message, content] of ways)
-      await withTicket(temporal, { activities: waiting(300_000) }, async (ticket) => {
-        await until(
-          'the ticket to wait',
-          async () => ((await status(ticket)).waitsFor.startsWith('a timer') ? true : undefined),
-          { everyMs: 50 },
-        );
+      await withVirtualTicket({ activities: waiting(300_000) }, async (ticket) => {
+        expect((await ticket.status()).waitsFor).toMatch(/^a timer/);
         await ticket.signal(message, content);
-        await inPhase(ticket, 'escalated');
-        await ticket.signal(MESSAGES.abort, { by: 'ana', reason: 'x' });
-        await ticket.result();
+        expect((await ticket.status()).phase).toBe('escalated');
       });
   });
 
   it('escalates instead of waiting forever when nothing changes', async () => {
     const activities = activityDoubles(noCounts());
-    activities.think = async () => thought({ kind: 'wait', why: 'let us see', forMs: 1 }, true);
-    await withTicket(temporal, { activities }, async (ticket) => {
-      const { brief, spent } = await inPhase(ticket, 'escalated');
+    activities.think = async () => thought({ kind: 'wait', why: 'let us see', forMs: 1_000 }, true);
+    await withVirtualTicket({ activities }, async (ticket) => {
+      await ticket.advance(30_000);
+      const { phase, brief, spent } = await ticket.status();
+      expect(phase).toBe('escalated');
       expect(brief).toContain('waiting, with no change');
       expect(spent.turns).toBeLessThanOrEqual(8);
-      await ticket.signal(MESSAGES.abort, { by: 'ana', reason: 'x' });
-      await ticket.result();
     });
   });
 });
