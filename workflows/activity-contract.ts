@@ -17,7 +17,8 @@ import type { PostMortemDraftResult, RecalledKnowledge } from '../src/domain/dia
 import type { ReasonerResult } from '../src/domain/diagnosis/next-step.js';
 import type { Call } from '../src/domain/diagnosis/query.js';
 import type { OtherTicket, ReasonerInput } from '../src/domain/diagnosis/reasoner-input.js';
-import type { Lease, LeaseRequest, LeaseResponse } from '../src/domain/dispatch/dispatcher.js';
+import type { Lease } from '../src/domain/dispatch/dispatcher.js';
+import type { LeaseRequest, LeaseResponse } from '../src/domain/dispatch/lease.js';
 import type { EvidenceId, Instant, ProposalId, Target, TicketId } from '../src/domain/ids.js';
 import type { Verdict } from '../src/domain/monitor/reading.js';
 import type { Severity, Violation } from '../src/domain/monitor/violation.js';

@@ -5,15 +5,8 @@ import type { Ceilings } from '../src/domain/budget/ceilings.js';
 import type { Ledger } from '../src/domain/budget/ledger-state.js';
 import type { Reservation } from '../src/domain/budget/reservation.js';
 import type { OtherTicket } from '../src/domain/diagnosis/reasoner-input.js';
-import type {
-  ActionRunFilter,
-  DispatcherState,
-  LeaseRelease,
-  LeaseRequest,
-  LeaseResponse,
-  TicketClosure,
-  TicketReopening,
-} from '../src/domain/dispatch/dispatcher.js';
+import type { DispatcherState, TicketClosure, TicketReopening } from '../src/domain/dispatch/dispatcher.js';
+import type { ActionRunFilter, LeaseRelease, LeaseRequest, LeaseResponse } from '../src/domain/dispatch/lease.js';
 import type { Instant, ProposalId, TicketId } from '../src/domain/ids.js';
 import type { Report, Violation } from '../src/domain/monitor/violation.js';
 import type { Notification } from '../src/domain/ticket/notification.js';

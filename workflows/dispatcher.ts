@@ -25,19 +25,21 @@ import {
   type Freeze,
   findRecurredTicket,
   getMaintenanceState,
-  grantLease,
   isFlapping,
   isOutdated,
-  type LeaseRelease,
-  type LeaseRequest,
-  type LeaseResponse,
   listOpenTickets,
   pruneDispatcherState,
-  releaseLease,
   reopenTicket,
   summarizeReport,
   type Unfreeze,
 } from '../src/domain/dispatch/dispatcher.js';
+import {
+  grantLease,
+  type LeaseRelease,
+  type LeaseRequest,
+  type LeaseResponse,
+  releaseLease,
+} from '../src/domain/dispatch/lease.js';
 import type {
   EndMaintenanceRequest,
   MaintenanceRequest,

@@ -13,7 +13,7 @@ import { describeTrigger } from '../../src/domain/dispatch/route.js';
 import { MedicError } from '../../src/domain/errors.js';
 import type { TicketId } from '../../src/domain/ids.js';
 import { formatUtcTime } from '../../src/domain/render/format-time.js';
-import { formatCountWithNoun } from '../../src/domain/render/narrative.js';
+import { formatCountWithNoun } from '../../src/domain/render/format-values.js';
 import type { TimelineEvent } from '../../src/domain/ticket/timeline.js';
 import { createArchive } from '../../src/evidence/archive.js';
 import { createFileStore } from '../../src/evidence/file-store.js';

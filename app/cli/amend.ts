@@ -4,7 +4,7 @@ import { type Amendment, type AmendmentResult, validateAmendment } from '../../s
 import type { PolicyDecision } from '../../src/domain/approval/proposal.js';
 import { ERRORS, type ErrorCode, MedicError } from '../../src/domain/errors.js';
 import { type TicketId, ticketWorkflowId } from '../../src/domain/ids.js';
-import { formatPolicyDecision } from '../../src/domain/render/narrative.js';
+import { formatPolicyDecision } from '../../src/domain/render/proposal-lines.js';
 import { MESSAGES, type TicketStatus } from '../../workflows/contract.js';
 import { getShortExpiry, type SpeakerOptions, signUserMessage } from './answer.js';
 import { editText } from './editor.js';

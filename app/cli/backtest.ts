@@ -6,7 +6,7 @@ import { usdToMicros } from '../../src/domain/budget/money.js';
 import type { BudgetPort } from '../../src/domain/budget/reservation.js';
 import { MedicError } from '../../src/domain/errors.js';
 import { type TicketId, ticketWorkflowId } from '../../src/domain/ids.js';
-import { formatCountWithNoun } from '../../src/domain/render/narrative.js';
+import { formatCountWithNoun } from '../../src/domain/render/format-values.js';
 import { createArchive } from '../../src/evidence/archive.js';
 import { unpackBundle } from '../../src/evidence/bundle.js';
 import { createFileStore } from '../../src/evidence/file-store.js';

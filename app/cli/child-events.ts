@@ -1,4 +1,4 @@
-import { formatMsAsSeconds } from '../../src/domain/render/narrative.js';
+import { formatMsAsSeconds } from '../../src/domain/render/format-values.js';
 import type { ChildEvent } from '../instance/process/supervisor.js';
 
 /** `worker died (SIGKILL) after 12.1 s` */

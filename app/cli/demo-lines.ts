@@ -1,6 +1,6 @@
 import { join } from 'node:path';
 import { ticketWorkflowId } from '../../src/domain/ids.js';
-import { formatCountWithNoun, formatMsAsSeconds } from '../../src/domain/render/narrative.js';
+import { formatCountWithNoun, formatMsAsSeconds } from '../../src/domain/render/format-values.js';
 import type { RunningMedic } from '../instance/bring-up.js';
 import { type DemoSummary, hasDemoPassed } from './demo-summary.js';
 import { formatCliCommand } from './format-command.js';

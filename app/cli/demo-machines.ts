@@ -1,7 +1,7 @@
 import { resolve } from 'node:path';
 import type { LabSubjectType } from '../../chaos/lab-type.js';
 import { MedicError } from '../../src/domain/errors.js';
-import { formatMsAsSeconds } from '../../src/domain/render/narrative.js';
+import { formatMsAsSeconds } from '../../src/domain/render/format-values.js';
 import { loadMedicConfig } from '../config/medic.js';
 import type { RunningMedic } from '../instance/bring-up.js';
 import { bringUpFleet } from '../instance/bring-up-fleet.js';

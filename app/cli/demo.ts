@@ -6,7 +6,7 @@ import { getLabType, LAB_TYPES } from '../../chaos/labs.js';
 import { injectFault } from '../../chaos/run.js';
 import { ticketWorkflowId } from '../../src/domain/ids.js';
 import type { ProfileName } from '../../src/domain/profile.js';
-import { formatMsAsSeconds } from '../../src/domain/render/narrative.js';
+import { formatMsAsSeconds } from '../../src/domain/render/format-values.js';
 import { isClosed } from '../../src/domain/ticket/phases.js';
 import { createArchive } from '../../src/evidence/archive.js';
 import { createTicketRepository } from '../client/ticket-repository.js';

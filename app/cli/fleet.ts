@@ -1,6 +1,6 @@
 import pLimit from 'p-limit';
 import type { ProfileName } from '../../src/domain/profile.js';
-import { formatMsAsSeconds } from '../../src/domain/render/narrative.js';
+import { formatMsAsSeconds } from '../../src/domain/render/format-values.js';
 import { allSettled } from '../client/all-settled.js';
 import { readTemporalEndpoint } from '../client/temporal-env.js';
 import type { FleetSubject } from '../config/subject.js';

@@ -3,7 +3,7 @@ import { resolve } from 'node:path';
 import { NAME } from '../../src/config/name.js';
 import { renderMedicConfig, toShortName } from '../../src/config/render-config.js';
 import { MedicError } from '../../src/domain/errors.js';
-import { formatCountWithNoun } from '../../src/domain/render/narrative.js';
+import { formatCountWithNoun } from '../../src/domain/render/format-values.js';
 import type { SubjectDraft } from '../../src/subject/onboarding.js';
 import { parseMedicConfig } from '../config/medic.js';
 import { getDefaultConfigFile } from './config-file.js';

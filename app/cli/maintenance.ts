@@ -13,7 +13,7 @@ import {
 } from '../../src/domain/dispatch/maintenance.js';
 import { MedicError } from '../../src/domain/errors.js';
 import { formatViolationName } from '../../src/domain/monitor/violation.js';
-import { formatAuthor } from '../../src/domain/render/narrative.js';
+import { formatAuthor } from '../../src/domain/render/proposal-lines.js';
 import { formatAge } from '../../src/domain/text/age.js';
 import { getDispatcherId, MESSAGES, QUERIES } from '../../workflows/contract.js';
 import { type NamedDispatcher, readDispatchers } from '../client/dispatcher-states.js';

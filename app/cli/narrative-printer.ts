@@ -1,5 +1,6 @@
 import type { TicketId } from '../../src/domain/ids.js';
-import { dots, formatTimeSinceStart, renderTimelineEvent } from '../../src/domain/render/narrative.js';
+import { dots, formatTimeSinceStart } from '../../src/domain/render/format-values.js';
+import { renderTimelineEvent } from '../../src/domain/render/narrative.js';
 import type { Phase } from '../../src/domain/ticket/phases.js';
 import type { TimelineEvent } from '../../src/domain/ticket/timeline.js';
 import { formatTicketCommands } from './command-hints.js';

@@ -4,7 +4,7 @@ import { withDryRun } from '../../activities/dry-run.js';
 import { describeCall } from '../../src/domain/diagnosis/query.js';
 import { MedicError } from '../../src/domain/errors.js';
 import { type Finding, fix, ok } from '../../src/domain/finding.js';
-import { describeRollback } from '../../src/domain/render/narrative.js';
+import { describeRollback } from '../../src/domain/render/proposal-lines.js';
 import { listEnvSecrets } from '../../src/evidence/own-secrets.js';
 import { readPlay } from '../../src/playbooks/ansible/play.js';
 import { ensureAnsible } from '../../src/playbooks/ansible/program.js';

@@ -1,7 +1,7 @@
 import { resolve } from 'node:path';
 import { MedicError } from '../../src/domain/errors.js';
 import type { TicketId } from '../../src/domain/ids.js';
-import { formatCountWithNoun } from '../../src/domain/render/narrative.js';
+import { formatCountWithNoun } from '../../src/domain/render/format-values.js';
 import { createFileStore } from '../../src/evidence/file-store.js';
 import { loadArchivedTurns } from '../replay/recorded-turns.js';
 import { type RerunTurnsDeps, rerunTurns, type TurnComparison } from '../replay/rerun-turns.js';

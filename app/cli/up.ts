@@ -1,6 +1,6 @@
 import { getLabType } from '../../chaos/labs.js';
 import type { ProfileName } from '../../src/domain/profile.js';
-import { formatMsAsSeconds } from '../../src/domain/render/narrative.js';
+import { formatMsAsSeconds } from '../../src/domain/render/format-values.js';
 import { loadMedicConfig } from '../config/medic.js';
 import { bringUp, type RunningMedic } from '../instance/bring-up.js';
 import type { WorkerSettings } from '../worker/settings.js';

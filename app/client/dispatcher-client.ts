@@ -1,7 +1,8 @@
 import { type Client, WorkflowNotFoundError } from '@temporalio/client';
 import pLimit from 'p-limit';
-import type { LeaseRequest, LeaseResponse } from '../../src/domain/dispatch/dispatcher.js';
-import { countActionRuns, type DispatcherState, listOpenTickets } from '../../src/domain/dispatch/dispatcher.js';
+import { type DispatcherState, listOpenTickets } from '../../src/domain/dispatch/dispatcher.js';
+import type { LeaseRequest, LeaseResponse } from '../../src/domain/dispatch/lease.js';
+import { countActionRuns } from '../../src/domain/dispatch/lease.js';
 import { getActionSubject, instant } from '../../src/domain/ids.js';
 import type { Report } from '../../src/domain/monitor/violation.js';
 import {

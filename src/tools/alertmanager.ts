@@ -1,7 +1,7 @@
 import * as z from 'zod';
 import type { WebTool } from '../config/tools.js';
 import type { HttpCall } from '../domain/diagnosis/query.js';
-import { formatCountWithNoun } from '../domain/render/narrative.js';
+import { formatCountWithNoun } from '../domain/render/format-values.js';
 import { READ } from '../policy/classifier.js';
 import type { Tool } from './tool.js';
 import { describeUnexpectedResponse, joinUrl, requestWebTool } from './web.js';

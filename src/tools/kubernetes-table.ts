@@ -1,5 +1,5 @@
 import * as z from 'zod';
-import { formatCountWithNoun } from '../domain/render/narrative.js';
+import { formatCountWithNoun } from '../domain/render/format-values.js';
 import { parseJsonOrUndefined } from '../domain/text/json.js';
 
 const TableSchema = z.object({

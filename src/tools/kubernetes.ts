@@ -1,7 +1,7 @@
 import type { KubernetesConfig } from '../config/kubernetes.js';
 import type { WebTool } from '../config/tools.js';
 import type { HttpCall } from '../domain/diagnosis/query.js';
-import { formatCountWithNoun } from '../domain/render/narrative.js';
+import { formatCountWithNoun } from '../domain/render/format-values.js';
 import { type CommandClass, READ } from '../policy/classifier.js';
 import type { HttpResult } from '../subject/observer.js';
 import type { Env } from '../util/env.js';

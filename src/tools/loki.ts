@@ -1,6 +1,6 @@
 import * as z from 'zod';
 import type { LokiTool } from '../config/tools.js';
-import { formatCountWithNoun } from '../domain/render/narrative.js';
+import { formatCountWithNoun } from '../domain/render/format-values.js';
 import { parseJsonOrUndefined } from '../domain/text/json.js';
 import { toOneLine } from '../domain/text/plain-text.js';
 import { formatSeriesLabels } from '../domain/text/series-name.js';

@@ -2,7 +2,7 @@ import * as z from 'zod';
 import type { WebTool } from '../config/tools.js';
 import type { HttpCall } from '../domain/diagnosis/query.js';
 import type { Instant } from '../domain/ids.js';
-import { formatCountWithNoun } from '../domain/render/narrative.js';
+import { formatCountWithNoun } from '../domain/render/format-values.js';
 import { formatSeriesName } from '../domain/text/series-name.js';
 import { READ } from '../policy/classifier.js';
 import type { Tool } from './tool.js';

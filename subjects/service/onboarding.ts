@@ -2,7 +2,7 @@ import { MedicError } from '../../src/domain/errors.js';
 import { type Finding, fix, ok, unreachable } from '../../src/domain/finding.js';
 import { instant } from '../../src/domain/ids.js';
 import { gap, known } from '../../src/domain/monitor/reading.js';
-import { formatCountWithNoun } from '../../src/domain/render/narrative.js';
+import { formatCountWithNoun } from '../../src/domain/render/format-values.js';
 import { runAndCollect } from '../../src/host/collect.js';
 import type { Host } from '../../src/host/host.js';
 import type { Onboarding } from '../../src/subject/onboarding.js';

@@ -2,7 +2,7 @@ import { basename } from 'node:path';
 import { readTls, type TlsSources } from '../../src/config/tls-files.js';
 import { MedicError } from '../../src/domain/errors.js';
 import { mapReading, type Reading } from '../../src/domain/monitor/reading.js';
-import { formatCountWithNoun } from '../../src/domain/render/narrative.js';
+import { formatCountWithNoun } from '../../src/domain/render/format-values.js';
 import type { DiscoveryDeps, DiscoveryFlags, Onboarding } from '../../src/subject/onboarding.js';
 import { type DiscoveredCluster, discover } from './observe/discover.js';
 import { fetchClusterSpec } from './onboarding/cluster-spec.js';

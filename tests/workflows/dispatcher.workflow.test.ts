@@ -1,7 +1,7 @@
 import { describe, expect, it } from '@jest/globals';
 import { WorkflowNotFoundError } from '@temporalio/client';
 import { createDispatcherClient } from '../../app/client/dispatcher-client.js';
-import type { LeaseRequest, LeaseResponse } from '../../src/domain/dispatch/dispatcher.js';
+import type { LeaseRequest, LeaseResponse } from '../../src/domain/dispatch/lease.js';
 import { ticketId, ticketWorkflowId } from '../../src/domain/ids.js';
 import type { Violation } from '../../src/domain/monitor/violation.js';
 import { getDispatcherId, MESSAGES, QUERIES, type TicketStatus } from '../../workflows/contract.js';

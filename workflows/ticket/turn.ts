@@ -6,7 +6,7 @@ import { getStuckReason, trackClusterState } from '../../src/domain/diagnosis/pr
 import { type Call, serializeCall } from '../../src/domain/diagnosis/query.js';
 import type { OtherTicket, ReasonerInput } from '../../src/domain/diagnosis/reasoner-input.js';
 import { msBetween } from '../../src/domain/ids.js';
-import { formatCountWithNoun } from '../../src/domain/render/narrative.js';
+import { formatCountWithNoun } from '../../src/domain/render/format-values.js';
 import { describeReachedLimit, getRemainingLimits } from '../../src/domain/ticket/limits.js';
 import { markHandled } from '../../src/domain/ticket/reopening.js';
 import { getExpectedCause } from '../../src/domain/ticket/ticket.js';

@@ -3,7 +3,7 @@ import type { Evidence } from '../../../src/domain/diagnosis/evidence.js';
 import { EMPTY_KNOWLEDGE } from '../../../src/domain/diagnosis/memory.js';
 import type { ReasonerResult } from '../../../src/domain/diagnosis/next-step.js';
 import { type Call, describeCall, serializeCall } from '../../../src/domain/diagnosis/query.js';
-import type { LeaseRequest, LeaseResponse } from '../../../src/domain/dispatch/dispatcher.js';
+import type { LeaseRequest, LeaseResponse } from '../../../src/domain/dispatch/lease.js';
 import { type EvidenceId, instant } from '../../../src/domain/ids.js';
 import type { EvidenceStore } from '../../../src/evidence/store.js';
 import { createDryRunHost } from '../../../src/host/dry-run.js';

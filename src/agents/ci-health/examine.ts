@@ -1,5 +1,5 @@
 import type { AgentReport } from '../../domain/agents/agent-report.js';
-import { formatCountWithNoun } from '../../domain/render/narrative.js';
+import { formatCountWithNoun } from '../../domain/render/format-values.js';
 import { parseJsonOrUndefined } from '../../domain/text/json.js';
 import type { InputFile } from '../input-file.js';
 import { classifyTestHistory, type ResultWithRun } from './classify.js';

@@ -1,5 +1,5 @@
 import { type Finding, truncateLines } from '../../domain/agents/agent-report.js';
-import { formatCountWithNoun } from '../../domain/render/narrative.js';
+import { formatCountWithNoun } from '../../domain/render/format-values.js';
 import type { ResultWithRun, TestClassification } from './classify.js';
 import { type Commit, isSameCommit, listCommitsBetween } from './commits.js';
 

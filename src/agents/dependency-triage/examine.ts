@@ -1,6 +1,6 @@
 import semver from 'semver';
 import { type AgentReport, type Finding, truncateLines } from '../../domain/agents/agent-report.js';
-import { formatCountWithNoun } from '../../domain/render/narrative.js';
+import { formatCountWithNoun } from '../../domain/render/format-values.js';
 import { extractJson, getJsonParseError, type InputFile } from '../input-file.js';
 import { type Advisory, SEVERITIES, type Severity } from './advisory.js';
 import { choosePackageFix, type PackageFix, type VulnerablePackage } from './fix.js';

@@ -3,7 +3,7 @@ import type { Instant, Target, TicketId } from '../ids.js';
 import { msBetween } from '../ids.js';
 import type { Report } from '../monitor/violation.js';
 import type { OpenTicket } from './correlation.js';
-import { findActiveWindow, type MaintenanceState, NO_MAINTENANCE } from './maintenance.js';
+import { type MaintenanceState, NO_MAINTENANCE } from './maintenance.js';
 
 /** One workflow run's right to act on the subject, valid until `until`. */
 export interface Lease {
@@ -133,107 +133,7 @@ export const createDispatcherState = (nextNumber: number): DispatcherState => ({
   lastReport: null,
 });
 
-/** The lease request that a ticket sends before an action. */
-export interface LeaseRequest {
-  readonly run: string;
-  readonly ticket: TicketId;
-  /** The subject whose dispatcher receives the request. Defaults to the ticket's subject. */
-  readonly subject?: string;
-  readonly target: Target;
-  readonly action: string;
-  /** Journal key of the action. */
-  readonly key: string;
-  readonly forMs: number;
-  /**
-   * The rate limit if the action is pre-approved: at most `times` runs of the action on the target within `withinMs`.
-   */
-  readonly rate: { readonly times: number; readonly withinMs: number } | null;
-}
-
-export type LeaseResponse =
-  | { readonly granted: true; readonly lease: Lease }
-  | { readonly granted: false; readonly why: 'frozen' | 'maintenance' | 'held' | 'rate'; readonly reason: string };
-
-const HOUR_MS = 3_600_000;
-
-/** Grants or refuses a lease. A repeated request from the run that has the lease renews it and counts nothing twice. */
-export function grantLease(
-  desk: DispatcherState,
-  request: LeaseRequest,
-  now: Instant,
-): { desk: DispatcherState; answer: LeaseResponse } {
-  const refusal = findLeaseRefusal(desk, request, now);
-  if (refusal) return { desk, answer: { granted: false, ...refusal } };
-  const until = new Date(Date.parse(now) + request.forMs).toISOString();
-  const lease: Lease = { run: request.run, ticket: request.ticket, target: request.target, until };
-  return { desk: { ...desk, lease, acts: recordAction(desk.acts, request, now) }, answer: { granted: true, lease } };
-}
-
-function findLeaseRefusal(
-  desk: DispatcherState,
-  request: LeaseRequest,
-  now: Instant,
-): Omit<Extract<LeaseResponse, { granted: false }>, 'granted'> | null {
-  const { frozen, lease, acts } = desk;
-  if (frozen) return { why: 'frozen', reason: `frozen by ${frozen.by}: ${frozen.reason}` };
-  const window = findActiveWindow(getMaintenanceState(desk), request.target, now);
-  if (window)
-    return {
-      why: 'maintenance',
-      reason: `maintenance ${window.id} by ${window.by} until ${window.until}: ${window.reason}`,
-    };
-  if (lease && lease.run !== request.run && lease.until > now)
-    return { why: 'held', reason: `${lease.ticket} is acting on ${lease.target}, with a lease until ${lease.until}` };
-  if (!request.rate || acts.some((act) => act.key === request.key)) return null;
-  const { times, withinMs } = request.rate;
-  const recent = countActionRuns(acts, { ...request, withinMs }, now);
-  if (recent < times) return null;
-  const span = `${Math.round(withinMs / 60_000)} min`;
-  return { why: 'rate', reason: `${request.action} ran ${recent} times on ${request.target} within ${span}` };
-}
-
-/** Selects the action runs to count. */
-export interface ActionRunFilter {
-  readonly action: string;
-  readonly target: Target;
-  readonly withinMs: number;
-  /** Key of the requesting action, which is excluded because the gate has already recorded it. */
-  readonly except?: string;
-}
-
-/** Counts an action's runs on a target within a time window, across all tickets. */
-export const countActionRuns = (acts: readonly ActionRecord[], of: ActionRunFilter, now: Instant): number =>
-  acts.filter(
-    (a) =>
-      a.action === of.action && a.target === of.target && a.key !== of.except && msBetween(a.at, now) < of.withinMs,
-  ).length;
-
-function recordAction(
-  acts: readonly ActionRecord[],
-  { key, action, target }: LeaseRequest,
-  at: Instant,
-): readonly ActionRecord[] {
-  if (acts.some((act) => act.key === key)) return acts;
-  const kept = acts.filter((act) => msBetween(act.at, at) < 24 * HOUR_MS).slice(-199);
-  return [...kept, { key, action, target, at }];
-}
-
-/** A request to release a lease. */
-export interface LeaseRelease {
-  readonly run: string;
-  /**
-   * Key of the action that the lease was granted for, if it certainly did not run. It then does not count towards the
-   * rate limit.
-   */
-  readonly unused?: string;
-}
-
-/** Releases a lease. A lease that belongs to another run is left in place. */
-export const releaseLease = (desk: DispatcherState, { run, unused }: LeaseRelease): DispatcherState => ({
-  ...desk,
-  lease: desk.lease?.run === run ? null : desk.lease,
-  acts: desk.acts.filter(({ key }) => key !== unused),
-});
+export const HOUR_MS = 3_600_000;
 
 /** Maximum number of tickets per target per hour. The next one is escalated immediately. */
 export const MAX_TICKETS_PER_HOUR = 6;

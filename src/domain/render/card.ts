@@ -5,13 +5,8 @@ import { getConfidence } from '../diagnosis/hypotheses.js';
 import type { Hypothesis } from '../diagnosis/hypothesis.js';
 import { describeCall } from '../diagnosis/query.js';
 import type { TicketId } from '../ids.js';
-import {
-  describeJustification,
-  describeRollback,
-  formatAuthor,
-  formatEvidenceLine,
-  formatPolicyDecision,
-} from './narrative.js';
+import { formatEvidenceLine } from './narrative.js';
+import { describeJustification, describeRollback, formatAuthor, formatPolicyDecision } from './proposal-lines.js';
 
 /*
  * The content of the approval card, except for time-dependent parts. It is both displayed and hashed, and a decision

@@ -1,16 +1,16 @@
 import { formatReportLines } from '../agents/agent-report.js';
-import type { PolicyDecision, Proposal, Step } from '../approval/proposal.js';
+import type { Proposal } from '../approval/proposal.js';
 import { formatCause } from '../diagnosis/cause.js';
 import type { Evidence } from '../diagnosis/evidence.js';
 import { formatRecalledKnowledge } from '../diagnosis/memory.js';
 import { describeCall } from '../diagnosis/query.js';
-import { type Instant, msBetween } from '../ids.js';
 import { formatViolationName } from '../monitor/violation.js';
-import type { TicketUsage } from '../ticket/limits.js';
 import type { Transition } from '../ticket/phases.js';
 import type { TimelineEvent, TimelineEventData } from '../ticket/timeline.js';
 import type { VerificationSample } from '../ticket/verification.js';
+import { dots, formatMsAsSeconds } from './format-values.js';
 import { formatTurnHypotheses } from './hypothesis-lines.js';
+import { describeJustification, describeRollback, formatAuthor, formatPolicyDecision } from './proposal-lines.js';
 
 /** One paragraph of the rendered timeline. The CLI wraps and colours it, and reports render it as a list. */
 export interface Paragraph {
@@ -292,34 +292,6 @@ function describeProposal({
   };
 }
 
-/** Returns `ana`, or `ana, unsigned` if the name is unverified. */
-export const formatAuthor = ({ by, signed }: { readonly by?: string; readonly signed?: boolean }): string =>
-  signed === false ? `${by}, unsigned` : `${by}`;
-
-/** Returns one line for the proposal's test and one for its alternative, omitting those that it does not have. */
-export function describeJustification({
-  test,
-  alternative,
-}: Pick<Proposal, 'test' | 'alternative'>): { readonly name: string; readonly words: string }[] {
-  return [
-    ...(test
-      ? [{ name: 'test', words: `${test.evidence}; the cause would have been refuted by: ${test.wouldHaveRefuted}` }]
-      : []),
-    ...(alternative ? [{ name: 'weighed', words: `${formatCause(alternative.cause)}: ${alternative.why}` }] : []),
-  ];
-}
-
-/** Describes a step's rollback or why it has none, such as `none, restorative: it takes nothing away`. */
-export const describeRollback = ({ inverse }: Step): string =>
-  inverse.kind === 'restore' ? inverse.describe : `${inverse.kind}, ${inverse.why}`;
-
-/**
- * Formats a policy decision, such as `forbidden MEDIC_POLICY_QUORUM: ...`. A refusal's code identifies its
- * documentation page.
- */
-export const formatPolicyDecision = ({ kind, code, reason }: PolicyDecision): string =>
-  `${kind}${code ? ` ${code}` : ''}: ${reason}`;
-
 /** `#2 approve by ana (signed, 1 of 2): go` */
 function formatProposalResponse({
   proposal,
@@ -337,22 +309,3 @@ function formatProposalResponse({
 }
 
 const formatNoteSuffix = (note: string): string => (note === '' ? '' : `: ${note}`);
-
-/** Shows verification progress, such as `●●○○○○`: the consecutive good samples so far, out of those needed. */
-export const dots = (filled: number, of: number): string =>
-  '●'.repeat(Math.min(filled, of)) + '○'.repeat(Math.max(0, of - filled));
-
-/** `2 turns · 5 queries · 1 act · 0.00 $` */
-export const formatTicketUsage = ({ turns, looks, acts, usd }: TicketUsage): string =>
-  `${formatCountWithNoun(turns, 'turn')} · ${formatCountWithNoun(looks, 'query')} · ${formatCountWithNoun(acts, 'act')} · ${usd.toFixed(2)} $`;
-
-/** `1 act`, `5 queries` */
-export const formatCountWithNoun = (count: number, noun: string): string =>
-  `${count} ${count === 1 ? noun : `${noun}s`.replace(/([^aeiou])ys$/, '$1ies')}`;
-
-/** `3.2 s` */
-export const formatMsAsSeconds = (ms: number): string => `${(ms / 1000).toFixed(1)} s`;
-
-/** Time since a start, as screens show it: `t+3.2`. */
-export const formatTimeSinceStart = (at: Instant, start: Instant): string =>
-  `t+${(msBetween(start, at) / 1000).toFixed(1)}`;

@@ -13,15 +13,9 @@ import { isClosed } from '../ticket/phases.js';
 import type { PendingProposal, Ticket } from '../ticket/ticket.js';
 import type { Section } from './card.js';
 import { formatUtcTime } from './format-time.js';
-import {
-  describeRollback,
-  dots,
-  formatAuthor,
-  formatCountWithNoun,
-  formatEvidenceLine,
-  formatPolicyDecision,
-  formatTicketUsage,
-} from './narrative.js';
+import { dots, formatCountWithNoun, formatTicketUsage } from './format-values.js';
+import { formatEvidenceLine } from './narrative.js';
+import { describeRollback, formatAuthor, formatPolicyDecision } from './proposal-lines.js';
 import { listSymptoms, withAge } from './symptom-lines.js';
 
 /** Maximum number of lines per section. The rest are only counted. */

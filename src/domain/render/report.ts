@@ -4,8 +4,9 @@ import { escapeMarkdown } from '../text/markdown.js';
 import type { Ticket } from '../ticket/ticket.js';
 import type { TimelineEvent } from '../ticket/timeline.js';
 import type { Section } from './card.js';
+import { formatMsAsSeconds } from './format-values.js';
 import { formatHypotheses } from './hypothesis-lines.js';
-import { formatEvidenceLine, formatMsAsSeconds, renderTimelineEvent } from './narrative.js';
+import { formatEvidenceLine, renderTimelineEvent } from './narrative.js';
 import { listNextCommands } from './next-commands.js';
 import { buildOverview, formatSectionsAsText } from './overview.js';
 

@@ -1,4 +1,4 @@
-import { formatCountWithNoun } from '../../../src/domain/render/narrative.js';
+import { formatCountWithNoun } from '../../../src/domain/render/format-values.js';
 import { summarizeRedisState as ofRedis } from '../../redis/state/summary.js';
 import { describeProcessStatus } from '../../shared/processes/status.js';
 import type { LimiterNode, LimiterState } from '../state.js';

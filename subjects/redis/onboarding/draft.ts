@@ -1,5 +1,5 @@
 import { stringify } from 'yaml';
-import { formatCountWithNoun } from '../../../src/domain/render/narrative.js';
+import { formatCountWithNoun } from '../../../src/domain/render/format-values.js';
 import { parseAddress } from '../../../src/subject/address.js';
 import type { HostDraft, SubjectDraft } from '../../../src/subject/onboarding.js';
 import { getLastInfo } from '../state/lookup.js';

@@ -1,6 +1,6 @@
 import { instant } from '../../../src/domain/ids.js';
 import { gap, known, type Reading } from '../../../src/domain/monitor/reading.js';
-import { formatCountWithNoun } from '../../../src/domain/render/narrative.js';
+import { formatCountWithNoun } from '../../../src/domain/render/format-values.js';
 import type { DiscoveryDeps } from '../../../src/subject/onboarding.js';
 import { createRedisObserver } from '../observe/observer.js';
 import { readAccess } from '../open/access.js';

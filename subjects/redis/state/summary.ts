@@ -1,6 +1,6 @@
 import { isNotAvailable } from '../../../src/domain/diagnosis/evidence.js';
 import type { Target } from '../../../src/domain/ids.js';
-import { formatCountWithNoun } from '../../../src/domain/render/narrative.js';
+import { formatCountWithNoun } from '../../../src/domain/render/format-values.js';
 import { formatPreciseAge } from '../../../src/domain/text/age.js';
 import { describeProcessStatus } from '../../shared/processes/status.js';
 import type { RedisState, Sentinel, Server } from '../state.js';

@@ -1,19 +1,16 @@
 import { describe, expect, it } from '@jest/globals';
 import {
   closeTicket,
-  countActionRuns,
   createDispatcherState,
   findRecurredTicket,
-  grantLease,
   isFlapping,
   isOutdated,
-  type LeaseRequest,
   listOpenTickets,
   MAX_TICKETS_PER_HOUR,
   pruneDispatcherState,
-  releaseLease,
   summarizeReport,
 } from '../../../../src/domain/dispatch/dispatcher.js';
+import { countActionRuns, grantLease, type LeaseRequest, releaseLease } from '../../../../src/domain/dispatch/lease.js';
 import { instant, ticketId } from '../../../../src/domain/ids.js';
 import type { Report } from '../../../../src/domain/monitor/violation.js';
 

@@ -1,6 +1,7 @@
 import { describe, expect, it } from '@jest/globals';
 import fc from 'fast-check';
-import { createDispatcherState, grantLease } from '../../../../src/domain/dispatch/dispatcher.js';
+import { createDispatcherState } from '../../../../src/domain/dispatch/dispatcher.js';
+import { grantLease } from '../../../../src/domain/dispatch/lease.js';
 import {
   closeWindow,
   findActiveWindow,

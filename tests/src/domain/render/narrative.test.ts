@@ -1,16 +1,12 @@
 import { describe, expect, it } from '@jest/globals';
 import { evidenceId, hypothesisId, ticketId } from '../../../../src/domain/ids.js';
+import { dots, formatCountWithNoun, formatTimeSinceStart } from '../../../../src/domain/render/format-values.js';
 import {
   formatConfidenceHistory,
   formatHypotheses,
   formatTurnHypotheses,
 } from '../../../../src/domain/render/hypothesis-lines.js';
-import {
-  dots,
-  formatCountWithNoun,
-  formatTimeSinceStart,
-  renderTimelineEvent,
-} from '../../../../src/domain/render/narrative.js';
+import { renderTimelineEvent } from '../../../../src/domain/render/narrative.js';
 import { TRANSITIONS, type Transition } from '../../../../src/domain/ticket/phases.js';
 import type { TimelineEvent, TimelineEventData } from '../../../../src/domain/ticket/timeline.js';
 import { BOARDS, PROPOSAL, STORY } from '../../../support/killed-store.js';
