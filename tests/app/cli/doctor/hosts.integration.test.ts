@@ -66,9 +66,14 @@ describe('doctor on a host', () => {
   );
 
   it.each([
-    ['[ "$*" = "-n -l systemctl start tikv-20160" ]', 'ok', 'journal readable'],
+    [
+      '[ "$*" = "-n -l systemctl start tikv-20160" ] || [ "$*" = "-n -l systemctl kill --signal=CONT tikv-20160" ]',
+      'ok',
+      'journal readable',
+    ],
+    ['[ "$*" = "-n -l systemctl start tikv-20160" ]', 'fix', '`systemctl kill --signal=CONT tikv-20160`'],
     ['exit 1', 'fix', 'allow the user to run `systemctl start tikv-20160` with passwordless sudo'],
-  ])('checks that sudo allows starting the units, where sudo is needed: %s', (sudo, state, seen) =>
+  ])('checks that sudo allows starting and resuming the units, where sudo is needed: %s', (sudo, state, seen) =>
     withPrograms({ ...SYSTEMD, sudo }, async (path) => {
       expect(await look({ sudo: true }, path)).toMatchObject([{ state, seen: expect.stringContaining(seen) }]);
     }),
