@@ -21,6 +21,6 @@ export const listConfigQueries = (node: NodeLayout): readonly ShellCall[] =>
     node.configFiles.map((file) => `grep -nEv '^[[:space:]]*(#|$)' ${formatPath(file)}`),
   );
 
-/** Returns one query for the free space of all data directories, or none if the node has none. */
+/** Lists every file system, because `df` refuses a data directory that the login user cannot enter. */
 export const listDiskQueries = (node: NodeLayout): readonly ShellCall[] =>
-  buildQueries(node, node.dataDirs.length > 0 ? [`df -Pk ${node.dataDirs.map(formatPath).join(' ')}`] : []);
+  buildQueries(node, node.dataDirs.length > 0 ? ['df -Pk'] : []);

@@ -1,10 +1,10 @@
-import type { EvidenceId } from '../../../src/domain/ids.js';
+import { type EvidenceId, msBetween } from '../../../src/domain/ids.js';
 import type { Assessment, Facts } from '../../../src/subject/diagnosis-rule.js';
 import { parseVolumes } from '../../shared/host-diagnostics/volume.js';
 import type { NodeFacts } from '../../shared/processes/assess.js';
 import { describeCrashLoop } from '../../shared/processes/crash-loop.js';
 import { splitNonEmptyLines } from '../../shared/processes/manager.js';
-import { describeProcessStatus } from '../../shared/processes/status.js';
+import { describeProcessStatus, type ProcessStatus } from '../../shared/processes/status.js';
 import { open, refuted, supported } from '../../shared/verdicts/assessment.js';
 import { listDiskQueries, listLogQueries } from '../commands.js';
 import { getProcessCommands } from '../processes.js';
@@ -18,7 +18,18 @@ export function describeFailingStarts(node: ServiceNode, { host }: NodeFacts): s
   if (host.value.failedToStart) return `${node.name} failed to start`;
   const crash = describeCrashLoop(host.value);
   if (crash !== null) return `${node.name} was ${crash}`;
-  return isRestarting(node) ? describeRestarts(node) : null;
+  return isRestarting(node) ? describeRestarts(node) : describeImmediateExit(node, host.value);
+}
+
+const IMMEDIATE_EXIT_MS = 10_000;
+
+/** Service managers do not count manual starts, so an error exit right after a start is the only sign of such a loop. */
+function describeImmediateExit({ name }: ServiceNode, status: ProcessStatus): string | null {
+  const { state, signal, exitCode, startedAt, finishedAt, startsAgain } = status;
+  if (state !== 'exited' || signal !== null || finishedAt === null || startsAgain) return null;
+  return msBetween(startedAt, finishedAt) <= IMMEDIATE_EXIT_MS
+    ? `${name} exited with code ${exitCode} right after it started`
+    : null;
 }
 
 export function assessCrashLoop(facts: Facts<ServiceState>, node: ServiceNode, nodeFacts: NodeFacts): Assessment {
@@ -27,9 +38,14 @@ export function assessCrashLoop(facts: Facts<ServiceState>, node: ServiceNode, n
   const failing = describeFailingStarts(node, nodeFacts);
   if (failing === null)
     return refuted(`the host shows ${node.name} ${describeProcessStatus(host.value)}`, { against: [host.id] });
+  return addClues(supported(0.95, failing, { for: [host.id] }), facts, node);
+}
+
+/** Adds to a supported assessment what the node's logs and disks say about why it exited. */
+export function addClues(assessment: Assessment, facts: Facts<ServiceState>, node: ServiceNode): Assessment {
   const clues = [describeLog(facts, node), ...describeFullDisks(facts, node)];
-  return supported(0.95, [failing, ...clues.map(({ text }) => text)].join('; '), {
-    for: [host.id, ...clues.map(({ id }) => id)],
+  return supported(assessment.confidence, [assessment.because, ...clues.map(({ text }) => text)].join('; '), {
+    for: [...assessment.for, ...clues.map(({ id }) => id)],
   });
 }
 
@@ -60,8 +76,8 @@ const describeFullDisks = (facts: Facts<ServiceState>, node: ServiceNode): reado
   listDiskQueries(node)
     .flatMap((query) => facts.getResponse(query) ?? [])
     .flatMap(({ body, evidence }) =>
-      parseVolumes(body)
-        .filter(({ free, size }) => free < FULL_DISK_FREE_RATIO * size)
+      parseVolumes(body, node.dataDirs)
+        .filter(({ data, free, size }) => data.length > 0 && free < FULL_DISK_FREE_RATIO * size)
         .slice(0, 1)
         .map(({ mount }) => ({ text: `its data disk ${mount} has less than 1% free`, id: evidence.id })),
     );

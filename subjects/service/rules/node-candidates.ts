@@ -15,7 +15,7 @@ import { listDiskQueries, listLogQueries } from '../commands.js';
 import { createProcessManager, getProcessCommands } from '../processes.js';
 import { findNode } from '../state/nodes.js';
 import type { ServiceNode, ServiceState } from '../state.js';
-import { assessCrashLoop, describeFailingStarts } from './crash-loop.js';
+import { addClues, assessCrashLoop, describeFailingStarts } from './crash-loop.js';
 
 type Candidate = CandidateCause<ServiceState>;
 
@@ -52,14 +52,23 @@ function assessCause(name: CauseName, facts: Facts<ServiceState>, node: ServiceN
   const failing = describeFailingStarts(node, nodeFacts);
   if (failing !== null) return refuted(failing, { against: [nodeFacts.host.id] });
   switch (name) {
-    case 'process-dead':
-      return assessDead(nodeFacts);
+    case 'process-dead': {
+      const dead = assessDead(nodeFacts);
+      // The log cannot explain a SIGKILL, and would only offer an unrelated error.
+      return dead.status === 'supported' && nodeFacts.host.value?.signal !== 'SIGKILL'
+        ? addClues(dead, facts, node)
+        : dead;
+    }
     case 'stopped-by-request':
       return assessStopped(nodeFacts);
     case 'process-frozen':
-      return assessFrozen(nodeFacts);
+      return nodeFacts.host.value?.state === 'running'
+        ? refuted(`the host shows ${node.name} running, not stopped by a signal`, { against: [nodeFacts.host.id] })
+        : assessFrozen(nodeFacts);
     case 'cut-off':
-      return assessUnreachable(nodeFacts, facts.state.at);
+      return nodeFacts.doesAnswer
+        ? refuted(`no connection to ${node.name} has failed`, { against: [facts.stateId] })
+        : assessUnreachable(nodeFacts, facts.state.at);
   }
 }
 
@@ -80,7 +89,7 @@ function assessWithoutProcess(name: CauseName, { stateId }: Facts<ServiceState>,
 
 const buildStartRepair = (node: Target): RepairPlan => ({
   title: `start ${node}`,
-  wouldHaveRefuted: `a ${node} process that is running, or that was stopped by request`,
+  wouldHaveRefuted: `a status that shows ${node} running, or stopped by request`,
   effect: `${node} runs again`,
   risk: `nothing is taken out of service; Medic does not know whether another node has taken over the role of ${node}`,
   steps: [{ kind: 'action', action: 'start-node', target: node }],
@@ -88,7 +97,7 @@ const buildStartRepair = (node: Target): RepairPlan => ({
 
 const buildResumeRepair = (node: Target): RepairPlan => ({
   title: `resume the ${node} process`,
-  wouldHaveRefuted: `a ${node} process that the host shows as running`,
+  wouldHaveRefuted: `a status that shows ${node} running`,
   effect: `${node} continues where it stopped`,
   risk: `nothing is taken out of service; Medic does not know whether another node has taken over the role of ${node}`,
   steps: [{ kind: 'action', action: 'resume-process', target: node }],

@@ -18,11 +18,11 @@ const DATA_DIR = / --data-dir[= ]([^\s"']+)/g;
 
 /**
  * Parses every file system in the output of `df -Pk`, with the `--data-dir` directories from the command lines in the
- * same output.
+ * same output and those in `dataDirs`.
  */
-export function parseVolumes(output: string): readonly Volume[] {
+export function parseVolumes(output: string, dataDirs: readonly string[] = []): readonly Volume[] {
   const mounts = [...output.matchAll(DF_LINE)].map(([, size, free, mount = '']) => ({ mount, size, free }));
-  const folders = [...new Set([...output.matchAll(DATA_DIR)].flatMap(([, folder]) => folder ?? []))];
+  const folders = [...new Set([...dataDirs, ...[...output.matchAll(DATA_DIR)].flatMap(([, folder]) => folder ?? [])])];
   const homeOf = (folder: string) =>
     mounts
       .map(({ mount }) => mount)

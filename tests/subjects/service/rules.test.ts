@@ -22,6 +22,7 @@ const UNIT = {
 };
 const EXITED = { MainPID: '0', ActiveState: 'failed', ExecMainExitTimestamp: 'Thu 2026-01-01 11:59:00 UTC' };
 const KILLED = { ...EXITED, Result: 'signal', ExecMainCode: '2', ExecMainStatus: '9' };
+const FAILED = { ...EXITED, Result: 'exit-code', ExecMainCode: '1', ExecMainStatus: '1' };
 
 const JOURNAL = [
   'Jan 01 11:00:00 db-1 systemd[1]: Starting db.service...',
@@ -76,12 +77,25 @@ describe('the rules for a service', () => {
     ['a running process whose port is closed', { connection: REFUSED }, {}, 'cut-off', undefined],
     ['a process that is running between two crashes', { recentRestarts: 3 }, {}, 'crash-loop', undefined],
     ['a start that failed early', DEAD, { unit: { ...EXITED, ExecMainStartTimestamp: '' } }, 'crash-loop', undefined],
+    [
+      'an error exit right after a manual start',
+      DEAD,
+      { unit: { ...FAILED, ExecMainStartTimestamp: EXITED.ExecMainExitTimestamp } },
+      'crash-loop',
+      undefined,
+    ],
   ])('recognise %s', (_, node, output, cause, repair) => {
     expect(diagnose(node, output)).toMatchObject([{ cause, repair }]);
   });
 
   it('quote the error of the latest run in a crash loop', () => {
     expect(diagnose({ recentRestarts: 3 }, {})[0]?.because).toContain('its log: error: unknown option "cahce"');
+  });
+
+  it('quote the error with which a long-running process exited', () => {
+    expect(diagnose(DEAD, { unit: FAILED })).toMatchObject([
+      { cause: 'process-dead', because: expect.stringContaining('cahce') },
+    ]);
   });
 
   it('fall back to the declared log file, and mention a full data disk', () => {
@@ -113,13 +127,17 @@ describe('the rules for a service', () => {
   });
 
   it('first read the status, the journal and the declared files, all of which policy allows', () => {
-    const state = buildState({ 'db-2': DEAD }, [...THREE_NODES.slice(0, -1), `dataDirs: ["/srv/it's data"]`]);
+    const state = buildState({ 'db-2': DEAD }, [
+      ...THREE_NODES,
+      `nodes: [{ host: db-2, logFiles: ["/srv/it's.log"] }]`,
+    ]);
     const subject = createServiceSubject(state);
     const queries = subject.initialQueries?.(listViolations(state), state) ?? [];
     expect(queries).toMatchObject(
-      ['systemctl show db', 'journalctl', '/var/log/db/db.log', '/etc/db/db.conf', String.raw`'/srv/it'\''s data'`].map(
-        (text) => ({ host: 'db-2', command: expect.stringContaining(text) }),
-      ),
+      ['systemctl show db', 'journalctl', String.raw`'/srv/it'\''s.log'`, '/etc/db/db.conf', 'df -Pk'].map((text) => ({
+        host: 'db-2',
+        command: expect.stringContaining(text),
+      })),
     );
     const rules = { ...subject, self: RULES.self, endpoints: {} };
     expect(new Set(queries.map((query) => evaluateQueryPolicy(query, rules).kind))).toEqual(new Set(['read']));

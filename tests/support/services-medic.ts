@@ -1,0 +1,113 @@
+import { appendFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { execa } from 'execa';
+import { createTicketRepository } from '../../app/client/ticket-repository.js';
+import { loadMedicConfig } from '../../app/config/medic.js';
+import { bringUpFleet, type FleetOptions } from '../../app/instance/bring-up-fleet.js';
+import type { TicketId } from '../../src/domain/ids.js';
+import type { TimelineEvent } from '../../src/domain/ticket/timeline.js';
+import { createArchive } from '../../src/evidence/archive.js';
+import { compiledFile } from '../../src/util/package-root.js';
+import type { TicketStatus } from '../../workflows/contract.js';
+import { until } from './until.js';
+
+export interface CliResult {
+  readonly exitCode?: number;
+  readonly stdout: string;
+  readonly stderr: string;
+}
+
+/** A complete Medic instance for the subjects in a folder's medic.yaml, with one person who may approve. */
+export interface ServicesMedic {
+  /** Runs the CLI in that folder. */
+  cli(...args: string[]): Promise<CliResult>;
+  /** Waits until an open ticket proposes a repair for a cause such as `process-dead(web-1)`. */
+  waitForProposal(subject: string, cause: { readonly class: string; readonly target: string }): Promise<TicketId>;
+  /** Waits until any ticket of the subject, open or closed, matches. */
+  waitForTicket(subject: string, what: string, matches: (status: TicketStatus) => boolean): Promise<TicketStatus>;
+  approve(ticket: TicketId): Promise<void>;
+  timeline(ticket: TicketId): Promise<readonly TimelineEvent[]>;
+  stop(): Promise<void>;
+}
+
+/** Generous, for loaded machines. A wait ends as soon as its condition is met. */
+const DEADLINE_MS = 240_000;
+
+/** Runs the built CLI in `folder`, which holds medic.yaml, Medic's home directory and the approver's key. */
+export const runCli = (folder: string, env: NodeJS.ProcessEnv, args: readonly string[]): Promise<CliResult> =>
+  execa(process.execPath, [compiledFile('app/cli/main.ts'), ...args], {
+    cwd: folder,
+    env: {
+      ...env,
+      MEDIC_HOME: join(folder, 'home'),
+      MEDIC_CONFIG: join(folder, 'medic.yaml'),
+      MEDIC_IDENTITY: join(folder, 'identity'),
+    },
+    reject: false,
+    stdin: 'ignore',
+  });
+
+export async function startServicesMedic(
+  folder: string,
+  {
+    env,
+    reasoner = { kind: 'rules' },
+  }: { readonly env: NodeJS.ProcessEnv; readonly reasoner?: FleetOptions['reasoner'] },
+): Promise<ServicesMedic> {
+  const [home, configFile] = [join(folder, 'home'), join(folder, 'medic.yaml')];
+  const cli = (...args: string[]) => runCli(folder, env, args);
+  const { stdout } = await cli('identity', 'create', '--name', 'ana');
+  const [key] = /ed25519:[\w-]+/.exec(stdout) ?? [];
+  appendFileSync(
+    configFile,
+    `\npeople: [{ name: ana, key: "${key}", roles: [oncall] }]\nroles: { oncall: { approve: [reversible], subjects: [all] } }\n`,
+  );
+  const { subjects } = await loadMedicConfig(configFile);
+  const running = await bringUpFleet({
+    home,
+    configFile,
+    subjects,
+    reasoner,
+    profile: 'fast',
+    temporal: null,
+    ports: {},
+    workerEnv: { ...process.env, ...env },
+    waits: { gateRetryMs: 500 },
+    report: () => {},
+  });
+  const tickets = createTicketRepository({ client: running.client, archive: createArchive({ home }) });
+
+  const waitForTicket: ServicesMedic['waitForTicket'] = (subject, what, matches) => {
+    let seen: readonly TicketStatus[] = [];
+    return until(
+      `a ticket of ${subject}: ${what}`,
+      async () => {
+        seen = (await tickets.list().catch(() => [])).filter((status) => status.subject === subject);
+        return seen.find(matches);
+      },
+      {
+        deadlineMs: DEADLINE_MS,
+        everyMs: 1_000,
+        seen: () => seen.map(({ ticket, phase, brief }) => [ticket, phase, brief]),
+      },
+    );
+  };
+
+  return {
+    cli,
+    waitForTicket,
+    async waitForProposal(subject, cause) {
+      const matches = ({ phase, pending }: TicketStatus) =>
+        phase === 'awaiting-approval' &&
+        pending?.proposal.cause.class === cause.class &&
+        pending.proposal.cause.target === cause.target;
+      return (await waitForTicket(subject, `a repair for ${cause.class} on ${cause.target}`, matches)).ticket;
+    },
+    async approve(ticket) {
+      const { exitCode, stderr } = await cli('approve', ticket, '--reason', 'the diagnosis is right');
+      if (exitCode !== 0) throw new Error(`approving ${ticket} failed: ${stderr}`);
+    },
+    timeline: (ticket) => tickets.trail(ticket),
+    stop: running.stop,
+  };
+}
