@@ -5,7 +5,7 @@ import { provideAccess } from './access.js';
 import { removeLeftovers } from './leftovers.js';
 import { furnish, type MachinePlan, switchOn } from './machine.js';
 import { addBridge, type LabNetwork } from './network.js';
-import { provideRootFs } from './root-fs.js';
+import { provideRootFs, provideRootFsWith } from './root-fs.js';
 import { requireMachines } from './system.js';
 
 export interface MachinesOptions {
@@ -13,6 +13,8 @@ export interface MachinesOptions {
   readonly dir: string;
   readonly network: LabNetwork;
   readonly machines: readonly MachinePlan[];
+  /** Debian packages that the machines need in addition to the usual ones. */
+  readonly packages?: readonly string[];
   /** Receives progress messages for slow steps. */
   readonly tell: (what: string) => void;
 }
@@ -23,11 +25,17 @@ export interface MachinesOptions {
  * @returns A function that stops the machines and removes everything but their files.
  * @throws MedicError `MEDIC_LAB_NO_MACHINES` or `MEDIC_LAB_FAILED`, after the same clean-up.
  */
-export async function startMachines({ dir, network, machines, tell }: MachinesOptions): Promise<() => Promise<void>> {
+export async function startMachines({
+  dir,
+  network,
+  machines,
+  packages,
+  tell,
+}: MachinesOptions): Promise<() => Promise<void>> {
   requireMachines();
   await removeLeftovers(dir);
   mkdirSync(join(dir, 'logs'), { recursive: true });
-  const rootFs = await provideRootFs(tell);
+  const rootFs = await (packages ? provideRootFsWith(packages, tell) : provideRootFs(tell));
   const started: ReturnType<typeof switchOn>[] = [];
   const end = async () => {
     await Promise.all(started.map((machine) => machine.end()));

@@ -1,3 +1,4 @@
+import { createHash } from 'node:crypto';
 import { existsSync, mkdirSync, readdirSync, renameSync } from 'node:fs';
 import { isAbsolute, join } from 'node:path';
 import { MedicError } from '../../src/domain/errors.js';
@@ -39,16 +40,62 @@ systemctl enable systemd-networkd.service ssh.service`;
  *
  * @param tell - Receives a message when a build starts.
  */
-export async function provideRootFs(tell: (what: string) => void): Promise<string> {
+export const provideRootFs = (tell: (what: string) => void): Promise<string> =>
+  provideCached(NAME, { create: build, tell });
+
+/**
+ * Returns a cached copy of the shared root file system with more Debian packages installed. Their services are not started during the
+ * installation, and are disabled afterwards.
+ */
+export async function provideRootFsWith(packages: readonly string[], tell: (what: string) => void): Promise<string> {
+  const base = await provideRootFs(tell);
+  const script = buildInstallScript(packages);
+  const create = async (root: string) => {
+    await system('cp', ['-a', base, root]);
+    for (const file of ['/etc/resolv.conf', '/etc/hosts'])
+      await system('cp', ['-L', '--remove-destination', file, join(root, file)]);
+    // The namespaces end any process that a package leaves behind, and remove the /proc mount.
+    await system('unshare', [
+      '--pid',
+      '--fork',
+      `--mount-proc=${join(root, 'proc')}`,
+      'chroot',
+      root,
+      '/bin/sh',
+      '-c',
+      script,
+    ]);
+  };
+  return provideCached(`${NAME}-${createHash('sha256').update(script).digest('hex').slice(0, 8)}`, { create, tell });
+}
+
+const buildInstallScript = (packages: readonly string[]): string => `set -e
+export DEBIAN_FRONTEND=noninteractive
+printf '#!/bin/sh\\nexit 101\\n' > /usr/sbin/policy-rc.d
+chmod 755 /usr/sbin/policy-rc.d
+enabled=/etc/systemd/system/multi-user.target.wants
+cp -a $enabled /tmp/enabled
+apt-get -o Acquire::Retries=3 -o Acquire::Languages=none update
+apt-get -o Acquire::Retries=3 -o Dpkg::Options::=--force-unsafe-io install -y --no-install-recommends ${packages.join(' ')}
+apt-get clean
+rm -r /usr/sbin/policy-rc.d $enabled
+mv /tmp/enabled $enabled`;
+
+interface RootFsRecipe {
+  readonly create: (root: string) => Promise<void>;
+  readonly tell: (what: string) => void;
+}
+
+async function provideCached(name: string, { create, tell }: RootFsRecipe): Promise<string> {
   const cache = cacheFolder();
-  const place = join(cache, NAME);
+  const place = join(cache, name);
   mkdirSync(cache, { recursive: true, mode: 0o755 });
   await removeAbandoned(cache);
   if (existsSync(place)) return place;
   tell(`making the machines' Debian in ${place}, once; this takes some minutes`);
   const draft = `${place}.${process.pid}`;
   try {
-    await build(draft);
+    await create(draft);
     if (!existsSync(place)) renameSync(draft, place);
   } finally {
     await removeTree(draft);
